@@ -163,7 +163,7 @@ public sealed class BboltDatabase : IDisposable
         }
 
         Interlocked.Exchange(ref _heldPages, _pending.Count);
-        PublishFreeCount();
+        UpdateFreeCount();
         var space = new WriteSpace(_current, _arena, _free);
         return new BboltWriteTransaction(this, space, _metas.NextTxId);
     }
@@ -284,7 +284,7 @@ public sealed class BboltDatabase : IDisposable
         }
 
         space.Recycle();
-        PublishFreeCount();
+        UpdateFreeCount();
         lock (_lock)
         {
             _isWriting = false;
@@ -301,10 +301,10 @@ public sealed class BboltDatabase : IDisposable
         }
 
         _free = FreePages.Complement(reachable, (int)meta.HighWaterMark);
-        PublishFreeCount();
+        UpdateFreeCount();
     }
 
-    private void PublishFreeCount() => Interlocked.Exchange(ref _freePages, _free.Count);
+    private void UpdateFreeCount() => Interlocked.Exchange(ref _freePages, _free.Count);
 
     private void Sync()
     {

@@ -86,13 +86,13 @@ public sealed class BboltReadTransaction : IDisposable
     /// </summary>
     /// <param name="offset">Position in that file, from 0.</param>
     /// <param name="destination">Filled as far as the file reaches.</param>
-    public int CopySnapshot(long offset, Span<byte> destination)
+    public int CopyImage(long offset, Span<byte> destination)
     {
         ArgumentOutOfRangeException.ThrowIfNegative(offset);
         var copied = 0;
         while (copied < destination.Length && offset + copied < SizeBytes)
         {
-            copied += CopySnapshotPart(offset + copied, destination[copied..]);
+            copied += CopyImagePart(offset + copied, destination[copied..]);
         }
 
         return copied;
@@ -110,7 +110,7 @@ public sealed class BboltReadTransaction : IDisposable
 
     private BucketHeader RootBucket => new(Source.Meta.Root, Source.Meta.RootSequence, 0, 0);
 
-    private int CopySnapshotPart(long offset, Span<byte> destination)
+    private int CopyImagePart(long offset, Span<byte> destination)
     {
         var meta = Source.Meta;
         var dataOffset = 2L * meta.PageSizeBytes;

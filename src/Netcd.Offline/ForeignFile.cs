@@ -2,7 +2,7 @@ using Netcd.Disk;
 
 namespace Netcd.Offline;
 
-/// <summary>Recognizes files that users pass by mistake instead of a snapshot or a database.</summary>
+/// <summary>Recognizes files that users pass by mistake instead of a backup or a database.</summary>
 internal static class ForeignFile
 {
     // Offset of the magic number in a tar archive.

@@ -23,7 +23,7 @@ internal sealed partial class RaftCore
 
     private readonly RaftOptions _options;
     private readonly Prng _random;
-    private readonly RaftLogWriter _logger;
+    private readonly RaftLogLines _logger;
     private readonly ulong _uncommittedBytesMax;
     private readonly FailOver _failOver;
 
@@ -53,7 +53,7 @@ internal sealed partial class RaftCore
     private ReadIndexQueue _reads = new();
     private List<Message> _postponedReads = [];
 
-    public RaftCore(RaftOptions options, ILogStorage storage, Prng random, RaftLogWriter logger)
+    public RaftCore(RaftOptions options, ILogStorage storage, Prng random, RaftLogLines logger)
     {
         _options = options;
         _random = random;

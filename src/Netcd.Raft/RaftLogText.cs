@@ -9,7 +9,7 @@ internal ref struct RaftLogText
     private DefaultInterpolatedStringHandler _handler;
 
     public RaftLogText(
-        int literalLength, int formattedCount, RaftLogWriter writer, RaftLogLevel level, out bool enabled)
+        int literalLength, int formattedCount, RaftLogLines writer, RaftLogLevel level, out bool enabled)
     {
         enabled = writer.IsEnabled(level);
         _handler = enabled ? new DefaultInterpolatedStringHandler(literalLength, formattedCount) : default;

@@ -27,7 +27,7 @@ public sealed class RaftNode
 {
     private readonly RaftOptions _options;
     private readonly RaftCore _core;
-    private readonly RaftLogWriter _logger;
+    private readonly RaftLogLines _logger;
     private readonly Queue<StorageAppend> _appends = new();
     private readonly Queue<StorageApply> _applies = new();
     private SoftState _softState;
@@ -50,7 +50,7 @@ public sealed class RaftNode
         }
 
         _options = options;
-        _logger = new RaftLogWriter(logger);
+        _logger = new RaftLogLines(logger);
         _core = new RaftCore(options, storage, random, _logger);
         _softState = _core.SoftState;
         _hardState = _core.HardState;

@@ -282,7 +282,7 @@ public sealed partial class Member : IMember, IRaftLoopHost, IDisposable
             ("local-server-version", ServerVersion.Text),
             ("cluster-version", IsCapable ? Release.Short(ClusterVersion) : "to_be_decided"));
         _storeWorker.Start();
-        Watchers.Publish(_parts.Store.CurrentRevision);
+        Watchers.NotifyUpTo(_parts.Store.CurrentRevision);
         Watchers.Start(Fail);
         Run("raft", _raft.Run);
         Run("apply", _applier.Run, MemberLimits.ApplierStackBytes);

@@ -7,7 +7,7 @@ using Netcd.Wal.Segments;
 namespace Netcd.Wal;
 
 /// <summary>
-/// etcd's write-ahead log, open for appending. One thread appends and commits; others may save snapshots, release
+/// etcd's write-ahead log, open for appending. One thread appends and persists; others may save snapshots, release
 /// segments and prepare new ones. After a failed write or sync the log rejects everything, because it is unknown what
 /// reached the disk. The process must stop.
 /// </summary>
@@ -65,8 +65,8 @@ public sealed partial class WriteAheadLog : IDisposable
     public bool IsShortOfSpace => _pipeline.HasFailed;
 
     /// <summary>
-    /// Adds entries and, if it is not empty, a hard state to the batch. Nothing is written before <see cref="Commit"/>.
-    /// The data is copied, without an allocation for each entry.
+    /// Adds entries and, if it is not empty, a hard state to the batch. Nothing is written before
+    /// <see cref="Persist"/>. The data is copied, without an allocation for each entry.
     /// </summary>
     /// <param name="state">Written after the entries.</param>
     /// <param name="entries">Entries with consecutive indexes.</param>
@@ -110,7 +110,7 @@ public sealed partial class WriteAheadLog : IDisposable
     /// failure once this returns. Starts a new segment when the current one is full.
     /// </summary>
     /// <exception cref="IOException">Writing or syncing failed, which is fatal.</exception>
-    public void Commit()
+    public void Persist()
     {
         lock (_gate)
         {
@@ -181,7 +181,7 @@ public sealed partial class WriteAheadLog : IDisposable
         lock (_gate)
         {
             _mustSync = true;
-            Commit();
+            Persist();
         }
     }
 
@@ -237,7 +237,7 @@ public sealed partial class WriteAheadLog : IDisposable
             || (offset > _options.SegmentSizeBytes - _options.ZeroNextBytes && _pipeline.ZeroStep());
     }
 
-    /// <summary>Commits, syncs and closes. The background work must have ended.</summary>
+    /// <summary>Writes, syncs and closes. The background work must have ended.</summary>
     public void Dispose()
     {
         lock (_gate)

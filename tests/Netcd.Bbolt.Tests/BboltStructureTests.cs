@@ -288,7 +288,7 @@ public sealed class BboltStructureTests
         {
             using var read = database.BeginRead();
             var bytes = new byte[read.SizeBytes];
-            read.CopySnapshot(0, bytes);
+            read.CopyImage(0, bytes);
             file.Write(0, bytes);
         }
 

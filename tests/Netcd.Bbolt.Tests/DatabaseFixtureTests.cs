@@ -167,7 +167,7 @@ public sealed class DatabaseFixtureTests : IDisposable
         var part = new byte[5000];
         for (long offset = 0; ;)
         {
-            var length = transaction.CopySnapshot(offset, part);
+            var length = transaction.CopyImage(offset, part);
             if (length == 0)
             {
                 return path;

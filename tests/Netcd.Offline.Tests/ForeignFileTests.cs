@@ -1,6 +1,6 @@
 using System.IO.Compression;
+using Netcd.Offline.Backups;
 using Netcd.Offline.Checking;
-using Netcd.Offline.Snapshots;
 using Netcd.Offline.Tests.Support;
 
 namespace Netcd.Offline.Tests;
@@ -25,17 +25,17 @@ public sealed class ForeignFileTests : IDisposable
         var path = _files.Path("backup");
         Write(kind, path);
         expected = $"invalid database: {path} {expected}";
-        var options = new RestoreOptions { SnapshotPath = path, DataDirectory = _files.Path("data") };
+        var options = new RestoreOptions { BackupPath = path, DataDirectory = _files.Path("data") };
         foreach (var skips in new[] { false, true })
         {
-            var restore = new SnapshotRestore(_files.Tools, options with { SkipHashCheck = skips });
+            var restore = new BackupRestore(_files.Tools, options with { SkipHashCheck = skips });
             var refused = await Assert.ThrowsAsync<OfflineException>(() => restore.RunAsync(CancellationToken.None));
             Assert.Equal(expected, refused.Message);
         }
 
         Assert.Equal(
             expected,
-            Assert.Throws<OfflineException>(() => SnapshotStatusReader.Read(_files.Tools, path)).Message);
+            Assert.Throws<OfflineException>(() => BackupStatusReader.Read(_files.Tools, path)).Message);
         Assert.Equal([expected], DatabaseCheck.Run(_files.Tools, path).Problems.Select(problem => problem.Reason));
         Assert.False(Directory.Exists(_files.Path("data/member")));
     }
@@ -47,7 +47,7 @@ public sealed class ForeignFileTests : IDisposable
         var bytes = File.ReadAllBytes(path);
         bytes[^1] ^= 1;
         File.WriteAllBytes(path, bytes);
-        var refused = Assert.Throws<OfflineException>(() => SnapshotStatusReader.Read(_files.Tools, path));
+        var refused = Assert.Throws<OfflineException>(() => BackupStatusReader.Read(_files.Tools, path));
         Assert.StartsWith(
             "snapshot file integrity check failed. expected sha256 [", refused.Message, StringComparison.Ordinal);
         var problem = Assert.Single(DatabaseCheck.Run(_files.Tools, path).Problems);
@@ -56,7 +56,7 @@ public sealed class ForeignFileTests : IDisposable
         // The database of a member has no checksum.
         File.WriteAllBytes(path, bytes[..^32]);
         Assert.True(DatabaseCheck.Run(_files.Tools, path).IsSound);
-        Assert.Equal(269, SnapshotStatusReader.Read(_files.Tools, path).Revision);
+        Assert.Equal(269, BackupStatusReader.Read(_files.Tools, path).Revision);
     }
 
     private void Write(string kind, string path)

@@ -2,7 +2,7 @@ using System.Text.RegularExpressions;
 
 namespace Netcd.Tidy;
 
-/// <summary>Checks that type names are unique, so that a name identifies the same type in every project.</summary>
+/// <summary>Checks that a name means the same in every project.</summary>
 public sealed partial class NameTests
 {
     // Each program has a type with this name.
@@ -20,6 +20,26 @@ public sealed partial class NameTests
             .Where(name => !Repeated.Contains(name.Key) && name.Distinct().Skip(1).Any())
             .Select(name => $"{name.Key}: {string.Join(", ", name.Distinct())}"));
     }
+
+    [Theory]
+    [InlineData("Snapshot", "Bbolt", "Mvcc")]
+    [InlineData("Publish",  "Bbolt", "Mvcc", "Offline", "Raft", "Wal")]
+    [InlineData("Commit",   "Wal")]
+    public void A_glossary_word_names_no_type_or_method_where_its_meaning_does_not_apply(string word, params string[] projects)
+    {
+        var files = Checkout.Sources
+            .Where(file => projects.Any(project => file.StartsWith($"src/Netcd.{project}/", StringComparison.Ordinal)))
+            .ToList();
+        Assert.NotEmpty(files);
+        Assert.Empty(
+            from file in files
+            from match in TypeName().Matches(Checkout.Text(file)).Concat(MethodName().Matches(Checkout.Text(file)))
+            where match.Groups["name"].Value.Contains(word, StringComparison.Ordinal)
+            select $"{file}: {match.Groups["name"].Value}");
+    }
+
+    [GeneratedRegex(@"^ +(?:public|internal|private) [^=(\n]* (?<name>\w+)\(", RegexOptions.Multiline)]
+    private static partial Regex MethodName();
 
     // Nested types are ignored, because code names them together with the outer type.
     [GeneratedRegex(

@@ -17,7 +17,7 @@ public sealed class EntryReaderTests
         var next = 1UL;
         for (ulong index = 1; index <= 60; index++)
         {
-            AppendCommit(log, NewState(index), NewEntry(index, bytes: 500));
+            AppendAndPersist(log, NewState(index), NewEntry(index, bytes: 500));
             if (index % 10 == 0)
             {
                 // Four fit into a piece, and some pieces cross the end of a segment.
@@ -40,9 +40,9 @@ public sealed class EntryReaderTests
     {
         var disk = NewDisk();
         using var log = WriteAheadLog.Create(disk, WalPath, "m"u8, SmallSegments);
-        AppendCommit(log, NewState(1), Expected(1, 6));
-        AppendCommit(log, NewState(1, term: 2), NewEntry(3, 2), NewEntry(4, 2));
-        AppendCommit(log, NewState(1, term: 3), NewEntry(3), NewEntry(4), NewEntry(5, 3), NewEntry(6, 3));
+        AppendAndPersist(log, NewState(1), Expected(1, 6));
+        AppendAndPersist(log, NewState(1, term: 2), NewEntry(3, 2), NewEntry(4, 2));
+        AppendAndPersist(log, NewState(1, term: 3), NewEntry(3), NewEntry(4), NewEntry(5, 3), NewEntry(6, 3));
         var reader = new EntryReader(disk, WalPath);
         Assert.Equal(
             "1/2 1/3 1/4", Text(reader.Read(new LogIndex(2), new LogIndex(5), new Term(1), long.MaxValue)));
@@ -54,7 +54,7 @@ public sealed class EntryReaderTests
     {
         var disk = NewDisk();
         using var log = WriteAheadLog.Create(disk, WalPath, "m"u8, SmallSegments);
-        AppendCommit(log, NewState(3), Expected(1, 3));
+        AppendAndPersist(log, NewState(3), Expected(1, 3));
         var reader = new EntryReader(disk, WalPath);
         var missing = Assert.Throws<CorruptionException>(
             () => reader.Read(new LogIndex(3), new LogIndex(5), new Term(1), long.MaxValue));
@@ -76,7 +76,7 @@ public sealed class EntryReaderTests
         Assert.Equal(LogIndex.Zero, log.StartOfLast(1));
         for (ulong index = 1; index <= 10; index++)
         {
-            AppendCommit(log, NewState(index), NewEntry(index, bytes: 5000));
+            AppendAndPersist(log, NewState(index), NewEntry(index, bytes: 5000));
         }
 
         Assert.Equal(new LogIndex(10), log.StartOfLast(1));

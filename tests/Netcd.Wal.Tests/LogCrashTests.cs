@@ -81,7 +81,7 @@ public sealed class LogCrashTests
         {
             var entry = NewEntry(index, bytes: index % 5 == 0 ? 3000 : 150);
             acknowledged.State = NewState(index - 1);
-            AppendCommit(log, acknowledged.State, entry);
+            AppendAndPersist(log, acknowledged.State, entry);
             acknowledged.LastIndex = index;
             while (index % 4 == 0 && log.PrepareStep())
             {
@@ -133,7 +133,7 @@ public sealed class LogCrashTests
                 Assert.True(last.Value >= acknowledged.LastIndex, $"{place}: last {last}");
                 Assert.True(content.State.Commit.Value + 1 >= acknowledged.LastIndex, $"{place}: {content.State}");
                 Assert.True(content.FoundSnapshot);
-                AppendCommit(log, NewState(last.Value), NewEntry(last.Value + 1));
+                AppendAndPersist(log, NewState(last.Value), NewEntry(last.Value + 1));
             }
 
             var again = WriteAheadLog.Read(disk.CrashKeepNothing(), WalPath, start);

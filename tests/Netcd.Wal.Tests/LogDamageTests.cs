@@ -21,7 +21,7 @@ public sealed class LogDamageTests
             var disk = DiskWith(bytes.AsSpan(0, length));
             using var log = WriteAheadLog.Open(disk, WalPath, WalSnapshot.Start, out var content, SmallSegments);
             Assert.Equal(ends.Count(end => end <= length), content.Entries.Count);
-            AppendCommit(log, NewState(0), NewEntry((ulong)content.Entries.Count + 1));
+            AppendAndPersist(log, NewState(0), NewEntry((ulong)content.Entries.Count + 1));
             var again = WriteAheadLog.Read(disk, WalPath, WalSnapshot.Start);
             Assert.Equal(content.Entries.Count + 1, again.Entries.Count);
         }
@@ -61,13 +61,13 @@ public sealed class LogDamageTests
         WriteAheadLog.Create(disk, WalPath, "m"u8).Dispose();
         using (var log = WriteAheadLog.Open(disk, WalPath, WalSnapshot.Start, out _))
         {
-            AppendCommit(log, NewState(0), NewEntry(1));
+            AppendAndPersist(log, NewState(0), NewEntry(1));
         }
 
         var synced = Content(disk);
         using (var log = WriteAheadLog.Open(disk, WalPath, WalSnapshot.Start, out _))
         {
-            AppendCommit(log, NewState(1), NewEntry(2, bytes: 900), NewEntry(3, bytes: 300), NewEntry(4, bytes: 2000));
+            AppendAndPersist(log, NewState(1), NewEntry(2, bytes: 900), NewEntry(3, bytes: 300), NewEntry(4, bytes: 2000));
         }
 
         var written = Content(disk);
@@ -129,8 +129,8 @@ public sealed class LogDamageTests
         var disk = NewDisk();
         using (var log = WriteAheadLog.Create(disk, WalPath, "m"u8, SmallSegments))
         {
-            AppendCommit(log, NewState(1), NewEntry(1, bytes: 5000));
-            AppendCommit(log, NewState(2), NewEntry(2));
+            AppendAndPersist(log, NewState(1), NewEntry(1, bytes: 5000));
+            AppendAndPersist(log, NewState(2), NewEntry(2));
         }
 
         using (var file = disk.Open(FirstSegment, DiskOpenMode.ReadWrite))
@@ -150,8 +150,8 @@ public sealed class LogDamageTests
         var disk = NewDisk();
         using (var log = WriteAheadLog.Create(disk, WalPath, "m"u8, SmallSegments))
         {
-            AppendCommit(log, NewState(1), NewEntry(1, bytes: 5000));
-            AppendCommit(log, NewState(2), NewEntry(2));
+            AppendAndPersist(log, NewState(1), NewEntry(1, bytes: 5000));
+            AppendAndPersist(log, NewState(2), NewEntry(2));
         }
 
         using (var file = disk.Open($"{WalPath}/0000000000000001-0000000000000002.wal", DiskOpenMode.ReadWrite))
@@ -198,7 +198,7 @@ public sealed class LogDamageTests
         using (var log = WriteAheadLog.Open(disk, WalPath, WalSnapshot.Start, out var content, SmallSegments))
         {
             Assert.Equal(5, content.Entries.Count);
-            AppendCommit(log, NewState(0), NewEntry(6, bytes: EntryBytes));
+            AppendAndPersist(log, NewState(0), NewEntry(6, bytes: EntryBytes));
         }
 
         Assert.Equal("1/1 1/2 1/3 1/4 1/5 1/6", Text(WriteAheadLog.Read(disk, WalPath, WalSnapshot.Start).Entries));
@@ -233,7 +233,7 @@ public sealed class LogDamageTests
         {
             for (ulong index = 1; index <= 10; index++)
             {
-                AppendCommit(log, default, NewEntry(index, bytes: EntryBytes));
+                AppendAndPersist(log, default, NewEntry(index, bytes: EntryBytes));
                 ends.Add((int)log.Offset);
             }
         }

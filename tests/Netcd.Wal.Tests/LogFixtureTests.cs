@@ -98,7 +98,7 @@ public sealed class LogFixtureTests : IDisposable
         {
             state = content.State with { Commit = new LogIndex(55) };
             log.Append(state, [new Entry(content.State.Term, new LogIndex(55), EntryType.Normal, "x"u8.ToArray())]);
-            log.Commit();
+            log.Persist();
         }
 
         var again = WriteAheadLog.Read(RealDisk.Instance, wal, WalSnapshot.Start);

@@ -34,10 +34,10 @@ internal static class WalTestLog
     internal static WalSnapshot NewSnapshot(ulong index, ulong term = 1) =>
         new(new LogIndex(index), new Term(term), new ConfState { Voters = [new MemberId(7)] });
 
-    internal static void AppendCommit(WriteAheadLog log, HardState state, params Entry[] entries)
+    internal static void AppendAndPersist(WriteAheadLog log, HardState state, params Entry[] entries)
     {
         log.Append(state, entries);
-        log.Commit();
+        log.Persist();
     }
 
     internal static string Text(IReadOnlyList<Entry> entries) =>

@@ -28,11 +28,11 @@ public sealed class WriteAheadLogTests
         var disk = NewDisk();
         using (var log = WriteAheadLog.Create(disk, WalPath, "meta"u8))
         {
-            AppendCommit(log, NewState(0), NewEntry(1), NewEntry(2));
+            AppendAndPersist(log, NewState(0), NewEntry(1), NewEntry(2));
             log.Append(NewState(1), [NewEntry(3)]);
             log.Append(NewState(2), [NewEntry(4, bytes: 0)]);
-            log.Commit();
-            AppendCommit(log, NewState(4));
+            log.Persist();
+            AppendAndPersist(log, NewState(4));
         }
 
         using (WriteAheadLog.Open(disk, WalPath, WalSnapshot.Start, out var content))
@@ -56,7 +56,7 @@ public sealed class WriteAheadLogTests
         // Raft learns of the commit later.
         log.Append(NewState(1), [NewEntry(3)], areCommitted: true);
         log.Append(NewState(2), []);
-        log.Commit();
+        log.Persist();
         var content = WriteAheadLog.Read(disk.CrashKeepNothing(), WalPath, WalSnapshot.Start);
         Assert.Equal(3, content.Entries.Count);
         Assert.Equal(NewState(3), content.State);
@@ -68,9 +68,9 @@ public sealed class WriteAheadLogTests
         var disk = NewDisk();
         using (var log = WriteAheadLog.Create(disk, WalPath, "m"u8))
         {
-            AppendCommit(log, NewState(0), NewEntry(1), NewEntry(2), NewEntry(3), NewEntry(4));
-            AppendCommit(log, NewState(0, term: 2), NewEntry(2, term: 2));
-            AppendCommit(log, default, NewEntry(3, term: 2));
+            AppendAndPersist(log, NewState(0), NewEntry(1), NewEntry(2), NewEntry(3), NewEntry(4));
+            AppendAndPersist(log, NewState(0, term: 2), NewEntry(2, term: 2));
+            AppendAndPersist(log, default, NewEntry(3, term: 2));
         }
 
         Assert.Equal("1/1 2/2 2/3", Text(WriteAheadLog.Read(disk, WalPath, WalSnapshot.Start).Entries));
@@ -89,7 +89,7 @@ public sealed class WriteAheadLogTests
             for (var i = 0; i < 40; i++)
             {
                 index++;
-                AppendCommit(log, NewState(index), NewEntry(index, bytes: 100));
+                AppendAndPersist(log, NewState(index), NewEntry(index, bytes: 100));
                 log.PrepareStep();
             }
         }
@@ -119,7 +119,7 @@ public sealed class WriteAheadLogTests
         while (disk.List(WalPath).Count < 2)
         {
             index++;
-            AppendCommit(log, NewState(index), NewEntry(index, bytes: 100));
+            AppendAndPersist(log, NewState(index), NewEntry(index, bytes: 100));
         }
 
         // From now on the disk has no space for another segment.
@@ -129,7 +129,7 @@ public sealed class WriteAheadLogTests
             for (var i = 0; i < 1000; i++)
             {
                 index++;
-                AppendCommit(log, NewState(index), NewEntry(index, bytes: 100));
+                AppendAndPersist(log, NewState(index), NewEntry(index, bytes: 100));
             }
         });
     }
@@ -140,8 +140,8 @@ public sealed class WriteAheadLogTests
         var disk = NewDisk();
         using (var log = WriteAheadLog.Create(disk, WalPath, "m"u8, SmallSegments))
         {
-            AppendCommit(log, NewState(1), NewEntry(1, bytes: 5000));
-            AppendCommit(log, default, NewEntry(2));
+            AppendAndPersist(log, NewState(1), NewEntry(1, bytes: 5000));
+            AppendAndPersist(log, default, NewEntry(2));
         }
 
         Assert.Equal(
@@ -160,9 +160,9 @@ public sealed class WriteAheadLogTests
         var disk = NewDisk();
         using (var log = WriteAheadLog.Create(disk, WalPath, "m"u8))
         {
-            AppendCommit(log, NewState(3), NewEntry(1), NewEntry(2), NewEntry(3));
+            AppendAndPersist(log, NewState(3), NewEntry(1), NewEntry(2), NewEntry(3));
             log.SaveSnapshot(NewSnapshot(2));
-            AppendCommit(log, NewState(4), NewEntry(4));
+            AppendAndPersist(log, NewState(4), NewEntry(4));
             log.SaveSnapshot(NewSnapshot(9));
         }
 
@@ -183,8 +183,8 @@ public sealed class WriteAheadLogTests
         var disk = NewDisk();
         using (var log = WriteAheadLog.Create(disk, WalPath, "m"u8))
         {
-            AppendCommit(log, NewState(1), NewEntry(1), NewEntry(2), NewEntry(3), NewEntry(4), NewEntry(5));
-            AppendCommit(log, NewState(3, term: 2), NewEntry(2, term: 2), NewEntry(3, term: 2));
+            AppendAndPersist(log, NewState(1), NewEntry(1), NewEntry(2), NewEntry(3), NewEntry(4), NewEntry(5));
+            AppendAndPersist(log, NewState(3, term: 2), NewEntry(2, term: 2), NewEntry(3, term: 2));
             log.SaveSnapshot(NewSnapshot(3, term: 2));
         }
 
@@ -199,15 +199,15 @@ public sealed class WriteAheadLogTests
         var disk = NewDisk();
         using (var log = WriteAheadLog.Create(disk, WalPath, "m"u8))
         {
-            AppendCommit(log, NewState(1), NewEntry(1), NewEntry(2), NewEntry(3), NewEntry(4), NewEntry(5));
+            AppendAndPersist(log, NewState(1), NewEntry(1), NewEntry(2), NewEntry(3), NewEntry(4), NewEntry(5));
             log.SaveSnapshot(NewSnapshot(3, term));
-            AppendCommit(log, NewState(3, term));
+            AppendAndPersist(log, NewState(3, term));
         }
 
         Assert.Equal(entries, Text(WriteAheadLog.Read(disk, WalPath, NewSnapshot(3, term)).Entries));
         using (var log = WriteAheadLog.Open(disk, WalPath, NewSnapshot(3, term), out _))
         {
-            AppendCommit(log, NewState(3, term: 3), NewEntry(4, term: 3));
+            AppendAndPersist(log, NewState(3, term: 3), NewEntry(4, term: 3));
         }
 
         Assert.Equal("3/4", Text(WriteAheadLog.Read(disk, WalPath, NewSnapshot(3, term)).Entries));
@@ -222,7 +222,7 @@ public sealed class WriteAheadLogTests
         {
             var disk = NewDisk();
             using var log = WriteAheadLog.Create(disk, WalPath, "m"u8);
-            AppendCommit(log, NewState(1), NewEntry(1), NewEntry(2), NewEntry(3, bytes: bytes));
+            AppendAndPersist(log, NewState(1), NewEntry(1), NewEntry(2), NewEntry(3, bytes: bytes));
             var before = log.Offset;
             log.SaveSnapshot(NewSnapshot(2, term: 2));
             var cut = (before + SectorBytes - 1) / SectorBytes * SectorBytes;
@@ -263,7 +263,7 @@ public sealed class WriteAheadLogTests
         using var log = WriteAheadLog.Create(disk, WalPath, "m"u8, SmallSegments);
         for (ulong index = 1; index <= 10; index++)
         {
-            AppendCommit(log, NewState(index), NewEntry(index, bytes: 5000));
+            AppendAndPersist(log, NewState(index), NewEntry(index, bytes: 5000));
         }
 
         Assert.Empty(FilePurger.Purge(disk, WalPath, ".wal", 1, onlyUnlocked: true));
@@ -286,7 +286,7 @@ public sealed class WriteAheadLogTests
         {
             for (ulong index = 1; index <= 10; index++)
             {
-                AppendCommit(log, NewState(index), NewEntry(index, bytes: 5000));
+                AppendAndPersist(log, NewState(index), NewEntry(index, bytes: 5000));
                 log.SaveSnapshot(NewSnapshot(index));
             }
         }
@@ -311,7 +311,7 @@ public sealed class WriteAheadLogTests
         {
             for (ulong index = 1; index <= 3; index++)
             {
-                AppendCommit(log, NewState(index), NewEntry(index, bytes: 5000));
+                AppendAndPersist(log, NewState(index), NewEntry(index, bytes: 5000));
             }
         }
 
@@ -327,7 +327,7 @@ public sealed class WriteAheadLogTests
         var disk = NewDisk();
         using (var log = WriteAheadLog.Create(disk, WalPath, "m"u8))
         {
-            AppendCommit(log, NewState(0), NewEntry(1), NewEntry(ulong.MaxValue / 2));
+            AppendAndPersist(log, NewState(0), NewEntry(1), NewEntry(ulong.MaxValue / 2));
         }
 
         var error = Assert.Throws<CorruptionException>(
@@ -340,18 +340,18 @@ public sealed class WriteAheadLogTests
     {
         var disk = NewDisk();
         using var log = WriteAheadLog.Create(disk, WalPath, "m"u8);
-        AppendCommit(log, NewState(0), NewEntry(1));
+        AppendAndPersist(log, NewState(0), NewEntry(1));
         var syncs = disk.Calls(SimCall.SyncData);
-        AppendCommit(log, NewState(1));
+        AppendAndPersist(log, NewState(1));
         Assert.Equal(syncs, disk.Calls(SimCall.SyncData));
-        AppendCommit(log, NewState(1, vote: 8));
+        AppendAndPersist(log, NewState(1, vote: 8));
         Assert.Equal(syncs + 1, disk.Calls(SimCall.SyncData));
-        AppendCommit(log, NewState(1, term: 3, vote: 8));
+        AppendAndPersist(log, NewState(1, term: 3, vote: 8));
         Assert.Equal(syncs + 2, disk.Calls(SimCall.SyncData));
         log.Append(NewState(1, term: 3, vote: 8), [NewEntry(2), NewEntry(3)]);
         log.Append(NewState(2, term: 3, vote: 8), [NewEntry(4)]);
         var writes = disk.Calls(SimCall.Write);
-        log.Commit();
+        log.Persist();
         Assert.Equal(syncs + 3, disk.Calls(SimCall.SyncData));
         Assert.Equal(writes + 1, disk.Calls(SimCall.Write));
     }
@@ -363,10 +363,10 @@ public sealed class WriteAheadLogTests
     {
         var disk = NewDisk();
         using var log = WriteAheadLog.Create(disk, WalPath, "m"u8);
-        AppendCommit(log, NewState(0), NewEntry(1));
+        AppendAndPersist(log, NewState(0), NewEntry(1));
         disk.FailCall(call, 1, error: 5);
-        Assert.Throws<IOException>(() => AppendCommit(log, NewState(1), NewEntry(2)));
-        Assert.Throws<IOException>(() => AppendCommit(log, NewState(1), NewEntry(3)));
+        Assert.Throws<IOException>(() => AppendAndPersist(log, NewState(1), NewEntry(2)));
+        Assert.Throws<IOException>(() => AppendAndPersist(log, NewState(1), NewEntry(3)));
         Assert.Throws<IOException>(() => log.SaveSnapshot(NewSnapshot(1)));
         Assert.Equal("1/1", Text(WriteAheadLog.Read(disk.CrashKeepNothing(), WalPath, WalSnapshot.Start).Entries));
     }
@@ -385,7 +385,7 @@ public sealed class WriteAheadLogTests
                 }
 
                 index++;
-                AppendCommit(log, NewState(index), NewEntry(index, bytes: 700_000));
+                AppendAndPersist(log, NewState(index), NewEntry(index, bytes: 700_000));
                 log.PrepareStep();
             }
         }

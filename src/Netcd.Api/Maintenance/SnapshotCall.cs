@@ -25,7 +25,7 @@ internal sealed class SnapshotCall : PumpedCall
     private const int VersionField = 4;
 
     private readonly byte[] _version;
-    private BackendSnapshot? _snapshot;
+    private DatabaseImage? _snapshot;
     private IncrementalHash? _hash;
     private long _began;
     private long _position;
@@ -64,7 +64,7 @@ internal sealed class SnapshotCall : PumpedCall
         if (_snapshot is null)
         {
             _began = Api.Time.GetTimestamp();
-            _snapshot = Api.Member.Store.OpenSnapshot(mayEnd: true);
+            _snapshot = Api.Member.Store.OpenImage(mayEnd: true);
             Api.Logger.LogInformation(
                 "sending database snapshot to client {TotalBytes} {Size}",
                 _snapshot.LengthBytes,
@@ -112,7 +112,7 @@ internal sealed class SnapshotCall : PumpedCall
         _hash?.Dispose();
     }
 
-    private void OfferPart(BackendSnapshot snapshot, IncrementalHash hash)
+    private void OfferPart(DatabaseImage snapshot, IncrementalHash hash)
     {
         var length = (int)Math.Min(ApiLimits.SnapshotChunkBytes, snapshot.LengthBytes - _position);
         var blob = OfferChunk(length, snapshot.LengthBytes - _position - length);

@@ -4,7 +4,7 @@ using Netcd.Disk;
 
 namespace Netcd.Mvcc;
 
-/// <summary>The part that commits: freezing, transactions, sizes, snapshots, defragmentation, closing.</summary>
+/// <summary>The part that commits: freezing, transactions, sizes, images, defragmentation, closing.</summary>
 public sealed partial class Backend
 {
     /// <summary>Prefix of the names of files from an unfinished defragmentation.</summary>
@@ -13,7 +13,7 @@ public sealed partial class Backend
     private readonly IDisk _disk;
     private readonly string _path;
 
-    // Held for a commit, the start of a snapshot, or the swap of a defragmentation. Never acquired inside the write
+    // Held for a commit, the start of an image, or the swap of a defragmentation. Never acquired inside the write
     // gate.
     private readonly Lock _commitGate = new();
 
@@ -79,13 +79,13 @@ public sealed partial class Backend
     /// For a retired backend it has the last state.
     /// </summary>
     /// <exception cref="ObjectDisposedException">The backend is closed.</exception>
-    public BackendSnapshot OpenSnapshot() => OpenSnapshot(readers: null, mayEnd: false);
+    public DatabaseImage OpenImage() => OpenImage(readers: null, mayEnd: false);
 
-    /// <inheritdoc cref="OpenSnapshot()"/>
-    internal BackendSnapshot OpenSnapshot(SlowReaders? readers, bool mayEnd)
+    /// <inheritdoc cref="OpenImage()"/>
+    internal DatabaseImage OpenImage(SlowReaders? readers, bool mayEnd)
     {
-        Invariant.Check(!_writeGate.IsHeldByCurrentThread, $"snapshot inside a write section");
-        return new BackendSnapshot(CommitAndAcquire(), readers, mayEnd);
+        Invariant.Check(!_writeGate.IsHeldByCurrentThread, $"image inside a write section");
+        return new DatabaseImage(CommitAndAcquire(), readers, mayEnd);
     }
 
     /// <summary>Bytes that cannot be reused because of the readers of one state.</summary>
@@ -261,10 +261,10 @@ public sealed partial class Backend
 
         try
         {
-            BufferCommit.Write(_database, frozen);
-            _defragmentLog?.Record(frozen);
+            BackendCommit.Write(_database, frozen);
+            _defragmentChanges?.Record(frozen);
             _commits++;
-            Publish(new CommittedPages(_database), frozen: null);
+            ReplaceView(new BackendPages(_database), frozen: null);
         }
         catch (Exception problem)
         {
@@ -288,13 +288,13 @@ public sealed partial class Backend
 
             var frozen = _active;
             Volatile.Write(ref _active, new WriteBuffer(_pool));
-            Publish(_view.Pages.AddReference(), frozen);
+            ReplaceView(_view.Pages.AddReference(), frozen);
             return frozen;
         }
     }
 
     // Takes over the caller's reference to the pages.
-    private void Publish(CommittedPages pages, WriteBuffer? frozen)
+    private void ReplaceView(BackendPages pages, WriteBuffer? frozen)
     {
         var old = _view;
         Volatile.Write(ref _view, new BackendView(pages, frozen, _active, _commits));

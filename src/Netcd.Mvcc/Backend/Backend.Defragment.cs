@@ -18,7 +18,7 @@ public sealed partial class Backend
     private readonly Lock _defragmentGate = new();
 
     // The changes that commits make during a copy; null at other times. Guarded by the commit gate.
-    private DefragmentLog? _defragmentLog;
+    private DefragmentChanges? _defragmentChanges;
 
     /// <summary>
     /// Rewrites the file densely. This takes as long as copying it, so call it on a thread that may block. After a
@@ -64,7 +64,7 @@ public sealed partial class Backend
         lock (_commitGate)
         {
             CommitHeld();
-            _defragmentLog = new DefragmentLog();
+            _defragmentChanges = new DefragmentChanges();
             return AcquireView();
         }
     }
@@ -74,18 +74,18 @@ public sealed partial class Backend
         for (var round = 0; round < RoundsMax; round++)
         {
             BackendView view;
-            DefragmentLog log;
+            DefragmentChanges changes;
             lock (_commitGate)
             {
                 CommitHeld();
                 view = AcquireView();
-                log = _defragmentLog!; // Set by BeginDefragment, cleared by the holder of the defragment gate only.
-                _defragmentLog = new DefragmentLog();
+                changes = _defragmentChanges!; // Set by BeginDefragment; only this thread clears it.
+                _defragmentChanges = new DefragmentChanges();
             }
 
             try
             {
-                var (changedKeys, deletes) = log.Take();
+                var (changedKeys, deletes) = changes.Take();
                 if (copier.CopyChanges(view.Pages, changedKeys, deletes) < LastRoundRecordsMax)
                 {
                     return;
@@ -103,7 +103,7 @@ public sealed partial class Backend
         lock (_commitGate)
         {
             CommitHeld();
-            var (changedKeys, deletes) = _defragmentLog!.Take(); // Set until this method clears it.
+            var (changedKeys, deletes) = _defragmentChanges!.Take(); // Set until this method clears it.
             copier.CopyChanges(_view.Pages, changedKeys, deletes);
             _disk.Rename(temporary, _path);
             try
@@ -120,8 +120,8 @@ public sealed partial class Backend
 
             var old = _database;
             _database = copy;
-            _defragmentLog = null;
-            Publish(new CommittedPages(copy), frozen: null);
+            _defragmentChanges = null;
+            ReplaceView(new BackendPages(copy), frozen: null);
 
             // Views still open keep its map.
             old.Dispose();
@@ -132,7 +132,7 @@ public sealed partial class Backend
     {
         lock (_commitGate)
         {
-            _defragmentLog = null;
+            _defragmentChanges = null;
         }
 
         copy?.Dispose();

@@ -53,7 +53,7 @@ public sealed partial class Backend : IDisposable
 
         _database = OpenDatabase(path);
         _active = new WriteBuffer(_pool);
-        var pages = new CommittedPages(_database);
+        var pages = new BackendPages(_database);
         _view = new BackendView(pages, frozen: null, _active, sequence: 0);
         _consistentIndex = MetaBucket.ReadConsistentIndex(pages).Value;
         _term = MetaBucket.ReadTerm(pages).Value;
@@ -152,7 +152,7 @@ public sealed partial class Backend : IDisposable
     }
 
     /// <summary>
-    /// Reserves the record of the next revision. The caller fills the bytes and calls <see cref="PublishRevision"/>.
+    /// Reserves the record of the next revision. The caller fills the bytes and calls <see cref="CompleteRevision"/>.
     /// Revisions must ascend.
     /// </summary>
     public Span<byte> AppendRevision(Revision revision, bool tombstone, int length)
@@ -162,7 +162,7 @@ public sealed partial class Backend : IDisposable
     }
 
     /// <summary>Makes the record of the last <see cref="AppendRevision"/> visible to views.</summary>
-    public void PublishRevision() => _active.Revisions.Publish();
+    public void CompleteRevision() => _active.Revisions.Complete();
 
     /// <summary>Deletes a compacted record with the next commit. Until then, views still contain it.</summary>
     public void DeleteRevision(in RemovedRevision revision)

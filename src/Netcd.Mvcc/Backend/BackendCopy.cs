@@ -18,7 +18,7 @@ internal sealed class BackendCopy(BboltDatabase target)
     private Revision _lastRevision = new(0, -1);
 
     /// <summary>Copies every bucket of a state.</summary>
-    public void CopyAll(CommittedPages source)
+    public void CopyAll(BackendPages source)
     {
         foreach (var name in source.Transaction.BucketNames())
         {
@@ -34,7 +34,7 @@ internal sealed class BackendCopy(BboltDatabase target)
 
     /// <summary>Copies what has changed since the last copied state. Returns the number of records.</summary>
     public long CopyChanges(
-        CommittedPages source,
+        BackendPages source,
         IReadOnlyCollection<(BucketId Bucket, byte[] Key)> changedKeys,
         IReadOnlyList<RemovedRevision> deletes)
     {
@@ -50,7 +50,7 @@ internal sealed class BackendCopy(BboltDatabase target)
         }
 
         using var transaction = target.BeginWrite();
-        var keys = BufferCommit.Bucket(transaction, BucketId.Key);
+        var keys = BackendCommit.Bucket(transaction, BucketId.Key);
         foreach (var deleted in deletes)
         {
             var length = RevisionKey.Write(key, deleted.Revision, deleted.IsTombstone);
@@ -59,7 +59,7 @@ internal sealed class BackendCopy(BboltDatabase target)
 
         foreach (var (id, changed) in changedKeys)
         {
-            var bucket = BufferCommit.Bucket(transaction, id);
+            var bucket = BackendCommit.Bucket(transaction, id);
             if (source.Bucket(id).TryGet(changed, out var value))
             {
                 bucket.Put(changed, value);

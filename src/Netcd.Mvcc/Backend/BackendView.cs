@@ -13,7 +13,7 @@ namespace Netcd.Mvcc;
 /// </remarks>
 public sealed class BackendView
 {
-    private readonly CommittedPages _pages;
+    private readonly BackendPages _pages;
     private readonly WriteBuffer? _frozen;
     private readonly WriteBuffer _active;
 
@@ -23,7 +23,7 @@ public sealed class BackendView
 
     private const int ClosedReferences = int.MinValue / 2;
 
-    internal BackendView(CommittedPages pages, WriteBuffer? frozen, WriteBuffer active, long sequence)
+    internal BackendView(BackendPages pages, WriteBuffer? frozen, WriteBuffer active, long sequence)
     {
         _pages = pages;
         _frozen = frozen;
@@ -42,7 +42,7 @@ public sealed class BackendView
     /// </summary>
     internal bool IsOfReplacedFile => _pages.Transaction.IsLeftOver;
 
-    internal CommittedPages Pages => _pages;
+    internal BackendPages Pages => _pages;
 
     internal WriteBuffer? Frozen => _frozen;
 

@@ -32,7 +32,7 @@ internal sealed class RevisionBuffer
     private long _lastMain;
     private int _lastSub;
 
-    // Written before the first record is published.
+    // Written before the first record is complete.
     private long _firstMain;
 
     // Records visible to readers; written last (release), read first (acquire).
@@ -40,14 +40,14 @@ internal sealed class RevisionBuffer
 
     public RevisionBuffer(SegmentPool pool) => _pool = pool;
 
-    /// <summary>Number of published records.</summary>
+    /// <summary>Number of complete records.</summary>
     public int Count => Volatile.Read(ref _count);
 
     /// <summary>Bytes of the records' values.</summary>
     public long SizeBytes { get; private set; }
 
     /// <summary>
-    /// Reserves space for the next record and returns it; the record becomes visible with <see cref="Publish"/>.
+    /// Reserves space for the next record and returns it; the record becomes visible with <see cref="Complete"/>.
     /// </summary>
     public Span<byte> Append(Revision revision, bool tombstone, int length)
     {
@@ -80,7 +80,7 @@ internal sealed class RevisionBuffer
     }
 
     /// <summary>Makes the record of the last <see cref="Append"/> visible to readers.</summary>
-    public void Publish() => Volatile.Write(ref _count, _count + 1);
+    public void Complete() => Volatile.Write(ref _count, _count + 1);
 
     /// <summary>Finds the record of a revision and returns its position, or −1.</summary>
     public int IndexOf(Revision revision)

@@ -14,8 +14,8 @@ namespace Netcd.Mvcc;
 public sealed class KeyCursor : IDisposable
 {
     private readonly KeyIndex _owner;
-    private LeafSnapshot _leaf = new();
-    private LeafSnapshot _spare = new();
+    private LeafCopy _leaf = new();
+    private LeafCopy _spare = new();
     private KeyHistory? _history;
 
     private byte[] _resume = new byte[256];

@@ -5,7 +5,7 @@ internal sealed class KeyHistory
 {
     public KeyTree Tree { get; } = new(new CountChanges());
 
-    public RevisionLog Log { get; } = new();
+    public OldRevisions Old { get; } = new();
 
     public TombstoneQueue Tombstones { get; } = new();
 
@@ -20,7 +20,7 @@ internal sealed class KeyHistory
             return !newest.IsTombstone;
         }
 
-        if (Log.TryFind(newest.Older, atRevision, out var older) && !older.IsTombstone)
+        if (Old.TryFind(newest.Older, atRevision, out var older) && !older.IsTombstone)
         {
             entry = new IndexEntry(new Base.Revision(older.Main, older.Sub), older.CreateRevision, older.Version);
             return true;

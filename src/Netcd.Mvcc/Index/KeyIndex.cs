@@ -8,7 +8,7 @@ namespace Netcd.Mvcc;
 /// </summary>
 /// <remarks>
 /// A leaf of the <see cref="KeyTree"/> holds each key's newest revision. Earlier ones are in the
-/// <see cref="RevisionLog"/>, from which compaction takes superseded revisions without looking at any other key. Keys
+/// <see cref="OldRevisions"/>, from which compaction takes superseded revisions without looking at any other key. Keys
 /// whose newest revision is a tombstone stay in the tree, and in the <see cref="TombstoneQueue"/>, until a compaction
 /// above it. What etcd's keyIndex stores as generations is represented here by the tombstones in a key's chain of
 /// revisions. A read specifies a main revision and sees no later change, even during a transaction. After the read, the
@@ -32,7 +32,7 @@ public sealed class KeyIndex
         get
         {
             var history = Volatile.Read(ref _history);
-            return history.Tree.AllocatedBytes + history.Log.AllocatedBytes + history.Tombstones.Bytes;
+            return history.Tree.AllocatedBytes + history.Old.AllocatedBytes + history.Tombstones.Bytes;
         }
     }
 
@@ -205,13 +205,13 @@ public sealed class KeyIndex
     {
         ArgumentNullException.ThrowIfNull(notKept);
         var history = Volatile.Read(ref _history);
-        var position = history.Log.Head;
+        var position = history.Old.Head;
         var isDone = false;
         while (!isDone)
         {
             lock (history.Tree.Gate)
             {
-                isDone = CollectSuperseded(history.Log, hashRevision, compactRevision, ref position, notKept);
+                isDone = CollectSuperseded(history.Old, hashRevision, compactRevision, ref position, notKept);
             }
         }
 
@@ -267,7 +267,7 @@ public sealed class KeyIndex
     /// <summary>Replaces the state of the key that the tree has just found with a new version.</summary>
     private static KeyState Supersede(KeyHistory history, ReadOnlySpan<byte> key, Revision revision, in KeyState before)
     {
-        var older = history.Log.Append(before, revision.Main);
+        var older = history.Old.Append(before, revision.Main);
         var after = new KeyState(
             revision.Main,
             before.IsTombstone ? revision.Main : before.CreateRevision,
@@ -282,14 +282,14 @@ public sealed class KeyIndex
     /// <summary>Replaces the state of the live key that the tree has just found with a tombstone.</summary>
     private static void Bury(KeyHistory history, ReadOnlySpan<byte> key, Revision revision, in KeyState before)
     {
-        var older = history.Log.Append(before, revision.Main);
+        var older = history.Old.Append(before, revision.Main);
         var after = new KeyState(revision.Main, 0, 0, older, CheckedSub(revision), IsTombstone: true);
         history.Tree.Update(key, before, after);
         history.Tombstones.Enqueue(revision, key);
     }
 
     /// <summary>
-    /// Takes superseded revisions from the log; true if none is left. A put is removed if its successor is at or below
+    /// Takes superseded revisions, oldest first; true if none is left. A put is removed if its successor is at or below
     /// the compaction. A superseded tombstone is removed without being returned, because the tombstone queue returns
     /// its record.
     /// </summary>
@@ -300,7 +300,7 @@ public sealed class KeyIndex
         out int dropped)
     {
         dropped = 0;
-        while (history.Log.TryPeek(out var entry) && entry.SupersededBy <= compactRevision)
+        while (history.Old.TryPeek(out var entry) && entry.SupersededBy <= compactRevision)
         {
             if (dropped == removed.Length)
             {
@@ -312,7 +312,7 @@ public sealed class KeyIndex
                 removed[dropped++] = new RemovedRevision(new Revision(entry.Main, entry.Sub), IsTombstone: false);
             }
 
-            history.Log.Drop();
+            history.Old.Drop();
         }
 
         return true;
@@ -348,7 +348,7 @@ public sealed class KeyIndex
     }
 
     private static bool CollectSuperseded(
-        RevisionLog log,
+        OldRevisions old,
         long hashRevision,
         long compactRevision,
         ref long position,
@@ -356,7 +356,7 @@ public sealed class KeyIndex
     {
         for (var i = 0; i < CompactStepMax; i++)
         {
-            if (!log.TryAt(position, out var entry) || entry.SupersededBy > hashRevision)
+            if (!old.TryAt(position, out var entry) || entry.SupersededBy > hashRevision)
             {
                 return true;
             }

@@ -6,7 +6,7 @@ namespace Netcd.Mvcc;
 /// <param name="Main">Main revision of the last change.</param>
 /// <param name="CreateRevision">Main revision of the generation's first put; 0 for a tombstone.</param>
 /// <param name="Version">Number of puts in this generation; 0 for a tombstone.</param>
-/// <param name="Older">Position of the previous revision in the <see cref="RevisionLog"/>; 0 if there is none.</param>
+/// <param name="Older">Position of the previous revision in the <see cref="OldRevisions"/>; 0 if there is none.</param>
 /// <param name="Sub">Sub revision of the last change.</param>
 /// <param name="IsTombstone">Whether the last change was a deletion.</param>
 [StructLayout(LayoutKind.Auto)]

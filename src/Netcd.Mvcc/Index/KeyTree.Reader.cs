@@ -54,12 +54,12 @@ internal sealed partial class KeyTree
     public LongKeys LongKeys => _longKeys;
 
     /// <summary>Copies the leaf to which a key belongs.</summary>
-    public void CopyLeaf(ReadOnlySpan<byte> key, LeafSnapshot snapshot)
+    public void CopyLeaf(ReadOnlySpan<byte> key, LeafCopy copy)
     {
         var spinner = default(SpinWait);
         for (var i = 0; i < OptimisticTriesMax; i++)
         {
-            if (TryCopyLeafOnce(key, snapshot))
+            if (TryCopyLeafOnce(key, copy))
             {
                 return;
             }
@@ -69,15 +69,15 @@ internal sealed partial class KeyTree
 
         lock (Gate)
         {
-            Base.Invariant.Check(TryCopyLeafOnce(key, snapshot));
+            Base.Invariant.Check(TryCopyLeafOnce(key, copy));
         }
     }
 
     /// <summary>
     /// Copies the right neighbour of a copied leaf. False if the tree has changed its structure since then.
     /// </summary>
-    public bool TryCopyNext(LeafSnapshot snapshot, LeafSnapshot next) =>
-        TryCopyPage(snapshot.Page.Next, next, snapshot.StructureVersion);
+    public bool TryCopyNext(LeafCopy copy, LeafCopy next) =>
+        TryCopyPage(copy.Page.Next, next, copy.StructureVersion);
 
     private bool TryFindOnce(ReadOnlySpan<byte> key, out bool found, out KeyState state)
     {
@@ -151,15 +151,15 @@ internal sealed partial class KeyTree
         return true;
     }
 
-    private bool TryCopyLeafOnce(ReadOnlySpan<byte> key, LeafSnapshot snapshot)
+    private bool TryCopyLeafOnce(ReadOnlySpan<byte> key, LeafCopy copy)
     {
         var structure = Volatile.Read(ref _structureVersion);
         return (structure & 1) == 0
             && TryDescend(key, out var leafId)
-            && TryCopyPage(leafId, snapshot, structure);
+            && TryCopyPage(leafId, copy, structure);
     }
 
-    private bool TryCopyPage(int page, LeafSnapshot snapshot, int structure)
+    private bool TryCopyPage(int page, LeafCopy copy, int structure)
     {
         if (!_pages.TryGet(page, out var source))
         {
@@ -167,8 +167,8 @@ internal sealed partial class KeyTree
         }
 
         var version = Volatile.Read(ref _pages.Version(page));
-        source.Bytes.CopyTo(snapshot.Bytes);
-        snapshot.StructureVersion = structure;
+        source.Bytes.CopyTo(copy.Bytes);
+        copy.StructureVersion = structure;
         Volatile.ReadBarrier();
         return (version & 1) == 0
             && Volatile.Read(ref _pages.Version(page)) == version

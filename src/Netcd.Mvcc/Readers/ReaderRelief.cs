@@ -73,7 +73,7 @@ internal sealed class ReaderRelief(
         return false;
     }
 
-    // A snapshot may be what takes the space. Nothing is gained then from a list that began long after it.
+    // A database image may be what takes the space. Nothing is gained then from a list that began long after it.
     private bool KeepsMuch(ISlowReader reader) =>
         reader.View is { } view
         && (view.IsOfReplacedFile

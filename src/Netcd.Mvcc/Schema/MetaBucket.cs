@@ -113,11 +113,11 @@ public static class MetaBucket
         backend.Get(BucketId.Meta, ConfStateKey) is { } text ? ConfStateJson.Read(text) : null;
 
     /// <summary>Index of the last entry whose effects are in the file; zero if none is recorded.</summary>
-    internal static LogIndex ReadConsistentIndex(CommittedPages pages) => new(ReadNumber(pages, ConsistentIndexKey));
+    internal static LogIndex ReadConsistentIndex(BackendPages pages) => new(ReadNumber(pages, ConsistentIndexKey));
 
-    internal static Term ReadTerm(CommittedPages pages) => new(ReadNumber(pages, TermKey));
+    internal static Term ReadTerm(BackendPages pages) => new(ReadNumber(pages, TermKey));
 
-    private static ulong ReadNumber(CommittedPages pages, ReadOnlySpan<byte> key)
+    private static ulong ReadNumber(BackendPages pages, ReadOnlySpan<byte> key)
     {
         if (pages.Get(BucketId.Meta, key) is not { } bytes)
         {

@@ -232,9 +232,9 @@ public sealed class MvccStore : IWatchHistory
     /// Returns a complete backend file with the current state, for sending. If the quota is near and the pages that it
     /// keeps are needed, it is copied.
     /// </summary>
-    /// <param name="mayEnd">Whether the snapshot may fail if there is no room for a copy.</param>
-    public BackendSnapshot OpenSnapshot(bool mayEnd) =>
-        OfBackend(backend => backend.OpenSnapshot(_slowReaders, mayEnd));
+    /// <param name="mayEnd">Whether the image may fail if there is no room for a copy.</param>
+    public DatabaseImage OpenImage(bool mayEnd) =>
+        OfBackend(backend => backend.OpenImage(_slowReaders, mayEnd));
 
     /// <summary>Returns <see cref="Backend.Hash"/> of the backend in use.</summary>
     public uint HashBackend() => OfBackend(static backend => backend.Hash());

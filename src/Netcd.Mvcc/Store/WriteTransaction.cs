@@ -73,7 +73,7 @@ public sealed class WriteTransaction
         var length = StoredKeyValue.SizeOf(key.Length, value.Length, version, lease);
         var stored = state.Backend.AppendRevision(revision, tombstone: false, length);
         StoredKeyValue.Write(stored, key, value, version, lease);
-        state.Backend.PublishRevision();
+        state.Backend.CompleteRevision();
         _changes++;
         Watchers?.Append(revision, isTombstone: false, stored);
         UpdateLease(key, lease, outcome.Existed);
@@ -142,7 +142,7 @@ public sealed class WriteTransaction
         var stored = state.Backend.AppendRevision(
             revision, tombstone: true, StoredKeyValue.SizeOfTombstone(key.Length));
         StoredKeyValue.WriteTombstone(stored, key);
-        state.Backend.PublishRevision();
+        state.Backend.CompleteRevision();
         _changes++;
         Watchers?.Append(revision, isTombstone: true, stored);
         _lessor?.Detach(key);

@@ -37,7 +37,7 @@ internal sealed class RecentChanges
     /// </summary>
     public long SkippedThrough => Volatile.Read(ref _skippedThrough);
 
-    /// <summary>Applier: marks a change as missing, before its revision is published.</summary>
+    /// <summary>Applier: marks a change as missing, before its revision is announced.</summary>
     public void Skip(long main) => Volatile.Write(ref _skippedThrough, main);
 
     /// <summary>Applier: adds a change, or skips it if the queue is full.</summary>

@@ -8,9 +8,9 @@ namespace Netcd.Mvcc;
 /// the watchers, encodes each change once and sends it.
 /// </summary>
 /// <remarks>
-/// Three parties use this. The applier (<see cref="Append"/>, <see cref="Publish"/>, <see cref="Reset"/>) never waits,
-/// and copies only what a watcher may want. Any thread may post requests through streams. The notifier owns everything
-/// else.
+/// Three parties use this. The applier (<see cref="Append"/>, <see cref="NotifyUpTo"/>, <see cref="Reset"/>) never
+/// waits, and copies only what a watcher may want. Any thread may post requests through streams. The notifier owns
+/// everything else.
 /// </remarks>
 public sealed class WatchHub : IDisposable
 {
@@ -32,7 +32,7 @@ public sealed class WatchHub : IDisposable
     private int _isStopped;
 
     // Written by the applier: the main revision for which the notifier was woken, and that of the last appended change.
-    private long _published;
+    private long _announced;
     private long _appended;
     private ulong _raftTerm;
 
@@ -79,8 +79,8 @@ public sealed class WatchHub : IDisposable
 
     /// <summary>
     /// Applier: adds one change, in revision order, before it is visible in the store. The record is copied if anybody
-    /// may want it. Watchers are notified after the next <see cref="Publish"/> or, if the notifier is awake, once the
-    /// change is visible in the store.
+    /// may want it. Watchers are notified after the next <see cref="NotifyUpTo"/> or, if the notifier is awake, once
+    /// the change is visible in the store.
     /// </summary>
     /// <param name="revision">The record's revision.</param>
     /// <param name="isTombstone">Whether the key was deleted.</param>
@@ -105,12 +105,12 @@ public sealed class WatchHub : IDisposable
     /// Applier: notes that everything up to <paramref name="revision"/> is readable in the store. Called once per
     /// batch, before the answers to those writes are sent, and at startup with the restored revision.
     /// </summary>
-    public void Publish(long revision)
+    public void NotifyUpTo(long revision)
     {
-        Invariant.Check(revision >= _published);
+        Invariant.Check(revision >= _announced);
 
         // A full fence: either the notifier's next round finds this revision or the first watcher is seen here.
-        Interlocked.Exchange(ref _published, revision);
+        Interlocked.Exchange(ref _announced, revision);
         if (_notifier.WatcherCount > 0)
         {
             Wake();
@@ -138,7 +138,7 @@ public sealed class WatchHub : IDisposable
     public void Reset(long revision)
     {
         _changes.Skip(revision);
-        Publish(revision);
+        NotifyUpTo(revision);
     }
 
     /// <summary>Starts the notifier's thread.</summary>
@@ -257,13 +257,13 @@ public sealed class WatchHub : IDisposable
     }
 
     /// <summary>
-    /// The revision that clients may have seen, even in the middle of a batch that is not published yet. A watch that
-    /// begins now must not return it. The revision of a snapshot counts when it is published, because its changes were
+    /// The revision that clients may have seen, even in the middle of a batch that is not announced yet. A watch that
+    /// begins now must not return it. The revision of a snapshot counts when it is announced, because its changes were
     /// not appended.
     /// </summary>
     private long ReadableRevision()
     {
         var shown = Math.Min(_history.CurrentRevision, Volatile.Read(ref _appended));
-        return Math.Max(shown, Volatile.Read(ref _published));
+        return Math.Max(shown, Volatile.Read(ref _announced));
     }
 }

@@ -11,7 +11,7 @@ internal sealed partial class WatchNotifier
     private const string TooLongReason = "netcd: the events of one revision exceed the maximum message size";
     private const string CompactedReason = "etcdserver: mvcc: required revision has been compacted";
 
-    /// <summary>Carries out a request. Everything published must have been notified before.</summary>
+    /// <summary>Carries out a request. Everything announced must have been notified before.</summary>
     public void Execute(NotifierCommand command)
     {
         if (!command.Stream.IsClosed)

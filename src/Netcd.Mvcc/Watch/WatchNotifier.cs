@@ -36,7 +36,7 @@ internal sealed partial class WatchNotifier
     // Watchers whose next events are too long for a message.
     private readonly List<Watcher> _overtaxed = [];
 
-    // Main revision up to which synced watchers were notified of everything. Never above the published one.
+    // Main revision up to which synced watchers were notified of everything. Never above the announced one.
     private long _notified;
     private int _streamCount;
     private int _watcherCount;
@@ -78,23 +78,23 @@ internal sealed partial class WatchNotifier
     private TimeSpan Now => _time.GetElapsedTime(_origin);
 
     /// <summary>
-    /// Notifies synced watchers of everything up to a published revision. True if there was anything new.
+    /// Notifies synced watchers of everything up to an announced revision. True if there was anything new.
     /// </summary>
-    public bool Notify(long published)
+    public bool Notify(long announced)
     {
-        if (published == _notified)
+        if (announced == _notified)
         {
             return false;
         }
 
-        Invariant.Check(published > _notified);
+        Invariant.Check(announced > _notified);
         DemoteSkipped(_changes.SkippedThrough);
-        while (_changes.TryPeek(out var revision, out _, out _) && revision.Main <= published)
+        while (_changes.TryPeek(out var revision, out _, out _) && revision.Main <= announced)
         {
             NotifyRevision(revision.Main);
         }
 
-        Volatile.Write(ref _notified, published);
+        Volatile.Write(ref _notified, announced);
         return true;
     }
 

@@ -2,13 +2,13 @@ using System.Text;
 using Netcd.Base;
 using Netcd.Bbolt;
 using Netcd.Mvcc;
-using Netcd.Offline.Snapshots;
+using Netcd.Offline.Backups;
 
 namespace Netcd.Offline.Checking;
 
 /// <summary>
 /// Checks a whole database file: the meta pages, that every page is reached exactly once, the key order, and that each
-/// record in bucket <c>key</c> is a revision with a KeyValue. For a snapshot, it also checks the checksum at the end.
+/// record in bucket <c>key</c> is a revision with a KeyValue. For a backup, it also checks the checksum at the end.
 /// </summary>
 public static class DatabaseCheck
 {
@@ -29,7 +29,7 @@ public static class DatabaseCheck
             CheckRecords(transaction, buckets, problems);
 
             // Any damage changes the checksum, so report a mismatch only if nothing else was found.
-            if (problems.Count == 0 && SnapshotChecksum.FindMismatch(tools.Disk, path) is { } mismatch)
+            if (problems.Count == 0 && BackupChecksum.FindMismatch(tools.Disk, path) is { } mismatch)
             {
                 problems.Add(new DatabaseProblem(null, path, mismatch));
             }

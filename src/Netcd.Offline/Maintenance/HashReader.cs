@@ -11,7 +11,7 @@ namespace Netcd.Offline.Maintenance;
 public static class HashReader
 {
     /// <param name="tools">Gives access to the disk.</param>
-    /// <param name="path">A snapshot, or a database that no member uses.</param>
+    /// <param name="path">A backup, or a database that no member uses.</param>
     /// <param name="revision">The last revision to include; 0 for the newest.</param>
     /// <exception cref="OfflineException">
     /// The file is missing, damaged or in use, or the revision is compacted or does not exist yet.

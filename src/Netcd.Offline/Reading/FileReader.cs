@@ -39,7 +39,7 @@ public sealed class FileReader : IStoreReader
 
     /// <param name="tools">Receives progress reports.</param>
     /// <param name="path">
-    /// A data directory, a snapshot, which may be compressed with gzip, or a copy of a database file.
+    /// A data directory, a backup, which may be compressed with gzip, or a copy of a database file.
     /// </param>
     /// <param name="walDirectory">Directory of the log; null or empty if it is in the data directory.</param>
     /// <param name="withUncommitted">Whether to include entries that may not be committed.</param>

@@ -1,7 +1,7 @@
 using Netcd.Bbolt;
 using Netcd.Disk;
 using Netcd.Mvcc;
-using Netcd.Offline.Snapshots;
+using Netcd.Offline.Backups;
 
 namespace Netcd.Offline.Reading;
 
@@ -53,7 +53,7 @@ internal static class StoreFile
             throw InUse(path);
         }
 
-        if (SnapshotChecksum.FindMismatch(disk, path) is not null)
+        if (BackupChecksum.FindMismatch(disk, path) is not null)
         {
             throw new OfflineException(
                 $"{path} was changed after it was saved: it does not match the checksum at its end. "

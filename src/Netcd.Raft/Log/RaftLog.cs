@@ -9,12 +9,12 @@ namespace Netcd.Raft.Log;
 internal sealed class RaftLog
 {
     private readonly ILogStorage _storage;
-    private readonly RaftLogWriter _log;
+    private readonly RaftLogLines _log;
     private readonly ulong _applyingBytesMax;
     private ulong _applyingBytes;
     private bool _applyingPaused;
 
-    public RaftLog(ILogStorage storage, ulong applyingBytesMax, RaftLogWriter log)
+    public RaftLog(ILogStorage storage, ulong applyingBytesMax, RaftLogLines log)
     {
         _storage = storage;
         _log = log;

@@ -13,7 +13,7 @@ namespace Netcd.Raft.Log;
 ///  unstable       7 8 9        offset 7, entries of a newer term
 /// </code>
 /// </remarks>
-internal sealed class UnstableLog(LogIndex offset, RaftLogWriter log)
+internal sealed class UnstableLog(LogIndex offset, RaftLogLines log)
 {
     private const int DroppedBytesMax = 64 << 10;
 

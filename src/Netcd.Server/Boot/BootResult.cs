@@ -53,6 +53,6 @@ internal sealed record BootResult(
             },
             Storage,
             new Prng(seed),
-            options.Log is { } log ? new RaftLogAdapter(log) : null);
+            options.Log is { } log ? new RaftLoggerAdapter(log) : null);
     }
 }

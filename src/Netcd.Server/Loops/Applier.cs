@@ -187,7 +187,7 @@ internal sealed class Applier : IDisposable
         var data = _events.SnapshotData(_parts.Cluster.View);
         while (_snapshotRequests.TryDequeue(out var request))
         {
-            var database = _parts.Store.OpenSnapshot(mayEnd: false);
+            var database = _parts.Store.OpenImage(mayEnd: false);
             Invariant.Check(
                 database.ConsistentIndex == _applied, $"snapshot of {database.ConsistentIndex}, applied {_applied}");
             _member.SendSnapshot(
@@ -289,7 +289,7 @@ internal sealed class Applier : IDisposable
         // In this order: the store shows the writes, then reads may rely on them, then watchers and proposers hear.
         _member.Applied(_appliedTerm);
         AdvanceWaiters();
-        _member.Watchers.Publish(_parts.Store.CurrentRevision);
+        _member.Watchers.NotifyUpTo(_parts.Store.CurrentRevision);
         Flush();
         _member.BatchApplied(id, SourceIfDue());
     }

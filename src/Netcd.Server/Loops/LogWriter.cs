@@ -21,7 +21,7 @@ internal sealed class LogWriter(
     Histogram syncSeconds,
     IMemberLog? lines = null)
 {
-    // If a batch has more bytes than this, it is committed before more is added. This limits the write buffer.
+    // If a batch has more bytes than this, it is written before more is added. This limits the write buffer.
     private const long BatchBytesMax = 8 * 1024 * 1024;
 
     // The log zeroes blocks ahead of the writer, and is notified after this many bytes.
@@ -60,7 +60,7 @@ internal sealed class LogWriter(
     }
 
     /// <summary>Writes what may be written lazily: a commit index that nothing followed.</summary>
-    internal void Flush() => log.Commit();
+    internal void Flush() => log.Persist();
 
     // A new commit index alone stays in the buffer. It is written with the next entries, or when the log is flushed.
     private void WriteBatch()
@@ -78,7 +78,7 @@ internal sealed class LogWriter(
         }
         else
         {
-            log.Commit();
+            log.Persist();
         }
 
         var took = time.GetElapsedTime(began);

@@ -486,11 +486,11 @@ internal sealed class RaftLoop : IDisposable
             ? request.Change.Change
             : request.Change.Change with { MemberId = MemberId.None };
         var configuration = _node.ApplyConfChange(change);
-        PublishSoleLeader();
+        UpdateSoleLeader();
         _host.ConfChangeInForce(configuration, _node.IsOvertaken(request.Index));
     }
 
-    private void PublishSoleLeader() =>
+    private void UpdateSoleLeader() =>
         _status.SoleLeaderTerm = _node.Role == RaftRole.Leader && IsOnlyVoter() ? _node.Term : Term.Zero;
 
     private bool ProcessReady()
@@ -585,7 +585,7 @@ internal sealed class RaftLoop : IDisposable
     private void LeaderChanged(in SoftState state)
     {
         var before = _status.Leader;
-        PublishSoleLeader();
+        UpdateSoleLeader();
         _status.Leader = state.Leader;
         _host.LeaderChanged(before, state.Leader, isLeader: state.Role == RaftRole.Leader, _node.Term);
         if (state.Leader != before && !state.Leader.IsNone)

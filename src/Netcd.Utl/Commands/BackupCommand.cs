@@ -1,5 +1,5 @@
 using Netcd.CommandLine;
-using Netcd.Offline.Backup;
+using Netcd.Offline.Backups;
 using Netcd.Offline.Terminal;
 
 namespace Netcd.Utl.Commands;
@@ -14,7 +14,7 @@ internal static class BackupCommand
             Description = "Prefer: `etcdctl snapshot save` instead.",
             Run = invocation => OfflineWork.RunAsync(
                 invocation,
-                tools => new DirectoryBackup(tools, new BackupOptions
+                tools => new DirectoryBackup(tools, new DirectoryBackupOptions
                 {
                     DataDirectory = invocation.Text("data-dir"),
                     WalDirectory = invocation.Text("wal-dir"),

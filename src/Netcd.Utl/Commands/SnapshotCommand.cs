@@ -1,5 +1,5 @@
 using Netcd.CommandLine;
-using Netcd.Offline.Snapshots;
+using Netcd.Offline.Backups;
 using Netcd.Offline.Terminal;
 using Netcd.Utl.Output;
 
@@ -34,7 +34,7 @@ internal static class SnapshotCommand
         Run = invocation =>
         {
             var format = OutputFormats.Of(invocation).ToString().ToLowerInvariant();
-            return SnapshotWork.StatusAsync(invocation, format);
+            return BackupWork.StatusAsync(invocation, format);
         },
     };
 
@@ -44,10 +44,10 @@ internal static class SnapshotCommand
             "restore <filename> --data-dir {output dir} [options]",
             "Restores an etcd member snapshot to an etcd directory")
         {
-            Run = SnapshotWork.RestoreAsync,
+            Run = BackupWork.RestoreAsync,
         };
         command.Flags.String("data-dir", "", "Path to the output data directory").IsRequired = true;
-        SnapshotWork.AddRestoreFlags(command.Flags, RestoreOptions.DefaultInitialMemoryMapSize);
+        BackupWork.AddRestoreFlags(command.Flags, RestoreOptions.DefaultInitialMemoryMapSize);
         return command;
     }
 }

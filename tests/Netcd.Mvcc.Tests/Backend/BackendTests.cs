@@ -93,7 +93,7 @@ public sealed class BackendTests
             opened.Put($"k{i}", new string('v', 500));
         }
 
-        using var snapshot = opened.Backend.OpenSnapshot();
+        using var snapshot = opened.Backend.OpenImage();
         var hash = opened.Hash();
         Assert.Equal(new LogIndex(100), snapshot.ConsistentIndex);
         for (var i = 0; i < 100; i++)

@@ -98,7 +98,7 @@ public sealed class SlowReadersTests
     public void A_list_is_not_copied_while_a_snapshot_holds_the_space()
     {
         using var opened = Open(new SimDisk(), valueBytes: 100_000);
-        using var snapshot = opened.Backend.OpenSnapshot();
+        using var snapshot = opened.Backend.OpenImage();
         Rewrite(opened, 100_000);
         Assert.True(SlowReaders.AreInTheWay(opened.Backend));
         var reader = Begin(opened);
@@ -123,7 +123,7 @@ public sealed class SlowReadersTests
 
         Commit(opened);
         var hash = opened.Hash();
-        using var snapshot = opened.Store.OpenSnapshot(mayEnd);
+        using var snapshot = opened.Store.OpenImage(mayEnd);
         var read = new byte[snapshot.LengthBytes];
         snapshot.Read(0, read.AsSpan(0, 12_345));
         Rewrite(opened, 100_000);

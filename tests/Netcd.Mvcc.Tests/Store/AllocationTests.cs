@@ -32,11 +32,11 @@ public sealed class AllocationTests
         for (var i = 2; i < 5000; i++)
         {
             buffer.Append(new Revision(i, 0), tombstone: false, 300).Fill((byte)i);
-            buffer.Publish();
+            buffer.Complete();
         }
 
         buffer.Append(new Revision(5000, 0), tombstone: true, 400_000).Fill(1);
-        buffer.Publish();
+        buffer.Complete();
         for (var i = 2; i < 5000; i++)
         {
             var index = buffer.IndexOf(new Revision(i, 0));

@@ -97,7 +97,7 @@ public sealed class ReplaceTests
 
     private static void Receive(TestStore leader, SimDisk disk)
     {
-        using var snapshot = leader.Backend.OpenSnapshot();
+        using var snapshot = leader.Backend.OpenImage();
         using var file = disk.Open(SnapshotPath, DiskOpenMode.Create);
         var buffer = new byte[snapshot.LengthBytes];
         Assert.Equal(buffer.Length, snapshot.Read(0, buffer));

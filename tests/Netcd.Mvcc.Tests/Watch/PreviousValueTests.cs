@@ -14,7 +14,7 @@ public sealed class PreviousValueTests : IDisposable
     {
         _hub = new WatchHub(_opened.Store, new WatchHubOptions(), new ManualTime());
         _opened.Store.Watchers = _hub;
-        _hub.Publish(_opened.Store.CurrentRevision);
+        _hub.NotifyUpTo(_opened.Store.CurrentRevision);
         _hub.OpenStream(_sink).Create(new WatchRequest { Key = TestStore.Bytes("a"), PrevKv = true });
         _hub.RunOnce();
         _sink.Take();
@@ -28,7 +28,7 @@ public sealed class PreviousValueTests : IDisposable
         _opened.Delete("a");
         Assert.Equal(StoreStatus.Ok, _opened.Compact(4));
         Assert.True(_opened.Store.RunCompactionSlice());
-        _hub.Publish(4);
+        _hub.NotifyUpTo(4);
         _hub.RunOnce();
         Assert.Equal([null, "1", "2"], _sink.Take().SelectMany(response => response.Events).Select(e => e.Previous));
     }

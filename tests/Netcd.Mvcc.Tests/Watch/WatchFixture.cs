@@ -14,7 +14,7 @@ internal sealed class WatchFixture : IDisposable
             (options ?? new WatchHubOptions()) with { ClusterId = 0xc1, MemberId = new MemberId(0x3e) },
             Time);
         Hub.RaftTerm = new Term(7);
-        Hub.Publish(History.CurrentRevision);
+        Hub.NotifyUpTo(History.CurrentRevision);
     }
 
     public FakeHistory History { get; } = new();
@@ -28,7 +28,7 @@ internal sealed class WatchFixture : IDisposable
     public void Write(params (string Key, string? Value)[] changes)
     {
         WriteUnpublished(changes);
-        Hub.Publish(History.CurrentRevision);
+        Hub.NotifyUpTo(History.CurrentRevision);
     }
 
     public void WriteUnpublished(params (string Key, string? Value)[] changes)

@@ -80,7 +80,7 @@ public sealed class WatchHubModelTests
 
         public void Finish()
         {
-            _fixture.Hub.Publish(_fixture.History.CurrentRevision);
+            _fixture.Hub.NotifyUpTo(_fixture.History.CurrentRevision);
             Pump();
             while (_streams.Any(s => s.Sink.HasRefused))
             {
@@ -133,7 +133,7 @@ public sealed class WatchHubModelTests
             var at = history.CurrentRevision - _random.Next(60);
             if (at > Math.Max(1, history.CompactRevision))
             {
-                _fixture.Hub.Publish(history.CurrentRevision);
+                _fixture.Hub.NotifyUpTo(history.CurrentRevision);
                 history.Compact(at);
                 _streams.ForEach(s => s.All.ForEach(w => w.Compacted = at));
             }

@@ -483,7 +483,7 @@ public sealed class WatchHubTests : IDisposable
         _fixture.WriteUnpublished(("a", "1"));
         Create("a");
         Run();
-        _fixture.Hub.Publish(_fixture.History.CurrentRevision);
+        _fixture.Hub.NotifyUpTo(_fixture.History.CurrentRevision);
 
         Assert.Equal([2L], Run().SelectMany(r => r.Events).Select(e => e.ModRevision));
     }
@@ -498,7 +498,7 @@ public sealed class WatchHubTests : IDisposable
         var created = Assert.Single(Run());
         Assert.True(created.Created);
         Assert.Equal(2, created.Revision);
-        _fixture.Hub.Publish(2);
+        _fixture.Hub.NotifyUpTo(2);
         Assert.Empty(Run());
     }
 

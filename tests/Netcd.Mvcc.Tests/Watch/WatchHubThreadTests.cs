@@ -16,7 +16,7 @@ public sealed class WatchHubThreadTests
     {
         var history = new SharedHistory();
         using var hub = new WatchHub(history, new WatchHubOptions(), new ManualTime());
-        hub.Publish(1);
+        hub.NotifyUpTo(1);
         hub.Start();
         var clients = Enumerable.Range(0, Clients).Select(i => new Client(hub, i)).ToArray();
         var applier = Task.Run(() =>
@@ -28,7 +28,7 @@ public sealed class WatchHubThreadTests
                 history.Show(main);
                 if (main % 3 == 0 || main == Revisions)
                 {
-                    hub.Publish(main);
+                    hub.NotifyUpTo(main);
                 }
             }
         });

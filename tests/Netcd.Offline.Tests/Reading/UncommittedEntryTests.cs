@@ -3,8 +3,8 @@ using Netcd.Base;
 using Netcd.Base.Records;
 using Netcd.Disk;
 using Netcd.Inspect.Reading;
+using Netcd.Offline.Backups;
 using Netcd.Offline.Reading;
-using Netcd.Offline.Snapshots;
 using Netcd.Offline.Tests.Support;
 using Netcd.Proto.EtcdServer;
 using Netcd.Server.Requests;
@@ -30,9 +30,9 @@ public sealed class UncommittedEntryTests : IDisposable
         string members, bool withUncommitted, int uncommitted, string keys)
     {
         var directory = _fixture.Path("restored");
-        await new SnapshotRestore(_fixture.Tools, new RestoreOptions
+        await new BackupRestore(_fixture.Tools, new RestoreOptions
         {
-            SnapshotPath = _fixture.KubeRegistry(),
+            BackupPath = _fixture.KubeRegistry(),
             Name = "a",
             DataDirectory = directory,
             InitialCluster = members,
@@ -59,7 +59,7 @@ public sealed class UncommittedEntryTests : IDisposable
         var entries = keys.Select((key, position) => new Entry(
             new Term(2), new LogIndex(start.Index.Value + (ulong)position + 1), EntryType.Normal, Put(key))).ToArray();
         log.Append(new HardState(new Term(2), MemberId.None, entries[0].Index), entries);
-        log.Commit();
+        log.Persist();
     }
 
     private static byte[] Put(string key) => InternalRequestEncoder.Encode(

@@ -43,7 +43,7 @@ public sealed class SnapshotTransferTests : IDisposable
         await using var b = await TestPeer.StartAsync(2);
         a.Add(b);
         var expected = new byte[Length()];
-        using (var snapshot = _backend.OpenSnapshot())
+        using (var snapshot = _backend.OpenImage())
         {
             snapshot.Read(0, expected);
         }
@@ -214,11 +214,11 @@ public sealed class SnapshotTransferTests : IDisposable
     private static ValueTask<(MemberId Id, SnapshotDelivery Status)> NextReportAsync(TestPeer peer) =>
         peer.Host.SnapshotReports.Reader.ReadAsync(TestTimeout.Token());
 
-    private OutgoingSnapshot Snapshot(ulong to, ulong term = 2) => new(Message(to, term), _backend.OpenSnapshot());
+    private OutgoingSnapshot Snapshot(ulong to, ulong term = 2) => new(Message(to, term), _backend.OpenImage());
 
     private long Length()
     {
-        using var snapshot = _backend.OpenSnapshot();
+        using var snapshot = _backend.OpenImage();
         return snapshot.LengthBytes;
     }
 }

@@ -140,7 +140,7 @@ public sealed class LogRetentionTests : IDisposable
             if (ready.Append is { } append)
             {
                 _log.Append(append.HardState ?? default, append.Entries.Span);
-                _log.Commit();
+                _log.Persist();
                 _storage.Append(append.Entries);
                 _node.AppendCompleted(append.Id);
             }

@@ -18,13 +18,13 @@ internal static class SnapshotRestoreCommand
             Run = RunAsync,
         };
         command.Flags.String("data-dir", "", "Path to the data directory");
-        SnapshotWork.AddRestoreFlags(command.Flags, memoryMapSize: 0);
+        BackupWork.AddRestoreFlags(command.Flags, memoryMapSize: 0);
         return command;
     }
 
     private static Task RunAsync(Invocation invocation)
     {
         invocation.Console.WriteErrorLine("Deprecated: Use `etcdutl snapshot restore` instead.\n");
-        return SnapshotWork.RestoreAsync(invocation);
+        return BackupWork.RestoreAsync(invocation);
     }
 }

@@ -39,7 +39,7 @@ internal static class SnapshotSaveCommand
                 var client = await session.ConnectAsync(
                     session.Endpoints[0], "client", ExitCodes.Interrupted);
 
-                // A device or a pipe, e.g. standard output, must receive only the snapshot.
+                // A device or a pipe, e.g. standard output, must receive only the backup.
                 var isStream = SpecialFile.Is(path);
                 await SaveAsync(invocation, session, client, path, isStream);
                 if (isStream)
@@ -68,8 +68,8 @@ internal static class SnapshotSaveCommand
         try
         {
             await (isStream
-                ? new SnapshotStream(path).RunAsync(client, limit.Token)
-                : new SnapshotDownload(session.Console, RealDisk.Instance, session.Endpoints[0], path)
+                ? new BackupStream(path).RunAsync(client, limit.Token)
+                : new BackupDownload(session.Console, RealDisk.Instance, session.Endpoints[0], path)
                     .RunAsync(client, limit.Token));
         }
         catch (OperationCanceledException) when (signals.IsSignalled)

@@ -23,6 +23,6 @@ internal static class SnapshotStatusCommand
     private static Task RunAsync(Invocation invocation)
     {
         invocation.Console.WriteErrorLine("Deprecated: Use `etcdutl snapshot status` instead.\n");
-        return SnapshotWork.StatusAsync(invocation, invocation.Text(GlobalFlags.WriteOut));
+        return BackupWork.StatusAsync(invocation, invocation.Text(GlobalFlags.WriteOut));
     }
 }

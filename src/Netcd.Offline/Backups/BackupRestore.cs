@@ -1,0 +1,233 @@
+using Netcd.Base;
+using Netcd.Base.GoSyntax;
+using Netcd.Base.Records;
+using Netcd.Disk;
+using Netcd.Server;
+using Netcd.Server.Boot;
+using Netcd.Server.Membership;
+using Netcd.Wal;
+using Netcd.Wal.Snapshots;
+
+namespace Netcd.Offline.Backups;
+
+/// <summary>
+/// Creates the data directory for a member of a new cluster from a backup. Source: Restore of etcd's
+/// etcdutl/snapshot/v3_snapshot.go.
+/// </summary>
+/// <remarks>
+/// All files are created in <c>member.restoring</c>, which is renamed to <c>member</c> when they are complete and
+/// synced. A member can therefore never start on incomplete files. After a failure, the empty directory stays and
+/// prevents a start, because a script that ignores the failure would otherwise get a healthy member without any data.
+/// </remarks>
+public sealed class BackupRestore(OfflineTools tools, RestoreOptions options)
+{
+    private static readonly Term FirstTerm = new(1);
+
+    private readonly IDisk _disk = tools.Disk;
+    private readonly string _root = Full(options.DataDirectory);
+
+    private string Stage => $"{_root}/{UnfinishedRestore.DirectoryName}";
+
+    // A log directory inside the member's directory is created together with the other files. Unit files often name
+    // this default location explicitly.
+    private string WalDirectory
+    {
+        get
+        {
+            var member = _root + "/member";
+            var own = options.WalDirectory is { Length: > 0 } given ? Full(given) : member + "/wal";
+            return own.StartsWith(member + "/", StringComparison.Ordinal) ? Stage + own[member.Length..] : own;
+        }
+    }
+
+    private string ShownWalDirectory => options.WalDirectory is { Length: > 0 } own
+        ? own
+        : GoPath.Join(options.DataDirectory, "member/wal");
+
+    /// <summary>Checks the options, then creates the directory.</summary>
+    /// <exception cref="OfflineException">
+    /// The restore was refused or failed; the message is etcd's if etcd has one.
+    /// </exception>
+    /// <exception cref="IOException">The disk failed or is full.</exception>
+    public async Task RunAsync(CancellationToken cancellation)
+    {
+        var formation = await FormAsync(cancellation);
+        CheckDirectories();
+        var fields = Fields();
+        tools.Info("restoring snapshot", fields);
+        var existed = _disk.DirectoryExists(_root);
+        var walExisted = options.WalDirectory is not { Length: > 0 } || _disk.DirectoryExists(WalDirectory);
+        try
+        {
+            _disk.CreateDirectory(Stage + "/snap");
+            await new BackupCopier(tools).CopyAsync(
+                options.BackupPath, Stage + "/snap/db", options.SkipHashCheck, cancellation);
+            cancellation.ThrowIfCancellationRequested();
+            new RestoredDatabase(tools, Stage + "/snap/db").Rewrite(formation, options);
+            WriteLog(formation);
+            MoveIntoPlace(existed);
+        }
+        catch
+        {
+            CleanUp(existed, walExisted);
+            throw;
+        }
+
+        tools.Info("restored snapshot", fields);
+    }
+
+    private static string Full(string path) => Path.TrimEndingDirectorySeparator(Path.GetFullPath(path));
+
+    private async Task<ClusterFormation> FormAsync(CancellationToken cancellation)
+    {
+        try
+        {
+            var advertised = EtcdUrl.ParseList(options.InitialAdvertisePeerUrls);
+            var member = new MemberOptions
+            {
+                Name = options.Name,
+                DataDirectory = _root,
+                Disk = _disk,
+                InitialCluster = InitialCluster.Parse(options.InitialCluster),
+                InitialClusterToken = options.InitialClusterToken,
+                AdvertisePeerUrls = [.. advertised.Select(url => url.Text)],
+                Log = tools.Log,
+            };
+            var comparer = new PeerUrlComparer(System.Net.Dns.GetHostAddressesAsync, member.Time, tools.Log);
+            await new InitialClusterCheck(member, comparer).CheckNewAsync(cancellation);
+            return ClusterFormation.OfNew(options.Name, member.InitialCluster, options.InitialClusterToken);
+        }
+        catch (Exception refused) when (refused is FlagValueException or MemberStartException)
+        {
+            throw new OfflineException(refused.Message, refused);
+        }
+    }
+
+    private void CheckDirectories()
+    {
+        if (_disk.FileExists(_root) || (_disk.DirectoryExists(_root) && !IsFree()))
+        {
+            throw new OfflineException($"data-dir \"{options.DataDirectory}\" not empty or could not be read");
+        }
+
+        if (options.WalDirectory is { Length: > 0 } own
+            && (_disk.DirectoryExists(WalDirectory) || _disk.FileExists(WalDirectory)))
+        {
+            throw new OfflineException($"wal-dir \"{own}\" exists");
+        }
+
+        // The log is created under another name and then renamed, which would replace the data.
+        var snapshots = Stage + "/snap";
+        if (WalDirectory == snapshots || $"{WalDirectory}/".StartsWith(snapshots + "/db/", StringComparison.Ordinal))
+        {
+            throw new OfflineException(
+                $"expected \"{options.WalDirectory}\" to be empty: it is reserved for the database");
+        }
+
+        if ((_root + "/").StartsWith(WalDirectory + "/", StringComparison.Ordinal))
+        {
+            throw new OfflineException(
+                $"wal-dir \"{options.WalDirectory}\" contains data-dir \"{options.DataDirectory}\": "
+                + "the log needs a directory of its own");
+        }
+    }
+
+    // Whether the directory is empty, or contains only what a failed restore left.
+    private bool IsFree() => _disk.List(_root) switch
+    {
+        [] => true,
+        [UnfinishedRestore.DirectoryName] => _disk.DirectoryExists(Stage) && _disk.List(Stage).Count == 0,
+        _ => false,
+    };
+
+    private KeyValuePair<string, object?>[] Fields() =>
+    [
+        new("path", options.BackupPath),
+        new("wal-dir", ShownWalDirectory),
+        new("data-dir", options.DataDirectory),
+        new("snap-dir", GoPath.Join(options.DataDirectory, "member/snap")),
+        new("initial-memory-map-size", options.InitialMemoryMapSize),
+    ];
+
+    // Writes the members as the first, committed entries of the log, and a snapshot of them. The member then starts
+    // like one that has already applied these entries.
+    private void WriteLog(ClusterFormation formation)
+    {
+        var metadata = new WalMetadata(formation.Self, formation.ClusterId).Encode();
+        var entries = FirstEntries.Of(formation.Members);
+        var commit = new LogIndex((ulong)entries.Length);
+        var state = new HardState(FirstTerm, formation.Members[0].Id, commit);
+        var confState = new ConfState { Voters = [.. formation.Members.Select(member => member.Id)] };
+        new SnapshotDirectory(_disk, Stage + "/snap").Save(
+            new Snapshot(new SnapshotMetadata(commit, FirstTerm, confState), Members(formation)));
+        _disk.CreateDirectory(Path.GetDirectoryName(WalDirectory) ?? "/");
+        using var log = WriteAheadLog.Create(_disk, WalDirectory, metadata, state, entries);
+        log.SaveSnapshot(new WalSnapshot(commit, FirstTerm, confState));
+    }
+
+    // The members have no names yet. Each member publishes its own when it starts, and only then counts as started.
+    private static byte[] Members(ClusterFormation formation)
+    {
+        var view = new MembershipView();
+        foreach (var member in formation.Members)
+        {
+            view.Set(member with { Name = string.Empty });
+        }
+
+        return V2Tree.Write(view);
+    }
+
+    private void MoveIntoPlace(bool existed)
+    {
+        _disk.SyncDirectory(Stage + "/snap");
+        _disk.SyncDirectory(Stage);
+        _disk.Rename(Stage, _root + "/member");
+        _disk.SyncDirectory(_root);
+        if (!existed)
+        {
+            _disk.SyncDirectory(Path.GetDirectoryName(_root) ?? "/");
+        }
+    }
+
+    // Errors during cleanup are only logged, because the first error is the one to report.
+    private void CleanUp(bool existed, bool walExisted)
+    {
+        try
+        {
+            if (!walExisted)
+            {
+                Delete(WalDirectory);
+                Delete(WalDirectory + ".tmp");
+            }
+
+            if (_disk.DirectoryExists(Stage))
+            {
+                foreach (var name in _disk.List(Stage))
+                {
+                    Delete($"{Stage}/{name}");
+                }
+            }
+            else if (!existed && _disk.DirectoryExists(_root))
+            {
+                // The files were complete, but may not be synced.
+                _disk.DeleteDirectory(_root);
+                _disk.CreateDirectory(Stage);
+            }
+        }
+        catch (Exception problem) when (problem is IOException or UnauthorizedAccessException)
+        {
+            tools.Warn(
+                "failed to remove the partly restored data",
+                new KeyValuePair<string, object?>("path", Stage),
+                new KeyValuePair<string, object?>("error", problem.Message));
+        }
+    }
+
+    private void Delete(string directory)
+    {
+        if (_disk.DirectoryExists(directory))
+        {
+            _disk.DeleteDirectory(directory);
+        }
+    }
+}

@@ -1,0 +1,102 @@
+using Netcd.Base;
+using Netcd.Base.Protobuf;
+using Netcd.Base.Records;
+using Netcd.Server.Apply;
+
+namespace Netcd.Offline.Backups;
+
+/// <summary>
+/// Replaces entries that belong to the old cluster with empty ones, and keeps their indexes and terms. Source:
+/// translateWAL of etcd 3.5's etcdutl/etcdutl/backup_command.go.
+/// </summary>
+internal sealed class EntryTranslation(OfflineTools tools, bool withV3)
+{
+    // Fields of InternalRaftRequest.
+    private const int V2Field = 2;
+    private const int HeaderField = 100;
+    private const int MemberAttributesField = 1301;
+
+    /// <exception cref="CorruptionException">An entry is neither a version 2 nor a version 3 request.</exception>
+    internal Entry[] Translate(IReadOnlyList<Entry> entries)
+    {
+        var translated = new Entry[entries.Count];
+        for (var i = 0; i < translated.Length; i++)
+        {
+            translated[i] = Ignored(entries[i]) is { } message ? Emptied(entries[i], message) : entries[i];
+        }
+
+        return translated;
+    }
+
+    private Entry Emptied(in Entry entry, string message)
+    {
+        tools.Info(message);
+        return new Entry(entry.Term, entry.Index, EntryType.Normal, ReadOnlyMemory<byte>.Empty);
+    }
+
+    private string? Ignored(in Entry entry)
+    {
+        if (entry.Type == EntryType.ConfChange)
+        {
+            return "ignoring EntryConfChange raft entry";
+        }
+
+        try
+        {
+            return IgnoredRequest(entry.Data.Span);
+        }
+        catch (ProtoException)
+        {
+            // Old releases store a version 2 request as the whole entry. Neither kind of request can be parsed as the
+            // other.
+        }
+
+        try
+        {
+            return IsMemberAttributes(entry.Data.Span) ? "ignoring member attribute update on" : null;
+        }
+        catch (ProtoException malformed)
+        {
+            throw new CorruptionException($"entry {entry.Index}", malformed.Message, malformed);
+        }
+    }
+
+    private string? IgnoredRequest(ReadOnlySpan<byte> request)
+    {
+        var hasHeader = false;
+        string? ignored = null;
+        var reader = new ProtoReader(request);
+        while (reader.TryReadTag(out var field, out var wireType))
+        {
+            switch (field)
+            {
+                case V2Field:
+                    if (IsMemberAttributes(reader.ReadBytes(wireType)))
+                    {
+                        ignored ??= "ignoring member attribute update on";
+                    }
+
+                    break;
+                case MemberAttributesField:
+                    reader.ReadBytes(wireType);
+                    ignored ??= "ignoring cluster_member_attr_set";
+                    break;
+                case HeaderField:
+                    reader.ReadBytes(wireType);
+                    hasHeader = true;
+                    break;
+                case 1:
+                    reader.ReadUInt64(wireType);
+                    break;
+                default:
+                    reader.Skip(wireType);
+                    break;
+            }
+        }
+
+        return ignored ?? (hasHeader && !withV3 ? "ignoring v3 raft entry" : null);
+    }
+
+    private static bool IsMemberAttributes(ReadOnlySpan<byte> request) =>
+        V2Request.Parse(request).IsOfAttributes(out _);
+}
