@@ -1,7 +1,7 @@
 using Netcd.Grpc.Server.Accepting;
 using Netcd.TestKit;
 
-namespace Netcd.Grpc.Server.Tests.Entry;
+namespace Netcd.Grpc.Server.Tests.Accepting;
 
 public sealed class PatienceTests
 {

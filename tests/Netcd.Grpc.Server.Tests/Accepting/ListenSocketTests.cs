@@ -3,7 +3,7 @@ using System.Net.Sockets;
 using System.Text;
 using Netcd.Grpc.Server.Accepting;
 
-namespace Netcd.Grpc.Server.Tests.Entry;
+namespace Netcd.Grpc.Server.Tests.Accepting;
 
 public sealed class ListenSocketTests
 {
