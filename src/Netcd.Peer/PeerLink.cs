@@ -10,8 +10,8 @@ using Netcd.Server.Peers;
 namespace Netcd.Peer;
 
 /// <summary>
-/// The connection to one other member. A peer has two streams in each direction, a pipeline and snapshots; a remote
-/// only has the pipeline. Thread safe.
+/// The connection to one other member. A peer has two streams in each direction, pipelines and snapshots; a remote
+/// only has the pipelines. Thread safe.
 /// </summary>
 internal sealed class PeerLink : IAsyncDisposable
 {
@@ -22,10 +22,17 @@ internal sealed class PeerLink : IAsyncDisposable
     private readonly OutgoingStream?[] _outgoing = new OutgoingStream?[2];
     private readonly IncomingStream[] _incoming;
     private readonly MessagePipeline _pipeline;
+
+    // For proposals and reads. A member that wakes up fills the other pipeline with answers to old heartbeats.
+    private readonly MessagePipeline _requests;
     private readonly SnapshotSender _snapshots;
     private long _activeSince;
     private bool _wasEstablished;
     private bool _isStopped;
+
+    // When the last link heartbeat was sent, and until when a late one has an effect. Written by the clock.
+    private long _beatAt;
+    private long _doubtUntil = long.MinValue;
 
     public PeerLink(MemberId id, IReadOnlyList<string> urls, bool isRemote, PeerContext context)
     {
@@ -34,9 +41,11 @@ internal sealed class PeerLink : IAsyncDisposable
         IsRemote = isRemote;
         Urls = new PeerUrlPicker(urls);
         _context = context;
+        _beatAt = context.Time.GetTimestamp();
         Sent = context.Metrics.SentBytes.With(Name);
         Received = context.Metrics.ReceivedBytes.With(Name);
         _pipeline = new MessagePipeline(this, context);
+        _requests = new MessagePipeline(this, context);
         _snapshots = new SnapshotSender(this, context);
         _incoming = isRemote
             ? []
@@ -69,6 +78,13 @@ internal sealed class PeerLink : IAsyncDisposable
 
     private string LocalName => _context.Gate.Host?.Id.ToString() ?? "";
 
+    // A peer closes streams that stay silent, and gives up dials that get no answer. A process that was suspended
+    // learns of that only after it has written to them. A second later, it has only live streams again.
+    private bool MayHaveDeadStreams => IsBeatOverdue || _context.Time.GetTimestamp() < Volatile.Read(ref _doubtUntil);
+
+    private bool IsBeatOverdue =>
+        _context.Time.GetElapsedTime(Volatile.Read(ref _beatAt)) > 2 * PeerLimits.LinkHeartbeatInterval;
+
     public void Start()
     {
         foreach (var stream in _incoming)
@@ -91,6 +107,13 @@ internal sealed class PeerLink : IAsyncDisposable
 
     private bool TryAdd(Message message)
     {
+        // Clients wait for these two. Raft never repeats a proposal, and a read only after half a second.
+        if (message.Type is MessageType.Prop or MessageType.ReadIndex
+            && (Outgoing(StreamKind.Message) is null || MayHaveDeadStreams) && _requests.TryAdd(message))
+        {
+            return true;
+        }
+
         var isAppend = message.Type == MessageType.App;
         if (isAppend && Outgoing(StreamKind.MsgApp) is { } appends)
         {
@@ -155,6 +178,14 @@ internal sealed class PeerLink : IAsyncDisposable
     /// <summary>Sends link heartbeats, which are due or late.</summary>
     public void Beat(bool isLate)
     {
+        // In this order, so that MayHaveDeadStreams stays true in between.
+        var now = _context.Time.GetTimestamp();
+        if (IsBeatOverdue)
+        {
+            Volatile.Write(ref _doubtUntil, now + _context.Time.TimestampFrequency);
+        }
+
+        Volatile.Write(ref _beatAt, now);
         Outgoing(StreamKind.Message)?.Beat(isLate);
         Outgoing(StreamKind.MsgApp)?.Beat(isLate);
     }
@@ -243,6 +274,7 @@ internal sealed class PeerLink : IAsyncDisposable
         Outgoing(StreamKind.MsgApp)?.Close();
         await Task.WhenAll(_incoming.Select(stream => stream.DisposeAsync().AsTask()));
         await _pipeline.DisposeAsync();
+        await _requests.DisposeAsync();
         await _snapshots.DisposeAsync();
     }
 

@@ -14,10 +14,12 @@ internal sealed class PeerHttp : IDisposable
     private readonly HttpMessageInvoker _plain;
     private readonly HttpMessageInvoker _tls;
 
-    public PeerHttp(PeerConnector connector)
+    /// <param name="connector">Opens the connections.</param>
+    /// <param name="lifetime">The age at which a connection is no longer reused; null for no limit.</param>
+    public PeerHttp(PeerConnector connector, TimeSpan? lifetime = null)
     {
-        _plain = new HttpMessageInvoker(Handler(connector));
-        _tls = new HttpMessageInvoker(Handler(connector));
+        _plain = new HttpMessageInvoker(Handler(connector, lifetime));
+        _tls = new HttpMessageInvoker(Handler(connector, lifetime));
     }
 
     public static HttpRequestMessage Request(HttpMethod method, PeerUrl url, string path)
@@ -74,13 +76,14 @@ internal sealed class PeerHttp : IDisposable
         _tls.Dispose();
     }
 
-    private static SocketsHttpHandler Handler(PeerConnector connector) => new()
+    private static SocketsHttpHandler Handler(PeerConnector connector, TimeSpan? lifetime) => new()
     {
         AllowAutoRedirect = false,
         UseProxy = false,
         UseCookies = false,
         ActivityHeadersPropagator = null,
         PooledConnectionIdleTimeout = PeerLimits.IdleConnectionTimeout,
+        PooledConnectionLifetime = lifetime ?? Timeout.InfiniteTimeSpan,
         MaxResponseHeadersLength = PeerLimits.ResponseHeadBytesMax / 1024,
         ConnectTimeout = Timeout.InfiniteTimeSpan,
         ConnectCallback = async (context, cancellation) =>

@@ -5,13 +5,14 @@ using Netcd.Raft.Messages;
 namespace Netcd.Peer.Pipeline;
 
 /// <summary>
-/// Sends messages as single requests (rafthttp's pipeline), for a peer that has not opened its streams yet, and for
-/// remotes. Thread safe.
+/// Sends messages as single requests (rafthttp's pipeline), for a peer that has not opened its streams yet or may have
+/// closed them, and for remotes. Thread safe.
 /// </summary>
 internal sealed class MessagePipeline : IAsyncDisposable
 {
     private readonly PeerLink _peer;
     private readonly PeerContext _context;
+    private readonly PeerHttp _http;
     private readonly CancellationTokenSource _stop = new();
     private readonly Channel<Message> _queue = Channel.CreateBounded<Message>(PeerLimits.PipelineMessagesMax);
     private readonly Task[] _workers;
@@ -20,6 +21,10 @@ internal sealed class MessagePipeline : IAsyncDisposable
     {
         _peer = peer;
         _context = context;
+
+        // A timer closes idle connections, and comes too late in a process that was suspended. Their age is checked
+        // before each use, so no message goes into a connection that the peer has closed.
+        _http = new PeerHttp(context.Connector, lifetime: PeerLimits.IdleConnectionTimeout);
         _workers = [.. Enumerable.Range(0, PeerLimits.PipelineConnections).Select(_ => Task.Run(RunAsync))];
     }
 
@@ -31,6 +36,7 @@ internal sealed class MessagePipeline : IAsyncDisposable
         await _stop.CancelAsync();
         _queue.Writer.TryComplete();
         await Task.WhenAll(_workers);
+        _http.Dispose();
         _stop.Dispose();
     }
 
@@ -75,7 +81,7 @@ internal sealed class MessagePipeline : IAsyncDisposable
 
             // Not null: nothing is sent before the start.
             PeerHeaders.AddTo(request, _context.Gate.Host!);
-            using var response = await _context.Http.SendAsync(request, either.Token);
+            using var response = await _http.SendAsync(request, either.Token);
             var text = await PeerAnswers.ReadTextAsync(response, either.Token);
             if ((int)response.StatusCode == 204)
             {

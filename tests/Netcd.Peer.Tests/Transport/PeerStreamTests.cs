@@ -83,6 +83,60 @@ public sealed class PeerStreamTests
         Assert.Equal(connectedSince, a.Transport.ActiveSince(b.Host.Id));
     }
 
+    [Theory]
+    [InlineData(MessageType.Prop)]
+    [InlineData(MessageType.ReadIndex)]
+    public async Task A_member_that_was_suspended_sends_no_request_into_a_stream_that_its_peer_gave_up(MessageType type)
+    {
+        var time = new ManualTime();
+        await using var a = await TestPeer.StartAsync(1, options: new PeerOptions { Time = time });
+        await using var b = await TestPeer.StartAsync(2);
+        a.Add(b);
+        using var abandoned = await OpenStreamAsync(a, "message", from: 2);
+        await Eventually.TrueAsync(() =>
+        {
+            time.Advance(PeerLimits.LinkHeartbeatInterval);
+            return abandoned.Available > 0;
+        });
+
+        // The client's request may be handled before or after the timers that are due.
+        time.Suspend(TimeSpan.FromSeconds(10));
+        Send("before the timers"u8);
+        Assert.Equal(type, (await b.Host.NextAsync()).Type);
+        time.Advance(TimeSpan.Zero);
+        a.Transport.FindPeer(b.Host.Id)?.Beat(isLate: false); // A real timer that was late fires again at once.
+        Send("after the timers"u8);
+        Assert.Equal(type, (await b.Host.NextAsync()).Type);
+
+        time.Advance(PeerLimits.LinkHeartbeatInterval);
+        Send("on the stream again\r\n\r\n"u8);
+        Assert.Contains("on the stream again", await ReadHeadAsync(abandoned.GetStream()), StringComparison.Ordinal);
+
+        void Send(ReadOnlySpan<byte> data)
+        {
+            Entry[] entries = [new(Term.Zero, LogIndex.Zero, EntryType.Normal, data.ToArray())];
+            a.Transport.Send([new Message { Type = type, From = a.Host.Id, To = b.Host.Id, Entries = entries }]);
+        }
+    }
+
+    [Fact]
+    public async Task Without_streams_other_messages_do_not_crowd_out_a_proposal()
+    {
+        await using var a = await TestPeer.StartAsync(1);
+        await using var b = await TestPeer.StartAsync(2);
+        a.Transport.AddRemote(b.Host.Id, b.Host.AdvertisedPeerUrls);
+        var proposal = App(1, 2, 1, 10) with { Type = MessageType.Prop };
+        a.Transport.Send([.. Enumerable.Repeat(Heartbeat(1, 2, 1), 10 * PeerLimits.PipelineMessagesMax), proposal]);
+
+        var message = await b.Host.NextAsync();
+        while (message.Type == MessageType.Heartbeat)
+        {
+            message = await b.Host.NextAsync();
+        }
+
+        Assert.Equal(MessageType.Prop, message.Type);
+    }
+
     [Fact]
     public async Task A_stream_is_dialed_again_whatever_ended_it()
     {
