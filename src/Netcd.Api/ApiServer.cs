@@ -40,7 +40,7 @@ public sealed class ApiServer : IDisposable
         ICallObserver? observer = null)
     {
         _api = new ApiContext(member, options, new ApiMetrics(metrics), time, logger) { Observer = observer };
-        member.OnBatchAnswered(AnswerBatch.Flush);
+        member.OnBatchAnswered(AnswerBatch.FlushHere);
         member.JudgePromotionsBy((token, cancellation) => _api.Callers.JudgeRootAsync(token, time, cancellation));
         Methods = new MethodTable(All(_api));
         ServerMetrics.Add(_api);

@@ -6,6 +6,9 @@ namespace Netcd.Grpc;
 /// </summary>
 public sealed class CompletionBatch
 {
+    // With more connections, waking another thread pays off, and the loop has other work.
+    private const int FlushedHereMax = 4;
+
     private readonly HashSet<ICallOwner> _owners = new(ReferenceEqualityComparer.Instance);
 
     /// <summary>Completes a call. The reply is sent at the next <see cref="Flush"/>.</summary>
@@ -24,5 +27,25 @@ public sealed class CompletionBatch
         }
 
         _owners.Clear();
+    }
+
+    /// <summary>
+    /// Does the same, but a few connections send on the calling thread: see <see cref="ICallOwner.FlushHere"/>.
+    /// </summary>
+    public void FlushHere()
+    {
+        // One at a time, because a handler that runs meanwhile may use this batch.
+        while (_owners.Count <= FlushedHereMax && TakeOne() is { } owner)
+        {
+            owner.FlushHere();
+        }
+
+        Flush();
+    }
+
+    private ICallOwner? TakeOne()
+    {
+        using var owners = _owners.GetEnumerator();
+        return owners.MoveNext() && _owners.Remove(owners.Current) ? owners.Current : null;
     }
 }

@@ -8,4 +8,10 @@ public interface ICallOwner
 
     /// <summary>Wakes the connection to send the queued replies. Cheap if it is already awake.</summary>
     void Flush();
+
+    /// <summary>
+    /// Does the same, but an idle connection sends on the calling thread, which saves waking another one. It never
+    /// waits for the client. Handlers may run during the call, so hold no lock that they need.
+    /// </summary>
+    void FlushHere() => Flush();
 }

@@ -17,6 +17,16 @@ public abstract class StreamOut
     public abstract bool TryWrite(ReadOnlySpan<byte> head, SharedBytes? body);
 
     /// <summary>
+    /// Keeps messages in the queue until <see cref="SendHeld"/>, which must follow if this returns true.
+    /// </summary>
+    public virtual bool TryHold() => false;
+
+    /// <summary>Sends the kept messages, under the rules of <see cref="ICallOwner.FlushHere"/>.</summary>
+    public virtual void SendHeld()
+    {
+    }
+
+    /// <summary>
     /// Ends the call with a status, after the messages queued so far. Later calls to this object do nothing.
     /// </summary>
     public abstract void Finish(Status status);

@@ -403,10 +403,6 @@ public sealed partial class Member : IMember, IRaftLoopHost, IDisposable
         _storeWorker.Dispose();
         Watchers.Dispose();
         CloseFiles();
-        _raft.Dispose();
-        _applier.Dispose();
-        _housekeeper.Dispose();
-        _logReader.Dispose();
         _ready.TrySetCanceled();
     }
 

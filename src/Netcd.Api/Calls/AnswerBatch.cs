@@ -16,4 +16,7 @@ internal static class AnswerBatch
 
     /// <summary>Sends the replies that this thread has given since the last call.</summary>
     public static void Flush() => _batch?.Flush();
+
+    /// <summary>Does the same for the member's loops, which send a few replies themselves.</summary>
+    public static void FlushHere() => _batch?.FlushHere();
 }

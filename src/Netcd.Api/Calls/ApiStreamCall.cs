@@ -119,6 +119,12 @@ internal abstract class ApiStreamCall : IStreamCall, ILeaderDependent
         return true;
     }
 
+    /// <inheritdoc cref="StreamOut.TryHold"/>
+    protected bool TryHold() => _output.TryHold();
+
+    /// <inheritdoc cref="StreamOut.SendHeld"/>
+    protected void SendHeld() => _output.SendHeld();
+
     /// <summary>Ends the call. Any thread may call it; only the first status counts.</summary>
     protected void Finish(Status status)
     {

@@ -26,6 +26,10 @@ internal sealed class ApiWatchCall : ApiStreamCall, IWatchSink
 
     bool IWatchSink.TryWrite(ReadOnlySpan<byte> head, SharedBytes? body) => TryWrite(head, body);
 
+    bool IWatchSink.TryHold() => TryHold();
+
+    void IWatchSink.SendHeld() => SendHeld();
+
     protected override void Receive(ReadOnlySpan<byte> message)
     {
         // In this situation etcd stops reading from the connection, which other calls of the client may share.

@@ -26,6 +26,10 @@ internal sealed class ConnectionDriver : ICallOwner, IDeadlineOwner, IThreadPool
     private const int TurnsMax = 16;
     private const int FlushesMax = 8;
 
+    // The same for a guest: a thread with work of its own, which only sends its replies and processes no input.
+    private const int GuestTurnsMax = 3;
+    private const int GuestFlushesMax = 1;
+
     // Time limit for sending the last bytes of a closed connection.
     private static readonly TimeSpan Linger = TimeSpan.FromSeconds(5);
 
@@ -91,6 +95,14 @@ internal sealed class ConnectionDriver : ICallOwner, IDeadlineOwner, IThreadPool
 
     public void Flush() => Raise(InboxReady, inline: false);
 
+    public void FlushHere()
+    {
+        if (TryOwn(InboxReady))
+        {
+            TakeTurns(isGuest: true);
+        }
+    }
+
     public void OnDeadline(int streamId, int generation)
     {
         Post(new InboxItem(InboxKind.Deadline, streamId, generation, default));
@@ -108,18 +120,20 @@ internal sealed class ConnectionDriver : ICallOwner, IDeadlineOwner, IThreadPool
         }
     }
 
-    void IThreadPoolWorkItem.Execute() => TakeTurns();
+    void IThreadPoolWorkItem.Execute() => TakeTurns(isGuest: false);
+
+    private bool TryOwn(int bits) => (Interlocked.Or(ref _state, bits | Owned) & Owned) == 0;
 
     private void Raise(int bits, bool inline)
     {
-        if ((Interlocked.Or(ref _state, bits | Owned) & Owned) != 0)
+        if (!TryOwn(bits))
         {
             return;
         }
 
         if (inline)
         {
-            TakeTurns();
+            TakeTurns(isGuest: false);
         }
         else
         {
@@ -129,15 +143,13 @@ internal sealed class ConnectionDriver : ICallOwner, IDeadlineOwner, IThreadPool
 
     // Called by the owner. Ends by giving up the ownership, passing it to the thread pool, or keeping it after the
     // connection has finished.
-    private void TakeTurns()
+    private void TakeTurns(bool isGuest)
     {
         for (var turns = 0; !_isFinished; turns++)
         {
             if (turns == TurnsMax || _handsOver)
             {
-                _handsOver = false;
-                Interlocked.Or(ref _state, Continued);
-                ThreadPool.UnsafeQueueUserWorkItem(this, preferLocal: false);
+                HandOver(Continued);
                 return;
             }
 
@@ -152,9 +164,15 @@ internal sealed class ConnectionDriver : ICallOwner, IDeadlineOwner, IThreadPool
                 continue;
             }
 
+            if (isGuest && (turns >= GuestTurnsMax || (bits & ~(InboxReady | Continued)) != 0))
+            {
+                HandOver(bits);
+                return;
+            }
+
             try
             {
-                Turn(bits);
+                Turn(bits, isGuest ? GuestFlushesMax : FlushesMax);
             }
             catch (ReplyEndedException)
             {
@@ -170,7 +188,14 @@ internal sealed class ConnectionDriver : ICallOwner, IDeadlineOwner, IThreadPool
         }
     }
 
-    private void Turn(int bits)
+    private void HandOver(int bits)
+    {
+        _handsOver = false;
+        Interlocked.Or(ref _state, bits);
+        ThreadPool.UnsafeQueueUserWorkItem(this, preferLocal: false);
+    }
+
+    private void Turn(int bits, int flushesMax)
     {
         var now = _server.Time.GetTimestamp();
         if ((bits & FlushDone) != 0)
@@ -216,7 +241,7 @@ internal sealed class ConnectionDriver : ICallOwner, IDeadlineOwner, IThreadPool
             _http2.Close(Http2ErrorCode.NoError, "server stopped");
         }
 
-        FlushOutput(now);
+        FlushOutput(now, flushesMax);
         if (_http2.IsClosed)
         {
             CloseAfterFlush(now);
@@ -297,11 +322,11 @@ internal sealed class ConnectionDriver : ICallOwner, IDeadlineOwner, IThreadPool
         }
     }
 
-    private void FlushOutput(long now)
+    private void FlushOutput(long now, int flushesMax)
     {
         for (var flushes = 0; _http2.UnflushedBytes > 0; flushes++)
         {
-            if (flushes == FlushesMax)
+            if (flushes == flushesMax)
             {
                 _handsOver = true;
                 return;

@@ -17,7 +17,7 @@ internal sealed class GrpcStreamCall : StreamOut, IHttp2Body
     private MessageReader _reader;
     private Status? _end;
 
-    // 1 after the owner was notified of output, until it reads the queue. Changed by any thread with Interlocked.
+    // 1 while output is held or the owner was notified of it, until it reads the queue. Changed with Interlocked.
     private int _isNoticed;
 
     public GrpcStreamCall(
@@ -92,6 +92,14 @@ internal sealed class GrpcStreamCall : StreamOut, IHttp2Body
 
         Notice();
         return true;
+    }
+
+    public override bool TryHold() => Interlocked.Exchange(ref _isNoticed, 1) == 0;
+
+    public override void SendHeld()
+    {
+        _driver.Post(new InboxItem(InboxKind.Output, _streamId, _generation, default));
+        _driver.FlushHere();
     }
 
     public override void Finish(Status status)

@@ -1,5 +1,6 @@
 using System.Buffers;
 using System.IO.Pipelines;
+using System.Runtime.CompilerServices;
 using Netcd.Base.Buffers;
 
 namespace Netcd.Grpc.Server.Tls;
@@ -26,6 +27,7 @@ internal sealed class PipeStream(IDuplexPipe pipe, HandshakeWork handshake) : As
 
     public override bool CanRead => true;
 
+    [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
     public override async ValueTask<int> ReadAsync(Memory<byte> buffer, CancellationToken cancellationToken = default)
     {
         var read = pipe.Input.ReadAsync(cancellationToken);

@@ -13,4 +13,12 @@ public interface IWatchSink
     /// nothing was accepted; call <see cref="WatchStream.OnWritable"/> when there is room.
     /// </summary>
     bool TryWrite(ReadOnlySpan<byte> head, SharedBytes? body);
+
+    /// <summary>Keeps responses until <see cref="SendHeld"/>, which must follow if this returns true.</summary>
+    bool TryHold() => false;
+
+    /// <summary>Sends the kept responses, on the calling thread if possible.</summary>
+    void SendHeld()
+    {
+    }
 }

@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using Netcd.Base;
+using Netcd.Disk;
 
 namespace Netcd.Mvcc;
 
@@ -21,14 +22,10 @@ public sealed class WatchHub : IDisposable
     private readonly WatchNotifier _notifier;
     private readonly TimeProvider _time;
     private readonly ConcurrentQueue<NotifierCommand> _commands = new();
-    private readonly ManualResetEventSlim _wake = new(initialState: false, spinCount: 0);
+    private readonly WakeSignal _wake = new();
     private Thread? _thread;
     private ITimer? _timer;
     private Action<Exception>? _failed;
-
-    // 1 from the first request to wake the notifier until it is awake, so that further requests need not wake it. The
-    // event is never disposed, because late callers may still set it, and it holds nothing that must be released.
-    private int _isWakeRequested;
     private int _isStopped;
 
     // Written by the applier: the main revision for which the notifier was woken, and that of the last appended change.
@@ -195,13 +192,7 @@ public sealed class WatchHub : IDisposable
         Wake();
     }
 
-    private void Wake()
-    {
-        if (Interlocked.Exchange(ref _isWakeRequested, 1) == 0)
-        {
-            _wake.Set();
-        }
-    }
+    private void Wake() => _wake.Set();
 
     private void RunToEnd()
     {
@@ -219,8 +210,6 @@ public sealed class WatchHub : IDisposable
     {
         while (Volatile.Read(ref _isStopped) == 0)
         {
-            _wake.Reset();
-            Interlocked.Exchange(ref _isWakeRequested, 0);
             while (Volatile.Read(ref _isStopped) == 0 && Round())
             {
             }
@@ -252,7 +241,11 @@ public sealed class WatchHub : IDisposable
         }
 
         worked |= _notifier.Tick();
+
+        // Reading history may take a while, so new events leave first.
+        _notifier.SendHeld();
         worked |= _notifier.CatchUp();
+        _notifier.SendHeld();
         return worked;
     }
 

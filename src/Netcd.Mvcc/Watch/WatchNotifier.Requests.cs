@@ -182,7 +182,7 @@ internal sealed partial class WatchNotifier
         stream.IsBlocked = false;
         while (stream.Outbox.TryPeek(out var message))
         {
-            if (!stream.Sink.TryWrite(message.Head, message.Body?.AddReference()))
+            if (!_sinks.TryWrite(stream.Sink, message.Head, message.Body?.AddReference()))
             {
                 stream.IsBlocked = true;
                 return;
@@ -197,7 +197,7 @@ internal sealed partial class WatchNotifier
     /// <summary>Sends a message that must not be lost, after those that are already waiting.</summary>
     private void Answer(WatchStream stream, byte[] message)
     {
-        if (!stream.IsBlocked && stream.Sink.TryWrite(message, null))
+        if (!stream.IsBlocked && _sinks.TryWrite(stream.Sink, message, null))
         {
             return;
         }

@@ -24,6 +24,7 @@ internal sealed partial class WatchNotifier
     private readonly WatchGroups _groups;
     private readonly EventSet _events;
     private readonly EventBodies _bodies;
+    private readonly HeldSinks _sinks = new();
 
     private readonly HashSet<WatchStream> _streams = [];
     private readonly List<Watcher> _unsynced = [];
@@ -126,6 +127,9 @@ internal sealed partial class WatchNotifier
 
         return worked;
     }
+
+    /// <summary>Sends the responses that <see cref="HeldSinks"/> has kept for this thread.</summary>
+    public void SendHeld() => _sinks.EndRound();
 
     /// <summary>Removes everything at the end.</summary>
     public void Close()
@@ -275,7 +279,7 @@ internal sealed partial class WatchNotifier
                 return false;
             }
         }
-        else if (!stream.Sink.TryWrite(head[..headLength], body.AddReference()))
+        else if (!_sinks.TryWrite(stream.Sink, head[..headLength], body.AddReference()))
         {
             stream.IsBlocked = true;
             return false;
@@ -322,7 +326,7 @@ internal sealed partial class WatchNotifier
             {
                 Keep(stream, head[..headLength], part);
             }
-            else if (!stream.Sink.TryWrite(head.AsSpan(0, headLength), part.AddReference()))
+            else if (!_sinks.TryWrite(stream.Sink, head.AsSpan(0, headLength), part.AddReference()))
             {
                 stream.IsBlocked = true;
                 if (sent == 0)
@@ -362,7 +366,7 @@ internal sealed partial class WatchNotifier
     {
         Span<byte> head = stackalloc byte[WatchResponseHead.EventHeadBytesMax];
         var length = _head.Write(head, _notified, Term, watchId, fragment: false);
-        stream.IsBlocked = !stream.Sink.TryWrite(head[..length], null);
+        stream.IsBlocked = !_sinks.TryWrite(stream.Sink, head[..length], null);
     }
 
     private void ScheduleTick(WatchStream stream, TimeSpan now)

@@ -17,7 +17,7 @@ namespace Netcd.Server.Loops;
 /// consistent index are committed together. Afterwards it notifies readers, watchers and proposers, and then the raft
 /// loop. Runs on a thread of its own.
 /// </summary>
-internal sealed class Applier : IDisposable
+internal sealed class Applier
 {
     private readonly LoopInbox<ApplierInput> _inbox = new();
     private readonly MemberParts _parts;
@@ -98,8 +98,6 @@ internal sealed class Applier : IDisposable
     }
 
     internal void Close() => _inbox.Close();
-
-    public void Dispose() => _inbox.Dispose();
 
     private void Handle()
     {

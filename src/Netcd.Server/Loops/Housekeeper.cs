@@ -4,7 +4,7 @@ namespace Netcd.Server.Loops;
 /// Runs background work that may block on the disk: preparing log segments, saving snapshots, purging. One thread does
 /// the work in the order in which it was posted.
 /// </summary>
-internal sealed class Housekeeper : IDisposable
+internal sealed class Housekeeper
 {
     private readonly LoopInbox<Action> _inbox = new();
 
@@ -15,8 +15,6 @@ internal sealed class Housekeeper : IDisposable
     internal (bool IsIdle, long Posts) Activity => _inbox.Activity;
 
     internal string State => _inbox.State;
-
-    public void Dispose() => _inbox.Dispose();
 
     internal void Post(Action work) => _inbox.Post(work);
 

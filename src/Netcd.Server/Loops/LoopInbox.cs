@@ -1,13 +1,15 @@
+using Netcd.Disk;
+
 namespace Netcd.Server.Loops;
 
 /// <summary>
 /// A queue into a loop: many threads post, and one takes everything at once. The owner sleeps while the queue is empty,
 /// and any number of posts wakes it only once, because waking up costs more than most of the work.
 /// </summary>
-internal sealed class LoopInbox<T> : IDisposable
+internal sealed class LoopInbox<T>
 {
     private readonly Lock _gate = new();
-    private readonly AutoResetEvent _wake = new(initialState: false);
+    private readonly WakeSignal _wake = new();
     private List<T> _posted = [];
 
     // Whether one of the items must not wait for more to arrive.
@@ -166,7 +168,7 @@ internal sealed class LoopInbox<T> : IDisposable
                 _isTimed = patience >= 0;
             }
 
-            hasWaited = !_wake.WaitOne(patience);
+            hasWaited = !_wake.Wait(patience);
         }
     }
 
@@ -199,8 +201,6 @@ internal sealed class LoopInbox<T> : IDisposable
 
         _wake.Set();
     }
-
-    public void Dispose() => _wake.Dispose();
 
     private void Add(T item)
     {

@@ -15,7 +15,7 @@ namespace Netcd.Server.Loops;
 /// Owns the Raft state machine: takes all posted inputs, steps them, and passes on the output. Runs on a thread of its
 /// own.
 /// </summary>
-internal sealed class RaftLoop : IDisposable
+internal sealed class RaftLoop
 {
     private readonly LoopInbox<RaftInput> _inbox = new();
     private readonly RaftNode _node;
@@ -129,8 +129,6 @@ internal sealed class RaftLoop : IDisposable
     }
 
     internal void Close() => _inbox.Close();
-
-    public void Dispose() => _inbox.Dispose();
 
     private bool TakeInputs()
     {

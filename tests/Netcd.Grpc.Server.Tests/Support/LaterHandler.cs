@@ -38,7 +38,7 @@ public sealed class LaterHandler : IUnaryHandler, IDisposable
             batch.Complete(ticket, Reply.Of(message));
             if (_work.Count == 0)
             {
-                batch.Flush();
+                batch.FlushHere();
             }
         }
     }

@@ -12,16 +12,32 @@ internal sealed class TestSink : IWatchSink
 
     public bool HasRefused { get; set; }
 
-    /// <summary>Returns all messages since the last call.</summary>
+    public bool IsHeld { get; private set; }
+
+    /// <summary>Returns all messages since the last call, unless they are still held.</summary>
     public List<SeenResponse> Take()
     {
         lock (_responses)
         {
+            if (IsHeld)
+            {
+                return [];
+            }
+
             List<SeenResponse> taken = [.. _responses];
             _responses.Clear();
             return taken;
         }
     }
+
+    public bool TryHold()
+    {
+        var wasHeld = IsHeld;
+        IsHeld = true;
+        return !wasHeld;
+    }
+
+    public void SendHeld() => IsHeld = false;
 
     public bool TryWrite(ReadOnlySpan<byte> head, SharedBytes? body)
     {

@@ -7,7 +7,7 @@ public sealed class HousekeeperTests
     [Fact]
     public void Repeated_work_is_queued_only_once_while_the_disk_stalls()
     {
-        using var housekeeper = new Housekeeper();
+        var housekeeper = new Housekeeper();
         using var stalled = new ManualResetEventSlim();
         using var resumed = new ManualResetEventSlim();
         using var over = new ManualResetEventSlim();

@@ -7,7 +7,7 @@ public sealed class InboxTests
     [Fact]
     public async Task Patient_posts_wake_the_owner_when_there_are_enough_of_them()
     {
-        using var inbox = new LoopInbox<int>();
+        var inbox = new LoopInbox<int>();
         var taking = Task.Run(() => Take(inbox, atLeast: 3, Timeout.Infinite));
         await UntilAsleepAsync(inbox);
         Assert.True(inbox.PostPatiently(1));
@@ -20,7 +20,7 @@ public sealed class InboxTests
     [Fact]
     public async Task Any_other_post_delivers_the_patient_ones_as_well()
     {
-        using var inbox = new LoopInbox<int>();
+        var inbox = new LoopInbox<int>();
         inbox.PostPatiently(1);
         var taking = Task.Run(() => Take(inbox, int.MaxValue, Timeout.Infinite));
         await UntilAsleepAsync(inbox);
@@ -31,7 +31,7 @@ public sealed class InboxTests
     [Fact]
     public void The_owner_does_not_sleep_while_posts_are_due()
     {
-        using var inbox = new LoopInbox<int>();
+        var inbox = new LoopInbox<int>();
         Assert.False(inbox.PostQuietly(1));
         Assert.Equal("1", Take(inbox, int.MaxValue, Timeout.Infinite));
         inbox.PostPatiently(2);
@@ -42,7 +42,7 @@ public sealed class InboxTests
     [Fact]
     public void An_owner_that_waited_long_enough_gets_the_posts_so_far()
     {
-        using var inbox = new LoopInbox<int>();
+        var inbox = new LoopInbox<int>();
         inbox.PostPatiently(1);
         Assert.Equal("1, waited", Take(inbox, atLeast: 2, patience: 1));
         Assert.Equal(", waited", Take(inbox, atLeast: 1, patience: 1));
@@ -51,7 +51,7 @@ public sealed class InboxTests
     [Fact]
     public void A_closed_inbox_delivers_its_posts_and_accepts_no_more()
     {
-        using var inbox = new LoopInbox<int>();
+        var inbox = new LoopInbox<int>();
         inbox.PostPatiently(1);
         inbox.Close();
         Assert.False(inbox.PostPatiently(2));

@@ -38,7 +38,7 @@ public sealed class RaftLoopTests : IRaftLoopHost, IDisposable
         var status = new MemberStatus();
         var writer = new LogWriter(
             _log, status, _ => { }, outbox: null, () => { }, new ManualTime(), metrics.LogSyncSeconds);
-        using var loop = new RaftLoop(
+        var loop = new RaftLoop(
             node, storage, retention, loopOptions, status, pending, reads, new PeerIntake(), null, writer, this);
         var read = new ReplyWaiter();
         loop.Post(RaftInput.Proposal(7, new byte[] { 1 }));
