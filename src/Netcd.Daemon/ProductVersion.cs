@@ -10,7 +10,7 @@ internal static class ProductVersion
     /// <summary>netcd's own version.</summary>
     public static string Own { get; } =
         typeof(ProductVersion).Assembly.GetCustomAttribute<AssemblyInformationalVersionAttribute>()
-            ?.InformationalVersion.Split('+')[0] ?? "0.0.0";
+            ?.InformationalVersion ?? "0.0.0";
 
     public static string Text =>
         $"""
