@@ -1,0 +1,69 @@
+# Alerts for Prometheus. Each job is one cluster.
+groups:
+- name: netcd
+  rules:
+  - alert: NetcdNoLeader
+    expr: etcd_server_has_leader{job=~".*etcd.*"} == 0
+    for: 1m
+    labels: {severity: critical}
+    annotations: {summary: "{{ $labels.instance }} has no leader and cannot write."}
+  - alert: NetcdMemberDown
+    expr: up{job=~".*etcd.*"} == 0
+    for: 10m
+    labels: {severity: warning}
+    annotations: {summary: "{{ $labels.instance }} does not answer."}
+  - alert: NetcdMemberMissing
+    expr: count by (job) (up{job=~".*etcd.*"})
+      < max by (job) (sum by (job, instance) (etcd_network_known_peers{job=~".*etcd.*"}))
+    for: 10m
+    labels: {severity: warning}
+    annotations: {summary: "{{ $labels.job }} has more members than Prometheus finds."}
+  - alert: NetcdNoQuorum
+    expr: avg by (job) (up{job=~".*etcd.*"}) <= 0.5
+    for: 1m
+    labels: {severity: critical}
+    annotations: {summary: "Half or more of the members of {{ $labels.job }} do not answer."}
+  - alert: NetcdAbsent
+    expr: absent(up{job=~".*etcd.*"})
+    for: 5m
+    labels: {severity: critical}
+    annotations: {summary: "Prometheus finds no member."}
+  - alert: NetcdDatabaseNearlyFull
+    expr: etcd_mvcc_db_total_size_in_bytes{job=~".*etcd.*"} / etcd_server_quota_backend_bytes > 0.95
+    for: 10m
+    labels: {severity: critical}
+    annotations: {summary: "The database of {{ $labels.instance }} has nearly reached its quota."}
+  - alert: NetcdSlowDisk
+    expr: histogram_quantile(0.99, rate(etcd_disk_wal_fsync_duration_seconds_bucket{job=~".*etcd.*"}[5m])) > 0.5
+    for: 10m
+    labels: {severity: warning}
+    annotations: {summary: "{{ $labels.instance }} syncs its log slowly."}
+  - alert: NetcdSlowCommits
+    expr: histogram_quantile(0.99, rate(etcd_disk_backend_commit_duration_seconds_bucket{job=~".*etcd.*"}[5m])) > 0.25
+    for: 10m
+    labels: {severity: warning}
+    annotations: {summary: "{{ $labels.instance }} writes its database slowly."}
+  - alert: NetcdSlowNetwork
+    expr: histogram_quantile(0.99, rate(etcd_network_peer_round_trip_time_seconds_bucket{job=~".*etcd.*"}[5m])) > 0.15
+    for: 10m
+    labels: {severity: warning}
+    annotations: {summary: "{{ $labels.instance }} has a slow link to another member."}
+  - alert: NetcdLeaderChanges
+    expr: increase(etcd_server_leader_changes_seen_total{job=~".*etcd.*"}[15m]) >= 4
+    for: 5m
+    labels: {severity: warning}
+    annotations: {summary: "The leader of {{ $labels.instance }} keeps changing."}
+  - alert: NetcdWritesFail
+    expr: rate(etcd_server_proposals_failed_total{job=~".*etcd.*"}[15m]) > 5
+    for: 15m
+    labels: {severity: warning}
+    annotations: {summary: "Writes fail at {{ $labels.instance }}."}
+  - alert: NetcdAlarm
+    expr: etcd_debugging_server_alarms{job=~".*etcd.*"} == 1
+    labels: {severity: critical}
+    annotations: {summary: "{{ $labels.instance }} reports the alarm {{ $labels.alarm_type }}."}
+  - alert: NetcdFewFileDescriptors
+    expr: process_open_fds{job=~".*etcd.*"} / process_max_fds > 0.8
+    for: 10m
+    labels: {severity: warning}
+    annotations: {summary: "{{ $labels.instance }} has few file descriptors left."}

@@ -1,0 +1,127 @@
+# Starts a member with the command in the arguments. A member with data just starts. A member without data joins the
+# running cluster, or starts a new one if no member has data. Otherwise it waits: with an empty log under its old id, it
+# could help to elect a leader that lacks acknowledged writes.
+# MEMBERS has the names of all pods, and DOMAIN the end of their DNS names.
+set -eu
+volume=$(dirname "$ETCD_DATA_DIR")
+backup=$volume/restore.db
+
+say() { echo "start: $*" >&2; }
+
+peer_url() { echo "https://$1.$DOMAIN:2380"; }
+
+cluster_of() { # names...
+  local name pairs=""
+  for name in "$@"; do pairs=$pairs,$name=$(peer_url "$name"); done
+  echo "${pairs#,}"
+}
+
+set_data_aside() {
+  [ -e "$ETCD_DATA_DIR" ] || return 0
+  # A start that failed may have left empty folders.
+  if [ -z "$(find "$ETCD_DATA_DIR" ! -type d)" ]; then
+    rm -r "$ETCD_DATA_DIR"
+  else
+    aside=$(mktemp -d "$volume/old-XXXXXX")
+    mv "$ETCD_DATA_DIR" "$aside"
+    say "the old data is now in $aside"
+  fi
+}
+
+# The token separates restored members from those that still have the old data. The higher revision makes clients that
+# watch or cache keys load them again.
+restore() {
+  rm -rf "$volume/restored"
+  if etcdutl snapshot restore "$backup" --data-dir="$volume/restored" --name="$ETCD_NAME" \
+    --initial-cluster="$ETCD_INITIAL_CLUSTER" --initial-advertise-peer-urls="$own_url" \
+    --initial-cluster-token="$(sha256sum < "$backup")" --bump-revision=1000000000 --mark-compacted; then
+    set_data_aside
+    mv "$volume/restored" "$ETCD_DATA_DIR"
+    rm "$backup"
+    say "restored $backup"
+  else
+    mv "$backup" "$backup.failed"
+    say "cannot restore $backup; the data is unchanged"
+  fi
+  sync "$volume"
+}
+
+ask_others() { # arguments of etcdctl...
+  local name endpoints=""
+  for name in $others; do endpoints=$endpoints,https://$name.$DOMAIN:2379; done
+  ETCDCTL_ENDPOINTS=${endpoints#,} etcdctl "$@"
+}
+
+page() { timeout 3 wget -q -Y off -O - "http://$1.$DOMAIN:2381/$2" 2> /dev/null; }
+
+# Succeeds if each other pod waits in this script, or runs a member that has never had a leader. Such a member has
+# committed only its first entries, one for each member.
+others_have_no_data() {
+  local name
+  for name in $others; do
+    [ "$(page "$name" no-data)" = "$name" ] ||
+      [ "$(page "$name" metrics | grep -cx -e 'etcd_debugging_mvcc_current_revision 1' \
+        -e "etcd_server_proposals_committed_total $(echo "$MEMBERS" | wc -w)")" = 2 ] || return 1
+  done
+}
+
+others_serve() {
+  local name
+  for name in $others; do
+    if page "$name" readyz > /dev/null; then return; fi
+  done
+  return 1
+}
+
+# Each step may be repeated after a failure. The columns of the list are id, status, name, peer URLs and client URLs. Only
+# a member that has served has client URLs.
+join_cluster() {
+  local list old_id
+  list=$(ask_others member list) || return 1
+  old_id=$(echo "$list" | awk -F', ' -v url="$own_url" '$4 == url && $5 != "" { print $1 }')
+  if [ -n "$old_id" ]; then
+    say "member $old_id has lost its data; replacing it"
+    ask_others member remove "$old_id" || return 1
+  fi
+  if [ -n "$old_id" ] || ! echo "$list" | grep -qF "$own_url"; then
+    ask_others member add "$ETCD_NAME" --peer-urls="$own_url" > /dev/null || return 1
+    list=$(ask_others member list) || return 1
+  fi
+  ETCD_INITIAL_CLUSTER=$(cluster_of $(echo "$list" | awk -F', ' '{ split($4, parts, "[/.]"); print parts[3] }'))
+  export ETCD_INITIAL_CLUSTER_STATE=existing
+}
+
+find_cluster() {
+  local server round=0
+  # These pages answer the other pods and the liveness probe until the member takes over the port.
+  mkdir -p /tmp/pages
+  echo "$ETCD_NAME" > /tmp/pages/no-data
+  echo ok > /tmp/pages/livez
+  busybox httpd -f -p 2381 -h /tmp/pages &
+  server=$!
+  until others_have_no_data || { others_serve && join_cluster; }; do
+    [ $((round % 60)) != 0 ] || say "no data here; waiting until the cluster has a leader, or all pods run without data"
+    round=$((round + 1))
+    sleep 0.5
+  done
+  kill -KILL "$server"
+  wait "$server" 2> /dev/null || true
+}
+
+# The first process of a container ignores signals that it does not handle.
+trap 'exit 143' TERM
+
+case " $MEMBERS " in
+  *" $ETCD_NAME "*) ;;
+  *) say "$ETCD_NAME is not one of $MEMBERS: the number of members cannot be changed"; exit 1 ;;
+esac
+others=$(printf '%s\n' $MEMBERS | grep -vx "$ETCD_NAME" || true)
+own_url=$(peer_url "$ETCD_NAME")
+export ETCD_INITIAL_CLUSTER="$(cluster_of $MEMBERS)"
+
+[ ! -e "$backup" ] || restore
+if [ -n "$others" ] && ! ls "$ETCD_DATA_DIR"/member/wal/*.wal > /dev/null 2>&1; then
+  set_data_aside
+  find_cluster
+fi
+exec "$@"

@@ -1,0 +1,60 @@
+# The number of members: 1, 3, 5 or 7. It cannot be changed after the installation.
+members: 3
+
+image:
+  repository: localhost/netcd
+  # The default is the chart's version with "-shell". The start script needs the image with a shell.
+  tag: ""
+  pullPolicy: IfNotPresent
+  # Names of Secrets.
+  pullSecrets: []
+
+# The volume of each member. Give it three times the quota: the log and a defragmentation need room too.
+storage:
+  size: 8Gi
+  # Empty for the default class.
+  className: ""
+
+# The largest size of the database.
+quotaBytes: 2147483648
+# How long old revisions are kept. Set "0" if a client compacts, as the API server of Kubernetes does.
+compactionRetention: 1h
+# More flags of etcd, each as --name=value.
+extraArgs: []
+
+tls:
+  # Who makes the Secrets NAME-server, NAME-peer and NAME-client: helm, cert-manager, or you (secrets).
+  source: helm
+  # How long certificates from helm and cert-manager are valid.
+  days: 1095
+  # More DNS names under which clients reach the cluster.
+  extraNames: []
+  # For cert-manager: the name and kind of an issuer that is a CA for this cluster only.
+  issuerRef: {}
+
+clusterDomain: cluster.local
+
+monitoring:
+  # A PodMonitor and a PrometheusRule. Both need the Prometheus Operator.
+  podMonitor: false
+  rules: false
+  # A ConfigMap that Grafana's sidecar loads.
+  dashboard: false
+  # Labels by which your Prometheus and Grafana select these objects.
+  labels: {}
+
+# "required" puts each member on another node. "preferred" also works with fewer nodes than members.
+antiAffinity: required
+nodeSelector: {}
+tolerations: []
+priorityClassName: ""
+podAnnotations: {}
+resources:
+  requests: {cpu: 100m, memory: 256Mi}
+podSecurityContext:
+  runAsNonRoot: true
+  runAsUser: 65532
+  runAsGroup: 65532
+  fsGroup: 65532
+  fsGroupChangePolicy: OnRootMismatch
+  seccompProfile: {type: RuntimeDefault}
