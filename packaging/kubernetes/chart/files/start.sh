@@ -4,7 +4,11 @@
 # MEMBERS has the names of all pods, and DOMAIN the end of their DNS names.
 set -eu
 volume=$(dirname "$ETCD_DATA_DIR")
+# The operator creates these files to ask for a recovery at the next start.
 backup=$volume/restore.db
+forced=$volume/force-new-cluster
+# This file exists until a member that joins has a vote.
+joining=$volume/joining
 
 say() { echo "start: $*" >&2; }
 
@@ -15,6 +19,8 @@ cluster_of() { # names...
   for name in "$@"; do pairs=$pairs,$name=$(peer_url "$name"); done
   echo "${pairs#,}"
 }
+
+has_data() { ls "$ETCD_DATA_DIR"/member/wal/*.wal > /dev/null 2>&1; }
 
 set_data_aside() {
   [ -e "$ETCD_DATA_DIR" ] || return 0
@@ -40,6 +46,7 @@ restore() {
     rm "$backup"
     say "restored $backup"
   else
+    rm -rf "$volume/restored"
     mv "$backup" "$backup.failed"
     say "cannot restore $backup; the data is unchanged"
   fi
@@ -73,8 +80,8 @@ others_serve() {
   return 1
 }
 
-# Each step may be repeated after a failure. The columns of the list are id, status, name, peer URLs and client URLs. Only
-# a member that has served has client URLs.
+# Each step may be repeated after a failure. The columns of the list are id, status, name, peer URLs, client URLs, and
+# whether the member is a learner. Only a member that has served has client URLs.
 join_cluster() {
   local list old_id
   list=$(ask_others member list) || return 1
@@ -84,11 +91,22 @@ join_cluster() {
     ask_others member remove "$old_id" || return 1
   fi
   if [ -n "$old_id" ] || ! echo "$list" | grep -qF "$own_url"; then
-    ask_others member add "$ETCD_NAME" --peer-urls="$own_url" > /dev/null || return 1
+    ask_others member add "$ETCD_NAME" --learner --peer-urls="$own_url" > /dev/null || return 1
     list=$(ask_others member list) || return 1
   fi
   ETCD_INITIAL_CLUSTER=$(cluster_of $(echo "$list" | awk -F', ' '{ split($4, parts, "[/.]"); print parts[3] }'))
-  export ETCD_INITIAL_CLUSTER_STATE=existing
+  touch "$joining" && sync "$volume" && export ETCD_INITIAL_CLUSTER_STATE=existing
+}
+
+# A learner does not count for the quorum while it copies the data. The leader refuses to promote it before it has caught up.
+become_voter() {
+  local list id
+  while sleep 1; do
+    list=$(ask_others member list) || continue
+    id=$(echo "$list" | awk -F', ' -v url="$own_url" '$4 == url && $6 == "true" { print $1 }')
+    if [ -z "$id" ] || ask_others member promote "$id"; then break; fi
+  done
+  rm "$joining"
 }
 
 find_cluster() {
@@ -120,8 +138,18 @@ own_url=$(peer_url "$ETCD_NAME")
 export ETCD_INITIAL_CLUSTER="$(cluster_of $MEMBERS)"
 
 [ ! -e "$backup" ] || restore
-if [ -n "$others" ] && ! ls "$ETCD_DATA_DIR"/member/wal/*.wal > /dev/null 2>&1; then
+if [ -e "$forced" ]; then
+  rm "$forced"
+  sync "$volume"
+  if has_data; then
+    say "starting a new cluster with the data of this member"
+    exec "$@" --force-new-cluster
+  fi
+  say "ignoring $forced, because this member has no data"
+fi
+if [ -n "$others" ] && ! has_data; then
   set_data_aside
   find_cluster
 fi
+if [ -e "$joining" ]; then become_voter & fi
 exec "$@"

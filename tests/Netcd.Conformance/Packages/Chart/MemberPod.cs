@@ -1,0 +1,128 @@
+using System.Text;
+using System.Text.Json.Nodes;
+using Netcd.Conformance.Infrastructure;
+using Netcd.Conformance.Kubernetes;
+using Netcd.Conformance.Packages.Images;
+using Netcd.TestKit;
+using Xunit.Sdk;
+
+namespace Netcd.Conformance.Packages.Chart;
+
+/// <summary>
+/// Does a kubelet's work for one pod of a StatefulSet. Image, command, user, environment, volumes and probes all come
+/// from the objects in the API server.
+/// </summary>
+internal sealed class MemberPod : IAsyncDisposable
+{
+    private readonly TemporaryDirectory _directory = new();
+    private readonly JsonNode _pod;
+    private readonly Container _container;
+    private readonly string[] _command;
+    private Component? _process;
+
+    public MemberPod(BuiltImages images, ControlPlaneHost host, string name, JsonNode pod)
+    {
+        (Host, Name, _pod) = (host, name, pod);
+        _container = new Container(images, $"{Spec["image"]}".Split(':')[1]) { UserId = $"{pod["securityContext"]!["runAsUser"]}" };
+        _command = [.. Spec["command"]!.AsArray().GetValues<string>()];
+        foreach (var variable in Spec["env"]!.AsArray())
+        {
+            var value = $"{variable!["valueFrom"]?["fieldRef"]?["fieldPath"]}" == "metadata.name" ? name : $"{variable["value"]}";
+            _container.Variables.Add($"{variable["name"]}={value}");
+            _command = [.. _command.Select(word => word.Replace($"$({variable["name"]})", value, StringComparison.Ordinal))];
+        }
+
+        foreach (var mount in Spec["volumeMounts"]!.AsArray())
+        {
+            var folder = Directory.CreateDirectory(VolumeOf($"{mount!["name"]}")).FullName;
+            _container.Mount(folder, $"{mount["mountPath"]}", isWritable: mount["readOnly"] is null);
+        }
+
+        _container.Mount("/etc/hosts", "/etc/hosts");
+    }
+
+    public ControlPlaneHost Host { get; }
+
+    public string Name { get; }
+
+    /// <summary>The output since the last start.</summary>
+    public string Log => _process!.ReadLog();
+
+    private JsonNode Spec => _pod["containers"]![0]!;
+
+    public string VolumeOf(string name) => _directory.File(name);
+
+    /// <param name="objects">The Secrets and ConfigMaps of the namespace.</param>
+    public async Task FillVolumesAsync(JsonArray objects)
+    {
+        foreach (var volume in _pod["volumes"]!.AsArray().Where(volume => volume!["emptyDir"] is null))
+        {
+            var source = volume!["secret"] ?? volume["configMap"]!;
+            var found = objects.Single(one => $"{one!["metadata"]!["name"]}" == $"{source["secretName"] ?? source["name"]}");
+            foreach (var (key, value) in found!["data"]!.AsObject())
+            {
+                var file = Path.Combine(VolumeOf($"{volume["name"]}"), key);
+                await File.WriteAllBytesAsync(
+                    file, volume["secret"] is null ? Encoding.UTF8.GetBytes($"{value}") : Convert.FromBase64String($"{value}"));
+                await Host.RunAsync("chmod", Convert.ToString((int)source["defaultMode"]!, 8), file);
+            }
+        }
+
+        await Host.RunAsync("chgrp", "-R", $"{_pod["securityContext"]!["fsGroup"]}", _directory.Path);
+        await Host.RunAsync("chmod", "g+ws", VolumeOf("data"), VolumeOf("tmp"));
+    }
+
+    public void Start()
+    {
+        File.Delete(_directory.File("log"));
+        _process = _container.Start(Host, _directory.File("log"), _command);
+    }
+
+    public async Task StopAsync(string signal = "TERM")
+    {
+        if (_process is not null)
+        {
+            await Container.StopAsync(_process, signal);
+            _process = null;
+        }
+    }
+
+    public async Task LoseVolumeAsync()
+    {
+        await StopAsync("KILL");
+        await Host.RunAsync("find", VolumeOf("data"), "-mindepth", "1", "-delete");
+    }
+
+    /// <summary>Runs a command that must succeed, like <c>kubectl exec</c>.</summary>
+    public async Task<string> ExecAsync(string command) => (await _container.RunAsync(Host, "sh", "-ec", command)).Success;
+
+    /// <param name="kind">One of startup, liveness and readiness.</param>
+    public async Task<bool> ProbeAsync(string kind)
+    {
+        Assert.False(_process!.HasExited, Log);
+        var request = Spec[$"{kind}Probe"]!["httpGet"]!;
+        var port = Spec["ports"]!.AsArray().Single(one => $"{one!["name"]}" == $"{request["port"]}")!["containerPort"];
+        var url = $"http://{Host.AddressOf(1)}:{port}{request["path"]}";
+        return (await ProcessRunner.RunAsync("curl", ["-sf", "--noproxy", "*", "--max-time", "1", url])).ExitCode == 0;
+    }
+
+    public async Task WaitReadyAsync()
+    {
+        try
+        {
+            await ControlPlane.UntilAsync($"{Name} is not ready", () => ProbeAsync("readiness"));
+        }
+        catch (TrueException problem)
+        {
+            throw new TimeoutException(Log, problem);
+        }
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        await StopAsync("KILL");
+        await Host.DisposeAsync();
+        _container.Dispose();
+        _directory.Dispose();
+    }
+}

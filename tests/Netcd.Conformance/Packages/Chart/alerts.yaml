@@ -1,0 +1,55 @@
+# Input for `promtool test rules`. Each job has one problem, and exactly the listed alerts must fire.
+rule_files: [../../../../packaging/kubernetes/chart/files/rules.yaml]
+tests:
+- interval: 1m
+  input_series:
+  - {series: 'etcd_server_has_leader{job="etcd-leader"}', values: "0+0x30"}
+  - {series: 'up{job="etcd-one-down",instance="0"}', values: "1+0x30"}
+  - {series: 'up{job="etcd-one-down",instance="1"}', values: "1+0x30"}
+  - {series: 'up{job="etcd-one-down",instance="2"}', values: "0+0x30"}
+  - {series: 'up{job="etcd-two-down",instance="0"}', values: "1+0x30"}
+  - {series: 'up{job="etcd-two-down",instance="1"}', values: "0+0x30"}
+  - {series: 'up{job="etcd-two-down",instance="2"}', values: "0+0x30"}
+  - {series: 'up{job="etcd-missing",instance="0"}', values: "1+0x30"}
+  - {series: 'up{job="etcd-missing",instance="1"}', values: "1+0x30"}
+  - {series: 'etcd_network_known_peers{job="etcd-missing",Remote="0"}', values: "1+0x30"}
+  - {series: 'etcd_network_known_peers{job="etcd-missing",Remote="1"}', values: "1+0x30"}
+  - {series: 'etcd_network_known_peers{job="etcd-missing",Remote="2"}', values: "1+0x30"}
+  - {series: 'etcd_mvcc_db_total_size_in_bytes{job="etcd-full"}', values: "96+0x30"}
+  - {series: 'etcd_server_quota_backend_bytes{job="etcd-full"}', values: "100+0x30"}
+  - {series: 'etcd_disk_wal_fsync_duration_seconds_bucket{job="etcd-disk",le="0.512"}', values: "0+0x30"}
+  - {series: 'etcd_disk_wal_fsync_duration_seconds_bucket{job="etcd-disk",le="1.024"}', values: "0+9x30"}
+  - {series: 'etcd_disk_wal_fsync_duration_seconds_bucket{job="etcd-disk",le="+Inf"}', values: "0+9x30"}
+  - {series: 'etcd_disk_backend_commit_duration_seconds_bucket{job="etcd-commits",le="0.256"}', values: "0+0x30"}
+  - {series: 'etcd_disk_backend_commit_duration_seconds_bucket{job="etcd-commits",le="0.512"}', values: "0+9x30"}
+  - {series: 'etcd_disk_backend_commit_duration_seconds_bucket{job="etcd-commits",le="+Inf"}', values: "0+9x30"}
+  - {series: 'etcd_network_peer_round_trip_time_seconds_bucket{job="etcd-network",le="0.1024"}', values: "0+0x30"}
+  - {series: 'etcd_network_peer_round_trip_time_seconds_bucket{job="etcd-network",le="0.2048"}', values: "0+9x30"}
+  - {series: 'etcd_network_peer_round_trip_time_seconds_bucket{job="etcd-network",le="+Inf"}', values: "0+9x30"}
+  - {series: 'etcd_server_leader_changes_seen_total{job="etcd-elections"}', values: "0+1x30"}
+  - {series: 'etcd_server_proposals_failed_total{job="etcd-writes"}', values: "0+600x30"}
+  - {series: 'etcd_debugging_server_alarms{job="etcd-alarm"}', values: "1+0x30"}
+  - {series: 'process_open_fds{job="etcd-files"}', values: "81+0x30"}
+  - {series: 'process_max_fds{job="etcd-files"}', values: "100+0x30"}
+  promql_expr_test:
+  - expr: max by (job, alertname) (ALERTS{alertstate="firing"})
+    eval_time: 30m
+    exp_samples:
+    - {labels: '{job="etcd-leader",alertname="NetcdNoLeader"}', value: 1}
+    - {labels: '{job="etcd-one-down",alertname="NetcdMemberDown"}', value: 1}
+    - {labels: '{job="etcd-two-down",alertname="NetcdMemberDown"}', value: 1}
+    - {labels: '{job="etcd-two-down",alertname="NetcdNoQuorum"}', value: 1}
+    - {labels: '{job="etcd-missing",alertname="NetcdMemberMissing"}', value: 1}
+    - {labels: '{job="etcd-full",alertname="NetcdDatabaseNearlyFull"}', value: 1}
+    - {labels: '{job="etcd-disk",alertname="NetcdSlowDisk"}', value: 1}
+    - {labels: '{job="etcd-commits",alertname="NetcdSlowCommits"}', value: 1}
+    - {labels: '{job="etcd-network",alertname="NetcdSlowNetwork"}', value: 1}
+    - {labels: '{job="etcd-elections",alertname="NetcdLeaderChanges"}', value: 1}
+    - {labels: '{job="etcd-writes",alertname="NetcdWritesFail"}', value: 1}
+    - {labels: '{job="etcd-alarm",alertname="NetcdAlarm"}', value: 1}
+    - {labels: '{job="etcd-files",alertname="NetcdFewFileDescriptors"}', value: 1}
+  # All series have ended by then.
+  - expr: max by (job, alertname) (ALERTS{alertstate="firing"})
+    eval_time: 1h
+    exp_samples:
+    - {labels: '{alertname="NetcdAbsent"}', value: 1}
