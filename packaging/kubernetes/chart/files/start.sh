@@ -53,12 +53,7 @@ restore() {
   sync "$volume"
 }
 
-ask_others() { # arguments of etcdctl...
-  local name endpoints=""
-  for name in $others; do endpoints=$endpoints,https://$name.$DOMAIN:2379; done
-  ETCDCTL_ENDPOINTS=${endpoints#,} etcdctl "$@"
-}
-
+# The wget of Debian's BusyBox crashes with its own option for a time limit.
 page() { timeout 3 wget -q -Y off -O - "http://$1.$DOMAIN:2381/$2" 2> /dev/null; }
 
 # Succeeds if each other pod waits in this script, or runs a member that has never had a leader. Such a member has
@@ -72,39 +67,48 @@ others_have_no_data() {
   done
 }
 
-others_serve() {
-  local name
-  for name in $others; do
-    if page "$name" readyz > /dev/null; then return; fi
+# Sets $leader.
+find_leader() {
+  for leader in $others; do
+    if page "$leader" metrics | grep -qx 'etcd_server_is_leader 1'; then return; fi
   done
   return 1
+}
+
+ask() { # pod, arguments of etcdctl...
+  local endpoint="https://$1.$DOMAIN:2379"
+  shift
+  ETCDCTL_ENDPOINTS=$endpoint etcdctl "$@"
 }
 
 # Each step may be repeated after a failure. The columns of the list are id, status, name, peer URLs, client URLs, and
 # whether the member is a learner. Only a member that has served has client URLs.
 join_cluster() {
   local list old_id
-  list=$(ask_others member list) || return 1
+  list=$(ask "$leader" member list) || return 1
   old_id=$(echo "$list" | awk -F', ' -v url="$own_url" '$4 == url && $5 != "" { print $1 }')
   if [ -n "$old_id" ]; then
     say "member $old_id has lost its data; replacing it"
-    ask_others member remove "$old_id" || return 1
+    ask "$leader" member remove "$old_id" || return 1
   fi
   if [ -n "$old_id" ] || ! echo "$list" | grep -qF "$own_url"; then
-    ask_others member add "$ETCD_NAME" --learner --peer-urls="$own_url" > /dev/null || return 1
-    list=$(ask_others member list) || return 1
+    ask "$leader" member add "$ETCD_NAME" --learner --peer-urls="$own_url" > /dev/null || return 1
+    list=$(ask "$leader" member list) || return 1
   fi
   ETCD_INITIAL_CLUSTER=$(cluster_of $(echo "$list" | awk -F', ' '{ split($4, parts, "[/.]"); print parts[3] }'))
   touch "$joining" && sync "$volume" && export ETCD_INITIAL_CLUSTER_STATE=existing
 }
 
 # A learner does not count for the quorum while it copies the data. The leader refuses to promote it before it has caught up.
+# This asks each member in turn, because with authentication only the leader accepts a promotion by a certificate's user.
 become_voter() {
-  local list id
+  local name list id
   while sleep 1; do
-    list=$(ask_others member list) || continue
-    id=$(echo "$list" | awk -F', ' -v url="$own_url" '$4 == url && $6 == "true" { print $1 }')
-    if [ -z "$id" ] || ask_others member promote "$id"; then break; fi
+    for name in ${leader:-} $others; do
+      list=$(ask "$name" member list) || continue
+      id=$(echo "$list" | awk -F', ' -v url="$own_url" '$4 == url && $6 == "true" { print $1 }')
+      if [ -z "$id" ] || ask "$name" member promote "$id"; then break 2; fi
+    done
   done
   rm "$joining"
 }
@@ -117,7 +121,7 @@ find_cluster() {
   echo ok > /tmp/pages/livez
   busybox httpd -f -p 2381 -h /tmp/pages &
   server=$!
-  until others_have_no_data || { others_serve && join_cluster; }; do
+  until others_have_no_data || { find_leader && join_cluster; }; do
     [ $((round % 60)) != 0 ] || say "no data here; waiting until the cluster has a leader, or all pods run without data"
     round=$((round + 1))
     sleep 0.5

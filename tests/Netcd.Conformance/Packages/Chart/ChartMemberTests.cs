@@ -102,7 +102,7 @@ public sealed class ChartMemberTests(BuiltImages images, ImagePlane plane)
             await pod.Host.RunAsync("cp", "-p", Path.Combine(pods[0].VolumeOf("tmp"), "backup.db"), copy);
         }
 
-        await Task.WhenAll(pods.All.Select(pod => pod.StopAsync()));
+        await Task.WhenAll(pods.All.Select(pod => pod.StopAsync("KILL")));
         await pods.StartAsync();
         await CheckDataAsync(pods);
         Assert.Equal("member\n", await pods[0].ExecAsync("ls old-*/data"));
