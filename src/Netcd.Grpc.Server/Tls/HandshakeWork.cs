@@ -11,10 +11,13 @@ internal sealed class HandshakeWork(HandshakeTurns turns, Patience patience)
     private bool _hasTurn;
     private bool _hasBegun;
 
-    /// <summary>Called when the client has sent data to process. Waits for a turn.</summary>
+    /// <summary>Called when the client has sent data to process. Waits for a turn on the thread pool.</summary>
     public async ValueTask BeginAsync()
     {
         patience.End();
+
+        // The data arrived on the thread that polls the sockets. Signing there would hold up all its connections.
+        await Task.Yield();
         await turns.EnterAsync(_hasBegun);
         _hasBegun = true;
         _hasTurn = true;

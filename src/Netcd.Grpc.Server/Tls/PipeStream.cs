@@ -40,7 +40,6 @@ internal sealed class PipeStream(IDuplexPipe pipe, HandshakeWork handshake) : As
         var result = await read;
         if (waits)
         {
-            await Task.Yield();
             await handshake.BeginAsync();
         }
 

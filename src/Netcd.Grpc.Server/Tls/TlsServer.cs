@@ -68,7 +68,6 @@ public sealed class TlsServer
     internal async Task<TlsConnection?> HandshakeAsync(
         ConnectionContext connection, string kind, Patience patience)
     {
-        await Task.Yield();
         var encrypted = connection.Transport;
         var handshake = new TlsHandshake(_check);
         var work = new HandshakeWork(_turns, patience);

@@ -1,0 +1,26 @@
+using Netcd.Grpc.Server.Accepting;
+using Netcd.Grpc.Server.Tls;
+using Netcd.TestKit;
+
+namespace Netcd.Grpc.Server.Tests.Tls;
+
+public sealed class HandshakeWorkTests
+{
+    [Fact]
+    public async Task A_handshake_does_not_compute_on_the_thread_that_received_its_data()
+    {
+        using var patience = new Patience(TimeSpan.FromSeconds(10), new HalfOpenGate(1), new ManualTime(), () => false);
+        patience.Begin();
+        var work = new HandshakeWork(new HandshakeTurns(1), patience);
+        var isOnPool = await Task.Factory.StartNew(
+            async () =>
+            {
+                await work.BeginAsync();
+                return Thread.CurrentThread.IsThreadPoolThread;
+            },
+            CancellationToken.None,
+            TaskCreationOptions.LongRunning,
+            TaskScheduler.Default).Unwrap();
+        Assert.True(isOnPool);
+    }
+}
