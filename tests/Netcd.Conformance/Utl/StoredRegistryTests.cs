@@ -5,7 +5,7 @@ using Netcd.TestKit;
 namespace Netcd.Conformance.Utl;
 
 /// <summary>
-/// <c>k8s</c> shows the same from a running member, from its files after it has stopped, and from a backup.
+/// <c>k8s</c> and <c>du</c> show the same from a running member, from its files after it has stopped, and from a backup.
 /// </summary>
 public sealed partial class StoredRegistryTests
 {
@@ -14,11 +14,14 @@ public sealed partial class StoredRegistryTests
 
     private static readonly string[][] Commands =
     [
-        ["tour", Revision],
-        ["get", "pods", "-A", "--output=wide", Revision],
-        ["get", "nodes", "--output=yaml", Revision],
-        ["top", Revision],
-        ["audit-secrets", Revision],
+        ["k8s", "tour", Revision],
+        ["k8s", "get", "pods", "-A", "--output=wide", Revision],
+        ["k8s", "get", "nodes", "--output=yaml", Revision],
+        ["k8s", "top", Revision],
+        ["k8s", "audit-secrets", Revision],
+
+        // This command reads the newest revision, so it gets a prefix without leases.
+        ["du", "/registry/c"],
     ];
 
     [Theory]
@@ -44,7 +47,7 @@ public sealed partial class StoredRegistryTests
         foreach (var command in Commands)
         {
             var answer = await ProcessRunner.RunAsync(
-                program, ["k8s", .. command, flag + store], environment: Etcdctl.PatientEnvironment);
+                program, [.. command, flag + store], environment: Etcdctl.PatientEnvironment);
             answers.Add(
                 DatabaseSize().Replace(answer.Success.Replace(store, "(store)", StringComparison.Ordinal), ""));
         }
@@ -52,6 +55,7 @@ public sealed partial class StoredRegistryTests
         return answers;
     }
 
-    [GeneratedRegex("; the database file has .*")]
+    // The size of the file, and shares of it, differ between the programs.
+    [GeneratedRegex("; the database file has .*|[0-9.]+% +")]
     private static partial Regex DatabaseSize();
 }
