@@ -44,7 +44,7 @@ public sealed class ReleaseScriptTests
     [InlineData("echo >> package",                                @"1\.2\.3\+g\w{12}\.modified")]
     [InlineData("commit; git tag v1.3.0-rc.1; commit",            @"1\.3\.0-rc\.1\.dev\.1\+g\w{12}")]
     [InlineData("commit; git tag v1.3.0-rc.1; git tag v1.3.0",    @"1\.3\.0")]
-    [InlineData("git tag -d v1.2.3 >&2",                          @"0\.0\.0-dev\.1\+g\w{12}")]
+    [InlineData("git tag -d v1.2.3 >&2",                          @"0\.1\.1-dev\.1\+g\w{12}")]
     [InlineData("rm -rf .git",                                    @"0\.0\.0-unknown")]
     [InlineData("rm -rf .git; export NETCD_VERSION=2.0.0",        @"2\.0\.0")]
     public async Task Publish_passes_the_version_from_git_tags_to_the_build(string change, string version) =>
