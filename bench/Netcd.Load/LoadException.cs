@@ -1,5 +1,14 @@
 namespace Netcd.Load;
 
-/// <summary>The load cannot be generated: options are invalid, or a server refuses requests or disconnects.</summary>
+/// <summary>The load cannot be generated: options are invalid, or a server fails or answers wrongly.</summary>
 internal sealed class LoadException(string message, Exception? innerException = null)
-    : Exception(message, innerException);
+    : Exception(message, innerException)
+{
+    public static void ThrowUnless(bool condition, string message)
+    {
+        if (!condition)
+        {
+            throw new LoadException(message);
+        }
+    }
+}

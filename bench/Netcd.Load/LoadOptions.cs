@@ -10,6 +10,7 @@ internal sealed class LoadOptions
         "cacert", "cert", "cert-key", "clients", "conns", "consistency", "count-only", "endpoint", "go", "key",
         "key-size", "key-space-size", "keys-only", "leases", "limit", "members", "netcd", "only", "prefix", "prevkv",
         "put-rate", "puts", "rounds", "scale", "streams", "tls", "total", "txn-ops", "val-size", "watchers-per-stream",
+        "compact-seconds", "nodes", "pid", "seconds",
     };
 
     private readonly Dictionary<string, string> _values = new(StringComparer.Ordinal);
@@ -54,6 +55,9 @@ internal sealed class LoadOptions
         !_values.TryGetValue(name, out var text) ? fallback
         : int.TryParse(text, CultureInfo.InvariantCulture, out var number) ? number
         : throw new LoadException($"not a number: --{name}={text}");
+
+    public int Positive(string name, int fallback) =>
+        Number(name, fallback) is > 0 and var number ? number : throw new LoadException($"--{name} must be at least 1");
 
     public string Text(string name, string fallback) => _values.GetValueOrDefault(name, fallback);
 

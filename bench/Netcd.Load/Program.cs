@@ -9,11 +9,14 @@ const string Usage =
            netcd-load lease-flood [--option=value ...]  lets many leases expire together while writes continue
            netcd-load failover [--option=value ...]     measures the write outage after kill -9 of the leader
 
-    workloads: put, range, list, txn-put, fill, watch
+    workloads: put, range, list, txn-put, fill, watch, kubernetes
     options:   --endpoint=http://127.0.0.1:2379[,...] --conns=100 --clients=1000 --total=100000 --key-size=8
                --val-size=256 --key-space-size=100000 --prefix= --key=foo --consistency=l|s --limit=0
                --count-only --keys-only --cacert= --cert= --cert-key=
+               --pid=PID also reports the CPU time and memory of that process
                watch: --streams=100 --watchers-per-stream=100 --puts=50 --put-rate=5 --prevkv
+               kubernetes: --nodes=1000 --seconds=10 --compact-seconds=5. It leaves its keys and compacts the server.
+                 From 20 seconds on, it prints the server's memory over time.
                compare: --netcd=PATH --go=PATH --rounds=3 --members=1 --tls --only=WORD --scale=PERCENT
                lease-flood: --netcd=PATH --go=PATH --leases=100000 --put-rate=1000 --only=etcd|netcd
                failover: --netcd=PATH --go=PATH --rounds=5 --tls
@@ -46,13 +49,19 @@ try
         return 0;
     }
 
-    var result = args[0] == "watch"
-        ? await new WatchFanOut(options).RunAsync()
-        : await new ClosedLoop(options, WorkloadTable.Find(args[0], options)).RunAsync();
+    var processId = options.Positive("pid", 1);
+    var usage = new UsageWindow("server", options.Has("pid") ? () => ServerUsage.Read(processId) : null);
+    var result = await WorkloadRunner.RunAsync(args[0], options, usage);
     Console.Out.WriteLine(
         $"{result.Requests} in {result.Elapsed.TotalSeconds:f2} s: {result.PerSecond:f0}/s, "
         + $"p50 {result.Percentile(0.5):f2} ms, p99 {result.Percentile(0.99):f2} ms, "
         + $"p99.9 {result.Percentile(0.999):f2} ms");
+    var cost = usage.IfKnown(new LoadFigure("CPU s per 100k", usage.CpuSeconds / result.Requests * 100_000));
+    foreach (var figure in cost.Concat(result.Figures))
+    {
+        Console.Out.WriteLine($"{figure.Name}: {figure.Value:0.###}");
+    }
+
     foreach (var error in result.Errors)
     {
         Console.Error.WriteLine($"error: {error}");
@@ -60,7 +69,7 @@ try
 
     return result.Errors.Count == 0 ? 0 : 1;
 }
-catch (LoadException problem)
+catch (Exception problem) when (problem is LoadException or TimeoutException or IOException)
 {
     Console.Error.WriteLine($"netcd-load: {problem.Message}");
     return 1;

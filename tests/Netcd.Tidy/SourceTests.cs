@@ -44,6 +44,7 @@ public sealed partial class SourceTests
         var outside = Checkout.Sources
             .Where(file => !file.StartsWith("src/Netcd.Disk/Unsafe/", StringComparison.Ordinal))
             .Where(file => file is not ("src/Netcd.Daemon/Process/NativeSignal.cs"
+                or "bench/Netcd.Load/LoadSystemCalls.cs"
                 or "src/Netcd.Api/Auth/Tokens/Evp.cs" or "tests/Netcd.Tidy/SourceTests.cs"))
             .Where(file => UnsafeCode().IsMatch(Checkout.Text(file)));
         Assert.Empty(outside);

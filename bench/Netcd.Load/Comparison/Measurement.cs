@@ -1,3 +1,5 @@
+using Netcd.Load.Workloads;
+
 namespace Netcd.Load.Comparison;
 
 /// <summary>
@@ -5,4 +7,7 @@ namespace Netcd.Load.Comparison;
 /// what the scenario counts). Times are in milliseconds, memory is in bytes.
 /// </summary>
 internal sealed record Measurement(
-    double PerSecond, double P50Milliseconds, double P99Milliseconds, double CpuSecondsPer100k, long PeakRssBytes);
+    double PerSecond, double P50Milliseconds, double P99Milliseconds, double CpuSecondsPer100k, long PeakRssBytes)
+{
+    public IReadOnlyList<LoadFigure> Figures { get; init; } = [];
+}

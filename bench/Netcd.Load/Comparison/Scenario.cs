@@ -7,4 +7,10 @@ namespace Netcd.Load.Comparison;
 /// preparation.</param>
 /// <param name="Options">The workload's options.</param>
 internal sealed record Scenario(
-    string Name, IReadOnlyList<(string Workload, string[] Options)> Prepare, string Workload, params string[] Options);
+    string Name, IReadOnlyList<(string Workload, string[] Options)> Prepare, string Workload, params string[] Options)
+{
+    /// <summary>Whether the row uses mutual TLS even without <c>--tls</c>.</summary>
+    public bool NeedsTls { get; init; }
+
+    public string[] ServerFlags { get; init; } = [];
+}

@@ -50,7 +50,8 @@ internal sealed class ServerUnderLoad : IDisposable
 
     /// <summary>Starts a member without waiting.</summary>
     public static ServerUnderLoad Launch(
-        string program, string name, string dataDirectory, string peer, string cluster, BenchCertificates? tls)
+        string program, string name, string dataDirectory, string peer, string cluster, BenchCertificates? tls,
+        string[] flags)
     {
         var client = NewUrl(tls);
         string[] arguments =
@@ -58,7 +59,7 @@ internal sealed class ServerUnderLoad : IDisposable
             $"--name={name}", $"--data-dir={dataDirectory}", $"--listen-client-urls={client}",
             $"--advertise-client-urls={client}", $"--listen-peer-urls={peer}", $"--initial-advertise-peer-urls={peer}",
             $"--initial-cluster={cluster}", "--snapshot-count=10000", "--quota-backend-bytes=8589934592",
-            .. tls?.ServerFlags ?? [],
+            .. tls?.ServerFlags ?? [], .. flags,
         ];
         var start = new ProcessStartInfo(program, arguments)
         {

@@ -3,7 +3,7 @@ using System.Globalization;
 namespace Netcd.Load.Comparison;
 
 /// <summary>The CPU time and memory that a process has used, as counted by the kernel.</summary>
-internal readonly record struct ServerUsage(double CpuSeconds, long PeakRssBytes, long RssBytes)
+internal readonly record struct ServerUsage(double CpuSeconds, long PeakRssBytes, long RssBytes, long AnonymousBytes)
 {
     // sysconf(_SC_CLK_TCK) is 100 on every Linux that .NET runs on.
     private const double ClockTicksPerSecond = 100;
@@ -14,17 +14,13 @@ internal readonly record struct ServerUsage(double CpuSeconds, long PeakRssBytes
         var fields = stat[(stat.LastIndexOf(')') + 2)..].Split(' ');
         var ticks = long.Parse(fields[11], CultureInfo.InvariantCulture)
             + long.Parse(fields[12], CultureInfo.InvariantCulture);
-        long peak = 0;
-        long now = 0;
-        foreach (var line in File.ReadLines($"/proc/{processId}/status"))
-        {
-            peak = line.StartsWith("VmHWM:", StringComparison.Ordinal) ? KiB(line) : peak;
-            now = line.StartsWith("VmRSS:", StringComparison.Ordinal) ? KiB(line) : now;
-        }
+        var status = File.ReadAllLines($"/proc/{processId}/status");
+        return new ServerUsage(ticks / ClockTicksPerSecond, Bytes("VmHWM:"), Bytes("VmRSS:"), Bytes("RssAnon:"));
 
-        return new ServerUsage(ticks / ClockTicksPerSecond, peak, now);
+        long Bytes(string name) => status.Where(line => line.StartsWith(name, StringComparison.Ordinal)).Sum(KiB);
     }
 
     private static long KiB(string line) =>
-        long.Parse(line.Split(' ', StringSplitOptions.RemoveEmptyEntries)[1], CultureInfo.InvariantCulture) * 1024;
+        long.Parse(line.Split([' ', '\t'], StringSplitOptions.RemoveEmptyEntries)[1], CultureInfo.InvariantCulture)
+        * 1024;
 }

@@ -21,12 +21,12 @@ internal sealed class ServersUnderLoad : IDisposable
             var all = _servers.Select(server => server.Usage).ToList();
             return new ServerUsage(
                 all.Sum(usage => usage.CpuSeconds), all.Sum(usage => usage.PeakRssBytes),
-                all.Sum(usage => usage.RssBytes));
+                all.Sum(usage => usage.RssBytes), all.Sum(usage => usage.AnonymousBytes));
         }
     }
 
     public static async Task<ServersUnderLoad> StartAsync(
-        string program, string dataDirectory, BenchCertificates? tls, int count)
+        string program, string dataDirectory, BenchCertificates? tls, int count, params string[] flags)
     {
         Directory.CreateDirectory(dataDirectory);
         var servers = new List<ServerUnderLoad>();
@@ -39,7 +39,7 @@ internal sealed class ServersUnderLoad : IDisposable
             {
                 var name = $"m{index + 1}";
                 servers.Add(ServerUnderLoad.Launch(
-                    program, name, Path.Combine(dataDirectory, name), peers[index], cluster, tls));
+                    program, name, Path.Combine(dataDirectory, name), peers[index], cluster, tls, flags));
             }
 
             await Task.WhenAll(servers.Select(server => server.WaitReadyAsync()));

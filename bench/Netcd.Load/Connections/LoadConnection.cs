@@ -1,7 +1,5 @@
 using System.Buffers;
 using System.Buffers.Binary;
-using System.Net.Security;
-using System.Net.Sockets;
 using Netcd.Http2;
 using Netcd.Http2.Client;
 
@@ -41,27 +39,8 @@ internal sealed class LoadConnection : IHttp2ClientHandler, IDisposable
     /// <param name="number">The connection's number. Connections use the endpoints in turn.</param>
     public static async Task<LoadConnection> OpenAsync(LoadOptions options, int number = 0)
     {
-        var endpoints = options.Endpoints;
-        var endpoint = endpoints[number % endpoints.Length];
-        var socket = new Socket(SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
-        try
-        {
-            await socket.ConnectAsync(endpoint.Host, endpoint.Port);
-            Stream stream = new NetworkStream(socket, ownsSocket: true);
-            if (endpoint.Scheme == "https")
-            {
-                var tls = new SslStream(stream);
-                await tls.AuthenticateAsClientAsync(LoadTls.Options(options));
-                stream = tls;
-            }
-
-            return new LoadConnection(stream, endpoint);
-        }
-        catch (Exception problem) when (problem is SocketException or IOException)
-        {
-            socket.Dispose();
-            throw new LoadException($"cannot connect to {endpoint}: {problem.Message}", problem);
-        }
+        var dialer = new LoadDialer(options, number);
+        return new LoadConnection(await dialer.ConnectAsync(), dialer.Endpoint);
     }
 
     /// <summary>

@@ -9,7 +9,7 @@ internal static class LoadTls
     public static SslClientAuthenticationOptions Options(LoadOptions options)
     {
         var authorities = new X509Certificate2Collection();
-        authorities.ImportFromPemFile(options.Text("cacert", ""));
+        authorities.ImportFromPemFile(options.Required("cacert"));
         var tls = new SslClientAuthenticationOptions
         {
             TargetHost = options.Endpoints[0].Host,
@@ -18,6 +18,9 @@ internal static class LoadTls
             {
                 TrustMode = X509ChainTrustMode.CustomRootTrust, RevocationMode = X509RevocationMode.NoCheck,
             },
+
+            // etcd's Go client does not resume sessions either.
+            AllowTlsResume = false,
         };
         tls.CertificateChainPolicy.CustomTrustStore.AddRange(authorities);
         if (options.Has("cert"))

@@ -7,6 +7,12 @@ internal sealed record LoadResult(long Requests, TimeSpan Elapsed, long[] Latenc
 {
     public double PerSecond => Requests / Elapsed.TotalSeconds;
 
+    public IReadOnlyList<LoadFigure> Figures { get; init; } = [];
+
+    /// <summary>Returns the result of a run without errors, from one latency for each request.</summary>
+    public static LoadResult Of(IReadOnlyCollection<long> latencies, TimeSpan elapsed) =>
+        new(latencies.Count, elapsed, [.. latencies.Order()], []);
+
     /// <summary>Returns the latency in milliseconds that this share of the requests did not exceed.</summary>
     public double Percentile(double share) =>
         Latencies.Length == 0

@@ -21,7 +21,7 @@ internal static class WorkloadTable
         "list" => List(options),
         "txn-put" => TxnPut(options),
         "fill" => Fill(options),
-        _ => throw new LoadException($"unknown workload: {name} (put, range, list, txn-put, fill, watch)"),
+        _ => throw new LoadException($"unknown workload: {name} (--help lists them)"),
     };
 
     /// <summary>

@@ -1,0 +1,62 @@
+namespace Netcd.Load.Comparison;
+
+/// <summary>The rows of the comparison, at the size that <c>--scale</c> selects.</summary>
+internal sealed class ScenarioTable(LoadOptions options)
+{
+    private readonly double _scale = options.Positive("scale", 100) / 100.0;
+
+    public Scenario[] All() => [.. Basic(), ApiServer()];
+
+    private static (string Workload, string[] Options) Fill(params string[] more) =>
+        ("fill", ["--conns=1", "--clients=4", .. more]);
+
+    private Scenario[] Basic()
+    {
+        string[] oneClient = ["--conns=1", "--clients=1"];
+        return
+        [
+            new("put 256 B, 1000 clients", [], "put", Total(100_000)),
+            new("put 256 B, 1 client", [], "put", [.. oneClient, Total(5_000)]),
+            new("range 1 key linearizable, 1000 clients", [("put", [.. oneClient, "--total=1"])], "range",
+                Total(200_000), "--key=00000000"),
+            new("range 1 key serializable, 1000 clients", [("put", [.. oneClient, "--total=1"])], "range",
+                Total(200_000), "--key=00000000", "--consistency=s"),
+            new("range 1 key linearizable, 1 client", [("put", [.. oneClient, "--total=1"])], "range",
+                [.. oneClient, Total(10_000), "--key=00000000"]),
+            new("txn compare+put 256 B, 1000 clients", [], "txn-put", Total(100_000)),
+            new("list 10k keys of 1 KB, 5 clients",
+                [Fill("--total=200", "--txn-ops=50", "--val-size=1024", "--prefix=l/", "--key-size=32")],
+                "list", "--prefix=l/", "--conns=5", "--clients=5", Total(1_000)),
+            new("page of 500 out of 500k keys",
+                [Fill(Total(5_000), "--key-space-size=500000", "--key-size=64", "--prefix=/registry/pods/")],
+                "list", "--prefix=/registry/", "--limit=500", "--conns=1", "--clients=1", Total(200)),
+            new("watch fan-out, 10k watchers, 1 KB events", [], "watch", "--puts=50", "--put-rate=10"),
+            new("restart with 500k keys",
+                [Fill(Total(5_000), "--key-space-size=500000", "--key-size=64", "--prefix=/registry/pods/")],
+                "restart"),
+            new("memory with 1M keys",
+                [Fill(Total(10_000), "--key-space-size=1000000", "--key-size=64", "--prefix=/registry/pods/")],
+                "memory"),
+        ];
+    }
+
+    private Scenario ApiServer()
+    {
+        var nodes = options.Positive("nodes", Scaled(1000));
+        return new($"Kubernetes, {nodes} nodes", [], "kubernetes", $"--nodes={nodes}")
+        {
+            NeedsTls = true,
+
+            // kubeadm sets these flags in addition to those that every row has.
+            ServerFlags =
+            [
+                "--experimental-initial-corrupt-check=true", "--experimental-watch-progress-notify-interval=5s",
+                $"--listen-metrics-urls={ServerUnderLoad.NewUrl(tls: null)}",
+            ],
+        };
+    }
+
+    private int Scaled(int count) => Math.Max(1, (int)(count * _scale));
+
+    private string Total(int requests) => $"--total={Scaled(requests)}";
+}
