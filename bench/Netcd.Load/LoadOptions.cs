@@ -10,7 +10,7 @@ internal sealed class LoadOptions
         "cacert", "cert", "cert-key", "clients", "conns", "consistency", "count-only", "endpoint", "go", "key",
         "key-size", "key-space-size", "keys-only", "leases", "limit", "members", "netcd", "only", "prefix", "prevkv",
         "put-rate", "puts", "rounds", "scale", "streams", "tls", "total", "txn-ops", "val-size", "watchers-per-stream",
-        "compact-seconds", "nodes", "pid", "seconds",
+        "before", "compact-seconds", "nodes", "pid", "seconds",
     };
 
     private readonly Dictionary<string, string> _values = new(StringComparer.Ordinal);
@@ -31,13 +31,17 @@ internal sealed class LoadOptions
                 throw new LoadException($"unknown option: --{name}");
             }
 
-            _values[name] = equals < 0 ? "true" : argument[(equals + 1)..];
+            var value = equals < 0 ? "true" : argument[(equals + 1)..];
+            _values[name] = name == "only" && Has(name) ? $"{_values[name]}|{value}" : value;
         }
     }
 
     /// <summary>One or several endpoints, separated by commas. Connections are spread over them.</summary>
     public Uri[] Endpoints =>
         [.. Text("endpoint", "http://127.0.0.1:2379").Split(',').Select(endpoint => new Uri(endpoint))];
+
+    /// <summary>The alternatives of <c>--only</c>: the option may be repeated, or separate them with bars.</summary>
+    public string[] Only => Text("only", "").Split('|', StringSplitOptions.RemoveEmptyEntries);
 
     public int Connections => Number("conns", 100);
 

@@ -8,6 +8,22 @@ internal static class LoadSystemCalls
     /// <summary>Sleeps without rounding to milliseconds. A signal can end the sleep early.</summary>
     public static void Sleep(TimeSpan time) => _ = SleepMicroseconds((uint)time.TotalMicroseconds);
 
+    /// <summary>Returns the CPU time of all threads of a process, including those that have ended.</summary>
+    public static double CpuSeconds(int processId)
+    {
+        // A timespec has seconds and nanoseconds.
+        var time = new long[2];
+        return GetCpuClock(processId, out var clock) == 0 && GetTime(clock, time) == 0
+            ? time[0] + (time[1] / 1e9)
+            : throw new LoadException($"cannot read the CPU time of process {processId}: it is not running");
+    }
+
+    [DllImport("libc", EntryPoint = "clock_getcpuclockid")]
+    private static extern int GetCpuClock(int processId, out int clock);
+
+    [DllImport("libc", EntryPoint = "clock_gettime")]
+    private static extern int GetTime(int clock, [Out] long[] time);
+
     [DllImport("libc", EntryPoint = "usleep")]
     private static extern int SleepMicroseconds(uint microseconds);
 }

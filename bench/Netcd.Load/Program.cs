@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Netcd.Load;
 using Netcd.Load.Comparison;
 using Netcd.Load.Workloads;
@@ -17,7 +18,8 @@ const string Usage =
                watch: --streams=100 --watchers-per-stream=100 --puts=50 --put-rate=5 --prevkv
                kubernetes: --nodes=1000 --seconds=10 --compact-seconds=5. It leaves its keys and compacts the server.
                  From 20 seconds on, it prints the server's memory over time.
-               compare: --netcd=PATH --go=PATH --rounds=3 --members=1 --tls --only=WORD --scale=PERCENT
+               compare: --netcd=PATH --go=PATH --rounds=3 --members=1 --tls --only='TEXT|TEXT' --scale=PERCENT
+                 --before=PATH adds an older netcd as a third program
                lease-flood: --netcd=PATH --go=PATH --leases=100000 --put-rate=1000 --only=etcd|netcd
                failover: --netcd=PATH --go=PATH --rounds=5 --tls
     """;
@@ -69,7 +71,7 @@ try
 
     return result.Errors.Count == 0 ? 0 : 1;
 }
-catch (Exception problem) when (problem is LoadException or TimeoutException or IOException)
+catch (Exception problem) when (problem is LoadException or TimeoutException or IOException or Win32Exception)
 {
     Console.Error.WriteLine($"netcd-load: {problem.Message}");
     return 1;

@@ -22,6 +22,11 @@ internal sealed class Comparer
         _members = options.Positive("members", 1);
         _rounds = options.Positive("rounds", 3);
         _programs = [("etcd", options.Required("go")), ("netcd", options.Required("netcd"))];
+        if (options.Has("before"))
+        {
+            _programs.Insert(1, ("before", options.Required("before")));
+        }
+
         _scenarios = SelectScenarios();
         _root = Directory.CreateTempSubdirectory("netcd-compare-").FullName;
     }
@@ -57,7 +62,17 @@ internal sealed class Comparer
     {
         var all = new ScenarioTable(_options).All()
             .Where(scenario => _members == 1 || scenario.Workload is "put" or "range").ToList();
-        return all.FindAll(scenario => scenario.Name.Contains(_options.Text("only", ""), StringComparison.Ordinal));
+        var only = _options.Only;
+        if (Array.Find(only, text => !all.Exists(scenario => Matches(scenario, text))) is { } unknown)
+        {
+            throw new LoadException(
+                $"no row matches --only={unknown}. The rows are:{string.Concat(all.Select(row => $"\n  {row.Name}"))}");
+        }
+
+        return all.FindAll(scenario => only.Length == 0 || Array.Exists(only, text => Matches(scenario, text)));
+
+        static bool Matches(Scenario scenario, string text) =>
+            scenario.Name.Contains(text, StringComparison.OrdinalIgnoreCase);
     }
 
     private async Task<List<Measurement>[]> CompareAsync(Scenario scenario)

@@ -37,7 +37,7 @@ internal sealed class LeaseFloodMeter(LoadOptions options)
         var results = new List<LeaseFloodResult>();
         foreach (var (name, option) in new[] { ("etcd", "go"), ("netcd", "netcd") })
         {
-            if (options.Text("only", name) == name)
+            if (options.Only.Length == 0 || options.Only.Contains(name))
             {
                 var result = await MeasureAsync(options.Required(option));
                 results.Add(result);
