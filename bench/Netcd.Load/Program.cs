@@ -10,7 +10,8 @@ const string Usage =
            netcd-load lease-flood [--option=value ...]  lets many leases expire together while writes continue
            netcd-load failover [--option=value ...]     measures the write outage after kill -9 of the leader
 
-    workloads: put, range, list, txn-put, fill, watch, kubernetes
+    workloads: put, range, list, txn-put, fill, watch, kubernetes, handshake, keep-alive, idle-watch,
+               compact, defragment
     options:   --endpoint=http://127.0.0.1:2379[,...] --conns=100 --clients=1000 --total=100000 --key-size=8
                --val-size=256 --key-space-size=100000 --prefix= --key=foo --consistency=l|s --limit=0
                --count-only --keys-only --cacert= --cert= --cert-key=
@@ -18,8 +19,12 @@ const string Usage =
                watch: --streams=100 --watchers-per-stream=100 --puts=50 --put-rate=5 --prevkv
                kubernetes: --nodes=1000 --seconds=10 --compact-seconds=5. It leaves its keys and compacts the server.
                  From 20 seconds on, it prints the server's memory over time.
+               handshake: --total=2000
+               keep-alive: --total=50000 --clients=1000 (requests in flight)
+               idle-watch: --conns=2000 --idle-seconds=2
+               compact, defragment: --put-rate=1000
                compare: --netcd=PATH --go=PATH --rounds=3 --members=1 --tls --only='TEXT|TEXT' --scale=PERCENT
-                 --before=PATH adds an older netcd as a third program
+                 --before=PATH adds an older netcd as a third program; --megabytes=100 is the size to defragment
                lease-flood: --netcd=PATH --go=PATH --leases=100000 --put-rate=1000 --only=etcd|netcd
                failover: --netcd=PATH --go=PATH --rounds=5 --tls
     """;

@@ -39,7 +39,7 @@ internal sealed class Comparer
         {
             foreach (var scenario in _scenarios)
             {
-                var title = _members == 1 ? scenario.Name : $"{_members} members: {scenario.Name}";
+                var title = Members(scenario) == 1 ? scenario.Name : $"{Members(scenario)} members: {scenario.Name}";
                 report.Print(title, await CompareAsync(scenario));
             }
         }
@@ -57,6 +57,8 @@ internal sealed class Comparer
             ? result
             : throw new LoadException($"{workload}: {string.Join("; ", result.Errors)}");
     }
+
+    private int Members(Scenario scenario) => scenario.IsOnLeader ? Math.Max(3, _members) : _members;
 
     private List<Scenario> SelectScenarios()
     {
@@ -104,7 +106,8 @@ internal sealed class Comparer
         var tls = scenario.NeedsTls || _options.Has("tls")
             ? _certificates ??= new BenchCertificates(Path.Combine(_root, "pki"))
             : null;
-        using var servers = await ServersUnderLoad.StartAsync(program, data, tls, _members, scenario.ServerFlags);
+        using var servers = await ServersUnderLoad.StartAsync(
+            program, data, tls, Members(scenario), scenario.ServerFlags);
         var options = _options.With([$"--endpoint={servers.Endpoints}", .. tls?.ClientOptions ?? []]);
         foreach (var (workload, more) in scenario.Prepare)
         {
@@ -120,6 +123,20 @@ internal sealed class Comparer
                 return await RestartAsync(program, data, tls);
         }
 
+        if (!scenario.IsOnLeader)
+        {
+            return await MeasureLoadAsync(scenario, name, options, servers);
+        }
+
+        var leader = await LeaderEndpoint.FindAsync(options);
+        var result = await MeasureLoadAsync(scenario, name, options.With($"--endpoint={leader.Endpoint}"), servers);
+        LoadException.ThrowUnless(leader == await LeaderEndpoint.FindAsync(options), "the leader changed");
+        return result;
+    }
+
+    private static async Task<Measurement> MeasureLoadAsync(
+        Scenario scenario, string name, LoadOptions options, ServersUnderLoad servers)
+    {
         // Warm up first, because code is compiled on first use. A server that runs for months does not notice that.
         if (new LoadOptions(scenario.Options).Has("total"))
         {

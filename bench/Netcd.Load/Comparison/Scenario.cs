@@ -12,5 +12,8 @@ internal sealed record Scenario(
     /// <summary>Whether the row uses mutual TLS even without <c>--tls</c>.</summary>
     public bool NeedsTls { get; init; }
 
+    /// <summary>Whether only the leader gets the load. Such a row has three members unless more are given.</summary>
+    public bool IsOnLeader { get; init; }
+
     public string[] ServerFlags { get; init; } = [];
 }

@@ -5,7 +5,7 @@ internal sealed class ScenarioTable(LoadOptions options)
 {
     private readonly double _scale = options.Positive("scale", 100) / 100.0;
 
-    public Scenario[] All() => [.. Basic(), ApiServer()];
+    public Scenario[] All() => [.. Basic(), ApiServer(), .. Special()];
 
     private static (string Workload, string[] Options) Fill(params string[] more) =>
         ("fill", ["--conns=1", "--clients=4", .. more]);
@@ -54,6 +54,31 @@ internal sealed class ScenarioTable(LoadOptions options)
                 $"--listen-metrics-urls={ServerUnderLoad.NewUrl(tls: null)}",
             ],
         };
+    }
+
+    private Scenario[] Special()
+    {
+        var megabytes = options.Positive("megabytes", Scaled(100));
+        return
+        [
+            new($"{Scaled(2_000)} mutual TLS handshakes", [], "handshake", Total(2_000)) { NeedsTls = true },
+            new($"{Scaled(50_000)} keep-alives in one stream", [], "keep-alive", Total(50_000)),
+            new($"compaction of {Scaled(3_000) * 100} changes",
+                [Fill(Total(3_000), "--txn-ops=100", $"--key-space-size={Scaled(10_000)}", "--key-size=64")],
+                "compact"),
+
+            // Twenty transactions write a megabyte. Keys of this size fill the database's pages well.
+            new($"defragmentation of {megabytes} MB",
+                [Fill($"--total={megabytes * 20}", "--txn-ops=25", "--val-size=1900", "--key-size=64",
+                    $"--key-space-size={int.MaxValue}")],
+                "defragment"),
+            new("range on the leader, 1000 clients", [("put", ["--conns=1", "--clients=1", "--total=1"])], "range",
+                Total(200_000), "--key=00000000") { IsOnLeader = true },
+            new($"{Scaled(2_000)} idle TLS connections with a watch", [], "idle-watch", $"--conns={Scaled(2_000)}")
+            {
+                NeedsTls = true,
+            },
+        ];
     }
 
     private int Scaled(int count) => Math.Max(1, (int)(count * _scale));

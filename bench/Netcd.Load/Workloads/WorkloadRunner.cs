@@ -8,6 +8,11 @@ internal static class WorkloadRunner
     public static Task<LoadResult> RunAsync(string name, LoadOptions options, UsageWindow usage) => name switch
     {
         "kubernetes" => ImitatedCluster.RunAsync(options, usage),
+        "handshake" => HandshakeLoad.RunAsync(options, usage),
+        "keep-alive" => KeepAliveLoad.RunAsync(options, usage),
+        "idle-watch" => new IdleWatchLoad(options, usage).RunAsync(),
+        "compact" => new MaintenanceLoad(options, usage).CompactAsync(),
+        "defragment" => new MaintenanceLoad(options, usage).DefragmentAsync(),
         "watch" => MeasureWholeAsync(new WatchFanOut(options).RunAsync, usage),
         _ => MeasureWholeAsync(new ClosedLoop(options, WorkloadTable.Find(name, options)).RunAsync, usage),
     };
