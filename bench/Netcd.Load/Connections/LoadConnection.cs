@@ -39,7 +39,7 @@ internal sealed class LoadConnection : IHttp2ClientHandler, IDisposable
     /// <param name="number">The connection's number. Connections use the endpoints in turn.</param>
     public static async Task<LoadConnection> OpenAsync(LoadOptions options, int number = 0)
     {
-        var dialer = new LoadDialer(options, number);
+        var dialer = new LoadDialer(options, number, mayResume: true);
         return new LoadConnection(await dialer.ConnectAsync(), dialer.Endpoint);
     }
 

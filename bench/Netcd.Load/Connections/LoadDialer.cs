@@ -11,11 +11,13 @@ internal sealed class LoadDialer
 
     /// <param name="options">The endpoints and certificates.</param>
     /// <param name="number">Selects the endpoint. Consecutive numbers use the endpoints in turn.</param>
-    public LoadDialer(LoadOptions options, int number = 0)
+    /// <param name="mayResume">Whether TLS sessions may be resumed. etcd's Go client never resumes one.</param>
+    public LoadDialer(LoadOptions options, int number = 0, bool mayResume = false)
     {
         var endpoints = options.Endpoints;
         Endpoint = endpoints[number % endpoints.Length];
         _tls = Endpoint.Scheme == "https" ? LoadTls.Options(options) : null;
+        _tls?.AllowTlsResume = mayResume;
     }
 
     public Uri Endpoint { get; }

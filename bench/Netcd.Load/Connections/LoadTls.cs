@@ -18,9 +18,6 @@ internal static class LoadTls
             {
                 TrustMode = X509ChainTrustMode.CustomRootTrust, RevocationMode = X509RevocationMode.NoCheck,
             },
-
-            // etcd's Go client does not resume sessions either.
-            AllowTlsResume = false,
         };
         tls.CertificateChainPolicy.CustomTrustStore.AddRange(authorities);
         if (options.Has("cert"))
