@@ -18,6 +18,18 @@ internal static class LoadSystemCalls
             : throw new LoadException($"cannot read the CPU time of process {processId}: it is not running");
     }
 
+    /// <summary>Syncs the data of a file, but not its times.</summary>
+    public static void SyncData(SafeHandle file)
+    {
+        if (DataSync(file) != 0)
+        {
+            throw new LoadException($"fdatasync failed: {Marshal.GetLastPInvokeErrorMessage()}");
+        }
+    }
+
+    [DllImport("libc", EntryPoint = "fdatasync", SetLastError = true)]
+    private static extern int DataSync(SafeHandle file);
+
     [DllImport("libc", EntryPoint = "clock_getcpuclockid")]
     private static extern int GetCpuClock(int processId, out int clock);
 

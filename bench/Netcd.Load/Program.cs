@@ -1,6 +1,7 @@
 using System.ComponentModel;
 using Netcd.Load;
 using Netcd.Load.Comparison;
+using Netcd.Load.Echo;
 using Netcd.Load.Workloads;
 
 const string Usage =
@@ -9,6 +10,7 @@ const string Usage =
            netcd-load compare [--option=value ...]      loads netcd and Go etcd in turn and prints a table
            netcd-load lease-flood [--option=value ...]  lets many leases expire together while writes continue
            netcd-load failover [--option=value ...]     measures the write outage after kill -9 of the leader
+           netcd-load echo [--option=value ...]         measures a bare echo server, as a lower bound
 
     workloads: put, range, list, txn-put, fill, watch, kubernetes, handshake, keep-alive, idle-watch,
                compact, defragment
@@ -27,6 +29,7 @@ const string Usage =
                  --before=PATH adds an older netcd as a third program; --megabytes=100 is the size to defragment
                lease-flood: --netcd=PATH --go=PATH --leases=100000 --put-rate=1000 --only=etcd|netcd
                failover: --netcd=PATH --go=PATH --rounds=5 --tls
+               echo: --rounds=3 --total=5000 --rate=PER_SECOND
     """;
 
 if (args.Length == 0 || args.Any(argument => argument is "-h" or "--help"))
@@ -38,22 +41,23 @@ if (args.Length == 0 || args.Any(argument => argument is "-h" or "--help"))
 try
 {
     var options = new LoadOptions(args.Skip(1));
-    if (args[0] == "compare")
+    switch (args[0])
     {
-        await new Comparer(options).RunAsync();
-        return 0;
-    }
-
-    if (args[0] == "lease-flood")
-    {
-        await new LeaseFloodMeter(options).RunAsync();
-        return 0;
-    }
-
-    if (args[0] == "failover")
-    {
-        await new FailoverMeter(options).RunAsync();
-        return 0;
+        case "compare":
+            await new Comparer(options).RunAsync();
+            return 0;
+        case "lease-flood":
+            await new LeaseFloodMeter(options).RunAsync();
+            return 0;
+        case "failover":
+            await new FailoverMeter(options).RunAsync();
+            return 0;
+        case "echo":
+            await new BareEchoMeter(options).RunAsync();
+            return 0;
+        case "echo-server":
+            BareEchoServer.Run(options);
+            return 0;
     }
 
     var processId = options.Positive("pid", 1);
