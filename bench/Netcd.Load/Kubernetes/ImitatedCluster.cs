@@ -50,6 +50,12 @@ internal sealed class ImitatedCluster(LoadOptions options, ImitatedStorage stora
             await ImitatedCompactor.VerifyAsync(connection, storage.CompactedRevision);
         }
 
+        if (storage.EventsBehindCompaction > 0)
+        {
+            await Console.Error.WriteLineAsync(
+                $"warning: the server is overloaded: {storage.EventsBehindCompaction} events came after a compaction");
+        }
+
         return result;
     }
 

@@ -32,6 +32,9 @@ internal sealed class ImitatedStorage : IDisposable
     /// <summary>The revision of the last compaction that was requested.</summary>
     public long CompactedRevision { get; set; }
 
+    /// <summary>The number of events that came so late that their previous value had been compacted.</summary>
+    public int EventsBehindCompaction { get; set; }
+
     public List<long> CallLatencies { get; } = [];
 
     /// <summary>The times from sending a write to receiving its event.</summary>

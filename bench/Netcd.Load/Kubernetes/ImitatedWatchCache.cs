@@ -87,6 +87,14 @@ internal sealed class ImitatedWatchCache
     {
         if (_unmatched.Remove(change.Kv.ModRevision, out var first))
         {
+            // If a watch lags behind a compaction, the server can no longer read the previous value.
+            if ((change.PrevKv is null) != (first.Event.PrevKv is null))
+            {
+                Check(change.Kv.ModRevision <= _storage.CompactedRevision, "got an event with a wrong prev_kv");
+                change.PrevKv = first.Event.PrevKv;
+                _storage.EventsBehindCompaction++;
+            }
+
             Check(change.Equals(first.Event), "got an event that differs from its write");
             _storage.EventLatencies.Add(Math.Abs(time - first.Time));
         }
