@@ -1,4 +1,5 @@
 using System.Net.Security;
+using Netcd.Client.Telemetry;
 
 namespace Netcd.Client;
 
@@ -101,4 +102,7 @@ public sealed record EtcdClientOptions
 
     /// <summary>The clock for all time limits.</summary>
     public TimeProvider Time { get; init; } = TimeProvider.System;
+
+    /// <summary>Set by <see cref="EtcdTelemetry.WithTelemetry"/>.</summary>
+    internal IClientObserver? Observer { get; init; }
 }

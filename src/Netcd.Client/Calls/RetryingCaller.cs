@@ -26,7 +26,15 @@ internal sealed class RetryingCaller(
             await CallAsync(rpc.Path, request.ToByteArray(), rpc.Retry, settings, cancellationToken)
                 .ConfigureAwait(false));
 
-    public async Task<byte[]> CallAsync(
+    public Task<byte[]> CallAsync(
+        string path, byte[] request, RetryClass retry, CallSettings settings, CancellationToken cancellationToken) =>
+        options.Observer is { } observer
+            ? observer.ObserveAsync(
+                path, options.Time, options.Time.GetTimestamp(),
+                CallWithinLimitAsync(path, request, retry, settings, cancellationToken))
+            : CallWithinLimitAsync(path, request, retry, settings, cancellationToken);
+
+    private async Task<byte[]> CallWithinLimitAsync(
         string path, byte[] request, RetryClass retry, CallSettings settings, CancellationToken cancellationToken)
     {
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, ended);
@@ -73,6 +81,7 @@ internal sealed class RetryingCaller(
     /// <summary>Marks the endpoint of a stream as failed if the stream ended because of the connection.</summary>
     public void Ended(EndpointState state, GrpcException problem)
     {
+        options.Observer?.StreamFailed(state.Endpoint.Text, problem);
         if (problem.IsUnsent || (problem.Code == StatusCode.Unavailable && problem.InnerException is not null))
         {
             endpoints.Failed(state);
@@ -159,6 +168,7 @@ internal sealed class RetryingCaller(
                     continue;
                 }
 
+                options.Observer?.AttemptFailed(state.Endpoint.Text, course.Path, problem);
                 options.AttemptFailed?.Invoke(
                     new FailedAttempt(
                         state.Endpoint.Text, course.Path, course.Attempts, problem.Code, problem.Message));

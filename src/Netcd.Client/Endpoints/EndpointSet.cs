@@ -159,6 +159,11 @@ internal sealed class EndpointSet : IDisposable
     /// <param name="problem">The error, if connecting failed.</param>
     public void Failed(EndpointState state, GrpcException? problem = null)
     {
+        if (problem is not null)
+        {
+            _options.Observer?.ConnectionFailed(state.Endpoint.Text, problem);
+        }
+
         lock (_lock)
         {
             if (problem is not null)

@@ -1,4 +1,5 @@
 using Netcd.Client.Calls;
+using Netcd.Client.Telemetry;
 using Netcd.Grpc.Client;
 
 namespace Netcd.Client.Leases;
@@ -25,6 +26,7 @@ internal sealed class LeaseKeeper : IAsyncDisposable
 
     private readonly RetryingCaller _caller;
     private readonly TimeProvider _time;
+    private readonly IClientObserver? _observer;
     private readonly TimeSpan _firstAnswerLimit;
     private readonly Lock _lock = new();
     private readonly Dictionary<long, KeptLease> _leases = [];
@@ -44,6 +46,7 @@ internal sealed class LeaseKeeper : IAsyncDisposable
         _settings = new CallSettings { RequireLeader = true, Token = token };
         _caller = caller;
         _time = options.Time;
+        _observer = options.Observer;
         _firstAnswerLimit = options.DialTimeout > TimeSpan.Zero
             ? options.DialTimeout + TimeSpan.FromSeconds(1)
             : FirstAnswerLimit;
@@ -269,7 +272,7 @@ internal sealed class LeaseKeeper : IAsyncDisposable
         {
             if (answer.TTL <= 0)
             {
-                holder.End();
+                Lose(holder);
             }
             else
             {
@@ -333,7 +336,13 @@ internal sealed class LeaseKeeper : IAsyncDisposable
             }
         }
 
-        ended?.ForEach(holder => holder.End());
+        ended?.ForEach(Lose);
+    }
+
+    private void Lose(LeaseKeepAlive holder)
+    {
+        holder.End();
+        _observer?.LeaseLost(holder.Id);
     }
 
     private void Wake()
