@@ -9,8 +9,10 @@ namespace Netcd.Disk;
 public static class IgnoredSignals
 {
     // SIGUSR1, SIGUSR2, SIGALRM, SIGXCPU, SIGVTALRM, SIGPROF, SIGIO and SIGPWR on Linux, and the real-time signals
-    // except for the first three, which the C library and the runtime use themselves.
-    internal static readonly int[] Numbers = [10, 12, 14, 24, 26, 27, 29, 30, .. Enumerable.Range(35, 30)];
+    // except for the first three, which the C library and the runtime use themselves. SIGXFSZ is ignored so that a
+    // write beyond the file size limit (RLIMIT_FSIZE) fails with an error, like any other write.
+    internal static readonly int[] Numbers =
+        [10, 12, 14, 24, NativeMethods.FileSizeSignal, 26, 27, 29, 30, .. Enumerable.Range(35, 30)];
 
     /// <summary>Ignores the signals. Call this when the program starts.</summary>
     public static void Ignore()

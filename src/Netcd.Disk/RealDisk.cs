@@ -12,14 +12,8 @@ public sealed class RealDisk : IDisk
 
     public static readonly RealDisk Instance = new();
 
-    // A write beyond the file size limit (RLIMIT_FSIZE) must fail like any other write. Unless SIGXFSZ is ignored, as
-    // it is in Go programs, such a write ends the process without an error message.
     private RealDisk()
     {
-        if (NativeMethods.SetSignal(NativeMethods.FileSizeSignal, NativeMethods.IgnoreSignal) == -1)
-        {
-            throw NativeError.Last("signal", "SIGXFSZ");
-        }
     }
 
     /// <inheritdoc/>

@@ -56,6 +56,19 @@ internal sealed class FileDescriptor : SafeHandleZeroOrMinusOneIsInvalid
         }
     }
 
+    /// <summary>Creates a file in memory, which ends with its last descriptor. The path is only for errors.</summary>
+    internal static FileDescriptor CreateInMemory(string path)
+    {
+        const uint CloseOnExec = 1;
+        var descriptor = NativeMethods.CreateMemoryFile("netcd", CloseOnExec);
+        return descriptor >= 0
+            ? new FileDescriptor(path, descriptor, isDirect: false)
+            : throw NativeError.Last("memfd_create", path);
+    }
+
+    /// <summary>Opens the same file with locks of its own. The caller keeps this descriptor open.</summary>
+    internal FileDescriptor Reopen(int flags) => Open($"/proc/self/fd/{handle}", flags, 0);
+
     internal static FileDescriptor Open(string path, int flags, uint mode)
     {
         while (true)

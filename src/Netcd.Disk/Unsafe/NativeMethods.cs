@@ -72,6 +72,9 @@ internal static partial class NativeMethods
     internal static partial int Open(
         [MarshalUsing(typeof(PathMarshaller))] string path, int flags, uint mode);
 
+    [LibraryImport("libc", EntryPoint = "memfd_create", SetLastError = true)]
+    internal static partial int CreateMemoryFile([MarshalUsing(typeof(PathMarshaller))] string name, uint flags);
+
     [LibraryImport("libc", EntryPoint = "close", SetLastError = true)]
     internal static partial int Close(int file);
 
