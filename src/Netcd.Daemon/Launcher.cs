@@ -7,6 +7,7 @@ using Netcd.Daemon.Flags;
 using Netcd.Daemon.Logging;
 using Netcd.Daemon.Process;
 using Netcd.Daemon.Serving;
+using Netcd.Disk;
 
 namespace Netcd.Daemon;
 
@@ -216,7 +217,7 @@ internal static class Launcher
         try
         {
             host = await MemberHost.StartAsync(
-                options, loggers, provider, failure => Stop(provider, failure), OnRemoved, starting.Token);
+                options, loggers, provider, ProcessAsOwner(provider, OnRemoved), starting.Token);
         }
         catch (OperationCanceledException) when (stopped.Task.IsCompleted)
         {
@@ -265,6 +266,14 @@ internal static class Launcher
             starting.Cancel();
         }
     }
+
+    private static MemberOwner ProcessAsOwner(ZapLoggerProvider provider, Action removed) => new()
+    {
+        Fatal = failure => Stop(provider, failure),
+        Removed = removed,
+        OpenFilesMax = OpenFiles.RaiseLimit(),
+        Opened = member => QuitSignal.Ask(member.DescribeLoops),
+    };
 
     private static bool CanUseData(DaemonOptions options, ILogger logger)
     {

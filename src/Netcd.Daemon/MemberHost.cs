@@ -1,9 +1,7 @@
 using Netcd.Api;
 using Netcd.Api.Metrics;
 using Netcd.Daemon.Logging;
-using Netcd.Daemon.Process;
 using Netcd.Daemon.Serving;
-using Netcd.Disk;
 using Netcd.Grpc.Server;
 using Netcd.Grpc.Server.Tls;
 using Netcd.Peer;
@@ -26,7 +24,7 @@ internal sealed class MemberHost : IAsyncDisposable
     private readonly DaemonOptions _options;
     private readonly PeerTransport _transport;
     private readonly ILogger _logger;
-    private readonly Action<Exception> _fatal;
+    private readonly MemberOwner _owner;
     private readonly List<GrpcHost> _hosts = [];
     private GrpcHost? _peerHost;
     private Member? _member;
@@ -34,12 +32,12 @@ internal sealed class MemberHost : IAsyncDisposable
     private CallMonitor? _calls;
     private IDisposable? _tracing;
 
-    private MemberHost(DaemonOptions options, PeerTransport transport, ILogger logger, Action<Exception> fatal)
+    private MemberHost(DaemonOptions options, PeerTransport transport, ILogger logger, MemberOwner owner)
     {
         _options = options;
         _transport = transport;
         _logger = logger;
-        _fatal = fatal;
+        _owner = owner;
     }
 
     /// <exception cref="StartException">The flags, the data or the addresses do not allow a start.</exception>
@@ -47,13 +45,12 @@ internal sealed class MemberHost : IAsyncDisposable
         DaemonOptions options,
         ILoggerFactory loggers,
         ZapLoggerProvider provider,
-        Action<Exception> fatal,
-        Action removed,
+        MemberOwner owner,
         CancellationToken cancellation)
     {
         var logger = loggers.CreateLogger("Netcd.Daemon.Serving");
         StartChecks.Schemes(options);
-        StartChecks.OpenFilesLeft();
+        StartChecks.OpenFilesLeft(owner.OpenFilesMax);
         var clientTls = TlsSettings.Client(options, logger);
         var peerTls = TlsSettings.Peer(options, logger);
         var tokens = AuthSettings.Tokens(options, logger);
@@ -72,17 +69,18 @@ internal sealed class MemberHost : IAsyncDisposable
             TlsSettings.PeerClient(options, logger),
             LocalAddress.Of(options, logger),
             loggers.CreateLogger("Netcd.Peer.Rafthttp")));
-        var host = new MemberHost(options, transport, logger, fatal);
+        var host = new MemberHost(options, transport, logger, owner);
         try
         {
             await host.ServePeersAsync(peerTls);
-            var member = await host.OpenAsync(tokens, loggers, provider, removed, cancellation);
+            var member = await host.OpenAsync(tokens, loggers, provider, cancellation);
             if (!await member.IsSoundAtStartAsync())
             {
                 throw new StartException($"{member.Id} found data inconsistency with peers");
             }
 
             member.Start();
+            owner.Started?.Invoke(member);
             DaemonLog.NowServing(
                 logger, member.Id.ToString(), options.AdvertisePeerUrls, options.ListenPeerUrls,
                 options.AdvertiseClientUrls, options.ListenClientUrls, options.ListenMetricsUrls);
@@ -107,9 +105,18 @@ internal sealed class MemberHost : IAsyncDisposable
 
         // As in etcd, open calls may go on for as long as a request waits for its result.
         using var drain = new CancellationTokenSource(MemberOptions.RequestTimeoutFor(_options.ElectionTimeout));
+        await CloseAsync(drain.Token);
+    }
+
+    /// <summary>
+    /// Closes everything without handing over the leadership. Open calls may continue until the token is canceled. Call
+    /// either this or <see cref="DisposeAsync"/>.
+    /// </summary>
+    public async Task CloseAsync(CancellationToken drain)
+    {
         foreach (var host in _hosts)
         {
-            await host.StopAsync(drain.Token);
+            await host.StopAsync(drain);
             await host.DisposeAsync();
         }
 
@@ -127,13 +134,12 @@ internal sealed class MemberHost : IAsyncDisposable
     }
 
     private async Task<Member> OpenAsync(
-        AuthTokenSettings tokens, ILoggerFactory loggers, ZapLoggerProvider provider, Action removed,
-        CancellationToken cancellation)
+        AuthTokenSettings tokens, ILoggerFactory loggers, ZapLoggerProvider provider, CancellationToken cancellation)
     {
         var member = await MemberSettings.OpenAsync(
-            _options, _transport, _transport.Client, new MemberLog(provider), _logger, _fatal, removed, cancellation);
+            _options, _transport, _transport.Client, new MemberLog(provider), _logger, _owner, cancellation);
         _member = member;
-        QuitSignal.Ask(member.DescribeLoops);
+        _owner.Opened?.Invoke(member);
         _transport.Service = member.PeerService;
         var page = new MetricsPage();
         _tracing = Tracing.Start(_options);
@@ -189,7 +195,7 @@ internal sealed class MemberHost : IAsyncDisposable
 
         // With the .NET runtime, each of its libraries is an open file too.
         var slots = new ConnectionSlots(
-            Math.Max(1, OpenFiles.RaiseLimit() - OwnFiles - (int)FileDescriptors.CountOpen()));
+            Math.Max(1, _owner.OpenFilesMax - OwnFiles - (int)FileDescriptors.CountOpen()));
         var addresses = ListenAddress.Of(_options.ListenClientUrls);
         var webAddresses = ListenAddress.Of(_options.ListenClientHttpUrls);
         ListenAddress[] all = [.. addresses, .. webAddresses];
@@ -203,7 +209,7 @@ internal sealed class MemberHost : IAsyncDisposable
             Methods = api.Methods,
             Web = api.HandleWebAsync,
             Logger = _logger,
-            Fatal = _fatal,
+            Fatal = _owner.Fatal,
             Observer = _calls,
             Limits = HostSettings.Limits(_options),
         });
@@ -238,7 +244,7 @@ internal sealed class MemberHost : IAsyncDisposable
             ],
             Web = web,
             Logger = _logger,
-            Fatal = _fatal,
+            Fatal = _owner.Fatal,
             Limits = limits,
         });
     }

@@ -313,6 +313,9 @@ public sealed partial class Member : IMember, IRaftLoopHost, IDisposable
             () => WhileLeading(_corruption.CheckCompactionsAsync));
     }
 
+    /// <summary>If there is no leader, starts an election without waiting for the election timeout.</summary>
+    public void Campaign() => _raft.Post(RaftInput.Campaign);
+
     /// <inheritdoc/>
     public void OnBatchAnswered(Action flush) => _flushes.Add(flush);
 

@@ -149,6 +149,9 @@ public sealed record MemberOptions
 
     public TimeProvider Time { get; init; } = TimeProvider.System;
 
+    /// <summary>The clock by which leases and simple tokens expire; null for <see cref="Time"/>.</summary>
+    public TimeProvider? ExpiryTime { get; init; }
+
     /// <summary>
     /// Seed for the election timeouts; every member needs a different one. If null, it is derived from id and time.
     /// </summary>

@@ -26,8 +26,7 @@ internal static class MemberSettings
     /// <param name="peerClient">Sends requests to other members; null if <paramref name="transport"/> is null.</param>
     /// <param name="log">Receives the member's log lines.</param>
     /// <param name="logger">Receives log lines from before the member is opened.</param>
-    /// <param name="fatal">Called with the error that stopped the member.</param>
-    /// <param name="removed">Called when the member has been removed from its cluster.</param>
+    /// <param name="owner">The program in which the member runs.</param>
     /// <param name="cancellation">Cancels the start.</param>
     /// <exception cref="StartException">The flags or the data do not allow a start.</exception>
     public static async Task<Member> OpenAsync(
@@ -36,21 +35,20 @@ internal static class MemberSettings
         IPeerClient? peerClient,
         MemberLog log,
         ILogger logger,
-        Action<Exception> fatal,
-        Action removed,
+        MemberOwner owner,
         CancellationToken cancellation)
     {
         var data = Path.GetFullPath(options.DataDirectory);
         var wal = options.WalDirectory is { Length: > 0 } directory ? Path.GetFullPath(directory) : null;
         try
         {
-            var member = Describe(options, data, wal) with
+            var member = owner.Adjust(Describe(options, data, wal)) with
             {
                 Transport = transport,
                 PeerClient = peerClient,
                 Log = log,
-                OnFatal = fatal,
-                OnRemoved = removed,
+                OnFatal = owner.Fatal,
+                OnRemoved = owner.Removed,
             };
             while (true)
             {

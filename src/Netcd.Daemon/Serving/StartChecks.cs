@@ -1,6 +1,5 @@
 using System.Globalization;
 using Netcd.Base.GoSyntax;
-using Netcd.Disk;
 using Netcd.Grpc.Server.Tls;
 
 namespace Netcd.Daemon.Serving;
@@ -8,9 +7,9 @@ namespace Netcd.Daemon.Serving;
 /// <summary>Checks before anything is opened. Each throws a <see cref="StartException"/> if it fails.</summary>
 internal static class StartChecks
 {
-    public static void OpenFilesLeft()
+    public static void OpenFilesLeft(int limit)
     {
-        if (OpenFiles.RaiseLimit() is <= MemberHost.OwnFiles and var limit)
+        if (limit <= MemberHost.OwnFiles)
         {
             throw new StartException(
                 $"file descriptor limit of etcd process is too low; please set higher: it is {limit}, but a member "

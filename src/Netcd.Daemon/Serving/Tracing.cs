@@ -1,3 +1,4 @@
+using System.Diagnostics.CodeAnalysis;
 using System.Runtime.CompilerServices;
 using Netcd.Api.Metrics;
 using OpenTelemetry;
@@ -23,7 +24,8 @@ internal static class Tracing
         : null;
 
     [MethodImpl(MethodImplOptions.NoInlining)]
-    private static TracerProvider Open(DaemonOptions options)
+    [SuppressMessage("Performance", "CA1859", Justification = "The exact type would make Start load its library.")]
+    private static IDisposable Open(DaemonOptions options)
     {
         var rate = options.TracesPerMillion;
         Sampler root = rate == 0 ? new AlwaysOffSampler() : new TraceIdRatioBasedSampler(rate / RateMax);

@@ -43,7 +43,7 @@ internal static class StateRecovery
         StartDefragmentation.Run(backend, options.DefragmentAtStartBytes, options.Log);
         MembershipCorrection.Run(backend, members, options.Log);
         var leases = new LeaseBucket(backend);
-        var lessor = new Lessor(leases, LessorOptionsOf(options), options.Time);
+        var lessor = new Lessor(leases, LessorOptionsOf(options), options.ExpiryTime ?? options.Time);
         leases.RestoreInto(lessor);
         var store = MvccStore.Open(backend, lessor, options.Store);
         var cluster = new ClusterState(new MembershipStore(backend), members, index);
@@ -58,7 +58,7 @@ internal static class StateRecovery
             new ApplyChecks(backend, alarms, cluster, auth, lessor),
             new Quota(store, options.QuotaBytes),
             auth,
-            new SimpleTokens(options.SimpleTokenLifetime, options.Time));
+            new SimpleTokens(options.SimpleTokenLifetime, options.ExpiryTime ?? options.Time));
     }
 
     /// <exception cref="MemberStartException">A later release of etcd wrote the data.</exception>

@@ -30,6 +30,8 @@ internal readonly struct RaftInput
 
     internal static RaftInput Tick { get; } = new(RaftInputKind.Tick);
 
+    internal static RaftInput Campaign { get; } = new(RaftInputKind.Campaign);
+
     internal RaftInputKind Kind { get; }
 
     /// <summary>The encoded request of a proposal; empty for a conf change.</summary>

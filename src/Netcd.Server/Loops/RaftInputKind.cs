@@ -21,6 +21,9 @@ internal enum RaftInputKind
     /// <summary>Several steps of raft's time at once.</summary>
     AdvanceTicks,
 
+    /// <summary>Starts an election now, unless there is a leader or this member is already a candidate.</summary>
+    Campaign,
+
     /// <summary>The applier has applied a batch, and sometimes made the source of a snapshot.</summary>
     Applied,
 

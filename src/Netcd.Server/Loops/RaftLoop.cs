@@ -197,6 +197,9 @@ internal sealed class RaftLoop
             case RaftInputKind.Tick:
                 Tick();
                 break;
+            case RaftInputKind.Campaign:
+                CampaignIfLeaderless();
+                break;
             case RaftInputKind.AdvanceTicks:
                 for (var i = 0UL; i < input.TickCount; i++)
                 {
@@ -466,6 +469,14 @@ internal sealed class RaftLoop
     {
         if (_node.Leader.IsNone && _node.Role == RaftRole.Follower && _node.AppliedIndex == _node.CommitIndex
             && IsOnlyVoter())
+        {
+            _node.Campaign();
+        }
+    }
+
+    private void CampaignIfLeaderless()
+    {
+        if (_node.Leader.IsNone && _node.Role != RaftRole.Candidate && _node.AppliedIndex == _node.CommitIndex)
         {
             _node.Campaign();
         }
