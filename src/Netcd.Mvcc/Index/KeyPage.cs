@@ -1,5 +1,6 @@
 using System.Buffers.Binary;
 using System.Numerics;
+using System.Runtime.CompilerServices;
 using System.Runtime.Intrinsics;
 using Netcd.Base;
 
@@ -296,6 +297,46 @@ internal readonly ref struct KeyPage(Span<byte> bytes)
         }
     }
 
+    /// <summary>
+    /// Appends slots from <paramref name="from"/> up to <paramref name="to"/> of another leaf without putting their
+    /// keys together. Stops at a key that is long in either page, and returns the first slot that was not appended.
+    /// </summary>
+    public int AppendShortKeys(in KeyPage source, int from, int to)
+    {
+        var shared = Math.Min(PrefixLength, source.PrefixLength);
+        Invariant.Check(source.Prefix.StartsWith(Prefix[..shared]));
+        var added = source.Prefix[shared..];
+        var removed = Prefix[shared..];
+        var count = Count;
+        int heap = U16(2);
+        for (; from < to; from++, count++)
+        {
+            int offsetField = source.U16(LeafSlotsStart + (from * LeafSlotBytes));
+            int oldLength = source.U16(LeafSlotsStart + (from * LeafSlotBytes) + 2);
+            var length = oldLength + added.Length - removed.Length;
+            if (oldLength >= Flag || length > InlineSuffixMaxBytes)
+            {
+                break;
+            }
+
+            var old = source.Bytes.Slice(offsetField & OffsetMask, StateBytes + oldLength);
+            Invariant.Check(old[StateBytes..].StartsWith(removed));
+            heap -= StateBytes + length;
+            var suffix = Bytes.Slice(heap + StateBytes, length);
+            old[..StateBytes].CopyTo(Bytes[heap..]);
+            added.CopyTo(suffix);
+            old[(StateBytes + removed.Length)..].CopyTo(suffix[added.Length..]);
+            BinaryPrimitives.WriteUInt32LittleEndian(Bytes[(HeaderBytes + (count * HeadBytes))..], HeadOf(suffix));
+            SetU16(LeafSlotsStart + (count * LeafSlotBytes), heap | (offsetField & Flag));
+            SetU16(LeafSlotsStart + (count * LeafSlotBytes) + 2, length);
+        }
+
+        SetU16(0, count);
+        SetU16(2, heap);
+        Invariant.Check(count <= LeafSlotsMax && FreeBytes >= 0);
+        return from;
+    }
+
     /// <summary>Handle of a long key.</summary>
     public int Handle(int index)
     {
@@ -404,8 +445,12 @@ internal readonly ref struct KeyPage(Span<byte> bytes)
         var count = Count;
         var slotBytes = SlotBytes;
         var heapStart = U16(2) - storedBytes - stateBytes;
-        Open(HeaderBytes, HeadBytes, index, count);
-        Open(SlotsStart, slotBytes, index, count);
+        if (index < count)
+        {
+            Open(HeaderBytes, HeadBytes, index, count);
+            Open(SlotsStart, slotBytes, index, count);
+        }
+
         BinaryPrimitives.WriteUInt32LittleEndian(Bytes[(HeaderBytes + (index * HeadBytes))..], head);
         var slot = Slot(index);
         BinaryPrimitives.WriteUInt16LittleEndian(slot, (ushort)heapStart);
@@ -430,17 +475,21 @@ internal readonly ref struct KeyPage(Span<byte> bytes)
         Bytes[from..(start + (count * itemBytes))].CopyTo(Bytes[(from - itemBytes)..]);
     }
 
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private uint Head(int index) =>
         BinaryPrimitives.ReadUInt32LittleEndian(Bytes[(HeaderBytes + (index * HeadBytes))..]);
 
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private Span<byte> Slot(int index) =>
         Bytes[Math.Min(SlotsStart + (index * SlotBytes), SizeBytes - InnerSlotBytes)..];
 
     private int RequiredBytes(int keyLength) =>
         SlotBytes + (IsLeaf ? StateBytes : 0) + StoredLength(keyLength - PrefixLength);
 
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private ushort U16(int offset) => BinaryPrimitives.ReadUInt16LittleEndian(Bytes[offset..]);
 
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private void SetU16(int offset, int value) =>
         BinaryPrimitives.WriteUInt16LittleEndian(Bytes[offset..], (ushort)value);
 }

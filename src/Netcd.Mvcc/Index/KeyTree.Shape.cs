@@ -14,6 +14,9 @@ internal sealed partial class KeyTree
     // after it.
     private const int AppendRunMin = 8;
 
+    // A split that adds this many bytes to a leaf's prefix frees enough room to try a merge.
+    private const int PackedPrefixGainMin = 8;
+
     private readonly byte[] _copy = new byte[KeyPage.SizeBytes];
     private readonly byte[] _otherCopy = new byte[KeyPage.SizeBytes];
     private readonly ArrayBufferWriter<byte> _key = new(256);
@@ -34,11 +37,28 @@ internal sealed partial class KeyTree
             return;
         }
 
+        var prefixLength = page.PrefixLength;
         var separator = Split(0);
         MoveRight(0, separator, key);
+        if (page.PrefixLength >= prefixLength + PackedPrefixGainMin)
+        {
+            PackBehind();
+        }
+
         ArrayPool<byte>.Shared.Return(separator.Array!); // Rented by Split, so there is one.
         page = _pages[_path[0]];
         Invariant.Check(page.HasRoom(key.Length));
+    }
+
+    /// <summary>
+    /// Merges the two leaves before the path's leaf if they fit into one. Keys that arrive in order fill a leaf with a
+    /// short prefix. Its split makes the prefix long and the leaf half empty, and no later key goes there.
+    /// </summary>
+    private void PackBehind()
+    {
+        var (leaf, slot) = (_path[0], _slots[1]);
+        var isMerged = slot >= 2 && TryMerge(0, slot - 2, quartersMax: 4);
+        (_path[0], _slots[1]) = (leaf, isMerged ? slot - 1 : slot);
     }
 
     /// <summary>Frees the dead bytes of a page.</summary>
@@ -70,6 +90,10 @@ internal sealed partial class KeyTree
             target.SetChild(index, source.Child(from));
             target.SetLive(index, source.Live(from));
             from++;
+        }
+        else
+        {
+            from = target.AppendShortKeys(source, from, to);
         }
 
         for (var i = from; i < to; i++)
@@ -157,7 +181,9 @@ internal sealed partial class KeyTree
     {
         var count = source.Count;
         Invariant.Check(count >= 2);
-        if (source.AppendRun >= AppendRunMin && slot == count)
+
+        // Long keys do not shrink when the prefix grows, so a page that stays full of them has no room for it.
+        if (source.AppendRun >= AppendRunMin && slot == count && !source.HasLong)
         {
             return count - 1;
         }
@@ -297,7 +323,7 @@ internal sealed partial class KeyTree
     /// <summary>
     /// Merges the children at a slot of the parent and at the next slot into the first one, if they fit.
     /// </summary>
-    private bool TryMerge(int level, int leftSlot)
+    private bool TryMerge(int level, int leftSlot, int quartersMax = MergedMaxQuarters)
     {
         var parent = _pages[_path[level + 1]];
         var leftId = parent.Child(leftSlot);
@@ -316,8 +342,8 @@ internal sealed partial class KeyTree
             + (level == 0 ? 0 : KeyPage.StoredLength(separator.Length - prefixLength))
             + (left.Count * Math.Max(0, left.PrefixLength - prefixLength))
             + (right.Count * Math.Max(0, right.PrefixLength - prefixLength));
-        if (bytes > left.CapacityBytes * MergedMaxQuarters / 4
-            || left.Count + right.Count > left.SlotsMax * MergedMaxQuarters / 4)
+        if (bytes > left.CapacityBytes * quartersMax / 4
+            || left.Count + right.Count > left.SlotsMax * quartersMax / 4)
         {
             return false;
         }

@@ -30,6 +30,9 @@ internal sealed partial class KeyTree
     private readonly int[] _path = new int[HeightMax];
     private readonly int[] _slots = new int[HeightMax];
 
+    // If set, the path is valid, and _low and _high hold the separators around its leaf, as far as it has any.
+    private (bool HasLow, bool HasHigh)? _fences;
+
     private int _root;
     private int _height = 1;
     private long _liveCount;
@@ -67,17 +70,21 @@ internal sealed partial class KeyTree
     /// </summary>
     public bool Seek(ReadOnlySpan<byte> key, out KeyState state)
     {
-        var page = _root;
-        for (var level = _height - 1; level > 0; level--)
+        var isNear = IsWithinFences(key);
+        if (!isNear)
         {
-            var inner = _pages[page];
-            _path[level] = page;
-            _slots[level] = inner.ChildIndex(key, _longKeys);
-            page = inner.Child(_slots[level]);
+            Descend(key);
         }
 
-        var leaf = _pages[page];
-        _path[0] = page;
+        var leaf = _pages[_path[0]];
+        if (isNear && leaf.Count is > 0 and var count
+            && key[leaf.PrefixLength..].SequenceCompareTo(leaf.Suffix(count - 1, _longKeys)) > 0)
+        {
+            _slots[0] = count;
+            state = default;
+            return false;
+        }
+
         _slots[0] = leaf.Find(key, _longKeys, out var exact);
         state = exact ? leaf.ReadState(_slots[0]) : default;
         return exact;
@@ -156,8 +163,30 @@ internal sealed partial class KeyTree
 
     private static void End(ref int version) => Volatile.Write(ref version, version + 1);
 
+    private bool IsWithinFences(ReadOnlySpan<byte> key) =>
+        _fences is var (hasLow, hasHigh)
+        && (!hasLow || key.SequenceCompareTo(_low.WrittenSpan) >= 0)
+        && (!hasHigh || key.SequenceCompareTo(_high.WrittenSpan) < 0);
+
+    private void Descend(ReadOnlySpan<byte> key)
+    {
+        var page = _root;
+        for (var level = _height - 1; level > 0; level--)
+        {
+            var inner = _pages[page];
+            _path[level] = page;
+            _slots[level] = inner.ChildIndex(key, _longKeys);
+            page = inner.Child(_slots[level]);
+        }
+
+        // After two keys in the same leaf, the next one is probably there too.
+        _fences = page == _path[0] ? (TryLowFence(0, out _), TryHighFence(0, out _)) : null;
+        _path[0] = page;
+    }
+
     private void BeginStructure()
     {
+        _fences = null;
         Begin(ref _structureVersion);
         Begin(ref _countVersion);
     }

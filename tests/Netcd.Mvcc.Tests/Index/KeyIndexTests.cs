@@ -20,6 +20,37 @@ public sealed class KeyIndexTests
         Assert.False(_index.TryTombstone(Foo, new Revision(5, 0), out _));
     }
 
+    // Keys of 520 bytes are long keys that share the longest possible prefix.
+    [Theory]
+    [InlineData(64, 1, 65)]
+    [InlineData(64, 7, 80)]
+    [InlineData(200, 3, 80)]
+    [InlineData(520, 1, 700)]
+    [InlineData(520, 3, 700)]
+    public void Keys_that_arrive_in_order_fill_their_pages(int keyBytes, int sequences, int bytesPerKeyMax)
+    {
+        const int Keys = 21_000;
+        for (var i = 0; i < Keys; i++)
+        {
+            _index.Put(Key(i), new Revision(i + 2, 0));
+            Assert.True(i % 10 != 0 || _index.TryTombstone(Key(i), new Revision(i + 2, 1), out _));
+        }
+
+        for (var i = 0; i < Keys; i++)
+        {
+            Assert.Equal(i % 10 != 0, _index.TryGet(Key(i), Keys + 2, out var entry));
+            Assert.Equal(i % 10 != 0 ? i + 2 : 0, entry.Modified.Main);
+            Assert.Equal(i % 10 != 0 ? 1 : 0, _index.Count(Key(i), Key(i + sequences), Keys + 2));
+        }
+
+        using var cursor = _index.OpenCursor([], [0], Keys + 2);
+        Assert.Equal(Keys / 10 * 9, cursor.CountRest());
+        Assert.InRange(_index.TreeBytes / Keys, 40, bytesPerKeyMax);
+
+        byte[] Key(int i) =>
+            Encoding.ASCII.GetBytes($"/{i % sequences}/" + $"{i / sequences}".PadLeft(keyBytes - 3, '0'));
+    }
+
     [Fact]
     public void Put_after_a_delete_begins_a_new_generation()
     {
