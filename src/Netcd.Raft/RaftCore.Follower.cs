@@ -367,7 +367,7 @@ internal sealed partial class RaftCore
         var low = Log.Applied.Next;
         while (low <= Log.Committed)
         {
-            var read = Log.TrySlice(low, Log.Committed.Next, _options.MessageSizeBytesMax, out var entries);
+            var read = Log.TrySliceToApply(low, Log.Committed.Next, _options.MessageSizeBytesMax, out var entries);
             Invariant.Check(read && !entries.IsEmpty, $"unapplied entries from {low} are gone");
             foreach (ref readonly var entry in entries.Span)
             {

@@ -48,13 +48,13 @@ public sealed class EntryReader(IDisk disk, string directory)
                     continue;
                 }
 
-                var entry = RecordCodec.ReadEntry(reader.Data);
+                var entry = reader.BorrowEntry();
                 if (entry.Index != low || entry.Term != term)
                 {
                     continue;
                 }
 
-                entries.Add(entry);
+                entries.Add(entry.Data.IsEmpty ? entry : entry with { Data = entry.Data.ToArray() });
                 bytes += entry.Data.Length;
                 low = low.Next;
                 if (low == high || bytes >= bytesMax)

@@ -16,6 +16,8 @@ internal sealed class LogReplay(WalSnapshot start)
     private byte[]? _metadata;
     private HardState _state;
     private bool _foundSnapshot;
+    private (Term Term, LogIndex Index) _lastEntry;
+    private LogIndex _ambiguousIndex;
 
     // Term of the last entry recorded at the index of the start; null if there is none.
     private Term? _termAtStart;
@@ -23,10 +25,8 @@ internal sealed class LogReplay(WalSnapshot start)
     /// <summary>Whether entries are only checked, not decoded.</summary>
     internal bool SkipsEntries { get; init; }
 
-    /// <summary>
-    /// Says of an entry whether its data is of interest; null: all data is. A log can hold gigabytes of it.
-    /// </summary>
-    internal Predicate<Entry>? KeepsData { get; init; }
+    /// <summary>If null, all entries keep their data.</summary>
+    internal EntrySubstitute? Substitute { get; init; }
 
     internal uint Crc { get; private set; }
 
@@ -45,7 +45,8 @@ internal sealed class LogReplay(WalSnapshot start)
     internal List<WalSnapshot> ValidSnapshots() =>
         _snapshots.FindAll(snapshot => snapshot.Index <= _state.Commit);
 
-    internal WalContent Content(bool repaired) => new(_metadata, _state, _entries, _foundSnapshot, repaired);
+    internal WalContent Content(bool repaired) =>
+        new(_metadata, _state, _entries, _foundSnapshot, repaired, _ambiguousIndex);
 
     internal void Read(Segment segment, bool isLast)
     {
@@ -80,7 +81,7 @@ internal sealed class LogReplay(WalSnapshot start)
             case RecordType.Entry when SkipsEntries:
                 break;
             case RecordType.Entry:
-                AddEntry(reader, RecordCodec.ReadEntry(reader.Data));
+                AddEntry(reader, reader.BorrowEntry());
                 break;
             case RecordType.State:
                 _state = RecordCodec.ReadHardState(reader.Data);
@@ -106,6 +107,12 @@ internal sealed class LogReplay(WalSnapshot start)
 
     private void AddEntry(SegmentReader reader, in Entry entry)
     {
+        if (entry.Term == _lastEntry.Term && entry.Index <= _lastEntry.Index)
+        {
+            _ambiguousIndex = LogIndex.Max(_ambiguousIndex, _lastEntry.Index);
+        }
+
+        _lastEntry = (entry.Term, entry.Index);
         LastIndex = entry.Index;
         if (entry.Index <= start.Index)
         {
@@ -127,7 +134,8 @@ internal sealed class LogReplay(WalSnapshot start)
 
         // If there was an entry with this index, a new leader has overridden it and all that followed.
         _entries.RemoveRange((int)position, _entries.Count - (int)position);
-        _entries.Add(KeepsData?.Invoke(entry) ?? true ? entry : entry with { Data = default });
+        _entries.Add(
+            entry.Data.IsEmpty ? entry : entry with { Data = Substitute?.Invoke(entry) ?? entry.Data.ToArray() });
     }
 
     private void AddSnapshot(SegmentReader reader, WalSnapshot snapshot)

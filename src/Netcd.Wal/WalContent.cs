@@ -1,3 +1,4 @@
+using Netcd.Base;
 using Netcd.Base.Records;
 
 namespace Netcd.Wal;
@@ -11,9 +12,14 @@ namespace Netcd.Wal;
 /// </param>
 /// <param name="FoundSnapshot">Whether the log contains the record of the snapshot at which reading began.</param>
 /// <param name="Repaired">Whether a torn end was cut off.</param>
+/// <param name="AmbiguousIndex">
+/// Up to here, the segments may hold different entries with the same index and term, which <see cref="EntryReader"/>
+/// cannot tell apart. --force-new-cluster writes such entries. Zero if there are none.
+/// </param>
 public sealed record WalContent(
     ReadOnlyMemory<byte> Metadata,
     HardState State,
     IReadOnlyList<Entry> Entries,
     bool FoundSnapshot,
-    bool Repaired);
+    bool Repaired,
+    LogIndex AmbiguousIndex);

@@ -100,7 +100,12 @@ public sealed partial class WriteAheadLog
     /// <exception cref="CorruptionException">Damage that no torn write explains, with file and offset.</exception>
     /// <exception cref="IOException">A segment is locked by another process, or the disk failed.</exception>
     public static WriteAheadLog Open(
-        IDisk disk, string directory, WalSnapshot start, out WalContent content, WalOptions? options = null)
+        IDisk disk,
+        string directory,
+        WalSnapshot start,
+        out WalContent content,
+        WalOptions? options = null,
+        EntrySubstitute? substitute = null)
     {
         options ??= WalOptions.Default;
         for (var repaired = false; ; repaired = true)
@@ -108,7 +113,7 @@ public sealed partial class WriteAheadLog
             var segments = OpenSegments(disk, directory, start.Index, DiskOpenMode.ReadWrite);
             try
             {
-                var replay = new LogReplay(start);
+                var replay = new LogReplay(start) { Substitute = substitute };
                 ReadSegments(segments, replay);
                 content = replay.Content(repaired);
                 if (!replay.IsTorn)
@@ -149,7 +154,10 @@ public sealed partial class WriteAheadLog
         var segments = OpenSegments(disk, directory, start.Index, DiskOpenMode.Read);
         try
         {
-            var replay = new LogReplay(start) { KeepsData = keepsData };
+            var replay = new LogReplay(start)
+            {
+                Substitute = (in Entry entry) => keepsData?.Invoke(entry) == false ? [] : null,
+            };
             ReadSegments(segments, replay);
             return replay.Content(repaired: false);
         }
@@ -169,7 +177,12 @@ public sealed partial class WriteAheadLog
     /// The oldest snapshot of interest. Segments that only hold earlier entries are not read, because there may be
     /// gigabytes of them.
     /// </param>
-    public static IReadOnlyList<WalSnapshot> ValidSnapshots(IDisk disk, string directory, LogIndex oldest = default)
+    public static IReadOnlyList<WalSnapshot> ValidSnapshots(IDisk disk, string directory, LogIndex oldest = default) =>
+        ValidSnapshots(disk, directory, oldest, out _);
+
+    /// <summary>Does the same, and also returns the last commit index in the segments that were read.</summary>
+    public static IReadOnlyList<WalSnapshot> ValidSnapshots(
+        IDisk disk, string directory, LogIndex oldest, out LogIndex commit)
     {
         var segments = OpenSegments(disk, SegmentList.Since(disk, directory, oldest), directory, DiskOpenMode.Read);
         try
@@ -178,6 +191,7 @@ public sealed partial class WriteAheadLog
             var nowhere = new WalSnapshot(new LogIndex(ulong.MaxValue), Term.Zero);
             var replay = new LogReplay(nowhere) { SkipsEntries = true };
             ReadSegments(segments, replay);
+            commit = replay.State.Commit;
             return replay.ValidSnapshots();
         }
         finally

@@ -35,6 +35,18 @@ public sealed class EntryReaderTests
         Assert.Equal("1/7 1/8", Text(reader.Read(new LogIndex(7), new LogIndex(9), new Term(1), 1600)));
     }
 
+    [Theory]
+    [InlineData(1, 6)]
+    [InlineData(2, 0)]
+    public void Entries_that_were_overwritten_in_their_own_term_are_reported(ulong term, ulong ambiguous)
+    {
+        var disk = NewDisk();
+        using var log = WriteAheadLog.Create(disk, WalPath, "m"u8, SmallSegments);
+        AppendAndPersist(log, NewState(1), Expected(1, 6));
+        AppendAndPersist(log, NewState(3, term), NewEntry(3, term, bytes: 7));
+        Assert.Equal(ambiguous, WriteAheadLog.Read(disk, WalPath, WalSnapshot.Start).AmbiguousIndex.Value);
+    }
+
     [Fact]
     public void Overwritten_entries_are_skipped()
     {

@@ -30,10 +30,16 @@ public interface ILogStorage
     /// Returns entries from <paramref name="low"/> up to but not including <paramref name="high"/>. Stops before their
     /// encoded sizes exceed <paramref name="sizeBytesMax"/>, but returns at least one. Returns none, although there are
     /// some, while the storage reads them from disk: <see cref="RaftNode.EntriesFetched"/> is called when it has them.
-    /// That never happens for entries that are not applied. False if <paramref name="low"/> is compacted. The returned
-    /// entries never change, even when the storage does.
+    /// That happens only for entries that are applied or have an <see cref="Outline"/>. False if <paramref name="low"/>
+    /// is compacted. The returned entries never change, even when the storage does.
     /// </summary>
     bool TryGetEntries(LogIndex low, LogIndex high, ulong sizeBytesMax, out ReadOnlyMemory<Entry> entries);
+
+    /// <summary>
+    /// Returns committed entries from the beginning of a range in a form that is only good for applying them again
+    /// after a restart. They must never be sent. Empty if the entry at <paramref name="low"/> has no such form.
+    /// </summary>
+    ReadOnlyMemory<Entry> Outline(LogIndex low, LogIndex high) => default;
 
     /// <summary>
     /// Returns the newest snapshot; false if there is none at the moment, so the caller asks again later.

@@ -22,6 +22,9 @@ public sealed class MemoryLogStorage : ILogStorage
     private Term _previousTerm;
     private Snapshot _snapshot = Snapshot.Empty;
 
+    // Stands in for unloaded entries from a restart until they are applied.
+    private ReadOnlyMemory<Entry> _outline;
+
     /// <inheritdoc />
     public LogIndex FirstIndex => _unloaded.Previous.Next;
 
@@ -49,6 +52,11 @@ public sealed class MemoryLogStorage : ILogStorage
         get => _unloaded.Source;
         set => _unloaded.Source = value;
     }
+
+    /// <summary>
+    /// Up to here the <see cref="Source"/> may return wrong entries, so they are compacted when they leave memory.
+    /// </summary>
+    public LogIndex AmbiguousIndex { get; set; }
 
     /// <inheritdoc />
     public bool TryGetTerm(LogIndex index, out Term term)
@@ -78,6 +86,35 @@ public sealed class MemoryLogStorage : ILogStorage
 
         entries = EntrySizes.Limit(_entries.Slice(Position(low), (int)(high - low)), sizeBytesMax);
         return true;
+    }
+
+    /// <inheritdoc />
+    public ReadOnlyMemory<Entry> Outline(LogIndex low, LogIndex high)
+    {
+        if (_outline.Span is not [var first, ..] || low < first.Index || low > _outline.Span[^1].Index)
+        {
+            return default;
+        }
+
+        var rest = _outline[(int)(low - first.Index)..];
+        return rest[..(int)Math.Min((ulong)rest.Length, high - low)];
+    }
+
+    /// <summary>
+    /// Before a node starts, declares that the entries up to a committed index lack data. From now on only
+    /// <see cref="Outline"/> returns them, and followers get the real ones from the <see cref="Source"/>.
+    /// </summary>
+    public void KeepAsOutline(LogIndex index)
+    {
+        if (index <= _previousIndex)
+        {
+            return;
+        }
+
+        Invariant.Check(index <= InitialHardState.Commit);
+        Invariant.Check(AmbiguousIndex <= _previousIndex);
+        _outline = _entries.Slice(0, (int)(index - _previousIndex));
+        Unload(_outline.Length);
     }
 
     /// <inheritdoc />
@@ -126,6 +163,7 @@ public sealed class MemoryLogStorage : ILogStorage
 
         _snapshot = snapshot;
         _entries.Clear();
+        _outline = default;
         _previousIndex = snapshot.Metadata.Index;
         _previousTerm = snapshot.Metadata.Term;
         _unloaded.Reset(_previousIndex);
@@ -181,6 +219,11 @@ public sealed class MemoryLogStorage : ILogStorage
     /// </summary>
     public bool CompactToBytes(long payloadBytesMax, LogIndex limit, LogIndex idle = default)
     {
+        if (!_outline.IsEmpty && _outline.Span[^1].Index <= limit)
+        {
+            _outline = default;
+        }
+
         var excess = PayloadBytes - payloadBytesMax;
         var count = 0;
         while (count < _entries.Count
@@ -196,14 +239,8 @@ public sealed class MemoryLogStorage : ILogStorage
             return count > 0 && Compact(_previousIndex + (ulong)count);
         }
 
-        for (var position = 0; position < count; position++)
-        {
-            ref readonly var entry = ref _entries[position];
-            _unloaded.Add(entry.Index, entry.Term, _previousTerm);
-            (_previousIndex, _previousTerm) = (entry.Index, entry.Term);
-        }
-
-        _entries.DropFirst(count);
+        Unload(count);
+        Compact(LogIndex.Min(AmbiguousIndex, _previousIndex));
         return true;
     }
 
@@ -222,6 +259,18 @@ public sealed class MemoryLogStorage : ILogStorage
 
     /// <summary>Releases fetched entries that nobody has requested since the last call.</summary>
     public void DropIdle() => _unloaded.DropIdle();
+
+    private void Unload(int count)
+    {
+        for (var position = 0; position < count; position++)
+        {
+            ref readonly var entry = ref _entries[position];
+            _unloaded.Add(entry.Index, entry.Term, _previousTerm);
+            (_previousIndex, _previousTerm) = (entry.Index, entry.Term);
+        }
+
+        _entries.DropFirst(count);
+    }
 
     private int Position(LogIndex index) => (int)(index - _previousIndex) - 1;
 }

@@ -149,7 +149,7 @@ internal sealed class RaftLog
 
         Invariant.Check(_applyingBytes < _applyingBytesMax);
         var budget = _applyingBytesMax - _applyingBytes;
-        var read = TrySlice(Applying.Next, AppliableIndex(allowUnstable).Next, budget, out var entries);
+        var read = TrySliceToApply(Applying.Next, AppliableIndex(allowUnstable).Next, budget, out var entries);
         Invariant.Check(read, $"committed entries from {Applying.Next} are compacted before they were applied");
         return entries;
     }
@@ -293,6 +293,19 @@ internal sealed class RaftLog
             entries = Join(entries, Unstable.Slice(Unstable.Offset, high), sizeBytesMax);
         }
 
+        return true;
+    }
+
+    /// <summary>Like <see cref="TrySlice"/>, for committed entries that do not leave this member.</summary>
+    public bool TrySliceToApply(LogIndex low, LogIndex high, ulong sizeBytesMax, out ReadOnlyMemory<Entry> entries)
+    {
+        var outline = _storage.Outline(low, high);
+        if (outline.IsEmpty)
+        {
+            return TrySlice(low, high, sizeBytesMax, out entries);
+        }
+
+        entries = EntrySizes.Limit(outline, sizeBytesMax);
         return true;
     }
 

@@ -79,7 +79,7 @@ internal sealed class MemberBoot(MemberOptions options, Action<Exception> onFata
     private BootResult Restart()
     {
         var snapshots = new SnapshotDirectory(options.Disk, _layout.Snapshots);
-        var snapshot = StateRecovery.LoadNewest(options, _layout, snapshots);
+        var snapshot = StateRecovery.LoadNewest(options, _layout, snapshots, out var commit);
         var members = new MembershipView();
         if (!snapshot.IsEmpty)
         {
@@ -92,15 +92,7 @@ internal sealed class MemberBoot(MemberOptions options, Action<Exception> onFata
         WriteAheadLog? log = null;
         try
         {
-            var start = snapshot.IsEmpty
-                ? WalSnapshot.Start
-                : new WalSnapshot(snapshot.Metadata.Index, snapshot.Metadata.Term);
-            log = WriteAheadLog.Open(options.Disk, _layout.Wal, start, out var content, options.Wal);
-            if (content.Repaired)
-            {
-                Warn("repaired the log: its last write was torn", "path", _layout.Wal);
-            }
-
+            (log, var content, var outlined) = OpenLog(snapshot, LogIndex.Min(commit, backend.ConsistentIndex));
             CheckV2Writes(content.Entries);
             var history = MembershipHistory.Follow(
                 members,
@@ -120,6 +112,8 @@ internal sealed class MemberBoot(MemberOptions options, Action<Exception> onFata
                 ? ForcedCluster.Rewrite(log, content, snapshot, metadata.MemberId, parts)
                 : (content.State, content.Entries);
             var storage = Storage(snapshot, state, entries);
+            storage.AmbiguousIndex = options.ForceNewCluster ? storage.LastIndex : content.AmbiguousIndex;
+            storage.KeepAsOutline(outlined);
 
             // The log begins where the snapshot ends, so the member does not need the unreadable files. The remaining
             // databases belong to snapshots that were swapped in long ago, or that never reached the log.
@@ -144,6 +138,30 @@ internal sealed class MemberBoot(MemberOptions options, Action<Exception> onFata
             backend.Dispose();
             throw;
         }
+    }
+
+    // The entries up to the returned index are only an outline: see LogOutline.
+    private (WriteAheadLog Log, WalContent Content, LogIndex Outlined) OpenLog(Snapshot snapshot, LogIndex settled)
+    {
+        var start = snapshot.IsEmpty
+            ? WalSnapshot.Start
+            : new WalSnapshot(snapshot.Metadata.Index, snapshot.Metadata.Term);
+        var outline = new LogOutline(options.ForceNewCluster ? LogIndex.Zero : settled);
+        var log = WriteAheadLog.Open(
+            options.Disk, _layout.Wal, start, out var content, options.Wal, outline.Substitute);
+        if (content.Repaired)
+        {
+            Warn("repaired the log: its last write was torn", "path", _layout.Wal);
+        }
+
+        if (outline.LastIndex > LogIndex.Zero && content.AmbiguousIndex > start.Index)
+        {
+            // These entries cannot be read for followers later, so they are needed in memory.
+            log.Dispose();
+            return OpenLog(snapshot, LogIndex.Zero);
+        }
+
+        return (log, content, outline.LastIndex);
     }
 
     // Who was to write the first batch of an empty log; null if a leader fills it: a member that joined has an id that

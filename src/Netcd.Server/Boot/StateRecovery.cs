@@ -17,10 +17,15 @@ namespace Netcd.Server.Boot;
 internal static class StateRecovery
 {
     /// <summary>The newest readable snapshot that the log confirms; empty if there is none.</summary>
-    internal static Snapshot LoadNewest(MemberOptions options, DataLayout layout, SnapshotDirectory snapshots)
+    internal static Snapshot LoadNewest(MemberOptions options, DataLayout layout, SnapshotDirectory snapshots) =>
+        LoadNewest(options, layout, snapshots, out _);
+
+    /// <summary>Does the same, and also returns an index that the log states as committed.</summary>
+    internal static Snapshot LoadNewest(
+        MemberOptions options, DataLayout layout, SnapshotDirectory snapshots, out LogIndex commit)
     {
         var problems = new List<Exception>();
-        var valid = WriteAheadLog.ValidSnapshots(options.Disk, layout.Wal, snapshots.OldestIndex());
+        var valid = WriteAheadLog.ValidSnapshots(options.Disk, layout.Wal, snapshots.OldestIndex(), out commit);
         var snapshot = snapshots.LoadNewest(valid, problems) ?? Snapshot.Empty;
         foreach (var problem in problems)
         {

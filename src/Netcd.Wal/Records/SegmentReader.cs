@@ -2,6 +2,7 @@ using System.Buffers.Binary;
 using System.Diagnostics.CodeAnalysis;
 using Netcd.Base;
 using Netcd.Base.Protobuf;
+using Netcd.Base.Records;
 using Netcd.Disk;
 
 namespace Netcd.Wal.Records;
@@ -14,7 +15,9 @@ namespace Netcd.Wal.Records;
 internal sealed class SegmentReader
 {
     private const int SectorBytes = 512;
-    private const int WindowBytes = 1024 * 1024;
+
+    // Small enough to stay in the processor's cache between the read and the checksum.
+    private const int WindowBytes = 256 * 1024;
 
     private readonly IDiskFile _file;
     private readonly bool _isLast;
@@ -53,6 +56,9 @@ internal sealed class SegmentReader
     internal RecordType Type { get; private set; }
 
     internal ReadOnlySpan<byte> Data => _buffer.AsSpan(_dataStart, _dataLength);
+
+    /// <summary>Decodes the record as an entry, whose data is valid until the next step.</summary>
+    internal Entry BorrowEntry() => RecordCodec.ReadOwnedEntry(_buffer.AsMemory(_dataStart, _dataLength));
 
     /// <exception cref="CorruptionException">The record is damaged in a way no torn write explains.</exception>
     internal RecordStep Next()
@@ -210,7 +216,7 @@ internal sealed class SegmentReader
         _position = 0;
         if (bytes > _buffer.Length)
         {
-            Array.Resize(ref _buffer, bytes);
+            Array.Resize(ref _buffer, (int)Math.Min((long)bytes + WindowBytes, Array.MaxLength));
         }
 
         var read = _file.Read(_filledTo, _buffer.AsSpan(_filled));

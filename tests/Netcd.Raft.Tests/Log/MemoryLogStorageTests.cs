@@ -150,6 +150,40 @@ public sealed class MemoryLogStorageTests
         Assert.Equal((1UL, 0UL), (storage.FirstIndex.Value, storage.LastIndex.Value));
     }
 
+    [Fact]
+    public void An_outline_is_only_for_applying_and_followers_wait_for_the_source()
+    {
+        var source = new FakeSource();
+        var storage = From3To6();
+        storage.SetHardState(new HardState(new Term(6), MemberId.None, new LogIndex(5)));
+        storage.KeepAsOutline(new LogIndex(5));
+        storage.Source = source;
+        Assert.Equal([3UL, 4, 5, 6], Terms(storage, 3, 6));
+        Assert.Empty(Read(storage, 4));
+        Assert.Equal(new LogIndex(4), Assert.Single(source.Ranges).Low);
+        Assert.Equal([6UL], Read(storage, 6));
+        Assert.True(storage.Outline(new LogIndex(6), new LogIndex(7)).IsEmpty);
+
+        // A failed read for a follower does not take the entries from the applier.
+        storage.AddFetched(source.Ranges[0], default);
+        Assert.Equal(2, storage.Outline(new LogIndex(4), new LogIndex(7)).Length);
+        storage.CompactToBytes(100, new LogIndex(4));
+        Assert.Equal(1, storage.Outline(new LogIndex(5), new LogIndex(7)).Length);
+        storage.CompactToBytes(100, new LogIndex(5));
+        Assert.True(storage.Outline(new LogIndex(5), new LogIndex(7)).IsEmpty);
+    }
+
+    [Fact]
+    public void Ambiguous_entries_are_never_fetched()
+    {
+        var storage = From3To6();
+        storage.Source = new FakeSource();
+        storage.AmbiguousIndex = new LogIndex(5);
+        Assert.Equal([4UL, 5, 6], Read(storage, 4));
+        storage.CompactToBytes(0, new LogIndex(6));
+        Assert.Equal(new LogIndex(6), storage.FirstIndex);
+    }
+
     private static ulong[] Terms(MemoryLogStorage storage, ulong first, ulong last)
     {
         var terms = new List<ulong>();
