@@ -20,6 +20,10 @@ namespace Netcd.Server.Peers;
 internal sealed class LogRetention(
     MemoryLogStorage storage, WriteAheadLog log, RaftLoopOptions options, Action<LogIndex> release)
 {
+    // Applied entries that no follower waits for stay in memory up to this size. They spare a new leader, or one whose
+    // follower reconnects, a read from disk.
+    private const long SpareBytesMax = 2 * 1024 * 1024;
+
     private readonly FollowerNeeds _needs = new(options.SnapshotReleaseTicks);
 
     // Segments up to here may have been deleted. Invariant: never above the snapshot's index.
@@ -39,6 +43,7 @@ internal sealed class LogRetention(
         storage.Compact(LogIndex.Min(Behind(snapshot), _needs.Lowest));
         var idle = LogIndex.Min(Before(snapshot, options.CatchUpEntries), _needs.Lowest);
         storage.CompactToBytes(options.LogBytesMax, applied, idle);
+        storage.CompactToBytes(SpareBytesMax, LogIndex.Min(applied, _needs.Lowest));
         storage.Compact(LogIndex.Min(_released, storage.UnloadedIndex));
     }
 

@@ -78,6 +78,19 @@ public sealed class LogRetentionTests : IDisposable
     }
 
     [Fact]
+    public void Much_of_the_log_stays_in_memory_only_while_a_follower_needs_it()
+    {
+        _retention = new LogRetention(
+            _storage, _log, new RaftLoopOptions(5_000, 0, 32 << 20, 200, 70, ReleaseTicks), _ => { });
+        Write(16, 256 << 10);
+        Assert.Equal(2 << 20, _storage.PayloadBytes);
+        Assert.Equal(new LogIndex(2), _storage.FirstIndex);
+        _retention.Sending([SnapshotAt(_node.AppliedIndex)]);
+        Write(16, 256 << 10);
+        Assert.Equal(4 << 20, _storage.PayloadBytes);
+    }
+
+    [Fact]
     public void A_receiver_that_lacks_more_than_the_limit_is_given_up()
     {
         Write(20);
@@ -113,11 +126,11 @@ public sealed class LogRetentionTests : IDisposable
         Snapshot = new Snapshot(new SnapshotMetadata(index, new Term(2), ConfState.Empty), default),
     };
 
-    private void Write(int entries)
+    private void Write(int entries, int bytes = 4096)
     {
         for (var i = 0; i < entries; i++)
         {
-            _node.Propose(new byte[4096]);
+            _node.Propose(new byte[bytes]);
             Settle();
             Pass(1);
         }
