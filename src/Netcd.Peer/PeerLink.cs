@@ -44,8 +44,8 @@ internal sealed class PeerLink : IAsyncDisposable
         _beatAt = context.Time.GetTimestamp();
         Sent = context.Metrics.SentBytes.With(Name);
         Received = context.Metrics.ReceivedBytes.With(Name);
-        _pipeline = new MessagePipeline(this, context);
-        _requests = new MessagePipeline(this, context);
+        _pipeline = new MessagePipeline(this, context, PeerLimits.PipelineMessagesMax);
+        _requests = new MessagePipeline(this, context, PeerLimits.StreamMessagesMax);
         _snapshots = new SnapshotSender(this, context);
         _incoming = isRemote
             ? []

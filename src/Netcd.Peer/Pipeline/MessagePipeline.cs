@@ -1,5 +1,6 @@
 using System.Threading.Channels;
 using Netcd.Peer.Connections;
+using Netcd.Peer.Streams;
 using Netcd.Raft.Messages;
 
 namespace Netcd.Peer.Pipeline;
@@ -14,13 +15,15 @@ internal sealed class MessagePipeline : IAsyncDisposable
     private readonly PeerContext _context;
     private readonly PeerHttp _http;
     private readonly CancellationTokenSource _stop = new();
-    private readonly Channel<Message> _queue = Channel.CreateBounded<Message>(PeerLimits.PipelineMessagesMax);
+    private readonly Channel<(Message Message, long AddedAt)> _queue;
     private readonly Task[] _workers;
+    private long _waitingBytes;
 
-    public MessagePipeline(PeerLink peer, PeerContext context)
+    public MessagePipeline(PeerLink peer, PeerContext context, int messagesMax)
     {
         _peer = peer;
         _context = context;
+        _queue = Channel.CreateBounded<(Message, long)>(messagesMax);
 
         // A timer closes idle connections, and comes too late in a process that was suspended. Their age is checked
         // before each use, so no message goes into a connection that the peer has closed.
@@ -28,8 +31,18 @@ internal sealed class MessagePipeline : IAsyncDisposable
         _workers = [.. Enumerable.Range(0, PeerLimits.PipelineConnections).Select(_ => Task.Run(RunAsync))];
     }
 
-    /// <summary>Adds a message; false if too many are waiting.</summary>
-    public bool TryAdd(Message message) => _queue.Writer.TryWrite(message);
+    /// <summary>Adds a message; false if too much is waiting.</summary>
+    public bool TryAdd(Message message)
+    {
+        if (Volatile.Read(ref _waitingBytes) > PeerLimits.StreamBytesMax
+            || !_queue.Writer.TryWrite((message, _context.Time.GetTimestamp())))
+        {
+            return false;
+        }
+
+        Interlocked.Add(ref _waitingBytes, OutgoingStream.WeightOf(message));
+        return true;
+    }
 
     public async ValueTask DisposeAsync()
     {
@@ -42,9 +55,15 @@ internal sealed class MessagePipeline : IAsyncDisposable
 
     private async Task RunAsync()
     {
-        await foreach (var message in _queue.Reader.ReadAllAsync(CancellationToken.None))
+        await foreach (var (message, addedAt) in _queue.Reader.ReadAllAsync(CancellationToken.None))
         {
-            if (!_stop.IsCancellationRequested)
+            Interlocked.Add(ref _waitingBytes, -OutgoingStream.WeightOf(message));
+            if (_context.Time.GetElapsedTime(addedAt) > PeerLimits.PostTimeout)
+            {
+                // Its client has given up long ago, and would not expect the write now.
+                _context.Metrics.SentFailures.With(_peer.Name).Increment();
+            }
+            else if (!_stop.IsCancellationRequested)
             {
                 await SendAsync(message);
             }

@@ -120,21 +120,24 @@ public sealed class PeerStreamTests
     }
 
     [Fact]
-    public async Task Without_streams_other_messages_do_not_crowd_out_a_proposal()
+    public async Task Without_streams_other_messages_do_not_crowd_out_hundreds_of_proposals()
     {
         await using var a = await TestPeer.StartAsync(1);
         await using var b = await TestPeer.StartAsync(2);
         a.Transport.AddRemote(b.Host.Id, b.Host.AdvertisedPeerUrls);
-        var proposal = App(1, 2, 1, 10) with { Type = MessageType.Prop };
-        a.Transport.Send([.. Enumerable.Repeat(Heartbeat(1, 2, 1), 10 * PeerLimits.PipelineMessagesMax), proposal]);
+        var proposals = Enumerable.Repeat(App(1, 2, 1, 10) with { Type = MessageType.Prop }, 500).ToList();
+        a.Transport.Send([.. Enumerable.Repeat(Heartbeat(1, 2, 1), 10 * PeerLimits.PipelineMessagesMax), .. proposals]);
 
-        var message = await b.Host.NextAsync();
-        while (message.Type == MessageType.Heartbeat)
+        foreach (var proposal in proposals)
         {
-            message = await b.Host.NextAsync();
-        }
+            var message = await b.Host.NextAsync();
+            while (message.Type == MessageType.Heartbeat)
+            {
+                message = await b.Host.NextAsync();
+            }
 
-        Assert.Equal(MessageType.Prop, message.Type);
+            Assert.Equal(proposal.Type, message.Type);
+        }
     }
 
     [Fact]
