@@ -32,6 +32,9 @@ internal sealed class CallDispatcher : IHttp2Handler
         _peer = transport.Features.Get<PeerIdentity>() ?? new PeerIdentity(transport.RemoteEndPoint, null, "");
     }
 
+    /// <summary>Whether sending may start the handlers of calls that wait until the client has read enough.</summary>
+    public bool HoldsCalls => Unary.HoldsCalls;
+
     private Http2Connection Connection
     {
         get

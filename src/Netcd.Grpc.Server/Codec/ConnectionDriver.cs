@@ -30,6 +30,9 @@ internal sealed class ConnectionDriver : ICallOwner, IDeadlineOwner, IThreadPool
     private const int GuestTurnsMax = 3;
     private const int GuestFlushesMax = 1;
 
+    // Replies may have to be compressed. With more bytes, the raft loop could send its heartbeats too late.
+    private const int GuestReplyBytesMax = 32 * 1024;
+
     // Time limit for sending the last bytes of a closed connection.
     private static readonly TimeSpan Linger = TimeSpan.FromSeconds(5);
 
@@ -164,7 +167,7 @@ internal sealed class ConnectionDriver : ICallOwner, IDeadlineOwner, IThreadPool
                 continue;
             }
 
-            if (isGuest && (turns >= GuestTurnsMax || (bits & ~(InboxReady | Continued)) != 0))
+            if (isGuest && (turns >= GuestTurnsMax || (bits & ~(InboxReady | Continued)) != 0 || _calls.HoldsCalls))
             {
                 HandOver(bits);
                 return;
@@ -172,7 +175,7 @@ internal sealed class ConnectionDriver : ICallOwner, IDeadlineOwner, IThreadPool
 
             try
             {
-                Turn(bits, isGuest ? GuestFlushesMax : FlushesMax);
+                Turn(bits, isGuest);
             }
             catch (ReplyEndedException)
             {
@@ -195,7 +198,7 @@ internal sealed class ConnectionDriver : ICallOwner, IDeadlineOwner, IThreadPool
         ThreadPool.UnsafeQueueUserWorkItem(this, preferLocal: false);
     }
 
-    private void Turn(int bits, int flushesMax)
+    private void Turn(int bits, bool isGuest)
     {
         var now = _server.Time.GetTimestamp();
         if ((bits & FlushDone) != 0)
@@ -215,7 +218,7 @@ internal sealed class ConnectionDriver : ICallOwner, IDeadlineOwner, IThreadPool
         _deferred = 0;
         if ((bits & InboxReady) != 0)
         {
-            TakeInbox(now);
+            TakeInbox(now, isGuest ? GuestReplyBytesMax : long.MaxValue);
         }
 
         if ((bits & DrainAsked) != 0)
@@ -241,7 +244,7 @@ internal sealed class ConnectionDriver : ICallOwner, IDeadlineOwner, IThreadPool
             _http2.Close(Http2ErrorCode.NoError, "server stopped");
         }
 
-        FlushOutput(now, flushesMax);
+        FlushOutput(now, isGuest ? GuestFlushesMax : FlushesMax);
         if (_http2.IsClosed)
         {
             CloseAfterFlush(now);
@@ -252,10 +255,16 @@ internal sealed class ConnectionDriver : ICallOwner, IDeadlineOwner, IThreadPool
         }
     }
 
-    private void TakeInbox(long now)
+    private void TakeInbox(long now, long replyBytesMax)
     {
-        if (_inbox.Take() is not { } items)
+        if (_inbox.Take(replyBytesMax, out var isTooMuch) is not { } items)
         {
+            if (isTooMuch)
+            {
+                Interlocked.Or(ref _state, InboxReady);
+                _handsOver = true;
+            }
+
             return;
         }
 

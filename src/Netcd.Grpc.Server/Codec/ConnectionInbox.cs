@@ -12,6 +12,7 @@ internal sealed class ConnectionInbox
     private readonly Lock _gate = new();
     private List<InboxItem> _filling = [];
     private List<InboxItem> _spare = [];
+    private long _replyBytes;
     private bool _isClosed;
 
     /// <summary>
@@ -27,6 +28,7 @@ internal sealed class ConnectionInbox
             }
 
             _filling.Add(item);
+            _replyBytes += item.Reply.Source?.Length ?? item.Reply.Message?.Length ?? 0;
             return true;
         }
     }
@@ -34,11 +36,15 @@ internal sealed class ConnectionInbox
     /// <summary>
     /// Returns the items added since the last call, or null if there are none. The list is valid until the next call.
     /// </summary>
-    public List<InboxItem>? Take()
+    public List<InboxItem>? Take() => Take(long.MaxValue, out _);
+
+    /// <summary>Does the same, but leaves the items if their replies are too long together.</summary>
+    public List<InboxItem>? Take(long replyBytesMax, out bool isTooMuch)
     {
         lock (_gate)
         {
-            if (_filling.Count == 0)
+            isTooMuch = _replyBytes > replyBytesMax;
+            if (_filling.Count == 0 || isTooMuch)
             {
                 return null;
             }
@@ -50,6 +56,7 @@ internal sealed class ConnectionInbox
             }
 
             _spare.Clear();
+            _replyBytes = 0;
             (_filling, _spare) = (_spare, taken);
             return taken;
         }

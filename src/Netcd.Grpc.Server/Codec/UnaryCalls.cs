@@ -37,6 +37,8 @@ internal sealed class UnaryCalls(
     // output afterwards.
     private byte[]? _shown;
 
+    public bool HoldsCalls => _waiting.MustHold;
+
     private bool HasReply => _hasBegun || _error is not null || _source is not null;
 
     public void Begin(Http2Stream stream, Method method, in RequestHead head, Http2Headers headers, bool endStream)

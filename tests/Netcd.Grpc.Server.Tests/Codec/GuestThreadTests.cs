@@ -7,8 +7,10 @@ public sealed class GuestThreadTests
 {
     private const ushort InitialWindowSize = 4;
 
-    [Fact]
-    public async Task A_loop_sends_only_the_start_of_a_long_reply_and_does_not_wait_for_the_client()
+    [Theory]
+    [InlineData(1_000,   1_000)]
+    [InlineData(100_000, 0)]
+    public async Task A_loop_sends_short_replies_and_leaves_long_ones_to_other_threads(int length, int expectedByLoop)
     {
         await using var server = await TestServer.StartAsync();
         await using var client = await RawHttp2.OpenAsync(server, (InitialWindowSize, int.MaxValue));
@@ -21,7 +23,7 @@ public sealed class GuestThreadTests
             await client.CallAsync(id, "Never", []);
             var ticket = await server.Methods.Never.NextAsync();
             var loop = new Thread(ticket.Owner.FlushHere);
-            var source = new Source(loop);
+            var source = new Source(loop, length);
             ticket.Complete(Reply.Of(source));
             loop.Start();
             Assert.True(loop.Join(TimeSpan.FromMinutes(1)));
@@ -31,14 +33,14 @@ public sealed class GuestThreadTests
             byLoop = source.FilledByLoop;
         }
 
-        Assert.InRange(byLoop, 1, 2 << 20);
+        Assert.Equal(expectedByLoop, byLoop);
     }
 
-    private sealed class Source(Thread loop) : IReplySource
+    private sealed class Source(Thread loop, int length) : IReplySource
     {
         private long _filled;
 
-        public long Length => 16 << 20;
+        public long Length => length;
 
         public long FilledByLoop { get; private set; }
 
