@@ -1,5 +1,5 @@
 using Netcd.Base;
-using Netcd.Mvcc;
+using Netcd.Mvcc.Auth.Passwords;
 
 namespace Netcd.Api;
 

@@ -198,7 +198,7 @@ internal static class Launcher
     private static async Task<int> ServeAsync(DaemonOptions options, ZapLoggerProvider provider, ILogger logger)
     {
         using var uncaught = new UncaughtFailures(provider, failure => Stop(provider, failure));
-        using var files = OpenFilesWatch.OfProcess(logger);
+        using var files = OpenFilesMonitor.OfProcess(logger);
         ServerSystemCertificates.HideIfUnused(options);
         Report(options, logger);
         if (!CanUseData(options, logger))
@@ -213,10 +213,10 @@ internal static class Launcher
         using var interrupt = PosixSignalRegistration.Create(PosixSignal.SIGINT, OnSignal);
         QuitSignal.LeaveStopping();
 
-        MemberHost host;
+        DaemonMember host;
         try
         {
-            host = await MemberHost.StartAsync(
+            host = await DaemonMember.StartAsync(
                 options, loggers, provider, ProcessAsOwner(provider, OnRemoved), starting.Token);
         }
         catch (OperationCanceledException) when (stopped.Task.IsCompleted)
@@ -294,7 +294,7 @@ internal static class Launcher
 
     // If there was no signal, the member was removed from its cluster. This is a normal end, too.
     private static async Task<int> EndAsync(
-        MemberHost host, PosixSignal? signal, DaemonOptions options, ILogger logger)
+        DaemonMember host, PosixSignal? signal, DaemonOptions options, ILogger logger)
     {
         if (signal is { } received)
         {

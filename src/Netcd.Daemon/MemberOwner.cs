@@ -3,7 +3,7 @@ using Netcd.Server;
 namespace Netcd.Daemon;
 
 /// <summary>
-/// The program in which a <see cref="MemberHost"/> runs: <c>etcd</c>, or a test that uses <c>Netcd.Testing</c>. Only
+/// The program in which a <see cref="DaemonMember"/> runs: <c>etcd</c>, or a test that uses <c>Netcd.Testing</c>. Only
 /// the owner may change the state of the process, such as signals, limits and environment variables, or end it.
 /// </summary>
 internal sealed class MemberOwner

@@ -107,7 +107,7 @@ public sealed class GrpcHost : IAsyncDisposable
         {
             _listeners.Add(listen);
             listen.Protocols = HttpProtocols.Http1;
-            listen.Use(next => new ConnectionEntry(
+            listen.Use(next => new ConnectionStarter(
                 listener,
                 _options.Limits,
                 _options.Time,

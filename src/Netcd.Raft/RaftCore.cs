@@ -50,7 +50,7 @@ internal sealed partial class RaftCore
 
     // Leader only. Bytes of data in the log's uncommitted end; an estimate that is never too high.
     private ulong _uncommittedBytes;
-    private ReadIndexQueue _reads = new();
+    private RaftReadQueue _reads = new();
     private List<Message> _postponedReads = [];
 
     public RaftCore(RaftOptions options, ILogStorage storage, Prng random, RaftLogLines logger)
@@ -401,7 +401,7 @@ internal sealed partial class RaftCore
 
         _pendingConfIndex = LogIndex.Zero;
         _uncommittedBytes = 0;
-        _reads = new ReadIndexQueue();
+        _reads = new RaftReadQueue();
         _postponedReads.Clear();
     }
 

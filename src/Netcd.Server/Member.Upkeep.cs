@@ -1,7 +1,8 @@
 using Netcd.Base;
 using Netcd.Base.Protobuf;
 using Netcd.Base.Records;
-using Netcd.Mvcc;
+using Netcd.Mvcc.Auth;
+using Netcd.Mvcc.Storage;
 using Netcd.Raft;
 using Netcd.Raft.Messages;
 using Netcd.Server.Apply;

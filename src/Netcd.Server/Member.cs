@@ -1,7 +1,10 @@
 using System.Globalization;
 using Netcd.Base;
 using Netcd.Base.Metrics;
-using Netcd.Mvcc;
+using Netcd.Mvcc.Auth;
+using Netcd.Mvcc.Leases;
+using Netcd.Mvcc.Store;
+using Netcd.Mvcc.Watch;
 using Netcd.Raft;
 using Netcd.Server.Auth;
 using Netcd.Server.Boot;
@@ -51,7 +54,7 @@ public sealed partial class Member : IMember, IRaftLoopHost, IDisposable
     private readonly LeaderLookup _leaders;
     private readonly LeaseService _leases;
     private readonly VersionMonitor _versions;
-    private readonly OldestEtcdWatch _oldestEtcd;
+    private readonly OldestEtcdMonitor _oldestEtcd;
     private readonly CorruptionChecker _corruption;
     private readonly RequestExpiry _expiry;
     private readonly ReconfigurationCheck _reconfiguration;
@@ -125,7 +128,7 @@ public sealed partial class Member : IMember, IRaftLoopHost, IDisposable
         Invariant.Check(isKnown, $"'{options.MaxClusterVersion}' is not a cluster version");
         _versions = new VersionMonitor(
             _cluster, options.PeerClient, highest, options.RequestTimeout, options.Time, options.Log);
-        _oldestEtcd = new OldestEtcdWatch(
+        _oldestEtcd = new OldestEtcdMonitor(
             _cluster, options.PeerClient, () => _parts.Checks.OldestEtcd, _cluster.ProposeOldestEtcdAsync,
             options.RequestTimeout, options.Time);
         _corruption = new CorruptionChecker(_cluster, options.RequestTimeout, options.Log);

@@ -1,4 +1,8 @@
-using Netcd.Mvcc;
+using Netcd.Mvcc.Auth;
+using Netcd.Mvcc.Leases;
+using Netcd.Mvcc.Schema;
+using Netcd.Mvcc.Storage;
+using Netcd.Mvcc.Store;
 using Netcd.Server.Apply;
 using Netcd.Server.Auth;
 using Netcd.Server.Membership;

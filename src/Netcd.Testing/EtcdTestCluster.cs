@@ -1,5 +1,5 @@
 using Netcd.Client;
-using Netcd.Mvcc;
+using Netcd.Mvcc.Leases;
 
 namespace Netcd.Testing;
 

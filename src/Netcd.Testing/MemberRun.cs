@@ -64,7 +64,7 @@ internal sealed class MemberRun
             using var provider = OpenLog(new LogOptions(flags), log);
             using var loggers = new LoggerFactory([provider], new LoggerFilterOptions { MinLevel = LogLevel.Trace });
             using var giveUp = new CancellationTokenSource();
-            var start = MemberHost.StartAsync(new DaemonOptions(flags), loggers, provider, owner, giveUp.Token);
+            var start = DaemonMember.StartAsync(new DaemonOptions(flags), loggers, provider, owner, giveUp.Token);
             if (await Task.WhenAny(start, _stop.Task) != start)
             {
                 await giveUp.CancelAsync();

@@ -1,5 +1,5 @@
 using Netcd.Base;
-using Netcd.Mvcc;
+using Netcd.Mvcc.Schema;
 using Netcd.Server.Requests;
 using Netcd.TestKit.Disk;
 

@@ -1,6 +1,6 @@
 using System.Diagnostics;
 using System.Text;
-using Netcd.Mvcc;
+using Netcd.Mvcc.Store;
 using Netcd.Server.Requests;
 using Netcd.TestKit;
 using Netcd.TestKit.Disk;

@@ -21,6 +21,16 @@ public sealed partial class NameTests
             .Select(name => $"{name.Key}: {string.Join(", ", name.Distinct())}"));
     }
 
+    // The public types of the client library keep the namespaces with which they were released.
+    [Fact]
+    public void Namespaces_follow_folders() => Assert.Empty(
+        from file in Checkout.Sources
+        where file.StartsWith("src/", StringComparison.Ordinal) && !file.StartsWith("src/Netcd.Client/", StringComparison.Ordinal)
+        from line in Checkout.Text(file).Split('\n')
+        where line.StartsWith("namespace ", StringComparison.Ordinal)
+        where line != $"namespace {string.Join('.', file.Split('/')[1..^1])};"
+        select $"{file}: {line}");
+
     [Theory]
     [InlineData("Snapshot", "Bbolt", "Mvcc")]
     [InlineData("Publish",  "Bbolt", "Mvcc", "Offline", "Raft", "Wal")]

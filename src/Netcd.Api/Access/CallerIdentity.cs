@@ -1,4 +1,4 @@
-using Netcd.Mvcc;
+using Netcd.Mvcc.Auth;
 
 namespace Netcd.Api.Access;
 

@@ -7,7 +7,7 @@ using Netcd.Base;
 using Netcd.Base.Buffers;
 using Netcd.Base.Protobuf;
 using Netcd.Grpc;
-using Netcd.Mvcc;
+using Netcd.Mvcc.Store;
 using Netcd.Server;
 using Netcd.Server.KeyValues;
 using Netcd.Server.Requests;

@@ -3,7 +3,8 @@ using Netcd.Api.Errors;
 using Netcd.Base;
 using Netcd.Base.Protobuf;
 using Netcd.Grpc;
-using Netcd.Mvcc;
+using Netcd.Mvcc.Readers;
+using Netcd.Mvcc.Store;
 using Netcd.Server.KeyValues;
 
 namespace Netcd.Api.Kv;

@@ -1,7 +1,7 @@
 using Microsoft.Extensions.Logging;
 using Netcd.Api.Calls;
 using Netcd.Base.Protobuf;
-using Netcd.Mvcc;
+using Netcd.Mvcc.Store;
 using Netcd.Server;
 using Netcd.Server.KeyValues;
 using Netcd.Server.Requests;

@@ -1,6 +1,6 @@
 using Netcd.Api.Calls;
 using Netcd.Api.Errors;
-using Netcd.Mvcc;
+using Netcd.Mvcc.Store;
 using Netcd.Server;
 
 namespace Netcd.Api.Web;

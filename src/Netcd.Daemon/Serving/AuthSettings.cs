@@ -1,7 +1,7 @@
 using Netcd.Api;
 using Netcd.Api.Auth.Tokens;
 using Netcd.Base.GoSyntax;
-using Netcd.Mvcc;
+using Netcd.Mvcc.Auth.Passwords;
 
 namespace Netcd.Daemon.Serving;
 

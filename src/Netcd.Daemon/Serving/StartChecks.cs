@@ -9,11 +9,11 @@ internal static class StartChecks
 {
     public static void OpenFilesLeft(int limit)
     {
-        if (limit <= MemberHost.OwnFiles)
+        if (limit <= DaemonMember.OwnFiles)
         {
             throw new StartException(
                 $"file descriptor limit of etcd process is too low; please set higher: it is {limit}, but a member "
-                + $"needs {MemberHost.OwnFiles}, plus one for each client (ulimit -n, LimitNOFILE in a systemd unit)");
+                + $"needs {DaemonMember.OwnFiles}, plus one for each client (ulimit -n, LimitNOFILE in a systemd unit)");
         }
     }
 

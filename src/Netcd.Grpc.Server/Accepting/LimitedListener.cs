@@ -4,7 +4,7 @@ using Microsoft.AspNetCore.Connections;
 namespace Netcd.Grpc.Server.Accepting;
 
 /// <summary>
-/// Accepts a connection only when a slot is free. <see cref="ConnectionEntry"/> frees the slot again.
+/// Accepts a connection only when a slot is free. <see cref="ConnectionStarter"/> frees the slot again.
 /// </summary>
 internal sealed class LimitedListener(IConnectionListener sockets, ConnectionSlots slots) : IConnectionListener
 {

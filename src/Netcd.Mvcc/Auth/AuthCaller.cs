@@ -1,4 +1,4 @@
-namespace Netcd.Mvcc;
+namespace Netcd.Mvcc.Auth;
 
 /// <summary>
 /// The user behind a request, as stated in the raft request's header. An anonymous request has neither name nor

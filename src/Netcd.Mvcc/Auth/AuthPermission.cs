@@ -1,4 +1,4 @@
-namespace Netcd.Mvcc;
+namespace Netcd.Mvcc.Auth;
 
 /// <summary>authpb.Permission: what a role may do with a range of keys.</summary>
 /// <param name="Type">Read, write or both.</param>

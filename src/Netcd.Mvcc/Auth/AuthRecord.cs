@@ -1,7 +1,7 @@
 using Netcd.Base;
 using Netcd.Base.Protobuf;
 
-namespace Netcd.Mvcc;
+namespace Netcd.Mvcc.Auth;
 
 /// <summary>The values of buckets <c>authUsers</c> and <c>authRoles</c>, byte for byte as etcd writes them.</summary>
 /// <remarks>

@@ -1,4 +1,4 @@
-namespace Netcd.Mvcc;
+namespace Netcd.Mvcc.Auth;
 
 /// <summary>authpb.Role. Immutable: a change creates a new one.</summary>
 /// <param name="Name">The name's bytes, which need not be UTF-8.</param>

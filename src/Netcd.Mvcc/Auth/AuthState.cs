@@ -1,4 +1,6 @@
-namespace Netcd.Mvcc;
+using Netcd.Mvcc.Storage;
+
+namespace Netcd.Mvcc.Auth;
 
 /// <summary>
 /// Users, roles, revision and the enabled flag as of one log entry, so that all answers of one object agree with each

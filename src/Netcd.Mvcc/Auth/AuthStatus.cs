@@ -1,4 +1,4 @@
-namespace Netcd.Mvcc;
+namespace Netcd.Mvcc.Auth;
 
 /// <summary>The result of a query to the auth store, or of a change. Upstream: server/auth/store.go.</summary>
 public enum AuthStatus

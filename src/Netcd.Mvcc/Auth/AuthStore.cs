@@ -1,8 +1,11 @@
 using System.Buffers.Binary;
 using System.Runtime.InteropServices;
 using Netcd.Base;
+using Netcd.Mvcc.Schema;
+using Netcd.Mvcc.Storage;
+using Netcd.Mvcc.Store;
 
-namespace Netcd.Mvcc;
+namespace Netcd.Mvcc.Auth;
 
 /// <summary>
 /// The auth store: buckets <c>auth</c>, <c>authUsers</c> and <c>authRoles</c>, and their content in memory, as a

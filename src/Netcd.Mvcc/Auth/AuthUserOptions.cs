@@ -1,4 +1,4 @@
-namespace Netcd.Mvcc;
+namespace Netcd.Mvcc.Auth;
 
 /// <summary>authpb.UserAddOptions.</summary>
 /// <param name="NoPassword">Whether the user can only authenticate with a certificate.</param>

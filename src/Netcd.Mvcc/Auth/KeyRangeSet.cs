@@ -1,4 +1,4 @@
-namespace Netcd.Mvcc;
+namespace Netcd.Mvcc.Auth;
 
 /// <summary>
 /// The keys that a user may read, or write: ascending ranges that neither overlap nor touch, computed once from the

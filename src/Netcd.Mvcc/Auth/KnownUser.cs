@@ -1,4 +1,4 @@
-namespace Netcd.Mvcc;
+namespace Netcd.Mvcc.Auth;
 
 /// <summary>
 /// A user with the permissions of the user's roles, which are combined when they are first needed. Replaced when one of

@@ -1,4 +1,4 @@
-namespace Netcd.Mvcc;
+namespace Netcd.Mvcc.Auth;
 
 /// <summary>
 /// Orders permissions by key alone. The order of two permissions with the same key depends on the sort algorithm, and

@@ -1,4 +1,4 @@
-namespace Netcd.Mvcc;
+namespace Netcd.Mvcc.Auth;
 
 /// <summary>
 /// etcd's interval tree over permissions, reproduced step by step, for queries whose answer depends on the tree's

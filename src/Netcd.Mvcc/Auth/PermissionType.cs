@@ -1,4 +1,4 @@
-namespace Netcd.Mvcc;
+namespace Netcd.Mvcc.Auth;
 
 /// <summary>authpb.Permission.Type. A value outside of the enum is kept, but grants nothing.</summary>
 public enum PermissionType

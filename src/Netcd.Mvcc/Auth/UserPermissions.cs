@@ -1,4 +1,4 @@
-namespace Netcd.Mvcc;
+namespace Netcd.Mvcc.Auth;
 
 /// <summary>The combined permissions of all roles of one user.</summary>
 internal sealed class UserPermissions

@@ -1,4 +1,4 @@
-namespace Netcd.Mvcc;
+namespace Netcd.Mvcc.Readers;
 
 /// <summary>
 /// Space for copies for slow readers: in memory up to a limit, then on disk if there is room. Thread safe.

@@ -1,7 +1,7 @@
 using Netcd.Base;
 using Netcd.Disk;
 
-namespace Netcd.Mvcc;
+namespace Netcd.Mvcc.Readers;
 
 /// <summary>A copy in a file without a name, which disappears with the process at the latest.</summary>
 internal sealed class FileCopy(CopySpace space, IDiskFile file) : ReaderCopy

@@ -1,4 +1,6 @@
-namespace Netcd.Mvcc;
+using Netcd.Mvcc.Storage;
+
+namespace Netcd.Mvcc.Readers;
 
 /// <summary>
 /// A reader that reads at the pace of a client. Until it has read everything, it keeps a state of the backend, whose

@@ -1,4 +1,4 @@
-namespace Netcd.Mvcc;
+namespace Netcd.Mvcc.Readers;
 
 /// <summary>A copy in memory, released piece by piece as it is read.</summary>
 internal sealed class MemoryCopy(CopySpace space, long bytes) : ReaderCopy

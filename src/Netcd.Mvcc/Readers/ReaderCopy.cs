@@ -1,4 +1,4 @@
-namespace Netcd.Mvcc;
+namespace Netcd.Mvcc.Readers;
 
 /// <summary>
 /// A copy of the data that a slow reader has yet to read. One thread writes it from beginning to end, then another

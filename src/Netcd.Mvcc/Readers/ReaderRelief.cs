@@ -1,4 +1,6 @@
-namespace Netcd.Mvcc;
+using Netcd.Mvcc.Storage;
+
+namespace Netcd.Mvcc.Readers;
 
 /// <summary>
 /// Makes slow readers release the states that they keep. Their remaining data is copied; only if there is no room for

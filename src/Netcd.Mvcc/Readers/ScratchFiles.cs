@@ -1,6 +1,7 @@
 using Netcd.Disk;
+using Netcd.Mvcc.Storage;
 
-namespace Netcd.Mvcc;
+namespace Netcd.Mvcc.Readers;
 
 /// <summary>
 /// Files without a name next to the backend's file, for copies that only this process needs. Thread safe.

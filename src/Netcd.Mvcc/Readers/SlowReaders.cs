@@ -1,4 +1,6 @@
-namespace Netcd.Mvcc;
+using Netcd.Mvcc.Storage;
+
+namespace Netcd.Mvcc.Readers;
 
 /// <summary>
 /// The readers that may be slow. Their pages must not make the file grow until the quota stops all writes, and must not

@@ -1,4 +1,4 @@
-namespace Netcd.Mvcc;
+namespace Netcd.Mvcc.Schema;
 
 /// <summary>
 /// The ten buckets of the backend, in the byte order of their names (the order in which hashes walk them).

@@ -1,6 +1,6 @@
 using Netcd.Base;
 
-namespace Netcd.Mvcc;
+namespace Netcd.Mvcc.Schema;
 
 /// <summary>Names of the buckets in the file (upstream: server/storage/schema/bucket.go).</summary>
 public static class Buckets

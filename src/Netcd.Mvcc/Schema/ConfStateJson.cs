@@ -3,7 +3,7 @@ using System.Text.Json;
 using Netcd.Base;
 using Netcd.Base.Records;
 
-namespace Netcd.Mvcc;
+namespace Netcd.Mvcc.Schema;
 
 /// <summary>
 /// The value of <c>meta/confState</c>: Go's JSON of raftpb.ConfState, e.g.

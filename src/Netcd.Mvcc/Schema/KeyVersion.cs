@@ -1,4 +1,4 @@
-namespace Netcd.Mvcc;
+namespace Netcd.Mvcc.Schema;
 
 /// <summary>The three counters that the store keeps for a version of a key.</summary>
 /// <param name="CreateRevision">Main revision of the put that began the key's current generation.</param>

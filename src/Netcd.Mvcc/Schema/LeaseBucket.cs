@@ -1,7 +1,9 @@
 using System.Buffers.Binary;
 using Netcd.Base;
+using Netcd.Mvcc.Leases;
+using Netcd.Mvcc.Storage;
 
-namespace Netcd.Mvcc;
+namespace Netcd.Mvcc.Schema;
 
 /// <summary>Bucket <c>lease</c>: lease id (8 bytes, big-endian) to leasepb.Lease.</summary>
 public sealed class LeaseBucket(Backend backend) : ILeaseStore

@@ -2,8 +2,9 @@ using System.Buffers.Binary;
 using System.Text;
 using Netcd.Base;
 using Netcd.Base.Records;
+using Netcd.Mvcc.Storage;
 
-namespace Netcd.Mvcc;
+namespace Netcd.Mvcc.Schema;
 
 /// <summary>Typed access to bucket <c>meta</c>. Writers hold the backend's write gate.</summary>
 public static class MetaBucket

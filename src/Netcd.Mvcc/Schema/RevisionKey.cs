@@ -1,7 +1,7 @@
 using System.Buffers.Binary;
 using Netcd.Base;
 
-namespace Netcd.Mvcc;
+namespace Netcd.Mvcc.Schema;
 
 /// <summary>
 /// Keys of bucket <c>key</c>: <c>main (8, big-endian) | '_' | sub (8, big-endian)</c>, and one more byte <c>'t'</c> for

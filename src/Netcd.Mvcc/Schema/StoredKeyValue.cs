@@ -2,7 +2,7 @@ using System.Runtime.InteropServices;
 using Netcd.Base;
 using Netcd.Base.Protobuf;
 
-namespace Netcd.Mvcc;
+namespace Netcd.Mvcc.Schema;
 
 /// <summary>
 /// A decoded view of one record of bucket <c>key</c> (mvccpb.KeyValue). The spans are slices of the stored bytes and

@@ -1,7 +1,8 @@
 using System.Buffers;
 using Netcd.Base;
+using Netcd.Mvcc.Storage;
 
-namespace Netcd.Mvcc;
+namespace Netcd.Mvcc.Store;
 
 /// <summary>
 /// Turns revisions into locations. Keys next to each other were often written far apart, so many revisions are looked

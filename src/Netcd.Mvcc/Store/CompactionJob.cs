@@ -1,6 +1,9 @@
 using Netcd.Base;
+using Netcd.Mvcc.Indexing;
+using Netcd.Mvcc.Schema;
+using Netcd.Mvcc.Storage;
 
-namespace Netcd.Mvcc;
+namespace Netcd.Mvcc.Store;
 
 /// <summary>
 /// One accepted compaction. It removes dead revisions from the index, one slice at a time, and queues the deletion of

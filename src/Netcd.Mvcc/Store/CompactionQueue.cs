@@ -1,4 +1,4 @@
-namespace Netcd.Mvcc;
+namespace Netcd.Mvcc.Store;
 
 /// <summary>Accepted compactions in order, and the hashes of the last finished ones. Thread safe.</summary>
 internal sealed class CompactionQueue

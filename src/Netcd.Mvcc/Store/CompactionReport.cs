@@ -1,4 +1,4 @@
-namespace Netcd.Mvcc;
+namespace Netcd.Mvcc.Store;
 
 /// <summary>A finished compaction.</summary>
 /// <param name="Revision">Main revision. Records that only reads at older revisions could see are gone.</param>

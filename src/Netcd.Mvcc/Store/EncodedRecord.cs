@@ -1,7 +1,7 @@
 using System.Runtime.InteropServices;
 using Netcd.Base.Protobuf;
 
-namespace Netcd.Mvcc;
+namespace Netcd.Mvcc.Store;
 
 /// <summary>
 /// One element of <c>RangeResponse.kvs</c>, or of another field with records: tag, length, and the message in one or

@@ -1,7 +1,9 @@
 using Netcd.Base;
 using Netcd.Bbolt;
+using Netcd.Mvcc.Indexing;
+using Netcd.Mvcc.Schema;
 
-namespace Netcd.Mvcc;
+namespace Netcd.Mvcc.Store;
 
 /// <summary>
 /// Computes the hash of the key space in a file that no member uses. It equals the answer of a member that runs on that

@@ -1,7 +1,10 @@
 using System.Buffers;
 using Netcd.Base;
+using Netcd.Mvcc.Schema;
+using Netcd.Mvcc.Storage;
+using Netcd.Mvcc.Watch;
 
-namespace Netcd.Mvcc;
+namespace Netcd.Mvcc.Store;
 
 /// <summary>Reads the data that watchers need: records in revision order, and the value before an event.</summary>
 internal static class HistoryReader

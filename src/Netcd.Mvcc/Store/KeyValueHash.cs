@@ -1,6 +1,6 @@
 using System.Runtime.InteropServices;
 
-namespace Netcd.Mvcc;
+namespace Netcd.Mvcc.Store;
 
 /// <summary>
 /// Hash of the key space at a revision, comparable between members that have the same compact revision.

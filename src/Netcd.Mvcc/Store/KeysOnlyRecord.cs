@@ -1,7 +1,7 @@
 using System.Runtime.InteropServices;
 using Netcd.Base.Protobuf;
 
-namespace Netcd.Mvcc;
+namespace Netcd.Mvcc.Store;
 
 /// <summary>
 /// A stored KeyValue without its value: the bytes before field 5 and those after it. Fields ascend in stored bytes, so

@@ -1,7 +1,12 @@
 using System.Buffers;
 using Netcd.Base;
+using Netcd.Mvcc.Leases;
+using Netcd.Mvcc.Readers;
+using Netcd.Mvcc.Schema;
+using Netcd.Mvcc.Storage;
+using Netcd.Mvcc.Watch;
 
-namespace Netcd.Mvcc;
+namespace Netcd.Mvcc.Store;
 
 /// <summary>
 /// The multi-version key space on top of a <see cref="Backend"/>. Every write transaction creates one revision, reads

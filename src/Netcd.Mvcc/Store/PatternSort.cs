@@ -1,7 +1,7 @@
 using System.Numerics;
 using System.Runtime.InteropServices;
 
-namespace Netcd.Mvcc;
+namespace Netcd.Mvcc.Store;
 
 /// <summary>
 /// Pattern-defeating quicksort, equal to Go's <c>sort.Sort</c> since Go 1.21 in every comparison and every swap. It is

@@ -1,6 +1,6 @@
 using System.Runtime.InteropServices;
 
-namespace Netcd.Mvcc;
+namespace Netcd.Mvcc.Store;
 
 /// <summary>
 /// A read request: the fields of a RangeRequest that the store uses. The spans are used only during the call.

@@ -1,4 +1,7 @@
-namespace Netcd.Mvcc;
+using Netcd.Mvcc.Indexing;
+using Netcd.Mvcc.Storage;
+
+namespace Netcd.Mvcc.Store;
 
 /// <summary>
 /// Reads ranges. The order of steps makes a read correct during writes and compactions, without a lock: determine the

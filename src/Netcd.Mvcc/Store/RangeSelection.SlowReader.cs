@@ -1,6 +1,8 @@
 using System.Buffers;
+using Netcd.Mvcc.Readers;
+using Netcd.Mvcc.Storage;
 
-namespace Netcd.Mvcc;
+namespace Netcd.Mvcc.Store;
 
 /// <content>Handling of a selection whose client reads slowly.</content>
 public sealed partial class RangeSelection : ISlowReader

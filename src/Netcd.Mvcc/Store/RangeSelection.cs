@@ -2,8 +2,11 @@ using System.Buffers;
 using System.Runtime.InteropServices;
 using Netcd.Base;
 using Netcd.Base.Protobuf;
+using Netcd.Mvcc.Readers;
+using Netcd.Mvcc.Schema;
+using Netcd.Mvcc.Storage;
 
-namespace Netcd.Mvcc;
+namespace Netcd.Mvcc.Store;
 
 /// <summary>
 /// The result of a range: the records, their order, and the location of their bytes. It holds a pinned view, so it must

@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
+using Netcd.Mvcc.Readers;
 
-namespace Netcd.Mvcc;
+namespace Netcd.Mvcc.Store;
 
 /// <summary>
 /// A pool of selections, so that a read allocates nothing. Thread safe; selections beyond the limit are dropped.

@@ -1,4 +1,4 @@
-namespace Netcd.Mvcc;
+namespace Netcd.Mvcc.Store;
 
 /// <summary>etcdserverpb.RangeRequest.SortOrder, with the same numbers.</summary>
 public enum RangeSortOrder

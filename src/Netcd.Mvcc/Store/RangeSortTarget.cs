@@ -1,4 +1,4 @@
-namespace Netcd.Mvcc;
+namespace Netcd.Mvcc.Store;
 
 /// <summary>etcdserverpb.RangeRequest.SortTarget, with the same numbers.</summary>
 public enum RangeSortTarget

@@ -1,6 +1,8 @@
 using System.Runtime.InteropServices;
+using Netcd.Mvcc.Schema;
+using Netcd.Mvcc.Storage;
 
-namespace Netcd.Mvcc;
+namespace Netcd.Mvcc.Store;
 
 /// <summary>
 /// Sorts a selection by RangeRequest's sort options, with equal items in the order in which Go's sort leaves them

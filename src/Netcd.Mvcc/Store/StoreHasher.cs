@@ -1,8 +1,10 @@
 using System.Runtime.InteropServices;
 using Netcd.Base;
 using Netcd.Bbolt;
+using Netcd.Mvcc.Schema;
+using Netcd.Mvcc.Storage;
 
-namespace Netcd.Mvcc;
+namespace Netcd.Mvcc.Store;
 
 /// <summary>
 /// The hash that corruption checks compare (upstream: server/storage/mvcc/hash.go): CRC-32C over the bucket's name,

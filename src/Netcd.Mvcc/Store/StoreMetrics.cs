@@ -1,6 +1,6 @@
 using Netcd.Base.Metrics;
 
-namespace Netcd.Mvcc;
+namespace Netcd.Mvcc.Store;
 
 /// <summary>
 /// Counters and measurements of a store, under the names on the metrics page. Any thread may read them. Upstream:

@@ -1,6 +1,6 @@
 using Netcd.Base;
 
-namespace Netcd.Mvcc;
+namespace Netcd.Mvcc.Store;
 
 /// <summary>Settings of an <see cref="MvccStore"/>.</summary>
 public sealed record StoreOptions

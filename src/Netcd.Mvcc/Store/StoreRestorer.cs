@@ -1,6 +1,10 @@
 using Netcd.Base;
+using Netcd.Mvcc.Indexing;
+using Netcd.Mvcc.Leases;
+using Netcd.Mvcc.Schema;
+using Netcd.Mvcc.Storage;
 
-namespace Netcd.Mvcc;
+namespace Netcd.Mvcc.Store;
 
 /// <summary>
 /// Builds index, revisions and lease attachments from a backend file (upstream: store.restore), in one sequential walk

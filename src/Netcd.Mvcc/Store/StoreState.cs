@@ -1,6 +1,8 @@
 using Netcd.Base;
+using Netcd.Mvcc.Indexing;
+using Netcd.Mvcc.Storage;
 
-namespace Netcd.Mvcc;
+namespace Netcd.Mvcc.Store;
 
 /// <summary>
 /// The contents of a store: one backend with its index and counters. Replaced as a whole when a snapshot arrives, so

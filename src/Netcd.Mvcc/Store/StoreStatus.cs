@@ -1,4 +1,4 @@
-namespace Netcd.Mvcc;
+namespace Netcd.Mvcc.Store;
 
 /// <summary>The result of a request for a revision; the API layer maps it to upstream's error texts.</summary>
 public enum StoreStatus

@@ -1,7 +1,9 @@
 using Netcd.Base;
 using Netcd.Base.Metrics;
+using Netcd.Mvcc.Readers;
+using Netcd.Mvcc.Storage;
 
-namespace Netcd.Mvcc;
+namespace Netcd.Mvcc.Store;
 
 /// <summary>
 /// The background loop of a store: runs slices of compaction, commits the backend when that is due, and copies data

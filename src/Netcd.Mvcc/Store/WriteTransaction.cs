@@ -1,6 +1,11 @@
 using Netcd.Base;
+using Netcd.Mvcc.Indexing;
+using Netcd.Mvcc.Leases;
+using Netcd.Mvcc.Schema;
+using Netcd.Mvcc.Storage;
+using Netcd.Mvcc.Watch;
 
-namespace Netcd.Mvcc;
+namespace Netcd.Mvcc.Store;
 
 /// <summary>
 /// One write transaction of the store. Its changes share one main revision and become readable together when it ends.

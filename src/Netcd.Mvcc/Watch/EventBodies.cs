@@ -1,6 +1,6 @@
 using Netcd.Base.Buffers;
 
-namespace Netcd.Mvcc;
+namespace Netcd.Mvcc.Watch;
 
 /// <summary>
 /// Builds the event data for the watchers of one group, once for all watchers with the same filters, the same choice

@@ -2,8 +2,9 @@ using System.Buffers;
 using Netcd.Base;
 using Netcd.Base.Buffers;
 using Netcd.Base.Protobuf;
+using Netcd.Mvcc.Schema;
 
-namespace Netcd.Mvcc;
+namespace Netcd.Mvcc.Watch;
 
 /// <summary>
 /// The events of one revision, or of a piece of history, in revision order. Each is encoded once for all the watchers

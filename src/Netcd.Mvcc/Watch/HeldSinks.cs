@@ -1,6 +1,6 @@
 using Netcd.Base.Buffers;
 
-namespace Netcd.Mvcc;
+namespace Netcd.Mvcc.Watch;
 
 /// <summary>
 /// Lets the notifier send the first few responses of a round itself, because waking another thread costs more than

@@ -1,6 +1,6 @@
 using Netcd.Base;
 
-namespace Netcd.Mvcc;
+namespace Netcd.Mvcc.Watch;
 
 /// <summary>Receives records of bucket <c>key</c>.</summary>
 public interface IRevisionVisitor

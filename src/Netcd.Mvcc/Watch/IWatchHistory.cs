@@ -1,7 +1,7 @@
 using System.Buffers;
 using Netcd.Base;
 
-namespace Netcd.Mvcc;
+namespace Netcd.Mvcc.Watch;
 
 /// <summary>
 /// The store's history, as watchers read it. Thread safe, even while the applier works. No lock is held between calls.

@@ -1,6 +1,6 @@
 using Netcd.Base.Buffers;
 
-namespace Netcd.Mvcc;
+namespace Netcd.Mvcc.Watch;
 
 /// <summary>
 /// The outgoing side of one watch stream. Only the hub's notifier calls it, one call at a time. It must never block.

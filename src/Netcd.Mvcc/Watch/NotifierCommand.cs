@@ -1,4 +1,4 @@
-namespace Netcd.Mvcc;
+namespace Netcd.Mvcc.Watch;
 
 /// <summary>A stream's request to the notifier.</summary>
 internal sealed record NotifierCommand(WatchCommandKind Kind, WatchStream Stream)

@@ -1,7 +1,7 @@
 using System.Buffers;
 using Netcd.Base;
 
-namespace Netcd.Mvcc;
+namespace Netcd.Mvcc.Watch;
 
 /// <summary>
 /// Changes on their way from the applier to the notifier: a queue with one writer and one reader, which never wait for

@@ -1,4 +1,4 @@
-namespace Netcd.Mvcc;
+namespace Netcd.Mvcc.Watch;
 
 internal enum WatchCommandKind
 {

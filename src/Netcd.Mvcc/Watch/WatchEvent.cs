@@ -1,6 +1,6 @@
 using Netcd.Base.Buffers;
 
-namespace Netcd.Mvcc;
+namespace Netcd.Mvcc.Watch;
 
 /// <summary>One event of an <see cref="EventSet"/>, encoded as field 11 of a WatchResponse.</summary>
 internal struct WatchEvent

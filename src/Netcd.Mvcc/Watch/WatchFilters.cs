@@ -1,4 +1,4 @@
-namespace Netcd.Mvcc;
+namespace Netcd.Mvcc.Watch;
 
 /// <summary>Kinds of events that a watcher does not want.</summary>
 [Flags]

@@ -1,4 +1,4 @@
-namespace Netcd.Mvcc;
+namespace Netcd.Mvcc.Watch;
 
 /// <summary>
 /// All watchers of one key or range. Their events in a revision or a piece of history are found and encoded once for

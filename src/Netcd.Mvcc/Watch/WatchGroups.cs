@@ -1,4 +1,7 @@
-namespace Netcd.Mvcc;
+using Netcd.Mvcc.Indexing;
+using Netcd.Mvcc.Leases;
+
+namespace Netcd.Mvcc.Watch;
 
 /// <summary>All groups: single keys in a hash table, ranges in a tree.</summary>
 internal sealed class WatchGroups

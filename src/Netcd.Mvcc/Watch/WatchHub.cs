@@ -2,7 +2,7 @@ using System.Collections.Concurrent;
 using Netcd.Base;
 using Netcd.Disk;
 
-namespace Netcd.Mvcc;
+namespace Netcd.Mvcc.Watch;
 
 /// <summary>
 /// All watchers of this member. The applier passes changes to it and continues. One notifier matches the changes with

@@ -1,6 +1,6 @@
 using Netcd.Base;
 
-namespace Netcd.Mvcc;
+namespace Netcd.Mvcc.Watch;
 
 /// <summary>Settings of a <see cref="WatchHub"/>; the defaults are etcd's.</summary>
 public sealed record WatchHubOptions

@@ -1,6 +1,6 @@
 using Netcd.Base;
 
-namespace Netcd.Mvcc;
+namespace Netcd.Mvcc.Watch;
 
 /// <content>Watchers that are behind read history, several at once, one piece at a time.</content>
 internal sealed partial class WatchNotifier : IRevisionVisitor

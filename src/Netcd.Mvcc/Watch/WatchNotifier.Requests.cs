@@ -1,7 +1,8 @@
 using Netcd.Base;
 using Netcd.Base.Buffers;
+using Netcd.Mvcc.Indexing;
 
-namespace Netcd.Mvcc;
+namespace Netcd.Mvcc.Watch;
 
 /// <content>Handling of the requests from streams.</content>
 internal sealed partial class WatchNotifier

@@ -1,6 +1,7 @@
 using Netcd.Base;
+using Netcd.Mvcc.Schema;
 
-namespace Netcd.Mvcc;
+namespace Netcd.Mvcc.Watch;
 
 /// <summary>
 /// The state of all watchers, and the work on it, which one thread at a time does without locks: it matches new changes

@@ -1,6 +1,6 @@
 using Netcd.Base;
 
-namespace Netcd.Mvcc;
+namespace Netcd.Mvcc.Watch;
 
 /// <summary>
 /// Ranges with watchers, ordered by first key and end: a treap whose nodes store the highest end in their subtree, so

@@ -1,6 +1,6 @@
 using System.Runtime.InteropServices;
 
-namespace Netcd.Mvcc;
+namespace Netcd.Mvcc.Watch;
 
 /// <summary>
 /// The settings of a watcher: the fields of a WatchCreateRequest. The spans are used only during the call.

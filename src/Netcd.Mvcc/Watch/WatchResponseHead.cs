@@ -2,7 +2,7 @@ using System.Text;
 using Netcd.Base;
 using Netcd.Base.Protobuf;
 
-namespace Netcd.Mvcc;
+namespace Netcd.Mvcc.Watch;
 
 /// <summary>
 /// Writes the fields of a WatchResponse before its events: header 1, watch_id 2, created 3, canceled 4,

@@ -1,6 +1,6 @@
 using Netcd.Base.Buffers;
 
-namespace Netcd.Mvcc;
+namespace Netcd.Mvcc.Watch;
 
 /// <summary>
 /// One Watch call: the watchers that share a sink. Thread safe. The hub's notifier carries out requests in the order of

@@ -1,4 +1,4 @@
-namespace Netcd.Mvcc;
+namespace Netcd.Mvcc.Watch;
 
 /// <summary>One watcher. Owned by the notifier.</summary>
 internal sealed class Watcher(WatchStream stream, long id, WatchGroup group, NotifierCommand request)

@@ -1,4 +1,4 @@
-namespace Netcd.Mvcc;
+namespace Netcd.Mvcc.Watch;
 
 /// <summary>Watchers of one group in one state, in no particular order. Each stores its index.</summary>
 internal sealed class WatcherList

@@ -1,6 +1,6 @@
 using Netcd.Base;
 using Netcd.Bbolt;
-using Netcd.Mvcc;
+using Netcd.Mvcc.Schema;
 
 namespace Netcd.Offline.Backups;
 

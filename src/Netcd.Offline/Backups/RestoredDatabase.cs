@@ -2,7 +2,7 @@ using System.Buffers.Binary;
 using System.Text;
 using Netcd.Base;
 using Netcd.Bbolt;
-using Netcd.Mvcc;
+using Netcd.Mvcc.Schema;
 using Netcd.Server.Boot;
 using Netcd.Server.Membership;
 

@@ -1,6 +1,8 @@
 using Netcd.Base;
 using Netcd.Inspect.Reading;
-using Netcd.Mvcc;
+using Netcd.Mvcc.Indexing;
+using Netcd.Mvcc.Schema;
+using Netcd.Mvcc.Watch;
 
 namespace Netcd.Offline.Reading;
 

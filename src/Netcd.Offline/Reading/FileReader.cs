@@ -1,7 +1,9 @@
 using Netcd.Base;
 using Netcd.Disk;
 using Netcd.Inspect.Reading;
-using Netcd.Mvcc;
+using Netcd.Mvcc.Indexing;
+using Netcd.Mvcc.Schema;
+using Netcd.Mvcc.Store;
 using Netcd.Server;
 using Netcd.Server.Apply;
 

@@ -1,7 +1,8 @@
 using Netcd.Base;
 using Netcd.Base.Records;
 using Netcd.Disk;
-using Netcd.Mvcc;
+using Netcd.Mvcc.Storage;
+using Netcd.Mvcc.Store;
 using Netcd.Server;
 using Netcd.Server.Boot;
 using Netcd.Server.Membership;

@@ -1,6 +1,8 @@
 using Netcd.Bbolt;
 using Netcd.Disk;
-using Netcd.Mvcc;
+using Netcd.Mvcc.Schema;
+using Netcd.Mvcc.Storage;
+using Netcd.Mvcc.Store;
 using Netcd.Offline.Backups;
 
 namespace Netcd.Offline.Reading;

@@ -1,7 +1,7 @@
 using Netcd.CommandLine;
 using Netcd.CommandLine.Flags;
 using Netcd.Inspect.Reading;
-using Netcd.Mvcc;
+using Netcd.Mvcc.Store;
 using Netcd.Offline.Reading;
 
 namespace Netcd.Offline.Terminal;

@@ -3,7 +3,8 @@ using Netcd.Base.Protobuf;
 using Netcd.CommandLine;
 using Netcd.CommandLine.Output;
 using Netcd.Inspect.Output;
-using Netcd.Mvcc;
+using Netcd.Mvcc.Schema;
+using Netcd.Mvcc.Store;
 
 namespace Netcd.Offline.Terminal;
 

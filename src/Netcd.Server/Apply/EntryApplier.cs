@@ -1,7 +1,8 @@
 using Netcd.Base;
 using Netcd.Base.Protobuf;
 using Netcd.Base.Records;
-using Netcd.Mvcc;
+using Netcd.Mvcc.Leases;
+using Netcd.Mvcc.Store;
 using Netcd.Server.Auth;
 using Netcd.Server.KeyValues;
 using Netcd.Server.Loops;

@@ -1,5 +1,5 @@
 using System.Text;
-using Netcd.Mvcc;
+using Netcd.Mvcc.Auth;
 using Netcd.Raft;
 using Netcd.Server.Requests;
 

@@ -1,7 +1,8 @@
 using System.Runtime.InteropServices;
 using Netcd.Base;
 using Netcd.Base.Protobuf;
-using Netcd.Mvcc;
+using Netcd.Mvcc.Auth;
+using Netcd.Mvcc.Leases;
 using Netcd.Server.Requests;
 
 namespace Netcd.Server.Auth;

@@ -1,4 +1,4 @@
-using Netcd.Mvcc;
+using Netcd.Mvcc.Storage;
 using Netcd.Raft;
 
 namespace Netcd.Server.Boot;

@@ -1,6 +1,10 @@
 using Netcd.Base;
 using Netcd.Base.Records;
-using Netcd.Mvcc;
+using Netcd.Mvcc.Auth;
+using Netcd.Mvcc.Leases;
+using Netcd.Mvcc.Schema;
+using Netcd.Mvcc.Storage;
+using Netcd.Mvcc.Store;
 using Netcd.Raft;
 using Netcd.Server.Apply;
 using Netcd.Server.Auth;

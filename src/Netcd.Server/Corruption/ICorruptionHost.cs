@@ -1,5 +1,5 @@
 using Netcd.Base;
-using Netcd.Mvcc;
+using Netcd.Mvcc.Store;
 
 namespace Netcd.Server.Corruption;
 

@@ -1,5 +1,5 @@
 using System.Runtime.InteropServices;
-using Netcd.Mvcc;
+using Netcd.Mvcc.Store;
 
 namespace Netcd.Server.KeyValues;
 

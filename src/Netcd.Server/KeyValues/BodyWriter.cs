@@ -1,7 +1,7 @@
 using System.Buffers;
 using Netcd.Base;
 using Netcd.Base.Protobuf;
-using Netcd.Mvcc;
+using Netcd.Mvcc.Store;
 
 namespace Netcd.Server.KeyValues;
 

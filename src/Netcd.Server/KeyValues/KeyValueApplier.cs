@@ -1,6 +1,8 @@
 using Netcd.Base;
 using Netcd.Base.Protobuf;
-using Netcd.Mvcc;
+using Netcd.Mvcc.Leases;
+using Netcd.Mvcc.Schema;
+using Netcd.Mvcc.Store;
 using Netcd.Server.Requests;
 using Netcd.Server.SlowRequests;
 

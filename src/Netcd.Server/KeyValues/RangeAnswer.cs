@@ -1,6 +1,6 @@
 using Netcd.Base;
 using Netcd.Base.Protobuf;
-using Netcd.Mvcc;
+using Netcd.Mvcc.Store;
 using Netcd.Server.Requests;
 
 namespace Netcd.Server.KeyValues;

@@ -1,5 +1,6 @@
 using Netcd.Base;
-using Netcd.Mvcc;
+using Netcd.Mvcc.Indexing;
+using Netcd.Mvcc.Store;
 
 namespace Netcd.Server.KeyValues;
 

@@ -1,4 +1,6 @@
-using Netcd.Mvcc;
+using Netcd.Mvcc.Leases;
+using Netcd.Mvcc.Schema;
+using Netcd.Mvcc.Store;
 using Netcd.Server.Requests;
 
 namespace Netcd.Server.KeyValues;

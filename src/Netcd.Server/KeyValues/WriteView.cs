@@ -1,4 +1,5 @@
-using Netcd.Mvcc;
+using Netcd.Mvcc.Indexing;
+using Netcd.Mvcc.Store;
 
 namespace Netcd.Server.KeyValues;
 

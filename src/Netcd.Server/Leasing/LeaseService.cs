@@ -1,5 +1,5 @@
 using Netcd.Base;
-using Netcd.Mvcc;
+using Netcd.Mvcc.Leases;
 using Netcd.Server.Peers;
 
 namespace Netcd.Server.Leasing;

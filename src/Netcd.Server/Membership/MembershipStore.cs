@@ -2,7 +2,8 @@ using System.Globalization;
 using System.Text;
 using System.Text.Json;
 using Netcd.Base;
-using Netcd.Mvcc;
+using Netcd.Mvcc.Schema;
+using Netcd.Mvcc.Storage;
 
 namespace Netcd.Server.Membership;
 

@@ -118,7 +118,7 @@ internal sealed class SnapshotKeeper(
         && (_isForced
             || ((_isWanted || applied > _onDisk + options.SnapshotCount || IsLogLong()) && HasIntervalPassed()));
 
-    // A start reads the log after the snapshot into memory, where a few thousand large values take gigabytes.
+    // A start reads and checks the log after the snapshot, and a few thousand large values make that gigabytes.
     private bool IsLogLong() => _log.StartOfLast(MemberLimits.SegmentsReplayedMax) > _onDisk;
 
     private bool HasIntervalPassed() =>

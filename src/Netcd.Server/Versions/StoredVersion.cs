@@ -1,5 +1,6 @@
 using Netcd.Base;
-using Netcd.Mvcc;
+using Netcd.Mvcc.Schema;
+using Netcd.Mvcc.Store;
 using Netcd.Raft;
 
 namespace Netcd.Server.Versions;

@@ -1,5 +1,8 @@
 using Netcd.Base;
-using Netcd.Mvcc;
+using Netcd.Mvcc.Auth;
+using Netcd.Mvcc.Leases;
+using Netcd.Mvcc.Store;
+using Netcd.Mvcc.Watch;
 using Netcd.Server;
 using Netcd.Server.Auth;
 using Netcd.Server.Peers;

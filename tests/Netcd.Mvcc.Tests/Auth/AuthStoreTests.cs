@@ -1,4 +1,7 @@
 using System.Text;
+using Netcd.Mvcc.Auth;
+using Netcd.Mvcc.Schema;
+using Netcd.Mvcc.Storage;
 using Netcd.TestKit.Disk;
 
 namespace Netcd.Mvcc.Tests.Auth;

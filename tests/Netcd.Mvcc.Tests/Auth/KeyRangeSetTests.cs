@@ -1,5 +1,6 @@
 using System.Text;
 using Netcd.Base;
+using Netcd.Mvcc.Auth;
 
 namespace Netcd.Mvcc.Tests.Auth;
 

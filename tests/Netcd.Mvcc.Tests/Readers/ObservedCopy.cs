@@ -1,3 +1,5 @@
+using Netcd.Mvcc.Readers;
+
 namespace Netcd.Mvcc.Tests;
 
 /// <summary>Calls back before each write, to simulate a concurrent event.</summary>

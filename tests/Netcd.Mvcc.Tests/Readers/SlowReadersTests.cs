@@ -1,4 +1,7 @@
 using Netcd.Disk;
+using Netcd.Mvcc.Readers;
+using Netcd.Mvcc.Storage;
+using Netcd.Mvcc.Store;
 using Netcd.TestKit.Disk;
 
 namespace Netcd.Mvcc.Tests;

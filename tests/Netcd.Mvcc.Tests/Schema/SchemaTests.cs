@@ -1,5 +1,6 @@
 using Netcd.Base;
 using Netcd.Base.Records;
+using Netcd.Mvcc.Schema;
 
 namespace Netcd.Mvcc.Tests;
 

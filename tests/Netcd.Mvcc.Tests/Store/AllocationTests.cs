@@ -1,4 +1,6 @@
 using Netcd.Base;
+using Netcd.Mvcc.Storage;
+using Netcd.Mvcc.Store;
 using Netcd.TestKit.Disk;
 
 namespace Netcd.Mvcc.Tests;

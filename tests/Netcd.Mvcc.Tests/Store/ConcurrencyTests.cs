@@ -1,4 +1,7 @@
 using Netcd.Base;
+using Netcd.Mvcc.Schema;
+using Netcd.Mvcc.Storage;
+using Netcd.Mvcc.Store;
 using Netcd.TestKit.Disk;
 
 namespace Netcd.Mvcc.Tests;

@@ -1,4 +1,6 @@
 using Netcd.Base;
+using Netcd.Mvcc.Leases;
+using Netcd.Mvcc.Schema;
 using Netcd.TestKit.Disk;
 
 namespace Netcd.Mvcc.Tests;

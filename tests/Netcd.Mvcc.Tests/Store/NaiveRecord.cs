@@ -1,4 +1,5 @@
 using Netcd.Base;
+using Netcd.Mvcc.Schema;
 
 namespace Netcd.Mvcc.Tests;
 

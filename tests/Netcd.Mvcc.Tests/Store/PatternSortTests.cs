@@ -1,4 +1,5 @@
 using Netcd.Base;
+using Netcd.Mvcc.Store;
 
 namespace Netcd.Mvcc.Tests;
 

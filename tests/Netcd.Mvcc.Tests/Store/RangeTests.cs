@@ -1,5 +1,7 @@
 using Netcd.Base;
 using Netcd.Base.Protobuf;
+using Netcd.Mvcc.Schema;
+using Netcd.Mvcc.Store;
 using Netcd.TestKit.Disk;
 
 namespace Netcd.Mvcc.Tests;

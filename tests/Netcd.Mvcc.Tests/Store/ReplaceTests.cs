@@ -1,5 +1,7 @@
 using Netcd.Base;
 using Netcd.Disk;
+using Netcd.Mvcc.Storage;
+using Netcd.Mvcc.Store;
 using Netcd.TestKit.Disk;
 
 namespace Netcd.Mvcc.Tests;

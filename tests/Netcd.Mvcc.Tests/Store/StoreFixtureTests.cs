@@ -3,6 +3,8 @@ using System.IO.Compression;
 using System.Text.Json;
 using Netcd.Base;
 using Netcd.Disk;
+using Netcd.Mvcc.Schema;
+using Netcd.Mvcc.Store;
 using Netcd.TestKit;
 using Netcd.TestKit.Disk;
 

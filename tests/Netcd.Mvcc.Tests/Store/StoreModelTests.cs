@@ -1,4 +1,6 @@
 using Netcd.Base;
+using Netcd.Mvcc.Store;
+using Netcd.Mvcc.Watch;
 using Netcd.TestKit.Disk;
 
 namespace Netcd.Mvcc.Tests;

@@ -1,3 +1,5 @@
+using Netcd.Mvcc.Storage;
+using Netcd.Mvcc.Store;
 using Netcd.TestKit.Disk;
 
 namespace Netcd.Mvcc.Tests;

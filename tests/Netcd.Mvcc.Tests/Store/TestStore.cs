@@ -1,6 +1,10 @@
 using Netcd.Base;
 using Netcd.Base.Protobuf;
 using Netcd.Disk;
+using Netcd.Mvcc.Indexing;
+using Netcd.Mvcc.Leases;
+using Netcd.Mvcc.Storage;
+using Netcd.Mvcc.Store;
 
 namespace Netcd.Mvcc.Tests;
 

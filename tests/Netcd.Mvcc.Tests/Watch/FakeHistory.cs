@@ -1,6 +1,8 @@
 using System.Buffers;
 using System.Text;
 using Netcd.Base;
+using Netcd.Mvcc.Schema;
+using Netcd.Mvcc.Watch;
 
 namespace Netcd.Mvcc.Tests;
 

@@ -1,3 +1,5 @@
+using Netcd.Mvcc.Store;
+using Netcd.Mvcc.Watch;
 using Netcd.TestKit;
 using Netcd.TestKit.Disk;
 

@@ -1,5 +1,6 @@
 using System.Text;
 using Netcd.Base.Protobuf;
+using Netcd.Mvcc.Schema;
 
 namespace Netcd.Mvcc.Tests;
 

@@ -1,5 +1,6 @@
 using System.Text;
 using Netcd.Base;
+using Netcd.Mvcc.Watch;
 using Netcd.TestKit;
 
 namespace Netcd.Mvcc.Tests;

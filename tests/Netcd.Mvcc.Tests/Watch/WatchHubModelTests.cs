@@ -1,4 +1,5 @@
 using Netcd.Base;
+using Netcd.Mvcc.Watch;
 
 namespace Netcd.Mvcc.Tests;
 

@@ -1,3 +1,5 @@
+using Netcd.Mvcc.Watch;
+
 namespace Netcd.Mvcc.Tests;
 
 /// <summary>

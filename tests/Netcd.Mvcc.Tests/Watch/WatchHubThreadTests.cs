@@ -1,6 +1,8 @@
 using System.Buffers;
 using Netcd.Base;
 using Netcd.Base.Buffers;
+using Netcd.Mvcc.Schema;
+using Netcd.Mvcc.Watch;
 using Netcd.TestKit;
 
 namespace Netcd.Mvcc.Tests;

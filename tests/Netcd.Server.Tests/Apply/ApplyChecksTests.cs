@@ -1,5 +1,6 @@
 using Netcd.Base;
-using Netcd.Mvcc;
+using Netcd.Mvcc.Schema;
+using Netcd.Mvcc.Storage;
 using Netcd.Server.Requests;
 using Netcd.TestKit.Disk;
 

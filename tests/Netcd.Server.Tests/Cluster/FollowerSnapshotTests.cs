@@ -1,5 +1,7 @@
 using System.Text;
-using Netcd.Mvcc;
+using Netcd.Mvcc.Schema;
+using Netcd.Mvcc.Store;
+using Netcd.Mvcc.Watch;
 using Netcd.Raft.Messages;
 using Netcd.Server.Requests;
 using Netcd.Wal;

@@ -1,6 +1,6 @@
 using Netcd.Base.Buffers;
 using Netcd.Base.Protobuf;
-using Netcd.Mvcc;
+using Netcd.Mvcc.Watch;
 
 namespace Netcd.Server.Tests.Cluster;
 

@@ -1,4 +1,5 @@
-using Netcd.Mvcc;
+using Netcd.Mvcc.Schema;
+using Netcd.Mvcc.Storage;
 using Netcd.Server.Requests;
 using Netcd.TestKit.Disk;
 

@@ -1,5 +1,5 @@
 using Netcd.Base;
-using Netcd.Mvcc;
+using Netcd.Mvcc.Leases;
 
 namespace Netcd.Server.Tests.Leasing;
 

@@ -1,4 +1,4 @@
-using Netcd.Mvcc;
+using Netcd.Mvcc.Store;
 using Netcd.Server.Requests;
 using Netcd.Server.Tests.Cluster;
 

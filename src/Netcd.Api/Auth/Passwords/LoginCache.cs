@@ -1,6 +1,6 @@
 using System.Security.Cryptography;
 using Netcd.Base.Protobuf;
-using Netcd.Mvcc;
+using Netcd.Mvcc.Auth;
 
 namespace Netcd.Api.Auth.Passwords;
 

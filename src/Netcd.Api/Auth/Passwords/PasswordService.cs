@@ -1,7 +1,8 @@
 using System.Text;
 using Microsoft.Extensions.Logging;
 using Netcd.Api.Calls;
-using Netcd.Mvcc;
+using Netcd.Mvcc.Auth;
+using Netcd.Mvcc.Auth.Passwords;
 
 namespace Netcd.Api.Auth.Passwords;
 

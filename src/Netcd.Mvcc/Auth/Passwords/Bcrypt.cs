@@ -4,7 +4,7 @@ using System.Security.Cryptography;
 using System.Text;
 using Netcd.Base;
 
-namespace Netcd.Mvcc;
+namespace Netcd.Mvcc.Auth.Passwords;
 
 /// <summary>
 /// Password hashes in the form that golang.org/x/crypto/bcrypt stores: <c>$2a$</c>, two digits of cost, <c>$</c>, 22

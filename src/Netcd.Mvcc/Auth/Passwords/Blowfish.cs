@@ -1,6 +1,6 @@
 using System.Buffers.Binary;
 
-namespace Netcd.Mvcc;
+namespace Netcd.Mvcc.Auth.Passwords;
 
 /// <summary>
 /// The cipher that bcrypt uses, with its expensive key schedule (N. Provos and D. Mazieres, A Future-Adaptable Password

@@ -1,7 +1,7 @@
 using System.Numerics;
 using Netcd.Base;
 
-namespace Netcd.Mvcc;
+namespace Netcd.Mvcc.Auth.Passwords;
 
 /// <summary>
 /// The fractional bits of pi, which are the initial values of Blowfish's tables (B. Schneier, 1993). Computed instead

@@ -1,6 +1,6 @@
 using System.Runtime.CompilerServices;
 
-namespace Netcd.Mvcc;
+namespace Netcd.Mvcc.Auth.Passwords;
 
 /// <summary>
 /// One of Blowfish's four tables. The compiler knows its length, so indexing it with a byte needs no bounds check.

@@ -1,4 +1,5 @@
 using System.Text;
+using Netcd.Mvcc.Auth.Passwords;
 
 namespace Netcd.Mvcc.Tests.Auth.Passwords;
 

@@ -1,0 +1,291 @@
+using Netcd.Api;
+using Netcd.Api.Metrics;
+using Netcd.Daemon.Logging;
+using Netcd.Daemon.Serving;
+using Netcd.Grpc.Server;
+using Netcd.Grpc.Server.Tls;
+using Netcd.Peer;
+using Netcd.Server;
+using Netcd.Web.Metrics;
+
+namespace Netcd.Daemon;
+
+/// <summary>
+/// A member with its listeners. If any part cannot start, none does. Disposing closes the listeners, and then the
+/// files.
+/// </summary>
+internal sealed class DaemonMember : IAsyncDisposable
+{
+    // Number of file descriptors for the member itself, its peers and metrics (reservedInternalFDNum in etcd).
+    public const int OwnFiles = 150;
+    private const int PeerConnectionsMax = 100;
+    private const int MetricsConnectionsMax = 20;
+
+    private readonly DaemonOptions _options;
+    private readonly PeerTransport _transport;
+    private readonly ILogger _logger;
+    private readonly MemberOwner _owner;
+    private readonly List<GrpcHost> _hosts = [];
+    private GrpcHost? _peerHost;
+    private Member? _member;
+    private ApiServer? _api;
+    private CallMonitor? _calls;
+    private IDisposable? _tracing;
+
+    private DaemonMember(DaemonOptions options, PeerTransport transport, ILogger logger, MemberOwner owner)
+    {
+        _options = options;
+        _transport = transport;
+        _logger = logger;
+        _owner = owner;
+    }
+
+    /// <exception cref="StartException">The flags, the data or the addresses do not allow a start.</exception>
+    public static async Task<DaemonMember> StartAsync(
+        DaemonOptions options,
+        ILoggerFactory loggers,
+        ZapLoggerProvider provider,
+        MemberOwner owner,
+        CancellationToken cancellation)
+    {
+        var logger = loggers.CreateLogger("Netcd.Daemon.Serving");
+        StartChecks.Schemes(options);
+        StartChecks.OpenFilesLeft(owner.OpenFilesMax);
+        var clientTls = TlsSettings.Client(options, logger);
+        var peerTls = TlsSettings.Peer(options, logger);
+        var tokens = AuthSettings.Tokens(options, logger);
+        StartLine.Write(options, provider);
+        StartWarnings.Write(options, logger);
+        if (!options.ReusesPort)
+        {
+            ListenAddress.CheckFree(
+                options.ListenPeerUrls, options.ListenClientUrls, options.ListenClientHttpUrls,
+                options.ListenMetricsUrls);
+        }
+
+        StartChecks.Retention(options);
+        var transport = new PeerTransport(HostSettings.Peers(
+            options,
+            TlsSettings.PeerClient(options, logger),
+            LocalAddress.Of(options, logger),
+            loggers.CreateLogger("Netcd.Peer.Rafthttp")));
+        var host = new DaemonMember(options, transport, logger, owner);
+        try
+        {
+            await host.ServePeersAsync(peerTls);
+            var member = await host.OpenAsync(tokens, loggers, provider, cancellation);
+            if (!await member.IsSoundAtStartAsync())
+            {
+                throw new StartException($"{member.Id} found data inconsistency with peers");
+            }
+
+            member.Start();
+            owner.Started?.Invoke(member);
+            DaemonLog.NowServing(
+                logger, member.Id.ToString(), options.AdvertisePeerUrls, options.ListenPeerUrls,
+                options.AdvertiseClientUrls, options.ListenClientUrls, options.ListenMetricsUrls);
+            await host.ServeMetricsAsync(clientTls);
+            await member.Ready.WaitAsync(cancellation);
+            DaemonLog.Ready(logger);
+            await host.ServeClientsAsync(clientTls);
+            return host;
+        }
+        catch
+        {
+            await host.DisposeAsync();
+            throw;
+        }
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        // Do this first, so that the new leader handles the requests that arrive from now on, and nobody has to wait
+        // for an election.
+        await (_member?.HandOverAsync(CancellationToken.None) ?? Task.CompletedTask);
+
+        // As in etcd, open calls may go on for as long as a request waits for its result.
+        using var drain = new CancellationTokenSource(MemberOptions.RequestTimeoutFor(_options.ElectionTimeout));
+        await CloseAsync(drain.Token);
+    }
+
+    /// <summary>
+    /// Closes everything without handing over the leadership. Open calls may continue until the token is canceled. Call
+    /// either this or <see cref="DisposeAsync"/>.
+    /// </summary>
+    public async Task CloseAsync(CancellationToken drain)
+    {
+        foreach (var host in _hosts)
+        {
+            await host.StopAsync(drain);
+            await host.DisposeAsync();
+        }
+
+        _tracing?.Dispose();
+
+        // The peer listeners stay open until the member has stopped.
+        _api?.Dispose();
+        _transport.Service = null;
+        _member?.Dispose();
+        await _transport.DisposeAsync();
+        if (_peerHost is not null)
+        {
+            await _peerHost.DisposeAsync();
+        }
+    }
+
+    private async Task<Member> OpenAsync(
+        AuthTokenSettings tokens, ILoggerFactory loggers, ZapLoggerProvider provider, CancellationToken cancellation)
+    {
+        var member = await MemberSettings.OpenAsync(
+            _options, _transport, _transport.Client, new MemberLog(provider), _logger, _owner, cancellation);
+        _member = member;
+        _owner.Opened?.Invoke(member);
+        _transport.Service = member.PeerService;
+        var page = new MetricsPage();
+        _tracing = Tracing.Start(_options);
+        _calls = new CallMonitor(
+            HostSettings.Calls(_options, traces: _tracing is not null),
+            page,
+            TimeProvider.System,
+            loggers.CreateLogger("Netcd.V3rpc.Interceptor"));
+        PeerPage.Add(page, _transport.Metrics);
+        PeerPage.AddKnown(page, member);
+        _api = new ApiServer(
+            member, HostSettings.Api(_options, tokens, provider), page, TimeProvider.System,
+            loggers.CreateLogger("Netcd.Api.Etcd"), _calls);
+        return member;
+    }
+
+    // Called before the member is opened. An address that is in use is then reported first, and other members that
+    // start at the same time get an answer.
+    private async Task ServePeersAsync(TlsServer? tls)
+    {
+        _peerHost = await StartWebAsync(
+            _options.ListenPeerUrls, tls, "peer", _transport.HandleAsync, PeerConnectionsMax, HostSettings.PeerLimits);
+        foreach (var bound in _peerHost.EndPoints)
+        {
+            DaemonLog.ServingPeers(_logger, $"{bound}");
+        }
+    }
+
+    // Called at the start, even before there is a leader. If a probe found this port closed, the member would be killed
+    // while it waits for the others.
+    private async Task ServeMetricsAsync(TlsServer? tls)
+    {
+        if (_options.ListenMetricsUrls.Count == 0)
+        {
+            return;
+        }
+
+        // Not null: the member was opened before.
+        _hosts.Add(await StartWebAsync(
+            _options.ListenMetricsUrls, tls, "metrics", _api!.HandleMetricsAsync, MetricsConnectionsMax,
+            HostSettings.Limits(_options)));
+        foreach (var url in _options.ListenMetricsUrls)
+        {
+            DaemonLog.ServingMetrics(_logger, url.Text);
+        }
+    }
+
+    private async Task ServeClientsAsync(TlsServer? tls)
+    {
+        // Not null, because the member has already been opened.
+        var api = _api!;
+        var hasHttp = _options.ListenClientHttpUrls.Count > 0;
+
+        // With the .NET runtime, each of its libraries is an open file too.
+        var slots = new ConnectionSlots(
+            Math.Max(1, _owner.OpenFilesMax - OwnFiles - (int)FileDescriptors.CountOpen()));
+        var addresses = ListenAddress.Of(_options.ListenClientUrls);
+        var webAddresses = ListenAddress.Of(_options.ListenClientHttpUrls);
+        ListenAddress[] all = [.. addresses, .. webAddresses];
+        var host = await StartAsync(all, new GrpcHostOptions
+        {
+            Listeners =
+            [
+                .. addresses.Select(address => Listener(address, tls, "client", slots, servesWeb: !hasHttp)),
+                .. webAddresses.Select(address => Listener(address, tls, "client", slots, servesGrpc: false)),
+            ],
+            Methods = api.Methods,
+            Web = api.HandleWebAsync,
+            Logger = _logger,
+            Fatal = _owner.Fatal,
+            Observer = _calls,
+            Limits = HostSettings.Limits(_options),
+        });
+        _hosts.Add(host);
+        for (var i = 0; i < all.Length; i++)
+        {
+            var traffic = hasHttp ? i < addresses.Count ? "grpc" : "http" : "grpc+http";
+            if (all[i].HasPlaintext)
+            {
+                DaemonLog.ServingInsecurely(_logger, traffic, $"{host.EndPoints[i]}");
+            }
+
+            if (all[i].HasTls)
+            {
+                DaemonLog.ServingSecurely(_logger, traffic, $"{host.EndPoints[i]}");
+            }
+        }
+    }
+
+    /// <summary>Starts a host that serves HTTP without gRPC.</summary>
+    private Task<GrpcHost> StartWebAsync(
+        IReadOnlyList<EtcdUrl> urls, TlsServer? tls, string kind, RequestDelegate web, int connectionsMax,
+        GrpcLimits limits)
+    {
+        var addresses = ListenAddress.Of(urls);
+        return StartAsync(addresses, new GrpcHostOptions
+        {
+            Listeners =
+            [
+                .. addresses.Select(address =>
+                    Listener(address, tls, kind, new ConnectionSlots(connectionsMax), servesGrpc: false)),
+            ],
+            Web = web,
+            Logger = _logger,
+            Fatal = _owner.Fatal,
+            Limits = limits,
+        });
+    }
+
+    private static async Task<GrpcHost> StartAsync(IReadOnlyList<ListenAddress> addresses, GrpcHostOptions options)
+    {
+        var host = new GrpcHost(options);
+        try
+        {
+            await host.StartAsync();
+            return host;
+        }
+        catch (Exception problem)
+        {
+            await host.DisposeAsync();
+            if (problem is ListenException taken)
+            {
+                throw addresses.First(address => address.EndPoint.Equals(taken.EndPoint)).Refusal(taken);
+            }
+
+            throw;
+        }
+    }
+
+    private ListenerOptions Listener(
+        ListenAddress address, TlsServer? tls, string kind, ConnectionSlots slots, bool servesGrpc = true,
+        bool servesWeb = true)
+    {
+        address.RemoveSocketFile();
+        return new ListenerOptions
+        {
+            Slots = slots,
+            ReusesPort = _options.ReusesPort,
+            ReusesAddress = _options.ReusesAddress,
+            EndPoint = address.EndPoint,
+            Tls = address.HasTls ? tls : null,
+            AllowsPlaintext = address.HasPlaintext,
+            Kind = kind,
+            UnsentBytesMax = kind == "peer" ? PeerOptions.UnsentBytesMax : null,
+            ServesGrpc = servesGrpc,
+            ServesWeb = servesWeb,
+        };
+    }
+}

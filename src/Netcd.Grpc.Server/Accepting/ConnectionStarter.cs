@@ -1,0 +1,122 @@
+using Microsoft.AspNetCore.Connections;
+using Microsoft.Extensions.Logging;
+using Netcd.Grpc.Server.Tls;
+
+namespace Netcd.Grpc.Server.Accepting;
+
+/// <summary>
+/// Starts every accepted connection: the TLS handshake if the listener has TLS, then the detection of the protocol from
+/// the first bytes, then the protocol itself.
+/// </summary>
+internal sealed class ConnectionStarter(
+    ListenerOptions listener,
+    GrpcLimits limits,
+    TimeProvider time,
+    ILogger logger,
+    HalfOpenGate halfOpen,
+    ConnectionDelegate http2,
+    ConnectionDelegate http1)
+{
+    public async Task ServeAsync(ConnectionContext connection)
+    {
+        connection.Features.Set(listener);
+        connection.RemoteEndPoint = WildcardAddress.Plain(connection.RemoteEndPoint);
+        TlsConnection? tls = null;
+        try
+        {
+            (var entered, tls) = await EnterAsync(connection);
+            await ContinueAsync(connection, entered);
+        }
+        catch (Exception error) when (error is OperationCanceledException or IOException or ConnectionResetException)
+        {
+            // The client disconnected, or took too long to send its first bytes.
+            connection.Abort();
+        }
+        catch (Exception error)
+        {
+            HostLog.ConnectionFailed(logger, error);
+            connection.Abort();
+        }
+        finally
+        {
+            if (tls is not null)
+            {
+                await tls.DisposeAsync();
+            }
+
+            listener.Slots?.Release();
+        }
+    }
+
+    private async Task ContinueAsync(ConnectionContext connection, WireProtocol protocol)
+    {
+        switch (protocol)
+        {
+            case WireProtocol.Http2:
+                await http2(connection);
+                break;
+            case WireProtocol.Http1:
+                // Kestrel's HTTP/1 and the application behind it may block, so they must not run on the thread that
+                // polls the sockets.
+                var transport = connection.Transport;
+                connection.Transport = new DuplexPipe(
+                    new PoolPipeReader(transport.Input),
+                    new PoolPipeWriter(transport.Output));
+                await Task.Yield();
+                await http1(connection);
+                connection.Transport = transport;
+                break;
+            default:
+                connection.Abort();
+                break;
+        }
+    }
+
+    private async Task<(WireProtocol Protocol, TlsConnection? Tls)> EnterAsync(ConnectionContext connection)
+    {
+        using var patience = new Patience(
+            listener.Tls is null ? limits.PrefaceTimeout : limits.HandshakeTimeout,
+            halfOpen,
+            time,
+            () => listener.Tls is { IsBusy: true });
+        using var closed = connection.ConnectionClosed.UnsafeRegister(
+            static state => ((Patience)state!).GiveUp(), // Not null, because it was passed as the state.
+            patience);
+        patience.Begin();
+        var server = listener.Tls;
+        if (server is null)
+        {
+            var plain = await ProtocolSniffer.SniffAsync(connection.Transport.Input, patience.Token);
+            return (plain == WireProtocol.Tls ? WireProtocol.Closed : plain, null);
+        }
+
+        if (listener.AllowsPlaintext)
+        {
+            var first = await ProtocolSniffer.SniffAsync(connection.Transport.Input, patience.Token);
+            if (first != WireProtocol.Tls)
+            {
+                return (first, null);
+            }
+        }
+
+        var tls = await server.HandshakeAsync(connection, listener.Kind, patience);
+        if (tls is null)
+        {
+            return (WireProtocol.Closed, null);
+        }
+
+        try
+        {
+            patience.End();
+            patience.Renew(limits.PrefaceTimeout);
+            patience.Begin();
+            var inner = await ProtocolSniffer.SniffAsync(connection.Transport.Input, patience.Token);
+            return (inner == WireProtocol.Tls ? WireProtocol.Closed : inner, tls);
+        }
+        catch
+        {
+            await tls.DisposeAsync();
+            throw;
+        }
+    }
+}

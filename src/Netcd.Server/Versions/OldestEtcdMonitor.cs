@@ -1,0 +1,86 @@
+using Netcd.Server.Peers;
+
+namespace Netcd.Server.Versions;
+
+/// <summary>
+/// Keeps the netcd members informed about the oldest etcd release among the members. They must learn it through the
+/// log, so that they all check requests alike. Members are asked again only after one was added, removed or started.
+/// </summary>
+/// <param name="host">This member.</param>
+/// <param name="peers">Asks the others; null without peers.</param>
+/// <param name="known">Returns the release that the log named last.</param>
+/// <param name="propose">Writes a release to the log.</param>
+/// <param name="timeout">How long a member may take to answer.</param>
+/// <param name="time">The clock.</param>
+internal sealed class OldestEtcdMonitor(
+    IVersionHost host,
+    IPeerClient? peers,
+    Func<OldestEtcd> known,
+    Func<OldestEtcd, Task<Refusal>> propose,
+    TimeSpan timeout,
+    TimeProvider time)
+{
+    // The list of members that was already handled. The cluster creates a new list after each change.
+    private IReadOnlyList<ClusterMember>? _settled;
+    private int _isLooking;
+
+    internal async Task LookAsync()
+    {
+        if (peers is null || host.Leader.IsNone || ReferenceEquals(host.Members, Volatile.Read(ref _settled))
+            || Interlocked.Exchange(ref _isLooking, 1) != 0)
+        {
+            return;
+        }
+
+        try
+        {
+            IReadOnlyList<ClusterMember> members;
+            do
+            {
+                members = host.Members;
+                await LookAsync(peers, members).ConfigureAwait(false);
+            }
+            while (!ReferenceEquals(members, host.Members));
+        }
+        finally
+        {
+            Volatile.Write(ref _isLooking, 0);
+        }
+    }
+
+    private async Task LookAsync(IPeerClient client, IReadOnlyList<ClusterMember> members)
+    {
+        var others = members.Where(member => member.Id != host.Id).ToList();
+        var releases = await Task.WhenAll(others.Select(member => AskAsync(client, member))).ConfigureAwait(false);
+        var oldest = releases.Aggregate(default(OldestEtcd), (oldest, next) => oldest.OrOlder(next ?? default));
+
+        // A member that has a name was started. If it does not answer, it may be the oldest one.
+        var isComplete = !others.Where((member, i) => member.Name.Length > 0 && releases[i] is null).Any();
+        oldest = isComplete ? oldest : oldest.OrOlder(known());
+        if (oldest == known() || await propose(oldest).ConfigureAwait(false) == Refusal.None)
+        {
+            Volatile.Write(ref _settled, isComplete ? members : null);
+        }
+    }
+
+    private async Task<OldestEtcd?> AskAsync(IPeerClient client, ClusterMember member)
+    {
+        foreach (var url in member.PeerUrls)
+        {
+            using var limit = new CancellationTokenSource(timeout, time);
+            try
+            {
+                if (await client.VersionAsync(url, limit.Token).ConfigureAwait(false) is { } versions)
+                {
+                    return OldestEtcd.Of(versions.Server);
+                }
+            }
+            catch (OperationCanceledException)
+            {
+                // The next URL may answer.
+            }
+        }
+
+        return null;
+    }
+}
