@@ -17,9 +17,12 @@ public sealed class KindTable
     private KindTable(string[] texts)
     {
         _texts = texts;
-        foreach (var text in texts)
+        new SchemaParser(_schema).Read(new StringReader(texts[0]));
+        foreach (var text in texts.Skip(1))
         {
-            new SchemaParser(_schema).Read(new StringReader(text));
+            var parser = new SchemaParser(_schema);
+            parser.Read(new StringReader(text));
+            parser.CheckCycles();
         }
 
         ObjectWithMetadata.Add(new SchemaField

@@ -58,6 +58,12 @@ public sealed class KindTableTests
     [InlineData("what is this", "line 1: cannot understand 'what is this'")]
     [InlineData("\npackage a/v1 a/v1\nkind A\n1 b? Missing", "line 4: there is no type a/v1.Missing")]
     [InlineData("kind A", "line 1: cannot understand 'kind A'")]
+    [InlineData("package a a/v1\nkind W\n1 . W", "line 3: the type a.W contains itself without end")]
+    [InlineData("package a a/v1\nkind W\n1 w W", "line 3: the type a.W contains itself without end")]
+    [InlineData("package a a/v1\neither W\n1 w *W", "line 3: the type a.W contains itself without end")]
+    [InlineData("package a a/v1\nkind W\n1 . string", "line 3: a field with the name '.' must be one message")]
+    [InlineData("package a a/v1\nkind W\n0 a bool", "line 3: a field's number must be between 1 and 536870911")]
+    [InlineData("package a a/v1\nkind W\n999999999 a bool", "line 3: a field's number must be between 1 and 536870911")]
     public void Mistakes_are_reported_with_their_line(string text, string message) =>
         Assert.Equal(
             message,

@@ -15,6 +15,7 @@ internal sealed class ClusterReader : IStoreReader
 {
     private readonly CommandSession _session;
     private readonly string[] _arguments;
+    private EtcdClient? _pageClient;
 
     private ClusterReader(CommandSession session, EtcdClient client, IReadOnlyList<string> arguments)
     {
@@ -66,7 +67,13 @@ internal sealed class ClusterReader : IStoreReader
         while (true)
         {
             request.Limit = size.Keys;
-            var page = await ReadAsync(request, revision, cancellation);
+            var canShrink = withValues && !span.IsSingle && size.Keys > 1;
+            if (await ReadAsync(request, revision, canShrink, cancellation) is not { } page)
+            {
+                size.Shrink();
+                continue;
+            }
+
             foreach (var pair in page.Kvs)
             {
                 yield return Stored(pair);
@@ -116,11 +123,20 @@ internal sealed class ClusterReader : IStoreReader
 
     private static ByteString Bytes(ReadOnlyMemory<byte> bytes) => UnsafeByteOperations.UnsafeWrap(bytes);
 
-    private async Task<RangeResponse> ReadAsync(RangeRequest request, long asked, CancellationToken cancellation)
+    // Returns null if a smaller page may succeed. One key is read without the limit for pages, so it always fits.
+    private async Task<RangeResponse?> ReadAsync(
+        RangeRequest request, long asked, bool canShrink, CancellationToken cancellation)
     {
+        var client = canShrink
+            ? _pageClient ??= await _session.ConnectReaderAsync(PageSize.BytesMax, PageSize.CanCause)
+            : Client;
         try
         {
-            return await Client.Kv.RangeAsync(request, cancellation);
+            return await client.Kv.RangeAsync(request, cancellation);
+        }
+        catch (EtcdException problem) when (canShrink && PageSize.CanCause(problem.Code))
+        {
+            return null;
         }
         catch (EtcdException problem) when (problem.Is(EtcdErrors.Compacted))
         {

@@ -3,6 +3,7 @@ using Netcd.Client;
 using Netcd.CommandLine;
 using Netcd.CommandLine.Start;
 using Netcd.Ctl.Printing;
+using Netcd.Grpc;
 
 namespace Netcd.Ctl.Session;
 
@@ -94,7 +95,10 @@ internal sealed class CommandSession : IAsyncDisposable
     /// Returns a client for reading many keys and changes. If a watch gets ahead of its reader, it waits instead of
     /// filling the memory. Calls have the time limit of --command-timeout.
     /// </summary>
-    public async Task<EtcdClient> ConnectReaderAsync()
+    /// <param name="receiveBytesMax">The size of the largest answer that the client accepts.</param>
+    /// <param name="isHandled">Selects errors that the caller recovers from. They are not logged.</param>
+    public async Task<EtcdClient> ConnectReaderAsync(
+        int receiveBytesMax = int.MaxValue, Func<StatusCode, bool>? isHandled = null)
     {
         var defaults = new EtcdClientOptions { Endpoints = [] };
         var client = await ConnectAsync(
@@ -102,12 +106,14 @@ internal sealed class CommandSession : IAsyncDisposable
             {
                 WatchBatchesMax = defaults.WatchBatchesMax,
                 WatchBytesMax = defaults.WatchBytesMax,
+                ReceiveBytesMax = Math.Min(_options.ReceiveBytesMax, receiveBytesMax),
 
                 // Readers find out which revisions have been compacted by trying to read them, so do not log this
                 // error. Compare its text, because Go's grpc-proxy does not pass on its gRPC code.
                 AttemptFailed = attempt =>
                 {
-                    if (!attempt.Error.EndsWith(EtcdErrors.Compacted, StringComparison.Ordinal))
+                    if (!attempt.Error.EndsWith(EtcdErrors.Compacted, StringComparison.Ordinal)
+                        && isHandled?.Invoke(attempt.Code) != true)
                     {
                         _options.AttemptFailed?.Invoke(attempt);
                     }

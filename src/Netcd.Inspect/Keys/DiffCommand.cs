@@ -15,6 +15,7 @@ public static class DiffCommand
     private const string Description = """
         Shows the keys that were added (+), changed (~) or deleted (-) between two revisions, with their changes.
         Without a prefix, it compares all keys.
+        Like get, it prints the values of secrets. k8s diff hides them.
 
         --rev=100..200 compares revision 100 with revision 200. Without the second number, it compares with the latest
         revision, and without the first one, with the oldest revision that has not been compacted.

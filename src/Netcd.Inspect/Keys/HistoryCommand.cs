@@ -11,6 +11,7 @@ public static class HistoryCommand
         Shows every revision of a key that has not been compacted, oldest first, with its change.
 
         Objects of Kubernetes and other JSON objects are compared by field, texts by line.
+        Like get, it prints the values of secrets. k8s diff hides them.
         """;
 
     public static Command Create(StoreOpener open) => new("history <key>", "Shows the changes of a key")

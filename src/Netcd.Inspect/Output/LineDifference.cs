@@ -24,7 +24,13 @@ internal static class LineDifference
             end++;
         }
 
-        return Compare(old[start..^end], present[start..^end]);
+        var lines = Compare(old[start..^end], present[start..^end]);
+        if (before.Length > 0 && after.Length > 0 && before.EndsWith('\n') != after.EndsWith('\n'))
+        {
+            lines.Add(after.EndsWith('\n') ? "+ (newline at the end)" : "- (newline at the end)");
+        }
+
+        return lines;
     }
 
     // An empty text has no lines, and a newline at the end does not start another line.

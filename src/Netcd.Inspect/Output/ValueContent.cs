@@ -40,11 +40,11 @@ public sealed class ValueContent
         _ => "",
     };
 
-    public static ValueContent Read(ReadOnlyMemory<byte> value)
+    public static ValueContent Read(ReadOnlyMemory<byte> value, KindTable? kinds = null)
     {
         // Loading the table of kinds takes a while, and most other values do not need it.
         var stored = value.Span is [(byte)'k', (byte)'8', ..] or [(byte)'{', ..] or [0xd9, ..]
-            ? ObjectReader.Read(value, KindTable.BuiltIn)
+            ? ObjectReader.Read(value, kinds ?? KindTable.BuiltIn)
             : null;
         return new ValueContent(value, stored, stored is null ? JsonObjectOf(value) : stored.Content);
     }

@@ -3,6 +3,8 @@ namespace Netcd.Kubernetes.Schema;
 /// <summary>Reads the lines of a table; <c>docs/formats/kubernetes-values.md</c> describes them.</summary>
 internal sealed class SchemaParser(SchemaTable table)
 {
+    private const int NumberMax = (1 << 29) - 1;
+
     private static readonly Dictionary<string, SchemaValue> Values = new(StringComparer.Ordinal)
     {
         ["string"] = SchemaValue.Text,
@@ -42,6 +44,19 @@ internal sealed class SchemaParser(SchemaTable table)
         if (table.Link() is { } field)
         {
             throw Invalid(_lines.GetValueOrDefault(field), $"there is no type {field.TypeName}");
+        }
+    }
+
+    /// <summary>Checks that the fields that were read do not make a message endless.</summary>
+    /// <exception cref="ObjectFormatException">A message always contains itself.</exception>
+    public void CheckCycles()
+    {
+        foreach (var (field, line) in _lines)
+        {
+            if (field.Type?.AlwaysContains(field) == true)
+            {
+                throw Invalid(line, $"the type {field.TypeName} contains itself without end");
+            }
         }
     }
 
@@ -93,6 +108,11 @@ internal sealed class SchemaParser(SchemaTable table)
 
     private void AddField(int number, string name, string type)
     {
+        if (number is < 1 or > NumberMax)
+        {
+            throw Invalid(_line, $"a field's number must be between 1 and {NumberMax}");
+        }
+
         var shape = SchemaShape.Single;
         foreach (var (prefix, meaning) in Prefixes)
         {
@@ -114,6 +134,11 @@ internal sealed class SchemaParser(SchemaTable table)
             Value = isSimple ? value : SchemaValue.Message,
             TypeName = isSimple ? "" : type.Contains('.', StringComparison.Ordinal) ? type : $"{_package}.{type}",
         };
+        if (field.IsInline && (isSimple || shape is SchemaShape.List or SchemaShape.Map))
+        {
+            throw Invalid(_line, "a field with the name '.' must be one message");
+        }
+
         _lines[field] = _line;
         _type!.Add(field);
     }

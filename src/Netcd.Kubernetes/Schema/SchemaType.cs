@@ -37,6 +37,35 @@ internal sealed class SchemaType(string name)
         return names.GetValueOrDefault(jsonName);
     }
 
+    /// <summary>Whether writing this message leads to a field without going deeper into the object.</summary>
+    public bool AlwaysContains(SchemaField wanted)
+    {
+        var seen = new HashSet<SchemaType> { this };
+        var waiting = new Stack<SchemaType>(seen);
+        while (waiting.TryPop(out var type))
+        {
+            foreach (var field in type.Fields.Where(type.IsAlwaysWritten))
+            {
+                if (field == wanted)
+                {
+                    return true;
+                }
+
+                if (field.Type is { } inner && seen.Add(inner))
+                {
+                    waiting.Push(inner);
+                }
+            }
+        }
+
+        return false;
+    }
+
+    private bool IsAlwaysWritten(SchemaField field) =>
+        field.IsInline
+        || field.Shape == SchemaShape.Single
+        || (IsEither && field is { Shape: SchemaShape.Pointer, Type.IsEither: true });
+
     // Two threads may do this at the same time. They get equal results.
     private Dictionary<string, SchemaField> NameFields()
     {

@@ -48,9 +48,18 @@ internal sealed class YamlDocument
         _parser.Consume<DocumentStart>();
         var node = ReadNode(0);
         _parser.Consume<DocumentEnd>();
-        return _parser.TryConsume<StreamEnd>(out _)
-            ? node
-            : throw new YamlException(_parser.Current!.Start, _parser.Current.End, "there is more than one document");
+        while (_parser.TryConsume<DocumentStart>(out var next))
+        {
+            if (ReadNode(0) is not null)
+            {
+                throw new YamlException(next.Start, next.End, "there is more than one document");
+            }
+
+            _parser.Consume<DocumentEnd>();
+        }
+
+        _parser.Consume<StreamEnd>();
+        return node;
     }
 
     private JsonNode? ReadNode(int depth)

@@ -50,6 +50,8 @@ public sealed class FilterCommandTests
     [InlineData("decode", "k8s:enc:kms:v2:vault:xx", "the API server encrypted this value: kms, key vault")]
     [InlineData("encode", "- a", "standard input does not contain an object")]
     [InlineData("encode", "", "standard input does not contain an object")]
+    [InlineData("encode", "{apiVersion: v1, kind: pod}", "there is no kind pod in v1: use Pod in v1")]
+    [InlineData("encode", "{apiVersion: v1, kind: List, items: []}", "a list is not stored as one value: encode each of its items")]
     public async Task Wrong_input_is_refused(string command, string input, string error)
     {
         var (code, output, text) = await FilterAsync(Encoding.UTF8.GetBytes(input), command);
@@ -64,6 +66,14 @@ public sealed class FilterCommandTests
         Assert.Equal(3, code);
         Assert.Contains("spec.containers", error, StringComparison.Ordinal);
     }
+
+    [Fact]
+    public async Task Separator_may_follow_the_object() =>
+        Assert.StartsWith("k8s", Text(await FilterAsync(Encoding.UTF8.GetBytes(Yaml + "---\n"), "encode")), StringComparison.Ordinal);
+
+    [Fact]
+    public async Task Unknown_kind_causes_a_warning() =>
+        Assert.StartsWith("warning:", (await FilterAsync("{apiVersion: v2, kind: Pod}"u8.ToArray(), "encode")).Error, StringComparison.Ordinal);
 
     private static string Text((int Code, byte[] Output, string Error) result)
     {

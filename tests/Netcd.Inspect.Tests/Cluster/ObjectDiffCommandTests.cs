@@ -33,10 +33,22 @@ public sealed class ObjectDiffCommandTests
     [InlineData("~ configmaps/a -n default", "cm", "a")]
     [InlineData("", "cm", "-n", "other")]
     [InlineData("+ nodes/node-1", "node/node-1")]
+    [InlineData("~ configmaps/a -n default", "cm/a", "secret/b")]
+    [InlineData("~ configmaps/a -n default|- configmaps/b -n default", "cm/a", "cm/b")]
     public async Task Arguments_select_objects(string lines, params string[] arguments)
     {
         var result = await Store().RunAsync(["diff", "--rev=4..", "--names-only", .. arguments]);
         Assert.Equal(lines, string.Join('|', result.Output.Split('\n')[..^2]));
+    }
+
+    [Fact]
+    public async Task Malformed_secret_is_compared_and_hidden()
+    {
+        var result = await new FakeStore()
+            .Put("/registry/secrets/default/s", """{"kind":"Secret","apiVersion":"v1","metadata":"x","data":"a"}""")
+            .Put("/registry/secrets/default/s", """{"kind":"Secret","apiVersion":"v1","metadata":"x","data":"b"}""")
+            .RunAsync("diff", "--rev=2..");
+        Assert.Contains("data: \"*** (before)\" -> \"*** (after)\"", result.Output, StringComparison.Ordinal);
     }
 
     private static string ConfigMap(string name, string data) =>

@@ -35,4 +35,19 @@ public sealed class SecretAuditCommandTests
             """{"namespace":"default","name":"secret/db","type":"Opaque","stored":"plain text","entries":["password","raw"]}""",
             (await Store().RunAsync("audit-secrets", "-o=json")).Output, StringComparison.Ordinal);
     }
+
+    [Fact]
+    public async Task Prefix_without_keys_is_an_error()
+    {
+        Assert.Equal(1, (await Store().RunAsync("audit-secrets", "--prefix=/typo")).Code);
+        Assert.Equal(0, (await Store().RunAsync("audit-secrets", "-n", "empty")).Code);
+    }
+
+    [Fact]
+    public async Task String_data_is_listed()
+    {
+        var result = await RegistryStore.Of("{apiVersion: v1, kind: Secret, metadata: {name: s}, stringData: {a: word}}")
+            .RunAsync("audit-secrets", "--show-values");
+        Assert.Contains("a=word", result.Output, StringComparison.Ordinal);
+    }
 }

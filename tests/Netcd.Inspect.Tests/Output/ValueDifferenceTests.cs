@@ -11,7 +11,8 @@ public sealed class ValueDifferenceTests
     [InlineData("a\nb\nc", "a\nc", "- b")]
     [InlineData("a\nb\nc", "a\nx\nb\nc\ny", "+ x|+ y")]
     [InlineData("", "a", "+ a")]
-    [InlineData("a\n", "a", "")]
+    [InlineData("a\n", "a", "- (newline at the end)")]
+    [InlineData("a", "a\n", "+ (newline at the end)")]
     [InlineData("1\n2\n3\n4", "4\n1\n2\n3", "+ 4|- 4")]
     [InlineData("a\eb", "ok", @"- a\x1bb|+ ok")]
     public void Texts_are_compared_by_line(string before, string after, string lines) =>

@@ -1,6 +1,7 @@
 using Netcd.Client;
 using Netcd.CommandLine;
 using Netcd.Ctl.Session;
+using Netcd.Inspect.Cluster;
 using Netcd.Kubernetes;
 using Netcd.Proto.Mvcc;
 
@@ -14,16 +15,22 @@ internal static class EditCommand
         meantime. The key keeps its lease.
 
         Objects of Kubernetes are edited as YAML and stored in their original encoding.
-        The API server does not check them.
+        If YAML would change other data of a JSON object, its JSON text is edited instead.
+        The API server does not check them. Their kind, API version, name and namespace cannot be changed.
         """;
 
-    public static Command Create() => new("edit <key>", "Edits the value of a key")
+    public static Command Create()
     {
-        Description = Description,
-        IsAddition = true,
-        Complete = static (_, _) => [],
-        Run = RunAsync,
-    };
+        var command = new Command("edit <key>", "Edits the value of a key")
+        {
+            Description = Description,
+            IsAddition = true,
+            Complete = static (_, _) => [],
+            Run = RunAsync,
+        };
+        KindsFlag.AddTo(command.Flags);
+        return command;
+    }
 
     private static async Task RunAsync(Invocation invocation)
     {
@@ -32,14 +39,15 @@ internal static class EditCommand
             throw Arguments.Bad("edit needs one key as argument");
         }
 
+        var kinds = KindsFlag.Read(invocation);
         await CommandSession.RunAsync(invocation, async session =>
         {
             var client = await session.ConnectTimedAsync();
             var key = Arguments.Key(argument);
             var stored = (await client.Kv.GetAsync(key)).Kvs.FirstOrDefault()
                 ?? throw new ExitException(ExitCodes.Error, "the key does not exist");
-            var value = EditableValue.Read(key.Bytes.Memory, stored.Value.Memory);
-            using var file = EditedFile.Create(value.Text, value.IsObject ? ".yaml" : ".txt");
+            var value = EditableValue.Read(key.Bytes.Memory, stored.Value.Memory, kinds);
+            using var file = EditedFile.Create(value.Text, value.Extension);
             var text = await file.EditAsync(session.Console);
             if (value.IsSame(text))
             {

@@ -1,5 +1,7 @@
 using System.Text;
+using System.Text.Json;
 using System.Text.Json.Nodes;
+using System.Text.Unicode;
 using Netcd.CommandLine;
 using Netcd.CommandLine.Output;
 using Netcd.Inspect.Output;
@@ -13,11 +15,17 @@ internal sealed class EditableValue
     private const string Warning =
         "# The API server does not check what you change here, and it may show the old object for a while.\n";
 
-    private readonly ValueContent _content;
+    private static readonly string[] Identity = ["apiVersion", "kind", "metadata.name", "metadata.namespace"];
 
-    private EditableValue(ValueContent content, string text)
+    private readonly ValueContent _content;
+    private readonly KindTable _kinds;
+    private readonly bool _isYaml;
+
+    private EditableValue(ValueContent content, KindTable kinds, string text, bool isYaml = false)
     {
         _content = content;
+        _kinds = kinds;
+        _isYaml = isYaml;
         Text = text;
     }
 
@@ -25,36 +33,91 @@ internal sealed class EditableValue
 
     public bool IsObject => _content.Stored is not null;
 
+    public string Extension => _isYaml ? ".yaml" : IsObject ? ".json" : ".txt";
+
     /// <exception cref="ExitException">The value has no text form.</exception>
-    public static EditableValue Read(ReadOnlyMemory<byte> key, ReadOnlyMemory<byte> value)
+    public static EditableValue Read(ReadOnlyMemory<byte> key, ReadOnlyMemory<byte> value, KindTable kinds)
     {
-        var content = ValueContent.Read(value);
+        var content = ValueContent.Read(value, kinds);
         return content switch
         {
-            { Stored: { IsKnownKind: true }, Fields: { } fields } => new EditableValue(
-                content, $"# {VisibleText.Of(key.Span)}\n{Warning}{ReadableYaml.Of(fields)}"),
+            { Stored: { IsKnownKind: true }, Fields: { } fields } => OfObject(key, content, fields, kinds),
             { Stored.Encryption: not null } => throw Refusal("the API server encrypted the value"),
-            { Stored: { } stored } => throw Refusal($"the kind {stored.Kind} is unknown"),
-            { IsText: true } => new EditableValue(content, content.Text()),
+            { Stored: { } stored } => throw Refusal($"the kind {stored.Kind} is unknown: describe it with --kinds"),
+            { IsText: true } => new EditableValue(content, kinds, content.Text()),
             _ => throw Refusal("the value is not text"),
         };
     }
 
     /// <summary>Whether the text leaves the value unchanged. Many editors add a newline after the last line.</summary>
     public bool IsSame(string text) =>
-        text == Text || (!IsObject && Encode(text).Span.SequenceEqual(_content.Bytes.Span));
+        text == Text || (!_isYaml && BytesOf(text).AsSpan().SequenceEqual(_content.Bytes.Span));
 
     /// <summary>The bytes to store for an edited text, in the encoding that the value has now.</summary>
     /// <exception cref="ObjectFormatException">The text is not a valid object.</exception>
     public ReadOnlyMemory<byte> Encode(string text)
     {
-        if (_content.Stored is { } stored)
+        if (_content.Stored is not { } stored)
         {
-            return YamlText.Read(text) is JsonObject edited
-                ? ObjectWriter.Write(edited, stored.Encoding, KindTable.BuiltIn)
-                : throw new ObjectFormatException("the text is not an object");
+            return BytesOf(text);
         }
 
+        var edited = _isYaml
+            ? YamlText.Read(text) as JsonObject ?? throw new ObjectFormatException("the text is not an object")
+            : ObjectReader.Read(BytesOf(text), _kinds)?.Content
+                ?? throw new ObjectFormatException("the text is not a JSON object with apiVersion and kind");
+        if (Identity.FirstOrDefault(path => TextAt(edited, path) != TextAt(stored.Content, path)) is { } changed)
+        {
+            throw new ObjectFormatException($"{changed}: cannot be changed");
+        }
+
+        // The writer checks the fields, also of a text that is stored as it is.
+        var written = ObjectWriter.Write(edited, stored.Encoding, _kinds);
+        return _isYaml ? written : BytesOf(text);
+    }
+
+    private static string TextAt(JsonNode? content, string path) =>
+        $"{path.Split('.').Aggregate(content, static (node, name) => (node as JsonObject)?[name])}";
+
+    private static EditableValue OfObject(
+        ReadOnlyMemory<byte> key, ValueContent content, JsonObject fields, KindTable kinds)
+    {
+        var yaml = new EditableValue(
+            content, kinds, $"# {VisibleText.Of(key.Span)}\n{Warning}{ReadableYaml.Of(fields)}", isYaml: true);
+        if (yaml.ConvertsBack())
+        {
+            return yaml;
+        }
+
+        return content.Stored is { Encoding: ValueEncoding.Json } && Utf8.IsValid(content.Bytes.Span)
+            ? new EditableValue(content, kinds, Encoding.UTF8.GetString(content.Bytes.Span))
+            : throw Refusal("converting the object to YAML and back would change it");
+    }
+
+    private bool ConvertsBack()
+    {
+        try
+        {
+            if (_content.Stored is not { Encoding: ValueEncoding.Json })
+            {
+                return JsonNode.DeepEquals(_content.Fields, YamlText.Read(Text));
+            }
+
+            // Compare with the stored text, because long numbers are already rounded in the fields.
+            using var before = JsonDocument.Parse(_content.Bytes);
+            using var after = JsonDocument.Parse(Encode(Text));
+            return JsonElement.DeepEquals(before.RootElement, after.RootElement);
+        }
+        catch (Exception problem) when (
+            problem is ObjectFormatException or JsonException or InvalidOperationException or ArgumentException)
+        {
+            // The library cannot compare broken surrogates or huge exponents.
+            return false;
+        }
+    }
+
+    private byte[] BytesOf(string text)
+    {
         var hasGainedEnd = text.EndsWith('\n') && !Text.EndsWith('\n');
         return Encoding.UTF8.GetBytes(hasGainedEnd ? text[..^1] : text);
     }

@@ -34,7 +34,7 @@ internal static class DecodeCommand
         var console = invocation.Console;
         var value = console.ReadToEnd();
         var length = value.AsSpan().EndsWith(EndOfEnvelope) ? value.Length - 1 : value.Length;
-        var stored = ObjectReader.Read(value.AsMemory(0, length), KubernetesRun.ReadKinds(invocation));
+        var stored = ObjectReader.Read(value.AsMemory(0, length), KindsFlag.Read(invocation));
         if (stored is null)
         {
             throw new ExitException(

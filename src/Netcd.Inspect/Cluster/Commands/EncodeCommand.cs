@@ -1,6 +1,7 @@
 using System.Text;
 using System.Text.Json.Nodes;
 using Netcd.CommandLine;
+using Netcd.Inspect.Cluster.Objects;
 using Netcd.Kubernetes;
 
 namespace Netcd.Inspect.Cluster.Commands;
@@ -34,7 +35,7 @@ internal static class EncodeCommand
 
     private static Task Run(Invocation invocation)
     {
-        var kinds = KubernetesRun.ReadKinds(invocation);
+        var kinds = KindsFlag.Read(invocation);
         try
         {
             if (YamlText.Read(Encoding.UTF8.GetString(invocation.Console.ReadToEnd())) is not JsonObject content)
@@ -42,13 +43,44 @@ internal static class EncodeCommand
                 throw new ObjectFormatException("standard input does not contain an object");
             }
 
+            var isKnown = CheckKind(new ObjectPart(content), kinds);
             invocation.Console.Write(ObjectWriter.Write(content, ReadEncoding(invocation, content, kinds), kinds));
+            if (!isKnown)
+            {
+                invocation.Console.WriteErrorLine(
+                    "warning: the kind is unknown in this API version, so its fields were not checked");
+            }
+
             return Task.CompletedTask;
         }
         catch (ObjectFormatException problem)
         {
             throw new ExitException(ExitCodes.InvalidInput, problem.Message);
         }
+    }
+
+    // Refuses lists and misspelled kinds. Returns whether the table has the kind.
+    private static bool CheckKind(ObjectPart content, KindTable kinds)
+    {
+        var (apiVersion, kind) = (content["apiVersion"].Text, content["kind"].Text);
+        if (kind.EndsWith("List", StringComparison.Ordinal)
+            && content["items"].Exists
+            && !content["metadata"]["name"].Exists)
+        {
+            throw new ObjectFormatException("a list is not stored as one value: encode each of its items");
+        }
+
+        if (kinds.Kinds.Contains((apiVersion, kind)))
+        {
+            return true;
+        }
+
+        var (version, name) = kinds.Kinds.FirstOrDefault(known =>
+            known.ApiVersion.Equals(apiVersion, StringComparison.OrdinalIgnoreCase)
+            && known.Kind.Equals(kind, StringComparison.OrdinalIgnoreCase));
+        return name is null
+            ? false
+            : throw new ObjectFormatException($"there is no kind {kind} in {apiVersion}: use {name} in {version}");
     }
 
     private static ValueEncoding ReadEncoding(Invocation invocation, JsonObject content, KindTable kinds) =>

@@ -7,7 +7,6 @@ namespace Netcd.Inspect.Cluster.Commands;
 internal static class KubernetesFlags
 {
     public const string Prefix = "prefix";
-    public const string Kinds = "kinds";
     public const string Revision = "rev";
 
     private const string Namespace = "namespace";
@@ -17,7 +16,7 @@ internal static class KubernetesFlags
     public static void AddCommon(FlagSet flags)
     {
         flags.String(Prefix, "", "the API server's --etcd-prefix (empty: find it, usually /registry)");
-        flags.String(Kinds, "", "a file that describes more kinds");
+        KindsFlag.AddTo(flags);
     }
 
     public static void AddRevision(FlagSet flags) =>

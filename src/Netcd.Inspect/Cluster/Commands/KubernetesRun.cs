@@ -2,7 +2,6 @@ using Netcd.CommandLine;
 using Netcd.CommandLine.Flags;
 using Netcd.Inspect.Cluster.Registry;
 using Netcd.Inspect.Reading;
-using Netcd.Kubernetes;
 
 namespace Netcd.Inspect.Cluster.Commands;
 
@@ -12,7 +11,7 @@ internal static class KubernetesRun
     public static Task RunAsync(
         Invocation invocation, StoreOpener open, Func<ClusterRegistry, CancellationToken, Task> body)
     {
-        var kinds = ReadKinds(invocation);
+        var kinds = KindsFlag.Read(invocation);
         return InspectionRun.RunAsync(invocation, open, async (reader, cancellation) =>
         {
             // In commands that compare two revisions, this flag contains text.
@@ -22,30 +21,6 @@ internal static class KubernetesRun
                 : await RegistryPrefix.FindAsync(reader, revision, cancellation);
             await body(new ClusterRegistry(reader, prefix, kinds, revision), cancellation);
         });
-    }
-
-    /// <summary>Returns the built-in kinds, and those in the file that the flags name.</summary>
-    public static KindTable ReadKinds(Invocation invocation)
-    {
-        var file = invocation.Text(KubernetesFlags.Kinds);
-        if (file.Length == 0)
-        {
-            return KindTable.BuiltIn;
-        }
-
-        try
-        {
-            using var text = File.OpenText(file);
-            return KindTable.BuiltIn.With(text);
-        }
-        catch (Exception problem) when (problem is IOException or UnauthorizedAccessException)
-        {
-            throw new ExitException(ExitCodes.Io, problem.Message);
-        }
-        catch (ObjectFormatException problem)
-        {
-            throw new ExitException(ExitCodes.InvalidInput, $"{file}: {problem.Message}");
-        }
     }
 
     /// <summary>

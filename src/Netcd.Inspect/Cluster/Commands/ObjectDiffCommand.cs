@@ -3,6 +3,7 @@ using System.Text.Json.Nodes;
 using Netcd.CommandLine;
 using Netcd.CommandLine.Output;
 using Netcd.Inspect.Cluster.Objects;
+using Netcd.Inspect.Cluster.Output;
 using Netcd.Inspect.Cluster.Registry;
 using Netcd.Inspect.Keys;
 using Netcd.Inspect.Output;
@@ -37,6 +38,7 @@ internal static class ObjectDiffCommand
         command.Flags.String(RevisionsFlag, "..", "the revisions to compare, as FIRST..SECOND");
         command.Flags.Bool(NamesFlag, false, "show only the names of the objects");
         KubernetesFlags.AddOptionalNamespace(command.Flags);
+        RowOutput.AddFormatTo(command);
         return command;
     }
 
@@ -44,18 +46,15 @@ internal static class ObjectDiffCommand
         Invocation invocation, ClusterRegistry registry, CancellationToken cancellation)
     {
         var console = invocation.Console;
+        var output = new RowOutput(invocation, "change", "resource", "namespace", "name", "fields");
         var range = RevisionRange.Parse(
             invocation.Text(RevisionsFlag), await registry.Reader.GetStateAsync(cancellation));
         var space = KubernetesFlags.ReadNamespace(invocation);
         var requests = invocation.Arguments.Count == 0
             ? []
             : await ResourceRequest.ReadAsync(registry, invocation, cancellation);
-        var names = requests.SelectMany(request => request.Names).ToHashSet(StringComparer.Ordinal);
-        var spans = requests.Count == 0
-            ? [registry.Everything]
-            : requests.Select(request => registry.SpanOf(request.Resource, space));
         var (added, changed, deleted) = (0L, 0L, 0L);
-        foreach (var span in spans)
+        foreach (var (span, names) in Select(registry, requests, space))
         {
             await foreach (var pair in StoreComparison.CompareAsync(
                 registry.Reader, span, range.First, range.Last, cancellation))
@@ -69,19 +68,44 @@ internal static class ObjectDiffCommand
                 }
 
                 var mark = pair.Before is null ? '+' : pair.After is null ? '-' : '~';
-                console.WriteLine($"{mark} {VisibleText.Of(Title(place))}");
                 added += mark == '+' ? 1 : 0;
                 changed += mark == '~' ? 1 : 0;
                 deleted += mark == '-' ? 1 : 0;
-                if (mark == '~' && !invocation.Bool(NamesFlag))
-                {
-                    await PrintChangeAsync(console, registry, pair.Key, range, cancellation);
-                }
+                var lines = mark == '~' && !invocation.Bool(NamesFlag)
+                    ? await CompareAsync(registry, pair.Key, range, cancellation)
+                    : [];
+                Print(console, output, mark, place, lines);
             }
         }
 
-        console.WriteLine(
-            $"revision {range.First} to {range.Last}: {added} added, {changed} changed, {deleted} deleted");
+        if (output.IsTable)
+        {
+            console.WriteLine(
+                $"revision {range.First} to {range.Last}: {added} added, {changed} changed, {deleted} deleted");
+        }
+    }
+
+    // Returns the keys of each resource once, with the names that were requested for it.
+    private static IEnumerable<(KeySpan Span, HashSet<string> Names)> Select(
+        ClusterRegistry registry, IReadOnlyList<ResourceRequest> requests, string space) =>
+        requests.Count == 0
+            ? [(registry.Everything, [])]
+            : requests.GroupBy(request => request.Resource.Place, StringComparer.Ordinal).Select(group => (
+                registry.SpanOf(group.First().Resource, space),
+                group.SelectMany(request => request.Names).ToHashSet(StringComparer.Ordinal)));
+
+    private static void Print(
+        ProgramConsole console, RowOutput output, char mark, RegistryPlace place, List<string> lines)
+    {
+        if (output.IsTable)
+        {
+            console.WriteLine(string.Join("\n    ", lines.Prepend($"{mark} {VisibleText.Of(Title(place))}")));
+            return;
+        }
+
+        var change = mark == '+' ? "added" : mark == '-' ? "deleted" : "changed";
+        var fields = new JsonArray([.. lines.Select(line => (JsonNode?)line)]);
+        output.Add(change, KindTotals.NameOf(place), place.Namespace, place.Name, fields);
     }
 
     // Returns the arguments with which kubectl gets the object.
@@ -91,8 +115,7 @@ internal static class ObjectDiffCommand
         return place.Namespace.Length == 0 ? name : $"{name} -n {place.Namespace}";
     }
 
-    private static async Task PrintChangeAsync(
-        ProgramConsole console,
+    private static async Task<List<string>> CompareAsync(
         ClusterRegistry registry,
         ReadOnlyMemory<byte> key,
         RevisionRange range,
@@ -102,16 +125,12 @@ internal static class ObjectDiffCommand
         var after = await ReadAsync(range.Last);
         if (before is null || after is null)
         {
-            console.WriteLine("    (encrypted or damaged: the fields cannot be compared)");
-            return;
+            return ["(encrypted or damaged: the fields cannot be compared)"];
         }
 
         SecretMask.Apply(before, after);
         var lines = FieldDifference.Lines(before, after);
-        foreach (var line in lines.Count > 0 ? lines : ["(the same fields)"])
-        {
-            console.WriteLine($"    {line}");
-        }
+        return lines.Count > 0 ? lines : ["(the same fields)"];
 
         async Task<JsonObject?> ReadAsync(long revision) =>
             await registry.Reader.FindAsync(key, revision, cancellation) is { } found

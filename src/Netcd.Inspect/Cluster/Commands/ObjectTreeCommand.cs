@@ -1,3 +1,4 @@
+using System.Text.Json.Nodes;
 using Netcd.CommandLine;
 using Netcd.Inspect.Cluster.Objects;
 using Netcd.Inspect.Cluster.Output;
@@ -31,12 +32,14 @@ internal static class ObjectTreeCommand
         };
         KubernetesFlags.AddNamespace(command.Flags);
         KubernetesFlags.AddRevision(command.Flags);
+        RowOutput.AddFormatTo(command);
         return command;
     }
 
     private static async Task RunAsync(
         Invocation invocation, ClusterRegistry registry, TimeProvider time, CancellationToken cancellation)
     {
+        var output = new DocumentOutput(invocation);
         var space = KubernetesFlags.ReadNamespace(invocation);
         var requests = invocation.Arguments.Count == 0
             ? []
@@ -64,7 +67,15 @@ internal static class ObjectTreeCommand
 
         var roots = forest.Connect();
         var shown = requests.Count == 0 ? roots : Select(forest, roots, requests);
-        Print(invocation.Console, shown, hasNamespaces: space.Length == 0, time.GetUtcNow());
+        if (output.IsTable)
+        {
+            Print(invocation.Console, shown, hasNamespaces: space.Length == 0, time.GetUtcNow());
+        }
+        else
+        {
+            output.Write(new JsonObject { ["items"] = Items(shown, 0) });
+        }
+
         if (unreadable > 0)
         {
             invocation.Console.WriteErrorLine(
@@ -81,6 +92,19 @@ internal static class ObjectTreeCommand
             ? [.. forest.Find(names)]
             : [.. roots.Where(root => requests.Any(request => root.Kind == request.Resource.Kind))];
     }
+
+    private static JsonArray Items(IEnumerable<OwnedObject> items, int depth) => new(
+    [
+        .. items.Select(item => new JsonObject
+        {
+            ["kind"] = item.Kind,
+            ["name"] = item.Name,
+            ["namespace"] = item.Namespace,
+            ["created"] = DocumentOutput.Time(item.Created),
+            ["missing"] = item.IsMissing,
+            ["owned"] = Items(depth == DepthMax ? [] : item.Owned, depth + 1),
+        }),
+    ]);
 
     private static void Print(
         ProgramConsole console, IReadOnlyList<OwnedObject> roots, bool hasNamespaces, DateTimeOffset now)

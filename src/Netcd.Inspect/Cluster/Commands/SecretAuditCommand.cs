@@ -46,6 +46,7 @@ internal static class SecretAuditCommand
         var space = KubernetesFlags.ReadNamespace(invocation);
         var output = new RowOutput(invocation, "namespace", "name", "type", "stored", "entries");
         var summaries = new List<string>();
+        var isEmpty = true;
         foreach (var (word, name) in Resources)
         {
             var (plain, all) = (0L, 0L);
@@ -62,11 +63,20 @@ internal static class SecretAuditCommand
                         item.Namespace, resource.NameOf(item.Name), content["type"].Text, form,
                         Entries(content, invocation.Bool(ValuesFlag)));
                     all++;
+                    isEmpty = false;
                     plain += stored is { Encryption: null } ? 1 : 0;
                 }
             }
 
             summaries.Add($"{plain} of {all} {name}");
+        }
+
+        if (isEmpty && !await registry.Reader
+            .ReadKeysAsync(registry.Everything, registry.Revision, withValues: false, cancellation)
+            .AnyAsync(cancellation))
+        {
+            throw new StoreReadException(
+                $"no Kubernetes objects found in {registry.Reader.Name}: there is no key below {registry.Prefix}/");
         }
 
         output.End();
@@ -80,7 +90,7 @@ internal static class SecretAuditCommand
     {
         var entries = new JsonArray();
         var isSecret = content["kind"].Text == "Secret";
-        foreach (var (member, isEncoded) in new[] { ("data", isSecret), ("binaryData", true) })
+        foreach (var (member, isEncoded) in new[] { ("data", isSecret), ("stringData", false), ("binaryData", true) })
         {
             foreach (var (name, value) in content[member].Members)
             {

@@ -1,4 +1,5 @@
 using Netcd.CommandLine;
+using Netcd.Inspect.Cluster.Output;
 using Netcd.Inspect.Cluster.Registry;
 using Netcd.Inspect.Cluster.Tour;
 using Netcd.Inspect.Reading;
@@ -17,12 +18,14 @@ internal static class TourCommand
                 invocation, open, (registry, cancellation) => RunAsync(invocation, registry, time, cancellation)),
         };
         KubernetesFlags.AddRevision(command.Flags);
+        RowOutput.AddFormatTo(command);
         return command;
     }
 
     private static async Task RunAsync(
         Invocation invocation, ClusterRegistry registry, TimeProvider time, CancellationToken cancellation)
     {
+        var output = new DocumentOutput(invocation);
         var state = await registry.Reader.GetStateAsync(cancellation);
         var revision = registry.Revision > 0 ? registry.Revision : state.Revision;
         var summary = new TourSummary(registry.Prefix, registry.Kinds);
@@ -32,7 +35,14 @@ internal static class TourCommand
             summary.Add(key);
         }
 
-        new TourPage(invocation.Console, time.GetUtcNow()).Print(
-            registry.Reader.Name, registry.Prefix, state with { Revision = revision }, summary);
+        var (store, shown) = (registry.Reader.Name, state with { Revision = revision });
+        if (output.IsTable)
+        {
+            new TourPage(invocation.Console, time.GetUtcNow()).Print(store, registry.Prefix, shown, summary);
+        }
+        else
+        {
+            output.Write(TourDocument.Of(store, registry.Prefix, shown, summary));
+        }
     }
 }

@@ -10,7 +10,7 @@ internal static class SecretMask
     /// <summary>Replaces the values of both objects if they are secrets. Different values stay different.</summary>
     public static void Apply(JsonObject before, JsonObject after)
     {
-        if ((string?)before["kind"] != "Secret")
+        if (!IsSecret(before) && !IsSecret(after))
         {
             return;
         }
@@ -18,12 +18,19 @@ internal static class SecretMask
         foreach (var member in new[] { "data", "stringData" })
         {
             Hide(before[member] as JsonObject, after[member] as JsonObject);
+
+            // A malformed secret may have a text or a list in place of its entries.
+            var isSame = JsonNode.DeepEquals(before[member], after[member]);
+            Mask(before[member] is JsonValue or JsonArray ? before : null, member, isSame ? "***" : "*** (before)");
+            Mask(after[member] is JsonValue or JsonArray ? after : null, member, isSame ? "***" : "*** (after)");
         }
 
         // kubectl apply keeps a copy of the whole secret in this annotation.
-        (before["metadata"]?["annotations"] as JsonObject)?.Remove(LastApplied);
-        (after["metadata"]?["annotations"] as JsonObject)?.Remove(LastApplied);
+        (new ObjectPart(before)["metadata"]["annotations"].Node as JsonObject)?.Remove(LastApplied);
+        (new ObjectPart(after)["metadata"]["annotations"].Node as JsonObject)?.Remove(LastApplied);
     }
+
+    private static bool IsSecret(JsonObject content) => new ObjectPart(content)["kind"].Text == "Secret";
 
     private static void Hide(JsonObject? before, JsonObject? after)
     {

@@ -1,0 +1,32 @@
+using System.Globalization;
+using System.Text.Json.Nodes;
+using Netcd.CommandLine;
+using Netcd.Kubernetes;
+
+namespace Netcd.Inspect.Cluster.Output;
+
+/// <summary>Prints the whole result of a command as one JSON or YAML document.</summary>
+internal sealed class DocumentOutput(Invocation invocation)
+{
+    private readonly ObjectFormat _format =
+        ObjectFormats.Read(invocation, ObjectFormat.Table, ObjectFormat.Yaml, ObjectFormat.Json);
+
+    /// <summary>Whether the user wants the command's own text instead.</summary>
+    public bool IsTable => _format == ObjectFormat.Table;
+
+    public static string? Time(DateTimeOffset? time) =>
+        time?.UtcDateTime.ToString("yyyy-MM-dd'T'HH:mm:ss'Z'", CultureInfo.InvariantCulture);
+
+    public void Write(JsonObject document)
+    {
+        if (_format == ObjectFormat.Yaml)
+        {
+            invocation.Console.WriteYaml(document);
+            return;
+        }
+
+        using var text = new StringWriter();
+        JsonText.Write(document, text);
+        invocation.Console.Write(text.ToString());
+    }
+}

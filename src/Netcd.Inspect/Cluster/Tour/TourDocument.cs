@@ -1,0 +1,53 @@
+using System.Text.Json.Nodes;
+using Netcd.Inspect.Cluster.Output;
+using Netcd.Inspect.Reading;
+
+namespace Netcd.Inspect.Cluster.Tour;
+
+/// <summary>The tour as data for programs.</summary>
+internal static class TourDocument
+{
+    public static JsonObject Of(string store, string prefix, StoreSummary state, TourSummary summary) => new()
+    {
+        ["store"] = store,
+        ["prefix"] = prefix,
+        ["revision"] = state.Revision,
+        ["databaseBytes"] = state.DatabaseBytes,
+        ["resources"] = new JsonObject(summary.Totals.All.Select(kind =>
+            Member(kind.Name, new JsonObject { ["objects"] = kind.Objects, ["bytes"] = kind.Bytes }))),
+        ["nodes"] = Rows(summary.Nodes, "name", "status", "version", "address"),
+        ["namespaces"] = Rows(summary.Namespaces, "name"),
+        ["services"] = Rows(summary.Services, "name", "type", "clusterIP", "ports"),
+        ["volumes"] = Rows(summary.Volumes, "name", "capacity", "status", "claim"),
+        ["pods"] = Counts(summary.PodStates),
+        ["images"] = Counts(summary.Images),
+        ["nodePorts"] = Range(summary.NodePorts),
+        ["serviceIPs"] = Range(summary.ServiceAddresses),
+        ["secrets"] = new JsonObject
+        {
+            ["readable"] = summary.ReadableSecrets,
+            ["encrypted"] = summary.EncryptedSecrets,
+        },
+        ["oldest"] = summary.Oldest is { } oldest
+            ? new JsonObject { ["name"] = oldest.Name, ["created"] = DocumentOutput.Time(oldest.Created) }
+            : null,
+    };
+
+    private static KeyValuePair<string, JsonNode?> Member(string name, JsonNode? value) => new(name, value);
+
+    private static JsonObject Counts(NameCounts counts) => new(counts.Sorted.Select(one => Member(one.Key, one.Value)));
+
+    private static JsonObject Rows(LineList list, params string[] columns) => new()
+    {
+        ["count"] = list.Count,
+        ["first"] = new JsonArray(
+            [.. list.Rows.Select(row => new JsonObject(columns.Zip(row, (name, cell) => Member(name, cell))))]),
+    };
+
+    private static JsonObject? Range(AllocatedRange? range) => range is null ? null : new()
+    {
+        ["range"] = range.Range,
+        ["count"] = range.Taken,
+        ["first"] = new JsonArray([.. range.First.Select(item => (JsonNode?)item)]),
+    };
+}

@@ -1,0 +1,52 @@
+using System.Text;
+using System.Text.Json.Nodes;
+using Netcd.CommandLine;
+using Netcd.Ctl.Commands.Kv;
+using Netcd.Kubernetes;
+
+namespace Netcd.Ctl.Tests.Commands.Kv;
+
+public sealed class EditableValueTests
+{
+    [Theory]
+    [InlineData("\"id\":14841639068965178418", ".json")]
+    [InlineData("\"id\":0.12345678901234567890123", ".json")]
+    [InlineData("\"<<\":{\"a\":1}", ".json")]
+    [InlineData("\"id\":\"\\ud800\"", ".json")]
+    [InlineData("\"id\":1.5", ".yaml")]
+    public void Untouched_data_stays_the_same(string member, string extension)
+    {
+        var json = $$"""{"apiVersion":"x/v1",{{member}},"kind":"A","s":"aa"}""" + "\n";
+        var value = EditableValue.Read(default, Encoding.UTF8.GetBytes(json), KindTable.BuiltIn);
+        Assert.Equal(extension, value.Extension);
+        Assert.Equal(json.Replace("aa", "bb", StringComparison.Ordinal), Edit(value, "aa", "bb"));
+    }
+
+    [Theory]
+    [InlineData("kind: Pod", "kind: Node", "kind")]
+    [InlineData("apiVersion: v1", "", "apiVersion")]
+    [InlineData("name: a", "name: c", "metadata.name")]
+    [InlineData("namespace: b", "", "metadata.namespace")]
+    public void Identity_cannot_be_changed(string before, string after, string path)
+    {
+        var value = Protobuf("{apiVersion: v1, kind: Pod, metadata: {name: a, namespace: b}}", KindTable.BuiltIn);
+        Assert.Equal($"{path}: cannot be changed", Assert.Throws<ObjectFormatException>(() => Edit(value, before, after)).Message);
+    }
+
+    [Fact]
+    public void Protobuf_that_yaml_would_change_is_refused() =>
+        Assert.Throws<ExitException>(() => Protobuf("{apiVersion: v1, kind: ConfigMap, data: {'<<': a}}", KindTable.BuiltIn));
+
+    [Fact]
+    public void Added_kinds_can_be_edited()
+    {
+        var kinds = KindTable.BuiltIn.With(new StringReader("package a a/v1\nkind W\n2 s string"));
+        Assert.Contains("bb", Edit(Protobuf("{apiVersion: a/v1, kind: W, s: aa}", kinds), "s: aa", "s: bb"), StringComparison.Ordinal);
+    }
+
+    private static EditableValue Protobuf(string yaml, KindTable kinds) =>
+        EditableValue.Read(default, ObjectWriter.Write((JsonObject)YamlText.Read(yaml)!, ValueEncoding.Protobuf, kinds), kinds);
+
+    private static string Edit(EditableValue value, string before, string after) =>
+        Encoding.UTF8.GetString(value.Encode(value.Text.Replace(before, after, StringComparison.Ordinal)).Span);
+}
