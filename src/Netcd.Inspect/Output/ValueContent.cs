@@ -1,6 +1,7 @@
 using System.Text;
 using System.Text.Json;
 using System.Text.Json.Nodes;
+using System.Text.Unicode;
 using Netcd.Base.GoSyntax;
 using Netcd.CommandLine.Output;
 using Netcd.Kubernetes;
@@ -64,9 +65,12 @@ public sealed class ValueContent
         try
         {
             var options = new JsonDocumentOptions { AllowDuplicateProperties = false };
-            return JsonNode.Parse(value.Span, documentOptions: options) as JsonObject;
+            var fields = JsonNode.Parse(value.Span, documentOptions: options) as JsonObject;
+
+            // The library finds broken texts and huge exponents only when it uses them. Such values have no fields.
+            return Utf8.IsValid(value.Span) && JsonNode.DeepEquals(fields, JsonNode.Parse(value.Span)) ? fields : null;
         }
-        catch (JsonException)
+        catch (Exception problem) when (problem is JsonException or InvalidOperationException or ArgumentException)
         {
             return null;
         }

@@ -18,6 +18,13 @@ public sealed class ValueDifferenceTests
     public void Texts_are_compared_by_line(string before, string after, string lines) =>
         Assert.Equal(lines, string.Join('|', LineDifference.Lines(before, after)));
 
+    [Theory]
+    [InlineData("""{"a":"\ud800"}""")]
+    [InlineData("""{"\ud800":1}""")]
+    [InlineData("""{"a":1e99999999999}""")]
+    public void Json_with_unreadable_fields_is_compared_by_line(string before) =>
+        Assert.Equal("""+ {"a":1}""", Lines(before, """{"a":1}""").Last());
+
     [Fact]
     public void Json_objects_are_compared_by_field() =>
         Assert.Equal(
