@@ -6,6 +6,7 @@ set -eu
 volume=$(dirname "$ETCD_DATA_DIR")
 # The operator creates these files to ask for a recovery at the next start.
 backup=$volume/restore.db
+restore_id=$volume/restore.id
 forced=$volume/force-new-cluster
 # This file exists until a member that joins has a vote.
 joining=$volume/joining
@@ -34,16 +35,17 @@ set_data_aside() {
   fi
 }
 
-# The token separates restored members from those that still have the old data. The higher revision makes clients that
-# watch or cache keys load them again.
+# The token separates restored members from those that still have the old data. It includes the operator's id, because
+# the old data may come from the same backup. The higher revision makes clients that watch or cache keys reload them.
 restore() {
   rm -rf "$volume/restored"
   if etcdutl snapshot restore "$backup" --data-dir="$volume/restored" --name="$ETCD_NAME" \
     --initial-cluster="$ETCD_INITIAL_CLUSTER" --initial-advertise-peer-urls="$own_url" \
-    --initial-cluster-token="$(sha256sum < "$backup")" --bump-revision=1000000000 --mark-compacted; then
+    --initial-cluster-token="$(cat "$backup" "$restore_id" 2> /dev/null | sha256sum)" \
+    --bump-revision=1000000000 --mark-compacted; then
     set_data_aside
     mv "$volume/restored" "$ETCD_DATA_DIR"
-    rm "$backup"
+    rm -f "$backup" "$restore_id"
     say "restored $backup"
   else
     rm -rf "$volume/restored"
