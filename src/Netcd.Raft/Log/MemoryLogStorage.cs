@@ -224,6 +224,12 @@ public sealed class MemoryLogStorage : ILogStorage
             _outline = default;
         }
 
+        // Ambiguous entries cannot be read again, so they stay until a snapshot can take their place.
+        if (_snapshot.IsEmpty && _previousIndex < AmbiguousIndex)
+        {
+            return false;
+        }
+
         var excess = PayloadBytes - payloadBytesMax;
         var count = 0;
         while (count < _entries.Count

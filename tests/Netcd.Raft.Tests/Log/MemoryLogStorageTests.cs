@@ -184,6 +184,16 @@ public sealed class MemoryLogStorageTests
         Assert.Equal(new LogIndex(6), storage.FirstIndex);
     }
 
+    [Fact]
+    public void Ambiguous_entries_stay_while_there_is_no_snapshot_for_a_new_member()
+    {
+        var first = new LogIndex(1);
+        var storage = new MemoryLogStorage { Source = new FakeSource(), AmbiguousIndex = first };
+        storage.Append(new[] { new Entry(new Term(1), first, EntryType.Normal, new byte[100]) });
+        storage.CompactToBytes(0, first);
+        Assert.Equal([1UL], Read(storage, 1));
+    }
+
     private static ulong[] Terms(MemoryLogStorage storage, ulong first, ulong last)
     {
         var terms = new List<ulong>();
