@@ -82,6 +82,8 @@ internal sealed class PeerLink : IAsyncDisposable
     // learns of that only after it has written to them. A second later, it has only live streams again.
     private bool MayHaveDeadStreams => IsBeatOverdue || _context.Time.GetTimestamp() < Volatile.Read(ref _doubtUntil);
 
+    private OutgoingStream? LiveStream => MayHaveDeadStreams ? null : Outgoing(StreamKind.Message);
+
     private bool IsBeatOverdue =>
         _context.Time.GetElapsedTime(Volatile.Read(ref _beatAt)) > 2 * PeerLimits.LinkHeartbeatInterval;
 
@@ -105,11 +107,24 @@ internal sealed class PeerLink : IAsyncDisposable
         return false;
     }
 
+    /// <summary>Sends a proposal or a read from a pipeline on the faster stream, if that works again.</summary>
+    public bool TryReturnToStream(Message message)
+    {
+        if (!IsRequest(message) || LiveStream is not { } stream || !stream.TryAdd(message))
+        {
+            return false;
+        }
+
+        stream.Flush();
+        return true;
+    }
+
+    // Clients wait for these two. Raft never repeats a proposal, and a read only after half a second.
+    private static bool IsRequest(Message message) => message.Type is MessageType.Prop or MessageType.ReadIndex;
+
     private bool TryAdd(Message message)
     {
-        // Clients wait for these two. Raft never repeats a proposal, and a read only after half a second.
-        if (message.Type is MessageType.Prop or MessageType.ReadIndex
-            && (Outgoing(StreamKind.Message) is null || MayHaveDeadStreams) && _requests.TryAdd(message))
+        if (IsRequest(message) && LiveStream is null && _requests.TryAdd(message))
         {
             return true;
         }

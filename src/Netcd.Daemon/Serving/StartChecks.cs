@@ -13,7 +13,8 @@ internal static class StartChecks
         {
             throw new StartException(
                 $"file descriptor limit of etcd process is too low; please set higher: it is {limit}, but a member "
-                + $"needs {DaemonMember.OwnFiles}, plus one for each client (ulimit -n, LimitNOFILE in a systemd unit)");
+                + $"needs {DaemonMember.OwnFiles}, plus one for each client "
+                + "(ulimit -n, LimitNOFILE in a systemd unit)");
         }
     }
 

@@ -63,7 +63,7 @@ internal sealed class MessagePipeline : IAsyncDisposable
                 // Its client has given up long ago, and would not expect the write now.
                 _context.Metrics.SentFailures.With(_peer.Name).Increment();
             }
-            else if (!_stop.IsCancellationRequested)
+            else if (!_stop.IsCancellationRequested && !_peer.TryReturnToStream(message))
             {
                 await SendAsync(message);
             }
@@ -73,12 +73,12 @@ internal sealed class MessagePipeline : IAsyncDisposable
     private async Task SendAsync(Message message)
     {
         var url = _peer.Urls.Pick();
-        var problem = url is null ? "the peer has no usable URL" : await PostAsync(url, message);
+        var (problem, isUnsent) = url is null ? ("the peer has no usable URL", true) : await PostAsync(url, message);
         if (problem is null)
         {
             _peer.OnActive(isStream: false);
         }
-        else if (!_stop.IsCancellationRequested)
+        else if (!_stop.IsCancellationRequested && !(isUnsent && _peer.TryReturnToStream(message)))
         {
             _peer.Urls.Failed(url);
             _peer.OnInactive("pipeline", url?.Text ?? "", problem, isBroken: false);
@@ -87,8 +87,8 @@ internal sealed class MessagePipeline : IAsyncDisposable
         }
     }
 
-    // Returns null if it was delivered, otherwise the reason.
-    private async Task<string?> PostAsync(PeerUrl url, Message message)
+    // The problem is null if it was delivered. Only a message that certainly did not leave may be sent again.
+    private async Task<(string? Problem, bool IsUnsent)> PostAsync(PeerUrl url, Message message)
     {
         using var limit = new CancellationTokenSource(PeerLimits.PostTimeout, _context.Time);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(limit.Token, _stop.Token);
@@ -105,14 +105,16 @@ internal sealed class MessagePipeline : IAsyncDisposable
             if ((int)response.StatusCode == 204)
             {
                 _peer.Sent.Add(body.Length);
-                return null;
+                return (null, false);
             }
 
-            return PeerAnswers.Explain(_context, _peer, response, text);
+            return (PeerAnswers.Explain(_context, _peer, response, text), false);
         }
         catch (Exception error) when (error is HttpRequestException or IOException or OperationCanceledException)
         {
-            return limit.IsCancellationRequested ? "i/o timeout" : error.Message;
+            return (
+                limit.IsCancellationRequested ? "i/o timeout" : error.Message,
+                error is HttpRequestException { HttpRequestError: HttpRequestError.ConnectionError });
         }
     }
 }
