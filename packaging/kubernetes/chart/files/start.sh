@@ -39,16 +39,17 @@ set_data_aside() {
 # the old data may come from the same backup. The higher revision makes clients that watch or cache keys reload them.
 restore() {
   rm -rf "$volume/restored"
-  if etcdutl snapshot restore "$backup" --data-dir="$volume/restored" --name="$ETCD_NAME" \
+  [ -s "$restore_id" ] || say "$restore_id is missing: write the same new id to it on every volume"
+  if [ -s "$restore_id" ] && etcdutl snapshot restore "$backup" --data-dir="$volume/restored" --name="$ETCD_NAME" \
     --initial-cluster="$ETCD_INITIAL_CLUSTER" --initial-advertise-peer-urls="$own_url" \
-    --initial-cluster-token="$(cat "$backup" "$restore_id" 2> /dev/null | sha256sum)" \
+    --initial-cluster-token="$(cat "$backup" "$restore_id" | sha256sum)" \
     --bump-revision=1000000000 --mark-compacted; then
     set_data_aside
     mv "$volume/restored" "$ETCD_DATA_DIR"
     rm -f "$backup" "$restore_id"
     say "restored $backup"
   else
-    rm -rf "$volume/restored"
+    rm -rf "$volume/restored" "$restore_id"
     mv "$backup" "$backup.failed"
     say "cannot restore $backup; the data is unchanged"
   fi

@@ -45,7 +45,7 @@ public sealed class ChartMemberTests(BuiltImages images, ImagePlane plane)
     private static async Task RestartWithBadBackupAsync(MemberPods pods)
     {
         var members = await pods.EtcdctlAsync("member", "list");
-        await pods[1].ExecAsync("echo damaged > restore.db");
+        await pods[1].ExecAsync("echo damaged > restore.db; echo 1 > restore.id");
         await pods[1].StopAsync();
         pods[1].Start();
         await CheckDataAsync(pods);
@@ -98,6 +98,7 @@ public sealed class ChartMemberTests(BuiltImages images, ImagePlane plane)
         await pods[0].ExecAsync("etcdctl snapshot save /tmp/backup.db; etcdctl del color");
         foreach (var pod in pods.All)
         {
+            await File.WriteAllTextAsync(Path.Combine(pod.VolumeOf("data"), "restore.id"), "2");
             var copy = Path.Combine(pod.VolumeOf("data"), "restore.db");
             await pod.Host.RunAsync("cp", "-p", Path.Combine(pods[0].VolumeOf("tmp"), "backup.db"), copy);
         }
