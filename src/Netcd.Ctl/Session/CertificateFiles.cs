@@ -6,12 +6,29 @@ using Netcd.Grpc.Tls;
 namespace Netcd.Ctl.Session;
 
 /// <summary>
-/// Reads the files of --cert, --key and --cacert before connecting, so that errors in them are reported in Go's words;
-/// source: client/pkg/transport/listener.go, tlsutil.go.
+/// Reports errors in the files of --cert, --key and --cacert in Go's words and order; source:
+/// client/pkg/transport/listener.go, tlsutil.go.
 /// </summary>
 internal static class CertificateFiles
 {
-    public static void Check(EtcdTlsOptions? tls)
+    /// <summary>Creates a client, which reads the files and does not connect yet.</summary>
+    /// <exception cref="ExitException">A file is missing or invalid.</exception>
+    public static EtcdClient CreateClient(EtcdClientOptions options)
+    {
+        try
+        {
+            return new EtcdClient(options);
+        }
+        catch (Exception problem) when (problem is IOException or CryptographicException or ArgumentException
+            or NotSupportedException)
+        {
+            // Decoding a certificate and its key takes milliseconds, so do it a second time only to find the error.
+            Check(options.Tls);
+            throw;
+        }
+    }
+
+    private static void Check(EtcdTlsOptions? tls)
     {
         if (tls is null)
         {

@@ -139,11 +139,10 @@ internal sealed class CommandSession : IAsyncDisposable
             OpenSsl.Require();
         }
 
-        CertificateFiles.Check(options.Tls);
         EtcdClient client;
         try
         {
-            client = new EtcdClient(options);
+            client = CertificateFiles.CreateClient(options);
         }
         catch (UriFormatException problem)
         {
