@@ -7,6 +7,7 @@ namespace Netcd.Grpc.Tls;
 /// <summary>Reads certificates and keys from PEM files. Error texts are those of Go's crypto/tls.</summary>
 public static class PemCertificates
 {
+    private const string RsaOid = "1.2.840.113549.1.1.1";
     private const string Ed25519Oid = "1.3.101.112";
 
     /// <summary>Reads all certificates of a file, in order. Other blocks are ignored.</summary>
@@ -125,13 +126,41 @@ public static class PemCertificates
 
         try
         {
-            return X509Certificate2.CreateFromPem(leaf.ExportCertificatePem(), key);
+            return TryWithRsaKey(leaf, key) ?? X509Certificate2.CreateFromPem(leaf.ExportCertificatePem(), key);
         }
         catch (Exception problem) when (problem is CryptographicException or ArgumentException)
         {
             throw IsKey(key)
                 ? new CryptographicException("tls: private key does not match public key", problem)
                 : new CryptographicException($"tls: {problem.Message}", problem);
+        }
+    }
+
+    // A shortcut for the usual pair. X509Certificate2.CreateFromPem decodes the certificate again, and decodes and
+    // checks the key twice, because only a key of the type RSAOpenSsl is attached without a copy. Returns null for
+    // everything else, including errors, so that the framework decides about it.
+    private static X509Certificate2? TryWithRsaKey(X509Certificate2 leaf, string key)
+    {
+        if (!OperatingSystem.IsLinux() || leaf.PublicKey.Oid.Value != RsaOid)
+        {
+            return null;
+        }
+
+        var block = PemEncoding.Find(key);
+        if (key.AsSpan()[block.Label] is not ("RSA PRIVATE KEY" or "PRIVATE KEY"))
+        {
+            return null;
+        }
+
+        try
+        {
+            using var rsa = new RSAOpenSsl();
+            rsa.ImportFromPem(key.AsSpan()[block.Location]);
+            return leaf.CopyWithPrivateKey(rsa);
+        }
+        catch (Exception problem) when (problem is CryptographicException or ArgumentException)
+        {
+            return null;
         }
     }
 

@@ -12,6 +12,12 @@ public sealed class PemCertificatesTests
     private static readonly X509Certificate2 First = Make("first");
     private static readonly X509Certificate2 Second = Make("second");
 
+    private static readonly RSA RsaKey = RSA.Create(2048);
+    private static readonly RSA OtherRsaKey = RSA.Create(2048);
+
+    private static readonly string OfRsa = new CertificateRequest("CN=rsa", RsaKey, HashAlgorithmName.SHA256, RSASignaturePadding.Pkcs1)
+        .CreateSelfSigned(DateTimeOffset.UtcNow.AddDays(-1), DateTimeOffset.UtcNow.AddDays(1)).ExportCertificatePem();
+
     private static readonly string Both = $"{First.ExportCertificatePem()}\n{Second.ExportCertificatePem()}\n";
 
     public static TheoryData<string, byte[]> Forms => new()
@@ -64,6 +70,61 @@ public sealed class PemCertificatesTests
         Assert.StartsWith("tls: failed to find certificate PEM data", Refusal(Key.ExportPkcs8PrivateKeyPem(), Both));
         Assert.StartsWith(
             "tls: the private key is encrypted;", Refusal(Both, Key.ExportEncryptedPkcs8PrivateKeyPem("secret", password)));
+    }
+
+    [Theory]
+    [InlineData("PKCS #8")]
+    [InlineData("PKCS #1")]
+    [InlineData("after the certificate")]
+    [InlineData("after the public key")]
+    [InlineData("before another key")]
+    public void An_RSA_certificate_gets_a_key_that_signs_for_it(string form)
+    {
+        var key = form switch
+        {
+            "PKCS #8" => RsaKey.ExportPkcs8PrivateKeyPem(),
+            "PKCS #1" => RsaKey.ExportRSAPrivateKeyPem(),
+            "after the certificate" => $"{OfRsa}\n{RsaKey.ExportPkcs8PrivateKeyPem()}",
+            "after the public key" => $"{RsaKey.ExportSubjectPublicKeyInfoPem()}\n{RsaKey.ExportPkcs8PrivateKeyPem()}",
+            _ => $"{RsaKey.ExportPkcs8PrivateKeyPem()}\n{OtherRsaKey.ExportPkcs8PrivateKeyPem()}",
+        };
+        using var leaf = PemCertificates.ReadPair(
+            new PemFile("a", Encoding.ASCII.GetBytes(OfRsa)), new PemFile("b", Encoding.ASCII.GetBytes(key))).Leaf;
+        using var signer = leaf.GetRSAPrivateKey();
+        Assert.NotNull(signer);
+        byte[] data = [1, 2, 3];
+        var signature = signer.SignData(data, HashAlgorithmName.SHA256, RSASignaturePadding.Pss);
+        Assert.True(RsaKey.VerifyData(data, signature, HashAlgorithmName.SHA256, RSASignaturePadding.Pss));
+        Assert.Equal(OfRsa, leaf.ExportCertificatePem());
+    }
+
+    [Fact]
+    public void An_RSA_certificate_with_another_key_is_refused()
+    {
+        const string Mismatch = "tls: private key does not match public key (certificate a, key b)";
+        Assert.Equal(Mismatch, Refusal(OfRsa, OtherRsaKey.ExportPkcs8PrivateKeyPem()));
+        Assert.Equal(Mismatch, Refusal(OfRsa, OtherRsaKey.ExportRSAPrivateKeyPem()));
+        Assert.Equal(Mismatch, Refusal(OfRsa, Key.ExportPkcs8PrivateKeyPem()));
+        Assert.Equal(Mismatch, Refusal(OfRsa, RsaKey.ExportSubjectPublicKeyInfoPem()));
+    }
+
+    [Theory]
+    [InlineData("not a key")]
+    [InlineData("wrong private exponent")]
+    [InlineData("after another key")]
+    public void An_unusable_RSA_key_is_refused_with_the_text_of_the_framework(string form)
+    {
+        // In PKCS #1 for 2048 bits, the private exponent lies between the offsets 277 and 532.
+        var damaged = RsaKey.ExportRSAPrivateKey();
+        damaged[400] ^= 1;
+        var key = form switch
+        {
+            "not a key" => PemEncoding.WriteString("PRIVATE KEY", [1, 2, 3]),
+            "wrong private exponent" => PemEncoding.WriteString("RSA PRIVATE KEY", damaged),
+            _ => $"{OtherRsaKey.ExportPkcs8PrivateKeyPem()}\n{RsaKey.ExportPkcs8PrivateKeyPem()}",
+        };
+        var expected = Assert.ThrowsAny<CryptographicException>(() => X509Certificate2.CreateFromPem(OfRsa, key));
+        Assert.Equal($"tls: {expected.Message} (certificate a, key b)", Refusal(OfRsa, key));
     }
 
     private static string Refusal(string certificate, string key) => Assert.Throws<CryptographicException>(
