@@ -12,4 +12,15 @@ public sealed class ToolStartTests
         Assert.Contains(".text", sections, StringComparison.Ordinal);
         Assert.DoesNotContain("hydrated", sections, StringComparison.Ordinal);
     }
+
+    [Fact]
+    public async Task Etcd_and_etcdctl_need_not_search_for_the_C_library()
+    {
+        foreach (var program in new[] { Programs.Netcd, Programs.NetcdCtl })
+        {
+            // Only our own code calls statx, so it is in this table only if our calls are linked.
+            var symbols = (await ProcessRunner.RunAsync("readelf", ["--dyn-syms", "--wide", program])).Success;
+            Assert.True(!Programs.NetcdIsNative || symbols.Contains(" statx@GLIBC_", StringComparison.Ordinal), program);
+        }
+    }
 }
