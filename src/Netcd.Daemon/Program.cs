@@ -3,9 +3,9 @@ using Netcd.Daemon;
 using Netcd.Daemon.Process;
 using Netcd.Disk;
 
-// Run socket completions on the polling thread. This was measured to reduce the CPU time per call from 212 to 61 µs
-// with one client. The runtime reads the variable when it creates the first socket, so it must be set before anything
-// else.
+// Run the completions of .NET's sockets, which read the streams of other members, on the polling thread. That saves a
+// hand-over for each message. The runtime reads the variable when it creates the first socket, so it must be set before
+// anything else.
 Environment.SetEnvironmentVariable("DOTNET_SYSTEM_NET_SOCKETS_INLINE_COMPLETIONS", "1");
 
 StandardDescriptors.Open();

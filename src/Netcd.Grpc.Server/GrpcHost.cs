@@ -1,6 +1,5 @@
 using System.Net;
 using Microsoft.AspNetCore.Server.Kestrel.Core;
-using Microsoft.AspNetCore.Server.Kestrel.Transport.Sockets;
 using Microsoft.Extensions.Logging.Abstractions;
 using Microsoft.Extensions.Options;
 using Netcd.Base;
@@ -22,6 +21,7 @@ public sealed class GrpcHost : IAsyncDisposable
     private readonly List<ListenOptions> _listeners = [];
     private readonly WebApplication _application;
     private readonly CodecServer _codec;
+    private readonly TransportFactory _transport;
 
     public GrpcHost(GrpcHostOptions options)
     {
@@ -29,17 +29,14 @@ public sealed class GrpcHost : IAsyncDisposable
         var fault = new HandlerFault(options.Logger, options.Fatal);
         _application = new WebApplication(options, fault);
         _codec = new CodecServer(options, _application, fault);
-        var sockets = new SocketTransportFactory(Options.Create(SocketOptions(options)), NullLoggerFactory.Instance);
+        _transport = new TransportFactory(options.Listeners);
         var kestrel = KestrelOptions(options);
         foreach (var listener in options.Listeners)
         {
             Listen(kestrel, listener);
         }
 
-        _server = new KestrelServer(
-            Options.Create(kestrel),
-            new TransportFactory(sockets, options.Listeners),
-            NullLoggerFactory.Instance);
+        _server = new KestrelServer(Options.Create(kestrel), _transport, NullLoggerFactory.Instance);
     }
 
     /// <summary>Throws if it is not possible to listen on the address now.</summary>
@@ -66,20 +63,9 @@ public sealed class GrpcHost : IAsyncDisposable
     {
         await StopAsync(new CancellationToken(canceled: true));
         _server.Dispose();
+        _transport.Dispose();
         _codec.Dispose();
     }
-
-    private static SocketTransportOptions SocketOptions(GrpcHostOptions options) => new()
-    {
-        // Measured: a call takes 4.3 us inline, and 5.6 us through the thread pool.
-        UnsafePreferInlineScheduling = true,
-        Backlog = 4096,
-        CreateBoundListenSocket = endpoint => ListenSocket.Bind(
-            endpoint,
-            options.Listeners.Any(static listener => listener.ReusesPort),
-            options.Listeners.Any(static listener => listener.ReusesAddress),
-            options.Listeners.FirstOrDefault(listener => ReferenceEquals(listener.EndPoint, endpoint))?.UnsentBytesMax),
-    };
 
     private static KestrelServerOptions KestrelOptions(GrpcHostOptions options)
     {

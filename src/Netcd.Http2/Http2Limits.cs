@@ -90,8 +90,7 @@ public static class Http2Limits
     public const int PingStrikesMax = 2;
 
     /// <summary>
-    /// Maximum number of output bytes that wait for the socket: two of Kestrel's write buffers. More would only delay
-    /// small responses.
+    /// Maximum number of output bytes that wait for the socket. More would only delay small responses.
     /// </summary>
     public const int OutputBytesMax = 128 * 1024;
 

@@ -1,6 +1,6 @@
 using Microsoft.AspNetCore.Connections;
 using Microsoft.Extensions.Logging;
-using Netcd.Grpc.Server.Tls;
+using Netcd.Grpc.Server.Sockets;
 
 namespace Netcd.Grpc.Server.Accepting;
 
@@ -21,11 +21,9 @@ internal sealed class ConnectionStarter(
     {
         connection.Features.Set(listener);
         connection.RemoteEndPoint = WildcardAddress.Plain(connection.RemoteEndPoint);
-        TlsConnection? tls = null;
         try
         {
-            (var entered, tls) = await EnterAsync(connection);
-            await ContinueAsync(connection, entered);
+            await ContinueAsync(connection, await EnterAsync((PolledConnection)connection));
         }
         catch (Exception error) when (error is OperationCanceledException or IOException or ConnectionResetException)
         {
@@ -39,11 +37,8 @@ internal sealed class ConnectionStarter(
         }
         finally
         {
-            if (tls is not null)
-            {
-                await tls.DisposeAsync();
-            }
-
+            // Close it before its slot is free, because the slots limit the descriptors.
+            await connection.DisposeAsync();
             listener.Slots?.Release();
         }
     }
@@ -66,13 +61,18 @@ internal sealed class ConnectionStarter(
                 await http1(connection);
                 connection.Transport = transport;
                 break;
-            default:
-                connection.Abort();
+            case WireProtocol.Closed:
+                // Reset it, unless the alert of a failed handshake has to reach the client.
+                if (connection.Transport.Output.UnflushedBytes == 0)
+                {
+                    connection.Abort();
+                }
+
                 break;
         }
     }
 
-    private async Task<(WireProtocol Protocol, TlsConnection? Tls)> EnterAsync(ConnectionContext connection)
+    private async Task<WireProtocol> EnterAsync(PolledConnection connection)
     {
         using var patience = new Patience(
             listener.Tls is null ? limits.PrefaceTimeout : limits.HandshakeTimeout,
@@ -87,7 +87,7 @@ internal sealed class ConnectionStarter(
         if (server is null)
         {
             var plain = await ProtocolSniffer.SniffAsync(connection.Transport.Input, patience.Token);
-            return (plain == WireProtocol.Tls ? WireProtocol.Closed : plain, null);
+            return plain == WireProtocol.Tls ? WireProtocol.Closed : plain;
         }
 
         if (listener.AllowsPlaintext)
@@ -95,28 +95,19 @@ internal sealed class ConnectionStarter(
             var first = await ProtocolSniffer.SniffAsync(connection.Transport.Input, patience.Token);
             if (first != WireProtocol.Tls)
             {
-                return (first, null);
+                return first;
             }
         }
 
-        var tls = await server.HandshakeAsync(connection, listener.Kind, patience);
-        if (tls is null)
+        if (!await server.HandshakeAsync(connection, listener.Kind, patience))
         {
-            return (WireProtocol.Closed, null);
+            return WireProtocol.Closed;
         }
 
-        try
-        {
-            patience.End();
-            patience.Renew(limits.PrefaceTimeout);
-            patience.Begin();
-            var inner = await ProtocolSniffer.SniffAsync(connection.Transport.Input, patience.Token);
-            return (inner == WireProtocol.Tls ? WireProtocol.Closed : inner, tls);
-        }
-        catch
-        {
-            await tls.DisposeAsync();
-            throw;
-        }
+        patience.End();
+        patience.Renew(limits.PrefaceTimeout);
+        patience.Begin();
+        var inner = await ProtocolSniffer.SniffAsync(connection.Transport.Input, patience.Token);
+        return inner == WireProtocol.Tls ? WireProtocol.Closed : inner;
     }
 }

@@ -52,7 +52,11 @@ public static class CipherSuites
 
     /// <exception cref="TlsConfigurationException">A name is unknown.</exception>
     [UnsupportedOSPlatform("windows")]
-    internal static CipherSuitesPolicy Policy(IReadOnlyList<string> names)
+    internal static CipherSuitesPolicy Policy(IReadOnlyList<string> names) => new(Offered(names));
+
+    /// <summary>Returns the configured suites or the default ones, and those of TLS 1.3.</summary>
+    /// <exception cref="TlsConfigurationException">A name is unknown.</exception>
+    internal static TlsCipherSuite[] Offered(IReadOnlyList<string> names)
     {
         if (Validate(names) is { } error)
         {
@@ -60,7 +64,7 @@ public static class CipherSuites
         }
 
         var suites = names.Count == 0 ? Defaults : names.Select(name => ByName[name]);
-        return new CipherSuitesPolicy([.. suites.Concat(Tls13).Distinct()]);
+        return [.. suites.Concat(Tls13).Distinct()];
     }
 
     private static FrozenDictionary<string, TlsCipherSuite> Table()

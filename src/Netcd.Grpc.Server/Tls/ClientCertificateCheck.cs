@@ -1,3 +1,4 @@
+using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using Netcd.Grpc.Tls;
 
@@ -9,33 +10,43 @@ namespace Netcd.Grpc.Server.Tls;
 /// </summary>
 internal sealed class ClientCertificateCheck(TlsServerOptions options, TlsFiles files, TimeProvider time)
 {
-    /// <summary>
-    /// Creates the chain policy for a handshake. Each handshake needs a new object, because it changes the policy.
-    /// </summary>
-    public X509ChainPolicy Policy(TlsMaterial material) =>
-        CertificateTrust.Policy(material.TrustedCAs, CertificateTrust.ClientUsage, time.GetUtcNow());
-
-    /// <summary>Returns the reason why a certificate is rejected; null if it is accepted.</summary>
-    /// <param name="certificate">The certificate that the client sent; null if it sent none.</param>
-    /// <param name="chain">The chain that was built for the certificate with <see cref="Policy"/>.</param>
-    public string? Refuse(X509Certificate2? certificate, X509Chain? chain)
+    /// <summary>Checks everything except revocation. Returns null and the reason if the client is rejected.</summary>
+    /// <param name="sent">The certificates that the client sent, in DER, its own first.</param>
+    /// <param name="authorities">The trusted CAs; null for the system's.</param>
+    /// <param name="refusal">The reason.</param>
+    public VerifiedClient? Verify(byte[][] sent, X509Certificate2Collection? authorities, out string? refusal)
     {
-        if (certificate is null || chain is null)
+        var now = time.GetUtcNow();
+        using var chain = new X509Chain();
+        chain.ChainPolicy = CertificateTrust.Policy(authorities, CertificateTrust.ClientUsage, now);
+        try
         {
-            return "tls: client didn't provide a certificate";
-        }
+            var certificate = X509CertificateLoader.LoadCertificate(sent[0]);
+            foreach (var issuer in sent.AsSpan(1))
+            {
+                chain.ChainPolicy.ExtraStore.Add(X509CertificateLoader.LoadCertificate(issuer));
+            }
 
-        if (CertificateTrust.Refuse(certificate, chain) is { } error)
+            chain.Build(certificate);
+            refusal = CertificateTrust.Refuse(certificate, chain) is { } error
+                ? $"tls: failed to verify certificate: x509: {error}"
+                : IsAllowed(certificate) ? null : "client certificate authentication failed";
+            return refusal is null ? new VerifiedClient(certificate, chain, now) : null;
+        }
+        catch (CryptographicException problem)
         {
-            return $"tls: failed to verify certificate: x509: {error}";
+            refusal = $"tls: failed to parse client certificate: {problem.Message}";
+            return null;
         }
-
-        if (!IsAllowed(certificate))
+        finally
         {
-            return "client certificate authentication failed";
+            // The garbage collector does not see OpenSSL's memory behind these copies.
+            foreach (var copy in chain.ChainElements.Select(static element => element.Certificate)
+                .Concat(chain.ChainPolicy.ExtraStore))
+            {
+                copy.Dispose();
+            }
         }
-
-        return Revoked(chain);
     }
 
     internal bool IsAllowed(X509Certificate2 certificate)
@@ -49,7 +60,8 @@ internal sealed class ClientCertificateCheck(TlsServerOptions options, TlsFiles 
             || options.AllowedHostnames.Any(name => CertificateTrust.HasHostname(certificate, name));
     }
 
-    private string? Revoked(X509Chain chain)
+    /// <summary>Returns the reason why the current revocation list excludes a client; null if it does not.</summary>
+    internal string? Revoked(VerifiedClient client)
     {
         var revoked = files.Revoked(out var error);
         if (error is not null || revoked is null)
@@ -57,9 +69,8 @@ internal sealed class ClientCertificateCheck(TlsServerOptions options, TlsFiles 
             return error;
         }
 
-        foreach (var element in chain.ChainElements)
+        foreach (var serial in client.Serials)
         {
-            var serial = element.Certificate.SerialNumberBytes.Span;
             if (revoked.Contains(serial))
             {
                 return $"transport: certificate serial {Hex(serial)} revoked";

@@ -1,9 +1,9 @@
-using System.Security.Authentication;
 using Microsoft.AspNetCore.Connections;
+using Netcd.Disk.Unsafe.Tls;
 
 namespace Netcd.Grpc.Server.Tls;
 
-/// <summary>Go's texts for failed TLS handshakes, as far as the framework reports the reason.</summary>
+/// <summary>Go's texts for failed TLS handshakes, as far as OpenSSL reports the reason.</summary>
 internal static class TlsErrorText
 {
     private const string Closed = "EOF";
@@ -33,24 +33,17 @@ internal static class TlsErrorText
     {
         OperationCanceledException => isClosed ? Closed : "i/o timeout",
         ConnectionResetException => Reset,
-        ConnectionAbortedException or IOException => Closed,
-        AuthenticationException { InnerException: { } inner } => Reason(inner),
-        _ => error.Message,
+        IOException => Closed,
+        _ => Array.Find(Reasons, reason => error.Message.Contains(reason.OpenSsl, StringComparison.Ordinal)).Go
+            ?? error.Message,
     };
 
-    private static string Reason(Exception error)
+    /// <summary>Selects the alert that Go's server sends when it rejects a certificate with this text.</summary>
+    public static ClientVerdict VerdictOf(string? refusal) => refusal switch
     {
-        for (var cause = error; cause is not null; cause = cause.InnerException)
-        {
-            foreach (var (openSsl, go) in Reasons)
-            {
-                if (cause.Message.Contains(openSsl, StringComparison.OrdinalIgnoreCase))
-                {
-                    return go;
-                }
-            }
-        }
-
-        return error.InnerException?.Message ?? error.Message;
-    }
+        null => ClientVerdict.Rejected,
+        _ when refusal.EndsWith("unknown authority", StringComparison.Ordinal) => ClientVerdict.UnknownAuthority,
+        _ when refusal.Contains("x509: certificate has expired", StringComparison.Ordinal) => ClientVerdict.Expired,
+        _ => ClientVerdict.Rejected,
+    };
 }

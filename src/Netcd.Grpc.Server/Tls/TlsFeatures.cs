@@ -4,22 +4,23 @@ using System.Security.Cryptography.X509Certificates;
 using Microsoft.AspNetCore.Connections.Features;
 using Microsoft.AspNetCore.Http.Features;
 using Microsoft.AspNetCore.Server.Kestrel.Core.Features;
+using Netcd.Disk.Unsafe.Tls;
 
 namespace Netcd.Grpc.Server.Tls;
 
 /// <summary>The features that ASP.NET Core expects of an encrypted connection.</summary>
-internal sealed class TlsFeatures(SslStream stream, X509Certificate2? certificate)
+internal sealed class TlsFeatures(TlsSession session, X509Certificate2? certificate)
     : ITlsConnectionFeature, ITlsHandshakeFeature, ITlsApplicationProtocolFeature
 {
     public X509Certificate2? ClientCertificate { get; set; } = certificate;
 
-    public ReadOnlyMemory<byte> ApplicationProtocol => stream.NegotiatedApplicationProtocol.Protocol;
+    public ReadOnlyMemory<byte> ApplicationProtocol { get; } = session.ApplicationProtocol();
 
-    public SslProtocols Protocol => stream.SslProtocol;
+    public SslProtocols Protocol { get; } = session.Protocol;
 
-    public TlsCipherSuite? NegotiatedCipherSuite => stream.NegotiatedCipherSuite;
+    public TlsCipherSuite? NegotiatedCipherSuite { get; } = session.CipherSuite;
 
-    public string HostName => stream.TargetHostName;
+    public string HostName { get; } = session.ServerName;
 
 #pragma warning disable SYSLIB0058 // Members of the interface, obsolete and never read here.
     public CipherAlgorithmType CipherAlgorithm => default;

@@ -1,35 +1,85 @@
-using System.Net.Security;
-using System.Security.Cryptography.X509Certificates;
+using System.Buffers;
+using System.IO.Pipelines;
+using System.Security.Authentication;
+using Netcd.Disk.Unsafe.Tls;
+using Netcd.Grpc.Server.Accepting;
 
 namespace Netcd.Grpc.Server.Tls;
 
-/// <summary>Collects the results of a TLS handshake.</summary>
-internal sealed class TlsHandshake(ClientCertificateCheck check)
+/// <summary>One TLS handshake of the server, and its results.</summary>
+internal sealed class TlsHandshake(IDuplexPipe transport, HandshakeWork work, Patience patience) : IDisposable
 {
+    private TlsSession? _session;
+    private VerifiedClients? _clients;
+
     /// <summary>The reason why the client's certificate was rejected; null if it was not.</summary>
     public string? Refusal { get; private set; }
 
-    /// <summary>The client's certificate, after it has been verified.</summary>
-    public X509Certificate2? Certificate { get; private set; }
+    /// <summary>The client, after its certificate has been verified.</summary>
+    public VerifiedClient? Client { get; private set; }
 
     /// <summary>The host name that the client requested; empty if there is none.</summary>
-    public string ServerName { get; private set; } = "";
+    public string ServerName => _session?.ServerName ?? "";
 
-    public bool Validate(object sender, X509Certificate? certificate, X509Chain? chain, SslPolicyErrors errors)
+    /// <summary>Exchanges the handshake's messages. What the client sends after them stays in the transport.</summary>
+    /// <param name="current">Returns the server's settings. It may read files.</param>
+    /// <exception cref="AuthenticationException">The handshake failed. Its alert is not flushed yet.</exception>
+    /// <exception cref="IOException">The client has disconnected.</exception>
+    public async Task RunAsync(Func<TlsSetup> current)
     {
-        if (sender is SslStream stream)
+        var input = transport.Input;
+        for (var isComplete = false; !isComplete;)
         {
-            ServerName = stream.TargetHostName;
+            // A client that rejects us sends its alert and leaves, which cancels the token. Read the alert first.
+            var read = input.TryRead(out var ready) ? ready : await input.ReadAsync(patience.Token);
+            if (read.Buffer.IsEmpty)
+            {
+                throw new EndOfStreamException();
+            }
+
+            await work.BeginAsync();
+            try
+            {
+                isComplete = Step(read.Buffer, current);
+            }
+            finally
+            {
+                work.Rest();
+            }
+
+            await transport.Output.FlushAsync(patience.Token);
+        }
+    }
+
+    /// <summary>Gives away the session of a completed handshake.</summary>
+    public TlsSession TakeSession()
+    {
+        var session = _session ?? throw new InvalidOperationException("the handshake has no session");
+        _session = null;
+        return session;
+    }
+
+    public void Dispose() => _session?.Dispose();
+
+    private bool Step(ReadOnlySequence<byte> received, Func<TlsSetup> current)
+    {
+        if (_session is null)
+        {
+            var setup = current();
+            _clients = setup.Clients;
+            _session = new TlsSession(setup.Context);
         }
 
-        var leaf = certificate as X509Certificate2;
-        Refusal = check.Refuse(leaf, chain);
-        if (Refusal is not null)
-        {
-            return false;
-        }
+        var isComplete = _session.Accept(received.FirstSpan, out var consumed, transport.Output, Verify);
+        transport.Input.AdvanceTo(received.GetPosition(consumed));
+        return isComplete;
+    }
 
-        Certificate = leaf;
-        return true;
+    private ClientVerdict Verify(byte[][] chain)
+    {
+        string? refusal = null;
+        Client = _clients?.Verify(chain, out refusal);
+        Refusal = refusal;
+        return Client is not null ? ClientVerdict.Accepted : TlsErrorText.VerdictOf(refusal);
     }
 }

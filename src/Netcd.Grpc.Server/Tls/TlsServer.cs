@@ -1,15 +1,15 @@
-using System.IO.Pipelines;
 using System.Net.Security;
 using System.Security.Authentication;
-using System.Security.Cryptography.X509Certificates;
 using Microsoft.AspNetCore.Connections;
 using Microsoft.AspNetCore.Connections.Features;
 using Microsoft.AspNetCore.Http.Features;
 using Microsoft.AspNetCore.Server.Kestrel.Core.Features;
 using Microsoft.Extensions.Logging;
+using Netcd.Base;
 using Netcd.Base.GoSyntax;
+using Netcd.Disk.Unsafe.Tls;
 using Netcd.Grpc.Server.Accepting;
-using Netcd.Grpc.Tls;
+using Netcd.Grpc.Server.Sockets;
 
 namespace Netcd.Grpc.Server.Tls;
 
@@ -19,24 +19,18 @@ namespace Netcd.Grpc.Server.Tls;
 /// </summary>
 public sealed class TlsServer
 {
-    // The size of one TLS record, so that a write is sent in as few records as possible.
-    private const int RecordBytes = 16 * 1024;
-
-    // Wait with an empty buffer first, so that an idle connection holds no buffer, neither here nor in the TLS stream.
-    private static readonly StreamPipeReaderOptions ReaderOptions =
-        new(bufferSize: RecordBytes, leaveOpen: true, useZeroByteReads: true);
-
-    private static readonly StreamPipeWriterOptions WriterOptions =
-        new(minimumBufferSize: RecordBytes, leaveOpen: true);
-
     private readonly TlsServerOptions _options;
     private readonly TimeProvider _time;
     private readonly ILogger _logger;
     private readonly TlsFiles _files;
     private readonly ClientCertificateCheck _check;
     private readonly ClientSan _san;
-    private readonly CipherSuitesPolicy? _cipherSuites;
+    private readonly TlsCipherSuite[] _cipherSuites;
     private readonly HandshakeTurns _turns = new(Environment.ProcessorCount);
+
+    // Guards _setup, which is made for the first handshake, and again when the files have changed.
+    private readonly Lock _gate = new();
+    private TlsSetup? _setup;
 
     /// <exception cref="TlsConfigurationException">
     /// A file is missing or invalid, or the options contradict each other.
@@ -54,66 +48,49 @@ public sealed class TlsServer
         _files = new TlsFiles(options, time, logger);
         _check = new ClientCertificateCheck(options, _files, time);
         _san = new ClientSan(options.NamesOf);
-        _cipherSuites = OperatingSystem.IsWindows() ? null : CipherSuites.Policy(options.CipherSuites);
+        _cipherSuites = CipherSuites.Offered(options.CipherSuites);
     }
 
     /// <summary>Whether handshakes are waiting for a processor.</summary>
     internal bool IsBusy => _turns.HasWaiting;
 
     /// <summary>
-    /// Performs the handshake, and sets the decrypted transport, the <see cref="PeerIdentity"/> and Kestrel's TLS
-    /// features on the connection. Returns null if the handshake failed, which has then been logged. It starts and ends
-    /// while the client's time is counted.
+    /// Performs the handshake, turns on encryption, and sets the <see cref="PeerIdentity"/> and Kestrel's TLS features
+    /// on the connection. Returns false if the handshake failed, which has then been logged. It starts and ends while
+    /// the client's time is counted.
     /// </summary>
-    internal async Task<TlsConnection?> HandshakeAsync(
-        ConnectionContext connection, string kind, Patience patience)
+    internal async Task<bool> HandshakeAsync(PolledConnection connection, string kind, Patience patience)
     {
-        var encrypted = connection.Transport;
-        var handshake = new TlsHandshake(_check);
-        var work = new HandshakeWork(_turns, patience);
-        var stream = new PipeStream(encrypted, work);
-        var tls = new SslStream(stream, leaveInnerStreamOpen: true);
+        using var handshake = new TlsHandshake(connection.Transport, new HandshakeWork(_turns, patience), patience);
         try
         {
-            var first = await ProtocolSniffer.SniffAsync(encrypted.Input, patience.Token);
+            var first = await ProtocolSniffer.SniffAsync(connection.Transport.Input, patience.Token);
             if (first != WireProtocol.Tls)
             {
                 throw new AuthenticationException(
                     first == WireProtocol.Closed ? "EOF" : "tls: first record does not look like a TLS handshake");
             }
 
-            await work.BeginAsync();
-            try
-            {
-                await tls.AuthenticateAsServerAsync(Options(handshake), patience.Token);
-            }
-            finally
-            {
-                work.Rest();
-            }
-
-            if (_options.VerifiesClientSan && handshake.Certificate is { } certificate
-                && await _san.RefuseAsync(certificate, connection.RemoteEndPoint, patience.Token) is { } wrong)
+            await handshake.RunAsync(CurrentSetup);
+            Invariant.Check(handshake.Client is not null || !_options.RequiresClientCertificate);
+            if (_options.VerifiesClientSan && handshake.Client is { } client
+                && await _san.RefuseAsync(client.Certificate, connection.RemoteEndPoint, patience.Token) is { } wrong)
             {
                 throw new AuthenticationException(wrong);
             }
         }
-        catch (Exception error) when (error is AuthenticationException or IOException or OperationCanceledException
-            or ConnectionResetException or ConnectionAbortedException)
+        catch (Exception error) when (error is AuthenticationException or IOException or OperationCanceledException)
         {
             var isClosed = connection.ConnectionClosed.IsCancellationRequested;
             var text = handshake.Refusal ?? TlsErrorText.For(error, isClosed);
             HostLog.Rejected(_logger, kind, connection.RemoteEndPoint?.ToString() ?? "", handshake.ServerName, text);
-            await tls.DisposeAsync();
-            return null;
+            return false;
         }
 
-        stream.IsHandshake = false;
-        SetFeatures(connection, handshake, tls);
-        var plain = new DuplexPipe(
-            PipeReader.Create(tls, ReaderOptions),
-            PipeWriter.Create(tls, WriterOptions));
-        return new TlsConnection(connection, encrypted, plain, tls, _time);
+        var session = handshake.TakeSession();
+        SetFeatures(connection, handshake.Client, session);
+        connection.StartTls(session);
+        return true;
     }
 
     private static string? Contradiction(TlsServerOptions options)
@@ -131,52 +108,39 @@ public sealed class TlsServer
 
     private static string List(IReadOnlyList<string> items) => $"[{string.Join(' ', items.Select(GoText.Quote))}]";
 
-    private static void SetFeatures(ConnectionContext connection, TlsHandshake handshake, SslStream tls)
+    private static void SetFeatures(ConnectionContext connection, VerifiedClient? client, TlsSession session)
     {
-        var features = new TlsFeatures(tls, handshake.Certificate);
+        var features = new TlsFeatures(session, client?.Certificate);
         connection.Features.Set<ITlsConnectionFeature>(features);
         connection.Features.Set<ITlsHandshakeFeature>(features);
         connection.Features.Set<ITlsApplicationProtocolFeature>(features);
-        connection.Features.Set(new PeerIdentity(
-            connection.RemoteEndPoint,
-            handshake.Certificate,
-            handshake.Certificate is null ? "" : Subject.CommonName(handshake.Certificate)));
+        connection.Features.Set(
+            new PeerIdentity(connection.RemoteEndPoint, client?.Certificate, client?.CommonName ?? ""));
     }
 
-    private SslServerAuthenticationOptions Options(TlsHandshake handshake)
+    // An old context is left to the garbage collector, because a handshake that has just got it may still need it.
+    private TlsSetup CurrentSetup()
     {
-        var material = _files.Current();
-        var options = new SslServerAuthenticationOptions
+        lock (_gate)
         {
-            ServerCertificateContext = material.Certificate,
-            ApplicationProtocols = [SslApplicationProtocol.Http2, SslApplicationProtocol.Http11],
-            EnabledSslProtocols = Protocols(),
-            CipherSuitesPolicy = _cipherSuites,
-            CertificateRevocationCheckMode = X509RevocationMode.NoCheck,
-            AllowRenegotiation = false,
+            var material = _files.Current();
+            if (!ReferenceEquals(_setup?.Material, material))
+            {
+                _setup = new TlsSetup(material, ContextOf(material), new VerifiedClients(_check, material, _time));
+            }
 
-            // Do not allow resumption, because a resumed session would still be based on the old CA file or revocation
-            // list.
-            AllowTlsResume = false,
-        };
-        if (_options.RequiresClientCertificate)
-        {
-            options.ClientCertificateRequired = true;
-            options.CertificateChainPolicy = _check.Policy(material);
-            options.RemoteCertificateValidationCallback = handshake.Validate;
+            return _setup;
         }
-
-        return options;
     }
 
-    private SslProtocols Protocols()
+    private TlsContext ContextOf(TlsMaterial material) => new(new TlsContextOptions
     {
-        var all = SslProtocols.Tls12 | SslProtocols.Tls13;
-        if (_options.MinVersion == SslProtocols.Tls13)
-        {
-            all = SslProtocols.Tls13;
-        }
-
-        return _options.MaxVersion == SslProtocols.Tls12 ? all & SslProtocols.Tls12 : all;
-    }
+        Certificate = material.Certificate.TargetCertificate,
+        Issuers = material.Certificate.IntermediateCertificates,
+        CipherSuites = _cipherSuites,
+        AllowsTls12 = _options.MinVersion != SslProtocols.Tls13,
+        AllowsTls13 = _options.MaxVersion != SslProtocols.Tls12,
+        RequiresClientCertificate = _options.RequiresClientCertificate,
+        ClientAuthorities = [.. material.TrustedCAs ?? []],
+    });
 }

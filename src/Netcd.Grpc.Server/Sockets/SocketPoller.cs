@@ -1,0 +1,93 @@
+using System.Collections.Concurrent;
+using Netcd.Disk.Unsafe.Sockets;
+
+namespace Netcd.Grpc.Server.Sockets;
+
+/// <summary>
+/// A thread that waits for the events of its connections and handles them itself. Whatever follows a read or a flush
+/// runs on this thread, so it must not block. Thread safe.
+/// </summary>
+internal sealed class SocketPoller : IDisposable
+{
+    private readonly Epoll _epoll = new();
+
+    // Tokens are never reused, so a late event of a closed connection finds nothing.
+    private readonly ConcurrentDictionary<long, PolledConnection> _connections = new(1, 16);
+
+    // Keeps the descriptors of _epoll open while other threads use them.
+    private readonly Lock _gate = new();
+    private bool _isStopped;
+
+    public SocketPoller()
+    {
+        try
+        {
+            new Thread(Run) { IsBackground = true, Name = "sockets" }.UnsafeStart();
+        }
+        catch
+        {
+            _epoll.Dispose();
+            throw;
+        }
+    }
+
+    /// <summary>Begins to report a connection's events. Returns false if that is not possible.</summary>
+    public bool TryAdd(PolledConnection connection, int socket)
+    {
+        _connections[connection.Token] = connection;
+        lock (_gate)
+        {
+            return !_isStopped && _epoll.TryAdd(socket, connection.Token);
+        }
+    }
+
+    public void Remove(PolledConnection connection) => _connections.TryRemove(connection.Token, out _);
+
+    /// <summary>Ends the thread and aborts the remaining connections, without waiting for that.</summary>
+    public void Dispose()
+    {
+        lock (_gate)
+        {
+            if (!_isStopped)
+            {
+                _isStopped = true;
+                _epoll.Interrupt();
+            }
+        }
+    }
+
+    private void Run()
+    {
+        while (HandleEvents())
+        {
+        }
+
+        lock (_gate)
+        {
+            _epoll.Dispose();
+        }
+
+        foreach (var connection in _connections.Values)
+        {
+            connection.Abort();
+        }
+    }
+
+    private bool HandleEvents()
+    {
+        foreach (var change in _epoll.Wait())
+        {
+            if (change.Token == Epoll.Interrupted)
+            {
+                return false;
+            }
+
+            if (_connections.TryGetValue(change.Token, out var connection))
+            {
+                connection.OnEvent(change);
+            }
+        }
+
+        return true;
+    }
+}
