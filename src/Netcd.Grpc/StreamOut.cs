@@ -8,6 +8,9 @@ namespace Netcd.Grpc;
 /// </summary>
 public abstract class StreamOut
 {
+    /// <summary>Whether <see cref="TryWrite"/> compresses messages, which may take milliseconds.</summary>
+    public virtual bool Compresses => false;
+
     /// <summary>
     /// Queues a message that consists of a small <paramref name="head"/>, which is copied, and an optional shared
     /// <paramref name="body"/>. The call takes over the reference to the body, even if it returns false. If the

@@ -77,6 +77,8 @@ public sealed partial class Member
 
     void IRaftLoopHost.Apply(StorageApply batch) => _applier.Post(batch);
 
+    bool IRaftLoopHost.TryApplyHere(StorageApply batch) => _applier.TryApplyHere(batch);
+
     void IRaftLoopHost.InstallSnapshot(Snapshot snapshot) => _applier.Post(snapshot);
 
     void IRaftLoopHost.ConfChangeInForce(ConfState configuration, bool isOvertaken) =>

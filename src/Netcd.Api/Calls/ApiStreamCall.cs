@@ -119,6 +119,9 @@ internal abstract class ApiStreamCall : IStreamCall, ILeaderDependent
         return true;
     }
 
+    /// <inheritdoc cref="StreamOut.Compresses"/>
+    protected bool Compresses => _output.Compresses;
+
     /// <inheritdoc cref="StreamOut.TryHold"/>
     protected bool TryHold() => _output.TryHold();
 

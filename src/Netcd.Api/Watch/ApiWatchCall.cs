@@ -22,6 +22,8 @@ internal sealed class ApiWatchCall : ApiStreamCall, IWatchSink
         : base(method, output, RequestShapes.WatchRequest, head) =>
         _stream = Api.Member.Watchers.OpenStream(this);
 
+    bool IWatchSink.Compresses => Compresses;
+
     public override void OnWritable() => _stream.OnWritable();
 
     bool IWatchSink.TryWrite(ReadOnlySpan<byte> head, SharedBytes? body) => TryWrite(head, body);

@@ -49,6 +49,8 @@ internal sealed class GrpcStreamCall : StreamOut, IHttp2Body
     /// <summary>Whether the client compresses its messages, and therefore receives compressed ones.</summary>
     public bool IsGzip { get; }
 
+    public override bool Compresses => IsGzip;
+
     /// <summary>The handler's object; null until it has been created, or if that failed.</summary>
     public IStreamCall? Handler { get; set; }
 

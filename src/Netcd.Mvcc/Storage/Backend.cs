@@ -120,6 +120,22 @@ public sealed partial class Backend : IDisposable
         return new WriteSection(this);
     }
 
+    /// <summary>Does the same, but returns false instead of waiting.</summary>
+    /// <exception cref="BackendFailedException">An earlier commit failed.</exception>
+    public bool TryEnterWrite(out WriteSection section)
+    {
+        ThrowIfFailed();
+        if (DirtyBytes >= _options.DirtyBytesLimit || !_writeGate.TryEnter())
+        {
+            section = default;
+            return false;
+        }
+
+        _sectionDepth++;
+        section = new WriteSection(this);
+        return true;
+    }
+
     /// <summary>
     /// Notes that the current section contains all effects of entry <paramref name="index"/>, if it has any. The index
     /// is committed together with them.

@@ -8,7 +8,7 @@ namespace Netcd.Mvcc.Watch;
 /// </summary>
 internal sealed class HeldSinks
 {
-    private const int ResponsesMax = 4;
+    public const int ResponsesMax = 4;
 
     // Together they stay well below what a stream can queue, because nothing leaves a held stream.
     private const int BodyBytesMax = 32 * 1024;

@@ -7,6 +7,9 @@ namespace Netcd.Mvcc.Watch;
 /// </summary>
 public interface IWatchSink
 {
+    /// <summary>Whether <see cref="TryWrite"/> compresses responses, which may take milliseconds.</summary>
+    bool Compresses => false;
+
     /// <summary>
     /// Sends one WatchResponse that consists of <paramref name="head"/>, which is copied, and <paramref name="body"/>.
     /// The call takes over the reference to the body, even if it returns false. False means that the stream is full and

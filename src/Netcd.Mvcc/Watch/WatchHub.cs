@@ -11,11 +11,15 @@ namespace Netcd.Mvcc.Watch;
 /// <remarks>
 /// Three parties use this. The applier (<see cref="Append"/>, <see cref="NotifyUpTo"/>, <see cref="Reset"/>) never
 /// waits, and copies only what a watcher may want. Any thread may post requests through streams. The notifier owns
-/// everything else.
+/// everything else. While its thread sleeps, the applier may do a little of its work: see <see cref="NotifyHere"/>.
 /// </remarks>
 public sealed class WatchHub : IDisposable
 {
     private const int CommandsPerRoundMax = 256;
+
+    // The most that the applier matches with the watchers itself.
+    private const int ChangesHereMax = 8;
+    private const int BytesHereMax = 64 * 1024;
 
     private readonly IWatchHistory _history;
     private readonly RecentChanges _changes;
@@ -23,6 +27,9 @@ public sealed class WatchHub : IDisposable
     private readonly TimeProvider _time;
     private readonly ConcurrentQueue<NotifierCommand> _commands = new();
     private readonly WakeSignal _wake = new();
+
+    // Held by the thread that acts as the notifier.
+    private readonly Lock _turn = new();
     private Thread? _thread;
     private ITimer? _timer;
     private Action<Exception>? _failed;
@@ -32,6 +39,10 @@ public sealed class WatchHub : IDisposable
     private long _announced;
     private long _appended;
     private ulong _raftTerm;
+
+    // Applier only: what was appended since the last announcement.
+    private long _newChanges;
+    private long _newBytes;
 
     public WatchHub(IWatchHistory history, WatchHubOptions options, TimeProvider time)
     {
@@ -95,6 +106,8 @@ public sealed class WatchHub : IDisposable
             _changes.Append(revision, isTombstone, storedKeyValue);
         }
 
+        _newChanges++;
+        _newBytes += storedKeyValue.Length;
         Volatile.Write(ref _appended, revision.Main);
     }
 
@@ -104,11 +117,21 @@ public sealed class WatchHub : IDisposable
     /// </summary>
     public void NotifyUpTo(long revision)
     {
-        Invariant.Check(revision >= _announced);
+        if (Announce(revision))
+        {
+            Wake();
+        }
+    }
 
-        // A full fence: either the notifier's next round finds this revision or the first watcher is seen here.
-        Interlocked.Exchange(ref _announced, revision);
-        if (_notifier.WatcherCount > 0)
+    /// <summary>
+    /// Applier: does the same, but sends a few short events on the calling thread. That saves waking the notifier, and
+    /// an event leaves in one packet with the answer to its write if both are for the same connection.
+    /// </summary>
+    public void NotifyHere(long revision)
+    {
+        // If the notifier is behind, the queue also has earlier changes, of unknown size.
+        var isLittle = _newChanges <= ChangesHereMax && _newBytes <= BytesHereMax && _notifier.Notified >= _announced;
+        if (Announce(revision) && !(isLittle && TryNotifyHere()))
         {
             Wake();
         }
@@ -194,6 +217,38 @@ public sealed class WatchHub : IDisposable
 
     private void Wake() => _wake.Set();
 
+    // Returns whether there are watchers.
+    private bool Announce(long revision)
+    {
+        Invariant.Check(revision >= _announced);
+        (_newChanges, _newBytes) = (0, 0);
+
+        // A full fence: either the notifier's next round finds this revision or the first watcher is seen here.
+        Interlocked.Exchange(ref _announced, revision);
+        return _notifier.WatcherCount > 0;
+    }
+
+    // Returns false if work remains for the notifier's thread.
+    private bool TryNotifyHere()
+    {
+        if (!_turn.TryEnter())
+        {
+            return false;
+        }
+
+        try
+        {
+            _notifier.Term = RaftTerm;
+            var isDone = _notifier.TryNotifyFew(ReadableRevision());
+            _notifier.SendHeld();
+            return isDone && _notifier.SlowWatcherCount == 0;
+        }
+        finally
+        {
+            _turn.Exit();
+        }
+    }
+
     private void RunToEnd()
     {
         try
@@ -210,13 +265,16 @@ public sealed class WatchHub : IDisposable
     {
         while (Volatile.Read(ref _isStopped) == 0)
         {
-            while (Volatile.Read(ref _isStopped) == 0 && Round())
+            lock (_turn)
             {
-            }
+                while (Volatile.Read(ref _isStopped) == 0 && Round())
+                {
+                }
 
-            if (_notifier.UntilTick is { } wait)
-            {
-                _timer?.Change(wait + TimeSpan.FromMilliseconds(1), Timeout.InfiniteTimeSpan);
+                if (_notifier.UntilTick is { } wait)
+                {
+                    _timer?.Change(wait + TimeSpan.FromMilliseconds(1), Timeout.InfiniteTimeSpan);
+                }
             }
 
             _wake.Wait();

@@ -40,6 +40,9 @@ internal sealed partial class WatchNotifier
 
     // Main revision up to which synced watchers were notified of everything. Never above the announced one.
     private long _notified;
+
+    // The revision whose events are collected but not delivered; 0 for none.
+    private long _collected;
     private int _streamCount;
     private int _watcherCount;
     private int _slowCount;
@@ -90,10 +93,44 @@ internal sealed partial class WatchNotifier
         }
 
         Invariant.Check(announced > _notified);
+        DeliverCollected();
         DemoteSkipped(_changes.SkippedThrough);
-        while (_changes.TryPeek(out var revision, out _, out _) && revision.Main <= announced)
+        while (TryCollectRevision(announced))
         {
-            NotifyRevision(revision.Main);
+            DeliverCollected();
+        }
+
+        Volatile.Write(ref _notified, announced);
+        return true;
+    }
+
+    /// <summary>
+    /// Does the same if that takes only a few responses. Otherwise it returns false, and <see cref="Notify"/> must
+    /// continue the work.
+    /// </summary>
+    public bool TryNotifyFew(long announced)
+    {
+        if (_collected != 0 || _changes.SkippedThrough > _notified)
+        {
+            return false;
+        }
+
+        Invariant.Check(announced >= _notified);
+        var responsesLeft = HeldSinks.ResponsesMax;
+        while (TryCollectRevision(announced))
+        {
+            foreach (var group in _touched)
+            {
+                for (var i = 0; i < group.Synced.Count; i++)
+                {
+                    if (--responsesLeft < 0 || group.Synced[i].Stream.Sink.Compresses)
+                    {
+                        return false;
+                    }
+                }
+            }
+
+            DeliverCollected();
         }
 
         Volatile.Write(ref _notified, announced);
@@ -135,6 +172,7 @@ internal sealed partial class WatchNotifier
     /// <summary>Removes everything at the end.</summary>
     public void Close()
     {
+        ForgetEvents();
         foreach (var stream in _streams.ToArray())
         {
             CloseStream(stream);
@@ -169,14 +207,24 @@ internal sealed partial class WatchNotifier
         }
     }
 
-    private void NotifyRevision(long main)
+    // Collects the events of the next revision, if that is announced.
+    private bool TryCollectRevision(long announced)
     {
-        while (_changes.TryPeek(out var revision, out var isTombstone, out var stored) && revision.Main == main)
+        while (_changes.TryPeek(out var revision, out var isTombstone, out var stored)
+            && (_collected == 0 ? revision.Main <= announced : revision.Main == _collected))
         {
-            Collect(main, isTombstone, stored, cohort: 0);
+            _collected = revision.Main;
+            Collect(_collected, isTombstone, stored, cohort: 0);
             _changes.Take();
         }
 
+        return _collected != 0;
+    }
+
+    private void DeliverCollected()
+    {
+        var main = _collected;
+        _collected = 0;
         foreach (var group in _touched)
         {
             _bodies.Begin(group);

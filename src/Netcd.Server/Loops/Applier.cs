@@ -15,11 +15,14 @@ namespace Netcd.Server.Loops;
 /// <summary>
 /// Applies committed entries, one batch at a time. Each batch has one write section, so that its effects and the
 /// consistent index are committed together. Afterwards it notifies readers, watchers and proposers, and then the raft
-/// loop. Runs on a thread of its own.
+/// loop. Runs on a thread of its own, except for the batches that <see cref="TryApplyHere"/> takes.
 /// </summary>
 internal sealed class Applier
 {
     private readonly LoopInbox<ApplierInput> _inbox = new();
+
+    // Held by the thread that acts as the applier. It guards all state that is described as the applier's.
+    private readonly Lock _turn = new();
     private readonly MemberParts _parts;
     private readonly EntryApplier _entries;
     private readonly IReadOnlySet<LogIndex> _refusedChanges;
@@ -93,7 +96,43 @@ internal sealed class Applier
     {
         while (_inbox.TakeAll(ref _inputs))
         {
-            Handle();
+            lock (_turn)
+            {
+                Handle();
+            }
+        }
+    }
+
+    /// <summary>
+    /// Applies a batch on the raft loop's thread, because waking the applier costs more than a few light entries do.
+    /// Returns false, with nothing done, if the batch could take long or would have to wait for anything.
+    /// </summary>
+    internal bool TryApplyHere(StorageApply batch)
+    {
+        if (!LightEntries.Are(batch.Entries.Span) || !_turn.TryEnter())
+        {
+            return false;
+        }
+
+        try
+        {
+            // Only the raft loop posts entries, so none can get in front of these after the check.
+            if (!_inbox.IsDrained || _work.Count > 0 || !_parts.Backend.TryEnterWrite(out var section))
+            {
+                return false;
+            }
+
+            using (section)
+            {
+                Invariant.Check(ApplyEntries(batch.Entries.Span));
+            }
+
+            FinishBatch(batch.Id);
+            return true;
+        }
+        finally
+        {
+            _turn.Exit();
         }
     }
 
@@ -143,7 +182,6 @@ internal sealed class Applier
         else if (next.Batch is { } batch && ApplyEntries(batch.Entries.Span))
         {
             _work.Dequeue();
-            _position = 0;
             FinishBatch(batch.Id);
             SendSnapshots();
         }
@@ -284,10 +322,12 @@ internal sealed class Applier
 
     private void FinishBatch(ulong id)
     {
+        _position = 0;
+
         // In this order: the store shows the writes, then reads may rely on them, then watchers and proposers hear.
         _member.Applied(_appliedTerm);
         AdvanceWaiters();
-        _member.Watchers.NotifyUpTo(_parts.Store.CurrentRevision);
+        _member.Watchers.NotifyHere(_parts.Store.CurrentRevision);
         Flush();
         _member.BatchApplied(id, SourceIfDue());
     }

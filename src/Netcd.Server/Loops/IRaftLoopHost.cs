@@ -13,6 +13,9 @@ internal interface IRaftLoopHost
     /// <summary>Committed entries are ready to be applied.</summary>
     void Apply(StorageApply batch);
 
+    /// <summary>Applies them at once instead, if that is quick. Returns false if it did nothing.</summary>
+    bool TryApplyHere(StorageApply batch) => false;
+
     /// <summary>A leader's snapshot is safe on disk. The entries after it follow later.</summary>
     void InstallSnapshot(Snapshot snapshot);
 

@@ -34,6 +34,9 @@ internal sealed class LogWriter(
     private bool _hasSnapshot;
     private bool _mustSync;
 
+    /// <summary>Whether the queued appends need a sync.</summary>
+    internal bool HasSyncAhead => _appends.Exists(static append => append.MustSync);
+
     internal void Add(StorageAppend append) => _appends.Add(append);
 
     /// <summary>Writes the queued appends and returns the last one's id; false if the queue was empty.</summary>

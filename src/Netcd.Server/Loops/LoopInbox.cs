@@ -37,6 +37,18 @@ internal sealed class LoopInbox<T>
         }
     }
 
+    /// <summary>Whether the owner has finished all items so far, and waits for more.</summary>
+    internal bool IsDrained
+    {
+        get
+        {
+            lock (_gate)
+            {
+                return _sleeping && _posted.Count == 0 && !_closed;
+            }
+        }
+    }
+
     /// <summary>Describes for people what the owner is doing.</summary>
     internal string State
     {

@@ -83,7 +83,7 @@ internal sealed class RaftLoop
 
     internal (bool IsIdle, long Posts) Activity => _inbox.Activity;
 
-    internal string State => Stall.IsWriting ? $"writing the log; {_inbox.State}" : _inbox.State;
+    internal string State => Stall.IsWriting ? $"writing the log or applying; {_inbox.State}" : _inbox.State;
 
     internal StallGuard Stall { get; }
 
@@ -585,9 +585,29 @@ internal sealed class RaftLoop
             _logWriter.Add(append);
         }
 
-        if (ready.Apply is { } apply)
+        if (ready.Apply is { } apply && !TryApplyHere(apply))
         {
             _host.Apply(apply);
+        }
+    }
+
+    // If there are entries to write, the applier's thread works while this one waits for the disk. Applying may read
+    // the database file, so it can hang like a write.
+    private bool TryApplyHere(StorageApply batch)
+    {
+        if (_logWriter.HasSyncAhead)
+        {
+            return false;
+        }
+
+        Stall.BeginWrite();
+        try
+        {
+            return _host.TryApplyHere(batch);
+        }
+        finally
+        {
+            Stall.EndWrite();
         }
     }
 

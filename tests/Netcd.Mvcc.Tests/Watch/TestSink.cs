@@ -13,6 +13,8 @@ internal sealed class TestSink : IWatchSink
 
     public bool HasRefused { get; set; }
 
+    public bool Compresses { get; set; }
+
     public bool IsHeld { get; private set; }
 
     /// <summary>Returns all messages since the last call, unless they are still held.</summary>

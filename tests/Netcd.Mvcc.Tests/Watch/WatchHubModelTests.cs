@@ -12,7 +12,9 @@ public sealed class WatchHubModelTests
     public static TheoryData<ulong, int> Cases()
     {
         var cases = new TheoryData<ulong, int>();
-        for (ulong seed = 1; seed <= 60; seed++)
+
+        // Above seed 60, the applier also notifies watchers itself.
+        for (ulong seed = 1; seed <= 120; seed++)
         {
             // A buffer of recent changes that holds everything, one that is soon full, and one that holds nothing.
             cases.Add(seed, (seed % 3) switch { 0 => 32 << 20, 1 => 0, _ => -1 });
@@ -114,7 +116,12 @@ public sealed class WatchHubModelTests
                 changes.Add((key, _random.Percent(70) ? new string('v', _random.Next(80)) : null));
             }
 
-            if (_random.Percent(70))
+            if (seed > 60 && _random.Percent(70))
+            {
+                _fixture.WriteUnpublished([.. changes]);
+                _fixture.Hub.NotifyHere(_fixture.History.CurrentRevision);
+            }
+            else if (_random.Percent(70))
             {
                 _fixture.Write([.. changes]);
             }

@@ -1,0 +1,75 @@
+using Netcd.Server.Requests;
+using Netcd.TestKit;
+
+namespace Netcd.Server.Tests.Loops;
+
+/// <summary>The raft loop applies light entries itself, and leaves to the applier whatever could hold it up.</summary>
+public sealed class ApplyingThreadTests
+{
+    [Theory]
+    [InlineData(false, "raft")]
+    [InlineData(true,  "apply")]
+    public async Task An_idle_member_applies_only_a_light_entry_on_the_raft_loop(bool isRange, string thread)
+    {
+        using var member = await TestMember.StartAsync();
+        await Eventually.TrueAsync(() => member.Member.Activity.IsIdle);
+
+        var request = isRange ? Messages.Of((1, "a"), (2, "z")) : Messages.Of((1, "a"));
+
+        Assert.Equal(thread, await Propose(member, InternalRequestKind.DeleteRange, request));
+    }
+
+    [Fact]
+    public async Task The_raft_loop_does_not_wait_for_a_busy_backend()
+    {
+        using var member = await TestMember.StartAsync();
+        await Eventually.TrueAsync(() => member.Member.Activity.IsIdle);
+        var committed = member.Member.CommittedIndex;
+        Task<string?> first, second;
+        using (member.Member.Store.Backend.EnterWrite())
+        {
+            first = Propose(member, InternalRequestKind.Put, Messages.Put("a", "1"));
+            Assert.True(SpinWait.SpinUntil(() => member.Member.CommittedIndex == committed.Next, TimeSpan.FromMinutes(1)));
+            second = Propose(member, InternalRequestKind.Put, Messages.Put("a", "2"));
+            Assert.True(SpinWait.SpinUntil(() => member.Member.CommittedIndex > committed.Next, TimeSpan.FromMinutes(1)));
+            Assert.False(first.IsCompleted);
+        }
+
+        Assert.Equal("apply", await first);
+        await second;
+        Assert.Equal("2", member.Get("a"));
+    }
+
+    [Fact]
+    public async Task Entries_are_applied_in_order_while_the_threads_take_turns()
+    {
+        using var member = await TestMember.StartAsync();
+        var revision = (await member.PutAsync("a", "0")).Revision;
+        var heavy = new string('v', 70_000);
+        for (var round = 0; round < 200; round++)
+        {
+            var waiters = Enumerable.Range(0, 1 + (round % 4)).Select(i => member.Put("a", (round + i) % 3 == 0 ? heavy : "v"));
+            foreach (var waiter in waiters.ToList())
+            {
+                Assert.Equal(++revision, (await waiter.Result).Revision);
+            }
+        }
+    }
+
+    private static Task<string?> Propose(TestMember member, InternalRequestKind kind, byte[] request)
+    {
+        var waiter = new ThreadWaiter();
+        var id = member.Member.NextRequestId();
+        member.Member.Propose(id, InternalRequestEncoder.Encode(kind, request, id, [], 0), waiter);
+        return waiter.Name.Task.WaitAsync(TestTimeout.Token());
+    }
+
+    private sealed class ThreadWaiter : IProposalWaiter
+    {
+        public TaskCompletionSource<string?> Name { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
+
+        public void Applied(in ApplyAnswer answer) => Name.SetResult(Thread.CurrentThread.Name);
+
+        public void Refused(Refusal refusal) => Name.SetResult($"refused: {refusal}");
+    }
+}
