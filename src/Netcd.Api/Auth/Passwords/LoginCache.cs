@@ -15,7 +15,8 @@ namespace Netcd.Api.Auth.Passwords;
 /// </remarks>
 internal sealed class LoginCache
 {
-    private readonly byte[] _key = RandomNumberGenerator.GetBytes(32);
+    // Made at the first login, because OpenSSL's random generator takes time and memory to set up.
+    private readonly Lazy<byte[]> _key = new(static () => RandomNumberGenerator.GetBytes(32));
     private readonly Lock _lock = new();
 
     // Guarded by _lock. There are two generations. Entries that were not used since the younger one was started are
@@ -32,7 +33,7 @@ internal sealed class LoginCache
         writer.Delimited(1, record);
         writer.Raw(password);
         Span<byte> digest = stackalloc byte[HMACSHA256.HashSizeInBytes];
-        HMACSHA256.HashData(_key, content, digest);
+        HMACSHA256.HashData(_key.Value, content, digest);
         CryptographicOperations.ZeroMemory(content);
         return new LoginDigest(digest);
     }
