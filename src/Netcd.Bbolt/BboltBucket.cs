@@ -36,6 +36,20 @@ public readonly struct BboltBucket
         return true;
     }
 
+    /// <summary>Finds the place of a key's value in the file, without reading the value's pages.</summary>
+    public bool TryLocate(scoped ReadOnlySpan<byte> key, out long offset, out int valueBytes)
+    {
+        var page = TreeSearch.Leaf(_source, _header, key);
+        var index = page.LowerBound(key, out var exact);
+        (offset, valueBytes) = (0, 0);
+        if (exact)
+        {
+            offset = page.EntryLocation(index, out var keySize, out valueBytes) + keySize;
+        }
+
+        return exact;
+    }
+
     /// <summary>Returns a cursor without a position: call First, Last or Seek on it.</summary>
     public BboltCursor Cursor() => new(_source, _header);
 }

@@ -59,12 +59,14 @@ internal sealed class ApiContext(
     }
 
     /// <summary>Proposes a request in a caller's name. Returns the bytes that are written to the log.</summary>
-    public byte[] Propose(
+    public ReadOnlyMemory<byte> Propose(
         InternalRequestKind kind, ReadOnlySpan<byte> message, in CallerIdentity caller, IProposalWaiter waiter)
     {
         var id = Member.NextRequestId();
         var named = caller.At(Member.Auth);
-        var encoded = InternalRequestEncoder.Encode(kind, message, id, named.Name, named.Revision);
+        var size = InternalRequestEncoder.Size(kind, message.Length, id, named.Name, named.Revision);
+        var encoded = ProposalMemory.Take(size);
+        InternalRequestEncoder.Write(encoded.Span, kind, message, id, named.Name, named.Revision);
         Member.Propose(id, encoded, waiter);
         return encoded;
     }

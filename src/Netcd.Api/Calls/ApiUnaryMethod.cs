@@ -47,7 +47,7 @@ internal abstract class ApiUnaryMethod : IUnaryHandler
 
         Counters.Started.Increment();
         Api.Metrics.ReceivedBytes.Add(message.Length);
-        if (Api.Gate.Check(head, ServesLearner(message), isStream: false) is { } refusal)
+        if (Api.Gate.Check(head, !Api.Member.IsLearner || ServesLearner(message), isStream: false) is { } refusal)
         {
             return Refuse(ref reply, refusal);
         }

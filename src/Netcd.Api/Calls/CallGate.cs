@@ -23,7 +23,7 @@ internal sealed class CallGate(IMember member, ApiMetrics metrics)
     private volatile VersionCounter? _lastStream;
 
     /// <param name="head">The call's request headers.</param>
-    /// <param name="servesLearner">Whether a learner may answer the call.</param>
+    /// <param name="servesLearner">False to reject the call if this member is a learner.</param>
     /// <param name="isStream">Whether the method is a streaming one.</param>
     public Status? Check(in CallHead head, bool servesLearner, bool isStream)
     {

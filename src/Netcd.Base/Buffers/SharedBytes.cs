@@ -9,6 +9,9 @@ namespace Netcd.Base.Buffers;
 /// </summary>
 public sealed class SharedBytes
 {
+    // A shorter buffer is cheaper to allocate than to take from the pool on one thread and return on another.
+    private const int PooledBytesMin = 128;
+
     private readonly byte[] _buffer;
 
     // Invariant: 0 only after the buffer was returned to the pool. Changed by any thread, with interlocked operations.
@@ -28,7 +31,8 @@ public sealed class SharedBytes
     public ReadOnlyMemory<byte> Memory => _buffer.AsMemory(0, Length);
 
     /// <summary>Rents a buffer of <paramref name="length"/> bytes, which may contain old data.</summary>
-    public static SharedBytes Rent(int length) => new(ArrayPool<byte>.Shared.Rent(length), length);
+    public static SharedBytes Rent(int length) =>
+        new(length < PooledBytesMin ? new byte[length] : ArrayPool<byte>.Shared.Rent(length), length);
 
     public static SharedBytes CopyOf(ReadOnlySpan<byte> bytes)
     {
@@ -48,7 +52,7 @@ public sealed class SharedBytes
     {
         var left = Interlocked.Decrement(ref _references);
         Invariant.Check(left >= 0);
-        if (left == 0)
+        if (left == 0 && Length >= PooledBytesMin)
         {
             ArrayPool<byte>.Shared.Return(_buffer);
         }

@@ -1,4 +1,5 @@
 using System.Diagnostics.CodeAnalysis;
+using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
 using System.Text;
 
@@ -20,6 +21,7 @@ namespace Netcd.Base.Protobuf;
 ///     }
 /// }
 /// </code>
+/// The common cases are inlined, and the others are static, so that the compiler can keep a reader in registers.
 /// </remarks>
 [StructLayout(LayoutKind.Auto)]
 public ref struct ProtoReader(ReadOnlySpan<byte> message)
@@ -39,6 +41,7 @@ public ref struct ProtoReader(ReadOnlySpan<byte> message)
     /// read.
     /// </summary>
     /// <exception cref="ProtoException">The tag is malformed, ends a group or has a field number below 1.</exception>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public bool TryReadTag(out int field, out WireType wireType)
     {
         if (_position == _message.Length)
@@ -64,6 +67,7 @@ public ref struct ProtoReader(ReadOnlySpan<byte> message)
         return true;
     }
 
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public ulong ReadVarint()
     {
         var position = _position;
@@ -73,9 +77,11 @@ public ref struct ProtoReader(ReadOnlySpan<byte> message)
             return _message[position];
         }
 
-        return ReadLongVarint();
+        (var value, _position) = ReadLongVarint(_message, position);
+        return value;
     }
 
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public ulong ReadUInt64(WireType wireType)
     {
         Expect(wireType, WireType.Varint);
@@ -89,6 +95,7 @@ public ref struct ProtoReader(ReadOnlySpan<byte> message)
     public bool ReadBool(WireType wireType) => ReadUInt64(wireType) != 0;
 
     /// <summary>Reads a length-delimited value (bytes, string or nested message) as a slice of the input.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public ReadOnlySpan<byte> ReadBytes(WireType wireType)
     {
         Expect(wireType, WireType.Bytes);
@@ -116,7 +123,27 @@ public ref struct ProtoReader(ReadOnlySpan<byte> message)
     }
 
     /// <summary>Skips the value of an unknown field, including groups.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public void Skip(WireType wireType)
+    {
+        if (wireType == WireType.Bytes)
+        {
+            ReadBytes(wireType);
+        }
+        else
+        {
+            _position += LengthOf(wireType, _message[_position..]);
+        }
+    }
+
+    private static int LengthOf(WireType wireType, ReadOnlySpan<byte> rest)
+    {
+        var reader = new ProtoReader(rest);
+        reader.SkipAny(wireType);
+        return reader._position;
+    }
+
+    private void SkipAny(WireType wireType)
     {
         var depth = 0;
         while (true)
@@ -170,34 +197,40 @@ public ref struct ProtoReader(ReadOnlySpan<byte> message)
         _position += count;
     }
 
-    private ulong ReadLongVarint()
+    private static (ulong Value, int End) ReadLongVarint(ReadOnlySpan<byte> message, int position)
     {
         ulong value = 0;
         for (var shift = 0; shift < 64; shift += 7)
         {
-            if ((uint)_position >= (uint)_message.Length)
+            if ((uint)position >= (uint)message.Length)
             {
                 ThrowUnexpectedEnd();
             }
 
-            ulong b = _message[_position++];
+            ulong b = message[position++];
             value |= (b & 0x7F) << shift;
             if (b < 0x80)
             {
-                return value;
+                return (value, position);
             }
         }
 
         throw new ProtoException("integer overflow");
     }
 
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private static void Expect(WireType actual, WireType expected)
     {
         if (actual != expected)
         {
-            throw new ProtoException($"wrong wireType = {(int)actual}");
+            ThrowWrongType(actual);
         }
     }
+
+    [DoesNotReturn]
+    private static void ThrowWrongType(WireType actual) => throw WrongType(actual);
+
+    private static ProtoException WrongType(WireType actual) => new($"wrong wireType = {(int)actual}");
 
     [DoesNotReturn]
     private static void ThrowUnexpectedEnd() => throw ProtoException.EndsEarly();
@@ -206,6 +239,7 @@ public ref struct ProtoReader(ReadOnlySpan<byte> message)
     private static void ThrowEndGroup() => throw new ProtoException("wiretype end group for non-group");
 
     [DoesNotReturn]
-    private static void ThrowIllegalTag(int field, ulong tag) =>
-        throw new ProtoException($"illegal tag {field} (wire type {tag})");
+    private static void ThrowIllegalTag(int field, ulong tag) => throw IllegalTag(field, tag);
+
+    private static ProtoException IllegalTag(int field, ulong tag) => new($"illegal tag {field} (wire type {tag})");
 }

@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
 
 namespace Netcd.Base.Protobuf;
@@ -15,15 +16,17 @@ public ref struct ProtoWriter(Span<byte> buffer)
     /// <summary>Bytes written so far.</summary>
     public readonly int Position => _position;
 
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public void Varint(ulong value)
     {
-        while (value >= 0x80)
+        if (value < 0x80)
         {
-            _buffer[_position++] = (byte)(value | 0x80);
-            value >>= 7;
+            _buffer[_position++] = (byte)value;
         }
-
-        _buffer[_position++] = (byte)value;
+        else
+        {
+            _position = WriteLongVarint(_buffer, _position, value);
+        }
     }
 
     public void Tag(int field, WireType wireType) => Varint(((ulong)(uint)field << 3) | (uint)wireType);
@@ -82,5 +85,17 @@ public ref struct ProtoWriter(Span<byte> buffer)
     {
         bytes.CopyTo(_buffer[_position..]);
         _position += bytes.Length;
+    }
+
+    private static int WriteLongVarint(Span<byte> buffer, int position, ulong value)
+    {
+        while (value >= 0x80)
+        {
+            buffer[position++] = (byte)(value | 0x80);
+            value >>= 7;
+        }
+
+        buffer[position] = (byte)value;
+        return position + 1;
     }
 }

@@ -1,4 +1,5 @@
 using System.Buffers;
+using System.Numerics;
 using Netcd.Base;
 using Netcd.Base.Buffers;
 using Netcd.Grpc.Wire;
@@ -10,18 +11,21 @@ namespace Netcd.Grpc.Server.Calls;
 /// framed bytes. Any thread may write, but only one at a time may read.
 /// </summary>
 /// <remarks>
-/// The prefix and head of a message are stored in a small pooled array, and its shared body by reference, so that an
-/// event for a thousand watchers is in memory only once.
+/// The prefixes and heads of all messages follow each other in one array. A shared body is stored by reference, so that
+/// an event for a thousand watchers is in memory only once. An empty queue holds no array.
 /// </remarks>
 internal sealed class StreamQueue(int bytesMax)
 {
     private const int PrefixBytes = MessagePrefix.Bytes;
+    private const int ItemsMin = 16;
 
     // Guards all fields. Held only briefly, and never while calling other code.
     private readonly Lock _gate = new();
 
-    // Ring buffer of messages. Null until the first message, so that an idle stream needs no memory.
-    private Item[]? _items;
+    private readonly ByteQueue _heads = new();
+
+    // Ring buffer of messages, from the pool. Its length is a power of two.
+    private Item[] _items = [];
     private int _first;
     private int _count;
 
@@ -82,10 +86,11 @@ internal sealed class StreamQueue(int bytesMax)
                 return false;
             }
 
-            var prefixed = ArrayPool<byte>.Shared.Rent(PrefixBytes + head.Length);
+            var prefixed = _heads.Reserve(PrefixBytes + head.Length);
             MessagePrefix.Write(prefixed, length, isCompressed);
-            head.CopyTo(prefixed.AsSpan(PrefixBytes));
-            Push(new Item(prefixed, PrefixBytes + head.Length, body));
+            head.CopyTo(prefixed[PrefixBytes..]);
+            _heads.Add(PrefixBytes + head.Length);
+            Push(new Item(PrefixBytes + head.Length, body));
             _bytes += PrefixBytes + length;
             return true;
         }
@@ -138,19 +143,20 @@ internal sealed class StreamQueue(int bytesMax)
                 Pop();
             }
 
+            _heads.Take(_heads.Length);
             _bytes = 0;
         }
     }
 
     private int ReadFirst(Span<byte> destination)
     {
-        ref var item = ref _items![_first]; // Not null, because the caller found an item.
+        ref var item = ref _items[_first];
         var read = 0;
         if (_taken < item.HeadLength)
         {
-            var head = item.Head.AsSpan(_taken, Math.Min(item.HeadLength - _taken, destination.Length));
-            head.CopyTo(destination);
-            read = head.Length;
+            read = Math.Min(item.HeadLength - _taken, destination.Length);
+            _heads.Memory.Span[..read].CopyTo(destination);
+            _heads.Take(read);
         }
 
         if (item.Body is { } body && _taken + read >= item.HeadLength)
@@ -174,40 +180,44 @@ internal sealed class StreamQueue(int bytesMax)
 
     private void Push(in Item item)
     {
-        _items ??= new Item[4];
         if (_count == _items.Length)
         {
-            var grown = new Item[_count * 2];
+            var grown = ArrayPool<Item>.Shared.Rent(Math.Max(ItemsMin, _count * 2));
             for (var i = 0; i < _count; i++)
             {
-                grown[i] = _items[(_first + i) % _items.Length];
+                grown[i] = _items[(_first + i) & (_items.Length - 1)];
             }
 
-            _items = grown;
-            _first = 0;
+            Array.Clear(_items);
+            ReplaceItems(grown);
         }
 
-        _items[(_first + _count) % _items.Length] = item;
+        _items[(_first + _count) & (_items.Length - 1)] = item;
         _count++;
     }
 
     private void Pop()
     {
-        ref var item = ref _items![_first]; // Not null, because there is an item.
-        ArrayPool<byte>.Shared.Return(item.Head);
+        ref var item = ref _items[_first];
         item.Body?.Release();
         item = default;
         _taken = 0;
         _count--;
-        _first = (_first + 1) % _items.Length;
-        if (_count == 0 && _items.Length > 64)
+        _first = (_first + 1) & (_items.Length - 1);
+        if (_count == 0)
         {
-            _items = null;
-            _first = 0;
+            ReplaceItems([]);
         }
     }
 
-    private readonly record struct Item(byte[] Head, int HeadLength, SharedBytes? Body)
+    private void ReplaceItems(Item[] items)
+    {
+        Invariant.Check(items.Length == 0 || BitOperations.IsPow2(items.Length));
+        ArrayPool<Item>.Shared.Return(_items);
+        (_items, _first) = (items, 0);
+    }
+
+    private readonly record struct Item(int HeadLength, SharedBytes? Body)
     {
         public int Length => HeadLength + (Body?.Length ?? 0);
     }

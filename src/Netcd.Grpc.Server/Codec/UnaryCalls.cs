@@ -127,7 +127,11 @@ internal sealed class UnaryCalls(
     public void Answer(Http2Stream stream, GrpcUnaryCall call, in Reply reply)
     {
         call.IsPending = false;
-        server.Deadlines.Cancel(call.Deadline);
+        if (call.Due > 0)
+        {
+            server.Deadlines.Cancel(call.Deadline);
+        }
+
         Observe(
             call, reply.Status.Code, call.Request.Span, reply.Message is { } whole ? whole.Span : [], reply.Source);
         if (reply.Source is { } source)

@@ -46,6 +46,10 @@ internal sealed class BackendPages
 
     public BboltCursor KeyCursor() => _keys.Cursor();
 
+    /// <inheritdoc cref="BboltBucket.TryLocate"/>
+    public bool TryLocateKey(ReadOnlySpan<byte> key, out long offset, out int valueBytes) =>
+        _keys.TryLocate(key, out offset, out valueBytes);
+
     public BboltBucket Bucket(BucketId bucket)
     {
         var name = Buckets.NameOf(bucket);

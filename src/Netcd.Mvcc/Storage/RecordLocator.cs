@@ -21,6 +21,22 @@ public ref struct RecordLocator
         _cursor = view.Pages.KeyCursor();
     }
 
+    /// <summary>Finds a single record. That is cheaper than setting up a locator's cursor.</summary>
+    /// <exception cref="CorruptionException">The backend has no such record.</exception>
+    public static RecordLocation LocateOne(BackendView view, Revision revision)
+    {
+        if (view.TryLocateBuffered(revision, out var location))
+        {
+            return location;
+        }
+
+        Span<byte> key = stackalloc byte[RevisionKey.TombstoneLengthBytes];
+        key = key[..RevisionKey.Write(key, revision, tombstone: false)];
+        return view.Pages.TryLocateKey(key, out var offset, out var length)
+            ? new RecordLocation(offset, length)
+            : throw Missing(revision);
+    }
+
     /// <summary>Finds a put's record by revision.</summary>
     /// <exception cref="CorruptionException">The backend has no such record.</exception>
     public RecordLocation Locate(Revision revision)
@@ -34,10 +50,13 @@ public ref struct RecordLocator
         key = key[..RevisionKey.Write(key, revision, tombstone: false)];
         if (!_cursor.FindNear(key))
         {
-            throw new CorruptionException("bucket key", $"revision {revision} is in the index but not in the file");
+            throw Missing(revision);
         }
 
         var offset = _cursor.ValueLocation(out var length);
         return new RecordLocation(offset, length);
     }
+
+    private static CorruptionException Missing(Revision revision) =>
+        new("bucket key", $"revision {revision} is in the index but not in the file");
 }

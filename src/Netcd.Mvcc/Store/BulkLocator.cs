@@ -17,12 +17,22 @@ internal static class BulkLocator
     /// <param name="records">Revisions, with main as position and sub as length; replaced by their locations.</param>
     public static void Locate(BackendView view, Span<RecordLocation> records)
     {
-        if (records.Length >= SortedMin && !IsAscending(records))
+        if (records is [var only])
+        {
+            records[0] = RecordLocator.LocateOne(view, new Revision(only.Position, only.Length));
+        }
+        else if (records.Length >= SortedMin && !IsAscending(records))
         {
             LocateSorted(view, records);
-            return;
         }
+        else if (!records.IsEmpty)
+        {
+            LocateInOrder(view, records);
+        }
+    }
 
+    private static void LocateInOrder(BackendView view, Span<RecordLocation> records)
+    {
         var locator = view.OpenLocator();
         foreach (ref var record in records)
         {

@@ -51,7 +51,7 @@ internal static class HistoryReader
                 return false;
             }
 
-            destination.Write(view.Read(view.OpenLocator().Locate(entry.Modified)));
+            destination.Write(view.Read(RecordLocator.LocateOne(view, entry.Modified)));
             return true;
         }
         finally

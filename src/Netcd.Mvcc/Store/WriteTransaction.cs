@@ -167,7 +167,7 @@ public sealed class WriteTransaction
             return false;
         }
 
-        stored = View.Read(View.OpenLocator().Locate(entry.Modified));
+        stored = View.Read(RecordLocator.LocateOne(View, entry.Modified));
         return true;
     }
 

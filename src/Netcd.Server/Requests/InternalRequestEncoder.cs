@@ -35,9 +35,22 @@ public static class InternalRequestEncoder
     public static byte[] Encode(
         InternalRequestKind kind, ReadOnlySpan<byte> request, ulong id, ReadOnlySpan<byte> userName, ulong authRevision)
     {
+        var encoded = new byte[Size(kind, request.Length, id, userName, authRevision)];
+        Write(encoded, kind, request, id, userName, authRevision);
+        return encoded;
+    }
+
+    /// <summary>Does the same into memory of exactly <see cref="Size"/> bytes.</summary>
+    public static void Write(
+        Span<byte> encoded,
+        InternalRequestKind kind,
+        ReadOnlySpan<byte> request,
+        ulong id,
+        ReadOnlySpan<byte> userName,
+        ulong authRevision)
+    {
         Invariant.Check(kind != InternalRequestKind.None);
         Invariant.Check(id != 0);
-        var encoded = new byte[Size(kind, request.Length, id, userName, authRevision)];
         var writer = new ProtoWriter(encoded);
         if ((int)kind < HeaderField)
         {
@@ -54,7 +67,6 @@ public static class InternalRequestEncoder
         }
 
         Invariant.Check(writer.Position == encoded.Length);
-        return encoded;
     }
 
     /// <summary>
@@ -74,10 +86,11 @@ public static class InternalRequestEncoder
     }
 
     /// <summary>Returns the client's message inside an encoded request, for kinds below the header's number.</summary>
-    public static ReadOnlyMemory<byte> MessageIn(byte[] encoded, InternalRequestKind kind, int requestLength)
+    public static ReadOnlyMemory<byte> MessageIn(
+        ReadOnlyMemory<byte> encoded, InternalRequestKind kind, int requestLength)
     {
         Invariant.Check((int)kind < HeaderField);
-        return encoded.AsMemory(ProtoSize.Delimited((int)kind, requestLength) - requestLength, requestLength);
+        return encoded.Slice(ProtoSize.Delimited((int)kind, requestLength) - requestLength, requestLength);
     }
 
     private static int HeaderSize(ulong id, ReadOnlySpan<byte> userName, ulong authRevision) =>
