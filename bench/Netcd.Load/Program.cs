@@ -13,7 +13,7 @@ const string Usage =
            netcd-load echo [--option=value ...]         measures a bare echo server, as a lower bound
 
     workloads: put, range, list, txn-put, fill, watch, kubernetes, handshake, keep-alive, idle-watch,
-               compact, defragment
+               compact, defragment, etcdctl
     options:   --endpoint=http://127.0.0.1:2379[,...] --conns=100 --clients=1000 --total=100000 --key-size=8
                --val-size=256 --key-space-size=100000 --prefix= --key=foo --consistency=l|s --limit=0
                --count-only --keys-only --cacert= --cert= --cert-key=
@@ -22,6 +22,7 @@ const string Usage =
                kubernetes: --nodes=1000 --seconds=10 --compact-seconds=5. It leaves its keys and compacts the server.
                  From 20 seconds on, it prints the server's memory over time.
                handshake: --total=2000
+               etcdctl: --etcdctl=PATH --total=2000, with the options of TLS
                keep-alive: --total=50000 --clients=1000 (requests in flight)
                idle-watch: --conns=2000 --idle-seconds=2
                compact, defragment: --put-rate=1000

@@ -62,6 +62,11 @@ internal sealed class ScenarioTable(LoadOptions options)
         return
         [
             new($"{Scaled(2_000)} mutual TLS handshakes", [], "handshake", Total(2_000)) { NeedsTls = true },
+            new($"{Scaled(200)} TLS connections of Go's etcdctl", [], "etcdctl", Total(200),
+                $"--etcdctl={Path.Combine(Path.GetDirectoryName(options.Required("go")) ?? "", "etcdctl")}")
+            {
+                NeedsTls = true,
+            },
             new($"{Scaled(50_000)} keep-alives in one stream", [], "keep-alive", Total(50_000)),
             new($"compaction of {Scaled(3_000) * 100} changes",
                 [Fill(Total(3_000), "--txn-ops=100", $"--key-space-size={Scaled(10_000)}", "--key-size=64")],

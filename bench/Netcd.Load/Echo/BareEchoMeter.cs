@@ -6,17 +6,12 @@ using Netcd.Load.Workloads;
 namespace Netcd.Load.Echo;
 
 /// <summary>
-/// Measures a <see cref="BareEchoServer"/> in its own process. Its CPU time is a lower bound for a server that answers
-/// one client with .NET's sockets and TLS. <c>--rate</c> adds pauses, after which each request finds colder caches.
+/// Measures a <see cref="BareEchoServer"/> in its own process. Its CPU time is what the kernel and OpenSSL cost any
+/// server that exchanges the same bytes.
 /// </summary>
 internal sealed class BareEchoMeter(LoadOptions options)
 {
-    private const int WarmUpRequests = 200;
-
-    private readonly int _total = options.Positive("total", 5000);
     private readonly int _rounds = options.Positive("rounds", 3);
-    private readonly TimeSpan _interval =
-        options.Has("rate") ? TimeSpan.FromSeconds(1) / options.Positive("rate", 1) : TimeSpan.Zero;
 
     public async Task RunAsync()
     {
@@ -24,18 +19,14 @@ internal sealed class BareEchoMeter(LoadOptions options)
         try
         {
             var certificates = new BenchCertificates(root);
-            (string Name, BenchCertificates? Tls, bool Syncs)[] kinds =
-            [
-                ("plain", null, false), ("TLS", certificates, false),
-                ("plain, write and fdatasync", null, true), ("TLS, write and fdatasync", certificates, true),
-            ];
             var results = new List<(string Name, (double Cpu, LoadResult Load) Round)>();
-            foreach (var (name, tls, syncs) in Enumerable.Repeat(kinds, _rounds).SelectMany(round => round))
+            foreach (var kind in Enumerable.Repeat(Kinds(), _rounds).SelectMany(round => round))
             {
-                results.Add((name, await MeasureAsync(tls, syncs ? [$"--sync-file={root}/{results.Count}"] : [])));
+                var file = $"{root}/{results.Count}";
+                results.Add((kind.Name, await MeasureAsync(kind, kind.HasTls ? certificates : null, file)));
             }
 
-            Console.Out.WriteLine("| echo of 300 B, 1 client | p50 ms | CPU µs per request | best | worst |");
+            Console.Out.WriteLine("| bare server, 1 client | p50 ms | CPU µs per exchange | best | worst |");
             Console.Out.WriteLine("|---|---|---|---|---|");
             foreach (var kind in results.GroupBy(result => result.Name, result => result.Round))
             {
@@ -52,9 +43,10 @@ internal sealed class BareEchoMeter(LoadOptions options)
         }
     }
 
-    private static async Task<LoadResult> ExchangeAsync(Stream stream, int count, TimeSpan interval)
+    private static async Task<LoadResult> ExchangeAsync(LoadDialer dialer, Stream? shared, EchoKind kind, int count)
     {
-        var (message, answer) = (new byte[BareEchoServer.MessageBytes], new byte[BareEchoServer.MessageBytes]);
+        var (request, answer) = (new byte[kind.RequestBytes], new byte[kind.AnswerBytes]);
+        var interval = kind.Rate == 0 ? TimeSpan.Zero : TimeSpan.FromSeconds(1) / kind.Rate;
         var latencies = new long[count];
         var clock = Stopwatch.StartNew();
         for (var i = 0; i < count; i++)
@@ -64,22 +56,29 @@ internal sealed class BareEchoMeter(LoadOptions options)
                 LoadSystemCalls.Sleep(wait);
             }
 
-            Random.Shared.NextBytes(message);
+            Random.Shared.NextBytes(request);
             var began = Stopwatch.GetTimestamp();
-            await stream.WriteAsync(message);
+            await using var own = shared is null ? await dialer.ConnectAsync() : null;
+            var stream = shared ?? own!; // One of them is set.
+            await stream.WriteAsync(request);
             await stream.ReadExactlyAsync(answer);
             latencies[i] = Stopwatch.GetTimestamp() - began;
-            LoadException.ThrowUnless(answer.AsSpan().SequenceEqual(message), "the echo differs from the message");
+            LoadException.ThrowUnless(answer.AsSpan().StartsWith(request), "the answer does not repeat the request");
         }
 
         return LoadResult.Of(latencies, clock.Elapsed);
     }
 
-    private async Task<(double Cpu, LoadResult Load)> MeasureAsync(BenchCertificates? tls, string[] serverOptions)
+    private static async Task<(double Cpu, LoadResult Load)> MeasureAsync(
+        EchoKind kind, BenchCertificates? tls, string file)
     {
         // The client's certificate is valid for a server too.
-        string[] shared = [$"--endpoint={ServerUnderLoad.NewUrl(tls)}", .. tls?.ClientOptions ?? []];
-        string[] arguments = [typeof(BareEchoMeter).Assembly.Location, "echo-server", .. shared, .. serverOptions];
+        string[] both = [$"--endpoint={ServerUnderLoad.NewUrl(tls)}", .. tls?.ClientOptions ?? []];
+        string[] arguments =
+        [
+            typeof(BareEchoMeter).Assembly.Location, "echo-server", .. both, $"--request-bytes={kind.RequestBytes}",
+            $"--answer-bytes={kind.AnswerBytes}", .. kind.Syncs ? [$"--sync-file={file}"] : Array.Empty<string>(),
+        ];
         var start = new ProcessStartInfo("dotnet", arguments)
         {
             UseShellExecute = false, RedirectStandardOutput = true,
@@ -91,11 +90,12 @@ internal sealed class BareEchoMeter(LoadOptions options)
         try
         {
             LoadException.ThrowUnless(await server.StandardOutput.ReadLineAsync() is not null, "the echo server ended");
-            await using var stream = await new LoadDialer(new LoadOptions(shared)).ConnectAsync();
-            await ExchangeAsync(stream, WarmUpRequests, TimeSpan.Zero);
+            var dialer = new LoadDialer(new LoadOptions(both));
+            await using var shared = kind.Reconnects ? null : await dialer.ConnectAsync();
+            await ExchangeAsync(dialer, shared, kind, (kind.Total / 20) + 1);
             var before = LoadSystemCalls.CpuSeconds(server.Id);
-            var result = await ExchangeAsync(stream, _total, _interval);
-            return ((LoadSystemCalls.CpuSeconds(server.Id) - before) * 1e6 / _total, result);
+            var result = await ExchangeAsync(dialer, shared, kind, kind.Total);
+            return ((LoadSystemCalls.CpuSeconds(server.Id) - before) * 1e6 / kind.Total, result);
         }
         finally
         {
@@ -103,4 +103,10 @@ internal sealed class BareEchoMeter(LoadOptions options)
             await server.WaitForExitAsync();
         }
     }
+
+    private EchoKind[] Kinds() => Array.ConvertAll(EchoKind.All(), kind => kind with
+    {
+        Total = options.Has("total") ? Math.Min(kind.Total, options.Positive("total", 1)) : kind.Total,
+        Rate = options.Has("rate") ? options.Positive("rate", 1) : kind.Rate,
+    });
 }

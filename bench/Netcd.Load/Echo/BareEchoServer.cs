@@ -2,37 +2,49 @@ using System.Net;
 using System.Net.Security;
 using System.Net.Sockets;
 using System.Security.Cryptography.X509Certificates;
+using Netcd.Disk.Unsafe.Tls;
 
 namespace Netcd.Load.Echo;
 
 /// <summary>
-/// Returns the messages of one client, on one thread with blocking calls. With <c>--cert</c> it uses TLS. With
-/// <c>--sync-file</c> it first writes each message to that new file and syncs it. It ends when the client leaves.
+/// Answers one client at a time, on one thread with blocking calls. An answer begins with its request. With
+/// <c>--cert</c> it uses mutual TLS. With <c>--sync-file</c> it first writes each request to that new file and syncs
+/// it. It ends after a minute without a client.
 /// </summary>
 internal static class BareEchoServer
 {
-    public const int MessageBytes = 300;
-
     private const int PageBytes = 4096;
     private const int FileBytes = 1000 * PageBytes;
 
+    // IPPROTO_TCP and TCP_CONGESTION.
+    private const int TcpLevel = 6;
+    private const int CongestionOption = 13;
+
     public static void Run(LoadOptions options)
     {
+        var requestBytes = options.Positive("request-bytes", 300);
+        var answerBytes = options.Positive("answer-bytes", 300);
         using var file = options.Has("sync-file") ? CreateFile(options.Required("sync-file")) : null;
+        using var tls = options.Has("cert") ? ContextOf(options) : null;
+        using var listener = Listen(options.Endpoints[0].Port);
         var handle = file?.SafeFileHandle;
-        using var stream = Accept(options);
-        var message = new byte[MessageBytes];
+        var message = new byte[Math.Max(answerBytes, requestBytes + BareConnection.SpareBytes)];
+        Random.Shared.NextBytes(message);
         var offset = 0;
-        while (stream.ReadAtLeast(message, MessageBytes, throwOnEndOfStream: false) == MessageBytes)
+        while (listener.Poll(TimeSpan.FromMinutes(1), SelectMode.SelectRead))
         {
-            if (handle is not null)
+            using var connection = new BareConnection(listener.Accept(), tls);
+            while (connection.TryReceive(message, requestBytes))
             {
-                RandomAccess.Write(handle, message, offset);
-                LoadSystemCalls.SyncData(handle);
-                offset = (offset + MessageBytes) % (FileBytes - MessageBytes);
-            }
+                if (handle is not null)
+                {
+                    RandomAccess.Write(handle, message.AsSpan(0, requestBytes), offset);
+                    LoadSystemCalls.SyncData(handle);
+                    offset = (offset + requestBytes) % (FileBytes - requestBytes);
+                }
 
-            stream.Write(message);
+                connection.Send(message.AsSpan(0, answerBytes));
+            }
         }
     }
 
@@ -51,24 +63,21 @@ internal static class BareEchoServer
         return file;
     }
 
-    private static Stream Accept(LoadOptions options)
+    // Connections inherit the options. Like netcd on loopback, it uses no pacing (docs/adr/0006).
+    private static Socket Listen(int port)
     {
-        using var listener = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
-        listener.Bind(new IPEndPoint(IPAddress.Loopback, options.Endpoints[0].Port));
+        var listener = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
+        listener.SetRawSocketOption(TcpLevel, CongestionOption, "reno"u8);
+        listener.Bind(new IPEndPoint(IPAddress.Loopback, port));
         listener.Listen();
         Console.Out.WriteLine("listening");
-        LoadException.ThrowUnless(listener.Poll(TimeSpan.FromMinutes(1), SelectMode.SelectRead), "no client connected");
-        var socket = listener.Accept();
-        socket.NoDelay = true;
-        var stream = new NetworkStream(socket, ownsSocket: true);
-        if (!options.Has("cert"))
-        {
-            return stream;
-        }
-
-        var tls = new SslStream(stream);
-        tls.AuthenticateAsServer(
-            X509Certificate2.CreateFromPemFile(options.Required("cert"), options.Required("cert-key")));
-        return tls;
+        return listener;
     }
+
+    private static TlsContext ContextOf(LoadOptions options) => new(new TlsContextOptions
+    {
+        Certificate = X509Certificate2.CreateFromPemFile(options.Required("cert"), options.Required("cert-key")),
+        CipherSuites = [TlsCipherSuite.TLS_AES_128_GCM_SHA256],
+        RequiresClientCertificate = true,
+    });
 }

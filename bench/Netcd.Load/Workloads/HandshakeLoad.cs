@@ -10,16 +10,40 @@ namespace Netcd.Load.Workloads;
 /// </summary>
 internal static class HandshakeLoad
 {
-    public static async Task<LoadResult> RunAsync(LoadOptions options, UsageWindow usage)
+    public static Task<LoadResult> RunAsync(LoadOptions options, UsageWindow usage)
     {
         var dialer = new LoadDialer(options);
+        return RepeatAsync(options, usage, async () => (await GoConnection.OpenAsync(dialer)).Dispose());
+    }
+
+    /// <summary>
+    /// Does the same with <c>--etcdctl</c>, which also reads a key. Go's TLS client offers other key exchanges than
+    /// OpenSSL does, and it is what API servers and probes use.
+    /// </summary>
+    public static Task<LoadResult> RunEtcdctlAsync(LoadOptions options, UsageWindow usage)
+    {
+        string[] arguments =
+        [
+            $"--endpoints={options.Required("endpoint")}", $"--cacert={options.Required("cacert")}",
+            $"--cert={options.Required("cert")}", $"--key={options.Required("cert-key")}", "get", "no such key",
+        ];
+        return RepeatAsync(options, usage, async () =>
+        {
+            using var etcdctl = Process.Start(options.Required("etcdctl"), arguments);
+            await etcdctl.WaitForExitAsync();
+            LoadException.ThrowUnless(etcdctl.ExitCode == 0, "etcdctl failed");
+        });
+    }
+
+    private static async Task<LoadResult> RepeatAsync(LoadOptions options, UsageWindow usage, Func<Task> connect)
+    {
         var latencies = new long[options.Positive("total", 2000)];
         usage.Begin();
         var clock = Stopwatch.StartNew();
         for (var i = 0; i < latencies.Length; i++)
         {
             var began = Stopwatch.GetTimestamp();
-            using var connection = await GoConnection.OpenAsync(dialer);
+            await connect();
             latencies[i] = Stopwatch.GetTimestamp() - began;
         }
 

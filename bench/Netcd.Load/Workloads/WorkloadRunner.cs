@@ -9,6 +9,7 @@ internal static class WorkloadRunner
     {
         "kubernetes" => ImitatedCluster.RunAsync(options, usage),
         "handshake" => HandshakeLoad.RunAsync(options, usage),
+        "etcdctl" => HandshakeLoad.RunEtcdctlAsync(options, usage),
         "keep-alive" => KeepAliveLoad.RunAsync(options, usage),
         "idle-watch" => new IdleWatchLoad(options, usage).RunAsync(),
         "compact" => new MaintenanceLoad(options, usage).CompactAsync(),

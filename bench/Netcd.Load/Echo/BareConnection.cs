@@ -1,0 +1,78 @@
+using System.Buffers;
+using System.Net.Sockets;
+using Netcd.Disk.Unsafe.Tls;
+
+namespace Netcd.Load.Echo;
+
+/// <summary>A blocking socket, with OpenSSL on top if there is a context. It accepts every certificate.</summary>
+internal sealed class BareConnection(Socket socket, TlsContext? context) : IDisposable
+{
+    private const int RecordsBytes = 32 * 1024;
+    private const int SentAtOnceBytes = 256 * 1024;
+
+    // The server has one connection at a time.
+    private static readonly byte[] Records = new byte[RecordsBytes];
+    private static readonly ArrayBufferWriter<byte> Output = new(2 * SentAtOnceBytes);
+
+    private readonly TlsSession? _tls = context is null ? null : new TlsSession(context);
+    private bool _hasShakenHands;
+
+    /// <summary>Room that the buffer of <see cref="TryReceive"/> needs after the message.</summary>
+    public static int SpareBytes => RecordsBytes + TlsSession.RecordBytesMax;
+
+    /// <summary>Receives a message. Returns false if the client has left.</summary>
+    public bool TryReceive(Span<byte> buffer, int length)
+    {
+        for (var filled = 0; filled < length;)
+        {
+            var count = socket.Receive(_tls is null ? buffer[filled..] : Records);
+            if (count == 0)
+            {
+                return false;
+            }
+
+            filled += _tls is null ? count : Decrypt(_tls, Records.AsSpan(0, count), buffer[filled..]);
+        }
+
+        return true;
+    }
+
+    public void Send(ReadOnlySpan<byte> message)
+    {
+        if (_tls is null)
+        {
+            socket.Send(message);
+            return;
+        }
+
+        for (var sent = 0; sent < message.Length; sent += SentAtOnceBytes)
+        {
+            _tls.Encrypt(message[sent..Math.Min(message.Length, sent + SentAtOnceBytes)], Output);
+            SendOutput();
+        }
+    }
+
+    public void Dispose()
+    {
+        _tls?.Dispose();
+        socket.Dispose();
+    }
+
+    private int Decrypt(TlsSession tls, ReadOnlySpan<byte> records, Span<byte> content)
+    {
+        var consumed = 0;
+        if (!_hasShakenHands)
+        {
+            _hasShakenHands = tls.Accept(records, out consumed, Output, static _ => ClientVerdict.Accepted);
+            SendOutput();
+        }
+
+        return tls.Decrypt(records[consumed..], content, Output);
+    }
+
+    private void SendOutput()
+    {
+        socket.Send(Output.WrittenSpan);
+        Output.ResetWrittenCount();
+    }
+}
