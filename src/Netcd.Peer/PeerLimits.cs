@@ -24,9 +24,9 @@ internal static class PeerLimits
     public const int StreamBytesMax = 64 * 1024 * 1024;
 
     /// <summary>
-    /// Encoded bytes between two flushes, so that the connection's buffer stays small. Kestrel delays the writer if the
-    /// socket has not accepted what was flushed before. A peer that accepts this much within <see cref="WriteTimeout"/>
-    /// keeps its stream: 13 kB/s are enough.
+    /// Encoded bytes between two flushes, so that the connection's buffer stays small. A flush waits until the socket
+    /// has accepted them. A peer that accepts this much within <see cref="WriteTimeout"/> keeps its stream: 13 kB/s are
+    /// enough.
     /// </summary>
     public const int StreamFlushBytes = 64 * 1024;
 
