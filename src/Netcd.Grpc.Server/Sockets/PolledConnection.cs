@@ -58,6 +58,8 @@ internal sealed class PolledConnection : ConnectionContext, IConnectionSocketFea
         set;
     }
 
+    private static ConnectionAbortedException Closed => new("the connection is closed");
+
     /// <summary>Takes over a socket. Returns null if it is already broken, or the system cannot poll it.</summary>
     public static PolledConnection? TryOpen(Socket socket, SocketPoller poller)
     {
@@ -134,9 +136,12 @@ internal sealed class PolledConnection : ConnectionContext, IConnectionSocketFea
         {
             _writer.Finish();
             _reader.Discard();
-            Close(new ConnectionAbortedException("the connection is closed"), isReset: false);
+            Close(Closed, isReset: false);
         }
 
+        // An abort on another thread may not have got this far, and the poller must not use a freed session.
+        _reader.Close(Closed);
+        _writer.Close();
         _tls?.Dispose();
         return base.DisposeAsync();
     }

@@ -136,7 +136,7 @@ internal sealed class SocketReader : PipeReader
     {
         lock (_gate)
         {
-            _failure = reason;
+            _failure = _failure as ConnectionAbortedException ?? reason;
         }
     }
 

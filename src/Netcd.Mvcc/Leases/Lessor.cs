@@ -8,7 +8,7 @@ namespace Netcd.Mvcc.Leases;
 /// read. Only the primary, which is the leader's lessor, counts time; on other members leases never expire.
 /// </summary>
 /// <remarks>
-/// One lock, held only briefly, guards everything. The store is called outside of it, always on the applier's thread.
+/// One lock guards everything. The store is called outside of it, except during a hold, and always by the applier.
 /// What the applier does depends only on its calls: the clock affects only expiries, which are not part of the
 /// replicated state. Upstream: server/lease/lessor.go.
 /// </remarks>
@@ -43,6 +43,14 @@ public sealed partial class Lessor
         _time = time;
         _origin = time.GetTimestamp();
     }
+
+    /// <summary>
+    /// Keeps other threads out until <see cref="EndHold"/>, so that no call of this thread has to wait. Returns false
+    /// if another thread is inside: a list of all leases takes a while.
+    /// </summary>
+    public bool TryHold() => _lock.TryEnter();
+
+    public void EndHold() => _lock.Exit();
 
     /// <summary>Whether this lessor counts time and renews.</summary>
     public bool IsPrimary

@@ -17,7 +17,7 @@ public sealed class WatchHub : IDisposable
 {
     private const int CommandsPerRoundMax = 256;
 
-    // The most that the applier matches with the watchers itself.
+    // The most that the applier matches with the watchers and sends itself.
     private const int ChangesHereMax = 8;
     private const int BytesHereMax = 64 * 1024;
 
@@ -239,7 +239,7 @@ public sealed class WatchHub : IDisposable
         try
         {
             _notifier.Term = RaftTerm;
-            var isDone = _notifier.TryNotifyFew(ReadableRevision());
+            var isDone = _notifier.TryNotifyFew(ReadableRevision(), BytesHereMax);
             _notifier.SendHeld();
             return isDone && _notifier.SlowWatcherCount == 0;
         }

@@ -105,10 +105,10 @@ internal sealed partial class WatchNotifier
     }
 
     /// <summary>
-    /// Does the same if that takes only a few responses. Otherwise it returns false, and <see cref="Notify"/> must
-    /// continue the work.
+    /// Does the same if that takes only a few responses, of so many bytes in all. Otherwise it returns false, and
+    /// <see cref="Notify"/> must continue the work.
     /// </summary>
-    public bool TryNotifyFew(long announced)
+    public bool TryNotifyFew(long announced, long bytesMax)
     {
         if (_collected != 0 || _changes.SkippedThrough > _notified)
         {
@@ -123,7 +123,7 @@ internal sealed partial class WatchNotifier
             {
                 for (var i = 0; i < group.Synced.Count; i++)
                 {
-                    if (--responsesLeft < 0 || group.Synced[i].Stream.Sink.Compresses)
+                    if (--responsesLeft < 0 || !IsCheap(group.Synced[i], ref bytesMax))
                     {
                         return false;
                     }
@@ -205,6 +205,18 @@ internal sealed partial class WatchNotifier
         {
             _changes.Take();
         }
+    }
+
+    // A previous value may be much longer than its change. It stays encoded for whoever delivers the event.
+    private bool IsCheap(Watcher watcher, ref long bytesLeft)
+    {
+        var events = watcher.Group.Events;
+        for (var i = 0; i < events.Count && bytesLeft >= 0; i++)
+        {
+            bytesLeft -= _events.Encoded(events[i], watcher.PrevKv).Length;
+        }
+
+        return bytesLeft >= 0 && !watcher.Stream.Sink.Compresses;
     }
 
     // Collects the events of the next revision, if that is announced.

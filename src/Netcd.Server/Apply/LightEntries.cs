@@ -6,7 +6,7 @@ namespace Netcd.Server.Apply;
 
 /// <summary>
 /// Recognizes entries that take only microseconds to apply, whatever the store holds: short requests that name each of
-/// their few keys. Nearly all writes of Kubernetes are such entries.
+/// their few keys and copy no old value. Nearly all writes of Kubernetes are such entries.
 /// </summary>
 internal static class LightEntries
 {
@@ -49,12 +49,17 @@ internal static class LightEntries
         var request = InternalRequestView.Parse(data);
         return request.Kind switch
         {
-            InternalRequestKind.Put or InternalRequestKind.LeaseGrant => true,
-            InternalRequestKind.DeleteRange => DeleteRangeRequestView.Parse(request.Message).RangeEnd.IsEmpty,
+            InternalRequestKind.LeaseGrant => true,
+            InternalRequestKind.Put => IsLight(PutRequestView.Parse(request.Message)),
+            InternalRequestKind.DeleteRange => IsLight(DeleteRangeRequestView.Parse(request.Message)),
             InternalRequestKind.Txn => IsLight(TxnRequestView.Parse(request.Message)),
             _ => false,
         };
     }
+
+    private static bool IsLight(in PutRequestView put) => !put.IgnoreValue && !put.PreviousWanted;
+
+    private static bool IsLight(in DeleteRangeRequestView delete) => delete.RangeEnd.IsEmpty && !delete.PreviousWanted;
 
     private static bool IsLight(TxnRequestView transaction)
     {
@@ -81,9 +86,11 @@ internal static class LightEntries
             var operation = RequestOpView.Parse(message);
             var isLight = operation.Kind switch
             {
-                RequestOpKind.Put => true,
+                RequestOpKind.Put => IsLight(PutRequestView.Parse(operation.Message)),
+
+                // A long value is not copied, but read while the answer is sent.
                 RequestOpKind.Range => RangeRequestView.Parse(operation.Message).RangeEnd.IsEmpty,
-                RequestOpKind.DeleteRange => DeleteRangeRequestView.Parse(operation.Message).RangeEnd.IsEmpty,
+                RequestOpKind.DeleteRange => IsLight(DeleteRangeRequestView.Parse(operation.Message)),
                 _ => false,
             };
             if (!isLight)

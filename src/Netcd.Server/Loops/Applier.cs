@@ -117,14 +117,9 @@ internal sealed class Applier
         try
         {
             // Only the raft loop posts entries, so none can get in front of these after the check.
-            if (!_inbox.IsDrained || _work.Count > 0 || !_parts.Backend.TryEnterWrite(out var section))
+            if (!_inbox.IsDrained || _work.Count > 0 || !TryApplyWithoutWaiting(batch))
             {
                 return false;
-            }
-
-            using (section)
-            {
-                Invariant.Check(ApplyEntries(batch.Entries.Span));
             }
 
             FinishBatch(batch.Id);
@@ -137,6 +132,32 @@ internal sealed class Applier
     }
 
     internal void Close() => _inbox.Close();
+
+    private bool TryApplyWithoutWaiting(StorageApply batch)
+    {
+        if (!_parts.Backend.TryEnterWrite(out var section))
+        {
+            return false;
+        }
+
+        using (section)
+        {
+            if (!_parts.Lessor.TryHold())
+            {
+                return false;
+            }
+
+            try
+            {
+                Invariant.Check(ApplyEntries(batch.Entries.Span));
+                return true;
+            }
+            finally
+            {
+                _parts.Lessor.EndHold();
+            }
+        }
+    }
 
     private void Handle()
     {

@@ -39,12 +39,26 @@ public sealed class NotifyHereTests : IDisposable
         Assert.Equal([2L, 3], _fixture.Run(sink).Select(response => response.Revision));
     }
 
-    private TestSink Watch(int watchers)
+    [Fact]
+    public void A_long_previous_value_is_left_to_the_notifier()
+    {
+        var previous = new string('v', 70_000);
+        Write(("k", previous));
+        var sink = Watch(1, prevKv: true);
+
+        Write(("k", null));
+
+        Assert.Empty(sink.Take());
+        Assert.Equal(
+            [new SeenEvent(true, "k", 0, 3, 0, "", previous)], _fixture.Run(sink).SelectMany(response => response.Events));
+    }
+
+    private TestSink Watch(int watchers, bool prevKv = false)
     {
         var stream = _fixture.Open(out var sink);
         for (var i = 0; i < watchers; i++)
         {
-            stream.Create(new WatchRequest { Key = WatchFixture.Bytes("k"), RangeEnd = WatchFixture.Bytes("l") });
+            stream.Create(new WatchRequest { Key = WatchFixture.Bytes("k"), RangeEnd = WatchFixture.Bytes("l"), PrevKv = prevKv });
         }
 
         Assert.Equal(watchers, _fixture.Run(sink).Count);

@@ -16,6 +16,10 @@ public sealed class LightEntriesTests
     {
         { "put",                true,  InternalRequestKind.Put,         Put },
         { "long put",           false, InternalRequestKind.Put,         Messages.Put("a", new string('v', 70_000)) },
+        { "put with prev_kv",   false, InternalRequestKind.Put,         Messages.Put("a", "1", previous: true) },
+        { "put keeps value",    false, InternalRequestKind.Put,         Messages.Of((1, "a"), (5, 1)) },
+        { "then keeps value",   false, InternalRequestKind.Txn,         Txn(Guard, (2, Messages.Of((1, "a"), (5, 1))), (1, OneKey)) },
+        { "delete, prev_kv",    false, InternalRequestKind.DeleteRange, Messages.Of((1, "a"), (3, 1)) },
         { "delete one",         true,  InternalRequestKind.DeleteRange, OneKey },
         { "delete many",        false, InternalRequestKind.DeleteRange, ManyKeys },
         { "grant",              true,  InternalRequestKind.LeaseGrant,  Messages.LeaseGrant(1, 60) },

@@ -19,20 +19,28 @@ public sealed class ApplyingThreadTests
         Assert.Equal(thread, await Propose(member, InternalRequestKind.DeleteRange, request));
     }
 
-    [Fact]
-    public async Task The_raft_loop_does_not_wait_for_a_busy_backend()
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task The_raft_loop_does_not_wait_for_a_busy_backend_or_lessor(bool isBackend)
     {
         using var member = await TestMember.StartAsync();
         await Eventually.TrueAsync(() => member.Member.Activity.IsIdle);
         var committed = member.Member.CommittedIndex;
         Task<string?> first, second;
-        using (member.Member.Store.Backend.EnterWrite())
+        var section = isBackend ? member.Member.Store.Backend.EnterWrite() : default;
+        Assert.True(isBackend || member.Member.Lessor.TryHold());
+        try
         {
-            first = Propose(member, InternalRequestKind.Put, Messages.Put("a", "1"));
+            first = Propose(member, InternalRequestKind.LeaseGrant, Messages.LeaseGrant(1, 60));
             Assert.True(SpinWait.SpinUntil(() => member.Member.CommittedIndex == committed.Next, TimeSpan.FromMinutes(1)));
             second = Propose(member, InternalRequestKind.Put, Messages.Put("a", "2"));
             Assert.True(SpinWait.SpinUntil(() => member.Member.CommittedIndex > committed.Next, TimeSpan.FromMinutes(1)));
             Assert.False(first.IsCompleted);
+        }
+        finally
+        {
+            (isBackend ? section.Dispose : (Action)member.Member.Lessor.EndHold)();
         }
 
         Assert.Equal("apply", await first);
