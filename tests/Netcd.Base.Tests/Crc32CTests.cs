@@ -14,6 +14,19 @@ public sealed class Crc32CTests
     }
 
     [Fact]
+    public void Long_data_has_the_same_checksum_as_its_bytes_one_by_one()
+    {
+        var data = new byte[7000];
+        new Prng(2).Fill(data);
+        var expected = 0x1234_5678u;
+        for (var length = 1; length <= data.Length; length++)
+        {
+            expected = Crc32C.Update(expected, data.AsSpan(length - 1, 1));
+            Assert.Equal(expected, Crc32C.Update(0x1234_5678u, data.AsSpan(0, length)));
+        }
+    }
+
+    [Fact]
     public void Checksum_does_not_depend_on_where_the_data_is_split()
     {
         var data = new byte[100];
