@@ -15,6 +15,11 @@ public ref struct BboltCursor
     // Leaves whose first cache line is prefetched. Reading a small leaf takes less time than fetching it.
     private const int HeadsAhead = 3;
 
+    // What a scan prefetches of a leaf: the elements and the beginning of this many entries. They fit into any page.
+    private const int ScannedEntriesMax = 15;
+    private const int ScannedHeadBytes = PageFormat.HeaderBytes + (ScannedEntriesMax * PageFormat.ElementBytes);
+    private const int ScannedEntryBytes = 112;
+
     private readonly PageSource _source;
     private readonly BucketHeader _bucket;
     private CursorPath _path;
@@ -150,6 +155,25 @@ public ref struct BboltCursor
         {
             _index++;
             return true;
+        }
+
+        return NextLeaf();
+    }
+
+    /// <summary>Like <see cref="Next"/>, for a walk over many leaves: prefetches those that come next.</summary>
+    public bool NextInScan()
+    {
+        if (_index + 1 < _leaf.Count)
+        {
+            _index++;
+            return true;
+        }
+
+        if (_depth > 0 && _path[_depth - 1] is var level && level.Index + 1 + HeadsAhead < level.Count)
+        {
+            var branch = _source.Page(level.PageId);
+            _source.PrefetchHead(branch.Child(level.Index + 1 + HeadsAhead), ScannedHeadBytes);
+            _source.PrefetchKeys(branch.Child(level.Index + 2), ScannedEntriesMax, ScannedEntryBytes);
         }
 
         return NextLeaf();

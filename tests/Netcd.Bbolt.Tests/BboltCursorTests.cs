@@ -8,6 +8,23 @@ public sealed class BboltCursorTests
 {
     private const int Keys = 20_000;
 
+    [Fact]
+    public void A_scan_visits_every_key_once()
+    {
+        using var database = Open(seed: 1, out var keys);
+        using var transaction = database.BeginRead();
+        Assert.True(transaction.TryGetBucket("key"u8, out var bucket));
+        List<long> seen = [];
+        var cursor = bucket.Cursor();
+        for (var found = cursor.First(); found; found = cursor.NextInScan())
+        {
+            seen.Add(BinaryPrimitives.ReadInt64BigEndian(cursor.Key));
+        }
+
+        Assert.Equal(keys, seen);
+        Assert.False(cursor.NextInScan());
+    }
+
     [Theory]
     [InlineData(1UL, 3)]
     [InlineData(2UL, 40)]

@@ -7,6 +7,9 @@ namespace Netcd.Bbolt.Checking;
 /// <summary>Finds every page of a committed state; all other pages below the high water mark are free.</summary>
 internal static class ReachablePages
 {
+    // The header and eleven elements, whose flags are read. The processor follows longer arrays by itself.
+    private const int PrefetchedBytes = 192;
+
     /// <exception cref="CorruptionException">A page is damaged, out of bounds or referenced twice.</exception>
     public static PageSet Find(PageSource source)
     {
@@ -25,9 +28,11 @@ internal static class ReachablePages
                 continue;
             }
 
+            // Every header is a cache miss. Requested together, the misses overlap.
             for (var i = 0; i < page.Count; i++)
             {
                 waiting.Push(page.Child(i));
+                source.PrefetchHead(page.Child(i), PrefetchedBytes);
             }
         }
 

@@ -71,19 +71,19 @@ internal sealed class PageSource
     }
 
     /// <summary>Prefetches a page's header and first elements. A hint that checks nothing.</summary>
-    public void PrefetchHead(ulong id)
+    public void PrefetchHead(ulong id, int lengthBytes = PrefetchedHeadBytes)
     {
         if (id < _highWaterMark)
         {
-            _map.Prefetch((long)(id << _pageShift), PrefetchedHeadBytes);
+            _map.Prefetch((long)(id << _pageShift), lengthBytes);
         }
     }
 
     /// <summary>
-    /// Prefetches the keys of a leaf, unless they are side by side anyway. A hint: it reads the page's elements, but
-    /// does not check whether they are valid.
+    /// Prefetches the first bytes of a leaf's first entries. A hint: it reads the page's elements, but does not check
+    /// whether they are valid.
     /// </summary>
-    public void PrefetchKeys(ulong id)
+    public void PrefetchKeys(ulong id, int entriesMax = PrefetchedKeysMax, int lengthBytes = 1)
     {
         var location = (long)(id << _pageShift);
         if (id >= _highWaterMark || location > _map.MappedBytes - _pageSizeBytes)
@@ -92,10 +92,10 @@ internal sealed class PageSource
         }
 
         var page = _map.Slice(location, _pageSizeBytes);
-        var count = Math.Min((int)PageFormat.ReadCount(page), PrefetchedKeysMax);
+        var count = Math.Min((int)PageFormat.ReadCount(page), entriesMax);
         for (var index = 0; index < count; index++)
         {
-            _map.Prefetch(location + PageFormat.LeafEntryOffset(page, index), 1);
+            _map.Prefetch(location + PageFormat.LeafEntryOffset(page, index), lengthBytes);
         }
     }
 

@@ -64,7 +64,7 @@ public sealed class KeyIndex
     /// <summary>
     /// When the store is restored at startup, adds the next record of bucket <c>key</c>, in revision order. The first
     /// record of a key may be a version whose predecessors were compacted, or a tombstone. A tombstone of a key that is
-    /// not live is only kept for the next compaction.
+    /// not live is only kept for the next compaction. No other thread may use the index yet.
     /// </summary>
     /// <param name="key">User key.</param>
     /// <param name="revision">The record's revision.</param>
@@ -75,34 +75,22 @@ public sealed class KeyIndex
     {
         var history = _history;
         var tree = history.Tree;
-        lock (tree.Gate)
+        tree.IsRestoring = true;
+        var first = new KeyState(revision.Main, createRevision, version, 0, CheckedSub(revision), isTombstone);
+        if (!tree.TryAppend(key, first))
         {
-            tree.IsRestoring = true;
             if (tree.Seek(key, out var before))
             {
-                Invariant.Check(before.Entry.Modified < revision);
-                if (!isTombstone)
-                {
-                    Supersede(history, key, revision, before);
-                }
-                else if (before.IsTombstone)
-                {
-                    history.Tombstones.Enqueue(revision, key);
-                }
-                else
-                {
-                    Bury(history, key, revision, before);
-                }
-
+                RestoreLater(history, key, revision, isTombstone, before);
                 return;
             }
 
-            var sub = CheckedSub(revision);
-            tree.Insert(key, new KeyState(revision.Main, createRevision, version, 0, sub, isTombstone));
-            if (isTombstone)
-            {
-                history.Tombstones.Enqueue(revision, key);
-            }
+            tree.Insert(key, first);
+        }
+
+        if (isTombstone)
+        {
+            history.Tombstones.Enqueue(revision, key);
         }
     }
 
@@ -262,6 +250,25 @@ public sealed class KeyIndex
         Bury(history, key, revision, before);
         previous = before.Entry;
         return true;
+    }
+
+    /// <summary>Restores a further record of the key that the tree has just found.</summary>
+    private static void RestoreLater(
+        KeyHistory history, ReadOnlySpan<byte> key, Revision revision, bool isTombstone, in KeyState before)
+    {
+        Invariant.Check(before.Entry.Modified < revision);
+        if (!isTombstone)
+        {
+            Supersede(history, key, revision, before);
+        }
+        else if (before.IsTombstone)
+        {
+            history.Tombstones.Enqueue(revision, key);
+        }
+        else
+        {
+            Bury(history, key, revision, before);
+        }
     }
 
     /// <summary>Replaces the state of the key that the tree has just found with a new version.</summary>

@@ -29,7 +29,7 @@ namespace Netcd.Mvcc.Indexing;
 /// reader may see a page that is half changed. It finds out afterwards from version numbers (<see cref="KeyTree"/>),
 /// and until then must neither fail nor loop forever.
 /// </remarks>
-internal readonly ref struct KeyPage(Span<byte> bytes)
+internal readonly ref partial struct KeyPage(Span<byte> bytes)
 {
     public const int SizeBytes = 4096;
     public const int HeaderBytes = 16;
@@ -187,6 +187,7 @@ internal readonly ref struct KeyPage(Span<byte> bytes)
     }
 
     /// <summary>Whether the key is in <see cref="LongKeys"/>.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public bool IsLong(int index) => (BinaryPrimitives.ReadUInt16LittleEndian(Slot(index)[2..]) & Flag) != 0;
 
     public bool IsTombstone(int index) => (BinaryPrimitives.ReadUInt16LittleEndian(Slot(index)) & Flag) != 0;
@@ -196,6 +197,14 @@ internal readonly ref struct KeyPage(Span<byte> bytes)
     public uint Live(int index) => BinaryPrimitives.ReadUInt32LittleEndian(Slot(index)[8..]);
 
     public void SetLive(int index, uint live) => BinaryPrimitives.WriteUInt32LittleEndian(Slot(index)[8..], live);
+
+    /// <summary>Changes the number of live keys below a slot of an inner page.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    public void AddLive(int index, int delta)
+    {
+        var live = Bytes.Slice(InnerSlotsStart + (index * InnerSlotBytes) + 8, sizeof(uint));
+        BinaryPrimitives.WriteUInt32LittleEndian(live, (uint)(BinaryPrimitives.ReadUInt32LittleEndian(live) + delta));
+    }
 
     public void SetChild(int index, int child) => BinaryPrimitives.WriteInt32LittleEndian(Slot(index)[4..], child);
 
@@ -242,12 +251,7 @@ internal readonly ref struct KeyPage(Span<byte> bytes)
         var slot = Slot(index);
         var at = BinaryPrimitives.ReadUInt16LittleEndian(slot) & OffsetMask;
         BinaryPrimitives.WriteUInt16LittleEndian(slot, (ushort)(at | (value.IsTombstone ? Flag : 0)));
-        var state = Bytes.Slice(at, StateBytes);
-        BinaryPrimitives.WriteInt64LittleEndian(state, value.Main);
-        BinaryPrimitives.WriteInt64LittleEndian(state[8..], value.CreateRevision);
-        BinaryPrimitives.WriteInt64LittleEndian(state[16..], value.Version);
-        BinaryPrimitives.WriteInt64LittleEndian(state[24..], value.Older);
-        BinaryPrimitives.WriteInt32LittleEndian(state[32..], value.Sub);
+        WriteState(Bytes.Slice(at, StateBytes), value);
     }
 
     /// <summary>
@@ -269,74 +273,6 @@ internal readonly ref struct KeyPage(Span<byte> bytes)
         }
     }
 
-    /// <summary>
-    /// Appends slot <paramref name="index"/> of another page with everything except its child. The key must be
-    /// complete.
-    /// </summary>
-    public void AppendFrom(in KeyPage source, int index, ReadOnlySpan<byte> key, LongKeys longKeys)
-    {
-        var count = Count;
-        if (source.IsLong(index))
-        {
-            var entry = AddSlot(count, HeadOf(key[PrefixLength..]), Flag, HandleBytes);
-            BinaryPrimitives.WriteInt32LittleEndian(entry, source.Handle(index));
-        }
-        else
-        {
-            Insert(count, key, longKeys);
-        }
-
-        if (IsLeaf)
-        {
-            WriteState(count, source.ReadState(index));
-        }
-        else
-        {
-            SetChild(count, source.Child(index));
-            SetLive(count, source.Live(index));
-        }
-    }
-
-    /// <summary>
-    /// Appends slots from <paramref name="from"/> up to <paramref name="to"/> of another leaf without putting their
-    /// keys together. Stops at a key that is long in either page, and returns the first slot that was not appended.
-    /// </summary>
-    public int AppendShortKeys(in KeyPage source, int from, int to)
-    {
-        var shared = Math.Min(PrefixLength, source.PrefixLength);
-        Invariant.Check(source.Prefix.StartsWith(Prefix[..shared]));
-        var added = source.Prefix[shared..];
-        var removed = Prefix[shared..];
-        var count = Count;
-        int heap = U16(2);
-        for (; from < to; from++, count++)
-        {
-            int offsetField = source.U16(LeafSlotsStart + (from * LeafSlotBytes));
-            int oldLength = source.U16(LeafSlotsStart + (from * LeafSlotBytes) + 2);
-            var length = oldLength + added.Length - removed.Length;
-            if (oldLength >= Flag || length > InlineSuffixMaxBytes)
-            {
-                break;
-            }
-
-            var old = source.Bytes.Slice(offsetField & OffsetMask, StateBytes + oldLength);
-            Invariant.Check(old[StateBytes..].StartsWith(removed));
-            heap -= StateBytes + length;
-            var suffix = Bytes.Slice(heap + StateBytes, length);
-            old[..StateBytes].CopyTo(Bytes[heap..]);
-            added.CopyTo(suffix);
-            old[(StateBytes + removed.Length)..].CopyTo(suffix[added.Length..]);
-            BinaryPrimitives.WriteUInt32LittleEndian(Bytes[(HeaderBytes + (count * HeadBytes))..], HeadOf(suffix));
-            SetU16(LeafSlotsStart + (count * LeafSlotBytes), heap | (offsetField & Flag));
-            SetU16(LeafSlotsStart + (count * LeafSlotBytes) + 2, length);
-        }
-
-        SetU16(0, count);
-        SetU16(2, heap);
-        Invariant.Check(count <= LeafSlotsMax && FreeBytes >= 0);
-        return from;
-    }
-
     /// <summary>Handle of a long key.</summary>
     public int Handle(int index)
     {
@@ -355,21 +291,23 @@ internal readonly ref struct KeyPage(Span<byte> bytes)
         SetU16(4, U16(4) + entryBytes);
     }
 
-    private static uint HeadOf(ReadOnlySpan<byte> suffix)
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    private static void WriteState(Span<byte> state, in KeyState value)
     {
-        if (suffix.Length >= 4)
-        {
-            return BinaryPrimitives.ReadUInt32BigEndian(suffix);
-        }
-
-        uint head = 0;
-        for (var i = 0; i < suffix.Length; i++)
-        {
-            head |= (uint)suffix[i] << (24 - (8 * i));
-        }
-
-        return head;
+        BinaryPrimitives.WriteInt64LittleEndian(state, value.Main);
+        BinaryPrimitives.WriteInt64LittleEndian(state[8..], value.CreateRevision);
+        BinaryPrimitives.WriteInt64LittleEndian(state[16..], value.Version);
+        BinaryPrimitives.WriteInt64LittleEndian(state[24..], value.Older);
+        BinaryPrimitives.WriteInt32LittleEndian(state[32..], value.Sub);
     }
+
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    private static uint HeadOf(ReadOnlySpan<byte> suffix) =>
+        suffix.Length >= 4
+            ? BinaryPrimitives.ReadUInt32BigEndian(suffix)
+            : (suffix.Length > 0 ? (uint)suffix[0] << 24 : 0)
+                | (suffix.Length > 1 ? (uint)suffix[1] << 16 : 0)
+                | (suffix.Length > 2 ? (uint)suffix[2] << 8 : 0);
 
     /// <summary>First slot from <paramref name="low"/> on whose suffix is not less than the given one.</summary>
     private int Search(ReadOnlySpan<byte> suffix, int low, LongKeys longKeys, out bool exact)

@@ -138,6 +138,28 @@ internal sealed partial class KeyTree
         End(ref _countVersion);
     }
 
+    /// <summary>
+    /// Writer: inserts a key without a search if it belongs at the end of the leaf that was used last, and fits there.
+    /// Otherwise returns false and changes nothing. Only while there are no readers, because no version changes.
+    /// </summary>
+    public bool TryAppend(ReadOnlySpan<byte> key, in KeyState state)
+    {
+        // A key above the leaf's last one is above its low fence, too.
+        if (_fences is not var (_, hasHigh)
+            || (hasHigh && key.SequenceCompareTo(_high.WrittenSpan) >= 0)
+            || !_pages[_path[0]].TryAppend(key, state))
+        {
+            return false;
+        }
+
+        if (!state.IsTombstone)
+        {
+            AddLive(key, state.Main, 1);
+        }
+
+        return true;
+    }
+
     /// <summary>Writer: removes the dead key found by the last <see cref="Seek"/>.</summary>
     public void Remove()
     {
@@ -201,8 +223,7 @@ internal sealed partial class KeyTree
     {
         for (var level = 1; level < _height; level++)
         {
-            var inner = _pages[_path[level]];
-            inner.SetLive(_slots[level], (uint)(inner.Live(_slots[level]) + delta));
+            _pages[_path[level]].AddLive(_slots[level], delta);
         }
 
         Volatile.Write(ref _liveCount, _liveCount + delta);

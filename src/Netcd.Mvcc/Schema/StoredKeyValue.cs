@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
 using Netcd.Base;
 using Netcd.Base.Protobuf;
@@ -50,32 +51,15 @@ public readonly ref struct StoredKeyValue
     /// <exception cref="CorruptionException">The bytes are not a KeyValue message.</exception>
     public static StoredKeyValue Parse(ReadOnlySpan<byte> stored)
     {
-        ReadOnlySpan<byte> key = default;
-        ReadOnlySpan<byte> value = default;
-        long create = 0, mod = 0, version = 0, lease = 0;
-        try
-        {
-            var reader = new ProtoReader(stored);
-            while (reader.TryReadTag(out var field, out var wireType))
-            {
-                switch (field)
-                {
-                    case KeyField: key = reader.ReadBytes(wireType); break;
-                    case CreateRevisionField: create = reader.ReadInt64(wireType); break;
-                    case ModRevisionField: mod = reader.ReadInt64(wireType); break;
-                    case VersionField: version = reader.ReadInt64(wireType); break;
-                    case ValueField: value = reader.ReadBytes(wireType); break;
-                    case LeaseField: lease = reader.ReadInt64(wireType); break;
-                    default: reader.Skip(wireType); break;
-                }
-            }
-        }
-        catch (ProtoException problem)
-        {
-            throw new CorruptionException("bucket key", $"value is not a KeyValue: {problem.Message}", problem);
-        }
-
-        return new StoredKeyValue(key, value, create, mod, version, lease);
+        // etcd and netcd write the fields in ascending order. Expecting that avoids a mispredicted jump for each.
+        var rest = stored;
+        var key = TakeBytes(ref rest, KeyField);
+        var create = TakeNumber(ref rest, CreateRevisionField, WireType.Varint);
+        var mod = TakeNumber(ref rest, ModRevisionField, WireType.Varint);
+        var version = TakeNumber(ref rest, VersionField, WireType.Varint);
+        var value = TakeBytes(ref rest, ValueField);
+        var lease = TakeNumber(ref rest, LeaseField, WireType.Varint);
+        return rest.IsEmpty ? new StoredKeyValue(key, value, create, mod, version, lease) : ParseAnyOrder(stored);
     }
 
     /// <summary>Encoded size of a put in canonical proto3: ascending fields, zeros omitted.</summary>
@@ -116,5 +100,73 @@ public readonly ref struct StoredKeyValue
         var writer = new ProtoWriter(destination);
         writer.Bytes(KeyField, key);
         Invariant.Check(writer.Position == destination.Length);
+    }
+
+    // Consumes the field if it comes next and has at most 63 bits; otherwise consumes nothing and returns zero.
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    private static long TakeNumber(scoped ref ReadOnlySpan<byte> rest, int field, WireType wireType)
+    {
+        if (rest.IsEmpty || rest[0] != ((field << 3) | (int)wireType))
+        {
+            return 0;
+        }
+
+        long number = 0;
+        for (var at = 1; at < rest.Length && at <= 9; at++)
+        {
+            number |= (long)(rest[at] & 0x7F) << (7 * (at - 1));
+            if (rest[at] < 0x80)
+            {
+                rest = rest[(at + 1)..];
+                return number;
+            }
+        }
+
+        return 0;
+    }
+
+    // Consumes the field if it comes next and is complete; otherwise consumes nothing.
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    private static ReadOnlySpan<byte> TakeBytes(scoped ref ReadOnlySpan<byte> rest, int field)
+    {
+        var after = rest;
+        var length = TakeNumber(ref after, field, WireType.Bytes);
+        if (length > after.Length)
+        {
+            return default;
+        }
+
+        rest = after[(int)length..];
+        return after[..(int)length];
+    }
+
+    private static StoredKeyValue ParseAnyOrder(ReadOnlySpan<byte> stored)
+    {
+        ReadOnlySpan<byte> key = default;
+        ReadOnlySpan<byte> value = default;
+        long create = 0, mod = 0, version = 0, lease = 0;
+        try
+        {
+            var reader = new ProtoReader(stored);
+            while (reader.TryReadTag(out var field, out var wireType))
+            {
+                switch (field)
+                {
+                    case KeyField: key = reader.ReadBytes(wireType); break;
+                    case CreateRevisionField: create = reader.ReadInt64(wireType); break;
+                    case ModRevisionField: mod = reader.ReadInt64(wireType); break;
+                    case VersionField: version = reader.ReadInt64(wireType); break;
+                    case ValueField: value = reader.ReadBytes(wireType); break;
+                    case LeaseField: lease = reader.ReadInt64(wireType); break;
+                    default: reader.Skip(wireType); break;
+                }
+            }
+        }
+        catch (ProtoException problem)
+        {
+            throw new CorruptionException("bucket key", $"value is not a KeyValue: {problem.Message}", problem);
+        }
+
+        return new StoredKeyValue(key, value, create, mod, version, lease);
     }
 }

@@ -52,7 +52,7 @@ public static class FileHash
     {
         var previous = new Revision(1, -1);
         var cursor = keys.Cursor();
-        for (var found = cursor.First(); found; found = cursor.Next())
+        for (var found = cursor.First(); found; found = cursor.NextInScan())
         {
             var revision = RevisionKey.Read(cursor.Key, out var tombstone);
             if (revision <= previous)

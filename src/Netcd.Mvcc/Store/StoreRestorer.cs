@@ -43,7 +43,7 @@ internal static class StoreRestorer
             var previous = new Revision(1, -1);
             var hasLeases = lessor is { Count: > 0 };
             var cursor = view.Pages.KeyCursor();
-            for (var found = cursor.First(); found; found = cursor.Next())
+            for (var found = cursor.First(); found; found = cursor.NextInScan())
             {
                 var revision = RevisionKey.Read(cursor.Key, out var tombstone);
                 if (revision <= previous)

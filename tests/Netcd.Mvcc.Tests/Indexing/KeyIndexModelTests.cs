@@ -55,6 +55,22 @@ public sealed class KeyIndexModelTests
         run.CompactAway();
     }
 
+    [Theory]
+    [MemberData(nameof(Cases))]
+    public void Index_restored_from_runs_of_ascending_keys_agrees_with_the_model(KeyShape shape, ulong seed)
+    {
+        var run = new Run(shape, seed);
+        run.RecordAscendingRuns();
+        run.Restore();
+        for (var i = 0; i < 300; i++)
+        {
+            run.Step();
+        }
+
+        run.CheckAll();
+        run.CompactAway();
+    }
+
     private sealed class Run(KeyShape shape, ulong seed)
     {
         private readonly Prng _random = new(seed);
@@ -113,6 +129,28 @@ public sealed class KeyIndexModelTests
             Assert.Equal(0, _index.LiveCount);
             Assert.Equal(0, _index.Count([], [0], _current));
             Assert.Equal(KeyPage.SizeBytes, _index.TreeBytes);
+        }
+
+        // Later runs go between the keys of earlier ones and repeat some, so they reach the ends of inner leaves.
+        public void RecordAscendingRuns()
+        {
+            for (var run = 0; run < 4; run++)
+            {
+                var keys = Enumerable.Range(0, 600).Select(_ => KeyShapes.Next(_random, shape, _distinct)).ToList();
+                keys.Sort((left, right) => left.AsSpan().SequenceCompareTo(right));
+                foreach (var key in keys)
+                {
+                    var revision = new Revision(++_current, 0);
+                    var isTombstone = _random.Percent(10) && _model.Tombstone(key, revision);
+                    if (!isTombstone)
+                    {
+                        _model.Put(key, revision);
+                    }
+
+                    _model.TryGet(key, _current, out var entry);
+                    _records.Add(revision, new Record(key, isTombstone, entry.CreateRevision, entry.Version));
+                }
+            }
         }
 
         public void Restore()

@@ -53,6 +53,41 @@ public sealed class SchemaTests
         Assert.Throws<CorruptionException>(() => StoredKeyValue.Parse([0x0A, 0x05, 0x61]));
 
     [Fact]
+    public void A_record_is_read_alike_with_and_without_an_unknown_field_before_it()
+    {
+        // Field 7 makes the parser take its general path. Single bytes are changed, and the record is cut anywhere.
+        var version = new KeyVersion(300, long.MaxValue, 1);
+        foreach (var lease in new LeaseId[] { new(0), new(long.MaxValue), new(-1) })
+        {
+            var stored = new byte[StoredKeyValue.SizeOf(3, 2, version, lease)];
+            StoredKeyValue.Write(stored, "key"u8, "vv"u8, version, lease);
+            for (var at = 0; at < stored.Length; at++)
+            {
+                Assert.Equal(Describe([0x38, 0, .. stored[..at]]), Describe(stored[..at]));
+                for (var value = 0; value < 256; value++)
+                {
+                    byte[] changed = [.. stored[..at], (byte)value, .. stored[(at + 1)..]];
+                    Assert.Equal(Describe([0x38, 0, .. changed]), Describe(changed));
+                }
+            }
+        }
+
+        static string Describe(byte[] stored)
+        {
+            try
+            {
+                var record = StoredKeyValue.Parse(stored);
+                return $"{Convert.ToHexString(record.Key)} {Convert.ToHexString(record.Value)} "
+                    + $"{record.CreateRevision} {record.ModRevision} {record.Version} {record.Lease.Value}";
+            }
+            catch (CorruptionException problem)
+            {
+                return problem.Message;
+            }
+        }
+    }
+
+    [Fact]
     public void A_configuration_is_written_as_by_Go()
     {
         var single = new ConfState { Voters = [new MemberId(7495031447933331285)] };
