@@ -26,6 +26,9 @@ public sealed class BboltDatabase : IDisposable
     private readonly ReaderTable _readers = new();
     private bool _isClosed;
     private bool _isWriting;
+
+    // Not null while DisposeReplaced runs, which then closes the maps itself. The last reader sets it.
+    private ManualResetEventSlim? _unread;
     private Exception? _failure;
 
     // The newest committed state; replaced under _lock, read anywhere.
@@ -207,10 +210,45 @@ public sealed class BboltDatabase : IDisposable
             Invariant.Check(!_isWriting, $"closing {Path} during a write transaction");
             _isClosed = true;
             _file.CloseFile();
-            if (_readers.Count == 0)
+            CloseMapsIfUnread();
+        }
+    }
+
+    /// <summary>
+    /// Like <see cref="Dispose"/>, after another file has durably taken this one's name. Frees the file's blocks
+    /// gradually (<see cref="OrphanFile"/>), so it may take seconds.
+    /// </summary>
+    /// <param name="readersWait">
+    /// How long to wait for open read transactions. If they last longer, the last one frees all blocks at once.
+    /// </param>
+    public void DisposeReplaced(TimeSpan readersWait)
+    {
+        using var unread = new ManualResetEventSlim();
+        lock (_lock)
+        {
+            if (_isClosed || !_file.File.IsOrphan)
             {
-                _file.CloseMaps();
+                Dispose();
+                return;
             }
+
+            Invariant.Check(!_isWriting, $"closing {Path} during a write transaction");
+            _isClosed = true;
+            _unread = unread;
+            CloseMapsIfUnread();
+        }
+
+        // Shrinking also empties the maps. Unmapping gigabytes at once would block every allocation of address space.
+        if (unread.Wait(readersWait))
+        {
+            OrphanFile.Shrink(_file.File);
+        }
+
+        lock (_lock)
+        {
+            _unread = null;
+            _file.CloseFile();
+            CloseMapsIfUnread();
         }
     }
 
@@ -230,10 +268,7 @@ public sealed class BboltDatabase : IDisposable
         lock (_lock)
         {
             _readers.Remove(transaction.TxId.Value);
-            if (_isClosed && _readers.Count == 0)
-            {
-                _file.CloseMaps();
-            }
+            CloseMapsIfUnread();
         }
     }
 
@@ -288,6 +323,23 @@ public sealed class BboltDatabase : IDisposable
         lock (_lock)
         {
             _isWriting = false;
+        }
+    }
+
+    private void CloseMapsIfUnread()
+    {
+        if (!_isClosed || _readers.Count > 0)
+        {
+            return;
+        }
+
+        if (_unread is { } unread)
+        {
+            unread.Set();
+        }
+        else
+        {
+            _file.CloseMaps();
         }
     }
 

@@ -8,6 +8,12 @@ public interface IDiskFile : IDisposable
     /// <summary>Current length in bytes.</summary>
     long Length { get; }
 
+    /// <summary>
+    /// Whether the file has no name left and is open only through this object, so that nobody else can read it. False
+    /// if that is not certain.
+    /// </summary>
+    bool IsOrphan => false;
+
     /// <summary>Reads until the buffer is full or the file ends; returns the bytes read.</summary>
     int Read(long offset, Span<byte> buffer);
 

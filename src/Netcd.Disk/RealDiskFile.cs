@@ -16,6 +16,8 @@ internal sealed class RealDiskFile(string path, FileDescriptor descriptor, bool 
 
     public long Length => descriptor.Length();
 
+    public bool IsOrphan => descriptor.IsUnlinked() && descriptor.IsOnlyOpen();
+
     internal FileDescriptor Descriptor => descriptor;
 
     public int Read(long offset, Span<byte> buffer)

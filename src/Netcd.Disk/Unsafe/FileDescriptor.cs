@@ -186,6 +186,26 @@ internal sealed class FileDescriptor : SafeHandleZeroOrMinusOneIsInvalid
         return length >= 0 ? length : throw NativeError.Last("lseek", _path);
     }
 
+    /// <summary>Whether the file has no name left; false if that is unknown.</summary>
+    internal bool IsUnlinked()
+    {
+        using var use = new Use(this);
+        return FileStatus.LinksOf(use.Descriptor) == 0;
+    }
+
+    /// <summary>
+    /// Whether nobody else has the file open or mapped; false if that is unknown. The kernel grants a write lease only
+    /// in that case.
+    /// </summary>
+    internal bool IsOnlyOpen()
+    {
+        // Opening a leased file sends the holder a signal. SIGIO would end the process; SIGURG is ignored.
+        using var use = new Use(this);
+        return NativeMethods.Control(use.Descriptor, NativeMethods.SetLeaseSignal, NativeMethods.UrgentSignal) == 0
+            && NativeMethods.Control(use.Descriptor, NativeMethods.SetLease, NativeMethods.WriteLock) == 0
+            && NativeMethods.Control(use.Descriptor, NativeMethods.SetLease, NativeMethods.Unlocked) == 0;
+    }
+
     internal void Truncate(long length)
     {
         using var use = new Use(this);

@@ -1,6 +1,6 @@
 namespace Netcd.Disk.Unsafe;
 
-/// <summary>The type of the file at a path, after following links.</summary>
+/// <summary>The type of the file at a path, after following links, and the number of a file's names.</summary>
 internal static class FileStatus
 {
     internal const int Missing = 0;
@@ -20,5 +20,20 @@ internal static class FileStatus
             NativeMethods.CurrentDirectory, path, 0, NativeMethods.StatusType, ref status[0]) == 0
             ? BitConverter.ToUInt16(status[ModeOffset..]) & TypeMask
             : Missing;
+    }
+
+    /// <summary>Number of names of an open file; null if the system does not say.</summary>
+    internal static uint? LinksOf(int descriptor)
+    {
+        // AT_EMPTY_PATH, STATX_NLINK, and the offset of that field. The first field says which others are valid.
+        const int EmptyPath = 0x1000;
+        const uint Links = 4;
+        const int LinksOffset = 16;
+        Span<byte> status = stackalloc byte[256];
+        byte empty = 0;
+        return NativeMethods.Status(descriptor, in empty, EmptyPath, Links, ref status[0]) == 0
+            && (BitConverter.ToUInt32(status) & Links) != 0
+            ? BitConverter.ToUInt32(status[LinksOffset..])
+            : null;
     }
 }

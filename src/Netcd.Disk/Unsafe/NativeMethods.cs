@@ -43,6 +43,11 @@ internal static partial class NativeMethods
     internal const short WriteLock = 1;
     internal const short Unlocked = 2;
 
+    // F_SETSIG and F_SETLEASE of fcntl, and SIGURG.
+    internal const int SetLeaseSignal = 10;
+    internal const int SetLease = 1024;
+    internal const int UrgentSignal = 23;
+
     internal const int ProtectNone = 0;
     internal const int ProtectRead = 1;
     internal const int ProtectWrite = 2;
@@ -125,6 +130,9 @@ internal static partial class NativeMethods
     [LibraryImport("libc", EntryPoint = "statx", SetLastError = true)]
     internal static partial int Status(
         int directory, [MarshalUsing(typeof(PathMarshaller))] string path, int flags, uint mask, ref byte status);
+
+    [LibraryImport("libc", EntryPoint = "statx")]
+    internal static partial int Status(int file, in byte path, int flags, uint mask, ref byte status);
 
     [LibraryImport("libc", EntryPoint = "chown", SetLastError = true)]
     internal static partial int ChangeOwner(

@@ -5,7 +5,7 @@ namespace Netcd.Mvcc.Storage;
 /// <summary>
 /// Defragmentation: copies the file densely while reads and writes continue, including commits to the old file. Changes
 /// made in the meantime are copied afterwards, in rounds; only the last and smallest round delays commits, and it does
-/// not delay writers. The new file then takes the old one's name.
+/// not delay writers. The new file then takes the old one's name, and the old one is freed in small steps.
 /// </summary>
 public sealed partial class Backend
 {
@@ -14,6 +14,9 @@ public sealed partial class Backend
 
     // If writers are faster than the copying, there would always be another round.
     private const int RoundsMax = 5;
+
+    // Time for readers of the old file to finish, so that it can be freed gradually. Only slow clients need longer.
+    private static readonly TimeSpan ReadersWait = TimeSpan.FromSeconds(1);
 
     private readonly Lock _defragmentGate = new();
 
@@ -31,31 +34,35 @@ public sealed partial class Backend
         {
             var temporary = TemporaryPath();
             BboltDatabase? copy = null;
-            var swapped = false;
+            BboltDatabase? replaced = null;
             try
             {
+                BackendCopy copier;
                 var view = BeginDefragment();
                 try
                 {
                     copy = OpenDatabase(temporary);
-                    var copier = new BackendCopy(copy);
+                    copier = new BackendCopy(copy);
                     copier.CopyAll(view.Pages);
-                    CatchUp(copier);
-                    SwapTo(copy, copier, temporary);
-                    swapped = true;
                 }
                 finally
                 {
                     view.Release();
                 }
+
+                CatchUp(copier);
+                replaced = SwapTo(copy, copier, temporary);
             }
             finally
             {
-                if (!swapped)
+                if (replaced is null)
                 {
                     AbandonDefragment(copy, temporary);
                 }
             }
+
+            // Outside the commit gate, because it takes a while. Views still open keep the old file's map.
+            replaced.DisposeReplaced(ReadersWait);
         }
     }
 
@@ -98,7 +105,8 @@ public sealed partial class Backend
         }
     }
 
-    private void SwapTo(BboltDatabase copy, BackendCopy copier, string temporary)
+    // Returns the replaced database, which the caller must dispose.
+    private BboltDatabase SwapTo(BboltDatabase copy, BackendCopy copier, string temporary)
     {
         lock (_commitGate)
         {
@@ -122,9 +130,7 @@ public sealed partial class Backend
             _database = copy;
             _defragmentChanges = null;
             ReplaceView(new BackendPages(copy), frozen: null);
-
-            // Views still open keep its map.
-            old.Dispose();
+            return old;
         }
     }
 

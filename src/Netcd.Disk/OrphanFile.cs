@@ -1,0 +1,32 @@
+namespace Netcd.Disk;
+
+/// <summary>
+/// Frees the blocks of a deleted or replaced file in small steps. Closing it would free them all at once, and the disk
+/// would do little else meanwhile: with 4.5 GB on ext4 with <c>discard</c>, syncs of the log took up to 65 ms each.
+/// </summary>
+public static class OrphanFile
+{
+    /// <summary>A step of this size delays another file's sync by about a millisecond.</summary>
+    public const long StepBytes = 4 << 20;
+
+    /// <summary>
+    /// Shrinks the file to at most one step, unless somebody else can still read it
+    /// (<see cref="IDiskFile.IsOrphan"/>). The loss of its name must be durable, and its maps must no longer be read.
+    /// </summary>
+    public static void Shrink(IDiskFile file)
+    {
+        try
+        {
+            for (var length = file.Length - StepBytes; length > 0 && file.IsOrphan; length -= StepBytes)
+            {
+                // Without the sync, a file system with a journal would collect the steps and free them together.
+                file.SetLength(length);
+                file.SyncData();
+            }
+        }
+        catch (IOException)
+        {
+            // Nothing depends on the content, and closing the file frees the rest.
+        }
+    }
+}
