@@ -61,6 +61,25 @@ public sealed class BboltWriteBucket
         return Tree.Delete(key, flags: 0);
     }
 
+    /// <summary>
+    /// Removes those of the keys that exist. Any order is correct. In ascending order, a page that loses all its keys
+    /// is freed without being copied to memory first.
+    /// </summary>
+    public void Delete(IKeyList keys)
+    {
+        CheckOpen();
+        for (var index = 0; index < keys.Count;)
+        {
+            var deleted = Tree.TryDeleteLeaf(keys, index);
+            if (deleted == 0)
+            {
+                Tree.Delete(keys.KeyAt(index), flags: 0);
+            }
+
+            index += Math.Max(1, deleted);
+        }
+    }
+
     /// <summary>Finds a value, including the transaction's own changes.</summary>
     public bool TryGet(ReadOnlySpan<byte> key, out ReadOnlySpan<byte> value)
     {

@@ -24,6 +24,7 @@ internal sealed class PendingPages
     public void AddCommitted(ulong txId, List<PageSpan> allocated, List<PageSpan> freed)
     {
         var batch = new Batch(txId);
+        batch.Entries.Capacity = freed.Count;
         foreach (var span in freed)
         {
             _allocatedBy.Remove(span.Start, out var allocatedBy);
@@ -121,6 +122,9 @@ internal sealed class PendingPages
     private void ReleaseFrom(Batch batch, FreePages free, ReadOnlySpan<ulong> readers, string file)
     {
         var kept = 0;
+
+        // Neighbours are freed together, because a compaction releases tens of thousands of them.
+        PageSpan run = default;
         var entries = CollectionsMarshal.AsSpan(batch.Entries);
         foreach (var entry in entries)
         {
@@ -131,14 +135,28 @@ internal sealed class PendingPages
             }
 
             Count -= entry.Span.Count;
-            if (!free.TryFree(entry.Span.Start, entry.Span.Count))
+            if (entry.Span.Start == run.Start + run.Count)
             {
-                throw new CorruptionException(
-                    $"{file}: page {entry.Span.Start}", "already freed: the page had more than one reference");
+                run = new PageSpan(run.Start, run.Count + entry.Span.Count);
+                continue;
             }
+
+            Free(run, free, file);
+            run = entry.Span;
         }
 
+        Free(run, free, file);
         batch.Entries.RemoveRange(kept, batch.Entries.Count - kept);
+    }
+
+    private static void Free(PageSpan run, FreePages free, string file)
+    {
+        if (run.Count > 0 && !free.TryFree(run.Start, run.Count))
+        {
+            var page = Enumerable.Range(run.Start, run.Count).First(free.Contains);
+            throw new CorruptionException(
+                $"{file}: page {page}", "already freed: the page had more than one reference");
+        }
     }
 
     // Whether a reader pins one of the states allocatedBy to freedBy - 1.

@@ -5,9 +5,9 @@ using Netcd.Bbolt.Reading;
 namespace Netcd.Bbolt.Writing;
 
 /// <summary>
-/// One bucket's tree in a write transaction: committed pages, overlaid by the nodes that have changed. The branches
-/// keep their shape until the commit rebalances and spills. The key range of the leaf that was written last therefore
-/// stays known, and the next write nearby finds it without a search from the root.
+/// One bucket's tree in a write transaction: committed pages, overlaid by the nodes that have changed. Unless a
+/// whole leaf is deleted, the branches keep their shape until the commit rebalances and spills. The key range of the
+/// leaf that was written last therefore stays known, and the next write nearby finds it without a search from the root.
 /// </summary>
 internal sealed class WriteTree
 {
@@ -94,14 +94,47 @@ internal sealed class WriteTree
         }
 
         CheckKind(leaf[index], flags);
-        leaf.RemoveAt(index);
-        if (!leaf.IsUnbalanced)
+        RemoveAt(leaf, index);
+        return true;
+    }
+
+    /// <summary>
+    /// Removes an unchanged leaf if its keys are exactly those of the list from <paramref name="start"/> on. Returns
+    /// their number; 0 if nothing was removed.
+    /// </summary>
+    public int TryDeleteLeaf(IKeyList keys, int start)
+    {
+        var key = keys.KeyAt(start);
+        if (IsHot(key) || Root is not { IsLeaf: false } branch)
         {
-            leaf.IsUnbalanced = true;
-            _unbalanced.Add(leaf);
+            return 0;
         }
 
-        return true;
+        var index = _space.ChildIndex(branch, key);
+        for (var depth = 1; Nodes.TryGetValue(branch[index].ChildOrFlags, out var child); depth++)
+        {
+            TreeSearch.CheckDepth(_space.Source, depth, (ulong)child.Page.Start);
+            if (child.IsLeaf)
+            {
+                return 0;
+            }
+
+            branch = child;
+            index = _space.ChildIndex(branch, key);
+        }
+
+        // Two children stay, so that rebalancing finds a neighbour for each.
+        var page = _space.Source.Page(branch[index].ChildOrFlags);
+        if (branch.Count <= PageFormat.MinKeysPerPage || !HasExactly(page, keys, start))
+        {
+            return 0;
+        }
+
+        // A neighbour takes over the range of keys, and it may be the leaf that was written last.
+        _hot = null;
+        RemoveAt(branch, index);
+        _space.Free(new Free.PageSpan((int)page.Id, page.Overflow + 1));
+        return page.Count;
     }
 
     /// <summary>Returns the node of a branch's child, reading it from its page if necessary.</summary>
@@ -143,6 +176,35 @@ internal sealed class WriteTree
 
     /// <summary>Frees every page of the tree: the bucket is deleted or becomes inline.</summary>
     public void FreeAll() => FreeBelow(_header.Root, depth: 0);
+
+    private static bool HasExactly(PageView page, IKeyList keys, int start)
+    {
+        if (!page.IsLeaf || page.Count == 0 || page.Count > keys.Count - start)
+        {
+            return false;
+        }
+
+        // If any key differs, the last one usually does.
+        for (var i = page.Count - 1; i >= 0; i--)
+        {
+            if (!page.HasKey(i, keys.KeyAt(start + i)) || page.IsBucket(i))
+            {
+                return false;
+            }
+        }
+
+        return true;
+    }
+
+    private void RemoveAt(Node node, int index)
+    {
+        node.RemoveAt(index);
+        if (!node.IsUnbalanced)
+        {
+            node.IsUnbalanced = true;
+            _unbalanced.Add(node);
+        }
+    }
 
     // Buckets contain only values, and the root bucket only buckets. etcd creates nothing else, and this engine cannot.
     private void CheckKind(in Slot slot, uint flags)

@@ -47,14 +47,18 @@ public sealed partial class Backend
     /// </summary>
     /// <exception cref="BackendFailedException">This or an earlier commit failed; the member has been told to
     /// stop.</exception>
-    public void Commit()
+    public void Commit() => Commit(pause: null);
+
+    /// <summary>Commits in the background, where it matters more not to delay requests than to finish soon.</summary>
+    /// <param name="pause">Called between batches of deletions, to leave the processor to other threads.</param>
+    internal void Commit(Action? pause)
     {
         Invariant.Check(!_writeGate.IsHeldByCurrentThread, $"commit inside a write section");
         lock (_commitGate)
         {
             if (!_retired)
             {
-                CommitHeld();
+                CommitHeld(pause);
             }
         }
     }
@@ -251,7 +255,7 @@ public sealed partial class Backend
         transaction.Commit();
     }
 
-    private void CommitHeld()
+    private void CommitHeld(Action? pause = null)
     {
         ThrowIfFailed();
         ObjectDisposedException.ThrowIf(_retired, this);
@@ -263,7 +267,7 @@ public sealed partial class Backend
 
         try
         {
-            BackendCommit.Write(_database, frozen);
+            BackendCommit.Write(_database, frozen, pause);
             _defragmentChanges?.Record(frozen);
             _commits++;
             ReplaceView(new BackendPages(_database), frozen: null);

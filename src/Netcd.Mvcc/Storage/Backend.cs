@@ -79,6 +79,9 @@ public sealed partial class Backend : IDisposable
     /// <summary>Size in bytes of the changes that the next commit writes.</summary>
     public long DirtyBytes => Volatile.Read(ref _active).DirtyBytes;
 
+    /// <summary>Number of compacted records that the next commit deletes.</summary>
+    internal int DirtyDeletes => Volatile.Read(ref _active).DeleteCount;
+
     internal ScratchFiles ScratchFiles { get; }
 
     /// <summary>Whether the calling thread is inside a <see cref="WriteSection"/>.</summary>
@@ -183,11 +186,11 @@ public sealed partial class Backend : IDisposable
     /// <summary>Makes the record of the last <see cref="AppendRevision"/> visible to views.</summary>
     public void CompleteRevision() => _active.Revisions.Complete();
 
-    /// <summary>Deletes a compacted record with the next commit. Until then, views still contain it.</summary>
-    public void DeleteRevision(in RemovedRevision revision)
+    /// <summary>Deletes compacted records with the next commit. Until then, views still contain them.</summary>
+    public void DeleteRevisions(ReadOnlySpan<RemovedRevision> ascending)
     {
         CheckSection();
-        _active.Delete(revision);
+        _active.Delete(ascending);
     }
 
     /// <summary>

@@ -1,6 +1,7 @@
 using System.Buffers.Binary;
 using Netcd.Base;
 using Netcd.Bbolt;
+using Netcd.Mvcc.Indexing;
 using Netcd.Mvcc.Schema;
 
 namespace Netcd.Mvcc.Storage;
@@ -11,10 +12,13 @@ internal static class BackendCommit
     // Revisions are only added at the end, so full pages stay full (upstream: UnsafeSeqPut).
     private const double SequentialFillPercent = 0.9;
 
-    public static void Write(BboltDatabase database, WriteBuffer buffer)
+    // Deletions between two pauses: less than half a millisecond if they empty whole pages.
+    private const int DeletesPerBatch = 2048;
+
+    public static void Write(BboltDatabase database, WriteBuffer buffer, Action? pause)
     {
         using var transaction = database.BeginWrite();
-        WriteRevisions(Bucket(transaction, BucketId.Key), buffer);
+        WriteRevisions(Bucket(transaction, BucketId.Key), buffer, pause);
         for (var id = 0; id < Buckets.Count; id++)
         {
             if (buffer.OverlayOf((BucketId)id) is { } overlay)
@@ -32,14 +36,15 @@ internal static class BackendCommit
         transaction.Bucket(Buckets.NameOf(id))
         ?? throw new CorruptionException("backend", $"bucket {id} is missing");
 
-    private static void WriteRevisions(BboltWriteBucket bucket, WriteBuffer buffer)
+    private static void WriteRevisions(BboltWriteBucket bucket, WriteBuffer buffer, Action? pause)
     {
         bucket.FillPercent = SequentialFillPercent;
         Span<byte> key = stackalloc byte[RevisionKey.TombstoneLengthBytes];
         var revisions = buffer.Revisions;
 
         // A record that was written and compacted within one buffer never reaches the file.
-        var neverWritten = NeverWritten(buffer);
+        var deletes = buffer.Deletes;
+        var neverWritten = NeverWritten(revisions, deletes);
         for (var i = 0; i < revisions.Count; i++)
         {
             if (neverWritten is not null && neverWritten[i])
@@ -51,29 +56,31 @@ internal static class BackendCommit
             bucket.Put(key[..length], revisions.ValueAt(i));
         }
 
-        foreach (var deleted in buffer.Deletes)
+        for (var start = 0; start < deletes.Count; start += DeletesPerBatch)
         {
-            if (revisions.IndexOf(deleted.Revision) >= 0)
+            if (start > 0)
             {
-                continue;
+                pause?.Invoke();
             }
 
-            var length = RevisionKey.Write(key, deleted.Revision, deleted.IsTombstone);
-            bucket.Delete(key[..length]);
+            bucket.Delete(new RevisionKeyList(deletes, start, Math.Min(DeletesPerBatch, deletes.Count - start)));
         }
     }
 
-    private static bool[]? NeverWritten(WriteBuffer buffer)
+    private static bool[]? NeverWritten(RevisionBuffer revisions, IReadOnlyList<RemovedRevision> ascendingDeletes)
     {
         bool[]? marks = null;
-        foreach (var deleted in buffer.Deletes)
+        for (var i = ascendingDeletes.Count - 1; i >= 0; i--)
         {
-            var index = buffer.Revisions.IndexOf(deleted.Revision);
-            if (index >= 0)
+            // The buffer has the newest revisions, so all earlier deletions are of records in the file.
+            var index = revisions.IndexOf(ascendingDeletes[i].Revision);
+            if (index < 0)
             {
-                marks ??= new bool[buffer.Revisions.Count];
-                marks[index] = true;
+                break;
             }
+
+            marks ??= new bool[revisions.Count];
+            marks[index] = true;
         }
 
         return marks;

@@ -14,8 +14,8 @@ internal sealed class BackendCopy(BboltDatabase target)
     // Keys are copied in order, so full pages stay full (upstream: defragdb).
     private const double FillPercent = 0.9;
 
-    // Size of one transaction: large enough that there are few syncs, small enough for memory.
-    private const int TransactionBytes = 8 << 20;
+    // Size of one transaction. A sync of the log may wait until the disk has written it.
+    private const int TransactionBytes = 2 << 20;
 
     private Revision _lastRevision = new(0, -1);
 
@@ -53,12 +53,7 @@ internal sealed class BackendCopy(BboltDatabase target)
 
         using var transaction = target.BeginWrite();
         var keys = BackendCommit.Bucket(transaction, BucketId.Key);
-        foreach (var deleted in deletes)
-        {
-            var length = RevisionKey.Write(key, deleted.Revision, deleted.IsTombstone);
-            keys.Delete(key[..length]);
-        }
-
+        keys.Delete(new RevisionKeyList(deletes, 0, deletes.Count));
         foreach (var (id, changed) in changedKeys)
         {
             var bucket = BackendCommit.Bucket(transaction, id);
@@ -84,7 +79,7 @@ internal sealed class BackendCopy(BboltDatabase target)
             using var transaction = target.BeginWrite();
             var bucket = transaction.CreateBucket(name);
             bucket.FillPercent = FillPercent;
-            for (var bytes = 0; found && bytes < TransactionBytes; found = cursor.Next())
+            for (var bytes = 0; found && bytes < TransactionBytes; found = cursor.NextInScan())
             {
                 bucket.Put(cursor.Key, cursor.Value);
                 bytes += cursor.Key.Length + cursor.ValueBytes;

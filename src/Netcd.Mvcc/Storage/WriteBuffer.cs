@@ -1,3 +1,4 @@
+using System.Runtime.InteropServices;
 using Netcd.Base;
 using Netcd.Base.Records;
 using Netcd.Mvcc.Indexing;
@@ -16,19 +17,26 @@ namespace Netcd.Mvcc.Storage;
 internal sealed class WriteBuffer
 {
     private readonly BucketOverlay?[] _overlays = new BucketOverlay?[Buckets.Count];
-    private readonly List<RemovedRevision> _deletes = [];
+    private readonly SegmentPool _pool;
+
+    // From the pool; null until the first deletion.
+    private List<RemovedRevision>? _deletes;
     private int _references = 1;
     private long _overlayBytes;
 
-    public WriteBuffer(SegmentPool pool) => Revisions = new RevisionBuffer(pool);
+    public WriteBuffer(SegmentPool pool)
+    {
+        _pool = pool;
+        Revisions = new RevisionBuffer(pool);
+    }
 
     public RevisionBuffer Revisions { get; }
 
     /// <summary>
-    /// Old revisions that compaction deletes with this buffer's commit. Only for the holder of the gate and the
-    /// committer.
+    /// Old revisions that compaction deletes with this buffer's commit, ascending as in the file. Only for the holder
+    /// of the gate and the committer.
     /// </summary>
-    public IReadOnlyList<RemovedRevision> Deletes => _deletes;
+    public IReadOnlyList<RemovedRevision> Deletes => (IReadOnlyList<RemovedRevision>?)_deletes ?? [];
 
     /// <summary>
     /// Index of the last log entry whose effects are complete with this buffer; zero if no entry was applied since it
@@ -42,10 +50,12 @@ internal sealed class WriteBuffer
     public ConfState? ConfState { get; set; }
 
     /// <summary>Approximate memory in use, to decide when to commit.</summary>
-    public long DirtyBytes => Revisions.SizeBytes + (Revisions.Count * 32L) + (_deletes.Count * 24L) + _overlayBytes;
+    public long DirtyBytes => Revisions.SizeBytes + (Revisions.Count * 32L) + (DeleteCount * 24L) + _overlayBytes;
 
-    public bool IsEmpty => Revisions.Count == 0 && _deletes.Count == 0 && _overlayBytes == 0
+    public bool IsEmpty => Revisions.Count == 0 && DeleteCount == 0 && _overlayBytes == 0
         && ConsistentIndex == LogIndex.Zero && ConfState is null;
+
+    public int DeleteCount => _deletes?.Count ?? 0;
 
     public BucketOverlay? OverlayOf(BucketId bucket) => Volatile.Read(ref _overlays[(int)bucket]);
 
@@ -62,7 +72,38 @@ internal sealed class WriteBuffer
         _overlayBytes += overlay.Set(key, value);
     }
 
-    public void Delete(in RemovedRevision revision) => _deletes.Add(revision);
+    /// <summary>Merges deletions, which must ascend, with the earlier ones.</summary>
+    public void Delete(ReadOnlySpan<RemovedRevision> ascending)
+    {
+        if (ascending.IsEmpty)
+        {
+            return;
+        }
+
+        _deletes ??= _pool.RentDeletes();
+        var earlier = _deletes.Count;
+        var count = earlier + ascending.Length;
+        if (count > _deletes.Capacity && count <= SegmentPool.DeletesKeptMax)
+        {
+            // Doubling would leave as many bytes of large garbage, which takes a full collection to free.
+            _deletes.Capacity = Math.Min(8 * count, SegmentPool.DeletesKeptMax);
+        }
+
+        CollectionsMarshal.SetCount(_deletes, count);
+        var all = CollectionsMarshal.AsSpan(_deletes);
+        for (var i = ascending.Length - 1; i >= 0; i--)
+        {
+            if (earlier > 0 && all[earlier - 1].Revision > ascending[i].Revision)
+            {
+                var found = all[..earlier].BinarySearch(ascending[i]);
+                var first = found < 0 ? ~found : found;
+                all[first..earlier].CopyTo(all[(first + i + 1)..]);
+                earlier = first;
+            }
+
+            all[earlier + i] = ascending[i];
+        }
+    }
 
     public void SetConsistent(LogIndex index, Term term)
     {
@@ -80,6 +121,11 @@ internal sealed class WriteBuffer
         if (left == 0)
         {
             Revisions.Release();
+            if (_deletes is { } deletes)
+            {
+                _deletes = null;
+                _pool.Return(deletes);
+            }
         }
     }
 }

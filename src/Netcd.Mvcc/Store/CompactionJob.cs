@@ -7,19 +7,26 @@ namespace Netcd.Mvcc.Store;
 
 /// <summary>
 /// One accepted compaction. It removes dead revisions from the index, one slice at a time, and queues the deletion of
-/// their records. The last slice also records, in the same backend transaction, that the compaction is finished.
-/// Background loop only.
+/// their records. If a hash is wanted, further slices compute it. The last slice records that the compaction is
+/// finished, so there is a commit after the hash has released its pages. Background loop only.
 /// </summary>
 internal sealed class CompactionJob
 {
+    // Takes about a third of a millisecond.
+    private const long HashedBytesPerSlice = 2 << 20;
+
     private readonly StoreState _state;
     private readonly long _revision;
     private readonly long _previousRevision;
     private readonly TaskCompletionSource _finished = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
-    // For the hash: the records before the compaction, and the removed revisions. Null if no hash is wanted.
+    // For the hash: the records before the compaction, and the removed revisions that it leaves out, which are those
+    // up to the previous compaction. Null if no hash is wanted.
     private HashSet<Revision>? _removed;
     private BackendView? _before;
+
+    // Set when all revisions are removed and the hash remains to be computed.
+    private StoreHasher? _hasher;
     private RemovedRevision[] _slice = [];
 
     // Guarded by the compaction gate.
@@ -42,7 +49,7 @@ internal sealed class CompactionJob
     public KeyValueHash? Hash { get; private set; }
 
     /// <summary>Runs one slice. True when the compaction is finished and committed, or was abandoned.</summary>
-    public bool RunSlice(int recordsMax, out int removed)
+    public bool RunSlice(int recordsMax, Action? commitPause, out int removed)
     {
         removed = 0;
         lock (_state.CompactionGate)
@@ -53,7 +60,7 @@ internal sealed class CompactionJob
             }
         }
 
-        _state.Backend.Commit();
+        _state.Backend.Commit(commitPause);
         _finished.TrySetResult();
         return true;
     }
@@ -73,6 +80,45 @@ internal sealed class CompactionJob
 
     private bool RunSliceHeld(int recordsMax, out int count)
     {
+        count = 0;
+        if ((_hasher is null && !Remove(recordsMax, out count)) || !AddToHash())
+        {
+            return false;
+        }
+
+        using (_state.Backend.EnterWrite())
+        {
+            MetaBucket.WriteFinishedCompact(_state.Backend, _revision);
+        }
+
+        return true;
+    }
+
+    // True if the hash is complete or not wanted.
+    private bool AddToHash()
+    {
+        if (_removed is null || _before is null)
+        {
+            return true;
+        }
+
+        _hasher ??= new StoreHasher(_previousRevision, _revision, _removed);
+        if (!_hasher.AddSlice(_before, HashedBytesPerSlice))
+        {
+            return false;
+        }
+
+        Hash = _hasher.Result;
+        _before.Release();
+        _before = null;
+        _removed = null;
+        _hasher = null;
+        return true;
+    }
+
+    // True if no revision is left to remove.
+    private bool Remove(int recordsMax, out int count)
+    {
         var backend = _state.Backend;
         if (_slice.Length != recordsMax)
         {
@@ -88,36 +134,17 @@ internal sealed class CompactionJob
         using (backend.EnterWrite())
         {
             count = _state.Index.Compact(_revision, _slice);
-            foreach (ref readonly var removed in _slice.AsSpan(0, count))
+            backend.DeleteRevisions(_slice.AsSpan(0, count));
+        }
+
+        foreach (ref readonly var removed in _slice.AsSpan(0, count))
+        {
+            if (removed.Revision.Main <= _previousRevision)
             {
-                backend.DeleteRevision(removed);
                 _removed?.Add(removed.Revision);
             }
-
-            if (count == _slice.Length)
-            {
-                return false;
-            }
-
-            MetaBucket.WriteFinishedCompact(backend, _revision);
         }
 
-        ComputeHash();
-        return true;
-    }
-
-    private void ComputeHash()
-    {
-        if (_removed is null || _before is null)
-        {
-            return;
-        }
-
-        var hasher = new StoreHasher(_previousRevision, _revision, _removed);
-        hasher.Add(_before);
-        Hash = hasher.Result;
-        _before.Release();
-        _before = null;
-        _removed = null;
+        return count < _slice.Length;
     }
 }

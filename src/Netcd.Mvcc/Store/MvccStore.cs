@@ -175,7 +175,8 @@ public sealed class MvccStore : IWatchHistory
     /// Runs one slice of the current compaction, once the synced watchers were notified of all changes up to its
     /// revision, because their events include previous values. True if there is more to do. Background loop only.
     /// </summary>
-    public bool RunCompactionSlice()
+    /// <param name="pause">For the commit at the end; see <see cref="Backend.Commit(Action?)"/>.</param>
+    public bool RunCompactionSlice(Action? pause = null)
     {
         if (_compactions.First is not { } job)
         {
@@ -187,7 +188,7 @@ public sealed class MvccStore : IWatchHistory
             return true;
         }
 
-        var isDone = job.RunSlice(_options.CompactionSliceRecords, out var removed);
+        var isDone = job.RunSlice(_options.CompactionSliceRecords, pause, out var removed);
         Metrics.CompactedRevisions.Add(removed);
         if (isDone && _compactions.TryFinish(job))
         {

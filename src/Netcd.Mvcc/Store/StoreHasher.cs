@@ -1,4 +1,3 @@
-using System.Runtime.InteropServices;
 using Netcd.Base;
 using Netcd.Bbolt;
 using Netcd.Mvcc.Schema;
@@ -10,13 +9,18 @@ namespace Netcd.Mvcc.Store;
 /// The hash that corruption checks compare (upstream: server/storage/mvcc/hash.go): CRC-32C over the bucket's name,
 /// then over key and value of every record up to a revision, without those that compaction has removed or will remove.
 /// </summary>
-[StructLayout(LayoutKind.Auto)]
-internal ref struct StoreHasher
+internal sealed class StoreHasher
 {
+    // Finding a record takes as long as hashing this many bytes.
+    private const int RecordCostBytes = 512;
+
     private readonly long _compactRevision;
     private readonly long _revision;
     private readonly HashSet<Revision> _skipped;
     private uint _crc;
+
+    // Key of the record at which the next slice begins.
+    private byte[] _next = [];
 
     /// <param name="compactRevision">Compact revision for which the hash holds.</param>
     /// <param name="revision">Last main revision hashed.</param>
@@ -29,36 +33,54 @@ internal ref struct StoreHasher
         _crc = Crc32C.Update(0, Buckets.NameOf(BucketId.Key));
     }
 
-    public readonly KeyValueHash Result => new(_crc, _compactRevision, _revision);
+    public KeyValueHash Result => new(_crc, _compactRevision, _revision);
 
     /// <summary>Hashes all records of a view, committed and buffered.</summary>
-    public void Add(BackendView view)
-    {
-        if (!Add(view.Pages.Bucket(BucketId.Key)))
-        {
-            return;
-        }
-
-        if (view.Frozen is { } frozen && !Add(frozen.Revisions))
-        {
-            return;
-        }
-
-        Add(view.Active.Revisions);
-    }
+    public void Add(BackendView view) => AddSlice(view, long.MaxValue);
 
     /// <summary>
-    /// Hashes the records of bucket <c>key</c>; false if there are more after the last one to be hashed.
+    /// Hashes the next records of a view, about <paramref name="bytesMax"/> of them. True when the hash is complete.
     /// </summary>
-    public bool Add(BboltBucket keys)
+    public bool AddSlice(BackendView view, long bytesMax)
+    {
+        if (AddSlice(view.Pages.Bucket(BucketId.Key), bytesMax) is not { } wantsMore)
+        {
+            return false;
+        }
+
+        if (wantsMore && (view.Frozen is not { } frozen || Add(frozen.Revisions)))
+        {
+            Add(view.Active.Revisions);
+        }
+
+        return true;
+    }
+
+    /// <summary>Hashes the records of bucket <c>key</c>.</summary>
+    public void Add(BboltBucket keys) => AddSlice(keys, long.MaxValue);
+
+    // Null if the slice ends first; false after the last record that counts; true at the end of the bucket.
+    private bool? AddSlice(BboltBucket keys, long bytesMax)
     {
         var cursor = keys.Cursor();
-        for (var found = cursor.First(); found; found = cursor.Next())
+        for (var found = _next.Length == 0 ? cursor.First() : cursor.Seek(_next); found; found = cursor.NextInScan())
         {
-            if (!Add(cursor.Key, cursor.Value))
+            var key = cursor.Key;
+
+            // In a damaged file, a search may lead back. Each slice must end at a greater key than it began with.
+            if (bytesMax <= 0 && key.SequenceCompareTo(_next) > 0)
+            {
+                _next = key.ToArray();
+                return null;
+            }
+
+            var value = cursor.Value;
+            if (!Add(key, value))
             {
                 return false;
             }
+
+            bytesMax -= RecordCostBytes + value.Length;
         }
 
         return true;

@@ -16,7 +16,15 @@ public sealed class StoreWorker : IDisposable
     // keep pace with the revisions that the writes supersede.
     private const int SlicesPerStepMax = 64;
 
+    // Deletions that are committed at once. With one more slice of the default size, they still fit the pool's list.
+    private const int DirtyDeletesMax = SegmentPool.DeletesKeptMax - FlagDefaults.CompactionBatchRecords;
+
+    // A thread that wakes up behind a running one may wait for the scheduler's next tick, often 4 ms. So the loop runs
+    // for fractions of a millisecond, even inside a commit. Others may wait for the commit, so its pauses are short.
+    private static readonly TimeSpan CommitPause = TimeSpan.FromMilliseconds(1);
+
     private readonly MvccStore _store;
+    private readonly Action _pauseCommit;
     private readonly TimeProvider _time;
     private readonly Action<Exception> _onFatal;
     private readonly AutoResetEvent _wake = new(initialState: false);
@@ -42,6 +50,7 @@ public sealed class StoreWorker : IDisposable
     public StoreWorker(MvccStore store, TimeProvider time, Action<Exception> onFatal)
     {
         _store = store;
+        _pauseCommit = () => Pause(CommitPause);
         _time = time;
         _onFatal = onFatal;
         _lastCommit = time.GetTimestamp();
@@ -93,13 +102,9 @@ public sealed class StoreWorker : IDisposable
     public bool RunOnce()
     {
         var more = CompactSlice();
-        for (var slices = 1; more && slices < SlicesPerStepMax && !_stopping; slices++)
+        for (var slices = 1; more && slices < SlicesPerStepMax && !_stopping && !HasManyDeletes(); slices++)
         {
-            if (_thread is not null)
-            {
-                _stopped.WaitOne(_store.Options.CompactionSlicePause);
-            }
-
+            Pause(_store.Options.CompactionSlicePause);
             more = CompactSlice();
         }
 
@@ -112,12 +117,13 @@ public sealed class StoreWorker : IDisposable
 
         var options = backend.Options;
         if (_commitWanted
+            || HasManyDeletes()
             || backend.DirtyBytes >= options.DirtyBytesMax
             || _time.GetElapsedTime(_lastCommit) >= options.CommitInterval)
         {
             _commitWanted = false;
             _lastCommit = _time.GetTimestamp();
-            backend.Commit();
+            backend.Commit(_pauseCommit);
             CommitSeconds?.ObserveSince(_time, _lastCommit);
             RelieveReaders(backend);
         }
@@ -140,6 +146,16 @@ public sealed class StoreWorker : IDisposable
         _thread?.Join();
         _relief?.Stop();
         _reliefThread?.Join();
+    }
+
+    private bool HasManyDeletes() => _store.Backend.DirtyDeletes >= DirtyDeletesMax;
+
+    private void Pause(TimeSpan length)
+    {
+        if (_thread is not null)
+        {
+            _stopped.WaitOne(length);
+        }
     }
 
     private void RelieveReaders(Backend backend)
@@ -189,7 +205,7 @@ public sealed class StoreWorker : IDisposable
 
         var began = _time.GetTimestamp();
         _compactionBegan = _compactionBegan == 0 ? began : _compactionBegan;
-        var more = _store.RunCompactionSlice();
+        var more = _store.RunCompactionSlice(_pauseCommit);
         var metrics = _store.Metrics;
         var milliseconds = _time.GetElapsedTime(began).TotalMilliseconds;
         metrics.CompactionPauseMilliseconds.Observe(milliseconds);

@@ -52,6 +52,15 @@ public sealed class PendingPagesTests
     }
 
     [Fact]
+    public void A_page_that_is_free_already_is_named_among_its_neighbours()
+    {
+        var pending = new PendingPages();
+        pending.AddCommitted(txId: 8, [], [new PageSpan(23, 1), new PageSpan(20, 2), new PageSpan(22, 3)]);
+        var corruption = Assert.Throws<CorruptionException>(() => pending.Release(new FreePages(), [], 0, "/data/db"));
+        Assert.Equal("/data/db: page 23", corruption.Place);
+    }
+
+    [Fact]
     public void A_page_that_is_freed_twice_is_reported_as_damage()
     {
         var pending = new PendingPages();

@@ -1,5 +1,7 @@
 using Netcd.Base;
+using Netcd.Mvcc.Indexing;
 using Netcd.Mvcc.Schema;
+using Netcd.Mvcc.Storage;
 using Netcd.Mvcc.Store;
 using Netcd.TestKit.Disk;
 
@@ -155,6 +157,135 @@ public sealed class CompactionTests
         Assert.Equal(5, later.CompactRevision);
     }
 
+    [Theory]
+    [InlineData(1UL)]
+    [InlineData(2UL)]
+    [InlineData(3UL)]
+    public void Successive_compactions_keep_the_hash_and_delete_the_same_records_as_one(ulong seed)
+    {
+        var options = new StoreOptions { CompactionHashEnabled = true, CompactionSliceRecords = 100 };
+        using var opened = TestStore.Open(new SimDisk(), storeOptions: options);
+        using var reference = TestStore.Open(new SimDisk());
+        var random = new Prng(seed);
+        for (var round = 0; round < 4; round++)
+        {
+            for (var i = 0; i < 1500; i++)
+            {
+                var key = $"k{random.Next(100)}";
+                opened.Put(key, new string('v', 300));
+                reference.Put(key, new string('v', 300));
+
+                // The last records stay in memory, so a compaction deletes from both the file and the buffer.
+                if (i == 1200)
+                {
+                    opened.Backend.Commit();
+                }
+            }
+
+            var revision = opened.Store.CurrentRevision - 10;
+            var expected = opened.Hash(revision);
+            opened.Compact(revision);
+            opened.FinishCompaction();
+            Assert.Equal(expected, opened.Store.CompactionHashes()[^1].Hash);
+        }
+
+        reference.Compact(opened.Store.CompactRevision);
+        reference.FinishCompaction();
+        var (records, expectedRecords) = (new RevisionCollector(), new RevisionCollector());
+        opened.Store.ReadRevisions(new Revision(1, 0), long.MaxValue, records);
+        reference.Store.ReadRevisions(new Revision(1, 0), long.MaxValue, expectedRecords);
+        Assert.Equal(expectedRecords.Revisions, records.Revisions);
+        Assert.Equal(reference.Backend.Hash(), opened.Backend.Hash());
+    }
+
+    [Fact]
+    public void The_hash_of_a_large_store_takes_several_slices_between_which_writes_continue()
+    {
+        using var opened = WithLargeValues();
+        var revision = opened.Store.CurrentRevision - 1;
+        var expected = opened.Hash(revision);
+        opened.Compact(revision);
+        var slices = 1;
+        for (; opened.Store.RunCompactionSlice(); slices++)
+        {
+            Assert.Empty(opened.Store.CompactionHashes());
+            opened.Put("k0", new string('w', 100_000));
+            opened.Backend.Commit();
+        }
+
+        Assert.InRange(slices, 3, 5);
+        Assert.Equal(expected, Assert.Single(opened.Store.CompactionHashes()).Hash);
+        Assert.Equal(1, opened.Backend.OpenReadTransactions);
+    }
+
+    [Fact]
+    public void Pages_that_the_hash_kept_are_free_when_the_compaction_is_finished()
+    {
+        using var opened = WithLargeValues();
+        var before = opened.Backend.SizeInUseBytes;
+        opened.Compact(opened.Store.CurrentRevision);
+        while (opened.Store.RunCompactionSlice())
+        {
+            opened.Backend.Commit();
+            Assert.Null(MetaBucket.ReadFinishedCompact(opened.Backend));
+        }
+
+        Assert.InRange(opened.Backend.SizeInUseBytes, 0, before / 3);
+    }
+
+    [Fact]
+    public void A_compaction_that_is_abandoned_during_its_hash_releases_the_file()
+    {
+        using var opened = WithLargeValues();
+        using var other = TestStore.Open(new SimDisk());
+        opened.Compact(opened.Store.CurrentRevision);
+        Assert.True(opened.Store.RunCompactionSlice());
+        opened.Backend.Commit();
+        Assert.Equal(2, opened.Backend.OpenReadTransactions);
+        opened.Store.Replace(other.Backend);
+        Assert.Equal(1, opened.Backend.OpenReadTransactions);
+        Assert.False(opened.Store.RunCompactionSlice());
+    }
+
+    [Fact]
+    public void A_commit_of_many_deletions_pauses_without_blocking_writers()
+    {
+        using var opened = TestStore.Open(new SimDisk());
+        for (var i = 0; i < 10_000; i++)
+        {
+            opened.Put("a", "1");
+        }
+
+        opened.Backend.Commit();
+        opened.Compact(opened.Store.CurrentRevision);
+        var pauses = 0;
+        while (opened.Store.RunCompactionSlice(() => opened.Put($"b{++pauses}", "2")))
+        {
+            Assert.Equal(0, pauses);
+        }
+
+        Assert.Equal(["a=1", "b1=2", "b2=2", "b3=2", "b4=2"], opened.List());
+        var records = new RevisionCollector();
+        opened.Store.ReadRevisions(new Revision(1, 0), long.MaxValue, records);
+        Assert.Equal(5, records.Revisions.Count);
+    }
+
+    [Fact]
+    public void Deletions_of_several_slices_are_kept_in_the_order_of_the_file()
+    {
+        var random = new Prng(1);
+        var buffer = new WriteBuffer(new SegmentPool(0));
+        var all = Enumerable.Range(0, 5000)
+            .Select(number => new RemovedRevision(new Revision(2 + (number / 3), number % 3), number % 7 == 0))
+            .ToArray();
+        foreach (var slice in all.GroupBy(removed => (removed.Revision.Main / 100) + random.Next(8)))
+        {
+            buffer.Delete([.. slice]);
+        }
+
+        Assert.Equal(all, buffer.Deletes);
+    }
+
     [Fact]
     public async Task The_hash_of_an_emptied_store_waits_until_its_compaction_is_finished()
     {
@@ -174,6 +305,22 @@ public sealed class CompactionTests
         opened.FinishCompaction();
 
         Assert.Equal(compacted.Hash(), await hash);
+    }
+
+    // Six megabytes in the file, and two records in memory.
+    private static TestStore WithLargeValues()
+    {
+        var opened = TestStore.Open(new SimDisk(), storeOptions: new StoreOptions { CompactionHashEnabled = true });
+        for (var i = 0; i < 62; i++)
+        {
+            opened.Put($"k{i % 10}", new string((char)('0' + i), 100_000));
+            if (i == 59)
+            {
+                opened.Backend.Commit();
+            }
+        }
+
+        return opened;
     }
 
     private static TestStore WithThreeVersions()

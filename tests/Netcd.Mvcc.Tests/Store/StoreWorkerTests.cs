@@ -58,6 +58,25 @@ public sealed class StoreWorkerTests
     }
 
     [Fact]
+    public void Many_deletions_are_committed_before_the_interval_has_passed()
+    {
+        var options = new StoreOptions { CompactionSliceRecords = 33_000 };
+        using var opened = TestStore.Open(new SimDisk(), storeOptions: options);
+        using var worker = new StoreWorker(opened.Store, new StoppedTime(), failure => Assert.Fail(failure.Message));
+        for (var i = 0; i < 70_000; i++)
+        {
+            opened.Put("a", "1");
+        }
+
+        opened.Backend.Commit();
+        opened.Compact(opened.Store.CurrentRevision);
+        Assert.True(worker.RunOnce());
+        Assert.Equal(2, opened.Backend.Commits);
+        Assert.False(worker.RunOnce());
+        Assert.Equal(["a=1"], opened.List());
+    }
+
+    [Fact]
     public async Task A_failed_commit_ends_the_loop_and_is_reported()
     {
         var disk = new SimDisk();

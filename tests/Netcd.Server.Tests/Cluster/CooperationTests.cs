@@ -253,7 +253,7 @@ public sealed class CooperationTests
         backend.Commit();
         using (backend.EnterWrite())
         {
-            backend.DeleteRevision(new RemovedRevision(new Revision(revision, 0), false));
+            backend.DeleteRevisions([new RemovedRevision(new Revision(revision, 0), false)]);
         }
 
         backend.Commit();

@@ -1,0 +1,134 @@
+using System.Buffers.Binary;
+using Netcd.Base;
+using Netcd.Bbolt.Tests.Support;
+
+namespace Netcd.Bbolt.Tests;
+
+public sealed class BulkDeleteTests
+{
+    private const int Keys = 6000;
+
+    public static TheoryData<int, ulong> Cases()
+    {
+        // Long keys make a tree of many levels, and the longest have overflow pages.
+        var cases = new TheoryData<int, ulong>();
+        foreach (var keyBytes in (int[])[8, 300, 1500])
+        {
+            for (var seed = 1UL; seed <= 6; seed++)
+            {
+                cases.Add(keyBytes, seed);
+            }
+        }
+
+        return cases;
+    }
+
+    [Theory]
+    [MemberData(nameof(Cases))]
+    public void Runs_of_deletions_between_puts_agree_with_a_sorted_set(int keyBytes, ulong seed)
+    {
+        var prng = new Prng(seed);
+        using var database = Filled(keyBytes, Keys);
+        SortedSet<int> model = [.. Enumerable.Range(0, Keys)];
+        for (var round = 0; round < 8; round++)
+        {
+            using var before = database.BeginRead();
+            var old = Numbers(before);
+            database.Update(transaction =>
+            {
+                for (var run = prng.Next(1, 5); run > 0; run--)
+                {
+                    ChangeRun(transaction.CreateBucket("key"u8), model, keyBytes, prng);
+                }
+            });
+            using var after = database.BeginRead();
+            Assert.Equal(model, Numbers(after));
+            Assert.Equal(old, Numbers(before));
+        }
+
+        database.Update(transaction => transaction.CreateBucket("key"u8).Delete(new KeyList([.. model], keyBytes)));
+        using var last = database.BeginRead();
+        Assert.Empty(Numbers(last));
+    }
+
+    [Fact]
+    public void Deletions_that_are_not_committed_change_nothing()
+    {
+        using var database = Filled(keyBytes: 8, Keys);
+        using (var transaction = database.BeginWrite())
+        {
+            transaction.CreateBucket("key"u8).Delete(new KeyList([.. Enumerable.Range(0, Keys)], 8));
+        }
+
+        database.Update(transaction => transaction.CreateBucket("other"u8));
+        using var after = database.BeginRead();
+        Assert.Equal(Enumerable.Range(0, Keys), Numbers(after));
+    }
+
+    [Fact]
+    public void Whole_leaves_are_deleted_without_copying_them()
+    {
+        // These are 3,000 leaves. The copy of one takes more than 800 bytes.
+        using var database = Filled(keyBytes: 8, 30_000);
+        var keys = new KeyList([.. Enumerable.Range(0, 30_000)], 8);
+        using var transaction = database.BeginWrite();
+        var bucket = transaction.CreateBucket("key"u8);
+        var before = GC.GetAllocatedBytesForCurrentThread();
+        bucket.Delete(keys);
+        Assert.InRange(GC.GetAllocatedBytesForCurrentThread() - before, 0, 3000 * 200);
+    }
+
+    private static void ChangeRun(BboltWriteBucket bucket, SortedSet<int> model, int keyBytes, Prng prng)
+    {
+        var start = prng.Percent(20) ? 0 : prng.Next(Keys);
+        var gapsPercent = prng.Percent(50) ? 0 : 2;
+        var run = Enumerable.Range(start, prng.Next(1, 1500)).Where(_ => !prng.Percent(gapsPercent)).ToList();
+        if (prng.Percent(10))
+        {
+            run.Reverse();
+        }
+
+        var keys = new KeyList(run, keyBytes);
+        bucket.Delete(keys);
+        model.ExceptWith(run);
+        for (var puts = run.Count == 0 ? 0 : prng.Next(4); puts > 0; puts--)
+        {
+            var index = prng.Next(run.Count);
+            Assert.Equal(model.Contains(run[index]), bucket.TryGet(keys.KeyAt(index), out _));
+            bucket.Put(keys.KeyAt(index), new byte[300]);
+            model.Add(run[index]);
+        }
+    }
+
+    private static BboltDatabase Filled(int keyBytes, int count)
+    {
+        var database = TestDatabase.Open(TestDatabase.NewDisk());
+        var keys = new KeyList([.. Enumerable.Range(0, count)], keyBytes);
+        database.Update(transaction =>
+        {
+            var bucket = transaction.CreateBucket("key"u8);
+            bucket.FillPercent = 0.9;
+            for (var i = 0; i < count; i++)
+            {
+                bucket.Put(keys.KeyAt(i), new byte[330]);
+            }
+        });
+        return database;
+    }
+
+    private static List<int> Numbers(BboltReadTransaction transaction) =>
+        transaction.Entries("key").ConvertAll(entry => BinaryPrimitives.ReadInt32BigEndian(entry.Key));
+
+    private sealed class KeyList(List<int> numbers, int keyBytes) : IKeyList
+    {
+        private readonly byte[] _key = new byte[keyBytes];
+
+        public int Count => numbers.Count;
+
+        public ReadOnlySpan<byte> KeyAt(int index)
+        {
+            BinaryPrimitives.WriteInt32BigEndian(_key, numbers[index]);
+            return _key;
+        }
+    }
+}
