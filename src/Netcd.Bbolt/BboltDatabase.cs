@@ -214,6 +214,9 @@ public sealed class BboltDatabase : IDisposable
         }
     }
 
+    /// <inheritdoc cref="IDiskFile.IsOrphan"/>
+    public bool IsOrphan => _file.File.IsOrphan;
+
     /// <summary>
     /// Like <see cref="Dispose"/>, after another file has durably taken this one's name. Frees the file's blocks
     /// gradually (<see cref="OrphanFile"/>), so it may take seconds.
@@ -221,12 +224,13 @@ public sealed class BboltDatabase : IDisposable
     /// <param name="readersWait">
     /// How long to wait for open read transactions. If they last longer, the last one frees all blocks at once.
     /// </param>
-    public void DisposeReplaced(TimeSpan readersWait)
+    /// <param name="hurry">Ends the steps, so that the rest is freed at once.</param>
+    public void DisposeReplaced(TimeSpan readersWait, CancellationToken hurry)
     {
         using var unread = new ManualResetEventSlim();
         lock (_lock)
         {
-            if (_isClosed || !_file.File.IsOrphan)
+            if (_isClosed || !IsOrphan)
             {
                 Dispose();
                 return;
@@ -239,9 +243,9 @@ public sealed class BboltDatabase : IDisposable
         }
 
         // Shrinking also empties the maps. Unmapping gigabytes at once would block every allocation of address space.
-        if (unread.Wait(readersWait))
+        if (unread.Wait(readersWait, CancellationToken.None))
         {
-            OrphanFile.Shrink(_file.File);
+            OrphanFile.Shrink(_file.File, hurry);
         }
 
         lock (_lock)
@@ -278,7 +282,7 @@ public sealed class BboltDatabase : IDisposable
     /// write failed may still be valid on disk, while its pages would count as free here. Both therefore end all
     /// writing.
     /// </summary>
-    internal void Commit(WriteSpace space, Meta meta)
+    internal void Commit(WriteSpace space, Meta meta, bool isAtomic)
     {
         if (space.HighWaterMark > _current.Meta.HighWaterMark)
         {
@@ -288,7 +292,11 @@ public sealed class BboltDatabase : IDisposable
         _pageWriter.Write(space);
         try
         {
-            Sync();
+            if (isAtomic)
+            {
+                Sync();
+            }
+
             _file.WriteMeta(meta);
             Sync();
         }

@@ -113,14 +113,18 @@ public sealed class BboltWriteTransaction : IDisposable
     /// afterwards. If this throws, nothing has changed, except after a <see cref="DatabaseFailedException"/>: the state
     /// on disk is then unknown, and no further write transaction is accepted.
     /// </summary>
-    public void Commit()
+    /// <param name="isAtomic">
+    /// False saves one of two syncs, but a power failure during the commit may then damage the file. That is for a new
+    /// file that nobody opens after a crash.
+    /// </param>
+    public void Commit(bool isAtomic = true)
     {
         CheckOpen();
         var isCommitted = false;
         try
         {
             var timing = PhaseTimer.Start(_database.CommitPhases);
-            _database.Commit(_space, PrepareMeta(ref timing));
+            _database.Commit(_space, PrepareMeta(ref timing), isAtomic);
             timing.Next();
             isCommitted = true;
         }

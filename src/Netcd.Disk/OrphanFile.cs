@@ -13,18 +13,19 @@ public static class OrphanFile
     /// Shrinks the file to at most one step, unless somebody else can still read it
     /// (<see cref="IDiskFile.IsOrphan"/>). The loss of its name must be durable, and its maps must no longer be read.
     /// </summary>
-    public static void Shrink(IDiskFile file)
+    public static void Shrink(IDiskFile file, CancellationToken cancellation = default)
     {
         try
         {
-            for (var length = file.Length - StepBytes; length > 0 && file.IsOrphan; length -= StepBytes)
+            var length = file.Length - StepBytes;
+            for (; length > 0 && !cancellation.IsCancellationRequested && file.IsOrphan; length -= StepBytes)
             {
                 // Without the sync, a file system with a journal would collect the steps and free them together.
                 file.SetLength(length);
                 file.SyncData();
             }
         }
-        catch (IOException)
+        catch (Exception refused) when (refused is IOException or UnauthorizedAccessException)
         {
             // Nothing depends on the content, and closing the file frees the rest.
         }

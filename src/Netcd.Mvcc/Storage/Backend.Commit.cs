@@ -125,6 +125,7 @@ public sealed partial class Backend
     /// </summary>
     public void Dispose()
     {
+        Replaced?.Dispose();
         lock (_commitGate)
         {
             if (_closed)

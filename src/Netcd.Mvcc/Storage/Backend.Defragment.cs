@@ -15,13 +15,13 @@ public sealed partial class Backend
     // If writers are faster than the copying, there would always be another round.
     private const int RoundsMax = 5;
 
-    // Time for readers of the old file to finish, so that it can be freed gradually. Only slow clients need longer.
-    private static readonly TimeSpan ReadersWait = TimeSpan.FromSeconds(1);
-
     private readonly Lock _defragmentGate = new();
 
     // The changes that commits make during a copy; null at other times. Guarded by the commit gate.
     private DefragmentChanges? _defragmentChanges;
+
+    /// <summary>The old file of the last defragmentation, which may still be being freed.</summary>
+    internal ReplacedDatabase? Replaced { get; private set; }
 
     /// <summary>
     /// Rewrites the file densely. This takes as long as copying it, so call it on a thread that may block. After a
@@ -32,6 +32,8 @@ public sealed partial class Backend
     {
         lock (_defragmentGate)
         {
+            // The copy may need the space.
+            Replaced?.Dispose();
             var temporary = TemporaryPath();
             BboltDatabase? copy = null;
             BboltDatabase? replaced = null;
@@ -61,8 +63,8 @@ public sealed partial class Backend
                 }
             }
 
-            // Outside the commit gate, because it takes a while. Views still open keep the old file's map.
-            replaced.DisposeReplaced(ReadersWait);
+            // Views still open keep the old file's map.
+            Replaced = new ReplacedDatabase(replaced);
         }
     }
 

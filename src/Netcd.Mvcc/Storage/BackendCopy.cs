@@ -15,7 +15,7 @@ internal sealed class BackendCopy(BboltDatabase target)
     private const double FillPercent = 0.9;
 
     // Size of one transaction. A sync of the log may wait until the disk has written it.
-    private const int TransactionBytes = 2 << 20;
+    private const int TransactionBytes = 4 << 20;
 
     private Revision _lastRevision = new(0, -1);
 
@@ -86,7 +86,8 @@ internal sealed class BackendCopy(BboltDatabase target)
                 copied++;
             }
 
-            transaction.Commit();
+            // The file gets the database's name only when it is complete.
+            transaction.Commit(isAtomic: false);
         }
         while (found);
 

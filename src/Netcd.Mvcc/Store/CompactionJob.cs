@@ -12,8 +12,8 @@ namespace Netcd.Mvcc.Store;
 /// </summary>
 internal sealed class CompactionJob
 {
-    // Takes about a third of a millisecond.
-    private const long HashedBytesPerSlice = 2 << 20;
+    // Takes about two thirds of a millisecond.
+    private const long HashedBytesPerSlice = 4 << 20;
 
     private readonly StoreState _state;
     private readonly long _revision;
@@ -47,6 +47,9 @@ internal sealed class CompactionJob
 
     /// <summary>Hash of the records before the compaction; set when it is finished, if a hash is wanted.</summary>
     public KeyValueHash? Hash { get; private set; }
+
+    /// <summary>Whether only the hash remains to be computed.</summary>
+    public bool IsHashing => _hasher is not null;
 
     /// <summary>Runs one slice. True when the compaction is finished and committed, or was abandoned.</summary>
     public bool RunSlice(int recordsMax, Action? commitPause, out int removed)

@@ -65,6 +65,12 @@ public sealed class MvccStore : IWatchHistory
     /// <summary>Whether an accepted compaction is not finished yet.</summary>
     public bool IsCompacting => !_compactions.IsEmpty;
 
+    /// <summary>The pause before the next slice of compaction. Background loop only.</summary>
+    internal TimeSpan CompactionPause =>
+        _compactions.First is { IsHashing: true } && _options.CompactionSlicePause > StoreOptions.HashSlicePause
+            ? StoreOptions.HashSlicePause
+            : _options.CompactionSlicePause;
+
     internal SlowReaders SlowReaders => _slowReaders;
 
     internal StoreOptions Options => _options;

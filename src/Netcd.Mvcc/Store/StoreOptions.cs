@@ -6,6 +6,12 @@ namespace Netcd.Mvcc.Store;
 public sealed record StoreOptions
 {
     /// <summary>
+    /// The longest pause between two slices of a compaction's hash. The hash blocks no writer, and has a slice for
+    /// every few megabytes, so a long <see cref="CompactionSlicePause"/> would make it last for minutes.
+    /// </summary>
+    internal static readonly TimeSpan HashSlicePause = TimeSpan.FromMilliseconds(1);
+
+    /// <summary>
     /// Number of records that one slice of compaction removes before requests get their turn (etcd's batch limit).
     /// </summary>
     public int CompactionSliceRecords { get; init; } = FlagDefaults.CompactionBatchRecords;

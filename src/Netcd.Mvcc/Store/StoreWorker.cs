@@ -104,7 +104,7 @@ public sealed class StoreWorker : IDisposable
         var more = CompactSlice();
         for (var slices = 1; more && slices < SlicesPerStepMax && !_stopping && !HasManyDeletes(); slices++)
         {
-            Pause(_store.Options.CompactionSlicePause);
+            Pause(_store.CompactionPause);
             more = CompactSlice();
         }
 

@@ -49,7 +49,7 @@ public sealed class ReplacedFileTests : IDisposable
             committer.Start();
             committer.Join();
         };
-        _backend.Defragment();
+        DefragmentAndFree();
         Assert.True(steps.Count >= 2);
         Assert.All(steps, bytes => Assert.Equal(OrphanFile.StepBytes, bytes));
         Assert.Equal(1, _disk.OpenFiles);
@@ -61,7 +61,7 @@ public sealed class ReplacedFileTests : IDisposable
     {
         _disk.Shrinking = _ => Assert.Fail("the file is being read");
         Assert.Equal(StoreStatus.Ok, _store.Range(new RangeQuery { Key = [0], RangeEnd = [0] }, out var selection));
-        _backend.Defragment();
+        DefragmentAndFree();
         var records = TestStore.Take(selection!);
         Assert.Equal(Values, records.Length);
         Assert.All(records, record => Assert.Equal(ValueBytes, record.Count(letter => letter == 'v')));
@@ -73,9 +73,38 @@ public sealed class ReplacedFileTests : IDisposable
     {
         var hash = _backend.Hash();
         _disk.Shrinking = _ => throw new IOException("truncate: input/output error");
-        _backend.Defragment();
+        DefragmentAndFree();
         Assert.Equal(1, _disk.OpenFiles);
         Assert.Equal(hash, _backend.Hash());
+    }
+
+    [Fact]
+    public void A_defragmentation_does_not_wait_for_the_steps_and_closing_ends_them()
+    {
+        using var began = new ManualResetEventSlim();
+        var steps = 0;
+        var closer = new Thread(_backend.Dispose);
+        _disk.Shrinking = _ =>
+        {
+            steps++;
+            began.Set();
+
+            // The closer waits only after it has asked for the end.
+            SpinWait.SpinUntil(() => closer.ThreadState == ThreadState.WaitSleepJoin, TimeSpan.FromMinutes(1));
+        };
+
+        _backend.Defragment();
+        began.Wait(TestTimeout.Token());
+        closer.Start();
+        closer.Join();
+
+        Assert.Equal((1, 0), (steps, _disk.OpenFiles));
+    }
+
+    private void DefragmentAndFree()
+    {
+        _backend.Defragment();
+        _backend.Replaced?.Wait();
     }
 
     private sealed class ObservedDisk : IDisk

@@ -307,13 +307,13 @@ public sealed class CompactionTests
         Assert.Equal(compacted.Hash(), await hash);
     }
 
-    // Six megabytes in the file, and two records in memory.
+    // Twelve megabytes in the file, and two records in memory.
     private static TestStore WithLargeValues()
     {
         var opened = TestStore.Open(new SimDisk(), storeOptions: new StoreOptions { CompactionHashEnabled = true });
         for (var i = 0; i < 62; i++)
         {
-            opened.Put($"k{i % 10}", new string((char)('0' + i), 100_000));
+            opened.Put($"k{i % 10}", new string((char)('0' + i), 200_000));
             if (i == 59)
             {
                 opened.Backend.Commit();

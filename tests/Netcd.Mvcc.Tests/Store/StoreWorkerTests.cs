@@ -77,6 +77,24 @@ public sealed class StoreWorkerTests
     }
 
     [Fact]
+    public void Slices_of_the_hash_do_not_pause_for_the_sleep_interval()
+    {
+        var options = new StoreOptions { CompactionSlicePause = TimeSpan.FromHours(1), CompactionHashEnabled = true };
+        using var opened = TestStore.Open(new SimDisk(), storeOptions: options);
+        for (var i = 0; i < 10; i++)
+        {
+            opened.Put($"key{i}", new string('v', 1 << 20));
+        }
+
+        opened.Backend.Commit();
+        opened.Compact(opened.Store.CurrentRevision);
+        Assert.Equal(TimeSpan.FromHours(1), opened.Store.CompactionPause);
+
+        Assert.True(opened.Store.RunCompactionSlice());
+        Assert.Equal(TimeSpan.FromMilliseconds(1), opened.Store.CompactionPause);
+    }
+
+    [Fact]
     public async Task A_failed_commit_ends_the_loop_and_is_reported()
     {
         var disk = new SimDisk();
