@@ -106,12 +106,15 @@ public sealed partial class Lessor
     /// <summary>Returns all leases in the order of their expiry.</summary>
     public IReadOnlyList<LeaseId> Leases()
     {
-        Lease[] leases;
+        // Sort a copy: with half a million leases that takes long, and writes need the lock.
+        (TimeSpan Expiry, LeaseId Id)[] leases;
         lock (_lock)
         {
-            leases = ByExpiry();
+            leases = [.. _leases.Values.Select(static lease => (lease.Expiry, lease.Id))];
         }
 
+        leases.AsSpan().Sort(static (left, right) =>
+            left.Expiry != right.Expiry ? left.Expiry.CompareTo(right.Expiry) : left.Id.CompareTo(right.Id));
         return Array.ConvertAll(leases, static lease => lease.Id);
     }
 

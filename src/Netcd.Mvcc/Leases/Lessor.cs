@@ -46,7 +46,7 @@ public sealed partial class Lessor
 
     /// <summary>
     /// Keeps other threads out until <see cref="EndHold"/>, so that no call of this thread has to wait. Returns false
-    /// if another thread is inside: a list of all leases takes a while.
+    /// if another thread is inside: copying all leases, or all keys of one, takes a while.
     /// </summary>
     public bool TryHold() => _lock.TryEnter();
 
