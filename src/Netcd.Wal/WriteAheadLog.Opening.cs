@@ -258,7 +258,7 @@ public sealed partial class WriteAheadLog
         }
 
         segment.File.SetLength(offset);
-        segment.File.SyncData();
+        segment.Sync();
     }
 
     private static void CloseAll(List<Segment> segments)

@@ -297,7 +297,7 @@ public sealed partial class WriteAheadLog : IDisposable
     private void SyncTail()
     {
         var start = _options.Time.GetTimestamp();
-        _tail.File.SyncData();
+        _tail.Sync();
         _options.Observer?.Synced(_options.Time.GetElapsedTime(start));
     }
 
@@ -316,7 +316,7 @@ public sealed partial class WriteAheadLog : IDisposable
         }
 
         prepared.Write(0, _buffer.Written);
-        prepared.File.SyncData();
+        prepared.Sync();
         var name = new SegmentName(full.Name.Sequence + 1, _lastIndex.Next);
         var path = $"{_directory}/{name}";
         _disk.Rename(prepared.Path, path);

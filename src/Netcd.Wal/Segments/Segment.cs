@@ -21,6 +21,10 @@ internal sealed class Segment(SegmentName name, string path, IDiskFile file, lon
     // _zeroing, read by the appender without it.
     private long _zeroedTo = zeroedTo;
 
+    // Held during a sync. It guards the failure of the first one that failed.
+    private readonly Lock _syncing = new();
+    private Exception? _syncFailure;
+
     internal SegmentName Name { get; } = name;
 
     internal string Path { get; } = path;
@@ -45,6 +49,31 @@ internal sealed class Segment(SegmentName name, string path, IDiskFile file, lon
     }
 
     /// <summary>
+    /// Syncs the file, unless an earlier sync has failed. The kernel reports lost data only once. So if the sync of
+    /// zeros got that error, the appender's sync would succeed although its records are lost.
+    /// </summary>
+    internal void Sync()
+    {
+        lock (_syncing)
+        {
+            if (_syncFailure is { } earlier)
+            {
+                throw new IOException($"an earlier sync failed: {earlier.Message}", earlier);
+            }
+
+            try
+            {
+                File.SyncData();
+            }
+            catch (Exception failure)
+            {
+                _syncFailure = failure;
+                throw;
+            }
+        }
+    }
+
+    /// <summary>
     /// Writes the next zeros if fewer than <paramref name="aheadBytes"/> are zeroed ahead of the write position; false
     /// if there was nothing to do. They are synced here, so that the appender's sync does not have to write them.
     /// </summary>
@@ -64,7 +93,7 @@ internal sealed class Segment(SegmentName name, string path, IDiskFile file, lon
             _zeroedTo += length;
         }
 
-        File.SyncData();
+        Sync();
         return true;
     }
 
@@ -77,7 +106,7 @@ internal sealed class Segment(SegmentName name, string path, IDiskFile file, lon
             File.SetLength(length);
         }
 
-        File.SyncData();
+        Sync();
     }
 
     internal Segment Renamed(SegmentName name, string path)
@@ -102,6 +131,6 @@ internal sealed class Segment(SegmentName name, string path, IDiskFile file, lon
             _zeroedTo = offset;
         }
 
-        File.SyncData();
+        Sync();
     }
 }

@@ -23,6 +23,20 @@ public sealed class SegmentTests
         Assert.Equal(7, file.Length);
     }
 
+    [Fact]
+    public void Records_do_not_count_as_synced_after_the_sync_of_zeros_has_lost_them()
+    {
+        var disk = new SimDisk();
+        var file = disk.Open("/segment", DiskOpenMode.Create);
+        file.Allocate(10_000);
+        using var segment = new Segment(new SegmentName(0, LogIndex.Zero), "/segment", file, zeroedTo: 0);
+        segment.Write(0, "records"u8);
+        disk.FailCall(SimCall.SyncData, 1, error: 5);
+
+        Assert.ThrowsAny<IOException>(() => segment.ZeroStep(7, aheadBytes: 5_000));
+        Assert.ThrowsAny<IOException>(segment.Sync);
+    }
+
     [Theory]
     [InlineData("0000000000000001-0000000000000033.wal", 1, 0x33)]
     [InlineData("ffffffffffffffff-00000000000000ff.wal", ulong.MaxValue, 0xff)]
