@@ -172,7 +172,9 @@ public sealed class MemberChangeTests
         using var one = await TestMember.StartAsync();
         using var gate = new ManualResetEventSlim();
         var id = one.Member.NextRequestId();
-        var request = InternalRequestEncoder.Encode(InternalRequestKind.Put, Messages.Put("k", "v"), id, [], 0);
+
+        // With prev_kv the entry is not light, so its waiter blocks the applier and not the raft loop.
+        var request = InternalRequestEncoder.Encode(InternalRequestKind.Put, Messages.Put("k", "v", previous: true), id, [], 0);
         one.Member.Propose(id, request, new BlockingWaiter(gate));
         var puts = new List<Task<MemberReply>>();
         for (var i = 0; i < 1_000_000 && !puts.Exists(put => put.IsCompleted); i++)
