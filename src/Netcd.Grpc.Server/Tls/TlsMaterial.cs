@@ -20,7 +20,7 @@ internal sealed record TlsMaterial(SslStreamCertificateContext Certificate, X509
         var authorities = trustedCAs is null ? null : PemCertificates.ReadAuthorities(trustedCAs.Pem);
         var (leaf, issuers) = PemCertificates.ReadPair(certificate.Pem, key.Pem);
 
-        // The names of the CAs are sent to the client, which may use them to choose its certificate.
+        // The context collects the intermediate certificates that we send, also from the CA file.
         var trust = authorities is null
             ? null
             : SslCertificateTrust.CreateForX509Collection(authorities, sendTrustInHandshake: true);
