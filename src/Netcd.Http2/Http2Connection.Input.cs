@@ -154,8 +154,7 @@ public sealed partial class Http2Connection
 
     private void OnHeaderBlock(int streamId, bool endsStream, ReadOnlySpan<byte> block)
     {
-        _headers.Reset(_settings.HeaderListBytesMax);
-        if (_decoder.Decode(block, _headers) is { } problem)
+        if (!_decoder.IsRepeated(block) && Decode(block) is { } problem)
         {
             Close(Http2ErrorCode.CompressionError, problem);
         }
@@ -171,6 +170,13 @@ public sealed partial class Http2Connection
         {
             OnHeadersOfClosed(streamId);
         }
+    }
+
+    private string? Decode(ReadOnlySpan<byte> block)
+    {
+        _handler.OnHeadersExpiring();
+        _headers.Reset(_settings.HeaderListBytesMax);
+        return _decoder.Decode(block, _headers);
     }
 
     private void OnRequest(int streamId, bool endsStream)

@@ -5,7 +5,7 @@ namespace Netcd.Http2;
 
 /// <summary>
 /// The decoded fields of a header block. Each connection has one object, which is reused for every block, so its
-/// contents are valid only until the handler's method returns.
+/// contents are valid only until <see cref="IHttp2Handler.OnHeadersExpiring"/>.
 /// </summary>
 public sealed class Http2Headers
 {

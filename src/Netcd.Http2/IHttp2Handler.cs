@@ -2,7 +2,8 @@ namespace Netcd.Http2;
 
 /// <summary>
 /// Handles the requests of a server connection. The connection's owner calls all methods, one at a time. They may
-/// answer at once through the connection. Spans and headers are valid only until the method returns.
+/// answer at once through the connection. Spans are valid only until the method returns, and headers until
+/// <see cref="OnHeadersExpiring"/>.
 /// </summary>
 public interface IHttp2Handler
 {
@@ -17,6 +18,14 @@ public interface IHttp2Handler
     /// true, it has no body. The handler may use <see cref="Http2Stream.State"/> for its own object.
     /// </summary>
     void OnRequest(Http2Stream stream, Http2Headers headers, bool endStream);
+
+    /// <summary>
+    /// Called before the last headers are overwritten. A request that comes without this call has the same headers as
+    /// the block before it.
+    /// </summary>
+    void OnHeadersExpiring()
+    {
+    }
 
     /// <summary>
     /// Called for the data of a DATA frame, without padding. It may be empty if <paramref name="endStream"/> is true.

@@ -21,6 +21,10 @@ internal sealed class CallDispatcher : IHttp2Handler
     private UnaryCalls? _unary;
     private StreamCalls? _streams;
 
+    // What the codec's current headers mean, if they have started a unary call. Otherwise the method is null.
+    private Method? _knownMethod;
+    private RequestHead _knownHead;
+
     public CallDispatcher(CodecServer server, ConnectionDriver driver, ConnectionContext transport)
     {
         var listener = transport.Features.Get<ListenerOptions>();
@@ -78,34 +82,20 @@ internal sealed class CallDispatcher : IHttp2Handler
 
     public void OnRequest(Http2Stream stream, Http2Headers headers, bool endStream)
     {
-        var head = Parse(headers, out var isGrpc);
-        if (!_listener.ServesGrpc || (!isGrpc && _server.Application.ServesWeb(_listener)))
+        if (_knownMethod is { } known)
         {
-            var exchange = new WebExchange(_server, _driver, _transport, _listener, stream);
-            stream.State = exchange;
-            exchange.Begin(headers, endStream);
-        }
-        else if (head.Check(headers.Method) is { } refusal)
-        {
-            Refuse(stream, head, refusal);
-        }
-        else if (headers.ResolvedPath is not Method method)
-        {
-            var path = Encoding.Latin1.GetString(headers.Path);
-            Refuse(stream, head, new HeaderRefusal(200, _server.Methods.Unimplemented(path)));
-        }
-        else if (head.Encoding == MessageEncoding.Unknown)
-        {
-            Refuse(stream, head, new HeaderRefusal(200, GrpcErrors.EncodingUnknown(head.EncodingName ?? "")));
-        }
-        else if (method.Unary is not null)
-        {
-            Unary.Begin(stream, method, head, headers, endStream);
+            Unary.Begin(stream, known, _knownHead, headers, endStream);
         }
         else
         {
-            Streams.Begin(stream, method, head, headers, endStream);
+            Dispatch(stream, headers, endStream);
         }
+    }
+
+    public void OnHeadersExpiring()
+    {
+        _knownMethod = null;
+        Unary.KeepMetadata();
     }
 
     public int OnData(Http2Stream stream, ReadOnlySpan<byte> data, bool endStream)
@@ -212,6 +202,39 @@ internal sealed class CallDispatcher : IHttp2Handler
         }
 
         return head;
+    }
+
+    private void Dispatch(Http2Stream stream, Http2Headers headers, bool endStream)
+    {
+        var head = Parse(headers, out var isGrpc);
+        if (!_listener.ServesGrpc || (!isGrpc && _server.Application.ServesWeb(_listener)))
+        {
+            var exchange = new WebExchange(_server, _driver, _transport, _listener, stream);
+            stream.State = exchange;
+            exchange.Begin(headers, endStream);
+        }
+        else if (head.Check(headers.Method) is { } refusal)
+        {
+            Refuse(stream, head, refusal);
+        }
+        else if (headers.ResolvedPath is not Method method)
+        {
+            var path = Encoding.Latin1.GetString(headers.Path);
+            Refuse(stream, head, new HeaderRefusal(200, _server.Methods.Unimplemented(path)));
+        }
+        else if (head.Encoding == MessageEncoding.Unknown)
+        {
+            Refuse(stream, head, new HeaderRefusal(200, GrpcErrors.EncodingUnknown(head.EncodingName ?? "")));
+        }
+        else if (method.Unary is not null)
+        {
+            (_knownMethod, _knownHead) = (method, head);
+            Unary.Begin(stream, method, head, headers, endStream);
+        }
+        else
+        {
+            Streams.Begin(stream, method, head, headers, endStream);
+        }
     }
 
     private void Refuse(Http2Stream stream, in RequestHead head, HeaderRefusal refusal)

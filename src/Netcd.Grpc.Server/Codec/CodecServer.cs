@@ -63,7 +63,7 @@ internal sealed class CodecServer : IDisposable
     }
 
     /// <summary>Returns the timestamp at which a call expires; 0 for never.</summary>
-    public long Due(in RequestHead head)
+    public long Due(in RequestHead head, long now)
     {
         if (!head.HasTimeout)
         {
@@ -71,7 +71,7 @@ internal sealed class CodecServer : IDisposable
         }
 
         var length = head.Timeout.TotalSeconds * Time.TimestampFrequency;
-        return length > long.MaxValue / 2 ? 0 : Math.Max(1, Time.GetTimestamp() + (long)length);
+        return length > long.MaxValue / 2 ? 0 : Math.Max(1, now + (long)length);
     }
 
     public void Dispose() => Deadlines.Dispose();

@@ -82,6 +82,9 @@ internal sealed class ConnectionDriver : ICallOwner, IDeadlineOwner, IThreadPool
             ?? CancellationToken.None;
     }
 
+    /// <summary>The timestamp at which the owner's current turn began.</summary>
+    public long Now { get; private set; }
+
     /// <summary>Returns a task that completes when the connection is to be closed.</summary>
     public Task RunAsync()
     {
@@ -200,7 +203,7 @@ internal sealed class ConnectionDriver : ICallOwner, IDeadlineOwner, IThreadPool
 
     private void Turn(int bits, bool isGuest)
     {
-        var now = _server.Time.GetTimestamp();
+        var now = Now = _server.Time.GetTimestamp();
         if ((bits & FlushDone) != 0)
         {
             EndFlush();

@@ -7,12 +7,13 @@ namespace Netcd.Grpc.Server.Codec;
 internal sealed class GrpcUnaryCall(IDeadlineOwner owner)
 {
     private MessageReader _reader;
+    private MetadataCopy? _metadata;
 
     /// <summary>The called method; null between calls.</summary>
     public Method? Method { get; set; }
 
-    /// <summary>A copy of the request's metadata.</summary>
-    public MetadataCopy Metadata { get; } = new();
+    /// <summary>A copy of the request's metadata, if its message did not follow the headers at once.</summary>
+    public MetadataCopy Metadata => _metadata ??= new();
 
     /// <summary>The timer while the call waits for its message, its turn or its reply.</summary>
     public WheelTimer Deadline { get; } = new(owner);
@@ -44,7 +45,7 @@ internal sealed class GrpcUnaryCall(IDeadlineOwner owner)
 
     public ref MessageReader Reader => ref _reader;
 
-    public void Begin(Method method, RequestHead head, int receiveBytesMax, long due)
+    public void Begin(Method method, in RequestHead head, int receiveBytesMax, long due)
     {
         Method = method;
         Due = due;
@@ -62,7 +63,7 @@ internal sealed class GrpcUnaryCall(IDeadlineOwner owner)
     public void End()
     {
         _reader.Dispose();
-        Metadata.Trim();
+        _metadata?.Trim();
         Request = default;
         Method = null;
     }

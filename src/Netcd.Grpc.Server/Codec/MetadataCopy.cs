@@ -1,12 +1,10 @@
 using System.Text;
 using Netcd.Grpc.Wire;
-using Netcd.Http2;
 
 namespace Netcd.Grpc.Server.Codec;
 
 /// <summary>
 /// A copy of a call's metadata, for the time between its headers and its message. The next call reuses the arrays.
-/// Fields that only the transport needs are omitted.
 /// </summary>
 internal sealed class MetadataCopy : IMetadata
 {
@@ -17,23 +15,10 @@ internal sealed class MetadataCopy : IMetadata
     private int _used;
     private int _count;
 
-    public void Copy(Http2Headers headers)
+    public void Clear()
     {
         _used = 0;
         _count = 0;
-        Add(":authority"u8, headers.Authority);
-        for (var i = 0; i < headers.Count; i++)
-        {
-            switch (headers.NameOf(i))
-            {
-                case HeaderName.ContentType or HeaderName.Te or HeaderName.GrpcTimeout or HeaderName.GrpcEncoding
-                    or HeaderName.GrpcAcceptEncoding or HeaderName.ContentLength:
-                    break;
-                default:
-                    Add(headers.Name(i), headers.Value(i));
-                    break;
-            }
-        }
     }
 
     /// <summary>Replaces an unusually large buffer by a small one.</summary>
@@ -44,8 +29,7 @@ internal sealed class MetadataCopy : IMetadata
             _bytes = new byte[KeptBytes];
         }
 
-        _count = 0;
-        _used = 0;
+        Clear();
     }
 
     public bool TryGetValue(string key, out ReadOnlySpan<byte> value)
@@ -64,7 +48,7 @@ internal sealed class MetadataCopy : IMetadata
         return false;
     }
 
-    private void Add(ReadOnlySpan<byte> name, ReadOnlySpan<byte> value)
+    public void Add(ReadOnlySpan<byte> name, ReadOnlySpan<byte> value)
     {
         var needed = _used + name.Length + value.Length;
         if (needed > _bytes.Length)

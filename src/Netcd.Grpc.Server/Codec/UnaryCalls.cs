@@ -25,6 +25,11 @@ internal sealed class UnaryCalls(
     private readonly Stack<GrpcUnaryCall> _pool = new();
     private readonly WaitingCalls _waiting = new(server, connection);
 
+    // The last call, until its handler starts. Its metadata is still in the codec, and is copied only if other headers
+    // arrive before its message.
+    private readonly ViewMetadata _view = new();
+    private GrpcUnaryCall? _viewed;
+
     // The call whose handler is running, and its reply: a message in progress, an error or a source. Set through
     // IReplySink.
     private Http2Stream? _stream;
@@ -44,8 +49,10 @@ internal sealed class UnaryCalls(
     public void Begin(Http2Stream stream, Method method, in RequestHead head, Http2Headers headers, bool endStream)
     {
         var call = _pool.Count > 0 ? _pool.Pop() : new GrpcUnaryCall(driver);
-        call.Begin(method, head, server.Limits.ReceiveBytesMax, server.Due(head));
-        call.Metadata.Copy(headers);
+        call.Begin(method, head, server.Limits.ReceiveBytesMax, server.Due(head, driver.Now));
+        KeepMetadata();
+        _view.Over(headers);
+        _viewed = call;
         stream.State = call;
         if (endStream)
         {
@@ -55,6 +62,17 @@ internal sealed class UnaryCalls(
         {
             _waiting.OnBegun(stream, call);
         }
+    }
+
+    /// <summary>Copies the metadata of the last call if it is still needed.</summary>
+    public void KeepMetadata()
+    {
+        if (_viewed is not null)
+        {
+            _view.CopyTo(_viewed.Metadata);
+        }
+
+        _viewed = null;
     }
 
     /// <summary>Processes a part of a request. Returns how many bytes the client may send in its place.</summary>
@@ -156,6 +174,7 @@ internal sealed class UnaryCalls(
     public void OnClosed(GrpcUnaryCall call)
     {
         _waiting.Forget(call);
+        TakeView(call);
         if (call.IsPending)
         {
             server.Deadlines.Cancel(call.Deadline);
@@ -245,7 +264,7 @@ internal sealed class UnaryCalls(
         var writer = new ReplyWriter(this);
         try
         {
-            var head = new CallHead(method, call.Due, call.Metadata, peer);
+            var head = new CallHead(method, call.Due, TakeView(call) ? _view : call.Metadata, peer);
             if (server.Observer is { ObservesAll: true } observer)
             {
                 call.StartedAt = server.Time.GetTimestamp();
@@ -276,6 +295,18 @@ internal sealed class UnaryCalls(
         _call = null;
     }
 
+    // Returns whether the call's metadata is in the view. It is not copied afterwards.
+    private bool TakeView(GrpcUnaryCall call)
+    {
+        if (_viewed != call)
+        {
+            return false;
+        }
+
+        _viewed = null;
+        return true;
+    }
+
     private void Observe(
         GrpcUnaryCall call,
         StatusCode code,
@@ -288,7 +319,9 @@ internal sealed class UnaryCalls(
             return;
         }
 
-        var took = server.Time.GetElapsedTime(call.StartedAt);
+        // An observer that only looks for slow calls needs no exact time.
+        var now = observer.ObservesAll ? server.Time.GetTimestamp() : driver.Now;
+        var took = server.Time.GetElapsedTime(call.StartedAt, now);
         call.StartedAt = 0;
         observer.Ended(new CallEnd
         {
@@ -308,7 +341,7 @@ internal sealed class UnaryCalls(
         call.IsPending = true;
         if (server.Observer is not null && call.StartedAt == 0)
         {
-            call.StartedAt = server.Time.GetTimestamp();
+            call.StartedAt = driver.Now;
         }
 
         if (call.Due > 0)

@@ -1,10 +1,13 @@
 using System.Text;
+using Netcd.Base;
 using Netcd.Grpc.Wire;
 using Netcd.Http2;
 
 namespace Netcd.Grpc.Server.Codec;
 
-/// <summary>Reads metadata directly from a header block while it is valid.</summary>
+/// <summary>
+/// Reads metadata directly from a header block while it is valid. Fields that only the transport needs are omitted.
+/// </summary>
 internal sealed class ViewMetadata : IMetadata
 {
     private Http2Headers? _headers;
@@ -13,6 +16,20 @@ internal sealed class ViewMetadata : IMetadata
     {
         _headers = headers;
         return this;
+    }
+
+    public void CopyTo(MetadataCopy copy)
+    {
+        Invariant.Check(_headers is not null);
+        copy.Clear();
+        copy.Add(":authority"u8, _headers.Authority);
+        for (var i = 0; i < _headers.Count; i++)
+        {
+            if (IsMetadata(_headers.NameOf(i)))
+            {
+                copy.Add(_headers.Name(i), _headers.Value(i));
+            }
+        }
     }
 
     public bool TryGetValue(string key, out ReadOnlySpan<byte> value)
@@ -31,7 +48,7 @@ internal sealed class ViewMetadata : IMetadata
 
         for (var i = 0; i < _headers.Count; i++)
         {
-            if (Ascii.Equals(_headers.Name(i), key))
+            if (IsMetadata(_headers.NameOf(i)) && Ascii.Equals(_headers.Name(i), key))
             {
                 value = key.EndsWith("-bin", StringComparison.Ordinal)
                     ? BinaryMetadata.Decode(_headers.Value(i))
@@ -42,4 +59,8 @@ internal sealed class ViewMetadata : IMetadata
 
         return false;
     }
+
+    private static bool IsMetadata(HeaderName name) =>
+        name is not (HeaderName.ContentType or HeaderName.Te or HeaderName.GrpcTimeout or HeaderName.GrpcEncoding
+            or HeaderName.GrpcAcceptEncoding or HeaderName.ContentLength);
 }

@@ -1,3 +1,5 @@
+using System.Runtime.CompilerServices;
+
 namespace Netcd.Http2.Hpack;
 
 /// <summary>Decodes the header blocks of one direction of a connection (RFC 7541). Not thread safe.</summary>
@@ -5,6 +7,7 @@ public sealed class HpackDecoder
 {
     private const int InitialCapacityBytes = 4096;
     private const int SizeUpdatesPerBlockMax = 2;
+    private const int RepeatableBytesMax = 16;
 
     private readonly DynamicTable _table = new();
 
@@ -13,6 +16,10 @@ public sealed class HpackDecoder
 
     // Set if the encoder acknowledged a limit below its table size. Its next block must begin with a size update.
     private bool _sizeUpdateDue;
+
+    // The last block if it had only short indexes, which leave the table as it is. Otherwise the length is 0.
+    private RepeatableBlock _last;
+    private int _lastLength;
 
     /// <summary>Number of bytes that the dynamic table has allocated.</summary>
     public int MemoryBytes => _table.MemoryBytes;
@@ -27,7 +34,14 @@ public sealed class HpackDecoder
     {
         _capacityMax = bytes;
         _sizeUpdateDue = _table.CapacityBytes > bytes;
+        _lastLength = 0;
     }
+
+    /// <summary>
+    /// Whether a block is known to have the same fields as the last one, so that it need not be decoded. That is usual
+    /// for clients that call one method again and again without a deadline.
+    /// </summary>
+    public bool IsRepeated(ReadOnlySpan<byte> block) => _lastLength > 0 && block.SequenceEqual(_last[.._lastLength]);
 
     /// <summary>
     /// Decodes a whole block into <paramref name="headers"/>, which the caller has reset. If a field is not allowed, or
@@ -38,6 +52,7 @@ public sealed class HpackDecoder
     public string? Decode(ReadOnlySpan<byte> block, Http2Headers headers)
     {
         _table.BeginBlock();
+        _lastLength = 0;
         var position = 0;
         if (DecodeSizeUpdates(block, ref position) is { } problem)
         {
@@ -68,6 +83,12 @@ public sealed class HpackDecoder
             {
                 return problem;
             }
+        }
+
+        if (block.Length <= RepeatableBytesMax && !block.ContainsAnyExceptInRange((byte)0x81, (byte)0xfe))
+        {
+            block.CopyTo(_last);
+            _lastLength = block.Length;
         }
 
         return null;
@@ -192,5 +213,11 @@ public sealed class HpackDecoder
         source.CopyTo(destination);
         length = encoded;
         return true;
+    }
+
+    [InlineArray(RepeatableBytesMax)]
+    private struct RepeatableBlock
+    {
+        private byte _first;
     }
 }

@@ -26,6 +26,34 @@ public class HpackDecoderTests
         Assert.True(new HpackDecoder().Decode(Wire.Hex(hex), headers) is not null, name);
     }
 
+    [Theory]
+    [InlineData("short indexes",      "82 86 84",    true)]
+    [InlineData("nothing",            "",            false)]
+    [InlineData("an insertion",       "82 44 012f",  false)]
+    [InlineData("a size update",      "20 82",       false)]
+    [InlineData("an invalid index",   "82 be",       false)]
+    public void Only_a_block_that_leaves_the_table_alone_counts_as_repeated(string name, string hex, bool isRepeated)
+    {
+        var decoder = new HpackDecoder();
+        Assert.False(decoder.IsRepeated(Wire.Hex(hex)));
+        decoder.Decode(Wire.Hex(hex), NewHeaders());
+        Assert.True(isRepeated == decoder.IsRepeated(Wire.Hex(hex)), name);
+    }
+
+    [Fact]
+    public void A_block_is_decoded_again_after_another_block_or_a_new_limit()
+    {
+        var decoder = new HpackDecoder();
+        HpackVectorsTests.Decode(decoder, "44 012f");
+        HpackVectorsTests.Decode(decoder, "82 be");
+        Assert.False(decoder.IsRepeated(Wire.Hex("82")));
+        HpackVectorsTests.Decode(decoder, "44 022f61");
+        Assert.False(decoder.IsRepeated(Wire.Hex("82 be")));
+        HpackVectorsTests.Decode(decoder, "82 be");
+        decoder.OnLimitAcknowledged(0);
+        Assert.False(decoder.IsRepeated(Wire.Hex("82 be")));
+    }
+
     [Fact]
     public void A_size_update_evicts_entries_and_a_block_may_start_with_two()
     {
