@@ -4,6 +4,7 @@ using Netcd.Api.Errors;
 using Netcd.Api.Validation;
 using Netcd.Api.Wire;
 using Netcd.Base;
+using Netcd.Base.Buffers;
 using Netcd.Grpc;
 using Netcd.Mvcc.Auth;
 using Netcd.Mvcc.Store;
@@ -23,6 +24,9 @@ internal sealed class RangeMethod(ApiContext api)
 {
     // Finding and copying a key takes about half a microsecond, and a handler may take about 50 µs.
     private const long InlineKeysMax = 100;
+
+    // After a wait, answers up to this length are copied at once. That is cheaper than keeping their pages.
+    private const int CopiedBytesMax = 4096;
 
     /// <summary>The current timestamp for <see cref="ReadTimes"/>.</summary>
     public long Now => Api.Time.GetTimestamp();
@@ -48,7 +52,25 @@ internal sealed class RangeMethod(ApiContext api)
             return;
         }
 
-        Complete(ticket, OpenSource(selection));
+        var term = Api.Member.Term;
+        var length = SelectionSource.LengthOf(Api, selection, term);
+        if (length > CopiedBytesMax)
+        {
+            Complete(ticket, OpenSource(selection));
+            return;
+        }
+
+        var answer = SharedBytes.Rent((int)length);
+        try
+        {
+            SelectionSource.WriteWhole(Api, selection, term, answer.Span);
+        }
+        finally
+        {
+            selection.Release();
+        }
+
+        Complete(ticket, answer);
     }
 
     public bool IsSmall(in RangeRequestView request)
@@ -116,9 +138,7 @@ internal sealed class RangeMethod(ApiContext api)
         }
 
         var term = Api.Member.Term;
-        var length = SelectionSource.HeadSize(Api, selection, term)
-            + selection.KvsLengthBytes
-            + RangeAnswer.TailSize(selection);
+        var length = SelectionSource.LengthOf(Api, selection, term);
         if (length > IReplySink.InlineBytesMax)
         {
             return Answer(ref reply, OpenSource(selection));

@@ -26,7 +26,7 @@ internal sealed class SelectionSource : IReplySource
     {
         _selection = selection;
         var term = api.Member.Term;
-        _head = new byte[HeadSize(api, selection, term)];
+        _head = new byte[api.Header.Size(selection.HeaderRevision, term)];
         var head = new ProtoWriter(_head);
         api.Header.Write(ref head, selection.HeaderRevision, term);
         _tail = new byte[RangeAnswer.TailSize(selection)];
@@ -40,8 +40,9 @@ internal sealed class SelectionSource : IReplySource
     /// <summary>Number of keys in the range.</summary>
     public long Count => _selection.Count;
 
-    public static int HeadSize(ApiContext api, RangeSelection selection, Term term) =>
-        api.Header.Size(selection.HeaderRevision, term);
+    /// <summary>Returns the length of the complete RangeResponse.</summary>
+    public static long LengthOf(ApiContext api, RangeSelection selection, Term term) =>
+        api.Header.Size(selection.HeaderRevision, term) + selection.KvsLengthBytes + RangeAnswer.TailSize(selection);
 
     /// <summary>Writes a complete RangeResponse. The span must have exactly its length.</summary>
     public static void WriteWhole(ApiContext api, RangeSelection selection, Term term, Span<byte> destination)
