@@ -1,5 +1,4 @@
 using System.Buffers.Binary;
-using System.Security.Cryptography;
 using System.Text;
 using Netcd.Base;
 
@@ -29,7 +28,7 @@ public static class ClusterIdentity
             text.Append(time.ToUnixTimeSeconds());
         }
 
-        return new MemberId(First8(Encoding.UTF8.GetBytes(text.ToString())));
+        return new MemberId(IdHash.Of(Encoding.UTF8.GetBytes(text.ToString())));
     }
 
     /// <summary>First eight bytes of the SHA-1 of the initial members' ids, in ascending order, big-endian.</summary>
@@ -42,7 +41,7 @@ public static class ClusterIdentity
             BinaryPrimitives.WriteUInt64BigEndian(bytes.AsSpan(i * sizeof(ulong)), ids[i].Value);
         }
 
-        return First8(bytes);
+        return IdHash.Of(bytes);
     }
 
     /// <summary>Returns URLs in the order in which members store them.</summary>
@@ -52,9 +51,4 @@ public static class ClusterIdentity
         Array.Sort(sorted, StringComparer.Ordinal);
         return sorted;
     }
-
-    // SHA-1 only derives ids here, as in upstream; nothing depends on its strength.
-#pragma warning disable CA5350
-    private static ulong First8(ReadOnlySpan<byte> bytes) => BinaryPrimitives.ReadUInt64BigEndian(SHA1.HashData(bytes));
-#pragma warning restore CA5350
 }
