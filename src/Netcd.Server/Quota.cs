@@ -12,6 +12,9 @@ public sealed class Quota
     private const long KeyValueOverheadBytes = 256;
     private const long LeaseBytes = 64;
 
+    // A request has at most one put more than it has bytes.
+    private const long CostOfByteMax = KeyValueOverheadBytes + 1;
+
     private readonly MvccStore _store;
     private readonly long _bytes;
 
@@ -25,18 +28,20 @@ public sealed class Quota
     public long LimitBytes => _bytes;
 
     /// <summary>
-    /// Whether the quota allows a request of this cost. Counts the file and the changes in memory that have yet to be
-    /// written to it, because commits are lazy.
+    /// Whether the quota allows a request. Counts the file and the changes in memory that have yet to be written to it,
+    /// because commits are lazy.
     /// </summary>
-    public bool IsAvailable(long costBytes)
+    public bool Allows(InternalRequestKind kind, ReadOnlySpan<byte> message)
     {
-        if (_bytes < 0 || costBytes == 0)
+        if (_bytes < 0)
         {
             return true;
         }
 
+        // Far from the quota, the request need not be read.
         var backend = _store.Backend;
-        return backend.SizeBytes + backend.DirtyBytes + costBytes < _bytes;
+        var free = _bytes - backend.SizeBytes - backend.DirtyBytes;
+        return (message.Length + 1L) * CostOfByteMax < free || CostOf(kind, message) < Math.Max(free, 1);
     }
 
     /// <summary>Returns the cost of a request by its kind; 0 for those that do not make the store grow.</summary>

@@ -250,6 +250,21 @@ public sealed class MemberTests
     }
 
     [Fact]
+    public async Task The_quota_counts_every_put_of_a_short_transaction()
+    {
+        const long QuotaBytes = 200_000;
+        using var one = await TestMember.StartAsync(change: options => options with { QuotaBytes = QuotaBytes });
+        var quota = one.Member.Quota;
+
+        // Each of these puts takes four bytes, and costs 256.
+        byte[] Puts(int count) => [.. Enumerable.Repeat<byte[]>([0x12, 2, 0x12, 0], count).SelectMany(put => put)];
+        Assert.True(quota.Allows(InternalRequestKind.Txn, Puts(10)));
+        Assert.True(quota.Allows(InternalRequestKind.Txn, Puts(400)));
+        Assert.False(quota.Allows(InternalRequestKind.Txn, Puts(790)));
+        Assert.True(quota.Allows(InternalRequestKind.Txn, Messages.Of((1, new byte[2 * QuotaBytes]))));
+    }
+
+    [Fact]
     public async Task Defragmenting_right_after_a_compaction_frees_what_it_removes()
     {
         using var one = await TestMember.StartAsync();

@@ -18,7 +18,7 @@ internal abstract class ProposalMethod(
     /// </summary>
     protected bool TryRefuseForSpace(ReadOnlySpan<byte> message, CallTicket ticket)
     {
-        if (Api.Member.Quota.IsAvailable(Quota.CostOf(kind, message)))
+        if (Api.Member.Quota.Allows(kind, message))
         {
             return false;
         }

@@ -199,6 +199,12 @@ public ref struct ProtoReader(ReadOnlySpan<byte> message)
 
     private static (ulong Value, int End) ReadLongVarint(ReadOnlySpan<byte> message, int position)
     {
+        // The lengths of most values have two bytes.
+        if (message[position..] is [>= 0x80 and var low, < 0x80 and var high, ..])
+        {
+            return ((uint)((high << 7) | (low & 0x7F)), position + 2);
+        }
+
         ulong value = 0;
         for (var shift = 0; shift < 64; shift += 7)
         {

@@ -53,14 +53,8 @@ public sealed class WriteTransaction
         }
     }
 
-    private BackendView View
-    {
-        get
-        {
-            Invariant.Check(_view is not null, $"no write transaction is open");
-            return _view;
-        }
-    }
+    // Most transactions read no record, and need no view.
+    private BackendView View => _view ??= State.Backend.AcquireView();
 
     /// <summary>
     /// Sets a key. The lease must exist, or be none, which detaches the key from its previous lease. The caller must
@@ -229,7 +223,7 @@ public sealed class WriteTransaction
         }
 
         CountTransaction();
-        View.Release();
+        _view?.Release();
         _view = null;
         _state = null;
         _section.Dispose();
@@ -241,7 +235,6 @@ public sealed class WriteTransaction
         Invariant.Check(_state is null, $"a write transaction is already open");
         _section = state.Backend.EnterWrite();
         _state = state;
-        _view = state.Backend.AcquireView();
         _beginRevision = state.CurrentRevision;
         _changes = 0;
         _operations = 0;

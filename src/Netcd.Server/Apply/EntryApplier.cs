@@ -60,6 +60,9 @@ internal sealed class EntryApplier
     /// <summary>The outcome of the last applied entry.</summary>
     internal Outcome Last { get; private set; }
 
+    /// <summary>The kind of the last applied entry that had data.</summary>
+    internal InternalRequestKind LastKind { get; private set; }
+
     /// <summary>Applies a normal entry and answers whoever waits for it.</summary>
     internal void Apply(in Entry entry)
     {
@@ -96,10 +99,12 @@ internal sealed class EntryApplier
         }
         catch (ProtoException)
         {
+            LastKind = InternalRequestKind.V2;
             ApplyV2(entry, entry.Data.Span, isFresh);
             return;
         }
 
+        LastKind = request.Kind;
         switch (request.Kind)
         {
             case InternalRequestKind.V2:
@@ -247,7 +252,7 @@ internal sealed class EntryApplier
     // databases of different size still have equal data.
     private void ApplyGrowing(in InternalRequestView request)
     {
-        var fits = _quota.IsAvailable(Quota.CostOf(request.Kind, request.Message));
+        var fits = _quota.Allows(request.Kind, request.Message);
         var revision = 0L;
         var refusal = request.Kind switch
         {

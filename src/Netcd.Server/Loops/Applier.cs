@@ -270,7 +270,7 @@ internal sealed class Applier
                 }
 
                 _entries.Apply(entry);
-                start = _watch.Applied(start, entry, _entries.Last);
+                start = _watch.Applied(start, entry, _entries.LastKind, _entries.Last);
                 Advance(entry);
             }
         }

@@ -27,6 +27,7 @@ internal sealed class SlowApplyMonitor(
     IMemberLog? log)
 {
     private readonly Dictionary<(InternalRequestKind Kind, bool Succeeded), Histogram> _seconds = [];
+    private (InternalRequestKind Kind, bool Succeeded, Histogram? Seconds) _last;
 
     /// <summary>Records the times of transactions.</summary>
     public TxnTimes Times { get; } = new(time);
@@ -40,7 +41,7 @@ internal sealed class SlowApplyMonitor(
     public long Start() => time.GetTimestamp();
 
     /// <summary>Handles the end of an entry with data; returns the time, which is the start of the next one.</summary>
-    public long Applied(long start, in Entry entry, in Outcome outcome)
+    public long Applied(long start, in Entry entry, InternalRequestKind kind, in Outcome outcome)
     {
         var now = time.GetTimestamp();
         if (entry.Data.IsEmpty)
@@ -49,14 +50,8 @@ internal sealed class SlowApplyMonitor(
         }
 
         var took = time.GetElapsedTime(start, now);
-        var kind = KindOf(entry);
         var isOk = outcome.Refusal is Refusal.None or Refusal.Compacted;
-        if (!_seconds.TryGetValue((kind, isOk), out var histogram))
-        {
-            _seconds[(kind, isOk)] = histogram = metrics.ApplySeconds(kind, isOk);
-        }
-
-        histogram.Observe(took.TotalSeconds);
+        SecondsOf(kind, isOk).Observe(took.TotalSeconds);
         if (took > tooLong)
         {
             metrics.SlowApplies.Increment();
@@ -92,6 +87,22 @@ internal sealed class SlowApplyMonitor(
                     .Step("physically apply compaction", now),
                 now);
         }
+    }
+
+    private Histogram SecondsOf(InternalRequestKind kind, bool isOk)
+    {
+        if (_last.Seconds is { } last && _last.Kind == kind && _last.Succeeded == isOk)
+        {
+            return last;
+        }
+
+        if (!_seconds.TryGetValue((kind, isOk), out var histogram))
+        {
+            _seconds[(kind, isOk)] = histogram = metrics.ApplySeconds(kind, isOk);
+        }
+
+        _last = (kind, isOk, histogram);
+        return histogram;
     }
 
     private void Warn(
@@ -194,17 +205,5 @@ internal sealed class SlowApplyMonitor(
     {
         var (message, fields) = trace.Line(now);
         log?.Log(RaftLogLevel.Information, message, fields);
-    }
-
-    private static InternalRequestKind KindOf(in Entry entry)
-    {
-        try
-        {
-            return InternalRequestView.Parse(entry.Data.Span).Kind;
-        }
-        catch (ProtoException)
-        {
-            return InternalRequestKind.V2;
-        }
     }
 }

@@ -13,7 +13,7 @@ internal sealed class ClusterState
 {
     private MembershipStore _store;
     private LogIndex _start;
-    private volatile IReadOnlyList<ClusterMember> _members;
+    private volatile ClusterMember[] _members;
     private volatile HashSet<MemberId> _removed;
     private volatile string _version;
     private volatile string _downgradeTarget;
@@ -67,13 +67,11 @@ internal sealed class ClusterState
 
     internal bool TryFind(MemberId id, out ClusterMember found)
     {
-        // By index, because this is called for every request, and an enumerator of the interface would be allocated.
-        var members = _members;
-        for (var i = 0; i < members.Count; i++)
+        foreach (var member in _members)
         {
-            if (members[i].Id == id)
+            if (member.Id == id)
             {
-                found = members[i];
+                found = member;
                 return true;
             }
         }

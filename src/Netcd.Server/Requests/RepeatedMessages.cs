@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
 using Netcd.Base.Protobuf;
 
@@ -20,6 +21,7 @@ public ref struct RepeatedMessages(ReadOnlySpan<byte> message, int field)
 
     public readonly RepeatedMessages GetEnumerator() => this;
 
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public bool MoveNext()
     {
         while (_reader.TryReadTag(out var field, out var wireType))

@@ -43,6 +43,22 @@ public sealed class RequestViewTests
     }
 
     [Fact]
+    public void The_lists_of_a_txn_may_be_mixed_with_each_other_and_with_unknown_fields()
+    {
+        var random = new Prng(5);
+        byte[] unknown = [0x20, 0x01, 0x2a, 0x02, 0x12, 0x00];
+        for (var i = 0; i < Rounds; i++)
+        {
+            byte[] message =
+            [
+                .. unknown, .. Samples.Txn(random, 1).ToByteArray(), .. unknown, .. Samples.Txn(random, 1).ToByteArray(),
+                .. Samples.Txn(random, 1).ToByteArray(), .. unknown,
+            ];
+            AssertSame(TxnRequest.Parser.ParseFrom(message), message);
+        }
+    }
+
+    [Fact]
     public void The_watch_create_view_equals_the_generated_message()
     {
         var random = new Prng(4);
