@@ -322,6 +322,10 @@ public sealed class RaftNode
     /// <summary>Reports that storage has read entries from disk that it could not return before.</summary>
     public void EntriesFetched() => _core.SendFetched();
 
+    /// <summary>The last entry that another member is known to have; zero unless this member leads.</summary>
+    public LogIndex MatchOf(MemberId id) =>
+        Role == RaftRole.Leader && _core.Tracker.Progress.TryGet(id, out var progress) ? progress.Match : LogIndex.Zero;
+
     /// <summary>Returns the state of this member and, if it leads, the progress of the others. Allocates.</summary>
     public RaftStatus Status() => RaftStatus.Of(_core);
 

@@ -9,6 +9,9 @@ namespace Netcd.Bbolt.Writing;
 internal sealed class Arena
 {
     private const int ChunkBytes = 1 << 20;
+
+    // Enough for the commits of an idle member.
+    private const int FirstChunkBytes = 16 << 10;
     private const long ArenaBit = long.MinValue;
 
     private readonly List<byte[]> _chunks = [];
@@ -63,7 +66,8 @@ internal sealed class Arena
         _used = 0;
         if (_current == _chunks.Count)
         {
-            _chunks.Add(GC.AllocateUninitializedArray<byte>(Math.Max(length, ChunkBytes)));
+            var usual = _current == 0 ? FirstChunkBytes : ChunkBytes;
+            _chunks.Add(GC.AllocateUninitializedArray<byte>(Math.Max(length, usual)));
         }
         else if (_chunks[_current].Length < length)
         {

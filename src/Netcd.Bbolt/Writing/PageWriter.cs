@@ -12,6 +12,9 @@ internal sealed class PageWriter(IDiskFile file, int pageSizeBytes)
 {
     private const int BufferBytes = 1 << 20;
 
+    // Enough for the commits of an idle member.
+    private const int FirstBufferBytes = 32 << 10;
+
     private byte[] _buffer = [];
     private int _filled;
 
@@ -21,6 +24,12 @@ internal sealed class PageWriter(IDiskFile file, int pageSizeBytes)
     public void Write(WriteSpace space)
     {
         space.Dirty.Sort(static (left, right) => left.PageId.CompareTo(right.PageId));
+        var bufferBytes = (long)space.Dirty.Count * pageSizeBytes <= FirstBufferBytes ? FirstBufferBytes : BufferBytes;
+        if (_buffer.Length < bufferBytes)
+        {
+            _buffer = GC.AllocateUninitializedArray<byte>(bufferBytes);
+        }
+
         var previousEnd = 2;
         _filled = 0;
         foreach (ref readonly var dirty in CollectionsMarshal.AsSpan(space.Dirty))

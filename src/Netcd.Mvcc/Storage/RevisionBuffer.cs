@@ -17,7 +17,8 @@ namespace Netcd.Mvcc.Storage;
 /// </remarks>
 internal sealed class RevisionBuffer
 {
-    private const int ChunkBits = 12;
+    // Longer chunks of slots would be large objects, which only a full garbage collection frees.
+    private const int ChunkBits = 11;
     private const int ChunkLength = 1 << ChunkBits;
     private const int ChunkMask = ChunkLength - 1;
 

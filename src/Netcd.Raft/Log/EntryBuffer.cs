@@ -16,6 +16,9 @@ internal sealed class EntryBuffer(int droppedBytesMax)
 {
     private const int CapacityMin = 16;
 
+    // A longer array is a large object, which only a full garbage collection frees.
+    private const int SmallCapacityMax = 2048;
+
     /// <summary>
     /// Size of an entry without its data, for the limit on dropped entries that are still referenced.
     /// </summary>
@@ -71,7 +74,9 @@ internal sealed class EntryBuffer(int droppedBytesMax)
     {
         if (_end < _written || _end + count > _entries.Length)
         {
-            Move(Math.Max(CapacityMin, Count + count + Math.Max(Count, count)));
+            var needed = Count + count;
+            var capacity = Math.Max(CapacityMin, needed + Math.Max(Count, count));
+            Move(needed <= SmallCapacityMax * 7 / 8 ? Math.Min(capacity, SmallCapacityMax) : capacity);
         }
     }
 

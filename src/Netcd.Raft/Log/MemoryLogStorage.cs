@@ -10,7 +10,7 @@ namespace Netcd.Raft.Log;
 /// </summary>
 public sealed class MemoryLogStorage : ILogStorage
 {
-    private const int DroppedBytesMax = 1 << 20;
+    private const int DroppedBytesMax = 128 << 10;
 
     private readonly EntryBuffer _entries = new(DroppedBytesMax);
 

@@ -460,7 +460,7 @@ internal sealed class RaftLoop
             RetryDeferred();
         }
 
-        _retention.Compact(_snapshotIndex, _node.AppliedIndex);
+        _retention.Compact(_node, _snapshotIndex);
         CampaignIfAlone();
     }
 

@@ -47,6 +47,16 @@ internal sealed class FollowerNeeds(ulong releaseTicks)
         }
     }
 
+    /// <summary>Notes which entries the followers have accepted since the last tick.</summary>
+    internal void Advance(RaftNode node)
+    {
+        Lowest = Highest;
+        foreach (var (id, need) in _needs)
+        {
+            Lowest = LogIndex.Min(Lowest, LogIndex.Max(need.Index, node.MatchOf(id)));
+        }
+    }
+
     /// <summary>Checks how far the followers are. A member that does not lead has none.</summary>
     /// <param name="node">Provides their progress.</param>
     /// <param name="usual">The log is kept from here on in any case. A follower with this entry has caught up.</param>
@@ -61,7 +71,10 @@ internal sealed class FollowerNeeds(ulong releaseTicks)
         {
             foreach (var progress in node.Status().Progress)
             {
-                Look(progress, usual, ticks);
+                if (progress.Id != node.Id)
+                {
+                    Look(progress, usual, ticks);
+                }
             }
         }
 

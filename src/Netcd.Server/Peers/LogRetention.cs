@@ -20,9 +20,10 @@ namespace Netcd.Server.Peers;
 internal sealed class LogRetention(
     MemoryLogStorage storage, WriteAheadLog log, RaftLoopOptions options, Action<LogIndex> release)
 {
-    // Applied entries that no follower waits for stay in memory up to this size. They spare a new leader, or one whose
-    // follower reconnects, a read from disk.
+    // Applied entries that no follower waits for stay in memory up to these limits. They spare a new leader, or one
+    // whose follower reconnects, a read from disk. With more, every short entry would survive a garbage collection.
     private const long SpareBytesMax = 2 * 1024 * 1024;
+    private const ulong SpareEntriesMax = 512;
 
     private readonly FollowerNeeds _needs = new(options.SnapshotReleaseTicks);
 
@@ -38,12 +39,15 @@ internal sealed class LogRetention(
     /// <summary>
     /// Called after entries were applied: drops those that nobody needs, and from memory those that do not fit.
     /// </summary>
-    internal void Compact(LogIndex snapshot, LogIndex applied)
+    internal void Compact(RaftNode node, LogIndex snapshot)
     {
+        var applied = node.AppliedIndex;
+        _needs.Advance(node);
         storage.Compact(LogIndex.Min(Behind(snapshot), _needs.Lowest));
         var idle = LogIndex.Min(Before(snapshot, options.CatchUpEntries), _needs.Lowest);
         storage.CompactToBytes(options.LogBytesMax, applied, idle);
-        storage.CompactToBytes(SpareBytesMax, LogIndex.Min(applied, _needs.Lowest));
+        storage.CompactToBytes(
+            SpareBytesMax, LogIndex.Min(applied, _needs.Lowest), Before(applied, SpareEntriesMax));
         storage.Compact(LogIndex.Min(_released, storage.UnloadedIndex));
     }
 
@@ -61,7 +65,7 @@ internal sealed class LogRetention(
             release(released);
         }
 
-        Compact(snapshot, node.AppliedIndex);
+        Compact(node, snapshot);
 
         if (ticks % MemberLimits.UpkeepRoundTicks == 0)
         {

@@ -75,7 +75,7 @@ internal sealed class Segment(SegmentName name, string path, IDiskFile file, lon
 
     /// <summary>
     /// Writes the next zeros if fewer than <paramref name="aheadBytes"/> are zeroed ahead of the write position; false
-    /// if there was nothing to do. They are synced here, so that the appender's sync does not have to write them.
+    /// if there was nothing to do. The last step syncs them, so that the appender's sync does not have to.
     /// </summary>
     internal bool ZeroStep(long writePosition, long aheadBytes)
     {
@@ -91,6 +91,11 @@ internal sealed class Segment(SegmentName name, string path, IDiskFile file, lon
             var length = (int)Math.Min(ZeroStepBytes, missing);
             File.Write(_zeroedTo, Zeros.AsSpan(0, length));
             _zeroedTo += length;
+            if (length < missing)
+            {
+                File.BeginSync(_zeroedTo - length, length);
+                return true;
+            }
         }
 
         Sync();

@@ -91,6 +91,33 @@ public sealed class LogRetentionTests : IDisposable
     }
 
     [Fact]
+    public void Few_short_entries_stay_in_memory_even_between_ticks()
+    {
+        _retention = new LogRetention(
+            _storage, _log, new RaftLoopOptions(5_000, 0, 32 << 20, 200, 70, ReleaseTicks), _ => { });
+        Pass(1);
+        Propose(2000);
+        Assert.Equal(512, _storage.Count);
+        Assert.Equal(new LogIndex(2), _storage.FirstIndex);
+    }
+
+    [Fact]
+    public void Entries_leave_memory_as_soon_as_the_follower_has_them()
+    {
+        _retention = new LogRetention(
+            _storage, _log, new RaftLoopOptions(5_000, 0, 32 << 20, 200, 70, ReleaseTicks), _ => { });
+        var first = _node.LastIndex;
+        Acknowledge(first);
+        Pass(1);
+        Propose(2000);
+        Assert.Equal(first, _storage.UnloadedIndex);
+
+        Acknowledge(first + 1000);
+        Propose(1);
+        Assert.Equal(first + 1000, _storage.UnloadedIndex);
+    }
+
+    [Fact]
     public void A_receiver_that_lacks_more_than_the_limit_is_given_up()
     {
         Write(20);
@@ -125,6 +152,18 @@ public sealed class LogRetentionTests : IDisposable
         To = Learner,
         Snapshot = new Snapshot(new SnapshotMetadata(index, new Term(2), ConfState.Empty), default),
     };
+
+    private void Acknowledge(LogIndex index)
+    {
+        _node.Step(new Message { Type = MessageType.AppResp, From = Learner, To = Leader, Term = _node.Term, Index = index });
+        Settle();
+    }
+
+    private void Propose(int entries)
+    {
+        _node.Propose([.. Enumerable.Repeat<ReadOnlyMemory<byte>>(new byte[10], entries)]);
+        Settle();
+    }
 
     private void Write(int entries, int bytes = 4096)
     {
@@ -162,7 +201,7 @@ public sealed class LogRetentionTests : IDisposable
             {
                 _node.ApplyCompleted(apply.Id);
                 _storage.CreateSnapshot(_node.AppliedIndex, _node.ConfState, default);
-                _retention.Compact(_node.AppliedIndex, _node.AppliedIndex);
+                _retention.Compact(_node, _node.AppliedIndex);
             }
         }
     }
