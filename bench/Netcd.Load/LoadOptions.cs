@@ -10,8 +10,8 @@ internal sealed class LoadOptions
         "cacert", "cert", "cert-key", "clients", "conns", "consistency", "count-only", "endpoint", "go", "key",
         "key-size", "key-space-size", "keys-only", "leases", "limit", "members", "netcd", "only", "prefix", "prevkv",
         "put-rate", "puts", "rounds", "scale", "streams", "tls", "total", "txn-ops", "val-size", "watchers-per-stream",
-        "before", "compact-seconds", "idle-seconds", "megabytes", "nodes", "pid", "rate", "seconds", "sync-file",
-        "answer-bytes", "etcdctl", "request-bytes",
+        "before", "compact-seconds", "idle-seconds", "megabytes", "nodes", "pid", "seconds", "sync-file",
+        "bare", "etcdctl",
     };
 
     private readonly Dictionary<string, string> _values = new(StringComparer.Ordinal);

@@ -2,7 +2,7 @@ using System.Runtime.InteropServices;
 
 namespace Netcd.Load;
 
-/// <summary>The functions of the C library that are more precise than their counterparts in .NET.</summary>
+/// <summary>The functions of the C library that .NET lacks, or has only in a less precise form.</summary>
 internal static class LoadSystemCalls
 {
     /// <summary>Sleeps without rounding to milliseconds. A signal can end the sleep early.</summary>
@@ -26,6 +26,13 @@ internal static class LoadSystemCalls
             throw new LoadException($"fdatasync failed: {Marshal.GetLastPInvokeErrorMessage()}");
         }
     }
+
+    /// <summary>Writes parts, given as pairs of an address and a length. Returns the bytes written, or -1.</summary>
+    public static long WriteParts(SafeHandle descriptor, Span<nint> parts) =>
+        WriteVector(descriptor, ref parts[0], parts.Length / 2);
+
+    [DllImport("libc", EntryPoint = "writev")]
+    private static extern nint WriteVector(SafeHandle descriptor, ref nint parts, int count);
 
     [DllImport("libc", EntryPoint = "fdatasync", SetLastError = true)]
     private static extern int DataSync(SafeHandle file);

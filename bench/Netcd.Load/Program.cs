@@ -10,7 +10,6 @@ const string Usage =
            netcd-load compare [--option=value ...]      loads netcd and Go etcd in turn and prints a table
            netcd-load lease-flood [--option=value ...]  lets many leases expire together while writes continue
            netcd-load failover [--option=value ...]     measures the write outage after kill -9 of the leader
-           netcd-load echo [--option=value ...]         measures a bare echo server, as a lower bound
 
     workloads: put, range, list, txn-put, fill, watch, kubernetes, handshake, keep-alive, idle-watch,
                compact, defragment, etcdctl
@@ -28,9 +27,9 @@ const string Usage =
                compact, defragment: --put-rate=1000
                compare: --netcd=PATH --go=PATH --rounds=3 --members=1 --tls --only='TEXT|TEXT' --scale=PERCENT
                  --before=PATH adds an older netcd as a third program; --megabytes=100 is the size to defragment
+                 --bare adds a server that only moves the same bytes, as a lower bound
                lease-flood: --netcd=PATH --go=PATH --leases=100000 --put-rate=1000 --only=etcd|netcd
                failover: --netcd=PATH --go=PATH --rounds=5 --tls
-               echo: --rounds=3 --total=5000 --rate=PER_SECOND
     """;
 
 if (args.Length == 0 || args.Any(argument => argument is "-h" or "--help"))
@@ -52,9 +51,6 @@ try
             return 0;
         case "failover":
             await new FailoverMeter(options).RunAsync();
-            return 0;
-        case "echo":
-            await new BareEchoMeter(options).RunAsync();
             return 0;
         case "echo-server":
             BareEchoServer.Run(options);

@@ -1,3 +1,4 @@
+using Netcd.Load.Echo;
 using Netcd.Load.Workloads;
 
 namespace Netcd.Load.Comparison;
@@ -40,7 +41,10 @@ internal sealed class Comparer
             foreach (var scenario in _scenarios)
             {
                 var title = Members(scenario) == 1 ? scenario.Name : $"{Members(scenario)} members: {scenario.Name}";
-                report.Print(title, await CompareAsync(scenario));
+                var bare = new List<double>();
+                var rounds = await CompareAsync(scenario, bare);
+                report.Print(title, rounds);
+                report.PrintBare(bare, rounds[0]);
             }
         }
         finally
@@ -77,7 +81,12 @@ internal sealed class Comparer
             scenario.Name.Contains(text, StringComparison.OrdinalIgnoreCase);
     }
 
-    private async Task<List<Measurement>[]> CompareAsync(Scenario scenario)
+    private BenchCertificates? TlsOf(Scenario scenario) => scenario.NeedsTls || _options.Has("tls")
+        ? _certificates ??= new BenchCertificates(Path.Combine(_root, "pki"))
+        : null;
+
+    // The bare server takes its turn in each round too, because its time drifts as much as that of the programs.
+    private async Task<List<Measurement>[]> CompareAsync(Scenario scenario, List<double> bare)
     {
         var results = _programs.Select(_ => new List<Measurement>()).ToArray();
         for (var round = 0; round < _rounds; round++)
@@ -96,6 +105,12 @@ internal sealed class Comparer
 
                 Directory.Delete(data, recursive: true);
             }
+
+            if (_options.Has("bare") && Members(scenario) == 1 && scenario.Bare is { } kind)
+            {
+                var file = Path.Combine(_root, "bare");
+                bare.Add(await BareEchoMeter.MeasureAsync(kind, results[0][^1].Requests, TlsOf(scenario), file));
+            }
         }
 
         return results;
@@ -103,9 +118,7 @@ internal sealed class Comparer
 
     private async Task<Measurement> MeasureAsync(Scenario scenario, string name, string program, string data)
     {
-        var tls = scenario.NeedsTls || _options.Has("tls")
-            ? _certificates ??= new BenchCertificates(Path.Combine(_root, "pki"))
-            : null;
+        var tls = TlsOf(scenario);
         using var servers = await ServersUnderLoad.StartAsync(
             program, data, tls, Members(scenario), scenario.ServerFlags);
         var options = _options.With([$"--endpoint={servers.Endpoints}", .. tls?.ClientOptions ?? []]);
@@ -151,6 +164,7 @@ internal sealed class Comparer
             usage.CpuSeconds / result.Requests * 100_000, usage.After.PeakRssBytes)
         {
             Figures = result.Figures,
+            Requests = result.Requests,
         };
     }
 

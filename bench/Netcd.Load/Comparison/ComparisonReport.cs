@@ -41,6 +41,18 @@ internal sealed class ComparisonReport(string[] programs)
         }
     }
 
+    /// <summary>Prints the bare server's CPU time, if it has rounds, and the first program's ratio to it.</summary>
+    public void PrintBare(List<double> rounds, List<Measurement> first)
+    {
+        if (rounds.Count > 0)
+        {
+            var bare = rounds.Order().ElementAt(rounds.Count / 2);
+            Console.Out.WriteLine($"| | bare server | | | | {bare:f3} ({rounds.Min():f3} to {rounds.Max():f3}) | |");
+            Console.Out.WriteLine(
+                $"| | **{programs[0]} / bare** | | | | **{Median(first).CpuSecondsPer100k / bare:f2}** | |");
+        }
+    }
+
     public void PrintFigures()
     {
         if (_figureRows.Count > 0)

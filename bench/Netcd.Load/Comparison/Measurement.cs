@@ -10,4 +10,7 @@ internal sealed record Measurement(
     double PerSecond, double P50Milliseconds, double P99Milliseconds, double CpuSecondsPer100k, long PeakRssBytes)
 {
     public IReadOnlyList<LoadFigure> Figures { get; init; } = [];
+
+    /// <summary>The number of requests that were measured.</summary>
+    public long Requests { get; init; }
 }

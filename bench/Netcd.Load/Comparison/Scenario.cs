@@ -1,3 +1,5 @@
+using Netcd.Load.Echo;
+
 namespace Netcd.Load.Comparison;
 
 /// <summary>One row of the table: how to prepare a fresh server, and what to measure afterwards.</summary>
@@ -16,4 +18,7 @@ internal sealed record Scenario(
     public bool IsOnLeader { get; init; }
 
     public string[] ServerFlags { get; init; } = [];
+
+    /// <summary>What the bare server does in place of this row; null if the row has no lower bound.</summary>
+    public EchoKind? Bare { get; init; }
 }

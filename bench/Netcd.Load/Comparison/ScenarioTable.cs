@@ -1,3 +1,5 @@
+using Netcd.Load.Echo;
+
 namespace Netcd.Load.Comparison;
 
 /// <summary>The rows of the comparison, at the size that <c>--scale</c> selects.</summary>
@@ -15,22 +17,25 @@ internal sealed class ScenarioTable(LoadOptions options)
         string[] oneClient = ["--conns=1", "--clients=1"];
         return
         [
-            new("put 256 B, 1000 clients", [], "put", Total(100_000)),
-            new("put 256 B, 1 client", [], "put", [.. oneClient, Total(5_000)]),
+            new("put 256 B, 1000 clients", [], "put", Total(100_000)) { Bare = EchoKind.ManyPuts },
+            new("put 256 B, 1 client", [], "put", [.. oneClient, Total(5_000)]) { Bare = EchoKind.OnePut },
             new("range 1 key linearizable, 1000 clients", [("put", [.. oneClient, "--total=1"])], "range",
-                Total(200_000), "--key=00000000"),
+                Total(200_000), "--key=00000000") { Bare = EchoKind.ManyRanges },
             new("range 1 key serializable, 1000 clients", [("put", [.. oneClient, "--total=1"])], "range",
-                Total(200_000), "--key=00000000", "--consistency=s"),
+                Total(200_000), "--key=00000000", "--consistency=s") { Bare = EchoKind.ManyRanges },
             new("range 1 key linearizable, 1 client", [("put", [.. oneClient, "--total=1"])], "range",
-                [.. oneClient, Total(10_000), "--key=00000000"]),
-            new("txn compare+put 256 B, 1000 clients", [], "txn-put", Total(100_000)),
+                [.. oneClient, Total(10_000), "--key=00000000"]) { Bare = EchoKind.OneRange },
+            new("txn compare+put 256 B, 1000 clients", [], "txn-put", Total(100_000)) { Bare = EchoKind.ManyPuts },
             new("list 10k keys of 1 KB, 5 clients",
                 [Fill("--total=200", "--txn-ops=50", "--val-size=1024", "--prefix=l/", "--key-size=32")],
-                "list", "--prefix=l/", "--conns=5", "--clients=5", Total(1_000)),
+                "list", "--prefix=l/", "--conns=5", "--clients=5", Total(1_000)) { Bare = EchoKind.List },
             new("page of 500 out of 500k keys",
                 [Fill(Total(5_000), "--key-space-size=500000", "--key-size=64", "--prefix=/registry/pods/")],
                 "list", "--prefix=/registry/", "--limit=500", "--conns=1", "--clients=1", Total(200)),
-            new("watch fan-out, 10k watchers, 1 KB events", [], "watch", "--puts=50", "--put-rate=10"),
+            new("watch fan-out, 10k watchers, 1 KB events", [], "watch", "--puts=50", "--put-rate=10")
+            {
+                Bare = EchoKind.Events,
+            },
             new("restart with 500k keys",
                 [Fill(Total(5_000), "--key-space-size=500000", "--key-size=64", "--prefix=/registry/pods/")],
                 "restart"),
@@ -46,6 +51,7 @@ internal sealed class ScenarioTable(LoadOptions options)
         return new($"Kubernetes, {nodes} nodes", [], "kubernetes", $"--nodes={nodes}")
         {
             NeedsTls = true,
+            Bare = EchoKind.Kubernetes with { Rate = Math.Max(1, EchoKind.Kubernetes.Rate * nodes / 1000) },
 
             // kubeadm sets these flags in addition to those that every row has.
             ServerFlags =
@@ -61,7 +67,11 @@ internal sealed class ScenarioTable(LoadOptions options)
         var megabytes = options.Positive("megabytes", Scaled(100));
         return
         [
-            new($"{Scaled(2_000)} mutual TLS handshakes", [], "handshake", Total(2_000)) { NeedsTls = true },
+            new($"{Scaled(2_000)} mutual TLS handshakes", [], "handshake", Total(2_000))
+            {
+                NeedsTls = true,
+                Bare = EchoKind.Handshake,
+            },
             new($"{Scaled(200)} TLS connections of Go's etcdctl", [], "etcdctl", Total(200),
                 $"--etcdctl={Path.Combine(Path.GetDirectoryName(options.Required("go")) ?? "", "etcdctl")}")
             {

@@ -7,31 +7,41 @@ namespace Netcd.Load.Echo;
 /// <summary>A blocking socket, with OpenSSL on top if there is a context. It accepts every certificate.</summary>
 internal sealed class BareConnection(Socket socket, TlsContext? context) : IDisposable
 {
+    private const int RequestBytesMax = 4096;
     private const int RecordsBytes = 32 * 1024;
     private const int SentAtOnceBytes = 256 * 1024;
 
-    // The server has one connection at a time.
+    // The server has one thread.
     private static readonly byte[] Records = new byte[RecordsBytes];
     private static readonly ArrayBufferWriter<byte> Output = new(2 * SentAtOnceBytes);
 
     private readonly TlsSession? _tls = context is null ? null : new TlsSession(context);
+    private readonly byte[] _request = new byte[RequestBytesMax + RecordsBytes + TlsSession.RecordBytesMax];
     private bool _hasShakenHands;
 
-    /// <summary>Room that the buffer of <see cref="TryReceive"/> needs after the message.</summary>
-    public static int SpareBytes => RecordsBytes + TlsSession.RecordBytesMax;
+    public Socket Socket => socket;
 
-    /// <summary>Receives a message. Returns false if the client has left.</summary>
-    public bool TryReceive(Span<byte> buffer, int length)
+    public bool HasTls => _tls is not null;
+
+    /// <summary>What the last request asks for.</summary>
+    public EchoStep Step => EchoStep.Read(_request);
+
+    /// <summary>The last request.</summary>
+    public ReadOnlySpan<byte> Request => _request.AsSpan(0, Step.RequestBytes);
+
+    /// <summary>Receives a request. Returns false if the client has left.</summary>
+    public bool TryReceive()
     {
-        for (var filled = 0; filled < length;)
+        for (var filled = 0; filled < EchoStep.HeadBytes || filled < Step.RequestBytes;)
         {
-            var count = socket.Receive(_tls is null ? buffer[filled..] : Records);
+            var room = _request.AsSpan(filled);
+            var count = socket.Receive(_tls is null ? room : Records);
             if (count == 0)
             {
                 return false;
             }
 
-            filled += _tls is null ? count : Decrypt(_tls, Records.AsSpan(0, count), buffer[filled..]);
+            filled += _tls is null ? count : Decrypt(_tls, Records.AsSpan(0, count), room);
         }
 
         return true;

@@ -1,17 +1,20 @@
+using System.Buffers;
 using System.Net;
 using System.Net.Security;
 using System.Net.Sockets;
 using System.Security.Cryptography.X509Certificates;
+using Microsoft.Win32.SafeHandles;
+using Netcd.Disk.Unsafe.Sockets;
 using Netcd.Disk.Unsafe.Tls;
 
 namespace Netcd.Load.Echo;
 
 /// <summary>
-/// Answers one client at a time, on one thread with blocking calls. An answer begins with its request. With
-/// <c>--cert</c> it uses mutual TLS. With <c>--sync-file</c> it first writes each request to that new file and syncs
-/// it. It ends after a minute without a client.
+/// Answers requests as their <see cref="EchoStep"/> says, on one thread. One connection at a time is served with
+/// blocking calls, and several (<c>--conns</c>) with epoll. With <c>--cert</c> it uses mutual TLS. It creates
+/// <c>--sync-file</c>, and ends after a minute without a client.
 /// </summary>
-internal static class BareEchoServer
+internal sealed class BareEchoServer(SafeFileHandle file)
 {
     private const int PageBytes = 4096;
     private const int FileBytes = 1000 * PageBytes;
@@ -20,32 +23,130 @@ internal static class BareEchoServer
     private const int TcpLevel = 6;
     private const int CongestionOption = 13;
 
+    private readonly byte[] _answer = new byte[ScatteredRecords.AnswerBytes];
+    private readonly ScatteredRecords _records = new();
+    private readonly ArrayBufferWriter<byte> _log = new();
+
+    // The connections whose requests are in _log.
+    private readonly List<BareConnection> _waiting = [];
+    private int _offset;
+
     public static void Run(LoadOptions options)
     {
-        var requestBytes = options.Positive("request-bytes", 300);
-        var answerBytes = options.Positive("answer-bytes", 300);
-        using var file = options.Has("sync-file") ? CreateFile(options.Required("sync-file")) : null;
+        using var file = CreateFile(options.Required("sync-file"));
         using var tls = options.Has("cert") ? ContextOf(options) : null;
+        var server = new BareEchoServer(file.SafeFileHandle);
+        Random.Shared.NextBytes(server._answer);
         using var listener = Listen(options.Endpoints[0].Port);
-        var handle = file?.SafeFileHandle;
-        var message = new byte[Math.Max(answerBytes, requestBytes + BareConnection.SpareBytes)];
-        Random.Shared.NextBytes(message);
-        var offset = 0;
         while (listener.Poll(TimeSpan.FromMinutes(1), SelectMode.SelectRead))
         {
-            using var connection = new BareConnection(listener.Accept(), tls);
-            while (connection.TryReceive(message, requestBytes))
-            {
-                if (handle is not null)
-                {
-                    RandomAccess.Write(handle, message.AsSpan(0, requestBytes), offset);
-                    LoadSystemCalls.SyncData(handle);
-                    offset = (offset + requestBytes) % (FileBytes - requestBytes);
-                }
-
-                connection.Send(message.AsSpan(0, answerBytes));
-            }
+            server.Serve(() => new BareConnection(listener.Accept(), tls), options.Positive("conns", 1));
         }
+    }
+
+    // Ends when a client leaves.
+    private void Serve(Func<BareConnection> accept, int count)
+    {
+        var connections = new List<BareConnection>();
+        try
+        {
+            do
+            {
+                connections.Add(accept());
+            }
+            while (TryTake(connections[^1]) && connections.Count < count);
+
+            if (count > 1)
+            {
+                Poll(connections);
+                return;
+            }
+
+            do
+            {
+                Commit();
+            }
+            while (TryTake(connections[0]));
+        }
+        finally
+        {
+            connections.ForEach(connection => connection.Dispose());
+        }
+    }
+
+    private void Poll(List<BareConnection> connections)
+    {
+        using var epoll = new Epoll();
+        for (var i = 0; i < connections.Count; i++)
+        {
+            LoadException.ThrowUnless(epoll.TryAdd((int)connections[i].Socket.Handle, i + 1), "cannot poll a socket");
+        }
+
+        while (true)
+        {
+            foreach (var change in epoll.Wait())
+            {
+                if (change.IsReadable && !TryTake(connections[(int)change.Token - 1]))
+                {
+                    return;
+                }
+            }
+
+            Commit();
+        }
+    }
+
+    private bool TryTake(BareConnection connection)
+    {
+        if (!connection.TryReceive())
+        {
+            return false;
+        }
+
+        if (connection.Step.Work == EchoWork.Sync)
+        {
+            _log.Write(connection.Request);
+            _waiting.Add(connection);
+        }
+        else
+        {
+            Answer(connection);
+        }
+
+        return true;
+    }
+
+    private void Commit()
+    {
+        if (_waiting.Count == 0)
+        {
+            return;
+        }
+
+        _offset = _offset + _log.WrittenCount > FileBytes ? 0 : _offset;
+        RandomAccess.Write(file, _log.WrittenSpan, _offset);
+        LoadSystemCalls.SyncData(file);
+        _offset += _log.WrittenCount;
+        _log.ResetWrittenCount();
+        foreach (var connection in _waiting)
+        {
+            Answer(connection);
+        }
+
+        _waiting.Clear();
+    }
+
+    private void Answer(BareConnection connection)
+    {
+        var head = connection.Request[..EchoStep.HeadBytes];
+        if (connection.Step.Work == EchoWork.Gather && !connection.HasTls)
+        {
+            _records.Send(connection.Socket, head);
+            return;
+        }
+
+        head.CopyTo(_answer);
+        connection.Send(_answer.AsSpan(0, connection.Step.AnswerBytes));
     }
 
     // A sync is cheapest if the file's blocks have been written before, because it then changes no metadata. Larger

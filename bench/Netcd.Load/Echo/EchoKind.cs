@@ -1,37 +1,46 @@
 namespace Netcd.Load.Echo;
 
-/// <summary>One row of the lower bounds: what a client and the bare server exchange.</summary>
-internal sealed record EchoKind(string Name, int RequestBytes, int AnswerBytes, int Total)
+/// <summary>What a client and the bare server exchange in place of a row of the comparison.</summary>
+/// <param name="Calls">The calls, which are made in turn. The steps of one call follow each other at once.</param>
+internal sealed record EchoKind(params EchoStep[][] Calls)
 {
-    public bool HasTls { get; init; }
+    public static EchoKind OnePut => Of(new(300, 75, EchoWork.Sync));
 
-    /// <summary>Whether the server writes each request to a file and syncs it before it answers.</summary>
-    public bool Syncs { get; init; }
+    public static EchoKind OneRange => Of(new(45, 350));
 
-    /// <summary>Whether each request has a connection of its own.</summary>
+    public static EchoKind ManyPuts => Of(new(3000, 750, EchoWork.Sync)) with { Connections = 100, Requests = 10 };
+
+    public static EchoKind ManyRanges => Of(new(450, 3500)) with { Connections = 100, Requests = 10 };
+
+    public static EchoKind List =>
+        Of(new(50, ScatteredRecords.AnswerBytes, EchoWork.Gather)) with { Connections = 5 };
+
+    public static EchoKind Events =>
+        Of(new(1100, ScatteredRecords.AnswerBytes, EchoWork.Sync)) with { Rate = 10, Requests = 10_000 };
+
+    public static EchoKind Handshake => Of(new(30, 30)) with { Reconnects = true };
+
+    /// <summary>Two of three calls write, and cause an event. Go's client sends a ping after each answer.</summary>
+    public static EchoKind Kubernetes
+    {
+        get
+        {
+            EchoStep write = new(2000, 4000, EchoWork.Sync), read = new(100, 2000), ping = new(30, 17);
+            return new([write, ping], [write, ping], [read, ping]) { Rate = 450 };
+        }
+    }
+
+    /// <summary>The number of the row's requests or events that one call stands for.</summary>
+    public int Requests { get; init; } = 1;
+
+    /// <summary>Number of connections. Each has one call at a time.</summary>
+    public int Connections { get; init; } = 1;
+
+    /// <summary>Whether each call has a connection of its own.</summary>
     public bool Reconnects { get; init; }
 
-    /// <summary>Requests per second; 0 for no pauses. After a pause, a request finds colder caches.</summary>
+    /// <summary>Calls per second; 0 for no pauses. After a pause, a request finds colder caches.</summary>
     public int Rate { get; init; }
 
-    /// <summary>The rows, with the sizes and rates of the rows of the comparison that they bound.</summary>
-    public static EchoKind[] All()
-    {
-        EchoKind[] both =
-        [
-            new("300 B", 300, 300, 5000),
-            new("300 B, write and fdatasync", 300, 300, 5000) { Syncs = true },
-            new("10 ranges in one packet", 450, 3500, 5000),
-            new("10,000 keys or events of 1 KB", 50, 10_800_000, 100),
-        ];
-        return
-        [
-            .. both,
-            .. both.Select(kind => kind with { Name = $"TLS: {kind.Name}", HasTls = true }),
-            new("TLS: 450 pings a second", 30, 30, 900) { HasTls = true, Rate = 450 },
-            new("TLS: 450 reads of 2 KB a second", 100, 2000, 900) { HasTls = true, Rate = 450 },
-            new("TLS: 450 writes of 2 KB a second", 2000, 4000, 900) { HasTls = true, Rate = 450, Syncs = true },
-            new("TLS: handshake", 30, 30, 200) { HasTls = true, Reconnects = true },
-        ];
-    }
+    private static EchoKind Of(EchoStep step) => new([step]);
 }
