@@ -2,7 +2,8 @@ namespace Netcd.Grpc.Tls;
 
 /// <summary>
 /// A small configuration file that is read again when it has changed. The path is resolved each time, so that a file
-/// replaced by a rename or a symbolic link is noticed, as when Kubernetes updates a mounted secret. Not thread safe.
+/// replaced by a rename or a symbolic link is noticed, as when Kubernetes updates a mounted secret. A pipe is read only
+/// once. Not thread safe.
 /// </summary>
 public sealed class WatchedFile(string path, TimeProvider time)
 {
@@ -12,6 +13,7 @@ public sealed class WatchedFile(string path, TimeProvider time)
     private DateTime _writtenAt;
     private long _length = -1;
     private byte[] _contents = [];
+    private bool _isPipe;
 
     public string Path { get; } = path;
 
@@ -27,22 +29,28 @@ public sealed class WatchedFile(string path, TimeProvider time)
     /// <exception cref="IOException">The file cannot be read. The message is Go's in the common cases.</exception>
     public bool Refresh()
     {
+        if (_isPipe)
+        {
+            return false;
+        }
+
         try
         {
             using var handle = File.OpenHandle(Path, options: FileOptions.SequentialScan);
+            using var stream = new FileStream(handle, FileAccess.Read, bufferSize: 0);
             var writtenAt = File.GetLastWriteTimeUtc(handle);
-            var length = RandomAccess.GetLength(handle);
+            var length = stream.CanSeek ? stream.Length : 0;
             if (writtenAt == _writtenAt && length == _length && time.GetUtcNow().UtcDateTime - writtenAt > StampTrust)
             {
                 return false;
             }
 
-            using var stream = new FileStream(handle, FileAccess.Read, bufferSize: 0);
             using var copy = new MemoryStream();
             stream.CopyTo(copy);
             var contents = copy.ToArray();
             var isChanged = _length < 0 || !contents.AsSpan().SequenceEqual(_contents);
             (_writtenAt, _length, _contents) = (writtenAt, length, contents);
+            _isPipe = !stream.CanSeek;
             return isChanged;
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
