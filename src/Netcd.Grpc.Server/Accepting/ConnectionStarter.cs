@@ -1,6 +1,7 @@
 using Microsoft.AspNetCore.Connections;
 using Microsoft.Extensions.Logging;
 using Netcd.Grpc.Server.Sockets;
+using Netcd.Grpc.Server.Tls;
 
 namespace Netcd.Grpc.Server.Accepting;
 
@@ -17,6 +18,9 @@ internal sealed class ConnectionStarter(
     ConnectionDelegate http2,
     ConnectionDelegate http1)
 {
+    // How long an HTTP/1 request goes on after the client's end of the stream. Peers never close only their side.
+    private static readonly TimeSpan HalfCloseGrace = TimeSpan.FromSeconds(1);
+
     public async Task ServeAsync(ConnectionContext connection)
     {
         connection.Features.Set(listener);
@@ -51,15 +55,7 @@ internal sealed class ConnectionStarter(
                 await http2(connection);
                 break;
             case WireProtocol.Http1:
-                // Kestrel's HTTP/1 and the application behind it may block, so they must not run on the thread that
-                // polls the sockets.
-                var transport = connection.Transport;
-                connection.Transport = new DuplexPipe(
-                    new PoolPipeReader(transport.Input),
-                    new PoolPipeWriter(transport.Output));
-                await Task.Yield();
-                await http1(connection);
-                connection.Transport = transport;
+                await ServeHttp1Async(connection);
                 break;
             case WireProtocol.Closed:
                 // Reset it, unless the alert of a failed handshake has to reach the client.
@@ -72,6 +68,26 @@ internal sealed class ConnectionStarter(
         }
     }
 
+    private async Task ServeHttp1Async(ConnectionContext connection)
+    {
+        // Kestrel drops a request when its client closes its side. But nc does that and then waits for the answer.
+        using var gone = new CancellationTokenSource(Timeout.InfiniteTimeSpan, time);
+        using var closed = connection.ConnectionClosed.Register(() => gone.CancelAfter(HalfCloseGrace));
+        if (listener.Kind != "peer")
+        {
+            connection.ConnectionClosed = gone.Token;
+        }
+
+        // Kestrel's HTTP/1 and the application behind it may block, so they must not run on the thread that polls the
+        // sockets.
+        var transport = connection.Transport;
+        connection.Transport = new DuplexPipe(
+            new PoolPipeReader(transport.Input), new PoolPipeWriter(transport.Output));
+        await Task.Yield();
+        await http1(connection);
+        connection.Transport = transport;
+    }
+
     private async Task<WireProtocol> EnterAsync(PolledConnection connection)
     {
         using var patience = new Patience(
@@ -79,9 +95,6 @@ internal sealed class ConnectionStarter(
             halfOpen,
             time,
             () => listener.Tls is { IsBusy: true });
-        using var closed = connection.ConnectionClosed.UnsafeRegister(
-            static state => ((Patience)state!).GiveUp(), // Not null, because it was passed as the state.
-            patience);
         patience.Begin();
         var server = listener.Tls;
         if (server is null)
@@ -99,7 +112,7 @@ internal sealed class ConnectionStarter(
             }
         }
 
-        if (!await server.HandshakeAsync(connection, listener.Kind, patience))
+        if (!await HandshakeAsync(server, connection, patience))
         {
             return WireProtocol.Closed;
         }
@@ -109,5 +122,14 @@ internal sealed class ConnectionStarter(
         patience.Begin();
         var inner = await ProtocolSniffer.SniffAsync(connection.Transport.Input, patience.Token);
         return inner == WireProtocol.Tls ? WireProtocol.Closed : inner;
+    }
+
+    // A client that has gone must not keep its place in the queue of handshakes.
+    private async Task<bool> HandshakeAsync(TlsServer server, PolledConnection connection, Patience patience)
+    {
+        using var closed = connection.ConnectionClosed.UnsafeRegister(
+            static state => ((Patience)state!).GiveUp(), // Not null, because it was passed as the state.
+            patience);
+        return await server.HandshakeAsync(connection, listener.Kind, patience);
     }
 }

@@ -38,6 +38,22 @@ public sealed class WebTests
     }
 
     [Fact]
+    public async Task A_client_that_closes_its_side_after_the_request_gets_the_answer()
+    {
+        await using var server = await TestServer.StartAsync();
+        for (var i = 0; i < 50; i++)
+        {
+            using var client = new TcpClient();
+            await client.ConnectAsync("127.0.0.1", server.Port);
+            using var answer = new StreamReader(client.GetStream());
+            await client.Client.SendAsync("GET /health HTTP/1.0\r\n\r\n"u8.ToArray());
+            client.Client.Shutdown(SocketShutdown.Send);
+
+            Assert.EndsWith("""{"health":"true","reason":""}""", await answer.ReadToEndAsync(TestTimeout.Token()));
+        }
+    }
+
+    [Fact]
     public async Task Bodies_of_any_size_are_transferred_in_both_directions()
     {
         await using var server = await TestServer.StartAsync();
