@@ -25,8 +25,9 @@ internal sealed class RangeMethod(ApiContext api)
     // Finding and copying a key takes about half a microsecond, and a handler may take about 50 µs.
     private const long InlineKeysMax = 100;
 
-    // After a wait, answers up to this length are copied at once. That is cheaper than keeping their pages.
-    private const int CopiedBytesMax = 4096;
+    // After a wait, answers up to this length are copied at once, which takes about as much memory as streaming them.
+    // Nothing else limits it, because any number of a slow client's calls may be waiting already.
+    private const int CopiedBytesMax = 512;
 
     /// <summary>The current timestamp for <see cref="ReadTimes"/>.</summary>
     public long Now => Api.Time.GetTimestamp();

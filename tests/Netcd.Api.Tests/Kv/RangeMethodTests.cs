@@ -3,6 +3,7 @@ using Netcd.Api.Errors;
 using Netcd.Api.Tests.Support;
 using Netcd.Proto.EtcdServer;
 using Netcd.Server;
+using Netcd.TestKit;
 
 namespace Netcd.Api.Tests.Kv;
 
@@ -108,6 +109,24 @@ public sealed class RangeMethodTests
         Assert.Equal(ErrorTable.For(Refusal.Timeout), (await api.KvAsync("Range", request)).Status);
         request.Serializable = true;
         Assert.True((await api.KvAsync("Range", request)).Status.IsOK);
+    }
+
+    [Theory]
+    [InlineData(256,  false)]
+    [InlineData(1000, true)]
+    public async Task After_a_wait_only_a_very_short_answer_is_copied(int valueBytes, bool isStreamed)
+    {
+        using var api = await TestApi.StartAsync();
+        await api.PutAsync("a", new string('v', valueBytes));
+        var request = new RangeRequest { Key = TestApi.Bytes("a") };
+        var atOnce = await api.KvAsync("Range", request);
+        api.Member.MustWaitForReads = true;
+        Assert.True(api.Methods.TryGet("/etcdserverpb.KV/Range", out var method));
+        var call = new TestCall();
+        call.Run(method, request.ToByteArray(), new TestMetadata([]));
+
+        Assert.Equal(atOnce.Message, (await call.Result.WaitAsync(TestTimeout.Token())).Message);
+        Assert.Equal((true, isStreamed), (call.WasPending, call.WasStreamed));
     }
 
     [Fact]

@@ -12,6 +12,9 @@ internal sealed class TestCall : ICallOwner, IReplySink
     /// <summary>Whether the handler left the call pending.</summary>
     public bool WasPending { get; private set; }
 
+    /// <summary>Whether the reply to the pending call was read while it was sent.</summary>
+    public bool WasStreamed { get; private set; }
+
     public Task<CallResult> Result => _result.Task;
 
     public void Run(Method method, byte[] message, TestMetadata metadata)
@@ -42,6 +45,7 @@ internal sealed class TestCall : ICallOwner, IReplySink
     public void Complete(int streamId, int generation, in Reply reply)
     {
         Assert.Null(_queued);
+        WasStreamed = reply.Source is not null;
         var message = reply.Source is { } source ? Drain(source) : reply.Message?.Span.ToArray() ?? [];
         reply.Message?.Release();
         _queued = new CallResult(reply.Status, message);
