@@ -20,9 +20,11 @@ namespace Netcd.Server.Peers;
 internal sealed class LogRetention(
     MemoryLogStorage storage, WriteAheadLog log, RaftLoopOptions options, Action<LogIndex> release)
 {
-    // Applied entries that no follower waits for stay in memory up to these limits. They spare a new leader, or one
-    // whose follower reconnects, a read from disk. With more, every short entry would survive a garbage collection.
+    // Applied entries that no follower waits for stay in memory up to this size. They spare a new leader, or one whose
+    // follower reconnects, a read from disk.
     private const long SpareBytesMax = 2 * 1024 * 1024;
+
+    // A leader knows what its followers need, and keeps fewer. Otherwise all would survive a garbage collection.
     private const ulong SpareEntriesMax = 512;
 
     private readonly FollowerNeeds _needs = new(options.SnapshotReleaseTicks);
@@ -46,8 +48,11 @@ internal sealed class LogRetention(
         storage.Compact(LogIndex.Min(Behind(snapshot), _needs.Lowest));
         var idle = LogIndex.Min(Before(snapshot, options.CatchUpEntries), _needs.Lowest);
         storage.CompactToBytes(options.LogBytesMax, applied, idle);
-        storage.CompactToBytes(
-            SpareBytesMax, LogIndex.Min(applied, _needs.Lowest), Before(applied, SpareEntriesMax));
+
+        // Ambiguous entries cannot be read again, so a follower that lacks them would need a snapshot.
+        var keepsFew = node.Role == RaftRole.Leader && storage.AmbiguousIndex <= storage.UnloadedIndex;
+        var surplus = keepsFew ? Before(applied, SpareEntriesMax) : LogIndex.Zero;
+        storage.CompactToBytes(SpareBytesMax, LogIndex.Min(applied, _needs.Lowest), surplus);
         storage.Compact(LogIndex.Min(_released, storage.UnloadedIndex));
     }
 

@@ -102,6 +102,33 @@ public sealed class LogRetentionTests : IDisposable
     }
 
     [Fact]
+    public void Short_entries_that_cannot_be_read_again_stay_in_memory()
+    {
+        _retention = new LogRetention(
+            _storage, _log, new RaftLoopOptions(5_000, 0, 32 << 20, 200, 70, ReleaseTicks), _ => { });
+        _storage.AmbiguousIndex = new LogIndex(1000);
+        Propose(2000);
+        Assert.Equal(new LogIndex(2), _storage.FirstIndex);
+    }
+
+    [Fact]
+    public void A_follower_keeps_short_entries_in_case_it_has_to_lead()
+    {
+        _retention = new LogRetention(
+            _storage, _log, new RaftLoopOptions(5_000, 0, 32 << 20, 200, 70, ReleaseTicks), _ => { });
+        var (last, term) = (_node.LastIndex, new Term(_node.Term.Value + 1));
+        _node.Step(new Message
+        {
+            Type = MessageType.App, From = new MemberId(3), To = Leader, Term = term, LogTerm = _node.Term, Index = last,
+            Entries = Enumerable.Range(1, 2000).Select(i => new Entry(term, last + (ulong)i, EntryType.Normal, new byte[10])).ToArray(),
+            Commit = last + 2000,
+        });
+        Settle();
+        Assert.Equal(last + 2000, _node.AppliedIndex);
+        Assert.Equal(2001, _storage.Count);
+    }
+
+    [Fact]
     public void Entries_leave_memory_as_soon_as_the_follower_has_them()
     {
         _retention = new LogRetention(
