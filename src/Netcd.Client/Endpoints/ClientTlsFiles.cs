@@ -43,7 +43,7 @@ internal sealed class ClientTlsFiles
             _keyFile = new WatchedFile(key, time);
             _certificateFile.Refresh();
             _keyFile.Refresh();
-            _certificate = ClientTls.ReadCertificate(certificate, key);
+            _certificate = ClientTls.ReadCertificate(_certificateFile.Pem, _keyFile.Pem);
         }
     }
 
@@ -69,7 +69,7 @@ internal sealed class ClientTlsFiles
                 return false;
             }
 
-            _certificate = ClientTls.ReadCertificate(_certificateFile.Path, _keyFile.Path);
+            _certificate = ClientTls.ReadCertificate(_certificateFile.Pem, _keyFile.Pem);
             _isStale = false;
             return true;
         }

@@ -19,9 +19,13 @@ public static class ClientTls
     /// </summary>
     /// <exception cref="CryptographicException">The certificate and key do not match, or a file is invalid. The message
     /// names the files.</exception>
-    public static SslStreamCertificateContext ReadCertificate(string certificate, string key)
+    public static SslStreamCertificateContext ReadCertificate(string certificate, string key) =>
+        ReadCertificate(PemFile.Read(certificate), PemFile.Read(key));
+
+    /// <inheritdoc cref="ReadCertificate(string, string)"/>
+    public static SslStreamCertificateContext ReadCertificate(PemFile certificate, PemFile key)
     {
-        var (leaf, issuers) = PemCertificates.ReadPair(PemFile.Read(certificate), PemFile.Read(key));
+        var (leaf, issuers) = PemCertificates.ReadPair(certificate, key);
         return SslStreamCertificateContext.Create(leaf, issuers, offline: true);
     }
 
