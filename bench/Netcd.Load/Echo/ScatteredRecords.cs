@@ -4,8 +4,8 @@ using System.Runtime.InteropServices;
 namespace Netcd.Load.Echo;
 
 /// <summary>
-/// Records of 1 KB that lie in pages, as in a database. They are sent with writev(2), each after a tag and a length,
-/// which is cheaper than copying them together first. Their places are known, so nothing is searched.
+/// Records of 1 KB that lie in pages, as in a database. They are sent with writev(2), each after a tag and a length.
+/// Their places are known, so nothing is searched. Only a server that caches whole answers would have less to do.
 /// </summary>
 internal sealed class ScatteredRecords
 {
