@@ -21,7 +21,7 @@ public sealed partial class Member
         IReadOnlyList<string> peerUrls, bool isLearner, CancellationToken cancellation)
     {
         var urls = ClusterIdentity.Sorted(peerUrls);
-        var id = ClusterIdentity.MemberIdOf(urls, string.Empty, _options.Time.GetUtcNow());
+        var id = NewMemberId(urls);
         var member = new ClusterMember(id, string.Empty, urls, [], isLearner);
         if (_options.StrictReconfigCheck
             && _reconfiguration.MayAdd(Members, isLearner) is not Refusal.None and var refusal)
@@ -197,6 +197,19 @@ public sealed partial class Member
             _options,
             TimeSpan.FromSeconds(1),
             Timeout.InfiniteTimeSpan);
+    }
+
+    // An id depends on the second, and is never used again. A script can add, remove and add a member in one second.
+    private MemberId NewMemberId(IReadOnlyList<string> urls)
+    {
+        for (var time = _options.Time.GetUtcNow(); ; time = time.AddSeconds(1))
+        {
+            var id = ClusterIdentity.MemberIdOf(urls, string.Empty, time);
+            if (!IsRemoved(id))
+            {
+                return id;
+            }
+        }
     }
 
     private void LogRejection(string change, Refusal refusal) => Log(

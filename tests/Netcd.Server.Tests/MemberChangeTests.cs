@@ -84,6 +84,20 @@ public sealed class MemberChangeTests
     }
 
     [Fact]
+    public async Task A_member_that_is_added_again_in_the_same_second_gets_a_new_id()
+    {
+        using var one = await TestMember.StartAsync(new SimDisk());
+        var ids = new HashSet<MemberId>();
+        for (var i = 0; i < 3; i++)
+        {
+            var added = await one.Member.AddMemberAsync(["http://127.0.0.1:2391"], isLearner: true, default);
+            Assert.Equal(Refusal.None, added.Refusal);
+            Assert.True(ids.Add(added.Member!.Id));
+            Assert.Equal(Refusal.None, (await one.Member.RemoveMemberAsync(added.Member.Id, default)).Refusal);
+        }
+    }
+
+    [Fact]
     public async Task A_learner_is_added_kept_and_removed_and_its_id_is_never_reused()
     {
         var disk = new SimDisk();
