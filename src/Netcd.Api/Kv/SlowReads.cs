@@ -16,8 +16,8 @@ internal sealed class SlowReads(IMember member, TimeSpan tooLong, TimeProvider t
 {
     private readonly TimeSpan _noticed = tooLong < StepTrace.Threshold ? tooLong : StepTrace.Threshold;
 
-    /// <summary>Whether a read is slow enough to be logged.</summary>
-    public bool IsSlow(long started, long ended) => time.GetElapsedTime(started, ended) > _noticed;
+    /// <summary>Whether a read is slow enough to be logged. A time that equals the limit was rounded down.</summary>
+    public bool IsSlow(long started, long ended) => time.GetElapsedTime(started, ended) >= _noticed;
 
     public void Range(
         ReadOnlySpan<byte> message,
@@ -113,7 +113,7 @@ internal sealed class SlowReads(IMember member, TimeSpan tooLong, TimeProvider t
         string prefix, long started, long ended, string request, string response, string? error)
     {
         var took = time.GetElapsedTime(started, ended);
-        if (took <= tooLong)
+        if (took < tooLong)
         {
             return;
         }
