@@ -82,10 +82,10 @@ public sealed partial class ControlPlaneTests(SharedControlPlane shared) : IClas
             async () => await kubectl.OkAsync(question) == wanted);
 
     // Warnings and errors about etcd. At its start the API server itself cancels some connections, also while it sets
-    // their options.
+    // their options or reads from them. Go calls a connection "closed" only if its own side closed it.
     [GeneratedRegex(
         "^[EW](?!.*operation was canceled)(?!.*context canceled)(?!.*error setting option on socket)"
-        + ".*(etcd|storage/|:2379).*$",
+        + "(?!.*use of closed network connection).*(etcd|storage/|:2379).*$",
         RegexOptions.Multiline | RegexOptions.IgnoreCase)]
     private static partial Regex StorageProblem();
 

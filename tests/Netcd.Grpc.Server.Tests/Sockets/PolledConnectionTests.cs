@@ -153,12 +153,13 @@ public sealed class PolledConnectionTests : IAsyncLifetime, IAsyncDisposable
     {
         var message = new byte[300];
         Exchange(100);
-        var before = GC.GetAllocatedBytesForCurrentThread();
-        Exchange(1000);
-        Assert.InRange(GC.GetAllocatedBytesForCurrentThread() - before, 0, 1000);
 
-        void Exchange(int count)
+        // Other tests share the array pool and may empty it once. Garbage of the connection would show in every round.
+        Assert.InRange(Enumerable.Range(0, 3).Min(_ => Exchange(1000)), 0, 1000);
+
+        long Exchange(int count)
         {
+            var before = GC.GetAllocatedBytesForCurrentThread();
             for (var i = 0; i < count; i++)
             {
                 _pair.Client.Send(message);
@@ -173,6 +174,8 @@ public sealed class PolledConnectionTests : IAsyncLifetime, IAsyncDisposable
                 var flush = _pair.Output.FlushAsync();
                 Assert.True(flush.IsCompletedSuccessfully && _pair.Client.Receive(message) == message.Length);
             }
+
+            return GC.GetAllocatedBytesForCurrentThread() - before;
         }
     }
 
