@@ -124,12 +124,16 @@ internal sealed class ConnectionStarter(
         return inner == WireProtocol.Tls ? WireProtocol.Closed : inner;
     }
 
-    // A client that has gone must not keep its place in the queue of handshakes.
+    // No work is spent on a client that has gone while others wait. Otherwise it may only have closed its side.
     private async Task<bool> HandshakeAsync(TlsServer server, PolledConnection connection, Patience patience)
     {
-        using var closed = connection.ConnectionClosed.UnsafeRegister(
-            static state => ((Patience)state!).GiveUp(), // Not null, because it was passed as the state.
-            patience);
+        using var closed = connection.ConnectionClosed.Register(() =>
+        {
+            if (server.IsBusy)
+            {
+                patience.GiveUp();
+            }
+        });
         return await server.HandshakeAsync(connection, listener.Kind, patience);
     }
 }

@@ -30,7 +30,7 @@ internal sealed class TlsHandshake(IDuplexPipe transport, HandshakeWork work, Pa
         var input = transport.Input;
         for (var isComplete = false; !isComplete;)
         {
-            // A client that rejects us sends its alert and leaves, which cancels the token. Read the alert first.
+            // A client that rejects us sends its alert and leaves, which may cancel the token. Read it first.
             var read = input.TryRead(out var ready) ? ready : await input.ReadAsync(patience.Token);
             if (read.Buffer.IsEmpty)
             {

@@ -58,6 +58,24 @@ public sealed class TlsEndTests : IDisposable
     }
 
     [Fact]
+    public async Task A_client_that_closes_its_side_after_its_first_request_gets_the_answer()
+    {
+        await using var server = await TestServer.StartAsync(tls: Tls());
+        for (var i = 0; i < 30; i++)
+        {
+            using var client = new TcpClient();
+            await client.ConnectAsync("127.0.0.1", server.Port);
+            await using var stream = new SslStream(client.GetStream());
+            await stream.AuthenticateAsClientAsync(TrustingClient.Options(null), TestTimeout.Token());
+            stream.Write("GET /health HTTP/1.0\r\n\r\n"u8);
+            client.Client.Shutdown(SocketShutdown.Send);
+
+            using var answer = new StreamReader(stream);
+            Assert.Contains("health", await answer.ReadToEndAsync(TestTimeout.Token()), StringComparison.Ordinal);
+        }
+    }
+
+    [Fact]
     public async Task A_client_that_does_not_read_does_not_delay_the_end()
     {
         // More than the buffers of the sockets can hold.
