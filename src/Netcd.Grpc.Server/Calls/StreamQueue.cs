@@ -12,7 +12,8 @@ namespace Netcd.Grpc.Server.Calls;
 /// </summary>
 /// <remarks>
 /// The prefixes and heads of all messages follow each other in one array. A shared body is stored by reference, so that
-/// an event for a thousand watchers is in memory only once. An empty queue holds no array.
+/// an event for a thousand watchers is in memory only once. Consecutive messages with the same body share one item and
+/// one reference. An empty queue holds no array.
 /// </remarks>
 internal sealed class StreamQueue(int bytesMax)
 {
@@ -24,15 +25,15 @@ internal sealed class StreamQueue(int bytesMax)
 
     private readonly ByteQueue _heads = new();
 
-    // Ring buffer of messages, from the pool. Its length is a power of two.
+    // Ring buffer of items, from the pool. Its length is a power of two.
     private Item[] _items = [];
     private int _first;
     private int _count;
 
-    // Invariant: the sum of the items' lengths, minus _taken.
+    // Invariant: the sum of the messages' lengths, minus _taken.
     private long _bytes;
 
-    // Number of bytes of the first item that have already been read.
+    // Number of bytes of the first message that have already been read.
     private int _taken;
 
     private bool _wasRefused;
@@ -90,7 +91,7 @@ internal sealed class StreamQueue(int bytesMax)
             MessagePrefix.Write(prefixed, length, isCompressed);
             head.CopyTo(prefixed[PrefixBytes..]);
             _heads.Add(PrefixBytes + head.Length);
-            Push(new Item(PrefixBytes + head.Length, body));
+            Push(PrefixBytes + head.Length, body);
             _bytes += PrefixBytes + length;
             return true;
         }
@@ -122,7 +123,8 @@ internal sealed class StreamQueue(int bytesMax)
         {
             while (_count > 0 && written < destination.Length)
             {
-                written += ReadFirst(destination[written..]);
+                var room = destination[written..];
+                written += _taken == 0 && _items[_first].Length <= room.Length ? ReadWhole(room) : ReadPart(room);
             }
 
             isEmpty = _count == 0;
@@ -148,7 +150,27 @@ internal sealed class StreamQueue(int bytesMax)
         }
     }
 
-    private int ReadFirst(Span<byte> destination)
+    // Reads as many whole messages of the first item as there is room for.
+    private int ReadWhole(Span<byte> destination)
+    {
+        var item = _items[_first];
+        var messages = Math.Min(item.Messages, destination.Length / item.Length);
+        var heads = _heads.Memory.Span;
+        ReadOnlySpan<byte> body = item.Body is null ? [] : item.Body.Span;
+        for (var i = 0; i < messages; i++)
+        {
+            var message = destination[(i * item.Length)..];
+            heads.Slice(i * item.HeadLength, item.HeadLength).CopyTo(message);
+            body.CopyTo(message[item.HeadLength..]);
+        }
+
+        _heads.Take(messages * item.HeadLength);
+        _bytes -= messages * item.Length;
+        Remove(messages);
+        return messages * item.Length;
+    }
+
+    private int ReadPart(Span<byte> destination)
     {
         ref var item = ref _items[_first];
         var read = 0;
@@ -172,14 +194,35 @@ internal sealed class StreamQueue(int bytesMax)
         Invariant.Check(_bytes >= 0);
         if (_taken == item.Length)
         {
-            Pop();
+            Remove(messages: 1);
         }
 
         return read;
     }
 
-    private void Push(in Item item)
+    private void Remove(int messages)
     {
+        _taken = 0;
+        _items[_first].Messages -= messages;
+        if (_items[_first].Messages == 0)
+        {
+            Pop();
+        }
+    }
+
+    private void Push(int headLength, SharedBytes? body)
+    {
+        if (_count > 0)
+        {
+            ref var last = ref _items[(_first + _count - 1) & (_items.Length - 1)];
+            if (last.Body == body && last.HeadLength == headLength)
+            {
+                last.Messages++;
+                body?.Release();
+                return;
+            }
+        }
+
         if (_count == _items.Length)
         {
             var grown = ArrayPool<Item>.Shared.Rent(Math.Max(ItemsMin, _count * 2));
@@ -192,7 +235,7 @@ internal sealed class StreamQueue(int bytesMax)
             ReplaceItems(grown);
         }
 
-        _items[(_first + _count) & (_items.Length - 1)] = item;
+        _items[(_first + _count) & (_items.Length - 1)] = new Item(headLength, body);
         _count++;
     }
 
@@ -217,8 +260,13 @@ internal sealed class StreamQueue(int bytesMax)
         (_items, _first) = (items, 0);
     }
 
-    private readonly record struct Item(int HeadLength, SharedBytes? Body)
+    private struct Item(int headLength, SharedBytes? body)
     {
-        public int Length => HeadLength + (Body?.Length ?? 0);
+        public readonly int HeadLength = headLength;
+        public readonly SharedBytes? Body = body;
+
+        // The length of each message.
+        public readonly int Length = headLength + (body?.Length ?? 0);
+        public int Messages = 1;
     }
 }

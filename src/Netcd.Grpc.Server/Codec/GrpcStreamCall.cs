@@ -151,9 +151,10 @@ internal sealed class GrpcStreamCall : StreamOut, IHttp2Body
         return _queue.TryAdd([], compressed, isCompressed: true);
     }
 
+    // The first read is not stale: the owner resets the flag before it takes the queue's lock, which this thread held.
     private void Notice()
     {
-        if (Interlocked.Exchange(ref _isNoticed, 1) == 0)
+        if (Volatile.Read(ref _isNoticed) == 0 && Interlocked.Exchange(ref _isNoticed, 1) == 0)
         {
             _driver.Post(new InboxItem(InboxKind.Output, _streamId, _generation, default));
             _driver.Flush();

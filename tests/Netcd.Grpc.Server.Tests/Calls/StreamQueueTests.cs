@@ -42,6 +42,32 @@ public sealed class StreamQueueTests
     }
 
     [Fact]
+    public void Messages_that_share_a_body_keep_their_own_heads_while_reads_and_writes_alternate()
+    {
+        var random = new Random(4);
+        SharedBytes[] bodies = [SharedBytes.CopyOf("first body"u8), SharedBytes.CopyOf("the other"u8)];
+        var queue = new StreamQueue(1_000_000);
+        var (expected, actual) = (new List<byte>(), new List<byte>());
+        for (var i = 0; i < 5000; i++)
+        {
+            var head = new byte[random.Next(9) == 0 ? 2 : 3];
+            random.NextBytes(head);
+            var body = bodies[random.Next(9) == 0 ? 1 : 0];
+            Assert.True(queue.TryAdd(head, body.AddReference()));
+            expected.AddRange([0, 0, 0, 0, (byte)(head.Length + body.Length), .. head, .. body.Span]);
+            var part = new byte[i == 4999 ? expected.Count : random.Next(5) == 0 ? random.Next(200) : 0];
+            actual.AddRange(part[..queue.Read(part, out _, out _)]);
+        }
+
+        Assert.Equal(expected, actual);
+        foreach (var body in bodies)
+        {
+            body.Release();
+            Assert.ThrowsAny<Exception>(body.Release);
+        }
+    }
+
+    [Fact]
     public void A_full_queue_accepts_no_message_and_reports_when_it_has_room()
     {
         var queue = new StreamQueue(100);
