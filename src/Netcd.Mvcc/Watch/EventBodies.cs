@@ -57,17 +57,19 @@ internal sealed class EventBodies(EventSet events, int bytesMax)
     }
 
     /// <summary>
-    /// Returns a part of a body: as many events as fit into a number of bytes, but at least one, starting after the
-    /// first <paramref name="skip"/> events that pass the filters. The caller must release it.
+    /// Returns a part of a body of <paramref name="total"/> events: as many as fit into a number of bytes, but at least
+    /// one, after the first <paramref name="skip"/> events that pass the filters. The caller must release it.
     /// </summary>
-    public SharedBytes Part(int first, WatchFilters filters, bool withPrevious, int skip, int bytesMax, out int count)
+    public SharedBytes Part(
+        int first, WatchFilters filters, bool withPrevious, int skip, int total, int bytesMax, out int count)
     {
         events.TrimPrevious(FullBytes);
         count = 0;
+        var countMax = total - skip;
         var length = 0;
         var from = -1;
         var list = GroupEvents;
-        for (var i = first; i < list.Count; i++)
+        for (var i = first; count < countMax; i++)
         {
             if (!events[list[i]].Passes(filters) || skip-- > 0)
             {

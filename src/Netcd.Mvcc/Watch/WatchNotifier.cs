@@ -376,7 +376,7 @@ internal sealed partial class WatchNotifier
         {
             var headLength = _head.Write(head, headerRevision, Term, watcher.Id, fragment: true);
             var bytesMax = _options.FragmentLimitBytes - headLength - 1;
-            var part = _bodies.Part(first, watcher.Filters, watcher.PrevKv, sent, bytesMax, out var count);
+            var part = _bodies.Part(first, watcher.Filters, watcher.PrevKv, sent, total, bytesMax, out var count);
             var isLast = sent + count == total;
             if (isLast)
             {

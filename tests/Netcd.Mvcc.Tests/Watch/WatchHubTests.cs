@@ -133,6 +133,28 @@ public sealed class WatchHubTests : IDisposable
     }
 
     [Fact]
+    public void The_last_fragment_of_a_long_revision_has_no_events_of_later_ones()
+    {
+        string[] keys = ["a", "b", "c", "d", "e"];
+        foreach (var key in keys)
+        {
+            _fixture.Write((key, new string('v', 600 * 1024)));
+        }
+
+        _fixture.Write([.. keys.Select(key => (key, (string?)null))]);
+        _fixture.Write(("f", "1"));
+        _fixture.Write(("g", "1"));
+        _stream.Create(new WatchRequest
+        {
+            Key = "a"u8, RangeEnd = "z"u8, StartRevision = 7, PrevKv = true, Fragment = true,
+        });
+
+        var seen = Run().Where(response => !response.Created).ToList();
+        Assert.Equal(_fixture.History.Events[5..], seen.SelectMany(response => response.Events));
+        Assert.Equal([true, false, false], seen.TakeLast(3).Select(response => response.Fragment));
+    }
+
+    [Fact]
     public void Ids_are_assigned_in_order_and_a_duplicate_is_refused()
     {
         Create("a");
