@@ -1,7 +1,6 @@
 using Microsoft.AspNetCore.Connections;
 using Microsoft.Extensions.Logging;
 using Netcd.Grpc.Server.Sockets;
-using Netcd.Grpc.Server.Tls;
 
 namespace Netcd.Grpc.Server.Accepting;
 
@@ -112,7 +111,7 @@ internal sealed class ConnectionStarter(
             }
         }
 
-        if (!await HandshakeAsync(server, connection, patience))
+        if (!await server.HandshakeAsync(connection, listener.Kind, patience))
         {
             return WireProtocol.Closed;
         }
@@ -122,18 +121,5 @@ internal sealed class ConnectionStarter(
         patience.Begin();
         var inner = await ProtocolSniffer.SniffAsync(connection.Transport.Input, patience.Token);
         return inner == WireProtocol.Tls ? WireProtocol.Closed : inner;
-    }
-
-    // No work is spent on a client that has gone while others wait. Otherwise it may only have closed its side.
-    private async Task<bool> HandshakeAsync(TlsServer server, PolledConnection connection, Patience patience)
-    {
-        using var closed = connection.ConnectionClosed.Register(() =>
-        {
-            if (server.IsBusy)
-            {
-                patience.GiveUp();
-            }
-        });
-        return await server.HandshakeAsync(connection, listener.Kind, patience);
     }
 }

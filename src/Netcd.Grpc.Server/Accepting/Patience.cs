@@ -2,8 +2,7 @@ namespace Netcd.Grpc.Server.Accepting;
 
 /// <summary>
 /// Limits how long a client may keep the server waiting before it has shown its protocol. The time during which the
-/// server works, or has no processor for the connection, does not count. Belongs to one owner, but <see cref="GiveUp"/>
-/// may be called from any thread.
+/// server works, or has no processor for the connection, does not count. Belongs to one owner.
 /// </summary>
 internal sealed class Patience : IDisposable
 {
@@ -75,8 +74,6 @@ internal sealed class Patience : IDisposable
 
     /// <summary>Sets the time limit for the client's next step.</summary>
     public void Renew(TimeSpan limit) => _left = limit;
-
-    public void GiveUp() => _source.Cancel();
 
     public void Dispose()
     {

@@ -7,7 +7,8 @@ using Netcd.Grpc.Server.Accepting;
 namespace Netcd.Grpc.Server.Tls;
 
 /// <summary>One TLS handshake of the server, and its results.</summary>
-internal sealed class TlsHandshake(IDuplexPipe transport, HandshakeWork work, Patience patience) : IDisposable
+internal sealed class TlsHandshake(
+    IDuplexPipe transport, HandshakeWork work, Patience patience, CancellationToken closed) : IDisposable
 {
     private TlsSession? _session;
     private VerifiedClients? _clients;
@@ -30,7 +31,6 @@ internal sealed class TlsHandshake(IDuplexPipe transport, HandshakeWork work, Pa
         var input = transport.Input;
         for (var isComplete = false; !isComplete;)
         {
-            // A client that rejects us sends its alert and leaves, which may cancel the token. Read it first.
             var read = input.TryRead(out var ready) ? ready : await input.ReadAsync(patience.Token);
             if (read.Buffer.IsEmpty)
             {
@@ -65,6 +65,12 @@ internal sealed class TlsHandshake(IDuplexPipe transport, HandshakeWork work, Pa
     {
         if (_session is null)
         {
+            // A client that closes its side before our first answer cannot finish, so it does not get a signature.
+            if (closed.IsCancellationRequested)
+            {
+                throw new EndOfStreamException();
+            }
+
             var setup = current();
             _clients = setup.Clients;
             _session = new TlsSession(setup.Context);

@@ -61,7 +61,8 @@ public sealed class TlsServer
     /// </summary>
     internal async Task<bool> HandshakeAsync(PolledConnection connection, string kind, Patience patience)
     {
-        using var handshake = new TlsHandshake(connection.Transport, new HandshakeWork(_turns, patience), patience);
+        using var handshake = new TlsHandshake(
+            connection.Transport, new HandshakeWork(_turns, patience), patience, connection.ConnectionClosed);
         try
         {
             var first = await ProtocolSniffer.SniffAsync(connection.Transport.Input, patience.Token);

@@ -61,10 +61,10 @@ public sealed class TlsEndTests : IDisposable
     public async Task A_client_that_closes_its_side_after_its_first_request_gets_the_answer()
     {
         await using var server = await TestServer.StartAsync(tls: Tls());
-        for (var i = 0; i < 30; i++)
+        await Parallel.ForAsync(0, 100, new ParallelOptions { MaxDegreeOfParallelism = 16 }, async (_, _) =>
         {
             using var client = new TcpClient();
-            await client.ConnectAsync("127.0.0.1", server.Port);
+            await client.ConnectAsync("127.0.0.1", server.Port, TestTimeout.Token());
             await using var stream = new SslStream(client.GetStream());
             await stream.AuthenticateAsClientAsync(TrustingClient.Options(null), TestTimeout.Token());
             stream.Write("GET /health HTTP/1.0\r\n\r\n"u8);
@@ -72,7 +72,7 @@ public sealed class TlsEndTests : IDisposable
 
             using var answer = new StreamReader(stream);
             Assert.Contains("health", await answer.ReadToEndAsync(TestTimeout.Token()), StringComparison.Ordinal);
-        }
+        });
     }
 
     [Fact]
