@@ -30,10 +30,15 @@ public sealed partial class Member
             return MemberChange.Refused(refusal);
         }
 
-        return isLearner
+        var change = isLearner
             ? await AddLearnerAsync(member, cancellation).ConfigureAwait(false)
             : await ChangeAsync(ConfChangeType.AddNode, id, MemberJson.Write(member), member, cancellation)
                 .ConfigureAwait(false);
+
+        // If this member was behind, it has only now learned that the id was removed.
+        return change.Refusal == Refusal.MemberNotFound && IsRemoved(id)
+            ? await AddMemberAsync(peerUrls, isLearner, cancellation).ConfigureAwait(false)
+            : change;
     }
 
     /// <inheritdoc/>
@@ -301,6 +306,12 @@ public sealed partial class Member
     // allows more, this adds a member that learns but is not listed as a learner. An update then lists it as one.
     private async Task<MemberChange> AddLearnerAsync(ClusterMember member, CancellationToken cancellation)
     {
+        if (Members.Any(one => one.IsLearner))
+        {
+            // That learner may be gone already. If no quorum can tell, the local list decides.
+            await _cluster.ReadIndexAsync().WaitAsync(cancellation).ConfigureAwait(false);
+        }
+
         var present = Members;
         var learners = present.Count(one => one.IsLearner);
         var allowed = _options.LearnersMax;

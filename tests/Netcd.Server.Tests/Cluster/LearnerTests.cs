@@ -25,6 +25,28 @@ public sealed class LearnerTests
             cluster.Running, member => Assert.Equal(2, member.Member.Members.Count(one => one.IsLearner)));
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task A_removed_learner_is_added_again_through_a_follower_that_is_behind(bool knowsLearner)
+    {
+        using var cluster = await TestCluster.StartAsync(3, Lenient);
+        var (leader, follower) = (cluster[cluster.Leader].Member, cluster[cluster.Follower].Member);
+        cluster.Network.Filter = message => knowsLearner || message.To != follower.Id;
+        var removed = (await leader.AddMemberAsync([Url], isLearner: true, default)).Member!.Id;
+        await cluster.SettleAsync();
+        cluster.Network.Filter = message => message.To != follower.Id;
+        Assert.Equal(Refusal.None, (await leader.RemoveMemberAsync(removed, default)).Refusal);
+        Assert.Equal(knowsLearner, follower.Members.Any(member => member.Id == removed));
+
+        var add = follower.AddMemberAsync([Url], isLearner: true, default);
+        cluster.Network.Filter = null;
+        await cluster.UntilAsync(() => add.IsCompleted);
+
+        Assert.Equal(Refusal.None, (await add).Refusal);
+        Assert.NotEqual(removed, (await add).Member!.Id);
+    }
+
     [Fact]
     public async Task An_updated_learner_stays_a_learner()
     {
