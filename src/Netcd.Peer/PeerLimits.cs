@@ -128,6 +128,12 @@ internal static class PeerLimits
     public static readonly TimeSpan PostTimeout = TimeSpan.FromSeconds(15);
 
     /// <summary>
+    /// A message that has waited longer for a pipeline is dropped. After a process was suspended, its proposals use the
+    /// pipeline for a second.
+    /// </summary>
+    public static readonly TimeSpan PipelineWaitMax = TimeSpan.FromSeconds(2);
+
+    /// <summary>
     /// How long one piece of a snapshot may take, sending or receiving, because it pins pages or a file.
     /// </summary>
     public static readonly TimeSpan SnapshotStallTimeout = TimeSpan.FromSeconds(30);

@@ -150,20 +150,20 @@ internal sealed class PeerClient(PeerHttp http) : IPeerClient
             return null;
         }
 
-        using var request = PeerHttp.Request(method, url, path);
-        request.Content = content ?? (method == HttpMethod.Post ? new ByteArrayContent([]) : null);
-        if (clusterId is { } id)
-        {
-            request.Headers.TryAddWithoutValidation(PeerHeaders.ClusterId, PeerHeaders.Hex(id));
-        }
-
-        if (token is not null)
-        {
-            request.Headers.TryAddWithoutValidation("Authorization", token);
-        }
-
         try
         {
+            using var request = PeerHttp.Request(method, url, path);
+            request.Content = content ?? (method == HttpMethod.Post ? new ByteArrayContent([]) : null);
+            if (clusterId is { } id)
+            {
+                request.Headers.TryAddWithoutValidation(PeerHeaders.ClusterId, PeerHeaders.Hex(id));
+            }
+
+            if (token is not null)
+            {
+                request.Headers.TryAddWithoutValidation("Authorization", token);
+            }
+
             using var response = await http.SendAsync(request, cancellation);
             var body = await PeerHttp.ReadBodyAsync(response.Content, bytesMax, cancellation);
             return body is null
@@ -171,8 +171,9 @@ internal sealed class PeerClient(PeerHttp http) : IPeerClient
                 : new PeerAnswer(
                     (int)response.StatusCode, PeerAnswers.First(response, PeerHeaders.ClusterId), body);
         }
-        catch (Exception error) when (error is HttpRequestException or IOException)
+        catch (Exception error) when (error is not OperationCanceledException || !cancellation.IsCancellationRequested)
         {
+            // Neither a peer nor its URL may cause an exception in the caller, which would stop the member.
             return null;
         }
     }

@@ -37,10 +37,19 @@ internal sealed class PeerHttp : IDisposable
 
     /// <summary>Sends a request. The caller must still read the answer's body, within a limit.</summary>
     /// <exception cref="HttpRequestException">There was no answer.</exception>
-    public Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellation)
+    /// <exception cref="OperationCanceledException">The request was canceled.</exception>
+    public async Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellation)
     {
         request.Options.TryGetValue(UrlKey, out var url);
-        return (url is { IsTls: true } ? _tls : _plain).SendAsync(request, cancellation);
+        try
+        {
+            return await (url is { IsTls: true } ? _tls : _plain).SendAsync(request, cancellation);
+        }
+        catch (Exception error) when (error is not (HttpRequestException or OperationCanceledException))
+        {
+            // For example, the handler throws a bare SocketException if a new connection is reset at once.
+            throw new HttpRequestException(error.Message, error);
+        }
     }
 
     /// <summary>Reads a body of at most <paramref name="max"/> bytes; null if it is longer.</summary>

@@ -58,9 +58,9 @@ internal sealed class MessagePipeline : IAsyncDisposable
         await foreach (var (message, addedAt) in _queue.Reader.ReadAllAsync(CancellationToken.None))
         {
             Interlocked.Add(ref _waitingBytes, -OutgoingStream.WeightOf(message));
-            if (_context.Time.GetElapsedTime(addedAt) > PeerLimits.PostTimeout)
+            if (_context.Time.GetElapsedTime(addedAt) > PeerLimits.PipelineWaitMax)
             {
-                // Its client has given up long ago, and would not expect the write now.
+                // Raft repeats what it still needs. The client of a proposal may have given up and written again.
                 _context.Metrics.SentFailures.With(_peer.Name).Increment();
             }
             else if (!_stop.IsCancellationRequested && !_peer.TryReturnToStream(message))
@@ -110,8 +110,9 @@ internal sealed class MessagePipeline : IAsyncDisposable
 
             return (PeerAnswers.Explain(_context, _peer, response, text), false);
         }
-        catch (Exception error) when (error is HttpRequestException or IOException or OperationCanceledException)
+        catch (Exception error)
         {
+            // Catch every exception, because nobody would replace this worker.
             return (
                 limit.IsCancellationRequested ? "i/o timeout" : error.Message,
                 error is HttpRequestException { HttpRequestError: HttpRequestError.ConnectionError });

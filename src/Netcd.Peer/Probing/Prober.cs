@@ -83,8 +83,7 @@ internal sealed class Prober(PeerLink peer, PeerContext context)
 
             problem = $"unexpected answer, status {(int)response.StatusCode}";
         }
-        catch (Exception error) when (error is HttpRequestException or IOException or OperationCanceledException
-            or ObjectDisposedException)
+        catch (Exception error)
         {
             problem = error.Message;
         }

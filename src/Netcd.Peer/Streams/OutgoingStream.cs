@@ -172,7 +172,19 @@ internal sealed class OutgoingStream
         }
         else if (Volatile.Read(ref _stalledSince) != 0)
         {
+            Abort();
+        }
+    }
+
+    private void Abort()
+    {
+        try
+        {
             _abort();
+        }
+        catch (ObjectDisposedException)
+        {
+            // The flush has just returned, and the request has ended.
         }
     }
 
@@ -287,7 +299,7 @@ internal sealed class OutgoingStream
         // The stream was closed in the meantime, so nobody else ends a hanging flush.
         if (Volatile.Read(ref _isClosed))
         {
-            _abort();
+            Abort();
         }
 
         var result = await flush;

@@ -14,9 +14,15 @@ internal sealed class RepeatedAppend(TimeProvider time)
     private long _begin;
     private long _end;
 
-    /// <summary>Whether this large append is still being sent. If not, it becomes the last one.</summary>
+    /// <summary>Whether this is a large append that is still being sent. A new one becomes the last one.</summary>
     public bool IsOnItsWay(Message append)
     {
+        // Term and index identify only appends. All proposals have the same, and nobody repeats a proposal.
+        if (append.Type != MessageType.App)
+        {
+            return false;
+        }
+
         var now = time.GetTimestamp();
         if (_begin != 0 && append.Term == _term && append.Index == _previous
             && (_end == 0 || now - _end < (_end - _begin) / 2))
@@ -34,7 +40,7 @@ internal sealed class RepeatedAppend(TimeProvider time)
     /// </summary>
     public void Sent(Message append)
     {
-        if (append.Term == _term && append.Index == _previous)
+        if (append.Type == MessageType.App && append.Term == _term && append.Index == _previous)
         {
             _end = time.GetTimestamp() | 1;
         }

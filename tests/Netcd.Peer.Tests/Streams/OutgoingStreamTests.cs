@@ -1,3 +1,4 @@
+using System.Buffers.Binary;
 using System.IO.Pipelines;
 using Netcd.Base;
 using Netcd.Base.Metrics;
@@ -87,9 +88,47 @@ public sealed class OutgoingStreamTests
         Assert.Equal(1, _aborts);
     }
 
-    private OutgoingStream Open() => new(
-        StreamKind.MsgApp, _connection.Writer, () => Interlocked.Increment(ref _aborts), new Counter(), _time,
-        WriteTimeout);
+    // Proposals have no term and no index, so all of them look like repetitions of the first.
+    [Fact]
+    public async Task Large_proposals_are_all_sent()
+    {
+        const int Count = 5;
+        var stream = Open(StreamKind.Message);
+        for (var i = 0; i < Count; i++)
+        {
+            Assert.True(stream.TryAdd(Append(100_000) with { Type = MessageType.Prop, Term = Term.Zero }));
+        }
+
+        stream.Beat();
+        var decoder = StreamDecoder.For(StreamKind.Message, new MemberId(1), new MemberId(2), 1_000_000);
+        var input = _connection.Reader.AsStream();
+        for (var i = 0; i < Count; i++)
+        {
+            var length = new byte[8];
+            await input.ReadExactlyAsync(length, TestTimeout.Token());
+            var body = new byte[BinaryPrimitives.ReadUInt64BigEndian(length)];
+            await input.ReadExactlyAsync(body, TestTimeout.Token());
+            Assert.Equal(MessageType.Prop, decoder.Read((byte[])[.. length, .. body])?.Type);
+        }
+    }
+
+    [Fact]
+    public void A_connection_that_fails_to_be_aborted_does_not_throw_into_the_timer()
+    {
+        var stream = new OutgoingStream(
+            StreamKind.MsgApp, _connection.Writer, () => throw new ObjectDisposedException("connection"), new Counter(),
+            _time, WriteTimeout);
+        Assert.True(stream.TryAdd(Append(100_000)));
+        stream.Flush();
+        _time.Advance(2 * WriteTimeout);
+
+        stream.Beat();
+
+        Assert.False(stream.TryAdd(Append(1)));
+    }
+
+    private OutgoingStream Open(StreamKind kind = StreamKind.MsgApp) =>
+        new(kind, _connection.Writer, () => Interlocked.Increment(ref _aborts), new Counter(), _time, WriteTimeout);
 
     private static Message Append(int bytes) => new()
     {

@@ -15,7 +15,10 @@ internal sealed class FakeHost(ulong id, ulong clusterId, IReadOnlyList<string> 
 
     public ulong ClusterId { get; } = clusterId;
 
-    public IReadOnlyList<string> AdvertisedPeerUrls { get; } = urls;
+    public IReadOnlyList<string> AdvertisedPeerUrls => RequestFault is { } fault ? throw fault : urls;
+
+    /// <summary>If set, every request that states this member's URLs fails with this exception.</summary>
+    public Exception? RequestFault { get; set; }
 
     public Channel<Message> Received { get; } = Channel.CreateUnbounded<Message>();
 
