@@ -26,6 +26,7 @@ internal static class ForcedCluster
         var voters = new SortedSet<MemberId>(snapshot.Metadata.ConfState.Voters);
         var learners = new SortedSet<MemberId>(snapshot.Metadata.ConfState.Learners);
         var removed = new HashSet<MemberId>(parts.Cluster.View.Removed);
+        var refused = RefusedChanges(content, snapshot, parts);
         var entries = new List<Entry>();
         foreach (var entry in content.Entries)
         {
@@ -37,7 +38,7 @@ internal static class ForcedCluster
 
             entries.Add(entry);
             commit = LogIndex.Max(commit, entry.Index);
-            if (entry.Type == EntryType.ConfChange)
+            if (entry.Type == EntryType.ConfChange && !refused.Contains(entry.Index))
             {
                 Follow(ConfChangeCodec.Read(entry.Data.Span), voters, learners, removed);
             }
@@ -56,6 +57,14 @@ internal static class ForcedCluster
         log.Append(state, added.ToArray());
         log.Sync();
         return (state, entries);
+    }
+
+    private static IReadOnlySet<LogIndex> RefusedChanges(WalContent content, Snapshot snapshot, MemberParts parts)
+    {
+        var index = snapshot.Metadata.Index;
+        var start = snapshot.IsEmpty ? new MembershipView() : V2Tree.Read(snapshot.Data, $"snapshot {index}");
+        return MembershipHistory.Follow(start, index, content.Entries, new LogIndex(ulong.MaxValue), parts.Cluster.View)
+            .Refused;
     }
 
     // Add this member first, because there must be a voter after each change.

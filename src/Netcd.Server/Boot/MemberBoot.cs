@@ -118,6 +118,7 @@ internal sealed class MemberBoot(MemberOptions options, Action<Exception> onFata
             // The log begins where the snapshot ends, so the member does not need the unreadable files. The remaining
             // databases belong to snapshots that were swapped in long ago, or that never reached the log.
             snapshots.SetUnreadableAside();
+            snapshots.DeleteUnconfirmed();
             snapshots.ReleaseDatabases(new LogIndex(ulong.MaxValue));
             return new BootResult(
                 _layout,

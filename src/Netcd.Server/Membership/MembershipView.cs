@@ -102,7 +102,9 @@ internal sealed class MembershipView
                 return !isKnown ? Refusal.MemberNotFound
                     : present!.IsLearner ? Refusal.None : Refusal.MemberNotLearner; // Known, so not null.
             case ConfChangeType.RemoveNode:
-                return isKnown ? Refusal.None : Refusal.MemberNotFound;
+                // etcd crashes when it applies the removal of the last member, so no member has carried one out.
+                return !isKnown ? Refusal.MemberNotFound
+                    : _members.Count == 1 ? Refusal.MemberNotEnoughStarted : Refusal.None;
             default:
                 return !isKnown ? Refusal.MemberNotFound
                     : SharesUrl(change.Member) ? Refusal.PeerUrlExists : Refusal.None;

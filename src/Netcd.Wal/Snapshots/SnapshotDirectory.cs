@@ -19,6 +19,9 @@ public sealed class SnapshotDirectory(IDisk disk, string directory, PhaseTimer? 
     // Files that LoadNewest could not read because the system reported an error.
     private readonly List<string> _unreadable = [];
 
+    // Files that LoadNewest skipped because the log does not confirm them.
+    private readonly List<string> _unconfirmed = [];
+
     /// <summary>
     /// Writes a snapshot and syncs it. It becomes valid with the record that the log writes afterwards, so a file that
     /// a crash left incomplete is never used.
@@ -91,6 +94,8 @@ public sealed class SnapshotDirectory(IDisk disk, string directory, PhaseTimer? 
                 {
                     return snapshot;
                 }
+
+                _unconfirmed.Add(path);
             }
             catch (CorruptionException corruption)
             {
@@ -120,6 +125,21 @@ public sealed class SnapshotDirectory(IDisk disk, string directory, PhaseTimer? 
         }
 
         _unreadable.Clear();
+    }
+
+    /// <summary>
+    /// Deletes the files that <see cref="LoadNewest"/> skipped because the log does not confirm them. The log may have
+    /// a record of one, which would become valid when the commit index passes it, without the database that belongs to
+    /// it. Call this before those databases are deleted.
+    /// </summary>
+    public void DeleteUnconfirmed()
+    {
+        if (_unconfirmed.Count > 0)
+        {
+            _unconfirmed.ForEach(disk.DeleteFile);
+            _unconfirmed.Clear();
+            disk.SyncDirectory(directory);
+        }
     }
 
     /// <summary>Path of the database received with the snapshot at an index, whether or not it exists.</summary>

@@ -7,6 +7,7 @@ using Netcd.Server.Boot;
 using Netcd.Server.Membership;
 using Netcd.TestKit.Disk;
 using Netcd.Wal;
+using Netcd.Wal.Snapshots;
 
 namespace Netcd.Server.Tests.Boot;
 
@@ -211,10 +212,62 @@ public sealed class RestartTests
         "member 7 has been permanently removed from the cluster: it cannot form a new cluster")]
     public void A_member_without_a_vote_cannot_be_forced_to_form_a_new_cluster(ConfChangeType last, string text)
     {
-        var disk = Logged(new MemberId(7), Change(ConfChangeType.AddNode, 1), Change(last, 7));
+        var added = Change(last == ConfChangeType.RemoveNode ? ConfChangeType.AddNode : ConfChangeType.UpdateNode, 7);
+        var disk = Logged(new MemberId(7), Change(ConfChangeType.AddNode, 1), added, Change(last, 7));
         var error = Assert.Throws<MemberStartException>(
             () => new TestMember(disk, options => options with { ForceNewCluster = true }));
         Assert.Equal(text, error.Message);
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task A_member_starts_from_a_log_that_removes_it_as_the_last_one(bool isForced)
+    {
+        var disk = Logged(
+            new MemberId(7),
+            Change(ConfChangeType.AddNode, 7),
+            Change(ConfChangeType.AddNode, 1),
+            Change(ConfChangeType.RemoveNode, 1),
+            Change(ConfChangeType.RemoveNode, 7));
+        using var one = await TestMember.StartAsync(disk, options => options with { ForceNewCluster = isForced });
+        Assert.Equal(new MemberId(7), Assert.Single(one.Member.Members).Id);
+    }
+
+    [Fact]
+    public async Task A_forced_cluster_ignores_changes_that_were_refused()
+    {
+        var disk = Logged(
+            new MemberId(7),
+            Change(ConfChangeType.AddNode, 7),
+            Change(ConfChangeType.AddNode, 1),
+            Change(ConfChangeType.AddLearnerNode, 7));
+        using var one = await TestMember.StartAsync(disk, options => options with { ForceNewCluster = true });
+        Assert.False(Assert.Single(one.Member.Members).IsLearner);
+    }
+
+    // The first kill comes between the record of a leader's snapshot and the commit index that confirms it.
+    [Fact]
+    public async Task A_snapshot_that_a_kill_left_unconfirmed_is_not_used_when_the_log_has_passed_it()
+    {
+        var disk = Logged(new MemberId(7), Change(ConfChangeType.AddNode, 7));
+        var configuration = new ConfState { Voters = [new MemberId(7)] };
+        var metadata = new SnapshotMetadata(new LogIndex(30), new Term(2), configuration);
+        new SnapshotDirectory(disk, SnapshotFolder).Save(new Snapshot(metadata, V2Tree.Write(new MembershipView())));
+        Write(disk, ReceivedPath(30), [1, 2, 3]);
+        using (var log = WriteAheadLog.Open(disk, "/data/member/wal", WalSnapshot.Start, out _))
+        {
+            log.SaveSnapshot(new WalSnapshot(metadata.Index, metadata.Term, metadata.ConfState));
+        }
+
+        using var one = await TestMember.StartAsync(disk);
+        for (var i = 1; i <= 40; i++)
+        {
+            await one.PutAsync("k", $"{i}");
+        }
+
+        using var again = await TestMember.StartAsync(disk.Kill());
+        Assert.Equal("40", again.Get("k"));
     }
 
     private static MemberOptions Often(MemberOptions options) => options with { SnapshotCount = 5 };
