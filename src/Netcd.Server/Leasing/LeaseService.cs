@@ -119,7 +119,8 @@ internal sealed class LeaseService(ILeaseHost host, Lessor lessor, IPeerClient? 
 
         if (!lessor.TryGet(lease, out var found))
         {
-            return Refused(Refusal.LeaseNotFound);
+            // Any other lessor may lack a lease that was granted a moment ago.
+            return Refused(lessor.IsPrimary ? Refusal.LeaseNotFound : Refusal.NotPrimaryLessor);
         }
 
         ReadOnlyMemory<byte>[] keys = withKeys ? [.. lessor.Keys(lease).Select(key => key.AsMemory())] : [];

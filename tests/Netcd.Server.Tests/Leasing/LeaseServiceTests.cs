@@ -36,6 +36,14 @@ public sealed class LeaseServiceTests
         Assert.Empty(_peers.Asked);
     }
 
+    // A new leader may not have applied the grant yet, and a former one may never have received it.
+    [Fact]
+    public async Task Only_the_primary_lessor_says_that_a_lease_does_not_exist()
+    {
+        _lessor.Demote();
+        Assert.Equal(Refusal.NotPrimaryLessor, (await _leases.TimesHereAsync(new LeaseId(8), false)).Refusal);
+    }
+
     [Fact]
     public async Task An_unknown_lease_is_not_found()
     {
