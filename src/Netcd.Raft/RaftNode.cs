@@ -153,12 +153,14 @@ public sealed class RaftNode
     /// Proposes a change of one member. While another change is unapplied (<see cref="HasUnappliedChange"/>), an empty
     /// entry replaces this one, and a caller that waits for the change gets no result.
     /// </summary>
-    public StepResult ProposeConfChange(ConfChange change) =>
-        ProposeConfChange(EntryType.ConfChange, ConfChangeCodec.Encode(change));
+    /// <param name="change">The change.</param>
+    /// <param name="context">The context of the message in which a follower forwards it. Raft ignores it.</param>
+    public StepResult ProposeConfChange(ConfChange change, ReadOnlyMemory<byte> context = default) =>
+        ProposeConfChange(EntryType.ConfChange, ConfChangeCodec.Encode(change), context);
 
-    /// <inheritdoc cref="ProposeConfChange(ConfChange)"/>
+    /// <summary>Does the same for a change of any number of members.</summary>
     public StepResult ProposeConfChange(ConfChangeV2 change) =>
-        ProposeConfChange(EntryType.ConfChangeV2, ConfChangeCodec.Encode(change));
+        ProposeConfChange(EntryType.ConfChangeV2, ConfChangeCodec.Encode(change), default);
 
     /// <summary>
     /// Puts a committed change into force. Call this for each change, in log order, when it is applied, and before
@@ -352,10 +354,10 @@ public sealed class RaftNode
         }
     }
 
-    private StepResult ProposeConfChange(EntryType type, byte[] data)
+    private StepResult ProposeConfChange(EntryType type, byte[] data, ReadOnlyMemory<byte> context)
     {
         Entry[] entries = [new Entry(Term.Zero, LogIndex.Zero, type, data)];
-        return _core.Step(new Message { Type = MessageType.Prop, From = Id, Entries = entries });
+        return _core.Step(new Message { Type = MessageType.Prop, From = Id, Entries = entries, Context = context });
     }
 
     private void Complete(StorageAppend append)

@@ -7,6 +7,12 @@ namespace Netcd.Server;
 /// </summary>
 public interface IProposalWaiter
 {
+    /// <summary>
+    /// Whether the caller has given up. A request that raft has not accepted by then is refused with
+    /// <see cref="Refusal.Canceled"/>, and never applied. Read by the raft loop.
+    /// </summary>
+    bool IsAbandoned => false;
+
     /// <summary>The entry was applied on this member (it is durable on a quorum, this member included).</summary>
     void Applied(in ApplyAnswer answer);
 

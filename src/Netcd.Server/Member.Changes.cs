@@ -1,4 +1,5 @@
 using Netcd.Base;
+using Netcd.Base.Records;
 using Netcd.Raft;
 using Netcd.Raft.ConfChanges;
 using Netcd.Server.Loops;
@@ -17,61 +18,56 @@ public sealed partial class Member
     private ITimer? _leaving;
 
     /// <inheritdoc/>
-    public async Task<MemberChange> AddMemberAsync(
-        IReadOnlyList<string> peerUrls, bool isLearner, CancellationToken cancellation)
+    public Task<MemberChange> AddMemberAsync(
+        IReadOnlyList<string> peerUrls, bool isLearner, CancellationToken cancellation) => ChangeAsync(async basis =>
     {
         var urls = ClusterIdentity.Sorted(peerUrls);
-        var id = NewMemberId(urls);
-        var member = new ClusterMember(id, string.Empty, urls, [], isLearner);
+        var member = new ClusterMember(NewMemberId(urls), string.Empty, urls, [], isLearner);
         if (_options.StrictReconfigCheck
             && _reconfiguration.MayAdd(Members, isLearner) is not Refusal.None and var refusal)
         {
-            LogRejection("add", refusal);
-            return MemberChange.Refused(refusal);
+            return Reject("add", refusal);
         }
 
-        var change = isLearner
-            ? await AddLearnerAsync(member, cancellation).ConfigureAwait(false)
-            : await ChangeAsync(ConfChangeType.AddNode, id, MemberJson.Write(member), member, cancellation)
-                .ConfigureAwait(false);
+        var adding = isLearner
+            ? TryAddLearnerAsync(member, basis, cancellation)
+            : TryChangeAsync(ConfChangeType.AddNode, member.Id, MemberJson.Write(member), basis, cancellation);
+        return await adding.ConfigureAwait(false) switch
+        {
+            { Refusal: Refusal.None } change => change with { Member = member },
 
-        // If this member was behind, it has only now learned that the id was removed.
-        return change.Refusal == Refusal.MemberNotFound && IsRemoved(id)
-            ? await AddMemberAsync(peerUrls, isLearner, cancellation).ConfigureAwait(false)
-            : change;
-    }
+            // If this member was behind, it has only now learned that the id was removed.
+            { Refusal: Refusal.MemberNotFound } when IsRemoved(member.Id) => null,
+            var other => other,
+        };
+    });
 
     /// <inheritdoc/>
-    public async Task<MemberChange> RemoveMemberAsync(MemberId id, CancellationToken cancellation)
+    public Task<MemberChange> RemoveMemberAsync(
+        MemberId id, CancellationToken cancellation) => ChangeAsync(async basis =>
     {
         // Regardless of the flag: the cluster would be lost for good, and an etcd member crashes when it applies this.
-        if (_parts.Cluster.Configuration.Voters is { Count: 1 } voters && voters.Contains(id))
+        if (basis.Voters is [var only] && only == id)
         {
             Log(RaftLogLevel.Warning, "rejecting member remove request; it is the only voter", "member-id", id);
             return MemberChange.Refused(Refusal.MemberNotEnoughStarted);
         }
 
-        if (_options.StrictReconfigCheck
-            && _reconfiguration.MayRemove(Members, id) is not Refusal.None and var refusal)
-        {
-            LogRejection("remove", refusal);
-            return MemberChange.Refused(refusal);
-        }
-
-        return await ChangeAsync(ConfChangeType.RemoveNode, id, ReadOnlyMemory<byte>.Empty, added: null, cancellation)
-            .ConfigureAwait(false);
-    }
+        var refusal = _options.StrictReconfigCheck ? _reconfiguration.MayRemove(Members, id) : Refusal.None;
+        return refusal != Refusal.None
+            ? Reject("remove", refusal)
+            : await TryChangeAsync(ConfChangeType.RemoveNode, id, [], basis, cancellation).ConfigureAwait(false);
+    });
 
     /// <inheritdoc/>
-    public async Task<MemberChange> UpdateMemberAsync(
-        MemberId id, IReadOnlyList<string> peerUrls, CancellationToken cancellation)
+    public Task<MemberChange> UpdateMemberAsync(
+        MemberId id, IReadOnlyList<string> peerUrls, CancellationToken cancellation) => ChangeAsync(basis =>
     {
         // The other members adopt what this says about learners. Without it, a learner could not be promoted any more.
-        var isLearner = _parts.Cluster.Configuration.Learners.Contains(id);
+        var isLearner = basis.Learners.Contains(id);
         var member = new ClusterMember(id, string.Empty, ClusterIdentity.Sorted(peerUrls), [], isLearner);
-        return await ChangeAsync(ConfChangeType.UpdateNode, id, MemberJson.Write(member), null, cancellation)
-            .ConfigureAwait(false);
-    }
+        return TryChangeAsync(ConfChangeType.UpdateNode, id, MemberJson.Write(member), basis, cancellation);
+    });
 
     /// <inheritdoc/>
     public async Task<MemberChange> PromoteMemberAsync(MemberId id, string? token, CancellationToken cancellation)
@@ -217,11 +213,12 @@ public sealed partial class Member
         }
     }
 
-    private void LogRejection(string change, Refusal refusal) => Log(
-        RaftLogLevel.Warning,
-        ReconfigurationCheck.Explain(change, refusal),
-        ("local-member-id", Id),
-        ("error", refusal));
+    private MemberChange Reject(string change, Refusal refusal)
+    {
+        var text = ReconfigurationCheck.Explain(change, refusal);
+        Log(RaftLogLevel.Warning, text, ("local-member-id", Id), ("error", refusal));
+        return MemberChange.Refused(refusal);
+    }
 
     private MemberId? LongestActiveVoter()
     {
@@ -304,7 +301,8 @@ public sealed partial class Member
 
     // All members refuse a second learner, regardless of --max-learners, because those of etcd 3.5 do. If the flag
     // allows more, this adds a member that learns but is not listed as a learner. An update then lists it as one.
-    private async Task<MemberChange> AddLearnerAsync(ClusterMember member, CancellationToken cancellation)
+    private async Task<MemberChange?> TryAddLearnerAsync(
+        ClusterMember member, ConfState basis, CancellationToken cancellation)
     {
         if (Members.Any(one => one.IsLearner))
         {
@@ -330,33 +328,56 @@ public sealed partial class Member
         }
 
         var first = learners == 0 ? member : member with { IsLearner = false };
-        var change = await ChangeAsync(
-            ConfChangeType.AddLearnerNode, member.Id, MemberJson.Write(first), member, cancellation)
+        var change = await TryChangeAsync(
+            ConfChangeType.AddLearnerNode, member.Id, MemberJson.Write(first), basis, cancellation)
             .ConfigureAwait(false);
-        return learners == 0 || change.Refusal != Refusal.None
-            ? change
-            : await ChangeAsync(
-                ConfChangeType.UpdateNode, member.Id, MemberJson.Write(member), member, cancellation)
-                .ConfigureAwait(false);
+        return learners > 0 && change?.Refusal == Refusal.None
+            ? await UpdateMemberAsync(member.Id, member.PeerUrls, CancellationToken.None).ConfigureAwait(false)
+            : change;
     }
 
-    private async Task<MemberChange> ChangeAsync(
-        ConfChangeType type, MemberId id, ReadOnlyMemory<byte> context, ClusterMember? added,
-        CancellationToken cancellation)
+    // An attempt checks a change against the given configuration and the members, and proposes it. It returns null if
+    // another change came first: see ChangeBasis.
+    private async Task<MemberChange> ChangeAsync(Func<ConfState, Task<MemberChange?>> attempt)
     {
-        var requestId = NextRequestId();
-        var waiter = new TaskWaiter();
-        var refusal = AddPending(requestId, waiter, context.Length);
-        if (refusal == Refusal.None)
+        var started = _options.Time.GetTimestamp();
+        while (_options.Time.GetElapsedTime(started) < _options.RequestTimeout)
         {
-            var change = new ConfChange { Id = requestId, Type = type, MemberId = id, Context = context };
-            Post(RaftInput.ConfChangeProposal(requestId, change));
-            refusal = await waiter.Result.WaitAsync(cancellation).ConfigureAwait(false);
+            if (await attempt(_parts.Cluster.Configuration).ConfigureAwait(false) is { } change)
+            {
+                return change;
+            }
+
+            await _cluster.WaitAppliedAsync().ConfigureAwait(false);
         }
 
-        return refusal == Refusal.None
-            ? new MemberChange(Refusal.None, added, Members)
-            : MemberChange.Refused(refusal);
+        return MemberChange.Refused(Refusal.Timeout);
+    }
+
+    private async Task<MemberChange?> TryChangeAsync(
+        ConfChangeType type, MemberId id, byte[] context, ConfState basis, CancellationToken cancellation)
+    {
+        cancellation.ThrowIfCancellationRequested();
+        var requestId = NextRequestId();
+        var waiter = new ChangeWaiter();
+        Refusal? result = AddPending(requestId, waiter, context.Length);
+        if (result == Refusal.None)
+        {
+            var change = new ConfChange { Id = requestId, Type = type, MemberId = id, Context = context };
+            Post(RaftInput.ConfChangeProposal(requestId, change, ChangeBasis.Of(basis)));
+            try
+            {
+                result = await waiter.Result.WaitAsync(cancellation).ConfigureAwait(false);
+            }
+            finally
+            {
+                // If the caller has given up, a change that still waits is not proposed any more.
+                _pending.TryTake(requestId, out _);
+            }
+        }
+
+        return result is not { } refusal ? null
+            : refusal == Refusal.None ? new MemberChange(Refusal.None, null, Members) : MemberChange.Refused(refusal);
     }
 
     /// <summary>Applier: a committed change is to be put into force in raft, which posts back the result.</summary>
@@ -397,7 +418,10 @@ public sealed partial class Member
     }
 
     // Only the leader knows how far a learner is.
-    private async Task<MemberChange> PromoteHereAsync(MemberId id, CancellationToken cancellation)
+    private Task<MemberChange> PromoteHereAsync(MemberId id, CancellationToken cancellation) =>
+        ChangeAsync(basis => TryPromoteAsync(id, basis, cancellation));
+
+    private async Task<MemberChange?> TryPromoteAsync(MemberId id, ConfState basis, CancellationToken cancellation)
     {
         var refusal = await _cluster.WaitAppliedAsync().ConfigureAwait(false);
         if (refusal == Refusal.None)
@@ -413,16 +437,11 @@ public sealed partial class Member
         if (refusal == Refusal.None)
         {
             await ListAsLearnerAsync(id, cancellation).ConfigureAwait(false);
-            return await ChangeAsync(ConfChangeType.AddNode, id, MemberJson.WritePromotion(id), null, cancellation)
+            return await TryChangeAsync(ConfChangeType.AddNode, id, MemberJson.WritePromotion(id), basis, cancellation)
                 .ConfigureAwait(false);
         }
 
-        if (refusal != Refusal.NotLeader)
-        {
-            LogRejection("promote", refusal);
-        }
-
-        return MemberChange.Refused(refusal);
+        return refusal == Refusal.NotLeader ? MemberChange.Refused(refusal) : Reject("promote", refusal);
     }
 
     // An update through a Go member removes a learner from the list of learners, and from then on no member accepts its

@@ -316,9 +316,6 @@ public sealed partial class Member
     }
 
     /// <summary>Called by the applier.</summary>
-    internal void Applied(Term term) => _status.AppliedTerm = term;
-
-    /// <summary>Called by the applier.</summary>
     internal bool IsSnapshotDue(LogIndex applied) => _snapshotKeeper.IsDue(applied);
 
     /// <summary>Called by the applier.</summary>

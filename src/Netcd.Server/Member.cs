@@ -163,7 +163,7 @@ public sealed partial class Member : IMember, IRaftLoopHost, IDisposable
     public LogIndex AppliedIndex => _waiters.Applied;
 
     /// <inheritdoc/>
-    public bool IsLearner => _parts.Cluster.TryFind(Id, out var self) && self.IsLearner;
+    public bool IsLearner => _parts.Cluster.IsLearner(Id);
 
     /// <inheritdoc/>
     public bool IsCapable => _parts.Cluster.Version.Length > 0;
@@ -353,14 +353,14 @@ public sealed partial class Member : IMember, IRaftLoopHost, IDisposable
             return;
         }
 
-        Post(RaftInput.Proposal(requestId, request));
+        Post(RaftInput.Proposal(requestId, request, waiter));
     }
 
     /// <inheritdoc/>
     public void RefuseForSpace(IProposalWaiter waiter) => QuotaExceeded(waiter);
 
     /// <inheritdoc/>
-    public bool TryReadIndexNow() => _status.CanReadNow;
+    public bool TryReadIndexNow() => _status.CanReadNow(AppliedIndex);
 
     /// <inheritdoc/>
     public void ReadIndex(IReadWaiter waiter)

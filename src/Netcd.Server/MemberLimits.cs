@@ -72,11 +72,23 @@ internal static class MemberLimits
     /// <summary>Maximum size of their entries: 64 full appends.</summary>
     internal const long PeerMessageBytesMax = 64L * 1024 * 1024;
 
-    /// <summary>Maximum number of proposals from other members that wait for the raft loop or for a leader.</summary>
-    internal const int PeerProposalsMax = 4096;
+    /// <summary>
+    /// Maximum number of messages with proposals from other members that wait for the raft loop or for a leader. etcd
+    /// allows 4096 for each peer.
+    /// </summary>
+    internal const int PeerProposalsMax = 16 * 1024;
 
-    /// <summary>Maximum size of those proposals.</summary>
-    internal const long PeerProposalBytesMax = 64L * 1024 * 1024;
+    /// <summary>Maximum size of those proposals, as for this member's own. An etcd follower has no limit.</summary>
+    internal const long PeerProposalBytesMax = PendingBytesMax;
+
+    /// <summary>
+    /// A follower forwards no more while this many of its messages with proposals are unanswered: a quarter of what its
+    /// stream holds. The rest waits, and is forwarded in larger messages.
+    /// </summary>
+    internal const int ForwardWindowMessages = 1024;
+
+    /// <summary>The same for the size of those proposals.</summary>
+    internal const long ForwardWindowBytes = 16L * 1024 * 1024;
 
     /// <summary>Maximum number of followers that wait for a snapshot; etcd's maxInFlightMsgSnap.</summary>
     internal const int SnapshotRequestsMax = 16;

@@ -120,7 +120,7 @@ public sealed class MemberChangeTests
                 (await one.Member.AddMemberAsync(["http://127.0.0.1:2392"], isLearner: true, default)).Refusal);
             Assert.Equal(
                 Refusal.MemberNotFound, (await one.Member.RemoveMemberAsync(new MemberId(99), default)).Refusal);
-            Assert.True(one.Member.TryReadIndexNow());
+            await Eventually.TrueAsync(one.Member.TryReadIndexNow);
         }
 
         using (var one = await TestMember.StartAsync(disk))

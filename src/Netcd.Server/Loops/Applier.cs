@@ -117,7 +117,7 @@ internal sealed class Applier
         try
         {
             // Only the raft loop posts entries, so none can get in front of these after the check.
-            if (!_inbox.IsDrained || _work.Count > 0 || !TryApplyWithoutWaiting(batch))
+            if (!_inbox.IsDrained || _work.Count > 0 || _snapshotRequests.Count > 0 || !TryApplyWithoutWaiting(batch))
             {
                 return false;
             }
@@ -225,7 +225,6 @@ internal sealed class Applier
         _parts.Cluster.Configuration = metadata.ConfState;
         _isOvertaken = false;
         _events.MembershipChanged();
-        _member.Applied(_appliedTerm);
         AdvanceWaiters();
         _member.SnapshotInstalled(metadata, old);
     }
@@ -312,7 +311,6 @@ internal sealed class Applier
         {
             if (request.Refusal == Refusal.None)
             {
-                _parts.Cluster.Configuration = confState;
                 if (request.IsFresh)
                 {
                     var before = _parts.Cluster.TryFind(request.Change.Id, out var found) ? found : null;
@@ -320,6 +318,9 @@ internal sealed class Applier
                     _watch.ClusterLog?.MemberChanged(request.Change, before);
                     _parts.Backend.SetConfState(confState);
                 }
+
+                // After the members, so that a change is never checked against members older than its basis.
+                _parts.Cluster.Configuration = confState;
             }
 
             if (entry.Index > _parts.Backend.ConsistentIndex)
@@ -331,14 +332,24 @@ internal sealed class Applier
         Advance(entry);
         _events.MembershipChanged();
         _member.ConfChangeApplied(request);
-        if (_pending.TryTake(request.Change.Change.Id, out var waiting))
+        if (!_pending.TryTake(request.Change.Change.Id, out var waiting))
+        {
+            return;
+        }
+
+        if (ChangeBasis.IsOutdatedNotice(request.Change.Change))
+        {
+            ChangeWaiter.Outdated(waiting.Waiter);
+        }
+        else
         {
             waiting.Waiter.Applied(
                 request.Refusal == Refusal.None
                     ? ApplyAnswer.Done(0, [])
                     : ApplyAnswer.Refused(request.Refusal));
-            _events.Answered();
         }
+
+        _events.Answered();
     }
 
     private void FinishBatch(ulong id)
@@ -346,7 +357,6 @@ internal sealed class Applier
         _position = 0;
 
         // In this order: the store shows the writes, then reads may rely on them, then watchers and proposers hear.
-        _member.Applied(_appliedTerm);
         AdvanceWaiters();
         _member.Watchers.NotifyHere(_parts.Store.CurrentRevision);
         Flush();

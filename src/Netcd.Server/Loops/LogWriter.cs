@@ -1,3 +1,4 @@
+using Netcd.Base;
 using Netcd.Base.Metrics;
 using Netcd.Base.Records;
 using Netcd.Raft;
@@ -30,14 +31,42 @@ internal sealed class LogWriter(
     private readonly List<StorageAppend> _appends = [];
     private long _preparedAt;
 
-    // The state of the current batch.
-    private bool _hasSnapshot;
+    // The last commit index that was added, and the last entry that may be a change of members.
+    private LogIndex _commit;
+    private LogIndex _lastChange;
+
+    // Whether the current batch needs a sync.
     private bool _mustSync;
 
     /// <summary>Whether the queued appends need a sync.</summary>
     internal bool HasSyncAhead => _appends.Exists(static append => append.MustSync);
 
-    internal void Add(StorageAppend append) => _appends.Add(append);
+    /// <summary>
+    /// Whether the queued appends may commit a change of members. They must then be written before any member acts on
+    /// it. Otherwise the last of two members could forget the removal of the other, and wait for its vote for ever.
+    /// </summary>
+    internal bool CommitsChange { get; private set; }
+
+    /// <summary>Takes the state of the log at the start. Any of its uncommitted entries may be a change.</summary>
+    internal void Begin(LogIndex commit, LogIndex last) => (_commit, _lastChange) = (commit, last);
+
+    internal void Add(StorageAppend append)
+    {
+        _appends.Add(append);
+        foreach (ref readonly var entry in append.Entries.Span)
+        {
+            if (entry.Type != EntryType.Normal)
+            {
+                _lastChange = LogIndex.Max(_lastChange, entry.Index);
+            }
+        }
+
+        if (append.HardState is { } state && state.Commit > _commit)
+        {
+            CommitsChange |= _commit < _lastChange;
+            _commit = state.Commit;
+        }
+    }
 
     /// <summary>Writes the queued appends and returns the last one's id; false if the queue was empty.</summary>
     internal bool TryPersist(out ulong lastId)
@@ -58,6 +87,7 @@ internal sealed class LogWriter(
         }
 
         _appends.Clear();
+        CommitsChange = false;
         Prepare();
         return true;
     }
@@ -68,15 +98,14 @@ internal sealed class LogWriter(
     // A new commit index alone stays in the buffer. It is written with the next entries, or when the log is flushed.
     private void WriteBatch()
     {
-        if (!_mustSync)
+        if (!_mustSync && !CommitsChange)
         {
             return;
         }
 
         var began = time.GetTimestamp();
-        if (_hasSnapshot)
+        if (CommitsChange)
         {
-            // The snapshot's record needs a commit index that covers it, and the database is about to change.
             log.Sync();
         }
         else
@@ -95,7 +124,6 @@ internal sealed class LogWriter(
                 new("expected-duration", MemberLimits.SlowSync));
         }
 
-        _hasSnapshot = false;
         _mustSync = false;
     }
 
@@ -121,8 +149,7 @@ internal sealed class LogWriter(
             var append = _appends[next++];
             if (append.Snapshot is { } snapshot)
             {
-                saveSnapshot(snapshot);
-                _hasSnapshot = true;
+                Save(snapshot, append.HardState);
             }
 
             _mustSync |= append.MustSync;
@@ -138,6 +165,16 @@ internal sealed class LogWriter(
         }
 
         return next;
+    }
+
+    // A start uses a snapshot only if a commit index covers it, and the log writes its state after its entries. So the
+    // snapshot gets a state of its own. Otherwise a torn write could leave the entries after it without the snapshot.
+    private void Save(Snapshot snapshot, HardState? state)
+    {
+        Invariant.Check(state is not null, $"snapshot {snapshot.Metadata.Index} has not changed the commit index");
+        saveSnapshot(snapshot);
+        log.Append(state.Value with { Commit = snapshot.Metadata.Index }, []);
+        log.Sync();
     }
 
     private void Prepare()

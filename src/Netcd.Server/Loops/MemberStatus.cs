@@ -11,11 +11,14 @@ internal sealed class MemberStatus
     private ulong _leader;
     private ulong _committed;
     private ulong _soleLeaderTerm;
-    private ulong _appliedTerm;
+
+    // The only voter may read without a read index once it has applied this entry. The highest index if it is none.
+    private ulong _readFloor = ulong.MaxValue;
+    private bool _hasLearners;
     private long _leaderSince;
     private long _leaderLost;
     private long _lastTick;
-    private bool _hasWaitingChange;
+    private bool _hasWaitingProposals;
     private Exception? _failure;
 
     /// <summary>Written by the raft loop.</summary>
@@ -32,35 +35,32 @@ internal sealed class MemberStatus
         set => Volatile.Write(ref _leader, value.Value);
     }
 
-    /// <summary>Written by the raft loop.</summary>
+    /// <summary>Written by the raft loop, before it sends the index to other members.</summary>
     internal LogIndex Committed
     {
         get => new(Volatile.Read(ref _committed));
-        set => Volatile.Write(ref _committed, value.Value);
+        set
+        {
+            if (_hasLearners && value.Value > _readFloor)
+            {
+                Volatile.Write(ref _readFloor, value.Value);
+            }
+
+            Volatile.Write(ref _committed, value.Value);
+        }
     }
 
     /// <summary>
     /// The term in which this member leads as the only voter, or zero. It is zero before another voter can take part:
     /// the raft loop clears it when it puts the change into force, and only then contacts the new member.
     /// </summary>
-    internal Term SoleLeaderTerm
-    {
-        get => new(Volatile.Read(ref _soleLeaderTerm));
-        set => Volatile.Write(ref _soleLeaderTerm, value.Value);
-    }
+    internal Term SoleLeaderTerm => new(Volatile.Read(ref _soleLeaderTerm));
 
-    /// <summary>Whether a conf change waits until the previous one is applied. Written by the raft loop.</summary>
-    internal bool HasWaitingChange
+    /// <summary>Whether proposals wait, possibly until entries are applied. Written by the raft loop.</summary>
+    internal bool HasWaitingProposals
     {
-        get => Volatile.Read(ref _hasWaitingChange);
-        set => Volatile.Write(ref _hasWaitingChange, value);
-    }
-
-    /// <summary>Term of the last applied entry. Written by the applier.</summary>
-    internal Term AppliedTerm
-    {
-        get => new(Volatile.Read(ref _appliedTerm));
-        set => Volatile.Write(ref _appliedTerm, value.Value);
+        get => Volatile.Read(ref _hasWaitingProposals);
+        set => Volatile.Write(ref _hasWaitingProposals, value);
     }
 
     /// <summary>Timestamp at which the current leader became known. Written by the raft loop.</summary>
@@ -84,22 +84,27 @@ internal sealed class MemberStatus
         set => Volatile.Write(ref _lastTick, value);
     }
 
-    /// <summary>
-    /// Whether a read on this thread would be linearizable now. Everything acknowledged in this term was applied here
-    /// before its answer was sent. Everything acknowledged earlier is below the first entry of this term, which is
-    /// applied.
-    /// </summary>
-    internal bool CanReadNow
-    {
-        get
-        {
-            var term = SoleLeaderTerm;
-            return term != Term.Zero && term == AppliedTerm;
-        }
-    }
-
     /// <summary>The failure that stopped the member, if there was one.</summary>
     internal Exception? Failure => Volatile.Read(ref _failure);
+
+    /// <summary>Called by the raft loop after each change of role or members, before it sends anything.</summary>
+    /// <param name="term">The new <see cref="SoleLeaderTerm"/>.</param>
+    /// <param name="last">The last entry of the log.</param>
+    /// <param name="hasLearners">Whether other members receive entries.</param>
+    internal void SetSoleLeader(Term term, LogIndex last, bool hasLearners)
+    {
+        _hasLearners = hasLearners;
+        Volatile.Write(ref _readFloor, term == Term.Zero ? ulong.MaxValue : last.Value);
+        Volatile.Write(ref _soleLeaderTerm, term.Value);
+    }
+
+    /// <summary>
+    /// Whether a read of the store would be linearizable now. The only voter needs no confirmation that it leads, but
+    /// it must have applied every entry that a client may have seen. Its own clients see only applied entries. Earlier
+    /// leaders and removed members can have shown those that the log had when this member became the only voter. A
+    /// learner can show any committed entry, and may even have been promoted by one of them.
+    /// </summary>
+    internal bool CanReadNow(LogIndex applied) => applied.Value >= Volatile.Read(ref _readFloor);
 
     /// <summary>Records the first failure; false if there was an earlier one.</summary>
     internal bool TryFail(Exception failure) => Interlocked.CompareExchange(ref _failure, failure, null) is null;

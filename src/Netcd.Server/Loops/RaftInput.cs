@@ -34,7 +34,7 @@ internal readonly struct RaftInput
 
     internal RaftInputKind Kind { get; }
 
-    /// <summary>The encoded request of a proposal; empty for a conf change.</summary>
+    /// <summary>The encoded request of a proposal, or the basis of a conf change.</summary>
     internal ReadOnlyMemory<byte> Data { get; }
 
     /// <summary>The id by which a proposal of this member is pending.</summary>
@@ -45,6 +45,9 @@ internal readonly struct RaftInput
 
     /// <summary>The term that began, or in which alone the proposal may be made.</summary>
     internal Term Term => (Term)_item!; // Set for these kinds, as are all items below.
+
+    /// <summary>Who waits for a proposal of the kind <see cref="RaftInputKind.Proposal"/>.</summary>
+    internal IProposalWaiter? Waiter => (IProposalWaiter?)_item;
 
     internal ConfChange ConfChange => (ConfChange)_item!;
 
@@ -70,14 +73,14 @@ internal readonly struct RaftInput
 
     internal TaskCompletionSource<RaftStatus> StatusResult => (TaskCompletionSource<RaftStatus>)_item!;
 
-    internal static RaftInput Proposal(ulong requestId, ReadOnlyMemory<byte> data) =>
-        new(RaftInputKind.Proposal, requestId, data: data);
+    internal static RaftInput Proposal(ulong requestId, ReadOnlyMemory<byte> data, IProposalWaiter? waiter = null) =>
+        new(RaftInputKind.Proposal, requestId, waiter, data);
 
     internal static RaftInput LeaderProposal(ulong requestId, ReadOnlyMemory<byte> data, Term term) =>
         new(RaftInputKind.LeaderProposal, requestId, term, data);
 
-    internal static RaftInput ConfChangeProposal(ulong requestId, ConfChange change) =>
-        new(RaftInputKind.ConfChangeProposal, requestId, change);
+    internal static RaftInput ConfChangeProposal(ulong requestId, ConfChange change, ReadOnlyMemory<byte> basis) =>
+        new(RaftInputKind.ConfChangeProposal, requestId, change, basis);
 
     internal static RaftInput Read(IReadWaiter reader) => new(RaftInputKind.Read, item: reader);
 

@@ -1,10 +1,8 @@
 using System.Buffers.Binary;
 using System.Runtime.InteropServices;
 using Netcd.Base;
-using Netcd.Base.Records;
 using Netcd.Raft;
 using Netcd.Raft.Log;
-using Netcd.Raft.Messages;
 using Netcd.Server.Peers;
 using Netcd.Server.Snapshots;
 using Netcd.Server.Waiting;
@@ -20,9 +18,7 @@ internal sealed class RaftLoop
     private readonly LoopInbox<RaftInput> _inbox = new();
     private readonly RaftNode _node;
     private readonly MemoryLogStorage _storage;
-    private readonly RaftLoopOptions _options;
     private readonly MemberStatus _status;
-    private readonly PendingTable _pending;
     private readonly LinearizableReads _reads;
     private readonly PeerIntake _intake;
     private readonly PeerOutbox? _outbox;
@@ -32,17 +28,11 @@ internal sealed class RaftLoop
     // Appends to be written, oldest first. Their entries are added to the storage once they are durable.
     private readonly Queue<StorageAppend> _appends = new();
 
-    // Proposals that raft did not accept (no leader, a transfer, a conf change while another is unapplied). They are
-    // tried again when that may have changed.
-    private readonly Queue<RaftInput> _deferred = new();
-
-    // Proposals of other members that raft did not accept, with the tick at which nobody waits for them any more.
-    private readonly Queue<(RaftInput Input, ulong Deadline)> _deferredOfPeers = new();
     private readonly LogRetention _retention;
     private readonly ForwardedProposals _forwarded;
-    private readonly List<ReadOnlyMemory<byte>> _batch = [];
-    private readonly List<RaftInput> _batchInputs = [];
-    private readonly List<RaftInput> _batchOfLeader = [];
+    private readonly Proposer _proposals;
+    private readonly ChangeProposer _changes;
+    private readonly PeerProposer _peerProposals;
     private List<RaftInput> _inputs = [];
     private LogIndex _snapshotIndex;
     private ulong _ticks;
@@ -66,14 +56,16 @@ internal sealed class RaftLoop
         _node = node;
         _storage = storage;
         _retention = retention;
-        _options = options;
         _status = status;
-        _pending = pending;
         _reads = reads;
         _intake = intake;
         _outbox = outbox;
         _logWriter = logWriter;
-        _forwarded = new ForwardedProposals(pending);
+        _forwarded = new ForwardedProposals(pending, lostAfterTicks: options.RequestTimeoutTicks / 3);
+        _proposals = new Proposer(node, pending, _forwarded, options.ProposalsFailed);
+        _changes = new ChangeProposer(node, pending, _forwarded);
+        _peerProposals = new PeerProposer(node, intake, options.Time, options.PeerProposalWaitMax);
+        logWriter.Begin(node.CommitIndex, node.LastIndex);
         Stall = new StallGuard(_inbox, reads, pending);
         _host = host;
         _snapshotIndex = storage.FirstIndex.Previous;
@@ -97,13 +89,13 @@ internal sealed class RaftLoop
 
     /// <summary>
     /// Notes applied entries. Usually nobody waits for that, so the loop is not woken, with three exceptions: it may be
-    /// holding entries back until these are applied, it may have to campaign afterwards, or a conf change may be
-    /// waiting.
+    /// holding entries back until these are applied, it may have to campaign afterwards, or proposals may be
+    /// waiting for them.
     /// </summary>
     internal void PostApplied(in RaftInput input, LogIndex applied)
     {
         if (_inbox.PostQuietly(input)
-            && (_status.Committed > applied || _status.Leader.IsNone || _status.HasWaitingChange))
+            && (_status.Committed > applied || _status.Leader.IsNone || _status.HasWaitingProposals))
         {
             _inbox.Wake();
         }
@@ -151,30 +143,19 @@ internal sealed class RaftLoop
         _hasTicked = false;
         foreach (ref readonly var input in CollectionsMarshal.AsSpan(_inputs))
         {
-            if (input.Kind == RaftInputKind.Proposal)
-            {
-                _batch.Add(input.Data);
-                _batchInputs.Add(input);
-            }
-            else
-            {
-                Handle(input);
-            }
+            Handle(input);
         }
 
         _inputs.Clear();
-        ProposeBatch();
-        _reads.Ask(_node);
-        ProcessReady();
-        while (_hasNewLeader)
+        do
         {
-            // Retry now: proposals that waited for a leader must not have to wait for the next input as well.
+            // Proposals that waited for a leader must not have to wait for the next input as well.
             _hasNewLeader = false;
-            RetryDeferred();
-            ProposeBatch();
+            Propose();
             _reads.Ask(_node);
             ProcessReady();
         }
+        while (_hasNewLeader);
 
         FlushAnswers();
         if (_ticks - _flushedAt >= MemberLimits.UpkeepRoundTicks)
@@ -188,8 +169,11 @@ internal sealed class RaftLoop
     {
         switch (input.Kind)
         {
+            case RaftInputKind.Proposal or RaftInputKind.LeaderProposal:
+                _proposals.Add(input);
+                break;
             case RaftInputKind.ConfChangeProposal:
-                ProposeConfChange(input);
+                _changes.Add(input);
                 break;
             case RaftInputKind.Read:
                 _reads.Add(input.Reader);
@@ -213,15 +197,12 @@ internal sealed class RaftLoop
             case RaftInputKind.ApplyConfChange:
                 Apply(input.ValidatedChange);
                 break;
-            case RaftInputKind.LeaderProposal:
-                _batchOfLeader.Add(input);
-                break;
             case RaftInputKind.Message:
                 _intake.Return(input);
                 _node.Step(input.Message);
                 break;
             case RaftInputKind.PeerProposal:
-                ProposeOfPeer(input, _ticks + _options.RequestTimeoutTicks);
+                _peerProposals.Add(input);
                 break;
             case RaftInputKind.Unreachable:
                 _node.ReportUnreachable(input.Member);
@@ -265,167 +246,16 @@ internal sealed class RaftLoop
         _retention.Tick(_node, _snapshotIndex, _ticks);
         _reads.Tick();
         _forwarded.Prune();
-        RetryDeferred();
+        _proposals.Prune();
         _host.Ticked(_ticks);
     }
 
-    // A message is accepted completely or not at all, in the order in which it was posted. A leader accepts everything
-    // at once; for forwarding, the size of a message is limited.
-    private void ProposeBatch()
+    private void Propose()
     {
-        var first = 0;
-        while (first < _batch.Count)
-        {
-            var count = _node.Role == RaftRole.Leader ? _batch.Count - first : CountToForward(first);
-            if (_node.Propose(CollectionsMarshal.AsSpan(_batch).Slice(first, count)) == StepResult.ProposalDropped)
-            {
-                for (var i = first; i < first + count; i++)
-                {
-                    _deferred.Enqueue(_batchInputs[i]);
-                }
-            }
-            else if (_node.Role != RaftRole.Leader)
-            {
-                _forwarded.Add(_node.Leader, _node.Term, CollectionsMarshal.AsSpan(_batchInputs).Slice(first, count));
-            }
-
-            first += count;
-        }
-
-        _batch.Clear();
-        _batchInputs.Clear();
-        if (_batchOfLeader.Count > 0)
-        {
-            ProposeAsLeader();
-        }
-    }
-
-    private int CountToForward(int first)
-    {
-        var count = 1;
-        var bytes = _batch[first].Length;
-        while (first + count < _batch.Count && bytes + _batch[first + count].Length <= MemberLimits.ForwardedBytesMax)
-        {
-            bytes += _batch[first + count].Length;
-            count++;
-        }
-
-        return count;
-    }
-
-    // Adds rejected proposals to the next batch if somebody still waits for them.
-    private void RetryDeferred()
-    {
-        for (var count = _deferred.Count; count > 0; count--)
-        {
-            var input = _deferred.Dequeue();
-            if (!_pending.Contains(input.RequestId))
-            {
-                continue;
-            }
-
-            if (input.Kind == RaftInputKind.Proposal)
-            {
-                _batch.Add(input.Data);
-                _batchInputs.Add(input);
-            }
-            else
-            {
-                ProposeConfChange(input);
-            }
-        }
-
-        for (var count = _deferredOfPeers.Count; count > 0; count--)
-        {
-            var (input, deadline) = _deferredOfPeers.Dequeue();
-            ProposeOfPeer(input, deadline);
-        }
-    }
-
-    // While another change is unapplied, raft would replace a change with an empty entry, and its caller would wait in
-    // vain. This could even happen to the caller of the first change, if it proposes another one before this loop knows
-    // that the first is applied.
-    private void ProposeConfChange(in RaftInput input)
-    {
-        if (_node.HasUnappliedChange)
-        {
-            _status.HasWaitingChange = true;
-            _deferred.Enqueue(input);
-        }
-        else if (_node.ProposeConfChange(input.ConfChange) == StepResult.ProposalDropped)
-        {
-            _deferred.Enqueue(input);
-        }
-        else if (_node.Role != RaftRole.Leader)
-        {
-            _forwarded.Add(_node.Leader, _node.Term, [input]);
-        }
-    }
-
-    private void ProposeOfPeer(in RaftInput input, ulong deadline)
-    {
-        var message = input.Message;
-        if (_node.HasUnappliedChange && _ticks < deadline && HasChange(message))
-        {
-            _status.HasWaitingChange = true;
-            _deferredOfPeers.Enqueue((input, deadline));
-        }
-        else if (_node.Step(message) == StepResult.ProposalDropped && _ticks < deadline)
-        {
-            _deferredOfPeers.Enqueue((input, deadline));
-        }
-        else
-        {
-            _intake.Return(input);
-        }
-    }
-
-    private static bool HasChange(Message proposal)
-    {
-        foreach (ref readonly var entry in proposal.Entries.Span)
-        {
-            if (entry.Type != EntryType.Normal)
-            {
-                return true;
-            }
-        }
-
-        return false;
-    }
-
-    // Proposes requests that only the leader of one term may make. If they were forwarded to another leader, they could
-    // undo what it has promised since.
-    private void ProposeAsLeader()
-    {
-        foreach (var input in _batchOfLeader)
-        {
-            if (_node.Role == RaftRole.Leader && _node.Term == input.Term)
-            {
-                _batch.Add(input.Data);
-                _batchInputs.Add(input);
-            }
-            else
-            {
-                RefuseAsLeader(input);
-            }
-        }
-
-        if (_batch.Count > 0 && _node.Propose(CollectionsMarshal.AsSpan(_batch)) == StepResult.ProposalDropped)
-        {
-            _batchInputs.ForEach(input => RefuseAsLeader(input));
-        }
-
-        _batchOfLeader.Clear();
-        _batch.Clear();
-        _batchInputs.Clear();
-    }
-
-    private void RefuseAsLeader(in RaftInput input)
-    {
-        if (_pending.TryTake(input.RequestId, out var request))
-        {
-            request.Waiter.Refused(Refusal.NotLeader);
-        }
+        _peerProposals.Propose();
+        _changes.Propose(_ticks);
+        _proposals.Propose(_ticks);
+        _status.HasWaitingProposals = _proposals.IsWaiting || _changes.IsWaiting || _peerProposals.IsWaiting;
     }
 
     private void CompleteAppends(ulong id)
@@ -452,12 +282,6 @@ internal sealed class RaftLoop
         if (source is not null && _storage.CreateSnapshot(source.Index, source.ConfState, source.Data))
         {
             _snapshotIndex = source.Index;
-        }
-
-        if (_status.HasWaitingChange && !_node.HasUnappliedChange)
-        {
-            _status.HasWaitingChange = false;
-            RetryDeferred();
         }
 
         _retention.Compact(_node, _snapshotIndex);
@@ -499,8 +323,10 @@ internal sealed class RaftLoop
         _host.ConfChangeInForce(configuration, _node.IsOvertaken(request.Index));
     }
 
-    private void UpdateSoleLeader() =>
-        _status.SoleLeaderTerm = _node.Role == RaftRole.Leader && IsOnlyVoter() ? _node.Term : Term.Zero;
+    private void UpdateSoleLeader() => _status.SetSoleLeader(
+        _node.Role == RaftRole.Leader && IsOnlyVoter() ? _node.Term : Term.Zero,
+        _node.LastIndex,
+        hasLearners: _node.ConfState.Learners.Count > 0);
 
     private bool ProcessReady()
     {
@@ -525,7 +351,7 @@ internal sealed class RaftLoop
 
     private void FlushAnswers()
     {
-        if (_reads.TakeAnswered() | _forwarded.TakeAnswered())
+        if (_reads.TakeAnswered() | _forwarded.TakeAnswered() | _proposals.TakeAnswered())
         {
             _host.FlushAnswers();
         }
@@ -573,21 +399,28 @@ internal sealed class RaftLoop
             _reads.Answer(BinaryPrimitives.ReadUInt64BigEndian(read.Context.Span), read.Index);
         }
 
-        if (ready.Messages.Count > 0)
-        {
-            _retention.Sending(ready.Messages);
-            _outbox?.Send(ready.Messages);
-        }
-
+        var written = 0UL;
         if (ready.Append is { } append)
         {
             _appends.Enqueue(append);
             _logWriter.Add(append);
         }
 
+        var isWritten = _logWriter.CommitsChange && TryWriteLog(out written);
+        if (ready.Messages.Count > 0)
+        {
+            _retention.Sending(ready.Messages);
+            _outbox?.Send(ready.Messages);
+        }
+
         if (ready.Apply is { } apply && !TryApplyHere(apply))
         {
             _host.Apply(apply);
+        }
+
+        if (isWritten)
+        {
+            CompleteAppends(written);
         }
     }
 

@@ -1,3 +1,5 @@
+using Netcd.Base.Metrics;
+
 namespace Netcd.Server.Loops;
 
 /// <summary>How much of the log to keep, and how long to retry a proposal.</summary>
@@ -15,6 +17,13 @@ internal sealed record RaftLoopOptions(
     ulong RequestTimeoutTicks,
     ulong SnapshotReleaseTicks)
 {
+    internal TimeProvider Time { get; init; } = TimeProvider.System;
+
+    /// <summary>How long a proposal of another member may wait here.</summary>
+    internal TimeSpan PeerProposalWaitMax { get; init; }
+
+    internal Counter ProposalsFailed { get; init; } = new();
+
     internal static RaftLoopOptions Of(MemberOptions options) => new(
         options.SnapshotCatchUpEntries,
         options.CatchUpEntriesOnDisk,
@@ -23,5 +32,10 @@ internal sealed record RaftLoopOptions(
             ? MemberLimits.SegmentsKept
             : Math.Clamp(options.WalFilesMax - 1, 1, MemberLimits.SegmentsKept),
         (ulong)(options.RequestTimeout / options.TickInterval),
-        (ulong)(MemberLimits.SnapshotReleaseDelay / options.TickInterval));
+        (ulong)(MemberLimits.SnapshotReleaseDelay / options.TickInterval))
+    {
+        Time = options.Time,
+        PeerProposalWaitMax = options.ElectionTimeout,
+        ProposalsFailed = options.Metrics.ProposalsFailed,
+    };
 }

@@ -80,6 +80,10 @@ internal sealed class ClusterState
         return false;
     }
 
+    /// <summary>An update that crosses a promotion can list a voter as a learner, but it stays a voter.</summary>
+    internal bool IsLearner(MemberId id) =>
+        TryFind(id, out var member) && member.IsLearner && !_configuration.Voters.Contains(id);
+
     internal Refusal Validate(in MembershipChange change) => View.Validate(change);
 
     internal void Apply(in MembershipChange change)

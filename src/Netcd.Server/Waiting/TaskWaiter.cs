@@ -1,8 +1,6 @@
 namespace Netcd.Server.Waiting;
 
-/// <summary>
-/// A task that completes with the result of a proposal, for the member's own requests and for membership changes.
-/// </summary>
+/// <summary>A task that completes with the result of one of the member's own requests.</summary>
 internal sealed class TaskWaiter : IProposalWaiter
 {
     private readonly TaskCompletionSource<Refusal> _done = new(TaskCreationOptions.RunContinuationsAsynchronously);

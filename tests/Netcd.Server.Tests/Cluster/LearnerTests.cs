@@ -1,5 +1,4 @@
 using Netcd.Raft.ConfChanges;
-using Netcd.Server.Loops;
 using Netcd.Server.Membership;
 
 namespace Netcd.Server.Tests.Cluster;
@@ -67,13 +66,8 @@ public sealed class LearnerTests
         using var cluster = await TestCluster.StartAsync(2, Lenient);
         var leader = cluster[cluster.Leader].Member;
         var learner = (await AddAsync(cluster, cluster.Leader, Url)).Member!;
-        var update = new ConfChange
-        {
-            Type = ConfChangeType.UpdateNode,
-            MemberId = learner.Id,
-            Context = MemberJson.Write(learner with { IsLearner = false }),
-        };
-        leader.Raft.Post(RaftInput.ConfChangeProposal(0, update));
+        var update = MemberJson.Write(learner with { IsLearner = false });
+        cluster.ForwardChange(ConfChangeType.UpdateNode, learner.Id, update);
         await cluster.UntilAsync(() => leader.Members.All(member => !member.IsLearner));
         Assert.Equal(Refusal.BadLeaderTransferee, await leader.MoveLeaderAsync(learner.Id, default));
     }

@@ -1,3 +1,7 @@
+using Netcd.Base;
+using Netcd.Base.Records;
+using Netcd.Raft.ConfChanges;
+using Netcd.Raft.Messages;
 using Netcd.Server.Peers;
 using Netcd.TestKit;
 using Netcd.TestKit.Disk;
@@ -127,6 +131,20 @@ internal sealed class TestCluster : IDisposable
     {
         Stop(index);
         Start(index, disk);
+    }
+
+    /// <summary>Forwards a change to the leader as an etcd member does.</summary>
+    internal void ForwardChange(ConfChangeType type, MemberId id, byte[] context)
+    {
+        var leader = this[Leader];
+        var change = ConfChangeCodec.Encode(new ConfChange { Type = type, MemberId = id, Context = context });
+        HostOf(leader).Receive(new Message
+        {
+            Type = MessageType.Prop,
+            From = new MemberId(99),
+            To = leader.Member.Id,
+            Entries = new[] { new Entry(Term.Zero, LogIndex.Zero, EntryType.ConfChange, change) },
+        });
     }
 
     /// <summary>Advances time until a condition holds.</summary>

@@ -1,7 +1,9 @@
 using Netcd.Base;
 using Netcd.Base.Records;
+using Netcd.Disk;
 using Netcd.Raft;
 using Netcd.Raft.Log;
+using Netcd.Raft.Messages;
 using Netcd.Server.Loops;
 using Netcd.Server.Peers;
 using Netcd.Server.Waiting;
@@ -13,15 +15,67 @@ namespace Netcd.Server.Tests.Loops;
 
 public sealed class RaftLoopTests : IRaftLoopHost, IDisposable
 {
-    private readonly WriteAheadLog _log = WriteAheadLog.Create(new SimDisk(), "/wal", "m"u8);
+    private readonly SimDisk _disk = new();
+    private readonly WriteAheadLog _log;
     private readonly List<long> _logBytesAtFlush = [];
+
+    public RaftLoopTests() => _log = WriteAheadLog.Create(_disk, "/wal", "m"u8);
 
     public void Dispose() => _log.Dispose();
 
     [Fact]
     public async Task An_answered_read_does_not_wait_for_the_write_of_the_same_batch()
     {
-        var configuration = new ConfState { Voters = [new MemberId(1)] };
+        var loop = NewLoop(new ConfState { Voters = [new MemberId(1)] });
+        var read = new ReplyWaiter();
+        loop.Post(RaftInput.Proposal(7, new byte[] { 1 }));
+        loop.PostRead(read);
+        loop.Close();
+
+        loop.Run();
+
+        Assert.Equal(Refusal.None, (await read.Result).Refusal);
+        Assert.InRange(_logBytesAtFlush[0], 0, _log.Offset - 1);
+    }
+
+    [Fact]
+    public void A_log_opens_wherever_the_write_after_a_snapshot_of_the_leader_is_torn()
+    {
+        const int SectorBytes = 512;
+        var (self, leader, term) = (new MemberId(1), new MemberId(2), new Term(2));
+        var configuration = new ConfState { Voters = [self, leader] };
+        var snapshot = new Snapshot(new SnapshotMetadata(new LogIndex(50), term, configuration), default);
+        var data = Enumerable.Repeat((byte)1, 600).ToArray();
+        var entries = Enumerable.Range(51, 4)
+            .Select(i => new Entry(term, new LogIndex((ulong)i), EntryType.Normal, data));
+        var head = new Message { Type = MessageType.Snap, From = leader, To = self, Term = term };
+        var append = head with { Type = MessageType.App, Index = new LogIndex(50), LogTerm = term };
+        var loop = NewLoop(configuration);
+        loop.Post(RaftInput.OfPeer(head with { Snapshot = snapshot }, 0));
+        loop.Post(RaftInput.OfPeer(append with { Entries = entries.ToArray(), Commit = new LogIndex(54) }, 0));
+        loop.Close();
+        loop.Run();
+
+        Assert.True(_log.Offset > 4 * SectorBytes);
+        var states = new HashSet<HardState>();
+        for (var end = SectorBytes; end < _log.Offset; end += SectorBytes)
+        {
+            var torn = _disk.Kill();
+            using (var file = torn.Open("/wal/0000000000000000-0000000000000000.wal", DiskOpenMode.ReadWrite))
+            {
+                file.Write(end, new byte[_log.Offset - end]);
+            }
+
+            var start = WriteAheadLog.ValidSnapshots(torn, "/wal")[^1];
+            using var log = WriteAheadLog.Open(torn, "/wal", start, out var content);
+            states.Add(content.State);
+        }
+
+        Assert.Equal([new HardState(term, MemberId.None, new LogIndex(50))], states);
+    }
+
+    private RaftLoop NewLoop(ConfState configuration)
+    {
         var storage = new MemoryLogStorage();
         storage.ApplySnapshot(new Snapshot(new SnapshotMetadata(new LogIndex(5), new Term(1), configuration), default));
         storage.SetHardState(new HardState(new Term(1), MemberId.None, new LogIndex(5)));
@@ -37,19 +91,13 @@ public sealed class RaftLoopTests : IRaftLoopHost, IDisposable
         var retention = new LogRetention(storage, _log, loopOptions, _ => { });
         var status = new MemberStatus();
         var writer = new LogWriter(
-            _log, status, _ => { }, outbox: null, () => { }, new ManualTime(), metrics.LogSyncSeconds);
-        var loop = new RaftLoop(
+            _log, status, SaveSnapshot, outbox: null, () => { }, new ManualTime(), metrics.LogSyncSeconds);
+        return new RaftLoop(
             node, storage, retention, loopOptions, status, pending, reads, new PeerIntake(), null, writer, this);
-        var read = new ReplyWaiter();
-        loop.Post(RaftInput.Proposal(7, new byte[] { 1 }));
-        loop.PostRead(read);
-        loop.Close();
-
-        loop.Run();
-
-        Assert.Equal(Refusal.None, (await read.Result).Refusal);
-        Assert.InRange(_logBytesAtFlush[0], 0, _log.Offset - 1);
     }
+
+    private void SaveSnapshot(Snapshot snapshot) => _log.SaveSnapshot(
+        new WalSnapshot(snapshot.Metadata.Index, snapshot.Metadata.Term, snapshot.Metadata.ConfState));
 
     void IRaftLoopHost.Apply(StorageApply batch)
     {

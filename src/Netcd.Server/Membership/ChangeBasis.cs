@@ -1,0 +1,49 @@
+using System.Buffers.Binary;
+using Netcd.Base;
+using Netcd.Base.Records;
+using Netcd.Raft.ConfChanges;
+
+namespace Netcd.Server.Membership;
+
+/// <summary>
+/// The voters and learners against which a change of members was checked. The leader appends the change only if they
+/// are still the same. A follower sends the basis as the context of its MsgProp, which etcd ignores.
+/// </summary>
+/// <remarks>
+/// <code>
+/// count of voters | ids of the voters, ascending | ids of the learners, ascending      8 bytes each, big endian
+/// </code>
+/// </remarks>
+internal static class ChangeBasis
+{
+    internal static byte[] Of(ConfState configuration)
+    {
+        ulong[] numbers =
+        [
+            (ulong)configuration.Voters.Count,
+            .. configuration.Voters.Select(id => id.Value).Order(),
+            .. configuration.Learners.Select(id => id.Value).Order(),
+        ];
+        var basis = new byte[numbers.Length * sizeof(ulong)];
+        for (var i = 0; i < numbers.Length; i++)
+        {
+            BinaryPrimitives.WriteUInt64BigEndian(basis.AsSpan(i * sizeof(ulong)), numbers[i]);
+        }
+
+        return basis;
+    }
+
+    internal static bool Holds(ReadOnlySpan<byte> basis, ConfState configuration) =>
+        basis.SequenceEqual(Of(configuration));
+
+    /// <summary>
+    /// What the leader appends instead of a follower's change whose basis no longer holds. It updates a member that
+    /// cannot exist, so every member refuses it, and the follower recognizes the id of its request.
+    /// </summary>
+    internal static ConfChange OutdatedNotice(ulong requestId) =>
+        new() { Id = requestId, Type = ConfChangeType.UpdateNode, MemberId = MemberId.None };
+
+    /// <summary>A real update always describes its member.</summary>
+    internal static bool IsOutdatedNotice(ConfChange change) =>
+        change is { Type: ConfChangeType.UpdateNode, MemberId.IsNone: true, Context.IsEmpty: true };
+}
