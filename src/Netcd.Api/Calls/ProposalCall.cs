@@ -7,6 +7,8 @@ namespace Netcd.Api.Calls;
 /// <summary>A unary call that waits for its proposal to be applied.</summary>
 internal sealed class ProposalCall(ApiUnaryMethod method, CallTicket ticket) : IProposalWaiter
 {
+    public bool IsAbandoned => ticket.IsAbandoned;
+
     public void Applied(in ApplyAnswer answer)
     {
         if (answer.Refusal != Refusal.None)
@@ -25,5 +27,9 @@ internal sealed class ProposalCall(ApiUnaryMethod method, CallTicket ticket) : I
         }
     }
 
-    public void Refused(Refusal refusal) => method.Complete(ticket, ErrorTable.For(refusal));
+    public void Refused(Refusal refusal) => method.Complete(ticket, StatusOf(refusal));
+
+    /// <summary>An abandoned call can only still be answered if its deadline has just passed.</summary>
+    public static Status StatusOf(Refusal refusal) =>
+        refusal == Refusal.Canceled ? GrpcErrors.DeadlineExceeded : ErrorTable.For(refusal);
 }

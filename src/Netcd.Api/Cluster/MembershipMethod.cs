@@ -2,7 +2,6 @@ using System.Text;
 using Google.Protobuf;
 using Netcd.Api.Access;
 using Netcd.Api.Calls;
-using Netcd.Api.Errors;
 using Netcd.Api.Wire;
 using Netcd.Grpc;
 using Netcd.Proto.EtcdServer;
@@ -44,14 +43,24 @@ internal abstract class MembershipMethod<TRequest>(
 
     private async Task ChangeAsync(TRequest request, string? token, CallTicket ticket)
     {
-        var change = await ChangeAsync(request, token, CancellationToken.None);
+        await using var monitor = new AbandonmentMonitor(ticket, Api.Time);
+        MemberChange change;
+        try
+        {
+            change = await ChangeAsync(request, token, monitor.Token);
+        }
+        catch (OperationCanceledException) when (monitor.Token.IsCancellationRequested)
+        {
+            change = MemberChange.Refused(Refusal.Canceled);
+        }
+
         if (change.Refusal == Refusal.None)
         {
             Finish(ticket, Respond(change, ClusterHeader()));
         }
         else
         {
-            Finish(ticket, ErrorTable.For(change.Refusal));
+            Finish(ticket, ProposalCall.StatusOf(change.Refusal));
         }
     }
 }

@@ -23,7 +23,7 @@ internal sealed class CampaignMethod(ApiContext api, InnerMethods inner)
         var line = KeyLine.Of(caller, request.Name);
         var lease = await line.SessionAsync(request.Lease);
         var key = line.KeyOf(lease);
-        var entered = await caller.TxnAsync(new TxnRequest
+        var enter = new TxnRequest
         {
             Compare = { KeyCompare.CreatedAt(key, 0) },
             Success =
@@ -31,7 +31,8 @@ internal sealed class CampaignMethod(ApiContext api, InnerMethods inner)
                 new RequestOp { RequestPut = new PutRequest { Key = key, Value = request.Value, Lease = lease } },
             },
             Failure = { new RequestOp { RequestRange = new RangeRequest { Key = key } } },
-        });
+        };
+        var entered = await caller.TxnAsync(enter, cancellation);
         var leader = new Leadership(caller, key, entered.Header.Revision, lease);
         if (!entered.Succeeded)
         {

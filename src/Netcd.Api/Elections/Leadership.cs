@@ -22,13 +22,14 @@ internal sealed record Leadership(InnerCaller Caller, ByteString Key, long Creat
     }
 
     /// <exception cref="InnerCallException">The key was deleted, or belongs to another candidate.</exception>
-    public async Task<ResponseHeader> ProclaimAsync(ByteString value)
+    public async Task<ResponseHeader> ProclaimAsync(ByteString value, CancellationToken abandoned = default)
     {
-        var answer = await Caller.TxnAsync(new TxnRequest
+        var request = new TxnRequest
         {
             Compare = { KeyCompare.CreatedAt(Key, CreateRevision) },
             Success = { new RequestOp { RequestPut = new PutRequest { Key = Key, Value = value, Lease = Lease } } },
-        });
+        };
+        var answer = await Caller.TxnAsync(request, abandoned);
         return answer.Succeeded ? answer.Header : throw new InnerCallException(ErrorTable.ElectionNotLeader);
     }
 

@@ -16,6 +16,6 @@ internal sealed class ProclaimMethod(ApiContext api, InnerMethods inner)
         ProclaimRequest request, InnerCaller caller, CancellationToken cancellation)
     {
         var leadership = await Leadership.OfAsync(caller, request.Leader);
-        return new ProclaimResponse { Header = await leadership.ProclaimAsync(request.Value) };
+        return new ProclaimResponse { Header = await leadership.ProclaimAsync(request.Value, cancellation) };
     }
 }

@@ -4,7 +4,7 @@ using Netcd.Grpc;
 namespace Netcd.Api.Inner;
 
 /// <summary>The transport's side of a unary call that the API makes to itself.</summary>
-internal sealed class InnerCall : ICallOwner, IReplySink
+internal sealed class InnerCall(CancellationToken abandoned) : ICallOwner, ICallState, IReplySink
 {
     private readonly TaskCompletionSource<byte[]> _answer = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
@@ -17,12 +17,15 @@ internal sealed class InnerCall : ICallOwner, IReplySink
     {
         Invariant.Check(method.Unary is not null);
         var reply = new ReplyWriter(this);
-        var step = method.Unary.Invoke(head, message, ref reply, new CallTicket(this, StreamId: 0, Generation: 0));
+        var ticket = new CallTicket(this, StreamId: 0, Generation: 0) { State = this };
+        var step = method.Unary.Invoke(head, message, ref reply, ticket);
         if (step == CallStep.Done && _message is not null)
         {
             _answer.SetResult(_message);
         }
     }
+
+    public bool IsAbandoned(int streamId) => abandoned.IsCancellationRequested;
 
     public Span<byte> BeginMessage(int length) => _message = new byte[length];
 

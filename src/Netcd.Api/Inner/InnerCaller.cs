@@ -19,7 +19,10 @@ internal sealed class InnerCaller(InnerMethods methods, in CallHead head)
     public Task<DeleteRangeResponse> DeleteAsync(ByteString key) =>
         CallAsync(methods.DeleteRange, new DeleteRangeRequest { Key = key }, DeleteRangeResponse.Parser);
 
-    public Task<TxnResponse> TxnAsync(TxnRequest request) => CallAsync(methods.Txn, request, TxnResponse.Parser);
+    /// <param name="request">The transaction.</param>
+    /// <param name="abandoned">Makes the call fail unless it is already proposed.</param>
+    public Task<TxnResponse> TxnAsync(TxnRequest request, CancellationToken abandoned = default) =>
+        CallAsync(methods.Txn, request, TxnResponse.Parser, abandoned);
 
     public Task<LeaseGrantResponse> GrantAsync(LeaseGrantRequest request) =>
         CallAsync(methods.LeaseGrant, request, LeaseGrantResponse.Parser);
@@ -27,10 +30,11 @@ internal sealed class InnerCaller(InnerMethods methods, in CallHead head)
     public InnerWatch Watch(WatchCreateRequest request) =>
         new(methods.Watch, new CallHead(methods.Watch, 0, _metadata, _peer), request);
 
-    private async Task<T> CallAsync<T>(Method method, IMessage request, MessageParser<T> parser)
+    private async Task<T> CallAsync<T>(
+        Method method, IMessage request, MessageParser<T> parser, CancellationToken abandoned = default)
         where T : IMessage<T>
     {
-        var call = new InnerCall();
+        var call = new InnerCall(abandoned);
         call.Invoke(method, new CallHead(method, 0, _metadata, _peer), request.ToByteArray());
         return parser.ParseFrom(await call.Answer);
     }

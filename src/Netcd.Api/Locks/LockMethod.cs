@@ -23,7 +23,7 @@ internal sealed class LockMethod(ApiContext api, InnerMethods inner)
         var line = KeyLine.Of(caller, request.Name);
         var lease = await line.SessionAsync(request.Lease);
         var key = line.KeyOf(lease);
-        var entered = await caller.TxnAsync(Enter(line, key, lease));
+        var entered = await caller.TxnAsync(Enter(line, key, lease), cancellation);
         var createRevision = entered.Succeeded
             ? entered.Header.Revision
             : entered.Responses[0].ResponseRange.Kvs[0].CreateRevision;

@@ -4,8 +4,10 @@ using Netcd.Grpc.Wire;
 namespace Netcd.Grpc.Server.Codec;
 
 /// <summary>The state of a unary call. Later calls of the connection reuse the object.</summary>
-internal sealed class GrpcUnaryCall(IDeadlineOwner owner)
+internal sealed class GrpcUnaryCall(IDeadlineOwner owner, TimeProvider time) : ICallState
 {
+    // The stream whose client waits for the handler; 0 for none. A connection never uses an id twice.
+    private volatile int _awaited;
     private MessageReader _reader;
     private MetadataCopy? _metadata;
 
@@ -60,8 +62,16 @@ internal sealed class GrpcUnaryCall(IDeadlineOwner owner)
         _reader = new MessageReader(receiveBytesMax, head.Encoding, head.EncodingName);
     }
 
+    /// <summary>Notes that the handler is about to be called.</summary>
+    public void Await(int streamId) => _awaited = streamId;
+
+    // The deadline's timer may be late, for example in a process that was suspended.
+    public bool IsAbandoned(int streamId) =>
+        _awaited != streamId || (Due is > 0 and var due && time.GetTimestamp() >= due);
+
     public void End()
     {
+        _awaited = 0;
         _reader.Dispose();
         _metadata?.Trim();
         Request = default;

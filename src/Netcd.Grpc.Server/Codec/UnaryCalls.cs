@@ -48,7 +48,7 @@ internal sealed class UnaryCalls(
 
     public void Begin(Http2Stream stream, Method method, in RequestHead head, Http2Headers headers, bool endStream)
     {
-        var call = _pool.Count > 0 ? _pool.Pop() : new GrpcUnaryCall(driver);
+        var call = _pool.Count > 0 ? _pool.Pop() : new GrpcUnaryCall(driver, server.Time);
         call.Begin(method, head, server.Limits.ReceiveBytesMax, server.Due(head, driver.Now));
         KeepMetadata();
         _view.Over(headers);
@@ -271,7 +271,8 @@ internal sealed class UnaryCalls(
                 call.Observed = observer.Began(head);
             }
 
-            var ticket = new CallTicket(driver, stream.Id, stream.Generation);
+            call.Await(stream.Id);
+            var ticket = new CallTicket(driver, stream.Id, stream.Generation) { State = call };
             var step = method.Unary.Invoke(head, message, ref writer, ticket);
             Invariant.Check(HasReply == (step == CallStep.Done));
             if (step == CallStep.Pending)

@@ -4,7 +4,7 @@ using Netcd.Grpc;
 namespace Netcd.Web.Gateway;
 
 /// <summary>The transport's side of a unary call: calls the handler and waits for its reply.</summary>
-internal sealed class GatewayCall(Method method) : IPendingCall, IReplySink, ICallOwner
+internal sealed class GatewayCall(Method method) : IPendingCall, IReplySink, ICallOwner, ICallState
 {
     private const int StreamId = 1;
     private const int Generation = 1;
@@ -26,7 +26,8 @@ internal sealed class GatewayCall(Method method) : IPendingCall, IReplySink, ICa
         Invariant.Check(handler is not null);
         var head = new CallHead(method, deadline, metadata, peer);
         var writer = new ReplyWriter(this);
-        var step = handler.Invoke(head, message, ref writer, new CallTicket(this, StreamId, Generation));
+        var ticket = new CallTicket(this, StreamId, Generation) { State = this };
+        var step = handler.Invoke(head, message, ref writer, ticket);
         if (step == CallStep.Done)
         {
             Answer(_error is { } error ? new UnaryReply(error)
@@ -36,6 +37,8 @@ internal sealed class GatewayCall(Method method) : IPendingCall, IReplySink, ICa
     }
 
     public void Expire(StreamCloseReason reason) => Answer(new UnaryReply(GrpcErrors.DeadlineExceeded));
+
+    public bool IsAbandoned(int streamId) => _reply.Task.IsCompleted;
 
     public Span<byte> BeginMessage(int length)
     {

@@ -3,7 +3,7 @@ using Netcd.Grpc;
 namespace Netcd.Api.Tests.Support;
 
 /// <summary>The transport's side of a unary call.</summary>
-internal sealed class TestCall : ICallOwner, IReplySink
+internal sealed class TestCall : ICallOwner, ICallState, IReplySink
 {
     private readonly TaskCompletionSource<CallResult> _result = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private byte[]? _message;
@@ -15,18 +15,24 @@ internal sealed class TestCall : ICallOwner, IReplySink
     /// <summary>Whether the reply to the pending call was read while it was sent.</summary>
     public bool WasStreamed { get; private set; }
 
+    /// <summary>Whether the client has given up.</summary>
+    public bool IsOver { get; init; }
+
     public Task<CallResult> Result => _result.Task;
 
     public void Run(Method method, byte[] message, TestMetadata metadata)
     {
         var head = new CallHead(method, 0, metadata, PeerIdentity.Unknown);
         var reply = new ReplyWriter(this);
-        WasPending = method.Unary!.Invoke(head, message, ref reply, new CallTicket(this, 1, 1)) == CallStep.Pending;
+        var ticket = new CallTicket(this, 1, 1) { State = this };
+        WasPending = method.Unary!.Invoke(head, message, ref reply, ticket) == CallStep.Pending;
         if (!WasPending && _message is not null)
         {
             _result.SetResult(new CallResult(Status.OK, _message));
         }
     }
+
+    public bool IsAbandoned(int streamId) => IsOver;
 
     public Span<byte> BeginMessage(int length)
     {

@@ -1,0 +1,55 @@
+using Netcd.Grpc.Server.Tests.Support;
+using Netcd.TestKit;
+
+namespace Netcd.Grpc.Server.Tests.Codec;
+
+/// <summary>The ticket of a pending call shows whether its client has given up.</summary>
+public sealed class AbandonedCallTests
+{
+    [Fact]
+    public async Task A_call_that_was_reset_stays_abandoned_when_the_next_call_reuses_its_state()
+    {
+        await using var server = await TestServer.StartAsync();
+        await using var client = await RawHttp2.OpenAsync(server);
+        await client.CallAsync(1, "Never", []);
+        var first = await server.Methods.Never.NextAsync();
+        Assert.False(first.IsAbandoned);
+
+        await client.WriteFrameAsync(RawHttp2.Reset, 0, 1, [0, 0, 0, 8]);
+        await Eventually.TrueAsync(() => first.IsAbandoned);
+        await client.CallAsync(3, "Never", []);
+        var second = await server.Methods.Never.NextAsync();
+
+        Assert.Same(first.State, second.State);
+        Assert.Equal((true, false), (first.IsAbandoned, second.IsAbandoned));
+    }
+
+    [Fact]
+    public async Task A_call_is_abandoned_when_its_connection_is_closed()
+    {
+        await using var server = await TestServer.StartAsync();
+        CallTicket ticket;
+        await using (var client = await RawHttp2.OpenAsync(server))
+        {
+            await client.CallAsync(1, "Never", []);
+            ticket = await server.Methods.Never.NextAsync();
+            Assert.False(ticket.IsAbandoned);
+        }
+
+        await Eventually.TrueAsync(() => ticket.IsAbandoned);
+    }
+
+    [Fact]
+    public void A_call_is_abandoned_at_its_deadline_even_before_its_timer_fires()
+    {
+        var time = new ManualTime();
+        var call = new Server.Codec.GrpcUnaryCall(owner: null!, time); // No timer is set, so none needs an owner.
+        call.Due = time.GetTimestamp() + time.TimestampFrequency;
+        call.Await(1);
+        Assert.False(call.IsAbandoned(1));
+
+        time.Advance(TimeSpan.FromSeconds(1));
+
+        Assert.True(call.IsAbandoned(1));
+    }
+}
