@@ -13,6 +13,9 @@ namespace Netcd.Mvcc.Indexing;
 /// </remarks>
 public sealed class KeyCursor : IDisposable
 {
+    // Copying a leaf takes as long as looking at this many keys.
+    private const int LeafSteps = 16;
+
     private readonly KeyIndex _owner;
     private LeafCopy _leaf = new();
     private LeafCopy _spare = new();
@@ -26,13 +29,15 @@ public sealed class KeyCursor : IDisposable
     private int _endLength;
     private bool _isOpen;
     private long _atRevision;
+    private long _stepsLeft;
     private IndexEntry _entry;
 
     // Long keys of the leaf by slot, copied together with the leaf; only if it has any.
     private byte[]?[] _longKeys = [];
 
-    // Slots of the leaf yet to be visited: [_slot, _endSlot). Invariant: if _isLast, no later leaf has keys of the
-    // range.
+    // The walk covers slots [_firstSlot, _endSlot) of the leaf, and continues at _slot. Invariant: if _isLast, no later
+    // leaf has keys of the range, or the cursor has given up.
+    private int _firstSlot;
     private int _slot;
     private int _endSlot;
     private bool _isLast;
@@ -52,6 +57,12 @@ public sealed class KeyCursor : IDisposable
 
     /// <summary>The index's entry for the key at the cursor's revision.</summary>
     public IndexEntry Current => _entry;
+
+    /// <summary>
+    /// Whether the walk has ended before the end of the range, because it has used up its steps. Each key in the index
+    /// is a step, whether or not it is live at the cursor's revision.
+    /// </summary>
+    public bool HasGivenUp => _stepsLeft < 0;
 
     /// <summary>Moves to the first or next key; false at the end of the range.</summary>
     public bool MoveNext()
@@ -89,10 +100,11 @@ public sealed class KeyCursor : IDisposable
         }
     }
 
-    internal void Open(KeyHistory history, in RequestedRange range, long atRevision)
+    internal void Open(KeyHistory history, in RequestedRange range, long atRevision, long stepsMax)
     {
         _history = history;
         _atRevision = atRevision;
+        _stepsLeft = stepsMax;
         _slot = _endSlot = 0;
         _isLast = true;
         if (range.IsEmpty)
@@ -155,6 +167,13 @@ public sealed class KeyCursor : IDisposable
 
     private void LoadNext(KeyHistory history)
     {
+        // Note the position at every leaf: the next one may be empty, and the search may be needed after that one.
+        if (_endSlot > _firstSlot)
+        {
+            _resumeLength = ReadKey(_leaf.Page, _endSlot - 1, ref _resume);
+            _resumeIsExclusive = true;
+        }
+
         var tree = history.Tree;
         if (tree.TryCopyNext(_leaf, _spare))
         {
@@ -166,13 +185,6 @@ public sealed class KeyCursor : IDisposable
                 SetBounds();
                 return;
             }
-        }
-
-        var page = _leaf.Page;
-        if (page.Count > 0)
-        {
-            _resumeLength = ReadKey(page, page.Count - 1, ref _resume);
-            _resumeIsExclusive = true;
         }
 
         Seek(tree);
@@ -215,6 +227,13 @@ public sealed class KeyCursor : IDisposable
         var page = _leaf.Page;
         _endSlot = _isOpen ? page.Count : LowerBound(_end.AsSpan(0, _endLength), out _);
         _isLast = page.Next < 0 || _endSlot < page.Count;
+        _firstSlot = _slot;
+        _stepsLeft -= LeafSteps + Math.Max(0, _endSlot - _slot);
+        if (HasGivenUp)
+        {
+            _endSlot = _slot;
+            _isLast = true;
+        }
     }
 
     /// <summary>Like <see cref="KeyPage.LowerBound"/>, with the long keys that were copied with the leaf.</summary>
@@ -228,8 +247,8 @@ public sealed class KeyCursor : IDisposable
 
         for (var i = 0; i < page.Count; i++)
         {
-            var length = ReadKey(page, i, ref _key);
-            var order = _key.AsSpan(0, length).SequenceCompareTo(key);
+            var length = page.IsLong(i) ? 0 : ReadKey(page, i, ref _key);
+            var order = (page.IsLong(i) ? _longKeys[i] : _key.AsSpan(0, length)).SequenceCompareTo(key);
             if (order >= 0)
             {
                 exact = order == 0;

@@ -39,6 +39,9 @@ public sealed class KeyIndex
     /// <summary>Bytes of tree pages and long keys in use.</summary>
     internal long TreeBytes => _history.Tree.UsedBytes;
 
+    /// <summary>The writer's lock. Tests hold it to stop a reader in front of long keys.</summary>
+    internal Lock Gate => _history.Tree.Gate;
+
     /// <summary>Records a put. Writer only; the revision must be above all earlier ones.</summary>
     public PutOutcome Put(ReadOnlySpan<byte> key, Revision revision)
     {
@@ -64,7 +67,8 @@ public sealed class KeyIndex
     /// <summary>
     /// When the store is restored at startup, adds the next record of bucket <c>key</c>, in revision order. The first
     /// record of a key may be a version whose predecessors were compacted, or a tombstone. A tombstone of a key that is
-    /// not live is only kept for the next compaction. No other thread may use the index yet.
+    /// not live is only kept for the next compaction. A put has the numbers of its record, whatever precedes it. No
+    /// other thread may use the index yet.
     /// </summary>
     /// <param name="key">User key.</param>
     /// <param name="revision">The record's revision.</param>
@@ -81,7 +85,7 @@ public sealed class KeyIndex
         {
             if (tree.Seek(key, out var before))
             {
-                RestoreLater(history, key, revision, isTombstone, before);
+                RestoreLater(history, key, first, before);
                 return;
             }
 
@@ -116,7 +120,11 @@ public sealed class KeyIndex
     /// O(log n) at the newest revisions. For older ones, the changes since then are subtracted; if there are too many
     /// or they are no longer recorded, the range is walked.
     /// </summary>
-    public long Count(ReadOnlySpan<byte> key, ReadOnlySpan<byte> end, long atRevision)
+    public long Count(ReadOnlySpan<byte> key, ReadOnlySpan<byte> end, long atRevision) =>
+        CountWithin(key, end, atRevision, long.MaxValue).GetValueOrDefault();
+
+    /// <summary>Does the same, but returns null if that takes more changes or keys than the given number.</summary>
+    public long? CountWithin(ReadOnlySpan<byte> key, ReadOnlySpan<byte> end, long atRevision, long stepsMax)
     {
         var range = new RequestedRange(key, end);
         if (range.IsEmpty)
@@ -131,13 +139,15 @@ public sealed class KeyIndex
 
         var tree = Volatile.Read(ref _history).Tree;
         var count = tree.Count(range, out var position);
-        if (tree.Changes.TrySum(range, atRevision, position, Math.Max(64, count / 2), out var since))
+        var changesMax = Math.Min(stepsMax, Math.Max(64, count / 2));
+        if (tree.Changes.TrySum(range, atRevision, position, changesMax, out var since))
         {
             return count - since;
         }
 
-        using var cursor = OpenCursor(key, end, atRevision);
-        return cursor.CountRest();
+        using var cursor = OpenCursor(key, end, atRevision, stepsMax);
+        count = cursor.CountRest();
+        return cursor.HasGivenUp ? null : count;
     }
 
     /// <summary>
@@ -145,7 +155,11 @@ public sealed class KeyIndex
     /// must dispose the cursor, which returns it to a pool. The end has the same meaning as in <see cref="Count"/>.
     /// Thread safe.
     /// </summary>
-    public KeyCursor OpenCursor(ReadOnlySpan<byte> key, ReadOnlySpan<byte> end, long atRevision)
+    public KeyCursor OpenCursor(ReadOnlySpan<byte> key, ReadOnlySpan<byte> end, long atRevision) =>
+        OpenCursor(key, end, atRevision, long.MaxValue);
+
+    /// <summary>Opens a walk that gives up after a number of steps; see <see cref="KeyCursor.HasGivenUp"/>.</summary>
+    public KeyCursor OpenCursor(ReadOnlySpan<byte> key, ReadOnlySpan<byte> end, long atRevision, long stepsMax)
     {
         KeyCursor? cursor;
         lock (_poolLock)
@@ -154,7 +168,7 @@ public sealed class KeyIndex
         }
 
         cursor ??= new KeyCursor(this);
-        cursor.Open(Volatile.Read(ref _history), new RequestedRange(key, end), atRevision);
+        cursor.Open(Volatile.Read(ref _history), new RequestedRange(key, end), atRevision, stepsMax);
         return cursor;
     }
 
@@ -164,6 +178,10 @@ public sealed class KeyIndex
     /// compaction is complete. One thread may call this during writes and reads. The cost depends only on what is
     /// removed.
     /// </summary>
+    /// <remarks>
+    /// The revisions of each key are dropped oldest first, so the file never has a gap in a key's history. At startup,
+    /// etcd reads version and create revision from a key's first record only, and counts from there.
+    /// </remarks>
     public int Compact(long compactRevision, Span<RemovedRevision> removed)
     {
         var history = Volatile.Read(ref _history);
@@ -175,7 +193,7 @@ public sealed class KeyIndex
             lock (history.Tree.Gate)
             {
                 isDone = DropSuperseded(history, compactRevision, slice, out var dropped)
-                    && DropTombstones(history, compactRevision, slice, ref dropped);
+                    && DropTombstones(history, new Revision(compactRevision, 0), slice, ref dropped);
                 count += dropped;
             }
         }
@@ -253,13 +271,13 @@ public sealed class KeyIndex
     }
 
     /// <summary>Restores a further record of the key that the tree has just found.</summary>
-    private static void RestoreLater(
-        KeyHistory history, ReadOnlySpan<byte> key, Revision revision, bool isTombstone, in KeyState before)
+    private static void RestoreLater(KeyHistory history, ReadOnlySpan<byte> key, in KeyState record, in KeyState before)
     {
+        var revision = record.Entry.Modified;
         Invariant.Check(before.Entry.Modified < revision);
-        if (!isTombstone)
+        if (!record.IsTombstone)
         {
-            Supersede(history, key, revision, before);
+            history.Tree.Update(key, before, record with { Older = history.Old.Append(before, record.Main) });
         }
         else if (before.IsTombstone)
         {
@@ -297,8 +315,8 @@ public sealed class KeyIndex
 
     /// <summary>
     /// Takes superseded revisions, oldest first; true if none is left. A put is removed if its successor is at or below
-    /// the compaction. A superseded tombstone is removed without being returned, because the tombstone queue returns
-    /// its record.
+    /// the compaction, but only after the tombstones that are older than the put. A superseded tombstone is removed
+    /// without being returned, because the tombstone queue returns its record.
     /// </summary>
     private static bool DropSuperseded(
         KeyHistory history,
@@ -307,16 +325,20 @@ public sealed class KeyIndex
         out int dropped)
     {
         dropped = 0;
+        var end = new Revision(compactRevision, 0);
         while (history.Old.TryPeek(out var entry) && entry.SupersededBy <= compactRevision)
         {
-            if (dropped == removed.Length)
+            // The puts that those tombstones have deleted were superseded before this entry, so they are gone.
+            var revision = new Revision(entry.Main, entry.Sub);
+            if (!DropTombstones(history, revision < end ? revision : end, removed, ref dropped)
+                || dropped == removed.Length)
             {
                 return false;
             }
 
             if (!entry.IsTombstone)
             {
-                removed[dropped++] = new RemovedRevision(new Revision(entry.Main, entry.Sub), IsTombstone: false);
+                removed[dropped++] = new RemovedRevision(revision, IsTombstone: false);
             }
 
             history.Old.Drop();
@@ -326,16 +348,16 @@ public sealed class KeyIndex
     }
 
     /// <summary>
-    /// Takes the tombstones below the compaction; one exactly at it is kept, as in etcd since 3.5.16. If a tombstone is
-    /// still its key's newest revision, the key is removed as well.
+    /// Takes the tombstones below a revision; true if none is left. One exactly at the compaction is kept, as in etcd
+    /// since 3.5.16. If a tombstone is still its key's newest revision, the key is removed as well.
     /// </summary>
     private static bool DropTombstones(
         KeyHistory history,
-        long compactRevision,
+        Revision below,
         Span<RemovedRevision> removed,
         ref int dropped)
     {
-        while (history.Tombstones.TryPeek(out var revision, out var key) && revision.Main < compactRevision)
+        while (history.Tombstones.TryPeek(out var revision, out var key) && revision < below)
         {
             if (dropped == removed.Length)
             {

@@ -103,8 +103,10 @@ public sealed class MvccStore : IWatchHistory
         Invariant.Check(!_state.Backend.IsWriting, $"the store is replaced inside a write section");
         _compactions.Clear();
         var (state, unfinished) = StoreRestorer.Restore(backend, _lessor);
-        _state = state;
+
+        // Readers must not see the new contents before the compact revision excludes the records that are gone.
         ResumeCompaction(state, unfinished);
+        _state = state;
     }
 
     /// <summary>
@@ -123,13 +125,18 @@ public sealed class MvccStore : IWatchHistory
     /// </summary>
     public StoreStatus Range(in RangeQuery query, out RangeSelection? selection)
     {
-        Metrics.Ranges.Increment();
         while (true)
         {
             var state = _state;
             try
             {
-                return RangeReader.Read(state, _selections, query, out selection);
+                var status = RangeReader.Read(state, _selections, query, out selection);
+                if (status != StoreStatus.NotBrief)
+                {
+                    Metrics.Ranges.Increment();
+                }
+
+                return status;
             }
             catch (ObjectDisposedException) when (!ReferenceEquals(state, _state))
             {
@@ -166,11 +173,14 @@ public sealed class MvccStore : IWatchHistory
         using (state.Backend.EnterWrite())
         {
             MetaBucket.WriteScheduledCompact(state.Backend, revision);
+
+            // A hash that sees the new compact revision must also see the job. The job needs the section to remove
+            // anything.
+            finished = _compactions.Add(
+                new CompactionJob(state, revision, previous, _options.CompactionHashEnabled && previousDone));
             state.CompactRevision = revision;
         }
 
-        finished = _compactions.Add(
-            new CompactionJob(state, revision, previous, _options.CompactionHashEnabled && previousDone));
         return StoreStatus.Ok;
     }
 
@@ -336,7 +346,7 @@ public sealed class MvccStore : IWatchHistory
             }
 
             revision = revision == 0 ? currentRevision : revision;
-            var hasKeys = revision > 0 && state.Index.Count([0], [0], revision) > 0;
+            var hasKeys = revision > 0 && state.Index.Count([], [0], revision) > 0;
             if (!hasKeys && !_compactions.IsEmpty)
             {
                 return null;
@@ -388,6 +398,8 @@ public sealed class MvccStore : IWatchHistory
         {
             var previous = state.CompactRevision;
             state.CompactRevision = revision;
+            state.RemovedRevision = revision;
+            StrayTombstones.Delete(state.Backend, revision);
             _ = _compactions.Add(new CompactionJob(state, revision, previous, keepsHash: false));
         }
     }

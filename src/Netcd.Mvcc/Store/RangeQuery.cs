@@ -27,6 +27,12 @@ public readonly ref struct RangeQuery
 
     public bool KeysOnly { get; init; }
 
+    /// <summary>
+    /// Whether the caller's thread can spare only some ten microseconds. The size of the answer does not tell the work:
+    /// a range may hold any number of keys that are not live at the revision.
+    /// </summary>
+    public bool IsBrief { get; init; }
+
     /// <summary>Inclusive bound; zero means none. This also applies to the next three properties.</summary>
     public long MinModRevision { get; init; }
 

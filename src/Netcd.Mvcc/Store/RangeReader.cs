@@ -9,6 +9,11 @@ namespace Netcd.Mvcc.Store;
 /// </summary>
 internal static class RangeReader
 {
+    // Limits of a brief read. Finding and copying a record takes about half a microsecond, and passing a key of the
+    // index or a change of the count about 20 ns. The record after the limit shows whether there are more.
+    private const int BriefRecordsMax = 100 + 1;
+    private const long BriefStepsMax = 1024;
+
     /// <summary>Reads at the requested revision, or at the store's current one.</summary>
     public static StoreStatus Read(
         StoreState state, RangeSelectionPool pool, in RangeQuery query, out RangeSelection? selection)
@@ -61,7 +66,12 @@ internal static class RangeReader
                 return StoreStatus.Compacted;
             }
 
-            Finish(query, chosen, view, total);
+            if (total is null)
+            {
+                return StoreStatus.NotBrief;
+            }
+
+            Finish(query, chosen, view, total.Value);
             completed = true;
             selection = chosen;
             return StoreStatus.Ok;
@@ -75,8 +85,9 @@ internal static class RangeReader
         }
     }
 
-    // Fills the selection with revisions, not yet with locations, and returns the number of keys in the range.
-    private static long Search(KeyIndex index, in RangeQuery query, long revision, RangeSelection selection)
+    // Fills the selection with revisions, not yet with locations, and returns the number of keys in the range; null
+    // if a brief read gives up.
+    private static long? Search(KeyIndex index, in RangeQuery query, long revision, RangeSelection selection)
     {
         if (query.RangeEnd.IsEmpty)
         {
@@ -93,19 +104,28 @@ internal static class RangeReader
             return 1;
         }
 
-        return query.CountOnly
-            ? index.Count(query.Key, query.RangeEnd, revision)
-            : SearchMany(index, query, revision, selection);
+        var stepsMax = query.IsBrief ? BriefStepsMax : long.MaxValue;
+        if (query.CountOnly)
+        {
+            return index.CountWithin(query.Key, query.RangeEnd, revision, stepsMax);
+        }
+
+        // Comparing two values takes time in proportion to their length.
+        return query.IsBrief && query.SortTarget == RangeSortTarget.Value
+            ? null
+            : SearchMany(index, query, revision, stepsMax, selection);
     }
 
-    private static long SearchMany(KeyIndex index, in RangeQuery query, long revision, RangeSelection selection)
+    private static long? SearchMany(
+        KeyIndex index, in RangeQuery query, long revision, long stepsMax, RangeSelection selection)
     {
         // One key more than the limit shows whether there are more. An order or a filter needs all keys first. A target
         // without an order does not (upstream: txn/range.go), so only the first limit + 1 keys are sorted.
         var cut = query.SortOrder == RangeSortOrder.None && !query.HasFilters;
         var wanted = cut && query.Limit is > 0 and < int.MaxValue ? query.Limit + 1 : long.MaxValue;
+        var recordsMax = query.IsBrief ? BriefRecordsMax : int.MaxValue;
         var total = 0L;
-        using (var cursor = index.OpenCursor(query.Key, query.RangeEnd, revision))
+        using (var cursor = index.OpenCursor(query.Key, query.RangeEnd, revision, stepsMax))
         {
             while (cursor.MoveNext())
             {
@@ -116,14 +136,19 @@ internal static class RangeReader
                     selection.AddRevision(entry.Modified);
                 }
 
-                if (total == wanted)
+                if (total == wanted || selection.KvCount > recordsMax)
                 {
                     break;
                 }
             }
+
+            if (cursor.HasGivenUp || selection.KvCount > recordsMax)
+            {
+                return null;
+            }
         }
 
-        return total == wanted ? index.Count(query.Key, query.RangeEnd, revision) : total;
+        return total == wanted ? index.CountWithin(query.Key, query.RangeEnd, revision, stepsMax) : total;
     }
 
     private static void Finish(in RangeQuery query, RangeSelection selection, BackendView? view, long total)

@@ -10,4 +10,7 @@ public enum StoreStatus
 
     /// <summary>The revision is not written yet ("required revision is a future revision").</summary>
     FutureRevision,
+
+    /// <summary>The read takes more work than <see cref="RangeQuery.IsBrief"/> allows.</summary>
+    NotBrief,
 }
