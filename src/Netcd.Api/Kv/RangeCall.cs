@@ -3,7 +3,6 @@ using Netcd.Api.Calls;
 using Netcd.Api.Errors;
 using Netcd.Grpc;
 using Netcd.Server;
-using Netcd.Server.Requests;
 
 namespace Netcd.Api.Kv;
 
@@ -47,11 +46,7 @@ internal sealed class RangeCall : IReadWaiter, IThreadPoolWorkItem
         {
             _method.Complete(_ticket, refusal);
         }
-        else if (_method.IsSmall(RangeRequestView.Parse(_request)))
-        {
-            Read();
-        }
-        else
+        else if (!TryRead(isBrief: true))
         {
             ReadOnWorker();
         }
@@ -69,7 +64,7 @@ internal sealed class RangeCall : IReadWaiter, IThreadPoolWorkItem
     {
         try
         {
-            Read();
+            TryRead(isBrief: false);
         }
         catch (ObjectDisposedException)
         {
@@ -80,5 +75,5 @@ internal sealed class RangeCall : IReadWaiter, IThreadPoolWorkItem
         AnswerBatch.Flush();
     }
 
-    private void Read() => _method.Read(_request, _caller, _ticket, _times);
+    private bool TryRead(bool isBrief) => _method.TryRead(_request, _caller, _ticket, _times, isBrief);
 }

@@ -3,7 +3,6 @@ using Netcd.Api.Calls;
 using Netcd.Api.Errors;
 using Netcd.Api.Validation;
 using Netcd.Api.Wire;
-using Netcd.Base;
 using Netcd.Base.Buffers;
 using Netcd.Grpc;
 using Netcd.Mvcc.Auth;
@@ -16,15 +15,13 @@ using Netcd.Server.SlowRequests;
 namespace Netcd.Api.Kv;
 
 /// <summary>
-/// KV.Range. Small reads run on the connection's thread, and copy directly from the store to the connection's output.
-/// Larger ones run on a worker. Responses over 64 KiB are read from the store while the client receives them.
+/// KV.Range. Brief reads run on the connection's thread, and copy directly from the store to the connection's output.
+/// A read that turns out to take more work starts again on a worker. Responses over 64 KiB are read from the store
+/// while the client receives them.
 /// </summary>
 internal sealed class RangeMethod(ApiContext api)
     : ApiUnaryMethod(api, Rpc.KvRange, RequestShapes.RangeRequest)
 {
-    // Finding and copying a key takes about half a microsecond, and a handler may take about 50 µs.
-    private const long InlineKeysMax = 100;
-
     // After a wait, answers up to this length are copied at once, which takes about as much memory as streaming them.
     // Nothing else limits it, because any number of a slow client's calls may be waiting already.
     private const int CopiedBytesMax = 512;
@@ -36,21 +33,27 @@ internal sealed class RangeMethod(ApiContext api)
     public void NoteRefused(ReadOnlySpan<byte> message, in ReadTimes times, Refusal refusal) =>
         Api.SlowReads.Refused(message, times, RefusalText.Of(refusal));
 
-    /// <summary>Reads the keys and answers a pending call.</summary>
-    public void Read(ReadOnlySpan<byte> message, in CallerIdentity caller, CallTicket ticket, in ReadTimes times)
+    /// <summary>Reads the keys and answers a pending call. False if the read must be brief, and is not.</summary>
+    public bool TryRead(
+        ReadOnlySpan<byte> message, in CallerIdentity caller, CallTicket ticket, in ReadTimes times, bool isBrief)
     {
         var request = RangeRequestView.Parse(message);
         if (Api.Reads.Check(caller, request.Key, request.RangeEnd, out var judged) is { } refusal)
         {
             Api.SlowReads.Refused(message, times, ErrorTable.OwnText(refusal));
             Complete(ticket, refusal);
-            return;
+            return true;
         }
 
-        if (Select(message, request, judged, times, out var selection) is { } problem)
+        if (Select(message, request, judged, times, isBrief, out var selection) is { } problem)
         {
             Complete(ticket, problem);
-            return;
+            return true;
+        }
+
+        if (selection is null)
+        {
+            return false;
         }
 
         var term = Api.Member.Term;
@@ -58,7 +61,7 @@ internal sealed class RangeMethod(ApiContext api)
         if (length > CopiedBytesMax)
         {
             Complete(ticket, OpenSource(selection));
-            return;
+            return true;
         }
 
         var answer = SharedBytes.Rent((int)length);
@@ -72,19 +75,7 @@ internal sealed class RangeMethod(ApiContext api)
         }
 
         Complete(ticket, answer);
-    }
-
-    public bool IsSmall(in RangeRequestView request)
-    {
-        if (request.RangeEnd.IsEmpty || request.CountOnly)
-        {
-            return true;
-        }
-
-        var isLimited = request.Limit is > 0 and <= InlineKeysMax
-            && request.SortOrder == SortOrder.None
-            && !request.HasRevisionFilter;
-        return isLimited || CountKeys(request) <= InlineKeysMax;
+        return true;
     }
 
     protected override bool ServesLearner(ReadOnlySpan<byte> message) => RangeRequestView.Parse(message).IsSerializable;
@@ -107,7 +98,7 @@ internal sealed class RangeMethod(ApiContext api)
             return CallStep.Pending;
         }
 
-        // Check the caller before counting keys, because the time that counting takes must not reveal their number
+        // Check the caller before looking at keys, because the time that this takes must not reveal their number
         // either.
         if (Admit(head, out var caller) is { } stranger)
         {
@@ -119,7 +110,12 @@ internal sealed class RangeMethod(ApiContext api)
             return Refuse(ref reply, refusal);
         }
 
-        if (!IsSmall(request))
+        if (Select(message, request, judged, default, isBrief: true, out var selection) is { } problem)
+        {
+            return Refuse(ref reply, problem);
+        }
+
+        if (selection is null)
         {
             var large = new RangeCall(this, ticket, message, caller);
             reply.Keep(large.Request);
@@ -127,17 +123,11 @@ internal sealed class RangeMethod(ApiContext api)
             return CallStep.Pending;
         }
 
-        return Read(message, request, judged, ref reply);
+        return AnswerWith(selection, ref reply);
     }
 
-    private CallStep Read(
-        ReadOnlySpan<byte> message, in RangeRequestView request, AuthState judged, ref ReplyWriter reply)
+    private CallStep AnswerWith(RangeSelection selection, ref ReplyWriter reply)
     {
-        if (Select(message, request, judged, default, out var selection) is { } problem)
-        {
-            return Refuse(ref reply, problem);
-        }
-
         var term = Api.Member.Term;
         var length = SelectionSource.LengthOf(Api, selection, term);
         if (length > IReplySink.InlineBytesMax)
@@ -158,16 +148,23 @@ internal sealed class RangeMethod(ApiContext api)
         return CallStep.Done;
     }
 
-    // The selection is not null unless an error is returned.
+    // Without an error, the selection is null only if a brief read has given up.
     private Status? Select(
         ReadOnlySpan<byte> message,
         in RangeRequestView request,
         AuthState judged,
         in ReadTimes times,
-        out RangeSelection selection)
+        bool isBrief,
+        out RangeSelection? selection)
     {
         var began = Api.Time.GetTimestamp();
-        var status = Api.Member.Store.Range(RangeAnswer.Query(request), out var found);
+        var status = Api.Member.Store.Range(RangeAnswer.Query(request) with { IsBrief = isBrief }, out var found);
+        selection = found;
+        if (status == StoreStatus.NotBrief)
+        {
+            return null;
+        }
+
         var ended = Api.Time.GetTimestamp();
         Api.Metrics.RangeSeconds(status == StoreStatus.Ok)
             .Observe(Api.Time.GetElapsedTime(began, ended).TotalSeconds);
@@ -176,7 +173,6 @@ internal sealed class RangeMethod(ApiContext api)
             Api.SlowReads.Range(message, times, began, ended, status, found);
         }
 
-        selection = found!;
         if (status != StoreStatus.Ok || found is null)
         {
             return ErrorTable.For(RangeAnswer.RefusalOf(status));
@@ -195,19 +191,5 @@ internal sealed class RangeMethod(ApiContext api)
     {
         selection.StreamSlowly();
         return new SelectionSource(Api, selection);
-    }
-
-    private long CountKeys(in RangeRequestView request)
-    {
-        var query = RangeAnswer.Query(request) with { CountOnly = true };
-        if (Api.Member.Store.Range(query, out var selection) != StoreStatus.Ok || selection is null)
-        {
-            return 0;
-        }
-
-        var count = selection.Count;
-        selection.Release();
-        Invariant.Check(count >= 0);
-        return count;
     }
 }

@@ -34,7 +34,7 @@ internal static class TxnClass
 
             var range = RangeRequestView.Parse(operation.Message);
             isSerializable &= range.IsSerializable;
-            isSmall &= range.RangeEnd.IsEmpty || range.CountOnly;
+            isSmall &= range.RangeEnd.IsEmpty;
         }
 
         return true;

@@ -141,5 +141,44 @@ public sealed class RangeMethodTests
         Assert.Equal(result.As(RangeResponse.Parser).ToByteArray(), result.Message);
     }
 
+    [Fact]
+    public async Task A_short_answer_that_takes_long_to_find_is_left_to_a_worker()
+    {
+        using var api = await TestApi.StartAsync();
+        var old = 0L;
+        for (var batch = 0; batch < 20; batch++)
+        {
+            var puts = Enumerable.Range(batch * 100, 100)
+                .Select(i => new RequestOp { RequestPut = new PutRequest { Key = TestApi.Bytes($"a/{i:d4}") } });
+            var written = await api.KvAsync("Txn", new TxnRequest { Success = { puts } });
+            old = written.As(TxnResponse.Parser).Header.Revision;
+        }
+
+        await api.KvAsync("DeleteRange", new DeleteRangeRequest { Key = All().Key, RangeEnd = All().RangeEnd });
+        await api.PutAsync("b", "");
+        var (first, counted) = (All(), All());
+        (first.Serializable, first.Limit) = (true, 1);
+        (counted.Serializable, counted.CountOnly, counted.Revision) = (true, true, old);
+        Assert.Equal("b", (await OnWorkerAsync("Range", first)).As(RangeResponse.Parser).Kvs[0].Key.ToStringUtf8());
+        Assert.Equal(2000, (await OnWorkerAsync("Range", counted)).As(RangeResponse.Parser).Count);
+        var transaction = new TxnRequest { Success = { new RequestOp { RequestRange = counted } } };
+        var answer = (await OnWorkerAsync("Txn", transaction)).As(TxnResponse.Parser);
+        Assert.Equal(2000, answer.Responses[0].ResponseRange.Count);
+
+        // After a read index, too.
+        api.Member.MustWaitForReads = true;
+        first.Serializable = false;
+        Assert.Equal(1, (await api.RangeAsync(first)).Count);
+
+        Task<CallResult> OnWorkerAsync(string name, IMessage request)
+        {
+            Assert.True(api.Methods.TryGet($"/etcdserverpb.KV/{name}", out var method));
+            var call = new TestCall();
+            call.Run(method, request.ToByteArray(), new TestMetadata([]));
+            Assert.True(call.WasPending);
+            return call.Result;
+        }
+    }
+
     internal static RangeRequest All() => new() { Key = ByteString.CopyFrom(0), RangeEnd = ByteString.CopyFrom(0) };
 }
