@@ -39,19 +39,21 @@ public sealed class BboltWriteBucket
     /// </exception>
     public void Put(ReadOnlySpan<byte> key, ReadOnlySpan<byte> value)
     {
-        CheckOpen();
-        if (key.IsEmpty || key.Length > BboltLimits.KeyBytesMax)
-        {
-            throw new ArgumentException(
-                $"A key has 1 to {BboltLimits.KeyBytesMax} bytes, not {key.Length}.", nameof(key));
-        }
-
-        if (value.Length > BboltLimits.ValueBytesMax - BboltLimits.KeyBytesMax)
-        {
-            throw new ArgumentException($"A value of {value.Length} bytes is too long.", nameof(value));
-        }
-
+        CheckEntry(key, value);
         Tree.Put(key, value, flags: 0);
+    }
+
+    /// <summary>
+    /// Like <see cref="Put"/>, for a copy that adds keys in ascending order in many transactions. It does not rewrite a
+    /// last page with large values, whose old place later pages would fill only in part.
+    /// </summary>
+    public void Append(ReadOnlySpan<byte> key, ReadOnlySpan<byte> value)
+    {
+        CheckEntry(key, value);
+        if (!Tree.TryPutAfterLargeLeaf(key, value))
+        {
+            Tree.Put(key, value, flags: 0);
+        }
     }
 
     /// <summary>Removes a key; false if it does not exist.</summary>
@@ -109,6 +111,21 @@ public sealed class BboltWriteBucket
         foundKey = found ? _space.Key(slot) : default;
         foundValue = found ? _space.Value(slot) : default;
         return found;
+    }
+
+    private void CheckEntry(ReadOnlySpan<byte> key, ReadOnlySpan<byte> value)
+    {
+        CheckOpen();
+        if (key.IsEmpty || key.Length > BboltLimits.KeyBytesMax)
+        {
+            throw new ArgumentException(
+                $"A key has 1 to {BboltLimits.KeyBytesMax} bytes, not {key.Length}.", nameof(key));
+        }
+
+        if (value.Length > BboltLimits.ValueBytesMax - BboltLimits.KeyBytesMax)
+        {
+            throw new ArgumentException($"A value of {value.Length} bytes is too long.", nameof(value));
+        }
     }
 
     private void CheckOpen()

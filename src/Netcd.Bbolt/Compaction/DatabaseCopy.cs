@@ -10,6 +10,9 @@ public static class DatabaseCopy
     /// <summary>etcd's defragLimit: the number of keys in a commit.</summary>
     public const int KeysPerCommit = 10_000;
 
+    // A transaction keeps its values in memory, so large ones end it before it has that many keys.
+    private const long BytesPerCommit = 64 << 20;
+
     private const double FillPercent = 0.9;
 
     /// <summary>
@@ -36,6 +39,7 @@ public static class DatabaseCopy
         {
             var keys = 0;
             var bytes = 0L;
+            var committedBytes = 0L;
             foreach (var name in source.BucketNames())
             {
                 Invariant.Check(source.TryGetBucket(name, out var from), $"a listed bucket is missing");
@@ -49,7 +53,7 @@ public static class DatabaseCopy
                         throw new CorruptionException(source.Source.Path, "nested buckets cannot be copied");
                     }
 
-                    if (++keys > KeysPerCommit)
+                    if (++keys > KeysPerCommit || bytes - committedBytes >= BytesPerCommit)
                     {
                         cancellationToken.ThrowIfCancellationRequested();
                         copied?.Invoke(bytes);
@@ -57,10 +61,11 @@ public static class DatabaseCopy
                         transaction = target.BeginWrite();
                         to = CreateBucket(transaction, name);
                         keys = 1;
+                        committedBytes = bytes;
                     }
 
                     RequireLength(source, cursor.Key, "a key");
-                    to.Put(cursor.Key, cursor.Value);
+                    to.Append(cursor.Key, cursor.Value);
                     bytes += cursor.Key.Length + cursor.ValueBytes;
                 }
             }

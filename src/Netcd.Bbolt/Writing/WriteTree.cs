@@ -11,6 +11,12 @@ namespace Netcd.Bbolt.Writing;
 /// </summary>
 internal sealed class WriteTree
 {
+    // Rewriting a leaf with fewer overflow pages leaves a gap that is small beside a transaction of megabytes.
+    private const int LargeLeafOverflowMin = 16;
+
+    // Stands for the page of a new leaf until it is spilled. This is a meta page, so no branch points to it.
+    private const int NewLeafPage = 1;
+
     private readonly WriteSpace _space;
     private readonly List<Node> _unbalanced = [];
     private BucketHeader _header;
@@ -76,6 +82,40 @@ internal sealed class WriteTree
 
         CheckKind(leaf[index], flags);
         leaf[index] = _space.NewEntry(key, value, flags);
+    }
+
+    /// <summary>
+    /// Puts a key into a new last leaf if this is the first change of the tree, the key is above all others, and the
+    /// last leaf is large and not the root. Otherwise returns false.
+    /// </summary>
+    public bool TryPutAfterLargeLeaf(ReadOnlySpan<byte> key, ReadOnlySpan<byte> value)
+    {
+        if (IsChanged || MaterializeRoot() is not { IsLeaf: false } branch)
+        {
+            return false;
+        }
+
+        var last = _space.Source.Page(branch[branch.Count - 1].ChildOrFlags);
+        for (var depth = 1; !last.IsLeaf; depth++)
+        {
+            TreeSearch.CheckDepth(_space.Source, depth, last.Id);
+            branch = Child(branch, branch.Count - 1);
+            last = _space.Source.Page(branch[branch.Count - 1].ChildOrFlags);
+        }
+
+        if (last.Overflow < LargeLeafOverflowMin || KeyOrder.Compare(key, last.Key(last.Count - 1)) <= 0)
+        {
+            return false;
+        }
+
+        var entry = _space.NewEntry(key, value, flags: 0);
+        var leaf = _space.NewNode(isLeaf: true, capacity: 1);
+        leaf.Parent = branch;
+        leaf.Page = new Free.PageSpan(NewLeafPage, 0);
+        leaf.Add(entry);
+        Nodes.Add(NewLeafPage, leaf);
+        branch.Add(new Slot(entry.Location, NewLeafPage, entry.KeyBytes, ValueBytes: 0));
+        return true;
     }
 
     /// <summary>Removes a key; false if it does not exist.</summary>

@@ -27,7 +27,7 @@ internal sealed class ScratchFiles(IDisk disk, string directory)
         var file = disk.Open(path, DiskOpenMode.Create);
         try
         {
-            disk.DeleteFile(path);
+            Backend.DeleteTemporary(disk, path);
             file.Allocate(bytes);
             return file;
         }

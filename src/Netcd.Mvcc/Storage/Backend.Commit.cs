@@ -65,7 +65,8 @@ public sealed partial class Backend
 
     /// <summary>
     /// Commits a last time. Afterwards nothing uses the file or its name, so another file (a snapshot from the leader)
-    /// can replace it. A defragmentation in progress fails. Reads continue until <see cref="Dispose"/>.
+    /// can replace it. A defragmentation in progress fails, and has deleted its file when this returns. Reads continue
+    /// until <see cref="Dispose"/>.
     /// </summary>
     public void Retire()
     {
@@ -78,6 +79,8 @@ public sealed partial class Backend
                 _retired = true;
             }
         }
+
+        AwaitDefragment();
     }
 
     /// <summary>
@@ -125,7 +128,52 @@ public sealed partial class Backend
     /// </summary>
     public void Dispose()
     {
-        Replaced?.Dispose();
+        try
+        {
+            Close();
+        }
+        finally
+        {
+            AwaitDefragment();
+            Replaced?.Dispose();
+        }
+    }
+
+    /// <summary>
+    /// Prevents any further commit, because an entry may have been applied only in part, and half of its effects must
+    /// not reach the disk. The member must stop. May be called inside a write section.
+    /// </summary>
+    public void Poison(Exception problem) => Interlocked.CompareExchange(ref _failure, problem, null);
+
+    /// <summary>Closes without a last commit, like a killed process. For tests.</summary>
+    internal void Abandon()
+    {
+        lock (_commitGate)
+        {
+            _failure ??= new ObjectDisposedException(nameof(Backend));
+        }
+
+        Dispose();
+    }
+
+    /// <summary>
+    /// Deletes a temporary file, unless it is gone. A retired backend may open a scratch file while its successor
+    /// deletes leftovers.
+    /// </summary>
+    internal static void DeleteTemporary(IDisk disk, string path)
+    {
+        try
+        {
+            disk.DeleteFile(path);
+        }
+        catch (IOException) when (!disk.FileExists(path))
+        {
+            // The other one was faster.
+        }
+    }
+
+    private void Close()
+    {
         lock (_commitGate)
         {
             if (_closed)
@@ -150,23 +198,6 @@ public sealed partial class Backend
         }
     }
 
-    /// <summary>
-    /// Prevents any further commit, because an entry may have been applied only in part, and half of its effects must
-    /// not reach the disk. The member must stop. May be called inside a write section.
-    /// </summary>
-    public void Poison(Exception problem) => Interlocked.CompareExchange(ref _failure, problem, null);
-
-    /// <summary>Closes without a last commit, like a killed process. For tests.</summary>
-    internal void Abandon()
-    {
-        lock (_commitGate)
-        {
-            _failure ??= new ObjectDisposedException(nameof(Backend));
-        }
-
-        Dispose();
-    }
-
     private BackendView CommitAndAcquire()
     {
         lock (_commitGate)
@@ -187,7 +218,7 @@ public sealed partial class Backend
         {
             if (name.StartsWith(TemporaryPrefix, StringComparison.Ordinal))
             {
-                disk.DeleteFile(directory + "/" + name);
+                DeleteTemporary(disk, directory + "/" + name);
             }
         }
     }

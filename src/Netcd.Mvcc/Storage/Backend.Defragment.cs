@@ -15,6 +15,7 @@ public sealed partial class Backend
     // If writers are faster than the copying, there would always be another round.
     private const int RoundsMax = 5;
 
+    // Held for a whole defragmentation. Never acquired inside the commit gate.
     private readonly Lock _defragmentGate = new();
 
     // The changes that commits make during a copy; null at other times. Guarded by the commit gate.
@@ -28,10 +29,14 @@ public sealed partial class Backend
     /// failure the old file stays in use, the temporary one is deleted, and the exception is rethrown.
     /// </summary>
     /// <exception cref="IOException">The disk failed or is full; nothing changed.</exception>
+    /// <exception cref="ObjectDisposedException">The backend was retired before the end.</exception>
     public void Defragment()
     {
         lock (_defragmentGate)
         {
+            // The temporary names of a retired backend belong to its successor.
+            ThrowIfRetired();
+
             // The copy may need the space.
             Replaced?.Dispose();
             var temporary = TemporaryPath();
@@ -44,7 +49,7 @@ public sealed partial class Backend
                 try
                 {
                     copy = OpenDatabase(temporary);
-                    copier = new BackendCopy(copy);
+                    copier = new BackendCopy(copy, ThrowIfRetired);
                     copier.CopyAll(view.Pages);
                 }
                 finally
@@ -68,10 +73,27 @@ public sealed partial class Backend
         }
     }
 
+    // For a retired backend, whose defragmentation ends after its current transaction.
+    private void AwaitDefragment()
+    {
+        _defragmentGate.Enter();
+        _defragmentGate.Exit();
+    }
+
+    private void ThrowIfRetired()
+    {
+        if (_retired)
+        {
+            throw new ObjectDisposedException(
+                objectName: null, "the database was closed, or replaced with a snapshot, during the defragmentation");
+        }
+    }
+
     private BackendView BeginDefragment()
     {
         lock (_commitGate)
         {
+            ThrowIfRetired();
             CommitHeld();
             _defragmentChanges = new DefragmentChanges();
             return AcquireView();
@@ -86,6 +108,7 @@ public sealed partial class Backend
             DefragmentChanges changes;
             lock (_commitGate)
             {
+                ThrowIfRetired();
                 CommitHeld();
                 view = AcquireView();
                 changes = _defragmentChanges!; // Set by BeginDefragment; only this thread clears it.
@@ -112,6 +135,7 @@ public sealed partial class Backend
     {
         lock (_commitGate)
         {
+            ThrowIfRetired();
             CommitHeld();
             var (changedKeys, deletes) = _defragmentChanges!.Take(); // Set until this method clears it.
             copier.CopyChanges(_view.Pages, changedKeys, deletes);

@@ -9,7 +9,9 @@ namespace Netcd.Mvcc.Storage;
 /// Writes one state of the backend densely to an empty database, and then the changes made in the meantime. Used by one
 /// thread.
 /// </summary>
-internal sealed class BackendCopy(BboltDatabase target)
+/// <param name="target">The empty database.</param>
+/// <param name="throwIfStopped">Called before each transaction.</param>
+internal sealed class BackendCopy(BboltDatabase target, Action throwIfStopped)
 {
     // Keys are copied in order, so full pages stay full (upstream: defragdb).
     private const double FillPercent = 0.9;
@@ -76,12 +78,13 @@ internal sealed class BackendCopy(BboltDatabase target)
         var copied = 0L;
         do
         {
+            throwIfStopped();
             using var transaction = target.BeginWrite();
             var bucket = transaction.CreateBucket(name);
             bucket.FillPercent = FillPercent;
             for (var bytes = 0; found && bytes < TransactionBytes; found = cursor.NextInScan())
             {
-                bucket.Put(cursor.Key, cursor.Value);
+                bucket.Append(cursor.Key, cursor.Value);
                 bytes += cursor.Key.Length + cursor.ValueBytes;
                 copied++;
             }
