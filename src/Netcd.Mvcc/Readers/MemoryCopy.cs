@@ -1,3 +1,5 @@
+using Netcd.Base;
+
 namespace Netcd.Mvcc.Readers;
 
 /// <summary>A copy in memory, released piece by piece as it is read.</summary>
@@ -6,6 +8,7 @@ internal sealed class MemoryCopy(CopySpace space, long bytes) : ReaderCopy
     private const int PieceBytes = 256 * 1024;
 
     private readonly byte[]?[] _pieces = new byte[]?[(bytes + PieceBytes - 1) / PieceBytes];
+    private readonly long _lengthBytes = bytes;
     private long _written;
     private int _released;
 
@@ -13,7 +16,9 @@ internal sealed class MemoryCopy(CopySpace space, long bytes) : ReaderCopy
     {
         while (!bytes.IsEmpty)
         {
-            var piece = _pieces[_written / PieceBytes] ??= GC.AllocateUninitializedArray<byte>(PieceBytes);
+            Invariant.Check(_written < _lengthBytes, $"a copy of {_lengthBytes} bytes is full");
+            var index = (int)(_written / PieceBytes);
+            var piece = _pieces[index] ??= GC.AllocateUninitializedArray<byte>(LengthOf(index));
             var room = piece.AsSpan((int)(_written % PieceBytes));
             var count = Math.Min(room.Length, bytes.Length);
             bytes[..count].CopyTo(room);
@@ -37,12 +42,15 @@ internal sealed class MemoryCopy(CopySpace space, long bytes) : ReaderCopy
 
     public override void Dispose() => ReleaseTo(_pieces.Length);
 
+    // The last piece is no longer than its content, because thousands of short answers may wait for one client.
+    private int LengthOf(int piece) => (int)Math.Min(PieceBytes, _lengthBytes - ((long)piece * PieceBytes));
+
     private void ReleaseTo(int piece)
     {
         for (; _released < piece; _released++)
         {
             _pieces[_released] = null;
-            space.ReturnMemory(Math.Min(PieceBytes, bytes - ((long)_released * PieceBytes)));
+            space.ReturnMemory(LengthOf(_released));
         }
     }
 }
