@@ -108,6 +108,18 @@ public sealed class DirectoryBackup(OfflineTools tools, DirectoryBackupOptions o
         {
             throw new OfflineException("wal.Create failed: file already exists");
         }
+
+        // Creating the log replaces its directory, and so does the cleanup after a failure.
+        var wal = Path.TrimEndingDirectorySeparator(Path.GetFullPath(_to.Wal));
+        if (Disk.DirectoryExists(wal) && Disk.List(wal).Count > 0)
+        {
+            throw new OfflineException($"backup-wal-dir \"{_to.Wal}\" is not empty");
+        }
+
+        if ((Path.GetFullPath(_to.Snapshots) + "/").StartsWith(wal + "/", StringComparison.Ordinal))
+        {
+            throw new OfflineException($"backup-wal-dir \"{_to.Wal}\" contains the backup's \"{_to.Snapshots}\"");
+        }
     }
 
     private WalSnapshot SaveSnapshot(Snapshot snapshot)

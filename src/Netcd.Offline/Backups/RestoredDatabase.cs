@@ -2,7 +2,10 @@ using System.Buffers.Binary;
 using System.Text;
 using Netcd.Base;
 using Netcd.Bbolt;
+using Netcd.Mvcc.Indexing;
 using Netcd.Mvcc.Schema;
+using Netcd.Mvcc.Storage;
+using Netcd.Mvcc.Store;
 using Netcd.Server.Boot;
 using Netcd.Server.Membership;
 
@@ -10,7 +13,7 @@ namespace Netcd.Offline.Backups;
 
 /// <summary>
 /// Replaces the data of the old cluster in a copied backup, in one transaction: the members, the consistent index
-/// and, if requested, the newest revision. All other pages stay unchanged.
+/// and, if requested, the newest revision. Keys change only by losing <see cref="StrayTombstones"/>.
 /// </summary>
 internal sealed class RestoredDatabase(OfflineTools tools, string path)
 {
@@ -21,7 +24,13 @@ internal sealed class RestoredDatabase(OfflineTools tools, string path)
         try
         {
             var latest = options.BumpRevision > 0 ? LatestRevision(database) : 0;
+            var stray = FindStrayTombstones(database);
             using var transaction = database.BeginWrite();
+            if (stray.Length > 0)
+            {
+                Bucket(transaction, BucketId.Key).Delete(new RevisionKeyList(stray, 0, stray.Length));
+            }
+
             TrimMembers(transaction);
             if (options.BumpRevision > 0)
             {
@@ -42,6 +51,16 @@ internal sealed class RestoredDatabase(OfflineTools tools, string path)
         {
             throw new OfflineException(corruption.Message, corruption);
         }
+    }
+
+    private static RemovedRevision[] FindStrayTombstones(BboltDatabase database)
+    {
+        using var transaction = database.BeginRead();
+        var scheduled = MetaRevision(transaction, MetaBucket.ScheduledCompactKey);
+        return scheduled > MetaRevision(transaction, MetaBucket.FinishedCompactKey)
+            && transaction.TryGetBucket(Buckets.NameOf(BucketId.Key), out var keys)
+                ? StrayTombstones.Find(keys, scheduled)
+                : [];
     }
 
     private void TrimMembers(BboltWriteTransaction transaction)
@@ -107,9 +126,19 @@ internal sealed class RestoredDatabase(OfflineTools tools, string path)
             throw Missing(BucketId.Key);
         }
 
+        // A compaction by an older etcd may have removed the newest records, if they were tombstones.
         var cursor = keys.Cursor();
-        return cursor.Last() ? RevisionKey.Read(cursor.Key, out _).Main : 0;
+        return Math.Max(
+            cursor.Last() ? RevisionKey.Read(cursor.Key, out _).Main : 0,
+            Math.Max(
+                MetaRevision(transaction, MetaBucket.ScheduledCompactKey),
+                MetaRevision(transaction, MetaBucket.FinishedCompactKey)));
     }
+
+    private static long MetaRevision(BboltReadTransaction transaction, ReadOnlySpan<byte> key) =>
+        transaction.TryGetBucket(Buckets.NameOf(BucketId.Meta), out var meta) && meta.TryGet(key, out var value)
+            ? RevisionKey.Read(value, out _).Main
+            : 0;
 
     private BboltWriteBucket Bucket(BboltWriteTransaction transaction, BucketId id) =>
         transaction.Bucket(Buckets.NameOf(id)) ?? throw Missing(id);

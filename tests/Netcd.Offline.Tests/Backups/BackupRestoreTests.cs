@@ -2,6 +2,7 @@ using Netcd.Base;
 using Netcd.Base.Records;
 using Netcd.Bbolt;
 using Netcd.Disk;
+using Netcd.Mvcc.Schema;
 using Netcd.Mvcc.Storage;
 using Netcd.Offline.Backups;
 using Netcd.Offline.Maintenance;
@@ -71,6 +72,22 @@ public sealed class BackupRestoreTests : IDisposable
             "bumping latest revision latest-revision=269 bump-amount=1000000 new-latest-revision=1000269",
             _files.Log.Lines);
         Assert.Contains("marking revision compacted revision=1000269", _files.Log.Lines);
+    }
+
+    [Fact]
+    public async Task A_bump_counts_from_the_compact_revision_if_no_record_is_that_new()
+    {
+        var backup = _files.Path("db");
+        using (var backend = Backend.Open(RealDisk.Instance, backup, new BackendOptions(), static _ => { }))
+        using (backend.EnterWrite())
+        {
+            MetaBucket.WriteScheduledCompact(backend, 5000);
+            MetaBucket.WriteFinishedCompact(backend, 5000);
+        }
+
+        var data = _files.Path("data");
+        await RestoreAsync(Options(data) with { BackupPath = backup, SkipHashCheck = true, BumpRevision = 1000 });
+        Assert.Equal(6000, HashReader.Read(_files.Tools, data + "/member/snap/db", 0).Revision);
     }
 
     [Theory]
