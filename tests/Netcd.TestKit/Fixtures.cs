@@ -4,8 +4,8 @@ using System.IO.Compression;
 namespace Netcd.TestKit;
 
 /// <summary>
-/// Data written by real Go etcd and by a real kube-apiserver, kept in <c>tests/fixtures</c>; the README there describes
-/// each file.
+/// Data written by real Go etcd, a real kube-apiserver and released versions of netcd, kept in <c>tests/fixtures</c>;
+/// the README there describes each file.
 /// </summary>
 public static class Fixtures
 {

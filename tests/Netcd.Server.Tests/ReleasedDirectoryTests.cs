@@ -1,0 +1,99 @@
+using System.Text;
+using Netcd.Disk;
+using Netcd.Mvcc.Store;
+using Netcd.Server.Requests;
+using Netcd.Server.Tests.Cluster;
+using Netcd.TestKit;
+
+namespace Netcd.Server.Tests;
+
+/// <summary>Data directories written by released versions of netcd are started as they are.</summary>
+public sealed class ReleasedDirectoryTests
+{
+    [Theory]
+    [InlineData("netcd-ad60cca-datadirs", "v35/data", "v36/data", "alice=reader root=root")]
+    [InlineData("netcd-d163c43-datadirs", "v35/m1 v35/m2 v35/m3", "v36/m1 v36/m2 v36/m3", "root= u=app")]
+    [InlineData("netcd-d163c43-special", "beside-etcd/data", "compacting/data", "alice=reader")]
+    public async Task Every_member_has_all_its_data_and_continues_each_key(
+        string fixture, string firstCluster, string secondCluster, string users)
+    {
+        using var directory = new TemporaryDirectory();
+        Fixtures.Unpack(fixture + ".tar.gz", directory.Path);
+        var top = Assert.Single(Directory.GetDirectories(directory.Path));
+        foreach (var members in new[] { firstCluster, secondCluster })
+        {
+            string[] folders = [.. members.Split(' ').Select(member => $"{top}/{member}")];
+            var expected = ReleasedData.Read(Path.GetDirectoryName(folders[0])!);
+            using var cluster = await StartAsync(folders);
+            await cluster.UntilEqualAsync();
+            foreach (var member in cluster.Running)
+            {
+                AssertData(expected, member);
+                Assert.Equal(users, Users(member.Member));
+            }
+
+            await PutEveryKeyAsync(cluster, expected);
+        }
+    }
+
+    private static Task<TestCluster> StartAsync(string[] folders) =>
+        TestCluster.StartAsync(folders.Length, options =>
+        {
+            var index = options.Name[^1] - '0';
+            return options with
+            {
+                Name = $"m{index + 1}",
+                InitialCluster = [new InitialMember($"m{index + 1}", options.AdvertisePeerUrls)],
+                DataDirectory = folders[index],
+                Disk = new UnsyncedDisk(RealDisk.Instance),
+            };
+        });
+
+    private static void AssertData(ReleasedData expected, TestMember test)
+    {
+        var member = test.Member;
+        Assert.Equal((expected.Revision, expected.Hash), (member.Store.CurrentRevision, test.HashKeyValues()));
+        Assert.Equal(expected.Keys, Records(member));
+        var lease = Assert.Single(member.Lessor.Leases());
+        Assert.Equal(expected.Lease, lease.Value);
+        Assert.Equal(
+            expected.LeasedKeys.Order(StringComparer.Ordinal),
+            member.Lessor.Keys(lease).Select(Convert.ToBase64String).Order(StringComparer.Ordinal));
+    }
+
+    // A put takes version and create revision from the index, not from the record.
+    private static async Task PutEveryKeyAsync(TestCluster cluster, ReleasedData expected)
+    {
+        var puts = expected.Keys.Select(key =>
+            (2, (object)Messages.Operation(2, Messages.Of((1, Convert.FromBase64String(key.Key))))));
+        await cluster.UntilAsync(cluster[cluster.Leader].Ask(InternalRequestKind.Txn, Messages.Of([.. puts])));
+        await cluster.UntilEqualAsync();
+        var next = expected.Keys.Select(key =>
+            key with { Value = "", Modified = expected.Revision + 1, Version = key.Version + 1, Lease = 0 });
+        Assert.All(cluster.Running, member => Assert.Equal(next, Records(member.Member)));
+    }
+
+    private static List<ReleasedData.Record> Records(Member member)
+    {
+        Assert.Equal(StoreStatus.Ok, member.Store.Range(new RangeQuery { Key = [0], RangeEnd = [0] }, out var all));
+        List<ReleasedData.Record> records = [];
+        for (var i = 0; i < all!.KvCount; i++)
+        {
+            var found = all.KeyValueAt(i);
+            records.Add(new ReleasedData.Record(
+                Convert.ToBase64String(found.Key),
+                Convert.ToBase64String(found.Value),
+                found.CreateRevision,
+                found.ModRevision,
+                found.Version,
+                found.Lease.Value));
+        }
+
+        all.Release();
+        return records;
+    }
+
+    private static string Users(Member member) => string.Join(' ', member.Auth.UserNames().Select(name =>
+        $"{Encoding.UTF8.GetString(name)}="
+        + string.Join(',', member.Auth.FindUser(name)!.Roles.Select(role => Encoding.UTF8.GetString(role)))));
+}
