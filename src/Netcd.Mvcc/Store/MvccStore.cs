@@ -53,6 +53,8 @@ public sealed class MvccStore : IWatchHistory
     /// <inheritdoc/>
     public long CompactRevision => _state.CompactRevision;
 
+    long IWatchHistory.RemovedRevision => _state.RemovedRevision;
+
     /// <summary>The backend in use, which <see cref="Replace"/> changes.</summary>
     public Backend Backend => _state.Backend;
 

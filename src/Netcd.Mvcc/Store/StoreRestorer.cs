@@ -27,6 +27,8 @@ internal static class StoreRestorer
             state.RemovedRevision = done;
         }
 
+        // An unfinished compaction may have removed records, too.
+        state.RemovedRevision = Math.Max(state.RemovedRevision, scheduled ?? -1);
         var last = RestoreKeys(backend, state.Index, lessor);
 
         // The newest records may all have been tombstones that compaction removed. The revision must not decrease.

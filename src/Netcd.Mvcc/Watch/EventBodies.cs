@@ -1,94 +1,30 @@
+using System.Numerics;
 using Netcd.Base.Buffers;
 
 namespace Netcd.Mvcc.Watch;
 
 /// <summary>
-/// Builds the event data for the watchers of one group, once for all watchers with the same filters, the same choice
-/// about previous values, and the same first event.
+/// Builds the event data for the watchers of one group, once for all watchers with the same filters, the same choices
+/// about previous values and fragments, and the same first event.
 /// </summary>
 /// <remarks>
 /// A body with several revisions ends with the one that fills it to <see cref="FullBytes"/>, because previous values
 /// may be a thousand times as long as their events.
 /// </remarks>
-internal sealed class EventBodies(EventSet events, int bytesMax)
+internal sealed class EventBodies(EventSet events)
 {
     /// <summary>Length in bytes at which no further revision is added to a body.</summary>
     public const int FullBytes = 1024 * 1024;
 
-    private const int VariantCount = 8;
-    private readonly Body[] _bodies = new Body[VariantCount];
+    // The field that marks a fragment makes the head longer.
+    private const int FragmentFieldBytes = 2;
+
+    private const int VariantCount = 16;
+    private readonly EventBody[] _bodies = new EventBody[VariantCount];
+
+    // One bit for each of the bodies that is made.
+    private uint _made;
     private WatchGroup? _group;
-
-    /// <summary>Starts with another group, whose events are in the set.</summary>
-    public void Begin(WatchGroup group)
-    {
-        Clear();
-        _group = group;
-    }
-
-    public void Clear()
-    {
-        for (var i = 0; i < _bodies.Length; i++)
-        {
-            _bodies[i].Bytes?.Release();
-            _bodies[i] = default;
-        }
-
-        _group = null;
-    }
-
-    /// <summary>
-    /// Returns the body for a watcher that begins at an event of the group. Null if the watcher's filters leave
-    /// nothing, or if the body would be too long; in that case the count is not zero. This object keeps the reference.
-    /// <paramref name="end"/> is the event of the group at which the next body begins.
-    /// </summary>
-    public SharedBytes? Get(int first, WatchFilters filters, bool withPrevious, out int count, out int end)
-    {
-        ref var body = ref _bodies[(((int)filters & 3) * 2) + (withPrevious ? 1 : 0)];
-        if (!body.IsMade || body.First != first)
-        {
-            body.Bytes?.Release();
-            body = Make(first, filters, withPrevious);
-        }
-
-        count = body.Count;
-        end = body.End;
-        return body.Bytes;
-    }
-
-    /// <summary>
-    /// Returns a part of a body of <paramref name="total"/> events: as many as fit into a number of bytes, but at least
-    /// one, after the first <paramref name="skip"/> events that pass the filters. The caller must release it.
-    /// </summary>
-    public SharedBytes Part(
-        int first, WatchFilters filters, bool withPrevious, int skip, int total, int bytesMax, out int count)
-    {
-        events.TrimPrevious(FullBytes);
-        count = 0;
-        var countMax = total - skip;
-        var length = 0;
-        var from = -1;
-        var list = GroupEvents;
-        for (var i = first; count < countMax; i++)
-        {
-            if (!events[list[i]].Passes(filters) || skip-- > 0)
-            {
-                continue;
-            }
-
-            var next = events.Encoded(list[i], withPrevious).Length;
-            if (count > 0 && length + next > bytesMax)
-            {
-                break;
-            }
-
-            from = from < 0 ? i : from;
-            length += next;
-            count++;
-        }
-
-        return Join(from, filters, withPrevious, count, length);
-    }
 
     private List<int> GroupEvents
     {
@@ -99,13 +35,64 @@ internal sealed class EventBodies(EventSet events, int bytesMax)
         }
     }
 
-    private Body Make(int first, WatchFilters filters, bool withPrevious)
+    /// <summary>Starts with another group, whose events are in the set.</summary>
+    public void Begin(WatchGroup group)
+    {
+        Clear();
+        _group = group;
+    }
+
+    public void Clear()
+    {
+        for (; _made != 0; _made &= _made - 1)
+        {
+            ref var body = ref _bodies[BitOperations.TrailingZeroCount(_made)];
+            body.Release();
+            body = default;
+        }
+
+        _group = null;
+    }
+
+    /// <summary>
+    /// Returns the body for a watcher that begins at an event of the group, and whose messages can have so many bytes
+    /// of events. This object keeps the references until the next call.
+    /// </summary>
+    public ref readonly EventBody Get(Watcher watcher, int first, int bytesMax)
+    {
+        var variant = ((int)watcher.Filters & 3) | (watcher.PrevKv ? 4 : 0) | (watcher.Fragment ? 8 : 0);
+        ref var body = ref _bodies[variant];
+        if ((_made & (1u << variant)) == 0 || body.First != first || body.BytesMax != bytesMax)
+        {
+            body.Release();
+            body = Make(watcher, first, bytesMax);
+            _made |= 1u << variant;
+        }
+
+        return ref body;
+    }
+
+    /// <summary>Returns the next event of the group that passes the filters, or the number of its events.</summary>
+    public int NextPassing(int first, WatchFilters filters)
+    {
+        var list = GroupEvents;
+        while (first < list.Count && !events[list[first]].Passes(filters))
+        {
+            first++;
+        }
+
+        return first;
+    }
+
+    private EventBody Make(Watcher watcher, int first, int bytesMax)
     {
         events.TrimPrevious(FullBytes);
         var list = GroupEvents;
+        var body = new EventBody { First = first, BytesMax = bytesMax };
+
+        // Beyond this the length no longer matters, so no more previous values are read for it.
+        var measuredMax = Math.Max(bytesMax, FullBytes);
         var length = 0L;
-        var count = 0;
-        var from = -1;
         var end = first;
         for (; end < list.Count; end++)
         {
@@ -114,16 +101,53 @@ internal sealed class EventBodies(EventSet events, int bytesMax)
                 break;
             }
 
-            if (events[list[end]].Passes(filters))
+            if (events[list[end]].Passes(watcher.Filters))
             {
-                from = from < 0 ? end : from;
-                length += length > bytesMax ? 0 : events.Encoded(list[end], withPrevious).Length;
-                count++;
+                length += length > measuredMax ? 0 : events.Encoded(list[end], watcher.PrevKv).Length;
+                body.Count++;
             }
         }
 
-        var bytes = count == 0 || length > bytesMax ? null : Join(from, filters, withPrevious, count, (int)length);
-        return new Body { IsMade = true, First = first, End = end, Count = count, Bytes = bytes };
+        body.End = end;
+        if (body.Count > 0 && length <= bytesMax)
+        {
+            var from = NextPassing(first, watcher.Filters);
+            body.Whole = Join(from, watcher.Filters, watcher.PrevKv, body.Count, (int)length);
+        }
+        else if (body.Count > 0 && watcher.Fragment)
+        {
+            body.Fragments = Split(watcher, first, end, bytesMax - FragmentFieldBytes);
+        }
+
+        return body;
+    }
+
+    // Each fragment has as many events as fit, but at least one. Its previous values are released once it is joined.
+    private List<SharedBytes> Split(Watcher watcher, int first, int end, int bytesMax)
+    {
+        var list = GroupEvents;
+        var fragments = new List<SharedBytes>();
+        var next = NextPassing(first, watcher.Filters);
+        while (next < end)
+        {
+            var (from, count, length) = (next, 0, 0);
+            for (; next < end; next = NextPassing(next + 1, watcher.Filters))
+            {
+                var bytes = events.Encoded(list[next], watcher.PrevKv).Length;
+                if (count > 0 && bytes > bytesMax - length)
+                {
+                    break;
+                }
+
+                length += bytes;
+                count++;
+            }
+
+            fragments.Add(Join(from, watcher.Filters, watcher.PrevKv, count, length));
+            events.TrimPrevious(FullBytes);
+        }
+
+        return fragments;
     }
 
     private SharedBytes Join(int from, WatchFilters filters, bool withPrevious, int count, int length)
@@ -149,14 +173,5 @@ internal sealed class EventBodies(EventSet events, int bytesMax)
 
         Base.Invariant.Check(rest.IsEmpty);
         return joined;
-    }
-
-    private struct Body
-    {
-        public bool IsMade;
-        public int First;
-        public int End;
-        public int Count;
-        public SharedBytes? Bytes;
     }
 }

@@ -16,6 +16,10 @@ namespace Netcd.Mvcc.Watch;
 /// </remarks>
 internal sealed class EventSet(IWatchHistory history)
 {
+    /// <summary>Lists of events that have grown beyond this length are not kept for the next revision.</summary>
+    public const int KeptEventsMax = 32 * 1024;
+
+    private const int EventsMin = 16;
     private const int ResponseEventsField = 11;
     private const int TypeField = 1;
     private const int KvField = 2;
@@ -24,7 +28,10 @@ internal sealed class EventSet(IWatchHistory history)
     private const int ModRevisionField = 3;
 
     private readonly ArrayBufferWriter<byte> _previous = new();
-    private WatchEvent[] _events = new WatchEvent[16];
+
+    // Indexes of the events whose previous values are encoded.
+    private readonly List<int> _withPrevious = [];
+    private WatchEvent[] _events = new WatchEvent[EventsMin];
     private long _previousBytes;
 
     public int Count { get; private set; }
@@ -70,6 +77,7 @@ internal sealed class EventSet(IWatchHistory history)
         {
             wanted.WithPrevious = AddPrevious(wanted);
             _previousBytes += wanted.WithPrevious.Length;
+            _withPrevious.Add(index);
         }
 
         return wanted.WithPrevious;
@@ -86,12 +94,13 @@ internal sealed class EventSet(IWatchHistory history)
             return;
         }
 
-        foreach (ref var item in _events.AsSpan(0, Count))
+        foreach (var index in _withPrevious)
         {
-            item.WithPrevious?.Release();
-            item.WithPrevious = null;
+            _events[index].WithPrevious?.Release();
+            _events[index].WithPrevious = null;
         }
 
+        _withPrevious.Clear();
         _previousBytes = 0;
     }
 
@@ -102,6 +111,13 @@ internal sealed class EventSet(IWatchHistory history)
             _events[i].Encoded.Release();
             _events[i].WithPrevious?.Release();
             _events[i] = default;
+        }
+
+        _withPrevious.Clear();
+        if (Count > KeptEventsMax)
+        {
+            _events = new WatchEvent[EventsMin];
+            _withPrevious.TrimExcess();
         }
 
         Count = 0;

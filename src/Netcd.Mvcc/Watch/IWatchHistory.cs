@@ -15,6 +15,12 @@ public interface IWatchHistory
     long CompactRevision { get; }
 
     /// <summary>
+    /// Main revision below which records may be gone. A compaction raises it once <see cref="WatchHub.HasTold"/> allows
+    /// that, but a snapshot raises it without waiting.
+    /// </summary>
+    long RemovedRevision { get; }
+
+    /// <summary>
     /// Visits the records of bucket <c>key</c> from <paramref name="from"/> on whose main revision is at most
     /// <paramref name="toMain"/>, in ascending order, until the visitor returns false.
     /// </summary>

@@ -9,7 +9,7 @@ namespace Netcd.Mvcc.Watch;
 /// </summary>
 /// <remarks>
 /// The queue is limited. If nobody wants a change, or if the queue is full, the change is only marked as skipped, by
-/// its revision. The notifier then makes the affected watchers read history instead.
+/// its revision. The notifier then reads it from history instead.
 /// </remarks>
 internal sealed class RecentChanges
 {

@@ -21,6 +21,9 @@ public sealed class WatchHub : IDisposable
     private const int ChangesHereMax = 8;
     private const int BytesHereMax = 64 * 1024;
 
+    // Timers refuse to wait for more than 49 days, but the interval of progress notifications has no limit.
+    private static readonly TimeSpan SleepMax = TimeSpan.FromDays(1);
+
     private readonly IWatchHistory _history;
     private readonly RecentChanges _changes;
     private readonly WatchNotifier _notifier;
@@ -273,6 +276,7 @@ public sealed class WatchHub : IDisposable
 
                 if (_notifier.UntilTick is { } wait)
                 {
+                    wait = wait < SleepMax ? wait : SleepMax;
                     _timer?.Change(wait + TimeSpan.FromMilliseconds(1), Timeout.InfiniteTimeSpan);
                 }
             }
@@ -303,6 +307,7 @@ public sealed class WatchHub : IDisposable
         // Reading history may take a while, so new events leave first.
         _notifier.SendHeld();
         worked |= _notifier.CatchUp();
+        _notifier.AnswerOwedProgress();
         _notifier.SendHeld();
         return worked;
     }

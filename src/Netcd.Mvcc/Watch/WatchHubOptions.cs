@@ -25,6 +25,17 @@ public sealed record WatchHubOptions
     /// <summary>Bytes of recent changes kept for the notifier. If it is further behind, it reads history.</summary>
     public int RecentBytesMax { get; init; } = 32 * 1024 * 1024;
 
+    /// <summary>
+    /// Number of responses that may wait for a slow stream before its watchers fall behind. etcd's channel holds 128.
+    /// </summary>
+    public int BacklogResponsesMax { get; init; } = 256;
+
+    /// <summary>Bytes of events that may wait for a slow stream, apart from its longest response.</summary>
+    public int BacklogBytesMax { get; init; } = 16 * 1024 * 1024;
+
+    /// <summary>The same for all streams together. Beyond it, each stream keeps a 64th of its own limit.</summary>
+    public int AllBacklogsBytesMax { get; init; } = 64 * 1024 * 1024;
+
     /// <summary>Seed of the jitter of progress notifications.</summary>
     public ulong Seed { get; init; } = 1;
 }

@@ -2,7 +2,10 @@ using Netcd.Base;
 
 namespace Netcd.Mvcc.Watch;
 
-/// <content>Watchers that are behind read history, several at once, one piece at a time.</content>
+/// <content>
+/// Reading history, one piece at a time: for watchers that are behind, several at once, and for synced watchers if
+/// changes are missing from the queue.
+/// </content>
 internal sealed partial class WatchNotifier : IRevisionVisitor
 {
     // Upstream's watchBatchMaxRevs: maximum number of distinct revisions in one response.
@@ -16,6 +19,7 @@ internal sealed partial class WatchNotifier : IRevisionVisitor
     private int _turn;
 
     // The state of the piece that is being read.
+    private long _readCohort;
     private long _readThrough;
     private int _readRevisions;
     private int _readRecords;
@@ -31,19 +35,11 @@ internal sealed partial class WatchNotifier : IRevisionVisitor
             return false;
         }
 
-        _readThrough = from - 1;
-        _readRevisions = 0;
-        _readRecords = 0;
-        _isCut = false;
-        _history.ReadRevisions(new Revision(from, 0), to, this);
-        if (!_isCut)
-        {
-            _readThrough = to;
-        }
+        ReadPiece(from, to, _cohortNumber);
 
         // Read this after the records: whatever a compaction removed in the meantime is at or below it. Watchers that
         // needed that are told so; for the others the piece is complete.
-        var compacted = _history.CompactRevision;
+        var compacted = Math.Max(_history.CompactRevision, _history.RemovedRevision);
         foreach (var group in _touched)
         {
             DeliverPiece(group, compacted);
@@ -78,8 +74,88 @@ internal sealed partial class WatchNotifier : IRevisionVisitor
         }
 
         _readRecords++;
-        Collect(revision.Main, isTombstone, storedKeyValue, _cohortNumber);
+        Collect(revision.Main, isTombstone, storedKeyValue, _readCohort);
         return true;
+    }
+
+    // A stream gets the next piece when the last one has left its backlog. Other messages may wait there, because busy
+    // synced watchers of the same stream may never let it become empty.
+    private static bool MayCatchUp(Watcher watcher) =>
+        watcher.Stream.Backlog is not { } backlog
+        || (backlog.Taken >= watcher.Stream.CatchUpPosition && backlog.HasRoomFor(watcher));
+
+    // Collects events from a revision on, up to _readThrough. Cohort 0 is the synced watchers.
+    private void ReadPiece(long from, long to, long cohort)
+    {
+        _readCohort = cohort;
+        _readThrough = from - 1;
+        _readRevisions = 0;
+        _readRecords = 0;
+        _isCut = false;
+        _history.ReadRevisions(new Revision(from, 0), to, this);
+        if (!_isCut)
+        {
+            _readThrough = to;
+        }
+    }
+
+    /// <summary>
+    /// Notifies synced watchers of changes that are missing from the queue, because nobody watched, the queue was full,
+    /// or a snapshot brought them. The watchers stay synced, and a compaction waits until they were notified.
+    /// </summary>
+    private void NotifySkipped(long skipped, long announced)
+    {
+        if (skipped <= _notified)
+        {
+            return;
+        }
+
+        while (_changes.TryPeek(out var revision, out _, out _) && revision.Main <= skipped)
+        {
+            _changes.Take();
+        }
+
+        var to = Math.Min(skipped, announced);
+        while (_notified < to && _watcherCount > _unsynced.Count)
+        {
+            ReadPiece(_notified + 1, to, cohort: 0);
+
+            // Read this after the records, because a snapshot may replace the store at any time.
+            if (_notified + 1 < _history.RemovedRevision)
+            {
+                ForgetEvents();
+                DemoteAll(to);
+                return;
+            }
+
+            foreach (var group in _touched)
+            {
+                _bodies.Begin(group);
+                for (var i = group.Synced.Count - 1; i >= 0; i--)
+                {
+                    DeliverSynced(group.Synced[i], FirstEvent(group, group.Synced[i].Next), _readThrough);
+                }
+            }
+
+            ForgetEvents();
+            EndOvertaxed();
+            Volatile.Write(ref _notified, _readThrough);
+        }
+    }
+
+    // Demotes the synced watchers that may need changes up to a revision, of which some are gone.
+    private void DemoteAll(long through)
+    {
+        foreach (var stream in _streams)
+        {
+            foreach (var watcher in stream.Watchers.Values)
+            {
+                if (watcher.State == HubWatcherState.Synced && watcher.Next <= through)
+                {
+                    Demote(watcher, _notified + 1);
+                }
+            }
+        }
     }
 
     /// <summary>
@@ -94,7 +170,7 @@ internal sealed partial class WatchNotifier : IRevisionVisitor
         for (var i = 0; i < _unsynced.Count && lead is null; i++)
         {
             _turn = _turn + 1 < _unsynced.Count ? _turn + 1 : 0;
-            lead = _unsynced[_turn].Stream.IsBlocked ? null : _unsynced[_turn];
+            lead = MayCatchUp(_unsynced[_turn]) ? _unsynced[_turn] : null;
         }
 
         if (lead is null)
@@ -107,7 +183,7 @@ internal sealed partial class WatchNotifier : IRevisionVisitor
         to = _notified;
         foreach (var watcher in _unsynced)
         {
-            if (!watcher.Stream.IsBlocked && watcher.Next >= from && watcher.Next - from < RevisionsPerPieceMax)
+            if (watcher.Next >= from && watcher.Next - from < RevisionsPerPieceMax && MayCatchUp(watcher))
             {
                 watcher.Cohort = _cohortNumber;
                 watcher.Group.Cohort = _cohortNumber;
@@ -136,12 +212,12 @@ internal sealed partial class WatchNotifier : IRevisionVisitor
                 continue;
             }
 
-            if (!TryDeliver(watcher, first, _notified, out var end))
+            if (TryDeliver(watcher, first, _notified, out var end))
             {
-                // It stays at its position, and leaves this cohort.
-                watcher.Cohort = 0;
+                watcher.Stream.CatchUpPosition = Math.Max(watcher.Stream.CatchUpPosition, watcher.BacklogPosition);
             }
-            else if (end < group.Events.Count)
+
+            if (end < group.Events.Count)
             {
                 // The rest of the piece is left for another cohort.
                 watcher.Cohort = 0;
@@ -183,7 +259,7 @@ internal sealed partial class WatchNotifier : IRevisionVisitor
         if (watcher.Next < compacted)
         {
             Leave(watcher, HubWatcherState.Ended);
-            Answer(watcher.Stream, _head.Compacted(compacted, Term, watcher.Id));
+            _sender.Answer(watcher.Stream, _head.Compacted(compacted, Term, watcher.Id));
             return;
         }
 

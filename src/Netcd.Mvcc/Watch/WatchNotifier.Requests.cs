@@ -1,5 +1,4 @@
 using Netcd.Base;
-using Netcd.Base.Buffers;
 using Netcd.Mvcc.Indexing;
 
 namespace Netcd.Mvcc.Watch;
@@ -28,6 +27,20 @@ internal sealed partial class WatchNotifier
         }
     }
 
+    /// <summary>Answers the progress requests that had to wait, with one answer for each stream.</summary>
+    public void AnswerOwedProgress()
+    {
+        for (var i = _owedProgress.Count - 1; i >= 0; i--)
+        {
+            if (TryAnswerProgress(_owedProgress[i]))
+            {
+                _owedProgress[i].IsProgressOwed = false;
+                _owedProgress[i] = _owedProgress[^1];
+                _owedProgress.RemoveAt(_owedProgress.Count - 1);
+            }
+        }
+    }
+
     private void Execute(WatchStream stream, NotifierCommand command)
     {
         switch (command.Kind)
@@ -40,16 +53,21 @@ internal sealed partial class WatchNotifier
                 Create(stream, command);
                 break;
             case WatchCommandKind.Refuse:
-                Answer(stream, _head.Refused(_notified, Term, command.Reason));
+                _sender.Answer(stream, _head.Refused(_notified, Term, command.Reason));
                 break;
             case WatchCommandKind.Cancel:
                 Cancel(stream, command.WatchId);
                 break;
             case WatchCommandKind.RequestProgress:
-                AnswerProgress(stream);
+                if (!stream.IsProgressOwed && !TryAnswerProgress(stream))
+                {
+                    stream.IsProgressOwed = true;
+                    _owedProgress.Add(stream);
+                }
+
                 break;
             case WatchCommandKind.Writable:
-                Unblock(stream);
+                _sender.Resume(stream);
                 break;
             case WatchCommandKind.Close:
                 CloseStream(stream);
@@ -91,7 +109,7 @@ internal sealed partial class WatchNotifier
     {
         if (WhyRefused(stream, request) is { } reason)
         {
-            Answer(stream, _head.Refused(_notified, Term, reason));
+            _sender.Answer(stream, _head.Refused(_notified, Term, reason));
             return;
         }
 
@@ -119,7 +137,7 @@ internal sealed partial class WatchNotifier
             }
         }
 
-        Answer(stream, _head.Created(_notified, Term, watcher.Id));
+        _sender.Answer(stream, _head.Created(_notified, Term, watcher.Id));
     }
 
     private void Cancel(WatchStream stream, long watchId)
@@ -127,7 +145,7 @@ internal sealed partial class WatchNotifier
         if (stream.Watchers.Remove(watchId, out var watcher))
         {
             Forget(watcher);
-            Answer(stream, _head.Canceled(_notified, Term, watchId));
+            _sender.Answer(stream, _head.Canceled(_notified, Term, watchId));
         }
     }
 
@@ -160,57 +178,29 @@ internal sealed partial class WatchNotifier
         _groups.RemoveIfEmpty(watcher.Group);
     }
 
-    private void AnswerProgress(WatchStream stream)
+    // Returns false if the request must wait until the watchers have caught up, or until the backlog has room.
+    private bool TryAnswerProgress(WatchStream stream)
     {
-        if (stream.IsBlocked || stream.Watchers.Count == 0)
+        if (stream.Watchers.Count == 0)
         {
-            return;
+            return true;
+        }
+
+        if (stream.UnsyncedWatchers > 0 || stream.Backlog is { IsLong: true })
+        {
+            return false;
         }
 
         foreach (var watcher in stream.Watchers.Values)
         {
             if (watcher.State != HubWatcherState.Synced || _notified < watcher.StartRevision)
             {
-                return;
+                return true;
             }
         }
 
         SendProgress(stream, WatchResponseHead.NoWatchId);
-    }
-
-    private void Unblock(WatchStream stream)
-    {
-        stream.IsBlocked = false;
-        while (stream.Outbox.TryPeek(out var message))
-        {
-            if (!_sinks.TryWrite(stream.Sink, message.Head, message.Body?.AddReference()))
-            {
-                stream.IsBlocked = true;
-                return;
-            }
-
-            stream.Outbox.Dequeue();
-            stream.AddWaiting(-1);
-            message.Body?.Release();
-        }
-    }
-
-    /// <summary>Sends a message that must not be lost, after those that are already waiting.</summary>
-    private void Answer(WatchStream stream, byte[] message)
-    {
-        if (!stream.IsBlocked && _sinks.TryWrite(stream.Sink, message, null))
-        {
-            return;
-        }
-
-        stream.IsBlocked = true;
-        Keep(stream, message, null);
-    }
-
-    private static void Keep(WatchStream stream, byte[] head, SharedBytes? body)
-    {
-        stream.AddWaiting(1);
-        stream.Outbox.Enqueue((head, body));
+        return true;
     }
 
     private void CloseStream(WatchStream stream)
@@ -222,9 +212,9 @@ internal sealed partial class WatchNotifier
         }
 
         stream.Watchers.Clear();
-        while (stream.Outbox.TryDequeue(out var message))
+        while (stream.Backlog is { Count: > 0 } backlog)
         {
-            message.Body?.Release();
+            backlog.Take();
         }
 
         Invariant.Check(_streams.Remove(stream));

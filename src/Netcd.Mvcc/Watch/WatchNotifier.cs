@@ -9,9 +9,9 @@ namespace Netcd.Mvcc.Watch;
 /// </summary>
 /// <remarks>
 /// A watcher is synced when it has every event up to <see cref="_notified"/>. It then gets the events of the next
-/// revision as soon as that is notified. If its stream is full, it becomes unsynced at that revision: only the revision
-/// is kept, and the watcher reads history from there once there is room. Memory use therefore does not depend on how
-/// slow clients are, and what slow clients miss costs the others nothing.
+/// revision as soon as that is notified. If the sink has no room, they wait in the stream's backlog. If that is full
+/// too, the watcher becomes unsynced at the first event that it misses: only the revision is kept, and the watcher
+/// reads history from there once there is room. Memory use is therefore limited however slow clients are.
 /// </remarks>
 internal sealed partial class WatchNotifier
 {
@@ -25,11 +25,12 @@ internal sealed partial class WatchNotifier
     private readonly WatchGroups _groups;
     private readonly EventSet _events;
     private readonly EventBodies _bodies;
-    private readonly HeldSinks _sinks = new();
+    private readonly WatchSender _sender;
 
     private readonly HashSet<WatchStream> _streams = [];
     private readonly List<Watcher> _unsynced = [];
     private readonly PriorityQueue<WatchStream, TimeSpan> _ticks = new();
+    private readonly List<WatchStream> _owedProgress = [];
 
     // For the current revision or piece of history.
     private readonly List<WatchGroup> _matches = [];
@@ -59,7 +60,8 @@ internal sealed partial class WatchNotifier
         _head = new WatchResponseHead(options.ClusterId, options.MemberId);
         _groups = new WatchGroups(options.Seed);
         _events = new EventSet(history);
-        _bodies = new EventBodies(_events, options.ResponseBytesMax);
+        _bodies = new EventBodies(_events);
+        _sender = new WatchSender(options);
     }
 
     // Read by any thread.
@@ -94,7 +96,7 @@ internal sealed partial class WatchNotifier
 
         Invariant.Check(announced > _notified);
         DeliverCollected();
-        DemoteSkipped(_changes.SkippedThrough);
+        NotifySkipped(_changes.SkippedThrough, announced);
         while (TryCollectRevision(announced))
         {
             DeliverCollected();
@@ -167,7 +169,7 @@ internal sealed partial class WatchNotifier
     }
 
     /// <summary>Sends the responses that <see cref="HeldSinks"/> has kept for this thread.</summary>
-    public void SendHeld() => _sinks.EndRound();
+    public void SendHeld() => _sender.SendHeld();
 
     /// <summary>Removes everything at the end.</summary>
     public void Close()
@@ -176,34 +178,6 @@ internal sealed partial class WatchNotifier
         foreach (var stream in _streams.ToArray())
         {
             CloseStream(stream);
-        }
-    }
-
-    /// <summary>
-    /// Handles changes up to a revision that are missing from the queue, because nobody watched or it was full.
-    /// Watchers that may have wanted them read them from history.
-    /// </summary>
-    private void DemoteSkipped(long skipped)
-    {
-        if (skipped <= _notified)
-        {
-            return;
-        }
-
-        foreach (var stream in _streams)
-        {
-            foreach (var watcher in stream.Watchers.Values)
-            {
-                if (watcher.State == HubWatcherState.Synced && Math.Max(watcher.Next, _notified + 1) <= skipped)
-                {
-                    Demote(watcher, _notified + 1);
-                }
-            }
-        }
-
-        while (_changes.TryPeek(out var revision, out _, out _) && revision.Main <= skipped)
-        {
-            _changes.Take();
         }
     }
 
@@ -244,24 +218,31 @@ internal sealed partial class WatchNotifier
             for (var i = synced.Count - 1; i >= 0; i--)
             {
                 var watcher = synced[i];
-                if (watcher.Next > main)
+                if (watcher.Next <= main)
                 {
-                    continue;
-                }
-
-                if (TryDeliver(watcher, 0, main, out _))
-                {
-                    watcher.Next = main + 1;
-                }
-                else
-                {
-                    Demote(watcher, main);
+                    DeliverSynced(watcher, 0, main);
                 }
             }
         }
 
         ForgetEvents();
         EndOvertaxed();
+    }
+
+    // Sends a synced watcher the events of its group from one on, which are all that it lacks up to a revision.
+    private void DeliverSynced(Watcher watcher, int first, long through)
+    {
+        var events = watcher.Group.Events;
+        while (first < events.Count)
+        {
+            if (!TryDeliver(watcher, first, through, out first))
+            {
+                Demote(watcher, _events[events[first]].Main);
+                return;
+            }
+        }
+
+        watcher.Next = Math.Max(watcher.Next, through + 1);
     }
 
     /// <summary>
@@ -298,6 +279,10 @@ internal sealed partial class WatchNotifier
         foreach (var group in _touched)
         {
             group.Events.Clear();
+            if (group.Events.Capacity > EventSet.KeptEventsMax)
+            {
+                group.Events.TrimExcess();
+            }
         }
 
         _touched.Clear();
@@ -308,46 +293,47 @@ internal sealed partial class WatchNotifier
     /// <summary>
     /// Sends a watcher the events of its group from one on, in one response or in fragments. They end before
     /// <paramref name="end"/>, because a response with several revisions has a limit. If the watcher's stream has no
-    /// room, returns false and sends nothing.
+    /// room, returns false and sends nothing; the end is then the first event that the watcher misses.
     /// </summary>
     private bool TryDeliver(Watcher watcher, int first, long headerRevision, out int end)
     {
-        end = first;
         var stream = watcher.Stream;
-        if (stream.IsBlocked)
+        if (stream.Backlog?.HasRoomFor(watcher) == false)
         {
-            return false;
+            end = _bodies.NextPassing(first, watcher.Filters);
+            return end == watcher.Group.Events.Count;
         }
 
-        var body = _bodies.Get(first, watcher.Filters, watcher.PrevKv, out var count, out end);
-        if (body is null && (count == 0 || !watcher.Fragment))
+        Span<byte> head = stackalloc byte[WatchResponseHead.EventHeadBytesMax];
+        head = head[.._head.Write(head, headerRevision, Term, watcher.Id, fragment: false)];
+        var bytesMax = watcher.Fragment
+            ? Math.Min(_options.FragmentLimitBytes - head.Length - 1, _options.ResponseBytesMax)
+            : _options.ResponseBytesMax;
+        ref readonly var body = ref _bodies.Get(watcher, first, bytesMax);
+        end = body.End;
+        if (body.Whole is { } whole)
         {
-            if (count > 0)
+            _sender.SendEvents(watcher, head, whole);
+        }
+        else if (body.Fragments is { } fragments)
+        {
+            var marked = new byte[WatchResponseHead.EventHeadBytesMax];
+            var length = _head.Write(marked, headerRevision, Term, watcher.Id, fragment: true);
+            _sender.SendFragments(watcher, marked.AsSpan(0, length), head, fragments);
+        }
+        else
+        {
+            if (body.Count > 0)
             {
                 _overtaxed.Add(watcher);
+                end = watcher.Group.Events.Count;
             }
 
             return true;
         }
 
-        Span<byte> head = stackalloc byte[WatchResponseHead.EventHeadBytesMax];
-        var headLength = _head.Write(head, headerRevision, Term, watcher.Id, fragment: false);
-        if (body is null
-            || (watcher.Fragment && count > 1 && headLength + body.Length >= _options.FragmentLimitBytes))
-        {
-            if (!TryDeliverFragments(watcher, first, headerRevision, count))
-            {
-                return false;
-            }
-        }
-        else if (!_sinks.TryWrite(stream.Sink, head[..headLength], body.AddReference()))
-        {
-            stream.IsBlocked = true;
-            return false;
-        }
-
         watcher.IsProgressDue = false;
-        Volatile.Write(ref _eventsSent, _eventsSent + count);
+        Volatile.Write(ref _eventsSent, _eventsSent + body.Count);
         return true;
     }
 
@@ -357,56 +343,10 @@ internal sealed partial class WatchNotifier
         foreach (var watcher in _overtaxed)
         {
             Leave(watcher, HubWatcherState.Ended);
-            Answer(watcher.Stream, _head.Ended(_notified, Term, watcher.Id, TooLongReason));
+            _sender.Answer(watcher.Stream, _head.Ended(_notified, Term, watcher.Id, TooLongReason));
         }
 
         _overtaxed.Clear();
-    }
-
-    /// <summary>
-    /// Sends a response in fragments. Once the first one is sent, the others must follow: those without room wait in
-    /// the outbox.
-    /// </summary>
-    private bool TryDeliverFragments(Watcher watcher, int first, long headerRevision, int total)
-    {
-        var stream = watcher.Stream;
-        var sent = 0;
-        var head = new byte[WatchResponseHead.EventHeadBytesMax];
-        while (sent < total)
-        {
-            var headLength = _head.Write(head, headerRevision, Term, watcher.Id, fragment: true);
-            var bytesMax = _options.FragmentLimitBytes - headLength - 1;
-            var part = _bodies.Part(first, watcher.Filters, watcher.PrevKv, sent, total, bytesMax, out var count);
-            var isLast = sent + count == total;
-            if (isLast)
-            {
-                headLength = _head.Write(head, headerRevision, Term, watcher.Id, fragment: false);
-            }
-
-            if (stream.IsBlocked)
-            {
-                Keep(stream, head[..headLength], part);
-            }
-            else if (!_sinks.TryWrite(stream.Sink, head.AsSpan(0, headLength), part.AddReference()))
-            {
-                stream.IsBlocked = true;
-                if (sent == 0)
-                {
-                    part.Release();
-                    return false;
-                }
-
-                Keep(stream, head[..headLength], part);
-            }
-            else
-            {
-                part.Release();
-            }
-
-            sent += count;
-        }
-
-        return true;
     }
 
     private void NotifyProgress(Watcher watcher)
@@ -415,7 +355,7 @@ internal sealed partial class WatchNotifier
         if (watcher.IsProgressDue
             && watcher.State == HubWatcherState.Synced
             && _notified >= watcher.StartRevision
-            && !stream.IsBlocked)
+            && stream.Backlog is not { IsLong: true })
         {
             SendProgress(stream, watcher.Id);
         }
@@ -427,7 +367,7 @@ internal sealed partial class WatchNotifier
     {
         Span<byte> head = stackalloc byte[WatchResponseHead.EventHeadBytesMax];
         var length = _head.Write(head, _notified, Term, watchId, fragment: false);
-        stream.IsBlocked = !_sinks.TryWrite(stream.Sink, head[..length], null);
+        _sender.SendProgress(stream, head[..length]);
     }
 
     private void ScheduleTick(WatchStream stream, TimeSpan now)
@@ -449,6 +389,7 @@ internal sealed partial class WatchNotifier
     {
         watcher.State = HubWatcherState.Unsynced;
         watcher.Group.Unsynced.Add(watcher);
+        watcher.Stream.UnsyncedWatchers++;
         watcher.UnsyncedIndex = _unsynced.Count;
         _unsynced.Add(watcher);
         Volatile.Write(ref _slowCount, _unsynced.Count);
@@ -458,6 +399,7 @@ internal sealed partial class WatchNotifier
     {
         Invariant.Check(_unsynced[watcher.UnsyncedIndex] == watcher);
         watcher.Group.Unsynced.Remove(watcher);
+        watcher.Stream.UnsyncedWatchers--;
         var last = _unsynced[^1];
         _unsynced[watcher.UnsyncedIndex] = last;
         last.UnsyncedIndex = watcher.UnsyncedIndex;

@@ -1,5 +1,3 @@
-using Netcd.Base.Buffers;
-
 namespace Netcd.Mvcc.Watch;
 
 /// <summary>
@@ -30,14 +28,19 @@ public sealed class WatchStream
 
     internal bool IsClosed { get; set; }
 
-    /// <summary>Whether the sink has refused a message and not yet called back.</summary>
-    internal bool IsBlocked { get; set; }
-
     /// <summary>
-    /// Messages that must be sent before any other: answers to requests, and the rest of a response in fragments.
-    /// Invariant: empty unless blocked.
+    /// Messages that must be sent before any other; null until the sink refuses one for the first time. Invariant:
+    /// while it has messages, the sink has refused one and its call back has not been handled.
     /// </summary>
-    internal Queue<(byte[] Head, SharedBytes? Body)> Outbox { get; } = new(0);
+    internal WatchBacklog? Backlog { get; set; }
+
+    /// <summary>Number of messages that must have left the backlog before its watchers read more history.</summary>
+    internal long CatchUpPosition { get; set; }
+
+    internal int UnsyncedWatchers { get; set; }
+
+    /// <summary>Whether a progress request waits until the watchers have caught up.</summary>
+    internal bool IsProgressOwed { get; set; }
 
     internal long NextWatchId { get; set; }
 
@@ -74,7 +77,8 @@ public sealed class WatchStream
         Ask(new NotifierCommand(WatchCommandKind.Cancel, this) { WatchId = watchId });
 
     /// <summary>
-    /// WatchProgressRequest: answered with watch id -1 if every watcher is synced, otherwise dropped.
+    /// WatchProgressRequest: answered with watch id -1 as soon as no watcher is behind. As in etcd, it is dropped if
+    /// there is no watcher, or one that has ended or starts in the future.
     /// </summary>
     public void RequestProgress() => Ask(new NotifierCommand(WatchCommandKind.RequestProgress, this));
 

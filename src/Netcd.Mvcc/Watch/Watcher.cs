@@ -37,6 +37,9 @@ internal sealed class Watcher(WatchStream stream, long id, WatchGroup group, Not
     /// <summary>Number of the catch-up in which it takes part.</summary>
     public long Cohort { get; set; }
 
+    /// <summary>The value of <see cref="WatchBacklog.Added"/> after its last response that had to wait.</summary>
+    public long BacklogPosition { get; set; }
+
     /// <summary>Whether it has received no events since the last progress tick.</summary>
     public bool IsProgressDue { get; set; } = true;
 }

@@ -19,7 +19,12 @@ internal sealed class FakeHistory : IWatchHistory
     /// </summary>
     public long Shown { get; set; } = 1;
 
-    public long CompactRevision { get; private set; } = -1;
+    public long CompactRevision { get; set; } = -1;
+
+    public long RemovedRevision { get; private set; } = -1;
+
+    /// <summary>Number of records that watchers have read.</summary>
+    public int RecordsRead { get; private set; }
 
     /// <summary>Every event so far, with the previous value at that time.</summary>
     public List<SeenEvent> Events { get; } = [];
@@ -67,9 +72,16 @@ internal sealed class FakeHistory : IWatchHistory
         CurrentRevision += LastTransaction.Count > 0 ? 1 : 0;
     }
 
+    /// <summary>Accepts a compaction and removes its records at once, as a snapshot does.</summary>
     public void Compact(long revision)
     {
         CompactRevision = revision;
+        RemoveCompacted();
+    }
+
+    public void RemoveCompacted()
+    {
+        var revision = RemovedRevision = CompactRevision;
         var keep = _index.Compact(revision);
         foreach (var dropped in _records.Keys.Where(r => r.Main <= revision && !keep.Contains(r)).ToList())
         {
@@ -86,6 +98,7 @@ internal sealed class FakeHistory : IWatchHistory
                 continue;
             }
 
+            RecordsRead++;
             if (revision.Main > toMain || !visitor.Visit(revision, record.IsTombstone, record.Stored))
             {
                 return;
@@ -95,7 +108,7 @@ internal sealed class FakeHistory : IWatchHistory
 
     public bool TryReadAt(ReadOnlySpan<byte> key, long atRevision, IBufferWriter<byte> destination)
     {
-        if (atRevision < CompactRevision || !_index.TryGet(key.ToArray(), atRevision, out var entry))
+        if (atRevision < RemovedRevision || !_index.TryGet(key.ToArray(), atRevision, out var entry))
         {
             return false;
         }

@@ -4,17 +4,21 @@ using Netcd.Mvcc.Watch;
 namespace Netcd.Mvcc.Tests;
 
 /// <summary>
-/// Random watchers, writes, compactions, slow streams and snapshots: every watcher gets each event that concerns it
-/// exactly once and in order, or is notified that its history is compacted.
+/// Random watchers, writes, compactions, slow streams and snapshots, with limits of all sizes. Every watcher gets each
+/// event that concerns it exactly once and in order, or is notified that its history is compacted, which only happens
+/// to one that was behind. Progress requests are answered, never too early, and never with a lower revision.
 /// </summary>
 public sealed class WatchHubModelTests
 {
+    private static readonly ulong Seeds =
+        ulong.TryParse(Environment.GetEnvironmentVariable("NETCD_WATCH_SEEDS"), out var seeds) ? seeds : 120;
+
     public static TheoryData<ulong, int> Cases()
     {
         var cases = new TheoryData<ulong, int>();
 
         // Above seed 60, the applier also notifies watchers itself.
-        for (ulong seed = 1; seed <= 120; seed++)
+        for (ulong seed = 1; seed <= Seeds; seed++)
         {
             // A buffer of recent changes that holds everything, one that is soon full, and one that holds nothing.
             cases.Add(seed, (seed % 3) switch { 0 => 32 << 20, 1 => 0, _ => -1 });
@@ -38,8 +42,17 @@ public sealed class WatchHubModelTests
 
     private sealed class Run(ulong seed, int recentBytesMax) : IDisposable
     {
-        private readonly WatchFixture _fixture = new(
-            new WatchHubOptions { RecentBytesMax = recentBytesMax, FragmentLimitBytes = 300, Seed = seed });
+        // Whether a backlog holds everything, so that no watcher falls behind because its stream is slow.
+        private readonly bool _isBacklogLarge = seed % 4 == 0;
+        private readonly WatchFixture _fixture = new(new WatchHubOptions
+        {
+            RecentBytesMax = recentBytesMax,
+            FragmentLimitBytes = 300,
+            Seed = seed,
+            BacklogResponsesMax = (seed % 4) switch { 0 => int.MaxValue, 1 => 0, 2 => 3, _ => 100 },
+            BacklogBytesMax = (seed % 4) switch { 0 => int.MaxValue, 1 => 0, 2 => 100_000, _ => 700 },
+            AllBacklogsBytesMax = seed % 4 == 0 ? int.MaxValue : 1500,
+        });
 
         private readonly Prng _random = new(seed);
         private readonly List<Stream> _streams = [];
@@ -64,7 +77,7 @@ public sealed class WatchHubModelTests
                     Any().Cancel(_random);
                     break;
                 case < 70 when _streams.Count > 0:
-                    Any().Calls.RequestProgress();
+                    Any().RequestProgress(_fixture.History);
                     break;
                 case < 85 when _streams.Count > 0:
                     Any().MakeRoom(_random);
@@ -75,6 +88,12 @@ public sealed class WatchHubModelTests
                 case < 87:
                     Snapshot();
                     break;
+                case < 89:
+                    RemoveCompacted();
+                    break;
+                case < 90:
+                    _fixture.Time.Advance(TimeSpan.FromMinutes(11));
+                    break;
                 default:
                     Pump();
                     break;
@@ -84,6 +103,8 @@ public sealed class WatchHubModelTests
         public void Finish()
         {
             _fixture.Hub.NotifyUpTo(_fixture.History.CurrentRevision);
+            _fixture.History.Shown = _fixture.History.CurrentRevision;
+            _streams.ForEach(s => s.RequestProgress(_fixture.History));
             Pump();
             while (_streams.Any(s => s.Sink.HasRefused))
             {
@@ -91,11 +112,12 @@ public sealed class WatchHubModelTests
                 Pump();
             }
 
+            _streams.ForEach(s => s.CheckAnswered(_fixture.History.CurrentRevision));
             Assert.Equal(0, _fixture.Hub.SlowWatcherCount);
             Assert.NotEmpty(_streams.SelectMany(s => s.All));
             foreach (var watcher in _streams.SelectMany(s => s.All))
             {
-                watcher.CheckComplete(_fixture.History.Events);
+                watcher.CheckComplete(_fixture.History);
             }
         }
 
@@ -105,11 +127,17 @@ public sealed class WatchHubModelTests
         {
             _fixture.Hub.RunOnce();
             _streams.ForEach(s => s.Take());
+
+            // A stream that has refused a message may have lost its place in history.
+            foreach (var stream in _streams.Where(s => s.Sink.HasRefused && !_isBacklogLarge))
+            {
+                stream.Excuse();
+            }
         }
 
         private void Write()
         {
-            var count = _random.Percent(20) ? _random.Next(1, 12) : 1;
+            var count = _random.Percent(20) ? _random.Next(1, _random.Percent(10) ? 100 : 12) : 1;
             var changes = new List<(string, string?)>();
             foreach (var key in Enumerable.Range(0, count).Select(_ => $"k{_random.Next(_keys):d2}").Distinct())
             {
@@ -138,12 +166,21 @@ public sealed class WatchHubModelTests
         private void Compact()
         {
             var history = _fixture.History;
-            var at = history.CurrentRevision - _random.Next(60);
+            var at = history.CurrentRevision - _random.Next(_random.Percent(50) ? 60 : 2);
             if (at > Math.Max(1, history.CompactRevision))
             {
                 _fixture.Hub.NotifyUpTo(history.CurrentRevision);
-                history.Compact(at);
-                _streams.ForEach(s => s.All.ForEach(w => w.Compacted = at));
+                history.CompactRevision = at;
+                RemoveCompacted();
+            }
+        }
+
+        private void RemoveCompacted()
+        {
+            var history = _fixture.History;
+            if (history.RemovedRevision < history.CompactRevision && _fixture.Hub.HasTold(history.CompactRevision))
+            {
+                history.RemoveCompacted();
             }
         }
 
@@ -152,6 +189,13 @@ public sealed class WatchHubModelTests
             for (var i = 0; i < 5; i++)
             {
                 _fixture.History.Write(($"k{_random.Next(_keys):d2}", "from the leader"));
+            }
+
+            if (_random.Percent(10))
+            {
+                var at = _fixture.History.CurrentRevision - _random.Next(4);
+                _fixture.History.Compact(at);
+                _streams.ForEach(s => s.Excuse());
             }
 
             _fixture.Hub.Reset(_fixture.History.CurrentRevision);
@@ -178,6 +222,12 @@ public sealed class WatchHubModelTests
         private readonly Queue<SeenWatcher> _asked = new();
         private readonly Dictionary<long, SeenWatcher> _live = [];
 
+        // The highest revision of an event or a progress notification so far.
+        private long _highest;
+
+        // The revision that the store showed at the last progress request, until that is answered.
+        private long? _owed;
+
         public WatchStream Calls { get; } = calls;
 
         public TestSink Sink { get; } = sink;
@@ -199,7 +249,28 @@ public sealed class WatchHubModelTests
                 Filters = asked.Filters,
                 PrevKv = asked.PrevKv,
                 Fragment = random.Percent(50),
+                ProgressNotify = random.Percent(30),
             });
+        }
+
+        public void RequestProgress(FakeHistory history)
+        {
+            _owed = history.Shown;
+            Calls.RequestProgress();
+        }
+
+        // Only for the last request, after which no watcher was created or canceled.
+        public void CheckAnswered(long revision) =>
+            Assert.True(
+                _owed is null || _live.Count == 0 || _live.Values.Any(watcher => watcher.Silences(revision)),
+                "a progress request is not answered");
+
+        public void Excuse()
+        {
+            foreach (var watcher in _live.Values.Concat(_asked))
+            {
+                watcher.MayBeBehind = true;
+            }
         }
 
         public void Cancel(Prng random)
@@ -238,6 +309,9 @@ public sealed class WatchHubModelTests
                 else if (response.WatchId == -1)
                 {
                     // Progress of the whole stream: no event at or below this revision may follow.
+                    Assert.True(response.Revision >= _highest, "progress goes backwards");
+                    _highest = response.Revision;
+                    _owed = response.Revision >= _owed ? null : _owed;
                     foreach (var watcher in _live.Values)
                     {
                         watcher.Progress(response.Revision);
@@ -247,6 +321,7 @@ public sealed class WatchHubModelTests
                 {
                     Assert.True(_live.TryGetValue(response.WatchId, out var watcher), "response for an unknown id");
                     watcher.Take(response);
+                    _highest = Math.Max(_highest, response.Canceled ? 0 : response.Revision);
                     if (response.Canceled && response.CompactRevision == 0)
                     {
                         _live.Remove(response.WatchId);
@@ -274,6 +349,7 @@ public sealed class WatchHubModelTests
     private sealed class SeenWatcher(string key, string end, long start, WatchFilters filters, bool prevKv)
     {
         private readonly List<SeenEvent> _events = [];
+        private readonly long _start = start;
         private long _from = start;
         private long _lastRevision;
         private long _progress;
@@ -285,13 +361,23 @@ public sealed class WatchHubModelTests
 
         public bool PrevKv => prevKv;
 
-        public long Compacted { get; set; }
+        /// <summary>Whether it starts in the past, or its stream was full, or a snapshot lacked history.</summary>
+        public bool MayBeBehind { get; set; }
 
-        public void CreatedAt(long revision) => _from = _from == 0 ? revision + 1 : _from;
+        public bool Silences(long revision) => _compactCancel != 0 || _start > revision;
+
+        public void CreatedAt(long revision)
+        {
+            _from = _from == 0 ? revision + 1 : _from;
+            MayBeBehind |= _from <= revision;
+        }
 
         public void Progress(long revision)
         {
             Assert.True(revision >= _from - 1, "progress below the start");
+            Assert.True(revision >= Math.Max(_progress, _lastRevision), "progress goes backwards");
+            Assert.False(_inFragments);
+            Assert.Equal(0, _compactCancel);
             _progress = revision;
         }
 
@@ -303,11 +389,17 @@ public sealed class WatchHubModelTests
                 Assert.Empty(response.Events);
                 _isCanceled = response.CompactRevision == 0;
                 _compactCancel = response.CompactRevision;
+                Assert.True(_isCanceled || MayBeBehind, "a watcher that was not behind is canceled");
+                return;
+            }
+
+            if (response.Events.Count == 0)
+            {
+                Progress(response.Revision);
                 return;
             }
 
             Assert.Equal(0, _compactCancel);
-            Assert.NotEmpty(response.Events);
             Assert.True(response.Events.Count == 1 || !response.Fragment || response.Bytes < 300, "fragment too long");
             foreach (var seen in response.Events)
             {
@@ -322,22 +414,23 @@ public sealed class WatchHubModelTests
             _inFragments = response.Fragment;
         }
 
-        public void CheckComplete(List<SeenEvent> happened)
+        public void CheckComplete(FakeHistory history)
         {
             Assert.False(_inFragments);
-            var expected = happened.Where(Concerns).ToList();
+            var expected = history.Events.Where(Concerns).ToList();
             if (_isCanceled || _compactCancel != 0)
             {
                 var missed = expected.Skip(_events.Count).ToList();
                 Assert.True(_compactCancel == 0 || _isCanceled || _lastRevision < _compactCancel);
-                Assert.True(missed.Count == 0 || missed[0].ModRevision > _lastRevision);
+                Assert.True(missed.Count == 0 || missed[0].ModRevision > Math.Max(_lastRevision, _progress));
                 expected = expected[.._events.Count];
             }
 
             for (var i = 0; i < expected.Count && i < _events.Count; i++)
             {
-                // An event that was compacted before it was sent has no previous value.
-                var isLost = prevKv && _events[i].Previous is null && expected[i].ModRevision - 1 < Compacted;
+                // A watcher that is behind gets no previous value if that was compacted before it was sent.
+                var isLost = prevKv && _events[i].Previous is null && MayBeBehind
+                    && expected[i].ModRevision - 1 < history.RemovedRevision;
                 Assert.Equal(prevKv && !isLost ? expected[i] : expected[i] with { Previous = null }, _events[i]);
             }
 

@@ -7,7 +7,7 @@ namespace Netcd.Mvcc.Tests;
 /// </summary>
 public sealed class WatchHubTests : IDisposable
 {
-    private readonly WatchFixture _fixture = new();
+    private readonly WatchFixture _fixture = new(new WatchHubOptions { BacklogResponsesMax = 4 });
     private readonly WatchStream _stream;
     private readonly TestSink _sink;
 
@@ -214,7 +214,7 @@ public sealed class WatchHubTests : IDisposable
         _stream.RequestProgress();
         Assert.Equal(6, _stream.Waiting);
 
-        // One answer was accepted. An unknown id gets none, nor does a progress request while the stream is blocked.
+        // One answer was accepted. An unknown id gets none, and progress does not count.
         Run();
         Assert.Equal(3, _stream.Waiting);
 
@@ -383,7 +383,7 @@ public sealed class WatchHubTests : IDisposable
     }
 
     [Fact]
-    public void Progress_request_on_a_full_stream_is_dropped()
+    public void Progress_request_on_a_full_stream_is_answered_after_the_events()
     {
         Create("a");
         Run();
@@ -395,7 +395,7 @@ public sealed class WatchHubTests : IDisposable
         _sink.Room = int.MaxValue;
         _stream.OnWritable();
 
-        Assert.Equal([1], Run().Select(r => r.Events.Count));
+        Assert.Equal([(0L, 2L, 1), (-1, 2, 0)], Run().Select(r => (r.WatchId, r.Revision, r.Events.Count)));
     }
 
     [Fact]
@@ -431,8 +431,9 @@ public sealed class WatchHubTests : IDisposable
         Assert.Equal(51, otherSink.Take().Count);
         Assert.Equal(2, _fixture.Hub.SlowWatcherCount);
         var seen = _sink.Take();
-        while (_fixture.Hub.SlowWatcherCount > 0)
+        while (_sink.HasRefused)
         {
+            _sink.HasRefused = false;
             _sink.Room = 1;
             _stream.OnWritable();
             seen.AddRange(Run());

@@ -47,6 +47,21 @@ public sealed class WatchHubThreadTests
         }
     }
 
+    [Fact]
+    public async Task A_progress_interval_of_a_year_does_not_stop_the_notifier()
+    {
+        var options = new WatchHubOptions { ProgressInterval = TimeSpan.FromDays(365) };
+        using var hub = new WatchHub(new FakeHistory(), options, TimeProvider.System);
+        Exception? failure = null;
+        hub.Start(problem => failure = problem);
+        hub.OpenStream(new TestSink()).Create(new WatchRequest { Key = "a"u8, ProgressNotify = true });
+        await Eventually.TrueAsync(() => hub.WatcherCount == 1);
+
+        // The thread sets its timer before it ends.
+        hub.Dispose();
+        Assert.Null(failure);
+    }
+
     /// <summary>Sometimes restarts its watcher at the current position, and sometimes refuses messages.</summary>
     private sealed class Client : IWatchSink
     {
@@ -139,6 +154,8 @@ public sealed class WatchHubThreadTests
         public long CurrentRevision => Volatile.Read(ref _shown);
 
         public long CompactRevision => -1;
+
+        public long RemovedRevision => CompactRevision;
 
         public byte[] Add(long main)
         {
