@@ -81,12 +81,11 @@ internal sealed class DaemonMember : IAsyncDisposable
 
             member.Start();
             owner.Started?.Invoke(member);
+            await host.ServeMetricsAsync(clientTls);
             DaemonLog.NowServing(
                 logger, member.Id.ToString(), options.AdvertisePeerUrls, options.ListenPeerUrls,
                 options.AdvertiseClientUrls, options.ListenClientUrls, options.ListenMetricsUrls);
-            await host.ServeMetricsAsync(clientTls);
             await member.Ready.WaitAsync(cancellation);
-            DaemonLog.Ready(logger);
             await host.ServeClientsAsync(clientTls);
             return host;
         }
@@ -214,6 +213,9 @@ internal sealed class DaemonMember : IAsyncDisposable
             Limits = HostSettings.Limits(_options),
         });
         _hosts.Add(host);
+
+        // Scripts connect as soon as they read this line, so the ports must be open.
+        DaemonLog.Ready(_logger);
         for (var i = 0; i < all.Length; i++)
         {
             var traffic = hasHttp ? i < addresses.Count ? "grpc" : "http" : "grpc+http";

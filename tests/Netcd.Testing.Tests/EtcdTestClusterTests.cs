@@ -9,6 +9,29 @@ namespace Netcd.Testing.Tests;
 
 public sealed class EtcdTestClusterTests
 {
+    [Fact]
+    public async Task A_member_answers_as_soon_as_it_logs_that_it_is_ready()
+    {
+        string? address = null;
+        var isOpen = new TaskCompletionSource<bool>();
+        await using var cluster = await EtcdTestCluster.StartAsync(new() { Log = Look });
+        address = cluster.Members[0].Endpoint;
+        await cluster.Members[0].StopAsync();
+        await cluster.Members[0].StartAsync();
+        Assert.True(await isOpen.Task);
+
+        void Look(string line)
+        {
+            if (address is not null && line.Contains("ready to serve client requests", StringComparison.Ordinal))
+            {
+                var port = new Uri(address).Port;
+                isOpen.TrySetResult(Array.Exists(
+                    System.Net.NetworkInformation.IPGlobalProperties.GetIPGlobalProperties().GetActiveTcpListeners(),
+                    listener => listener.Port == port));
+            }
+        }
+    }
+
     [Theory]
     [InlineData(false)]
     [InlineData(true)]

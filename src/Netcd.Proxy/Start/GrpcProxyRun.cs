@@ -134,7 +134,6 @@ internal sealed class GrpcProxyRun(Invocation invocation, ProxyParts parts, Time
             {
                 EndPoint = metrics.EndPoint, Tls = metrics.Tls, ServesGrpc = false, Web = pages.HandleMetricsAsync,
             });
-            _log.Info("gRPC proxy listening for metrics", ("address", invocation.Text("metrics-addr")));
         }
 
         return new GrpcHostOptions
@@ -203,6 +202,11 @@ internal sealed class GrpcProxyRun(Invocation invocation, ProxyParts parts, Time
         catch (ListenException refused)
         {
             throw StartRefusal.Line(invocation, refused.Message);
+        }
+
+        if (invocation.Text("metrics-addr").Length > 0)
+        {
+            _log.Info("gRPC proxy listening for metrics", ("address", invocation.Text("metrics-addr")));
         }
 
         _log.Info("listening for gRPC proxy client requests", ("address", invocation.Text("listen-addr")));
