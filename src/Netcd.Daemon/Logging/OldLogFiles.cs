@@ -38,7 +38,7 @@ internal sealed class OldLogFiles(string path, LogRotation rotation)
             .OrderByDescending(static moment => moment.Key).Index())
         {
             var isTooMany = rotation.MaxBackups > 0 && index >= rotation.MaxBackups;
-            var isTooOld = rotation.MaxAge > 0 && now.DateTime - moment.Key > TimeSpan.FromDays(rotation.MaxAge);
+            var isTooOld = rotation.MaxAge > 0 && (now.DateTime - moment.Key).TotalDays > rotation.MaxAge;
             foreach (var (file, _) in moment)
             {
                 if (isTooMany || isTooOld)

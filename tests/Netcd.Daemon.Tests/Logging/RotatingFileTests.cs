@@ -79,6 +79,19 @@ public sealed class RotatingFileTests : IDisposable
     }
 
     [Fact]
+    public void A_maximum_age_of_millions_of_years_keeps_all_files()
+    {
+        var time = new ManualTime();
+        using (var file = new RotatingFile(Log, new LogRotation { MaxSize = 1, MaxAge = int.MaxValue }, time))
+        {
+            file.Write(new byte[1024 * 1024]);
+            file.Write(new byte[1024 * 1024]);
+        }
+
+        Assert.Equal(2, Directory.GetFiles(_directory).Length);
+    }
+
+    [Fact]
     public void A_new_file_gets_the_mode_and_owner_of_the_previous_one()
     {
         const UnixFileMode Mode = UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.GroupWrite;
