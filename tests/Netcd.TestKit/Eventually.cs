@@ -12,4 +12,14 @@ public static class Eventually
             await Task.Delay(5, timeout);
         }
     }
+
+    public static async Task TrueAsync(Func<Task<bool>> condition)
+    {
+        ArgumentNullException.ThrowIfNull(condition);
+        var timeout = TestTimeout.Token();
+        while (!await condition())
+        {
+            await Task.Delay(5, timeout);
+        }
+    }
 }

@@ -1,6 +1,7 @@
 using Google.Protobuf;
 using Netcd.Api.Access;
 using Netcd.Api.Calls;
+using Netcd.Api.Errors;
 using Netcd.Api.Inner;
 using Netcd.Api.Locks;
 using Netcd.Api.Wire;
@@ -23,57 +24,45 @@ internal sealed class CampaignMethod(ApiContext api, InnerMethods inner)
         var line = KeyLine.Of(caller, request.Name);
         var lease = await line.SessionAsync(request.Lease);
         var key = line.KeyOf(lease);
-        var enter = new TxnRequest
-        {
-            Compare = { KeyCompare.CreatedAt(key, 0) },
-            Success =
-            {
-                new RequestOp { RequestPut = new PutRequest { Key = key, Value = request.Value, Lease = lease } },
-            },
-            Failure = { new RequestOp { RequestRange = new RangeRequest { Key = key } } },
-        };
-        var entered = await caller.TxnAsync(enter, cancellation);
-        var leader = new Leadership(caller, key, entered.Header.Revision, lease);
-        if (!entered.Succeeded)
-        {
-            leader = await StandAgainAsync(leader, entered.Responses[0].ResponseRange.Kvs[0], request.Value);
-        }
-
+        await caller.Claims.EnterAsync(key, cancellation);
+        var waitsSince = 0L;
         try
         {
-            await line.WaitForOlderAsync(leader.CreateRevision - 1, cancellation);
+            var entered = await caller.TxnAsync(Enter(key, request.Value, lease), cancellation);
+            var standing = entered.Succeeded ? null : entered.Responses[0].ResponseRange.Kvs[0];
+            var createRevision = standing?.CreateRevision ?? entered.Header.Revision;
+            if (standing is null || (await line.NextOlderAsync(createRevision)).Kvs.Count > 0)
+            {
+                waitsSince = createRevision;
+            }
+
+            // The lease already has a candidate key. It keeps its position, with the new value.
+            if (standing is not null && standing.Value != request.Value)
+            {
+                await new Leadership(caller, key, createRevision, lease).ProclaimAsync(request.Value, cancellation);
+            }
+
+            // etcd omits the last look at the own key, so that a candidate without one leads beside the next.
+            _ = await line.UntilOldestAsync(key, createRevision, cancellation)
+                ?? throw new InnerCallException(ErrorTable.ElectionNotLeader);
+            caller.Claims.Win(key, createRevision);
+            return new CampaignResponse
+            {
+                Header = entered.Header,
+                Leader = new LeaderKey { Name = request.Name, Key = key, Rev = createRevision, Lease = lease },
+            };
         }
-        catch (OperationCanceledException)
+        catch
         {
-            await leader.TryResignAsync();
+            await line.LeaveAsync(key, waitsSince);
             throw;
         }
-
-        return new CampaignResponse
-        {
-            Header = entered.Header,
-            Leader = new LeaderKey { Name = request.Name, Key = key, Rev = leader.CreateRevision, Lease = lease },
-        };
     }
 
-    // The lease already has a candidate key. It keeps its position, with the new value.
-    private static async Task<Leadership> StandAgainAsync(
-        Leadership leader, Netcd.Proto.Mvcc.KeyValue held, ByteString value)
+    private static TxnRequest Enter(ByteString key, ByteString value, long lease) => new()
     {
-        leader = leader with { CreateRevision = held.CreateRevision };
-        if (held.Value != value)
-        {
-            try
-            {
-                await leader.ProclaimAsync(value);
-            }
-            catch (InnerCallException)
-            {
-                await leader.TryResignAsync();
-                throw;
-            }
-        }
-
-        return leader;
-    }
+        Compare = { KeyCompare.CreatedAt(key, 0) },
+        Success = { new RequestOp { RequestPut = new PutRequest { Key = key, Value = value, Lease = lease } } },
+        Failure = { new RequestOp { RequestRange = new RangeRequest { Key = key } } },
+    };
 }

@@ -43,20 +43,4 @@ internal sealed record Leadership(InnerCaller Caller, ByteString Key, long Creat
         });
         return answer.Header;
     }
-
-    /// <summary>
-    /// Deletes the key if it still belongs to the candidate, and ignores errors. If it fails, the key is deleted when
-    /// the lease expires.
-    /// </summary>
-    public async Task TryResignAsync()
-    {
-        try
-        {
-            await ResignAsync();
-        }
-        catch (InnerCallException)
-        {
-            // The lease expires and deletes the key.
-        }
-    }
 }

@@ -1,4 +1,5 @@
 using Google.Protobuf;
+using Netcd.Base;
 using Netcd.Grpc;
 using Netcd.Proto.EtcdServer;
 
@@ -12,6 +13,9 @@ internal sealed class InnerCaller(InnerMethods methods, in CallHead head)
 {
     private readonly CallerMetadata _metadata = new(head.Metadata);
     private readonly PeerIdentity _peer = head.Peer;
+
+    /// <inheritdoc cref="InnerMethods.Claims"/>
+    public KeyClaims<ByteString> Claims => methods.Claims;
 
     public Task<RangeResponse> RangeAsync(RangeRequest request) =>
         CallAsync(methods.Range, request, RangeResponse.Parser);

@@ -1,7 +1,9 @@
+using Google.Protobuf;
 using Netcd.Api.Calls;
 using Netcd.Api.Kv;
 using Netcd.Api.Leases;
 using Netcd.Api.Watch;
+using Netcd.Base;
 using Netcd.Grpc;
 
 namespace Netcd.Api.Inner;
@@ -21,6 +23,9 @@ internal sealed class InnerMethods
         Watch = new ApiWatchMethod(uncounted).Method;
         LeaseGrant = new LeaseGrantMethod(uncounted).Method;
     }
+
+    /// <summary>The keys with which calls of this member wait for locks and elections.</summary>
+    public KeyClaims<ByteString> Claims { get; } = new(remembersOwners: false);
 
     public Method Range { get; }
 

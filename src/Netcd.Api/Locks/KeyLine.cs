@@ -37,22 +37,61 @@ internal sealed class KeyLine(InnerCaller caller, ByteString prefix)
     /// <summary>Returns a request that reads the oldest key.</summary>
     public RangeRequest Oldest() => Read(RangeRequest.Types.SortOrder.Ascend);
 
-    /// <summary>Waits until there is no key left that was created at or before a revision.</summary>
-    public async Task WaitForOlderAsync(long createRevisionMax, CancellationToken cancellation)
+    /// <summary>
+    /// Returns the youngest key that is older than a revision, in the form of a read. If there is none, a key that was
+    /// created at that revision owns the name.
+    /// </summary>
+    public Task<RangeResponse> NextOlderAsync(long createRevision)
     {
-        while (true)
-        {
-            cancellation.ThrowIfCancellationRequested();
-            var youngest = Read(RangeRequest.Types.SortOrder.Descend);
-            youngest.MaxCreateRevision = createRevisionMax;
-            var found = await caller.RangeAsync(youngest);
-            if (found.Kvs.Count == 0)
-            {
-                return;
-            }
+        var youngest = Read(RangeRequest.Types.SortOrder.Descend);
+        youngest.MaxCreateRevision = createRevision - 1;
+        return caller.RangeAsync(youngest);
+    }
 
+    /// <summary>
+    /// Waits until a key is the oldest, and returns the header of the read that shows it. Returns null if the key was
+    /// deleted during the wait, for example with its lease.
+    /// </summary>
+    public async Task<ResponseHeader?> UntilOldestAsync(
+        ByteString key, long createRevision, CancellationToken cancellation)
+    {
+        while (await NextOlderAsync(createRevision) is { Kvs.Count: > 0 } older)
+        {
             // Watch only the next older key, so that a release wakes one waiter and not all.
-            await WaitForDeletionAsync(found.Kvs[0].Key, found.Header.Revision, cancellation);
+            await WaitForDeletionAsync(older.Kvs[0].Key, older.Header.Revision, cancellation);
+        }
+
+        // A key that was created again is at the end of the queue.
+        var own = await caller.RangeAsync(new RangeRequest { Key = key });
+        cancellation.ThrowIfCancellationRequested();
+        return own.Kvs.Count > 0 && own.Kvs[0].CreateRevision == createRevision ? own.Header : null;
+    }
+
+    /// <summary>
+    /// Ends a wait without success, and deletes the key unless another call waits with it or was granted it.
+    /// </summary>
+    /// <param name="key">The key.</param>
+    /// <param name="createRevision">When it was created; 0 if it may belong to an owner from before this call.</param>
+    public Task LeaveAsync(ByteString key, long createRevision) =>
+        caller.Claims.GiveUpAsync(
+            key,
+            createRevision == 0
+                ? null
+                : owned => createRevision > owned ? TryDeleteAsync(key, createRevision) : Task.CompletedTask);
+
+    private async Task TryDeleteAsync(ByteString key, long createRevision)
+    {
+        try
+        {
+            await caller.TxnAsync(new TxnRequest
+            {
+                Compare = { KeyCompare.CreatedAt(key, createRevision) },
+                Success = { new RequestOp { RequestDeleteRange = new DeleteRangeRequest { Key = key } } },
+            });
+        }
+        catch (InnerCallException)
+        {
+            // The key is deleted when the lease expires.
         }
     }
 

@@ -23,31 +23,30 @@ internal sealed class LockMethod(ApiContext api, InnerMethods inner)
         var line = KeyLine.Of(caller, request.Name);
         var lease = await line.SessionAsync(request.Lease);
         var key = line.KeyOf(lease);
-        var entered = await caller.TxnAsync(Enter(line, key, lease), cancellation);
-        var createRevision = entered.Succeeded
-            ? entered.Header.Revision
-            : entered.Responses[0].ResponseRange.Kvs[0].CreateRevision;
-        var oldest = entered.Responses[1].ResponseRange.Kvs;
-        if (oldest.Count == 0 || oldest[0].CreateRevision == createRevision)
-        {
-            return new LockResponse { Header = entered.Header, Key = key };
-        }
-
-        RangeResponse owned;
+        await caller.Claims.EnterAsync(key, cancellation);
+        var waitsSince = 0L;
         try
         {
-            await line.WaitForOlderAsync(createRevision - 1, cancellation);
-            owned = await caller.RangeAsync(new RangeRequest { Key = key });
+            var entered = await caller.TxnAsync(Enter(line, key, lease), cancellation);
+            var createRevision = entered.Succeeded
+                ? entered.Header.Revision
+                : entered.Responses[0].ResponseRange.Kvs[0].CreateRevision;
+            var oldest = entered.Responses[1].ResponseRange.Kvs;
+            var isOwner = oldest.Count == 0 || oldest[0].CreateRevision == createRevision;
+            waitsSince = entered.Succeeded || !isOwner ? createRevision : 0;
+            cancellation.ThrowIfCancellationRequested();
+            var header = isOwner
+                ? entered.Header
+                : await line.UntilOldestAsync(key, createRevision, cancellation)
+                    ?? throw new InnerCallException(ErrorTable.SessionExpired);
+            caller.Claims.Win(key, createRevision);
+            return new LockResponse { Header = header, Key = key };
         }
-        catch (Exception problem) when (problem is InnerCallException or OperationCanceledException)
+        catch
         {
-            await LeaveAsync(caller, key);
+            await line.LeaveAsync(key, waitsSince);
             throw;
         }
-
-        return owned.Kvs.Count > 0
-            ? new LockResponse { Header = owned.Header, Key = key }
-            : throw new InnerCallException(ErrorTable.SessionExpired);
     }
 
     private static TxnRequest Enter(KeyLine line, ByteString key, long lease)
@@ -59,17 +58,5 @@ internal sealed class LockMethod(ApiContext api, InnerMethods inner)
             Success = { new RequestOp { RequestPut = new PutRequest { Key = key, Lease = lease } }, oldest },
             Failure = { new RequestOp { RequestRange = new RangeRequest { Key = key } }, oldest },
         };
-    }
-
-    private static async Task LeaveAsync(InnerCaller caller, ByteString key)
-    {
-        try
-        {
-            await caller.DeleteAsync(key);
-        }
-        catch (InnerCallException)
-        {
-            // The key is deleted when the lease expires.
-        }
     }
 }

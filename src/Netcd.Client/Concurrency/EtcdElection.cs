@@ -35,6 +35,7 @@ public sealed class EtcdElection
     {
         Key = leaderKey;
         Revision = leaderRevision;
+        session.Claims.Adopt(leaderKey, leaderRevision);
     }
 
     /// <summary>This candidate's key; empty if it is not a candidate.</summary>
@@ -47,38 +48,42 @@ public sealed class EtcdElection
     public ResponseHeader? Header { get; private set; }
 
     /// <summary>Becomes a candidate, and waits until this process leads.</summary>
+    /// <exception cref="EtcdElectionException">The session was lost while waiting.</exception>
     public async Task CampaignAsync(EtcdBytes value, CancellationToken cancellationToken = default)
     {
         var client = _session.Client;
         var key = KeyWaits.KeyOf(_prefix, _session.Lease);
-        var answer = await client.Kv.Txn()
-            .If(Cmp.CreateRevision(key).EqualTo(0))
-            .Then(Op.Put(key, value, new PutOptions { Lease = _session.Lease }))
-            .Else(Op.Get(key))
-            .CommitAsync(cancellationToken).ConfigureAwait(false);
-        Key = key;
-        Revision = answer.Header.Revision;
+        var (keyBefore, revisionBefore) = (Key, Revision);
+        await _session.Claims.EnterAsync(key, cancellationToken).ConfigureAwait(false);
         try
         {
-            if (!answer.Succeeded)
+            var answer = await client.Kv.Txn()
+                .If(Cmp.CreateRevision(key).EqualTo(0))
+                .Then(Op.Put(key, value, new PutOptions { Lease = _session.Lease }))
+                .Else(Op.Get(key))
+                .CommitAsync(cancellationToken).ConfigureAwait(false);
+            var standing = answer.Succeeded ? null : answer.Responses[0].ResponseRange.Kvs[0];
+            var revision = standing?.CreateRevision ?? answer.Header.Revision;
+            (Key, Revision) = (key, revision);
+            if (standing?.Value.Equals(value.Bytes) == false)
             {
-                var standing = answer.Responses[0].ResponseRange.Kvs[0];
-                Revision = standing.CreateRevision;
-                if (!standing.Value.Equals(value.Bytes))
-                {
-                    await ProclaimAsync(value, cancellationToken).ConfigureAwait(false);
-                }
+                await ProclaimAsync(value, cancellationToken).ConfigureAwait(false);
             }
 
-            await KeyWaits.UntilDeletedAsync(client, _prefix, Revision - 1, cancellationToken).ConfigureAwait(false);
+            // Go's client omits the last look at the own key, so that a candidate without one leads beside the next.
+            _ = await KeyWaits.UntilOldestAsync(client, _prefix, key, revision, cancellationToken).ConfigureAwait(false)
+                ?? throw new EtcdElectionException("election: session is expired");
+            Header = answer.Header;
+            _session.Claims.Win(key, revision);
         }
         catch
         {
-            await LeaveAsync().ConfigureAwait(false);
+            await KeyWaits.LeaveAsync(_session, key).ConfigureAwait(false);
+
+            // A candidacy from before this call goes on.
+            Key = Revision == revisionBefore ? keyBefore : EtcdBytes.Empty;
             throw;
         }
-
-        Header = answer.Header;
     }
 
     /// <summary>Changes the leader's value without a new election.</summary>
@@ -96,6 +101,7 @@ public sealed class EtcdElection
             .CommitAsync(cancellationToken).ConfigureAwait(false);
         if (!answer.Succeeded)
         {
+            _session.Claims.Release(Key, Revision);
             Key = EtcdBytes.Empty;
             throw new EtcdElectionException("election: not leader");
         }
@@ -116,6 +122,7 @@ public sealed class EtcdElection
             .Then(Op.Delete(Key))
             .CommitAsync(cancellationToken).ConfigureAwait(false);
         Header = answer.Header;
+        _session.Claims.Release(Key, Revision);
         Key = EtcdBytes.Empty;
     }
 
@@ -226,21 +233,5 @@ public sealed class EtcdElection
         }
 
         return null;
-    }
-
-    private async Task LeaveAsync()
-    {
-        try
-        {
-            using var limit = new CancellationTokenSource(KeyWaits.LeaveLimit);
-            await ResignAsync(limit.Token).ConfigureAwait(false);
-        }
-        catch (Exception problem) when (problem is EtcdException or OperationCanceledException
-            or ObjectDisposedException)
-        {
-            // The key is deleted when the session's lease ends.
-        }
-
-        Key = EtcdBytes.Empty;
     }
 }

@@ -8,7 +8,8 @@ namespace Netcd.Client;
 /// </summary>
 /// <remarks>
 /// A process that loses its session loses the lock. Put writes that need the lock into a transaction with
-/// <see cref="IsOwner"/>, and stop other work when <see cref="EtcdSession.Lost"/> is canceled.
+/// <see cref="IsOwner"/>, and stop other work when <see cref="EtcdSession.Lost"/> is canceled. The lock belongs to the
+/// session, so tasks that must exclude each other need a session each.
 /// </remarks>
 /// <example>
 /// <code>
@@ -27,9 +28,12 @@ namespace Netcd.Client;
 /// </example>
 public sealed class EtcdLock
 {
+    // No key has this create revision, not even a missing one.
+    private const long NotHeld = -1;
+
     private readonly EtcdSession _session;
     private readonly EtcdBytes _prefix;
-    private long _revision;
+    private long _revision = NotHeld;
 
     /// <summary>Creates the object without calling the cluster.</summary>
     public EtcdLock(EtcdSession session, EtcdBytes name)
@@ -51,29 +55,17 @@ public sealed class EtcdLock
     /// <exception cref="EtcdLockException">The session was lost while waiting.</exception>
     public async Task LockAsync(CancellationToken cancellationToken = default)
     {
+        var key = await EnterAsync(cancellationToken).ConfigureAwait(false);
         try
         {
-            if (await AcquireAsync(cancellationToken).ConfigureAwait(false))
-            {
-                return;
-            }
-
-            await KeyWaits.UntilDeletedAsync(_session.Client, _prefix, _revision - 1, cancellationToken)
+            var (revision, header) = await AcquireAsync(key, cancellationToken).ConfigureAwait(false);
+            header ??= await KeyWaits.UntilOldestAsync(_session.Client, _prefix, key, revision, cancellationToken)
                 .ConfigureAwait(false);
-
-            // The key may have been deleted with the session's lease during the wait.
-            var mine = await _session.Client.Kv.GetAsync(Key, cancellationToken: cancellationToken)
-                .ConfigureAwait(false);
-            if (mine.Kvs.Count == 0)
-            {
-                throw new EtcdLockException("mutex: session is expired");
-            }
-
-            Header = mine.Header;
+            Hold(key, revision, header ?? throw new EtcdLockException("mutex: session is expired"));
         }
         catch
         {
-            await LeaveQueueAsync().ConfigureAwait(false);
+            await LeaveAsync(key).ConfigureAwait(false);
             throw;
         }
     }
@@ -82,20 +74,39 @@ public sealed class EtcdLock
     /// <returns>Whether this process holds the lock now.</returns>
     public async Task<bool> TryLockAsync(CancellationToken cancellationToken = default)
     {
+        var key = await EnterAsync(cancellationToken).ConfigureAwait(false);
         try
         {
-            if (await AcquireAsync(cancellationToken).ConfigureAwait(false))
+            var (revision, header) = await AcquireAsync(key, cancellationToken).ConfigureAwait(false);
+            if (header is not null)
             {
+                Hold(key, revision, header);
                 return true;
             }
-
-            await UnlockAsync(cancellationToken).ConfigureAwait(false);
-            return false;
         }
         catch
         {
-            await LeaveQueueAsync().ConfigureAwait(false);
+            await LeaveAsync(key).ConfigureAwait(false);
             throw;
+        }
+
+        (Key, _revision) = (EtcdBytes.Empty, NotHeld);
+        await _session.Claims.GiveUpAsync(key, DeleteAfterAsync).ConfigureAwait(false);
+        return false;
+
+        // The caller must hear if the key may have stayed in the queue.
+        async Task DeleteAfterAsync(long owned)
+        {
+            try
+            {
+                var created = Cmp.CreateRevision(key).GreaterThan(owned);
+                await KeyWaits.DeleteAsync(_session.Client, key, created, cancellationToken).ConfigureAwait(false);
+            }
+            catch
+            {
+                await KeyWaits.TryDeleteAsync(_session.Client, key, owned).ConfigureAwait(false);
+                throw;
+            }
         }
     }
 
@@ -103,62 +114,60 @@ public sealed class EtcdLock
     /// <exception cref="EtcdLockException">This process does not hold the lock.</exception>
     public async Task UnlockAsync(CancellationToken cancellationToken = default)
     {
-        if (Key.IsEmpty)
+        var (key, revision) = (Key, _revision);
+        if (revision == NotHeld)
         {
             throw new EtcdLockException("mutex: lock has already been released");
         }
 
-        // Only this session uses the key, so deleting it a second time does no harm.
-        await KeyWaits.RepeatedAsync(
-            _session.Client,
-            () => _session.Client.Kv.DeleteAsync(Key, cancellationToken: cancellationToken),
-            cancellationToken).ConfigureAwait(false);
-        Key = EtcdBytes.Empty;
-        _revision = 0;
+        // If this object has lost the lock, the key may by now be that of another task of the session.
+        await KeyWaits.DeleteAsync(_session.Client, key, Cmp.CreateRevision(key).EqualTo(revision), cancellationToken)
+            .ConfigureAwait(false);
+        _session.Claims.Release(key, revision);
+        (Key, _revision) = (EtcdBytes.Empty, NotHeld);
     }
 
-    // Creates this process's key. Returns true if no other process holds the lock.
-    private async Task<bool> AcquireAsync(CancellationToken cancellationToken)
+    private async Task<EtcdBytes> EnterAsync(CancellationToken cancellationToken)
     {
-        Key = KeyWaits.KeyOf(_prefix, _session.Lease);
+        var key = KeyWaits.KeyOf(_prefix, _session.Lease);
+        await _session.Claims.EnterAsync(key, cancellationToken).ConfigureAwait(false);
+        return Key = key;
+    }
+
+    // Creates this process's key. Returns its create revision, and a header if no other process holds the lock.
+    private async Task<(long Revision, ResponseHeader? Header)> AcquireAsync(
+        EtcdBytes key, CancellationToken cancellationToken)
+    {
         var owner = Op.Get(_prefix, GetOptions.FirstCreated);
         // If the response is lost, we cannot know whether our key was created. Only this session uses the key, so
         // sending the transaction again finds it.
         var answer = await KeyWaits.RepeatedAsync(
             _session.Client,
             () => _session.Client.Kv.Txn()
-                .If(Cmp.CreateRevision(Key).EqualTo(0))
-                .Then(Op.Put(Key, EtcdBytes.Empty, new PutOptions { Lease = _session.Lease }), owner)
-                .Else(Op.Get(Key), owner)
+                .If(Cmp.CreateRevision(key).EqualTo(0))
+                .Then(Op.Put(key, EtcdBytes.Empty, new PutOptions { Lease = _session.Lease }), owner)
+                .Else(Op.Get(key), owner)
                 .CommitAsync(cancellationToken),
             cancellationToken).ConfigureAwait(false);
-        _revision = answer.Succeeded
+        var revision = answer.Succeeded
             ? answer.Header.Revision
             : answer.Responses[0].ResponseRange.Kvs[0].CreateRevision;
         var first = answer.Responses[1].ResponseRange.Kvs;
-        if (first.Count > 0 && first[0].CreateRevision != _revision)
-        {
-            return false;
-        }
-
-        Header = answer.Header;
-        return true;
+        return (revision, first.Count > 0 && first[0].CreateRevision != revision ? null : answer.Header);
     }
 
-    // Also called after creating the key has failed, because the server may have created it all the same.
-    private async Task LeaveQueueAsync()
+    private void Hold(EtcdBytes key, long revision, ResponseHeader header)
     {
-        try
-        {
-            await _session.Client.WithTimeout(KeyWaits.LeaveLimit).Kv.DeleteAsync(Key)
-                .ConfigureAwait(false);
-        }
-        catch (Exception problem) when (problem is EtcdException or ObjectDisposedException)
-        {
-            // The key is deleted when the session's lease ends.
-        }
+        _session.Claims.Win(key, revision);
+        (Key, _revision, Header) = (key, revision, header);
+    }
 
-        Key = EtcdBytes.Empty;
-        _revision = 0;
+    private async Task LeaveAsync(EtcdBytes key)
+    {
+        await KeyWaits.LeaveAsync(_session, key).ConfigureAwait(false);
+        if (_revision == NotHeld)
+        {
+            Key = EtcdBytes.Empty;
+        }
     }
 }

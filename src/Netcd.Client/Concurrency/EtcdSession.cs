@@ -1,3 +1,5 @@
+using Netcd.Base;
+
 namespace Netcd.Client;
 
 /// <summary>
@@ -35,6 +37,9 @@ public sealed class EtcdSession : IAsyncDisposable
 
     /// <summary>Canceled when the lease has expired or is no longer kept alive.</summary>
     public CancellationToken Lost => _keepAlive.Lost;
+
+    /// <summary>The keys of the session's locks and elections, which all of its tasks share.</summary>
+    internal KeyClaims<EtcdBytes> Claims { get; } = new(remembersOwners: true);
 
     /// <summary>Grants a lease, unless one is given, and keeps it alive.</summary>
     /// <param name="client">The client.</param>

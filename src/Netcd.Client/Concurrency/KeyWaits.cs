@@ -6,13 +6,56 @@ namespace Netcd.Client.Concurrency;
 internal static class KeyWaits
 {
     /// <summary>Time limit for deleting the own key after giving up a lock or an election.</summary>
-    public static readonly TimeSpan LeaveLimit = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan LeaveLimit = TimeSpan.FromSeconds(2);
+
+    /// <summary>
+    /// Waits until a key is the oldest with the prefix, and returns the header of the read that shows it. Returns null
+    /// if the key was deleted during the wait, for example with its lease.
+    /// </summary>
+    public static async Task<ResponseHeader?> UntilOldestAsync(
+        EtcdClient client, EtcdBytes prefix, EtcdBytes key, long createRevision, CancellationToken cancellationToken)
+    {
+        await UntilDeletedAsync(client, prefix, createRevision - 1, cancellationToken).ConfigureAwait(false);
+
+        // A key that was created again is at the end of the queue.
+        var mine = await client.Kv.GetAsync(key, cancellationToken: cancellationToken).ConfigureAwait(false);
+        return mine.Kvs.Count > 0 && mine.Kvs[0].CreateRevision == createRevision ? mine.Header : null;
+    }
+
+    /// <summary>
+    /// Ends a wait without success, and deletes the key unless another task of the session waits with it or owns it.
+    /// Also called after creating the key has failed, because the server may have created it all the same.
+    /// </summary>
+    public static Task LeaveAsync(EtcdSession session, EtcdBytes key) =>
+        session.Claims.GiveUpAsync(key, owned => TryDeleteAsync(session.Client, key, owned));
+
+    /// <summary>Deletes a key if it was created after a revision. Gives up after a short time.</summary>
+    public static async Task TryDeleteAsync(EtcdClient client, EtcdBytes key, long revision)
+    {
+        try
+        {
+            using var limit = new CancellationTokenSource(LeaveLimit);
+            await DeleteAsync(client, key, Cmp.CreateRevision(key).GreaterThan(revision), limit.Token)
+                .ConfigureAwait(false);
+        }
+        catch (Exception problem) when (problem is EtcdException or OperationCanceledException
+            or ObjectDisposedException)
+        {
+            // The key is deleted when the session's lease ends.
+        }
+    }
+
+    /// <summary>Deletes a key if its create revision meets a condition, which makes it safe to repeat.</summary>
+    public static Task<TxnResponse> DeleteAsync(
+        EtcdClient client, EtcdBytes key, Compare created, CancellationToken cancellationToken) => RepeatedAsync(
+        client, () => client.Kv.Txn().If(created).Then(Op.Delete(key)).CommitAsync(cancellationToken),
+        cancellationToken);
 
     /// <summary>
     /// Waits until no key with the prefix is left that was created at or before a revision. It watches one key at a
     /// time, starting with the newest, so that a release wakes one waiter and not all.
     /// </summary>
-    public static async Task UntilDeletedAsync(
+    private static async Task UntilDeletedAsync(
         EtcdClient client, EtcdBytes prefix, long createRevisionMax, CancellationToken cancellationToken)
     {
         var options = GetOptions.LastCreated with { MaxCreateRevision = createRevisionMax };

@@ -40,6 +40,33 @@ public sealed class ElectionMethodTests
     }
 
     [Fact]
+    public async Task A_candidate_whose_lease_is_gone_does_not_lead()
+    {
+        using var api = await TestApi.StartAsync();
+        await LockMethodTests.GrantAsync(api, 9);
+        await LockMethodTests.GrantAsync(api, 8);
+        var first = await Campaign(api, 9, "a").AnswerAsync(CampaignResponse.Parser);
+        var second = Campaign(api, 8, "b");
+        await LockMethodTests.KeysAsync(api, 2);
+        await api.CallAsync("/etcdserverpb.Lease/LeaseRevoke", new Netcd.Proto.EtcdServer.LeaseRevokeRequest { ID = 8 });
+        await Call(api, "Resign", new ResignRequest { Leader = first.Leader }).AnswerAsync(ResignResponse.Parser);
+        Assert.Equal(new Status(StatusCode.Unknown, "election: not leader"), await second.End);
+    }
+
+    [Fact]
+    public async Task A_leader_that_cancels_another_campaign_still_leads()
+    {
+        using var api = await TestApi.StartAsync();
+        await LockMethodTests.GrantAsync(api, 9);
+        var first = await Campaign(api, 9, "a").AnswerAsync(CampaignResponse.Parser);
+        for (var i = 0; i < 10; i++)
+        {
+            Campaign(api, 9, "a").Close();
+            Assert.Equal(first.Leader, (await Campaign(api, 9, "a").AnswerAsync(CampaignResponse.Parser)).Leader);
+        }
+    }
+
+    [Fact]
     public async Task Canceling_a_waiting_campaign_deletes_its_key()
     {
         using var api = await TestApi.StartAsync();

@@ -60,6 +60,44 @@ public sealed class LockMethodTests
     }
 
     [Fact]
+    public async Task Canceling_a_wait_leaves_the_key_to_another_call_with_the_same_lease()
+    {
+        using var api = await TestApi.StartAsync();
+        await GrantAsync(api, 1);
+        await GrantAsync(api, 2);
+        var first = await Lock(api, "n", 1).AnswerAsync(LockResponse.Parser);
+        var canceled = Lock(api, "n", 2);
+        await KeysAsync(api, 2);
+        var repeated = Lock(api, "n", 2);
+        canceled.Close();
+        await GrantAsync(api, 3);
+        await Unlock(api, first.Key).AnswerAsync(UnlockResponse.Parser);
+        Assert.Equal("n/2", (await repeated.AnswerAsync(LockResponse.Parser)).Key.ToStringUtf8());
+        await KeysAsync(api, 1);
+    }
+
+    [Fact]
+    public async Task A_key_that_was_created_again_does_not_keep_its_old_place()
+    {
+        using var api = await TestApi.StartAsync();
+        await GrantAsync(api, 1);
+        await GrantAsync(api, 2);
+        await GrantAsync(api, 3);
+        var first = await Lock(api, "n", 1).AnswerAsync(LockResponse.Parser);
+        var second = Lock(api, "n", 2);
+        await KeysAsync(api, 2);
+        var third = Lock(api, "n", 3);
+        await KeysAsync(api, 3);
+        await Unlock(api, TestApi.Bytes("n/2")).AnswerAsync(UnlockResponse.Parser);
+        var again = Lock(api, "n", 2);
+        await KeysAsync(api, 3);
+        await Unlock(api, first.Key).AnswerAsync(UnlockResponse.Parser);
+        await third.AnswerAsync(LockResponse.Parser);
+        Assert.Equal(new Status(StatusCode.Unknown, "mutex: session is expired"), await second.End);
+        Assert.False(again.HasMessage);
+    }
+
+    [Fact]
     public async Task A_wait_fails_as_expired_if_its_lease_ends()
     {
         using var api = await TestApi.StartAsync();
