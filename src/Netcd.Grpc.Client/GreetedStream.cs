@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using Netcd.Base.Buffers;
 using Netcd.Grpc.Tls;
 
@@ -31,7 +32,7 @@ internal sealed class GreetedStream(Stream inner, Action greeted, Action closed)
 
     public override ValueTask<int> ReadAsync(Memory<byte> buffer, CancellationToken cancellationToken = default) =>
         _end > _start ? new ValueTask<int>(Take(buffer.Span))
-            : _greeted.Task.IsCompleted ? inner.ReadAsync(buffer, cancellationToken)
+            : _greeted.Task.IsCompleted ? ReadMoreAsync(buffer, cancellationToken)
             : ReadGreetingAsync(buffer, cancellationToken);
 
     public override ValueTask WriteAsync(ReadOnlyMemory<byte> buffer, CancellationToken cancellationToken = default) =>
@@ -112,6 +113,17 @@ internal sealed class GreetedStream(Stream inner, Action greeted, Action closed)
     {
         await _greeted.Task.WaitAsync(cancellation).ConfigureAwait(false);
         return Take(buffer.Span);
+    }
+
+    // At the end of a connection, the framework fails the calls that the server had accepted with the code of its
+    // GOAWAY, just like those that it had not. They must not be repeated, so the end becomes an error of its own.
+    [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
+    private async ValueTask<int> ReadMoreAsync(Memory<byte> buffer, CancellationToken cancellation)
+    {
+        var read = await inner.ReadAsync(buffer, cancellation).ConfigureAwait(false);
+        return read > 0 || buffer.IsEmpty
+            ? read
+            : throw new HttpIOException(HttpRequestError.ResponseEnded, "error reading from server: EOF");
     }
 
     private int Take(Span<byte> buffer)

@@ -168,7 +168,7 @@ public sealed class GrpcChannel : IDisposable
         {
             return await _invoker.SendAsync(message, cancellationToken).ConfigureAwait(false);
         }
-        catch (HttpRequestException problem)
+        catch (Exception problem) when (problem is HttpRequestException or IOException or SocketException)
         {
             throw Lost(problem);
         }
@@ -186,7 +186,8 @@ public sealed class GrpcChannel : IDisposable
     /// <summary>Converts a connection error to the exception for the call.</summary>
     internal static GrpcException Lost(Exception problem)
     {
-        var isUnsent = problem is HttpRequestException
+        // The framework lets a bare SocketException out if the peer resets a connection while it is being set up.
+        var isUnsent = problem is SocketException or HttpRequestException
         {
             HttpRequestError: HttpRequestError.ConnectionError or HttpRequestError.NameResolutionError
                 or HttpRequestError.SecureConnectionError or HttpRequestError.VersionNegotiationError,
@@ -196,7 +197,7 @@ public sealed class GrpcChannel : IDisposable
             reset is null
                 ? new Status(StatusCode.Unavailable, TextOf(problem))
                 : ResetStatus.Of(reset.ErrorCode),
-            isUnsent || (reset is not null && ResetStatus.IsUnprocessed(reset.ErrorCode)),
+            isUnsent || (problem is HttpRequestException && reset is not null && ResetStatus.IsUnprocessed(reset)),
             problem);
     }
 

@@ -10,10 +10,15 @@ internal static class ResetStatus
         CodeOf(error), $"stream terminated by RST_STREAM with error code: {NameOf(error)}");
 
     /// <summary>
-    /// Whether the server has certainly not started the call. When a connection ends, the framework reports these codes
-    /// for the calls after the last one that the server accepted.
+    /// Whether the server has certainly not started the call: it refused the stream, or its GOAWAY did not include it.
     /// </summary>
-    public static bool IsUnprocessed(long error) => error is 0x0 or 0x7;
+    /// <remarks>
+    /// NO_ERROR can also be the reset of a stream that was accepted, and only the framework's text tells the two apart.
+    /// <see cref="GreetedStream"/> keeps it from reporting NO_ERROR for accepted calls when the connection ends.
+    /// </remarks>
+    public static bool IsUnprocessed(HttpProtocolException error) =>
+        error.ErrorCode == 0x7
+        || (error.ErrorCode == 0x0 && !error.Message.Contains("stream", StringComparison.OrdinalIgnoreCase));
 
     // The framework reports the reset of a stream and the end of its connection (GOAWAY) in the same way. NO_ERROR and
     // ENHANCE_YOUR_CALM mean the end of the connection: the server is stopping or was pinged too often.

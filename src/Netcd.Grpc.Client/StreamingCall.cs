@@ -8,6 +8,9 @@ public sealed class StreamingCall<TResponse> : IDisposable
     where TResponse : IMessage<TResponse>
 {
     private readonly CancellationTokenSource _cancel = new();
+
+    // Unlike its source, the token can be used after the call was disposed.
+    private readonly CancellationToken _canceled;
     private readonly GrpcChannel _channel;
     private readonly HttpRequestMessage _request;
     private readonly RequestStreamContent _content;
@@ -22,7 +25,8 @@ public sealed class StreamingCall<TResponse> : IDisposable
         _request = request;
         _content = content;
         _parser = parser;
-        _response = channel.SendAsync(request, _cancel.Token);
+        _canceled = _cancel.Token;
+        _response = channel.SendAsync(request, _canceled);
     }
 
     public ValueTask WriteAsync(IMessage message, CancellationToken cancellationToken = default) =>
@@ -38,7 +42,7 @@ public sealed class StreamingCall<TResponse> : IDisposable
     {
         await foreach (var message in ReadRawAsync(cancellationToken).ConfigureAwait(false))
         {
-            yield return _parser.ParseFrom(message.Span);
+            yield return Parse(message.Span);
         }
     }
 
@@ -47,7 +51,7 @@ public sealed class StreamingCall<TResponse> : IDisposable
     public async IAsyncEnumerable<ReadOnlyMemory<byte>> ReadRawAsync(
         [EnumeratorCancellation] CancellationToken cancellationToken = default)
     {
-        using var linked = CancellationTokenSource.CreateLinkedTokenSource(_cancel.Token, cancellationToken);
+        using var linked = CancellationTokenSource.CreateLinkedTokenSource(_canceled, cancellationToken);
         using var response = await _response.WaitAsync(linked.Token).ConfigureAwait(false);
         AnswerStatus.ThrowIfNotGrpc(response);
         var body = await response.Content.ReadAsStreamAsync(linked.Token).ConfigureAwait(false);
@@ -75,6 +79,19 @@ public sealed class StreamingCall<TResponse> : IDisposable
         _content.Complete();
         _request.Dispose();
         _cancel.Dispose();
+    }
+
+    private TResponse Parse(ReadOnlySpan<byte> message)
+    {
+        try
+        {
+            return _parser.ParseFrom(message);
+        }
+        catch (InvalidProtocolBufferException problem)
+        {
+            throw new GrpcException(
+                new Status(StatusCode.Internal, $"grpc: failed to unmarshal the received message: {problem.Message}"));
+        }
     }
 
     private static async ValueTask<ReadOnlyMemory<byte>?> NextAsync(

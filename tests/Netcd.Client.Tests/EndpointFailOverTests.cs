@@ -53,6 +53,9 @@ public sealed class EndpointFailOverTests
     [Theory]
     [InlineData(nameof(FakeConduct.FindsAMember), StatusCode.Unavailable)]
     [InlineData(nameof(FakeConduct.CancelsAtFirst), StatusCode.Canceled)]
+    [InlineData(nameof(FakeConduct.TimesOutAtFirst), StatusCode.DeadlineExceeded)]
+    [InlineData(nameof(FakeConduct.StopsDuringCall), StatusCode.Unavailable)]
+    [InlineData(nameof(FakeConduct.ResetsCall), StatusCode.Unavailable)]
     public async Task Writes_are_not_retried_after_a_load_balancer_rejects_them(string conduct, StatusCode code)
     {
         using var member = new FakeMember(Enum.Parse<FakeConduct>(conduct));
@@ -61,6 +64,20 @@ public sealed class EndpointFailOverTests
         var problem = await Assert.ThrowsAsync<EtcdException>(() => client.Kv.PutAsync("k", "v"));
 
         Assert.Equal((code, 1), (problem.Code, member.Calls));
+    }
+
+    [Fact]
+    public async Task A_connection_that_is_reset_at_once_fails_its_call_as_unavailable()
+    {
+        using var member = new FakeMember(FakeConduct.ResetsConnections);
+        using var channel = new Netcd.Grpc.Client.GrpcChannel(new Uri($"http://{member.Endpoint}"));
+
+        // The moment of the reset decides which exception the framework throws.
+        for (var i = 0; i < 300; i++)
+        {
+            var problem = await Assert.ThrowsAsync<Netcd.Grpc.Client.GrpcException>(() => channel.CallAsync("/a/b", []));
+            Assert.Equal(StatusCode.Unavailable, problem.Code);
+        }
     }
 
     [Fact]

@@ -20,6 +20,18 @@ internal enum FakeConduct
     /// <summary>Closes each connection at its first call, like a load balancer that sheds load.</summary>
     Drains,
 
+    /// <summary>Accepts a call, announces that it stops, and closes the connection without an answer.</summary>
+    StopsDuringCall,
+
+    /// <summary>Accepts a call, and resets its stream with NO_ERROR.</summary>
+    ResetsCall,
+
+    /// <summary>Is a load balancer whose own time limit ends the first calls.</summary>
+    TimesOutAtFirst,
+
+    /// <summary>Resets connections as soon as it has accepted them.</summary>
+    ResetsConnections,
+
     /// <summary>Rejects every call, like a learner.</summary>
     IsLearner,
 

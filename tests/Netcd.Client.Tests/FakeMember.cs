@@ -13,6 +13,7 @@ internal sealed class FakeMember : IDisposable
     private const int FrameHeaderBytes = 9;
     private const int TroubledCalls = 3;
     private const byte Headers = 1;
+    private const byte Reset = 3;
     private const byte Settings = 4;
     private const byte GoAway = 7;
     private const byte EndStream = 1;
@@ -70,6 +71,10 @@ internal sealed class FakeMember : IDisposable
                 {
                     client.Dispose();
                 }
+                else if (_conduct == FakeConduct.ResetsConnections)
+                {
+                    client.Client.Close(timeout: 0);
+                }
                 else if (_conduct != FakeConduct.Hangs)
                 {
                     _ = ServeAsync(client);
@@ -116,6 +121,10 @@ internal sealed class FakeMember : IDisposable
                 {
                     var call = Interlocked.Increment(ref _calls);
                     await stream.WriteAsync(Answer(BinaryPrimitives.ReadInt32BigEndian(header.AsSpan(5)), call));
+                    if (_conduct == FakeConduct.StopsDuringCall)
+                    {
+                        client.Client.Shutdown(SocketShutdown.Send);
+                    }
                 }
             }
         }
@@ -137,12 +146,21 @@ internal sealed class FakeMember : IDisposable
             ];
         }
 
+        if (call == 1 && _conduct is FakeConduct.StopsDuringCall or FakeConduct.ResetsCall)
+        {
+            // NO_ERROR, and the GOAWAY's last stream is the highest possible.
+            return _conduct == FakeConduct.ResetsCall
+                ? Frame(Reset, 0, streamId, new byte[4])
+                : Frame(GoAway, 0, 0, [0x7f, 0xff, 0xff, 0xff, 0, 0, 0, 0]);
+        }
+
         byte[] head = [0x88, .. Field("content-type", "application/grpc")];
         var (code, text) = _conduct switch
         {
             FakeConduct.IsLearner => ("14", EtcdErrors.NotSupportedForLearner),
             FakeConduct.RefusesStreams => ("9", EtcdErrors.NotSupportedForLearner),
             FakeConduct.FindsItsLeader when call <= TroubledCalls => ("4", "context deadline exceeded"),
+            FakeConduct.TimesOutAtFirst when call <= TroubledCalls => ("4", "upstream request timeout"),
             FakeConduct.CancelsAtFirst when call <= TroubledCalls => ("1", "context canceled"),
             _ when IsAway => ("14", "etcdserver: request timed out"),
             _ => ("0", ""),

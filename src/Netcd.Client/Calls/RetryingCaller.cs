@@ -217,10 +217,11 @@ internal sealed class RetryingCaller(
             return true;
         }
 
-        // The server timed out, not this client. That happens without a leader, and then the call was never proposed.
+        // The server timed out, not this client. A member says so in these words if it had no leader, and then the
+        // call was never proposed. A load balancer's time limit says nothing about the call.
         if (problem.Code == StatusCode.DeadlineExceeded)
         {
-            return true;
+            return course.Retry == RetryClass.Repeatable || description == "context deadline exceeded";
         }
 
         // Learners reject this call, but another member may accept it.

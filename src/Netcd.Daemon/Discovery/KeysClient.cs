@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Net;
+using System.Net.Sockets;
 using System.Text.Json;
 
 namespace Netcd.Daemon.Discovery;
@@ -81,7 +82,7 @@ internal sealed class KeysClient : IDisposable
                 && ulong.TryParse(values.First(), CultureInfo.InvariantCulture, out var number) ? number : 0;
             return body.Length == 0 ? null : new KeysAnswer(NodeOf(body), index);
         }
-        catch (HttpRequestException problem)
+        catch (Exception problem) when (problem is HttpRequestException or SocketException)
         {
             throw new RegistryException(problem.Message, problem);
         }

@@ -1,4 +1,5 @@
 using System.Net.Security;
+using System.Net.Sockets;
 using Netcd.Client.Endpoints;
 using Netcd.CommandLine;
 using Netcd.Grpc.Tls;
@@ -37,7 +38,8 @@ internal sealed class MemberPages : IDisposable
             using var response = await _http.GetAsync(WebAddress.Of(_endpoint, isTls, "/metrics"), cancellation);
             return await response.Content.ReadAsByteArrayAsync(cancellation);
         }
-        catch (Exception problem) when (problem is HttpRequestException or UriFormatException or IOException)
+        catch (Exception problem) when (problem is HttpRequestException or UriFormatException or IOException
+            or SocketException)
         {
             return null;
         }

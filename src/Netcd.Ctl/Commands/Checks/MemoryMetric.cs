@@ -27,7 +27,7 @@ internal sealed class MemoryMetric(ProgramConsole console, string endpoint, Etcd
 
             return double.Parse(line.AsSpan(Name.Length).Trim(), CultureInfo.InvariantCulture);
         }
-        catch (HttpRequestException problem)
+        catch (Exception problem) when (problem is HttpRequestException or System.Net.Sockets.SocketException)
         {
             console.WriteLine($"fetch error: {problem.Message}");
             return 0;
