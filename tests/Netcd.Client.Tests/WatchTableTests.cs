@@ -187,6 +187,9 @@ public sealed class WatchTableTests
         Assert.Same(watcher, ended);
         Assert.Equal(expected, problem!.Description);
         Assert.Equal(compacted, (problem as CompactedException)?.CompactRevision ?? 0);
+
+        // Otherwise the server would keep its id, and answer no more progress requests.
+        Assert.Equal("cancel 1", Asked());
     }
 
     private static WatchResponse Events(long id, params long[] revisions)

@@ -166,14 +166,10 @@ internal sealed class LeaseKeeper : IAsyncDisposable
 
                 await Task.Delay(ReopenPause, _time, _stop.Token).ConfigureAwait(false);
             }
-            catch (Exception problem) when (problem is OperationCanceledException or ObjectDisposedException)
+            catch (Exception)
             {
-                return;
-            }
-            catch (EtcdException)
-            {
-                // No token could be obtained. The next attempt requests one again. In the meantime, the check loop ends
-                // leases that wait for too long.
+                // Usually no token could be obtained. Only disposing may end this loop, because nothing starts it
+                // again. In the meantime, the check loop ends leases that wait for too long.
                 if (await StoppedWithinAsync(SendPause).ConfigureAwait(false))
                 {
                     return;

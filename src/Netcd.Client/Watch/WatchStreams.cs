@@ -101,7 +101,12 @@ internal sealed class WatchStreams(
         {
             try
             {
-                await _work.WaitAsync(_stop.Token).ConfigureAwait(false);
+                // A watcher that was added while the others were being ended was not the first, and gave no signal.
+                if (_table.IsEmpty)
+                {
+                    await _work.WaitAsync(_stop.Token).ConfigureAwait(false);
+                }
+
                 while (!_table.IsEmpty)
                 {
                     var began = options.Time.GetTimestamp();
@@ -116,14 +121,14 @@ internal sealed class WatchStreams(
                     await Task.Delay(pause, options.Time, _stop.Token).ConfigureAwait(false);
                 }
             }
-            catch (EtcdException problem)
+            catch (Exception problem)
             {
-                // No token could be obtained: the password is wrong, or no member answered in time.
-                EndAll(problem);
-            }
-            catch (Exception problem) when (problem is OperationCanceledException or ObjectDisposedException)
-            {
-                return;
+                // Usually no token could be obtained: the password is wrong, or no member answered in time. Whatever it
+                // is, readers must not wait for a stream that nobody opens. Disposing ends them itself.
+                if (!_stop.IsCancellationRequested)
+                {
+                    EndAll(problem);
+                }
             }
         }
     }

@@ -246,6 +246,9 @@ internal sealed class WatchTable(int batchesMax, int bytesMax)
             return default;
         }
 
+        // The server keeps a watch that it has ended until the client cancels it, and answers no progress request of
+        // the stream in the meantime.
+        Cancel(response.WatchId);
         watcher.WatchId = -1;
         return (watcher, Refusal(response));
     }
