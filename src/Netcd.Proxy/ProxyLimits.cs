@@ -25,11 +25,17 @@ internal static class ProxyLimits
     /// </summary>
     public const int ReceiveBytesMax = 4 * 1024 * 1024;
 
-    /// <summary>
-    /// Number of bytes that may wait for a slow reader of a stream. Beyond it, watchers are set aside until there is
-    /// room again.
-    /// </summary>
+    /// <summary>Number of bytes that may wait in a connection for a slow reader of a stream.</summary>
     public const int StreamQueueBytesMax = 1024 * 1024;
+
+    /// <summary>
+    /// Number of further responses with events that may wait for a slow reader of a watch stream, as in etcd. Beyond
+    /// it, watchers are set aside until there is room again.
+    /// </summary>
+    public const int WatchResponsesMax = 1024;
+
+    /// <summary>The same limit in bytes. etcd has none.</summary>
+    public const int WatchBytesMax = 8 * 1024 * 1024;
 
     /// <summary>Maximum number of waiting requests in a watch stream. Each requires a request to a member.</summary>
     public const int WatchRequestsMax = 16 * 1024;

@@ -128,7 +128,7 @@ internal sealed class ProxyService : IAsyncDisposable
     {
         var methods = new MethodList(client, Metrics.Calls);
         new KvMethods(KeyValues, _cache, Metrics).AddTo(methods);
-        new ProxyWatchMethod(new ProxyWatchHub(_spaced, Metrics), KeyValues, _leader, _log).AddTo(methods);
+        new ProxyWatchMethod(new ProxyWatchHub(_spaced, Metrics), KeyValues, _leader, _log, _time).AddTo(methods);
         new LeaseMethods(_spaced, _leader, _time).AddTo(methods);
         new ClusterMethods(client, _options.AdvertisedUrl, _proxies).AddTo(methods);
         AddMaintenance(methods);

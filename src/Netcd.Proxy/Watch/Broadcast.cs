@@ -26,13 +26,20 @@ internal sealed class Broadcast(ProxyWatcher first, CancellationTokenSource stop
 
     public bool IsOver { get; private set; }
 
+    /// <summary>Whether the members are known to have sent all history, so that only new events follow.</summary>
+    public bool IsCurrent { get; private set; }
+
     /// <summary>Whether a watcher could join now without missing an event.</summary>
     public bool MayJoin(ProxyWatcher watcher) =>
         !IsOver && NextRevision <= watcher.NextRevision && (NextRevision != 0 || watcher.NextRevision == 0);
 
-    /// <summary>Whether the receivers can move to another broadcast, which must not be ahead of this one.</summary>
+    /// <summary>
+    /// Whether the receivers can move to another broadcast. It must not be ahead of this one, nor make them wait for
+    /// its history.
+    /// </summary>
     public bool MayMergeInto(Broadcast other) =>
-        !other.IsOver && other.IsCreated && IsCreated && NextRevision >= other.NextRevision;
+        !other.IsOver && other.IsCreated && IsCreated
+        && (NextRevision == other.NextRevision || (NextRevision > other.NextRevision && other.IsCurrent));
 
     /// <summary>Updates the state after a response of the members.</summary>
     public void Advance(EventBatch batch)
@@ -51,6 +58,7 @@ internal sealed class Broadcast(ProxyWatcher first, CancellationTokenSource stop
             NextRevision = Math.Max(NextRevision, batch.LastEventRevision + 1);
         }
 
+        IsCurrent = NextRevision > batch.Revision;
         IsCreated = true;
     }
 
@@ -65,20 +73,14 @@ internal sealed class Broadcast(ProxyWatcher first, CancellationTokenSource stop
     /// <param name="range">Handles the responses.</param>
     public async Task RunAsync(EtcdClient client, RangeWatch range)
     {
-        var interval = first.Interval;
-        var options = new WatchOptions
-        {
-            RangeEnd = interval.End,
-            StartRevision = NextRevision,
-            PreviousKv = true,
-            ProgressNotify = true,
-            CreatedNotify = true,
-        };
         try
         {
-            await foreach (var answer in Caller.View(client).Watch.WatchAsync(interval.Key, options, stop.Token))
+            // The members answer no progress request of a stream while one of its watches starts in the future, and
+            // the stream serves many clients. So such a watch starts now, and the receivers skip the earlier events.
+            var start = NextRevision;
+            if (start <= first.KnownRevision || !await TryWatchAsync(client, range, 0, start))
             {
-                range.Deliver(this, answer);
+                await TryWatchAsync(client, range, start, 0);
             }
         }
         catch (CompactedException problem)
@@ -94,6 +96,35 @@ internal sealed class Broadcast(ProxyWatcher first, CancellationTokenSource stop
         {
             range.End(this, CallStatus.Closing.Message);
         }
+        catch (Exception problem)
+        {
+            // Nobody awaits this task, and the receivers must not wait for events that never come.
+            range.End(this, problem.Message);
+        }
+    }
+
+    // Returns false, and delivers nothing, if a watch from now on turns out to start after a revision that is needed.
+    private async Task<bool> TryWatchAsync(EtcdClient client, RangeWatch range, long start, long needed)
+    {
+        var options = new WatchOptions
+        {
+            RangeEnd = first.Interval.End,
+            StartRevision = start,
+            PreviousKv = true,
+            ProgressNotify = true,
+            CreatedNotify = true,
+        };
+        await foreach (var answer in Caller.View(client).Watch.WatchAsync(first.Interval.Key, options, stop.Token))
+        {
+            if (needed > 0 && answer.Created && answer.Header.Revision >= needed)
+            {
+                return false;
+            }
+
+            range.Deliver(this, answer);
+        }
+
+        return true;
     }
 
     private static bool IsOfUser(EtcdException problem) => problem.Description is EtcdErrors.InvalidAuthToken

@@ -24,6 +24,10 @@ internal sealed class EventBatch(WatchResponse response) : IDisposable
         Response.Events.Count == 0 && Response is { Created: false, Canceled: false, CompactRevision: 0 }
         && Revision != 0;
 
+    /// <summary>The revision of the first event that <see cref="Encoded"/> returns. There must be one.</summary>
+    public long FirstRevision(long fromRevision, EventFilter filter) =>
+        Response.Events.First(change => change.Kv.ModRevision >= fromRevision && filter.Takes(change)).Kv.ModRevision;
+
     /// <summary>
     /// Returns the encoded events from a revision on that pass a filter; null if there are none. The caller receives
     /// its own reference.

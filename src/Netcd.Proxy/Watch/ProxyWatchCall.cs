@@ -18,19 +18,28 @@ internal sealed class ProxyWatchCall : IStreamCall
     // Number of new watchers after which the watchers that the members have canceled are removed.
     private const int WatchersBetweenSweeps = 256;
 
+    // The members drop a progress request while any watch on the proxy's stream reads history, even another client's.
+    // It is repeated after these pauses.
+    private static readonly TimeSpan FirstAskPause = TimeSpan.FromMilliseconds(50);
+    private static readonly TimeSpan LongestAskPause = TimeSpan.FromSeconds(5);
+
     private readonly ProxyWatchMethod _method;
     private readonly CallOutput _call;
     private readonly WatchOutput _output;
     private readonly ForwardedCaller _caller;
     private readonly CancellationTokenSource _over;
 
-    // The requests of the client. Null wakes the loop when there is room again.
+    // The requests of the client. Null only wakes the loop.
     private readonly Channel<WatchRequest?> _requests =
         Channel.CreateBounded<WatchRequest?>(ProxyLimits.WatchRequestsMax);
     private readonly Dictionary<long, ProxyWatcher> _watchers = [];
     private long _nextId;
     private int _isRoom;
     private volatile bool _isProgressAsked;
+    private int _isAskDue;
+    private int _isWoken;
+    private TimeSpan _askPause;
+    private ITimer? _askTimer;
 
     /// <param name="method">The state that all calls share.</param>
     /// <param name="output">Receives the responses.</param>
@@ -70,9 +79,7 @@ internal sealed class ProxyWatchCall : IStreamCall
         if (_output.SendWaiting())
         {
             Volatile.Write(ref _isRoom, 1);
-
-            // If the queue is full, the loop is busy and will check by itself.
-            _requests.Writer.TryWrite(null);
+            Wake();
         }
     }
 
@@ -89,6 +96,7 @@ internal sealed class ProxyWatchCall : IStreamCall
         {
             await foreach (var request in _requests.Reader.ReadAllAsync(_over.Token))
             {
+                Interlocked.Exchange(ref _isWoken, 0);
                 if (Interlocked.Exchange(ref _isRoom, 0) != 0)
                 {
                     GoOn();
@@ -99,9 +107,14 @@ internal sealed class ProxyWatchCall : IStreamCall
                     await TakeAsync(request);
                 }
 
-                if (_isProgressAsked)
+                if (_isProgressAsked && _output.TryAnswerProgress(_watchers.Values))
                 {
-                    TellProgress();
+                    _isProgressAsked = false;
+                }
+
+                if (Interlocked.Exchange(ref _isAskDue, 0) != 0 && _isProgressAsked)
+                {
+                    await AskMembersAsync();
                 }
             }
         }
@@ -115,6 +128,11 @@ internal sealed class ProxyWatchCall : IStreamCall
         }
         finally
         {
+            if (_askTimer is not null)
+            {
+                await _askTimer.DisposeAsync();
+            }
+
             foreach (var watcher in _watchers.Values)
             {
                 _method.Hub.Remove(watcher);
@@ -161,37 +179,42 @@ internal sealed class ProxyWatchCall : IStreamCall
         }
 
         _isProgressAsked = true;
-        await _method.Hub.RequestProgressAsync(_watchers.Values, _over.Token);
+        _askPause = FirstAskPause;
+        await AskMembersAsync();
+    }
+
+    private async Task AskMembersAsync()
+    {
+        _askTimer ??= _method.Time.CreateTimer(
+            _ =>
+            {
+                Volatile.Write(ref _isAskDue, 1);
+                Wake();
+            },
+            null,
+            Timeout.InfiniteTimeSpan,
+            Timeout.InfiniteTimeSpan);
+        _askTimer.Change(_askPause, Timeout.InfiniteTimeSpan);
+        _askPause = _askPause * 2 < LongestAskPause ? _askPause * 2 : LongestAskPause;
+        await _method.Hub.RequestProgressAsync(
+            _watchers.Values.Where(static watcher => watcher.Progress is null), _over.Token);
     }
 
     private void OnProgress()
     {
         if (_isProgressAsked)
         {
-            // If the queue is full, the loop will check by itself.
-            _requests.Writer.TryWrite(null);
+            Wake();
         }
     }
 
-    // Sends one progress response for the whole stream, like the members do: all watchers have received everything up
-    // to its revision.
-    private void TellProgress()
+    // One signal at a time, because the signals of many watchers would fill the queue and end the call. If the queue
+    // is full, the loop is busy and checks by itself.
+    private void Wake()
     {
-        ResponseHeader? least = null;
-        foreach (var watcher in _watchers.Values.Where(static watcher => !watcher.IsOver))
+        if (Interlocked.Exchange(ref _isWoken, 1) == 0)
         {
-            if (watcher.Progress is not { } header)
-            {
-                return;
-            }
-
-            least = least is null || header.Revision < least.Revision ? header : least;
-        }
-
-        if (least is not null)
-        {
-            _isProgressAsked = false;
-            _output.Post(new WatchResponse { Header = least, WatchId = InvalidWatchId }.ToByteArray());
+            _requests.Writer.TryWrite(null);
         }
     }
 
@@ -203,9 +226,10 @@ internal sealed class ProxyWatchCall : IStreamCall
             return;
         }
 
+        RangeResponse allowed;
         try
         {
-            await _method.CheckAsync(request, _caller, _over.Token);
+            allowed = await _method.CheckAsync(request, _caller, _over.Token);
         }
         catch (EtcdException problem)
         {
@@ -213,7 +237,10 @@ internal sealed class ProxyWatchCall : IStreamCall
             return;
         }
 
-        var watcher = new ProxyWatcher(_output, _nextId, request, _caller);
+        var watcher = new ProxyWatcher(_output, _nextId, request, _caller)
+        {
+            KnownRevision = allowed.Header?.Revision ?? 0,
+        };
         if (!watcher.Interval.IsValid)
         {
             Refuse("", null);
@@ -234,12 +261,8 @@ internal sealed class ProxyWatchCall : IStreamCall
     {
         if (_watchers.Remove(id, out var watcher))
         {
-            var wasOver = watcher.IsOver;
             _method.Hub.Remove(watcher);
-            if (!wasOver)
-            {
-                watcher.SendCanceled("", 0, null);
-            }
+            watcher.SendCanceled("", 0, null);
         }
 
         _method.Log.Debug("cancel watcher", ("watcherId", id));

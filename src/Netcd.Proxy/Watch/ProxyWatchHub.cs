@@ -64,7 +64,14 @@ internal sealed class ProxyWatchHub(EtcdClient client, ProxyMetrics metrics)
         {
             if (RangeOf(watcher)?.CallerOf(watcher) is { } caller && callers.Add(caller))
             {
-                await caller.View(client).Watch.RequestProgressAsync(cancellation);
+                try
+                {
+                    await caller.View(client).Watch.RequestProgressAsync(cancellation);
+                }
+                catch (InvalidOperationException problem) when (problem is not ObjectDisposedException)
+                {
+                    // The broadcast has not opened its watch yet. The call asks again.
+                }
             }
         }
     }

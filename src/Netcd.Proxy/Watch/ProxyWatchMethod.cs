@@ -11,13 +11,17 @@ namespace Netcd.Proxy.Watch;
 /// <param name="members">Checks who may read what.</param>
 /// <param name="leader">Reports whether the members have a leader.</param>
 /// <param name="log">The proxy's log.</param>
-internal sealed class ProxyWatchMethod(ProxyWatchHub hub, IKeyValues members, LeaderProbe leader, ProxyLog log)
+/// <param name="time">The clock.</param>
+internal sealed class ProxyWatchMethod(
+    ProxyWatchHub hub, IKeyValues members, LeaderProbe leader, ProxyLog log, TimeProvider time)
 {
     private static readonly ByteString Zero = ByteString.CopyFrom(0);
 
     public ProxyWatchHub Hub { get; } = hub;
 
     public ProxyLog Log { get; } = log;
+
+    public TimeProvider Time { get; } = time;
 
     public void AddTo(MethodList methods) => methods.Stream("etcdserverpb.Watch", "Watch", Open);
 
@@ -26,7 +30,8 @@ internal sealed class ProxyWatchMethod(ProxyWatchHub hub, IKeyValues members, Le
     /// events that its user must not read.
     /// </summary>
     /// <exception cref="Client.EtcdException">The caller is not allowed to read the range.</exception>
-    public Task CheckAsync(WatchCreateRequest request, ForwardedCaller caller, CancellationToken cancellation) =>
+    public Task<RangeResponse> CheckAsync(
+        WatchCreateRequest request, ForwardedCaller caller, CancellationToken cancellation) =>
         members.RangeAsync(
             new RangeRequest
             {

@@ -17,6 +17,18 @@ internal sealed class ProxyWatcher(WatchOutput output, long id, WatchCreateReque
 
     public long Id { get; } = id;
 
+    /// <summary>A revision that the members had reached before the watcher was created.</summary>
+    public long KnownRevision { get; init; }
+
+    /// <summary>
+    /// The client knows that the watcher has everything up to this revision. Guarded by the lock of its output, once
+    /// the watcher is created.
+    /// </summary>
+    public long ToldRevision { get; set; } = request.StartRevision - 1;
+
+    /// <summary>Whether the client was told that the watcher is canceled. Guarded by the lock of its output.</summary>
+    public bool IsEndTold { get; set; }
+
     // The members below belong to the range that the watcher is in, under that range's lock, or otherwise to the loop
     // of its stream.
 
@@ -53,45 +65,31 @@ internal sealed class ProxyWatcher(WatchOutput output, long id, WatchCreateReque
     public bool TrySend(EventBatch batch)
     {
         var response = batch.Response;
-        if (batch.IsProgress && !request.ProgressNotify)
+        if (response.Created)
         {
-            TellProgress(response);
+            TakeCreated(batch);
             return true;
         }
 
-        if ((NextRevision > batch.Revision && response.Events.Count > 0)
-            || (response.Created && IsCreated))
-        {
-            return true;
-        }
-
-        var from = NextRevision == 0 ? batch.Revision + 1 : NextRevision;
-        var events = batch.Encoded(from, _filter);
-        if (events is null && response.Events.Count > 0)
-        {
-            // All events are older, or the filter omits them.
-            NextRevision = Math.Max(from, batch.LastEventRevision + 1);
-            return true;
-        }
-
-        var head = HeadOf(response).ToByteArray();
-        if (events is null && !batch.IsProgress)
-        {
-            output.Post(head);
-        }
-        else if (!output.TrySend(this, head, events))
-        {
-            return false;
-        }
-
-        NextRevision = Math.Max(from, batch.LastEventRevision + 1);
-        LastHeader = response.Header ?? LastHeader;
-        IsCreated |= response.Created;
         if (batch.IsProgress)
         {
-            TellProgress(response);
+            TakeProgress(batch);
+            return true;
         }
 
+        if (batch.Encoded(NextRevision, _filter) is { } events)
+        {
+            if (!output.TrySend(this, HeadOf(response), events, batch.LastEventRevision))
+            {
+                // The watcher's last event may be much older than this one, and compacted by the time it continues.
+                NextRevision = batch.FirstRevision(NextRevision, _filter);
+                return false;
+            }
+
+            LastHeader = response.Header ?? LastHeader;
+        }
+
+        NextRevision = Math.Max(NextRevision, batch.LastEventRevision + 1);
         return true;
     }
 
@@ -111,26 +109,55 @@ internal sealed class ProxyWatcher(WatchOutput output, long id, WatchCreateReque
     /// <summary>Notifies the client that the watch was canceled.</summary>
     public void SendCanceled(string reason, long compactRevision, ResponseHeader? header)
     {
+        // Clients create one watcher at a time, and would wait forever for the answer.
+        SendCreated();
         LastHeader = header ?? LastHeader;
-        output.Post(new WatchResponse
+        output.PostEnd(this, new WatchResponse
         {
             Header = LastHeader, WatchId = Id, Canceled = true, CompactRevision = compactRevision,
             CancelReason = reason,
         }.ToByteArray());
     }
 
-    private void TellProgress(WatchResponse response)
+    private void TakeCreated(EventBatch batch)
     {
-        Progress = response.Header;
+        if (IsCreated)
+        {
+            return;
+        }
+
+        if (NextRevision == 0)
+        {
+            NextRevision = batch.Revision + 1;
+            ToldRevision = batch.Revision;
+        }
+
+        IsCreated = true;
+        LastHeader = batch.Response.Header ?? LastHeader;
+        output.Post(HeadOf(batch.Response));
+    }
+
+    private void TakeProgress(EventBatch batch)
+    {
+        // The watcher starts later, or has come from a broadcast that was ahead of this one.
+        if (batch.Revision < NextRevision - 1)
+        {
+            return;
+        }
+
+        NextRevision = batch.Revision + 1;
+
+        // A notification for all watches answers a request, which may be another client's.
+        if (request.ProgressNotify && batch.Response.WatchId >= 0)
+        {
+            LastHeader = batch.Response.Header;
+            output.PostProgress(this, HeadOf(batch.Response), batch.Revision);
+        }
+
+        Progress = batch.Response.Header;
         output.Progressed?.Invoke();
     }
 
-    private WatchResponse HeadOf(WatchResponse response) => new()
-    {
-        Header = response.Header,
-        WatchId = Id,
-        Created = response.Created,
-        Canceled = response.Canceled,
-        CompactRevision = response.CompactRevision,
-    };
+    private byte[] HeadOf(WatchResponse response) =>
+        new WatchResponse { Header = response.Header, WatchId = Id, Created = response.Created }.ToByteArray();
 }

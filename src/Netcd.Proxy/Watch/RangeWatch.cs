@@ -94,8 +94,8 @@ internal sealed class RangeWatch(EtcdClient client, ProxyMetrics metrics)
     }
 
     /// <summary>
-    /// Ends a broadcast whose watch the members have canceled. If the reason concerns only its user, the watchers of
-    /// other users move to another broadcast.
+    /// Ends a broadcast whose watch the members have canceled. Watchers that the reason does not concern move to
+    /// another broadcast: those of other users, and those that need none of the compacted revisions.
     /// </summary>
     public void End(
         Broadcast broadcast, string reason, bool isOfUser = false, long compactRevision = 0,
@@ -108,14 +108,16 @@ internal sealed class RangeWatch(EtcdClient client, ProxyMetrics metrics)
             foreach (var watcher in broadcast.Receivers.ToArray())
             {
                 Leave(broadcast, watcher);
-                if (isOfUser && watcher.Caller.Token != broadcast.Caller.Token)
+                if ((isOfUser && watcher.Caller.Token != broadcast.Caller.Token)
+                    || (compactRevision > 0 && watcher.NextRevision >= compactRevision))
                 {
                     Place(watcher);
                     continue;
                 }
 
-                watcher.IsOver = true;
+                // In this order, because the stream forgets a watcher that is over when it answers progress requests.
                 watcher.SendCanceled(reason, compactRevision, header);
+                watcher.IsOver = true;
             }
         }
     }

@@ -1,44 +1,64 @@
+using Google.Protobuf;
 using Netcd.Base.Buffers;
+using Netcd.Proto.EtcdServer;
 using Netcd.Proxy.Calls;
 
 namespace Netcd.Proxy.Watch;
 
 /// <summary>
-/// The response side of a watch stream. If there is no room for events, they are not stored. Instead, their watchers
-/// are set aside, so that a slow client delays only itself. Short responses wait in a queue. Thread safe.
+/// The response side of a watch stream. Responses for which the call has no room wait in a queue. If that is full,
+/// events are not stored. Instead, their watchers are set aside, so that a slow client delays only itself. Thread safe.
 /// </summary>
 /// <param name="output">The response side of the call.</param>
 internal sealed class WatchOutput(CallOutput output)
 {
+    private const long AllWatchers = -1;
+
     private readonly Lock _lock = new();
+
+    // The lock guards these fields.
+    private readonly Queue<(byte[] Head, SharedBytes? Events)> _waiting = [];
+    private List<ProxyWatcher> _aside = [];
+    private long _waitingBytes;
+    private int _waitingResponses;
+
+    // The highest revision of an event or a progress notification so far.
+    private long _toldRevision;
 
     /// <summary>Called by any thread when a watcher has received a progress notification.</summary>
     public Action? Progressed { get; init; }
 
-    // The lock guards all fields below.
-    private readonly Queue<byte[]> _waiting = [];
-    private List<ProxyWatcher> _aside = [];
+    /// <summary>Number of responses with events that may wait.</summary>
+    public int ResponsesMax { get; init; } = ProxyLimits.WatchResponsesMax;
 
     /// <summary>
-    /// Sends a response with events. Returns false if there is no room. The watcher is then set aside until <see
-    /// cref="TakeAside"/> returns it.
+    /// Sends a response with events up to a revision, and takes over their reference. Returns false if there is no
+    /// room. The watcher is then set aside until <see cref="TakeAside"/> returns it.
     /// </summary>
-    public bool TrySend(ProxyWatcher watcher, ReadOnlySpan<byte> head, SharedBytes? events)
+    public bool TrySend(ProxyWatcher watcher, byte[] head, SharedBytes events, long revision)
     {
         lock (_lock)
         {
-            if (_waiting.Count > 0)
+            if (_waiting.Count == 0 && output.TryWrite(head, events.AddReference()))
             {
-                events?.Release();
+                events.Release();
             }
-            else if (output.TryWrite(head, events))
+            else if (_waitingResponses < ResponsesMax && _waitingBytes < ProxyLimits.WatchBytesMax)
             {
-                return true;
+                _waiting.Enqueue((head, events));
+                _waitingResponses++;
+                _waitingBytes += events.Length;
+            }
+            else
+            {
+                // Room that becomes available from now on is noticed, because that needs this lock.
+                events.Release();
+                _aside.Add(watcher);
+                return false;
             }
 
-            // Room that becomes available from now on is noticed, because that needs this lock.
-            _aside.Add(watcher);
-            return false;
+            Told(watcher, revision);
+            return true;
         }
     }
 
@@ -47,18 +67,73 @@ internal sealed class WatchOutput(CallOutput output)
     {
         lock (_lock)
         {
-            if (_waiting.Count == 0 && output.TryWrite(answer))
+            PostLocked(answer);
+        }
+    }
+
+    /// <summary>Sends the response that cancels a watcher, unless it already got one.</summary>
+    public void PostEnd(ProxyWatcher watcher, byte[] answer)
+    {
+        lock (_lock)
+        {
+            if (!watcher.IsEndTold)
             {
-                return;
+                watcher.IsEndTold = true;
+                PostLocked(answer);
+            }
+        }
+    }
+
+    /// <summary>Sends a periodic progress notification, unless too many responses wait.</summary>
+    public void PostProgress(ProxyWatcher watcher, byte[] notification, long revision)
+    {
+        lock (_lock)
+        {
+            if (_waiting.Count < ProxyLimits.WatchResponsesMax)
+            {
+                PostLocked(notification);
+                Told(watcher, revision);
+            }
+        }
+    }
+
+    /// <summary>
+    /// Answers a progress request. Returns false if a watcher still waits for its <see cref="ProxyWatcher.Progress"/>,
+    /// or if the client has too much to read.
+    /// </summary>
+    /// <remarks>
+    /// The members send one answer for the whole stream. Here each range has its own task, so one watcher may have had
+    /// an event beyond the progress of another. One revision would then be too low for the first or too high for the
+    /// second, and each watcher gets its own answer.
+    /// </remarks>
+    public bool TryAnswerProgress(IReadOnlyCollection<ProxyWatcher> watchers)
+    {
+        lock (_lock)
+        {
+            // The answers wait for room rather than exceed the limit, which would end the call.
+            if (_waiting.Count > 0 && _waiting.Count + watchers.Count > ProxyLimits.WatchAnswersMax / 2)
+            {
+                return false;
             }
 
-            if (_waiting.Count >= ProxyLimits.WatchAnswersMax)
+            var known = new List<(ProxyWatcher Watcher, ResponseHeader Header)>();
+            foreach (var watcher in watchers.Where(static watcher => !watcher.IsEndTold))
             {
-                output.Finish(CallStatus.TooManyRequests);
-                return;
+                if (watcher.Progress?.Clone() is not { } header)
+                {
+                    return false;
+                }
+
+                header.Revision = Math.Max(header.Revision, watcher.ToldRevision);
+                known.Add((watcher, header));
             }
 
-            _waiting.Enqueue(answer);
+            if (known.Count > 0)
+            {
+                AnswerProgress(known);
+            }
+
+            return true;
         }
     }
 
@@ -69,17 +144,23 @@ internal sealed class WatchOutput(CallOutput output)
     {
         lock (_lock)
         {
-            while (_waiting.TryPeek(out var answer))
+            while (_waiting.TryPeek(out var response))
             {
-                if (!output.TryWrite(answer))
+                if (!output.TryWrite(response.Head, response.Events?.AddReference()))
                 {
-                    return false;
+                    break;
                 }
 
-                _waiting.Dequeue();
+                if (_waiting.Dequeue().Events is { } events)
+                {
+                    _waitingResponses--;
+                    _waitingBytes -= events.Length;
+                    events.Release();
+                }
             }
 
-            return _aside.Count > 0;
+            return _aside.Count > 0
+                && _waitingResponses <= ResponsesMax / 2 && _waitingBytes <= ProxyLimits.WatchBytesMax / 2;
         }
     }
 
@@ -92,5 +173,48 @@ internal sealed class WatchOutput(CallOutput output)
             _aside = [];
             return aside;
         }
+    }
+
+    private void AnswerProgress(List<(ProxyWatcher Watcher, ResponseHeader Header)> known)
+    {
+        var least = known.MinBy(static one => one.Header.Revision).Header;
+        var isCommon = least.Revision >= _toldRevision
+            && known.TrueForAll(one => one.Watcher.ToldRevision <= least.Revision);
+        if (isCommon)
+        {
+            PostLocked(new WatchResponse { Header = least, WatchId = AllWatchers }.ToByteArray());
+        }
+
+        foreach (var (watcher, header) in known)
+        {
+            if (!isCommon)
+            {
+                PostLocked(new WatchResponse { Header = header, WatchId = watcher.Id }.ToByteArray());
+            }
+
+            Told(watcher, isCommon ? least.Revision : header.Revision);
+        }
+    }
+
+    private void Told(ProxyWatcher watcher, long revision)
+    {
+        watcher.ToldRevision = revision;
+        _toldRevision = Math.Max(_toldRevision, revision);
+    }
+
+    private void PostLocked(byte[] answer)
+    {
+        if (_waiting.Count == 0 && output.TryWrite(answer))
+        {
+            return;
+        }
+
+        if (_waiting.Count - _waitingResponses >= ProxyLimits.WatchAnswersMax)
+        {
+            output.Finish(CallStatus.TooManyRequests);
+            return;
+        }
+
+        _waiting.Enqueue((answer, null));
     }
 }

@@ -10,9 +10,20 @@ internal sealed class RecordedOutput : StreamOut
 {
     private readonly Lock _lock = new();
     private readonly List<WatchResponse> _taken = [];
+    private int _room = int.MaxValue;
 
     /// <summary>Number of messages that it still accepts.</summary>
-    public int Room { get; set; } = int.MaxValue;
+    public int Room
+    {
+        get => Volatile.Read(ref _room);
+        set
+        {
+            lock (_lock)
+            {
+                _room = value;
+            }
+        }
+    }
 
     public Status? End { get; private set; }
 

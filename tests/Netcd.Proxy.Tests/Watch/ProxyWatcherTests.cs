@@ -12,7 +12,7 @@ public sealed class ProxyWatcherTests
     private readonly RecordedOutput _output = new();
     private readonly WatchOutput _stream;
 
-    public ProxyWatcherTests() => _stream = new WatchOutput(_output.Call());
+    public ProxyWatcherTests() => _stream = new WatchOutput(_output.Call()) { ResponsesMax = 0 };
 
     [Fact]
     public void A_watcher_without_a_start_revision_receives_events_after_its_creation()
@@ -51,7 +51,7 @@ public sealed class ProxyWatcherTests
         Send(watcher, new WatchResponse { Header = new ResponseHeader { Revision = 9 } });
         Assert.Equal(2, _output.Taken.Count);
         Assert.Null(Assert.Single(_output.Taken[1].Events).PrevKv);
-        Assert.Equal(4, watcher.NextRevision);
+        Assert.Equal(10, watcher.NextRevision);
     }
 
     [Fact]
@@ -93,6 +93,56 @@ public sealed class ProxyWatcherTests
         Assert.Equal(7, answer.Header.Revision);
     }
 
+    [Fact]
+    public void A_watcher_that_is_set_aside_continues_at_its_event_and_not_after_its_last_one()
+    {
+        var watcher = Watcher(new WatchCreateRequest());
+        Send(watcher, Created(1));
+        _output.Room = 0;
+        Assert.False(TrySend(watcher, Events(900, (900, "a"))));
+        Assert.Equal(900, watcher.NextRevision);
+    }
+
+    [Fact]
+    public void Progress_is_never_lower_than_what_the_watcher_has_received()
+    {
+        var watcher = Watcher(new WatchCreateRequest { ProgressNotify = true });
+        Send(watcher, Created(1));
+        Send(watcher, Events(9, (9, "a")));
+        Send(watcher, Progress(8));
+        Send(watcher, Progress(9));
+        Assert.Equal([1L, 9, 9], _output.Taken.Select(static answer => answer.Header.Revision));
+    }
+
+    [Fact]
+    public void Each_watcher_gets_its_own_progress_if_no_revision_is_right_for_all()
+    {
+        var (idle, busy) = (Watcher(new WatchCreateRequest()), Watcher(new WatchCreateRequest(), id: 1));
+        Send(idle, Created(1));
+        Send(busy, Created(1));
+        Send(busy, Progress(5));
+        Assert.False(_stream.TryAnswerProgress([idle, busy]));
+        Send(busy, Events(6, (6, "a")));
+        Send(idle, Progress(5));
+        Assert.True(_stream.TryAnswerProgress([idle, busy]));
+        Send(idle, Progress(7));
+        Send(busy, Progress(7));
+        Assert.True(_stream.TryAnswerProgress([idle, busy]));
+        Assert.Equal([(0L, 5L), (1, 6), (-1, 7)], _output.Taken[3..].Select(static one => (one.WatchId, one.Header.Revision)));
+    }
+
+    [Fact]
+    public void A_watcher_that_the_members_refuse_is_created_before_it_is_canceled_once()
+    {
+        var watcher = Watcher(new WatchCreateRequest());
+        watcher.SendCanceled("no", 0, null);
+        watcher.SendCanceled("", 0, null);
+        Assert.Equal([(true, false), (false, true)], _output.Taken.Select(static one => (one.Created, one.Canceled)));
+    }
+
+    private static WatchResponse Progress(long revision) =>
+        new() { Header = new ResponseHeader { Revision = revision } };
+
     private static WatchResponse Created(long revision) =>
         new() { Header = new ResponseHeader { Revision = revision }, Created = true };
 
@@ -114,7 +164,7 @@ public sealed class ProxyWatcherTests
 
     private static void Send(ProxyWatcher watcher, WatchResponse response) => Assert.True(TrySend(watcher, response));
 
-    private ProxyWatcher Watcher(WatchCreateRequest request) => new(_stream, 0, request, ForwardedCaller.Nobody);
+    private ProxyWatcher Watcher(WatchCreateRequest request, long id = 0) => new(_stream, id, request, ForwardedCaller.Nobody);
 
     private IEnumerable<string> Keys(int answer) =>
         _output.Taken[answer].Events.Select(static one => one.Kv.Key.ToStringUtf8());

@@ -1,0 +1,224 @@
+using Google.Protobuf;
+using Netcd.Base;
+using Netcd.Client;
+using Netcd.CommandLine;
+using Netcd.Grpc;
+using Netcd.Proto.EtcdServer;
+using Netcd.Proxy.Calls;
+using Netcd.Proxy.Kv;
+using Netcd.Proxy.Logging;
+using Netcd.Proxy.Tests.Support;
+using Netcd.Proxy.Watch;
+using Netcd.Testing;
+using Netcd.TestKit;
+
+namespace Netcd.Proxy.Tests.Watch;
+
+/// <summary>Watch calls that share the watches of a real member.</summary>
+public sealed class SharedWatchTests
+{
+    [Fact]
+    public async Task Future_and_compacted_watches_of_one_client_do_not_block_the_progress_of_another()
+    {
+        await using var proxy = await Proxy.StartAsync();
+        await proxy.PutAsync("x");
+        var revision = await proxy.PutAsync("x");
+        await proxy.Client.Kv.CompactAsync(revision);
+        var odd = proxy.Open();
+        await odd.CreateAsync("a", start: 1_000_000);
+        await odd.CreateAsync("b", start: revision + 1);
+        await odd.CreateAsync("c", start: 1);
+        await Eventually.TrueAsync(() => odd.Seen.Exists(static answer => answer.Canceled));
+
+        var plain = proxy.Open();
+        await plain.CreateAsync("c");
+        plain.RequestProgress();
+        await Eventually.TrueAsync(() => plain.Seen.Count == 2);
+        Assert.Equal((-1, revision), (plain.Seen[1].WatchId, plain.Seen[1].Header.Revision));
+    }
+
+    [Fact]
+    public async Task A_progress_request_right_behind_the_first_create_request_is_answered()
+    {
+        await using var proxy = await Proxy.StartAsync();
+        var stream = proxy.Open();
+        var created = stream.CreateAsync("a");
+        stream.RequestProgress();
+        await created;
+        await Eventually.TrueAsync(() => stream.Seen.Count == 2 || stream.Output.End is not null);
+        Assert.Equal([0L, -1], stream.Seen.Select(static answer => answer.WatchId));
+    }
+
+    [Fact]
+    public async Task Events_that_wait_for_a_client_survive_a_compaction()
+    {
+        await using var proxy = await Proxy.StartAsync();
+        var (slow, quick) = (proxy.Open(), proxy.Open());
+        await slow.CreateAsync("a");
+        await quick.CreateAsync("a");
+        slow.Output.Room = 0;
+        long[] written = [await proxy.PutAsync("a"), await proxy.PutAsync("a")];
+        await Eventually.TrueAsync(() => quick.Revisions(0).Count == 2);
+        await proxy.Client.Kv.CompactAsync(await proxy.PutAsync("b"));
+        slow.MakeRoom(int.MaxValue);
+        await Eventually.TrueAsync(() => slow.Revisions(0).Count == 2 || slow.Seen.Exists(static one => one.Canceled));
+        Assert.Equal(written, slow.Revisions(0));
+    }
+
+    [Fact]
+    public async Task A_compacted_watch_does_not_take_along_a_watcher_that_joined_it()
+    {
+        await using var proxy = await Proxy.StartAsync();
+        await proxy.PutAsync("x");
+        var revision = await proxy.PutAsync("x");
+        await proxy.Client.Kv.CompactAsync(revision);
+        var output = new RecordedOutput();
+        var stream = new WatchOutput(output.Call());
+        ProxyWatcher[] watchers = [Watcher(0, 1), Watcher(1, revision)];
+        Array.ForEach(watchers, proxy.Hub.Add);
+        await Eventually.TrueAsync(() => output.Taken.Exists(static one => one.WatchId == 1 && !one.Created));
+        Assert.Equal([0L], output.Taken.Where(static one => one.Canceled).Select(static one => one.WatchId));
+
+        ProxyWatcher Watcher(long id, long start) => new(
+            stream, id, new WatchCreateRequest { Key = ByteString.CopyFromUtf8("x"), StartRevision = start },
+            ForwardedCaller.Nobody);
+    }
+
+    [Theory]
+    [InlineData(1UL)]
+    [InlineData(2UL)]
+    [InlineData(3UL)]
+    [InlineData(4UL)]
+    public async Task Random_watchers_get_every_event_once_and_progress_that_is_neither_early_nor_lower(ulong seed)
+    {
+        await using var proxy = await Proxy.StartAsync();
+        var random = new Prng(seed);
+        Stream[] streams = [proxy.Open(), proxy.Open(), proxy.Open()];
+        var written = new List<(string Key, long Revision)>();
+        var revision = 1L;
+        for (var step = 0; step < 400; step++)
+        {
+            var (stream, key) = (streams[random.Next(streams.Length)], $"k{random.Next(3)}");
+            switch (random.Next(100))
+            {
+                case < 55:
+                    // A few large values fill the queue of a stream without room, so that watchers are set aside.
+                    revision = await proxy.PutAsync(key, random.Percent(6) ? 500_000 : 1);
+                    written.Add((key, revision));
+                    break;
+                case < 65:
+                    stream.MakeRoom(int.MaxValue);
+                    await stream.CreateAsync(key, random.Percent(50) ? 0 : Math.Max(1, revision + 5 - random.Next(30)));
+                    break;
+                case < 85:
+                    stream.RequestProgress();
+                    break;
+                default:
+                    stream.MakeRoom(random.Next(3));
+                    break;
+            }
+        }
+
+        for (var i = 0; i < 6; i++)
+        {
+            revision = await proxy.PutAsync("other");
+        }
+
+        foreach (var stream in streams)
+        {
+            stream.MakeRoom(int.MaxValue);
+            await Eventually.TrueAsync(() =>
+            {
+                stream.RequestProgress();
+                return stream.Seen[^1] is { WatchId: -1 } last && last.Header.Revision == revision;
+            });
+            stream.Check(written);
+        }
+    }
+
+    private sealed class Proxy(EtcdTestCluster cluster) : IAsyncDisposable
+    {
+        private readonly ProgramConsole _console = new(
+            System.IO.Stream.Null, System.IO.Stream.Null, System.IO.Stream.Null, new Dictionary<string, string>(StringComparer.Ordinal));
+
+        private readonly List<Stream> _streams = [];
+
+        public EtcdClient Client => cluster.Client;
+
+        public ProxyWatchHub Hub { get; } = new(cluster.Client, new ProxyMetrics(static () => 0, TimeProvider.System));
+
+        public static async Task<Proxy> StartAsync() => new(await EtcdTestCluster.StartAsync());
+
+        public async Task<long> PutAsync(string key, int bytes = 1) =>
+            (await Client.Kv.PutAsync(key, new string('v', bytes))).Header.Revision;
+
+        public Stream Open()
+        {
+            var time = TimeProvider.System;
+            _streams.Add(new Stream(new ProxyWatchMethod(
+                Hub, new MemberKeyValues(Client), new LeaderProbe(Client, time), new ProxyLog(_console, time, ""), time)));
+            return _streams[^1];
+        }
+
+        public async ValueTask DisposeAsync()
+        {
+            _streams.ForEach(static stream => stream.Close());
+            await cluster.DisposeAsync();
+            _console.Dispose();
+        }
+    }
+
+    private sealed class Stream
+    {
+        private readonly ProxyWatchCall _call;
+        private readonly List<(string Key, long Start)> _watchers = [];
+
+        public Stream(ProxyWatchMethod method) =>
+            _call = new ProxyWatchCall(method, Output.Call(), ForwardedCaller.Nobody, new CancellationTokenSource());
+
+        public RecordedOutput Output { get; } = new();
+
+        public List<WatchResponse> Seen => Output.Taken;
+
+        public Task CreateAsync(string key, long start = 0)
+        {
+            _watchers.Add((key, start));
+            var request = new WatchCreateRequest { Key = ByteString.CopyFromUtf8(key), StartRevision = start };
+            _call.OnMessage(new WatchRequest { CreateRequest = request }.ToByteArray());
+            return Eventually.TrueAsync(() => Seen.Count(static answer => answer.Created) == _watchers.Count);
+        }
+
+        public void RequestProgress() =>
+            _call.OnMessage(new WatchRequest { ProgressRequest = new WatchProgressRequest() }.ToByteArray());
+
+        public void MakeRoom(int messages)
+        {
+            Output.Room = messages;
+            _call.OnWritable();
+        }
+
+        public void Close() => _call.OnClosed(StreamCloseReason.Canceled);
+
+        public List<long> Revisions(long id) =>
+            [.. Seen.Where(one => one.WatchId == id).SelectMany(static one => one.Events).Select(static one => one.Kv.ModRevision)];
+
+        public void Check(List<(string Key, long Revision)> written)
+        {
+            foreach (var (id, (key, start)) in _watchers.Index())
+            {
+                var answers = Seen.SkipWhile(one => one.WatchId != id).Where(one => one.WatchId == id || one.WatchId == -1).ToList();
+                var from = start > 0 ? start : answers[0].Header.Revision + 1;
+                var told = from - 1;
+                foreach (var answer in answers.Skip(1))
+                {
+                    Assert.False(answer.Canceled);
+                    Assert.True(answer.Events.Count > 0 || answer.Header.Revision >= told, "progress goes backwards");
+                    Assert.All(answer.Events, change => Assert.True(change.Kv.ModRevision > told, "progress was early"));
+                    told = answer.Events.Count > 0 ? answer.Events[^1].Kv.ModRevision : answer.Header.Revision;
+                }
+
+                Assert.Equal(written.Where(one => one.Key == key && one.Revision >= from).Select(static one => one.Revision), Revisions(id));
+            }
+        }
+    }
+}
