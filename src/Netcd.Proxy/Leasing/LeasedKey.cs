@@ -9,6 +9,7 @@ namespace Netcd.Proxy.Leasing;
 /// </summary>
 internal sealed class LeasedKey(RangeResponse answer)
 {
+    private readonly TaskCompletionSource _evicted = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private TaskCompletionSource? _written;
     private int _writers;
 
@@ -20,6 +21,11 @@ internal sealed class LeasedKey(RangeResponse answer)
 
     /// <summary>Completes when no write is in progress. Readers wait for it.</summary>
     public Task Written => _written?.Task ?? Task.CompletedTask;
+
+    /// <summary>Completes when the proxy no longer answers for the key.</summary>
+    public Task Evicted => _evicted.Task;
+
+    public void Evict() => _evicted.TrySetResult();
 
     public void BeginWrite()
     {
@@ -36,12 +42,16 @@ internal sealed class LeasedKey(RangeResponse answer)
         }
     }
 
-    public void Put(ByteString key, ByteString value, ResponseHeader header)
+    /// <summary>
+    /// Applies a put. Returns false if the response of a later write came first. The version and the create revision
+    /// depend on the order of the writes, so they are no longer known then.
+    /// </summary>
+    public bool TryPut(ByteString key, ByteString value, ResponseHeader header)
     {
-        // This response arrived late, and the known value is newer.
         if (header.Revision <= Answer.Header.Revision)
         {
-            return;
+            // The value that was acquired includes all earlier writes.
+            return header.Revision <= Revision;
         }
 
         var pair = Answer.Kvs is [var old]
@@ -51,14 +61,19 @@ internal sealed class LeasedKey(RangeResponse answer)
         pair.ModRevision = header.Revision;
         pair.Value = value;
         Answer = new RangeResponse { Header = header, Kvs = { pair }, Count = 1 };
+        return true;
     }
 
-    public void Delete(ResponseHeader header)
+    /// <summary>Applies a deletion, with the same result as <see cref="TryPut"/>.</summary>
+    public bool TryDelete(ResponseHeader header)
     {
-        if (header.Revision >= Answer.Header.Revision)
+        if (header.Revision < Answer.Header.Revision)
         {
-            Answer = new RangeResponse { Header = header };
+            return header.Revision <= Revision;
         }
+
+        Answer = new RangeResponse { Header = header };
+        return true;
     }
 
     /// <summary>Returns the response that a member would give.</summary>

@@ -15,7 +15,10 @@ internal sealed class LeasedKeys(TimeProvider time)
     // The lock guards all fields below.
     private readonly Dictionary<ByteString, LeasedKey> _keys = [];
     private readonly Dictionary<ByteString, long> _revoked = [];
-    private readonly Dictionary<ByteString, int> _givingUp = [];
+
+    // Keys that are being acquired or given up, with the number of such changes.
+    private readonly Dictionary<ByteString, int> _changing = [];
+    private readonly HashSet<WriteHold> _holds = [];
 
     /// <summary>Returns the revision at which the proxy acquired a key; 0 if it does not own the key.</summary>
     public long RevisionOf(ByteString key)
@@ -30,7 +33,7 @@ internal sealed class LeasedKeys(TimeProvider time)
     {
         lock (_lock)
         {
-            if (_keys.Count >= ProxyLimits.LeasedKeysMax || _givingUp.ContainsKey(key))
+            if (_keys.Count + _changing.Count >= ProxyLimits.LeasedKeysMax || _changing.ContainsKey(key))
             {
                 return false;
             }
@@ -87,62 +90,75 @@ internal sealed class LeasedKeys(TimeProvider time)
     }
 
     /// <summary>
-    /// Adds an acquired key. Returns false if the proxy already owned it; its known value then stays, because it may be
-    /// newer.
+    /// Adds an acquired key, and returns a task that completes when it is evicted. Of two acquisitions of a key, only
+    /// the later one is valid.
     /// </summary>
-    public bool TryAdd(ByteString key, RangeResponse answer)
+    public Task Add(ByteString key, RangeResponse answer)
     {
         lock (_lock)
         {
-            return _keys.TryAdd(key, new LeasedKey(answer));
-        }
-    }
-
-    /// <summary>
-    /// Prevents the key from being acquired again until the members have also recorded that it was given up.
-    /// </summary>
-    public void BeginGivingUp(ByteString key)
-    {
-        lock (_lock)
-        {
-            _givingUp[key] = _givingUp.GetValueOrDefault(key) + 1;
-        }
-    }
-
-    public void EndGivingUp(ByteString key)
-    {
-        lock (_lock)
-        {
-            if (--_givingUp[key] == 0)
+            var added = new LeasedKey(answer);
+            if (_keys.TryGetValue(key, out var known) && known.Revision > added.Revision)
             {
-                _givingUp.Remove(key);
+                return Task.CompletedTask;
+            }
+
+            known?.Evict();
+            _keys[key] = added;
+
+            // A write that began before may yet find the key owned, and change it without asking anybody.
+            foreach (var hold in _holds.Where(hold => hold.Covers(key)))
+            {
+                hold.Add(added);
+            }
+
+            return added.Evicted;
+        }
+    }
+
+    /// <summary>Prevents the key from being acquired while the members record a change of its owner.</summary>
+    public void BeginChange(ByteString key)
+    {
+        lock (_lock)
+        {
+            _changing[key] = _changing.GetValueOrDefault(key) + 1;
+        }
+    }
+
+    public void EndChange(ByteString key)
+    {
+        lock (_lock)
+        {
+            if (--_changing[key] == 0)
+            {
+                _changing.Remove(key);
             }
         }
     }
 
     /// <summary>Makes readers of the written keys wait until the result is disposed.</summary>
-    public WriteHold Hold(IEnumerable<KeyInterval> written)
+    public WriteHold Hold(IReadOnlyList<KeyInterval> written)
     {
         lock (_lock)
         {
-            var held = new List<LeasedKey>();
+            var hold = new WriteHold(_lock, _holds, written);
             foreach (var interval in written)
             {
-                if (interval.IsPoint)
+                if (!interval.IsPoint)
                 {
-                    if (_keys.TryGetValue(interval.Key, out var owned))
+                    foreach (var (_, owned) in _keys.Where(pair => interval.Contains(pair.Key)))
                     {
-                        held.Add(owned);
+                        hold.Add(owned);
                     }
                 }
-                else
+                else if (_keys.TryGetValue(interval.Key, out var owned))
                 {
-                    held.AddRange(_keys.Where(pair => interval.Contains(pair.Key)).Select(static pair => pair.Value));
+                    hold.Add(owned);
                 }
             }
 
-            held.ForEach(static owned => owned.BeginWrite());
-            return new WriteHold(_lock, held);
+            _holds.Add(hold);
+            return hold;
         }
     }
 
@@ -150,9 +166,9 @@ internal sealed class LeasedKeys(TimeProvider time)
     {
         lock (_lock)
         {
-            if (_keys.TryGetValue(request.Key, out var owned))
+            if (_keys.TryGetValue(request.Key, out var owned) && !owned.TryPut(request.Key, request.Value, header))
             {
-                owned.Put(request.Key, request.Value, header);
+                Remove(request.Key);
             }
         }
     }
@@ -163,9 +179,9 @@ internal sealed class LeasedKeys(TimeProvider time)
         {
             foreach (var (key, owned) in _keys)
             {
-                if (deleted.Contains(key))
+                if (deleted.Contains(key) && !owned.TryDelete(header))
                 {
-                    owned.Delete(header);
+                    Remove(key);
                 }
             }
         }
@@ -205,13 +221,19 @@ internal sealed class LeasedKeys(TimeProvider time)
     {
         lock (_lock)
         {
+            foreach (var owned in _keys.Values)
+            {
+                owned.Evict();
+            }
+
             _keys.Clear();
         }
     }
 
     private void Remove(ByteString key)
     {
-        _keys.Remove(key);
+        _keys.Remove(key, out var owned);
+        owned?.Evict();
         if (_revoked.Count < ProxyLimits.LeasedKeysMax)
         {
             _revoked[key] = time.GetTimestamp();

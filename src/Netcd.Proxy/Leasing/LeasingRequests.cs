@@ -79,7 +79,7 @@ internal sealed class LeasingRequests(string prefix)
             {
                 get, new RequestOp { RequestPut = new PutRequest { Key = OwnerKey(key), Lease = lease } },
             },
-            Failure = { get, GetOwners(new KeyInterval(key, ByteString.Empty)) },
+            Failure = { get },
         };
     }
 }

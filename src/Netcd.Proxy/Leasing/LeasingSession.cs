@@ -20,6 +20,7 @@ internal sealed class LeasingSession : IAsyncDisposable
     // The lock guards the fields below.
     private EtcdSession? _session;
     private TaskCompletionSource _ready = NewSource();
+    private TaskCompletionSource _abandoned = NewSource();
 
     public LeasingSession(EtcdClient client, LeasedKeys keys, TimeProvider time)
     {
@@ -27,11 +28,12 @@ internal sealed class LeasingSession : IAsyncDisposable
         _client = client.WithFailFast();
         _keys = keys;
         _time = time;
+        Stopping = _stop.Token;
         _run = Task.Run(RunAsync);
     }
 
     /// <summary>Canceled when the proxy stops.</summary>
-    public CancellationToken Stopping => _stop.Token;
+    public CancellationToken Stopping { get; }
 
     /// <summary>The lease of the session; 0 while there is no session.</summary>
     public long Lease
@@ -67,6 +69,18 @@ internal sealed class LeasingSession : IAsyncDisposable
         }
     }
 
+    /// <summary>Ends the session with this lease, which gives up all of its keys, and opens another one.</summary>
+    public void Abandon(long lease)
+    {
+        lock (_lock)
+        {
+            if (_session?.Lease == lease)
+            {
+                _abandoned.TrySetResult();
+            }
+        }
+    }
+
     public async ValueTask DisposeAsync()
     {
         await _stop.CancelAsync();
@@ -83,15 +97,16 @@ internal sealed class LeasingSession : IAsyncDisposable
             try
             {
                 await using var session = await EtcdSession.OpenAsync(_client, cancellationToken: _stop.Token);
+                var abandoned = NewSource();
                 lock (_lock)
                 {
                     _session = session;
+                    _abandoned = abandoned;
                     _ready.SetResult();
                 }
 
                 using var ended = CancellationTokenSource.CreateLinkedTokenSource(session.Lost, _stop.Token);
-                await Task.Delay(Timeout.InfiniteTimeSpan, ended.Token)
-                    .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+                await abandoned.Task.WaitAsync(ended.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             }
             catch (EtcdException)
             {

@@ -1,5 +1,6 @@
 using Google.Protobuf;
 using Netcd.Client;
+using Netcd.Grpc;
 using Netcd.Proto.EtcdServer;
 using Netcd.Proto.Mvcc;
 using Netcd.Proxy.Calls;
@@ -29,20 +30,10 @@ internal sealed class Ownership(
         RangeRequest request, ForwardedCaller caller, CancellationToken cancellation)
     {
         var lease = await session.WaitAsync(cancellation);
-        var response = await members.TxnAsync(requests.Acquire(request.Key, lease), caller, cancellation);
-        var answer = response.Responses[0].ResponseRange;
-        answer.Header = response.Header;
-        var isOurs = response.Succeeded
-            || (response.Responses[1].ResponseRange.Kvs is [var owner]
-                && owner.Lease == lease && !owner.Value.Equals(LeasingRequests.Revoke));
 
-        // If the session was lost in the meantime, the key is not owned. Its keys have just been removed, or soon will
-        // be.
-        if (isOurs && session.Lease == lease && keys.TryAdd(request.Key, answer))
-        {
-            _ = Task.Run(() => KeepAsync(request.Key, answer.Header.Revision), CancellationToken.None);
-        }
-
+        // The acquisition goes on if the caller leaves, because writers would wait forever for an owner that does not
+        // know that it is one.
+        var answer = await AcquireAsync(request.Key, lease, caller).WaitAsync(cancellation);
         return new LeasedKey(answer).AnswerTo(request);
     }
 
@@ -114,52 +105,84 @@ internal sealed class Ownership(
         client.Watch.WatchAsync(
             requests.OwnerKey(key), new WatchOptions { StartRevision = after + 1 }, cancellation);
 
-    // Ends the ownership of a key when another client asks for it or the owner key is deleted.
-    private async Task KeepAsync(ByteString key, long acquired)
+    // The members have certainly not carried out a request that failed with one of these codes.
+    private static bool IsRefusal(Exception problem) => problem is EtcdException
     {
+        Code: StatusCode.InvalidArgument or StatusCode.PermissionDenied or StatusCode.Unauthenticated
+            or StatusCode.ResourceExhausted or StatusCode.FailedPrecondition,
+    };
+
+    private async Task<RangeResponse> AcquireAsync(ByteString key, long lease, ForwardedCaller caller)
+    {
+        keys.BeginChange(key);
         try
         {
-            await foreach (var batch in WatchOwnerAsync(key, acquired, session.Stopping))
+            var response = await members.TxnAsync(requests.Acquire(key, lease), caller, session.Stopping);
+            var answer = response.Responses[0].ResponseRange;
+            answer.Header = response.Header;
+
+            // Only a new owner key counts. Under an old one, a write of unknown outcome may still arrive.
+            if (response.Succeeded)
             {
-                foreach (var change in batch.Events)
+                var evicted = keys.Add(key, answer);
+                if (session.Lease != lease)
                 {
-                    if (change.Type == Event.Types.EventType.Put && !change.Kv.Value.Equals(LeasingRequests.Revoke))
-                    {
-                        continue;
-                    }
-
-                    keys.Evict(key, acquired);
-                    if (change.Type == Event.Types.EventType.Put)
-                    {
-                        await GiveUpAsync(key, change.Kv.ModRevision);
-                    }
-
-                    return;
+                    keys.Evict(key, answer.Header.Revision);
                 }
+
+                _ = Task.Run(() => KeepAsync(key, answer.Header.Revision, evicted), CancellationToken.None);
             }
+
+            return answer;
         }
-        catch (EtcdException)
+        catch (Exception problem) when (!IsRefusal(problem))
         {
-            // The watch has ended, so it is no longer known what happens to the owner key.
-            keys.Evict(key, acquired);
-            await GiveUpAsync(key, acquired);
+            // The owner key may exist, or appear later. Only the end of its lease rules that out.
+            session.Abandon(lease);
+            throw;
         }
-        catch (Exception problem) when (problem is OperationCanceledException or ObjectDisposedException)
+        finally
         {
-            // The proxy is stopping, and its session with it.
+            keys.EndChange(key);
+        }
+    }
+
+    // Gives a key up when another client asks for it, or when the proxy no longer answers for it.
+    private async Task KeepAsync(ByteString key, long acquired, Task evicted)
+    {
+        using var stop = new CancellationTokenSource();
+        var asked = UntilAskedAsync(key, acquired, stop.Token);
+        await Task.WhenAny(asked, evicted);
+        keys.Evict(key, acquired);
+        await stop.CancelAsync();
+
+        // If the watch has failed, it is no longer known what happens to the owner key.
+        await asked.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await GiveUpAsync(key, acquired);
+    }
+
+    private async Task UntilAskedAsync(ByteString key, long acquired, CancellationToken cancellation)
+    {
+        await foreach (var batch in WatchOwnerAsync(key, acquired, cancellation))
+        {
+            if (batch.Events.Any(static change =>
+                change.Type == Event.Types.EventType.Delete || change.Kv.Value.Equals(LeasingRequests.Revoke)))
+            {
+                return;
+            }
         }
     }
 
     private async Task GiveUpAsync(ByteString key, long before)
     {
-        keys.BeginGivingUp(key);
+        keys.BeginChange(key);
         try
         {
             await TellGivenUpAsync(key, before);
         }
         finally
         {
-            keys.EndGivingUp(key);
+            keys.EndChange(key);
         }
     }
 

@@ -1,16 +1,32 @@
+using Google.Protobuf;
+using Netcd.Proxy.Kv;
+
 namespace Netcd.Proxy.Leasing;
 
 /// <summary>Makes readers of written keys wait until it is disposed.</summary>
 /// <param name="gate">The lock that guards the keys.</param>
-/// <param name="held">The written keys that this proxy owns.</param>
-internal sealed class WriteHold(Lock gate, List<LeasedKey> held) : IDisposable
+/// <param name="all">All holds that are not disposed.</param>
+/// <param name="written">The written keys.</param>
+internal sealed class WriteHold(Lock gate, HashSet<WriteHold> all, IReadOnlyList<KeyInterval> written) : IDisposable
 {
+    private readonly List<LeasedKey> _held = [];
+
+    public bool Covers(ByteString key) => written.Any(interval => interval.Contains(key));
+
+    /// <summary>Adds a written key that this proxy owns. The caller holds the lock.</summary>
+    public void Add(LeasedKey owned)
+    {
+        owned.BeginWrite();
+        _held.Add(owned);
+    }
+
     public void Dispose()
     {
         lock (gate)
         {
-            held.ForEach(static owned => owned.EndWrite());
-            held.Clear();
+            _held.ForEach(static owned => owned.EndWrite());
+            _held.Clear();
+            all.Remove(this);
         }
     }
 }

@@ -42,6 +42,37 @@ public sealed class LeasedKeysTests
         Assert.Equal("value", (await ReadAsync(new RangeRequest { Key = Key }))!.Kvs[0].Value.ToStringUtf8());
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_key_is_dropped_if_the_responses_of_its_writes_arrive_out_of_order(bool isDeletion)
+    {
+        Own(10, "value");
+        _keys.Put(Put("second"), Header(12));
+        if (isDeletion)
+        {
+            _keys.Delete(Interval, Header(11));
+        }
+        else
+        {
+            _keys.Put(Put("first"), Header(11));
+        }
+
+        Assert.Null(await ReadAsync(new RangeRequest { Key = Key }));
+    }
+
+    [Fact]
+    public async Task Readers_wait_for_a_write_that_began_before_the_key_was_acquired()
+    {
+        var hold = _keys.Hold([Interval]);
+        Own(10, "old");
+        var read = ReadAsync(new RangeRequest { Key = Key }).AsTask();
+        Assert.False(read.IsCompleted);
+        _keys.Put(Put("new"), Header(11));
+        hold.Dispose();
+        Assert.Equal("new", (await read)!.Kvs[0].Value.ToStringUtf8());
+    }
+
     [Fact]
     public async Task Readers_wait_for_all_writes_in_progress()
     {
@@ -77,9 +108,9 @@ public sealed class LeasedKeysTests
         Assert.False(_keys.MayAcquire(Key));
         _time.Advance(TimeSpan.FromSeconds(3));
         Assert.True(_keys.MayAcquire(Key));
-        _keys.BeginGivingUp(Key);
+        _keys.BeginChange(Key);
         Assert.False(_keys.MayAcquire(Key));
-        _keys.EndGivingUp(Key);
+        _keys.EndChange(Key);
         Assert.True(_keys.MayAcquire(Key));
     }
 
@@ -88,7 +119,7 @@ public sealed class LeasedKeysTests
     {
         for (var i = 0; i < ProxyLimits.LeasedKeysMax; i++)
         {
-            Assert.True(_keys.TryAdd(ByteString.CopyFromUtf8($"{i}"), new RangeResponse { Header = Header(1) }));
+            Assert.False(_keys.Add(ByteString.CopyFromUtf8($"{i}"), new RangeResponse { Header = Header(1) }).IsCompleted);
         }
 
         Assert.False(_keys.MayAcquire(Key));
@@ -139,7 +170,7 @@ public sealed class LeasedKeysTests
 
     private static PutRequest Put(string value) => new() { Key = Key, Value = ByteString.CopyFromUtf8(value) };
 
-    private void Own(long revision, string value) => _keys.TryAdd(Key, new RangeResponse
+    private void Own(long revision, string value) => _ = _keys.Add(Key, new RangeResponse
     {
         Header = Header(revision),
         Count = 1,

@@ -1,0 +1,104 @@
+using Google.Protobuf;
+using Netcd.Client;
+using Netcd.Grpc;
+using Netcd.Proto.EtcdServer;
+using Netcd.Proxy.Calls;
+using Netcd.Proxy.Kv;
+using Netcd.Proxy.Leasing;
+using Netcd.Testing;
+using Netcd.TestKit;
+
+namespace Netcd.Proxy.Tests.Leasing;
+
+/// <summary>A leasing proxy in front of a real member whose answers get lost.</summary>
+public sealed class LeasingKeyValuesTests
+{
+    private static readonly ByteString Key = ByteString.CopyFromUtf8("k");
+    private static readonly RangeRequest Get = new() { Key = Key };
+    private static readonly ForwardedCaller Nobody = ForwardedCaller.Nobody;
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_key_can_be_written_after_the_answer_to_its_acquisition_was_lost(bool isCanceled)
+    {
+        await using var cluster = await EtcdTestCluster.StartAsync();
+        var members = new Members(cluster.Client);
+        await using var proxy = new LeasingKeyValues(cluster.Client, members, "owners/", TimeProvider.System);
+        await PutAsync(proxy, "1");
+        using var stop = new CancellationTokenSource();
+        members.Next = async (request, cancellation) =>
+        {
+            var response = await cluster.Client.Kv.TxnAsync(request, cancellation);
+            if (!isCanceled)
+            {
+                throw new EtcdException(StatusCode.Unavailable, "lost");
+            }
+
+            await stop.CancelAsync();
+            cancellation.ThrowIfCancellationRequested();
+            return response;
+        };
+        await ((Task)proxy.RangeAsync(Get, Nobody, stop.Token)).ContinueWith(static _ => { }, TaskScheduler.Default);
+
+        await PutAsync(proxy, "2").WaitAsync(TimeSpan.FromSeconds(50));
+        Assert.Equal("2", await ValueAsync(proxy));
+    }
+
+    [Fact]
+    public async Task A_write_that_arrives_after_its_timeout_does_not_leave_an_old_value_in_the_proxy()
+    {
+        await using var cluster = await EtcdTestCluster.StartAsync();
+        var members = new Members(cluster.Client);
+        var time = new ManualTime();
+        await using var proxy = new LeasingKeyValues(cluster.Client, members, "owners/", time);
+        await PutAsync(proxy, "old");
+        await ValueAsync(proxy);
+        TxnRequest? late = null;
+        members.Next = (request, _) =>
+        {
+            late = request;
+            throw new EtcdException(StatusCode.Unavailable, "timed out");
+        };
+        await Assert.ThrowsAsync<EtcdException>(() => PutAsync(proxy, "late"));
+        time.Advance(TimeSpan.FromSeconds(3));
+        await ValueAsync(proxy);
+
+        // Whether it takes effect depends on whether the proxy owns the key again. The proxy must agree either way.
+        var applied = (await cluster.Client.Kv.TxnAsync(late!)).Succeeded;
+        Assert.Equal(applied ? "late" : "old", await ValueAsync(proxy));
+    }
+
+    private static Task<PutResponse> PutAsync(LeasingKeyValues proxy, string value) =>
+        proxy.PutAsync(new PutRequest { Key = Key, Value = ByteString.CopyFromUtf8(value) }, Nobody, CancellationToken.None);
+
+    private static async Task<string> ValueAsync(LeasingKeyValues proxy) =>
+        (await proxy.RangeAsync(Get, Nobody, CancellationToken.None)).Kvs[0].Value.ToStringUtf8();
+
+    private sealed class Members(EtcdClient client) : IKeyValues
+    {
+        /// <summary>Handles the next transaction instead of the member.</summary>
+        public Func<TxnRequest, CancellationToken, Task<TxnResponse>>? Next { get; set; }
+
+        public Task<TxnResponse> TxnAsync(TxnRequest request, ForwardedCaller caller, CancellationToken cancellation)
+        {
+            var next = Next;
+            Next = null;
+            return next is null ? client.Kv.TxnAsync(request, cancellation) : next(request, cancellation);
+        }
+
+        public Task<RangeResponse> RangeAsync(RangeRequest request, ForwardedCaller caller, CancellationToken cancellation) =>
+            client.Kv.RangeAsync(request, cancellation);
+
+        public Task<PutResponse> PutAsync(PutRequest request, ForwardedCaller caller, CancellationToken cancellation) =>
+            client.Kv.PutAsync(request, cancellation);
+
+        public Task<DeleteRangeResponse> DeleteRangeAsync(
+            DeleteRangeRequest request, ForwardedCaller caller, CancellationToken cancellation) =>
+            client.Kv.DeleteRangeAsync(request, cancellation);
+
+        public Task<CompactionResponse> CompactAsync(
+            CompactionRequest request, ForwardedCaller caller, CancellationToken cancellation) =>
+            client.Kv.CompactAsync(request, cancellation);
+    }
+}
