@@ -79,10 +79,16 @@ internal sealed class LeaderProbe(EtcdClient client, TimeProvider time) : IAsync
             {
                 Lose();
             }
+            catch (EtcdException problem)
+                when (problem.Is(EtcdErrors.UserEmpty) || problem.Is(EtcdErrors.PermissionDenied))
+            {
+                // A cluster with authentication rejects the proxy's own watch, but only after it has checked that there
+                // is a leader.
+                Found();
+            }
             catch (EtcdException)
             {
-                // The error does not mean that there is no leader. For example, a cluster with authentication rejects
-                // the proxy's own watch.
+                // The error does not say whether there is a leader.
             }
             catch (Exception problem) when (problem is OperationCanceledException or ObjectDisposedException)
             {

@@ -19,6 +19,9 @@ namespace Netcd.Proxy.Leases;
 internal sealed class KeepAliveCall(
     EtcdClient client, CallOutput output, TimeProvider time, CancellationTokenSource over) : IStreamCall
 {
+    // Timers refuse to wait for more than 49 days. To stop renewing sooner than that does a longer lease no harm.
+    private const long UnaskedSecondsMax = 24 * 60 * 60;
+
     private readonly Lock _lock = new();
 
     // The leases of the call. Guarded by _lock.
@@ -98,10 +101,13 @@ internal sealed class KeepAliveCall(
         var next = answers.MoveNextAsync().AsTask();
         try
         {
+            // The limit counts from the last request that was answered, not from the last renewal.
             var limit = Timeout.InfiniteTimeSpan;
+            var answered = 0L;
             while (true)
             {
-                if (limit != Timeout.InfiniteTimeSpan && !await EndsWithinAsync(next, limit))
+                if (limit != Timeout.InfiniteTimeSpan
+                    && !await EndsWithinAsync(next, limit - time.GetElapsedTime(answered)))
                 {
                     // The client has sent no request for the lease during its whole TTL, so it no longer needs it.
                     if (TryForget(id, asked))
@@ -121,7 +127,11 @@ internal sealed class KeepAliveCall(
 
                 var answer = answers.Current;
                 next = answers.MoveNextAsync().AsTask();
-                limit = Answer(asked, answer) ? TimeSpan.FromSeconds(answer.TTL) : limit;
+                if (Answer(asked, answer))
+                {
+                    limit = TimeSpan.FromSeconds(Math.Min(answer.TTL, UnaskedSecondsMax));
+                    answered = time.GetTimestamp();
+                }
             }
         }
         finally
@@ -137,7 +147,7 @@ internal sealed class KeepAliveCall(
     {
         try
         {
-            await task.WaitAsync(limit, time, over.Token);
+            await task.WaitAsync(limit > TimeSpan.Zero ? limit : TimeSpan.Zero, time, over.Token);
             return true;
         }
         catch (TimeoutException)

@@ -17,6 +17,8 @@ public sealed class TcpProxy : IAsyncDisposable
     // Timers count in milliseconds. With a shorter time, endpoints would be checked only once.
     private static readonly TimeSpan RetryDelayMin = TimeSpan.FromMilliseconds(1);
 
+    private static readonly TimeSpan AcceptPause = TimeSpan.FromMilliseconds(50);
+
     private readonly TcpProxyOptions _options;
     private readonly Remote[] _remotes;
     private readonly RemotePicker _picker;
@@ -84,7 +86,7 @@ public sealed class TcpProxy : IAsyncDisposable
             while (true)
             {
                 await _room.WaitAsync(_stop.Token);
-                var incoming = await _listener.AcceptSocketAsync(_stop.Token);
+                var incoming = await NextAsync();
                 var serving = ServeAsync(incoming);
                 lock (_connections)
                 {
@@ -101,6 +103,22 @@ public sealed class TcpProxy : IAsyncDisposable
         catch (Exception end) when (end is OperationCanceledException or ObjectDisposedException or SocketException)
         {
             // The listener was closed.
+        }
+    }
+
+    // An error such as too many open files passes, and must not leave a gateway that holds its port and serves nobody.
+    private async Task<Socket> NextAsync()
+    {
+        while (true)
+        {
+            try
+            {
+                return await _listener.AcceptSocketAsync(_stop.Token);
+            }
+            catch (SocketException) when (!_stop.IsCancellationRequested)
+            {
+                await Task.Delay(AcceptPause, _options.Time, _stop.Token);
+            }
         }
     }
 

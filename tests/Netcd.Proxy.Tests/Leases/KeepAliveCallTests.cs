@@ -1,0 +1,94 @@
+using Google.Protobuf;
+using Netcd.Base.Buffers;
+using Netcd.Client;
+using Netcd.Grpc;
+using Netcd.Proto.EtcdServer;
+using Netcd.Proxy.Calls;
+using Netcd.Proxy.Leases;
+using Netcd.Testing;
+using Netcd.TestKit;
+
+namespace Netcd.Proxy.Tests.Leases;
+
+public sealed class KeepAliveCallTests
+{
+    [Fact]
+    public async Task A_lease_expires_if_the_client_stops_renewing_it_and_keeps_its_stream()
+    {
+        await using var cluster = await EtcdTestCluster.StartAsync();
+        var lease = (await cluster.Client.Leases.GrantAsync(2)).ID;
+        using var over = new CancellationTokenSource();
+        var call = new KeepAliveCall(cluster.Client, new Output().Call(), TimeProvider.System, over);
+        call.OnMessage(new LeaseKeepAliveRequest { ID = lease }.ToByteArray());
+        await Eventually.TrueAsync(async () => (await cluster.Client.Leases.LeasesAsync()).Leases.Count == 0);
+        call.OnClosed(StreamCloseReason.Canceled);
+    }
+
+    [Fact]
+    public async Task The_call_waits_for_the_next_renewal_of_a_lease_of_a_year()
+    {
+        await using var cluster = await EtcdTestCluster.StartAsync();
+        var lease = (await cluster.Client.Leases.GrantAsync(365 * 24 * 3600)).ID;
+        var (output, time) = (new Output(), new CountingTime());
+        await using var client = new EtcdClient(new EtcdClientOptions { Endpoints = cluster.Endpoints });
+        using var over = new CancellationTokenSource();
+        var call = new KeepAliveCall(client, output.Call(), time, over);
+        call.OnMessage(new LeaseKeepAliveRequest { ID = lease }.ToByteArray());
+        await Eventually.TrueAsync(() => output.Answers == 1);
+        await Eventually.TrueAsync(() => time.Timers > 0);
+        call.OnClosed(StreamCloseReason.Canceled);
+    }
+
+    [Fact]
+    public async Task Streams_that_need_a_leader_are_served_again_after_an_election_while_auth_is_on()
+    {
+        await using var cluster = await EtcdTestCluster.StartAsync(
+            new() { Members = 2, Flags = ["--heartbeat-interval=20", "--election-timeout=200"] });
+        await cluster.Client.Auth.UserAddAsync("root", "pw");
+        await cluster.Client.Auth.UserGrantRoleAsync("root", "root");
+        await cluster.Client.Auth.EnableAsync();
+        await using var client = new EtcdClient(cluster.Members[0].Endpoint);
+        await using var probe = new LeaderProbe(client, TimeProvider.System);
+        await cluster.Members[1].StopAsync();
+        await Eventually.TrueAsync(IsRefused);
+        await cluster.Members[1].StartAsync();
+        await Eventually.TrueAsync(() => !IsRefused());
+
+        bool IsRefused()
+        {
+            var output = new Output();
+            probe.EndWhenLost(output.Call(), new CancellationToken(true));
+            return output.IsEnded;
+        }
+    }
+
+    private sealed class CountingTime : TimeProvider
+    {
+        private int _timers;
+
+        public int Timers => Volatile.Read(ref _timers);
+
+        public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period)
+        {
+            var timer = base.CreateTimer(callback, state, dueTime, period);
+            Interlocked.Increment(ref _timers);
+            return timer;
+        }
+    }
+
+    private sealed class Output : StreamOut
+    {
+        private int _answers;
+
+        public int Answers => Volatile.Read(ref _answers);
+
+        public bool IsEnded { get; private set; }
+
+        public CallOutput Call() =>
+            new(this, new ProxyMethodCounters(new CallCounters(), "etcdserverpb.Lease", "LeaseKeepAlive", "bidi_stream"));
+
+        public override bool TryWrite(ReadOnlySpan<byte> head, SharedBytes? body) => Interlocked.Increment(ref _answers) > 0;
+
+        public override void Finish(Status status) => IsEnded = true;
+    }
+}
