@@ -1,5 +1,3 @@
-using Netcd.Base.Buffers;
-
 namespace Netcd.Mvcc.Watch;
 
 /// <summary>
