@@ -5,7 +5,7 @@ namespace Netcd.Conformance;
 
 /// <summary>
 /// How <c>tools/run-tests</c> reports the results of two projects. A script replaces <c>dotnet test</c> and writes
-/// prepared results: those of the first run, then those of each test that is repeated.
+/// prepared results: one file for each time that it is called.
 /// </summary>
 public sealed class RunTestsScriptTests : IDisposable
 {
@@ -29,31 +29,13 @@ public sealed class RunTestsScriptTests : IDisposable
     public void Dispose() => _repository.Dispose();
 
     [Fact]
-    public async Task A_test_that_passes_the_second_time_is_flaky()
+    public async Task A_failed_test_fails_the_run_although_it_would_pass_the_second_time()
     {
         Results("", ("One", Failed), ("Two", Passed));
         Results("", ("One", Passed));
 
         Assert.Equal(
             """
-            == 1 flaky (failed, then passed when run by themselves):
-               Case.Works
-            2 passed, 0 failed
-            """,
-            await RunAsync(exitCode: 0));
-    }
-
-    [Fact]
-    public async Task A_flaky_test_does_not_hide_a_failed_one_with_the_same_name()
-    {
-        Results("", ("One", Failed), ("Two", Failed));
-        Results("", ("One", Failed));
-        Results("", ("Two", Passed));
-
-        Assert.Equal(
-            """
-            == 1 flaky (failed, then passed when run by themselves):
-               Case.Works
             == 1 failed:
                Case.Works
             1 passed, 1 failed
