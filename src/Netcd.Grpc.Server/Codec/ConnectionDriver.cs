@@ -55,6 +55,9 @@ internal sealed class ConnectionDriver : ICallOwner, IDeadlineOwner, IThreadPool
     private ValueTaskAwaiter<FlushResult> _flush;
     private bool _isFlushing;
     private bool _isInputLeft;
+
+    // Whether received bytes have waited for a flush.
+    private bool _isInputDue;
     private bool _isFinished;
     private bool _handsOver;
     private bool _lingers;
@@ -219,6 +222,19 @@ internal sealed class ConnectionDriver : ICallOwner, IDeadlineOwner, IThreadPool
 
         bits |= _deferred;
         _deferred = 0;
+        if (_isInputDue && (bits & InputReady) == 0 && !_http2.IsClosed)
+        {
+            // The read is about to complete with the bytes that were left. Anything that is sent before them may make
+            // the next flush wait too, and so keep a slow reader's requests waiting for as long as its answers last.
+            _deferred = bits & ~FlushDone;
+            if (!_input.IsReading)
+            {
+                BeginRead();
+            }
+
+            return;
+        }
+
         if ((bits & InboxReady) != 0)
         {
             TakeInbox(now, isGuest ? GuestReplyBytesMax : long.MaxValue);
@@ -288,7 +304,6 @@ internal sealed class ConnectionDriver : ICallOwner, IDeadlineOwner, IThreadPool
             var next = _http2.Tick(now);
             if (next != long.MaxValue && !_lingers)
             {
-                _server.Deadlines.Cancel(_clock);
                 _server.Deadlines.Schedule(_clock, 0, 0, next);
             }
         }
@@ -311,6 +326,7 @@ internal sealed class ConnectionDriver : ICallOwner, IDeadlineOwner, IThreadPool
 
         // A client that reads a long response slowly still sends window updates and ping answers.
         _stuckSince = now;
+        _isInputDue = true;
         _http2.OnSignOfLife(now);
         BeginRead();
         return true;
@@ -326,7 +342,7 @@ internal sealed class ConnectionDriver : ICallOwner, IDeadlineOwner, IThreadPool
 
         var buffer = result.Buffer;
         var taken = buffer.GetPosition(_http2.Process(buffer, now));
-        _isInputLeft = _http2.IsInputPaused;
+        _isInputDue = _isInputLeft = _http2.IsInputPaused;
         _input.Advance(taken, _isInputLeft ? taken : buffer.End);
         if (result.IsCompleted && !_isInputLeft && !_http2.IsClosed)
         {
@@ -396,7 +412,6 @@ internal sealed class ConnectionDriver : ICallOwner, IDeadlineOwner, IThreadPool
         else if (!_lingers)
         {
             _lingers = true;
-            _server.Deadlines.Cancel(_clock);
             _server.Deadlines.Schedule(_clock, 0, 0, now + Ticks(Linger));
         }
     }

@@ -27,7 +27,7 @@ internal sealed class Deadlines : IDisposable
         _coarse = new TimerWheel(time, CoarseTick, OnCoarse);
     }
 
-    /// <param name="entry">The timer, which must not be scheduled at the moment.</param>
+    /// <param name="entry">The timer. If it is scheduled already, this replaces that.</param>
     /// <param name="streamId">The stream to report when the timer expires.</param>
     /// <param name="generation">The generation of that stream.</param>
     /// <param name="due">The timestamp at which the timer expires.</param>
@@ -35,6 +35,8 @@ internal sealed class Deadlines : IDisposable
     {
         lock (_gate)
         {
+            // A timer that looks idle may be on its way from one wheel to the other.
+            entry.Wheel?.Cancel(entry);
             Place(entry, streamId, generation, due);
         }
     }

@@ -61,4 +61,29 @@ public sealed class GrpcKeepaliveTests : IDisposable
             }
         }
     }
+
+    // Lease renewals share their connection with long lists.
+    [Fact]
+    public async Task A_client_that_reads_a_long_answer_slowly_gets_other_calls_answered()
+    {
+        // Far more than the buffers of both sockets.
+        const int BytesMax = 40_000_000;
+        await using var server = await TestServer.StartAsync();
+        await using var client = await RawHttp2.OpenAsync(server, (InitialWindowSize, int.MaxValue));
+        await client.OpenWindowAsync(0, int.MaxValue - 65_535);
+        await client.CallAsync(1, "Large", BitConverter.GetBytes(1_000_000_000L));
+        await client.ReadUntilAsync(RawHttp2.Data);
+        await Task.Delay(300);
+        await client.CallAsync(3, "Echo", [1]);
+
+        var bytes = 0;
+        for (var frames = 1; await client.ReadAsync() is { StreamId: not 3 } frame; frames++)
+        {
+            bytes += frame.Payload.Length;
+            Assert.InRange(bytes, 0, BytesMax);
+            await (frames % 4 == 0 ? Task.Delay(1) : Task.CompletedTask);
+        }
+
+        Assert.Equal(RawHttp2.Headers, (await client.ReadStreamAsync(3))[^1].Type);
+    }
 }

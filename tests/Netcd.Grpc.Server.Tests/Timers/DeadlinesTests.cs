@@ -54,6 +54,20 @@ public sealed class DeadlinesTests : IDeadlineOwner
         Assert.Equal([(5, 3)], _expired.Select(expired => (expired.StreamId, expired.Generation)));
     }
 
+    // The owner cannot know whether the other wheel has just taken the timer over.
+    [Fact]
+    public void Scheduling_a_timer_again_replaces_its_deadline()
+    {
+        using var deadlines = new Deadlines(_time);
+        var entry = new WheelTimer(this);
+        deadlines.Schedule(entry, 1, 1, TimeSpan.FromMinutes(1).Ticks);
+        _time.Advance(TimeSpan.FromSeconds(59.5));
+        deadlines.Schedule(entry, 3, 2, TimeSpan.FromMinutes(2).Ticks);
+        _time.Advance(TimeSpan.FromMinutes(5));
+
+        Assert.Equal([(3, 2)], _expired.Select(expired => (expired.StreamId, expired.Generation)));
+    }
+
     [Fact]
     public void An_empty_wheel_sets_no_timer()
     {
