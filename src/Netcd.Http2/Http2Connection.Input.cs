@@ -17,6 +17,7 @@ public sealed partial class Http2Connection
     // it.
     private int _receiveWindow;
     private int _pendingCredit;
+    private int _advancedBytes;
 
     // A header block that still lacks END_HEADERS.
     private HeaderAssembly _assembly;
@@ -46,8 +47,21 @@ public sealed partial class Http2Connection
 
         count = Math.Min(count, stream.UnconsumedBytes);
         stream.UnconsumedBytes -= count;
-        CreditConnection(count);
+        CreditConnection(count - SettleAdvance(stream, count));
         CreditStream(stream, count);
+    }
+
+    /// <summary>
+    /// Credits the connection, but not the stream, for bytes that the handler has not consumed. A request that must
+    /// wait then does not stop the others, up to <see cref="Http2Limits.AdvancedBytesMax"/>.
+    /// </summary>
+    public void AdvanceCredit(Http2Stream stream)
+    {
+        var count = Math.Min(
+            stream.UnconsumedBytes - stream.AdvancedBytes, Http2Limits.AdvancedBytesMax - _advancedBytes);
+        stream.AdvancedBytes += count;
+        _advancedBytes += count;
+        CreditConnection(count);
     }
 
     private void OnFrame(in FrameHeader header, ReadOnlySpan<byte> payload)
@@ -531,6 +545,15 @@ public sealed partial class Http2Connection
         {
             Close(Http2ErrorCode.EnhanceYourCalm, "too many frames without data");
         }
+    }
+
+    // Returns for how many of these consumed bytes the connection was credited already.
+    private int SettleAdvance(Http2Stream stream, int count)
+    {
+        count = Math.Min(count, stream.AdvancedBytes);
+        stream.AdvancedBytes -= count;
+        _advancedBytes -= count;
+        return count;
     }
 
     private void CreditConnection(int count)

@@ -491,7 +491,7 @@ public sealed partial class Http2Connection
         ReleaseBody(stream);
         if (!IsClosed)
         {
-            CreditConnection(stream.UnconsumedBytes);
+            CreditConnection(stream.UnconsumedBytes - SettleAdvance(stream, stream.UnconsumedBytes));
             stream.UnconsumedBytes = 0;
             CloseIfDrained();
         }

@@ -80,6 +80,12 @@ public static class Http2Limits
     public const int NuisanceCreditMax = 1_000_000;
 
     /// <summary>
+    /// Number of received bytes that may wait for their handlers without using up the connection's window. This is
+    /// the whole window of 42 streams.
+    /// </summary>
+    public const int AdvancedBytesMax = 32 * 1024 * 1024;
+
+    /// <summary>
     /// How many nuisance frames a SETTINGS frame counts as, because it may have to visit all open streams.
     /// </summary>
     public const int NuisancePerSettings = 20;

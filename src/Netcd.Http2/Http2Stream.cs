@@ -46,6 +46,9 @@ public sealed class Http2Stream
     /// </summary>
     internal int UnconsumedBytes { get; set; }
 
+    /// <summary>The part of <see cref="UnconsumedBytes"/> for which the connection was credited in advance.</summary>
+    internal int AdvancedBytes { get; set; }
+
     /// <summary>Number of body bytes still expected according to content-length; -1 if it is missing.</summary>
     internal long BodyRemaining { get; set; }
 
@@ -85,6 +88,7 @@ public sealed class Http2Stream
         ReceiveWindow = receiveWindow;
         PendingCredit = 0;
         UnconsumedBytes = 0;
+        AdvancedBytes = 0;
         BodyRemaining = -1;
         MayEnd = false;
         IsBodyWaiting = false;

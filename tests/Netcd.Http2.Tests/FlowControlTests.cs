@@ -208,6 +208,34 @@ public class FlowControlTests
     }
 
     [Fact]
+    public void Credit_given_in_advance_is_limited_and_not_given_again()
+    {
+        const int StreamBytes = 32 * 16384;
+        const int Streams = (Http2Limits.AdvancedBytesMax / StreamBytes) + 1;
+        var server = new ServerHarness();
+        server.Handler.Consumes = false;
+        for (var id = 1; id < 2 * Streams; id += 2)
+        {
+            server.Send(Headers(id, EndHeaders));
+            for (var i = 0; i < 32; i++)
+            {
+                server.Send(Data(id, 16384));
+            }
+
+            server.Connection.AdvanceCredit(server.Handler.Open[id]);
+        }
+
+        var advanced = server.Take();
+        Assert.All(advanced, frame => Assert.Equal(0, frame.StreamId));
+        Assert.Equal(Http2Limits.AdvancedBytesMax, advanced.Sum(frame => frame.Number));
+        server.Connection.ReturnCredit(server.Handler.Open[1], StreamBytes);
+        server.Send(Reset(3));
+        Assert.Equal([(1, StreamBytes)], server.Take().Select(frame => (frame.StreamId, frame.Number)));
+        server.Connection.AdvanceCredit(server.Handler.Open[(2 * Streams) - 1]);
+        Assert.Equal([(0, StreamBytes)], server.Take().Select(frame => (frame.StreamId, frame.Number)));
+    }
+
+    [Fact]
     public void Credit_of_an_ended_stream_returns_to_the_connection()
     {
         var server = new ServerHarness();

@@ -69,10 +69,14 @@ internal sealed class WebExchange
         _ = Task.Run(RunAsync);
     }
 
-    /// <summary>Receives bytes of the body. They are credited only when the application has read them.</summary>
+    /// <summary>
+    /// Receives bytes of the body. The stream is credited only when the application has read them. That may wait for
+    /// other requests of this connection to end, so the connection is credited at once.
+    /// </summary>
     public int OnData(ReadOnlySpan<byte> data, bool endStream)
     {
         _request.Add(data);
+        _stream.Connection.AdvanceCredit(_stream);
         if (endStream)
         {
             _request.End();
