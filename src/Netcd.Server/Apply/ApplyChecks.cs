@@ -41,7 +41,7 @@ internal sealed class ApplyChecks
 
     // The checks in force, which also depend on the cluster version.
     private CheckSet _checks;
-    private volatile bool _countsNestedPuts;
+    private bool _countsNestedPuts;
     private volatile bool _ignoresAlarm;
     private volatile bool _ignoresPermissions;
 
@@ -67,13 +67,14 @@ internal sealed class ApplyChecks
     private CheckSet All => new(Permissions: true, _alarms.Has(AlarmType.NoSpace), _alarms.Has(AlarmType.Corrupt));
 
     private bool IsAlwaysComplete =>
-        OldestEtcd.IsNone || !ServerVersion.IsLower(_cluster.Version, FirstCompleteVersion);
+        OldestEtcd.IsNone || OldestEtcd.Is36 || !ServerVersion.IsLower(_cluster.Version, FirstCompleteVersion);
 
     /// <summary>
     /// Returns the verdict on a request from the log, which is carried out if it is <see cref="Refusal.None"/>.
     /// </summary>
     internal Refusal Check(in InternalRequestView request) =>
-        Check(_checks, request.Kind, request.Message) is var refusal && refusal != Refusal.None ? refusal
+        Check(_checks, request.Kind, request.Message, _countsNestedPuts) is var refusal && refusal != Refusal.None
+            ? refusal
         : _checks.Permissions && _auth.State.IsEnabled
             ? new Permissions(_auth.State, _lessor, request.UserName, request.AuthRevision)
                 .Request(request.Kind, request.Message)
@@ -83,7 +84,7 @@ internal sealed class ApplyChecks
     /// Returns the verdict by all current permissions and raised alarms, whatever members check later.
     /// </summary>
     internal Refusal Judge(InternalRequestKind kind, ReadOnlySpan<byte> message, in AuthCaller caller) =>
-        Check(All, kind, message) is var refusal && refusal != Refusal.None
+        Check(All, kind, message, countsNested: true) is var refusal && refusal != Refusal.None
             ? refusal
             : new Permissions(_auth.State, _lessor, caller).Request(kind, message);
 
@@ -144,7 +145,19 @@ internal sealed class ApplyChecks
     internal void Restore(Backend backend)
     {
         _backend = backend;
-        _oldestEtcd = MetaBucket.ReadOldestEtcd(backend);
+        if (MetaBucket.ReadOldestEtcd(backend) is var stored && stored != 0)
+        {
+            _oldestEtcd = stored;
+        }
+        else if (_oldestEtcd != 0)
+        {
+            // The database of an etcd leader names no release. The known one holds until the log names another.
+            using (backend.EnterWrite())
+            {
+                MetaBucket.WriteOldestEtcd(backend, _oldestEtcd);
+            }
+        }
+
         _remaining = MetaBucket.ReadRemainingChecks(backend, out var isOutdated) is { } bits
             ? CheckSet.Decode(bits)
             : null;
@@ -159,9 +172,10 @@ internal sealed class ApplyChecks
         Update();
     }
 
-    private Refusal Check(in CheckSet checks, InternalRequestKind kind, ReadOnlySpan<byte> message) =>
+    private static Refusal Check(
+        in CheckSet checks, InternalRequestKind kind, ReadOnlySpan<byte> message, bool countsNested) =>
         checks.Corrupt && kind is >= InternalRequestKind.Put and <= InternalRequestKind.LeaseRevoke ? Refusal.Corrupt
-        : checks.NoSpace && Quota.CostOf(kind, message, _countsNestedPuts) > 0 ? Refusal.NoSpace
+        : checks.NoSpace && Quota.CostOf(kind, message, countsNested) > 0 ? Refusal.NoSpace
         : Refusal.None;
 
     private void Keep(in CheckSet remaining)
@@ -176,7 +190,7 @@ internal sealed class ApplyChecks
     private void Update()
     {
         var all = All;
-        _countsNestedPuts = IsAlwaysComplete || OldestEtcd.CountsNestedPuts;
+        _countsNestedPuts = OldestEtcd.CountsNestedPuts || (IsAlwaysComplete && !OldestEtcd.Is36);
         _checks = IsAlwaysComplete ? all : _remaining ?? all;
         _ignoresAlarm = _checks.NoSpace != all.NoSpace || _checks.Corrupt != all.Corrupt;
         _ignoresPermissions = !_checks.Permissions;

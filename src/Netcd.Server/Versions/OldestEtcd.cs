@@ -3,22 +3,26 @@ using System.Globalization;
 namespace Netcd.Server.Versions;
 
 /// <summary>
-/// The oldest release of etcd among the members, if it is older than 3.6. Patch releases of etcd 3.5 differ in what
-/// they check while an alarm is raised.
+/// The oldest release of etcd among the members, if it is older than 3.6.14. Earlier releases differ in what they
+/// check while an alarm is raised.
 /// </summary>
-/// <param name="Number">The release as a number, 3005030 for 3.5.30; 0 if all members are netcd or etcd 3.6.</param>
+/// <param name="Number">The release as a number, 3005030 for 3.5.30; 0 if there is no such member.</param>
 internal readonly record struct OldestEtcd(uint Number)
 {
-    private const uint FirstNewer = 3_006_000;
+    private const uint First36 = 3_006_000;
 
-    // CHANGELOG-3.5.md of etcd: the releases that fixed costTxnReq, and the checks after an alarm.
+    // etcd's change logs: the releases that fixed costTxnReq in 3.6 and in 3.5, and the checks after an alarm.
+    private const uint FirstNewer = 3_006_014;
     private const uint FirstThatCountsNestedPuts = 3_005_033;
     private const uint FirstThatKeepsPermissions = 3_005_036;
 
     internal bool IsNone => Number == 0;
 
+    /// <summary>Whether it is a release of 3.6. These make all checks, whichever alarms were raised before.</summary>
+    internal bool Is36 => Number >= First36;
+
     /// <summary>Whether the NOSPACE alarm stops puts in nested transactions.</summary>
-    internal bool CountsNestedPuts => IsNone || Number >= FirstThatCountsNestedPuts;
+    internal bool CountsNestedPuts => IsNone || (Number >= FirstThatCountsNestedPuts && !Is36);
 
     /// <summary>Whether permissions are checked while an alarm is raised.</summary>
     internal bool KeepsPermissions => IsNone || Number >= FirstThatKeepsPermissions;

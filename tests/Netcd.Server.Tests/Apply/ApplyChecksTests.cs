@@ -30,6 +30,8 @@ public sealed class ApplyChecksTests
     [InlineData("3.5.0", 0,         "+N +C -C",     "put nested grant")]
     [InlineData("3.6.0", 3_005_030, "+N",           "put nested grant")]
     [InlineData("3.6.0", 3_005_030, "+N +C -N",     "put delete nested grant compact")]
+    [InlineData("3.6.0", 3_006_013, "+N",           "put grant")]
+    [InlineData("3.5.0", 3_006_013, "+N +C -C",     "put grant")]
     public async Task Alarms_refuse_the_same_requests_as_on_the_oldest_etcd_member(
         string version, uint oldestEtcd, string steps, string refused)
     {

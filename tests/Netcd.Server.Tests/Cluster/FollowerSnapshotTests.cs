@@ -173,6 +173,28 @@ public sealed class FollowerSnapshotTests
     }
 
     [Fact]
+    public async Task A_follower_keeps_the_oldest_release_if_the_snapshot_names_none()
+    {
+        using var cluster = new TestCluster(3, Small) { ProgramVersion = "3.5.30" };
+        await cluster.UntilAsync(() => cluster.Running.All(
+            member => MetaBucket.ReadOldestEtcd(member.Member.Store.Backend) == 3_005_030));
+        var laggard = await LeaveBehindAsync(cluster);
+        var id = cluster[laggard].Member.Id;
+        var backend = cluster[cluster.Leader].Member.Store.Backend;
+        using (backend.EnterWrite())
+        {
+            // As in the database of an etcd leader.
+            MetaBucket.WriteOldestEtcd(backend, 0);
+        }
+
+        // The follower cannot announce the release again.
+        cluster.Network.Filter = message => message.Type != MessageType.Prop || message.From != id;
+        cluster.Network.Heal();
+        await cluster.UntilEqualAsync();
+        Assert.Equal(3_005_030u, MetaBucket.ReadOldestEtcd(cluster[laggard].Member.Store.Backend));
+    }
+
+    [Fact]
     public async Task A_damaged_database_is_refused_and_the_member_keeps_running()
     {
         using var cluster = await TestCluster.StartAsync(3, Small);

@@ -13,11 +13,13 @@ public sealed class OldestEtcdMonitorTests
     [InlineData("3.5.30",      3_005_030)]
     [InlineData("3.4.23",      3_004_023)]
     [InlineData("3.5.36+git",  3_005_036)]
-    [InlineData("3.6.0-rc.1",  0)]
+    [InlineData("3.6.0-rc.1",  3_006_000)]
+    [InlineData("3.6.13",      3_006_013)]
+    [InlineData("3.6.14",      0)]
     [InlineData("3.7.2",       0)]
     [InlineData("not_decided", null)]
     [InlineData("3.5",         null)]
-    public void Only_releases_before_3_6_are_recorded(string version, int? expected) =>
+    public void Only_releases_before_3_6_14_are_recorded(string version, int? expected) =>
         Assert.Equal(expected, (int?)OldestEtcd.Of(version)?.Number);
 
     [Fact]
