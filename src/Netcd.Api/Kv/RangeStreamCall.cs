@@ -51,8 +51,9 @@ internal sealed class RangeStreamCall : PumpedCall, IReadWaiter
     {
         var request = RangeRequestView.Parse(message);
         var refusal = RequestRules.Check(request);
-        if (refusal is null && request.SortOrder != SortOrder.None
-            && (request.SortTarget != SortTarget.Key || request.SortOrder != SortOrder.Ascend))
+
+        // Each chunk continues after the last key. A target without an order means ascending, as in Range.
+        if (refusal is null && (request.SortTarget != SortTarget.Key || request.SortOrder == SortOrder.Descend))
         {
             refusal = ErrorTable.StreamSortUnsupported;
         }
@@ -111,7 +112,6 @@ internal sealed class RangeStreamCall : PumpedCall, IReadWaiter
             return false;
         }
 
-        bool isShort;
         try
         {
             if (Api.Reads.CheckAgain(judged) is { } changed)
@@ -120,24 +120,21 @@ internal sealed class RangeStreamCall : PumpedCall, IReadWaiter
                 return false;
             }
 
-            isShort = selection.KvCount <= 1
-                || selection.KvsLengthBytes <= ChunkFactorMax * Api.Options.MaxRequestBytes;
-            if (isShort)
+            if (selection.KvCount <= 1 || selection.KvsLengthBytes <= ChunkFactorMax * Api.Options.MaxRequestBytes)
             {
                 OfferChunk(selection, limit);
+                return true;
             }
-            else
-            {
-                // Short values made the chunks grow, but long ones follow.
-                _chunkKeys = selection.KvCount / 2;
-            }
+
+            // Short values made the chunks grow, but long ones follow.
+            _chunkKeys = selection.KvCount / 2;
         }
         finally
         {
             selection.Release();
         }
 
-        return isShort || TryMakeNext();
+        return TryMakeNext();
     }
 
     protected override void Release()
@@ -165,19 +162,14 @@ internal sealed class RangeStreamCall : PumpedCall, IReadWaiter
             _revision = _revision <= 0 ? _headerRevision : _revision;
         }
 
+        // The selection counts all keys from the chunk's first one on.
+        var count = _sent + selection.Count;
         _sent += selection.KvCount;
         _isEnded = !selection.More || _sent == limit;
         if (selection.More)
         {
             var last = selection.KeyValueAt(selection.KvCount - 1).Key;
             _nextKey = [.. last, 0];
-        }
-
-        var isCountOnly = selection.KvCount == 0 && selection.Count > 0;
-        var count = isCountOnly ? selection.Count : _sent;
-        if (_isEnded && selection.More)
-        {
-            count += CountRest();
         }
 
         var kvs = checked((int)selection.KvsLengthBytes);
@@ -225,24 +217,5 @@ internal sealed class RangeStreamCall : PumpedCall, IReadWaiter
         {
             _chunkKeys = Math.Max(1, _chunkKeys / 2);
         }
-    }
-
-    private long CountRest()
-    {
-        var query = new RangeQuery
-        {
-            Key = _nextKey,
-            RangeEnd = RangeRequestView.Parse(_request).RangeEnd,
-            Revision = _revision,
-            CountOnly = true,
-        };
-        if (Api.Member.Store.Range(query, out var selection) != StoreStatus.Ok || selection is null)
-        {
-            return 0;
-        }
-
-        var count = selection.Count;
-        selection.Release();
-        return count;
     }
 }

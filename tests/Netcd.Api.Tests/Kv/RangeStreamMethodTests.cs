@@ -105,6 +105,20 @@ public sealed class RangeStreamMethodTests
         Assert.Equal(ErrorTable.EmptyKey, await EndOfAsync(api, new RangeRequest()));
     }
 
+    // Without an order, a target means ascending. Chunks that are sorted one by one would repeat and lose keys.
+    [Theory]
+    [InlineData(RangeRequest.Types.SortTarget.Version)]
+    [InlineData(RangeRequest.Types.SortTarget.Create)]
+    [InlineData(RangeRequest.Types.SortTarget.Mod)]
+    [InlineData(RangeRequest.Types.SortTarget.Value)]
+    public async Task A_sort_target_without_an_order_is_rejected(RangeRequest.Types.SortTarget target)
+    {
+        using var api = await TestApi.StartAsync();
+        var request = RangeMethodTests.All();
+        request.SortTarget = target;
+        Assert.Equal(ErrorTable.StreamSortUnsupported, await EndOfAsync(api, request));
+    }
+
     private static async Task<Status> EndOfAsync(TestApi api, RangeRequest request)
     {
         var stream = api.Open(Path);
