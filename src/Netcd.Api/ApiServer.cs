@@ -15,6 +15,7 @@ using Netcd.Api.Watch;
 using Netcd.Api.Web;
 using Netcd.Grpc;
 using Netcd.Grpc.Server;
+using Netcd.Grpc.Server.Calls;
 using Netcd.Server;
 using Netcd.Web.Metrics;
 
@@ -35,11 +36,16 @@ public sealed class ApiServer : IDisposable
     /// <param name="time">The clock for timers.</param>
     /// <param name="logger">Receives log lines for operators, but never keys or values.</param>
     /// <param name="observer">Receives the calls of the JSON gateway. The transport reports the others to it.</param>
+    /// <param name="fatal">Is told if a call finds a broken invariant or damaged data.</param>
     public ApiServer(
         IMember member, ApiOptions options, MetricsPage metrics, TimeProvider time, ILogger logger,
-        ICallObserver? observer = null)
+        ICallObserver? observer = null, Action<Exception>? fatal = null)
     {
-        _api = new ApiContext(member, options, new ApiMetrics(metrics), time, logger) { Observer = observer };
+        _api = new ApiContext(member, options, new ApiMetrics(metrics), time, logger)
+        {
+            Observer = observer,
+            Faults = new CallFaults(new HandlerFault(logger, fatal)),
+        };
         member.OnBatchAnswered(AnswerBatch.FlushHere);
         member.JudgePromotionsBy((token, cancellation) => _api.Callers.JudgeRootAsync(token, time, cancellation));
         Methods = new MethodTable(All(_api));

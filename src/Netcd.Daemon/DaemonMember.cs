@@ -151,7 +151,7 @@ internal sealed class DaemonMember : IAsyncDisposable
         PeerPage.AddKnown(page, member);
         _api = new ApiServer(
             member, HostSettings.Api(_options, tokens, provider), page, TimeProvider.System,
-            loggers.CreateLogger("Netcd.Api.Etcd"), _calls);
+            loggers.CreateLogger("Netcd.Api.Etcd"), _calls, _owner.Fatal);
         return member;
     }
 

@@ -55,10 +55,10 @@ internal sealed class CallerGate(IMember member, ITokenProvider tokens, bool tru
 
     /// <summary>
     /// Returns the credentials to keep while a call waits for a read index. The caller is identified only afterwards,
-    /// as in etcd: by then this member has applied every login that was answered before the call.
+    /// as in etcd: by then this member has applied every login that was answered before the call, and knows whether
+    /// authentication is on.
     /// </summary>
-    public Credentials WaitingCredentialsOf(in CallHead head) =>
-        member.Auth.IsEnabled ? CredentialsOf(head) : Credentials.None;
+    public Credentials WaitingCredentialsOf(in CallHead head) => CredentialsOf(head);
 
     /// <summary>Returns the credentials to keep for a stream.</summary>
     public Credentials CredentialsOf(in CallHead head)

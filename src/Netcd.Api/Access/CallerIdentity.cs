@@ -11,6 +11,12 @@ internal readonly record struct CallerIdentity(byte[]? Name, ulong? TokenRevisio
 {
     public bool IsPresent => Name is not null;
 
+    /// <summary>
+    /// Returns the caller for a request that is judged before it is proposed. If users or roles change after this
+    /// state, all members reject the request.
+    /// </summary>
+    public CallerIdentity PinnedTo(AuthState state) => this with { TokenRevision = TokenRevision ?? state.Revision };
+
     /// <summary>Returns the caller for a request's header.</summary>
     public AuthCaller At(AuthState state) =>
         Name is null ? default : new AuthCaller(Name, TokenRevision ?? state.Revision);

@@ -20,7 +20,7 @@ internal sealed class AuthProposalMethod(ApiContext api, Rpc rpc, MessageShape s
         in CallHead head, ReadOnlySpan<byte> message, ref ReplyWriter reply, CallTicket ticket)
     {
         // Go etcd crashes if it has to store such a name.
-        if (AuthRequestView.Parse(message).Name.Length > AuthStore.NameBytesMax)
+        if (AuthRequestView.Parse(Kind, message).Name.Length > AuthStore.NameBytesMax)
         {
             return Refuse(ref reply, ErrorTable.For(Refusal.InvalidAuthManagement));
         }

@@ -13,7 +13,7 @@ internal sealed class AuthenticateMethod(ApiContext api)
     protected override CallStep Handle(
         in CallHead head, ReadOnlySpan<byte> message, ref ReplyWriter reply, CallTicket ticket)
     {
-        var request = AuthRequestView.Parse(message);
+        var request = AuthRequestView.Parse(InternalRequestKind.Authenticate, message);
         new LoginCall(Api, this, ticket, request.Name.ToArray(), request.Second.ToArray()).Start();
         AnswerBatch.Flush();
         return CallStep.Pending;

@@ -95,7 +95,7 @@ internal sealed class LoginCall(
         {
             Propose(auth);
         }
-        else if (!api.Access.Passwords.TryVerify(user, password, isRight => Verified(auth, isRight)))
+        else if (!api.Access.Passwords.TryVerify(user, password, Fail, isRight => Verified(auth, isRight)))
         {
             Finish(ErrorTable.For(Refusal.TooManyRequests));
         }
@@ -137,11 +137,11 @@ internal sealed class LoginCall(
         }
 
         ThreadPool.UnsafeQueueUserWorkItem(
-            _ =>
+            _ => method.Continue(ticket, () =>
             {
                 IssueNow(applied);
                 AnswerBatch.Flush();
-            },
+            }),
             state: 0,
             preferLocal: false);
     }
@@ -171,6 +171,8 @@ internal sealed class LoginCall(
         writer.Bytes(TokenField, token);
         method.Complete(ticket, revision: 0, body);
     }
+
+    private void Fail(Exception error) => method.Fail(ticket, error);
 
     private void Deny(Refusal refusal)
     {

@@ -27,7 +27,7 @@ internal sealed class PasswordMethod(ApiContext api, Rpc rpc, MessageShape shape
     protected override CallStep Handle(
         in CallHead head, ReadOnlySpan<byte> message, ref ReplyWriter reply, CallTicket ticket)
     {
-        var request = AuthRequestView.Parse(message);
+        var request = AuthRequestView.Parse(Kind, message);
         if (request.Name.Length > AuthStore.NameBytesMax)
         {
             return Refuse(ref reply, ErrorTable.For(Refusal.InvalidAuthManagement));
@@ -73,7 +73,7 @@ internal sealed class PasswordMethod(ApiContext api, Rpc rpc, MessageShape shape
             return;
         }
 
-        Api.Member.ReadIndex(new ReadIndexCall(result =>
+        Api.Member.ReadIndex(new ReadIndexCall(this, ticket, result =>
         {
             var refusal = result == Refusal.None
                 ? Api.Access.Callers.RequireRoot(caller)
@@ -92,12 +92,12 @@ internal sealed class PasswordMethod(ApiContext api, Rpc rpc, MessageShape shape
 
     private void HashNow(byte[] message, CallerIdentity caller, CallTicket ticket)
     {
-        var password = AuthRequestView.Parse(message).Second.ToArray();
-        var isTaken = Api.Access.Passwords.TryHash(password, hash =>
+        var password = AuthRequestView.Parse(Kind, message).Second.ToArray();
+        var isTaken = Api.Access.Passwords.TryHash(password, error => Fail(ticket, error), hash =>
         {
             var encoded = new byte[Base64.GetMaxEncodedToUtf8Length(hash.Length)];
             Base64.EncodeToUtf8(hash, encoded, out _, out var length);
-            Propose(Encode(AuthRequestView.Parse(message), encoded.AsSpan(0, length)), caller, ticket);
+            Propose(Encode(AuthRequestView.Parse(Kind, message), encoded.AsSpan(0, length)), caller, ticket);
             Array.Clear(message);
         });
         if (!isTaken)

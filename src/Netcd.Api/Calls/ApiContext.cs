@@ -28,6 +28,8 @@ internal sealed class ApiContext(
     /// <summary>Receives the calls of the gateway, like those that the transport reports; null for none.</summary>
     public ICallObserver? Observer { get; init; }
 
+    public required CallFaults Faults { get; init; }
+
     /// <summary>Runs calls that wait for a backend commit. On the thread pool they would block all others.</summary>
     public WorkerThreads DiskWork { get; } = new("disk calls", ApiLimits.DiskThreads, ApiLimits.DiskCallsWaiting);
 

@@ -41,7 +41,8 @@ internal abstract class ApiStreamCall : IStreamCall, ILeaderDependent
 
     public void OnMessage(ReadOnlySpan<byte> message)
     {
-        if (FindProblem(message) is { } problem)
+        var verdict = Check(message);
+        if (verdict.Problem is { } problem)
         {
             // For streams, grpc-go has another text than for unary calls (recv in google.golang.org/grpc rpc_util.go).
             Finish(new Status(StatusCode.Internal, $"grpc: failed to unmarshal the received message: {problem}"));
@@ -50,6 +51,11 @@ internal abstract class ApiStreamCall : IStreamCall, ILeaderDependent
 
         _method.Counters.MessagesReceived.Increment();
         Api.Metrics.ReceivedBytes.Add(message.Length);
+        if (!verdict.IsCanonical)
+        {
+            message = CanonicalForm.Of(_shape, message, keepsUnknown: false);
+        }
+
         if (!(_held is not null && TryHold(message.ToArray()))
             && !(Api.Callers.MustWait(_credentials) && TryPark(message.ToArray())))
         {
@@ -85,10 +91,10 @@ internal abstract class ApiStreamCall : IStreamCall, ILeaderDependent
 
     public void OnLeaderLost() => Finish(ErrorTable.For(Refusal.NoLeader));
 
-    /// <summary>Returns the decoder's text for a malformed request; null for a valid one.</summary>
-    protected virtual string? FindProblem(ReadOnlySpan<byte> message) => WireCheck.FindProblem(_shape, message);
+    /// <summary>Checks the bytes of a request.</summary>
+    protected virtual WireVerdict Check(ReadOnlySpan<byte> message) => WireCheck.Of(_shape, message);
 
-    /// <summary>Handles a valid request message. The span is valid only during the call.</summary>
+    /// <summary>Handles a request in its canonical form. The span is valid only during the call.</summary>
     protected abstract void Receive(ReadOnlySpan<byte> message);
 
     /// <summary>Called when the client has sent its last message. It still reads, and most streams continue.</summary>
@@ -138,6 +144,22 @@ internal abstract class ApiStreamCall : IStreamCall, ILeaderDependent
         }
     }
 
+    /// <summary>Ends the call after a part of it has thrown outside of the connection's thread.</summary>
+    protected void Fail(Exception error) => Finish(Api.Faults.Answer(error, _method.Method));
+
+    /// <summary>Waits for a later part of the call. The call fails if that throws.</summary>
+    protected async Task ContinueAsync(Task part)
+    {
+        try
+        {
+            await part;
+        }
+        catch (Exception error)
+        {
+            Fail(error);
+        }
+    }
+
     private bool TryPark(byte[] message)
     {
         var held = new HeldMessages();
@@ -171,13 +193,20 @@ internal abstract class ApiStreamCall : IStreamCall, ILeaderDependent
     {
         do
         {
-            if (message is null)
+            try
             {
-                ReceiveEnd();
+                if (message is null)
+                {
+                    ReceiveEnd();
+                }
+                else if (Volatile.Read(ref _finished) == 0)
+                {
+                    Receive(message);
+                }
             }
-            else if (Volatile.Read(ref _finished) == 0)
+            catch (Exception error)
             {
-                Receive(message);
+                Fail(error);
             }
         }
         while (held.TryTake(out message));

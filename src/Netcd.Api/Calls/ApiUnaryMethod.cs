@@ -12,8 +12,8 @@ using Netcd.Server.KeyValues;
 namespace Netcd.Api.Calls;
 
 /// <summary>
-/// A unary method: checks that the message is well formed, then the gate's conditions, and then calls the method. It
-/// also replies and counts. All connections share one object per method.
+/// A unary method: checks that the message is well formed, then the gate's conditions, and then calls the method with
+/// the message in its canonical form. It also replies and counts. All connections share one object per method.
 /// </summary>
 internal abstract class ApiUnaryMethod : IUnaryHandler
 {
@@ -36,10 +36,14 @@ internal abstract class ApiUnaryMethod : IUnaryHandler
 
     protected MethodCounters Counters { get; }
 
+    /// <summary>Whether the handler gets the request's unknown fields too.</summary>
+    protected virtual bool KeepsUnknownFields => false;
+
     public CallStep Invoke(in CallHead head, ReadOnlySpan<byte> message, ref ReplyWriter reply, CallTicket ticket)
     {
         // As in etcd, malformed requests are rejected before they are counted.
-        if (FindProblem(message) is { } problem)
+        var verdict = Check(message);
+        if (verdict.Problem is { } problem)
         {
             reply.Error(ErrorTable.Malformed(problem));
             return CallStep.Done;
@@ -50,6 +54,18 @@ internal abstract class ApiUnaryMethod : IUnaryHandler
         if (Api.Gate.Check(head, !Api.Member.IsLearner || ServesLearner(message), isStream: false) is { } refusal)
         {
             return Refuse(ref reply, refusal);
+        }
+
+        // Only transactions nest. Each level has two messages, a RequestOp and its contents. This check comes first,
+        // because everything that processes a transaction is recursive.
+        if (verdict.Depth > 2 * ApiLimits.TxnDepthMax)
+        {
+            return Refuse(ref reply, ErrorTable.TooManyOperations);
+        }
+
+        if (!verdict.IsCanonical)
+        {
+            message = CanonicalForm.Of(_shape, message, KeepsUnknownFields);
         }
 
         return Api.Callers.MustWait(head.Metadata, out var token) && TryPark(token, head, message, ticket)
@@ -108,6 +124,40 @@ internal abstract class ApiUnaryMethod : IUnaryHandler
         AnswerBatch.Complete(ticket, IsTooLong(source, out var refusal) ? Reply.Error(refusal) : Reply.Of(source));
     }
 
+    /// <summary>Replies to a pending call whose later part has thrown, and sends the reply.</summary>
+    public void Fail(CallTicket ticket, Exception error)
+    {
+        Complete(ticket, Api.Faults.Answer(error, Method));
+        AnswerBatch.Flush();
+    }
+
+    /// <summary>Runs a later part of a pending call. The call fails if that throws.</summary>
+    public void Continue(CallTicket ticket, Action part)
+    {
+        try
+        {
+            part();
+        }
+        catch (Exception error)
+        {
+            Fail(ticket, error);
+        }
+    }
+
+    /// <inheritdoc cref="Continue"/>
+    protected async Task ContinueAsync(CallTicket ticket, Task part)
+    {
+        try
+        {
+            await part;
+        }
+        catch (Exception error)
+        {
+            Fail(ticket, error);
+        }
+    }
+
+    /// <summary>Handles a request in its canonical form.</summary>
     protected abstract CallStep Handle(
         in CallHead head, ReadOnlySpan<byte> message, ref ReplyWriter reply, CallTicket ticket);
 
@@ -117,8 +167,8 @@ internal abstract class ApiUnaryMethod : IUnaryHandler
     /// </summary>
     protected Status? Admit(in CallHead head, out CallerIdentity caller) => Api.Callers.Admit(_rule, head, out caller);
 
-    /// <summary>Returns the decoder's text for a malformed request; null for a valid one.</summary>
-    protected virtual string? FindProblem(ReadOnlySpan<byte> message) => WireCheck.FindProblem(_shape, message);
+    /// <summary>Checks the bytes of a request.</summary>
+    protected virtual WireVerdict Check(ReadOnlySpan<byte> message) => WireCheck.Of(_shape, message);
 
     /// <summary>Whether a learner may answer this request.</summary>
     protected virtual bool ServesLearner(ReadOnlySpan<byte> message) => false;
@@ -194,7 +244,9 @@ internal abstract class ApiUnaryMethod : IUnaryHandler
         var metadata = new CallerMetadata(head.Metadata);
         var request = message.ToArray();
         var (deadline, peer) = (head.Deadline, head.Peer);
-        return Api.TokenWaits.TryPark(token.ToArray(), request.Length, () =>
+        return Api.TokenWaits.TryPark(token.ToArray(), request.Length, () => Continue(ticket, Resume));
+
+        void Resume()
         {
             var late = new LateReply();
             var reply = new ReplyWriter(late);
@@ -203,6 +255,6 @@ internal abstract class ApiUnaryMethod : IUnaryHandler
                 AnswerBatch.Complete(ticket, late.ToReply());
                 AnswerBatch.Flush();
             }
-        });
+        }
     }
 }

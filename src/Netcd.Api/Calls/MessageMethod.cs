@@ -1,6 +1,7 @@
 using Google.Protobuf;
 using Netcd.Api.Access;
 using Netcd.Api.Errors;
+using Netcd.Api.Responses;
 using Netcd.Api.Wire;
 using Netcd.Base.Buffers;
 using Netcd.Grpc;
@@ -17,9 +18,7 @@ internal abstract class MessageMethod<TRequest>(
     /// <summary>Replies to a pending call and sends the reply.</summary>
     public void Finish(CallTicket ticket, IMessage response)
     {
-        var bytes = SharedBytes.Rent(response.CalculateSize());
-        response.WriteTo(bytes.Span);
-        Complete(ticket, bytes);
+        Complete(ticket, Encode(response));
         AnswerBatch.Flush();
     }
 
@@ -40,7 +39,7 @@ internal abstract class MessageMethod<TRequest>(
         }
         catch (InvalidProtocolBufferException problem)
         {
-            // The only difference from etcd's decoder is that tags of more than 32 bits are rejected.
+            // Unlike etcd's decoder, this one rejects strings that are not UTF-8.
             return Refuse(ref reply, ErrorTable.Malformed(problem.Message));
         }
 
@@ -53,6 +52,11 @@ internal abstract class MessageMethod<TRequest>(
     protected CallStep Answer(ref ReplyWriter reply, IMessage response)
     {
         var length = response.CalculateSize();
+        if (length > IReplySink.InlineBytesMax)
+        {
+            return Answer(ref reply, new BytesSource(Encode(response)));
+        }
+
         response.WriteTo(reply.Message(length));
         CountSent(length);
         return CallStep.Done;
@@ -71,4 +75,11 @@ internal abstract class MessageMethod<TRequest>(
         RaftTerm = Api.Member.Term.Value,
         Revision = revision,
     };
+
+    private static SharedBytes Encode(IMessage response)
+    {
+        var bytes = SharedBytes.Rent(response.CalculateSize());
+        response.WriteTo(bytes.Span);
+        return bytes;
+    }
 }

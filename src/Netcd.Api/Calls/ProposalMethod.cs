@@ -7,18 +7,23 @@ using Netcd.Server.Requests;
 
 namespace Netcd.Api.Calls;
 
-/// <summary>A method whose request is proposed as the client sent it.</summary>
+/// <summary>A method whose request is proposed as it is.</summary>
 internal abstract class ProposalMethod(
     ApiContext api, Rpc rpc, MessageShape shape, InternalRequestKind kind)
     : ApiUnaryMethod(api, rpc, shape)
 {
+    protected InternalRequestKind Kind { get; } = kind;
+
+    /// <summary>As in etcd, they go into the log, and count towards the size of the request.</summary>
+    protected override bool KeepsUnknownFields => true;
+
     /// <summary>
     /// Returns true if the request exceeds the quota. It is then rejected after the alarm has been raised. This comes
     /// before any other check (server/etcdserver/api/v3rpc/quota.go).
     /// </summary>
     protected bool TryRefuseForSpace(ReadOnlySpan<byte> message, CallTicket ticket)
     {
-        if (Api.Member.Quota.Allows(kind, message))
+        if (Api.Member.Quota.Allows(Kind, message))
         {
             return false;
         }
@@ -29,7 +34,7 @@ internal abstract class ProposalMethod(
     }
 
     /// <summary>Whether the cluster still has members that cannot apply this request.</summary>
-    protected bool IsTooNew => !RequestSupport.IsUnderstood(kind, Api.Member.ClusterVersion);
+    protected bool IsTooNew => !RequestSupport.IsUnderstood(Kind, Api.Member.ClusterVersion);
 
     protected CallStep Propose(ReadOnlySpan<byte> message, in CallerIdentity caller, CallTicket ticket)
     {
@@ -38,7 +43,7 @@ internal abstract class ProposalMethod(
             return ProposeIfAllowed(message.ToArray(), caller, ticket);
         }
 
-        Api.Propose(kind, message, caller, new ProposalCall(this, ticket));
+        Api.Propose(Kind, message, caller, new ProposalCall(this, ticket));
 
         // If the member rejected the proposal at once, the reply was given on this thread.
         AnswerBatch.Flush();
@@ -54,8 +59,8 @@ internal abstract class ProposalMethod(
             return ProposeIfAllowed(message.ToArray(), caller, ticket);
         }
 
-        var encoded = Api.Propose(kind, message, caller, new ProposalCall(this, ticket));
-        reply.Keep(InternalRequestEncoder.MessageIn(encoded, kind, message.Length));
+        var encoded = Api.Propose(Kind, message, caller, new ProposalCall(this, ticket));
+        reply.Keep(InternalRequestEncoder.MessageIn(encoded, Kind, message.Length));
         AnswerBatch.Flush();
         return CallStep.Pending;
     }
@@ -66,12 +71,13 @@ internal abstract class ProposalMethod(
     /// </summary>
     protected CallStep ProposeIfAllowed(byte[] message, CallerIdentity caller, CallTicket ticket)
     {
-        Api.Member.ReadIndex(new ReadIndexCall(result =>
+        Api.Member.ReadIndex(new ReadIndexCall(this, ticket, result =>
         {
-            var refusal = result == Refusal.None ? Judge(message, caller) : result;
+            var judged = caller.PinnedTo(Api.Member.Auth);
+            var refusal = result == Refusal.None ? Judge(message, judged) : result;
             if (refusal == Refusal.None)
             {
-                Api.Propose(kind, message, caller, new ProposalCall(this, ticket));
+                Api.Propose(Kind, message, judged, new ProposalCall(this, ticket));
             }
             else
             {
@@ -84,5 +90,5 @@ internal abstract class ProposalMethod(
 
     /// <summary>Checks a request against the state that this member has applied.</summary>
     protected virtual Refusal Judge(ReadOnlySpan<byte> message, in CallerIdentity caller) =>
-        Api.Member.Judge(kind, message, caller.At(Api.Member.Auth));
+        Api.Member.Judge(Kind, message, caller.At(Api.Member.Auth));
 }

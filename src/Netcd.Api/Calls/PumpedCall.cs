@@ -1,9 +1,7 @@
-using Netcd.Api.Errors;
 using Netcd.Api.Wire;
 using Netcd.Base;
 using Netcd.Base.Buffers;
 using Netcd.Grpc;
-using Netcd.Server;
 
 namespace Netcd.Api.Calls;
 
@@ -118,7 +116,7 @@ internal abstract class PumpedCall(ApiStreamMethod method, StreamOut output, Mes
     {
         while (!_isDone && !Volatile.Read(ref _isClosed))
         {
-            if (_body is null && !TryMakeNextUnlessStopped())
+            if (_body is null && !TryMakeNextOrFail())
             {
                 _isDone = true;
                 return;
@@ -137,16 +135,15 @@ internal abstract class PumpedCall(ApiStreamMethod method, StreamOut output, Mes
         }
     }
 
-    private bool TryMakeNextUnlessStopped()
+    private bool TryMakeNextOrFail()
     {
         try
         {
             return TryMakeNext();
         }
-        catch (ObjectDisposedException)
+        catch (Exception error)
         {
-            // The member has closed its database.
-            Finish(ErrorTable.For(Refusal.Stopped));
+            Fail(error);
             return false;
         }
     }

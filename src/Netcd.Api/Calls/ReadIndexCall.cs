@@ -1,3 +1,4 @@
+using Netcd.Grpc;
 using Netcd.Server;
 
 namespace Netcd.Api.Calls;
@@ -6,6 +7,12 @@ namespace Netcd.Api.Calls;
 /// <param name="then">Called once, on the member's thread, with the error or <see cref="Refusal.None"/>.</param>
 internal sealed class ReadIndexCall(Action<Refusal> then) : IReadWaiter
 {
+    /// <summary>The same for a pending call, which fails if the rest of it throws.</summary>
+    public ReadIndexCall(ApiUnaryMethod method, CallTicket ticket, Action<Refusal> then)
+        : this(refusal => method.Continue(ticket, () => then(refusal)))
+    {
+    }
+
     public void Ready() => then(Refusal.None);
 
     public void Refused(Refusal refusal) => then(refusal);

@@ -21,7 +21,7 @@ internal sealed class WaitingCall<TRequest>(
     public void OnMessage(ReadOnlySpan<byte> message)
     {
         // As in etcd, malformed requests are rejected before they are counted.
-        if (WireCheck.FindProblem(method.Shape, message) is { } problem)
+        if (WireCheck.Of(method.Shape, message).Problem is { } problem)
         {
             output.Finish(ErrorTable.Malformed(problem));
             return;
@@ -36,18 +36,7 @@ internal sealed class WaitingCall<TRequest>(
             return;
         }
 
-        TRequest request;
-        try
-        {
-            request = method.Parse(message);
-        }
-        catch (InvalidProtocolBufferException unread)
-        {
-            Finish(ErrorTable.Malformed(unread.Message));
-            return;
-        }
-
-        _ = RunAsync(request);
+        _ = RunAsync(method.Parse(CanonicalForm.Of(method.Shape, message, keepsUnknown: false)));
     }
 
     public void OnHalfClose()
@@ -85,6 +74,10 @@ internal sealed class WaitingCall<TRequest>(
         catch (OperationCanceledException) when (over.IsCancellationRequested)
         {
             // The caller has already ended the call.
+        }
+        catch (Exception error)
+        {
+            Finish(method.Api.Faults.Answer(error, method.Method));
         }
     }
 

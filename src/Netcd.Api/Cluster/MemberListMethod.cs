@@ -18,7 +18,7 @@ internal sealed class MemberListMethod(ApiContext api)
         if (request.Linearizable && !Api.Member.TryReadIndexNow())
         {
             var credentials = Api.Callers.WaitingCredentialsOf(head);
-            Api.Member.ReadIndex(new ReadIndexCall(refusal =>
+            Api.Member.ReadIndex(new ReadIndexCall(this, ticket, refusal =>
             {
                 var status = refusal == Refusal.None ? AdmitLater(credentials, out _) : ErrorTable.For(refusal);
                 if (status is null)

@@ -26,7 +26,7 @@ internal abstract class MembershipMethod<TRequest>(
         }
 
         var token = CallerGate.TryGetToken(head.Metadata, out var bytes) ? Encoding.UTF8.GetString(bytes) : null;
-        _ = ChangeAsync(request, token, ticket);
+        _ = ContinueAsync(ticket, ChangeAsync(request, token, ticket));
         return CallStep.Pending;
     }
 

@@ -33,7 +33,7 @@ internal sealed class ObserveCall(
     }
 
     protected override void Receive(ReadOnlySpan<byte> message) =>
-        _ = ObserveAsync(LeaderRequest.Parser.ParseFrom(message).Name);
+        _ = ContinueAsync(ObserveAsync(LeaderRequest.Parser.ParseFrom(message).Name));
 
     protected override void Close() => over.Cancel();
 

@@ -10,8 +10,7 @@ namespace Netcd.Api.Health;
 internal sealed class HealthCheckMethod(ApiContext api)
     : ApiUnaryMethod(api, Rpc.HealthCheck, new MessageShape("HealthCheckRequest"))
 {
-    protected override string? FindProblem(ReadOnlySpan<byte> message) =>
-        HealthRequest.TryParse(message, out _, out var problem) ? null : problem;
+    protected override WireVerdict Check(ReadOnlySpan<byte> message) => HealthRequest.Check(message);
 
     protected override CallStep Handle(
         in CallHead head, ReadOnlySpan<byte> message, ref ReplyWriter reply, CallTicket ticket)

@@ -1,5 +1,6 @@
 using System.Text;
 using System.Text.Unicode;
+using Netcd.Api.Wire;
 using Netcd.Base.Protobuf;
 
 namespace Netcd.Api.Health;
@@ -11,6 +12,10 @@ namespace Netcd.Api.Health;
 internal static class HealthRequest
 {
     private const string Malformed = "proto: cannot parse invalid wire-format data";
+
+    /// <summary>Checks a message. Every form can be parsed as it is.</summary>
+    public static WireVerdict Check(ReadOnlySpan<byte> message) =>
+        new(TryParse(message, out _, out var problem) ? null : problem, Depth: 0, IsCanonical: true);
 
     /// <summary>Parses a message. Returns false with the decoder's text if it is malformed.</summary>
     public static bool TryParse(ReadOnlySpan<byte> message, out string service, out string problem)

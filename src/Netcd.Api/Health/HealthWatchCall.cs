@@ -27,8 +27,7 @@ internal sealed class HealthWatchCall(HealthWatchMethod method, StreamOut output
         TellNext();
     }
 
-    protected override string? FindProblem(ReadOnlySpan<byte> message) =>
-        HealthRequest.TryParse(message, out _, out var problem) ? null : problem;
+    protected override WireVerdict Check(ReadOnlySpan<byte> message) => HealthRequest.Check(message);
 
     protected override void Receive(ReadOnlySpan<byte> message)
     {

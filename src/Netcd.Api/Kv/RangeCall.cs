@@ -66,10 +66,9 @@ internal sealed class RangeCall : IReadWaiter, IThreadPoolWorkItem
         {
             TryRead(isBrief: false);
         }
-        catch (ObjectDisposedException)
+        catch (Exception error)
         {
-            // The member has closed its database.
-            _method.Complete(_ticket, ErrorTable.For(Refusal.Stopped));
+            _method.Fail(_ticket, error);
         }
 
         AnswerBatch.Flush();

@@ -58,10 +58,9 @@ internal sealed class TxnCall : IReadWaiter, IThreadPoolWorkItem
         {
             _method.Read(_request, _caller, _ticket, _times);
         }
-        catch (ObjectDisposedException)
+        catch (Exception error)
         {
-            // The member has closed its database.
-            _method.Complete(_ticket, ErrorTable.For(Refusal.Stopped));
+            _method.Fail(_ticket, error);
         }
 
         AnswerBatch.Flush();

@@ -54,13 +54,6 @@ internal sealed class TxnMethod(ApiContext api)
     protected override CallStep Handle(
         in CallHead head, ReadOnlySpan<byte> message, ref ReplyWriter reply, CallTicket ticket)
     {
-        // Each level has two messages, a RequestOp and its contents. This check comes first, because everything that
-        // processes a transaction is recursive.
-        if (WireCheck.DepthOfLast > 2 * ApiLimits.TxnDepthMax)
-        {
-            return Refuse(ref reply, ErrorTable.TooManyOperations);
-        }
-
         if (TryRefuseForSpace(message, ticket))
         {
             return CallStep.Pending;
@@ -79,9 +72,16 @@ internal sealed class TxnMethod(ApiContext api)
                 return Refuse(ref reply, refusal);
             }
 
-            return hasRevision || (Api.Member.Auth.IsEnabled && base.Judge(message, writer) != Refusal.None)
+            if (hasRevision)
+            {
+                return ProposeIfAllowed(NestedRead.WrapAll(message), writer, ticket);
+            }
+
+            var auth = Api.Member.Auth;
+            var pinned = Api.Member.MustJudge ? writer : writer.PinnedTo(auth);
+            return (auth.IsEnabled || Api.Member.Alarms.Count > 0) && base.Judge(message, pinned) != Refusal.None
                 ? ProposeIfAllowed(message.ToArray(), writer, ticket)
-                : Propose(message, writer, ticket, ref reply);
+                : Propose(message, pinned, ticket, ref reply);
         }
 
         if (!isSerializable && !Api.Member.TryReadIndexNow())
@@ -113,8 +113,8 @@ internal sealed class TxnMethod(ApiContext api)
 
     // An etcd member that did not propose a transaction ignores the reads on its first level. It applies the writes
     // even if a read is forbidden, or is at a revision that is compacted or does not exist yet. Older releases also
-    // ignore the permissions of nested transactions. A transaction that the proposing member will reject must therefore
-    // not be written to the log.
+    // ignore permissions and the NOSPACE alarm in nested transactions. A transaction that is to be rejected must
+    // therefore not be written to the log. A compaction can still get in before the entry; NestedRead covers that.
     protected override Refusal Judge(ReadOnlySpan<byte> message, in CallerIdentity caller)
     {
         if (base.Judge(message, caller) is var refusal && refusal != Refusal.None)

@@ -14,6 +14,7 @@ internal sealed class LeaseGrantMethod(ApiContext api)
     : ProposalMethod(
         api, Rpc.LeaseGrant, RequestShapes.LeaseGrantRequest, InternalRequestKind.LeaseGrant)
 {
+    private const int TtlField = 1;
     private const int IdField = 2;
 
     protected override CallStep Handle(
@@ -34,7 +35,7 @@ internal sealed class LeaseGrantMethod(ApiContext api)
             : Propose(message, caller, ticket);
     }
 
-    /// <summary>Appends the ID to the message. If a field appears twice, the last one counts.</summary>
+    /// <summary>Inserts the ID between the TTL and the unknown fields.</summary>
     private byte[] WithId(ReadOnlySpan<byte> message)
     {
         long id;
@@ -46,8 +47,10 @@ internal sealed class LeaseGrantMethod(ApiContext api)
 
         var request = new byte[message.Length + ProtoSize.Int64(IdField, id)];
         var writer = new ProtoWriter(request);
-        writer.Raw(message);
+        var ttlBytes = ProtoSize.Int64(TtlField, LeaseGrantRequestView.Parse(message).TtlSeconds);
+        writer.Raw(message[..ttlBytes]);
         writer.Int64(IdField, id);
+        writer.Raw(message[ttlBytes..]);
         return request;
     }
 }

@@ -169,7 +169,7 @@ internal sealed class LeaseKeepAliveCall : ApiStreamCall
         }
         else
         {
-            _ = EndLaterAsync(renewal, renewing);
+            _ = ContinueAsync(EndLaterAsync(renewal, renewing));
         }
 
         return true;

@@ -26,32 +26,32 @@ internal sealed class LeaseLeasesMethod(ApiContext api)
 
         // This may sort thousands of leases, so do not run it on the connection's thread.
         ThreadPool.UnsafeQueueUserWorkItem(
-            pending =>
-            {
-                var response = new LeaseLeasesResponse { Header = FullHeader() };
-                var auth = Api.Member.Auth;
-                foreach (var id in Api.Member.Lessor.Leases())
-                {
-                    if (Check(auth, caller, id) is { } refusal)
-                    {
-                        Finish(pending, refusal);
-                        return;
-                    }
-
-                    response.Leases.Add(new Proto.EtcdServer.LeaseStatus { ID = id.Value });
-                }
-
-                if (Api.Reads.CheckAgain(auth) is { } changed)
-                {
-                    Finish(pending, changed);
-                    return;
-                }
-
-                Finish(pending, response);
-            },
-            ticket,
-            preferLocal: false);
+            pending => Continue(pending, () => List(caller, pending)), ticket, preferLocal: false);
         return CallStep.Pending;
+    }
+
+    private void List(CallerIdentity caller, CallTicket ticket)
+    {
+        var response = new LeaseLeasesResponse { Header = FullHeader() };
+        var auth = Api.Member.Auth;
+        foreach (var id in Api.Member.Lessor.Leases())
+        {
+            if (Check(auth, caller, id) is { } refusal)
+            {
+                Finish(ticket, refusal);
+                return;
+            }
+
+            response.Leases.Add(new Proto.EtcdServer.LeaseStatus { ID = id.Value });
+        }
+
+        if (Api.Reads.CheckAgain(auth) is { } changed)
+        {
+            Finish(ticket, changed);
+            return;
+        }
+
+        Finish(ticket, response);
     }
 
     // Only users who may read all keys of a lease see it in the list.

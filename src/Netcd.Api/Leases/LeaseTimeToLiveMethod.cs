@@ -39,7 +39,7 @@ internal sealed class LeaseTimeToLiveMethod(ApiContext api)
             }
         }
 
-        _ = AnswerAsync(request, auth, ticket);
+        _ = ContinueAsync(ticket, AnswerAsync(request, auth, ticket));
         return CallStep.Pending;
     }
 

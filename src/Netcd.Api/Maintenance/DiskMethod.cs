@@ -22,24 +22,11 @@ internal abstract class DiskMethod<TRequest>(
             return Refuse(ref reply, refusal);
         }
 
-        return Api.DiskWork.TryRun(() => Run(request, ticket))
+        return Api.DiskWork.TryRun(() => Continue(ticket, () => Read(request, ticket)))
             ? CallStep.Pending
             : Refuse(ref reply, ErrorTable.For(Refusal.TooManyRequests));
     }
 
     /// <summary>Reads the response and finishes the call.</summary>
     protected abstract void Read(TRequest request, CallTicket ticket);
-
-    private void Run(TRequest request, CallTicket ticket)
-    {
-        try
-        {
-            Read(request, ticket);
-        }
-        catch (ObjectDisposedException)
-        {
-            // The member has closed its database.
-            Finish(ticket, ErrorTable.For(Refusal.Stopped));
-        }
-    }
 }

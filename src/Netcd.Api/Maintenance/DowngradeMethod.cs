@@ -54,7 +54,7 @@ internal sealed class DowngradeMethod(ApiContext api)
             return Refuse(ref reply, ErrorTable.For(Refusal.ClusterVersionUnavailable));
         }
 
-        Api.Member.ReadIndex(new ReadIndexCall(result =>
+        Api.Member.ReadIndex(new ReadIndexCall(this, ticket, result =>
         {
             var refusal = result != Refusal.None ? result : Check(target);
             if (refusal != Refusal.None)
@@ -95,7 +95,7 @@ internal sealed class DowngradeMethod(ApiContext api)
 
     // etcd 3.6 returns the same response whether there was a downgrade or not, and only logs why it could not be
     // canceled.
-    private void Cancel(CallTicket ticket) => Api.Member.ReadIndex(new ReadIndexCall(result =>
+    private void Cancel(CallTicket ticket) => Api.Member.ReadIndex(new ReadIndexCall(this, ticket, result =>
     {
         if (result == Refusal.None && Api.Member.DowngradeTarget.Length > 0)
         {

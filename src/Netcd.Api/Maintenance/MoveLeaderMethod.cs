@@ -38,7 +38,7 @@ internal sealed class MoveLeaderMethod(ApiContext api)
             return Answer(ref reply, new MoveLeaderResponse());
         }
 
-        _ = MoveAsync(target, head.Deadline, ticket);
+        _ = ContinueAsync(ticket, MoveAsync(target, head.Deadline, ticket));
         return CallStep.Pending;
     }
 

@@ -5,4 +5,7 @@ namespace Netcd.Api.Wire;
 /// <param name="GoName">The field's name in Go's generated struct, which error texts use.</param>
 /// <param name="Kind">The expected wire format.</param>
 /// <param name="Inner">The shape of a message field; null for other fields.</param>
-internal sealed record FieldShape(int Number, string GoName, FieldKind Kind, MessageShape? Inner = null);
+internal sealed record FieldShape(int Number, string GoName, FieldKind Kind, MessageShape? Inner = null)
+{
+    public FieldRole Role { get; init; }
+}

@@ -1,42 +1,47 @@
+using Netcd.Base;
+
 namespace Netcd.Api.Wire;
 
-/// <summary>The fields of a message type, for <see cref="WireCheck"/>. Created once at the start.</summary>
+/// <summary>
+/// The fields of a message type, for <see cref="WireCheck"/> and <see cref="CanonicalForm"/>. Created once at the
+/// start.
+/// </summary>
 internal sealed class MessageShape
 {
-    private FieldShape?[] _fields;
+    private readonly List<FieldShape> _fields = [];
+    private FieldShape?[] _byNumber = [];
 
     public MessageShape(string name, params FieldShape[] fields)
     {
         Name = name;
-        var last = 0;
         foreach (var field in fields)
         {
-            last = Math.Max(last, field.Number);
-        }
-
-        _fields = new FieldShape?[last + 1];
-        foreach (var field in fields)
-        {
-            _fields[field.Number] = field;
+            Add(field);
         }
     }
 
     /// <summary>The message's name without its package, as in error texts.</summary>
     public string Name { get; }
 
+    /// <summary>The fields in ascending order.</summary>
+    public IReadOnlyList<FieldShape> Fields => _fields;
+
+    /// <summary>The highest number in the message's oneof. No request has more than one.</summary>
+    public int LastChoice { get; private set; }
+
     /// <summary>Returns a field; null if the message has no field with this number.</summary>
-    public FieldShape? Find(int number) => (uint)number < (uint)_fields.Length ? _fields[number] : null;
+    public FieldShape? Find(int number) => (uint)number < (uint)_byNumber.Length ? _byNumber[number] : null;
 
-    /// <summary>
-    /// Adds a field whose shape was not available earlier, because the two messages contain each other.
-    /// </summary>
-    public void Complete(FieldShape field)
+    /// <summary>Adds the next field. Two messages that contain each other need this after their creation.</summary>
+    public void Add(FieldShape field)
     {
-        if (field.Number >= _fields.Length)
+        Invariant.Check(field.Number >= _byNumber.Length);
+        Array.Resize(ref _byNumber, field.Number + 1);
+        _byNumber[field.Number] = field;
+        _fields.Add(field);
+        if (field.Role == FieldRole.Choice)
         {
-            Array.Resize(ref _fields, field.Number + 1);
+            LastChoice = field.Number;
         }
-
-        _fields[field.Number] = field;
     }
 }

@@ -6,11 +6,11 @@ namespace Netcd.Api.Wire;
 /// </summary>
 internal static class RequestShapes
 {
-    public static readonly MessageShape UserAddOptions = new("UserAddOptions", Varint(1, "NoPassword"));
+    public static readonly MessageShape UserAddOptions = new("UserAddOptions", Bool(1, "NoPassword"));
 
     public static readonly MessageShape Permission = new(
         "Permission",
-        Varint(1, "PermType"), Bytes(2, "Key"), Bytes(3, "RangeEnd"));
+        Enum(1, "PermType"), Bytes(2, "Key"), Bytes(3, "RangeEnd"));
 
     public static readonly MessageShape LeaderKey = new(
         "LeaderKey",
@@ -18,37 +18,39 @@ internal static class RequestShapes
 
     public static readonly MessageShape RangeRequest = new(
         "RangeRequest",
-        Bytes(1, "Key"), Bytes(2, "RangeEnd"), Varint(3, "Limit"), Varint(4, "Revision"), Varint(5, "SortOrder"),
-        Varint(6, "SortTarget"), Varint(7, "Serializable"), Varint(8, "KeysOnly"), Varint(9, "CountOnly"),
+        Bytes(1, "Key"), Bytes(2, "RangeEnd"), Varint(3, "Limit"), Varint(4, "Revision"), Enum(5, "SortOrder"),
+        Enum(6, "SortTarget"), Bool(7, "Serializable"), Bool(8, "KeysOnly"), Bool(9, "CountOnly"),
         Varint(10, "MinModRevision"), Varint(11, "MaxModRevision"), Varint(12, "MinCreateRevision"),
         Varint(13, "MaxCreateRevision"));
 
     public static readonly MessageShape PutRequest = new(
         "PutRequest",
-        Bytes(1, "Key"), Bytes(2, "Value"), Varint(3, "Lease"), Varint(4, "PrevKv"), Varint(5, "IgnoreValue"),
-        Varint(6, "IgnoreLease"));
+        Bytes(1, "Key"), Bytes(2, "Value"), Varint(3, "Lease"), Bool(4, "PrevKv"), Bool(5, "IgnoreValue"),
+        Bool(6, "IgnoreLease"));
 
     public static readonly MessageShape DeleteRangeRequest = new(
         "DeleteRangeRequest",
-        Bytes(1, "Key"), Bytes(2, "RangeEnd"), Varint(3, "PrevKv"));
+        Bytes(1, "Key"), Bytes(2, "RangeEnd"), Bool(3, "PrevKv"));
 
     public static readonly MessageShape Compare = new(
         "Compare",
-        Varint(1, "Result"), Varint(2, "Target"), Bytes(3, "Key"), Varint(4, "Version"), Varint(5, "CreateRevision"),
-        Varint(6, "ModRevision"), Bytes(7, "Value"), Varint(8, "Lease"), Bytes(64, "RangeEnd"));
+        Enum(1, "Result"), Enum(2, "Target"), Bytes(3, "Key"), Choice(Varint(4, "Version")),
+        Choice(Varint(5, "CreateRevision")), Choice(Varint(6, "ModRevision")), Choice(Bytes(7, "Value")),
+        Choice(Varint(8, "Lease")), Bytes(64, "RangeEnd"));
 
     public static readonly MessageShape RequestOp = new(
         "RequestOp",
-        Message(1, "RequestRange", RangeRequest), Message(2, "RequestPut", PutRequest),
-        Message(3, "RequestDeleteRange", DeleteRangeRequest));
+        Choice(Message(1, "RequestRange", RangeRequest)), Choice(Message(2, "RequestPut", PutRequest)),
+        Choice(Message(3, "RequestDeleteRange", DeleteRangeRequest)));
 
     public static readonly MessageShape TxnRequest = new(
         "TxnRequest",
-        Message(1, "Compare", Compare), Message(2, "Success", RequestOp), Message(3, "Failure", RequestOp));
+        List(Message(1, "Compare", Compare)), List(Message(2, "Success", RequestOp)),
+        List(Message(3, "Failure", RequestOp)));
 
     public static readonly MessageShape CompactionRequest = new(
         "CompactionRequest",
-        Varint(1, "Revision"), Varint(2, "Physical"));
+        Varint(1, "Revision"), Bool(2, "Physical"));
 
     public static readonly MessageShape HashRequest = new("HashRequest");
 
@@ -58,8 +60,8 @@ internal static class RequestShapes
 
     public static readonly MessageShape WatchCreateRequest = new(
         "WatchCreateRequest",
-        Bytes(1, "Key"), Bytes(2, "RangeEnd"), Varint(3, "StartRevision"), Varint(4, "ProgressNotify"),
-        RepeatedVarint(5, "Filters"), Varint(6, "PrevKv"), Varint(7, "WatchId"), Varint(8, "Fragment"));
+        Bytes(1, "Key"), Bytes(2, "RangeEnd"), Varint(3, "StartRevision"), Bool(4, "ProgressNotify"),
+        List(Enum(5, "Filters")), Bool(6, "PrevKv"), Varint(7, "WatchId"), Bool(8, "Fragment"));
 
     public static readonly MessageShape WatchCancelRequest = new("WatchCancelRequest", Varint(1, "WatchId"));
 
@@ -67,8 +69,9 @@ internal static class RequestShapes
 
     public static readonly MessageShape WatchRequest = new(
         "WatchRequest",
-        Message(1, "CreateRequest", WatchCreateRequest), Message(2, "CancelRequest", WatchCancelRequest),
-        Message(3, "ProgressRequest", WatchProgressRequest));
+        Choice(Message(1, "CreateRequest", WatchCreateRequest)),
+        Choice(Message(2, "CancelRequest", WatchCancelRequest)),
+        Choice(Message(3, "ProgressRequest", WatchProgressRequest)));
 
     public static readonly MessageShape LeaseGrantRequest = new(
         "LeaseGrantRequest",
@@ -80,21 +83,21 @@ internal static class RequestShapes
 
     public static readonly MessageShape LeaseTimeToLiveRequest = new(
         "LeaseTimeToLiveRequest",
-        Varint(1, "ID"), Varint(2, "Keys"));
+        Varint(1, "ID"), Bool(2, "Keys"));
 
     public static readonly MessageShape LeaseLeasesRequest = new("LeaseLeasesRequest");
 
     public static readonly MessageShape MemberAddRequest = new(
         "MemberAddRequest",
-        Bytes(1, "PeerURLs"), Varint(2, "IsLearner"));
+        List(Bytes(1, "PeerURLs")), Bool(2, "IsLearner"));
 
     public static readonly MessageShape MemberRemoveRequest = new("MemberRemoveRequest", Varint(1, "ID"));
 
     public static readonly MessageShape MemberUpdateRequest = new(
         "MemberUpdateRequest",
-        Varint(1, "ID"), Bytes(2, "PeerURLs"));
+        Varint(1, "ID"), List(Bytes(2, "PeerURLs")));
 
-    public static readonly MessageShape MemberListRequest = new("MemberListRequest", Varint(1, "Linearizable"));
+    public static readonly MessageShape MemberListRequest = new("MemberListRequest", Bool(1, "Linearizable"));
 
     public static readonly MessageShape MemberPromoteRequest = new("MemberPromoteRequest", Varint(1, "ID"));
 
@@ -104,11 +107,11 @@ internal static class RequestShapes
 
     public static readonly MessageShape AlarmRequest = new(
         "AlarmRequest",
-        Varint(1, "Action"), Varint(2, "MemberID"), Varint(3, "Alarm"));
+        Enum(1, "Action"), Varint(2, "MemberID"), Enum(3, "Alarm"));
 
     public static readonly MessageShape DowngradeRequest = new(
         "DowngradeRequest",
-        Varint(1, "Action"), Bytes(2, "Version"));
+        Enum(1, "Action"), Bytes(2, "Version"));
 
     public static readonly MessageShape StatusRequest = new("StatusRequest");
 
@@ -176,14 +179,20 @@ internal static class RequestShapes
         "ProclaimRequest",
         Message(1, "Leader", LeaderKey), Bytes(2, "Value"));
 
-    static RequestShapes() => RequestOp.Complete(Message(4, "RequestTxn", TxnRequest));
+    static RequestShapes() => RequestOp.Add(Choice(Message(4, "RequestTxn", TxnRequest)));
 
     private static FieldShape Varint(int number, string name) => new(number, name, FieldKind.Varint);
 
-    private static FieldShape RepeatedVarint(int number, string name) => new(number, name, FieldKind.RepeatedVarint);
+    private static FieldShape Bool(int number, string name) => new(number, name, FieldKind.Bool);
+
+    private static FieldShape Enum(int number, string name) => new(number, name, FieldKind.Enum);
 
     private static FieldShape Bytes(int number, string name) => new(number, name, FieldKind.Bytes);
 
     private static FieldShape Message(int number, string name, MessageShape inner) =>
         new(number, name, FieldKind.Message, inner);
+
+    private static FieldShape List(FieldShape field) => field with { Role = FieldRole.Repeated };
+
+    private static FieldShape Choice(FieldShape field) => field with { Role = FieldRole.Choice };
 }

@@ -5,8 +5,8 @@ namespace Netcd.Api.Wire;
 
 /// <summary>
 /// Checks that a request is well formed before it is used. If it is not, the error is exactly that of etcd's decoders.
-/// Afterwards, the views can parse it without further checks. It has its own stack for nested messages, so deep nesting
-/// needs memory in proportion to the message, and cannot exhaust the thread's stack.
+/// It also notes whether the request is in its canonical form, as nearly all are. It has its own stack for nested
+/// messages, so deep nesting needs memory in proportion to the message, and cannot exhaust the thread's stack.
 /// </summary>
 /// <remarks>
 /// The rules are those of gogo/protobuf's generated Unmarshal and skip functions (api/etcdserverpb/rpc.pb.go),
@@ -25,13 +25,13 @@ internal ref struct WireCheck
     [ThreadStatic]
     private static Frame[]? _frames;
 
-    [ThreadStatic]
-    private static int _depthOfLast;
-
     private readonly ReadOnlySpan<byte> _input;
     private Frame _current;
     private int _position;
     private string? _problem;
+
+    // Whether Go might encode the message differently.
+    private bool _isOdd;
 
     private WireCheck(MessageShape shape, ReadOnlySpan<byte> input)
     {
@@ -39,18 +39,9 @@ internal ref struct WireCheck
         _current = new Frame(shape, 0, input.Length);
     }
 
-    /// <summary>Nesting depth of the last message that this thread has checked.</summary>
-    public static int DepthOfLast => _depthOfLast;
+    public static WireVerdict Of(MessageShape shape, ReadOnlySpan<byte> message) => new WireCheck(shape, message).Run();
 
-    /// <summary>Returns null for a well-formed message, otherwise the text of etcd's decoder.</summary>
-    public static string? FindProblem(MessageShape shape, ReadOnlySpan<byte> message)
-    {
-        var check = new WireCheck(shape, message);
-        check.Run();
-        return check._problem;
-    }
-
-    private void Run()
+    private WireVerdict Run()
     {
         var frames = _frames ??= new Frame[16];
         var depth = 0;
@@ -90,7 +81,7 @@ internal ref struct WireCheck
         }
 
         _frames = frames.Length <= FramesKept ? frames : null;
-        _depthOfLast = deepest;
+        return new WireVerdict(_problem, deepest, IsCanonical: !_isOdd);
     }
 
     /// <summary>Reads a field. If it contains a message, returns that message.</summary>
@@ -116,23 +107,39 @@ internal ref struct WireCheck
             return null;
         }
 
-        var field = _current.Shape.Find(number);
-        if (field is null)
+        if (_current.Shape.Find(number) is not { } field)
         {
+            _isOdd = true;
             _position = start;
             Skip();
             return null;
         }
 
+        _isOdd |= number <= _current.Passed || tag > uint.MaxValue;
+        _current.Passed = field.Role switch
+        {
+            FieldRole.Single => number,
+            FieldRole.Repeated => number - 1,
+            _ => _current.Shape.LastChoice,
+        };
+        return ReadValue(field, wireType);
+    }
+
+    private Frame? ReadValue(FieldShape field, int wireType)
+    {
         switch (field.Kind)
         {
-            case FieldKind.Varint when wireType == 0:
-            case FieldKind.RepeatedVarint when wireType == 0:
-                TryReadVarint(out _);
+            case FieldKind.Varint or FieldKind.Bool or FieldKind.Enum when wireType == 0:
+                TryReadVarint(out var value);
+                _isOdd |= field.Role == FieldRole.Repeated
+                    || (value == 0 && field.Role == FieldRole.Single)
+                    || (value > 1 && field.Kind == FieldKind.Bool)
+                    || (value > int.MaxValue && field.Kind == FieldKind.Enum);
                 return null;
             case FieldKind.Bytes when wireType == 2:
                 if (TryReadLength(out var end))
                 {
+                    _isOdd |= end == _position && field.Role == FieldRole.Single;
                     _position = end;
                 }
 
@@ -140,7 +147,8 @@ internal ref struct WireCheck
             case FieldKind.Message when wireType == 2:
                 // Not null: RequestShapes gives every message field its shape.
                 return TryReadLength(out end) ? new Frame(field.Inner!, _position, end) : null;
-            case FieldKind.RepeatedVarint when wireType == 2:
+            case FieldKind.Enum when wireType == 2 && field.Role == FieldRole.Repeated:
+                _isOdd = true;
                 ReadPacked();
                 return null;
             default:
@@ -284,6 +292,8 @@ internal ref struct WireCheck
             value |= (b & 0x7F) << shift;
             if (b < 0x80)
             {
+                // Longer than needed, or with more than 64 bits.
+                _isOdd |= b == 0 || (shift == 63 && b > 1);
                 return true;
             }
         }
@@ -293,5 +303,10 @@ internal ref struct WireCheck
     }
 
     /// <summary>A message that is being read: its type and position in the input.</summary>
-    private readonly record struct Frame(MessageShape Shape, int Start, int End);
+    [StructLayout(LayoutKind.Auto)]
+    private record struct Frame(MessageShape Shape, int Start, int End)
+    {
+        /// <summary>In the canonical form, the next field has a higher number than this.</summary>
+        public int Passed { get; set; }
+    }
 }

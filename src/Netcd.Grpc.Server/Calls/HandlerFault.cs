@@ -5,7 +5,7 @@ using Netcd.Base.Protobuf;
 namespace Netcd.Grpc.Server.Calls;
 
 /// <summary>Handles all unexpected exceptions of handlers.</summary>
-internal sealed class HandlerFault(ILogger logger, Action<Exception>? fatal)
+public sealed class HandlerFault(ILogger logger, Action<Exception>? fatal)
 {
     /// <summary>
     /// Returns the status for the client. A violated invariant of ours is reported to the host first, which may stop

@@ -1,6 +1,6 @@
-using System.Buffers.Text;
 using System.Security.Cryptography;
 using Netcd.Base;
+using Netcd.Base.GoSyntax;
 using Netcd.Base.Protobuf;
 using Netcd.Mvcc.Auth;
 using Netcd.Mvcc.Auth.Passwords;
@@ -26,7 +26,7 @@ internal sealed class AuthApplier(AuthStore store, SimpleTokens tokens, AuthLog?
     /// <exception cref="ProtoException">The request is malformed.</exception>
     internal Refusal Apply(in InternalRequestView request, LogIndex entry, BodyWriter answer)
     {
-        var message = AuthRequestView.Parse(request.Message);
+        var message = AuthRequestView.Parse(request.Kind, request.Message);
         return request.Kind switch
         {
             InternalRequestKind.AuthStatus => Status(answer),
@@ -126,9 +126,7 @@ internal sealed class AuthApplier(AuthStore store, SimpleTokens tokens, AuthLog?
                 SHA256.HashData(seed).AsSpan(0, Bcrypt.SaltBytes));
         }
 
-        var decoded = new byte[Base64.GetMaxDecodedFromUtf8Length(hashed.Length)];
-        var status = Base64.DecodeFromUtf8(hashed, decoded, out _, out var written);
-        return status == System.Buffers.OperationStatus.Done ? decoded[..written] : null;
+        return GoBase64.DecodeStandard(hashed);
     }
 
     private AuthStatus WithoutTokens(ReadOnlySpan<byte> user, AuthStatus status)

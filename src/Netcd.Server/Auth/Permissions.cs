@@ -34,7 +34,7 @@ public readonly ref struct Permissions(AuthState state, Lessor lessor, ReadOnlyS
         InternalRequestKind.Txn => Txn(TxnRequestView.Parse(message)),
         InternalRequestKind.LeaseRevoke => WriteLease(LeaseIdRequest.Parse(message)),
         InternalRequestKind.Authenticate => Refusal.None,
-        _ when AuthApplier.Handles(kind) => UsersAndRoles(kind, AuthRequestView.Parse(message)),
+        _ when AuthApplier.Handles(kind) => UsersAndRoles(kind, AuthRequestView.Parse(kind, message)),
         _ => Refusal.None,
     };
 

@@ -261,6 +261,11 @@ public sealed class KeyValueApplier(MvccStore store, Lessor lessor)
         foreach (var message in txn.Branch(succeeded))
         {
             var operation = RequestOpView.Parse(message);
+            if (NestedRead.TryUnwrap(ref operation))
+            {
+                _position++;
+            }
+
             if (operation.Kind == RequestOpKind.Range)
             {
                 Range(view, RangeRequestView.Parse(operation.Message), body);

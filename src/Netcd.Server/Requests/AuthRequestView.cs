@@ -17,7 +17,7 @@ namespace Netcd.Server.Requests;
 /// AuthRoleGrantPermission  name   perm
 /// AuthRoleRevokePermission role   key         range_end
 /// InternalAuthenticate     name   password    simple_token
-/// all others               name
+/// others with a name       name
 /// </code>
 /// </remarks>
 [StructLayout(LayoutKind.Auto)]
@@ -35,13 +35,14 @@ public ref struct AuthRequestView
     public bool HasThird;
 
     /// <inheritdoc cref="RangeRequestView.Parse"/>
-    public static AuthRequestView Parse(ReadOnlySpan<byte> message)
+    public static AuthRequestView Parse(InternalRequestKind kind, ReadOnlySpan<byte> message)
     {
         var view = default(AuthRequestView);
+        var known = FieldsOf(kind);
         var reader = new ProtoReader(message);
         while (reader.TryReadTag(out var field, out var wireType))
         {
-            switch (field)
+            switch (field <= known ? field : 0)
             {
                 case 1:
                     view.Name = reader.ReadBytes(wireType);
@@ -65,4 +66,17 @@ public ref struct AuthRequestView
 
         return view;
     }
+
+    // Fields with higher numbers are unknown, and may have any wire type.
+    private static int FieldsOf(InternalRequestKind kind) => kind switch
+    {
+        InternalRequestKind.AuthUserAdd => 4,
+        InternalRequestKind.AuthUserChangePassword or InternalRequestKind.AuthRoleRevokePermission
+            or InternalRequestKind.Authenticate => 3,
+        InternalRequestKind.AuthUserGrantRole or InternalRequestKind.AuthUserRevokeRole
+            or InternalRequestKind.AuthRoleGrantPermission => 2,
+        InternalRequestKind.AuthUserDelete or InternalRequestKind.AuthUserGet or InternalRequestKind.AuthRoleAdd
+            or InternalRequestKind.AuthRoleDelete or InternalRequestKind.AuthRoleGet => 1,
+        _ => 0,
+    };
 }

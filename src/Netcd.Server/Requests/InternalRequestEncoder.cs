@@ -4,7 +4,7 @@ using Netcd.Base.Protobuf;
 namespace Netcd.Server.Requests;
 
 /// <summary>
-/// Wraps a client's request into etcdserverpb.InternalRaftRequest without decoding it: the client's bytes become one
+/// Wraps a client's request into etcdserverpb.InternalRaftRequest without decoding it: its bytes become one
 /// length-delimited field.
 /// </summary>
 /// <remarks>
@@ -28,7 +28,7 @@ public static class InternalRequestEncoder
 
     /// <summary>Encodes a request into a new array, which the caller passes on to the log.</summary>
     /// <param name="kind">The kind of request.</param>
-    /// <param name="request">The request as the client sent it; copied.</param>
+    /// <param name="request">The request, encoded as Go would encode it; copied.</param>
     /// <param name="id">The proposal's id, not 0.</param>
     /// <param name="userName">The caller's name; empty while auth is off.</param>
     /// <param name="authRevision">The auth store's revision at the permission check; 0 while auth is off.</param>
@@ -74,7 +74,7 @@ public static class InternalRequestEncoder
     /// members, it is a transaction without operations, because they skip the unknown field.
     /// </summary>
     /// <param name="id">The proposal's id, not 0.</param>
-    /// <param name="number">The release as a number, e.g. 3005030 for 3.5.30; 0 if there is none below 3.6.</param>
+    /// <param name="number">The release as a number, e.g. 3005030 for 3.5.30; 0 if there is none below 3.6.14.</param>
     public static byte[] EncodeOldestEtcd(ulong id, uint number)
     {
         var request = Encode(InternalRequestKind.Txn, [], id, [], 0);

@@ -94,7 +94,7 @@ public static class RequestText
     }
 
     private static string NameOf(in InternalRequestView request) =>
-        Encoding.UTF8.GetString(AuthRequestView.Parse(request.Message).Name);
+        Encoding.UTF8.GetString(AuthRequestView.Parse(request.Kind, request.Message).Name);
 
     private static void WriteHeader(StringBuilder text, in InternalRequestView request)
     {

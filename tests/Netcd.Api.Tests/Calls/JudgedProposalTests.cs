@@ -55,6 +55,16 @@ public sealed class JudgedProposalTests
         Assert.Equal(Status.OK, await AskAsync(api, "KV/DeleteRange", delete, token: null));
     }
 
+    [Fact]
+    public async Task A_nested_put_is_kept_out_of_the_log_while_there_is_no_space()
+    {
+        using var api = await StartBesideEtcdAsync();
+        await AlarmAsync(api, AlarmAction.Activate, AlarmType.Nospace);
+        var inner = new TxnRequest { Success = { new RequestOp { RequestPut = new PutRequest { Key = Own } } } };
+        var request = new TxnRequest { Success = { new RequestOp { RequestTxn = inner } } };
+        await AssertKeptOutAsync(api, "KV/Txn", request, token: null, Refusal.NoSpace);
+    }
+
     // etcd members that did not propose the transaction ignore the read, and some ignore the permissions of nested
     // transactions.
     [Theory]
@@ -81,10 +91,7 @@ public sealed class JudgedProposalTests
     private static async Task<TestApi> StartBesideEtcdAsync()
     {
         var api = await TestApi.StartAsync();
-        var id = api.Member.NextRequestId();
-        var waiter = new Waiter();
-        api.Member.Propose(id, InternalRequestEncoder.EncodeOldestEtcd(id, 3_005_030), waiter);
-        Assert.Equal(Refusal.None, await waiter.Result);
+        Assert.Equal(Refusal.None, await api.ApplyAsync(id => InternalRequestEncoder.EncodeOldestEtcd(id, 3_005_030)));
         return api;
     }
 
@@ -112,16 +119,4 @@ public sealed class JudgedProposalTests
 
     private static async Task<Status> AskAsync(TestApi api, string method, IMessage request, string? token) =>
         (await api.CallAsync($"/etcdserverpb.{method}", request, token is null ? [] : [("token", token)])).Status;
-
-    private sealed class Waiter : IProposalWaiter
-    {
-        private readonly TaskCompletionSource<Refusal> _result =
-            new(TaskCreationOptions.RunContinuationsAsynchronously);
-
-        public Task<Refusal> Result => _result.Task;
-
-        public void Applied(in ApplyAnswer answer) => _result.TrySetResult(answer.Refusal);
-
-        public void Refused(Refusal refusal) => _result.TrySetResult(refusal);
-    }
 }

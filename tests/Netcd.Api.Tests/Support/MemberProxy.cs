@@ -40,6 +40,12 @@ internal sealed class MemberProxy(IMember member) : IMember
     /// <summary>A task that defragmentations wait for.</summary>
     public Task? DefragmentMayEnd { get; set; }
 
+    /// <summary>Gets each entry before it is proposed.</summary>
+    public Action<ReadOnlyMemory<byte>>? Proposing { get; set; }
+
+    /// <summary>Gets the reads that wait for a read index, instead of the real member.</summary>
+    public Action<IReadWaiter>? Reading { get; set; }
+
     public ulong ClusterId => member.ClusterId;
 
     public MemberId Id => member.Id;
@@ -96,8 +102,11 @@ internal sealed class MemberProxy(IMember member) : IMember
 
     public ulong NextRequestId() => member.NextRequestId();
 
-    public void Propose(ulong requestId, ReadOnlyMemory<byte> request, IProposalWaiter waiter) =>
+    public void Propose(ulong requestId, ReadOnlyMemory<byte> request, IProposalWaiter waiter)
+    {
+        Proposing?.Invoke(request);
         member.Propose(requestId, request, waiter);
+    }
 
     public void RefuseForSpace(IProposalWaiter waiter) => member.RefuseForSpace(waiter);
 
@@ -108,6 +117,10 @@ internal sealed class MemberProxy(IMember member) : IMember
         if (ReadIndexRefusal is { } refusal)
         {
             waiter.Refused(refusal);
+        }
+        else if (Reading is { } reading)
+        {
+            reading(waiter);
         }
         else
         {

@@ -83,6 +83,14 @@ internal sealed class TestApi : IDisposable
     public Task<CallResult> CallAsync(string path, IMessage request, params (string, string)[] metadata) =>
         CallAsync(path, request.ToByteArray(), metadata);
 
+    /// <summary>Puts an entry with the given id into the log, as another member might. Returns its result.</summary>
+    public Task<Refusal> ApplyAsync(Func<ulong, byte[]> entry)
+    {
+        var (id, waiter) = (Member.NextRequestId(), new Waiter());
+        Member.Propose(id, entry(id), waiter);
+        return waiter.Result.WaitAsync(Patience);
+    }
+
     public Task<CallResult> AuthAsync(string name, IMessage request, string? token = null) =>
         CallAsync($"/etcdserverpb.Auth/{name}", request, token is null ? [] : [("token", token)]);
 
@@ -187,5 +195,17 @@ internal sealed class TestApi : IDisposable
         context.Response.Body = body;
         await (metricsListener ? _server.HandleMetricsAsync(context) : _server.HandleWebAsync(context));
         return (context.Response.StatusCode, context.Response.Headers, Encoding.UTF8.GetString(body.ToArray()));
+    }
+
+    private sealed class Waiter : IProposalWaiter
+    {
+        private readonly TaskCompletionSource<Refusal> _result =
+            new(TaskCreationOptions.RunContinuationsAsynchronously);
+
+        public Task<Refusal> Result => _result.Task;
+
+        public void Applied(in ApplyAnswer answer) => _result.TrySetResult(answer.Refusal);
+
+        public void Refused(Refusal refusal) => _result.TrySetResult(refusal);
     }
 }

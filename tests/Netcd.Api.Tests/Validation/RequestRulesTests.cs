@@ -71,7 +71,7 @@ public sealed class RequestRulesTests
     public void Deep_nesting_is_rejected_as_too_many_operations(int depth, bool isFine)
     {
         var message = Samples.NestedTxn(depth, innermost: []);
-        Assert.Null(WireCheck.FindProblem(RequestShapes.TxnRequest, message));
+        Assert.Null(WireCheck.Of(RequestShapes.TxnRequest, message).Problem);
         Assert.Equal(
             isFine ? null : ErrorTable.TooManyOperations, RequestRules.Check(TxnRequestView.Parse(message), 128, out _));
     }

@@ -35,19 +35,19 @@ public sealed class WireCheckTests
     [InlineData("18ffffffffffffffffffff01",   "proto: integer overflow")]
     [InlineData("0a016118ffffffffffffffffff02", null)]
     public void A_malformed_range_request_gets_the_error_of_etcds_decoder(string hex, string? problem) =>
-        Assert.Equal(problem, WireCheck.FindProblem(RequestShapes.RangeRequest, Convert.FromHexString(hex)));
+        Assert.Equal(problem, WireCheck.Of(RequestShapes.RangeRequest, Convert.FromHexString(hex)).Problem);
 
     [Fact]
     public void An_error_inside_a_nested_message_names_the_inner_field() =>
         Assert.Equal(
             "proto: wrong wireType = 0 for field Key",
-            WireCheck.FindProblem(RequestShapes.TxnRequest, Convert.FromHexString("12040a020801")));
+            WireCheck.Of(RequestShapes.TxnRequest, Convert.FromHexString("12040a020801")).Problem);
 
     [Fact]
     public void A_nested_message_must_not_extend_past_the_outer_one() =>
         Assert.Equal(
             "unexpected EOF",
-            WireCheck.FindProblem(RequestShapes.TxnRequest, Convert.FromHexString("12020a051a00000000")));
+            WireCheck.Of(RequestShapes.TxnRequest, Convert.FromHexString("12020a051a00000000")).Problem);
 
     [Theory]
     [InlineData(10)]
@@ -55,11 +55,11 @@ public sealed class WireCheckTests
     [InlineData(100_000)]
     public void Nesting_of_any_depth_does_not_use_the_threads_stack(int depth)
     {
-        Assert.Null(WireCheck.FindProblem(RequestShapes.TxnRequest, Samples.NestedTxn(depth, innermost: [])));
-        Assert.Equal(2 * depth, WireCheck.DepthOfLast);
+        Assert.Null(WireCheck.Of(RequestShapes.TxnRequest, Samples.NestedTxn(depth, innermost: [])).Problem);
+        Assert.Equal(2 * depth, WireCheck.Of(RequestShapes.TxnRequest, Samples.NestedTxn(depth, innermost: [])).Depth);
         Assert.Equal(
             "proto: TxnRequest: illegal tag 0 (wire type 0)",
-            WireCheck.FindProblem(RequestShapes.TxnRequest, Samples.NestedTxn(depth, innermost: [0, 0])));
+            WireCheck.Of(RequestShapes.TxnRequest, Samples.NestedTxn(depth, innermost: [0, 0])).Problem);
     }
 
     [Fact]
@@ -68,8 +68,8 @@ public sealed class WireCheckTests
         var random = new Prng(11);
         for (var i = 0; i < 2_000; i++)
         {
-            Assert.Null(WireCheck.FindProblem(RequestShapes.TxnRequest, Samples.Txn(random, 3).ToByteArray()));
-            Assert.Null(WireCheck.FindProblem(RequestShapes.WatchRequest, Samples.Watch(random).ToByteArray()));
+            Assert.Null(WireCheck.Of(RequestShapes.TxnRequest, Samples.Txn(random, 3).ToByteArray()).Problem);
+            Assert.Null(WireCheck.Of(RequestShapes.WatchRequest, Samples.Watch(random).ToByteArray()).Problem);
         }
     }
 
@@ -86,7 +86,7 @@ public sealed class WireCheckTests
                 message[random.Next(message.Length)] = (byte)random.NextUInt64();
             }
 
-            if (WireCheck.FindProblem(RequestShapes.TxnRequest, message) is null)
+            if (WireCheck.Of(RequestShapes.TxnRequest, message).Problem is null)
             {
                 Samples.Walk(message);
                 accepted++;
@@ -126,9 +126,14 @@ public sealed class WireCheckTests
                 Google.Protobuf.Reflection.FieldType.Message => FieldKind.Message,
                 Google.Protobuf.Reflection.FieldType.Bytes or Google.Protobuf.Reflection.FieldType.String =>
                     FieldKind.Bytes,
-                _ => field.IsRepeated ? FieldKind.RepeatedVarint : FieldKind.Varint,
+                Google.Protobuf.Reflection.FieldType.Bool => FieldKind.Bool,
+                Google.Protobuf.Reflection.FieldType.Enum => FieldKind.Enum,
+                _ => FieldKind.Varint,
             };
-            Assert.Equal((field.FullName, expected), (field.FullName, found.Kind));
+            var role = field.IsRepeated ? FieldRole.Repeated
+                : field.ContainingOneof is null ? FieldRole.Single
+                : FieldRole.Choice;
+            Assert.Equal((field.FullName, expected, role), (field.FullName, found.Kind, found.Role));
             Assert.Equal(GoName(field.Name), found.GoName);
             if (found.Inner is { } inner && !string.Equals(field.Name, "request_txn", StringComparison.Ordinal))
             {

@@ -1,6 +1,7 @@
 using System.Text;
 using Google.Protobuf;
 using Google.Protobuf.Reflection;
+using Netcd.Base.GoSyntax;
 using Netcd.Grpc;
 using Netcd.Proto.EtcdServer;
 using Netcd.Proto.Mvcc;
@@ -111,6 +112,16 @@ public sealed class ProtoJsonTests
         var decoded = new byte[GoBase64.DecodedMax(text.Length)];
         var isRead = GoBase64.TryDecode(Encoding.UTF8.GetBytes(text), decoded, out var length);
         Assert.Equal(hex, isRead ? Convert.ToHexString(decoded, 0, length) : null);
+    }
+
+    // With one pass over the text for each pair, this would take hours.
+    [Fact]
+    public void A_long_text_of_escaped_surrogate_pairs_is_read()
+    {
+        using var output = new WireBuilder(100);
+        var json = $$"""{"other":"{{string.Concat(Enumerable.Repeat(@"\ud83d\ude00", 500_000))}}","key":"YQ=="}""";
+        Assert.Null(ProtoJsonReader.FindProblem(Shape(PutRequest.Descriptor), Encoding.UTF8.GetBytes(json), output));
+        Assert.Equal("a", PutRequest.Parser.ParseFrom(output.Finish().Span).Key.ToStringUtf8());
     }
 
     [Fact]

@@ -31,8 +31,9 @@ internal sealed class PasswordService
 
     /// <summary>Hashes a password. Returns false if too many passwords are waiting.</summary>
     /// <param name="password">The password, at most <see cref="Bcrypt.PasswordBytesMax"/> bytes long.</param>
+    /// <param name="failed">Receives an exception.</param>
     /// <param name="then">Receives the hash to store, on a worker thread.</param>
-    public bool TryHash(byte[] password, Action<byte[]> then) => _workers.TryRun(() =>
+    public bool TryHash(byte[] password, Action<Exception> failed, Action<byte[]> then) => TryRun(failed, () =>
     {
         var hash = Bcrypt.Hash(password, _cost);
         Array.Clear(password);
@@ -46,14 +47,37 @@ internal sealed class PasswordService
     /// <summary>Checks a password. Returns false if too many passwords are waiting.</summary>
     /// <param name="user">The user; null for an unknown name, for which the check takes just as long.</param>
     /// <param name="password">The given password.</param>
+    /// <param name="failed">Receives an exception.</param>
     /// <param name="then">Receives the result, on a worker thread.</param>
-    public bool TryVerify(AuthUser? user, byte[] password, Action<bool> then) => _workers.TryRun(() =>
+    public bool TryVerify(AuthUser? user, byte[] password, Action<Exception> failed, Action<bool> then) =>
+        TryRun(failed, () => then(Verify(user, password)));
+
+    /// <summary>Logs a rejected login.</summary>
+    public void Refused(ReadOnlySpan<byte> name, string error) => StructuredLog.Write(
+        _logger,
+        LogLevel.Warning,
+        "invalid authentication was requested",
+        new("user", Shown(name)),
+        new("error", error));
+
+    private bool TryRun(Action<Exception> failed, Action work) => _workers.TryRun(() =>
+    {
+        try
+        {
+            work();
+        }
+        catch (Exception error)
+        {
+            failed(error);
+        }
+    });
+
+    private bool Verify(AuthUser? user, byte[] password)
     {
         if (user is null)
         {
             Bcrypt.Verify(_nobody, password);
-            then(false);
-            return;
+            return false;
         }
 
         // An identical login may have been in the queue before this one.
@@ -74,16 +98,8 @@ internal sealed class PasswordService
                 new KeyValuePair<string, object?>("user-name", Shown(user.Name)));
         }
 
-        then(isRight);
-    });
-
-    /// <summary>Logs a rejected login.</summary>
-    public void Refused(ReadOnlySpan<byte> name, string error) => StructuredLog.Write(
-        _logger,
-        LogLevel.Warning,
-        "invalid authentication was requested",
-        new("user", Shown(name)),
-        new("error", error));
+        return isRight;
+    }
 
     // Logs only the beginning of a name.
     private static string Shown(ReadOnlySpan<byte> name) =>

@@ -173,7 +173,7 @@ internal ref struct GoJsonText(ReadOnlySpan<byte> value)
                 break;
             }
 
-            if (!TryEscape(ref rest, ref written))
+            if (!TryEscape(ref rest, Start + 1 + text.Length, ref written))
             {
                 return false;
             }
@@ -184,7 +184,8 @@ internal ref struct GoJsonText(ReadOnlySpan<byte> value)
         return true;
     }
 
-    private bool TryEscape(ref ReadOnlySpan<byte> rest, scoped ref int written)
+    // The rest of the text extends to the closing quote, whose position is given.
+    private bool TryEscape(ref ReadOnlySpan<byte> rest, int end, scoped ref int written)
     {
         Span<byte> output = _unescaped.AsSpan(written);
         if (rest[1] != 'u')
@@ -209,13 +210,13 @@ internal ref struct GoJsonText(ReadOnlySpan<byte> value)
         if (char.IsSurrogate(unit))
         {
             // The decoder searches for the second half in the whole rest, including the closing quote.
-            if (_value.Length - IndexOf(rest) < 6)
+            if (_value.Length - (end - rest.Length) < 6)
             {
                 Problem = "unexpected EOF";
                 return false;
             }
 
-            var pair = _value.Slice(IndexOf(rest), 6);
+            var pair = _value.Slice(end - rest.Length, 6);
             var isPair = pair[0] == '\\' && pair[1] == 'u' && !pair[2..].ContainsAnyExcept(HexDigits);
             if (!isPair || !Rune.TryCreate(unit, Hex(pair[2..]), out rune))
             {
@@ -242,20 +243,6 @@ internal ref struct GoJsonText(ReadOnlySpan<byte> value)
         }
 
         return (char)unit;
-    }
-
-    // Returns the position of a part of the text that extends to the closing quote.
-    private readonly int IndexOf(ReadOnlySpan<byte> rest) => TextEnd() - rest.Length;
-
-    private readonly int TextEnd()
-    {
-        var end = Start + 1;
-        while (_value[end] != '"')
-        {
-            end += _value[end] == '\\' ? 2 : 1;
-        }
-
-        return end;
     }
 
     private bool Fail(string problem)

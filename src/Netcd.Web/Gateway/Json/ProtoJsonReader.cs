@@ -1,6 +1,7 @@
 using System.Runtime.InteropServices;
 using System.Text;
 using Netcd.Base;
+using Netcd.Base.GoSyntax;
 
 namespace Netcd.Web.Gateway.Json;
 

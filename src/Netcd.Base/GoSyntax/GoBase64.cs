@@ -1,13 +1,13 @@
 using System.Buffers;
 using System.Buffers.Text;
 
-namespace Netcd.Web.Gateway.Json;
+namespace Netcd.Base.GoSyntax;
 
 /// <summary>
-/// Decodes base64 like protojson. It accepts the standard and the URL-safe alphabet, and expects padding only if the
-/// length is a multiple of four. Line breaks are skipped, and unused bits are ignored (Go's encoding/base64).
+/// Decodes base64 like Go's encoding/base64. Unlike the framework, it skips line breaks but not spaces, and ignores
+/// unused bits.
 /// </summary>
-internal static class GoBase64
+public static class GoBase64
 {
     private const byte None = 0xFF;
 
@@ -19,7 +19,8 @@ internal static class GoBase64
     public static int DecodedMax(int length) => (length / 4 * 3) + 3;
 
     /// <summary>
-    /// Decodes a text into a buffer of <see cref="DecodedMax"/> bytes. Returns false if it is not valid base64.
+    /// Decodes a text into a buffer of <see cref="DecodedMax"/> bytes. Returns false if it is not valid base64. Like
+    /// protojson, it accepts both alphabets, and expects padding only if the length is a multiple of four.
     /// </summary>
     public static bool TryDecode(ReadOnlySpan<byte> text, Span<byte> decoded, out int written)
     {
@@ -31,6 +32,13 @@ internal static class GoBase64
 
         var digits = text.IndexOfAny((byte)'-', (byte)'_') >= 0 ? UrlSafe : Common;
         return TryDecodeSlowly(text, digits, isPadded: text.Length % 4 == 0, decoded, out written);
+    }
+
+    /// <summary>Decodes a text in the standard alphabet, with padding. Returns null if it is not valid.</summary>
+    public static byte[]? DecodeStandard(ReadOnlySpan<byte> text)
+    {
+        var decoded = new byte[DecodedMax(text.Length)];
+        return TryDecodeSlowly(text, Common, isPadded: true, decoded, out var written) ? decoded[..written] : null;
     }
 
     private static bool TryDecodeSlowly(
