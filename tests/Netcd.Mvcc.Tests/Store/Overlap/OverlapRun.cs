@@ -26,6 +26,7 @@ internal sealed class OverlapRun : IDisposable
     private readonly WatchHub _hub;
     private readonly StoreWorker _worker;
     private readonly WatchCheck[] _streams;
+    private volatile int _entry;
     private volatile bool _isDone;
     private Exception? _failure;
 
@@ -40,8 +41,8 @@ internal sealed class OverlapRun : IDisposable
         _disk = new CommitCopyingDisk(RealDisk.Instance, Database, Files.Run);
         var options = new BackendOptions
         {
-            CommitInterval = TimeSpan.FromMilliseconds(Pick(2, 20)),
-            DirtyBytesMax = Pick(2000, 4 << 20),
+            CommitInterval = TimeSpan.FromHours(1),
+            DirtyBytesMax = Pick(20_000, 4 << 20),
             DirtyBytesLimit = Pick(100_000, 64 << 20),
             PinnedCommitsMax = Pick(0, 1),
             CopiedOutBytesMax = Pick(10_000, 256 << 20),
@@ -72,13 +73,13 @@ internal sealed class OverlapRun : IDisposable
     {
         _hub.Start(Fail);
         _worker.Start();
-        Repeat(pauseMaxMilliseconds: 1, random => new RangeCheck(_model, _store, random).Range());
-        Repeat(pauseMaxMilliseconds: 3, random => new RangeCheck(_model, _store, random).Range());
-        Repeat(pauseMaxMilliseconds: 2, random => new RangeCheck(_model, _store, random).Walks());
-        Repeat(pauseMaxMilliseconds: 60, random => new RangeCheck(_model, _store, random).Hash());
-        Repeat(pauseMaxMilliseconds: 4, ServeWatchers);
-        Repeat(pauseMaxMilliseconds: 120, _ => Defragment());
-        Repeat(pauseMaxMilliseconds: 200, random => Files.Run(ReadImage(pauseMilliseconds: random.Next(30))));
+        Repeat(entriesApartMax: 4, random => new RangeCheck(_model, _store, random).Range());
+        Repeat(entriesApartMax: 8, random => new RangeCheck(_model, _store, random).Range());
+        Repeat(entriesApartMax: 30, random => new RangeCheck(_model, _store, random).Walks());
+        Repeat(entriesApartMax: 100, random => new RangeCheck(_model, _store, random).Hash());
+        Repeat(entriesApartMax: 6, ServeWatchers);
+        Repeat(entriesApartMax: 150, _ => Defragment());
+        Repeat(entriesApartMax: 300, random => Files.Run(ReadImage(pauseMilliseconds: random.Next(30))));
         try
         {
             Write();
@@ -108,7 +109,7 @@ internal sealed class OverlapRun : IDisposable
     private void Write()
     {
         var writer = new ModelWriter(_model, _store, Fork());
-        for (var entry = 0; entry < Entries && Volatile.Read(ref _failure) is null; entry++)
+        for (; _entry < Entries && Volatile.Read(ref _failure) is null; _entry++)
         {
             var compacts = writer.ApplyEntry();
             _hub.NotifyHere(_store.CurrentRevision);
@@ -117,7 +118,12 @@ internal sealed class OverlapRun : IDisposable
                 _worker.Wake();
             }
 
-            if (_random.Percent(20))
+            if (_random.Percent(compacts ? 50 : 6))
+            {
+                _worker.RequestCommit();
+            }
+
+            if (_random.Percent(40))
             {
                 Thread.Sleep(1);
             }
@@ -203,17 +209,21 @@ internal sealed class OverlapRun : IDisposable
         }
     }
 
-    private void Repeat(int pauseMaxMilliseconds, Action<Prng> step)
+    // Steps follow the entries, not the clock, so a run does no more work on a busy machine.
+    private void Repeat(int entriesApartMax, Action<Prng> step)
     {
         var random = Fork();
         var thread = new Thread(() =>
         {
             try
             {
-                while (!_isDone)
+                for (var next = random.Next(entriesApartMax); !_isDone; Thread.Sleep(1))
                 {
-                    Thread.Sleep(random.Next(pauseMaxMilliseconds + 1));
-                    step(random);
+                    if (_entry >= next)
+                    {
+                        next = _entry + 1 + random.Next(entriesApartMax);
+                        step(random);
+                    }
                 }
             }
             catch (Exception failure)
