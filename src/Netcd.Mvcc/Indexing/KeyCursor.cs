@@ -174,6 +174,7 @@ public sealed class KeyCursor : IDisposable
             _resumeIsExclusive = true;
         }
 
+        _owner.BetweenLeaves?.Invoke();
         var tree = history.Tree;
         if (tree.TryCopyNext(_leaf, _spare))
         {

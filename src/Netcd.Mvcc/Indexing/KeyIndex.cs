@@ -39,8 +39,8 @@ public sealed class KeyIndex
     /// <summary>Bytes of tree pages and long keys in use.</summary>
     internal long TreeBytes => _history.Tree.UsedBytes;
 
-    /// <summary>The writer's lock. Tests hold it to stop a reader in front of long keys.</summary>
-    internal Lock Gate => _history.Tree.Gate;
+    /// <summary>For tests: called by a cursor between two leaves, where changes of the tree affect it.</summary>
+    internal Action? BetweenLeaves { get; set; }
 
     /// <summary>Records a put. Writer only; the revision must be above all earlier ones.</summary>
     public PutOutcome Put(ReadOnlySpan<byte> key, Revision revision)

@@ -5,67 +5,61 @@ namespace Netcd.Mvcc.Tests;
 
 public sealed class KeyCursorTests
 {
-    private const int Groups = 12;
-
     private readonly KeyIndex _index = new();
     private long _revision = 1;
 
-    // Each group has 150 keys and then a gap, in which the compaction leaves an empty leaf. A long key follows the gap,
-    // so the cursor needs the gate there, and the tree changes while it waits.
-    [Fact]
-    public void A_walk_repeats_no_key_if_the_tree_changes_while_it_is_in_an_empty_leaf()
+    // Of every 250 keys, the last 100 are deleted and compacted. That leaves empty leaves between full ones.
+    [Theory]
+    [InlineData(0)]
+    [InlineData(600)]
+    public void A_walk_returns_each_key_once_wherever_it_is_when_the_tree_changes(int tailBytes)
     {
-        for (var i = 0; i < (Groups + 1) * 250; i++)
+        string[] keys = [.. Enumerable.Range(0, 1500).Select(i => $"/a/{i:d7}" + new string('.', tailBytes))];
+        Array.ForEach(keys, Put);
+        foreach (var key in keys.Where((_, i) => i % 250 >= 150))
         {
-            Put(Key(i));
+            Assert.True(_index.TryTombstone(TestStore.Bytes(key), new Revision(++_revision, 0), out _));
         }
 
-        foreach (var i in Enumerable.Range(0, Groups * 250).Where(i => i % 250 >= 150))
+        _index.Compact(++_revision, new RemovedRevision[2 * keys.Length]);
+        var leaves = 0;
+        _index.BetweenLeaves = () => leaves++;
+        string[] live = [.. keys.Where((_, i) => i % 250 < 150)];
+        Assert.Equal(live, Walk());
+        Assert.InRange(leaves, 10, 100);
+        for (var changed = 0; changed < leaves; changed++)
         {
-            Assert.True(_index.TryTombstone(Key(i), new Revision(++_revision, 0), out _));
-        }
-
-        _index.Compact(++_revision, new RemovedRevision[Groups * 250]);
-        for (var group = 0; group < Groups; group++)
-        {
-            var next = (group + 1) * 250;
-            byte[] longKey = [.. Key(next), .. new byte[600]];
-            Put(longKey);
-            var expected = Enumerable.Range(next - 160, 60).Select(Key).Append(Key(next)).Append(longKey);
-            Assert.Equal(expected.Select(key => TestStore.Text(key)), WalkDuringSplit(Key(next - 160), Key(next + 1)));
+            var left = changed;
+            _index.BetweenLeaves = () =>
+            {
+                if (left-- == 0)
+                {
+                    SplitOtherLeaf();
+                }
+            };
+            Assert.Equal(live, Walk());
         }
     }
 
-    private static byte[] Key(int number) => TestStore.Bytes($"/a/{number:d7}");
+    private void Put(string key) => _index.Put(TestStore.Bytes(key), new Revision(++_revision, 0));
 
-    private void Put(byte[] key) => _index.Put(key, new Revision(++_revision, 0));
+    private void SplitOtherLeaf()
+    {
+        for (var i = 0; i <= KeyPage.LeafSlotsMax; i++)
+        {
+            Put($"/b/{_revision:d7}");
+        }
+    }
 
-    private List<string> WalkDuringSplit(byte[] from, byte[] to)
+    private List<string> Walk()
     {
         List<string> keys = [];
-        using var cursor = _index.OpenCursor(from, to, _revision);
-        var reader = new Thread(() =>
+        using var cursor = _index.OpenCursor("/a/"u8, "/a0"u8, _revision);
+        while (cursor.MoveNext())
         {
-            while (cursor.MoveNext())
-            {
-                keys.Add(TestStore.Text(cursor.Key));
-            }
-        });
-        lock (_index.Gate)
-        {
-            reader.Start();
-            while (reader.IsAlive && !reader.ThreadState.HasFlag(ThreadState.WaitSleepJoin))
-            {
-                Thread.Yield();
-            }
-
-            for (var i = 0; i < 2 * KeyPage.LeafSlotsMax; i++)
-            {
-                Put(TestStore.Bytes($"/b/{_revision:d7}"));
-            }
+            keys.Add(TestStore.Text(cursor.Key));
         }
 
-        reader.Join();
         return keys;
     }
 }

@@ -6,11 +6,13 @@ namespace Netcd.Mvcc.Tests;
 /// <summary>Applies random log entries to a store and its model, in phases of different patterns.</summary>
 internal sealed class ModelWriter(HistoryModel model, MvccStore store, Prng random)
 {
+    // Runs with this many keys leave gaps in the first ones, and then change only the rest.
+    private const int KeysWithGaps = 2500;
+
+    private readonly int _firstKey = model.KeyCount == KeysWithGaps ? 2000 : 0;
+
     // Every commit copies the file, so only some runs have large values, and only a few.
     private int _largeValuesLeft = random.Percent(25) ? 4 : 0;
-
-    // Some runs leave gaps in most of their keys, and then change only the rest.
-    private readonly int _firstKey = model.KeyCount >= 2000 && random.Percent(50) ? 1500 : 0;
     private Pattern _pattern;
     private int _key;
 
@@ -29,7 +31,7 @@ internal sealed class ModelWriter(HistoryModel model, MvccStore store, Prng rand
     /// </summary>
     public static byte[][] MakeKeys(Prng random)
     {
-        int[] counts = [30, 300, 2000];
+        int[] counts = [30, 300, 2000, KeysWithGaps];
         int[] prefixes = [0, 0, 0, 0, 40, 510];
         int[] tails = [0, 0, 0, 0, 30, 500, 520];
         var keys = new byte[counts[random.Next(counts.Length)] + 1][];
@@ -42,7 +44,9 @@ internal sealed class ModelWriter(HistoryModel model, MvccStore store, Prng rand
             }
 
             var length = random.Next(200) == 0 ? random.Next(5000) : tail;
-            keys[i] = [(byte)(1 + (i >> 8)), .. new byte[prefix], (byte)i, .. new byte[length]];
+            keys[i] = keys.Length > KeysWithGaps
+                ? [(byte)(1 + (i >> 8)), (byte)i]
+                : [(byte)(1 + (i >> 8)), .. new byte[prefix], (byte)i, .. new byte[length]];
         }
 
         return keys;
@@ -117,9 +121,9 @@ internal sealed class ModelWriter(HistoryModel model, MvccStore store, Prng rand
             {
                 Put(transaction, main, key);
             }
-            else if (key % 250 == 150)
+            else if (key % 200 == 92)
             {
-                Delete(transaction, main, key, key + 100);
+                Delete(transaction, main, key, key + 108);
             }
         }
     }

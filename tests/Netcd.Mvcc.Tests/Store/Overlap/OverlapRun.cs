@@ -71,6 +71,7 @@ internal sealed class OverlapRun : IDisposable
 
     public void Run()
     {
+        DelayWalks();
         _hub.Start(Fail);
         _worker.Start();
         Repeat(entriesApartMax: 4, random => new RangeCheck(_model, _store, random).Range());
@@ -150,9 +151,23 @@ internal sealed class OverlapRun : IDisposable
         Assert.False(_disk.FileExists(Database + ".tmp.0"), "the retired backend still defragments");
         _disk.Rename(received, Database);
         _store.Replace(Backend.Open(_disk, Database, old.Options, Fail));
+        DelayWalks();
         _hub.Reset(_store.CurrentRevision);
         _worker.Wake();
         old.Dispose();
+    }
+
+    // A step from one leaf to the next takes 100 ns, so the tree would hardly ever change just then.
+    private void DelayWalks()
+    {
+        var steps = 0;
+        _store.State.Index.BetweenLeaves = () =>
+        {
+            if (Interlocked.Increment(ref steps) % 31 == 0)
+            {
+                Thread.Sleep(1);
+            }
+        };
     }
 
     private void AwaitRest()

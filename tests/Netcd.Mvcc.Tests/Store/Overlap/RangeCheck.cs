@@ -40,12 +40,12 @@ internal sealed class RangeCheck(HistoryModel model, MvccStore store, Prng rando
         AssertOrder(query, candidates, records);
     }
 
-    /// <summary>Walks through all keys many times, which is cheap because no key passes the filter.</summary>
+    /// <summary>Walks through all keys several times, which is cheap because no key passes the filter.</summary>
     public void Walks()
     {
         var query = new RangeQuery { Key = [0], RangeEnd = [0], MinModRevision = long.MaxValue };
         var answers = new HashSet<(long Revision, long Count)>();
-        for (var i = 0; i < 200; i++)
+        for (var i = 0; i < 10; i++)
         {
             Assert.Equal(StoreStatus.Ok, store.Range(query, out var selection));
             answers.Add((selection!.HeaderRevision, selection.Count));
