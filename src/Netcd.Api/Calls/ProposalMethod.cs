@@ -73,15 +73,18 @@ internal abstract class ProposalMethod(
     {
         Api.Member.ReadIndex(new ReadIndexCall(this, ticket, result =>
         {
-            var judged = caller.PinnedTo(Api.Member.Auth);
-            var refusal = result == Refusal.None ? Judge(message, judged) : result;
-            if (refusal == Refusal.None)
+            if (result != Refusal.None)
             {
-                Api.Propose(Kind, message, judged, new ProposalCall(this, ticket));
+                Complete(ticket, ErrorTable.For(result));
+            }
+            else if (Kind == InternalRequestKind.Txn)
+            {
+                // This is the member's thread, and comparisons may cover any number of keys.
+                ThreadPool.UnsafeQueueUserWorkItem(_ => JudgeOnWorker(message, caller, ticket), state: null);
             }
             else
             {
-                Complete(ticket, ErrorTable.For(refusal));
+                JudgeAndPropose(message, caller, ticket);
             }
         }));
         AnswerBatch.Flush();
@@ -91,4 +94,24 @@ internal abstract class ProposalMethod(
     /// <summary>Checks a request against the state that this member has applied.</summary>
     protected virtual Refusal Judge(ReadOnlySpan<byte> message, in CallerIdentity caller) =>
         Api.Member.Judge(Kind, message, caller.At(Api.Member.Auth));
+
+    private void JudgeOnWorker(byte[] message, CallerIdentity caller, CallTicket ticket)
+    {
+        Continue(ticket, () => JudgeAndPropose(message, caller, ticket));
+        AnswerBatch.Flush();
+    }
+
+    private void JudgeAndPropose(byte[] message, in CallerIdentity caller, CallTicket ticket)
+    {
+        var judged = caller.PinnedTo(Api.Member.Auth);
+        var refusal = Judge(message, judged);
+        if (refusal == Refusal.None)
+        {
+            Api.Propose(Kind, message, judged, new ProposalCall(this, ticket));
+        }
+        else
+        {
+            Complete(ticket, ErrorTable.For(refusal));
+        }
+    }
 }

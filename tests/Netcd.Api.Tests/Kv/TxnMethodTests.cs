@@ -10,6 +10,32 @@ namespace Netcd.Api.Tests.Kv;
 public sealed class TxnMethodTests
 {
     [Fact]
+    public async Task A_transaction_that_is_checked_before_it_is_proposed_is_checked_on_a_worker()
+    {
+        using var api = await TestApi.StartAsync();
+        var (key, revision) = (TestApi.Bytes("k"), await api.PutAsync("k", "v"));
+        var request = new TxnRequest
+        {
+            Success =
+            {
+                new RequestOp { RequestPut = new PutRequest { Key = key } },
+                new RequestOp { RequestRange = new RangeRequest { Key = key, Revision = revision } },
+            },
+        };
+        var isOnWorker = false;
+        api.Member.Proposing = _ => isOnWorker = Thread.CurrentThread.IsThreadPoolThread;
+
+        // The call begins on a thread of its own, like that of a connection.
+        var result = await await Task.Factory.StartNew(
+            () => api.KvAsync("Txn", request),
+            CancellationToken.None,
+            TaskCreationOptions.LongRunning,
+            TaskScheduler.Default);
+        Assert.Equal(revision + 1, result.As(TxnResponse.Parser).Header.Revision);
+        Assert.True(isOnWorker);
+    }
+
+    [Fact]
     public async Task Create_if_absent_runs_first_one_branch_and_then_the_other()
     {
         using var api = await TestApi.StartAsync();
