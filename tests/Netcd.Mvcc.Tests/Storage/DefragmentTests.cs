@@ -38,6 +38,21 @@ public sealed class DefragmentTests
         BackendFile.Check(disk, directory.File("db"));
     }
 
+    // A retired backend and its successor may both delete the scratch file of a slow reader.
+    [Fact]
+    public void Deleting_a_temporary_file_fails_only_if_the_file_is_still_there()
+    {
+        var disk = new SimDisk();
+        disk.CreateDirectory(TestStore.DirectoryPath);
+        var scratch = TestStore.DirectoryPath + "/db.tmp.copy1";
+        disk.Open(scratch, DiskOpenMode.Create).Dispose();
+        disk.FailCall(SimCall.Delete, 1, error: 5);
+        Assert.ThrowsAny<IOException>(() => Backend.DeleteTemporary(disk, scratch));
+        Backend.DeleteTemporary(disk, scratch);
+        Backend.DeleteTemporary(disk, scratch);
+        Assert.False(disk.FileExists(scratch));
+    }
+
     [Fact]
     public void A_retired_backend_has_deleted_the_file_of_its_defragmentation_and_starts_no_other()
     {
