@@ -174,9 +174,8 @@ public sealed class KeyCursor : IDisposable
             _resumeIsExclusive = true;
         }
 
-        _owner.BetweenLeaves?.Invoke();
         var tree = history.Tree;
-        if (tree.TryCopyNext(_leaf, _spare))
+        if (_owner.BetweenLeaves?.Invoke() != true && tree.TryCopyNext(_leaf, _spare))
         {
             var hasLong = _spare.Page.HasLong;
             if (!hasLong || TryCopyNextWithLongKeys(tree))

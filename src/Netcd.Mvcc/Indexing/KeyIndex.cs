@@ -39,8 +39,11 @@ public sealed class KeyIndex
     /// <summary>Bytes of tree pages and long keys in use.</summary>
     internal long TreeBytes => _history.Tree.UsedBytes;
 
-    /// <summary>For tests: called by a cursor between two leaves, where changes of the tree affect it.</summary>
-    internal Action? BetweenLeaves { get; set; }
+    /// <summary>
+    /// For tests: called by a cursor between two leaves. If it returns true, the cursor acts as if the tree had
+    /// changed.
+    /// </summary>
+    internal Func<bool>? BetweenLeaves { get; set; }
 
     /// <summary>Records a put. Writer only; the revision must be above all earlier ones.</summary>
     public PutOutcome Put(ReadOnlySpan<byte> key, Revision revision)

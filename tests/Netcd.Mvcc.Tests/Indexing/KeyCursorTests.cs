@@ -23,7 +23,11 @@ public sealed class KeyCursorTests
 
         _index.Compact(++_revision, new RemovedRevision[2 * keys.Length]);
         var leaves = 0;
-        _index.BetweenLeaves = () => leaves++;
+        _index.BetweenLeaves = () =>
+        {
+            leaves++;
+            return false;
+        };
         string[] live = [.. keys.Where((_, i) => i % 250 < 150)];
         Assert.Equal(live, Walk());
         Assert.InRange(leaves, 10, 100);
@@ -36,6 +40,8 @@ public sealed class KeyCursorTests
                 {
                     SplitOtherLeaf();
                 }
+
+                return false;
             };
             Assert.Equal(live, Walk());
         }

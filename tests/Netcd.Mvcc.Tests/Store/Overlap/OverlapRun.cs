@@ -71,7 +71,7 @@ internal sealed class OverlapRun : IDisposable
 
     public void Run()
     {
-        DelayWalks();
+        DisturbWalks();
         _hub.Start(Fail);
         _worker.Start();
         Repeat(entriesApartMax: 4, random => new RangeCheck(_model, _store, random).Range());
@@ -151,22 +151,31 @@ internal sealed class OverlapRun : IDisposable
         Assert.False(_disk.FileExists(Database + ".tmp.0"), "the retired backend still defragments");
         _disk.Rename(received, Database);
         _store.Replace(Backend.Open(_disk, Database, old.Options, Fail));
-        DelayWalks();
+        DisturbWalks();
         _hub.Reset(_store.CurrentRevision);
         _worker.Wake();
         old.Dispose();
     }
 
-    // A step from one leaf to the next takes 100 ns, so the tree would hardly ever change just then.
-    private void DelayWalks()
+    // A step from one leaf to the next takes 100 ns, so the tree would hardly ever change just then. Walks therefore
+    // pause at some steps, and search for their position at others.
+    private void DisturbWalks()
     {
-        var steps = 0;
+        var random = Fork();
         _store.State.Index.BetweenLeaves = () =>
         {
-            if (Interlocked.Increment(ref steps) % 31 == 0)
+            int choice;
+            lock (random)
+            {
+                choice = random.Next(200);
+            }
+
+            if (choice == 0)
             {
                 Thread.Sleep(1);
             }
+
+            return choice >= 180;
         };
     }
 
