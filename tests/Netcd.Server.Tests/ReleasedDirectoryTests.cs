@@ -11,16 +11,17 @@ namespace Netcd.Server.Tests;
 public sealed class ReleasedDirectoryTests
 {
     [Theory]
-    [InlineData("netcd-ad60cca-datadirs", "v35/data", "v36/data", "alice=reader root=root")]
-    [InlineData("netcd-d163c43-datadirs", "v35/m1 v35/m2 v35/m3", "v36/m1 v36/m2 v36/m3", "root= u=app")]
-    [InlineData("netcd-d163c43-special", "beside-etcd/data", "compacting/data", "alice=reader")]
+    [InlineData("netcd-ad60cca-datadirs", "alice=reader root=root", "v35/data", "v36/data")]
+    [InlineData("netcd-d163c43-v35", "root= u=app", "v35/m1 v35/m2 v35/m3")]
+    [InlineData("netcd-d163c43-v36", "root= u=app", "v36/m1 v36/m2 v36/m3")]
+    [InlineData("netcd-d163c43-special", "alice=reader", "beside-etcd/data", "compacting/data")]
     public async Task Every_member_has_all_its_data_and_continues_each_key(
-        string fixture, string firstCluster, string secondCluster, string users)
+        string fixture, string users, params string[] clusters)
     {
         using var directory = new TemporaryDirectory();
         Fixtures.Unpack(fixture + ".tar.gz", directory.Path);
         var top = Assert.Single(Directory.GetDirectories(directory.Path));
-        foreach (var members in new[] { firstCluster, secondCluster })
+        foreach (var members in clusters)
         {
             string[] folders = [.. members.Split(' ').Select(member => $"{top}/{member}")];
             var expected = ReleasedData.Read(Path.GetDirectoryName(folders[0])!);

@@ -21,8 +21,8 @@ public sealed class ReleasedDataTests : IDisposable
     }
 
     [Theory]
-    [InlineData("netcd-d163c43-datadirs", "v35", "root u", ServerKind.Go)]
-    [InlineData("netcd-d163c43-datadirs", "v36", "root u", ServerKind.Netcd)]
+    [InlineData("netcd-d163c43-v35", "v35", "root u", ServerKind.Go)]
+    [InlineData("netcd-d163c43-v36", "v36", "root u", ServerKind.Netcd)]
     [InlineData("netcd-d163c43-special", "compacting", "alice", ServerKind.Go)]
     public async Task A_backup_is_restored_whole(string fixture, string name, string users, ServerKind kind)
     {
