@@ -55,6 +55,12 @@ internal static class PeerLimits
     public const int PipelineConnections = 4;
 
     /// <summary>
+    /// Connections to one peer for requests other than raft's, mainly renewals of leases. A netcd peer accepts 100
+    /// connections and keeps idle ones for seconds. Those of six followers must leave room for their streams.
+    /// </summary>
+    public const int RequestConnectionsMax = 12;
+
+    /// <summary>
     /// Members that are only known from their requests. Each costs a pipeline, and a peer with a valid certificate
     /// could invent any number of them. This is far more than there are in a cluster that is being joined.
     /// </summary>

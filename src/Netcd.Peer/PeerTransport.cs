@@ -21,6 +21,9 @@ public sealed class PeerTransport : IPeerTransport, IAsyncDisposable
     private readonly PeerRoutes _routes;
     private readonly PeerClient _client;
 
+    // Separate, so that snapshots and probes do not wait behind renewals of leases.
+    private readonly PeerHttp _clientHttp;
+
     // Guards changes of the list and the timers; readers use the array without it. The array has all members in
     // ascending order of ids, peers and remotes. Whoever removes a peer stops it.
     private readonly Lock _gate = new();
@@ -39,7 +42,8 @@ public sealed class PeerTransport : IPeerTransport, IAsyncDisposable
             new HostGate(), connector, new PeerHttp(connector), Metrics, options.Time, options.Logger,
             options.MessageBytesMax, options.ReadTimeout, options.WriteTimeout);
         _routes = new PeerRoutes(_context, this);
-        _client = new PeerClient(_context.Http);
+        _clientHttp = new PeerHttp(connector, connectionsMax: PeerLimits.RequestConnectionsMax);
+        _client = new PeerClient(_clientHttp);
     }
 
     public PeerMetrics Metrics { get; } = new();
@@ -193,6 +197,7 @@ public sealed class PeerTransport : IPeerTransport, IAsyncDisposable
 
         await Task.WhenAll(stopping);
         _context.Http.Dispose();
+        _clientHttp.Dispose();
     }
 
     /// <summary>Returns null for remotes and unknown members.</summary>

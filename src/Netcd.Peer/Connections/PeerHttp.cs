@@ -16,10 +16,11 @@ internal sealed class PeerHttp : IDisposable
 
     /// <param name="connector">Opens the connections.</param>
     /// <param name="lifetime">The age at which a connection is no longer reused; null for no limit.</param>
-    public PeerHttp(PeerConnector connector, TimeSpan? lifetime = null)
+    /// <param name="connectionsMax">Connections to one peer; further requests wait for one of them.</param>
+    public PeerHttp(PeerConnector connector, TimeSpan? lifetime = null, int connectionsMax = int.MaxValue)
     {
-        _plain = new HttpMessageInvoker(Handler(connector, lifetime));
-        _tls = new HttpMessageInvoker(Handler(connector, lifetime));
+        _plain = new HttpMessageInvoker(Handler(connector, lifetime, connectionsMax));
+        _tls = new HttpMessageInvoker(Handler(connector, lifetime, connectionsMax));
     }
 
     public static HttpRequestMessage Request(HttpMethod method, PeerUrl url, string path)
@@ -85,8 +86,9 @@ internal sealed class PeerHttp : IDisposable
         _tls.Dispose();
     }
 
-    private static SocketsHttpHandler Handler(PeerConnector connector, TimeSpan? lifetime) => new()
+    private static SocketsHttpHandler Handler(PeerConnector connector, TimeSpan? lifetime, int connectionsMax) => new()
     {
+        MaxConnectionsPerServer = connectionsMax,
         AllowAutoRedirect = false,
         UseProxy = false,
         UseCookies = false,

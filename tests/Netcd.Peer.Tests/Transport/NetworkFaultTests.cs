@@ -1,11 +1,14 @@
+using System.Collections.Concurrent;
 using System.Net;
 using System.Net.Sockets;
 using System.Text;
 using Netcd.Base;
 using Netcd.Base.Records;
+using Netcd.Grpc.Server;
 using Netcd.Peer.Connections;
 using Netcd.Peer.Tests.Support;
 using Netcd.Raft.Messages;
+using Netcd.Server;
 using Netcd.TestKit;
 
 namespace Netcd.Peer.Tests.Transport;
@@ -91,6 +94,38 @@ public sealed class NetworkFaultTests : IDisposable
 
         (await AcceptAsync("new")).Dispose();
         hanging.ForEach(socket => socket.Dispose());
+    }
+
+    [Fact]
+    public async Task A_burst_of_renewals_shares_a_few_connections()
+    {
+        var connections = new ConcurrentDictionary<int, bool>();
+        await using var listener = new GrpcHost(new GrpcHostOptions
+        {
+            Listeners =
+            [
+                new ListenerOptions
+                {
+                    EndPoint = new IPEndPoint(IPAddress.Loopback, 0),
+                    ServesGrpc = false,
+                    Web = async http =>
+                    {
+                        connections[http.Connection.RemotePort] = true;
+                        await Task.Delay(20);
+                        http.Response.StatusCode = 404;
+                        await http.Response.Body.WriteAsync("lease not found"u8.ToArray());
+                    },
+                },
+            ],
+        });
+        await listener.StartAsync();
+        await using var transport = new PeerTransport(new PeerOptions { ElectionTimeout = TimeSpan.FromMinutes(1) });
+
+        var renewals = await Task.WhenAll(Enumerable.Range(1, 200).Select(lease => transport.Client.RenewLeaseAsync(
+            $"http://{listener.EndPoints[0]}", new LeaseId(lease), TestTimeout.Token())));
+
+        Assert.All(renewals, renewal => Assert.Equal(Refusal.LeaseNotFound, renewal.Refusal));
+        Assert.InRange(connections.Count, 1, 40);
     }
 
     private static Message Proposal(string text) => new()
