@@ -299,7 +299,7 @@ public sealed partial class Member
         return await PromoteMemberAsync(id, token, cancellation).ConfigureAwait(false);
     }
 
-    // All members refuse a second learner, regardless of --max-learners, because those of etcd 3.5 do. If the flag
+    // Below cluster version 3.6, all members refuse a second learner, because those of etcd 3.5 do. If --max-learners
     // allows more, this adds a member that learns but is not listed as a learner. An update then lists it as one.
     private async Task<MemberChange?> TryAddLearnerAsync(
         ClusterMember member, ConfState basis, CancellationToken cancellation)
@@ -327,11 +327,12 @@ public sealed partial class Member
                 : isTaken ? Refusal.PeerUrlExists : Refusal.TooManyLearners);
         }
 
-        var first = learners == 0 ? member : member with { IsLearner = false };
-        var change = await TryChangeAsync(
-            ConfChangeType.AddLearnerNode, member.Id, MemberJson.Write(first), basis, cancellation)
+        var isListedLater = learners > 0 && !Release.HasLearnersMax(ClusterVersion);
+        var context = isListedLater ? MemberJson.Write(member with { IsLearner = false })
+            : learners > 0 ? MemberJson.WriteCounted(member) : MemberJson.Write(member);
+        var change = await TryChangeAsync(ConfChangeType.AddLearnerNode, member.Id, context, basis, cancellation)
             .ConfigureAwait(false);
-        return learners > 0 && change?.Refusal == Refusal.None
+        return isListedLater && change?.Refusal == Refusal.None
             ? await UpdateMemberAsync(member.Id, member.PeerUrls, CancellationToken.None).ConfigureAwait(false)
             : change;
     }

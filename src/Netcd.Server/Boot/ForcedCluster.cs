@@ -16,13 +16,22 @@ internal static class ForcedCluster
     private static readonly string[] PeerUrls = [FlagDefaults.PeerUrl];
 
     /// <exception cref="MemberStartException">
-    /// This member cannot be the only one: it is a learner, or was removed.
+    /// This member cannot be the only one: it is a learner, was removed, or lacks entries.
     /// </exception>
     internal static (HardState State, IReadOnlyList<Entry> Entries) Rewrite(
         WriteAheadLog log, WalContent content, Snapshot snapshot, MemberId self, MemberParts parts)
     {
         // What is in the backend was committed, even if the log does not state that yet.
         var commit = LogIndex.Max(content.State.Commit, parts.Backend.ConsistentIndex);
+        var last = content.Entries.Count > 0 ? content.Entries[^1].Index : snapshot.Metadata.Index;
+        if (commit > last)
+        {
+            // Check this before anything is written: the changes would leave a gap that no later start gets past.
+            throw new MemberStartException(
+                $"entry {commit} is committed, but the log ends at entry {last}: it cannot form a new cluster. "
+                + "Restore the database with 'etcdutl snapshot restore --skip-hash-check' instead");
+        }
+
         var voters = new SortedSet<MemberId>(snapshot.Metadata.ConfState.Voters);
         var learners = new SortedSet<MemberId>(snapshot.Metadata.ConfState.Learners);
         var removed = new HashSet<MemberId>(parts.Cluster.View.Removed);

@@ -1,6 +1,7 @@
 using Netcd.Base;
 using Netcd.Base.Protobuf;
 using Netcd.Base.Records;
+using Netcd.Raft.ConfChanges;
 using Netcd.Server.Apply;
 using Netcd.Server.Membership;
 using Netcd.Server.Requests;
@@ -17,6 +18,9 @@ internal sealed class MembershipHistory
 {
     private readonly MembershipView _stored;
     private readonly HashSet<LogIndex> _refused = [];
+
+    // For each id, the last entry that adds a member with it.
+    private readonly Dictionary<MemberId, LogIndex> _lastAdded = [];
 
     private MembershipHistory(MembershipView start, LogIndex index, MembershipView stored)
     {
@@ -46,13 +50,18 @@ internal sealed class MembershipHistory
         MembershipView stored)
     {
         var history = new MembershipHistory(start, snapshot, stored);
-        foreach (var entry in entries)
+        var applied = entries.TakeWhile(entry => entry.Index <= consistent);
+        foreach (var entry in applied.Where(entry => entry.Type != EntryType.Normal))
         {
-            if (entry.Index > consistent)
+            if (MembershipChange.Read(entry) is
+                { Type: ConfChangeType.AddNode or ConfChangeType.AddLearnerNode, IsPromotion: false } addition)
             {
-                break;
+                history._lastAdded[addition.Id] = entry.Index;
             }
+        }
 
+        foreach (var entry in applied)
+        {
             history.Follow(entry);
             history.Index = entry.Index;
         }
@@ -83,8 +92,9 @@ internal sealed class MembershipHistory
     {
         var refusal = View.Validate(change);
 
-        // The limit was different on members with --max-learners. Members that were added are in the database.
-        if (refusal == Refusal.TooManyLearners
+        // The limit was different on members with --max-learners. Members that were added are in the database. But
+        // if a refused learner is added again in the same second, it has the same id.
+        if (refusal == Refusal.TooManyLearners && _lastAdded[change.Id] == index
             && (_stored.TryGet(change.Id, out _) || _stored.IsRemoved(change.Id)))
         {
             refusal = Refusal.None;

@@ -294,7 +294,7 @@ internal sealed class Applier
     {
         var change = MembershipChange.Read(entry);
         var isFresh = !_parts.Cluster.Includes(entry.Index);
-        var refusal = isFresh ? _parts.Cluster.Validate(change)
+        var refusal = isFresh ? _parts.Cluster.Validate(change, _member.Options.LearnersMax)
             : _refusedChanges.Contains(entry.Index) ? Refusal.MemberNotFound : Refusal.None;
         _confChange = new ConfChangeRequest(change, refusal, entry.Index, isFresh);
         _member.ApplyConfChange(_confChange);

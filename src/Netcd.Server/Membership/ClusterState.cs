@@ -84,7 +84,7 @@ internal sealed class ClusterState
     internal bool IsLearner(MemberId id) =>
         TryFind(id, out var member) && member.IsLearner && !_configuration.Voters.Contains(id);
 
-    internal Refusal Validate(in MembershipChange change) => View.Validate(change);
+    internal Refusal Validate(in MembershipChange change, int learnersMax = 1) => View.Validate(change, learnersMax);
 
     internal void Apply(in MembershipChange change)
     {

@@ -10,6 +10,8 @@ namespace Netcd.Server.Membership;
 /// </summary>
 internal static class MemberJson
 {
+    private static ReadOnlySpan<byte> CountedEnd => ",\"isCounted\":true}"u8;
+
     internal static byte[] Write(ClusterMember member)
     {
         var text = new StringBuilder();
@@ -38,6 +40,14 @@ internal static class MemberJson
     /// <summary>Returns the context of a promotion.</summary>
     internal static byte[] WritePromotion(MemberId id) =>
         Encoding.UTF8.GetBytes($"{{\"id\":{id.Value},\"peerURLs\":null,\"isPromote\":true}}");
+
+    /// <summary>
+    /// Returns the context of a learner that netcd members accept whatever their --max-learners is. etcd ignores the
+    /// additional field.
+    /// </summary>
+    internal static byte[] WriteCounted(ClusterMember learner) => [.. Write(learner).AsSpan(..^1), .. CountedEnd];
+
+    internal static bool IsCounted(ReadOnlyMemory<byte> context) => context.Span.EndsWith(CountedEnd);
 
     /// <summary>Returns the raftAttributes node of the v2 tree.</summary>
     internal static string RaftAttributes(ClusterMember member)

@@ -1,17 +1,16 @@
 using Netcd.Base;
 using Netcd.Raft.ConfChanges;
+using Netcd.Server.Versions;
 
 namespace Netcd.Server.Membership;
 
 /// <summary>
-/// The members of a cluster and the permanently removed ones, as of one entry of the log. It changes exactly like the
-/// version 2 store of etcd 3.5, because members of that release use that store to decide which changes they carry out.
+/// The members of a cluster and the permanently removed ones, as of one entry of the log. It changes exactly like that
+/// of an etcd member, because all members must carry out the same changes. etcd 3.5 and 3.6 treat learners differently,
+/// so the cluster version selects the rules.
 /// </summary>
 internal sealed class MembershipView
 {
-    // The limit of etcd 3.5. Every member applies it, regardless of its --max-learners.
-    private const int LearnersMax = 1;
-
     // Invariant: no id is in both.
     private readonly SortedDictionary<MemberId, ClusterMember> _members = [];
     private readonly SortedSet<MemberId> _removed = [];
@@ -22,6 +21,9 @@ internal sealed class MembershipView
 
     /// <summary>The cluster version, or empty.</summary>
     internal string Version { get; set; } = string.Empty;
+
+    /// <summary>Whether learners are treated as in etcd 3.6.</summary>
+    private bool HasNewRules => Release.HasLearnersMax(Version);
 
     internal bool TryGet(MemberId id, out ClusterMember member)
     {
@@ -74,7 +76,11 @@ internal sealed class MembershipView
     /// Checks whether a committed change may be carried out. Every member decides alike. Source:
     /// ValidateConfigurationChange of etcd's server/etcdserver/api/membership/cluster.go.
     /// </summary>
-    internal Refusal Validate(in MembershipChange change)
+    /// <param name="change">The change.</param>
+    /// <param name="learnersMax">
+    /// --max-learners, against which etcd 3.6 checks a learner only now. etcd 3.5 always allows one.
+    /// </param>
+    internal Refusal Validate(in MembershipChange change, int learnersMax = 1)
     {
         if (_removed.Contains(change.Id))
         {
@@ -95,9 +101,8 @@ internal sealed class MembershipView
                     return Refusal.PeerUrlExists;
                 }
 
-                return change.Member.IsLearner && Learners() + 1 > LearnersMax
-                    ? Refusal.TooManyLearners
-                    : Refusal.None;
+                var allowed = !HasNewRules ? 1 : change.IsCounted ? int.MaxValue : Math.Max(1, learnersMax);
+                return change.Member.IsLearner && Learners() >= allowed ? Refusal.TooManyLearners : Refusal.None;
             case ConfChangeType.AddNode or ConfChangeType.AddLearnerNode:
                 return !isKnown ? Refusal.MemberNotFound
                     : present!.IsLearner ? Refusal.None : Refusal.MemberNotLearner; // Known, so not null.
@@ -120,12 +125,13 @@ internal sealed class MembershipView
                 Remove(change.Id);
                 break;
             case ConfChangeType.UpdateNode:
-                // Set both, as etcd does. etcd's own updates state for every member that it is not a learner; from then
-                // on it cannot be promoted, and does not count as a learner.
-                _members[change.Id] = _members[change.Id] with
+                // etcd's own updates state for every member that it is not a learner. In etcd 3.5 it can then no longer
+                // be promoted, and does not count as a learner. etcd 3.6 ignores that.
+                var before = _members[change.Id];
+                _members[change.Id] = before with
                 {
                     PeerUrls = change.Member.PeerUrls,
-                    IsLearner = change.Member.IsLearner,
+                    IsLearner = change.Member.IsLearner || (before.IsLearner && HasNewRules),
                 };
                 break;
             default:

@@ -5,6 +5,7 @@ using Netcd.Mvcc.Storage;
 using Netcd.Raft.ConfChanges;
 using Netcd.Server.Boot;
 using Netcd.Server.Membership;
+using Netcd.TestKit;
 using Netcd.TestKit.Disk;
 using Netcd.Wal;
 using Netcd.Wal.Snapshots;
@@ -244,6 +245,42 @@ public sealed class RestartTests
             Change(ConfChangeType.AddLearnerNode, 7));
         using var one = await TestMember.StartAsync(disk, options => options with { ForceNewCluster = true });
         Assert.False(Assert.Single(one.Member.Members).IsLearner);
+    }
+
+    [Fact]
+    public async Task A_refused_learner_stays_refused_after_a_restart_although_its_id_was_added_as_a_voter()
+    {
+        var disk = Logged(
+            new MemberId(7),
+            Change(ConfChangeType.AddNode, 7),
+            Change(ConfChangeType.AddLearnerNode, 1),
+            Change(ConfChangeType.AddLearnerNode, 2),
+            Change(ConfChangeType.AddNode, 2));
+        for (var start = 0; start < 2; start++)
+        {
+            using var one = new TestMember(disk);
+            await Eventually.TrueAsync(() => one.Member.AppliedIndex == new LogIndex(4));
+            Assert.Equal([true, false, false], one.Member.Members.Select(member => member.IsLearner));
+        }
+    }
+
+    [Fact]
+    public async Task A_forced_cluster_leaves_a_log_alone_that_is_older_than_the_database()
+    {
+        const string Segment = "/data/member/wal/0000000000000000-0000000000000000.wal";
+        static MemberOptions Small(MemberOptions options) =>
+            options with { Wal = WalOptions.Default with { SegmentSizeBytes = 64 * 1024 } };
+        var disk = new SimDisk();
+        (await TestMember.StartAsync(disk, Small)).Dispose();
+        var old = Read(disk, Segment);
+        (await TestMember.StartAsync(disk, Small)).Dispose();
+        Write(disk, Segment, old);
+
+        var error = Assert.Throws<MemberStartException>(
+            () => new TestMember(disk, options => Small(options) with { ForceNewCluster = true }));
+
+        Assert.Contains("but the log ends at entry", error.Message, StringComparison.Ordinal);
+        Assert.Equal(old, Read(disk, Segment));
     }
 
     // The first kill comes between the record of a leader's snapshot and the commit index that confirms it.

@@ -1,3 +1,4 @@
+using Netcd.Base;
 using Netcd.Raft.ConfChanges;
 using Netcd.Server.Membership;
 
@@ -8,11 +9,12 @@ public sealed class LearnerTests
 {
     private const string Url = "http://127.0.0.1:9";
 
-    [Fact]
-    public async Task More_learners_can_be_added_through_a_member_whose_flag_allows_them()
+    [Theory]
+    [InlineData("3.5.0")]
+    [InlineData("3.6.0")]
+    public async Task More_learners_can_be_added_through_a_member_whose_flag_allows_them(string version)
     {
-        using var cluster = await TestCluster.StartAsync(
-            2, options => Lenient(options) with { LearnersMax = options.Name == "m0" ? 2 : 1 });
+        using var cluster = await StartAsync(version, name => name == "m0" ? 2 : 1);
         var first = await AddAsync(cluster, 1, "http://127.0.0.1:91");
         Assert.Equal(Refusal.None, first.Refusal);
         Assert.Equal(Refusal.TooManyLearners, (await AddAsync(cluster, 1, "http://127.0.0.1:92")).Refusal);
@@ -22,6 +24,40 @@ public sealed class LearnerTests
         await cluster.UntilEqualAsync();
         Assert.All(
             cluster.Running, member => Assert.Equal(2, member.Member.Members.Count(one => one.IsLearner)));
+    }
+
+    // etcd 3.6 ignores what an update says about learners, so the addition itself must list the member as one.
+    [Fact]
+    public async Task At_cluster_version_3_6_a_second_learner_is_added_by_one_entry()
+    {
+        using var cluster = await StartAsync("3.6.0", _ => 2);
+        await AddAsync(cluster, 0, "http://127.0.0.1:91");
+        await cluster.UntilEqualAsync();
+        var before = cluster[0].Member.CommittedIndex;
+
+        var added = await AddAsync(cluster, 0, "http://127.0.0.1:92");
+
+        Assert.Equal(2, added.Members.Count(member => member.IsLearner));
+        Assert.Equal(before.Next, cluster[0].Member.CommittedIndex);
+    }
+
+    [Theory]
+    [InlineData("3.5.0", 2, 1)]
+    [InlineData("3.6.0", 1, 1)]
+    [InlineData("3.6.0", 2, 2)]
+    public async Task Learners_added_through_etcd_are_limited_as_at_etcd_members(string version, int flag, int accepted)
+    {
+        using var cluster = await StartAsync(version, _ => flag);
+        for (var id = 1UL; id <= 3; id++)
+        {
+            var learner = new ClusterMember(new MemberId(id), "", [$"http://127.0.0.1:{id}"], [], IsLearner: true);
+            cluster.ForwardChange(ConfChangeType.AddLearnerNode, learner.Id, MemberJson.Write(learner));
+            await cluster.UntilEqualAsync();
+        }
+
+        cluster.Restart(0, cluster.DiskOf(0));
+        await cluster.UntilEqualAsync();
+        Assert.All(cluster.Running, one => Assert.Equal(2 + accepted, one.Member.Members.Count));
     }
 
     [Theory]
@@ -74,6 +110,15 @@ public sealed class LearnerTests
 
     // No member has been healthy for long enough yet to pass the strict check.
     private static MemberOptions Lenient(MemberOptions options) => options with { StrictReconfigCheck = false };
+
+    private static async Task<TestCluster> StartAsync(string version, Func<string, int> learnersMax)
+    {
+        var cluster = await TestCluster.StartAsync(
+            2,
+            options => Lenient(options) with { MaxClusterVersion = version, LearnersMax = learnersMax(options.Name) });
+        await cluster.UntilAsync(() => cluster.Running.All(member => member.Member.ClusterVersion == version));
+        return cluster;
+    }
 
     private static async Task<MemberChange> AddAsync(TestCluster cluster, int through, string url)
     {

@@ -52,6 +52,16 @@ public sealed class MembershipViewTests
     }
 
     [Fact]
+    public void From_cluster_version_3_6_on_an_updated_learner_can_still_be_promoted()
+    {
+        var view = TwoMembers();
+        view.Version = "3.6.0";
+        view.Apply(Change(ConfChangeType.UpdateNode, Member(2, "http://moved", isLearner: false)));
+
+        Assert.Equal(Refusal.None, view.Validate(Promotion(2)));
+    }
+
+    [Fact]
     public void A_current_member_never_counts_as_removed()
     {
         var view = TwoMembers();
