@@ -117,15 +117,20 @@ internal sealed class LeaseService(ILeaseHost host, Lessor lessor, IPeerClient? 
             return Refused(late);
         }
 
+        // Check this first: until a lessor is the primary, it may lack a lease that was granted a moment ago.
+        if (!lessor.IsPrimary)
+        {
+            return Refused(Refusal.NotPrimaryLessor);
+        }
+
         if (!lessor.TryGet(lease, out var found))
         {
-            // Any other lessor may lack a lease that was granted a moment ago.
-            return Refused(lessor.IsPrimary ? Refusal.LeaseNotFound : Refusal.NotPrimaryLessor);
+            return Refused(Refusal.LeaseNotFound);
         }
 
         ReadOnlyMemory<byte>[] keys = withKeys ? [.. lessor.Keys(lease).Select(key => key.AsMemory())] : [];
 
-        // Check this afterwards: a lessor that was demoted in the meantime has stopped counting.
+        // Check it again: a lessor that was demoted in the meantime has stopped counting.
         return lessor.IsPrimary
             ? new PeerLeaseTimes(Refusal.None, found.RemainingTtlSeconds, found.GrantedTtlSeconds, keys)
             : Refused(Refusal.NotPrimaryLessor);
