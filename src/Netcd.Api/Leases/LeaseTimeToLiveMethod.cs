@@ -39,11 +39,12 @@ internal sealed class LeaseTimeToLiveMethod(ApiContext api)
             }
         }
 
-        _ = ContinueAsync(ticket, AnswerAsync(request, auth, ticket));
+        _ = ContinueAsync(ticket, AnswerAsync(request, caller, auth, ticket));
         return CallStep.Pending;
     }
 
-    private async Task AnswerAsync(LeaseTimeToLiveRequest request, AuthState judged, CallTicket ticket)
+    private async Task AnswerAsync(
+        LeaseTimeToLiveRequest request, CallerIdentity caller, AuthState judged, CallTicket ticket)
     {
         var times = await Api.Member.LeaseTimesAsync(
             new LeaseId(request.ID), request.Keys, CancellationToken.None);
@@ -53,10 +54,9 @@ internal sealed class LeaseTimeToLiveMethod(ApiContext api)
             return;
         }
 
-        // Keys may have been attached in the meantime, but the permissions must be unchanged.
-        if (request.Keys && Api.Reads.CheckAgain(judged) is { } changed)
+        if (request.Keys && (Api.Reads.CheckAgain(judged) ?? CheckKeys(times.Keys, caller, judged)) is { } forbidden)
         {
-            Finish(ticket, changed);
+            Finish(ticket, forbidden);
             return;
         }
 
@@ -69,5 +69,25 @@ internal sealed class LeaseTimeToLiveMethod(ApiContext api)
         }
 
         Finish(ticket, response);
+    }
+
+    // The leader may know keys that this member has not applied yet.
+    private Status? CheckKeys(IReadOnlyList<ReadOnlyMemory<byte>> keys, in CallerIdentity caller, AuthState auth)
+    {
+        if (!auth.IsEnabled)
+        {
+            return null;
+        }
+
+        var permissions = new Permissions(auth, Api.Member.Lessor, caller.At(auth));
+        foreach (var key in keys)
+        {
+            if (permissions.Read(key.Span, []) is var refusal && refusal != Refusal.None)
+            {
+                return ErrorTable.For(refusal);
+            }
+        }
+
+        return null;
     }
 }

@@ -12,6 +12,25 @@ public sealed class LeaseMethodTests
 {
     private const string KeepAlive = "/etcdserverpb.Lease/LeaseKeepAlive";
 
+    [Theory]
+    [InlineData("own", StatusCode.OK)]
+    [InlineData("foreign", StatusCode.PermissionDenied)]
+    public async Task Keys_of_a_lease_that_only_the_leader_knows_need_permission_too(string key, StatusCode expected)
+    {
+        using var api = await TestApi.StartAsync();
+        await api.AddUserAsync("alice", new Proto.Auth.Permission { Key = TestApi.Bytes("own") });
+        await api.EnableAuthAsync();
+        var token = await api.LoginAsync("alice");
+        api.Member.TimesAtLeader = new Server.Peers.PeerLeaseTimes(Refusal.None, 9, 10, [TestApi.Bytes(key).Memory]);
+
+        var answer = await api.CallAsync(
+            "/etcdserverpb.Lease/LeaseTimeToLive",
+            new LeaseTimeToLiveRequest { ID = 7, Keys = true },
+            ("token", token));
+
+        Assert.Equal(expected, answer.Status.Code);
+    }
+
     [Fact]
     public async Task A_grant_without_an_ID_gets_one_and_a_short_TTL_is_raised()
     {

@@ -37,6 +37,9 @@ internal sealed class MemberProxy(IMember member) : IMember
     /// <summary>Renews leases instead of the real member.</summary>
     public Func<LeaseId, Task<PeerLeaseRenewal>>? Renew { get; set; }
 
+    /// <summary>The times and keys of every lease at the leader; null for the real ones.</summary>
+    public PeerLeaseTimes? TimesAtLeader { get; set; }
+
     /// <summary>A task that defragmentations wait for.</summary>
     public Task? DefragmentMayEnd { get; set; }
 
@@ -136,6 +139,7 @@ internal sealed class MemberProxy(IMember member) : IMember
     public ValueTask<PeerLeaseTimes> LeaseTimesAsync(LeaseId lease, bool withKeys, CancellationToken cancellation) =>
         RenewalRefusal is { } refusal
             ? new ValueTask<PeerLeaseTimes>(new PeerLeaseTimes(refusal, 0, 0, []))
+            : TimesAtLeader is { } times ? new ValueTask<PeerLeaseTimes>(times)
             : member.LeaseTimesAsync(lease, withKeys, cancellation);
 
     public Task<MemberChange> AddMemberAsync(
