@@ -18,13 +18,15 @@ internal sealed class ControlPlane : IAsyncDisposable
     private readonly TemporaryDirectory _directory;
     private readonly ControlPlaneHost _host;
     private readonly Kubeadm _kubeadm;
+    private readonly IReadOnlyList<string> _memberFlags;
     private readonly Dictionary<string, Component> _components = new(StringComparer.Ordinal);
 
-    private ControlPlane(TemporaryDirectory directory, ControlPlaneHost host, int members)
+    private ControlPlane(TemporaryDirectory directory, ControlPlaneHost host, ControlPlaneOptions options)
     {
         _directory = directory;
         _host = host;
-        _kubeadm = new Kubeadm(host, directory.Path, members);
+        _kubeadm = new Kubeadm(host, directory.Path, options.Kinds.Length);
+        _memberFlags = options.MemberFlags;
     }
 
     /// <summary>The folder with data, certificates and logs.</summary>
@@ -42,8 +44,7 @@ internal sealed class ControlPlane : IAsyncDisposable
     {
         var directory = new TemporaryDirectory();
         var etc = Directory.CreateDirectory(directory.File("etc")).FullName;
-        var plane = new ControlPlane(
-            directory, await ControlPlaneHost.CreateAsync(etc, options.Kinds.Length), options.Kinds.Length);
+        var plane = new ControlPlane(directory, await ControlPlaneHost.CreateAsync(etc, options.Kinds.Length), options);
         try
         {
             await plane.StartAllAsync(options);
@@ -84,7 +85,7 @@ internal sealed class ControlPlane : IAsyncDisposable
     public async Task StartMemberAsync(int number, ServerKind kind)
     {
         var flags = await _kubeadm.MemberFlagsAsync(number, kind);
-        await StartAsync(MemberName(number), Programs.Server(kind), flags);
+        await StartAsync(MemberName(number), Programs.Server(kind), [.. flags, .. _memberFlags]);
     }
 
     /// <summary>Waits until the API server is ready, which includes its connection to etcd.</summary>

@@ -10,6 +10,9 @@ internal sealed record ControlPlaneOptions(params ServerKind[] Kinds)
     public IReadOnlyDictionary<string, string> ApiServerFlags { get; init; } =
         new Dictionary<string, string>(StringComparer.Ordinal);
 
+    /// <summary>Flags of the etcd members in addition to kubeadm's own.</summary>
+    public IReadOnlyList<string> MemberFlags { get; init; } = [];
+
     /// <summary>Whether the API server encrypts secrets before it stores them.</summary>
     public bool EncryptsSecrets { get; init; }
 }
