@@ -60,6 +60,26 @@ public sealed partial class NamedFileTests
     }
 
     [Fact]
+    public void Each_shortcut_names_tests_that_exist()
+    {
+        var tests = string.Concat(
+            Checkout.Sources.Where(file => file.StartsWith("tests/", StringComparison.Ordinal)).Select(Checkout.Text));
+        var rows = Checkout.Lines("docs/shortcuts.md")
+            .Where(line => line.StartsWith('|') && !line.StartsWith("| shortcut |", StringComparison.Ordinal)
+                && !line.StartsWith("| ---", StringComparison.Ordinal))
+            .ToList();
+        Assert.NotEmpty(rows);
+        foreach (var row in rows)
+        {
+            var names = Quoted().Matches(row.Split('|')[3]).Select(match => match.Groups[1].Value).ToList();
+            Assert.True(
+                names.Count > 0 && names.TrueForAll(name => tests.Contains($"class {name}", StringComparison.Ordinal)
+                    || tests.Contains($" {name}(", StringComparison.Ordinal)),
+                row);
+        }
+    }
+
+    [Fact]
     public void Readme_lists_every_page()
     {
         var readme = Checkout.Text("README.md");
