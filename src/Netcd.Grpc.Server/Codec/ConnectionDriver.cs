@@ -1,3 +1,4 @@
+using System.Buffers;
 using System.IO.Pipelines;
 using System.Runtime.CompilerServices;
 using Microsoft.AspNetCore.Connections;
@@ -87,6 +88,9 @@ internal sealed class ConnectionDriver : ICallOwner, IDeadlineOwner, IThreadPool
 
     /// <summary>The timestamp at which the owner's current turn began.</summary>
     public long Now { get; private set; }
+
+    /// <summary>The timestamp at which the input arrived that is being processed. Deadlines count from it.</summary>
+    public long ArrivedAt { get; private set; }
 
     /// <summary>Returns a task that completes when the connection is to be closed.</summary>
     public Task RunAsync()
@@ -319,7 +323,7 @@ internal sealed class ConnectionDriver : ICallOwner, IDeadlineOwner, IThreadPool
 
     private bool TryLeaveInput(long now)
     {
-        if (_http2.IsClosed || !_input.TryLeave())
+        if (_http2.IsClosed || !_input.TryLeave(now))
         {
             return false;
         }
@@ -340,14 +344,31 @@ internal sealed class ConnectionDriver : ICallOwner, IDeadlineOwner, IThreadPool
             return;
         }
 
-        var buffer = result.Buffer;
-        var taken = buffer.GetPosition(_http2.Process(buffer, now));
+        var taken = Process(result.Buffer, now);
         _isInputDue = _isInputLeft = _http2.IsInputPaused;
-        _input.Advance(taken, _isInputLeft ? taken : buffer.End);
+        _input.Advance(result.Buffer, taken, isExamined: !_isInputLeft, now);
         if (result.IsCompleted && !_isInputLeft && !_http2.IsClosed)
         {
             _http2.Abandon();
         }
+    }
+
+    // A request that has waited for a flush may have timed out meanwhile, and must then not be carried out.
+    private long Process(in ReadOnlySequence<byte> input, long now)
+    {
+        var taken = 0L;
+        for (; _input.TryPeekWaited(out var length, out var arrivedAt); _input.DropWaited())
+        {
+            ArrivedAt = arrivedAt;
+            taken += _http2.Process(input.Slice(taken, length - taken), now);
+            if (_http2.IsInputPaused || _http2.IsClosed)
+            {
+                return taken;
+            }
+        }
+
+        ArrivedAt = now;
+        return taken + _http2.Process(taken == 0 ? input : input.Slice(taken), now);
     }
 
     private void FlushOutput(long now, int flushesMax)

@@ -1,3 +1,4 @@
+using System.Buffers;
 using System.IO.Pipelines;
 using System.Runtime.CompilerServices;
 
@@ -18,6 +19,11 @@ internal sealed class InputReader(PipeReader pipe, Action onInput)
     private bool _isKept;
     private bool _leavesBytes;
     private bool _hasFailed;
+
+    // When the bytes arrived that had to wait: each item ends a part of them, counted from the connection's first byte.
+    private Queue<(long End, long At)>? _arrivals;
+    private long _consumed;
+    private long _noted;
 
     /// <summary>Whether a read has been started whose result has not been taken.</summary>
     public bool IsReading { get; private set; }
@@ -54,19 +60,43 @@ internal sealed class InputReader(PipeReader pipe, Action onInput)
         return true;
     }
 
-    public void Advance(SequencePosition consumed, SequencePosition examined) => pipe.AdvanceTo(consumed, examined);
+    /// <summary>Ends the use of a read's bytes. The rest is read again at once if it is not examined.</summary>
+    public void Advance(in ReadOnlySequence<byte> buffer, long consumed, bool isExamined, long now)
+    {
+        if (!isExamined)
+        {
+            NoteArrival(buffer.Length, now);
+        }
+
+        _consumed += consumed;
+        var position = buffer.GetPosition(consumed);
+        pipe.AdvanceTo(position, isExamined ? buffer.End : position);
+    }
+
+    /// <summary>Returns the first part of the bytes that have waited: its length, and when it arrived.</summary>
+    public bool TryPeekWaited(out long length, out long arrivedAt)
+    {
+        (long End, long At) first = default;
+        var isThere = _arrivals is not null && _arrivals.TryPeek(out first);
+        (length, arrivedAt) = (first.End - _consumed, first.At);
+        return isThere;
+    }
+
+    /// <summary>Notes that this part has been processed.</summary>
+    public void DropWaited() => _arrivals?.Dequeue();
 
     /// <summary>
     /// Leaves the received bytes in the pipe, so that <see cref="Begin"/> can wait for more. Returns false if there is
     /// nothing to wait for, because the client has ended its side or sent too much.
     /// </summary>
-    public bool TryLeave()
+    public bool TryLeave(long now)
     {
         if (_isKept || !TryEnd(out _kept))
         {
             return false;
         }
 
+        NoteArrival(_kept.Buffer.Length, now);
         if (_kept.IsCompleted || _kept.Buffer.Length > WaitingBytesMax)
         {
             _isKept = true;
@@ -85,6 +115,16 @@ internal sealed class InputReader(PipeReader pipe, Action onInput)
         {
             _leavesBytes = false;
             pipe.CancelPendingRead();
+        }
+    }
+
+    // Bytes that were noted before keep their time.
+    private void NoteArrival(long length, long now)
+    {
+        if (_consumed + length > _noted)
+        {
+            _noted = _consumed + length;
+            (_arrivals ??= new()).Enqueue((_noted, now));
         }
     }
 

@@ -16,7 +16,7 @@ internal sealed class StreamCalls(
     {
         var call = new GrpcStreamCall(this, driver, stream, method, head, server.Limits);
         stream.State = call;
-        var due = server.Due(head, driver.Now);
+        var due = server.Due(head, driver.ArrivedAt);
         if (due > 0)
         {
             call.Deadline = new WheelTimer(driver);

@@ -49,7 +49,7 @@ internal sealed class UnaryCalls(
     public void Begin(Http2Stream stream, Method method, in RequestHead head, Http2Headers headers, bool endStream)
     {
         var call = _pool.Count > 0 ? _pool.Pop() : new GrpcUnaryCall(driver, server.Time);
-        call.Begin(method, head, server.Limits.ReceiveBytesMax, server.Due(head, driver.Now));
+        call.Begin(method, head, server.Limits.ReceiveBytesMax, server.Due(head, driver.ArrivedAt));
         KeepMetadata();
         _view.Over(headers);
         _viewed = call;

@@ -40,6 +40,30 @@ public sealed class AbandonedCallTests
     }
 
     [Fact]
+    public async Task A_deadline_counts_from_the_arrival_of_a_call_that_waits_behind_a_stuck_answer()
+    {
+        const ushort InitialWindowSize = 4;
+        await using var server = await TestServer.StartAsync();
+        await using var client = await RawHttp2.OpenAsync(server, (InitialWindowSize, int.MaxValue));
+        await client.OpenWindowAsync(0, int.MaxValue - 65_535);
+        await client.CallAsync(1, "Large", BitConverter.GetBytes(50_000_000L));
+        await client.ReadUntilAsync(RawHttp2.Data);
+        await Task.Delay(300);
+        foreach (var (stream, timeout) in new[] { (3, "500m"), (5, "1H") })
+        {
+            await client.WriteHeadersAsync(stream, $"/{TestMethods.Service}/Never", timeout: timeout);
+            await client.WriteMessageAsync(stream, [], ends: true);
+        }
+
+        await Task.Delay(2000);
+        var reading = client.ReadStreamAsync(1);
+
+        Assert.True((await server.Methods.Never.NextAsync()).IsAbandoned);
+        Assert.False((await server.Methods.Never.NextAsync()).IsAbandoned);
+        await reading;
+    }
+
+    [Fact]
     public void A_call_is_abandoned_at_its_deadline_even_before_its_timer_fires()
     {
         var time = new ManualTime();
