@@ -88,20 +88,16 @@ public static class MetaBucket
 
     public static void RemoveRemainingChecks(Backend backend) => backend.Delete(BucketId.Meta, RemainingChecksKey);
 
-    /// <summary>The oldest etcd release among the members as a number; 0 if there is none.</summary>
-    public static uint ReadOldestEtcd(Backend backend) =>
+    /// <summary>
+    /// The oldest etcd release among the members as a number; 0 if none is left, null if the log never named one.
+    /// </summary>
+    public static uint? ReadOldestEtcd(Backend backend) =>
         backend.Get(BucketId.Meta, OldestEtcdKey) is { Length: sizeof(uint) } bytes
             ? BinaryPrimitives.ReadUInt32BigEndian(bytes)
-            : 0;
+            : null;
 
     public static void WriteOldestEtcd(Backend backend, uint release)
     {
-        if (release == 0)
-        {
-            backend.Delete(BucketId.Meta, OldestEtcdKey);
-            return;
-        }
-
         var bytes = new byte[sizeof(uint)];
         BinaryPrimitives.WriteUInt32BigEndian(bytes, release);
         backend.Put(BucketId.Meta, OldestEtcdKey, bytes);

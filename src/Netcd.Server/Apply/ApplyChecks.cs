@@ -145,7 +145,7 @@ internal sealed class ApplyChecks
     internal void Restore(Backend backend)
     {
         _backend = backend;
-        if (MetaBucket.ReadOldestEtcd(backend) is var stored && stored != 0)
+        if (MetaBucket.ReadOldestEtcd(backend) is { } stored)
         {
             _oldestEtcd = stored;
         }

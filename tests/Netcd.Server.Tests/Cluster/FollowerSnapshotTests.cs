@@ -172,8 +172,11 @@ public sealed class FollowerSnapshotTests
         Assert.Null(cluster[laggard].Get("k0"));
     }
 
-    [Fact]
-    public async Task A_follower_keeps_the_oldest_release_if_the_snapshot_names_none()
+    // The database of an etcd leader names no release. That of a netcd leader may say that the last etcd is gone.
+    [Theory]
+    [InlineData(true,  3_005_030)]
+    [InlineData(false, 0)]
+    public async Task A_follower_keeps_the_oldest_release_only_if_the_snapshot_names_none(bool isOfEtcd, uint expected)
     {
         using var cluster = new TestCluster(3, Small) { ProgramVersion = "3.5.30" };
         await cluster.UntilAsync(() => cluster.Running.All(
@@ -183,15 +186,18 @@ public sealed class FollowerSnapshotTests
         var backend = cluster[cluster.Leader].Member.Store.Backend;
         using (backend.EnterWrite())
         {
-            // As in the database of an etcd leader.
             MetaBucket.WriteOldestEtcd(backend, 0);
+            if (isOfEtcd)
+            {
+                backend.Delete(BucketId.Meta, "netcdOldestEtcd"u8);
+            }
         }
 
         // The follower cannot announce the release again.
         cluster.Network.Filter = message => message.Type != MessageType.Prop || message.From != id;
         cluster.Network.Heal();
         await cluster.UntilEqualAsync();
-        Assert.Equal(3_005_030u, MetaBucket.ReadOldestEtcd(cluster[laggard].Member.Store.Backend));
+        Assert.Equal(expected, MetaBucket.ReadOldestEtcd(cluster[laggard].Member.Store.Backend));
     }
 
     [Fact]
