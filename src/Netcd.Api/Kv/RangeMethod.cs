@@ -158,8 +158,19 @@ internal sealed class RangeMethod(ApiContext api)
         out RangeSelection? selection)
     {
         var began = Api.Time.GetTimestamp();
-        var status = Api.Member.Store.Range(RangeAnswer.Query(request) with { IsBrief = isBrief }, out var found);
-        selection = found;
+        selection = null;
+        StoreStatus status;
+        try
+        {
+            status = Api.Member.Store.Range(RangeAnswer.Query(request) with { IsBrief = isBrief }, out selection);
+        }
+        catch (ObjectDisposedException)
+        {
+            // The member has closed its database.
+            return ErrorTable.For(Refusal.Stopped);
+        }
+
+        var found = selection;
         if (status == StoreStatus.NotBrief)
         {
             return null;
