@@ -15,7 +15,8 @@ internal readonly record struct CallerIdentity(byte[]? Name, ulong? TokenRevisio
     /// Returns the caller for a request that is judged before it is proposed. If users or roles change after this
     /// state, all members reject the request.
     /// </summary>
-    public CallerIdentity PinnedTo(AuthState state) => this with { TokenRevision = TokenRevision ?? state.Revision };
+    public CallerIdentity PinnedTo(AuthState state) =>
+        this with { TokenRevision = Math.Min(TokenRevision ?? ulong.MaxValue, state.Revision) };
 
     /// <summary>Returns the caller for a request's header.</summary>
     public AuthCaller At(AuthState state) =>

@@ -71,40 +71,23 @@ internal abstract class ProposalMethod(
     /// </summary>
     protected CallStep ProposeIfAllowed(byte[] message, CallerIdentity caller, CallTicket ticket)
     {
-        Api.Member.ReadIndex(new ReadIndexCall(this, ticket, result =>
-        {
-            if (result != Refusal.None)
-            {
-                Complete(ticket, ErrorTable.For(result));
-            }
-            else if (Kind == InternalRequestKind.Txn)
-            {
-                // This is the member's thread, and comparisons may cover any number of keys.
-                ThreadPool.UnsafeQueueUserWorkItem(_ => JudgeOnWorker(message, caller, ticket), state: null);
-            }
-            else
-            {
-                JudgeAndPropose(message, caller, ticket);
-            }
-        }));
+        // Judging may read all keys of a lease, which takes too long for the member's loops.
+        Api.Member.ReadIndex(new ReadIndexCall(result => ThreadPool.UnsafeQueueUserWorkItem(
+            read => Continue(ticket, () => ProposeIfAllowed(read, message, caller, ticket)),
+            result,
+            preferLocal: false)));
         AnswerBatch.Flush();
         return CallStep.Pending;
     }
 
     /// <summary>Checks a request against the state that this member has applied.</summary>
-    protected virtual Refusal Judge(ReadOnlySpan<byte> message, in CallerIdentity caller) =>
+    protected Refusal Judge(ReadOnlySpan<byte> message, in CallerIdentity caller) =>
         Api.Member.Judge(Kind, message, caller.At(Api.Member.Auth));
 
-    private void JudgeOnWorker(byte[] message, CallerIdentity caller, CallTicket ticket)
-    {
-        Continue(ticket, () => JudgeAndPropose(message, caller, ticket));
-        AnswerBatch.Flush();
-    }
-
-    private void JudgeAndPropose(byte[] message, in CallerIdentity caller, CallTicket ticket)
+    private void ProposeIfAllowed(Refusal read, byte[] message, CallerIdentity caller, CallTicket ticket)
     {
         var judged = caller.PinnedTo(Api.Member.Auth);
-        var refusal = Judge(message, judged);
+        var refusal = read == Refusal.None ? Judge(message, judged) : read;
         if (refusal == Refusal.None)
         {
             Api.Propose(Kind, message, judged, new ProposalCall(this, ticket));
@@ -113,5 +96,7 @@ internal abstract class ProposalMethod(
         {
             Complete(ticket, ErrorTable.For(refusal));
         }
+
+        AnswerBatch.Flush();
     }
 }

@@ -72,16 +72,7 @@ internal sealed class TxnMethod(ApiContext api)
                 return Refuse(ref reply, refusal);
             }
 
-            if (hasRevision)
-            {
-                return ProposeIfAllowed(NestedRead.WrapAll(message), writer, ticket);
-            }
-
-            var auth = Api.Member.Auth;
-            var pinned = Api.Member.MustJudge ? writer : writer.PinnedTo(auth);
-            return (auth.IsEnabled || Api.Member.Alarms.Count > 0) && base.Judge(message, pinned) != Refusal.None
-                ? ProposeIfAllowed(message.ToArray(), writer, ticket)
-                : Propose(message, pinned, ticket, ref reply);
+            return Write(hasRevision ? NestedRead.WrapAll(message) : message, writer, ticket, ref reply);
         }
 
         if (!isSerializable && !Api.Member.TryReadIndexNow())
@@ -111,19 +102,20 @@ internal sealed class TxnMethod(ApiContext api)
             : Read(message, judged, ref reply);
     }
 
-    // An etcd member that did not propose a transaction ignores the reads on its first level. It applies the writes
-    // even if a read is forbidden, or is at a revision that is compacted or does not exist yet. Older releases also
-    // ignore permissions and the NOSPACE alarm in nested transactions. A transaction that is to be rejected must
-    // therefore not be written to the log. A compaction can still get in before the entry; NestedRead covers that.
-    protected override Refusal Judge(ReadOnlySpan<byte> message, in CallerIdentity caller)
+    // An etcd member that did not propose a transaction ignores the reads on its first level, and applies the writes
+    // even if a read is forbidden. Older releases also ignore permissions and the NOSPACE alarm in nested transactions.
+    // A transaction that is to be rejected must therefore not be written to the log.
+    private CallStep Write(ReadOnlySpan<byte> message, CallerIdentity caller, CallTicket ticket, ref ReplyWriter reply)
     {
-        if (base.Judge(message, caller) is var refusal && refusal != Refusal.None)
-        {
-            return refusal;
-        }
+        var auth = Api.Member.Auth;
+        var pinned = caller.PinnedTo(auth);
 
-        var check = KeyValueApplier.CheckTxn(Api.Member.Store, Api.Member.Lessor, TxnRequestView.Parse(message));
-        return check is Refusal.Compacted or Refusal.FutureRevision ? check : Refusal.None;
+        // A token may be newer than what this member has applied.
+        var isInDoubt = Api.Member.MustJudge || caller.TokenRevision > auth.Revision
+            || ((auth.IsEnabled || Api.Member.Alarms.Count > 0) && Judge(message, pinned) != Refusal.None);
+        return isInDoubt
+            ? ProposeIfAllowed(message.ToArray(), caller, ticket)
+            : Propose(message, pinned, ticket, ref reply);
     }
 
     private CallStep Read(ReadOnlySpan<byte> message, AuthState judged, ref ReplyWriter reply)

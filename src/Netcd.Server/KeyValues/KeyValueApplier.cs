@@ -130,25 +130,6 @@ public sealed class KeyValueApplier(MvccStore store, Lessor lessor)
         }
     }
 
-    /// <summary>Whether a transaction could be carried out now. Writes nothing; thread safe.</summary>
-    public static Refusal CheckTxn(MvccStore store, Lessor lessor, in TxnRequestView request)
-    {
-        while (true)
-        {
-            var view = new StoreView(store);
-            try
-            {
-                var path = new List<bool>(1);
-                TxnPlan.Decide(view, request, path);
-                return TxnPlan.Check(view, lessor, request, path);
-            }
-            catch (CompactedMeanwhileException)
-            {
-                // Evaluate the comparisons again, at the current revision.
-            }
-        }
-    }
-
     /// <summary>
     /// Sets a key. If a value or lease is to be kept but there is no key, returns false and writes nothing.
     /// </summary>

@@ -6,6 +6,7 @@ using Netcd.Proto.Auth;
 using Netcd.Proto.EtcdServer;
 using Netcd.Server;
 using Netcd.Server.Requests;
+using Netcd.TestKit;
 using AlarmAction = Netcd.Proto.EtcdServer.AlarmRequest.Types.AlarmAction;
 using AlarmType = Netcd.Proto.EtcdServer.AlarmType;
 
@@ -86,6 +87,38 @@ public sealed class JudgedProposalTests
         await AssertKeptOutAsync(api, "KV/Txn", request, alice, Refusal.PermissionDenied);
         read.RequestRange.Key = Own;
         Assert.Equal(Status.OK, await AskAsync(api, "KV/Txn", request, alice));
+    }
+
+    [Fact]
+    public async Task A_token_that_is_newer_than_the_member_is_judged_after_a_read_index()
+    {
+        using var directory = new TemporaryDirectory();
+        await File.WriteAllTextAsync(directory.File("key"), "secret");
+        var tokens = new AuthTokenSettings($"jwt,sign-method=HS256,priv-key={directory.File("key")}", _ => null);
+        using var api = await TestApi.StartAsync(options => options with { AuthTokens = tokens });
+        await api.AddUserAsync(
+            "alice", new Permission { Key = Own, PermType = Permission.Types.Type.Write }, new Permission { Key = Foreign });
+        await api.EnableAuthAsync();
+        var old = api.Member.Auth;
+        var revoke = new AuthRoleRevokePermissionRequest { Role = "alice", Key = Foreign };
+        await api.OkAsync("RoleRevokePermission", revoke, await api.LoginAsync("root"));
+        var alice = await api.LoginAsync("alice");
+        api.Member.OldAuth = old;
+        api.Member.Reading = waiter =>
+        {
+            api.Member.OldAuth = null;
+            waiter.Ready();
+        };
+
+        var request = new TxnRequest
+        {
+            Success =
+            {
+                new RequestOp { RequestRange = new RangeRequest { Key = Foreign } },
+                new RequestOp { RequestPut = new PutRequest { Key = Own } },
+            },
+        };
+        await AssertKeptOutAsync(api, "KV/Txn", request, alice, Refusal.PermissionDenied);
     }
 
     private static async Task<TestApi> StartBesideEtcdAsync()

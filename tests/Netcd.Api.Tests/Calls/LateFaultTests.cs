@@ -57,17 +57,10 @@ public sealed class LateFaultTests
     {
         using var api = await TestApi.StartAsync();
         var revision = await api.PutAsync("k", "v");
-        var txn = new TxnRequest
-        {
-            Success =
-            {
-                new RequestOp { RequestRange = new RangeRequest { Key = TestApi.Bytes("k"), Revision = revision } },
-                new RequestOp { RequestPut = new PutRequest { Key = TestApi.Bytes("k") } },
-            },
-        };
+        api.Member.Judges = true;
         api.Member.Proposing = _ => throw new InvalidOperationException("planted");
 
-        Assert.Equal(GrpcErrors.HandlerFailed, (await api.KvAsync("Txn", txn)).Status);
+        Assert.Equal(GrpcErrors.HandlerFailed, (await api.KvAsync("Put", new PutRequest { Key = TestApi.Bytes("k") })).Status);
         Assert.Equal(
             GrpcErrors.HandlerFailed,
             (await api.AuthAsync("UserAdd", new AuthUserAddRequest { Name = "u", Password = "pw" })).Status);

@@ -23,6 +23,7 @@ public sealed class TxnMethodTests
             },
         };
         var isOnWorker = false;
+        api.Member.Judges = true;
         api.Member.Proposing = _ => isOnWorker = Thread.CurrentThread.IsThreadPoolThread;
 
         // The call begins on a thread of its own, like that of a connection.
@@ -184,25 +185,27 @@ public sealed class TxnMethodTests
         Assert.Equal(("1", refused ? 1 : 2), (stored.Value.ToStringUtf8(), stored.Version));
     }
 
-    // etcd members that did not propose the transaction skip the read and apply the put.
+    // etcd members that did not propose the transaction would skip a read on the first level and apply the put.
     [Theory]
     [InlineData(2,  Refusal.Compacted)]
     [InlineData(3,  Refusal.None)]
     [InlineData(99, Refusal.FutureRevision)]
-    public async Task Writes_with_a_read_at_an_invalid_revision_are_not_written_to_the_log(
+    public async Task Writes_with_a_read_at_an_invalid_revision_are_refused_in_a_form_that_all_members_check(
         long revision, Refusal expected)
     {
         using var api = await TestApi.StartAsync();
         await api.PutAsync("a", "1");
         await api.PutAsync("a", "2");
         await api.KvAsync("Compact", new CompactionRequest { Revision = 3 });
-        var before = api.Member.CommittedIndex;
+        var logged = new TxnRequest();
+        api.Member.Proposing = entry => logged = InternalRaftRequest.Parser.ParseFrom(entry.Span).Txn;
         var request = new TxnRequest { Success = { Get("a"), Put("b", "1") } };
         request.Success[0].RequestRange.Revision = revision;
 
         var status = (await api.KvAsync("Txn", request)).Status;
         Assert.Equal(expected == Refusal.None ? Netcd.Grpc.Status.OK : ErrorTable.For(expected), status);
-        Assert.Equal(expected == Refusal.None, api.Member.CommittedIndex > before);
+        Assert.Equal([request.Success[0]], logged.Success[0].RequestTxn.Success);
+        Assert.Equal(expected == Refusal.None ? 1 : 0, (await api.GetAsync("b")).Count);
     }
 
     [Theory]

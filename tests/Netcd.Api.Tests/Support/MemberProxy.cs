@@ -43,6 +43,12 @@ internal sealed class MemberProxy(IMember member) : IMember
     /// <summary>A task that defragmentations wait for.</summary>
     public Task? DefragmentMayEnd { get; set; }
 
+    /// <summary>Whether every request must be judged before it is proposed.</summary>
+    public bool Judges { get; set; }
+
+    /// <summary>The users and roles of a member that lags behind; null for the real ones.</summary>
+    public AuthState? OldAuth { get; set; }
+
     /// <summary>Gets each entry before it is proposed.</summary>
     public Action<ReadOnlyMemory<byte>>? Proposing { get; set; }
 
@@ -75,7 +81,7 @@ internal sealed class MemberProxy(IMember member) : IMember
 
     public IReadOnlyList<Alarm> Alarms => Raised ?? member.Alarms;
 
-    public AuthState Auth => member.Auth;
+    public AuthState Auth => OldAuth ?? member.Auth;
 
     public SimpleTokens Tokens => member.Tokens;
 
@@ -93,10 +99,12 @@ internal sealed class MemberProxy(IMember member) : IMember
 
     public Quota Quota => member.Quota;
 
-    public bool MustJudge => member.MustJudge;
+    public bool MustJudge => Judges || member.MustJudge;
 
     public Refusal Judge(InternalRequestKind kind, ReadOnlySpan<byte> message, in AuthCaller caller) =>
-        member.Judge(kind, message, caller);
+        OldAuth is null
+            ? member.Judge(kind, message, caller)
+            : new Permissions(OldAuth, Lessor, caller).Request(kind, message);
 
     public void JudgePromotionsBy(Func<string?, CancellationToken, Task<Refusal>> judge) =>
         member.JudgePromotionsBy(judge);
