@@ -104,12 +104,7 @@ public sealed partial class Member
             return Task.FromResult(Refusal.BadLeaderTransferee);
         }
 
-        if (target == Id)
-        {
-            return Task.FromResult(Refusal.None);
-        }
-
-        return TransferAsync(target, cancellation);
+        return target == Id ? Task.FromResult(Refusal.None) : TransferAsync(target, cancellation);
     }
 
     /// <summary>

@@ -9,6 +9,9 @@ internal sealed class RepeatedWork : IDisposable
     // Timers count milliseconds, so with a shorter interval there would be no pause at all.
     private static readonly TimeSpan IntervalMin = TimeSpan.FromMilliseconds(1);
 
+    // Timers throw if they are set for more than about 49.7 days.
+    private static readonly TimeSpan IntervalMax = TimeSpan.FromDays(49);
+
     private readonly Func<Task> _work;
     private readonly TimeSpan _interval;
     private readonly Action<Exception> _fail;
@@ -18,7 +21,7 @@ internal sealed class RepeatedWork : IDisposable
     internal RepeatedWork(TimeProvider time, TimeSpan interval, Func<Task> work, Action<Exception> fail)
     {
         _work = work;
-        _interval = interval < IntervalMin ? IntervalMin : interval;
+        _interval = interval < IntervalMin ? IntervalMin : interval > IntervalMax ? IntervalMax : interval;
         _fail = fail;
 
         // The timer may fire before the field is set, so it is armed afterwards.
