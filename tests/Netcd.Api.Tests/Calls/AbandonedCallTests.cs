@@ -1,4 +1,5 @@
 using Google.Protobuf;
+using Netcd.Api.Inner;
 using Netcd.Api.Tests.Support;
 using Netcd.Grpc;
 using Netcd.Proto.EtcdServer;
@@ -27,5 +28,21 @@ public sealed class AbandonedCallTests
         await api.PutAsync("fence", "v");
         Assert.Empty((await api.GetAsync("k")).Kvs);
         Assert.Single(api.Member.Members);
+    }
+
+    [Fact]
+    public async Task The_write_of_a_lock_or_an_election_is_not_proposed_after_its_caller_has_left()
+    {
+        using var api = await TestApi.StartAsync();
+        Assert.True(api.Methods.TryGet("/etcdserverpb.KV/Put"u8, out var method));
+        var call = new InnerCall(new CancellationToken(canceled: true));
+
+        call.Invoke(
+            method,
+            new CallHead(method, 0, new TestMetadata([]), PeerIdentity.Unknown),
+            new PutRequest { Key = TestApi.Bytes("k") }.ToByteArray());
+
+        await Assert.ThrowsAsync<InnerCallException>(() => call.Answer);
+        Assert.Empty((await api.GetAsync("k")).Kvs);
     }
 }

@@ -4,7 +4,7 @@ using Netcd.TestKit;
 namespace Netcd.Grpc.Server.Tests.Codec;
 
 /// <summary>The ticket of a pending call shows whether its client has given up.</summary>
-public sealed class AbandonedCallTests
+public sealed class CallTicketTests
 {
     [Fact]
     public async Task A_call_that_was_reset_stays_abandoned_when_the_next_call_reuses_its_state()
