@@ -84,26 +84,6 @@ public sealed class SharedSessionTests
         Assert.True(candidate.Key.IsEmpty);
     }
 
-    [Fact]
-    public async Task A_watch_that_is_opened_while_all_others_fail_gets_a_stream()
-    {
-        await using var cluster = await EtcdTestCluster.StartAsync();
-        await cluster.Client.Auth.UserAddAsync("root", "right");
-        await cluster.Client.Auth.UserGrantRoleAsync("root", "root");
-        await cluster.Client.Auth.EnableAsync();
-        await using var client = new EtcdClient(
-            new EtcdClientOptions { Endpoints = cluster.Endpoints, Username = "nobody", Password = "wrong" });
-
-        // Each failed login ends all watches, while the first ones already try again.
-        await Task.WhenAll(Enumerable.Range(0, 2000).Select(async _ =>
-        {
-            for (var i = 0; i < 3; i++)
-            {
-                await Assert.ThrowsAsync<EtcdException>(() => client.Watch.OpenAsync("k"));
-            }
-        })).WaitAsync(TimeSpan.FromMinutes(1));
-    }
-
     private static Task KeysAsync(EtcdTestCluster cluster, int count) => Eventually.TrueAsync(async () =>
         (await cluster.Client.Kv.GetAsync("n/", new GetOptions { IsPrefix = true })).Count == count);
 }

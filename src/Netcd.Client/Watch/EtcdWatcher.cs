@@ -87,10 +87,10 @@ public sealed class EtcdWatcher : IAsyncDisposable
     {
         while (await _batches.Reader.WaitToReadAsync(cancellationToken).ConfigureAwait(false))
         {
-            while (TryTake(out var batch))
+            // A batch that was taken is always returned, because the caller may read again after canceling.
+            while (!cancellationToken.IsCancellationRequested && TryTake(out var batch))
             {
                 _streams.Taken(this, batch);
-                cancellationToken.ThrowIfCancellationRequested();
                 yield return batch;
             }
         }
