@@ -80,6 +80,7 @@ public sealed class WatchHubModelTests
                     Any().RequestProgress(_fixture.History);
                     break;
                 case < 85 when _streams.Count > 0:
+                    ExcuseFullStreams();
                     Any().MakeRoom(_random);
                     break;
                 case < 86:
@@ -126,9 +127,13 @@ public sealed class WatchHubModelTests
         private void Pump()
         {
             _fixture.Hub.RunOnce();
+            ExcuseFullStreams();
             _streams.ForEach(s => s.Take());
+        }
 
-            // A stream that has refused a message may have lost its place in history.
+        // The watchers of a stream that has refused a message may have fallen behind. The applier sends messages, too.
+        private void ExcuseFullStreams()
+        {
             foreach (var stream in _streams.Where(s => s.Sink.HasRefused && !_isBacklogLarge))
             {
                 stream.Excuse();
