@@ -55,9 +55,8 @@ internal sealed class ConnectionDriver : ICallOwner, IDeadlineOwner, IThreadPool
     private int _state;
     private ValueTaskAwaiter<FlushResult> _flush;
     private bool _isFlushing;
-    private bool _isInputLeft;
 
-    // Whether received bytes have waited for a flush.
+    // Whether received bytes were left unprocessed because of a flush.
     private bool _isInputDue;
     private bool _isFinished;
     private bool _handsOver;
@@ -272,7 +271,7 @@ internal sealed class ConnectionDriver : ICallOwner, IDeadlineOwner, IThreadPool
         {
             CloseAfterFlush(now);
         }
-        else if (!_input.IsReading && !(_isInputLeft && _isFlushing))
+        else if (!_input.IsReading)
         {
             BeginRead();
         }
@@ -345,9 +344,9 @@ internal sealed class ConnectionDriver : ICallOwner, IDeadlineOwner, IThreadPool
         }
 
         var taken = Process(result.Buffer, now);
-        _isInputDue = _isInputLeft = _http2.IsInputPaused;
-        _input.Advance(result.Buffer, taken, isExamined: !_isInputLeft, now);
-        if (result.IsCompleted && !_isInputLeft && !_http2.IsClosed)
+        _isInputDue = _http2.IsInputPaused;
+        _input.Advance(result.Buffer, taken, isExamined: !_isInputDue, now);
+        if (result.IsCompleted && !_isInputDue && !_http2.IsClosed)
         {
             _http2.Abandon();
         }

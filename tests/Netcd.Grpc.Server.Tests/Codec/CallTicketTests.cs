@@ -39,24 +39,35 @@ public sealed class CallTicketTests
         await Eventually.TrueAsync(() => ticket.IsAbandoned);
     }
 
-    [Fact]
-    public async Task A_deadline_counts_from_the_arrival_of_a_call_that_waits_behind_a_stuck_answer()
+    // Many short answers fill the output, so that the input is paused as well.
+    [Theory]
+    [InlineData(1,    50_000_000)]
+    [InlineData(1000, 15_000)]
+    public async Task A_deadline_counts_from_the_arrival_of_a_call_that_waits_behind_stuck_answers(int calls, long bytes)
     {
         const ushort InitialWindowSize = 4;
         await using var server = await TestServer.StartAsync();
         await using var client = await RawHttp2.OpenAsync(server, (InitialWindowSize, int.MaxValue));
         await client.OpenWindowAsync(0, int.MaxValue - 65_535);
-        await client.CallAsync(1, "Large", BitConverter.GetBytes(50_000_000L));
+        var last = (2 * calls) - 1;
+        using var batch = new MemoryStream();
+        await using var recorder = RawHttp2.Recording(batch);
+        for (var stream = 1; stream <= last; stream += 2)
+        {
+            await recorder.CallAsync(stream, "Large", BitConverter.GetBytes(bytes));
+        }
+
+        await client.WriteAsync(batch.ToArray());
         await client.ReadUntilAsync(RawHttp2.Data);
         await Task.Delay(300);
-        foreach (var (stream, timeout) in new[] { (3, "500m"), (5, "1H") })
+        foreach (var (stream, timeout) in new[] { (last + 2, "500m"), (last + 4, "1H") })
         {
             await client.WriteHeadersAsync(stream, $"/{TestMethods.Service}/Never", timeout: timeout);
             await client.WriteMessageAsync(stream, [], ends: true);
         }
 
         await Task.Delay(2000);
-        var reading = client.ReadStreamAsync(1);
+        var reading = client.ReadStreamAsync(last);
 
         Assert.True((await server.Methods.Never.NextAsync()).IsAbandoned);
         Assert.False((await server.Methods.Never.NextAsync()).IsAbandoned);

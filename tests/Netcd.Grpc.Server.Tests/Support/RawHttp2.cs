@@ -24,6 +24,9 @@ public sealed class RawHttp2 : IAsyncDisposable
 
     private RawHttp2(Stream stream) => _stream = stream;
 
+    /// <summary>Returns a client that only writes its frames to a stream, so that many can be sent at once.</summary>
+    public static RawHttp2 Recording(Stream stream) => new(stream);
+
     /// <summary>Connects without sending anything.</summary>
     public static async Task<RawHttp2> ConnectAsync(TestServer server)
     {
