@@ -252,8 +252,12 @@ public sealed partial class Member : IMember, IRaftLoopHost, IDisposable
     /// If a member has data and must compare it before it serves, checks whether a peer has different data at the same
     /// revision. If this returns false, the member must not start. Call it before <see cref="Start"/>.
     /// </summary>
+    /// <remarks>
+    /// The hash of a store without keys waits for the end of a compaction, which continues only after the start.
+    /// </remarks>
     public Task<bool> IsSoundAtStartAsync() =>
         _options.Corruption.ChecksAtStart && _parts.Backend.ConsistentIndex != LogIndex.Zero
+            && !(Store.KeyCount == 0 && Store.IsCompacting)
             ? _corruption.IsSoundAtStartAsync()
             : Task.FromResult(true);
 

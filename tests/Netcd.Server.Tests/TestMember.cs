@@ -15,7 +15,7 @@ internal sealed class TestMember : IDisposable
 
     private readonly TaskCompletionSource<Exception> _fatal = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
-    internal TestMember(SimDisk disk, Func<MemberOptions, MemberOptions>? change = null)
+    internal TestMember(SimDisk disk, Func<MemberOptions, MemberOptions>? change = null, bool starts = true)
     {
         Disk = disk;
         var options = new MemberOptions
@@ -31,7 +31,10 @@ internal sealed class TestMember : IDisposable
         };
         Member = Member.Open(change?.Invoke(options) ?? options);
         Member.OnBatchAnswered(() => Flushes++);
-        Member.Start();
+        if (starts)
+        {
+            Member.Start();
+        }
     }
 
     internal SimDisk Disk { get; }

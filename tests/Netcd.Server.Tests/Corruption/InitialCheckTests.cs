@@ -1,0 +1,33 @@
+using Netcd.Mvcc.Schema;
+using Netcd.Mvcc.Storage;
+using Netcd.Server.Corruption;
+using Netcd.Server.Requests;
+using Netcd.TestKit.Disk;
+
+namespace Netcd.Server.Tests.Corruption;
+
+public sealed class InitialCheckTests
+{
+    [Fact]
+    public async Task A_member_without_keys_starts_in_the_middle_of_a_compaction()
+    {
+        var disk = new SimDisk();
+        using (var one = await TestMember.StartAsync(disk))
+        {
+            await one.PutAsync("k", "v");
+            await one.AskAsync(InternalRequestKind.DeleteRange, Messages.Of((1, "k")));
+        }
+
+        var path = TestMember.DataDirectory + "/member/snap/db";
+        using (var backend = Backend.Open(disk, path, new BackendOptions(), failure => throw failure))
+        using (backend.EnterWrite())
+        {
+            MetaBucket.WriteScheduledCompact(backend, 3);
+        }
+
+        using var again = new TestMember(
+            disk, options => options with { Corruption = new CorruptionOptions { ChecksAtStart = true } }, starts: false);
+        Assert.True(again.Member.Store.IsCompacting);
+        Assert.True(await Task.Run(again.Member.IsSoundAtStartAsync).WaitAsync(TimeSpan.FromMinutes(1)));
+    }
+}
