@@ -91,16 +91,22 @@ public static class MetaBucket
     /// <summary>
     /// The oldest etcd release among the members as a number; 0 if none is left, null if the log never named one.
     /// </summary>
-    public static uint? ReadOldestEtcd(Backend backend) =>
-        backend.Get(BucketId.Meta, OldestEtcdKey) is { Length: sizeof(uint) } bytes
-            ? BinaryPrimitives.ReadUInt32BigEndian(bytes)
-            : null;
+    /// <param name="backend">The database.</param>
+    /// <param name="seen">A 0 from this entry or an earlier one counts as not named.</param>
+    public static uint? ReadOldestEtcd(Backend backend, LogIndex seen = default) =>
+        backend.Get(BucketId.Meta, OldestEtcdKey) switch
+        {
+            { Length: sizeof(uint) } release => BinaryPrimitives.ReadUInt32BigEndian(release),
+            { Length: sizeof(ulong) } index when BinaryPrimitives.ReadUInt64BigEndian(index) > seen.Value => 0,
+            _ => null,
+        };
 
-    public static void WriteOldestEtcd(Backend backend, uint release)
+    /// <summary>Writes a release, or for 0 the index of the entry that says so.</summary>
+    public static void WriteOldestEtcd(Backend backend, uint release, LogIndex index)
     {
-        var bytes = new byte[sizeof(uint)];
-        BinaryPrimitives.WriteUInt32BigEndian(bytes, release);
-        backend.Put(BucketId.Meta, OldestEtcdKey, bytes);
+        var bytes = new byte[sizeof(ulong)];
+        BinaryPrimitives.WriteUInt64BigEndian(bytes, release == 0 ? index.Value : release);
+        backend.Put(BucketId.Meta, OldestEtcdKey, release == 0 ? bytes : bytes[sizeof(uint)..]);
     }
 
     /// <summary>

@@ -118,10 +118,10 @@ internal sealed class ApplyChecks
     }
 
     /// <summary>Handles an entry that names the oldest etcd release among the members.</summary>
-    internal void EtcdAnnounced(OldestEtcd oldest)
+    internal void EtcdAnnounced(OldestEtcd oldest, LogIndex index)
     {
         _oldestEtcd = oldest.Number;
-        MetaBucket.WriteOldestEtcd(_backend, oldest.Number);
+        MetaBucket.WriteOldestEtcd(_backend, oldest.Number, index);
         if (IsAlwaysComplete)
         {
             Keep(All);
@@ -144,17 +144,19 @@ internal sealed class ApplyChecks
     /// <summary>Switches to the checks stored in another backend, or to all checks.</summary>
     internal void Restore(Backend backend)
     {
+        var seen = _backend.ConsistentIndex;
         _backend = backend;
-        if (MetaBucket.ReadOldestEtcd(backend) is { } stored)
+        if (MetaBucket.ReadOldestEtcd(backend, seen) is { } stored)
         {
             _oldestEtcd = stored;
         }
         else if (_oldestEtcd != 0)
         {
-            // The database of an etcd leader names no release. The known one holds until the log names another.
+            // The database of an etcd leader names no release, or still has the 0 of a time when netcd used it. The
+            // known release holds until the log names another.
             using (backend.EnterWrite())
             {
-                MetaBucket.WriteOldestEtcd(backend, _oldestEtcd);
+                MetaBucket.WriteOldestEtcd(backend, _oldestEtcd, seen);
             }
         }
 

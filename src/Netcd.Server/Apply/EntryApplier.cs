@@ -192,7 +192,7 @@ internal sealed class EntryApplier
         _answer.Clear();
         if (request.OldestEtcd is { } release)
         {
-            _checks.EtcdAnnounced(new OldestEtcd(release));
+            _checks.EtcdAnnounced(new OldestEtcd(release), entry.Index);
         }
 
         if (_checks.Check(request) is var refusal && refusal != Refusal.None)

@@ -4,8 +4,8 @@ using Netcd.Base.Protobuf;
 namespace Netcd.Server.Requests;
 
 /// <summary>
-/// etcdserverpb.InternalRaftRequest read in place: the data of a normal log entry. The inner request is in its canonical
-/// form, and may have unknown fields. In logs of earlier netcd releases it has the bytes that the client sent.
+/// etcdserverpb.InternalRaftRequest read in place: the data of a normal log entry. The inner request is in its
+/// canonical form, and may have unknown fields. In logs of earlier netcd releases it has the client's bytes.
 /// </summary>
 [StructLayout(LayoutKind.Auto)]
 public ref struct InternalRequestView

@@ -1,4 +1,5 @@
 using System.Text;
+using Netcd.Base;
 using Netcd.Mvcc.Schema;
 using Netcd.Mvcc.Store;
 using Netcd.Mvcc.Watch;
@@ -172,11 +173,12 @@ public sealed class FollowerSnapshotTests
         Assert.Null(cluster[laggard].Get("k0"));
     }
 
-    // The database of an etcd leader names no release. That of a netcd leader may say that the last etcd is gone.
+    // A netcd leader's database may say that the last etcd is gone. An etcd leader's says nothing, or is outdated.
     [Theory]
-    [InlineData(true,  3_005_030)]
-    [InlineData(false, 0)]
-    public async Task A_follower_keeps_the_oldest_release_only_if_the_snapshot_names_none(bool isOfEtcd, uint expected)
+    [InlineData("nothing",  3_005_030)]
+    [InlineData("outdated", 3_005_030)]
+    [InlineData("gone",     0)]
+    public async Task A_follower_keeps_the_oldest_release_unless_the_snapshot_has_news(string said, uint expected)
     {
         using var cluster = new TestCluster(3, Small) { ProgramVersion = "3.5.30" };
         await cluster.UntilAsync(() => cluster.Running.All(
@@ -186,8 +188,8 @@ public sealed class FollowerSnapshotTests
         var backend = cluster[cluster.Leader].Member.Store.Backend;
         using (backend.EnterWrite())
         {
-            MetaBucket.WriteOldestEtcd(backend, 0);
-            if (isOfEtcd)
+            MetaBucket.WriteOldestEtcd(backend, 0, said == "gone" ? backend.ConsistentIndex : new LogIndex(1));
+            if (said == "nothing")
             {
                 backend.Delete(BucketId.Meta, "netcdOldestEtcd"u8);
             }

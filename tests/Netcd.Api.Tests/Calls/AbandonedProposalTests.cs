@@ -7,7 +7,7 @@ using Netcd.Proto.EtcdServer;
 namespace Netcd.Api.Tests.Calls;
 
 /// <summary>Nothing is proposed for a client that has given up.</summary>
-public sealed class AbandonedCallTests
+public sealed class AbandonedProposalTests
 {
     [Theory]
     [InlineData("KV/Put")]
