@@ -17,20 +17,30 @@ internal static class NewMemberUrls
     {
         var url = text.Trim();
         var schemeEnd = url.IndexOf("://", StringComparison.Ordinal);
-        if (schemeEnd <= 0)
+        if (schemeEnd <= 0 || url.Any(c => c is < ' ' or '\x7f'))
         {
             return false;
         }
 
         var scheme = url[..schemeEnd].ToLowerInvariant();
         var rest = url[(schemeEnd + 3)..];
-        return scheme switch
+        var authority = rest.Split('/', '?', '#')[0];
+        return IsParsedByGo(authority) && HasOnlyWholeEscapes(rest) && scheme switch
         {
-            "unix" or "unixs" => true,
+            "unix" or "unixs" => !authority.Contains(':', StringComparison.Ordinal) || IsHostWithPort(authority),
             "http" or "https" => !rest.Contains('/', StringComparison.Ordinal) && IsHostWithPort(rest),
             _ => false,
         };
     }
+
+    // An etcd member crashes when it applies a URL that it cannot parse. In a host, a percent sign may only begin the
+    // zone of an IPv6 address.
+    private static bool IsParsedByGo(string authority) =>
+        !authority.Any(" {}|\\^`".Contains)
+        && !authority.Replace("%25", "", StringComparison.Ordinal).Contains('%', StringComparison.Ordinal);
+
+    private static bool HasOnlyWholeEscapes(string text) => text.Split('%').Skip(1)
+        .All(escape => escape is [var high, var low, ..] && char.IsAsciiHexDigit(high) && char.IsAsciiHexDigit(low));
 
     /// <summary>
     /// Whether Go's net.SplitHostPort accepts the text: there is one colon outside of brackets, with anything after it.
