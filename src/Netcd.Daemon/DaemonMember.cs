@@ -18,7 +18,11 @@ internal sealed class DaemonMember : IAsyncDisposable
 {
     // Number of file descriptors for the member itself, its peers and metrics (reservedInternalFDNum in etcd).
     public const int OwnFiles = 150;
-    private const int PeerConnectionsMax = 100;
+
+    // Followers renew leases through many connections. So if there are files to spare, peers get more of them.
+    private const int PeerConnectionsMin = 100;
+    private const int PeerConnectionsAdded = 900;
+    private const int PlentyOfFiles = 8192;
     private const int MetricsConnectionsMax = 20;
 
     private readonly DaemonOptions _options;
@@ -39,6 +43,8 @@ internal sealed class DaemonMember : IAsyncDisposable
         _logger = logger;
         _owner = owner;
     }
+
+    private int AddedPeerFiles => _owner.OpenFilesMax >= PlentyOfFiles ? PeerConnectionsAdded : 0;
 
     /// <exception cref="StartException">The flags, the data or the addresses do not allow a start.</exception>
     public static async Task<DaemonMember> StartAsync(
@@ -160,7 +166,8 @@ internal sealed class DaemonMember : IAsyncDisposable
     private async Task ServePeersAsync(TlsServer? tls)
     {
         _peerHost = await StartWebAsync(
-            _options.ListenPeerUrls, tls, "peer", _transport.HandleAsync, PeerConnectionsMax, HostSettings.PeerLimits);
+            _options.ListenPeerUrls, tls, "peer", _transport.HandleAsync, PeerConnectionsMin + AddedPeerFiles,
+            HostSettings.PeerLimits);
         foreach (var bound in _peerHost.EndPoints)
         {
             DaemonLog.ServingPeers(_logger, $"{bound}");
@@ -194,7 +201,7 @@ internal sealed class DaemonMember : IAsyncDisposable
 
         // With the .NET runtime, each of its libraries is an open file too.
         var slots = new ConnectionSlots(
-            Math.Max(1, _owner.OpenFilesMax - OwnFiles - (int)FileDescriptors.CountOpen()));
+            Math.Max(1, _owner.OpenFilesMax - OwnFiles - AddedPeerFiles - (int)FileDescriptors.CountOpen()));
         var addresses = ListenAddress.Of(_options.ListenClientUrls);
         var webAddresses = ListenAddress.Of(_options.ListenClientHttpUrls);
         ListenAddress[] all = [.. addresses, .. webAddresses];

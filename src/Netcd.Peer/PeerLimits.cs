@@ -55,10 +55,10 @@ internal static class PeerLimits
     public const int PipelineConnections = 4;
 
     /// <summary>
-    /// Connections to one peer for requests other than raft's, mainly renewals of leases. A netcd peer accepts 100
-    /// connections and keeps idle ones for seconds. Those of six followers must leave room for their streams.
+    /// Connections to one peer for requests other than raft's, mainly renewals of leases: one each for a round trip. A
+    /// netcd peer accepts 1,000 connections and keeps idle ones for seconds. Six followers must leave room for streams.
     /// </summary>
-    public const int RequestConnectionsMax = 12;
+    public const int RequestConnectionsMax = 128;
 
     /// <summary>
     /// Members that are only known from their requests. Each costs a pipeline, and a peer with a valid certificate

@@ -97,7 +97,7 @@ public sealed class NetworkFaultTests : IDisposable
     }
 
     [Fact]
-    public async Task A_burst_of_renewals_shares_a_few_connections()
+    public async Task A_burst_of_renewals_shares_a_limited_number_of_connections()
     {
         var connections = new ConcurrentDictionary<int, bool>();
         await using var listener = new GrpcHost(new GrpcHostOptions
@@ -121,11 +121,11 @@ public sealed class NetworkFaultTests : IDisposable
         await listener.StartAsync();
         await using var transport = new PeerTransport(new PeerOptions { ElectionTimeout = TimeSpan.FromMinutes(1) });
 
-        var renewals = await Task.WhenAll(Enumerable.Range(1, 200).Select(lease => transport.Client.RenewLeaseAsync(
+        var renewals = await Task.WhenAll(Enumerable.Range(1, 400).Select(lease => transport.Client.RenewLeaseAsync(
             $"http://{listener.EndPoints[0]}", new LeaseId(lease), TestTimeout.Token())));
 
         Assert.All(renewals, renewal => Assert.Equal(Refusal.LeaseNotFound, renewal.Refusal));
-        Assert.InRange(connections.Count, 1, 40);
+        Assert.InRange(connections.Count, 1, PeerLimits.RequestConnectionsMax);
     }
 
     private static Message Proposal(string text) => new()
