@@ -72,8 +72,8 @@ internal static class ForcedCluster
     {
         var index = snapshot.Metadata.Index;
         var start = snapshot.IsEmpty ? new MembershipView() : V2Tree.Read(snapshot.Data, $"snapshot {index}");
-        return MembershipHistory.Follow(start, index, content.Entries, new LogIndex(ulong.MaxValue), parts.Cluster.View)
-            .Refused;
+        var (end, voters) = (new LogIndex(ulong.MaxValue), snapshot.Metadata.ConfState.Voters);
+        return MembershipHistory.Follow(start, index, content.Entries, end, parts.Cluster.View, voters).Refused;
     }
 
     // Add this member first, because there must be a voter after each change.

@@ -99,7 +99,8 @@ internal sealed class MemberBoot(MemberOptions options, Action<Exception> onFata
                 snapshot.Metadata.Index,
                 content.Entries,
                 backend.ConsistentIndex,
-                new MembershipStore(backend).Read());
+                new MembershipStore(backend).Read(),
+                snapshot.Metadata.ConfState.Voters);
             var parts = StateRecovery.Open(options, backend, history.View, history.Index);
             StateRecovery.CheckVersions(parts);
             var metadata = WalMetadata.Decode(content.Metadata.Span, _layout.Wal);

@@ -18,6 +18,7 @@ internal sealed class MembershipHistory
 {
     private readonly MembershipView _stored;
     private readonly HashSet<LogIndex> _refused = [];
+    private readonly HashSet<MemberId> _voters = [];
 
     // For each id, the last entry that adds a member with it.
     private readonly Dictionary<MemberId, LogIndex> _lastAdded = [];
@@ -42,14 +43,17 @@ internal sealed class MembershipHistory
     /// <param name="entries">The log after the snapshot.</param>
     /// <param name="consistent">The last entry that the database has.</param>
     /// <param name="stored">The membership stored in the database.</param>
+    /// <param name="voters">The voters as of the snapshot.</param>
     internal static MembershipHistory Follow(
         MembershipView start,
         LogIndex snapshot,
         IReadOnlyList<Entry> entries,
         LogIndex consistent,
-        MembershipView stored)
+        MembershipView stored,
+        IEnumerable<MemberId>? voters = null)
     {
         var history = new MembershipHistory(start, snapshot, stored);
+        history._voters.UnionWith(voters ?? []);
         var applied = entries.TakeWhile(entry => entry.Index <= consistent);
         foreach (var entry in applied.Where(entry => entry.Type != EntryType.Normal))
         {
@@ -102,7 +106,11 @@ internal sealed class MembershipHistory
 
         if (refusal == Refusal.None)
         {
-            View.Apply(change);
+            View.Apply(change, _voters.Contains(change.Id));
+            if (change.Type == ConfChangeType.AddNode)
+            {
+                _voters.Add(change.Id);
+            }
         }
         else
         {

@@ -88,7 +88,7 @@ internal sealed class ClusterState
 
     internal void Apply(in MembershipChange change)
     {
-        View.Apply(change);
+        View.Apply(change, _configuration.Voters.Contains(change.Id));
         if (change.Type == ConfChangeType.RemoveNode)
         {
             _store.Remove(change.Id);

@@ -117,7 +117,9 @@ internal sealed class MembershipView
     }
 
     /// <summary>Carries out a change that passed the check.</summary>
-    internal void Apply(in MembershipChange change)
+    /// <param name="change">The change.</param>
+    /// <param name="isVoter">Whether raft counts its member as a voter.</param>
+    internal void Apply(in MembershipChange change, bool isVoter = false)
     {
         switch (change.Type)
         {
@@ -126,12 +128,15 @@ internal sealed class MembershipView
                 break;
             case ConfChangeType.UpdateNode:
                 // etcd's own updates state for every member that it is not a learner. In etcd 3.5 it can then no longer
-                // be promoted, and does not count as a learner. etcd 3.6 ignores that.
+                // be promoted, and does not count as a learner. etcd 3.6 ignores what an update says about
+                // that, so one that has crossed a promotion must not list the voter as a learner again.
                 var before = _members[change.Id];
                 _members[change.Id] = before with
                 {
                     PeerUrls = change.Member.PeerUrls,
-                    IsLearner = change.Member.IsLearner || (before.IsLearner && HasNewRules),
+                    IsLearner = HasNewRules
+                        ? !isVoter && (change.Member.IsLearner || before.IsLearner)
+                        : change.Member.IsLearner,
                 };
                 break;
             default:

@@ -26,6 +26,20 @@ public sealed class LearnerTests
             cluster.Running, member => Assert.Equal(2, member.Member.Members.Count(one => one.IsLearner)));
     }
 
+    // An etcd leader lets an update through that was checked before a promotion.
+    [Fact]
+    public async Task At_cluster_version_3_6_an_update_does_not_list_a_voter_as_a_learner()
+    {
+        using var cluster = await StartAsync("3.6.0", _ => 1);
+        var voter = cluster[0].Member.Members[0] with { IsLearner = true };
+        cluster.ForwardChange(ConfChangeType.UpdateNode, voter.Id, MemberJson.Write(voter));
+        await cluster.UntilEqualAsync();
+        cluster.Restart(0, cluster.DiskOf(0));
+        await cluster.UntilEqualAsync();
+
+        Assert.All(cluster.Running, one => Assert.DoesNotContain(one.Member.Members, member => member.IsLearner));
+    }
+
     // etcd 3.6 ignores what an update says about learners, so the addition itself must list the member as one.
     [Fact]
     public async Task At_cluster_version_3_6_a_second_learner_is_added_by_one_entry()
