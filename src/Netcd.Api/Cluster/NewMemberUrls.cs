@@ -1,3 +1,6 @@
+using System.Net;
+using System.Net.Sockets;
+
 namespace Netcd.Api.Cluster;
 
 /// <summary>Checks the peer URLs of a new member. Upstream: NewURLs in client/pkg/types/urls.go.</summary>
@@ -33,11 +36,24 @@ internal static class NewMemberUrls
         };
     }
 
-    // An etcd member crashes when it applies a URL that it cannot parse. In a host, a percent sign may only begin the
-    // zone of an IPv6 address.
-    private static bool IsParsedByGo(string authority) =>
-        !authority.Any(" {}|\\^`".Contains)
-        && !authority.Replace("%25", "", StringComparison.Ordinal).Contains('%', StringComparison.Ordinal);
+    // An etcd member crashes when it applies a URL that it cannot parse, so only what every release parses is allowed:
+    // a name, or an IPv6 address in brackets, whose zone follows "%25". The port is checked with the scheme.
+    private static bool IsParsedByGo(string authority)
+    {
+        if (!authority.StartsWith('['))
+        {
+            return authority.All(c => c == ':' || IsOfName(c));
+        }
+
+        return authority[1..].Split(']') is [var host, var port]
+            && port is "" or [':', ..] && port.Skip(1).All(char.IsAsciiDigit)
+            && host.Split("%25") is [var address, .. { Length: <= 1 } zone]
+            && zone.All(name => name.Length > 0 && name.All(IsOfName))
+            && address.All(c => char.IsAsciiHexDigit(c) || c is ':' or '.')
+            && IPAddress.TryParse(address, out var parsed) && parsed.AddressFamily == AddressFamily.InterNetworkV6;
+    }
+
+    private static bool IsOfName(char c) => char.IsAsciiLetterOrDigit(c) || c is '-' or '.' or '_' or '~' or > '\x7f';
 
     private static bool HasOnlyWholeEscapes(string text) => text.Split('%').Skip(1)
         .All(escape => escape is [var high, var low, ..] && char.IsAsciiHexDigit(high) && char.IsAsciiHexDigit(low));
