@@ -34,6 +34,8 @@ public static class MetaBucket
     /// </summary>
     internal static ReadOnlySpan<byte> OldestEtcdKey => "netcdOldestEtcd"u8;
 
+    internal static ReadOnlySpan<byte> OldestEtcdIndexKey => "netcdOldestEtcdIndex"u8;
+
     /// <summary>Main revision of the last accepted compaction; null if there was none.</summary>
     public static long? ReadScheduledCompact(Backend backend) => ReadRevision(backend, ScheduledCompactKey);
 
@@ -91,22 +93,24 @@ public static class MetaBucket
     /// <summary>
     /// The oldest etcd release among the members as a number; 0 if none is left, null if the log never named one.
     /// </summary>
-    /// <param name="backend">The database.</param>
-    /// <param name="seen">A 0 from this entry or an earlier one counts as not named.</param>
-    public static uint? ReadOldestEtcd(Backend backend, LogIndex seen = default) =>
-        backend.Get(BucketId.Meta, OldestEtcdKey) switch
-        {
-            { Length: sizeof(uint) } release => BinaryPrimitives.ReadUInt32BigEndian(release),
-            { Length: sizeof(ulong) } index when BinaryPrimitives.ReadUInt64BigEndian(index) > seen.Value => 0,
-            _ => null,
-        };
+    public static uint? ReadOldestEtcd(Backend backend) =>
+        backend.Get(BucketId.Meta, OldestEtcdKey) is { Length: sizeof(uint) } bytes
+            ? BinaryPrimitives.ReadUInt32BigEndian(bytes)
+            : null;
 
-    /// <summary>Writes a release, or for 0 the index of the entry that says so.</summary>
+    /// <summary>The entry that named that release; null if it is not recorded.</summary>
+    public static LogIndex? ReadOldestEtcdIndex(Backend backend) =>
+        backend.Get(BucketId.Meta, OldestEtcdIndexKey) is { Length: sizeof(ulong) } bytes
+            ? new LogIndex(BinaryPrimitives.ReadUInt64BigEndian(bytes))
+            : null;
+
     public static void WriteOldestEtcd(Backend backend, uint release, LogIndex index)
     {
-        var bytes = new byte[sizeof(ulong)];
-        BinaryPrimitives.WriteUInt64BigEndian(bytes, release == 0 ? index.Value : release);
-        backend.Put(BucketId.Meta, OldestEtcdKey, release == 0 ? bytes : bytes[sizeof(uint)..]);
+        var (number, entry) = (new byte[sizeof(uint)], new byte[sizeof(ulong)]);
+        BinaryPrimitives.WriteUInt32BigEndian(number, release);
+        BinaryPrimitives.WriteUInt64BigEndian(entry, index.Value);
+        backend.Put(BucketId.Meta, OldestEtcdKey, number);
+        backend.Put(BucketId.Meta, OldestEtcdIndexKey, entry);
     }
 
     /// <summary>

@@ -107,5 +107,6 @@ internal sealed class BackendPages
         || key.SequenceEqual(MetaBucket.TermKey)
         || key.SequenceEqual(MetaBucket.StorageVersionKey)
         || key.SequenceEqual(MetaBucket.RemainingChecksKey)
-        || key.SequenceEqual(MetaBucket.OldestEtcdKey);
+        || key.SequenceEqual(MetaBucket.OldestEtcdKey)
+        || key.SequenceEqual(MetaBucket.OldestEtcdIndexKey);
 }

@@ -52,7 +52,7 @@ internal sealed class ApplyChecks
         _cluster = cluster;
         _auth = auth;
         _lessor = lessor;
-        Restore(backend);
+        Read(backend);
     }
 
     /// <summary>
@@ -141,25 +141,31 @@ internal sealed class ApplyChecks
         }
     }
 
-    /// <summary>Switches to the checks stored in another backend, or to all checks.</summary>
+    /// <summary>Switches to the checks stored in the database of a snapshot, or to all checks.</summary>
     internal void Restore(Backend backend)
     {
+        // The database of an etcd leader names no release, or still that of a time when netcd used it. So only an entry
+        // that this member has missed replaces what it knows.
         var seen = _backend.ConsistentIndex;
-        _backend = backend;
-        if (MetaBucket.ReadOldestEtcd(backend, seen) is { } stored)
+        var stored = MetaBucket.ReadOldestEtcd(backend);
+        var isNews = MetaBucket.ReadOldestEtcdIndex(backend) is { } index
+            ? index > seen && index <= backend.ConsistentIndex
+            : stored is not null;
+        if (!isNews && (stored ?? 0) != _oldestEtcd)
         {
-            _oldestEtcd = stored;
-        }
-        else if (_oldestEtcd != 0)
-        {
-            // The database of an etcd leader names no release, or still has the 0 of a time when netcd used it. The
-            // known release holds until the log names another.
             using (backend.EnterWrite())
             {
                 MetaBucket.WriteOldestEtcd(backend, _oldestEtcd, seen);
             }
         }
 
+        Read(backend);
+    }
+
+    private void Read(Backend backend)
+    {
+        _backend = backend;
+        _oldestEtcd = MetaBucket.ReadOldestEtcd(backend) ?? 0;
         _remaining = MetaBucket.ReadRemainingChecks(backend, out var isOutdated) is { } bits
             ? CheckSet.Decode(bits)
             : null;

@@ -175,10 +175,14 @@ public sealed class FollowerSnapshotTests
 
     // A netcd leader's database may say that the last etcd is gone. An etcd leader's says nothing, or is outdated.
     [Theory]
-    [InlineData("nothing",  3_005_030)]
-    [InlineData("outdated", 3_005_030)]
-    [InlineData("gone",     0)]
-    public async Task A_follower_keeps_the_oldest_release_unless_the_snapshot_has_news(string said, uint expected)
+    [InlineData(null,      "old",     3_005_030)]
+    [InlineData(0,         "old",     3_005_030)]
+    [InlineData(3_005_016, "old",     3_005_030)]
+    [InlineData(0,         "foreign", 3_005_030)]
+    [InlineData(0,         "missed",  0)]
+    [InlineData(3_005_033, "missed",  3_005_033)]
+    public async Task A_follower_keeps_the_oldest_release_unless_the_snapshot_has_news(
+        int? said, string entry, uint expected)
     {
         using var cluster = new TestCluster(3, Small) { ProgramVersion = "3.5.30" };
         await cluster.UntilAsync(() => cluster.Running.All(
@@ -188,9 +192,11 @@ public sealed class FollowerSnapshotTests
         var backend = cluster[cluster.Leader].Member.Store.Backend;
         using (backend.EnterWrite())
         {
-            MetaBucket.WriteOldestEtcd(backend, 0, said == "gone" ? backend.ConsistentIndex : new LogIndex(1));
-            if (said == "nothing")
+            var index = entry == "missed" ? backend.ConsistentIndex : new LogIndex(entry == "old" ? 1UL : 1_000_000);
+            MetaBucket.WriteOldestEtcd(backend, (uint)(said ?? 0), index);
+            if (said is null)
             {
+                backend.Delete(BucketId.Meta, "netcdOldestEtcdIndex"u8);
                 backend.Delete(BucketId.Meta, "netcdOldestEtcd"u8);
             }
         }
