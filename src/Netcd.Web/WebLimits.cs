@@ -26,4 +26,7 @@ internal static class WebLimits
     /// Maximum number of long bodies that wait, with a little more than 64 KiB for each. Further ones are rejected.
     /// </summary>
     public const int LongBodiesWaiting = 1024;
+
+    /// <summary>How soon after its request a client may close its side without giving the request up.</summary>
+    public static readonly TimeSpan HalfCloseDelay = TimeSpan.FromMilliseconds(100);
 }

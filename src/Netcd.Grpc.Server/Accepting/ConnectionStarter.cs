@@ -74,6 +74,7 @@ internal sealed class ConnectionStarter(
         using var closed = connection.ConnectionClosed.Register(() => gone.CancelAfter(HalfCloseGrace));
         if (listener.Kind != "peer")
         {
+            connection.Features.Set(new ClientEnd(connection.ConnectionClosed));
             connection.ConnectionClosed = gone.Token;
         }
 

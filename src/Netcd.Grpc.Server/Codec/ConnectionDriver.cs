@@ -1,10 +1,10 @@
-using System.Buffers;
 using System.IO.Pipelines;
 using System.Runtime.CompilerServices;
 using Microsoft.AspNetCore.Connections;
 using Microsoft.AspNetCore.Connections.Features;
 using Netcd.Grpc.Server.Timers;
 using Netcd.Http2;
+using Netcd.Http2.Frames;
 
 namespace Netcd.Grpc.Server.Codec;
 
@@ -63,6 +63,10 @@ internal sealed class ConnectionDriver : ICallOwner, IDeadlineOwner, IThreadPool
     private bool _lingers;
     private int _deferred;
 
+    // What follows in input that has waited: resets of streams, and the end of the connection.
+    private HashSet<int>? _resetAhead;
+    private bool _isEndAhead;
+
     // Since when the output has been stuck, or the client's last sign of life after that.
     private long _stuckSince;
 
@@ -101,6 +105,9 @@ internal sealed class ConnectionDriver : ICallOwner, IDeadlineOwner, IThreadPool
         Raise(InboxReady | Continued, inline: true);
         return _finished.Task;
     }
+
+    /// <summary>Whether input that is still to be processed shows that the client has given up a call.</summary>
+    public bool IsGivenUp(int streamId) => _isEndAhead || _resetAhead?.Contains(streamId) == true;
 
     public void Complete(int streamId, int generation, in Reply reply) =>
         Post(new InboxItem(InboxKind.Reply, streamId, generation, reply));
@@ -343,7 +350,7 @@ internal sealed class ConnectionDriver : ICallOwner, IDeadlineOwner, IThreadPool
             return;
         }
 
-        var taken = Process(result.Buffer, now);
+        var taken = Process(result, now);
         _isInputDue = _http2.IsInputPaused;
         _input.Advance(result.Buffer, taken, isExamined: !_isInputDue, now);
         if (result.IsCompleted && !_isInputDue && !_http2.IsClosed)
@@ -352,10 +359,13 @@ internal sealed class ConnectionDriver : ICallOwner, IDeadlineOwner, IThreadPool
         }
     }
 
-    // A request that has waited for a flush may have timed out meanwhile, and must then not be carried out.
-    private long Process(in ReadOnlySequence<byte> input, long now)
+    // The client may have given up a request that has waited for a flush. It must then not be carried out.
+    private long Process(in ReadResult read, long now)
     {
-        var taken = 0L;
+        var (input, taken) = (read.Buffer, 0L);
+        var hasWaited = _input.TryPeekWaited(out _, out _);
+        _resetAhead = hasWaited ? ResetScan.StreamsOf(input) : null;
+        _isEndAhead = hasWaited && read.IsCompleted;
         for (; _input.TryPeekWaited(out var length, out var arrivedAt); _input.DropWaited())
         {
             ArrivedAt = arrivedAt;

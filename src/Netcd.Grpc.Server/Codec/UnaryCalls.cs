@@ -245,7 +245,7 @@ internal sealed class UnaryCalls(
 
     private void Start(Http2Stream stream, GrpcUnaryCall call, ReadOnlySpan<byte> message)
     {
-        if (_waiting.TryBegin(call))
+        if (_waiting.TryBegin(call) && !driver.IsGivenUp(stream.Id))
         {
             Invoke(stream, call, message);
         }

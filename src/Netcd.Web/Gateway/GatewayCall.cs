@@ -17,6 +17,7 @@ internal sealed class GatewayCall(Method method) : IPendingCall, IReplySink, ICa
     private int _length;
     private Status? _error;
     private IReplySource? _source;
+    private volatile bool _hasClientLeft;
 
     public Task<UnaryReply> Reply => _reply.Task;
 
@@ -38,7 +39,17 @@ internal sealed class GatewayCall(Method method) : IPendingCall, IReplySink, ICa
 
     public void Expire(StreamCloseReason reason) => Answer(new UnaryReply(GrpcErrors.DeadlineExceeded));
 
-    public bool IsAbandoned(int streamId) => _reply.Task.IsCompleted;
+    public bool IsAbandoned(int streamId) => _hasClientLeft || _reply.Task.IsCompleted;
+
+    /// <summary>
+    /// Watches for the end of the client's side of the connection. One that comes with the request is from a client
+    /// that waits for the answer, as nc does. A later one means that the client has given up.
+    /// </summary>
+    public CancellationTokenRegistration WatchClient(TimeProvider time, CancellationToken closed)
+    {
+        var began = time.GetTimestamp();
+        return closed.UnsafeRegister(_ => _hasClientLeft = time.GetElapsedTime(began) > WebLimits.HalfCloseDelay, null);
+    }
 
     public Span<byte> BeginMessage(int length)
     {

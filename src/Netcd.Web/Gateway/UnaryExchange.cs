@@ -1,5 +1,6 @@
 using Microsoft.AspNetCore.Http;
 using Netcd.Grpc;
+using Netcd.Grpc.Server.Accepting;
 using Netcd.Web.Gateway.Json;
 
 namespace Netcd.Web.Gateway;
@@ -84,6 +85,9 @@ internal static class UnaryExchange
 
         await using var expired = expiry?.Token.UnsafeRegister(OnExpired, call);
         await using var aborted = context.RequestAborted.UnsafeRegister(OnAborted, call);
+        await using var left = call is GatewayCall unary && context.Features.Get<ClientEnd>() is { } end
+            ? unary.WatchClient(gateway.Options.Time, end.Closed)
+            : default;
         var metadata = new GatewayMetadata(context.Request.Headers);
         var peer = JsonGateway.PeerOf(context);
         var observed = new ObservedCall(gateway.Options, new CallHead(method, deadline, metadata, peer));
