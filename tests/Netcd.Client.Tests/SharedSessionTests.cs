@@ -84,6 +84,29 @@ public sealed class SharedSessionTests
         Assert.True(candidate.Key.IsEmpty);
     }
 
+    [Fact]
+    public async Task A_canceled_campaign_leaves_the_candidacy_to_another_call_of_the_same_object()
+    {
+        await using var cluster = await EtcdTestCluster.StartAsync();
+        await using var first = await EtcdSession.OpenAsync(cluster.Client);
+        await using var second = await EtcdSession.OpenAsync(cluster.Client);
+        var leader = new EtcdElection(first, "n");
+        await leader.CampaignAsync("a");
+        var candidate = new EtcdElection(second, "n");
+        using var stop = new CancellationTokenSource();
+        var canceled = candidate.CampaignAsync("b", stop.Token);
+        await Eventually.TrueAsync(() => Task.FromResult(!candidate.Key.IsEmpty));
+        var patient = candidate.CampaignAsync("c");
+        await Eventually.TrueAsync(async () => (await cluster.Client.Kv.GetAsync(candidate.Key)).Kvs[0].Version == 2);
+        await stop.CancelAsync();
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => canceled);
+        await leader.ResignAsync();
+        await patient;
+
+        await candidate.ResignAsync();
+        Assert.Equal(0, (await cluster.Client.Kv.GetAsync("n/", new GetOptions { IsPrefix = true })).Count);
+    }
+
     private static Task KeysAsync(EtcdTestCluster cluster, int count) => Eventually.TrueAsync(async () =>
         (await cluster.Client.Kv.GetAsync("n/", new GetOptions { IsPrefix = true })).Count == count);
 }

@@ -22,6 +22,13 @@ public sealed class EtcdElection
     private readonly EtcdSession _session;
     private readonly EtcdBytes _prefix;
 
+    // Guards the fields below and changes of the key and its revision, because calls may overlap.
+    private readonly Lock _lock = new();
+    private int _campaigns;
+
+    // The create revision of the last key that has won, or that was given to the constructor.
+    private long _won;
+
     /// <summary>Creates the object without calling the cluster.</summary>
     public EtcdElection(EtcdSession session, EtcdBytes name)
     {
@@ -34,7 +41,7 @@ public sealed class EtcdElection
         : this(session, name)
     {
         Key = leaderKey;
-        Revision = leaderRevision;
+        Revision = _won = leaderRevision;
         session.Claims.Adopt(leaderKey, leaderRevision);
     }
 
@@ -53,8 +60,12 @@ public sealed class EtcdElection
     {
         var client = _session.Client;
         var key = KeyWaits.KeyOf(_prefix, _session.Lease);
-        var (keyBefore, revisionBefore) = (Key, Revision);
         await _session.Claims.EnterAsync(key, cancellationToken).ConfigureAwait(false);
+        lock (_lock)
+        {
+            _campaigns++;
+        }
+
         try
         {
             var answer = await client.Kv.Txn()
@@ -64,10 +75,11 @@ public sealed class EtcdElection
                 .CommitAsync(cancellationToken).ConfigureAwait(false);
             var standing = answer.Succeeded ? null : answer.Responses[0].ResponseRange.Kvs[0];
             var revision = standing?.CreateRevision ?? answer.Header.Revision;
-            (Key, Revision) = (key, revision);
-            if (standing?.Value.Equals(value.Bytes) == false)
+            Stand(key, revision, hasWon: false);
+            if (standing is not null)
             {
-                await ProclaimAsync(value, cancellationToken).ConfigureAwait(false);
+                // The key is written even with the same value, so that no earlier deletion can remove it any more.
+                await ProclaimAsync(key, revision, value, cancellationToken).ConfigureAwait(false);
             }
 
             // Go's client omits the last look at the own key, so that a candidate without one leads beside the next.
@@ -75,14 +87,23 @@ public sealed class EtcdElection
                 ?? throw new EtcdElectionException("election: session is expired");
             Header = answer.Header;
             _session.Claims.Win(key, revision);
+            Stand(key, revision, hasWon: true);
         }
         catch
         {
             await KeyWaits.LeaveAsync(_session, key).ConfigureAwait(false);
-
-            // A candidacy from before this call goes on.
-            Key = Revision == revisionBefore ? keyBefore : EtcdBytes.Empty;
             throw;
+        }
+        finally
+        {
+            lock (_lock)
+            {
+                // The candidacy goes on if any call has won with it, or still waits.
+                if (--_campaigns == 0 && Revision != _won)
+                {
+                    Key = EtcdBytes.Empty;
+                }
+            }
         }
     }
 
@@ -90,40 +111,27 @@ public sealed class EtcdElection
     /// <exception cref="EtcdElectionException">This candidate does not lead.</exception>
     public async Task ProclaimAsync(EtcdBytes value, CancellationToken cancellationToken = default)
     {
-        if (Key.IsEmpty)
+        var (key, revision) = Candidacy();
+        if (key.IsEmpty)
         {
             throw new EtcdElectionException("election: not leader");
         }
 
-        var answer = await _session.Client.Kv.Txn()
-            .If(Cmp.CreateRevision(Key).EqualTo(Revision))
-            .Then(Op.Put(Key, value, new PutOptions { Lease = _session.Lease }))
-            .CommitAsync(cancellationToken).ConfigureAwait(false);
-        if (!answer.Succeeded)
-        {
-            _session.Claims.Release(Key, Revision);
-            Key = EtcdBytes.Empty;
-            throw new EtcdElectionException("election: not leader");
-        }
-
-        Header = answer.Header;
+        await ProclaimAsync(key, revision, value, cancellationToken).ConfigureAwait(false);
     }
 
     /// <summary>Withdraws this candidate. If it leads, the next candidate takes over.</summary>
     public async Task ResignAsync(CancellationToken cancellationToken = default)
     {
-        if (Key.IsEmpty)
+        var (key, revision) = Candidacy();
+        if (key.IsEmpty)
         {
             return;
         }
 
-        var answer = await _session.Client.Kv.Txn()
-            .If(Cmp.CreateRevision(Key).EqualTo(Revision))
-            .Then(Op.Delete(Key))
-            .CommitAsync(cancellationToken).ConfigureAwait(false);
-        Header = answer.Header;
-        _session.Claims.Release(Key, Revision);
-        Key = EtcdBytes.Empty;
+        Header = await KeyWaits.DeleteAsync(
+            _session.Client, key, revision, created => created == revision, cancellationToken).ConfigureAwait(false);
+        Forget(key, revision);
     }
 
     /// <summary>Returns the leader's key and value.</summary>
@@ -146,6 +154,54 @@ public sealed class EtcdElection
     public static IAsyncEnumerable<RangeResponse> ObserveAsync(
         EtcdClient client, EtcdBytes name, CancellationToken cancellationToken = default) =>
         ObservePrefixAsync(client, KeyWaits.PrefixOf(name), cancellationToken);
+
+    private async Task ProclaimAsync(EtcdBytes key, long revision, EtcdBytes value, CancellationToken cancellationToken)
+    {
+        var answer = await _session.Client.Kv.Txn()
+            .If(Cmp.CreateRevision(key).EqualTo(revision))
+            .Then(Op.Put(key, value, new PutOptions { Lease = _session.Lease }))
+            .CommitAsync(cancellationToken).ConfigureAwait(false);
+        if (!answer.Succeeded)
+        {
+            Forget(key, revision);
+            throw new EtcdElectionException("election: not leader");
+        }
+
+        Header = answer.Header;
+    }
+
+    private (EtcdBytes Key, long Revision) Candidacy()
+    {
+        lock (_lock)
+        {
+            return (Key, Revision);
+        }
+    }
+
+    // A late answer about an older key of the session does not replace the newer one.
+    private void Stand(EtcdBytes key, long revision, bool hasWon)
+    {
+        lock (_lock)
+        {
+            if (revision >= Revision || !Key.Equals(key))
+            {
+                (Key, Revision, _won) = (key, revision, hasWon ? revision : _won);
+            }
+        }
+    }
+
+    // Notes that the key that was created at this revision is deleted.
+    private void Forget(EtcdBytes key, long revision)
+    {
+        _session.Claims.Release(key, revision);
+        lock (_lock)
+        {
+            if (Revision == revision)
+            {
+                Key = EtcdBytes.Empty;
+            }
+        }
+    }
 
     private static async IAsyncEnumerable<RangeResponse> ObservePrefixAsync(
         EtcdClient client, EtcdBytes prefix, [EnumeratorCancellation] CancellationToken cancellationToken)

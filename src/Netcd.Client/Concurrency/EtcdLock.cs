@@ -33,6 +33,9 @@ public sealed class EtcdLock
 
     private readonly EtcdSession _session;
     private readonly EtcdBytes _prefix;
+
+    // Guards changes of the key, its revision and the header, because calls may overlap.
+    private readonly Lock _lock = new();
     private long _revision = NotHeld;
 
     /// <summary>Creates the object without calling the cluster.</summary>
@@ -75,9 +78,10 @@ public sealed class EtcdLock
     public async Task<bool> TryLockAsync(CancellationToken cancellationToken = default)
     {
         var key = await EnterAsync(cancellationToken).ConfigureAwait(false);
+        long revision;
         try
         {
-            var (revision, header) = await AcquireAsync(key, cancellationToken).ConfigureAwait(false);
+            (revision, var header) = await AcquireAsync(key, cancellationToken).ConfigureAwait(false);
             if (header is not null)
             {
                 Hold(key, revision, header);
@@ -90,7 +94,7 @@ public sealed class EtcdLock
             throw;
         }
 
-        (Key, _revision) = (EtcdBytes.Empty, NotHeld);
+        Forget(revision - 1);
         await _session.Claims.GiveUpAsync(key, DeleteAfterAsync).ConfigureAwait(false);
         return false;
 
@@ -99,8 +103,9 @@ public sealed class EtcdLock
         {
             try
             {
-                var created = Cmp.CreateRevision(key).GreaterThan(owned);
-                await KeyWaits.DeleteAsync(_session.Client, key, created, cancellationToken).ConfigureAwait(false);
+                await KeyWaits.DeleteAsync(
+                    _session.Client, key, revision, created => created > owned, cancellationToken)
+                    .ConfigureAwait(false);
             }
             catch
             {
@@ -114,24 +119,27 @@ public sealed class EtcdLock
     /// <exception cref="EtcdLockException">This process does not hold the lock.</exception>
     public async Task UnlockAsync(CancellationToken cancellationToken = default)
     {
-        var (key, revision) = (Key, _revision);
+        var (key, revision) = (KeyWaits.KeyOf(_prefix, _session.Lease), Volatile.Read(ref _revision));
         if (revision == NotHeld)
         {
             throw new EtcdLockException("mutex: lock has already been released");
         }
 
         // If this object has lost the lock, the key may by now be that of another task of the session.
-        await KeyWaits.DeleteAsync(_session.Client, key, Cmp.CreateRevision(key).EqualTo(revision), cancellationToken)
+        await KeyWaits.DeleteAsync(_session.Client, key, revision, created => created == revision, cancellationToken)
             .ConfigureAwait(false);
         _session.Claims.Release(key, revision);
-        (Key, _revision) = (EtcdBytes.Empty, NotHeld);
+        Forget(revision);
     }
 
     private async Task<EtcdBytes> EnterAsync(CancellationToken cancellationToken)
     {
         var key = KeyWaits.KeyOf(_prefix, _session.Lease);
         await _session.Claims.EnterAsync(key, cancellationToken).ConfigureAwait(false);
-        return Key = key;
+        lock (_lock)
+        {
+            return Key = key;
+        }
     }
 
     // Creates this process's key. Returns its create revision, and a header if no other process holds the lock.
@@ -139,16 +147,17 @@ public sealed class EtcdLock
         EtcdBytes key, CancellationToken cancellationToken)
     {
         var owner = Op.Get(_prefix, GetOptions.FirstCreated);
-        // If the response is lost, we cannot know whether our key was created. Only this session uses the key, so
-        // sending the transaction again finds it.
-        var answer = await KeyWaits.RepeatedAsync(
-            _session.Client,
-            () => _session.Client.Kv.Txn()
-                .If(Cmp.CreateRevision(key).EqualTo(0))
-                .Then(Op.Put(key, EtcdBytes.Empty, new PutOptions { Lease = _session.Lease }), owner)
-                .Else(Op.Get(key), owner)
-                .CommitAsync(cancellationToken),
-            cancellationToken).ConfigureAwait(false);
+
+        // This is sent only once, because a late copy would create the key again after its release. A key that exists
+        // is written too, so that no earlier deletion can remove it any more.
+        var answer = await _session.Client.Kv.Txn()
+            .If(Cmp.CreateRevision(key).EqualTo(0))
+            .Then(Op.Put(key, EtcdBytes.Empty, new PutOptions { Lease = _session.Lease }), owner)
+            .Else(
+                Op.Get(key),
+                owner,
+                Op.Put(key, EtcdBytes.Empty, new PutOptions { IgnoreValue = true, IgnoreLease = true }))
+            .CommitAsync(cancellationToken).ConfigureAwait(false);
         var revision = answer.Succeeded
             ? answer.Header.Revision
             : answer.Responses[0].ResponseRange.Kvs[0].CreateRevision;
@@ -159,15 +168,27 @@ public sealed class EtcdLock
     private void Hold(EtcdBytes key, long revision, ResponseHeader header)
     {
         _session.Claims.Win(key, revision);
-        (Key, _revision, Header) = (key, revision, header);
+        lock (_lock)
+        {
+            (Key, _revision, Header) = (key, Math.Max(_revision, revision), header);
+        }
     }
 
     private async Task LeaveAsync(EtcdBytes key)
     {
         await KeyWaits.LeaveAsync(_session, key).ConfigureAwait(false);
-        if (_revision == NotHeld)
+        Forget(NotHeld);
+    }
+
+    // Forgets the key, unless this object holds the lock with one that was created after a revision.
+    private void Forget(long revision)
+    {
+        lock (_lock)
         {
-            Key = EtcdBytes.Empty;
+            if (_revision <= revision)
+            {
+                (Key, _revision) = (EtcdBytes.Empty, NotHeld);
+            }
         }
     }
 }

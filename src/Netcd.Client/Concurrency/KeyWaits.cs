@@ -35,8 +35,7 @@ internal static class KeyWaits
         try
         {
             using var limit = new CancellationTokenSource(LeaveLimit);
-            await DeleteAsync(client, key, Cmp.CreateRevision(key).GreaterThan(revision), limit.Token)
-                .ConfigureAwait(false);
+            await DeleteAsync(client, key, 0, created => created > revision, limit.Token).ConfigureAwait(false);
         }
         catch (Exception problem) when (problem is EtcdException or OperationCanceledException
             or ObjectDisposedException)
@@ -45,11 +44,48 @@ internal static class KeyWaits
         }
     }
 
-    /// <summary>Deletes a key if its create revision meets a condition, which makes it safe to repeat.</summary>
-    public static Task<TxnResponse> DeleteAsync(
-        EtcdClient client, EtcdBytes key, Compare created, CancellationToken cancellationToken) => RepeatedAsync(
-        client, () => client.Kv.Txn().If(created).Then(Op.Delete(key)).CommitAsync(cancellationToken),
-        cancellationToken);
+    /// <summary>
+    /// Deletes a key if its create revision meets a condition. Each transaction names the key's mod revision, and
+    /// whoever takes a lock or a candidacy writes its key. So a copy that arrives late deletes nothing that was taken
+    /// since, and it is safe to repeat a transaction or to stop waiting for it.
+    /// </summary>
+    /// <param name="client">The client.</param>
+    /// <param name="key">The key.</param>
+    /// <param name="created">The key's create revision, which saves a round trip; 0 if it is not known.</param>
+    /// <param name="isMeant">Whether a key with this create revision is to be deleted.</param>
+    /// <param name="cancellationToken">Cancels the wait.</param>
+    public static async Task<ResponseHeader> DeleteAsync(
+        EtcdClient client, EtcdBytes key, long created, Func<long, bool> isMeant, CancellationToken cancellationToken)
+    {
+        var modified = isMeant(created) ? created : 0;
+        var failures = 0;
+        while (true)
+        {
+            try
+            {
+                var answer = await client.Kv.Txn()
+                    .If(Cmp.ModRevision(key).EqualTo(modified))
+                    .Then(Op.Delete(key))
+                    .Else(Op.Get(key))
+                    .CommitAsync(cancellationToken).ConfigureAwait(false);
+                if (answer.Succeeded
+                    || answer.Responses[0].ResponseRange.Kvs is not [var found]
+                    || !isMeant(found.CreateRevision))
+                {
+                    return answer.Header;
+                }
+
+                modified = found.ModRevision;
+            }
+            catch (EtcdException problem)
+                when (problem.Code == StatusCode.Unavailable && failures + 1 < client.Options.AttemptsMax)
+            {
+                failures++;
+                await Task.Delay(client.Options.RetryPause, client.Options.Time, cancellationToken)
+                    .ConfigureAwait(false);
+            }
+        }
+    }
 
     /// <summary>
     /// Waits until no key with the prefix is left that was created at or before a revision. It watches one key at a
@@ -76,25 +112,6 @@ internal static class KeyWaits
             {
                 // The watch moved to another member after the changes since its start were compacted. The next read
                 // shows whether the key still exists.
-            }
-        }
-    }
-
-    /// <summary>Makes a write that is safe to repeat, and repeats it while members are unavailable.</summary>
-    public static async Task<T> RepeatedAsync<T>(
-        EtcdClient client, Func<Task<T>> write, CancellationToken cancellationToken)
-    {
-        for (var attempt = 1; ; attempt++)
-        {
-            try
-            {
-                return await write().ConfigureAwait(false);
-            }
-            catch (EtcdException problem)
-                when (problem.Code == StatusCode.Unavailable && attempt < client.Options.AttemptsMax)
-            {
-                await Task.Delay(client.Options.RetryPause, client.Options.Time, cancellationToken)
-                    .ConfigureAwait(false);
             }
         }
     }
