@@ -51,7 +51,7 @@ public sealed class KeyClaims<TKey>(bool remembersOwners)
         }
     }
 
-    /// <summary>Notes that a key from an earlier run is owned.</summary>
+    /// <summary>Notes that the key that was created at this revision is owned, without ending a wait.</summary>
     public void Adopt(TKey key, long createRevision)
     {
         lock (_lock)
@@ -81,7 +81,10 @@ public sealed class KeyClaims<TKey>(bool remembersOwners)
     /// Deletes the key if it was created after the given revision, which is that of its last owner, or 0. Null if this
     /// caller has no reason to delete the key.
     /// </param>
-    public async Task GiveUpAsync(TKey key, Func<long, Task>? delete)
+    /// <param name="createRevision">
+    /// The create revision, if the deletion is only for that key. Of several deletions, that of the newest key is kept.
+    /// </param>
+    public async Task GiveUpAsync(TKey key, Func<long, Task>? delete, long createRevision = 0)
     {
         var done = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         Claim claim;
@@ -89,7 +92,12 @@ public sealed class KeyClaims<TKey>(bool remembersOwners)
         lock (_lock)
         {
             claim = _claims[key];
-            claim.Delete = delete ??= claim.Delete;
+            if (delete is not null && createRevision >= claim.DeleteRevision)
+            {
+                (claim.Delete, claim.DeleteRevision) = (delete, createRevision);
+            }
+
+            delete = claim.Delete;
             if (--claim.Waiters > 0 || delete is null)
             {
                 ForgetIfUnused(key, claim);
@@ -107,7 +115,7 @@ public sealed class KeyClaims<TKey>(bool remembersOwners)
         {
             lock (_lock)
             {
-                (claim.Deletion, claim.Delete) = (null, null);
+                (claim.Deletion, claim.Delete, claim.DeleteRevision) = (null, null, 0);
                 ForgetIfUnused(key, claim);
             }
 
@@ -140,6 +148,8 @@ public sealed class KeyClaims<TKey>(bool remembersOwners)
         public long OwnedRevision { get; set; }
 
         public Func<long, Task>? Delete { get; set; }
+
+        public long DeleteRevision { get; set; }
 
         public TaskCompletionSource? Deletion { get; set; }
     }

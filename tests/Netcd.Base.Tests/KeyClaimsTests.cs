@@ -43,6 +43,18 @@ public sealed class KeyClaimsTests
         await Task.WhenAll(leaving, entering);
     }
 
+    [Theory]
+    [InlineData(9, 5)]
+    [InlineData(5, 9)]
+    public async Task The_deletion_of_the_newest_key_is_carried_out(long first, long last)
+    {
+        await _claims.EnterAsync("k", CancellationToken.None);
+        await _claims.EnterAsync("k", CancellationToken.None);
+        await _claims.GiveUpAsync("k", _ => DeleteAsync(first), first);
+        await _claims.GiveUpAsync("k", _ => DeleteAsync(last), last);
+        Assert.Equal([9L], _deletions);
+    }
+
     private Task DeleteAsync(long owned)
     {
         _deletions.Add(owned);

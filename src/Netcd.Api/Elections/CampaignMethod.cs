@@ -26,11 +26,13 @@ internal sealed class CampaignMethod(ApiContext api, InnerMethods inner)
         var key = line.KeyOf(lease);
         await caller.Claims.EnterAsync(key, cancellation);
         var waitsSince = 0L;
+        long createRevision;
+        TxnResponse entered;
         try
         {
-            var entered = await caller.TxnAsync(Enter(key, request.Value, lease), cancellation);
+            entered = await caller.TxnAsync(Enter(key, request.Value, lease), cancellation);
             var standing = entered.Succeeded ? null : entered.Responses[0].ResponseRange.Kvs[0];
-            var createRevision = standing?.CreateRevision ?? entered.Header.Revision;
+            createRevision = standing?.CreateRevision ?? entered.Header.Revision;
             if (standing is null || (await line.NextOlderAsync(createRevision)).Kvs.Count > 0)
             {
                 waitsSince = createRevision;
@@ -45,18 +47,19 @@ internal sealed class CampaignMethod(ApiContext api, InnerMethods inner)
             // etcd omits the last look at the own key, so that a candidate without one leads beside the next.
             _ = await line.UntilOldestAsync(key, createRevision, cancellation)
                 ?? throw new InnerCallException(ErrorTable.ElectionNotLeader);
-            caller.Claims.Win(key, createRevision);
-            return new CampaignResponse
-            {
-                Header = entered.Header,
-                Leader = new LeaderKey { Name = request.Name, Key = key, Rev = createRevision, Lease = lease },
-            };
         }
         catch
         {
             await line.LeaveAsync(key, waitsSince);
             throw;
         }
+
+        await line.WinAsync(key, createRevision);
+        return new CampaignResponse
+        {
+            Header = entered.Header,
+            Leader = new LeaderKey { Name = request.Name, Key = key, Rev = createRevision, Lease = lease },
+        };
     }
 
     private static TxnRequest Enter(ByteString key, ByteString value, long lease) => new()

@@ -77,7 +77,15 @@ internal sealed class KeyLine(InnerCaller caller, ByteString prefix)
             key,
             createRevision == 0
                 ? null
-                : owned => createRevision > owned ? TryDeleteAsync(key, createRevision) : Task.CompletedTask);
+                : owned => createRevision > owned ? TryDeleteAsync(key, createRevision) : Task.CompletedTask,
+            createRevision);
+
+    /// <summary>Ends a wait with success. A newer key of a call that has given up is still deleted.</summary>
+    public Task WinAsync(ByteString key, long createRevision)
+    {
+        caller.Claims.Adopt(key, createRevision);
+        return caller.Claims.GiveUpAsync(key, null);
+    }
 
     private async Task TryDeleteAsync(ByteString key, long createRevision)
     {

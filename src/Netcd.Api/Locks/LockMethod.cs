@@ -25,28 +25,31 @@ internal sealed class LockMethod(ApiContext api, InnerMethods inner)
         var key = line.KeyOf(lease);
         await caller.Claims.EnterAsync(key, cancellation);
         var waitsSince = 0L;
+        long createRevision;
+        ResponseHeader header;
         try
         {
             var entered = await caller.TxnAsync(Enter(line, key, lease), cancellation);
-            var createRevision = entered.Succeeded
+            createRevision = entered.Succeeded
                 ? entered.Header.Revision
                 : entered.Responses[0].ResponseRange.Kvs[0].CreateRevision;
             var oldest = entered.Responses[1].ResponseRange.Kvs;
             var isOwner = oldest.Count == 0 || oldest[0].CreateRevision == createRevision;
             waitsSince = entered.Succeeded || !isOwner ? createRevision : 0;
             cancellation.ThrowIfCancellationRequested();
-            var header = isOwner
+            header = isOwner
                 ? entered.Header
                 : await line.UntilOldestAsync(key, createRevision, cancellation)
                     ?? throw new InnerCallException(ErrorTable.SessionExpired);
-            caller.Claims.Win(key, createRevision);
-            return new LockResponse { Header = header, Key = key };
         }
         catch
         {
             await line.LeaveAsync(key, waitsSince);
             throw;
         }
+
+        await line.WinAsync(key, createRevision);
+        return new LockResponse { Header = header, Key = key };
     }
 
     private static TxnRequest Enter(KeyLine line, ByteString key, long lease)

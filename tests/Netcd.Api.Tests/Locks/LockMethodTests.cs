@@ -98,6 +98,25 @@ public sealed class LockMethodTests
     }
 
     [Fact]
+    public async Task A_key_that_was_created_again_is_deleted_when_both_of_its_calls_have_failed()
+    {
+        using var api = await TestApi.StartAsync();
+        await GrantAsync(api, 1);
+        await GrantAsync(api, 2);
+        var held = await Lock(api, "n", 1).AnswerAsync(LockResponse.Parser);
+        var older = Lock(api, "n", 2);
+        await KeysAsync(api, 2);
+        await Unlock(api, TestApi.Bytes("n/2")).AnswerAsync(UnlockResponse.Parser);
+        var newer = Lock(api, "n", 2);
+        await KeysAsync(api, 2);
+        newer.Close();
+        await GrantAsync(api, 3);
+        await Unlock(api, held.Key).AnswerAsync(UnlockResponse.Parser);
+        Assert.Equal(new Status(StatusCode.Unknown, "mutex: session is expired"), await older.End);
+        await KeysAsync(api, 0).WaitAsync(TimeSpan.FromSeconds(50));
+    }
+
+    [Fact]
     public async Task A_wait_fails_as_expired_if_its_lease_ends()
     {
         using var api = await TestApi.StartAsync();
