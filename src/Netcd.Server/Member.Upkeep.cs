@@ -151,11 +151,7 @@ public sealed partial class Member
             _leaders.LeaderChanged();
         }
 
-        if (leader.IsNone && !before.IsNone)
-        {
-            _status.LeaderLost = _options.Time.GetTimestamp();
-        }
-        else if (leader != before)
+        if (leader != before && !leader.IsNone)
         {
             Metrics.LeaderChanges.Increment();
             _status.LeaderSince = _options.Time.GetTimestamp();

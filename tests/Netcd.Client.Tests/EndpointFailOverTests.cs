@@ -24,15 +24,6 @@ public sealed class EndpointFailOverTests
         }
     }
 
-    [Fact]
-    public async Task A_write_that_was_not_proposed_for_lack_of_a_leader_is_retried()
-    {
-        using var member = new FakeMember(FakeConduct.FindsItsLeader);
-        await using var client = new EtcdClient(member.Endpoint);
-
-        await client.Kv.PutAsync("k", "v");
-    }
-
     [Theory]
     [InlineData(nameof(FakeConduct.FindsAMember))]
     [InlineData(nameof(FakeConduct.CancelsAtFirst))]
@@ -54,6 +45,7 @@ public sealed class EndpointFailOverTests
     [InlineData(nameof(FakeConduct.FindsAMember), StatusCode.Unavailable)]
     [InlineData(nameof(FakeConduct.CancelsAtFirst), StatusCode.Canceled)]
     [InlineData(nameof(FakeConduct.TimesOutAtFirst), StatusCode.DeadlineExceeded)]
+    [InlineData(nameof(FakeConduct.FindsItsLeader), StatusCode.DeadlineExceeded)]
     [InlineData(nameof(FakeConduct.StopsDuringCall), StatusCode.Unavailable)]
     [InlineData(nameof(FakeConduct.ResetsCall), StatusCode.Unavailable)]
     public async Task Writes_are_not_retried_after_a_load_balancer_rejects_them(string conduct, StatusCode code)

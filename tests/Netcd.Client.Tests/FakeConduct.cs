@@ -35,7 +35,7 @@ internal enum FakeConduct
     /// <summary>Rejects every call, like a learner.</summary>
     IsLearner,
 
-    /// <summary>Has no leader at first, so that calls time out at the server, not at the client.</summary>
+    /// <summary>Ends the first calls with the words of a member without a leader, which any Go proxy uses.</summary>
     FindsItsLeader,
 
     /// <summary>Acts like a load balancer that has no member at first, and returns a page of its own.</summary>

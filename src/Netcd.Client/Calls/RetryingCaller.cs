@@ -135,10 +135,12 @@ internal sealed class RetryingCaller(
         while (true)
         {
             var state = await NextAsync(course, cancellationToken).ConfigureAwait(false);
+            var isHarmless = true;
             try
             {
                 var metadata = await MetadataAsync(course.Settings, renewToken: false, cancellationToken)
                     .ConfigureAwait(false);
+                isHarmless = course.Retry == RetryClass.Repeatable;
                 var answer = await state.Channel.CallAsync(
                     course.Path, request, new CallOptions { Metadata = metadata, Timeout = TimeLeft(course) },
                     cancellationToken).ConfigureAwait(false);
@@ -172,7 +174,7 @@ internal sealed class RetryingCaller(
                 options.AttemptFailed?.Invoke(
                     new FailedAttempt(
                         state.Endpoint.Text, course.Path, course.Attempts, problem.Code, problem.Message));
-                if (!await MayRepeatAsync(course, problem, cancellationToken).ConfigureAwait(false))
+                if (!await MayRepeatAsync(course, problem, isHarmless, cancellationToken).ConfigureAwait(false))
                 {
                     throw Translated(problem);
                 }
@@ -201,8 +203,9 @@ internal sealed class RetryingCaller(
                 $"rpc error: code = DeadlineExceeded desc = {text}"));
     }
 
+    // A repeat is harmless if the call changes nothing, or if it has not left because the login before it failed.
     private async Task<bool> MayRepeatAsync(
-        CallCourse course, GrpcException problem, CancellationToken cancellationToken)
+        CallCourse course, GrpcException problem, bool isHarmless, CancellationToken cancellationToken)
     {
         if (course.Attempts + 1 >= options.AttemptsMax)
         {
@@ -217,11 +220,10 @@ internal sealed class RetryingCaller(
             return true;
         }
 
-        // The server timed out, not this client. A member says so in these words if it had no leader, and then the
-        // call was never proposed. A load balancer's time limit says nothing about the call.
+        // Something other than this client timed out. In whatever words, that does not say whether a write was made.
         if (problem.Code == StatusCode.DeadlineExceeded)
         {
-            return course.Retry == RetryClass.Repeatable || description == "context deadline exceeded";
+            return isHarmless;
         }
 
         // Learners reject this call, but another member may accept it.

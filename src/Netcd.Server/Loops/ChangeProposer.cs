@@ -15,7 +15,11 @@ internal sealed class ChangeProposer(RaftNode node, PendingTable pending, Forwar
 
     internal bool IsWaiting => _waiting.Count > 0;
 
-    internal void Add(in RaftInput input) => _waiting.Enqueue(input);
+    internal void Add(in RaftInput input)
+    {
+        pending.TrySetHeld(input.RequestId, node.Leader.IsNone);
+        _waiting.Enqueue(input);
+    }
 
     /// <summary>Passes on as many changes as raft accepts now.</summary>
     internal void Propose(ulong ticks)
@@ -31,6 +35,11 @@ internal sealed class ChangeProposer(RaftNode node, PendingTable pending, Forwar
         if (node.Leader.IsNone || node.HasUnappliedChange)
         {
             return false;
+        }
+
+        if (!pending.TrySetHeld(input.RequestId, false))
+        {
+            return true;
         }
 
         if (!ChangeBasis.Holds(input.Data.Span, node.ConfState))

@@ -16,7 +16,6 @@ internal sealed class MemberStatus
     private ulong _readFloor = ulong.MaxValue;
     private bool _hasLearners;
     private long _leaderSince;
-    private long _leaderLost;
     private long _lastTick;
     private bool _hasWaitingProposals;
     private Exception? _failure;
@@ -68,13 +67,6 @@ internal sealed class MemberStatus
     {
         get => Volatile.Read(ref _leaderSince);
         set => Volatile.Write(ref _leaderSince, value);
-    }
-
-    /// <summary>Timestamp at which the last leader was lost; 0 if there was none. Written by the raft loop.</summary>
-    internal long LeaderLost
-    {
-        get => Volatile.Read(ref _leaderLost);
-        set => Volatile.Write(ref _leaderLost, value);
     }
 
     /// <summary>Timestamp of the raft loop's last tick. Written by the raft loop.</summary>

@@ -23,8 +23,20 @@ internal sealed class Proposer(RaftNode node, PendingTable pending, ForwardedPro
 
     internal bool IsWaiting => _waiting.Count > 0;
 
-    internal void Add(in RaftInput input) =>
-        (input.Kind == RaftInputKind.LeaderProposal ? _ofLeader : _waiting).Add(input);
+    internal void Add(in RaftInput input)
+    {
+        if (input.Kind == RaftInputKind.LeaderProposal)
+        {
+            _ofLeader.Add(input);
+            return;
+        }
+
+        _waiting.Add(input);
+        if (node.Leader.IsNone && pending.TrySetHeld(input.RequestId, true))
+        {
+            _held = _waiting.Count;
+        }
+    }
 
     /// <summary>Passes on as many requests as raft accepts now.</summary>
     internal void Propose(ulong ticks)
@@ -79,7 +91,9 @@ internal sealed class Proposer(RaftNode node, PendingTable pending, ForwardedPro
         var (next, bytes) = (first, 0L);
         for (; next < inputs.Length && (bytes == 0 || bytes + inputs[next].Data.Length <= bytesMax); next++)
         {
-            if (!IsOver(inputs[next], hasWaited: next < _held))
+            // A request either times out while it is held, or is passed on. The table's lock decides which.
+            if (!IsOver(inputs[next], hasWaited: false)
+                && (next >= _held || pending.TrySetHeld(inputs[next].RequestId, false)))
             {
                 _batchInputs.Add(inputs[next]);
                 bytes += inputs[next].Data.Length;

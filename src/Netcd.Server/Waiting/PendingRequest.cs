@@ -6,5 +6,6 @@ namespace Netcd.Server.Waiting;
 /// <param name="Waiter">Receives the result.</param>
 /// <param name="Started">Timestamp of the proposal.</param>
 /// <param name="Bytes">Encoded length of the request.</param>
+/// <param name="IsHeld">Whether it waits for a leader in the raft loop, and was never passed to raft.</param>
 [StructLayout(LayoutKind.Auto)]
-internal readonly record struct PendingRequest(IProposalWaiter Waiter, long Started, int Bytes);
+internal readonly record struct PendingRequest(IProposalWaiter Waiter, long Started, int Bytes, bool IsHeld = false);

@@ -51,6 +51,21 @@ internal sealed class PendingTable(int countMax, long bytesMax)
         }
     }
 
+    /// <summary>Sets <see cref="PendingRequest.IsHeld"/>. Returns false if the request is over.</summary>
+    internal bool TrySetHeld(ulong id, bool isHeld)
+    {
+        lock (_gate)
+        {
+            if (!_pending.TryGetValue(id, out var request))
+            {
+                return false;
+            }
+
+            _pending[id] = request with { IsHeld = isHeld };
+            return true;
+        }
+    }
+
     internal bool TryTake(ulong id, out PendingRequest request)
     {
         lock (_gate)

@@ -13,8 +13,8 @@ internal sealed class TimeoutReason(
 {
     internal Refusal Of(in PendingRequest request, IReadOnlyList<ClusterMember> members)
     {
-        var leader = status.Leader;
-        if (leader.IsNone && request.Started >= status.LeaderLost)
+        // Go's client repeats a write after this refusal, so it must be certain that the request is never applied.
+        if (request.IsHeld)
         {
             return Refusal.DeadlineExceeded;
         }
@@ -27,6 +27,7 @@ internal sealed class TimeoutReason(
             return Refusal.TimeoutLeaderFailed;
         }
 
+        var leader = status.Leader;
         var isConnected = leader.IsNone || (leader == self
             ? peers.CountSince(members, request.Started) >= (members.Count / 2) + 1
             : peers.IsHeardFromSince(leader, request.Started));

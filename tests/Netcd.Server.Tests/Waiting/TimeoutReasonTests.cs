@@ -21,13 +21,10 @@ public sealed class TimeoutReasonTests
         TimeSpan.FromSeconds(1));
 
     [Theory]
-    [InlineData(10, Refusal.DeadlineExceeded)] // No leader ever received it.
-    [InlineData(5,  Refusal.Timeout)]
-    public void Without_a_leader_the_error_depends_on_whether_the_request_began_with_one(int started, Refusal refusal)
-    {
-        _status.LeaderLost = At(8);
-        Assert.Equal(refusal, Of(started));
-    }
+    [InlineData(true,  Refusal.DeadlineExceeded)]
+    [InlineData(false, Refusal.Timeout)] // The raft loop may be passing it on just now.
+    public void Without_a_leader_the_error_depends_on_whether_the_request_is_still_held(bool isHeld, Refusal refusal) =>
+        Assert.Equal(refusal, _reason.Of(new PendingRequest(null!, At(10), 0, isHeld), TestMembers.Cluster(3)));
 
     [Theory]
     [InlineData(9,  Refusal.TimeoutLeaderFailed)]
