@@ -10,11 +10,14 @@ internal sealed class LeasedKeys(TimeProvider time)
     // After another client has requested a key, the proxy does not acquire it again for this time.
     private static readonly TimeSpan Backoff = TimeSpan.FromSeconds(2);
 
+    // The same after a failed acquisition, which ends the session and may well fail again.
+    private static readonly TimeSpan FailureBackoff = TimeSpan.FromMinutes(10);
+
     private readonly Lock _lock = new();
 
     // The lock guards all fields below.
     private readonly Dictionary<ByteString, LeasedKey> _keys = [];
-    private readonly Dictionary<ByteString, long> _revoked = [];
+    private readonly Dictionary<ByteString, (long Since, TimeSpan Length)> _revoked = [];
 
     // Keys that are being acquired or given up, with the number of such changes.
     private readonly Dictionary<ByteString, int> _changing = [];
@@ -40,16 +43,16 @@ internal sealed class LeasedKeys(TimeProvider time)
 
             if (_revoked.Count >= ProxyLimits.LeasedKeysMax)
             {
-                foreach (var (old, at) in _revoked.ToArray())
+                foreach (var (old, (since, length)) in _revoked.ToArray())
                 {
-                    if (time.GetElapsedTime(at) > Backoff)
+                    if (time.GetElapsedTime(since) > length)
                     {
                         _revoked.Remove(old);
                     }
                 }
             }
 
-            return !_revoked.TryGetValue(key, out var revoked) || time.GetElapsedTime(revoked) > Backoff;
+            return !_revoked.TryGetValue(key, out var pause) || time.GetElapsedTime(pause.Since) > pause.Length;
         }
     }
 
@@ -216,6 +219,15 @@ internal sealed class LeasedKeys(TimeProvider time)
         }
     }
 
+    /// <summary>Keeps a key from being acquired for a long time, because that has failed.</summary>
+    public void Shun(ByteString key)
+    {
+        lock (_lock)
+        {
+            Pause(key, FailureBackoff);
+        }
+    }
+
     /// <summary>Removes all keys, because the session was lost.</summary>
     public void Clear()
     {
@@ -234,9 +246,14 @@ internal sealed class LeasedKeys(TimeProvider time)
     {
         _keys.Remove(key, out var owned);
         owned?.Evict();
+        Pause(key, Backoff);
+    }
+
+    private void Pause(ByteString key, TimeSpan length)
+    {
         if (_revoked.Count < ProxyLimits.LeasedKeysMax)
         {
-            _revoked[key] = time.GetTimestamp();
+            _revoked[key] = (time.GetTimestamp(), length);
         }
     }
 }

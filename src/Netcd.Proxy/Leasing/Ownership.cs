@@ -1,6 +1,5 @@
 using Google.Protobuf;
 using Netcd.Client;
-using Netcd.Grpc;
 using Netcd.Proto.EtcdServer;
 using Netcd.Proto.Mvcc;
 using Netcd.Proxy.Calls;
@@ -100,16 +99,19 @@ internal sealed class Ownership(
         return newest;
     }
 
+    // Starts at a put of the owner key, not after it: the members answer no progress request of a stream while one of
+    // its watches starts in the future, and the stream serves the proxy's clients too.
     private IAsyncEnumerable<WatchResponse> WatchOwnerAsync(
-        ByteString key, long after, CancellationToken cancellation) =>
-        client.Watch.WatchAsync(
-            requests.OwnerKey(key), new WatchOptions { StartRevision = after + 1 }, cancellation);
+        ByteString key, long written, CancellationToken cancellation) =>
+        client.Watch.WatchAsync(requests.OwnerKey(key), new WatchOptions { StartRevision = written }, cancellation);
 
-    // The members have certainly not carried out a request that failed with one of these codes.
+    // A member has certainly not carried out a request that it refused in these words. A code proves nothing: a write
+    // that crosses the quota is applied and then fails, and so does one whose answer is too long.
     private static bool IsRefusal(Exception problem) => problem is EtcdException
     {
-        Code: StatusCode.InvalidArgument or StatusCode.PermissionDenied or StatusCode.Unauthenticated
-            or StatusCode.ResourceExhausted or StatusCode.FailedPrecondition,
+        Description: EtcdErrors.PermissionDenied or EtcdErrors.UserEmpty or EtcdErrors.InvalidAuthToken
+            or EtcdErrors.AuthOldRevision or EtcdErrors.TooManyRequests or EtcdErrors.RequestTooLarge
+            or EtcdErrors.TooManyOperations or EtcdErrors.NotSupportedForLearner,
     };
 
     private async Task<RangeResponse> AcquireAsync(ByteString key, long lease, ForwardedCaller caller)
@@ -138,6 +140,7 @@ internal sealed class Ownership(
         catch (Exception problem) when (!IsRefusal(problem))
         {
             // The owner key may exist, or appear later. Only the end of its lease rules that out.
+            keys.Shun(key);
             session.Abandon(lease);
             throw;
         }

@@ -45,6 +45,45 @@ public sealed class LeasingKeyValuesTests
         Assert.Equal("2", await ValueAsync(proxy));
     }
 
+    [Theory]
+    [InlineData(EtcdErrors.NoSpace)]
+    [InlineData("grpc: received message larger than max")]
+    public async Task A_key_can_be_written_after_its_acquisition_was_applied_and_then_failed(string text)
+    {
+        await using var cluster = await EtcdTestCluster.StartAsync();
+        var members = new Members(cluster.Client);
+        await using var proxy = new LeasingKeyValues(cluster.Client, members, "owners/", TimeProvider.System);
+        await PutAsync(proxy, "1");
+        members.Next = async (request, cancellation) =>
+        {
+            await cluster.Client.Kv.TxnAsync(request, cancellation);
+            throw new EtcdException(StatusCode.ResourceExhausted, text);
+        };
+        await Assert.ThrowsAsync<EtcdException>(() => ValueAsync(proxy));
+
+        await PutAsync(proxy, "2").WaitAsync(TimeSpan.FromSeconds(50));
+        Assert.Equal("2", await ValueAsync(proxy));
+        Assert.Empty((await cluster.Client.Kv.GetAsync("owners/k")).Kvs);
+    }
+
+    [Fact]
+    public async Task An_owned_key_does_not_stop_the_progress_answers_of_the_shared_stream()
+    {
+        await using var cluster = await EtcdTestCluster.StartAsync();
+        var client = cluster.Client;
+        await using var proxy = new LeasingKeyValues(client, new Members(client), "owners/", TimeProvider.System);
+        await PutAsync(proxy, "1");
+        await ValueAsync(proxy);
+
+        // The owner key's watch begins in the background. Once it has, there is a stream to ask on.
+        await Eventually.TrueAsync(async () =>
+            await Record.ExceptionAsync(() => client.Watch.RequestProgressAsync()) is null);
+        await using var watcher = await client.Watch.OpenAsync("other");
+        await client.Watch.RequestProgressAsync();
+        using var limit = new CancellationTokenSource(TimeSpan.FromSeconds(50));
+        Assert.Empty((await watcher.ReadAllAsync(limit.Token).FirstAsync(limit.Token)).Events);
+    }
+
     [Fact]
     public async Task A_write_that_arrives_after_its_timeout_does_not_leave_an_old_value_in_the_proxy()
     {
