@@ -34,7 +34,7 @@ public sealed class WatchTableTests
         var next = Channel.CreateUnbounded<WatchRequest>();
         _table.Attach(next.Writer);
         Assert.True(next.Reader.TryRead(out var again));
-        Assert.Equal(14, again.CreateRequest.StartRevision);
+        Assert.Equal(13, again.CreateRequest.StartRevision);
         Created(id: 1, revision: 20);
 
         // The second watcher was never created and has seen nothing, so it starts at the current revision.
@@ -42,6 +42,28 @@ public sealed class WatchTableTests
         Assert.Equal(0, other.CreateRequest.StartRevision);
         Assert.Equal([12, 13], Read(watcher));
         Assert.Equal(WatcherState.Creating, never.State);
+    }
+
+    [Theory]
+    [InlineData(11, true)]
+    [InlineData(12, false)]
+    public void A_resumed_watch_does_not_start_in_the_future_and_fails_only_if_it_lacks_a_revision(
+        long compacted, bool goesOn)
+    {
+        Active(id: 1, revision: 10);
+        _table.Detach();
+        _table.Attach(_requests.Writer);
+        Assert.Equal("create 10", Asked());
+        Created(id: 1, revision: 12);
+        var canceled = new WatchResponse { Header = new(), WatchId = 1, Canceled = true, CompactRevision = compacted };
+        Assert.Equal(goesOn, _table.Take(canceled).Watcher is null);
+        Assert.Equal(("cancel 1", goesOn ? "create 11" : ""), (Asked(), Asked()));
+        if (goesOn)
+        {
+            // A server that refuses this revision too is not asked forever.
+            Created(id: 1, revision: 12);
+            Assert.IsType<CompactedException>(_table.Take(canceled).Problem);
+        }
     }
 
     [Fact]
@@ -63,7 +85,7 @@ public sealed class WatchTableTests
         Assert.Equal([11], Read(watcher));
         _table.Detach();
         _table.Attach(_requests.Writer);
-        Assert.Equal("create 12", Asked());
+        Assert.Equal("create 11", Asked());
         Created(id: 1, revision: 12);
         first = Events(1, 12, 12);
         first.Fragment = true;
@@ -87,7 +109,7 @@ public sealed class WatchTableTests
         Assert.Equal("cancel 1", Asked());
         Assert.Equal("", Asked());
         Assert.Equal([11, 12, 13, 14], Read(watcher));
-        Assert.Equal("create 15", Asked());
+        Assert.Equal("create 14", Asked());
     }
 
     [Fact]

@@ -36,14 +36,14 @@ public sealed class EtcdWatcher : IAsyncDisposable
         Request = request;
         KeySpace = keySpace;
         CreatedNotify = createdNotify;
-        NextRevision = request.StartRevision;
+        NextRevision = FirstRevision = request.StartRevision;
     }
 
     /// <summary>The store's revision when the watch was created. The watch returns all later changes.</summary>
     public long CreatedRevision { get; internal set; }
 
     /// <summary>
-    /// The request that creates the watch. If it is sent again, it starts at <see cref="NextRevision"/>.
+    /// The request that creates the watch. If it is sent again, it starts at <see cref="StartRevision"/>.
     /// </summary>
     internal WatchCreateRequest Request { get; }
 
@@ -55,6 +55,15 @@ public sealed class EtcdWatcher : IAsyncDisposable
 
     /// <summary>The first revision that has not been queued for the reader; 0 until it is known.</summary>
     internal long NextRevision { get; set; }
+
+    /// <summary>The watch is never created before this revision.</summary>
+    internal long FirstRevision { get; set; }
+
+    /// <summary>
+    /// Where the watch is created. It continues at the last revision that it has reached, whose events are dropped,
+    /// because a server answers no progress request of a stream while one of its watches starts in the future.
+    /// </summary>
+    internal long StartRevision => NextRevision > Math.Max(FirstRevision, 1) ? NextRevision - 1 : NextRevision;
 
     internal WatcherState State { get; set; }
 

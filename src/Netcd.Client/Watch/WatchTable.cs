@@ -199,7 +199,9 @@ internal sealed class WatchTable(int batchesMax, int bytesMax)
 
             if (response.Canceled || response.WatchId < 0)
             {
-                return watcher.State == WatcherState.Ended ? default : (watcher, RefusalAtOnce(response));
+                return watcher.State == WatcherState.Ended || TryStartLater(watcher, response)
+                    ? default
+                    : (watcher, RefusalAtOnce(response));
             }
 
             if (watcher.State == WatcherState.Ended)
@@ -250,7 +252,25 @@ internal sealed class WatchTable(int batchesMax, int bytesMax)
         // the stream in the meantime.
         Cancel(response.WatchId);
         watcher.WatchId = -1;
-        return (watcher, Refusal(response));
+        return TryStartLater(watcher, response) ? default : (watcher, Refusal(response));
+    }
+
+    // Queues a watcher again if it started one revision early, and only that one is compacted.
+    private bool TryStartLater(EtcdWatcher watcher, WatchResponse response)
+    {
+        if (response.CompactRevision == 0
+            || response.CompactRevision != watcher.NextRevision
+            || watcher.Request.StartRevision != watcher.NextRevision - 1)
+        {
+            return false;
+        }
+
+        watcher.FirstRevision = watcher.NextRevision;
+        watcher.Fragment = null;
+        watcher.State = WatcherState.Queued;
+        _queued.AddFirst(watcher);
+        AskNext();
+        return true;
     }
 
     private static EtcdException RefusalAtOnce(WatchResponse response) =>
@@ -337,9 +357,11 @@ internal sealed class WatchTable(int batchesMax, int bytesMax)
             response.Fragment = false;
         }
 
-        while (response.Events.Count > 0 && response.Events[0].Kv.ModRevision < watcher.NextRevision)
+        if (response.Events.Count > 0 && response.Events[0].Kv.ModRevision < watcher.NextRevision)
         {
-            response.Events.RemoveAt(0);
+            var unseen = response.Events.SkipWhile(change => change.Kv.ModRevision < watcher.NextRevision).ToArray();
+            response.Events.Clear();
+            response.Events.AddRange(unseen);
         }
 
         if (response.Events.Count > 0)
@@ -421,7 +443,7 @@ internal sealed class WatchTable(int batchesMax, int bytesMax)
             _queued.RemoveFirst();
             _creating = first.Value;
             _creating.State = WatcherState.Creating;
-            _creating.Request.StartRevision = _creating.NextRevision;
+            _creating.Request.StartRevision = _creating.StartRevision;
             _outgoing.TryWrite(new WatchRequest { CreateRequest = _creating.Request.Clone() });
         }
         else if (_wantsProgress)
