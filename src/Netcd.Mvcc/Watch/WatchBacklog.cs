@@ -39,9 +39,9 @@ internal sealed class WatchBacklog(HeldBodies all, WatchHubOptions options)
             return false;
         }
 
-        return _bodies.Bytes <= options.BacklogBytesMax / OwnShare
-            || (_bodies.Bytes - _longestBytes < options.BacklogBytesMax
-                && all.Bytes - _longestBytes < options.AllBacklogsBytesMax);
+        var bytes = _bodies.Bytes - _longestBytes;
+        return bytes <= options.BacklogBytesMax / OwnShare
+            || (bytes < options.BacklogBytesMax && all.Bytes - _longestBytes < options.AllBacklogsBytesMax);
     }
 
     /// <summary>Adds a message, and takes over the reference to its body.</summary>

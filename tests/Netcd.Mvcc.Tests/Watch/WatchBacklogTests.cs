@@ -69,6 +69,27 @@ public sealed class WatchBacklogTests
     }
 
     [Fact]
+    public void Events_behind_a_large_one_survive_a_compaction_although_another_stream_has_used_up_the_limit()
+    {
+        using var fixture = new WatchFixture(
+            new WatchHubOptions { BacklogBytesMax = 6400, AllBacklogsBytesMax = 10_000 });
+        var stream = fixture.Open(out var sink);
+        stream.Create(new WatchRequest { Key = "a"u8 });
+        fixture.Open(out var stalled).Create(new WatchRequest { Key = "b"u8 });
+        fixture.Run(sink);
+        (sink.Room, stalled.Room) = (0, 0);
+        fixture.Write(("b", new string('v', 20_000)));
+        foreach (var value in (string[])[new string('v', 1000), "1", "2"])
+        {
+            fixture.Write(("a", value));
+        }
+
+        fixture.Hub.RunOnce();
+        fixture.History.Compact(5);
+        Assert.Equal([3L, 4, 5], Drain(fixture, stream, sink).SelectMany(r => r.Events).Select(e => e.ModRevision));
+    }
+
+    [Fact]
     public void Events_that_a_filter_omits_do_not_put_a_watcher_behind()
     {
         using var fixture = new WatchFixture(new WatchHubOptions { BacklogResponsesMax = 0 });
@@ -137,7 +158,9 @@ public sealed class WatchBacklogTests
         }
 
         fixture.Hub.RunOnce();
-        Assert.InRange(fixture.Hub.EventsSent, 10, 12);
+
+        // Each stream may hold its longest response, and one that crosses its share.
+        Assert.InRange(fixture.Hub.EventsSent, 20, 22);
         foreach (var (calls, sink) in streams)
         {
             Assert.Equal(20, Drain(fixture, calls, sink).Sum(response => response.Events.Count));
