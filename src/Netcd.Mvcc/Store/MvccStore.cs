@@ -108,6 +108,7 @@ public sealed class MvccStore : IWatchHistory
 
         // Readers must not see the new contents before the compact revision excludes the records that are gone.
         ResumeCompaction(state, unfinished);
+        _transaction.Watchers?.SkipTo(state.CurrentRevision);
         _state = state;
     }
 

@@ -156,6 +156,16 @@ public sealed class WatchHub : IDisposable
     }
 
     /// <summary>
+    /// Applier: notes the revision of a snapshot before it is visible in the store, like <see cref="Append"/> for a
+    /// change. A watch that begins once it is visible starts after it. <see cref="Reset"/> must follow.
+    /// </summary>
+    public void SkipTo(long revision)
+    {
+        _changes.Skip(revision);
+        Volatile.Write(ref _appended, revision);
+    }
+
+    /// <summary>
     /// Applier: notes that a snapshot replaced the store. Watchers read the changes that they miss from it.
     /// </summary>
     public void Reset(long revision)
@@ -314,8 +324,7 @@ public sealed class WatchHub : IDisposable
 
     /// <summary>
     /// The revision that clients may have seen, even in the middle of a batch that is not announced yet. A watch that
-    /// begins now must not return it. The revision of a snapshot counts when it is announced, because its changes were
-    /// not appended.
+    /// begins now must not return it.
     /// </summary>
     private long ReadableRevision()
     {

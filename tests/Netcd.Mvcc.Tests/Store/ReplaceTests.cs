@@ -2,6 +2,7 @@ using Netcd.Base;
 using Netcd.Disk;
 using Netcd.Mvcc.Storage;
 using Netcd.Mvcc.Store;
+using Netcd.Mvcc.Watch;
 using Netcd.TestKit.Disk;
 
 namespace Netcd.Mvcc.Tests;
@@ -31,6 +32,26 @@ public sealed class ReplaceTests
         next.Put("new"u8, "2"u8, LeaseId.None);
         Assert.Equal(leader.Store.CurrentRevision + 1, next.End());
         replaced.Commit();
+    }
+
+    [Fact]
+    public void A_watch_that_begins_once_the_new_contents_are_visible_starts_after_them()
+    {
+        using var leader = Leader();
+        var disk = new SimDisk();
+        using var follower = TestStore.Open(disk);
+        using var hub = new WatchHub(follower.Store, new WatchHubOptions(), TimeProvider.System);
+        follower.Store.Watchers = hub;
+        hub.NotifyUpTo(follower.Store.CurrentRevision);
+        Receive(leader, disk);
+        using var replaced = Replace(follower);
+        var sink = new TestSink();
+        hub.OpenStream(sink).Create(new WatchRequest { Key = "k1"u8 });
+        hub.RunOnce();
+        hub.Reset(follower.Store.CurrentRevision);
+        hub.RunOnce();
+
+        Assert.Equal([(true, leader.Store.CurrentRevision)], sink.Take().Select(seen => (seen.Created, seen.Revision)));
     }
 
     [Fact]
