@@ -23,6 +23,7 @@ public sealed class TcpProxy : IAsyncDisposable
     private readonly Remote[] _remotes;
     private readonly RemotePicker _picker;
     private readonly TcpListener _listener;
+    private readonly Func<TcpListener, CancellationToken, ValueTask<Socket>> _accept;
     private readonly ITimer _monitor;
     private readonly SemaphoreSlim _room = new(ConnectionsMax);
     private readonly CancellationTokenSource _stop = new();
@@ -33,8 +34,15 @@ public sealed class TcpProxy : IAsyncDisposable
 
     /// <exception cref="SocketException">It is not possible to listen on the address.</exception>
     public TcpProxy(TcpProxyOptions options)
+        : this(options, static (listener, stop) => listener.AcceptSocketAsync(stop))
+    {
+    }
+
+    /// <summary>For tests in which accepting a connection fails.</summary>
+    internal TcpProxy(TcpProxyOptions options, Func<TcpListener, CancellationToken, ValueTask<Socket>> accept)
     {
         ArgumentNullException.ThrowIfNull(options);
+        _accept = accept;
         _options = options;
         _remotes = [.. options.Endpoints.Select(static endpoint => new Remote(endpoint))];
         _picker = new RemotePicker(_remotes, options.Random);
@@ -113,7 +121,7 @@ public sealed class TcpProxy : IAsyncDisposable
         {
             try
             {
-                return await _listener.AcceptSocketAsync(_stop.Token);
+                return await _accept(_listener, _stop.Token);
             }
             catch (SocketException) when (!_stop.IsCancellationRequested)
             {

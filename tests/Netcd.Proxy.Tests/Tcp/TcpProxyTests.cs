@@ -79,6 +79,21 @@ public sealed class TcpProxyTests : IDisposable
         _second.Dispose();
     }
 
+    [Fact]
+    public async Task Connections_are_served_after_accepting_one_has_failed()
+    {
+        var attempts = 0;
+        await using var proxy = new TcpProxy(
+            new TcpProxyOptions
+            {
+                Listen = new IPEndPoint(IPAddress.Loopback, 0), Endpoints = [new SrvRecord(_first.Endpoint)],
+            },
+            (listener, stop) => ++attempts <= 2
+                ? throw new SocketException((int)SocketError.TooManyOpenSockets)
+                : listener.AcceptSocketAsync(stop));
+        Assert.Equal("1x", await AskAsync(proxy).WaitAsync(TimeSpan.FromSeconds(50)));
+    }
+
     private static async Task<string> AskAsync(TcpProxy proxy)
     {
         using var client = new TcpClient();
