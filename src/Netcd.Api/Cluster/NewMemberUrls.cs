@@ -3,7 +3,7 @@ using System.Net.Sockets;
 
 namespace Netcd.Api.Cluster;
 
-/// <summary>Checks the peer URLs of a new member. Upstream: NewURLs in client/pkg/types/urls.go.</summary>
+/// <summary>Checks the peer URLs of a new or updated member. Upstream: NewURLs in client/pkg/types/urls.go.</summary>
 internal static class NewMemberUrls
 {
     public static bool AreValid(IReadOnlyCollection<string> urls) => urls.Count > 0 && urls.All(IsValid);

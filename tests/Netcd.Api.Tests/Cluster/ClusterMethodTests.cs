@@ -42,8 +42,20 @@ public sealed class ClusterMethodTests
         using var api = await TestApi.StartAsync();
         var notFound = ErrorTable.For(Refusal.MemberNotFound);
         Assert.Equal(notFound, (await ClusterAsync(api, "MemberRemove", new MemberRemoveRequest { ID = 9 })).Status);
-        Assert.Equal(notFound, (await ClusterAsync(api, "MemberUpdate", new MemberUpdateRequest { ID = 9 })).Status);
+        var update = new MemberUpdateRequest { ID = 9, PeerURLs = { "http://127.0.0.1:9" } };
+        Assert.Equal(notFound, (await ClusterAsync(api, "MemberUpdate", update)).Status);
         Assert.Equal(notFound, (await ClusterAsync(api, "MemberPromote", new MemberPromoteRequest { ID = 9 })).Status);
+    }
+
+    [Theory]
+    [InlineData]
+    [InlineData("http://${HOST}:2380")]
+    [InlineData("http://127.0.0.1:9", "127.0.0.1:10")]
+    public async Task An_update_needs_URLs_that_etcd_can_parse(params string[] urls)
+    {
+        using var api = await TestApi.StartAsync();
+        var update = new MemberUpdateRequest { ID = api.Member.Id.Value, PeerURLs = { urls } };
+        Assert.Equal(ErrorTable.For(Refusal.MemberBadUrls), (await ClusterAsync(api, "MemberUpdate", update)).Status);
     }
 
     [Fact]
