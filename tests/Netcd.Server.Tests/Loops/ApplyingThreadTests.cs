@@ -1,4 +1,6 @@
+using Netcd.Raft.Messages;
 using Netcd.Server.Requests;
+using Netcd.Server.Tests.Cluster;
 using Netcd.TestKit;
 
 namespace Netcd.Server.Tests.Loops;
@@ -46,6 +48,33 @@ public sealed class ApplyingThreadTests
         Assert.Equal("apply", await first);
         await second;
         Assert.Equal("2", member.Get("a"));
+    }
+
+    // A snapshot waits while the database is ahead of the log, and only the applier's thread sends it.
+    [Fact]
+    public async Task A_waiting_snapshot_is_sent_when_a_light_entry_ends_its_wait()
+    {
+        using var cluster = await TestCluster.StartAsync(2);
+        await cluster.UntilAsync(() => cluster.Running.All(one => one.Member.ClusterVersion == "3.5.0"));
+        await cluster.UntilEqualAsync();
+        var (leader, transport) = (cluster[cluster.Leader], cluster.TransportOf(cluster.Leader));
+        var next = leader.Member.AppliedIndex.Next;
+        using (leader.Member.Store.Backend.EnterWrite())
+        {
+            leader.Member.Store.Backend.SetConsistent(next, leader.Member.Term);
+        }
+
+        transport.IsSlow = true;
+        leader.Member.RequestSnapshot(new Message { Type = MessageType.Snap, To = cluster[cluster.Follower].Member.Id });
+        await cluster.SettleAsync();
+        Assert.Empty(transport.Slow);
+
+        leader.Put("a", "1");
+        await cluster.SettleAsync();
+
+        using var sent = Assert.Single(transport.Slow);
+        Assert.Equal(next, sent.Database.ConsistentIndex);
+        transport.Slow.Clear();
     }
 
     [Fact]
