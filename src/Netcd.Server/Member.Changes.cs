@@ -5,7 +5,6 @@ using Netcd.Raft.ConfChanges;
 using Netcd.Server.Loops;
 using Netcd.Server.Membership;
 using Netcd.Server.Peers;
-using Netcd.Server.Versions;
 using Netcd.Server.Waiting;
 
 namespace Netcd.Server;
@@ -294,44 +293,6 @@ public sealed partial class Member
         return await PromoteMemberAsync(id, token, cancellation).ConfigureAwait(false);
     }
 
-    // Below cluster version 3.6, all members refuse a second learner, because those of etcd 3.5 do. If --max-learners
-    // allows more, this adds a member that learns but is not listed as a learner. An update then lists it as one.
-    private async Task<MemberChange?> TryAddLearnerAsync(
-        ClusterMember member, ConfState basis, CancellationToken cancellation)
-    {
-        if (Members.Any(one => one.IsLearner))
-        {
-            // That learner may be gone already. If no quorum can tell, the local list decides.
-            await _cluster.ReadIndexAsync().WaitAsync(cancellation).ConfigureAwait(false);
-        }
-
-        var present = Members;
-        var learners = present.Count(one => one.IsLearner);
-        var allowed = _options.LearnersMax;
-        if (learners > 0 && allowed > 1
-            && await _versions.HasMemberBelowAsync(Release.FirstWithLearnersMax).ConfigureAwait(false))
-        {
-            allowed = 1;
-        }
-
-        if (learners + 1 > allowed)
-        {
-            var isTaken = present.Any(one => one.PeerUrls.Intersect(member.PeerUrls, StringComparer.Ordinal).Any());
-            return MemberChange.Refused(
-                present.Any(one => one.Id == member.Id) ? Refusal.MemberExists
-                : isTaken ? Refusal.PeerUrlExists : Refusal.TooManyLearners);
-        }
-
-        var isListedLater = learners > 0 && !Release.HasLearnersMax(ClusterVersion);
-        var context = isListedLater ? MemberJson.Write(member with { IsLearner = false })
-            : learners > 0 ? MemberJson.WriteCounted(member) : MemberJson.Write(member);
-        var change = await TryChangeAsync(ConfChangeType.AddLearnerNode, member.Id, context, basis, cancellation)
-            .ConfigureAwait(false);
-        return isListedLater && change?.Refusal == Refusal.None
-            ? await UpdateMemberAsync(member.Id, member.PeerUrls, CancellationToken.None).ConfigureAwait(false)
-            : change;
-    }
-
     // An attempt checks a change against the given configuration and the members, and proposes it. It returns null if
     // another change came first: see ChangeBasis.
     private async Task<MemberChange> ChangeAsync(Func<ConfState, Task<MemberChange?>> attempt)
@@ -438,17 +399,6 @@ public sealed partial class Member
         }
 
         return refusal == Refusal.NotLeader ? MemberChange.Refused(refusal) : Reject("promote", refusal);
-    }
-
-    // An update through a Go member removes a learner from the list of learners, and from then on no member accepts its
-    // promotion. Another update lists it again.
-    private async Task ListAsLearnerAsync(MemberId id, CancellationToken cancellation)
-    {
-        if (_parts.Cluster.Configuration.Learners.Contains(id)
-            && _parts.Cluster.TryFind(id, out var member) && !member.IsLearner)
-        {
-            await UpdateMemberAsync(id, member.PeerUrls, cancellation).ConfigureAwait(false);
-        }
     }
 
     private Task<MemberChange> PromoteAtLeaderAsync(MemberId id, string? token, CancellationToken cancellation)

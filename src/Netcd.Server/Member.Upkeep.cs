@@ -257,9 +257,18 @@ public sealed partial class Member
     }
 
     /// <summary>Applier: a member was added, removed or started.</summary>
-    internal void MembershipChanged() => _housekeeper.PostOnce(LookForOldestEtcd);
+    internal void MembershipChanged() => _housekeeper.PostOnce(AskOtherMembers);
 
-    private void LookForOldestEtcd() => _ = RunAsync(_oldestEtcd.LookAsync);
+    private void AskOtherMembers()
+    {
+        _ = RunAsync(_oldestEtcd.LookAsync);
+
+        // From 3.6 on, only a learner that is being added is not listed, and its own update is about to follow.
+        if (!Release.HasLearnersMax(ClusterVersion))
+        {
+            _ = RunAsync(ListLearnersOfEtcdAsync);
+        }
+    }
 
     /// <summary>Called by the applier.</summary>
     internal void ClusterVersionChanged(string previous, string version)
@@ -391,6 +400,7 @@ public sealed partial class Member
         SettleStorageVersion();
         _ = RunAsync(_versions.SettleAsync);
         _ = RunAsync(_oldestEtcd.LookAsync);
+        _ = RunAsync(ListLearnersOfEtcdAsync);
     }
 
     // If the data has an older version, its log must be readable by an older program.

@@ -49,6 +49,20 @@ internal sealed class PeerClient(PeerHttp http) : IPeerClient
         }
     }
 
+    // Both programs report the same version. But Go's router redirects to the path with a slash at its end, which netcd
+    // has never done.
+    public async Task<bool?> IsNetcdAsync(string peerUrl, CancellationToken cancellation)
+    {
+        var answer = await AskAsync(
+            HttpMethod.Get, peerUrl, "/members/promote", null, PeerLimits.ErrorBytesMax, cancellation);
+        return answer?.Status switch
+        {
+            404 => true,
+            >= 300 and < 400 => false,
+            _ => null,
+        };
+    }
+
     public async Task<bool?> IsDowngradeEnabledAsync(string peerUrl, CancellationToken cancellation)
     {
         var answer = await AskAsync(

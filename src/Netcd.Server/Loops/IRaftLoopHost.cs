@@ -1,6 +1,7 @@
 using Netcd.Base;
 using Netcd.Base.Records;
 using Netcd.Raft;
+using Netcd.Raft.ConfChanges;
 
 namespace Netcd.Server.Loops;
 
@@ -33,4 +34,9 @@ internal interface IRaftLoopHost
 
     /// <summary>Sends the answers that waiters have collected on this thread.</summary>
     void FlushAnswers();
+
+    /// <summary>
+    /// Whether a leader may append a change that was forwarded without a basis. False if members could disagree on it.
+    /// </summary>
+    bool MayAppendUnchecked(ConfChange change);
 }

@@ -14,7 +14,8 @@ namespace Netcd.Server.Loops;
 /// as a transfer of leadership may take, because this member cannot know whether their clients still wait. Raft loop
 /// only.
 /// </summary>
-internal sealed class PeerProposer(RaftNode node, PeerIntake intake, TimeProvider time, TimeSpan waitMax)
+internal sealed class PeerProposer(
+    RaftNode node, PeerIntake intake, IRaftLoopHost host, TimeProvider time, TimeSpan waitMax)
 {
     private readonly Queue<Waiting> _requests = new();
 
@@ -114,6 +115,12 @@ internal sealed class PeerProposer(RaftNode node, PeerIntake intake, TimeProvide
             // An etcd member would not understand the notice. Its caller times out, as it does with an etcd leader.
             return message.Context.IsEmpty
                 || node.ProposeConfChange(ChangeBasis.OutdatedNotice(change.Id)) != StepResult.ProposalDropped;
+        }
+
+        if (message.Context.IsEmpty && !host.MayAppendUnchecked(change))
+        {
+            // The sender tells its caller at once that the member was not found.
+            return node.ProposeConfChange(ChangeBasis.OutdatedNotice(change.Id)) != StepResult.ProposalDropped;
         }
 
         var removesLastVoter = change.Type == ConfChangeType.RemoveNode

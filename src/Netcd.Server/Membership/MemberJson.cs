@@ -10,8 +10,6 @@ namespace Netcd.Server.Membership;
 /// </summary>
 internal static class MemberJson
 {
-    private static ReadOnlySpan<byte> CountedEnd => ",\"isCounted\":true}"u8;
-
     internal static byte[] Write(ClusterMember member)
     {
         var text = new StringBuilder();
@@ -42,12 +40,14 @@ internal static class MemberJson
         Encoding.UTF8.GetBytes($"{{\"id\":{id.Value},\"peerURLs\":null,\"isPromote\":true}}");
 
     /// <summary>
-    /// Returns the context of a learner that netcd members accept whatever their --max-learners is. etcd ignores the
-    /// additional field.
+    /// Returns the context of a new member that etcd lists as a learner, and netcd does not list yet. Go ignores the
+    /// case of a field's name. No build of netcd does, and <see cref="Read"/> must never do so.
     /// </summary>
-    internal static byte[] WriteCounted(ClusterMember learner) => [.. Write(learner).AsSpan(..^1), .. CountedEnd];
+    internal static byte[] WriteLearnerForEtcd(ClusterMember learner) =>
+        [.. Write(learner with { IsLearner = false }).AsSpan(..^1), .. ",\"IsLearner\":true}"u8];
 
-    internal static bool IsCounted(ReadOnlyMemory<byte> context) => context.Span.EndsWith(CountedEnd);
+    /// <summary>Whether a context that a member has written lists its member as a learner. Never throws.</summary>
+    internal static bool ListsLearner(ReadOnlySpan<byte> context) => context.IndexOf("\"isLearner\":true"u8) >= 0;
 
     /// <summary>Returns the raftAttributes node of the v2 tree.</summary>
     internal static string RaftAttributes(ClusterMember member)

@@ -10,9 +10,6 @@ namespace Netcd.Server.Membership;
 /// <param name="IsPromotion">Whether a learner becomes a voter.</param>
 internal readonly record struct MembershipChange(ConfChange Change, ClusterMember Member, bool IsPromotion)
 {
-    /// <summary>Whether a netcd member has counted the learners before it proposed to add this one.</summary>
-    internal bool IsCounted { get; init; }
-
     internal MemberId Id => Change.MemberId;
 
     internal ConfChangeType Type => Change.Type;
@@ -28,9 +25,6 @@ internal readonly record struct MembershipChange(ConfChange Change, ClusterMembe
             : MemberJson.Read(change.Context, $"log entry {entry.Index}", out isPromotion);
         Invariant.Check(
             member.Id == change.MemberId, $"conf change {entry.Index} of {change.MemberId} describes {member.Id}");
-        return new MembershipChange(change, member, isPromotion)
-        {
-            IsCounted = member.IsLearner && MemberJson.IsCounted(change.Context),
-        };
+        return new MembershipChange(change, member, isPromotion);
     }
 }

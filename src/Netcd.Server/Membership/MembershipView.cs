@@ -101,7 +101,7 @@ internal sealed class MembershipView
                     return Refusal.PeerUrlExists;
                 }
 
-                var allowed = !HasNewRules ? 1 : change.IsCounted ? int.MaxValue : Math.Max(1, learnersMax);
+                var allowed = HasNewRules ? Math.Max(1, learnersMax) : 1;
                 return change.Member.IsLearner && Learners() >= allowed ? Refusal.TooManyLearners : Refusal.None;
             case ConfChangeType.AddNode or ConfChangeType.AddLearnerNode:
                 return !isKnown ? Refusal.MemberNotFound

@@ -15,6 +15,9 @@ public interface IPeerClient
     /// <summary>GET /version.</summary>
     Task<PeerVersions?> VersionAsync(string peerUrl, CancellationToken cancellation);
 
+    /// <summary>GET /members/promote: whether the member runs any build of netcd, and not etcd.</summary>
+    Task<bool?> IsNetcdAsync(string peerUrl, CancellationToken cancellation);
+
     /// <summary>GET /downgrade/enabled.</summary>
     Task<bool?> IsDowngradeEnabledAsync(string peerUrl, CancellationToken cancellation);
 

@@ -43,9 +43,9 @@ internal readonly record struct Release(int Major, int Minor) : IComparable<Rele
         return true;
     }
 
-    /// <summary>Whether all members of a cluster with this version know --max-learners.</summary>
-    internal static bool HasLearnersMax(string clusterVersion) =>
-        TryParse(clusterVersion, out var release) && !(release < FirstWithLearnersMax);
+    /// <summary>Whether a program, or all members of a cluster, with this version know --max-learners.</summary>
+    internal static bool HasLearnersMax(string version) =>
+        TryParse(version, out var release) && !(release < FirstWithLearnersMax);
 
     /// <summary>Returns a cluster version as upstream logs it, without the patch number: <c>3.5</c>.</summary>
     internal static string Short(string version) => TryParse(version, out var release)

@@ -1,4 +1,6 @@
+using System.Text.Json;
 using Netcd.Base;
+using Netcd.Base.Records;
 using Netcd.Raft.ConfChanges;
 using Netcd.Server.Membership;
 
@@ -40,19 +42,97 @@ public sealed class LearnerTests
         Assert.All(cluster.Running, one => Assert.DoesNotContain(one.Member.Members, member => member.IsLearner));
     }
 
-    // etcd 3.6 ignores what an update says about learners, so the addition itself must list the member as one.
-    [Fact]
-    public async Task At_cluster_version_3_6_a_second_learner_is_added_by_one_entry()
+    // Older builds of netcd refuse an addition that lists a second learner. etcd 3.6 ignores what an update says about
+    // learners, and the case of names in JSON.
+    [Theory]
+    [InlineData("3.5.0", false)]
+    [InlineData("3.6.0", true)]
+    public async Task A_second_learner_is_added_by_entries_that_all_programs_accept(string version, bool isListedByGo)
     {
-        using var cluster = await StartAsync("3.6.0", _ => 2);
+        using var cluster = await StartAsync(version, _ => 2);
         await AddAsync(cluster, 0, "http://127.0.0.1:91");
         await cluster.UntilEqualAsync();
-        var before = cluster[0].Member.CommittedIndex;
+        var changes = RecordChanges(cluster);
 
         var added = await AddAsync(cluster, 0, "http://127.0.0.1:92");
 
         Assert.Equal(2, added.Members.Count(member => member.IsLearner));
-        Assert.Equal(before.Next, cluster[0].Member.CommittedIndex);
+        Assert.Equal(
+            [(ConfChangeType.AddLearnerNode, false), (ConfChangeType.UpdateNode, true)],
+            changes.Values.Select(change => (change.Type, change.Member.IsLearner)));
+        using var addition = JsonDocument.Parse(changes.Values.First().Change.Context);
+        Assert.Equal(
+            isListedByGo,
+            addition.RootElement.EnumerateObject().Any(
+                field => field.Name.Equals("isLearner", StringComparison.OrdinalIgnoreCase) && field.Value.GetBoolean()));
+    }
+
+    [Theory]
+    [InlineData("3.5.0", Refusal.TooManyLearners)]
+    [InlineData("3.6.0", Refusal.None)]
+    public async Task Beside_etcd_3_6_a_second_learner_needs_cluster_version_3_6(string version, Refusal expected)
+    {
+        using var cluster = await StartAsync(version, _ => 2);
+        cluster.ProgramVersion = "3.6.14";
+        Assert.Equal(Refusal.None, (await AddAsync(cluster, 0, "http://127.0.0.1:91")).Refusal);
+        Assert.Equal(expected, (await AddAsync(cluster, 0, "http://127.0.0.1:92")).Refusal);
+    }
+
+    [Fact]
+    public async Task Below_cluster_version_3_6_a_second_learner_is_refused_while_a_member_cannot_be_asked()
+    {
+        using var cluster = await TestCluster.StartAsync(3, options => Lenient(options) with { LearnersMax = 2 });
+        var leader = cluster.Leader;
+        await cluster.UntilAsync(() => cluster[leader].Member.Members.All(member => member.Name.Length > 0));
+        cluster.Stop(cluster.Follower);
+        Assert.Equal(Refusal.None, (await AddAsync(cluster, leader, "http://127.0.0.1:91")).Refusal);
+        Assert.Equal(Refusal.TooManyLearners, (await AddAsync(cluster, leader, "http://127.0.0.1:92")).Refusal);
+    }
+
+    // With a limit of one, or beside etcd 3.5, all members refuse the entry themselves, with the usual error.
+    [Theory]
+    [InlineData("3.5.0", "3.6.14", 2, false)]
+    [InlineData("3.5.0", "3.6.5",  2, false)]
+    [InlineData("3.5.0", "3.6.14", 1, true)]
+    [InlineData("3.5.0", "3.5.30", 2, true)]
+    [InlineData("3.6.0", "3.6.14", 2, true)]
+    public async Task A_second_learner_that_only_etcd_would_accept_stays_out_of_the_log(
+        string version, string program, int flag, bool isAppended)
+    {
+        using var cluster = await StartAsync(version, _ => flag);
+        cluster.ProgramVersion = program;
+        await AddAsync(cluster, 0, "http://127.0.0.1:91");
+        await PassAsync(cluster, 5);
+        var changes = RecordChanges(cluster);
+
+        var learner = new ClusterMember(new MemberId(2), "", [Url], [], IsLearner: true);
+        cluster.ForwardChange(ConfChangeType.AddLearnerNode, learner.Id, MemberJson.Write(learner));
+        await cluster.UntilEqualAsync();
+
+        Assert.Equal(isAppended ? learner.Id : MemberId.None, Assert.Single(changes.Values).Id);
+    }
+
+    // Members that ran etcd 3.5 at the time of the update do not list the learner after their upgrade either.
+    [Theory]
+    [InlineData("3.6.14", true,  true)]
+    [InlineData("3.6.14", false, false)]
+    [InlineData("3.5.30", true,  false)]
+    [InlineData(null,     true,  false)]
+    public async Task A_learner_updated_through_etcd_is_listed_again_if_etcd_3_6_lists_it(
+        string? program, bool isListedThere, bool isListedAgain)
+    {
+        using var cluster = await StartAsync("3.5.0", _ => 1);
+        var learner = (await AddAsync(cluster, 0, "http://127.0.0.1:91")).Member! with { PeerUrls = [Url] };
+        (cluster.ProgramVersion, cluster.LearnerAtPeers) = (program, isListedThere ? learner.Id : MemberId.None);
+
+        cluster.ForwardChange(ConfChangeType.UpdateNode, learner.Id, MemberJson.Write(learner with { IsLearner = false }));
+        await PassAsync(cluster, 5);
+
+        Assert.All(cluster.Running, one =>
+        {
+            var listed = Assert.Single(one.Member.Members, member => member.Id == learner.Id);
+            Assert.Equal((Url, isListedAgain), (Assert.Single(listed.PeerUrls), listed.IsLearner));
+        });
     }
 
     [Theory]
@@ -132,6 +212,30 @@ public sealed class LearnerTests
             options => Lenient(options) with { MaxClusterVersion = version, LearnersMax = learnersMax(options.Name) });
         await cluster.UntilAsync(() => cluster.Running.All(member => member.Member.ClusterVersion == version));
         return cluster;
+    }
+
+    private static SortedDictionary<ulong, MembershipChange> RecordChanges(TestCluster cluster)
+    {
+        var changes = new SortedDictionary<ulong, MembershipChange>();
+        cluster.Network.Filter = message =>
+        {
+            foreach (var entry in message.Entries.Span)
+            {
+                if (entry.Type == EntryType.ConfChange && entry.Index > LogIndex.Zero)
+                {
+                    changes[entry.Index.Value] = MembershipChange.Read(entry);
+                }
+            }
+
+            return true;
+        };
+        return changes;
+    }
+
+    private static Task PassAsync(TestCluster cluster, int seconds)
+    {
+        var end = cluster.Time.GetTimestamp() + (seconds * cluster.Time.TimestampFrequency);
+        return cluster.UntilAsync(() => cluster.Time.GetTimestamp() >= end);
     }
 
     private static async Task<MemberChange> AddAsync(TestCluster cluster, int through, string url)

@@ -7,14 +7,23 @@ namespace Netcd.Server.Tests.Cluster;
 /// Sends requests to members of the same process, by URL. Members that do not run or cannot be reached do not answer.
 /// </summary>
 /// <param name="find">The member at a URL.</param>
-/// <param name="program">The program version that members report instead of their own, unless it is null.</param>
-internal sealed class MemoryPeerClient(Func<string, IPeerService?> find, Func<string?> program) : IPeerClient
+/// <param name="program">The release of etcd that members claim to run, unless it is null.</param>
+/// <param name="learner">The only learner in the answers of members that claim to run etcd.</param>
+internal sealed class MemoryPeerClient(Func<string, IPeerService?> find, Func<string?> program, Func<MemberId> learner)
+    : IPeerClient
 {
     public Task<RemoteCluster?> MembersAsync(string peerUrl, CancellationToken cancellation) =>
-        Task.FromResult(find(peerUrl) is { } peer ? new RemoteCluster(peer.ClusterId, peer.Members) : null);
+        Task.FromResult(find(peerUrl) is { } peer
+            ? new RemoteCluster(
+                peer.ClusterId,
+                program() is null ? peer.Members : [.. peer.Members.Select(one => one with { IsLearner = one.Id == learner() })])
+            : null);
 
     public Task<PeerVersions?> VersionAsync(string peerUrl, CancellationToken cancellation) =>
         Task.FromResult(find(peerUrl)?.Versions is { } own ? own with { Server = program() ?? own.Server } : null);
+
+    public Task<bool?> IsNetcdAsync(string peerUrl, CancellationToken cancellation) =>
+        Task.FromResult<bool?>(find(peerUrl) is null ? null : program() is null);
 
     public async Task<bool?> IsDowngradeEnabledAsync(string peerUrl, CancellationToken cancellation) =>
         find(peerUrl) is { } peer && await peer.IsDowngradeEnabledAsync(cancellation) is { Refusal: Refusal.None } told

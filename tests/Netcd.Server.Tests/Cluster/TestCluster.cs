@@ -42,6 +42,9 @@ internal sealed class TestCluster : IDisposable
     /// <summary>The program version that members report to each other; their own if null.</summary>
     internal string? ProgramVersion { get; set; }
 
+    /// <summary>The only learner that members name while they claim to run etcd. Updates do not change it.</summary>
+    internal MemberId LearnerAtPeers { get; set; }
+
     internal IEnumerable<TestMember> Running => _members.OfType<TestMember>();
 
     internal TestMember this[int member] =>
@@ -108,7 +111,7 @@ internal sealed class TestCluster : IDisposable
             AdvertiseClientUrls = [$"http://127.0.0.1:{2379 + (index * 10)}"],
             Time = Time,
             Transport = _transports[index],
-            PeerClient = new MemoryPeerClient(url => FindService(index, url), () => ProgramVersion),
+            PeerClient = new MemoryPeerClient(url => FindService(index, url), () => ProgramVersion, () => LearnerAtPeers),
             Seed = (ulong)index + 1,
         }));
     }

@@ -2,6 +2,7 @@ using Netcd.Base;
 using Netcd.Base.Records;
 using Netcd.Disk;
 using Netcd.Raft;
+using Netcd.Raft.ConfChanges;
 using Netcd.Raft.Log;
 using Netcd.Raft.Messages;
 using Netcd.Server.Loops;
@@ -95,6 +96,8 @@ public sealed class RaftLoopTests : IRaftLoopHost, IDisposable
         return new RaftLoop(
             node, storage, retention, loopOptions, status, pending, reads, new PeerIntake(), null, writer, this);
     }
+
+    bool IRaftLoopHost.MayAppendUnchecked(ConfChange change) => true;
 
     private void SaveSnapshot(Snapshot snapshot) => _log.SaveSnapshot(
         new WalSnapshot(snapshot.Metadata.Index, snapshot.Metadata.Term, snapshot.Metadata.ConfState));
