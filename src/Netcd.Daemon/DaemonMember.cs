@@ -44,7 +44,7 @@ internal sealed class DaemonMember : IAsyncDisposable
         _owner = owner;
     }
 
-    private int AddedPeerFiles => _owner.OpenFilesMax >= PlentyOfFiles ? PeerConnectionsAdded : 0;
+    private int AddedPeerFiles => HasPlentyOfFiles(_owner) ? PeerConnectionsAdded : 0;
 
     /// <exception cref="StartException">The flags, the data or the addresses do not allow a start.</exception>
     public static async Task<DaemonMember> StartAsync(
@@ -70,11 +70,14 @@ internal sealed class DaemonMember : IAsyncDisposable
         }
 
         StartChecks.Retention(options);
-        var transport = new PeerTransport(HostSettings.Peers(
+        var peers = HostSettings.Peers(
             options,
             TlsSettings.PeerClient(options, logger),
             LocalAddress.Of(options, logger),
-            loggers.CreateLogger("Netcd.Peer.Rafthttp")));
+            loggers.CreateLogger("Netcd.Peer.Rafthttp"));
+
+        // The members of a cluster usually have the same limit on files.
+        var transport = new PeerTransport(peers with { HasFewConnections = !HasPlentyOfFiles(owner) });
         var host = new DaemonMember(options, transport, logger, owner);
         try
         {
@@ -160,6 +163,8 @@ internal sealed class DaemonMember : IAsyncDisposable
             loggers.CreateLogger("Netcd.Api.Etcd"), _calls, _owner.Fatal);
         return member;
     }
+
+    private static bool HasPlentyOfFiles(MemberOwner owner) => owner.OpenFilesMax >= PlentyOfFiles;
 
     // Called before the member is opened. An address that is in use is then reported first, and other members that
     // start at the same time get an answer.

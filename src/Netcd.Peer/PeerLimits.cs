@@ -60,6 +60,9 @@ internal static class PeerLimits
     /// </summary>
     public const int RequestConnectionsMax = 128;
 
+    /// <summary>The same limit for a peer that accepts only 100 connections.</summary>
+    public const int FewRequestConnectionsMax = 12;
+
     /// <summary>
     /// Members that are only known from their requests. Each costs a pipeline, and a peer with a valid certificate
     /// could invent any number of them. This is far more than there are in a cluster that is being joined.

@@ -33,11 +33,17 @@ public sealed record PeerOptions
     /// <summary>The local address of connections to peers; null leaves the choice to the system.</summary>
     public IPAddress? LocalAddress { get; init; }
 
+    /// <summary>Whether peers are expected to accept only 100 connections, because they may open few files.</summary>
+    public bool HasFewConnections { get; init; }
+
     public TimeProvider Time { get; init; } = TimeProvider.System;
 
     public ILogger Logger { get; init; } = NullLogger.Instance;
 
     internal TimeSpan DialTimeout => PeerLimits.DialTimeoutBase + ElectionTimeout;
+
+    internal int RequestConnectionsMax =>
+        HasFewConnections ? PeerLimits.FewRequestConnectionsMax : PeerLimits.RequestConnectionsMax;
 
     internal int MessageBytesMax => (int)Math.Clamp(4L * RequestBytesMax, PeerLimits.MessageBytesMin, int.MaxValue / 2);
 }

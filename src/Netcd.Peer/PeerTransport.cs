@@ -42,7 +42,7 @@ public sealed class PeerTransport : IPeerTransport, IAsyncDisposable
             new HostGate(), connector, new PeerHttp(connector), Metrics, options.Time, options.Logger,
             options.MessageBytesMax, options.ReadTimeout, options.WriteTimeout);
         _routes = new PeerRoutes(_context, this);
-        _clientHttp = new PeerHttp(connector, connectionsMax: PeerLimits.RequestConnectionsMax);
+        _clientHttp = new PeerHttp(connector, connectionsMax: options.RequestConnectionsMax);
         _client = new PeerClient(_clientHttp);
     }
 

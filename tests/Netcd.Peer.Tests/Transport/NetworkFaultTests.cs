@@ -96,8 +96,10 @@ public sealed class NetworkFaultTests : IDisposable
         hanging.ForEach(socket => socket.Dispose());
     }
 
-    [Fact]
-    public async Task A_burst_of_renewals_shares_a_limited_number_of_connections()
+    [Theory]
+    [InlineData(false, 128)]
+    [InlineData(true,  12)]
+    public async Task A_burst_of_renewals_shares_a_limited_number_of_connections(bool hasFew, int limit)
     {
         var connections = new ConcurrentDictionary<int, bool>();
         await using var listener = new GrpcHost(new GrpcHostOptions
@@ -119,13 +121,14 @@ public sealed class NetworkFaultTests : IDisposable
             ],
         });
         await listener.StartAsync();
-        await using var transport = new PeerTransport(new PeerOptions { ElectionTimeout = TimeSpan.FromMinutes(1) });
+        await using var transport = new PeerTransport(
+            new PeerOptions { ElectionTimeout = TimeSpan.FromMinutes(1), HasFewConnections = hasFew });
 
         var renewals = await Task.WhenAll(Enumerable.Range(1, 400).Select(lease => transport.Client.RenewLeaseAsync(
             $"http://{listener.EndPoints[0]}", new LeaseId(lease), TestTimeout.Token())));
 
         Assert.All(renewals, renewal => Assert.Equal(Refusal.LeaseNotFound, renewal.Refusal));
-        Assert.InRange(connections.Count, 1, PeerLimits.RequestConnectionsMax);
+        Assert.InRange(connections.Count, 1, limit);
     }
 
     private static Message Proposal(string text) => new()
