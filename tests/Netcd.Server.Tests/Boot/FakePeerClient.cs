@@ -35,7 +35,8 @@ internal sealed class FakePeerClient : IPeerClient
     public Task<PeerVersions?> VersionAsync(string peerUrl, CancellationToken cancellation) =>
         Task.FromResult(Versions.GetValueOrDefault(peerUrl));
 
-    public Task<bool?> IsNetcdAsync(string peerUrl, CancellationToken cancellation) => throw new NotSupportedException();
+    public Task<bool?> IsNetcdAsync(string peerUrl, CancellationToken cancellation) =>
+        throw new NotSupportedException();
 
     public Task<bool?> IsDowngradeEnabledAsync(string peerUrl, CancellationToken cancellation) =>
         Task.FromResult(Downgrades.TryGetValue(peerUrl, out var isEnabled) ? isEnabled : (bool?)null);

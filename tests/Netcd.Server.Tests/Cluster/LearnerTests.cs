@@ -64,7 +64,8 @@ public sealed class LearnerTests
         Assert.Equal(
             isListedByGo,
             addition.RootElement.EnumerateObject().Any(
-                field => field.Name.Equals("isLearner", StringComparison.OrdinalIgnoreCase) && field.Value.GetBoolean()));
+                field => field.Name.Equals("isLearner", StringComparison.OrdinalIgnoreCase)
+                    && field.Value.GetBoolean()));
     }
 
     [Theory]
@@ -125,7 +126,8 @@ public sealed class LearnerTests
         var learner = (await AddAsync(cluster, 0, "http://127.0.0.1:91")).Member! with { PeerUrls = [Url] };
         (cluster.ProgramVersion, cluster.LearnerAtPeers) = (program, isListedThere ? learner.Id : MemberId.None);
 
-        cluster.ForwardChange(ConfChangeType.UpdateNode, learner.Id, MemberJson.Write(learner with { IsLearner = false }));
+        cluster.ForwardChange(
+            ConfChangeType.UpdateNode, learner.Id, MemberJson.Write(learner with { IsLearner = false }));
         await PassAsync(cluster, 5);
 
         Assert.All(cluster.Running, one =>

@@ -16,7 +16,9 @@ internal sealed class MemoryPeerClient(Func<string, IPeerService?> find, Func<st
         Task.FromResult(find(peerUrl) is { } peer
             ? new RemoteCluster(
                 peer.ClusterId,
-                program() is null ? peer.Members : [.. peer.Members.Select(one => one with { IsLearner = one.Id == learner() })])
+                program() is null
+                    ? peer.Members
+                    : [.. peer.Members.Select(one => one with { IsLearner = one.Id == learner() })])
             : null);
 
     public Task<PeerVersions?> VersionAsync(string peerUrl, CancellationToken cancellation) =>

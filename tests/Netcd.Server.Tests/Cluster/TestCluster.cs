@@ -111,7 +111,8 @@ internal sealed class TestCluster : IDisposable
             AdvertiseClientUrls = [$"http://127.0.0.1:{2379 + (index * 10)}"],
             Time = Time,
             Transport = _transports[index],
-            PeerClient = new MemoryPeerClient(url => FindService(index, url), () => ProgramVersion, () => LearnerAtPeers),
+            PeerClient = new MemoryPeerClient(
+                url => FindService(index, url), () => ProgramVersion, () => LearnerAtPeers),
             Seed = (ulong)index + 1,
         }));
     }

@@ -65,7 +65,8 @@ public sealed class ApplyingThreadTests
         }
 
         transport.IsSlow = true;
-        leader.Member.RequestSnapshot(new Message { Type = MessageType.Snap, To = cluster[cluster.Follower].Member.Id });
+        leader.Member.RequestSnapshot(
+            new Message { Type = MessageType.Snap, To = cluster[cluster.Follower].Member.Id });
         await cluster.SettleAsync();
         Assert.Empty(transport.Slow);
 

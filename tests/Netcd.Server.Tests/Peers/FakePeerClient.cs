@@ -29,7 +29,8 @@ internal sealed class FakePeerClient : IPeerClient
     public Task<PeerVersions?> VersionAsync(string peerUrl, CancellationToken cancellation) =>
         Answer(peerUrl, () => Versions(peerUrl));
 
-    public Task<bool?> IsNetcdAsync(string peerUrl, CancellationToken cancellation) => throw new NotSupportedException();
+    public Task<bool?> IsNetcdAsync(string peerUrl, CancellationToken cancellation) =>
+        throw new NotSupportedException();
 
     public Task<bool?> IsDowngradeEnabledAsync(string peerUrl, CancellationToken cancellation) =>
         Task.FromResult<bool?>(null);
