@@ -109,9 +109,20 @@ internal sealed class ProxyWatcher(WatchOutput output, long id, WatchCreateReque
     /// <summary>Notifies the client that the watch was canceled.</summary>
     public void SendCanceled(string reason, long compactRevision, ResponseHeader? header)
     {
+        LastHeader = header ?? LastHeader;
+        if (!IsCreated && compactRevision == 0 && reason.Length > 0)
+        {
+            // A refusal is one response, as at a member. A client would continue from the revision of a creation.
+            IsCreated = true;
+            output.PostEnd(this, new WatchResponse
+            {
+                Header = LastHeader, WatchId = -1, Created = true, Canceled = true, CancelReason = reason,
+            }.ToByteArray());
+            return;
+        }
+
         // Clients create one watcher at a time, and would wait forever for the answer.
         SendCreated();
-        LastHeader = header ?? LastHeader;
         output.PostEnd(this, new WatchResponse
         {
             Header = LastHeader, WatchId = Id, Canceled = true, CompactRevision = compactRevision,

@@ -132,10 +132,22 @@ public sealed class ProxyWatcherTests
     }
 
     [Fact]
-    public void A_watcher_that_the_members_refuse_is_created_before_it_is_canceled_once()
+    public void A_watcher_that_the_members_refuse_gets_one_response_and_no_revision_to_continue_from()
     {
         var watcher = Watcher(new WatchCreateRequest());
         watcher.SendCanceled("no", 0, null);
+        watcher.SendCanceled("", 0, null);
+        var answer = Assert.Single(_output.Taken);
+        Assert.Equal((true, true, -1L, "no"), (answer.Created, answer.Canceled, answer.WatchId, answer.CancelReason));
+    }
+
+    [Theory]
+    [InlineData(0)]
+    [InlineData(5)]
+    public void A_watcher_that_is_canceled_or_compacted_early_is_created_before_it_is_canceled_once(long compacted)
+    {
+        var watcher = Watcher(new WatchCreateRequest { StartRevision = 1 });
+        watcher.SendCanceled("", compacted, null);
         watcher.SendCanceled("", 0, null);
         Assert.Equal([(true, false), (false, true)], _output.Taken.Select(static one => (one.Created, one.Canceled)));
     }
