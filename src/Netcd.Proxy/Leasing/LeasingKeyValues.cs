@@ -95,7 +95,7 @@ internal sealed class LeasingKeyValues : IKeyValues, IAsyncDisposable
             throw new EtcdException(StatusCode.InvalidArgument, EtcdErrors.EmptyKey);
         }
 
-        await _session.WaitAsync(cancellation);
+        await _session.WaitStartedAsync(cancellation);
         var interval = new KeyInterval(key, ByteString.Empty);
         while (true)
         {
@@ -159,7 +159,7 @@ internal sealed class LeasingKeyValues : IKeyValues, IAsyncDisposable
     private async Task<TxnResponse> DeleteManyAsync(
         DeleteRangeRequest request, ForwardedCaller caller, CancellationToken cancellation)
     {
-        await _session.WaitAsync(cancellation);
+        await _session.WaitStartedAsync(cancellation);
         var interval = new KeyInterval(request.Key, request.RangeEnd);
         while (true)
         {

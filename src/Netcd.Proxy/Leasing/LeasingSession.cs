@@ -15,11 +15,11 @@ internal sealed class LeasingSession : IAsyncDisposable
     private readonly TimeProvider _time;
     private readonly CancellationTokenSource _stop = new();
     private readonly Lock _lock = new();
+    private readonly TaskCompletionSource _started = NewSource();
     private readonly Task _run;
 
     // The lock guards the fields below.
     private EtcdSession? _session;
-    private TaskCompletionSource _ready = NewSource();
     private TaskCompletionSource _abandoned = NewSource();
 
     public LeasingSession(EtcdClient client, LeasedKeys keys, TimeProvider time)
@@ -47,27 +47,11 @@ internal sealed class LeasingSession : IAsyncDisposable
         }
     }
 
-    /// <summary>Waits until there is a session, and returns its lease.</summary>
-    public async ValueTask<long> WaitAsync(CancellationToken cancellation)
-    {
-        while (true)
-        {
-            Task ready;
-            lock (_lock)
-            {
-                ready = _ready.Task;
-            }
-
-            await ready.WaitAsync(cancellation);
-            if (Lease is not 0 and var lease)
-            {
-                return lease;
-            }
-
-            // The session was lost a moment ago, and the loop has not noticed yet.
-            await Task.Delay(Pause, _time, cancellation);
-        }
-    }
+    /// <summary>
+    /// Waits until the first attempt to open a session has ended. Nothing waits for later ones: no lease is granted
+    /// while the members are out of space.
+    /// </summary>
+    public Task WaitStartedAsync(CancellationToken cancellation) => _started.Task.WaitAsync(cancellation);
 
     /// <summary>Ends the session with this lease, which gives up all of its keys, and opens another one.</summary>
     public void Abandon(long lease)
@@ -102,9 +86,9 @@ internal sealed class LeasingSession : IAsyncDisposable
                 {
                     _session = session;
                     _abandoned = abandoned;
-                    _ready.SetResult();
                 }
 
+                _started.TrySetResult();
                 using var ended = CancellationTokenSource.CreateLinkedTokenSource(session.Lost, _stop.Token);
                 await abandoned.Task.WaitAsync(ended.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             }
@@ -127,12 +111,9 @@ internal sealed class LeasingSession : IAsyncDisposable
         lock (_lock)
         {
             _session = null;
-            if (_ready.Task.IsCompleted)
-            {
-                _ready = NewSource();
-            }
         }
 
         _keys.Clear();
+        _started.TrySetResult();
     }
 }

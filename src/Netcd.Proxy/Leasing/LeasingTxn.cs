@@ -32,7 +32,7 @@ internal sealed class LeasingTxn(
             return await members.TxnAsync(request, caller, cancellation);
         }
 
-        await session.WaitAsync(cancellation);
+        await session.WaitStartedAsync(cancellation);
         var written = writes.ConvertAll(IntervalOf);
         using var hold = keys.Hold(written);
         while (true)

@@ -28,7 +28,11 @@ internal sealed class Ownership(
     public async Task<RangeResponse> AcquireAsync(
         RangeRequest request, ForwardedCaller caller, CancellationToken cancellation)
     {
-        var lease = await session.WaitAsync(cancellation);
+        var lease = session.Lease;
+        if (lease == 0)
+        {
+            return await members.RangeAsync(request, caller, cancellation);
+        }
 
         // The acquisition goes on if the caller leaves, because writers would wait forever for an owner that does not
         // know that it is one.

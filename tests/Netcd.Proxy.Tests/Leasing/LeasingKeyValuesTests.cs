@@ -67,6 +67,29 @@ public sealed class LeasingKeyValuesTests
     }
 
     [Fact]
+    public async Task Without_space_and_a_session_puts_fail_and_range_deletions_work()
+    {
+        await using var cluster = await EtcdTestCluster.StartAsync(
+            new EtcdTestClusterOptions { Flags = ["--quota-backend-bytes=500000"] });
+        var client = cluster.Client;
+        await using var proxy = new LeasingKeyValues(client, new Members(client), "owners/", TimeProvider.System);
+        await PutAsync(proxy, "1");
+        await Assert.ThrowsAsync<EtcdException>(() => client.Kv.PutAsync("big", new string('x', 600_000)));
+        await Assert.ThrowsAsync<EtcdException>(() => ValueAsync(proxy));
+
+        // Only a proxy without a session reads a new key without trying to acquire it.
+        var other = 0;
+        await Eventually.TrueAsync(async () => await Record.ExceptionAsync(() => proxy.RangeAsync(
+            new RangeRequest { Key = ByteString.CopyFromUtf8($"o{other++}") }, Nobody, default)) is null);
+
+        var limit = TimeSpan.FromSeconds(50);
+        var problem = await Assert.ThrowsAsync<EtcdException>(() => PutAsync(proxy, "2").WaitAsync(limit));
+        Assert.Equal(EtcdErrors.NoSpace, problem.Description);
+        var all = new DeleteRangeRequest { Key = Key, RangeEnd = ByteString.CopyFromUtf8("l") };
+        Assert.Equal(1, (await proxy.DeleteRangeAsync(all, Nobody, CancellationToken.None).WaitAsync(limit)).Deleted);
+    }
+
+    [Fact]
     public async Task An_owned_key_does_not_stop_the_progress_answers_of_the_shared_stream()
     {
         await using var cluster = await EtcdTestCluster.StartAsync();
