@@ -8,14 +8,16 @@ namespace Netcd.Ctl.Commands.Mirror;
 
 /// <summary>
 /// Copies the keys with a prefix to another cluster as they were at one revision, then every later change. All changes
-/// of one revision are written together (client/v3/mirror). A write whose outcome is unknown is repeated. This is safe,
-/// because repeating a write has no further effect, and the next write waits for this one.
+/// of one revision are written together (client/v3/mirror). A write whose outcome is unknown is repeated. Its first
+/// copy may still arrive later, so each write fails if one of its keys has a newer value. A deleted key has no value
+/// that could tell this: a late put can bring it back.
 /// </summary>
 internal sealed class KeyMirror(
     EtcdClient source, EtcdClient destination, EtcdBytes prefix, EtcdBytes destinationPrefix)
 {
     private const int PageKeys = 1000;
     private const int AttemptsMax = 200;
+    private const int ConflictsMax = 10;
 
     // Well below 1.5 MiB, the default limit of a server.
     private const int TransactionBytesMax = 512 * 1024;
@@ -25,6 +27,10 @@ internal sealed class KeyMirror(
     private readonly List<RequestOp> _operations = [];
     private int _bytes;
     private long _total;
+
+    // The destination's revision in its last answer. All later writes have a higher one.
+    private long _answered;
+    private bool _mayCompare = true;
 
     /// <summary>Maximum number of operations in a transaction.</summary>
     public int OperationsMax { get; init; } = 128;
@@ -112,24 +118,55 @@ internal sealed class KeyMirror(
             return;
         }
 
-        var request = new TxnRequest { Success = { _operations } };
-        for (var attempt = 1; ; attempt++)
+        // A comparison fails because of an earlier copy, or another writer. This write is the newest in both cases.
+        var conflicts = 0;
+        while (!await TryWriteAsync(isGuarded: _mayCompare && conflicts < ConflictsMax, stop))
         {
-            try
-            {
-                await destination.Kv.TxnAsync(request, stop);
-                break;
-            }
-            catch (EtcdException problem) when (problem.Code == StatusCode.Unavailable && attempt < AttemptsMax)
-            {
-                await Task.Delay(RetryPause, stop);
-            }
+            conflicts++;
         }
 
         Interlocked.Add(ref _total, _operations.Count);
         _operations.Clear();
         _bytes = 0;
     }
+
+    private async Task<bool> TryWriteAsync(bool isGuarded, CancellationToken stop)
+    {
+        var request = new TxnRequest { Success = { _operations } };
+        if (isGuarded)
+        {
+            request.Compare.AddRange(_operations.Select(IsUnchanged));
+        }
+
+        for (var attempt = 1; ; attempt++)
+        {
+            try
+            {
+                var response = await destination.Kv.TxnAsync(request, stop);
+                _answered = response.Header.Revision;
+                return response.Succeeded;
+            }
+            catch (EtcdException problem) when (problem.Code == StatusCode.Unavailable && attempt < AttemptsMax)
+            {
+                await Task.Delay(RetryPause, stop);
+            }
+            catch (EtcdException problem) when (request.Compare.Count > 0
+                && problem.Description is EtcdErrors.PermissionDenied or EtcdErrors.RequestTooLarge)
+            {
+                // Comparisons need the right to read, and some room. The write alone may still be allowed.
+                _mayCompare = problem.Description != EtcdErrors.PermissionDenied;
+                request.Compare.Clear();
+            }
+        }
+    }
+
+    private Compare IsUnchanged(RequestOp write) => new()
+    {
+        Key = write.RequestPut?.Key ?? write.RequestDeleteRange.Key,
+        Target = Compare.Types.CompareTarget.Mod,
+        Result = Compare.Types.CompareResult.Less,
+        ModRevision = _answered + 1,
+    };
 
     private EtcdBytes Moved(ByteString key) =>
         EtcdBytes.FromMemory((byte[])[.. destinationPrefix.Bytes.Span, .. key.Span[prefix.Length..]]);
