@@ -8,10 +8,11 @@ internal static class NewMemberUrls
 {
     public static bool AreValid(IReadOnlyCollection<string> urls) => urls.Count > 0 && urls.All(IsValid);
 
-    /// <summary>Trims and sorts the URLs, as the cluster stores them.</summary>
+    /// <summary>Trims valid URLs, lowers their schemes and sorts them, as the cluster stores them.</summary>
     public static IReadOnlyList<string> Normalize(IEnumerable<string> urls)
     {
-        var normalized = urls.Select(url => url.Trim()).ToList();
+        var normalized = urls.Select(url => url.Trim().Split(':', 2))
+            .Select(parts => $"{parts[0].ToLowerInvariant()}:{parts[1]}").ToList();
         normalized.Sort(StringComparer.Ordinal);
         return normalized;
     }

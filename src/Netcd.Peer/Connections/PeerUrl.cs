@@ -20,12 +20,14 @@ internal sealed record PeerUrl(string Text, bool IsTls, string? SocketFile, stri
     public string Authority =>
         SocketFile is not null ? Host : Host.Contains(':') ? $"[{Host}]:{Port}" : $"{Host}:{Port}";
 
-    /// <summary>Returns null if the URL is invalid.</summary>
+    /// <summary>
+    /// Returns null if the URL is invalid. As in etcd, spaces around it and the case of its scheme do not count.
+    /// </summary>
     public static PeerUrl? TryParse(string text)
     {
         var end = text.IndexOf("://", StringComparison.Ordinal);
-        var scheme = end < 0 ? "" : text[..end];
-        var rest = end < 0 ? "" : text[(end + 3)..];
+        var scheme = end < 0 ? "" : text[..end].TrimStart().ToLowerInvariant();
+        var rest = end < 0 ? "" : text[(end + 3)..].TrimEnd();
         return scheme switch
         {
             "unix" or "unixs" when rest.Length > 0 => new PeerUrl(text, scheme == "unixs", rest, "localhost", 0),

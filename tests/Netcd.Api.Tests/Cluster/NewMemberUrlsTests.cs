@@ -24,4 +24,8 @@ public sealed class NewMemberUrlsTests
     [InlineData("unix:///run/100%",              false)]
     public void A_new_member_needs_URLs_that_etcd_can_parse(string url, bool isValid) =>
         Assert.Equal(isValid, NewMemberUrls.AreValid([url]));
+
+    [Fact]
+    public void URLs_are_stored_as_etcd_stores_them() =>
+        Assert.Equal(["http://B:1", "https://a:1"], NewMemberUrls.Normalize(["https://a:1", " HTTP://B:1 "]));
 }
