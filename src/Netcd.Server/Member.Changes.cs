@@ -311,8 +311,12 @@ public sealed partial class Member
         return MemberChange.Refused(Refusal.Timeout);
     }
 
+    private Task<MemberChange?> TryChangeAsync(
+        ConfChangeType type, MemberId id, byte[] context, ConfState basis, CancellationToken cancellation) =>
+        TryChangeAsync(type, id, context, ChangeBasis.Of(basis), cancellation);
+
     private async Task<MemberChange?> TryChangeAsync(
-        ConfChangeType type, MemberId id, byte[] context, ConfState basis, CancellationToken cancellation)
+        ConfChangeType type, MemberId id, byte[] context, byte[] basis, CancellationToken cancellation)
     {
         cancellation.ThrowIfCancellationRequested();
         var requestId = NextRequestId();
@@ -321,7 +325,7 @@ public sealed partial class Member
         if (result == Refusal.None)
         {
             var change = new ConfChange { Id = requestId, Type = type, MemberId = id, Context = context };
-            Post(RaftInput.ConfChangeProposal(requestId, change, ChangeBasis.Of(basis)));
+            Post(RaftInput.ConfChangeProposal(requestId, change, basis));
             try
             {
                 result = await waiter.Result.WaitAsync(cancellation).ConfigureAwait(false);

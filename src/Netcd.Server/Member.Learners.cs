@@ -38,6 +38,9 @@ public sealed partial class Member
         return false;
     }
 
+    IReadOnlyList<string> IRaftLoopHost.PeerUrlsOf(MemberId id) =>
+        _parts.Cluster.TryFind(id, out var member) ? member.PeerUrls : [];
+
     // A second learner takes two entries, which netcd members accept whatever their build and their --max-learners are.
     // The first adds a member that learns but is not listed as a learner. An update then lists it as one.
     private async Task<MemberChange?> TryAddLearnerAsync(
@@ -96,14 +99,23 @@ public sealed partial class Member
 
     // An update through a Go member removes a learner from the list of learners, and from then on no member accepts its
     // promotion. Another update lists it again.
-    private async Task ListAsLearnerAsync(MemberId id, CancellationToken cancellation)
+    private Task<MemberChange> ListAsLearnerAsync(
+        MemberId id, CancellationToken cancellation) => ChangeAsync(async basis =>
     {
-        if (_parts.Cluster.Configuration.Learners.Contains(id)
-            && _parts.Cluster.TryFind(id, out var member) && !member.IsLearner)
+        // The update repeats the peer URLs, so they must be the newest. A netcd leader checks that again.
+        var refusal = basis.Learners.Contains(id) && !_parts.Cluster.IsLearner(id)
+            ? await _cluster.ReadIndexAsync().WaitAsync(cancellation).ConfigureAwait(false)
+            : Refusal.MemberNotLearner;
+        if (refusal != Refusal.None || !_parts.Cluster.TryFind(id, out var member) || member.IsLearner)
         {
-            await UpdateMemberAsync(id, member.PeerUrls, cancellation).ConfigureAwait(false);
+            return MemberChange.Refused(Refusal.MemberNotLearner);
         }
-    }
+
+        var listed = MemberJson.Write(new ClusterMember(id, string.Empty, member.PeerUrls, [], IsLearner: true));
+        return await TryChangeAsync(
+            ConfChangeType.UpdateNode, id, listed, ChangeBasis.Of(basis, member.PeerUrls), cancellation)
+            .ConfigureAwait(false);
+    });
 
     // A leader of etcd 3.6 promotes a learner that it lists without asking anybody, so this cannot wait until then.
     private async Task ListLearnersOfEtcdAsync()
@@ -117,9 +129,7 @@ public sealed partial class Member
         {
             foreach (var id in _parts.Cluster.Configuration.Learners)
             {
-                // The update repeats the peer URLs, so they must be the newest.
-                if (!_parts.Cluster.IsLearner(id) && await Programs.IsLearnerAtNewEtcdAsync(id).ConfigureAwait(false)
-                    && await _cluster.ReadIndexAsync().ConfigureAwait(false) == Refusal.None)
+                if (!_parts.Cluster.IsLearner(id) && await Programs.IsLearnerAtNewEtcdAsync(id).ConfigureAwait(false))
                 {
                     await ListAsLearnerAsync(id, CancellationToken.None).ConfigureAwait(false);
                 }

@@ -9,7 +9,8 @@ namespace Netcd.Server.Loops;
 /// an empty entry, so that one waits here. If the members have changed in the meantime, its caller must check it again.
 /// Raft loop only.
 /// </summary>
-internal sealed class ChangeProposer(RaftNode node, PendingTable pending, ForwardedProposals forwarded)
+internal sealed class ChangeProposer(
+    RaftNode node, PendingTable pending, ForwardedProposals forwarded, IRaftLoopHost host)
 {
     private readonly Queue<RaftInput> _waiting = new();
 
@@ -42,7 +43,7 @@ internal sealed class ChangeProposer(RaftNode node, PendingTable pending, Forwar
             return true;
         }
 
-        if (!ChangeBasis.Holds(input.Data.Span, node.ConfState))
+        if (!ChangeBasis.Holds(input.Data.Span, node.ConfState, host.PeerUrlsOf(input.ConfChange.MemberId)))
         {
             if (pending.TryTake(input.RequestId, out var request))
             {

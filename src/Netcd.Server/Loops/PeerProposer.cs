@@ -110,7 +110,7 @@ internal sealed class PeerProposer(
         }
 
         var configuration = node.ConfState;
-        if (!ChangeBasis.Holds(waiting.Basis.Span, configuration))
+        if (!ChangeBasis.Holds(waiting.Basis.Span, configuration, host.PeerUrlsOf(change.MemberId)))
         {
             // An etcd member would not understand the notice. Its caller times out, as it does with an etcd leader.
             return message.Context.IsEmpty

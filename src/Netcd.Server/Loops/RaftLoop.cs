@@ -63,7 +63,7 @@ internal sealed class RaftLoop
         _logWriter = logWriter;
         _forwarded = new ForwardedProposals(pending, lostAfterTicks: options.RequestTimeoutTicks / 3);
         _proposals = new Proposer(node, pending, _forwarded, options.ProposalsFailed);
-        _changes = new ChangeProposer(node, pending, _forwarded);
+        _changes = new ChangeProposer(node, pending, _forwarded, host);
         _peerProposals = new PeerProposer(node, intake, host, options.Time, options.PeerProposalWaitMax);
         logWriter.Begin(node.CommitIndex, node.LastIndex);
         Stall = new StallGuard(_inbox, reads, pending);

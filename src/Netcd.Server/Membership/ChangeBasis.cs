@@ -1,4 +1,5 @@
 using System.Buffers.Binary;
+using System.Text;
 using Netcd.Base;
 using Netcd.Base.Records;
 using Netcd.Raft.ConfChanges;
@@ -13,6 +14,7 @@ namespace Netcd.Server.Membership;
 /// <code>
 /// count of voters | ids of the voters, ascending | ids of the learners, ascending      8 bytes each, big endian
 /// </code>
+/// An update that only repeats a member's peer URLs adds these, each with a line end, so it replaces no newer ones.
 /// </remarks>
 internal static class ChangeBasis
 {
@@ -33,8 +35,14 @@ internal static class ChangeBasis
         return basis;
     }
 
-    internal static bool Holds(ReadOnlySpan<byte> basis, ConfState configuration) =>
-        basis.SequenceEqual(Of(configuration));
+    internal static byte[] Of(ConfState configuration, IEnumerable<string> peerUrls) =>
+        [.. Of(configuration), .. peerUrls.SelectMany(url => Encoding.UTF8.GetBytes($"{url}\n"))];
+
+    /// <param name="basis">The basis of a change.</param>
+    /// <param name="configuration">The present configuration.</param>
+    /// <param name="peerUrls">The present peer URLs of the member that it changes.</param>
+    internal static bool Holds(ReadOnlySpan<byte> basis, ConfState configuration, IEnumerable<string> peerUrls) =>
+        basis.SequenceEqual(Of(configuration)) || basis.SequenceEqual(Of(configuration, peerUrls));
 
     /// <summary>
     /// What the leader appends instead of a follower's change whose basis no longer holds. It updates a member that

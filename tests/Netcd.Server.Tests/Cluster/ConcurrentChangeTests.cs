@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using Netcd.Base;
 using Netcd.Raft.ConfChanges;
 using Netcd.Raft.Messages;
@@ -62,6 +63,47 @@ public sealed class ConcurrentChangeTests
         var updated = Assert.Single((await update).Members, member => member.Id == learner);
         Assert.False(updated.IsLearner);
         Assert.Equal(["http://127.0.0.1:10"], updated.PeerUrls);
+    }
+
+    // The newer update comes while the follower lags, or while its own update is on the way.
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task Listing_a_learner_again_does_not_undo_a_newer_update(bool lags)
+    {
+        using var cluster = await StartHealthyAsync(3);
+        var (leader, follower) = (cluster[cluster.Leader], cluster[cluster.Follower]);
+        var learner = (await leader.Member.AddMemberAsync(["http://127.0.0.1:9"], true, default)).Member!;
+        UpdateThroughEtcd("http://127.0.0.1:10");
+        await cluster.UntilEqualAsync();
+        var held = new ConcurrentQueue<Message>();
+        cluster.Network.Filter = message =>
+        {
+            if (message.Type == MessageType.Prop)
+            {
+                held.Enqueue(message);
+            }
+
+            return lags ? message.To != follower.Member.Id : message.Type != MessageType.Prop;
+        };
+
+        var promotion = lags ? null : follower.Member.PromoteMemberAsync(learner.Id, token: null, default);
+        await cluster.UntilAsync(() => lags || !held.IsEmpty);
+        UpdateThroughEtcd("http://127.0.0.1:11");
+        await cluster.SettleAsync();
+        promotion ??= follower.Member.PromoteMemberAsync(learner.Id, token: null, default);
+        cluster.Network.Filter = null;
+        if (!lags)
+        {
+            cluster.HostOf(leader).Receive(held.First());
+        }
+
+        await cluster.UntilAsync(() => promotion.IsCompleted);
+        var listed = Assert.Single(leader.Member.Members, member => member.Id == learner.Id);
+        Assert.Equal(("http://127.0.0.1:11", true), (Assert.Single(listed.PeerUrls), listed.IsLearner));
+
+        void UpdateThroughEtcd(string url) => cluster.ForwardChange(
+            ConfChangeType.UpdateNode, learner.Id, MemberJson.Write(learner with { PeerUrls = [url], IsLearner = false }));
     }
 
     // An etcd leader lets such an update through.

@@ -99,6 +99,8 @@ public sealed class RaftLoopTests : IRaftLoopHost, IDisposable
 
     bool IRaftLoopHost.MayAppendUnchecked(ConfChange change) => true;
 
+    IReadOnlyList<string> IRaftLoopHost.PeerUrlsOf(MemberId id) => [];
+
     private void SaveSnapshot(Snapshot snapshot) => _log.SaveSnapshot(
         new WalSnapshot(snapshot.Metadata.Index, snapshot.Metadata.Term, snapshot.Metadata.ConfState));
 
