@@ -100,7 +100,8 @@ internal sealed class CallDispatcher : IHttp2Handler
 
     public int OnData(Http2Stream stream, ReadOnlySpan<byte> data, bool endStream)
     {
-        switch (stream.State)
+        // A request whose reset has arrived already is not handled. The reset ends its stream.
+        switch (_driver.IsAbandoned(stream.Id) ? null : stream.State)
         {
             case GrpcUnaryCall unary:
                 return Unary.OnData(stream, unary, data, endStream);

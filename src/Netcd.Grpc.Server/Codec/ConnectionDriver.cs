@@ -1,10 +1,10 @@
+using System.Buffers;
 using System.IO.Pipelines;
 using System.Runtime.CompilerServices;
 using Microsoft.AspNetCore.Connections;
 using Microsoft.AspNetCore.Connections.Features;
 using Netcd.Grpc.Server.Timers;
 using Netcd.Http2;
-using Netcd.Http2.Frames;
 
 namespace Netcd.Grpc.Server.Codec;
 
@@ -14,7 +14,7 @@ namespace Netcd.Grpc.Server.Codec;
 /// left; all others continue at once. So only one thread uses the codec at a time, no thread waits for another, and a
 /// batch of replies leaves in one write.
 /// </summary>
-internal sealed class ConnectionDriver : ICallOwner, IDeadlineOwner, IThreadPoolWorkItem
+internal sealed class ConnectionDriver : ICallOwner, ICallState, IDeadlineOwner, IThreadPoolWorkItem
 {
     private const int Owned = 1;
     private const int InputReady = 2;
@@ -63,10 +63,6 @@ internal sealed class ConnectionDriver : ICallOwner, IDeadlineOwner, IThreadPool
     private bool _lingers;
     private int _deferred;
 
-    // What follows in input that has waited: resets of streams, and the end of the connection.
-    private HashSet<int>? _resetAhead;
-    private bool _isEndAhead;
-
     // Since when the output has been stuck, or the client's last sign of life after that.
     private long _stuckSince;
 
@@ -106,8 +102,8 @@ internal sealed class ConnectionDriver : ICallOwner, IDeadlineOwner, IThreadPool
         return _finished.Task;
     }
 
-    /// <summary>Whether input that is still to be processed shows that the client has given up a call.</summary>
-    public bool IsGivenUp(int streamId) => _isEndAhead || _resetAhead?.Contains(streamId) == true;
+    /// <inheritdoc cref="InputReader.IsGivenUp"/>
+    public bool IsAbandoned(int streamId) => _input.IsGivenUp(streamId);
 
     public void Complete(int streamId, int generation, in Reply reply) =>
         Post(new InboxItem(InboxKind.Reply, streamId, generation, reply));
@@ -350,22 +346,19 @@ internal sealed class ConnectionDriver : ICallOwner, IDeadlineOwner, IThreadPool
             return;
         }
 
-        var taken = Process(result, now);
+        var taken = Process(result.Buffer, now);
         _isInputDue = _http2.IsInputPaused;
-        _input.Advance(result.Buffer, taken, isExamined: !_isInputDue, now);
+        _input.Advance(result, taken, isExamined: !_isInputDue, now);
         if (result.IsCompleted && !_isInputDue && !_http2.IsClosed)
         {
             _http2.Abandon();
         }
     }
 
-    // The client may have given up a request that has waited for a flush. It must then not be carried out.
-    private long Process(in ReadResult read, long now)
+    // A request that has waited for a flush may have timed out meanwhile, and must then not be carried out.
+    private long Process(in ReadOnlySequence<byte> input, long now)
     {
-        var (input, taken) = (read.Buffer, 0L);
-        var hasWaited = _input.TryPeekWaited(out _, out _);
-        _resetAhead = hasWaited ? ResetScan.StreamsOf(input) : null;
-        _isEndAhead = hasWaited && read.IsCompleted;
+        var taken = 0L;
         for (; _input.TryPeekWaited(out var length, out var arrivedAt); _input.DropWaited())
         {
             ArrivedAt = arrivedAt;

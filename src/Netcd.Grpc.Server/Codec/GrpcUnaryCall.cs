@@ -11,6 +11,9 @@ internal sealed class GrpcUnaryCall(IDeadlineOwner owner, TimeProvider time) : I
     private MessageReader _reader;
     private MetadataCopy? _metadata;
 
+    /// <summary>Knows of resets that have arrived, but cannot be processed yet.</summary>
+    public ICallState? Connection { get; init; }
+
     /// <summary>The called method; null between calls.</summary>
     public Method? Method { get; set; }
 
@@ -67,7 +70,8 @@ internal sealed class GrpcUnaryCall(IDeadlineOwner owner, TimeProvider time) : I
 
     // The deadline's timer may be late, for example in a process that was suspended.
     public bool IsAbandoned(int streamId) =>
-        _awaited != streamId || (Due is > 0 and var due && time.GetTimestamp() >= due);
+        _awaited != streamId || (Due is > 0 and var due && time.GetTimestamp() >= due)
+        || Connection?.IsAbandoned(streamId) == true;
 
     public void End()
     {

@@ -1,18 +1,20 @@
 using System.Buffers;
 using System.IO.Pipelines;
 using System.Runtime.CompilerServices;
+using Netcd.Http2.Frames;
 
 namespace Netcd.Grpc.Server.Codec;
 
 /// <summary>
 /// Reads a connection's input without allocating a task for each read. Bytes that cannot be processed yet can stay in
 /// the pipe while it waits for more, because any new bytes show that the client is alive. Used only by the owner,
-/// except for the input notification.
+/// except for the input notification and <see cref="IsGivenUp"/>.
 /// </summary>
 internal sealed class InputReader(PipeReader pipe, Action onInput)
 {
-    // Maximum number of bytes that may stay in the pipe while it waits for more.
-    private const int WaitingBytesMax = 1024 * 1024;
+    // Maximum number of bytes that may stay in the pipe while it waits for more. The connection's window lets half
+    // of that in as requests, so the resets behind them are seen too.
+    private const int WaitingBytesMax = 2 * 1024 * 1024;
 
     private ValueTaskAwaiter<ReadResult> _read;
     private ReadResult _kept;
@@ -24,6 +26,9 @@ internal sealed class InputReader(PipeReader pipe, Action onInput)
     private Queue<(long End, long At)>? _arrivals;
     private long _consumed;
     private long _noted;
+
+    // Set while bytes wait.
+    private volatile ResetScan? _ahead;
 
     /// <summary>Whether a read has been started whose result has not been taken.</summary>
     public bool IsReading { get; private set; }
@@ -49,26 +54,35 @@ internal sealed class InputReader(PipeReader pipe, Action onInput)
     /// </summary>
     public bool TryTake(out ReadResult result)
     {
-        if (!_isKept)
+        result = _kept;
+        if (!_isKept && !TryEnd(out result))
         {
-            return TryEnd(out result);
+            return false;
         }
 
-        result = _kept;
         _kept = default;
         _isKept = false;
+        _ahead?.Scan(result.Buffer, _consumed, result.IsCompleted);
         return true;
     }
 
+    /// <summary>Whether bytes that wait show that the client has given up a call. Any thread may ask.</summary>
+    public bool IsGivenUp(int streamId) => _ahead is { } ahead && ahead.IsGivenUp(streamId);
+
     /// <summary>Ends the use of a read's bytes. The rest is read again at once if it is not examined.</summary>
-    public void Advance(in ReadOnlySequence<byte> buffer, long consumed, bool isExamined, long now)
+    public void Advance(in ReadResult read, long consumed, bool isExamined, long now)
     {
+        var buffer = read.Buffer;
+        _consumed += consumed;
         if (!isExamined)
         {
-            NoteArrival(buffer.Length, now);
+            NoteWaiting(buffer.Slice(consumed), read.IsCompleted, now);
+        }
+        else if (_ahead is not null && !read.IsCompleted)
+        {
+            _ahead = null;
         }
 
-        _consumed += consumed;
         var position = buffer.GetPosition(consumed);
         pipe.AdvanceTo(position, isExamined ? buffer.End : position);
     }
@@ -96,7 +110,7 @@ internal sealed class InputReader(PipeReader pipe, Action onInput)
             return false;
         }
 
-        NoteArrival(_kept.Buffer.Length, now);
+        NoteWaiting(_kept.Buffer, _kept.IsCompleted, now);
         if (_kept.IsCompleted || _kept.Buffer.Length > WaitingBytesMax)
         {
             _isKept = true;
@@ -119,11 +133,12 @@ internal sealed class InputReader(PipeReader pipe, Action onInput)
     }
 
     // Bytes that were noted before keep their time.
-    private void NoteArrival(long length, long now)
+    private void NoteWaiting(in ReadOnlySequence<byte> waiting, bool isLast, long now)
     {
-        if (_consumed + length > _noted)
+        (_ahead ??= new ResetScan()).Scan(waiting, _consumed, isLast);
+        if (_consumed + waiting.Length > _noted)
         {
-            _noted = _consumed + length;
+            _noted = _consumed + waiting.Length;
             (_arrivals ??= new()).Enqueue((_noted, now));
         }
     }

@@ -48,7 +48,7 @@ internal sealed class UnaryCalls(
 
     public void Begin(Http2Stream stream, Method method, in RequestHead head, Http2Headers headers, bool endStream)
     {
-        var call = _pool.Count > 0 ? _pool.Pop() : new GrpcUnaryCall(driver, server.Time);
+        var call = _pool.Count > 0 ? _pool.Pop() : new GrpcUnaryCall(driver, server.Time) { Connection = driver };
         call.Begin(method, head, server.Limits.ReceiveBytesMax, server.Due(head, driver.ArrivedAt));
         KeepMetadata();
         _view.Over(headers);
@@ -245,7 +245,7 @@ internal sealed class UnaryCalls(
 
     private void Start(Http2Stream stream, GrpcUnaryCall call, ReadOnlySpan<byte> message)
     {
-        if (_waiting.TryBegin(call) && !driver.IsGivenUp(stream.Id))
+        if (_waiting.TryBegin(call) && !driver.IsAbandoned(stream.Id))
         {
             Invoke(stream, call, message);
         }

@@ -75,23 +75,27 @@ public sealed class CallTicketTests
     }
 
     [Fact]
-    public async Task A_call_that_was_canceled_while_it_waited_behind_a_stuck_answer_does_not_begin()
+    public async Task Calls_that_are_canceled_behind_a_stuck_answer_are_abandoned_or_do_not_begin()
     {
         const ushort InitialWindowSize = 4;
         await using var server = await TestServer.StartAsync();
         await using var client = await RawHttp2.OpenAsync(server, (InitialWindowSize, int.MaxValue));
         await client.OpenWindowAsync(0, int.MaxValue - 65_535);
-        await client.CallAsync(1, "Large", BitConverter.GetBytes(50_000_000L));
+        await client.CallAsync(1, "Never", []);
+        var pending = await server.Methods.Never.NextAsync();
+        await client.CallAsync(3, "Large", BitConverter.GetBytes(50_000_000L));
         await client.ReadUntilAsync(RawHttp2.Data);
         await Task.Delay(1000);
-        await client.CallAsync(3, "Never", []);
-        await Task.Delay(100);
-        await client.WriteFrameAsync(RawHttp2.Reset, 0, 3, [0, 0, 0, 8]);
         await client.CallAsync(5, "Never", []);
-        await Task.Delay(1000);
-        var reading = client.ReadStreamAsync(1);
+        await Task.Delay(100);
+        await client.WriteFrameAsync(RawHttp2.Reset, 0, 5, [0, 0, 0, 8]);
+        await client.CallAsync(7, "Never", []);
+        Assert.False(pending.IsAbandoned);
+        await client.WriteFrameAsync(RawHttp2.Reset, 0, 1, [0, 0, 0, 8]);
 
-        Assert.Equal(5, (await server.Methods.Never.NextAsync()).StreamId);
+        await Eventually.TrueAsync(() => pending.IsAbandoned);
+        var reading = client.ReadStreamAsync(3);
+        Assert.Equal(7, (await server.Methods.Never.NextAsync()).StreamId);
         await reading;
     }
 
