@@ -100,8 +100,9 @@ internal sealed class CallDispatcher : IHttp2Handler
 
     public int OnData(Http2Stream stream, ReadOnlySpan<byte> data, bool endStream)
     {
-        // A request whose reset has arrived already is not handled. The reset ends its stream.
-        switch (_driver.IsAbandoned(stream.Id) ? null : stream.State)
+        // A request whose reset has arrived already is not handled. Unary calls refuse themselves, which ends their
+        // streams, so that the resets of many that timed out do not look like an attack.
+        switch (stream.State is GrpcUnaryCall || !_driver.IsAbandoned(stream.Id) ? stream.State : null)
         {
             case GrpcUnaryCall unary:
                 return Unary.OnData(stream, unary, data, endStream);

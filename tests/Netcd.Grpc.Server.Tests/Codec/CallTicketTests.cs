@@ -100,6 +100,32 @@ public sealed class CallTicketTests
     }
 
     [Fact]
+    public async Task Many_calls_that_are_canceled_behind_a_stuck_answer_do_not_end_their_connection()
+    {
+        const ushort InitialWindowSize = 4;
+        const int Last = 24_001;
+        await using var server = await TestServer.StartAsync();
+        await using var client = await RawHttp2.OpenAsync(server, (InitialWindowSize, int.MaxValue));
+        await client.OpenWindowAsync(0, int.MaxValue - 65_535);
+        await client.CallAsync(1, "Large", BitConverter.GetBytes(50_000_000L));
+        await client.ReadUntilAsync(RawHttp2.Data);
+        await Task.Delay(1000);
+        using var batch = new MemoryStream();
+        await using var recorder = RawHttp2.Recording(batch);
+        for (var stream = 3; stream < Last; stream += 2)
+        {
+            await recorder.CallAsync(stream, "Never", []);
+            await recorder.WriteFrameAsync(RawHttp2.Reset, 0, stream, [0, 0, 0, 8]);
+        }
+
+        await recorder.CallAsync(Last, "Echo", [1]);
+        await client.WriteAsync(batch.ToArray());
+        await Task.Delay(1000);
+
+        Assert.Equal(RawHttp2.Headers, (await client.ReadStreamAsync(Last))[^1].Type);
+    }
+
+    [Fact]
     public void A_call_is_abandoned_at_its_deadline_even_before_its_timer_fires()
     {
         var time = new ManualTime();
