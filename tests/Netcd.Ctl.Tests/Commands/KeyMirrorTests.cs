@@ -31,9 +31,26 @@ public sealed class KeyMirrorTests
         await kv.TxnAsync(new TxnRequest { Success = { isDeletion ? Op.Delete("from/k") : Op.Put("from/k", "1") } });
         await kv.PutAsync("from/k", "2");
         await Eventually.TrueAsync(() => mirror.Total == 3);
-        await kv.TxnAsync(await late.Task);
+        await kv.TxnAsync(await late.Task.WaitAsync(TestTimeout.Token()));
 
         Assert.Equal("2", Assert.Single((await kv.GetAsync("to/k")).Kvs).Value.ToStringUtf8());
+        await stop.CancelAsync();
+        await Record.ExceptionAsync(() => running);
+    }
+
+    // The comparison repeats the key.
+    [Fact]
+    public async Task A_write_that_is_too_large_with_its_comparison_is_sent_without()
+    {
+        await using var cluster = await EtcdTestCluster.StartAsync();
+        var name = new string('k', 900_000);
+        await cluster.Client.Kv.PutAsync($"from/{name}", "v");
+        var mirror = new KeyMirror(cluster.Client, cluster.Client, "from/", "to/");
+        using var stop = new CancellationTokenSource();
+        var running = mirror.RunAsync(0, stop.Token);
+
+        await Eventually.TrueAsync(() => mirror.Total == 1 || running.IsCompleted);
+        Assert.Single((await cluster.Client.Kv.GetAsync($"to/{name}")).Kvs);
         await stop.CancelAsync();
         await Record.ExceptionAsync(() => running);
     }
