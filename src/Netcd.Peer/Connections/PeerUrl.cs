@@ -16,9 +16,9 @@ namespace Netcd.Peer.Connections;
 /// <param name="Port">TCP port.</param>
 internal sealed record PeerUrl(string Text, bool IsTls, string? SocketFile, string Host, int Port)
 {
-    /// <summary>Host and port for the Host header of requests.</summary>
+    /// <summary>Host and port for the Host header of requests, without the zone of an IPv6 address.</summary>
     public string Authority =>
-        SocketFile is not null ? Host : Host.Contains(':') ? $"[{Host}]:{Port}" : $"{Host}:{Port}";
+        SocketFile is not null ? Host : Host.Contains(':') ? $"[{Host.Split('%')[0]}]:{Port}" : $"{Host}:{Port}";
 
     /// <summary>
     /// Returns null if the URL is invalid. As in etcd, spaces around it and the case of its scheme do not count.
@@ -62,7 +62,7 @@ internal sealed record PeerUrl(string Text, bool IsTls, string? SocketFile, stri
             return null;
         }
 
-        var host = authority[..colon].Trim('[', ']');
+        var host = authority[..colon].Trim('[', ']').Replace("%25", "%", StringComparison.Ordinal);
         return Uri.CheckHostName(host) == UriHostNameType.Unknown ? null : new PeerUrl(text, isTls, null, host, port);
     }
 }

@@ -72,7 +72,9 @@ public sealed record EtcdUrl(string Scheme, string Host, int Port, string Text) 
             throw new FlagValueException($"URL must not contain a path: {text}");
         }
 
-        return new EtcdUrl(scheme, authority[..colon].Trim('[', ']'), port, $"{scheme}://{authority}");
+        // The zone of an IPv6 address follows "%25".
+        var host = authority[..colon].Trim('[', ']').Replace("%25", "%", StringComparison.Ordinal);
+        return new EtcdUrl(scheme, host, port, $"{scheme}://{authority}");
     }
 
     // Go's url.Parse gives these texts for input without "scheme://".

@@ -1,4 +1,7 @@
+using System.Net;
+using System.Net.NetworkInformation;
 using Netcd.Peer.Connections;
+using Netcd.Server.Boot;
 
 namespace Netcd.Peer.Tests.Connections;
 
@@ -11,4 +14,15 @@ public sealed class PeerUrlTests
     [InlineData(" https://m:2380 ")]
     public void Every_spelling_that_etcd_dials_is_dialed(string text) =>
         Assert.Equal(new PeerUrl(text, IsTls: true, SocketFile: null, "m", 2380), PeerUrl.TryParse(text));
+
+    [Fact]
+    public void A_link_local_address_is_dialed_on_the_interface_of_its_zone()
+    {
+        const string Text = "http://[fe80::1%25lo]:2380";
+        var url = PeerUrl.TryParse(Text);
+        Assert.NotNull(url);
+        Assert.Equal(NetworkInterface.IPv6LoopbackInterfaceIndex, ((IPEndPoint)url.EndPoint()).Address.ScopeId);
+        Assert.Equal("[fe80::1]:2380", url.Authority);
+        Assert.Equal("fe80::1%lo", EtcdUrl.Parse(Text).Host);
+    }
 }
