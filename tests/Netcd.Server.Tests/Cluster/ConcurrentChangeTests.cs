@@ -106,6 +106,30 @@ public sealed class ConcurrentChangeTests
             ConfChangeType.UpdateNode, learner.Id, MemberJson.Write(learner with { PeerUrls = [url], IsLearner = false }));
     }
 
+    // An etcd leader would append it, and the voter would be listed as a learner.
+    [Fact]
+    public async Task A_follower_that_has_missed_a_promotion_does_not_list_the_learner_again()
+    {
+        using var cluster = await StartHealthyAsync(3);
+        var (leader, follower) = (cluster[cluster.Leader], cluster[cluster.Follower]);
+        var learner = (await leader.Member.AddMemberAsync(["http://127.0.0.1:9"], true, default)).Member!;
+        cluster.ForwardChange(ConfChangeType.UpdateNode, learner.Id, MemberJson.Write(learner with { IsLearner = false }));
+        await cluster.UntilEqualAsync();
+        cluster.Network.Filter = message => message.To != follower.Member.Id;
+        cluster.ForwardChange(ConfChangeType.UpdateNode, learner.Id, MemberJson.Write(learner));
+        await cluster.SettleAsync();
+        cluster.ForwardChange(ConfChangeType.AddNode, learner.Id, MemberJson.WritePromotion(learner.Id));
+        await cluster.SettleAsync();
+
+        var proposals = 0;
+        var promotion = follower.Member.PromoteMemberAsync(learner.Id, token: null, default);
+        cluster.Network.Filter = message => message.Type != MessageType.Prop || ++proposals > 0;
+        await cluster.UntilAsync(() => promotion.IsCompleted);
+
+        Assert.Equal(0, proposals);
+        Assert.Contains(learner.Id, follower.Member.Members.Where(one => !one.IsLearner).Select(one => one.Id));
+    }
+
     // An etcd leader lets such an update through.
     [Fact]
     public async Task A_voter_that_is_listed_as_a_learner_does_not_act_as_one()
