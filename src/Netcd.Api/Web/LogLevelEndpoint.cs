@@ -53,7 +53,7 @@ internal sealed class LogLevelEndpoint(ApiOptions options)
                 ? level.GetString()
                 : null;
         }
-        catch (JsonException)
+        catch (Exception invalid) when (invalid is JsonException or InvalidOperationException)
         {
             return null;
         }

@@ -31,8 +31,9 @@ internal static class ProxyName
                 : "";
             return true;
         }
-        catch (JsonException)
+        catch (Exception invalid) when (invalid is JsonException or InvalidOperationException)
         {
+            // Invalid text in a string is noticed only when it is read.
             return false;
         }
     }

@@ -30,8 +30,9 @@ internal readonly record struct Registration(string Address, string Metadata)
             registration = new Registration(TextOf(root, "Addr"), TextOf(root, "Metadata"));
             return true;
         }
-        catch (JsonException)
+        catch (Exception invalid) when (invalid is JsonException or InvalidOperationException)
         {
+            // Invalid text in a string is noticed only when it is read.
             return false;
         }
     }

@@ -17,6 +17,9 @@ public sealed class TcpProxy : IAsyncDisposable
     // Timers count in milliseconds. With a shorter time, endpoints would be checked only once.
     private static readonly TimeSpan RetryDelayMin = TimeSpan.FromMilliseconds(1);
 
+    // Timers refuse to wait for more than 49 days.
+    private static readonly TimeSpan RetryDelayMax = TimeSpan.FromDays(49);
+
     private static readonly TimeSpan AcceptPause = TimeSpan.FromMilliseconds(50);
 
     private readonly TcpProxyOptions _options;
@@ -67,6 +70,7 @@ public sealed class TcpProxy : IAsyncDisposable
     private TimeSpan RetryDelay =>
         _options.RetryDelay <= TimeSpan.Zero ? RetryDelayDefault
             : _options.RetryDelay < RetryDelayMin ? RetryDelayMin
+            : _options.RetryDelay > RetryDelayMax ? RetryDelayMax
             : _options.RetryDelay;
 
     public async ValueTask DisposeAsync()

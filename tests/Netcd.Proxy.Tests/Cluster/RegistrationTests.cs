@@ -21,12 +21,14 @@ public sealed class RegistrationTests
     [InlineData("")]
     [InlineData("[]")]
     [InlineData("{\"Addr\":")]
+    [InlineData("{\"Addr\":\"\\ud800\"}")]
     public void Invalid_registrations_are_rejected(string text) =>
         Assert.False(Registration.TryDecode(Encoding.UTF8.GetBytes(text), out _));
 
     [Theory]
     [InlineData("",            false, "")]
     [InlineData("null",        false, "")]
+    [InlineData("{\"name\":\"\\ud800\"}", false, "")]
     [InlineData("{}",          true,  "")]
     [InlineData("{\"name\":1}", true,  "")]
     public void A_name_is_read_only_from_a_JSON_object(string metadata, bool isGood, string name)

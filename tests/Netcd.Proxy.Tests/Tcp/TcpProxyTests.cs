@@ -27,6 +27,18 @@ public sealed class TcpProxyTests : IDisposable
     }
 
     [Fact]
+    public async Task The_delay_may_be_longer_than_a_timer_can_wait()
+    {
+        await using var proxy = new TcpProxy(new TcpProxyOptions
+        {
+            Listen = new IPEndPoint(IPAddress.Loopback, 0),
+            Endpoints = [new SrvRecord(_first.Endpoint, 0, 0)],
+            RetryDelay = TimeSpan.FromDays(365),
+        });
+        Assert.Equal("1x", await AskAsync(proxy));
+    }
+
+    [Fact]
     public async Task A_failed_endpoint_is_skipped_and_used_again_after_the_delay()
     {
         var time = new ManualTime();
