@@ -1,10 +1,8 @@
 using Google.Protobuf;
 using Netcd.Api.Access;
 using Netcd.Api.Calls;
-using Netcd.Api.Errors;
 using Netcd.Api.Wire;
 using Netcd.Base;
-using Netcd.Grpc;
 using Netcd.Proto.EtcdServer;
 using Netcd.Server;
 
@@ -15,12 +13,12 @@ internal sealed class MemberUpdateMethod(ApiContext api)
     : MembershipMethod<MemberUpdateRequest>(
         api, Rpc.MemberUpdate, RequestShapes.MemberUpdateRequest, MemberUpdateRequest.Parser)
 {
-    protected override Status? Check(MemberUpdateRequest request) =>
-        NewMemberUrls.AreValid(request.PeerURLs) ? null : ErrorTable.For(Refusal.MemberBadUrls);
-
+    // etcd does not check these URLs, so a caller without permission must hear of that first.
     protected override Task<MemberChange> ChangeAsync(
         MemberUpdateRequest request, string? token, CancellationToken cancellation) =>
-        Api.Member.UpdateMemberAsync(new MemberId(request.ID), [.. request.PeerURLs], cancellation);
+        NewMemberUrls.AreValid(request.PeerURLs)
+            ? Api.Member.UpdateMemberAsync(new MemberId(request.ID), [.. request.PeerURLs], cancellation)
+            : Task.FromResult(MemberChange.Refused(Refusal.MemberBadUrls));
 
     protected override IMessage Respond(MemberChange change, ResponseHeader header)
     {
