@@ -30,6 +30,7 @@ internal sealed class WireRun(ManagedMember go, ManagedMember netcd, ulong seed)
     private readonly Prng _prng = new(seed);
     private readonly OddEncoder _encoder = new(new Prng(seed + 1));
     private readonly WireRequests _requests = new(new Prng(seed + 2));
+    private Task _lastChange = Task.CompletedTask;
     private string? _root;
     private string? _alice;
 
@@ -94,9 +95,12 @@ internal sealed class WireRun(ManagedMember go, ManagedMember netcd, ulong seed)
 
     private async Task WriteAsync(WireCall call, bool hasEmptyRangeEnd)
     {
-        var asking = call.AskAsync(Go);
-        var (ours, expected) = (await call.AskAsync(Netcd), await asking);
+        var (ours, expected) = call.Request is MemberRemoveRequest or MemberUpdateRequest
+            ? await AskInTurnAsync(call)
+            : await AskBothAsync(call);
         Assert.False(Transient.IsSaidIn(ours + expected), Difference(call, expected, ours));
+        Assert.False(
+            (ours + expected).Contains("DeadlineExceeded: ", StringComparison.Ordinal), Difference(call, expected, ours));
         if (call.Method.Name == "RangeStream")
         {
             // etcd 3.5 does not have it.
@@ -111,8 +115,7 @@ internal sealed class WireRun(ManagedMember go, ManagedMember netcd, ulong seed)
 
     private async Task ReadAsync(WireCall call, bool hasEmptyRangeEnd)
     {
-        var asking = call.AskAsync(Go);
-        var (ours, expected) = (await call.AskAsync(Netcd), await asking);
+        var (ours, expected) = await AskBothAsync(call);
         if (ours != expected && hasEmptyRangeEnd && call.Request is RangeRequest or TxnRequest)
         {
             // In a read that does not go through the log, Go takes this for "no upper bound", past any permission.
@@ -122,8 +125,38 @@ internal sealed class WireRun(ManagedMember go, ManagedMember netcd, ulong seed)
         Assert.True(ours == expected, Difference(call, expected, ours));
     }
 
+    private async Task<(string Ours, string Expected)> AskBothAsync(WireCall call)
+    {
+        var asking = call.AskAsync(Go);
+        return (await call.AskAsync(Netcd), await asking);
+    }
+
+    // A Go leader drops a change of membership without an answer until it has applied the one before.
+    private async Task<(string Ours, string Expected)> AskInTurnAsync(WireCall call)
+    {
+        var turn = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        await Interlocked.Exchange(ref _lastChange, turn.Task);
+        try
+        {
+            return (await AskAsync(Netcd), await AskAsync(Go));
+        }
+        finally
+        {
+            turn.SetResult();
+        }
+
+        async Task<string> AskAsync(GrpcChannel member)
+        {
+            await WireCall.Plain("Alarm", new AlarmRequest(), _root).SendAsync(Go);
+            return await call.AskAsync(member);
+        }
+    }
+
     private async Task AssertEqualAsync()
     {
+        // A member that has not applied the last change of a user or role gets "revision of auth store is old".
+        await PlainAsync("Alarm", new AlarmRequest());
+
         // Hashes need a revision after the compacted one. A linearizable read makes each member apply it.
         var put = (PutResponse)await PlainAsync("Put", new PutRequest { Key = Bytes("!round") });
         var all = ByteString.CopyFrom(0);
@@ -153,7 +186,7 @@ internal sealed class WireRun(ManagedMember go, ManagedMember netcd, ulong seed)
             var call = isOn
                 ? Odd("AuthEnable", new AuthEnableRequest(), null)
                 : Odd("AuthDisable", new AuthDisableRequest(), _root);
-            await call.SendAsync(_prng.Percent(50) ? Go : Netcd);
+            await SwitchAsync(call, tokenAfter: null);
             (_root, _alice) = (null, null);
 
             // A member that does not know of the change yet ignores tokens, or refuses them.
@@ -172,8 +205,16 @@ internal sealed class WireRun(ManagedMember go, ManagedMember netcd, ulong seed)
         if (hasAlarm)
         {
             var request = new AlarmRequest { Action = action, MemberID = 77, Alarm = AlarmType.Nospace };
-            await Odd("Alarm", request, _root).SendAsync(_prng.Percent(50) ? Go : Netcd);
+            await SwitchAsync(Odd("Alarm", request, _root), tokenAfter: _root);
         }
+    }
+
+    // One member makes the change. The other gets the request too, so that their entries can be compared.
+    private async Task SwitchAsync(WireCall call, string? tokenAfter)
+    {
+        var (first, second) = _prng.Percent(50) ? (Go, Netcd) : (Netcd, Go);
+        await call.SendAsync(first);
+        await (call with { Token = tokenAfter }).AskAsync(second);
     }
 
     private async Task<string> LoginAsync(string name)
