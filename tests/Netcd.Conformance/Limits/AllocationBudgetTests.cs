@@ -37,7 +37,9 @@ public sealed class AllocationBudgetTests(ITestOutputHelper output)
         }
 
         await client.PutAsync("b", Value);
-        var rounds = Requests / (watchers > 0 ? 4 : 1);
+
+        // The measurement varies by about 100 KB, which is the whole budget of a thousand ranges.
+        var rounds = operation switch { "range" => 10 * Requests, "event" => Requests / 4, _ => Requests };
 
         // The lowest of some runs counts, because pools grow now and then. The page of metrics makes garbage too.
         var (run, page) = (double.MaxValue, double.MaxValue);
