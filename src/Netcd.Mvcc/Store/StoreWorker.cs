@@ -23,6 +23,10 @@ public sealed class StoreWorker : IDisposable
     // for fractions of a millisecond, even inside a commit. Others may wait for the commit, so its pauses are short.
     private static readonly TimeSpan CommitPause = TimeSpan.FromMilliseconds(1);
 
+    // Pauses between slices after which a commit that is due does not wait for the end of the step. With the default
+    // sleep interval, the step ends first.
+    private static readonly TimeSpan PausesPerCommitMax = TimeSpan.FromMilliseconds(100);
+
     private readonly MvccStore _store;
     private readonly Action _pauseCommit;
     private readonly TimeProvider _time;
@@ -38,6 +42,9 @@ public sealed class StoreWorker : IDisposable
     private Thread? _reliefThread;
     private ITimer? _timer;
     private long _lastCommit;
+
+    // The pauses between slices since the loop last looked whether a commit is due.
+    private TimeSpan _paused;
 
     // When the current compaction began; 0 while there is none.
     private long _compactionBegan;
@@ -104,10 +111,34 @@ public sealed class StoreWorker : IDisposable
         var more = CompactSlice();
         for (var slices = 1; more && slices < SlicesPerStepMax && !_stopping && !HasManyDeletes(); slices++)
         {
-            Pause(_store.CompactionPause);
+            PauseCompaction(_store.CompactionPause);
             more = CompactSlice();
         }
 
+        CommitIfDue();
+        return more;
+    }
+
+    /// <summary>
+    /// Ends the loop and waits for the current step. Does not commit; disposing the backend does that.
+    /// </summary>
+    public void Dispose()
+    {
+        _stopping = true;
+        _store.Backend.OnCommitWanted = null;
+        _timer?.Dispose();
+
+        // The events are not disposed, because others may still request work, which nobody will do.
+        _stopped.Set();
+        _wake.Set();
+        _thread?.Join();
+        _relief?.Stop();
+        _reliefThread?.Join();
+    }
+
+    private void CommitIfDue()
+    {
+        _paused = TimeSpan.Zero;
         var backend = _store.Backend;
         if (_thread is not null && !_stopping)
         {
@@ -127,25 +158,21 @@ public sealed class StoreWorker : IDisposable
             CommitSeconds?.ObserveSince(_time, _lastCommit);
             RelieveReaders(backend);
         }
-
-        return more;
     }
 
-    /// <summary>
-    /// Ends the loop and waits for the current step. Does not commit; disposing the backend does that.
-    /// </summary>
-    public void Dispose()
+    private void PauseCompaction(TimeSpan length)
     {
-        _stopping = true;
-        _store.Backend.OnCommitWanted = null;
-        _timer?.Dispose();
-
-        // The events are not disposed, because others may still request work, which nobody will do.
-        _stopped.Set();
-        _wake.Set();
-        _thread?.Join();
-        _relief?.Stop();
-        _reliefThread?.Join();
+        while (length > TimeSpan.Zero && _thread is not null && !_stopping)
+        {
+            var part = TimeSpan.FromTicks(Math.Min(length.Ticks, (PausesPerCommitMax - _paused).Ticks));
+            Pause(part);
+            length -= part;
+            _paused += part;
+            if (_paused >= PausesPerCommitMax)
+            {
+                CommitIfDue();
+            }
+        }
     }
 
     private bool HasManyDeletes() => _store.Backend.DirtyDeletes >= DirtyDeletesMax;

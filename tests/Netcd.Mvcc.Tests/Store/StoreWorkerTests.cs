@@ -94,6 +94,38 @@ public sealed class StoreWorkerTests
         Assert.Equal(TimeSpan.FromMilliseconds(1), opened.Store.CompactionPause);
     }
 
+    // The longer pause is also beyond what the framework can wait for at once.
+    [Theory]
+    [InlineData(1)]
+    [InlineData(24 * 365)]
+    public async Task A_long_sleep_interval_holds_back_no_commit(int hours)
+    {
+        var options = new StoreOptions { CompactionSliceRecords = 1, CompactionSlicePause = TimeSpan.FromHours(hours) };
+        var backendOptions = new BackendOptions { CommitInterval = TimeSpan.FromMilliseconds(10) };
+        using var opened = TestStore.Open(new SimDisk(), backendOptions, options);
+        for (var i = 0; i < 10; i++)
+        {
+            opened.Put("a", "1");
+        }
+
+        opened.Compact(opened.Store.CurrentRevision);
+        Exception? fatal = null;
+        using var worker = new StoreWorker(opened.Store, TimeProvider.System, failure => fatal = failure);
+        worker.Start();
+        using var limit = new CancellationTokenSource(TimeSpan.FromSeconds(30));
+        for (var commits = 1; commits <= 3; commits++)
+        {
+            opened.Put("b", "1");
+            while (opened.Backend.Commits < commits && fatal is null)
+            {
+                await Task.Delay(10, limit.Token);
+            }
+        }
+
+        Assert.Null(fatal);
+        Assert.Equal(1, opened.Store.Metrics.CompactedRevisions.Value);
+    }
+
     [Fact]
     public async Task A_failed_commit_ends_the_loop_and_is_reported()
     {
