@@ -26,8 +26,10 @@ public sealed class CompactionRestartTests(ITestOutputHelper output)
         {
             ApiServerFlags = new Dictionary<string, string>(StringComparer.Ordinal) { ["etcd-compaction-interval"] = "1s" },
 
-            // These make a small compaction as long as a large one.
-            MemberFlags = ["--compaction-batch-limit=2", "--compaction-sleep-interval=100ms"],
+            // The first two make a small compaction as long as a large one. The third lets the file show it, although
+            // the kills follow each other faster than the default commits.
+            MemberFlags =
+                ["--compaction-batch-limit=2", "--compaction-sleep-interval=100ms", "--backend-batch-interval=100ms"],
         };
         await using var plane = await ControlPlane.StartAsync(options);
         var load = new ChurnLoad(plane);
