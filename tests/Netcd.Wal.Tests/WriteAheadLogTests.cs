@@ -23,6 +23,26 @@ public sealed class WriteAheadLogTests
     }
 
     [Fact]
+    public void A_log_closes_although_its_spare_segment_was_deleted()
+    {
+        var disk = NewDisk();
+        using (var log = WriteAheadLog.Create(disk, WalPath, "m"u8, SmallSegments))
+        {
+            AppendAndPersist(log, NewState(1), NewEntry(1));
+            while (log.PrepareStep())
+            {
+            }
+
+            disk.DeleteFile($"{WalPath}/0.tmp");
+        }
+
+        using (WriteAheadLog.Open(disk, WalPath, WalSnapshot.Start, out var content))
+        {
+            Assert.Equal("1/1", Text(content.Entries));
+        }
+    }
+
+    [Fact]
     public void Appended_entries_are_read_back_with_the_last_hard_state()
     {
         var disk = NewDisk();

@@ -27,9 +27,8 @@ internal sealed class SegmentPipeline(IDisk disk, string directory, WalOptions o
         {
             if (_next is { } next)
             {
-                disk.DeleteFile(next.Path);
-                next.Dispose();
                 _next = null;
+                Discard(next);
             }
         }
     }
@@ -76,6 +75,22 @@ internal sealed class SegmentPipeline(IDisk disk, string directory, WalOptions o
             _hasFailed = false;
             _count++;
             return segment;
+        }
+    }
+
+    private void Discard(Segment segment)
+    {
+        try
+        {
+            disk.DeleteFile(segment.Path);
+        }
+        catch (IOException)
+        {
+            // The file may be gone already. It has no records, and the next start replaces it.
+        }
+        finally
+        {
+            segment.Dispose();
         }
     }
 
