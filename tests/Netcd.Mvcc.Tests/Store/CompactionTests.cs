@@ -32,6 +32,30 @@ public sealed class CompactionTests
     }
 
     [Fact]
+    public async Task A_hash_at_the_moment_when_a_compaction_is_accepted_equals_the_hash_after_it()
+    {
+        using var opened = TestStore.Open(new SimDisk(), new BackendOptions { DirtyBytesMax = 1 });
+        opened.Put("a", "1");
+        opened.Put("a", "2");
+        opened.Delete("a");
+
+        // This is called as soon as the compaction leaves its write section. A hash without keys must wait from then on.
+        Task<uint>? early = null;
+        opened.Backend.OnCommitWanted = () =>
+        {
+            opened.Backend.OnCommitWanted = null;
+            early = Task.Factory.StartNew(
+                () => opened.Hash(), CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
+            SpinWait.SpinUntil(() => early.IsCompleted, TimeSpan.FromMilliseconds(200));
+        };
+        Assert.Equal(StoreStatus.Ok, opened.Store.Compact(opened.Store.CurrentRevision, out _));
+        opened.FinishCompaction();
+
+        Assert.NotNull(early);
+        Assert.Equal(opened.Hash(), await early);
+    }
+
+    [Fact]
     public void Compaction_deletes_superseded_revisions_and_keeps_the_newest()
     {
         using var opened = WithThreeVersions();
