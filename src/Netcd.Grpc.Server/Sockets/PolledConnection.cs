@@ -121,11 +121,12 @@ internal sealed class PolledConnection : ConnectionContext, IConnectionSocketFea
     }
 
     /// <summary>Resets the connection. Any thread may call it.</summary>
-    public override void Abort(ConnectionAbortedException abortReason)
+    /// <param name="abortReason">Kestrel passes null when the client has closed its side.</param>
+    public override void Abort(ConnectionAbortedException? abortReason)
     {
         if (Interlocked.Exchange(ref _isClosing, 1) == 0)
         {
-            Close(abortReason, isReset: true);
+            Close(abortReason ?? Closed, isReset: true);
         }
     }
 

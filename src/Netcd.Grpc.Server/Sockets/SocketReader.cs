@@ -24,13 +24,15 @@ internal sealed class SocketReader : PipeReader
     private const int BrokenPipe = 32;
     private const int ResetByPeer = 104;
 
-    private readonly int _socket;
     private readonly SocketWriter _writer;
 
     // Guards the fields below and the use of the socket. Nothing waits while it is held.
     private readonly Lock _gate = new();
     private readonly PendingResult<ReadResult> _read;
     private readonly ByteQueue _buffer = new();
+
+    // -1 once the connection is closed, because the number may then belong to another one.
+    private int _socket;
     private SharedTls? _tls;
     private Exception? _failure;
     private bool _isCanceled;
@@ -136,6 +138,7 @@ internal sealed class SocketReader : PipeReader
     {
         lock (_gate)
         {
+            _socket = -1;
             _failure = _failure as ConnectionAbortedException ?? reason;
         }
     }

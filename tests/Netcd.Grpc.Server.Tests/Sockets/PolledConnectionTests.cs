@@ -120,6 +120,19 @@ public sealed class PolledConnectionTests : IAsyncLifetime, IAsyncDisposable
         await Assert.ThrowsAsync<IOException>(ReceiveAllAsync);
     }
 
+    // Kestrel gives no reason when a client has closed its side. A read that went on would take the bytes of the next
+    // connection that gets the same descriptor.
+    [Fact]
+    public async Task After_an_abort_without_a_reason_no_read_uses_the_descriptor()
+    {
+        var read = _pair.Input.ReadAsync(TestTimeout.Token()).AsTask();
+
+        _pair.Server.Abort(abortReason: null);
+
+        await Assert.ThrowsAsync<ConnectionAbortedException>(() => read);
+        Assert.Throws<ConnectionAbortedException>(() => _pair.Input.TryRead(out _));
+    }
+
     [Fact]
     public async Task A_reset_by_the_client_ends_a_read()
     {
