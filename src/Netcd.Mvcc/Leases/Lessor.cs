@@ -26,11 +26,11 @@ public sealed partial class Lessor
     private readonly TimeProvider _time;
     private readonly long _origin;
 
-    private readonly Dictionary<LeaseId, Lease> _leases = [];
     private readonly Dictionary<byte[], Lease> _keys = new(KeyBytesComparer.Instance);
     private readonly LeaseHeap _expiries = new();
     private readonly PriorityQueue<LeaseId, TimeSpan> _checkpoints = new();
     private readonly HashSet<Lease> _undecided = [];
+    private Dictionary<LeaseId, Lease> _leases = [];
     private bool _isPrimary;
 
     public Lessor(ILeaseStore store, LessorOptions options, TimeProvider time)
@@ -259,27 +259,27 @@ public sealed partial class Lessor
         }
     }
 
-    /// <summary>At startup, adds a lease from its record. The store attaches the keys afterwards.</summary>
-    /// <exception cref="CorruptionException">The record is not a leasepb.Lease.</exception>
-    public void Restore(ReadOnlySpan<byte> record)
+    /// <summary>
+    /// Replaces all leases with those of the records, in one step for other threads. Waiting renewals are told that
+    /// their lease is gone. The store attaches the keys afterwards.
+    /// </summary>
+    /// <exception cref="CorruptionException">A record is not a leasepb.Lease.</exception>
+    public void Restore(IEnumerable<byte[]> records)
     {
-        var stored = LeaseRecord.Parse(record);
-        lock (_lock)
+        ArgumentNullException.ThrowIfNull(records);
+        Dictionary<LeaseId, Lease> leases = [];
+        foreach (var record in records)
         {
-            Invariant.Check(!_isPrimary);
+            var stored = LeaseRecord.Parse(record);
             var ttl = Math.Max(stored.TtlSeconds, _options.MinTtlSeconds);
-            _leases[stored.Id] = new Lease(stored.Id, ttl) { CheckpointSeconds = stored.RemainingTtlSeconds };
+            leases[stored.Id] = new Lease(stored.Id, ttl) { CheckpointSeconds = stored.RemainingTtlSeconds };
         }
-    }
 
-    /// <summary>Removes everything before another restore. Waiting renewals are told that the lease is gone.</summary>
-    public void Clear()
-    {
         lock (_lock)
         {
+            Invariant.Check(!_isPrimary || leases.Count == 0);
             DecideAll(LeaseStatus.NotFound);
-
-            _leases.Clear();
+            _leases = leases;
             _keys.Clear();
             _expiries.Clear();
             _checkpoints.Clear();

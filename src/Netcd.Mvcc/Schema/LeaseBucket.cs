@@ -30,14 +30,9 @@ public sealed class LeaseBucket(Backend backend) : ILeaseStore
     }
 
     /// <summary>
-    /// At startup, passes every stored lease to the lessor, before the store restores the keys attached to them.
+    /// Replaces the lessor's leases with the stored ones, before the store restores the keys attached to them.
     /// </summary>
     /// <exception cref="CorruptionException">A record is not a lease.</exception>
-    public void RestoreInto(Lessor lessor)
-    {
-        foreach (var (_, record) in Backend.Scan(BucketId.Lease))
-        {
-            lessor.Restore(record);
-        }
-    }
+    public void RestoreInto(Lessor lessor) =>
+        lessor.Restore(Backend.Scan(BucketId.Lease).Select(static record => record.Value));
 }

@@ -49,7 +49,6 @@ internal sealed class SnapshotInstaller(
         var view = V2Tree.Read(snapshot.Data, $"snapshot {index}");
         MembershipCorrection.Run(opened, view, options.Log);
         var wasOpened = options.Time.GetTimestamp();
-        parts.Lessor.Clear();
         parts.Leases.Backend = opened;
         parts.Leases.RestoreInto(parts.Lessor);
         parts.Store.Replace(opened);

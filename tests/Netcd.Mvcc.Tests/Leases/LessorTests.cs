@@ -170,6 +170,27 @@ public sealed class LessorTests
     }
 
     [Fact]
+    public void The_old_leases_are_listed_until_all_new_ones_are_restored()
+    {
+        LeaseId[] restored = [new(2), new(3)];
+        var leader = Create();
+        Array.ForEach(restored, id => leader.Grant(id, 10, out _));
+        var records = _table.Records.Values.ToArray();
+        var lessor = Create();
+        lessor.Grant(One, 10, out _);
+        lessor.Attach(One, "k"u8);
+
+        lessor.Restore(records.Select(record =>
+        {
+            Assert.Equal([One], lessor.Leases());
+            return record;
+        }));
+
+        Assert.Equal(restored, lessor.Leases());
+        Assert.Equal(LeaseId.None, lessor.GetLease("k"u8));
+    }
+
+    [Fact]
     public void Restored_lease_continues_from_its_checkpoint_when_this_member_becomes_leader()
     {
         var lessor = Create(new LessorOptions { CheckpointsEnabled = true, CheckpointsPersisted = true });
@@ -179,11 +200,7 @@ public sealed class LessorTests
         lessor.Checkpoint(new LeaseId(77), 400);
 
         var restored = Create(new LessorOptions { MinTtlSeconds = 2000 });
-        foreach (var record in _table.Records.Values)
-        {
-            restored.Restore(record);
-        }
-
+        restored.Restore(_table.Records.Values);
         restored.Promote(TimeSpan.FromSeconds(1));
         Assert.True(restored.TryGet(One, out var lease));
         Assert.Equal(new LeaseInfo(One, 2000, 401), lease);
@@ -261,8 +278,8 @@ public sealed class LessorTests
     [Fact]
     public void Damaged_record_is_reported_as_corruption()
     {
-        Assert.Throws<CorruptionException>(() => Create().Restore([0x08]));
-        Assert.Throws<CorruptionException>(() => Create().Restore([0x10, 0x05]));
+        Assert.Throws<CorruptionException>(() => Create().Restore([[0x08]]));
+        Assert.Throws<CorruptionException>(() => Create().Restore([[0x10, 0x05]]));
     }
 
     [Theory]
