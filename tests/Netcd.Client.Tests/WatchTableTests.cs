@@ -113,6 +113,29 @@ public sealed class WatchTableTests
     }
 
     [Fact]
+    public void One_batch_beyond_the_limit_in_bytes_parks_no_watcher_but_a_second_one_does()
+    {
+        var watcher = Active(id: 1, revision: 10);
+        Take(Large(11, 4 << 20));
+        Take(Events(1, 12));
+        Assert.Equal((WatcherState.Active, ""), (watcher.State, Asked()));
+        Assert.Equal([11, 12], Read(watcher));
+
+        // A batch that the reader has taken leaves no room behind.
+        Take(Large(13, 1 << 20));
+        Assert.Equal(WatcherState.Active, watcher.State);
+        Take(Large(14, 1 << 20));
+        Assert.Equal((WatcherState.Parked, "cancel 1"), (watcher.State, Asked()));
+
+        static WatchResponse Large(long revision, int bytes)
+        {
+            var response = Events(1, revision);
+            response.Events[0].Kv.Value = ByteString.CopyFrom(new byte[bytes]);
+            return response;
+        }
+    }
+
+    [Fact]
     public void Progress_is_requested_when_all_watches_exist_and_reported_to_all()
     {
         Add();

@@ -85,6 +85,9 @@ public sealed class EtcdWatcher : IAsyncDisposable
 
     internal long HeldBytes { get; set; }
 
+    /// <summary>Size of the longest batch since the watcher last held none.</summary>
+    internal int LongestBytes { get; set; }
+
     /// <summary>How many times in a row the server has rejected the watch because of its token.</summary>
     internal int Refusals { get; set; }
 

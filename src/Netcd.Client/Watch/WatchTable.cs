@@ -397,11 +397,15 @@ internal sealed class WatchTable(int batchesMax, int bytesMax)
 
     private void Hold(EtcdWatcher watcher, WatchResponse response)
     {
+        var bytes = response.CalculateSize();
+        watcher.LongestBytes = watcher.HeldBatches == 0 ? bytes : Math.Max(watcher.LongestBytes, bytes);
         watcher.HeldBatches++;
-        watcher.HeldBytes += response.CalculateSize();
+        watcher.HeldBytes += bytes;
         watcher.Queue(response);
+
+        // The longest batch does not count, or one large revision would park a reader that keeps up.
         if (watcher.State == WatcherState.Active
-            && (watcher.HeldBatches >= batchesMax || watcher.HeldBytes >= bytesMax))
+            && (watcher.HeldBatches >= batchesMax || watcher.HeldBytes - watcher.LongestBytes >= bytesMax))
         {
             Forget(watcher);
             watcher.State = WatcherState.Parked;
