@@ -33,7 +33,7 @@ internal static class ApiLimits
     /// <summary>
     /// Maximum number of waiting requests on a watch stream, and of answers that the client has not read. A client with
     /// more is disconnected. This takes about 10 MB. A client that creates as many watchers at once, but reads, never
-    /// reaches the limit.
+    /// reaches the limit. Nor does one that cancels all its watchers, however many.
     /// </summary>
     public const int WatchRequestsPending = 64 * 1024;
 

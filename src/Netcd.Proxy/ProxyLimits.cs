@@ -37,13 +37,14 @@ internal static class ProxyLimits
     /// <summary>The same limit in bytes. etcd has none.</summary>
     public const int WatchBytesMax = 8 * 1024 * 1024;
 
-    /// <summary>Maximum number of waiting requests in a watch stream. Each requires a request to a member.</summary>
-    public const int WatchRequestsMax = 16 * 1024;
-
     /// <summary>
-    /// Maximum number of short responses (created, canceled) that wait for a slow reader of a watch stream.
+    /// Maximum number of waiting requests in a watch stream, as at a member. One more may wait for each watcher, so
+    /// that all can be canceled at once.
     /// </summary>
-    public const int WatchAnswersMax = 16 * 1024;
+    public const int WatchRequestsMax = 64 * 1024;
+
+    /// <summary>Maximum number of answers to create requests that wait for a slow reader of a watch stream.</summary>
+    public const int WatchAnswersMax = 64 * 1024;
 
     /// <summary>A broadcast with this many watchers is not merged into another one (maxCoalesceReceivers).</summary>
     public const int MergedReceiversMax = 5;

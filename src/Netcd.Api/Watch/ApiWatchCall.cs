@@ -35,7 +35,7 @@ internal sealed class ApiWatchCall : ApiStreamCall, IWatchSink
     protected override void Receive(ReadOnlySpan<byte> message)
     {
         // In this situation etcd stops reading from the connection, which other calls of the client may share.
-        if (_stream.Waiting >= ApiLimits.WatchRequestsPending)
+        if (_stream.Waiting - _stream.Allowance >= ApiLimits.WatchRequestsPending)
         {
             Finish(ErrorTable.WatchRequestsTooMany);
             return;

@@ -115,7 +115,7 @@ internal sealed partial class WatchNotifier
 
         var group = _groups.GetOrAdd(new RequestedRange(request.Key, request.RangeEnd));
         var watcher = new Watcher(stream, PickId(stream, request.WatchId), group, request);
-        stream.Watchers.Add(watcher.Id, watcher);
+        stream.Add(watcher);
         Interlocked.Increment(ref _watcherCount);
         if (request.StartRevision == 0 || request.StartRevision > _notified)
         {

@@ -8,6 +8,8 @@ public sealed class WatchStream
 {
     private readonly WatchHub _hub;
     private int _waiting;
+    private long _cancels;
+    private int _watchersMost;
 
     internal WatchStream(WatchHub hub, IWatchSink sink)
     {
@@ -20,6 +22,12 @@ public sealed class WatchStream
     /// that passes on requests ends a stream that has too many.
     /// </summary>
     public int Waiting => Volatile.Read(ref _waiting);
+
+    /// <summary>
+    /// Number of waiting messages that the caller allows beyond its limit, because a client may cancel all its watchers
+    /// at once. Thread safe.
+    /// </summary>
+    public int Allowance => (int)Math.Min(Volatile.Read(ref _cancels), Volatile.Read(ref _watchersMost));
 
     // Only the notifier uses everything below.
     internal IWatchSink Sink { get; }
@@ -73,8 +81,11 @@ public sealed class WatchStream
         Ask(new NotifierCommand(WatchCommandKind.Refuse, this) { Reason = reason });
 
     /// <summary>Cancels a watcher; an unknown id gets no answer, as in etcd.</summary>
-    public void Cancel(long watchId) =>
+    public void Cancel(long watchId)
+    {
+        Interlocked.Increment(ref _cancels);
         Ask(new NotifierCommand(WatchCommandKind.Cancel, this) { WatchId = watchId });
+    }
 
     /// <summary>
     /// WatchProgressRequest: answered with watch id -1 as soon as no watcher is behind. As in etcd, it is dropped if
@@ -90,6 +101,13 @@ public sealed class WatchStream
 
     /// <summary>Notifier: changes the number of waiting messages.</summary>
     internal void AddWaiting(int change) => Interlocked.Add(ref _waiting, change);
+
+    /// <summary>Notifier: adds a watcher.</summary>
+    internal void Add(Watcher watcher)
+    {
+        Watchers.Add(watcher.Id, watcher);
+        Volatile.Write(ref _watchersMost, Math.Max(_watchersMost, Watchers.Count));
+    }
 
     private void Ask(NotifierCommand request)
     {

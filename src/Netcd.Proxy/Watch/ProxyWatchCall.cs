@@ -29,11 +29,11 @@ internal sealed class ProxyWatchCall : IStreamCall
     private readonly ForwardedCaller _caller;
     private readonly CancellationTokenSource _over;
 
-    // The requests of the client. Null only wakes the loop.
-    private readonly Channel<WatchRequest?> _requests =
-        Channel.CreateBounded<WatchRequest?>(ProxyLimits.WatchRequestsMax);
+    // The requests of the client. Null only wakes the loop. OnMessage limits their number.
+    private readonly Channel<WatchRequest?> _requests = Channel.CreateUnbounded<WatchRequest?>();
     private readonly Dictionary<long, ProxyWatcher> _watchers = [];
     private long _nextId;
+    private volatile int _watchersMost;
     private int _isRoom;
     private volatile bool _isProgressAsked;
     private int _isAskDue;
@@ -56,12 +56,16 @@ internal sealed class ProxyWatchCall : IStreamCall
         _ = RunAsync();
     }
 
+    /// <summary>Number of requests that may wait, beside one for each watcher.</summary>
+    public int RequestsMax { get; init; } = ProxyLimits.WatchRequestsMax;
+
     public void OnMessage(ReadOnlySpan<byte> message)
     {
         _call.Received();
         try
         {
-            if (!_requests.Writer.TryWrite(WatchRequest.Parser.ParseFrom(message)))
+            if (_requests.Reader.Count - _watchersMost >= RequestsMax
+                || !_requests.Writer.TryWrite(WatchRequest.Parser.ParseFrom(message)))
             {
                 _call.Finish(CallStatus.TooManyRequests);
             }
@@ -208,8 +212,7 @@ internal sealed class ProxyWatchCall : IStreamCall
         }
     }
 
-    // One signal at a time, because the signals of many watchers would fill the queue and end the call. If the queue
-    // is full, the loop is busy and checks by itself.
+    // One signal at a time, because the signals of many watchers would fill the queue and end the call.
     private void Wake()
     {
         if (Interlocked.Exchange(ref _isWoken, 1) == 0)
@@ -253,6 +256,7 @@ internal sealed class ProxyWatchCall : IStreamCall
         }
 
         _watchers[watcher.Id] = watcher;
+        _watchersMost = Math.Max(_watchersMost, _watchers.Count);
         _method.Hub.Add(watcher);
         _method.Log.Debug("create watcher", ("watcherId", watcher.Id));
     }

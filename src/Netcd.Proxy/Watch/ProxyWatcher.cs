@@ -114,10 +114,11 @@ internal sealed class ProxyWatcher(WatchOutput output, long id, WatchCreateReque
         {
             // A refusal is one response, as at a member. A client would continue from the revision of a creation.
             IsCreated = true;
-            output.PostEnd(this, new WatchResponse
+            var refusal = new WatchResponse
             {
                 Header = LastHeader, WatchId = -1, Created = true, Canceled = true, CancelReason = reason,
-            }.ToByteArray());
+            };
+            output.PostEnd(this, refusal.ToByteArray(), isRefusal: true);
             return;
         }
 

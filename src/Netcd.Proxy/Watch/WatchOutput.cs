@@ -13,14 +13,18 @@ namespace Netcd.Proxy.Watch;
 internal sealed class WatchOutput(CallOutput output)
 {
     private const long AllWatchers = -1;
+    private const int ProgressWaitingMax = 8 * 1024;
 
     private readonly Lock _lock = new();
 
     // The lock guards these fields.
-    private readonly Queue<(byte[] Head, SharedBytes? Events)> _waiting = [];
+    private readonly Queue<(byte[] Head, SharedBytes? Events, bool IsAnswer)> _waiting = [];
     private List<ProxyWatcher> _aside = [];
     private long _waitingBytes;
     private int _waitingResponses;
+
+    // Answers to create requests. Other short responses need no limit: the number of watchers bounds them.
+    private int _waitingAnswers;
 
     // The highest revision of an event or a progress notification so far.
     private long _toldRevision;
@@ -45,7 +49,7 @@ internal sealed class WatchOutput(CallOutput output)
             }
             else if (_waitingResponses < ResponsesMax && _waitingBytes < ProxyLimits.WatchBytesMax)
             {
-                _waiting.Enqueue((head, events));
+                _waiting.Enqueue((head, events, false));
                 _waitingResponses++;
                 _waitingBytes += events.Length;
             }
@@ -62,24 +66,27 @@ internal sealed class WatchOutput(CallOutput output)
         }
     }
 
-    /// <summary>Sends a short response, now or as soon as there is room.</summary>
+    /// <summary>Sends the answer to a create request, now or as soon as there is room.</summary>
     public void Post(byte[] answer)
     {
         lock (_lock)
         {
-            PostLocked(answer);
+            PostLocked(answer, isAnswer: true);
         }
     }
 
     /// <summary>Sends the response that cancels a watcher, unless it already got one.</summary>
-    public void PostEnd(ProxyWatcher watcher, byte[] answer)
+    /// <param name="watcher">The watcher.</param>
+    /// <param name="answer">The response.</param>
+    /// <param name="isRefusal">Whether it also answers the create request.</param>
+    public void PostEnd(ProxyWatcher watcher, byte[] answer, bool isRefusal = false)
     {
         lock (_lock)
         {
             if (!watcher.IsEndTold)
             {
                 watcher.IsEndTold = true;
-                PostLocked(answer);
+                PostLocked(answer, isRefusal);
             }
         }
     }
@@ -110,8 +117,8 @@ internal sealed class WatchOutput(CallOutput output)
     {
         lock (_lock)
         {
-            // The answers wait for room rather than exceed the limit, which would end the call.
-            if (_waiting.Count > 0 && _waiting.Count + watchers.Count > ProxyLimits.WatchAnswersMax / 2)
+            // Otherwise a client that does not read could make the queue grow with each request.
+            if (_waiting.Count > 0 && _waiting.Count + watchers.Count > ProgressWaitingMax)
             {
                 return false;
             }
@@ -151,6 +158,7 @@ internal sealed class WatchOutput(CallOutput output)
                     break;
                 }
 
+                _waitingAnswers -= response.IsAnswer ? 1 : 0;
                 if (_waiting.Dequeue().Events is { } events)
                 {
                     _waitingResponses--;
@@ -202,19 +210,20 @@ internal sealed class WatchOutput(CallOutput output)
         _toldRevision = Math.Max(_toldRevision, revision);
     }
 
-    private void PostLocked(byte[] answer)
+    private void PostLocked(byte[] answer, bool isAnswer = false)
     {
         if (_waiting.Count == 0 && output.TryWrite(answer))
         {
             return;
         }
 
-        if (_waiting.Count - _waitingResponses >= ProxyLimits.WatchAnswersMax)
+        if (isAnswer && _waitingAnswers >= ProxyLimits.WatchAnswersMax)
         {
             output.Finish(CallStatus.TooManyRequests);
             return;
         }
 
-        _waiting.Enqueue((answer, null));
+        _waitingAnswers += isAnswer ? 1 : 0;
+        _waiting.Enqueue((answer, null, isAnswer));
     }
 }

@@ -63,6 +63,51 @@ public sealed class WatchMethodTests
         stream.Close();
     }
 
+    [Fact]
+    public async Task More_watchers_than_requests_may_wait_can_be_canceled_at_once()
+    {
+        const int Watchers = ApiLimits.WatchRequestsPending + 1000;
+        using var api = await TestApi.StartAsync();
+        var stream = api.Watch();
+        var create = Create(new WatchCreateRequest { Key = TestApi.Bytes("k") }).ToByteArray();
+        for (var half = 0; half < 2; half++)
+        {
+            await CreateAsync(Watchers / 2);
+        }
+
+        stream.Room(0);
+        for (var id = 1; id < Watchers; id++)
+        {
+            stream.Send(new WatchRequest { CancelRequest = new WatchCancelRequest { WatchId = id } });
+        }
+
+        stream.Send(create);
+        Assert.False(stream.HasEnded);
+        stream.Room(int.MaxValue);
+        for (var id = 1; id < Watchers; id++)
+        {
+            Assert.True((await stream.NextAsync(WatchResponse.Parser)).Canceled);
+        }
+
+        Assert.True((await stream.NextAsync(WatchResponse.Parser)).Created);
+        await api.PutAsync("k", "1");
+        Assert.Single((await stream.NextAsync(WatchResponse.Parser)).Events);
+        stream.Close();
+
+        async Task CreateAsync(int count)
+        {
+            for (var i = 0; i < count; i++)
+            {
+                stream.Send(create);
+            }
+
+            for (var i = 0; i < count; i++)
+            {
+                Assert.True((await stream.NextAsync(WatchResponse.Parser)).Created);
+            }
+        }
+    }
+
     [Theory]
     [InlineData(-1, "a", "", "etcdserver: mvcc: required revision has been compacted")]
     [InlineData(0, "b", "a", "mvcc: watcher range is empty")]

@@ -41,6 +41,15 @@ internal sealed class RecordedOutput : StreamOut
     public CallOutput Call() =>
         new(this, new ProxyMethodCounters(new CallCounters(), "etcdserverpb.Watch", "Watch", "bidi_stream"));
 
+    /// <summary>Keeps the writers of other threads waiting while an action runs.</summary>
+    public void Hold(Action action)
+    {
+        lock (_lock)
+        {
+            action();
+        }
+    }
+
     public override bool TryWrite(ReadOnlySpan<byte> head, SharedBytes? body)
     {
         lock (_lock)

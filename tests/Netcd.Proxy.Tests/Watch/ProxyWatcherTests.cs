@@ -152,6 +152,40 @@ public sealed class ProxyWatcherTests
         Assert.Equal([(true, false), (false, true)], _output.Taken.Select(static one => (one.Created, one.Canceled)));
     }
 
+    [Fact]
+    public void Any_number_of_watchers_may_end_while_the_client_does_not_read()
+    {
+        var watchers = Enumerable.Range(0, ProxyLimits.WatchAnswersMax + 1)
+            .Select(id => Watcher(new WatchCreateRequest(), id)).ToList();
+        watchers.ForEach(static watcher => watcher.SendCreated());
+        _output.Room = 0;
+        watchers.ForEach(static watcher => watcher.SendCanceled("", 5, null));
+        _output.Room = int.MaxValue;
+        _stream.SendWaiting();
+
+        Assert.Null(_output.End);
+        Assert.Equal(watchers.Count, _output.Taken.Count(static answer => answer.Canceled));
+    }
+
+    [Fact]
+    public void A_client_that_creates_watchers_without_reading_is_disconnected()
+    {
+        for (var round = 0; round < 2; round++)
+        {
+            _output.Room = int.MaxValue;
+            _stream.SendWaiting();
+            _output.Room = 0;
+            for (var id = 0; id < ProxyLimits.WatchAnswersMax; id++)
+            {
+                Watcher(new WatchCreateRequest(), id).SendCreated();
+            }
+        }
+
+        Assert.Null(_output.End);
+        Watcher(new WatchCreateRequest()).SendCanceled("refused", 0, null);
+        Assert.Equal(CallStatus.TooManyRequests, _output.End);
+    }
+
     private static WatchResponse Progress(long revision) =>
         new() { Header = new ResponseHeader { Revision = revision } };
 

@@ -49,6 +49,30 @@ public sealed class SharedWatchTests
         Assert.Equal([0L, -1], stream.Seen.Select(static answer => answer.WatchId));
     }
 
+    [Theory]
+    [InlineData(20, false)]
+    [InlineData(30, true)]
+    public async Task A_cancel_request_for_each_watcher_may_wait_beyond_the_limit(int cancels, bool isEnded)
+    {
+        await using var proxy = await Proxy.StartAsync();
+        var stream = proxy.Open(requestsMax: 4);
+        for (var id = 0; id < 21; id++)
+        {
+            await stream.CreateAsync("a");
+        }
+
+        // The call's loop stays in its first answer until all requests have arrived.
+        stream.Output.Hold(() => Array.ForEach([.. Enumerable.Range(1, cancels)], stream.Cancel));
+
+        Assert.Equal(isEnded ? CallStatus.TooManyRequests : null, stream.Output.End);
+        if (!isEnded)
+        {
+            await Eventually.TrueAsync(() => stream.Seen.Count(static answer => answer.Canceled) == cancels);
+            var revision = await proxy.PutAsync("a");
+            await Eventually.TrueAsync(() => stream.Revisions(0).Contains(revision));
+        }
+    }
+
     [Fact]
     public async Task Events_that_wait_for_a_client_survive_a_compaction()
     {
@@ -152,11 +176,12 @@ public sealed class SharedWatchTests
         public async Task<long> PutAsync(string key, int bytes = 1) =>
             (await Client.Kv.PutAsync(key, new string('v', bytes))).Header.Revision;
 
-        public Stream Open()
+        public Stream Open(int requestsMax = ProxyLimits.WatchRequestsMax)
         {
             var time = TimeProvider.System;
-            _streams.Add(new Stream(new ProxyWatchMethod(
-                Hub, new MemberKeyValues(Client), new LeaderProbe(Client, time), new ProxyLog(_console, time, ""), time)));
+            var method = new ProxyWatchMethod(
+                Hub, new MemberKeyValues(Client), new LeaderProbe(Client, time), new ProxyLog(_console, time, ""), time);
+            _streams.Add(new Stream(method, requestsMax));
             return _streams[^1];
         }
 
@@ -173,8 +198,11 @@ public sealed class SharedWatchTests
         private readonly ProxyWatchCall _call;
         private readonly List<(string Key, long Start)> _watchers = [];
 
-        public Stream(ProxyWatchMethod method) =>
-            _call = new ProxyWatchCall(method, Output.Call(), ForwardedCaller.Nobody, new CancellationTokenSource());
+        public Stream(ProxyWatchMethod method, int requestsMax) =>
+            _call = new ProxyWatchCall(method, Output.Call(), ForwardedCaller.Nobody, new CancellationTokenSource())
+            {
+                RequestsMax = requestsMax,
+            };
 
         public RecordedOutput Output { get; } = new();
 
@@ -187,6 +215,9 @@ public sealed class SharedWatchTests
             _call.OnMessage(new WatchRequest { CreateRequest = request }.ToByteArray());
             return Eventually.TrueAsync(() => Seen.Count(static answer => answer.Created) == _watchers.Count);
         }
+
+        public void Cancel(int id) =>
+            _call.OnMessage(new WatchRequest { CancelRequest = new WatchCancelRequest { WatchId = id } }.ToByteArray());
 
         public void RequestProgress() =>
             _call.OnMessage(new WatchRequest { ProgressRequest = new WatchProgressRequest() }.ToByteArray());
