@@ -32,7 +32,9 @@ internal sealed class ClientCore : IAsyncDisposable
         Endpoints = new EndpointSet(options);
         _token = new Token(options, Endpoints);
         Caller = new RetryingCaller(options, Endpoints, _token, _ended.Token);
-        _sync = options.EndpointSyncInterval is { } interval ? SyncAsync(interval) : Task.CompletedTask;
+        _sync = options.EndpointSyncInterval is { } interval && TimeLimits.IsLimit(interval)
+            ? SyncAsync(interval)
+            : Task.CompletedTask;
     }
 
     public EtcdClientOptions Options { get; }

@@ -79,7 +79,10 @@ public sealed record EtcdClientOptions
     /// <summary>The client pauses for this long each time it has tried as many endpoints as make a quorum.</summary>
     public TimeSpan RetryPause { get; init; } = TimeSpan.FromMilliseconds(25);
 
-    /// <summary>How often the endpoints are updated from the cluster's list of members; null means never.</summary>
+    /// <summary>
+    /// How often the endpoints are updated from the cluster's list of members. Null, zero and more than 24 days mean
+    /// never.
+    /// </summary>
     public TimeSpan? EndpointSyncInterval { get; init; }
 
     /// <summary>
@@ -90,7 +93,8 @@ public sealed record EtcdClientOptions
     public int WatchBatchesMax { get; init; } = 64 * 1024;
 
     /// <summary>
-    /// Maximum size in bytes of the batches that a watcher keeps for a slow reader; see <see cref="WatchBatchesMax"/>.
+    /// Maximum size in bytes of the batches that a watcher keeps for a slow reader, beside the longest one; see
+    /// <see cref="WatchBatchesMax"/>.
     /// </summary>
     public int WatchBytesMax { get; init; } = 64 * 1024 * 1024;
 

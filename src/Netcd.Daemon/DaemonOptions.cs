@@ -13,6 +13,9 @@ namespace Netcd.Daemon;
 /// </summary>
 internal sealed class DaemonOptions
 {
+    // A compaction takes memory for a whole batch, and writes wait for it.
+    private const int CompactionBatchRecordsMax = 100_000;
+
     // etcd raises shorter intervals to this.
     private static readonly TimeSpan WatchProgressIntervalMin = TimeSpan.FromMilliseconds(100);
 
@@ -99,9 +102,9 @@ internal sealed class DaemonOptions
 
     public string V2Deprecation => _values.Text("v2-deprecation");
 
-    public TimeSpan PeerReadTimeout => Max(_values.Duration("raft-read-timeout"), FlagDefaults.PeerTimeout);
+    public TimeSpan PeerReadTimeout => Max(_values.Timeout("raft-read-timeout"), FlagDefaults.PeerTimeout);
 
-    public TimeSpan PeerWriteTimeout => Max(_values.Duration("raft-write-timeout"), FlagDefaults.PeerTimeout);
+    public TimeSpan PeerWriteTimeout => Max(_values.Timeout("raft-write-timeout"), FlagDefaults.PeerTimeout);
 
     public ulong SnapshotCount => _values.UInt64("snapshot-count") is > 0 and var count
         ? count
@@ -130,7 +133,7 @@ internal sealed class DaemonOptions
 
     public bool LocksMemory => _values.Bool("memory-mlock");
 
-    public TimeSpan BackendCommitInterval => _values.Duration("backend-batch-interval") is var interval
+    public TimeSpan BackendCommitInterval => _values.Timeout("backend-batch-interval") is var interval
         && interval > TimeSpan.Zero ? Max(interval, BackendCommitIntervalMin) : FlagDefaults.BackendCommitInterval;
 
     /// <summary>The number of new revisions after which the backend commits before the interval ends.</summary>
@@ -146,7 +149,7 @@ internal sealed class DaemonOptions
     public string AutoCompactionRetention => _values.Text("auto-compaction-retention");
 
     public int CompactionBatchRecords => _values.Int64("compaction-batch-limit") is > 0 and var limit
-        ? (int)limit
+        ? (int)Math.Min(limit, CompactionBatchRecordsMax)
         : FlagDefaults.CompactionBatchRecords;
 
     public TimeSpan CompactionPause => _values.Duration("compaction-sleep-interval") is var pause

@@ -23,6 +23,17 @@ public sealed class EtcdClientTests
         Assert.Equal(Reason, told);
     }
 
+    [Theory]
+    [InlineData(-1)]
+    [InlineData(365)]
+    public async Task A_client_whose_interval_for_updates_fits_no_timer_closes_without_an_error(int days)
+    {
+        var client = new EtcdClient(
+            new EtcdClientOptions { Endpoints = ["127.0.0.1:1"], EndpointSyncInterval = TimeSpan.FromDays(days) });
+
+        Assert.Null(await Record.ExceptionAsync(() => client.DisposeAsync().AsTask()));
+    }
+
     private static async Task<string> FailAsync(TimeSpan time)
     {
         var failed = new List<FailedAttempt>();

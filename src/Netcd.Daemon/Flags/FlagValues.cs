@@ -40,6 +40,10 @@ internal sealed class FlagValues
 
     public TimeSpan Duration(string name) => GoDuration.TryParse(Text(name), out var value) ? value : TimeSpan.Zero;
 
+    /// <summary>A duration for a timer or a socket. They refuse more than 24 days, so it is cut to that.</summary>
+    public TimeSpan Timeout(string name) =>
+        TimeSpan.FromTicks(Math.Min(Duration(name).Ticks, 24 * TimeSpan.TicksPerDay));
+
     public IReadOnlyList<EtcdUrl> Urls(string name) =>
         Text(name) is { Length: > 0 } text ? EtcdUrl.ParseList(text) : [];
 

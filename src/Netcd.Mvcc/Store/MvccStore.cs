@@ -27,6 +27,7 @@ public sealed class MvccStore : IWatchHistory
     private readonly WriteTransaction _transaction;
     private volatile StoreState _state;
     private CompactionJob? _finished;
+    private bool _waitsForWatchers;
 
     private MvccStore(StoreState state, Lessor? lessor, StoreOptions options, BackendOptions backendOptions)
     {
@@ -69,8 +70,9 @@ public sealed class MvccStore : IWatchHistory
 
     /// <summary>The pause before the next slice of compaction. Background loop only.</summary>
     internal TimeSpan CompactionPause =>
-        _compactions.First is { IsHashing: true } && _options.CompactionSlicePause > StoreOptions.HashSlicePause
-            ? StoreOptions.HashSlicePause
+        (_waitsForWatchers || _compactions.First is { IsHashing: true })
+        && _options.CompactionSlicePause > StoreOptions.ShortSlicePause
+            ? StoreOptions.ShortSlicePause
             : _options.CompactionSlicePause;
 
     internal SlowReaders SlowReaders => _slowReaders;
@@ -202,7 +204,8 @@ public sealed class MvccStore : IWatchHistory
             return false;
         }
 
-        if (_transaction.Watchers is { } watchers && !watchers.HasTold(job.Revision))
+        _waitsForWatchers = _transaction.Watchers is { } watchers && !watchers.HasTold(job.Revision);
+        if (_waitsForWatchers)
         {
             return true;
         }

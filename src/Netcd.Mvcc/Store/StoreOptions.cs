@@ -6,10 +6,11 @@ namespace Netcd.Mvcc.Store;
 public sealed record StoreOptions
 {
     /// <summary>
-    /// The longest pause between two slices of a compaction's hash. The hash blocks no writer, and has a slice for
-    /// every few megabytes, so a long <see cref="CompactionSlicePause"/> would make it last for minutes.
+    /// The longest pause after a slice that blocks no writer: one that waits for the watchers, or one of the hash. The
+    /// hash has a slice for every few megabytes, so a long <see cref="CompactionSlicePause"/> would make it last for
+    /// minutes.
     /// </summary>
-    internal static readonly TimeSpan HashSlicePause = TimeSpan.FromMilliseconds(1);
+    internal static readonly TimeSpan ShortSlicePause = TimeSpan.FromMilliseconds(1);
 
     /// <summary>
     /// Number of records that one slice of compaction removes before requests get their turn (etcd's batch limit).

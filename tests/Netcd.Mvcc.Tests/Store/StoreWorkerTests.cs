@@ -1,5 +1,6 @@
 using Netcd.Mvcc.Storage;
 using Netcd.Mvcc.Store;
+using Netcd.Mvcc.Watch;
 using Netcd.TestKit.Disk;
 
 namespace Netcd.Mvcc.Tests;
@@ -92,6 +93,26 @@ public sealed class StoreWorkerTests
 
         Assert.True(opened.Store.RunCompactionSlice());
         Assert.Equal(TimeSpan.FromMilliseconds(1), opened.Store.CompactionPause);
+    }
+
+    [Fact]
+    public void A_compaction_that_waits_for_the_watchers_does_not_pause_for_the_sleep_interval()
+    {
+        var options = new StoreOptions { CompactionSliceRecords = 1, CompactionSlicePause = TimeSpan.FromHours(1) };
+        using var opened = TestStore.Open(new SimDisk(), storeOptions: options);
+        using var hub = new WatchHub(opened.Store, new WatchHubOptions(), TimeProvider.System);
+        opened.Store.Watchers = hub;
+        opened.Put("a", "1");
+        opened.Put("a", "2");
+        opened.Compact(opened.Store.CurrentRevision);
+
+        Assert.True(opened.Store.RunCompactionSlice());
+        Assert.Equal(TimeSpan.FromMilliseconds(1), opened.Store.CompactionPause);
+
+        hub.NotifyUpTo(opened.Store.CurrentRevision);
+        hub.RunOnce();
+        Assert.True(opened.Store.RunCompactionSlice());
+        Assert.Equal(TimeSpan.FromHours(1), opened.Store.CompactionPause);
     }
 
     // The longer pause is also beyond what the framework can wait for at once.
