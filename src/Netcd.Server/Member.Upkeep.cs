@@ -263,6 +263,12 @@ public sealed partial class Member
     {
         _ = RunAsync(_oldestEtcd.LookAsync);
 
+        // A new cluster has this version until its last member starts, and refuses passwords meanwhile.
+        if (Release.TryParse(ClusterVersion, out var version) && version == Release.Lowest)
+        {
+            _ = RunAsync(_versions.SettleAsync);
+        }
+
         // From 3.6 on, only a learner that is being added is not listed, and its own update is about to follow.
         if (!Release.HasLearnersMax(ClusterVersion))
         {

@@ -117,7 +117,12 @@ public sealed class CooperationTests
         await young.UntilAsync(() => young.Running.All(member => member.Member.ClusterVersion == "3.0.0"));
         Assert.True(young[0].Member.IsCapable);
         young.Start(2);
+        await young.UntilAsync(() => young[2].Member.Ready.IsCompleted);
+
+        // Scripts add their first user now, which the lowest version refuses. So it must not wait for the next round.
+        var ready = young.Time.GetTimestamp();
         await young.UntilAsync(() => young.Running.All(member => member.Member.ClusterVersion == "3.6.0"));
+        Assert.InRange(young.Time.GetElapsedTime(ready), TimeSpan.Zero, TimeSpan.FromMilliseconds(200));
     }
 
     [Fact]
