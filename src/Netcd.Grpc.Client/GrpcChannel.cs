@@ -55,10 +55,9 @@ public sealed class GrpcChannel : IDisposable
             handler.SslOptions = tls;
         }
 
-        if (options.UnixPath is { } path)
-        {
-            handler.ConnectCallback = (_, cancellationToken) => ConnectAsync(path, cancellationToken);
-        }
+        handler.ConnectCallback = (context, cancellationToken) => options.UnixPath is { } path
+            ? ConnectAsync(path, cancellationToken)
+            : ConnectAsync(context.DnsEndPoint, cancellationToken);
 
         if (options.ConnectTimeout is { } connectTimeout)
         {
@@ -215,6 +214,11 @@ public sealed class GrpcChannel : IDisposable
         problem.InnerException is { } inner && inner.Message != problem.Message
             ? $"{problem.Message}: {inner.Message}"
             : problem.Message;
+
+    private static async ValueTask<Stream> ConnectAsync(DnsEndPoint server, CancellationToken cancellationToken) =>
+        new NetworkStream(
+            await TcpDialer.ConnectAsync(server.Host, server.Port, null, cancellationToken).ConfigureAwait(false),
+            ownsSocket: true);
 
     private static async ValueTask<Stream> ConnectAsync(string path, CancellationToken cancellationToken)
     {

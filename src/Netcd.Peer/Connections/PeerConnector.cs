@@ -2,6 +2,7 @@ using System.Net;
 using System.Net.Security;
 using System.Net.Sockets;
 using System.Security.Authentication;
+using Netcd.Grpc;
 using Netcd.Grpc.Server.Tls;
 
 namespace Netcd.Peer.Connections;
@@ -42,25 +43,16 @@ internal sealed class PeerConnector(
 
     private async Task<PeerConnection> ConnectCoreAsync(PeerUrl url, CancellationToken cancellation)
     {
-        var socket = url.SocketFile is not null
-            ? new Socket(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified)
-            : new Socket(SocketType.Stream, ProtocolType.Tcp);
+        var socket = url.SocketFile is null
+            ? await TcpDialer.ConnectAsync(url.Host, url.Port, Prepare, cancellation)
+            : new Socket(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified);
         try
         {
-            if (url.SocketFile is null)
+            if (url.SocketFile is { } file)
             {
-                socket.NoDelay = true;
-                socket.SetSocketOption(SocketOptionLevel.Socket, SocketOptionName.KeepAlive, true);
-                socket.SetSocketOption(SocketOptionLevel.Tcp, SocketOptionName.TcpKeepAliveTime, KeepAliveSeconds);
-                socket.SetSocketOption(SocketOptionLevel.Tcp, SocketOptionName.TcpKeepAliveInterval, KeepAliveSeconds);
-                if (local is not null)
-                {
-                    // The socket supports both versions of IP, and uses IPv6 addresses for both.
-                    socket.Bind(new IPEndPoint(local.MapToIPv6(), 0));
-                }
+                await socket.ConnectAsync(new UnixDomainSocketEndPoint(file), cancellation);
             }
 
-            await socket.ConnectAsync(url.EndPoint(), cancellation);
             return url.IsTls
                 ? await AuthenticateAsync(socket, url, cancellation)
                 : new PeerConnection(socket, new NetworkStream(socket, ownsSocket: true));
@@ -69,6 +61,18 @@ internal sealed class PeerConnector(
         {
             socket.Dispose();
             throw;
+        }
+    }
+
+    private void Prepare(Socket socket)
+    {
+        socket.SetSocketOption(SocketOptionLevel.Socket, SocketOptionName.KeepAlive, true);
+        socket.SetSocketOption(SocketOptionLevel.Tcp, SocketOptionName.TcpKeepAliveTime, KeepAliveSeconds);
+        socket.SetSocketOption(SocketOptionLevel.Tcp, SocketOptionName.TcpKeepAliveInterval, KeepAliveSeconds);
+        if (local is not null)
+        {
+            // The socket supports both versions of IP, and uses IPv6 addresses for both.
+            socket.Bind(new IPEndPoint(local.MapToIPv6(), 0));
         }
     }
 

@@ -31,7 +31,7 @@ internal sealed class PeerHttp : IDisposable
             VersionPolicy = HttpVersionPolicy.RequestVersionExact,
         };
         request.Options.Set(UrlKey, url);
-        request.Headers.Host = url.Authority;
+        request.Headers.TryAddWithoutValidation("Host", url.Authority);
         request.Headers.TryAddWithoutValidation("User-Agent", PeerHeaders.UserAgent);
         return request;
     }

@@ -1,6 +1,5 @@
 using System.Globalization;
 using System.Net;
-using System.Net.Sockets;
 using System.Security.Cryptography;
 using System.Text;
 
@@ -16,6 +15,8 @@ namespace Netcd.Peer.Connections;
 /// <param name="Port">TCP port.</param>
 internal sealed record PeerUrl(string Text, bool IsTls, string? SocketFile, string Host, int Port)
 {
+    private const int NameLengthMax = 254;
+
     /// <summary>Host and port for the Host header of requests, without the zone of an IPv6 address.</summary>
     public string Authority =>
         SocketFile is not null ? Host : Host.Contains(':') ? $"[{Host.Split('%')[0]}]:{Port}" : $"{Host}:{Port}";
@@ -36,21 +37,24 @@ internal sealed record PeerUrl(string Text, bool IsTls, string? SocketFile, stri
         };
     }
 
-    /// <summary>Returns the address to connect to; the socket resolves host names.</summary>
-    public EndPoint EndPoint() =>
-        SocketFile is not null ? new UnixDomainSocketEndPoint(SocketFile)
-        : IPAddress.TryParse(Host, out var address) ? new IPEndPoint(address, Port)
-        : new DnsEndPoint(Host, Port);
-
     /// <summary>
     /// Returns the URL for requests through <see cref="PeerHttp"/>, which handles TLS and socket files itself. Each
-    /// socket file gets its own host name, so that connections are not confused.
+    /// socket file gets its own host name, so that connections are not confused. So does a name that the framework
+    /// refuses, such as <c>_etcd.example</c>.
     /// </summary>
-    public Uri RequestUri(string path) =>
-        new(SocketFile is null ? $"http://{Authority}{path}" : $"http://{NameOf(SocketFile)}.unix{path}");
+    public Uri RequestUri(string path) => new(
+        SocketFile is not null ? $"http://{NameOf(SocketFile)}.unix{path}"
+        : IsKnownForm(Host) ? $"http://{Authority}{path}"
+        : $"http://{NameOf(Authority)}.invalid{path}");
 
-    private static string NameOf(string file) =>
-        Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(file)).AsSpan(0, 16));
+    private static string NameOf(string text) =>
+        Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(text)).AsSpan(0, 16));
+
+    private static bool IsKnownForm(string host) => Uri.CheckHostName(host) != UriHostNameType.Unknown;
+
+    private static bool IsName(string host) =>
+        host.Length is > 0 and <= NameLengthMax
+        && host.All(static letter => char.IsAsciiLetterOrDigit(letter) || letter is '.' or '-' or '_');
 
     private static PeerUrl? TryParseAuthority(string text, bool isTls, string authority)
     {
@@ -63,6 +67,6 @@ internal sealed record PeerUrl(string Text, bool IsTls, string? SocketFile, stri
         }
 
         var host = authority[..colon].Trim('[', ']').Replace("%25", "%", StringComparison.Ordinal);
-        return Uri.CheckHostName(host) == UriHostNameType.Unknown ? null : new PeerUrl(text, isTls, null, host, port);
+        return IsKnownForm(host) || IsName(host) ? new PeerUrl(text, isTls, null, host, port) : null;
     }
 }

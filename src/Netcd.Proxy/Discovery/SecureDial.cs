@@ -2,6 +2,7 @@ using System.Net.Security;
 using System.Net.Sockets;
 using System.Security.Authentication;
 using System.Security.Cryptography;
+using Netcd.Grpc;
 using Netcd.Grpc.Tls;
 
 namespace Netcd.Proxy.Discovery;
@@ -24,9 +25,9 @@ internal static class SecureDial
         limit.CancelAfter(Limit);
         try
         {
-            using var socket = new TcpClient();
-            await socket.ConnectAsync(endpoint.Record.Target.Host, endpoint.Record.Target.Port, limit.Token);
-            await using var tls = new SslStream(socket.GetStream());
+            var target = endpoint.Record.Target;
+            using var socket = await TcpDialer.ConnectAsync(target.Host, target.Port, null, limit.Token);
+            await using var tls = new SslStream(new NetworkStream(socket));
             await tls.AuthenticateAsClientAsync(Options(domain, caFile), limit.Token);
             return null;
         }

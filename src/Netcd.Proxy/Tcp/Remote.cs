@@ -1,5 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
+using Netcd.Grpc;
 using Netcd.Grpc.Server;
 using Netcd.Proxy.Discovery;
 
@@ -23,24 +24,17 @@ internal sealed class Remote(SrvRecord record)
     /// <summary>Connects to the endpoint. Returns null if that fails.</summary>
     public async Task<Socket?> TryConnectAsync(CancellationToken cancellation)
     {
-        var socket = new Socket(SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
         try
         {
             // Members may listen on a wildcard address. For a client, that means the local machine.
-            await (IPAddress.TryParse(Endpoint.Host, out var address) && WildcardAddress.IsAny(address)
-                ? socket.ConnectAsync([IPAddress.Loopback, IPAddress.IPv6Loopback], Endpoint.Port, cancellation)
-                : socket.ConnectAsync(Endpoint.Host, Endpoint.Port, cancellation));
-            return socket;
+            IPAddress[] local = [IPAddress.Loopback, IPAddress.IPv6Loopback];
+            return await (IPAddress.TryParse(Endpoint.Host, out var address) && WildcardAddress.IsAny(address)
+                ? TcpDialer.ConnectAsync(local, Endpoint.Port, null, cancellation)
+                : TcpDialer.ConnectAsync(Endpoint.Host, Endpoint.Port, null, cancellation));
         }
         catch (SocketException)
         {
-            socket.Dispose();
             return null;
-        }
-        catch
-        {
-            socket.Dispose();
-            throw;
         }
     }
 }
