@@ -31,13 +31,13 @@ internal sealed class DiscoveryOptions(FlagValues values)
     /// <summary>The endpoints of the version 3 discovery service, as the user wrote them.</summary>
     public string EndpointsText => values.Text("discovery-endpoints");
 
-    public TimeSpan DialTimeout => values.Timeout("discovery-dial-timeout");
+    public TimeSpan DialTimeout => values.Duration("discovery-dial-timeout");
 
-    public TimeSpan RequestTimeout => values.Timeout("discovery-request-timeout");
+    public TimeSpan RequestTimeout => values.Duration("discovery-request-timeout");
 
-    public TimeSpan KeepAliveTime => values.Timeout("discovery-keepalive-time");
+    public TimeSpan KeepAliveTime => values.Duration("discovery-keepalive-time");
 
-    public TimeSpan KeepAliveTimeout => values.Timeout("discovery-keepalive-timeout");
+    public TimeSpan KeepAliveTimeout => values.Duration("discovery-keepalive-timeout");
 
     public bool IsInsecure => values.Bool("discovery-insecure-transport");
 

@@ -1,4 +1,5 @@
 using System.Globalization;
+using System.IO.Enumeration;
 
 namespace Netcd.Web.Metrics;
 
@@ -13,7 +14,12 @@ public static class FileDescriptors
     {
         try
         {
-            return Directory.EnumerateFileSystemEntries("/proc/self/fd").Count();
+            // Since Linux 6.2, the size of the directory is that number. Listing it takes a call for each descriptor.
+            var size = new FileSystemEnumerable<long>("/proc/self", static (ref entry) => entry.Length)
+            {
+                ShouldIncludePredicate = static (ref entry) => entry.FileName is "fd",
+            }.FirstOrDefault();
+            return size > 0 ? size : Directory.EnumerateFileSystemEntries("/proc/self/fd").Count();
         }
         catch (IOException)
         {
