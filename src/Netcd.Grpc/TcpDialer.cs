@@ -21,9 +21,7 @@ public static class TcpDialer
     public static async Task<Socket> ConnectAsync(
         string host, int port, Action<Socket>? prepare, CancellationToken cancellation)
     {
-        var addresses = IPAddress.TryParse(host, out var address)
-            ? [address]
-            : await Dns.GetHostAddressesAsync(host, cancellation).WaitAsync(cancellation).ConfigureAwait(false);
+        var addresses = await SystemResolver.AddressesAsync(host, cancellation).ConfigureAwait(false);
         return await ConnectAsync(addresses, port, prepare, cancellation).ConfigureAwait(false);
     }
 

@@ -1,6 +1,7 @@
 using System.Net;
 using System.Net.Sockets;
 using DnsClient;
+using Netcd.Grpc;
 
 namespace Netcd.Daemon.Serving;
 
@@ -61,7 +62,7 @@ internal static class AddressNames
     {
         try
         {
-            return [(await Dns.GetHostEntryAsync(address.ToString(), cancellation)).HostName.TrimEnd('.')];
+            return [await SystemResolver.NameAsync(address, cancellation)];
         }
         catch (SocketException)
         {

@@ -66,7 +66,7 @@ internal sealed class ClientSan(Func<IPAddress, CancellationToken, Task<IReadOnl
     {
         try
         {
-            return [(await Dns.GetHostEntryAsync(address.ToString(), cancellation)).HostName.TrimEnd('.')];
+            return [await SystemResolver.NameAsync(address, cancellation)];
         }
         catch (SocketException)
         {
@@ -78,7 +78,7 @@ internal sealed class ClientSan(Func<IPAddress, CancellationToken, Task<IReadOnl
     {
         try
         {
-            return await Dns.GetHostAddressesAsync(name, cancellation);
+            return await SystemResolver.AddressesAsync(name, cancellation);
         }
         catch (SocketException)
         {
