@@ -188,21 +188,26 @@ public sealed class TcpProxy : IAsyncDisposable
         return null;
     }
 
-    private async Task ReactivateAsync()
+    // All at once, because a silent endpoint takes minutes to fail.
+    private Task ReactivateAsync() =>
+        Task.WhenAll(_remotes.Where(static remote => !remote.IsActive).Select(ReactivateAsync));
+
+    private async Task ReactivateAsync(Remote remote)
     {
         try
         {
-            foreach (var remote in _remotes.Where(static remote => !remote.IsActive))
+            using var socket = await remote.TryConnectAsync(_stop.Token);
+
+            // An attempt that fails late must not undo a later one.
+            if (socket is not null)
             {
-                using var socket = await remote.TryConnectAsync(_stop.Token);
-                remote.IsActive = socket is not null;
-                _options.Log?.Invoke(
-                    socket is null,
-                    socket is null
-                        ? "failed to activate endpoint (stay inactive for another interval)"
-                        : "activated",
-                    remote.Endpoint.ToString());
+                remote.IsActive = true;
             }
+
+            _options.Log?.Invoke(
+                socket is null,
+                socket is null ? "failed to activate endpoint (stay inactive for another interval)" : "activated",
+                remote.Endpoint.ToString());
         }
         catch (Exception end) when (end is OperationCanceledException or ObjectDisposedException)
         {

@@ -27,6 +27,20 @@ internal sealed class EchoServer : IDisposable
 
     public void Stop() => _listener.Dispose();
 
+    /// <summary>
+    /// Lets a stopped server ignore attempts to connect, like a dead host. The caller disposes the result.
+    /// </summary>
+    public Socket StartSilent()
+    {
+        // Linux drops them while the backlog is full.
+        _listener = NewSocket();
+        _listener.Bind(new IPEndPoint(IPAddress.Loopback, Endpoint.Port));
+        _listener.Listen(0);
+        var waiting = NewSocket();
+        waiting.Connect(IPAddress.Loopback, Endpoint.Port);
+        return waiting;
+    }
+
     public void Dispose()
     {
         Stop();

@@ -67,6 +67,25 @@ public sealed class TcpProxyTests : IDisposable
     }
 
     [Fact]
+    public async Task A_silent_endpoint_does_not_keep_another_one_inactive()
+    {
+        var time = new ManualTime();
+        var log = new ConcurrentQueue<string>();
+        _first.Stop();
+        _second.Stop();
+        await using var proxy = Start(time, log);
+        Assert.Equal("", await AskAsync(proxy));
+        using var silent = _first.StartSilent();
+        _second.Start();
+
+        time.Advance(TimeSpan.FromMinutes(1));
+
+        await Eventually.TrueAsync(() => log.Count > 2);
+        Assert.Equal($"activated {_second.Endpoint}", log.ElementAt(2));
+        Assert.Equal("2x", await AskAsync(proxy));
+    }
+
+    [Fact]
     public async Task A_connection_is_closed_if_no_endpoint_answers()
     {
         _first.Stop();
