@@ -1,3 +1,4 @@
+using Netcd.Testing;
 using Netcd.TestKit;
 
 namespace Netcd.Client.Tests;
@@ -32,6 +33,20 @@ public sealed class EtcdClientTests
             new EtcdClientOptions { Endpoints = ["127.0.0.1:1"], EndpointSyncInterval = TimeSpan.FromDays(days) });
 
         Assert.Null(await Record.ExceptionAsync(() => client.DisposeAsync().AsTask()));
+    }
+
+    [Fact]
+    public async Task A_snapshot_with_a_refused_token_fails()
+    {
+        await using var cluster = await EtcdTestCluster.StartAsync(new() { Flags = ["--bcrypt-cost=4"] });
+        await cluster.Client.Auth.UserAddAsync("root", "pw");
+        await cluster.Client.Auth.UserGrantRoleAsync("root", "root");
+        await cluster.Client.Auth.EnableAsync();
+
+        var problem = await Assert.ThrowsAsync<EtcdException>(
+            () => cluster.Client.WithToken("old.1").Maintenance.SnapshotAsync(TestTimeout.Token()).CountAsync().AsTask());
+
+        Assert.Equal(EtcdErrors.InvalidAuthToken, problem.Description);
     }
 
     private static async Task<string> FailAsync(TimeSpan time)

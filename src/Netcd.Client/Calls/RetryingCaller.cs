@@ -22,7 +22,8 @@ internal sealed class RetryingCaller(
     public async Task<TResponse> CallAsync<TResponse>(
         ClientMethod<TResponse> rpc, IMessage request, CallSettings settings, CancellationToken cancellationToken)
         where TResponse : IMessage<TResponse> =>
-        rpc.Parser.ParseFrom(
+        DeepMessage.Parse(
+            rpc.Parser,
             await CallAsync(rpc.Path, request.ToByteArray(), rpc.Retry, settings, cancellationToken)
                 .ConfigureAwait(false));
 
@@ -90,11 +91,11 @@ internal sealed class RetryingCaller(
 
     /// <summary>
     /// Whether a stream that failed before its first answer may be opened again: the member was unavailable, something
-    /// other than the caller canceled the stream, or the token was rejected.
+    /// other than the caller canceled the stream, or a token that the client can renew was rejected.
     /// </summary>
-    public bool MayOpenAgain(GrpcException problem) =>
+    public bool MayOpenAgain(GrpcException problem, CallSettings settings, int attempts) =>
         problem.Code is StatusCode.Unavailable or StatusCode.Canceled or StatusCode.DeadlineExceeded
-        || token.IsRefused(problem.Status.Message);
+        || (settings.Token is null && attempts < options.AttemptsMax && token.IsRefused(problem.Status.Message));
 
     /// <summary>Marks the endpoint of a stream as failed because the stream received nothing for too long.</summary>
     public void Stalled(EndpointState state) => endpoints.Failed(state);

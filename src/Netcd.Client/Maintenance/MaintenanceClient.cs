@@ -163,7 +163,7 @@ public sealed class MaintenanceClient
         [EnumeratorCancellation] CancellationToken cancellationToken)
     {
         var pause = _client.Options.RetryPause;
-        for (var hasBegun = false; ;)
+        for (var (hasBegun, attempts) = (false, 1); ; attempts++)
         {
             var (call, endpoint) = await _client.Core.Caller.OpenAsync(
                 SnapshotPath, SnapshotResponse.Parser, _client.Settings, cancellationToken).ConfigureAwait(false);
@@ -195,7 +195,7 @@ public sealed class MaintenanceClient
                 }
 
                 _client.Core.Caller.Ended(endpoint, failure);
-                if (hasBegun || !_client.Core.Caller.MayOpenAgain(failure))
+                if (hasBegun || !_client.Core.Caller.MayOpenAgain(failure, _client.Settings, attempts))
                 {
                     throw RetryingCaller.Translated(failure);
                 }

@@ -2,6 +2,7 @@ using Google.Protobuf;
 using Netcd.Base.Protobuf;
 using Netcd.Client;
 using Netcd.Grpc;
+using Netcd.Grpc.Client;
 
 namespace Netcd.Proxy.Calls;
 
@@ -80,7 +81,7 @@ internal sealed class MethodList(EtcdClient client, CallCounters counters)
     {
         try
         {
-            return parser.ParseFrom(request);
+            return DeepMessage.Parse(parser, request);
         }
         catch (InvalidProtocolBufferException problem)
         {

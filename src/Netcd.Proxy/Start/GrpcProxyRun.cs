@@ -27,12 +27,13 @@ internal sealed class GrpcProxyRun(Invocation invocation, ProxyParts parts, Time
         var tls = ListenerTlsOf();
         var listen = await ListenAsync();
         var server = TlsServerOf(tls);
-        await using var client = ClientOf(MemberConnection.Options(invocation, await EndpointsAsync(), _log));
+        await using var client = MembersOf(await EndpointsAsync());
         await using var self = SelfOf(tls);
         await using var service = new ProxyService(client, ServiceOptions(), _log, time);
         await using var pages = new ProxyPages(
             service, new MemberPages(invocation, client.Endpoints), self, _log, invocation.Bool("enable-pprof"));
-        await using var host = new GrpcHost(HostOptions(service, pages, listen, server));
+        var metrics = await MetricsListenerAsync(pages, server);
+        await using var host = new GrpcHost(HostOptions(service, pages, listen, server, metrics));
         await StartAsync(host);
         await service.StartAsync(_stop);
         Tell();
@@ -73,6 +74,18 @@ internal sealed class GrpcProxyRun(Invocation invocation, ProxyParts parts, Time
         }
     }
 
+    private EtcdClient MembersOf(IReadOnlyList<string> endpoints)
+    {
+        try
+        {
+            return ClientOf(MemberConnection.Options(invocation, endpoints, _log));
+        }
+        catch (UriFormatException problem)
+        {
+            throw StartRefusal.Line(invocation, problem.Message);
+        }
+    }
+
     private EtcdClient ClientOf(EtcdClientOptions options)
     {
         try
@@ -95,7 +108,7 @@ internal sealed class GrpcProxyRun(Invocation invocation, ProxyParts parts, Time
             return null;
         }
 
-        var client = ClientOf(new EtcdClientOptions
+        var options = new EtcdClientOptions
         {
             Endpoints = [advertised],
             FailsFast = true,
@@ -109,9 +122,18 @@ internal sealed class GrpcProxyRun(Invocation invocation, ProxyParts parts, Time
                     KeyFile = tls.Options.KeyFile,
                     InsecureSkipVerify = tls.IsSelfSigned,
                 },
-        });
+        };
         _log.Info("create proxy client", ("grpcProxyAdvertiseClientURL", advertised));
-        return client;
+        try
+        {
+            return ClientOf(options);
+        }
+        catch (UriFormatException problem)
+        {
+            // As with etcd's proxy, clients are served all the same.
+            _log.Error("failed to create proxy client", ("error", problem.Message));
+            return null;
+        }
     }
 
     private ProxyServiceOptions ServiceOptions() => new()
@@ -125,15 +147,12 @@ internal sealed class GrpcProxyRun(Invocation invocation, ProxyParts parts, Time
     };
 
     private GrpcHostOptions HostOptions(
-        ProxyService service, ProxyPages pages, IPEndPoint listen, TlsServer? server)
+        ProxyService service, ProxyPages pages, IPEndPoint listen, TlsServer? server, ListenerOptions? metrics)
     {
         var listeners = new List<ListenerOptions> { new() { EndPoint = listen, Tls = server } };
-        if (MetricsListener(server) is { } metrics)
+        if (metrics is not null)
         {
-            listeners.Add(new ListenerOptions
-            {
-                EndPoint = metrics.EndPoint, Tls = metrics.Tls, ServesGrpc = false, Web = pages.HandleMetricsAsync,
-            });
+            listeners.Add(metrics);
         }
 
         return new GrpcHostOptions
@@ -146,7 +165,9 @@ internal sealed class GrpcProxyRun(Invocation invocation, ProxyParts parts, Time
             {
                 ReceiveBytesMax = ProxyLimits.ReceiveBytesMax,
                 StreamQueueBytesMax = ProxyLimits.StreamQueueBytesMax,
-                StreamsPerConnectionMax = (uint)invocation.Unsigned("max-concurrent-streams"),
+                StreamsPerConnectionMax = invocation.Unsigned("max-concurrent-streams") is > 0 and var streams
+                    ? (uint)streams
+                    : uint.MaxValue,
                 KeepAliveMinTime = invocation.Duration("grpc-keepalive-min-time"),
                 KeepAliveInterval = GrpcLimits.PingInterval(invocation.Duration("grpc-keepalive-interval")),
                 KeepAliveTimeout = invocation.Duration("grpc-keepalive-timeout"),
@@ -167,7 +188,7 @@ internal sealed class GrpcProxyRun(Invocation invocation, ProxyParts parts, Time
         }
     }
 
-    private (IPEndPoint EndPoint, TlsServer? Tls)? MetricsListener(TlsServer? tls)
+    private async Task<ListenerOptions?> MetricsListenerAsync(ProxyPages pages, TlsServer? tls)
     {
         var text = invocation.Text("metrics-addr");
         if (text.Length == 0)
@@ -175,7 +196,9 @@ internal sealed class GrpcProxyRun(Invocation invocation, ProxyParts parts, Time
             return null;
         }
 
-        if (!Uri.TryCreate(text, UriKind.Absolute, out var url) || url.Scheme is not ("http" or "https"))
+        // The framework does not parse a URL without a host, which stands for all addresses.
+        if (!Uri.TryCreate(text.Replace("://:", "://[::]:", StringComparison.Ordinal), UriKind.Absolute, out var url)
+            || url.Scheme is not ("http" or "https"))
         {
             throw StartRefusal.Bare(invocation, $"cannot parse \"{text}\"");
         }
@@ -187,10 +210,14 @@ internal sealed class GrpcProxyRun(Invocation invocation, ProxyParts parts, Time
                 $"cannot listen on TLS for https://{url.Authority}: KeyFile and CertFile are not presented");
         }
 
-        var address = IPAddress.TryParse(url.DnsSafeHost, out var literal)
-            ? literal
-            : throw StartRefusal.Bare(invocation, $"cannot parse \"{text}\"");
-        return (new IPEndPoint(WildcardAddress.Widen(address), url.Port), url.Scheme == "https" ? tls : null);
+        var (address, problem) = await ProxyListenAddress.ResolveAsync(url.DnsSafeHost, url.Port, _stop);
+        return new ListenerOptions
+        {
+            EndPoint = address ?? throw StartRefusal.Line(invocation, problem),
+            Tls = url.Scheme == "https" ? tls : null,
+            ServesGrpc = false,
+            Web = pages.HandleMetricsAsync,
+        };
     }
 
     private async Task StartAsync(GrpcHost host)

@@ -38,7 +38,8 @@ internal static class ProxyListenAddress
         return await ResolveAsync(host.Trim('[', ']'), (int)port, cancellation);
     }
 
-    private static async Task<(IPEndPoint?, string)> ResolveAsync(
+    /// <summary>Does the same for a host without brackets.</summary>
+    public static async Task<(IPEndPoint? EndPoint, string Problem)> ResolveAsync(
         string host, int port, CancellationToken cancellation)
     {
         if (host.Length == 0)

@@ -221,6 +221,37 @@ public sealed class ProxyFlagTests
         Assert.Contains("goroutine", await http.GetStringAsync(new Uri($"{proxy.ClientUrl}/debug/pprof/")));
     }
 
+    [Theory]
+    [InlineData(ServerKind.Go)]
+    [InlineData(ServerKind.Netcd)]
+    public async Task A_proxy_with_unusual_flags_serves_metrics_and_deeply_nested_transactions(ServerKind kind)
+    {
+        const int Depth = 200;
+        using var directory = new TemporaryDirectory();
+        await using var server = await EtcdServer.StartAsync(ServerKind.Netcd, directory.File("data"));
+        var port = FreePorts.Take();
+        await using var proxy = await GrpcProxy.StartAsync(
+            kind, new Uri(server.ClientUrl).Authority, "--max-concurrent-streams=0", "--advertise-client-url=localhost",
+            $"--metrics-addr=http://localhost:{port}");
+        await using var client = new EtcdClient(
+            new EtcdClientOptions { Endpoints = [proxy.ClientUrl], CommandTimeout = TimeSpan.FromMinutes(1) });
+        var step = new RequestOp { RequestPut = new PutRequest { Key = V3Client.Bytes("k") } };
+        for (var level = 0; level < Depth; level++)
+        {
+            step = new RequestOp { RequestTxn = new TxnRequest { Success = { step } } };
+        }
+
+        var answer = new ResponseOp { ResponseTxn = await client.Kv.TxnAsync(step.RequestTxn) };
+
+        for (var level = 0; level < Depth; level++)
+        {
+            answer = Assert.Single(answer.ResponseTxn.Responses);
+        }
+
+        Assert.Equal(2, answer.ResponsePut.Header.Revision);
+        Assert.Equal(1, await GrpcProxy.MetricAsync($"http://127.0.0.1:{port}/metrics", "etcd_server_has_leader"));
+    }
+
     private static IEnumerable<string> Texts(IEnumerable<Google.Protobuf.ByteString> keys) =>
         keys.Select(key => key.ToStringUtf8());
 
