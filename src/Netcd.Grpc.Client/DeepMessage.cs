@@ -6,10 +6,20 @@ namespace Netcd.Grpc.Client;
 public static class DeepMessage
 {
     // A member takes 256 nested transactions, and each has two levels.
-    private const int LevelsMax = 600;
+    private const int RequestLevelsMax = 600;
 
-    /// <exception cref="InvalidProtocolBufferException">The bytes are not such a message.</exception>
-    public static T Parse<T>(MessageParser<T> parser, byte[] bytes)
+    // An answer also has headers and key-value pairs. That of every accepted request must be readable.
+    private const int AnswerLevelsMax = RequestLevelsMax + 8;
+
+    /// <exception cref="InvalidProtocolBufferException">The bytes are not such a request.</exception>
+    public static T ParseRequest<T>(MessageParser<T> parser, byte[] bytes)
+        where T : IMessage<T> => Parse(parser, bytes, RequestLevelsMax);
+
+    /// <exception cref="InvalidProtocolBufferException">The bytes are not such an answer.</exception>
+    public static T ParseAnswer<T>(MessageParser<T> parser, byte[] bytes)
+        where T : IMessage<T> => Parse(parser, bytes, AnswerLevelsMax);
+
+    private static T Parse<T>(MessageParser<T> parser, byte[] bytes, int levelsMax)
         where T : IMessage<T>
     {
         ArgumentNullException.ThrowIfNull(parser);
@@ -20,7 +30,7 @@ public static class DeepMessage
         catch (InvalidProtocolBufferException)
         {
             // Only a stream can have another limit, and reading one is slower.
-            using var input = CodedInputStream.CreateWithLimits(new MemoryStream(bytes), int.MaxValue, LevelsMax);
+            using var input = CodedInputStream.CreateWithLimits(new MemoryStream(bytes), int.MaxValue, levelsMax);
             return parser.ParseFrom(input);
         }
     }

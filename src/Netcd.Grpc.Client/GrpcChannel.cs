@@ -2,6 +2,7 @@ using System.Net;
 using System.Net.Http.Headers;
 using System.Net.Security;
 using System.Net.Sockets;
+using System.Text;
 using Google.Protobuf;
 using Netcd.Grpc.Wire;
 
@@ -45,6 +46,9 @@ public sealed class GrpcChannel : IDisposable
         {
             EnableMultipleHttp2Connections = true,
             UseProxy = false,
+
+            // A proxy passes on tokens with any bytes. A local refusal would look like a lost connection.
+            RequestHeaderEncodingSelector = static (_, _) => Encoding.Latin1,
             AutomaticDecompression = DecompressionMethods.None,
             InitialHttp2StreamWindowSize = StreamWindowBytes,
             PlaintextStreamFilter = (context, _) => new ValueTask<Stream>(

@@ -49,6 +49,14 @@ public sealed class EtcdClientTests
         Assert.Equal(EtcdErrors.InvalidAuthToken, problem.Description);
     }
 
+    [Fact]
+    public async Task A_token_that_is_not_ASCII_reaches_the_member()
+    {
+        await using var cluster = await EtcdTestCluster.StartAsync();
+
+        Assert.Equal(2, (await cluster.Client.WithToken("t\u00c3\u00a9").Kv.PutAsync("k", "v")).Header.Revision);
+    }
+
     private static async Task<string> FailAsync(TimeSpan time)
     {
         var failed = new List<FailedAttempt>();

@@ -9,7 +9,7 @@ public sealed class LeaseKeeperTests
     public async Task The_stream_is_opened_again_after_an_unexpected_exception()
     {
         using var member = new FakeMember(FakeConduct.RefusesStreams);
-        var observer = new ThrowingObserver();
+        var observer = new CountingObserver(throws: true);
         await using var client = new EtcdClient(
             new EtcdClientOptions { Endpoints = [member.Endpoint], Observer = observer });
         await using var keepAlive = client.Leases.KeepAlive(1);
@@ -18,7 +18,29 @@ public sealed class LeaseKeeperTests
         Assert.InRange(member.Calls, 2, int.MaxValue);
     }
 
-    private sealed class ThrowingObserver : IClientObserver
+    [Fact]
+    public async Task A_failed_stream_is_opened_again_only_while_there_are_leases()
+    {
+        using var member = new FakeMember(FakeConduct.RefusesStreams);
+        var observer = new CountingObserver(throws: false);
+        await using var client = new EtcdClient(
+            new EtcdClientOptions { Endpoints = [member.Endpoint], Observer = observer });
+        await using (client.Leases.KeepAlive(1))
+        {
+            await member.UntilAsync(_ => observer.Failures > 0);
+        }
+
+        var before = observer.Failures;
+        await Task.Delay(1500);
+        var idle = observer.Failures;
+        await using var keepAlive = client.Leases.KeepAlive(2);
+        await member.UntilAsync(_ => observer.Failures > idle);
+
+        // One stream may have been on its way.
+        Assert.InRange(idle - before, 0, 1);
+    }
+
+    private sealed class CountingObserver(bool throws) : IClientObserver
     {
         private int _failures;
 
@@ -29,7 +51,7 @@ public sealed class LeaseKeeperTests
         public void StreamFailed(string endpoint, GrpcException problem)
         {
             Interlocked.Increment(ref _failures);
-            throw new ObjectDisposedException("logger");
+            ObjectDisposedException.ThrowIf(throws, this);
         }
 
         public void AttemptFailed(string endpoint, string path, GrpcException problem)

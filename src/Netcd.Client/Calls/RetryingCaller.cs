@@ -22,7 +22,7 @@ internal sealed class RetryingCaller(
     public async Task<TResponse> CallAsync<TResponse>(
         ClientMethod<TResponse> rpc, IMessage request, CallSettings settings, CancellationToken cancellationToken)
         where TResponse : IMessage<TResponse> =>
-        DeepMessage.Parse(
+        DeepMessage.ParseAnswer(
             rpc.Parser,
             await CallAsync(rpc.Path, request.ToByteArray(), rpc.Retry, settings, cancellationToken)
                 .ConfigureAwait(false));

@@ -164,7 +164,12 @@ internal sealed class LeaseKeeper : IAsyncDisposable
                     }
                 }
 
-                await Task.Delay(ReopenPause, _time, _stop.Token).ConfigureAwait(false);
+                // Streams that nobody needs must not keep an endpoint marked as failed.
+                do
+                {
+                    await Task.Delay(ReopenPause, _time, _stop.Token).ConfigureAwait(false);
+                }
+                while (IsIdle);
             }
             catch (Exception)
             {

@@ -81,7 +81,7 @@ internal sealed class MethodList(EtcdClient client, CallCounters counters)
     {
         try
         {
-            return DeepMessage.Parse(parser, request);
+            return DeepMessage.ParseRequest(parser, request);
         }
         catch (InvalidProtocolBufferException problem)
         {
