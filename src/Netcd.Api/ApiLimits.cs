@@ -84,4 +84,10 @@ internal static class ApiLimits
 
     /// <summary>Interval of the checks whether calls must still wait for their token.</summary>
     public static readonly TimeSpan TokenWaitRound = TimeSpan.FromMilliseconds(5);
+
+    /// <summary>
+    /// Maximum number of long reads that run at once. With fewer than four, one or two very long ones would hold up all
+    /// lists.
+    /// </summary>
+    public static readonly int LongReadsAtOnce = Math.Max(4, Environment.ProcessorCount);
 }

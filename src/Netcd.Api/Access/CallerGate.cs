@@ -34,7 +34,7 @@ internal sealed class CallerGate(IMember member, ITokenProvider tokens, bool tru
 
         return TryGetToken(head.Metadata, out var token)
             ? IdentifyToken(token, out caller) ?? Check(rule, caller)
-            : Check(rule, caller = ByCertificate(CommonName(head)));
+            : Check(rule, caller = ByCertificate(head));
     }
 
     /// <summary>
@@ -69,6 +69,9 @@ internal sealed class CallerGate(IMember member, ITokenProvider tokens, bool tru
             ? new Credentials(hasToken ? token.ToArray() : null, name)
             : Credentials.None;
     }
+
+    /// <summary>Returns the user whom a call's certificate names, if certificates name users.</summary>
+    public CallerIdentity ByCertificate(in CallHead head) => ByCertificate(CommonName(head));
 
     /// <summary>Returns an error if the caller does not have the role root.</summary>
     public Status? RequireRoot(in CallerIdentity caller) =>

@@ -33,6 +33,8 @@ internal sealed class ApiContext(
     /// <summary>Runs calls that wait for a backend commit. On the thread pool they would block all others.</summary>
     public WorkerThreads DiskWork { get; } = new("disk calls", ApiLimits.DiskThreads, ApiLimits.DiskCallsWaiting);
 
+    public LongReads LongReads { get; } = new(ApiLimits.LongReadsAtOnce);
+
     public HeaderEncoder Header { get; } = new(member.ClusterId, member.Id);
 
     public CallGate Gate { get; private set; } = new(member, metrics);

@@ -58,13 +58,20 @@ internal sealed class RangeCall : IReadWaiter, IThreadPoolWorkItem
         _method.Complete(_ticket, ErrorTable.For(refusal));
     }
 
-    public void ReadOnWorker() => ThreadPool.UnsafeQueueUserWorkItem(this, preferLocal: false);
+    public void ReadOnWorker() => _method.LongReads.Run(this);
 
     void IThreadPoolWorkItem.Execute()
     {
         try
         {
-            TryRead(isBrief: false);
+            if (_ticket.IsAbandoned)
+            {
+                _method.Complete(_ticket, GrpcErrors.DeadlineExceeded);
+            }
+            else
+            {
+                TryRead(isBrief: false);
+            }
         }
         catch (Exception error)
         {

@@ -29,6 +29,8 @@ internal sealed class RangeMethod(ApiContext api)
     /// <summary>The current timestamp for <see cref="ReadTimes"/>.</summary>
     public long Now => Api.Time.GetTimestamp();
 
+    public LongReads LongReads => Api.LongReads;
+
     /// <summary>Logs a read whose read index failed, if it was slow.</summary>
     public void NoteRefused(ReadOnlySpan<byte> message, in ReadTimes times, Refusal refusal) =>
         Api.SlowReads.Refused(message, times, RefusalText.Of(refusal));

@@ -50,13 +50,20 @@ internal sealed class TxnCall : IReadWaiter, IThreadPoolWorkItem
     public void Refused(Refusal refusal) =>
         _method.Complete(_ticket, ErrorTable.For(refusal));
 
-    public void ReadOnWorker() => ThreadPool.UnsafeQueueUserWorkItem(this, preferLocal: false);
+    public void ReadOnWorker() => _method.LongReads.Run(this);
 
     void IThreadPoolWorkItem.Execute()
     {
         try
         {
-            _method.Read(_request, _caller, _ticket, _times);
+            if (_ticket.IsAbandoned)
+            {
+                _method.Complete(_ticket, GrpcErrors.DeadlineExceeded);
+            }
+            else
+            {
+                _method.Read(_request, _caller, _ticket, _times);
+            }
         }
         catch (Exception error)
         {

@@ -25,6 +25,8 @@ internal sealed class TxnMethod(ApiContext api)
     /// <inheritdoc cref="RangeMethod.Now"/>
     public long Now => Api.Time.GetTimestamp();
 
+    public LongReads LongReads => Api.LongReads;
+
     /// <summary>Reads the keys and answers a pending call.</summary>
     public void Read(ReadOnlySpan<byte> message, in CallerIdentity caller, CallTicket ticket, in ReadTimes times)
     {
@@ -67,7 +69,7 @@ internal sealed class TxnMethod(ApiContext api)
 
         if (!TxnClass.IsReadOnly(request, out var isSerializable, out var isSmall))
         {
-            if (Admit(head, out var writer) is { } refusal)
+            if (AdmitWriter(head, out var writer) is { } refusal)
             {
                 return Refuse(ref reply, refusal);
             }

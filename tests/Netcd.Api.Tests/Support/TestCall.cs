@@ -18,11 +18,13 @@ internal sealed class TestCall : ICallOwner, ICallState, IReplySink
     /// <summary>Whether the client has given up.</summary>
     public bool IsOver { get; init; }
 
+    public PeerIdentity Peer { get; init; } = PeerIdentity.Unknown;
+
     public Task<CallResult> Result => _result.Task;
 
     public void Run(Method method, byte[] message, TestMetadata metadata)
     {
-        var head = new CallHead(method, 0, metadata, PeerIdentity.Unknown);
+        var head = new CallHead(method, 0, metadata, Peer);
         var reply = new ReplyWriter(this);
         var ticket = new CallTicket(this, 1, 1) { State = this };
         WasPending = method.Unary!.Invoke(head, message, ref reply, ticket) == CallStep.Pending;
