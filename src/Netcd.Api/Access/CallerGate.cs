@@ -9,7 +9,8 @@ namespace Netcd.Api.Access;
 
 /// <summary>
 /// Identifies the caller of a method and checks the method's rule. Null means that the call may continue. While
-/// authentication is off, callers have no identity and nothing is checked. Upstream: AuthInfoFromCtx in
+/// authentication is off, nothing is checked and tokens are ignored. A certificate still names a user, because
+/// authentication may be on when the request is carried out. Upstream: AuthInfoFromCtx in
 /// server/etcdserver/v3_server.go.
 /// </summary>
 /// <param name="member">The member, which has the users and roles.</param>
@@ -21,20 +22,23 @@ internal sealed class CallerGate(IMember member, ITokenProvider tokens, bool tru
     private const string BearerPrefix = "Bearer ";
     private static readonly Status BadToken = ErrorTable.For(Refusal.InvalidAuthToken);
 
+    // API servers share one name, so their calls allocate nothing for it. Any thread replaces it.
+    private volatile EncodedName _lastName = new("", []);
+
     /// <summary>
     /// Identifies the caller of a unary call. Returns an error if the method's rule forbids the call.
     /// </summary>
     public Status? Admit(AccessRule rule, in CallHead head, out CallerIdentity caller)
     {
-        caller = default;
         if (!member.Auth.IsEnabled || rule == AccessRule.Open)
         {
+            caller = rule == AccessRule.Open ? default : ByCertificate(CommonName(head));
             return null;
         }
 
         return TryGetToken(head.Metadata, out var token)
             ? IdentifyToken(token, out caller) ?? Check(rule, caller)
-            : Check(rule, caller = ByCertificate(head));
+            : Check(rule, caller = ByCertificate(CommonName(head)));
     }
 
     /// <summary>
@@ -42,9 +46,9 @@ internal sealed class CallerGate(IMember member, ITokenProvider tokens, bool tru
     /// </summary>
     public Status? Admit(AccessRule rule, Credentials credentials, out CallerIdentity caller)
     {
-        caller = default;
         if (!member.Auth.IsEnabled || rule == AccessRule.Open)
         {
+            caller = rule == AccessRule.Open ? default : ByCertificate(credentials.CommonName);
             return null;
         }
 
@@ -69,9 +73,6 @@ internal sealed class CallerGate(IMember member, ITokenProvider tokens, bool tru
             ? new Credentials(hasToken ? token.ToArray() : null, name)
             : Credentials.None;
     }
-
-    /// <summary>Returns the user whom a call's certificate names, if certificates name users.</summary>
-    public CallerIdentity ByCertificate(in CallHead head) => ByCertificate(CommonName(head));
 
     /// <summary>Returns an error if the caller does not have the role root.</summary>
     public Status? RequireRoot(in CallerIdentity caller) =>
@@ -150,6 +151,21 @@ internal sealed class CallerGate(IMember member, ITokenProvider tokens, bool tru
             ? head.Peer.CommonName
             : null;
 
-    private static CallerIdentity ByCertificate(string? name) =>
-        name is null ? default : new CallerIdentity(Encoding.UTF8.GetBytes(name), null);
+    private CallerIdentity ByCertificate(string? name)
+    {
+        if (name is null)
+        {
+            return default;
+        }
+
+        var known = _lastName;
+        if (!string.Equals(known.Text, name, StringComparison.Ordinal))
+        {
+            _lastName = known = new EncodedName(name, Encoding.UTF8.GetBytes(name));
+        }
+
+        return new CallerIdentity(known.Bytes, null);
+    }
+
+    private sealed record EncodedName(string Text, byte[] Bytes);
 }

@@ -41,7 +41,7 @@ internal sealed class PasswordMethod(ApiContext api, Rpc rpc, MessageShape shape
             return Refuse(ref reply, ErrorTable.PasswordTooLong);
         }
 
-        if (AdmitWriter(head, out var caller) is { } refusal)
+        if (Admit(head, out var caller) is { } refusal)
         {
             return Refuse(ref reply, refusal);
         }

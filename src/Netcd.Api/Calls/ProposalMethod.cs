@@ -33,17 +33,6 @@ internal abstract class ProposalMethod(
         return true;
     }
 
-    /// <summary>
-    /// Admits a caller whose request goes into the log. As in etcd, the entry names a certificate's user even while
-    /// authentication is off, because it may be on when the entry is applied.
-    /// </summary>
-    protected Status? AdmitWriter(in CallHead head, out CallerIdentity caller)
-    {
-        var refusal = Admit(head, out caller);
-        caller = caller.IsPresent ? caller : Api.Callers.ByCertificate(head);
-        return refusal;
-    }
-
     /// <summary>Whether the cluster still has members that cannot apply this request.</summary>
     protected bool IsTooNew => !RequestSupport.IsUnderstood(Kind, Api.Member.ClusterVersion);
 

@@ -7,6 +7,7 @@ using Netcd.Api.Wire;
 using Netcd.Grpc;
 using Netcd.Mvcc.Auth;
 using Netcd.Server;
+using Netcd.Server.Auth;
 using Netcd.Server.KeyValues;
 using Netcd.Server.Requests;
 
@@ -69,7 +70,7 @@ internal sealed class TxnMethod(ApiContext api)
 
         if (!TxnClass.IsReadOnly(request, out var isSerializable, out var isSmall))
         {
-            if (AdmitWriter(head, out var writer) is { } refusal)
+            if (Admit(head, out var writer) is { } refusal)
             {
                 return Refuse(ref reply, refusal);
             }
@@ -110,6 +111,12 @@ internal sealed class TxnMethod(ApiContext api)
     private CallStep Write(ReadOnlySpan<byte> message, CallerIdentity caller, CallTicket ticket, ref ReplyWriter reply)
     {
         var auth = Api.Member.Auth;
+        if (!auth.IsEnabled && caller.IsPresent)
+        {
+            // Authentication may be on when the entry is applied. Every member then refuses one without a user.
+            caller = WouldBeAllowed(auth, caller, message) ? caller.PinnedTo(auth) : default;
+        }
+
         var pinned = caller.PinnedTo(auth);
 
         // A token may be newer than what this member has applied.
@@ -119,6 +126,11 @@ internal sealed class TxnMethod(ApiContext api)
             ? ProposeIfAllowed(message.ToArray(), caller, ticket)
             : Propose(message, pinned, ticket, ref reply);
     }
+
+    private bool WouldBeAllowed(AuthState auth, in CallerIdentity caller, ReadOnlySpan<byte> message) =>
+        auth.FindUser(caller.Name) is not null
+        && new Permissions(auth.AsEnabled(), Api.Member.Lessor, caller.At(auth)).Txn(TxnRequestView.Parse(message))
+            == Refusal.None;
 
     private CallStep Read(ReadOnlySpan<byte> message, AuthState judged, ref ReplyWriter reply)
     {

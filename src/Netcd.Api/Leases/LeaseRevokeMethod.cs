@@ -12,7 +12,5 @@ internal sealed class LeaseRevokeMethod(ApiContext api)
 {
     protected override CallStep Handle(
         in CallHead head, ReadOnlySpan<byte> message, ref ReplyWriter reply, CallTicket ticket) =>
-        AdmitWriter(head, out var caller) is { } refusal
-            ? Refuse(ref reply, refusal)
-            : Propose(message, caller, ticket);
+        Admit(head, out var caller) is { } refusal ? Refuse(ref reply, refusal) : Propose(message, caller, ticket);
 }

@@ -19,7 +19,7 @@ internal sealed class AlarmMethod(ApiContext api)
         in CallHead head, ReadOnlySpan<byte> message, ref ReplyWriter reply, CallTicket ticket)
     {
         var request = AlarmRequestView.Parse(message);
-        var refusal = AdmitWriter(head, out var caller)
+        var refusal = Admit(head, out var caller)
             ?? (request.Action == AlarmAction.Get ? null : Api.Callers.RequireRoot(caller));
         if (refusal is not null)
         {

@@ -30,6 +30,9 @@ public sealed class AuthState
 
     internal Dictionary<byte[], AuthRole> Roles { get; }
 
+    /// <summary>Returns the state after auth is enabled, which does not change the revision.</summary>
+    public AuthState AsEnabled() => new(isEnabled: true, Revision, Users, Roles);
+
     public AuthUser? FindUser(ReadOnlySpan<byte> name) =>
         _usersBySpan.TryGetValue(name, out var known) ? known.User : null;
 
