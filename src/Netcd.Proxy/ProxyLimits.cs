@@ -25,6 +25,11 @@ internal static class ProxyLimits
     /// </summary>
     public const int ReceiveBytesMax = 4 * 1024 * 1024;
 
+    /// <summary>
+    /// Maximum size of a call's headers. It is below a member's limit, so that every token can be passed on.
+    /// </summary>
+    public const int HeaderBytesMax = 60 * 1024;
+
     /// <summary>Number of bytes that may wait in a connection for a slow reader of a stream.</summary>
     public const int StreamQueueBytesMax = 1024 * 1024;
 

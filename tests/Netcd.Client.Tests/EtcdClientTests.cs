@@ -57,6 +57,23 @@ public sealed class EtcdClientTests
         Assert.Equal(2, (await cluster.Client.WithToken("t\u00c3\u00a9").Kv.PutAsync("k", "v")).Header.Revision);
     }
 
+    [Fact]
+    public async Task A_watch_that_is_too_long_to_send_fails_alone()
+    {
+        await using var cluster = await EtcdTestCluster.StartAsync();
+        var (watch, timeout) = (cluster.Client.Watch, TestTimeout.Token());
+        await using var earlier = await watch.OpenAsync("k", cancellationToken: timeout);
+
+        var problem = await Assert.ThrowsAsync<EtcdException>(
+            () => watch.OpenAsync(new string('k', 3_000_000), cancellationToken: timeout));
+
+        Assert.Equal(StatusCode.ResourceExhausted, problem.Code);
+        await using var later = await watch.OpenAsync("k", cancellationToken: timeout);
+        await cluster.Client.Kv.PutAsync("k", "v");
+        Assert.Single((await earlier.ReadAllAsync(timeout).FirstAsync(timeout)).Events);
+        Assert.Single((await later.ReadAllAsync(timeout).FirstAsync(timeout)).Events);
+    }
+
     private static async Task<string> FailAsync(TimeSpan time)
     {
         var failed = new List<FailedAttempt>();

@@ -16,6 +16,9 @@ internal sealed class WatchStreams(
     private const string Path = "/etcdserverpb.Watch/Watch";
     private const int RefusalsMax = 3;
 
+    // The message around a create request, and the start revision that it gets later.
+    private const int AddedBytesMax = 6 + 11;
+
     private readonly WatchTable _table = new(options.WatchBatchesMax, options.WatchBytesMax);
     private readonly CancellationTokenSource _stop = new();
     private readonly SemaphoreSlim _work = new(0);
@@ -31,6 +34,17 @@ internal sealed class WatchStreams(
     {
         request.WatchId = 0;
         var watcher = new EtcdWatcher(this, request, keySpace, createdNotify);
+
+        // A request that cannot be sent would hold up those of all later watchers.
+        if (request.CalculateSize() + AddedBytesMax is var bytes && bytes > options.SendBytesMax)
+        {
+            watcher.State = WatcherState.Ended;
+            watcher.Complete(new EtcdException(
+                StatusCode.ResourceExhausted,
+                $"trying to send message larger than max ({bytes} vs. {options.SendBytesMax})"));
+            return watcher;
+        }
+
         lock (_lock)
         {
             ObjectDisposedException.ThrowIf(_stop.IsCancellationRequested, typeof(EtcdClient));

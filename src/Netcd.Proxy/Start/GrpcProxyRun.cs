@@ -164,6 +164,7 @@ internal sealed class GrpcProxyRun(Invocation invocation, ProxyParts parts, Time
             Limits = new GrpcLimits
             {
                 ReceiveBytesMax = ProxyLimits.ReceiveBytesMax,
+                HeaderBytesMax = ProxyLimits.HeaderBytesMax,
                 StreamQueueBytesMax = ProxyLimits.StreamQueueBytesMax,
                 StreamsPerConnectionMax = invocation.Unsigned("max-concurrent-streams") is > 0 and var streams
                     ? (uint)streams

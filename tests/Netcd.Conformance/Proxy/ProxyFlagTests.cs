@@ -252,6 +252,24 @@ public sealed class ProxyFlagTests
         Assert.Equal(1, await GrpcProxy.MetricAsync($"http://127.0.0.1:{port}/metrics", "etcd_server_has_leader"));
     }
 
+    [Fact]
+    public async Task A_proxy_takes_shorter_headers_than_a_member_so_that_it_can_pass_on_every_token()
+    {
+        using var directory = new TemporaryDirectory();
+        await using var server = await EtcdServer.StartAsync(ServerKind.Netcd, directory.File("data"));
+        await using var proxy = await GrpcProxy.StartAsync(ServerKind.Netcd, new Uri(server.ClientUrl).Authority);
+        await using var client = new EtcdClient(proxy.ClientUrl);
+        await using var outside = new EtcdClient(server.ClientUrl);
+        var (accepted, refused) = (new string('t', 59 * 1024), new string('t', 61 * 1024));
+
+        await client.WithToken(accepted).Kv.PutAsync("k", "through the proxy");
+        await outside.WithToken(refused).Kv.PutAsync("k", "directly");
+
+        await Assert.ThrowsAsync<EtcdException>(
+            () => client.WithToken(refused).WithTimeout(TimeSpan.FromSeconds(2)).Kv.PutAsync("k", "never"));
+        Assert.Equal(2, (await outside.Kv.GetAsync("k")).Kvs[0].Version);
+    }
+
     private static IEnumerable<string> Texts(IEnumerable<Google.Protobuf.ByteString> keys) =>
         keys.Select(key => key.ToStringUtf8());
 
