@@ -85,9 +85,12 @@ internal static class ApiLimits
     /// <summary>Interval of the checks whether calls must still wait for their token.</summary>
     public static readonly TimeSpan TokenWaitRound = TimeSpan.FromMilliseconds(5);
 
+    /// <summary>Maximum number of long reads that wait for a thread. Further ones are rejected.</summary>
+    public const int LongReadsWaiting = 100_000;
+
     /// <summary>
-    /// Maximum number of long reads that run at once. With fewer than four, one or two very long ones would hold up all
-    /// lists.
+    /// Maximum number of long reads that run at once. There are more than processors, so that a few very long reads do
+    /// not hold up all lists.
     /// </summary>
-    public static readonly int LongReadsAtOnce = Math.Max(4, Environment.ProcessorCount);
+    public static readonly int LongReadThreads = Math.Max(16, 2 * Environment.ProcessorCount);
 }

@@ -61,6 +61,9 @@ internal static class MemberLimits
     /// <summary>Ticks between checks of cluster and storage version: 4 s at the usual tick.</summary>
     internal const ulong VersionRoundTicks = 40;
 
+    /// <summary>How often compactions may overtake a read-only transaction before it is refused.</summary>
+    internal const int ReadAttemptsMax = 16;
+
     /// <summary>Ticks between purges: 30 s at the usual tick.</summary>
     internal const ulong PurgeRoundTicks = 300;
 

@@ -33,7 +33,11 @@ internal sealed class ApiContext(
     /// <summary>Runs calls that wait for a backend commit. On the thread pool they would block all others.</summary>
     public WorkerThreads DiskWork { get; } = new("disk calls", ApiLimits.DiskThreads, ApiLimits.DiskCallsWaiting);
 
-    public LongReads LongReads { get; } = new(ApiLimits.LongReadsAtOnce);
+    /// <summary>Runs reads that may take long. On the thread pool they would hold up ticks and renewals.</summary>
+    public WorkerThreads LongReads { get; } = new("long reads", ApiLimits.LongReadThreads, ApiLimits.LongReadsWaiting)
+    {
+        Patience = TimeSpan.FromSeconds(5),
+    };
 
     public HeaderEncoder Header { get; } = new(member.ClusterId, member.Id);
 

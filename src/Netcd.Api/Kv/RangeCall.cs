@@ -9,7 +9,7 @@ namespace Netcd.Api.Kv;
 /// <summary>
 /// A Range call that waits for its read index or a worker. Keeps a copy of the request until it is answered.
 /// </summary>
-internal sealed class RangeCall : IReadWaiter, IThreadPoolWorkItem
+internal sealed class RangeCall : IReadWaiter
 {
     private readonly RangeMethod _method;
     private readonly CallTicket _ticket;
@@ -58,9 +58,16 @@ internal sealed class RangeCall : IReadWaiter, IThreadPoolWorkItem
         _method.Complete(_ticket, ErrorTable.For(refusal));
     }
 
-    public void ReadOnWorker() => _method.LongReads.Run(this);
+    /// <summary>Passes the call to a thread for long reads. The caller flushes.</summary>
+    public void ReadOnWorker()
+    {
+        if (!_method.LongReads.TryRun(Read))
+        {
+            _method.Complete(_ticket, ErrorTable.For(Refusal.TooManyRequests));
+        }
+    }
 
-    void IThreadPoolWorkItem.Execute()
+    private void Read()
     {
         try
         {

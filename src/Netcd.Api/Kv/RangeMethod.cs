@@ -29,7 +29,7 @@ internal sealed class RangeMethod(ApiContext api)
     /// <summary>The current timestamp for <see cref="ReadTimes"/>.</summary>
     public long Now => Api.Time.GetTimestamp();
 
-    public LongReads LongReads => Api.LongReads;
+    public WorkerThreads LongReads => Api.LongReads;
 
     /// <summary>Logs a read whose read index failed, if it was slow.</summary>
     public void NoteRefused(ReadOnlySpan<byte> message, in ReadTimes times, Refusal refusal) =>
@@ -122,6 +122,7 @@ internal sealed class RangeMethod(ApiContext api)
             var large = new RangeCall(this, ticket, message, caller);
             reply.Keep(large.Request);
             large.ReadOnWorker();
+            AnswerBatch.Flush();
             return CallStep.Pending;
         }
 

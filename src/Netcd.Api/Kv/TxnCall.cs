@@ -9,7 +9,7 @@ namespace Netcd.Api.Kv;
 /// <summary>
 /// A read-only Txn call that waits for its read index or a worker. Keeps a copy of the request until it is answered.
 /// </summary>
-internal sealed class TxnCall : IReadWaiter, IThreadPoolWorkItem
+internal sealed class TxnCall : IReadWaiter
 {
     private readonly TxnMethod _method;
     private readonly CallTicket _ticket;
@@ -30,6 +30,9 @@ internal sealed class TxnCall : IReadWaiter, IThreadPoolWorkItem
 
     public ReadOnlyMemory<byte> Request => _request;
 
+    /// <summary>Whether it has only a few steps, each with one key. It then need not wait behind long reads.</summary>
+    public bool IsSmall { get; init; }
+
     /// <inheritdoc cref="RangeCall(RangeMethod, CallTicket, ReadOnlySpan{byte}, in CallerIdentity)"/>
     public TxnCall(TxnMethod method, CallTicket ticket, ReadOnlySpan<byte> message, in CallerIdentity caller)
         : this(method, ticket, message, Credentials.None) => _caller = caller;
@@ -41,6 +44,10 @@ internal sealed class TxnCall : IReadWaiter, IThreadPoolWorkItem
         {
             _method.Complete(_ticket, refusal);
         }
+        else if (IsSmall)
+        {
+            ThreadPool.UnsafeQueueUserWorkItem(static call => call.Read(), this, preferLocal: false);
+        }
         else
         {
             ReadOnWorker();
@@ -50,9 +57,16 @@ internal sealed class TxnCall : IReadWaiter, IThreadPoolWorkItem
     public void Refused(Refusal refusal) =>
         _method.Complete(_ticket, ErrorTable.For(refusal));
 
-    public void ReadOnWorker() => _method.LongReads.Run(this);
+    /// <summary>Passes the call to a thread for long reads. The caller flushes.</summary>
+    public void ReadOnWorker()
+    {
+        if (!_method.LongReads.TryRun(Read))
+        {
+            _method.Complete(_ticket, ErrorTable.For(Refusal.TooManyRequests));
+        }
+    }
 
-    void IThreadPoolWorkItem.Execute()
+    private void Read()
     {
         try
         {

@@ -26,7 +26,7 @@ internal sealed class TxnMethod(ApiContext api)
     /// <inheritdoc cref="RangeMethod.Now"/>
     public long Now => Api.Time.GetTimestamp();
 
-    public LongReads LongReads => Api.LongReads;
+    public WorkerThreads LongReads => Api.LongReads;
 
     /// <summary>Reads the keys and answers a pending call.</summary>
     public void Read(ReadOnlySpan<byte> message, in CallerIdentity caller, CallTicket ticket, in ReadTimes times)
@@ -80,7 +80,10 @@ internal sealed class TxnMethod(ApiContext api)
 
         if (!isSerializable && !Api.Member.TryReadIndexNow())
         {
-            var waiting = new TxnCall(this, ticket, message, Api.Callers.WaitingCredentialsOf(head));
+            var waiting = new TxnCall(this, ticket, message, Api.Callers.WaitingCredentialsOf(head))
+            {
+                IsSmall = isSmall,
+            };
             reply.Keep(waiting.Request);
             Api.Member.ReadIndex(waiting);
             AnswerBatch.Flush();
@@ -97,6 +100,7 @@ internal sealed class TxnMethod(ApiContext api)
             var large = new TxnCall(this, ticket, message, caller);
             reply.Keep(large.Request);
             large.ReadOnWorker();
+            AnswerBatch.Flush();
             return CallStep.Pending;
         }
 

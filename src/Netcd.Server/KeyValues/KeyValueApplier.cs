@@ -91,12 +91,12 @@ public sealed class KeyValueApplier(MvccStore store, Lessor lessor)
 
     /// <summary>
     /// Runs a transaction that only has ranges, on any thread. The body is that of a TxnResponse at
-    /// <paramref name="revision"/>.
+    /// <paramref name="revision"/>. It starts again if a compaction overtakes it, but not for ever.
     /// </summary>
     public static Refusal ReadOnlyTxn(
         MvccStore store, Lessor lessor, in TxnRequestView request, BodyWriter body, out long revision)
     {
-        while (true)
+        for (var attempts = 1; ; attempts++)
         {
             var view = new StoreView(store);
             revision = view.Revision;
@@ -126,6 +126,10 @@ public sealed class KeyValueApplier(MvccStore store, Lessor lessor)
             catch (CompactedMeanwhileException)
             {
                 body.Clear();
+                if (attempts == MemberLimits.ReadAttemptsMax)
+                {
+                    return Refusal.Compacted;
+                }
             }
         }
     }

@@ -16,6 +16,54 @@ public sealed class WorkerThreadsTests
         }
     }
 
+    [Theory]
+    [InlineData(0)]
+    [InlineData(1)]
+    [InlineData(1000)]
+    public async Task Work_never_waits_behind_blocked_work_while_a_thread_is_left(int patienceMilliseconds)
+    {
+        var workers = new WorkerThreads("test", threadsMax: 4, waitingMax: 10)
+        {
+            Patience = TimeSpan.FromMilliseconds(patienceMilliseconds),
+        };
+        for (var round = 0; round < 300; round++)
+        {
+            // Each item ends only when all have begun. Threads come and go between the rounds.
+            var count = 1 + (round % 4);
+            var left = count;
+            var allBegun = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+            for (var i = 0; i < count; i++)
+            {
+                Assert.True(workers.TryRun(() =>
+                {
+                    if (Interlocked.Decrement(ref left) == 0)
+                    {
+                        allBegun.SetResult();
+                    }
+
+                    Task.WaitAny([allBegun.Task], TimeSpan.FromMinutes(2));
+                }));
+            }
+
+            await allBegun.Task.WaitAsync(TimeSpan.FromMinutes(1));
+            await Task.Delay(round % 3);
+        }
+    }
+
+    [Fact]
+    public void Work_beyond_the_threads_waits_in_order_and_beyond_the_queue_is_refused()
+    {
+        List<ThreadStart> threads = [];
+        List<int> done = [];
+        var workers = new WorkerThreads(threadsMax: 2, waitingMax: 3, threads.Add);
+
+        Assert.Equal([true, true, true, false], Enumerable.Range(0, 4).Select(number => workers.TryRun(() => done.Add(number))));
+
+        Assert.Equal(2, threads.Count);
+        threads.ForEach(static thread => thread());
+        Assert.Equal([0, 1, 2], done);
+    }
+
 #pragma warning disable CA2201, MA0012 // The runtime throws it when the system refuses a thread.
     private static void Refuse(ThreadStart body) => throw new OutOfMemoryException();
 #pragma warning restore CA2201, MA0012

@@ -1,39 +1,33 @@
 using Google.Protobuf;
-using Netcd.Api.Kv;
+using Netcd.Api.Errors;
 using Netcd.Api.Tests.Support;
 using Netcd.Grpc;
 using Netcd.Proto.EtcdServer;
-using Netcd.TestKit;
+using Netcd.Server;
 
 namespace Netcd.Api.Tests.Kv;
 
 public sealed class LongReadsTests
 {
     [Fact]
-    public async Task Reads_beyond_the_limit_wait_outside_the_pool_and_begin_in_order()
+    public async Task A_transaction_that_compactions_keep_overtaking_ends()
     {
-        var reads = new LongReads(runningMax: 1);
-        using var mayEnd = new ManualResetEventSlim();
-        var begun = new System.Collections.Concurrent.ConcurrentQueue<int>();
-        foreach (var number in Enumerable.Range(0, 200))
+        using var api = await TestApi.StartAsync();
+        foreach (var keys in Enumerable.Range(0, 10_000).Chunk(100))
         {
-            reads.Run(new Read(() =>
-            {
-                begun.Enqueue(number);
-                mayEnd.Wait(TestTimeout.Token());
-            }));
+            var puts = keys.Select(key => new RequestOp { RequestPut = new PutRequest { Key = TestApi.Bytes($"k{key}") } });
+            Assert.Equal(Status.OK, (await api.KvAsync("Txn", new TxnRequest { Success = { puts } })).Status);
         }
 
-        // The pool begins its work in order, so all reads in its queue would be ahead of this.
-        var passed = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
-        await Eventually.TrueAsync(() => !begun.IsEmpty);
-        ThreadPool.UnsafeQueueUserWorkItem(new Read(passed.SetResult), preferLocal: false);
-        await passed.Task.WaitAsync(TestTimeout.Token());
-        Assert.Equal([0], begun);
+        var sorted = new RequestOp { RequestRange = Sorted() };
+        var reading = api.KvAsync("Txn", new TxnRequest { Success = { Enumerable.Repeat(sorted, 128) } });
+        while (!reading.IsCompleted)
+        {
+            await api.KvAsync("Compact", new CompactionRequest { Revision = await api.PutAsync("other", "v") });
+        }
 
-        mayEnd.Set();
-        await Eventually.TrueAsync(() => begun.Count == 200);
-        Assert.Equal(Enumerable.Range(0, 200), begun);
+        // It is answered if the compactions stall for as long as it takes.
+        Assert.Contains((await reading).Status, new[] { ErrorTable.For(Refusal.Compacted), Status.OK });
     }
 
     [Theory]
@@ -43,10 +37,7 @@ public sealed class LongReadsTests
     {
         using var api = await TestApi.StartAsync();
         await api.PutAsync("k", "v");
-        var range = new RangeRequest
-        {
-            Key = TestApi.Bytes("a"), RangeEnd = TestApi.Bytes("z"), SortTarget = RangeRequest.Types.SortTarget.Value,
-        };
+        var range = Sorted();
         IMessage request = name == "Range" ? range : new TxnRequest { Success = { new RequestOp { RequestRange = range } } };
         Assert.True(api.Methods.TryGet($"/etcdserverpb.KV/{name}", out var method));
         var call = new TestCall { IsOver = true };
@@ -56,8 +47,9 @@ public sealed class LongReadsTests
         Assert.Equal(StatusCode.DeadlineExceeded, (await call.Result).Status.Code);
     }
 
-    private sealed class Read(Action work) : IThreadPoolWorkItem
+    private static RangeRequest Sorted() => new()
     {
-        public void Execute() => work();
-    }
+        Key = TestApi.Bytes("a"), RangeEnd = TestApi.Bytes("z"), SortTarget = RangeRequest.Types.SortTarget.Value,
+        SortOrder = RangeRequest.Types.SortOrder.Descend, Limit = 1,
+    };
 }
