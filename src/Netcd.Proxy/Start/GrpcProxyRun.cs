@@ -130,7 +130,7 @@ internal sealed class GrpcProxyRun(Invocation invocation, ProxyParts parts, Time
         }
         catch (UriFormatException problem)
         {
-            // As with etcd's proxy, clients are served all the same.
+            // Only the proxy's own health check needs it, so clients are served all the same.
             _log.Error("failed to create proxy client", ("error", problem.Message));
             return null;
         }

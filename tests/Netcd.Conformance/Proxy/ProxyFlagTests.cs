@@ -221,18 +221,21 @@ public sealed class ProxyFlagTests
         Assert.Contains("goroutine", await http.GetStringAsync(new Uri($"{proxy.ClientUrl}/debug/pprof/")));
     }
 
+    // etcd's proxy exits if it cannot reach its advertised address.
     [Theory]
     [InlineData(ServerKind.Go)]
-    [InlineData(ServerKind.Netcd)]
-    public async Task A_proxy_with_unusual_flags_serves_metrics_and_deeply_nested_transactions(ServerKind kind)
+    [InlineData(ServerKind.Netcd, "--advertise-client-url=localhost")]
+    public async Task A_proxy_with_unusual_flags_serves_metrics_and_deeply_nested_transactions(
+        ServerKind kind, params string[] flags)
     {
-        const int Depth = 200;
+        // Each level counts towards the 128 operations of a transaction.
+        const int Depth = 120;
         using var directory = new TemporaryDirectory();
         await using var server = await EtcdServer.StartAsync(ServerKind.Netcd, directory.File("data"));
         var port = FreePorts.Take();
         await using var proxy = await GrpcProxy.StartAsync(
-            kind, new Uri(server.ClientUrl).Authority, "--max-concurrent-streams=0", "--advertise-client-url=localhost",
-            $"--metrics-addr=http://localhost:{port}");
+            kind, new Uri(server.ClientUrl).Authority,
+            ["--max-concurrent-streams=0", $"--metrics-addr=http://localhost:{port}", .. flags]);
         await using var client = new EtcdClient(
             new EtcdClientOptions { Endpoints = [proxy.ClientUrl], CommandTimeout = TimeSpan.FromMinutes(1) });
         var step = new RequestOp { RequestPut = new PutRequest { Key = V3Client.Bytes("k") } };
