@@ -1,5 +1,5 @@
 using Netcd.Base;
-using Netcd.Mvcc.Auth.Passwords;
+using Netcd.Store.Auth.Passwords;
 
 namespace Netcd.Api;
 

@@ -1,6 +1,6 @@
 using Netcd.Base;
 using Netcd.Base.Protobuf;
-using Netcd.Mvcc.Store;
+using Netcd.Store.Mvcc;
 using Netcd.Server.Apply;
 using Netcd.Server.Corruption;
 using Netcd.Server.Leasing;

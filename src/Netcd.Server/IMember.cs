@@ -1,8 +1,8 @@
 using Netcd.Base;
-using Netcd.Mvcc.Auth;
-using Netcd.Mvcc.Leases;
-using Netcd.Mvcc.Store;
-using Netcd.Mvcc.Watch;
+using Netcd.Store.Auth;
+using Netcd.Store.Leases;
+using Netcd.Store.Mvcc;
+using Netcd.Store.Watch;
 using Netcd.Server.Auth;
 using Netcd.Server.Peers;
 using Netcd.Server.Requests;

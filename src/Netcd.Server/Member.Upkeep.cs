@@ -1,8 +1,8 @@
 using Netcd.Base;
 using Netcd.Base.Protobuf;
 using Netcd.Base.Records;
-using Netcd.Mvcc.Auth;
-using Netcd.Mvcc.Storage;
+using Netcd.Store.Auth;
+using Netcd.Store.Storage;
 using Netcd.Raft;
 using Netcd.Raft.Messages;
 using Netcd.Server.Apply;

@@ -1,10 +1,10 @@
 using System.Globalization;
 using Netcd.Base;
 using Netcd.Base.Metrics;
-using Netcd.Mvcc.Auth;
-using Netcd.Mvcc.Leases;
-using Netcd.Mvcc.Store;
-using Netcd.Mvcc.Watch;
+using Netcd.Store.Auth;
+using Netcd.Store.Leases;
+using Netcd.Store.Mvcc;
+using Netcd.Store.Watch;
 using Netcd.Raft;
 using Netcd.Server.Auth;
 using Netcd.Server.Boot;

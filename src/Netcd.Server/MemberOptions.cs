@@ -1,9 +1,9 @@
 using Netcd.Base;
 using Netcd.Base.Metrics;
 using Netcd.Disk;
-using Netcd.Mvcc.Storage;
-using Netcd.Mvcc.Store;
-using Netcd.Mvcc.Watch;
+using Netcd.Store.Storage;
+using Netcd.Store.Mvcc;
+using Netcd.Store.Watch;
 using Netcd.Server.Boot;
 using Netcd.Server.Compaction;
 using Netcd.Server.Corruption;

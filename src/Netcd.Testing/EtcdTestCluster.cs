@@ -1,5 +1,5 @@
 using Netcd.Client;
-using Netcd.Mvcc.Leases;
+using Netcd.Store.Leases;
 
 namespace Netcd.Testing;
 

@@ -1,6 +1,6 @@
 using Netcd.Base;
 using Netcd.Disk;
-using Netcd.Mvcc.Store;
+using Netcd.Store.Mvcc;
 using Netcd.Server.Requests;
 using Netcd.TestKit;
 

@@ -1,5 +1,5 @@
 using Netcd.Base;
-using Netcd.Mvcc.Schema;
+using Netcd.Store.Schema;
 using Netcd.Server.Requests;
 using Netcd.TestKit.Disk;
 

@@ -1,8 +1,9 @@
 using System.Text;
 using Netcd.Disk;
-using Netcd.Mvcc.Store;
 using Netcd.Server.Requests;
 using Netcd.Server.Tests.Cluster;
+using Netcd.Store.Mvcc;
+using Netcd.Store.Ranges;
 using Netcd.TestKit;
 
 namespace Netcd.Server.Tests;

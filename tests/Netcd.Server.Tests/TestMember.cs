@@ -1,7 +1,8 @@
 using System.Diagnostics;
 using System.Text;
-using Netcd.Mvcc.Store;
 using Netcd.Server.Requests;
+using Netcd.Store.Mvcc;
+using Netcd.Store.Ranges;
 using Netcd.TestKit;
 using Netcd.TestKit.Disk;
 

@@ -32,8 +32,8 @@ public sealed partial class NameTests
         select $"{file}: {line}");
 
     [Theory]
-    [InlineData("Snapshot", "Bbolt", "Mvcc")]
-    [InlineData("Publish",  "Bbolt", "Mvcc", "Offline", "Raft", "Wal")]
+    [InlineData("Snapshot", "Bbolt", "Store")]
+    [InlineData("Publish",  "Bbolt", "Store", "Offline", "Raft", "Wal")]
     [InlineData("Commit",   "Wal")]
     public void A_glossary_word_names_no_type_or_method_where_its_meaning_does_not_apply(string word, params string[] projects)
     {

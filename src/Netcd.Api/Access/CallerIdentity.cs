@@ -1,4 +1,4 @@
-using Netcd.Mvcc.Auth;
+using Netcd.Store.Auth;
 
 namespace Netcd.Api.Access;
 

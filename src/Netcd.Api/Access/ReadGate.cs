@@ -1,6 +1,6 @@
 using Netcd.Api.Errors;
 using Netcd.Grpc;
-using Netcd.Mvcc.Auth;
+using Netcd.Store.Auth;
 using Netcd.Server;
 using Netcd.Server.Auth;
 using Netcd.Server.Requests;

@@ -3,7 +3,7 @@ using Netcd.Api.Calls;
 using Netcd.Api.Errors;
 using Netcd.Base.Protobuf;
 using Netcd.Grpc;
-using Netcd.Mvcc.Auth;
+using Netcd.Store.Auth;
 using Netcd.Server;
 using Netcd.Server.Requests;
 

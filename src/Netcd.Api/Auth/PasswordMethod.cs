@@ -5,8 +5,8 @@ using Netcd.Api.Errors;
 using Netcd.Api.Wire;
 using Netcd.Base.Protobuf;
 using Netcd.Grpc;
-using Netcd.Mvcc.Auth;
-using Netcd.Mvcc.Auth.Passwords;
+using Netcd.Store.Auth;
+using Netcd.Store.Auth.Passwords;
 using Netcd.Server;
 using Netcd.Server.Requests;
 

@@ -5,12 +5,13 @@ using Netcd.Api.Validation;
 using Netcd.Api.Wire;
 using Netcd.Base.Buffers;
 using Netcd.Grpc;
-using Netcd.Mvcc.Auth;
-using Netcd.Mvcc.Store;
 using Netcd.Server;
 using Netcd.Server.KeyValues;
 using Netcd.Server.Requests;
 using Netcd.Server.SlowRequests;
+using Netcd.Store.Auth;
+using Netcd.Store.Mvcc;
+using Netcd.Store.Ranges;
 
 namespace Netcd.Api.Kv;
 

@@ -3,9 +3,9 @@ using Netcd.Api.Errors;
 using Netcd.Base;
 using Netcd.Base.Protobuf;
 using Netcd.Grpc;
-using Netcd.Mvcc.Readers;
-using Netcd.Mvcc.Store;
 using Netcd.Server.KeyValues;
+using Netcd.Store.Ranges;
+using Netcd.Store.Readers;
 
 namespace Netcd.Api.Kv;
 

@@ -1,11 +1,12 @@
 using Microsoft.Extensions.Logging;
 using Netcd.Api.Calls;
 using Netcd.Base.Protobuf;
-using Netcd.Mvcc.Store;
 using Netcd.Server;
 using Netcd.Server.KeyValues;
 using Netcd.Server.Requests;
 using Netcd.Server.SlowRequests;
+using Netcd.Store.Mvcc;
+using Netcd.Store.Ranges;
 
 namespace Netcd.Api.Kv;
 

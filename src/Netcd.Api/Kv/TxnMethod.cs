@@ -5,7 +5,7 @@ using Netcd.Api.Responses;
 using Netcd.Api.Validation;
 using Netcd.Api.Wire;
 using Netcd.Grpc;
-using Netcd.Mvcc.Auth;
+using Netcd.Store.Auth;
 using Netcd.Server;
 using Netcd.Server.Auth;
 using Netcd.Server.KeyValues;

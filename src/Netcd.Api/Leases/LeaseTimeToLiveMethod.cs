@@ -5,7 +5,7 @@ using Netcd.Api.Errors;
 using Netcd.Api.Wire;
 using Netcd.Base;
 using Netcd.Grpc;
-using Netcd.Mvcc.Auth;
+using Netcd.Store.Auth;
 using Netcd.Proto.EtcdServer;
 using Netcd.Server;
 using Netcd.Server.Auth;

@@ -3,7 +3,7 @@ using Netcd.Api.Calls;
 using Netcd.Api.Errors;
 using Netcd.Api.Wire;
 using Netcd.Grpc;
-using Netcd.Mvcc.Store;
+using Netcd.Store.Mvcc;
 using Netcd.Proto.EtcdServer;
 using Netcd.Server.KeyValues;
 

@@ -9,8 +9,8 @@ using Netcd.Base.Buffers;
 using Netcd.Base.GoSyntax;
 using Netcd.Base.Protobuf;
 using Netcd.Grpc;
-using Netcd.Mvcc.Readers;
-using Netcd.Mvcc.Storage;
+using Netcd.Store.Readers;
+using Netcd.Store.Storage;
 using Netcd.Server;
 
 namespace Netcd.Api.Maintenance;

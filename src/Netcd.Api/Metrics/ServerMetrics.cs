@@ -1,7 +1,7 @@
 using Netcd.Api.Calls;
 using Netcd.Api.Errors;
 using Netcd.Base;
-using Netcd.Mvcc.Store;
+using Netcd.Store.Mvcc;
 using Netcd.Server;
 using Netcd.Server.Requests;
 using Netcd.Web.Metrics;

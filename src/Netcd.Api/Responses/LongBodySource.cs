@@ -2,7 +2,7 @@ using Netcd.Api.Calls;
 using Netcd.Api.Errors;
 using Netcd.Base.Protobuf;
 using Netcd.Grpc;
-using Netcd.Mvcc.Readers;
+using Netcd.Store.Readers;
 using Netcd.Server.KeyValues;
 
 namespace Netcd.Api.Responses;

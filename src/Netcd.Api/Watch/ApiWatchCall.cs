@@ -4,7 +4,7 @@ using Netcd.Api.Requests;
 using Netcd.Api.Wire;
 using Netcd.Base.Buffers;
 using Netcd.Grpc;
-using Netcd.Mvcc.Watch;
+using Netcd.Store.Watch;
 using Netcd.Server;
 using Netcd.Server.Auth;
 

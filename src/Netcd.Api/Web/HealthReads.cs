@@ -1,7 +1,8 @@
 using Netcd.Api.Calls;
 using Netcd.Api.Errors;
-using Netcd.Mvcc.Store;
 using Netcd.Server;
+using Netcd.Store.Mvcc;
+using Netcd.Store.Ranges;
 
 namespace Netcd.Api.Web;
 

@@ -1,6 +1,6 @@
 using Netcd.Base;
 using Netcd.Base.GoSyntax;
-using Netcd.Mvcc.Auth.Passwords;
+using Netcd.Store.Auth.Passwords;
 
 namespace Netcd.Daemon.Flags;
 

@@ -1,7 +1,7 @@
 using Netcd.Api;
 using Netcd.Api.Auth.Tokens;
 using Netcd.Base.GoSyntax;
-using Netcd.Mvcc.Auth.Passwords;
+using Netcd.Store.Auth.Passwords;
 
 namespace Netcd.Daemon.Serving;
 

@@ -1,6 +1,6 @@
 using Netcd.Base;
 using Netcd.Bbolt;
-using Netcd.Mvcc.Schema;
+using Netcd.Store.Schema;
 
 namespace Netcd.Offline.Backups;
 

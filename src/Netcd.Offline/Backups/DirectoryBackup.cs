@@ -3,7 +3,7 @@ using Netcd.Base;
 using Netcd.Base.Records;
 using Netcd.Bbolt;
 using Netcd.Disk;
-using Netcd.Mvcc.Schema;
+using Netcd.Store.Schema;
 using Netcd.Server;
 using Netcd.Server.Membership;
 using Netcd.Wal;

@@ -2,10 +2,10 @@ using System.Buffers.Binary;
 using System.Text;
 using Netcd.Base;
 using Netcd.Bbolt;
-using Netcd.Mvcc.Indexing;
-using Netcd.Mvcc.Schema;
-using Netcd.Mvcc.Storage;
-using Netcd.Mvcc.Store;
+using Netcd.Store.Indexing;
+using Netcd.Store.Schema;
+using Netcd.Store.Storage;
+using Netcd.Store.Mvcc;
 using Netcd.Server.Boot;
 using Netcd.Server.Membership;
 

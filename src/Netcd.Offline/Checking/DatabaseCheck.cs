@@ -1,7 +1,7 @@
 using System.Text;
 using Netcd.Base;
 using Netcd.Bbolt;
-using Netcd.Mvcc.Schema;
+using Netcd.Store.Schema;
 using Netcd.Offline.Backups;
 
 namespace Netcd.Offline.Checking;

@@ -2,7 +2,7 @@ using System.Globalization;
 using System.Text;
 using Netcd.Base;
 using Netcd.Bbolt;
-using Netcd.Mvcc.Schema;
+using Netcd.Store.Schema;
 
 namespace Netcd.Offline.Dump;
 

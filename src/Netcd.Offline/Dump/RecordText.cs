@@ -3,7 +3,7 @@ using System.Globalization;
 using System.Text;
 using Google.Protobuf;
 using Netcd.Base;
-using Netcd.Mvcc.Schema;
+using Netcd.Store.Schema;
 using Netcd.Proto.Auth;
 using Netcd.Proto.EtcdServer;
 

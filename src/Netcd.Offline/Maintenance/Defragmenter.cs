@@ -4,7 +4,7 @@ using Netcd.Base.GoSyntax;
 using Netcd.Bbolt;
 using Netcd.Bbolt.Compaction;
 using Netcd.Disk;
-using Netcd.Mvcc.Storage;
+using Netcd.Store.Storage;
 
 namespace Netcd.Offline.Maintenance;
 

@@ -1,6 +1,6 @@
 using Netcd.Base;
 using Netcd.Bbolt;
-using Netcd.Mvcc.Store;
+using Netcd.Store.Mvcc;
 
 namespace Netcd.Offline.Maintenance;
 

@@ -4,7 +4,7 @@ using Netcd.Base;
 using Netcd.Base.Protobuf;
 using Netcd.Base.Records;
 using Netcd.Bbolt;
-using Netcd.Mvcc.Schema;
+using Netcd.Store.Schema;
 using Netcd.Server.Versions;
 using Netcd.Wal;
 using Netcd.Wal.Snapshots;

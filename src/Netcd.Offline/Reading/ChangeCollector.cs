@@ -1,8 +1,8 @@
 using Netcd.Base;
 using Netcd.Inspect.Reading;
-using Netcd.Mvcc.Indexing;
-using Netcd.Mvcc.Schema;
-using Netcd.Mvcc.Watch;
+using Netcd.Store.Indexing;
+using Netcd.Store.Schema;
+using Netcd.Store.Watch.Events;
 
 namespace Netcd.Offline.Reading;
 

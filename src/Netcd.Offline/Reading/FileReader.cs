@@ -1,11 +1,12 @@
 using Netcd.Base;
 using Netcd.Disk;
 using Netcd.Inspect.Reading;
-using Netcd.Mvcc.Indexing;
-using Netcd.Mvcc.Schema;
-using Netcd.Mvcc.Store;
 using Netcd.Server;
 using Netcd.Server.Apply;
+using Netcd.Store.Indexing;
+using Netcd.Store.Mvcc;
+using Netcd.Store.Ranges;
+using Netcd.Store.Schema;
 
 namespace Netcd.Offline.Reading;
 

@@ -1,8 +1,8 @@
 using Netcd.Base;
 using Netcd.Base.Records;
 using Netcd.Disk;
-using Netcd.Mvcc.Storage;
-using Netcd.Mvcc.Store;
+using Netcd.Store.Storage;
+using Netcd.Store.Mvcc;
 using Netcd.Server;
 using Netcd.Server.Boot;
 using Netcd.Server.Membership;

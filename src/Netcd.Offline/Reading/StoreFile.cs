@@ -1,8 +1,8 @@
 using Netcd.Bbolt;
 using Netcd.Disk;
-using Netcd.Mvcc.Schema;
-using Netcd.Mvcc.Storage;
-using Netcd.Mvcc.Store;
+using Netcd.Store.Schema;
+using Netcd.Store.Storage;
+using Netcd.Store.Mvcc;
 using Netcd.Offline.Backups;
 
 namespace Netcd.Offline.Reading;

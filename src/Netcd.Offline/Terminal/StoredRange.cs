@@ -1,8 +1,8 @@
 using Netcd.CommandLine;
 using Netcd.CommandLine.Flags;
 using Netcd.Inspect.Reading;
-using Netcd.Mvcc.Store;
 using Netcd.Offline.Reading;
+using Netcd.Store.Ranges;
 
 namespace Netcd.Offline.Terminal;
 

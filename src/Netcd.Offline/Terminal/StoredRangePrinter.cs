@@ -3,8 +3,8 @@ using Netcd.Base.Protobuf;
 using Netcd.CommandLine;
 using Netcd.CommandLine.Output;
 using Netcd.Inspect.Output;
-using Netcd.Mvcc.Schema;
-using Netcd.Mvcc.Store;
+using Netcd.Store.Ranges;
+using Netcd.Store.Schema;
 
 namespace Netcd.Offline.Terminal;
 

@@ -2,7 +2,7 @@ using System.Globalization;
 using System.Text;
 using System.Text.Json;
 using Netcd.Base;
-using Netcd.Mvcc.Store;
+using Netcd.Store.Mvcc;
 using Netcd.Peer.Connections;
 using Netcd.Server;
 using Netcd.Server.Peers;

@@ -1,7 +1,7 @@
 using Netcd.Base;
 using Netcd.Base.Protobuf;
-using Netcd.Mvcc.Schema;
-using Netcd.Mvcc.Storage;
+using Netcd.Store.Schema;
+using Netcd.Store.Storage;
 using Netcd.Server.KeyValues;
 using Netcd.Server.Requests;
 

@@ -1,8 +1,8 @@
 using Netcd.Base;
-using Netcd.Mvcc.Auth;
-using Netcd.Mvcc.Leases;
-using Netcd.Mvcc.Schema;
-using Netcd.Mvcc.Storage;
+using Netcd.Store.Auth;
+using Netcd.Store.Leases;
+using Netcd.Store.Schema;
+using Netcd.Store.Storage;
 using Netcd.Server.Auth;
 using Netcd.Server.Membership;
 using Netcd.Server.Requests;

@@ -1,8 +1,8 @@
 using Netcd.Base;
 using Netcd.Base.Protobuf;
 using Netcd.Base.Records;
-using Netcd.Mvcc.Leases;
-using Netcd.Mvcc.Store;
+using Netcd.Store.Leases;
+using Netcd.Store.Mvcc;
 using Netcd.Server.Auth;
 using Netcd.Server.KeyValues;
 using Netcd.Server.Loops;

@@ -1,5 +1,5 @@
 using System.Text;
-using Netcd.Mvcc.Auth;
+using Netcd.Store.Auth;
 using Netcd.Raft;
 using Netcd.Server.Requests;
 

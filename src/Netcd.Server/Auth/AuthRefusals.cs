@@ -1,5 +1,5 @@
 using Netcd.Base;
-using Netcd.Mvcc.Auth;
+using Netcd.Store.Auth;
 
 namespace Netcd.Server.Auth;
 

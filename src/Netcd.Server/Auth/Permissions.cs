@@ -1,8 +1,8 @@
 using System.Runtime.InteropServices;
 using Netcd.Base;
 using Netcd.Base.Protobuf;
-using Netcd.Mvcc.Auth;
-using Netcd.Mvcc.Leases;
+using Netcd.Store.Auth;
+using Netcd.Store.Leases;
 using Netcd.Server.Requests;
 
 namespace Netcd.Server.Auth;

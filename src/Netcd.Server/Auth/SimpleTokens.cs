@@ -3,7 +3,7 @@ using System.Diagnostics.CodeAnalysis;
 using System.Globalization;
 using System.Text;
 using Netcd.Base;
-using Netcd.Mvcc.Auth;
+using Netcd.Store.Auth;
 
 namespace Netcd.Server.Auth;
 

@@ -1,10 +1,10 @@
 using Netcd.Base;
 using Netcd.Base.Records;
-using Netcd.Mvcc.Auth;
-using Netcd.Mvcc.Leases;
-using Netcd.Mvcc.Schema;
-using Netcd.Mvcc.Storage;
-using Netcd.Mvcc.Store;
+using Netcd.Store.Auth;
+using Netcd.Store.Leases;
+using Netcd.Store.Schema;
+using Netcd.Store.Storage;
+using Netcd.Store.Mvcc;
 using Netcd.Raft;
 using Netcd.Server.Apply;
 using Netcd.Server.Auth;

@@ -1,5 +1,5 @@
 using Netcd.Base;
-using Netcd.Mvcc.Store;
+using Netcd.Store.Mvcc;
 
 namespace Netcd.Server.Corruption;
 

@@ -1,5 +1,5 @@
 using System.Runtime.InteropServices;
-using Netcd.Mvcc.Store;
+using Netcd.Store.Ranges;
 
 namespace Netcd.Server.KeyValues;
 

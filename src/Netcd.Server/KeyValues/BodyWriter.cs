@@ -1,7 +1,7 @@
 using System.Buffers;
 using Netcd.Base;
 using Netcd.Base.Protobuf;
-using Netcd.Mvcc.Store;
+using Netcd.Store.Ranges;
 
 namespace Netcd.Server.KeyValues;
 

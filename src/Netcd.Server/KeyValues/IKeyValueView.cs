@@ -1,5 +1,6 @@
-using Netcd.Mvcc.Indexing;
-using Netcd.Mvcc.Store;
+using Netcd.Store.Indexing;
+using Netcd.Store.Mvcc;
+using Netcd.Store.Ranges;
 
 namespace Netcd.Server.KeyValues;
 

@@ -1,10 +1,11 @@
 using Netcd.Base;
 using Netcd.Base.Protobuf;
-using Netcd.Mvcc.Leases;
-using Netcd.Mvcc.Schema;
-using Netcd.Mvcc.Store;
 using Netcd.Server.Requests;
 using Netcd.Server.SlowRequests;
+using Netcd.Store.Leases;
+using Netcd.Store.Mvcc;
+using Netcd.Store.Ranges;
+using Netcd.Store.Schema;
 
 namespace Netcd.Server.KeyValues;
 

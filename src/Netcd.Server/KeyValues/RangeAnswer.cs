@@ -1,7 +1,8 @@
 using Netcd.Base;
 using Netcd.Base.Protobuf;
-using Netcd.Mvcc.Store;
 using Netcd.Server.Requests;
+using Netcd.Store.Mvcc;
+using Netcd.Store.Ranges;
 
 namespace Netcd.Server.KeyValues;
 

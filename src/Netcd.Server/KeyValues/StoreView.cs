@@ -1,6 +1,7 @@
 using Netcd.Base;
-using Netcd.Mvcc.Indexing;
-using Netcd.Mvcc.Store;
+using Netcd.Store.Indexing;
+using Netcd.Store.Mvcc;
+using Netcd.Store.Ranges;
 
 namespace Netcd.Server.KeyValues;
 

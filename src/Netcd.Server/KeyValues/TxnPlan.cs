@@ -1,7 +1,8 @@
-using Netcd.Mvcc.Leases;
-using Netcd.Mvcc.Schema;
-using Netcd.Mvcc.Store;
 using Netcd.Server.Requests;
+using Netcd.Store.Leases;
+using Netcd.Store.Mvcc;
+using Netcd.Store.Ranges;
+using Netcd.Store.Schema;
 
 namespace Netcd.Server.KeyValues;
 

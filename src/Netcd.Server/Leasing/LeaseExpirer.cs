@@ -1,7 +1,7 @@
 using Netcd.Base;
 using Netcd.Base.Metrics;
 using Netcd.Base.Protobuf;
-using Netcd.Mvcc.Leases;
+using Netcd.Store.Leases;
 using Netcd.Server.Loops;
 using Netcd.Server.Requests;
 

@@ -2,7 +2,7 @@ using Netcd.Base;
 using Netcd.Base.Metrics;
 using Netcd.Base.Protobuf;
 using Netcd.Base.Records;
-using Netcd.Mvcc.Store;
+using Netcd.Store.Mvcc;
 using Netcd.Raft;
 using Netcd.Server.Apply;
 using Netcd.Server.Auth;

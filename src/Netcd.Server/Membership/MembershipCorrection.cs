@@ -1,5 +1,5 @@
 using System.Text;
-using Netcd.Mvcc.Storage;
+using Netcd.Store.Storage;
 using Netcd.Raft;
 
 namespace Netcd.Server.Membership;

@@ -2,8 +2,8 @@ using System.Globalization;
 using System.Text;
 using System.Text.Json;
 using Netcd.Base;
-using Netcd.Mvcc.Schema;
-using Netcd.Mvcc.Storage;
+using Netcd.Store.Schema;
+using Netcd.Store.Storage;
 
 namespace Netcd.Server.Membership;
 

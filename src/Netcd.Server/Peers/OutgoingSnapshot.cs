@@ -1,4 +1,4 @@
-using Netcd.Mvcc.Storage;
+using Netcd.Store.Storage;
 using Netcd.Raft.Messages;
 
 namespace Netcd.Server.Peers;

@@ -1,7 +1,7 @@
 using System.Globalization;
 using Netcd.Base;
 using Netcd.Disk;
-using Netcd.Mvcc.Storage;
+using Netcd.Store.Storage;
 using Netcd.Raft;
 using Netcd.Server.Peers;
 using Netcd.Server.Waiting;

@@ -1,6 +1,6 @@
 using Netcd.Base;
 using Netcd.Base.Records;
-using Netcd.Mvcc.Storage;
+using Netcd.Store.Storage;
 using Netcd.Raft;
 using Netcd.Server.Boot;
 using Netcd.Server.Membership;

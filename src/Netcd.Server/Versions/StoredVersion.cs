@@ -1,6 +1,6 @@
 using Netcd.Base;
-using Netcd.Mvcc.Schema;
-using Netcd.Mvcc.Store;
+using Netcd.Store.Schema;
+using Netcd.Store.Mvcc;
 using Netcd.Raft;
 
 namespace Netcd.Server.Versions;

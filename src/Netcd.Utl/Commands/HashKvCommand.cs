@@ -1,7 +1,7 @@
 using System.Globalization;
 using Netcd.CommandLine;
 using Netcd.CommandLine.Output;
-using Netcd.Mvcc.Store;
+using Netcd.Store.Mvcc;
 using Netcd.Offline.Maintenance;
 using Netcd.Offline.Terminal;
 using Netcd.Utl.Output;

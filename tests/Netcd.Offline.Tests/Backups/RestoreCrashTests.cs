@@ -1,7 +1,7 @@
 using Netcd.Base;
 using Netcd.Bbolt;
 using Netcd.Disk;
-using Netcd.Mvcc.Storage;
+using Netcd.Store.Storage;
 using Netcd.Offline.Backups;
 using Netcd.Offline.Maintenance;
 using Netcd.Offline.Tests.Support;

@@ -1,7 +1,7 @@
 using Netcd.Base;
 using Netcd.Base.Records;
-using Netcd.Mvcc.Schema;
-using Netcd.Mvcc.Storage;
+using Netcd.Store.Schema;
+using Netcd.Store.Storage;
 using Netcd.Peer.Tests.Support;
 using Netcd.Raft;
 using Netcd.Raft.Messages;

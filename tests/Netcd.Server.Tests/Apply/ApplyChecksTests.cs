@@ -1,6 +1,6 @@
 using Netcd.Base;
-using Netcd.Mvcc.Schema;
-using Netcd.Mvcc.Storage;
+using Netcd.Store.Schema;
+using Netcd.Store.Storage;
 using Netcd.Server.Requests;
 using Netcd.TestKit.Disk;
 

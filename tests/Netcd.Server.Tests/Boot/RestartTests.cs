@@ -1,7 +1,7 @@
 using Netcd.Base;
 using Netcd.Base.Records;
 using Netcd.Disk;
-using Netcd.Mvcc.Storage;
+using Netcd.Store.Storage;
 using Netcd.Raft.ConfChanges;
 using Netcd.Server.Boot;
 using Netcd.Server.Membership;

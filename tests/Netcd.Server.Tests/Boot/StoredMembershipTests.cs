@@ -1,5 +1,5 @@
 using Netcd.Base;
-using Netcd.Mvcc.Storage;
+using Netcd.Store.Storage;
 using Netcd.Server.Membership;
 using Netcd.TestKit.Disk;
 

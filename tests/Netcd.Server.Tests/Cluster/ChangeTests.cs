@@ -1,5 +1,5 @@
 using Netcd.Base;
-using Netcd.Mvcc.Watch;
+using Netcd.Store.Watch;
 using Netcd.Server.Requests;
 
 namespace Netcd.Server.Tests.Cluster;

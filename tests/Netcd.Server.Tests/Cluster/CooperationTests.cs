@@ -1,5 +1,5 @@
 using Netcd.Base;
-using Netcd.Mvcc.Indexing;
+using Netcd.Store.Indexing;
 using Netcd.Server.Corruption;
 using Netcd.Server.Peers;
 using Netcd.Server.Requests;

@@ -1,10 +1,11 @@
 using System.Text;
 using Netcd.Base;
-using Netcd.Mvcc.Schema;
-using Netcd.Mvcc.Store;
-using Netcd.Mvcc.Watch;
 using Netcd.Raft.Messages;
 using Netcd.Server.Requests;
+using Netcd.Store.Mvcc;
+using Netcd.Store.Ranges;
+using Netcd.Store.Schema;
+using Netcd.Store.Watch;
 using Netcd.Wal;
 
 namespace Netcd.Server.Tests.Cluster;

@@ -1,6 +1,6 @@
 using Netcd.Base.Buffers;
 using Netcd.Base.Protobuf;
-using Netcd.Mvcc.Watch;
+using Netcd.Store.Watch;
 
 namespace Netcd.Server.Tests.Cluster;
 

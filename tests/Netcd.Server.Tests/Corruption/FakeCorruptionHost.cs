@@ -1,5 +1,5 @@
 using Netcd.Base;
-using Netcd.Mvcc.Store;
+using Netcd.Store.Mvcc;
 using Netcd.Server.Corruption;
 using Netcd.Server.Tests.Peers;
 

@@ -1,5 +1,5 @@
-using Netcd.Mvcc.Schema;
-using Netcd.Mvcc.Storage;
+using Netcd.Store.Schema;
+using Netcd.Store.Storage;
 using Netcd.Server.Requests;
 using Netcd.TestKit.Disk;
 

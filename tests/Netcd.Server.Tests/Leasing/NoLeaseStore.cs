@@ -1,5 +1,5 @@
 using Netcd.Base;
-using Netcd.Mvcc.Leases;
+using Netcd.Store.Leases;
 
 namespace Netcd.Server.Tests.Leasing;
 

@@ -1,4 +1,4 @@
-using Netcd.Mvcc.Store;
+using Netcd.Store.Mvcc;
 using Netcd.Server.Requests;
 using Netcd.Server.Tests.Cluster;
 

@@ -1,4 +1,4 @@
-using Netcd.Mvcc.Schema;
+using Netcd.Store.Schema;
 using Netcd.Server.Tests.Cluster;
 using Netcd.Server.Versions;
 

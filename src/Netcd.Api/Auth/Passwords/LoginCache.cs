@@ -1,6 +1,6 @@
 using System.Security.Cryptography;
 using Netcd.Base.Protobuf;
-using Netcd.Mvcc.Auth;
+using Netcd.Store.Auth;
 
 namespace Netcd.Api.Auth.Passwords;
 

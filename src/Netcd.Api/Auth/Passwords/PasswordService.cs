@@ -1,8 +1,8 @@
 using System.Text;
 using Microsoft.Extensions.Logging;
 using Netcd.Api.Calls;
-using Netcd.Mvcc.Auth;
-using Netcd.Mvcc.Auth.Passwords;
+using Netcd.Store.Auth;
+using Netcd.Store.Auth.Passwords;
 
 namespace Netcd.Api.Auth.Passwords;
 

@@ -1,0 +1,37 @@
+using System.Runtime.InteropServices;
+
+namespace Netcd.Store.Indexing;
+
+/// <summary>A revision of a key that a later one has superseded. It never changes after it is written.</summary>
+[StructLayout(LayoutKind.Auto)]
+internal struct OldRevision
+{
+    /// <summary>The version stored for a tombstone.</summary>
+    public const long Tombstone = -1;
+
+    public long Main;
+    public long CreateRevision;
+
+    /// <summary>Version at this revision, or <see cref="Tombstone"/>.</summary>
+    public long Version;
+
+    /// <summary>
+    /// Main revision of the change that superseded this one. A compaction at or above it drops this entry.
+    /// </summary>
+    public long SupersededBy;
+
+    /// <summary>Position of the same key's previous revision; 0 if there is none.</summary>
+    public long Older;
+
+    /// <summary>
+    /// Position of an earlier revision of the same key, chosen so that a search takes O(log n) steps.
+    /// </summary>
+    public long Jump;
+
+    public int Sub;
+
+    /// <summary>Number of earlier entries of the key, modulo 2^32.</summary>
+    public uint Depth;
+
+    public readonly bool IsTombstone => Version == Tombstone;
+}

@@ -1,0 +1,414 @@
+using System.Buffers;
+using Netcd.Base;
+using Netcd.Store.Leases;
+using Netcd.Store.Ranges;
+using Netcd.Store.Readers;
+using Netcd.Store.Schema;
+using Netcd.Store.Storage;
+using Netcd.Store.Watch;
+using Netcd.Store.Watch.Events;
+
+namespace Netcd.Store.Mvcc;
+
+/// <summary>
+/// The multi-version key space on top of a <see cref="Backend"/>. Every write transaction creates one revision, reads
+/// see the state at a revision, and compaction drops old revisions.
+/// </summary>
+/// <remarks>
+/// Threads: one writer at a time (the applier) begins write transactions, compactions and replacements. Any thread may
+/// read, hash and open history at any time, without a lock and without delaying the writer.
+/// <see cref="RunCompactionSlice"/> and commits belong to the background loop (<see cref="StoreWorker"/>).
+/// </remarks>
+public sealed class MvccStore : IWatchHistory
+{
+    private readonly StoreOptions _options;
+    private readonly Lessor? _lessor;
+    private readonly SlowReaders _slowReaders;
+    private readonly RangeSelectionPool _selections;
+    private readonly CompactionQueue _compactions;
+    private readonly WriteTransaction _transaction;
+    private volatile StoreState _state;
+    private CompactionJob? _finished;
+    private bool _waitsForWatchers;
+
+    private MvccStore(StoreState state, Lessor? lessor, StoreOptions options, BackendOptions backendOptions)
+    {
+        _state = state;
+        _lessor = lessor;
+        _options = options;
+        _slowReaders = new SlowReaders(backendOptions.PinnedCommitsMax, backendOptions.CopiedOutBytesMax);
+        _selections = new RangeSelectionPool(_slowReaders);
+        _compactions = new CompactionQueue();
+        _transaction = new WriteTransaction(_selections, lessor, Metrics);
+    }
+
+    /// <summary>Is notified of changes as they are made. Set this before the first write.</summary>
+    public WatchHub? Watchers
+    {
+        set => _transaction.Watchers = value;
+    }
+
+    public StoreMetrics Metrics { get; } = new();
+
+    /// <summary>Main revision of the last finished write transaction; 1 in an empty store. Thread safe.</summary>
+    public long CurrentRevision => _state.CurrentRevision;
+
+    /// <inheritdoc/>
+    public long CompactRevision => _state.CompactRevision;
+
+    long IWatchHistory.RemovedRevision => _state.RemovedRevision;
+
+    /// <summary>The backend in use, which <see cref="Replace"/> changes.</summary>
+    public Backend Backend => _state.Backend;
+
+    /// <summary>The storage version, such as <c>3.6.0</c>; null below schema 3.6.</summary>
+    public string? StorageVersion => OfBackend(MetaBucket.ReadStorageVersion);
+
+    /// <summary>Number of keys live at the newest revision.</summary>
+    public long KeyCount => _state.Index.LiveCount;
+
+    /// <summary>Whether an accepted compaction is not finished yet.</summary>
+    public bool IsCompacting => !_compactions.IsEmpty;
+
+    /// <summary>The pause before the next slice of compaction. Background loop only.</summary>
+    internal TimeSpan CompactionPause =>
+        (_waitsForWatchers || _compactions.First is { IsHashing: true })
+        && _options.CompactionSlicePause > StoreOptions.ShortSlicePause
+            ? StoreOptions.ShortSlicePause
+            : _options.CompactionSlicePause;
+
+    internal SlowReaders SlowReaders => _slowReaders;
+
+    internal StoreOptions Options => _options;
+
+    /// <summary>For readers that walk through a store that nobody writes to.</summary>
+    internal StoreState State => _state;
+
+    /// <summary>
+    /// Restores a store from its backend. The lessor must already have its leases
+    /// (<see cref="LeaseBucket.RestoreInto"/>); keys are attached here. An unfinished compaction continues.
+    /// </summary>
+    /// <exception cref="CorruptionException">The backend is damaged.</exception>
+    public static MvccStore Open(Backend backend, Lessor? lessor, StoreOptions options)
+    {
+        var (state, unfinished) = StoreRestorer.Restore(backend, lessor);
+        var store = new MvccStore(state, lessor, options, backend.Options);
+        store.ResumeCompaction(state, unfinished);
+        return store;
+    }
+
+    /// <summary>
+    /// Replaces the contents with those of another backend, after a snapshot from the leader. Readers that began
+    /// earlier finish with the old contents. Writer only; the lessor must already be restored. The caller does this, in
+    /// order: retire the old backend (<see cref="Backend.Retire"/>), rename the snapshot over its file, open it,
+    /// replace, dispose the old backend.
+    /// </summary>
+    public void Replace(Backend backend)
+    {
+        // Abandoning waits for the current slice of compaction, which waits for the section.
+        Invariant.Check(!_state.Backend.IsWriting, $"the store is replaced inside a write section");
+        _compactions.Clear();
+        var (state, unfinished) = StoreRestorer.Restore(backend, _lessor);
+
+        // Readers must not see the new contents before the compact revision excludes the records that are gone.
+        ResumeCompaction(state, unfinished);
+        _transaction.Watchers?.SkipTo(state.CurrentRevision);
+        _state = state;
+    }
+
+    /// <summary>
+    /// Begins a write transaction, which holds the backend's write gate until it ends. Writer only. Returns the same
+    /// object each time.
+    /// </summary>
+    public WriteTransaction BeginWrite()
+    {
+        _transaction.Begin(_state);
+        return _transaction;
+    }
+
+    /// <summary>
+    /// Reads a range. After <see cref="StoreStatus.Ok"/> the caller must release the selection. Does not allocate for a
+    /// single key.
+    /// </summary>
+    public StoreStatus Range(in RangeQuery query, out RangeSelection? selection)
+    {
+        while (true)
+        {
+            var state = _state;
+            try
+            {
+                var status = RangeReader.Read(state, _selections, query, out selection);
+                if (status != StoreStatus.NotBrief)
+                {
+                    Metrics.Ranges.Increment();
+                }
+
+                return status;
+            }
+            catch (ObjectDisposedException) when (!ReferenceEquals(state, _state))
+            {
+                // The contents were replaced and closed before they could be pinned. Try again with the new ones.
+            }
+        }
+    }
+
+    /// <summary>
+    /// Accepts a compaction, which then runs in the background. Writer only, inside the entry's write section.
+    /// </summary>
+    /// <param name="revision">Main revision. Records that only reads at older revisions could see are removed.</param>
+    /// <param name="finished">
+    /// Completes when this compaction and all earlier ones are finished and committed. It is also set if the revision
+    /// is rejected as compacted, for callers that wait in that case, too.
+    /// </param>
+    public StoreStatus Compact(long revision, out Task finished)
+    {
+        var state = _state;
+        if (revision <= state.CompactRevision)
+        {
+            finished = _compactions.WhenEmptyAsync();
+            return StoreStatus.Compacted;
+        }
+
+        if (revision > state.CurrentRevision)
+        {
+            finished = Task.CompletedTask;
+            return StoreStatus.FutureRevision;
+        }
+
+        var previous = state.CompactRevision;
+        var previousDone = _compactions.IsEmpty;
+        using (state.Backend.EnterWrite())
+        {
+            MetaBucket.WriteScheduledCompact(state.Backend, revision);
+
+            // A hash that sees the new compact revision must also see the job. The job needs the section to remove
+            // anything.
+            finished = _compactions.Add(
+                new CompactionJob(state, revision, previous, _options.CompactionHashEnabled && previousDone));
+            state.CompactRevision = revision;
+        }
+
+        return StoreStatus.Ok;
+    }
+
+    /// <summary>Completes when all compactions accepted so far are finished and committed. Thread safe.</summary>
+    public Task WhenCompactedAsync() => _compactions.WhenEmptyAsync();
+
+    /// <summary>
+    /// Runs one slice of the current compaction, once the synced watchers were notified of all changes up to its
+    /// revision, because their events include previous values. True if there is more to do. Background loop only.
+    /// </summary>
+    /// <param name="pause">For the commit at the end; see <see cref="Backend.Commit(Action?)"/>.</param>
+    public bool RunCompactionSlice(Action? pause = null)
+    {
+        if (_compactions.First is not { } job)
+        {
+            return false;
+        }
+
+        _waitsForWatchers = _transaction.Watchers is { } watchers && !watchers.HasTold(job.Revision);
+        if (_waitsForWatchers)
+        {
+            return true;
+        }
+
+        var isDone = job.RunSlice(_options.CompactionSliceRecords, pause, out var removed);
+        Metrics.CompactedRevisions.Add(removed);
+        if (isDone && _compactions.TryFinish(job))
+        {
+            _finished = job;
+        }
+
+        return !_compactions.IsEmpty;
+    }
+
+    /// <summary>
+    /// Returns the compaction that the last slice finished; null if there is none. Background loop only.
+    /// </summary>
+    internal CompactionJob? TakeFinished()
+    {
+        var finished = _finished;
+        _finished = null;
+        return finished;
+    }
+
+    /// <summary>
+    /// Returns the hash of the key space at a revision (0: the current one), as upstream defines it. If no key is left
+    /// at that revision, waits for unfinished compactions.
+    /// </summary>
+    public StoreStatus HashKeyValues(long revision, out KeyValueHash hash, out long currentRevision)
+    {
+        while (true)
+        {
+            var state = _state;
+            try
+            {
+                if (HashKeyValues(state, revision, out hash, out currentRevision) is { } status)
+                {
+                    return status;
+                }
+
+                // This does not throw if they are abandoned together with their store.
+                Task.WaitAny(_compactions.WhenEmptyAsync());
+            }
+            catch (ObjectDisposedException) when (!ReferenceEquals(state, _state))
+            {
+                // The contents were replaced, as in Range.
+            }
+        }
+    }
+
+    /// <summary>
+    /// Returns a complete backend file with the current state, for sending. If the quota is near and the pages that it
+    /// keeps are needed, it is copied.
+    /// </summary>
+    /// <param name="mayEnd">Whether the image may fail if there is no room for a copy.</param>
+    public DatabaseImage OpenImage(bool mayEnd) =>
+        OfBackend(backend => backend.OpenImage(_slowReaders, mayEnd));
+
+    /// <summary>Returns <see cref="Backend.Hash"/> of the backend in use.</summary>
+    public uint HashBackend() => OfBackend(static backend => backend.Hash());
+
+    /// <summary>Returns the hashes of the last compactions, oldest first; at most ten.</summary>
+    public IReadOnlyList<KeyValueHash> CompactionHashes() => _compactions.Hashes();
+
+    /// <inheritdoc/>
+    public void ReadRevisions(Revision from, long toMain, IRevisionVisitor visitor)
+    {
+        while (true)
+        {
+            var state = _state;
+            try
+            {
+                HistoryReader.Read(state.Backend, from, toMain, visitor);
+                return;
+            }
+            catch (ObjectDisposedException) when (!ReferenceEquals(state, _state))
+            {
+                // The contents were replaced, as in Range. Nothing was visited yet.
+            }
+        }
+    }
+
+    /// <inheritdoc/>
+    public bool TryReadAt(ReadOnlySpan<byte> key, long atRevision, IBufferWriter<byte> destination)
+    {
+        Metrics.Ranges.Increment();
+        while (true)
+        {
+            var state = _state;
+            try
+            {
+                return HistoryReader.TryReadAt(state, key, atRevision, destination);
+            }
+            catch (ObjectDisposedException) when (!ReferenceEquals(state, _state))
+            {
+                // The contents were replaced, as in Range. Nothing was written yet.
+            }
+        }
+    }
+
+    private T OfBackend<T>(Func<Backend, T> ask)
+    {
+        while (true)
+        {
+            var state = _state;
+            try
+            {
+                return ask(state.Backend);
+            }
+            catch (ObjectDisposedException) when (!ReferenceEquals(state, _state))
+            {
+                // The contents were replaced, as in Range.
+            }
+        }
+    }
+
+    // Returns null if the result would depend on an unfinished compaction: when no key is left, upstream counts every
+    // old record that still exists. Members that have progressed differently would then appear to differ.
+    private StoreStatus? HashKeyValues(
+        StoreState state, long revision, out KeyValueHash hash, out long currentRevision)
+    {
+        currentRevision = state.CurrentRevision;
+        if (_compactions.TryGetHash(revision, out hash))
+        {
+            return StoreStatus.Ok;
+        }
+
+        HashSet<Revision> skipped = [];
+        BackendView view;
+        long compactRevision;
+        lock (state.CompactionGate)
+        {
+            compactRevision = state.CompactRevision;
+            currentRevision = state.CurrentRevision;
+            hash = default;
+            if (revision > 0 && revision < compactRevision)
+            {
+                return StoreStatus.Compacted;
+            }
+
+            if (revision > currentRevision)
+            {
+                return StoreStatus.FutureRevision;
+            }
+
+            revision = revision == 0 ? currentRevision : revision;
+            var hasKeys = revision > 0 && state.Index.Count([], [0], revision) > 0;
+            if (!hasKeys && !_compactions.IsEmpty)
+            {
+                return null;
+            }
+
+            view = state.Backend.AcquireView();
+            CollectSkipped(state, view, revision, compactRevision, hasKeys, skipped);
+        }
+
+        try
+        {
+            var hasher = new StoreHasher(compactRevision, revision, skipped);
+            hasher.Add(view);
+            hash = hasher.Result;
+            return StoreStatus.Ok;
+        }
+        finally
+        {
+            view.Release();
+        }
+    }
+
+    // Collects records at or below the compact revision that are missing in upstream's keep set, and those that
+    // compaction has taken from the index while their deletion waits in a buffer. With an empty keep set, no existing
+    // record is skipped.
+    private static void CollectSkipped(
+        StoreState state, BackendView view, long revision, long compactRevision, bool hasKeys,
+        HashSet<Revision> skipped)
+    {
+        if (hasKeys)
+        {
+            state.Index.CollectNotKept(revision, compactRevision, skipped);
+        }
+
+        foreach (var removed in view.Frozen?.Deletes ?? [])
+        {
+            skipped.Add(removed.Revision);
+        }
+
+        foreach (var removed in view.Active.Deletes)
+        {
+            skipped.Add(removed.Revision);
+        }
+    }
+
+    private void ResumeCompaction(StoreState state, long? unfinished)
+    {
+        if (unfinished is { } revision)
+        {
+            var previous = state.CompactRevision;
+            state.CompactRevision = revision;
+            state.RemovedRevision = revision;
+            StrayTombstones.Delete(state.Backend, revision);
+            _ = _compactions.Add(new CompactionJob(state, revision, previous, keepsHash: false));
+        }
+    }
+}

@@ -1,0 +1,30 @@
+using Netcd.Base;
+
+namespace Netcd.Store.Mvcc;
+
+/// <summary>Settings of an <see cref="MvccStore"/>.</summary>
+public sealed record StoreOptions
+{
+    /// <summary>
+    /// The longest pause after a slice that blocks no writer: one that waits for the watchers, or one of the hash. The
+    /// hash has a slice for every few megabytes, so a long <see cref="CompactionSlicePause"/> would make it last for
+    /// minutes.
+    /// </summary>
+    internal static readonly TimeSpan ShortSlicePause = TimeSpan.FromMilliseconds(1);
+
+    /// <summary>
+    /// Number of records that one slice of compaction removes before requests get their turn (etcd's batch limit).
+    /// </summary>
+    public int CompactionSliceRecords { get; init; } = FlagDefaults.CompactionBatchRecords;
+
+    /// <summary>
+    /// Pause between two slices, so that the writer never waits for more than one (etcd's sleep interval).
+    /// </summary>
+    public TimeSpan CompactionSlicePause { get; init; } = FlagDefaults.CompactionPause;
+
+    /// <summary>
+    /// Whether a compaction computes the hash that members compare (etcd's --compact-hash-check-enabled). This reads
+    /// the whole key bucket, while the compaction itself reads nothing.
+    /// </summary>
+    public bool CompactionHashEnabled { get; init; }
+}

@@ -1,0 +1,82 @@
+using System.Buffers;
+using Netcd.Base;
+using Netcd.Store.Storage;
+
+namespace Netcd.Store.Ranges;
+
+/// <summary>
+/// Turns revisions into locations. Keys next to each other were often written far apart, so many revisions are looked
+/// up in their own order: each page is then visited only once, and neighbours are found from the last position.
+/// </summary>
+internal static class BulkLocator
+{
+    // With fewer revisions than this, sorting costs more than the page misses that it saves.
+    private const int SortedMin = 32;
+
+    /// <param name="view">The view with the records.</param>
+    /// <param name="records">Revisions, with main as position and sub as length; replaced by their locations.</param>
+    public static void Locate(BackendView view, Span<RecordLocation> records)
+    {
+        if (records is [var only])
+        {
+            records[0] = RecordLocator.LocateOne(view, new Revision(only.Position, only.Length));
+        }
+        else if (records.Length >= SortedMin && !IsAscending(records))
+        {
+            LocateSorted(view, records);
+        }
+        else if (!records.IsEmpty)
+        {
+            LocateInOrder(view, records);
+        }
+    }
+
+    private static void LocateInOrder(BackendView view, Span<RecordLocation> records)
+    {
+        var locator = view.OpenLocator();
+        foreach (ref var record in records)
+        {
+            record = locator.Locate(new Revision(record.Position, record.Length));
+        }
+    }
+
+    private static bool IsAscending(ReadOnlySpan<RecordLocation> records)
+    {
+        for (var i = 1; i < records.Length; i++)
+        {
+            if (records[i].Position < records[i - 1].Position)
+            {
+                return false;
+            }
+        }
+
+        return true;
+    }
+
+    private static void LocateSorted(BackendView view, Span<RecordLocation> records)
+    {
+        var mains = ArrayPool<long>.Shared.Rent(records.Length);
+        var positions = ArrayPool<int>.Shared.Rent(records.Length);
+        try
+        {
+            for (var i = 0; i < records.Length; i++)
+            {
+                mains[i] = records[i].Position;
+                positions[i] = i;
+            }
+
+            Array.Sort(mains, positions, 0, records.Length);
+            var locator = view.OpenLocator();
+            foreach (var position in positions.AsSpan(0, records.Length))
+            {
+                ref var record = ref records[position];
+                record = locator.Locate(new Revision(record.Position, record.Length));
+            }
+        }
+        finally
+        {
+            ArrayPool<long>.Shared.Return(mains);
+            ArrayPool<int>.Shared.Return(positions);
+        }
+    }
+}

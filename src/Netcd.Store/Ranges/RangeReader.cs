@@ -1,0 +1,171 @@
+using Netcd.Store.Indexing;
+using Netcd.Store.Mvcc;
+using Netcd.Store.Storage;
+
+namespace Netcd.Store.Ranges;
+
+/// <summary>
+/// Reads ranges. The order of steps makes a read correct during writes and compactions, without a lock: determine the
+/// revision, pin a view, search the index, check that the revision is still not compacted, then locate the records.
+/// </summary>
+internal static class RangeReader
+{
+    // Limits of a brief read. Finding and copying a record takes about half a microsecond, and passing a key of the
+    // index or a change of the count about 20 ns. The record after the limit shows whether there are more.
+    private const int BriefRecordsMax = 100 + 1;
+    private const long BriefStepsMax = 1024;
+
+    /// <summary>Reads at the requested revision, or at the store's current one.</summary>
+    public static StoreStatus Read(
+        StoreState state, RangeSelectionPool pool, in RangeQuery query, out RangeSelection? selection)
+    {
+        while (true)
+        {
+            var status = Read(state, pool, query, state.CurrentRevision, out selection);
+            if (status == StoreStatus.Compacted && query.Revision <= 0)
+            {
+                // The revision taken as current was compacted in the meantime, so there is a newer one now.
+                continue;
+            }
+
+            return status;
+        }
+    }
+
+    /// <summary>
+    /// Does the same with the caller's current revision. Inside a write transaction, that is the revision that the
+    /// transaction will have.
+    /// </summary>
+    public static StoreStatus Read(
+        StoreState state,
+        RangeSelectionPool pool,
+        in RangeQuery query,
+        long currentRevision,
+        out RangeSelection? selection)
+    {
+        selection = null;
+        if (query.Revision > currentRevision)
+        {
+            return StoreStatus.FutureRevision;
+        }
+
+        var revision = query.Revision <= 0 ? currentRevision : query.Revision;
+        if (revision < state.CompactRevision)
+        {
+            return StoreStatus.Compacted;
+        }
+
+        var view = query.CountOnly ? null : state.Backend.AcquireView();
+        var chosen = pool.Rent();
+        chosen.Begin(view, currentRevision, query.KeysOnly);
+        var completed = false;
+        try
+        {
+            var total = Search(state.Index, query, revision, chosen);
+            if (revision < state.CompactRevision)
+            {
+                return StoreStatus.Compacted;
+            }
+
+            if (total is null)
+            {
+                return StoreStatus.NotBrief;
+            }
+
+            Finish(query, chosen, view, total.Value);
+            completed = true;
+            selection = chosen;
+            return StoreStatus.Ok;
+        }
+        finally
+        {
+            if (!completed)
+            {
+                chosen.Release();
+            }
+        }
+    }
+
+    // Fills the selection with revisions, not yet with locations, and returns the number of keys in the range; null
+    // if a brief read gives up.
+    private static long? Search(KeyIndex index, in RangeQuery query, long revision, RangeSelection selection)
+    {
+        if (query.RangeEnd.IsEmpty)
+        {
+            if (!index.TryGet(query.Key, revision, out var entry))
+            {
+                return 0;
+            }
+
+            if (!query.CountOnly && query.Admits(entry.CreateRevision, entry.Modified.Main))
+            {
+                selection.AddRevision(entry.Modified);
+            }
+
+            return 1;
+        }
+
+        var stepsMax = query.IsBrief ? BriefStepsMax : long.MaxValue;
+        if (query.CountOnly)
+        {
+            return index.CountWithin(query.Key, query.RangeEnd, revision, stepsMax);
+        }
+
+        // Comparing two values takes time in proportion to their length.
+        return query.IsBrief && query.SortTarget == RangeSortTarget.Value
+            ? null
+            : SearchMany(index, query, revision, stepsMax, selection);
+    }
+
+    private static long? SearchMany(
+        KeyIndex index, in RangeQuery query, long revision, long stepsMax, RangeSelection selection)
+    {
+        // One key more than the limit shows whether there are more. An order or a filter needs all keys first. A target
+        // without an order does not (upstream: txn/range.go), so only the first limit + 1 keys are sorted.
+        var cut = query.SortOrder == RangeSortOrder.None && !query.HasFilters;
+        var wanted = cut && query.Limit is > 0 and < int.MaxValue ? query.Limit + 1 : long.MaxValue;
+        var recordsMax = query.IsBrief ? BriefRecordsMax : int.MaxValue;
+        var total = 0L;
+        using (var cursor = index.OpenCursor(query.Key, query.RangeEnd, revision, stepsMax))
+        {
+            while (cursor.MoveNext())
+            {
+                total++;
+                var entry = cursor.Current;
+                if (query.Admits(entry.CreateRevision, entry.Modified.Main))
+                {
+                    selection.AddRevision(entry.Modified);
+                }
+
+                if (total == wanted || selection.KvCount > recordsMax)
+                {
+                    break;
+                }
+            }
+
+            if (cursor.HasGivenUp || selection.KvCount > recordsMax)
+            {
+                return null;
+            }
+        }
+
+        return total == wanted ? index.CountWithin(query.Key, query.RangeEnd, revision, stepsMax) : total;
+    }
+
+    private static void Finish(in RangeQuery query, RangeSelection selection, BackendView? view, long total)
+    {
+        var more = false;
+        if (view is not null)
+        {
+            selection.LocateAll(view);
+            RangeSorter.Sort(selection, query.SortOrder, query.SortTarget);
+            more = query.Limit > 0 && selection.KvCount > query.Limit;
+            if (more)
+            {
+                selection.Truncate((int)query.Limit);
+            }
+        }
+
+        selection.End(total, more);
+    }
+}

@@ -1,0 +1,110 @@
+using Netcd.Store.Storage;
+
+namespace Netcd.Store.Readers;
+
+/// <summary>
+/// The readers that may be slow. Their pages must not make the file grow until the quota stops all writes, and must not
+/// keep a file that was replaced. Thread safe. Lock order: this, then a reader's own lock.
+/// </summary>
+internal sealed class SlowReaders(int commitsMax, long memoryBytesMax)
+{
+    // A reader also keeps the write buffer of its state. Copying a few bytes is cheaper than that.
+    private const long ShortBytesMax = 4 << 20;
+
+    private const int QuotaShare = 16;
+    private const int LastShare = 8;
+    private const long HeldBytesMin = 4 << 20;
+
+    private readonly Lock _lock = new();
+    private readonly HashSet<ISlowReader> _readers = [];
+
+    public CopySpace Copies { get; } = new(memoryBytesMax);
+
+    public void Add(ISlowReader reader)
+    {
+        lock (_lock)
+        {
+            _readers.Add(reader);
+        }
+    }
+
+    public void Remove(ISlowReader reader)
+    {
+        lock (_lock)
+        {
+            _readers.Remove(reader);
+        }
+    }
+
+    /// <summary>After a commit, returns the work needed to make room for others; null if there is none.</summary>
+    public ReaderRelief? FindRelief(Backend backend)
+    {
+        lock (_lock)
+        {
+            if (_readers.Count == 0)
+            {
+                return null;
+            }
+
+            var areInTheWay = AreInTheWay(backend);
+            List<ISlowReader> old = [];
+            List<ISlowReader> inTheWay = [];
+            foreach (var reader in _readers)
+            {
+                if (reader.View is not { } view)
+                {
+                    continue;
+                }
+
+                var age = backend.Commits - view.Sequence;
+                if (reader.IsWholeDatabase)
+                {
+                    if (areInTheWay && IsQuotaNear(backend))
+                    {
+                        inTheWay.Add(reader);
+                    }
+                }
+                else if (view.IsOfReplacedFile || (age > 0 && areInTheWay))
+                {
+                    inTheWay.Add(reader);
+                }
+                else if (age > commitsMax && reader.RemainingBytes <= ShortBytesMax)
+                {
+                    old.Add(reader);
+                }
+            }
+
+            return old.Count + inTheWay.Count == 0 ? null
+                : new ReaderRelief(this, backend, old, OldestFirst(inTheWay), _readers.Count);
+        }
+    }
+
+    /// <summary>Calls <see cref="ISlowReader.TryHold"/>, unless the reader has gone.</summary>
+    public bool TryHold(ISlowReader reader)
+    {
+        lock (_lock)
+        {
+            return _readers.Contains(reader) && reader.TryHold();
+        }
+    }
+
+    /// <summary>
+    /// Whether the file would grow to the quota because of pages that readers keep. They may keep a fraction of the
+    /// quota, and no more than half of what is left of it.
+    /// </summary>
+    public static bool AreInTheWay(Backend backend)
+    {
+        var quota = backend.Options.QuotaBytes < 0 ? long.MaxValue : backend.Options.QuotaBytes;
+        var most = Math.Min(quota / QuotaShare, (quota - backend.SizeBytes) / 2);
+        return backend.HeldBytes > Math.Max(HeldBytesMin, most);
+    }
+
+    // Copying a whole database is so much work for the disk that it is postponed until it is necessary.
+    private static bool IsQuotaNear(Backend backend) =>
+        backend.Options.QuotaBytes >= 0
+        && backend.Options.QuotaBytes - backend.SizeBytes < backend.Options.QuotaBytes / LastShare;
+
+    // Readers of a replaced file come first.
+    private static List<ISlowReader> OldestFirst(List<ISlowReader> readers) =>
+        [.. readers.OrderBy(static reader => reader.View is { IsOfReplacedFile: false } view ? view.Sequence : -1)];
+}

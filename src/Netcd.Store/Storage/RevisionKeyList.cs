@@ -1,0 +1,19 @@
+using Netcd.Bbolt;
+using Netcd.Store.Indexing;
+using Netcd.Store.Schema;
+
+namespace Netcd.Store.Storage;
+
+/// <summary>A part of a list of removed revisions, as keys of bucket <c>key</c>. Used by one thread.</summary>
+internal sealed class RevisionKeyList(IReadOnlyList<RemovedRevision> revisions, int start, int count) : IKeyList
+{
+    private readonly byte[] _key = new byte[RevisionKey.TombstoneLengthBytes];
+
+    public int Count => count;
+
+    public ReadOnlySpan<byte> KeyAt(int index)
+    {
+        var removed = revisions[start + index];
+        return _key.AsSpan(0, RevisionKey.Write(_key, removed.Revision, removed.IsTombstone));
+    }
+}

@@ -1,0 +1,335 @@
+using System.Collections.Concurrent;
+using Netcd.Base;
+using Netcd.Disk;
+using Netcd.Store.Watch.Events;
+
+namespace Netcd.Store.Watch;
+
+/// <summary>
+/// All watchers of this member. The applier passes changes to it and continues. One notifier matches the changes with
+/// the watchers, encodes each change once and sends it.
+/// </summary>
+/// <remarks>
+/// Three parties use this. The applier (<see cref="Append"/>, <see cref="NotifyUpTo"/>, <see cref="Reset"/>) never
+/// waits, and copies only what a watcher may want. Any thread may post requests through streams. The notifier owns
+/// everything else. While its thread sleeps, the applier may do a little of its work: see <see cref="NotifyHere"/>.
+/// </remarks>
+public sealed class WatchHub : IDisposable
+{
+    private const int CommandsPerRoundMax = 256;
+
+    // The most that the applier matches with the watchers and sends itself.
+    private const int ChangesHereMax = 8;
+    private const int BytesHereMax = 64 * 1024;
+
+    // Timers refuse to wait for more than 49 days, but the interval of progress notifications has no limit.
+    private static readonly TimeSpan SleepMax = TimeSpan.FromDays(1);
+
+    private readonly IWatchHistory _history;
+    private readonly RecentChanges _changes;
+    private readonly WatchNotifier _notifier;
+    private readonly TimeProvider _time;
+    private readonly ConcurrentQueue<NotifierCommand> _commands = new();
+    private readonly WakeSignal _wake = new();
+
+    // Held by the thread that acts as the notifier.
+    private readonly Lock _turn = new();
+    private Thread? _thread;
+    private ITimer? _timer;
+    private Action<Exception>? _failed;
+    private int _isStopped;
+
+    // Written by the applier: the main revision for which the notifier was woken, and that of the last appended change.
+    private long _announced;
+    private long _appended;
+    private ulong _raftTerm;
+
+    // Applier only: what was appended since the last announcement.
+    private long _newChanges;
+    private long _newBytes;
+
+    public WatchHub(IWatchHistory history, WatchHubOptions options, TimeProvider time)
+    {
+        ArgumentNullException.ThrowIfNull(history);
+        ArgumentNullException.ThrowIfNull(options);
+        ArgumentNullException.ThrowIfNull(time);
+        _history = history;
+        _time = time;
+        _changes = new RecentChanges(options.RecentBytesMax);
+        _notifier = new WatchNotifier(history, options, _changes, time);
+    }
+
+    /// <summary>Raft term for response headers. Thread safe.</summary>
+    public Term RaftTerm
+    {
+        get => new(Volatile.Read(ref _raftTerm));
+        set => Volatile.Write(ref _raftTerm, value.Value);
+    }
+
+    /// <summary>
+    /// Number of open streams. The notifier maintains these counts, so a request counts once it is carried out.
+    /// </summary>
+    public int StreamCount => _notifier.StreamCount;
+
+    /// <summary>Number of watchers in all streams.</summary>
+    public int WatcherCount => _notifier.WatcherCount;
+
+    /// <summary>Number of watchers that are behind the store's revision.</summary>
+    public int SlowWatcherCount => _notifier.SlowWatcherCount;
+
+    /// <summary>Number of events sent to all watchers since the start.</summary>
+    public long EventsSent => _notifier.EventsSent;
+
+    /// <summary>Opens a stream. Thread safe.</summary>
+    public WatchStream OpenStream(IWatchSink sink)
+    {
+        ArgumentNullException.ThrowIfNull(sink);
+        var stream = new WatchStream(this, sink);
+        Post(new NotifierCommand(WatchCommandKind.Open, stream));
+        return stream;
+    }
+
+    /// <summary>
+    /// Applier: adds one change, in revision order, before it is visible in the store. The record is copied if anybody
+    /// may want it. Watchers are notified after the next <see cref="NotifyUpTo"/> or, if the notifier is awake, once
+    /// the change is visible in the store.
+    /// </summary>
+    /// <param name="revision">The record's revision.</param>
+    /// <param name="isTombstone">Whether the key was deleted.</param>
+    /// <param name="storedKeyValue">
+    /// The stored KeyValue, valid during the call. For a tombstone it only has the key.
+    /// </param>
+    public void Append(Revision revision, bool isTombstone, ReadOnlySpan<byte> storedKeyValue)
+    {
+        if (_notifier.WatcherCount == 0)
+        {
+            _changes.Skip(revision.Main);
+        }
+        else
+        {
+            _changes.Append(revision, isTombstone, storedKeyValue);
+        }
+
+        _newChanges++;
+        _newBytes += storedKeyValue.Length;
+        Volatile.Write(ref _appended, revision.Main);
+    }
+
+    /// <summary>
+    /// Applier: notes that everything up to <paramref name="revision"/> is readable in the store. Called once per
+    /// batch, before the answers to those writes are sent, and at startup with the restored revision.
+    /// </summary>
+    public void NotifyUpTo(long revision)
+    {
+        if (Announce(revision))
+        {
+            Wake();
+        }
+    }
+
+    /// <summary>
+    /// Applier: does the same, but sends a few short events on the calling thread. That saves waking the notifier, and
+    /// an event leaves in one packet with the answer to its write if both are for the same connection.
+    /// </summary>
+    public void NotifyHere(long revision)
+    {
+        // If the notifier is behind, the queue also has earlier changes, of unknown size.
+        var isLittle = _newChanges <= ChangesHereMax && _newBytes <= BytesHereMax && _notifier.Notified >= _announced;
+        if (Announce(revision) && !(isLittle && TryNotifyHere()))
+        {
+            Wake();
+        }
+    }
+
+    /// <summary>
+    /// Whether the synced watchers were notified of every change up to a readable revision. If not, they will be soon.
+    /// Thread safe.
+    /// </summary>
+    public bool HasTold(long revision)
+    {
+        if (_notifier.Notified >= revision)
+        {
+            return true;
+        }
+
+        Wake();
+        return false;
+    }
+
+    /// <summary>
+    /// Applier: notes the revision of a snapshot before it is visible in the store, like <see cref="Append"/> for a
+    /// change. A watch that begins once it is visible starts after it. <see cref="Reset"/> must follow.
+    /// </summary>
+    public void SkipTo(long revision)
+    {
+        _changes.Skip(revision);
+        Volatile.Write(ref _appended, revision);
+    }
+
+    /// <summary>
+    /// Applier: notes that a snapshot replaced the store. Watchers read the changes that they miss from it.
+    /// </summary>
+    public void Reset(long revision)
+    {
+        _changes.Skip(revision);
+        NotifyUpTo(revision);
+    }
+
+    /// <summary>Starts the notifier's thread.</summary>
+    /// <param name="failed">
+    /// Called on that thread when it fails, to stop the member. Without it, the failure ends the process.
+    /// </param>
+    public void Start(Action<Exception>? failed = null)
+    {
+        Invariant.Check(_thread is null);
+        _failed = failed;
+        _timer = _time.CreateTimer(
+            static hub => ((WatchHub)hub!).Wake(), // Always this object.
+            this,
+            Timeout.InfiniteTimeSpan,
+            Timeout.InfiniteTimeSpan);
+        var thread = new Thread(RunToEnd) { IsBackground = true, Name = "watch" };
+
+        // In this order, because a thread that the system refuses to start cannot be joined.
+        thread.Start();
+        _thread = thread;
+    }
+
+    /// <summary>
+    /// For simulations, instead of <see cref="Start"/>: does all work that is ready. True if there was any.
+    /// </summary>
+    public bool RunOnce()
+    {
+        var worked = false;
+        while (Round())
+        {
+            worked = true;
+        }
+
+        return worked;
+    }
+
+    /// <summary>Stops the notifier and releases everything.</summary>
+    public void Dispose()
+    {
+        if (Interlocked.Exchange(ref _isStopped, 1) != 0)
+        {
+            return;
+        }
+
+        _wake.Set();
+        _thread?.Join();
+        _timer?.Dispose();
+        _notifier.Close();
+    }
+
+    internal void Post(NotifierCommand command)
+    {
+        _commands.Enqueue(command);
+        Wake();
+    }
+
+    private void Wake() => _wake.Set();
+
+    // Returns whether there are watchers.
+    private bool Announce(long revision)
+    {
+        Invariant.Check(revision >= _announced);
+        (_newChanges, _newBytes) = (0, 0);
+
+        // A full fence: either the notifier's next round finds this revision or the first watcher is seen here.
+        Interlocked.Exchange(ref _announced, revision);
+        return _notifier.WatcherCount > 0;
+    }
+
+    // Returns false if work remains for the notifier's thread.
+    private bool TryNotifyHere()
+    {
+        if (!_turn.TryEnter())
+        {
+            return false;
+        }
+
+        try
+        {
+            _notifier.Term = RaftTerm;
+            var isDone = _notifier.TryNotifyFew(ReadableRevision(), BytesHereMax);
+            _notifier.SendHeld();
+            return isDone && _notifier.SlowWatcherCount == 0;
+        }
+        finally
+        {
+            _turn.Exit();
+        }
+    }
+
+    private void RunToEnd()
+    {
+        try
+        {
+            Run();
+        }
+        catch (Exception failure) when (_failed is not null)
+        {
+            _failed(failure);
+        }
+    }
+
+    private void Run()
+    {
+        while (Volatile.Read(ref _isStopped) == 0)
+        {
+            lock (_turn)
+            {
+                while (Volatile.Read(ref _isStopped) == 0 && Round())
+                {
+                }
+
+                if (_notifier.UntilTick is { } wait)
+                {
+                    wait = wait < SleepMax ? wait : SleepMax;
+                    _timer?.Change(wait + TimeSpan.FromMilliseconds(1), Timeout.InfiniteTimeSpan);
+                }
+            }
+
+            _wake.Wait();
+        }
+    }
+
+    /// <summary>
+    /// Does some of each kind of work: new changes, requests, ticks, one piece of history. True if there was any.
+    /// </summary>
+    private bool Round()
+    {
+        _notifier.Term = RaftTerm;
+
+        // Count the commands first. Everything that their senders saw in the store is then notified before the commands
+        // are carried out.
+        var commands = Math.Min(_commands.Count, CommandsPerRoundMax);
+        var worked = _notifier.Notify(ReadableRevision());
+        for (var i = 0; i < commands && _commands.TryDequeue(out var command); i++)
+        {
+            _notifier.Execute(command);
+            worked = true;
+        }
+
+        worked |= _notifier.Tick();
+
+        // Reading history may take a while, so new events leave first.
+        _notifier.SendHeld();
+        worked |= _notifier.CatchUp();
+        _notifier.AnswerOwedProgress();
+        _notifier.SendHeld();
+        return worked;
+    }
+
+    /// <summary>
+    /// The revision that clients may have seen, even in the middle of a batch that is not announced yet. A watch that
+    /// begins now must not return it.
+    /// </summary>
+    private long ReadableRevision()
+    {
+        var shown = Math.Min(_history.CurrentRevision, Volatile.Read(ref _appended));
+        return Math.Max(shown, Volatile.Read(ref _announced));
+    }
+}

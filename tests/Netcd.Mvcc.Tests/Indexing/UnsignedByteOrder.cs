@@ -1,8 +1,0 @@
-namespace Netcd.Mvcc.Tests;
-
-internal sealed class UnsignedByteOrder : IComparer<byte[]>
-{
-    public static readonly UnsignedByteOrder Instance = new();
-
-    public int Compare(byte[]? x, byte[]? y) => x.AsSpan().SequenceCompareTo(y);
-}

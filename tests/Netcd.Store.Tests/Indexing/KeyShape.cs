@@ -1,0 +1,11 @@
+namespace Netcd.Store.Tests;
+
+public enum KeyShape
+{
+    Tiny,
+    Kubernetes,
+    Sequential,
+    LongPrefix,
+    Huge,
+    Binary,
+}

@@ -1,0 +1,196 @@
+using Netcd.Disk;
+using Netcd.Store.Mvcc;
+using Netcd.Store.Ranges;
+using Netcd.Store.Storage;
+using Netcd.TestKit;
+
+namespace Netcd.Store.Tests;
+
+/// <summary>What happens to the old file after a defragmentation, on the real disk.</summary>
+public sealed class ReplacedFileTests : IDisposable
+{
+    private const int Values = 10;
+    private const int ValueBytes = 1 << 20;
+
+    private readonly TemporaryDirectory _directory = new();
+    private readonly ObservedDisk _disk = new();
+    private readonly Backend _backend;
+    private readonly MvccStore _store;
+
+    public ReplacedFileTests()
+    {
+        _backend = Backend.Open(_disk, _directory.File("db"), new BackendOptions(), failure => Assert.Fail($"{failure}"));
+        _store = MvccStore.Open(_backend, lessor: null, new StoreOptions());
+        for (var i = 0; i < Values; i++)
+        {
+            var transaction = _store.BeginWrite();
+            transaction.Put([(byte)(i + 1)], TestStore.Bytes(new string('v', ValueBytes)), default);
+            transaction.End();
+        }
+
+        _backend.Commit();
+    }
+
+    public void Dispose()
+    {
+        _backend.Dispose();
+        _directory.Dispose();
+    }
+
+    [Fact]
+    public void It_is_freed_in_steps_after_the_rename_is_durable_while_commits_continue()
+    {
+        var hash = _backend.Hash();
+        List<long> steps = [];
+        _disk.Shrinking = bytes =>
+        {
+            Assert.True(_disk.IsRenameDurable);
+            steps.Add(bytes);
+            var committer = new Thread(_backend.Commit);
+            committer.Start();
+            committer.Join();
+        };
+        DefragmentAndFree();
+        Assert.True(steps.Count >= 2);
+        Assert.All(steps, bytes => Assert.Equal(OrphanFile.StepBytes, bytes));
+        Assert.Equal(1, _disk.OpenFiles);
+        Assert.Equal(hash, _backend.Hash());
+    }
+
+    [Fact]
+    public void It_stays_whole_for_a_reader()
+    {
+        _disk.Shrinking = _ => Assert.Fail("the file is being read");
+        Assert.Equal(StoreStatus.Ok, _store.Range(new RangeQuery { Key = [0], RangeEnd = [0] }, out var selection));
+        DefragmentAndFree();
+        var records = TestStore.Take(selection!);
+        Assert.Equal(Values, records.Length);
+        Assert.All(records, record => Assert.Equal(ValueBytes, record.Count(letter => letter == 'v')));
+        Assert.Equal(1, _disk.OpenFiles);
+    }
+
+    [Fact]
+    public void A_failure_to_shrink_it_does_not_fail_the_defragmentation()
+    {
+        var hash = _backend.Hash();
+        _disk.Shrinking = _ => throw new IOException("truncate: input/output error");
+        DefragmentAndFree();
+        Assert.Equal(1, _disk.OpenFiles);
+        Assert.Equal(hash, _backend.Hash());
+    }
+
+    [Fact]
+    public void A_defragmentation_does_not_wait_for_the_steps_and_closing_ends_them()
+    {
+        using var began = new ManualResetEventSlim();
+        var steps = 0;
+        var closer = new Thread(_backend.Dispose);
+        _disk.Shrinking = _ =>
+        {
+            steps++;
+            began.Set();
+
+            // The closer waits only after it has asked for the end.
+            SpinWait.SpinUntil(() => closer.ThreadState == ThreadState.WaitSleepJoin, TimeSpan.FromMinutes(1));
+        };
+
+        _backend.Defragment();
+        began.Wait(TestTimeout.Token());
+        closer.Start();
+        closer.Join();
+
+        Assert.Equal((1, 0), (steps, _disk.OpenFiles));
+    }
+
+    private void DefragmentAndFree()
+    {
+        _backend.Defragment();
+        _backend.Replaced?.Wait();
+    }
+
+    private sealed class ObservedDisk : IDisk
+    {
+        private static readonly RealDisk Real = RealDisk.Instance;
+
+        public Action<long>? Shrinking { get; set; }
+
+        public bool IsRenameDurable { get; private set; }
+
+        public int OpenFiles { get; set; }
+
+        public IDiskFile Open(string path, DiskOpenMode mode)
+        {
+            OpenFiles++;
+            return new ObservedFile(this, Real.Open(path, mode));
+        }
+
+        public void Rename(string from, string to)
+        {
+            IsRenameDurable = false;
+            Real.Rename(from, to);
+        }
+
+        public void SyncDirectory(string path)
+        {
+            Real.SyncDirectory(path);
+            IsRenameDurable = true;
+        }
+
+        public IMappedFile Map(IDiskFile file, long reserveBytes) => Real.Map(((ObservedFile)file).Inner, reserveBytes);
+
+        public bool FileExists(string path) => Real.FileExists(path);
+
+        public bool DirectoryExists(string path) => Real.DirectoryExists(path);
+
+        public long FreeBytes(string directory) => Real.FreeBytes(directory);
+
+        public IReadOnlyList<string> List(string directory) => Real.List(directory);
+
+        public void CreateDirectory(string path) => Real.CreateDirectory(path);
+
+        public void DeleteFile(string path) => Real.DeleteFile(path);
+
+        public void DeleteDirectory(string path) => Real.DeleteDirectory(path);
+    }
+
+    private sealed class ObservedFile(ObservedDisk disk, IDiskFile file) : IDiskFile
+    {
+        public IDiskFile Inner => file;
+
+        public string Path => file.Path;
+
+        public long Length => file.Length;
+
+        public bool IsOrphan => file.IsOrphan;
+
+        public void SetLength(long length)
+        {
+            if (length < Length)
+            {
+                disk.Shrinking?.Invoke(Length - length);
+            }
+
+            file.SetLength(length);
+        }
+
+        public void Dispose()
+        {
+            disk.OpenFiles--;
+            file.Dispose();
+        }
+
+        public int Read(long offset, Span<byte> buffer) => file.Read(offset, buffer);
+
+        public void Write(long offset, ReadOnlySpan<byte> data) => file.Write(offset, data);
+
+        public void Allocate(long length) => file.Allocate(length);
+
+        public void BeginSync(long offset, long length) => file.BeginSync(offset, length);
+
+        public void SyncData() => file.SyncData();
+
+        public bool TryLock(DiskLock kind) => file.TryLock(kind);
+
+        public void Unlock(DiskLock kind) => file.Unlock(kind);
+    }
+}
