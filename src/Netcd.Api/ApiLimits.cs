@@ -93,4 +93,10 @@ internal static class ApiLimits
     /// not hold up all lists.
     /// </summary>
     public static readonly int LongReadThreads = Math.Max(16, 2 * Environment.ProcessorCount);
+
+    /// <summary>
+    /// A hash deliberately takes tens of milliseconds of CPU time. Half of the processors remain free for other
+    /// requests.
+    /// </summary>
+    public static readonly int PasswordThreads = Math.Max(1, Environment.ProcessorCount / 2);
 }

@@ -1,6 +1,5 @@
 using Netcd.Base;
 using Netcd.Base.Protobuf;
-using Netcd.Store.Mvcc;
 using Netcd.Server.Apply;
 using Netcd.Server.Corruption;
 using Netcd.Server.Leasing;
@@ -8,6 +7,7 @@ using Netcd.Server.Peers;
 using Netcd.Server.Requests;
 using Netcd.Server.Versions;
 using Netcd.Server.Waiting;
+using Netcd.Store.Mvcc;
 
 namespace Netcd.Server;
 

@@ -1,11 +1,12 @@
 using Netcd.Base;
+using Netcd.Scheduling;
+using Netcd.Server.Auth;
+using Netcd.Server.Peers;
+using Netcd.Server.Requests;
 using Netcd.Store.Auth;
 using Netcd.Store.Leases;
 using Netcd.Store.Mvcc;
 using Netcd.Store.Watch;
-using Netcd.Server.Auth;
-using Netcd.Server.Peers;
-using Netcd.Server.Requests;
 
 namespace Netcd.Server;
 
@@ -15,6 +16,9 @@ namespace Netcd.Server;
 /// </summary>
 public interface IMember
 {
+    /// <summary>Runs the member's loops and its blocking work.</summary>
+    IRuntime Runtime { get; }
+
     ulong ClusterId { get; }
 
     MemberId Id { get; }

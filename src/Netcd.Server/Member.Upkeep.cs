@@ -1,8 +1,6 @@
 using Netcd.Base;
 using Netcd.Base.Protobuf;
 using Netcd.Base.Records;
-using Netcd.Store.Auth;
-using Netcd.Store.Storage;
 using Netcd.Raft;
 using Netcd.Raft.Messages;
 using Netcd.Server.Apply;
@@ -12,6 +10,8 @@ using Netcd.Server.Requests;
 using Netcd.Server.Snapshots;
 using Netcd.Server.Versions;
 using Netcd.Server.Waiting;
+using Netcd.Store.Auth;
+using Netcd.Store.Storage;
 
 namespace Netcd.Server;
 

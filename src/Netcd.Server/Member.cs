@@ -1,11 +1,8 @@
 using System.Globalization;
 using Netcd.Base;
 using Netcd.Base.Metrics;
-using Netcd.Store.Auth;
-using Netcd.Store.Leases;
-using Netcd.Store.Mvcc;
-using Netcd.Store.Watch;
 using Netcd.Raft;
+using Netcd.Scheduling;
 using Netcd.Server.Auth;
 using Netcd.Server.Boot;
 using Netcd.Server.Compaction;
@@ -18,6 +15,10 @@ using Netcd.Server.Requests;
 using Netcd.Server.Snapshots;
 using Netcd.Server.Versions;
 using Netcd.Server.Waiting;
+using Netcd.Store.Auth;
+using Netcd.Store.Leases;
+using Netcd.Store.Mvcc;
+using Netcd.Store.Watch;
 using Netcd.Wal;
 using Netcd.Wal.Snapshots;
 
@@ -200,6 +201,9 @@ public sealed partial class Member : IMember, IRaftLoopHost, IDisposable
 
     /// <summary>The store, for reads, hashes and history. Writes go through <see cref="Propose"/> only.</summary>
     public MvccStore Store => _parts.Store;
+
+    /// <inheritdoc/>
+    public IRuntime Runtime => _options.Runtime;
 
     /// <inheritdoc/>
     public MemberMetrics Metrics => _options.Metrics;

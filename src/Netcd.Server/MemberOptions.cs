@@ -1,13 +1,15 @@
 using Netcd.Base;
 using Netcd.Base.Metrics;
+using Netcd.Base.Records;
 using Netcd.Disk;
-using Netcd.Store.Storage;
-using Netcd.Store.Mvcc;
-using Netcd.Store.Watch;
+using Netcd.Scheduling;
 using Netcd.Server.Boot;
 using Netcd.Server.Compaction;
 using Netcd.Server.Corruption;
 using Netcd.Server.Peers;
+using Netcd.Store.Mvcc;
+using Netcd.Store.Storage;
+using Netcd.Store.Watch;
 using Netcd.Wal;
 
 namespace Netcd.Server;
@@ -151,6 +153,9 @@ public sealed record MemberOptions
 
     public TimeProvider Time { get; init; } = TimeProvider.System;
 
+    /// <summary>Runs the member's loops and its blocking work.</summary>
+    public IRuntime Runtime { get; init; } = ThreadRuntime.Shared;
+
     /// <summary>The clock by which leases and simple tokens expire; null for <see cref="Time"/>.</summary>
     public TimeProvider? ExpiryTime { get; init; }
 
@@ -183,6 +188,12 @@ public sealed record MemberOptions
     /// after a signal; the data directory is of no more use. Called once, on one of the member's threads.
     /// </summary>
     public Action? OnRemoved { get; init; }
+
+    /// <summary>
+    /// Called by the applier with each committed entry before it is applied, also when the log is replayed. The
+    /// simulator compares members and feeds its model with it.
+    /// </summary>
+    public Action<Entry>? OnApplying { get; init; }
 
     /// <summary>The member's metrics. The object stays the same while the member runs.</summary>
     internal MemberMetrics Metrics { get; private init; } = new();

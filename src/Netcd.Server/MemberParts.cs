@@ -1,11 +1,11 @@
-using Netcd.Store.Auth;
-using Netcd.Store.Leases;
-using Netcd.Store.Schema;
-using Netcd.Store.Storage;
-using Netcd.Store.Mvcc;
 using Netcd.Server.Apply;
 using Netcd.Server.Auth;
 using Netcd.Server.Membership;
+using Netcd.Store.Auth;
+using Netcd.Store.Leases;
+using Netcd.Store.Mvcc;
+using Netcd.Store.Schema;
+using Netcd.Store.Storage;
 
 namespace Netcd.Server;
 

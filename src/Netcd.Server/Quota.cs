@@ -1,5 +1,5 @@
-using Netcd.Store.Mvcc;
 using Netcd.Server.Requests;
+using Netcd.Store.Mvcc;
 
 namespace Netcd.Server;
 

@@ -1,7 +1,7 @@
 using Netcd.Base;
 using Netcd.Disk;
-using Netcd.Store.Mvcc;
 using Netcd.Server.Requests;
+using Netcd.Store.Mvcc;
 using Netcd.TestKit;
 
 namespace Netcd.Server.Tests;

@@ -1,6 +1,6 @@
 using Netcd.Base;
-using Netcd.Store.Schema;
 using Netcd.Server.Requests;
+using Netcd.Store.Schema;
 using Netcd.TestKit.Disk;
 
 namespace Netcd.Server.Tests;

@@ -14,7 +14,7 @@ internal sealed class AccessContext : IDisposable
         Callers = new CallerGate(member, Tokens, options.ClientCertAuth);
         Reads = new ReadGate(member);
         Waits = new TokenWaits(Tokens, time);
-        Passwords = new PasswordService(options.BcryptCost, logger);
+        Passwords = new PasswordService(options.BcryptCost, logger, member.Runtime);
     }
 
     public ITokenProvider Tokens { get; }

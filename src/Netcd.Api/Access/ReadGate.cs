@@ -1,9 +1,9 @@
 using Netcd.Api.Errors;
 using Netcd.Grpc;
-using Netcd.Store.Auth;
 using Netcd.Server;
 using Netcd.Server.Auth;
 using Netcd.Server.Requests;
+using Netcd.Store.Auth;
 
 namespace Netcd.Api.Access;
 

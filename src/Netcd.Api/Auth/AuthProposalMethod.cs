@@ -3,9 +3,9 @@ using Netcd.Api.Calls;
 using Netcd.Api.Errors;
 using Netcd.Api.Wire;
 using Netcd.Grpc;
-using Netcd.Store.Auth;
 using Netcd.Server;
 using Netcd.Server.Requests;
+using Netcd.Store.Auth;
 
 namespace Netcd.Api.Auth;
 

@@ -5,10 +5,10 @@ using Netcd.Api.Errors;
 using Netcd.Api.Wire;
 using Netcd.Base.Protobuf;
 using Netcd.Grpc;
-using Netcd.Store.Auth;
-using Netcd.Store.Auth.Passwords;
 using Netcd.Server;
 using Netcd.Server.Requests;
+using Netcd.Store.Auth;
+using Netcd.Store.Auth.Passwords;
 
 namespace Netcd.Api.Auth;
 

@@ -5,6 +5,7 @@ using Netcd.Api.Kv;
 using Netcd.Api.Metrics;
 using Netcd.Api.Responses;
 using Netcd.Grpc.Server;
+using Netcd.Scheduling;
 using Netcd.Server;
 using Netcd.Server.Requests;
 using Netcd.Web.Metrics;
@@ -31,13 +32,12 @@ internal sealed class ApiContext(
     public required CallFaults Faults { get; init; }
 
     /// <summary>Runs calls that wait for a backend commit. On the thread pool they would block all others.</summary>
-    public WorkerThreads DiskWork { get; } = new("disk calls", ApiLimits.DiskThreads, ApiLimits.DiskCallsWaiting);
+    public IWorkLane DiskWork { get; } =
+        member.Runtime.NewLane("disk calls", ApiLimits.DiskThreads, ApiLimits.DiskCallsWaiting);
 
     /// <summary>Runs reads that may take long. On the thread pool they would hold up ticks and renewals.</summary>
-    public WorkerThreads LongReads { get; } = new("long reads", ApiLimits.LongReadThreads, ApiLimits.LongReadsWaiting)
-    {
-        Patience = TimeSpan.FromSeconds(5),
-    };
+    public IWorkLane LongReads { get; } =
+        member.Runtime.NewLane("long reads", ApiLimits.LongReadThreads, ApiLimits.LongReadsWaiting);
 
     public HeaderEncoder Header { get; } = new(member.ClusterId, member.Id);
 

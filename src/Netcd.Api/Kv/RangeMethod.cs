@@ -5,6 +5,7 @@ using Netcd.Api.Validation;
 using Netcd.Api.Wire;
 using Netcd.Base.Buffers;
 using Netcd.Grpc;
+using Netcd.Scheduling;
 using Netcd.Server;
 using Netcd.Server.KeyValues;
 using Netcd.Server.Requests;
@@ -30,7 +31,7 @@ internal sealed class RangeMethod(ApiContext api)
     /// <summary>The current timestamp for <see cref="ReadTimes"/>.</summary>
     public long Now => Api.Time.GetTimestamp();
 
-    public WorkerThreads LongReads => Api.LongReads;
+    public IWorkLane LongReads => Api.LongReads;
 
     /// <summary>Logs a read whose read index failed, if it was slow.</summary>
     public void NoteRefused(ReadOnlySpan<byte> message, in ReadTimes times, Refusal refusal) =>

@@ -5,11 +5,12 @@ using Netcd.Api.Responses;
 using Netcd.Api.Validation;
 using Netcd.Api.Wire;
 using Netcd.Grpc;
-using Netcd.Store.Auth;
+using Netcd.Scheduling;
 using Netcd.Server;
 using Netcd.Server.Auth;
 using Netcd.Server.KeyValues;
 using Netcd.Server.Requests;
+using Netcd.Store.Auth;
 
 namespace Netcd.Api.Kv;
 
@@ -26,7 +27,7 @@ internal sealed class TxnMethod(ApiContext api)
     /// <inheritdoc cref="RangeMethod.Now"/>
     public long Now => Api.Time.GetTimestamp();
 
-    public WorkerThreads LongReads => Api.LongReads;
+    public IWorkLane LongReads => Api.LongReads;
 
     /// <summary>Reads the keys and answers a pending call.</summary>
     public void Read(ReadOnlySpan<byte> message, in CallerIdentity caller, CallTicket ticket, in ReadTimes times)

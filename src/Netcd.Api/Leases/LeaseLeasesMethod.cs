@@ -4,10 +4,10 @@ using Netcd.Api.Errors;
 using Netcd.Api.Wire;
 using Netcd.Base;
 using Netcd.Grpc;
-using Netcd.Store.Auth;
 using Netcd.Proto.EtcdServer;
 using Netcd.Server;
 using Netcd.Server.Auth;
+using Netcd.Store.Auth;
 
 namespace Netcd.Api.Leases;
 

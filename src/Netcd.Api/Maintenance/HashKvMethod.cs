@@ -3,9 +3,9 @@ using Netcd.Api.Calls;
 using Netcd.Api.Errors;
 using Netcd.Api.Wire;
 using Netcd.Grpc;
-using Netcd.Store.Mvcc;
 using Netcd.Proto.EtcdServer;
 using Netcd.Server.KeyValues;
+using Netcd.Store.Mvcc;
 
 namespace Netcd.Api.Maintenance;
 

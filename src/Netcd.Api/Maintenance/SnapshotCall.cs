@@ -9,9 +9,9 @@ using Netcd.Base.Buffers;
 using Netcd.Base.GoSyntax;
 using Netcd.Base.Protobuf;
 using Netcd.Grpc;
+using Netcd.Server;
 using Netcd.Store.Readers;
 using Netcd.Store.Storage;
-using Netcd.Server;
 
 namespace Netcd.Api.Maintenance;
 

@@ -1,9 +1,9 @@
 using Netcd.Api.Calls;
 using Netcd.Api.Errors;
 using Netcd.Base;
-using Netcd.Store.Mvcc;
 using Netcd.Server;
 using Netcd.Server.Requests;
+using Netcd.Store.Mvcc;
 using Netcd.Web.Metrics;
 
 namespace Netcd.Api.Metrics;

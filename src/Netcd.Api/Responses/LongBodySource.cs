@@ -2,8 +2,8 @@ using Netcd.Api.Calls;
 using Netcd.Api.Errors;
 using Netcd.Base.Protobuf;
 using Netcd.Grpc;
-using Netcd.Store.Readers;
 using Netcd.Server.KeyValues;
+using Netcd.Store.Readers;
 
 namespace Netcd.Api.Responses;
 

@@ -4,9 +4,9 @@ using Netcd.Api.Requests;
 using Netcd.Api.Wire;
 using Netcd.Base.Buffers;
 using Netcd.Grpc;
-using Netcd.Store.Watch;
 using Netcd.Server;
 using Netcd.Server.Auth;
+using Netcd.Store.Watch;
 
 namespace Netcd.Api.Watch;
 

@@ -4,13 +4,13 @@ using Netcd.Base.GoSyntax;
 using Netcd.Bbolt;
 using Netcd.Daemon.Discovery;
 using Netcd.Disk;
-using Netcd.Store.Storage;
-using Netcd.Store.Mvcc;
-using Netcd.Store.Watch;
 using Netcd.Server;
 using Netcd.Server.Compaction;
 using Netcd.Server.Corruption;
 using Netcd.Server.Peers;
+using Netcd.Store.Mvcc;
+using Netcd.Store.Storage;
+using Netcd.Store.Watch;
 
 namespace Netcd.Daemon.Serving;
 

@@ -3,9 +3,9 @@ using Netcd.Base;
 using Netcd.Base.Records;
 using Netcd.Bbolt;
 using Netcd.Disk;
-using Netcd.Store.Schema;
 using Netcd.Server;
 using Netcd.Server.Membership;
+using Netcd.Store.Schema;
 using Netcd.Wal;
 using Netcd.Wal.Snapshots;
 

@@ -2,12 +2,12 @@ using System.Buffers.Binary;
 using System.Text;
 using Netcd.Base;
 using Netcd.Bbolt;
-using Netcd.Store.Indexing;
-using Netcd.Store.Schema;
-using Netcd.Store.Storage;
-using Netcd.Store.Mvcc;
 using Netcd.Server.Boot;
 using Netcd.Server.Membership;
+using Netcd.Store.Indexing;
+using Netcd.Store.Mvcc;
+using Netcd.Store.Schema;
+using Netcd.Store.Storage;
 
 namespace Netcd.Offline.Backups;
 

@@ -1,8 +1,8 @@
 using System.Text;
 using Netcd.Base;
 using Netcd.Bbolt;
-using Netcd.Store.Schema;
 using Netcd.Offline.Backups;
+using Netcd.Store.Schema;
 
 namespace Netcd.Offline.Checking;
 

@@ -3,9 +3,9 @@ using System.Globalization;
 using System.Text;
 using Google.Protobuf;
 using Netcd.Base;
-using Netcd.Store.Schema;
 using Netcd.Proto.Auth;
 using Netcd.Proto.EtcdServer;
+using Netcd.Store.Schema;
 
 namespace Netcd.Offline.Dump;
 

@@ -4,8 +4,8 @@ using Netcd.Base;
 using Netcd.Base.Protobuf;
 using Netcd.Base.Records;
 using Netcd.Bbolt;
-using Netcd.Store.Schema;
 using Netcd.Server.Versions;
+using Netcd.Store.Schema;
 using Netcd.Wal;
 using Netcd.Wal.Snapshots;
 

@@ -1,11 +1,11 @@
 using Netcd.Base;
 using Netcd.Base.Records;
 using Netcd.Disk;
-using Netcd.Store.Storage;
-using Netcd.Store.Mvcc;
 using Netcd.Server;
 using Netcd.Server.Boot;
 using Netcd.Server.Membership;
+using Netcd.Store.Mvcc;
+using Netcd.Store.Storage;
 using Netcd.Wal;
 using Netcd.Wal.Snapshots;
 

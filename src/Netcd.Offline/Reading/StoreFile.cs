@@ -1,9 +1,9 @@
 using Netcd.Bbolt;
 using Netcd.Disk;
+using Netcd.Offline.Backups;
+using Netcd.Store.Mvcc;
 using Netcd.Store.Schema;
 using Netcd.Store.Storage;
-using Netcd.Store.Mvcc;
-using Netcd.Offline.Backups;
 
 namespace Netcd.Offline.Reading;
 

@@ -2,10 +2,10 @@ using System.Globalization;
 using System.Text;
 using System.Text.Json;
 using Netcd.Base;
-using Netcd.Store.Mvcc;
 using Netcd.Peer.Connections;
 using Netcd.Server;
 using Netcd.Server.Peers;
+using Netcd.Store.Mvcc;
 
 namespace Netcd.Peer.Client;
 

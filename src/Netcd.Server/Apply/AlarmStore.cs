@@ -1,9 +1,9 @@
 using Netcd.Base;
 using Netcd.Base.Protobuf;
-using Netcd.Store.Schema;
-using Netcd.Store.Storage;
 using Netcd.Server.KeyValues;
 using Netcd.Server.Requests;
+using Netcd.Store.Schema;
+using Netcd.Store.Storage;
 
 namespace Netcd.Server.Apply;
 

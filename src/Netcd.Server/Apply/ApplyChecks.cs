@@ -1,12 +1,12 @@
 using Netcd.Base;
-using Netcd.Store.Auth;
-using Netcd.Store.Leases;
-using Netcd.Store.Schema;
-using Netcd.Store.Storage;
 using Netcd.Server.Auth;
 using Netcd.Server.Membership;
 using Netcd.Server.Requests;
 using Netcd.Server.Versions;
+using Netcd.Store.Auth;
+using Netcd.Store.Leases;
+using Netcd.Store.Schema;
+using Netcd.Store.Storage;
 
 namespace Netcd.Server.Apply;
 

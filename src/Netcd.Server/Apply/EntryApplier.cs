@@ -1,8 +1,6 @@
 using Netcd.Base;
 using Netcd.Base.Protobuf;
 using Netcd.Base.Records;
-using Netcd.Store.Leases;
-using Netcd.Store.Mvcc;
 using Netcd.Server.Auth;
 using Netcd.Server.KeyValues;
 using Netcd.Server.Loops;
@@ -10,6 +8,8 @@ using Netcd.Server.Membership;
 using Netcd.Server.Requests;
 using Netcd.Server.Versions;
 using Netcd.Server.Waiting;
+using Netcd.Store.Leases;
+using Netcd.Store.Mvcc;
 
 namespace Netcd.Server.Apply;
 

@@ -2,11 +2,11 @@ using System.Security.Cryptography;
 using Netcd.Base;
 using Netcd.Base.GoSyntax;
 using Netcd.Base.Protobuf;
-using Netcd.Store.Auth;
-using Netcd.Store.Auth.Passwords;
 using Netcd.Server.Apply;
 using Netcd.Server.KeyValues;
 using Netcd.Server.Requests;
+using Netcd.Store.Auth;
+using Netcd.Store.Auth.Passwords;
 
 namespace Netcd.Server.Auth;
 

@@ -1,7 +1,7 @@
 using System.Text;
-using Netcd.Store.Auth;
 using Netcd.Raft;
 using Netcd.Server.Requests;
+using Netcd.Store.Auth;
 
 namespace Netcd.Server.Auth;
 

@@ -1,9 +1,9 @@
 using System.Runtime.InteropServices;
 using Netcd.Base;
 using Netcd.Base.Protobuf;
+using Netcd.Server.Requests;
 using Netcd.Store.Auth;
 using Netcd.Store.Leases;
-using Netcd.Server.Requests;
 
 namespace Netcd.Server.Auth;
 

@@ -1,7 +1,7 @@
 using Netcd.Base;
 using Netcd.Base.Records;
-using Netcd.Store.Storage;
 using Netcd.Raft;
+using Netcd.Store.Storage;
 using Netcd.Wal.Snapshots;
 
 namespace Netcd.Server.Boot;

@@ -1,5 +1,5 @@
-using Netcd.Store.Storage;
 using Netcd.Raft;
+using Netcd.Store.Storage;
 
 namespace Netcd.Server.Boot;
 

@@ -1,14 +1,14 @@
 using Netcd.Base;
 using Netcd.Base.Records;
-using Netcd.Store.Auth;
-using Netcd.Store.Leases;
-using Netcd.Store.Schema;
-using Netcd.Store.Storage;
-using Netcd.Store.Mvcc;
 using Netcd.Raft;
 using Netcd.Server.Apply;
 using Netcd.Server.Auth;
 using Netcd.Server.Membership;
+using Netcd.Store.Auth;
+using Netcd.Store.Leases;
+using Netcd.Store.Mvcc;
+using Netcd.Store.Schema;
+using Netcd.Store.Storage;
 using Netcd.Wal;
 using Netcd.Wal.Snapshots;
 

@@ -1,6 +1,6 @@
 using Netcd.Base.GoSyntax;
-using Netcd.Store.Mvcc;
 using Netcd.Raft;
+using Netcd.Store.Mvcc;
 
 namespace Netcd.Server.Compaction;
 

@@ -1,9 +1,9 @@
 using Netcd.Base;
 using Netcd.Base.Metrics;
 using Netcd.Base.Protobuf;
-using Netcd.Store.Leases;
 using Netcd.Server.Loops;
 using Netcd.Server.Requests;
+using Netcd.Store.Leases;
 
 namespace Netcd.Server.Leasing;
 

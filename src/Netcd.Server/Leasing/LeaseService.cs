@@ -1,6 +1,6 @@
 using Netcd.Base;
-using Netcd.Store.Leases;
 using Netcd.Server.Peers;
+using Netcd.Store.Leases;
 
 namespace Netcd.Server.Leasing;
 

@@ -262,6 +262,7 @@ internal sealed class Applier
             {
                 ref readonly var entry = ref entries[_position];
                 Invariant.Check(entry.Index == _applied.Next, $"entry {entry.Index} after applied {_applied}");
+                _member.Options.OnApplying?.Invoke(entry);
                 if (entry.Type != EntryType.Normal)
                 {
                     BeginConfChange(entry);

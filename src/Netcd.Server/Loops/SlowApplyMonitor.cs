@@ -2,13 +2,13 @@ using Netcd.Base;
 using Netcd.Base.Metrics;
 using Netcd.Base.Protobuf;
 using Netcd.Base.Records;
-using Netcd.Store.Mvcc;
 using Netcd.Raft;
 using Netcd.Server.Apply;
 using Netcd.Server.Auth;
 using Netcd.Server.Membership;
 using Netcd.Server.Requests;
 using Netcd.Server.SlowRequests;
+using Netcd.Store.Mvcc;
 
 namespace Netcd.Server.Loops;
 

@@ -1,6 +1,6 @@
 using System.Text;
-using Netcd.Store.Storage;
 using Netcd.Raft;
+using Netcd.Store.Storage;
 
 namespace Netcd.Server.Membership;
 

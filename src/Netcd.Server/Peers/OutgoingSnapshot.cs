@@ -1,5 +1,5 @@
-using Netcd.Store.Storage;
 using Netcd.Raft.Messages;
+using Netcd.Store.Storage;
 
 namespace Netcd.Server.Peers;
 

@@ -1,7 +1,7 @@
 using Netcd.Base;
-using Netcd.Store.Mvcc;
 using Netcd.Server.KeyValues;
 using Netcd.Server.Leasing;
+using Netcd.Store.Mvcc;
 
 namespace Netcd.Server.Peers;
 

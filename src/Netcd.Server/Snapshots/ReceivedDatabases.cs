@@ -1,10 +1,10 @@
 using System.Globalization;
 using Netcd.Base;
 using Netcd.Disk;
-using Netcd.Store.Storage;
 using Netcd.Raft;
 using Netcd.Server.Peers;
 using Netcd.Server.Waiting;
+using Netcd.Store.Storage;
 
 namespace Netcd.Server.Snapshots;
 

@@ -1,9 +1,9 @@
 using Netcd.Base;
 using Netcd.Base.Records;
-using Netcd.Store.Storage;
 using Netcd.Raft;
 using Netcd.Server.Boot;
 using Netcd.Server.Membership;
+using Netcd.Store.Storage;
 using Netcd.Wal.Snapshots;
 
 namespace Netcd.Server.Snapshots;

@@ -1,7 +1,7 @@
 using Netcd.Base;
-using Netcd.Store.Schema;
-using Netcd.Store.Mvcc;
 using Netcd.Raft;
+using Netcd.Store.Mvcc;
+using Netcd.Store.Schema;
 
 namespace Netcd.Server.Versions;
 

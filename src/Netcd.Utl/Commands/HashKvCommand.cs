@@ -1,9 +1,9 @@
 using System.Globalization;
 using Netcd.CommandLine;
 using Netcd.CommandLine.Output;
-using Netcd.Store.Mvcc;
 using Netcd.Offline.Maintenance;
 using Netcd.Offline.Terminal;
+using Netcd.Store.Mvcc;
 using Netcd.Utl.Output;
 
 namespace Netcd.Utl.Commands;

@@ -1,18 +1,21 @@
 using Netcd.Base;
-using Netcd.Store.Auth;
-using Netcd.Store.Leases;
-using Netcd.Store.Mvcc;
-using Netcd.Store.Watch;
+using Netcd.Scheduling;
 using Netcd.Server;
 using Netcd.Server.Auth;
 using Netcd.Server.Peers;
 using Netcd.Server.Requests;
+using Netcd.Store.Auth;
+using Netcd.Store.Leases;
+using Netcd.Store.Mvcc;
+using Netcd.Store.Watch;
 
 namespace Netcd.Api.Tests.Support;
 
 /// <summary>A real member, some of whose responses a test can replace.</summary>
 internal sealed class MemberProxy(IMember member) : IMember
 {
+    public IRuntime Runtime => member.Runtime;
+
     public bool? Capable { get; set; }
 
     public bool? Learner { get; set; }

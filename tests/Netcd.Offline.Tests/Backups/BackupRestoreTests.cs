@@ -2,12 +2,12 @@ using Netcd.Base;
 using Netcd.Base.Records;
 using Netcd.Bbolt;
 using Netcd.Disk;
-using Netcd.Store.Schema;
-using Netcd.Store.Storage;
 using Netcd.Offline.Backups;
 using Netcd.Offline.Maintenance;
 using Netcd.Offline.Tests.Support;
 using Netcd.Server.Boot;
+using Netcd.Store.Schema;
+using Netcd.Store.Storage;
 using Netcd.Wal;
 
 namespace Netcd.Offline.Tests.Backups;

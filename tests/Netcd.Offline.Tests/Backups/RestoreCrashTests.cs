@@ -1,11 +1,11 @@
 using Netcd.Base;
 using Netcd.Bbolt;
 using Netcd.Disk;
-using Netcd.Store.Storage;
 using Netcd.Offline.Backups;
 using Netcd.Offline.Maintenance;
 using Netcd.Offline.Tests.Support;
 using Netcd.Server.Boot;
+using Netcd.Store.Storage;
 using Netcd.TestKit.Disk;
 using Netcd.Wal;
 

@@ -1,7 +1,7 @@
 using Netcd.Base;
-using Netcd.Store.Mvcc;
 using Netcd.Server;
 using Netcd.Server.Peers;
+using Netcd.Store.Mvcc;
 
 namespace Netcd.Peer.Tests.Support;
 

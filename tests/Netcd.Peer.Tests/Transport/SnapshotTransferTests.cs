@@ -1,11 +1,11 @@
 using Netcd.Base;
 using Netcd.Base.Records;
-using Netcd.Store.Schema;
-using Netcd.Store.Storage;
 using Netcd.Peer.Tests.Support;
 using Netcd.Raft;
 using Netcd.Raft.Messages;
 using Netcd.Server.Peers;
+using Netcd.Store.Schema;
+using Netcd.Store.Storage;
 using Netcd.TestKit;
 using Netcd.TestKit.Disk;
 

@@ -1,7 +1,7 @@
 using Netcd.Base;
+using Netcd.Server.Requests;
 using Netcd.Store.Schema;
 using Netcd.Store.Storage;
-using Netcd.Server.Requests;
 using Netcd.TestKit.Disk;
 
 namespace Netcd.Server.Tests.Apply;

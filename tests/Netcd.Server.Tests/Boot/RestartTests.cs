@@ -1,10 +1,10 @@
 using Netcd.Base;
 using Netcd.Base.Records;
 using Netcd.Disk;
-using Netcd.Store.Storage;
 using Netcd.Raft.ConfChanges;
 using Netcd.Server.Boot;
 using Netcd.Server.Membership;
+using Netcd.Store.Storage;
 using Netcd.TestKit;
 using Netcd.TestKit.Disk;
 using Netcd.Wal;

@@ -1,6 +1,6 @@
 using Netcd.Base;
-using Netcd.Store.Storage;
 using Netcd.Server.Membership;
+using Netcd.Store.Storage;
 using Netcd.TestKit.Disk;
 
 namespace Netcd.Server.Tests.Boot;

@@ -1,6 +1,6 @@
 using Netcd.Base;
-using Netcd.Store.Watch;
 using Netcd.Server.Requests;
+using Netcd.Store.Watch;
 
 namespace Netcd.Server.Tests.Cluster;
 

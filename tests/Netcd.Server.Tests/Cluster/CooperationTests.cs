@@ -1,8 +1,8 @@
 using Netcd.Base;
-using Netcd.Store.Indexing;
 using Netcd.Server.Corruption;
 using Netcd.Server.Peers;
 using Netcd.Server.Requests;
+using Netcd.Store.Indexing;
 
 namespace Netcd.Server.Tests.Cluster;
 

@@ -1,7 +1,7 @@
-using Netcd.Store.Schema;
-using Netcd.Store.Storage;
 using Netcd.Server.Corruption;
 using Netcd.Server.Requests;
+using Netcd.Store.Schema;
+using Netcd.Store.Storage;
 using Netcd.TestKit.Disk;
 
 namespace Netcd.Server.Tests.Corruption;

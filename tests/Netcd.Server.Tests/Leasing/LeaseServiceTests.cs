@@ -1,8 +1,8 @@
 using Netcd.Base;
-using Netcd.Store.Leases;
 using Netcd.Server.Leasing;
 using Netcd.Server.Peers;
 using Netcd.Server.Tests.Peers;
+using Netcd.Store.Leases;
 using Netcd.TestKit;
 
 namespace Netcd.Server.Tests.Leasing;

@@ -1,6 +1,6 @@
+using Netcd.Server.Requests;
 using Netcd.Store.Schema;
 using Netcd.Store.Storage;
-using Netcd.Server.Requests;
 using Netcd.TestKit.Disk;
 
 namespace Netcd.Server.Tests.Leasing;

@@ -1,6 +1,6 @@
-using Netcd.Store.Mvcc;
 using Netcd.Server.Requests;
 using Netcd.Server.Tests.Cluster;
+using Netcd.Store.Mvcc;
 
 namespace Netcd.Server.Tests.Membership;
 

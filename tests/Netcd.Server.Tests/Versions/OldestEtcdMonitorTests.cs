@@ -1,6 +1,6 @@
-using Netcd.Store.Schema;
 using Netcd.Server.Tests.Cluster;
 using Netcd.Server.Versions;
+using Netcd.Store.Schema;
 
 namespace Netcd.Server.Tests.Versions;
 

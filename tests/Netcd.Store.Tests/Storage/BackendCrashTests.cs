@@ -1,7 +1,7 @@
 using Netcd.Base;
+using Netcd.Store.Mvcc;
 using Netcd.Store.Schema;
 using Netcd.Store.Storage;
-using Netcd.Store.Mvcc;
 using Netcd.TestKit.Disk;
 
 namespace Netcd.Store.Tests;

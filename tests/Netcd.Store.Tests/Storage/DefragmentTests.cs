@@ -1,7 +1,7 @@
 using Netcd.Base;
 using Netcd.Disk;
-using Netcd.Store.Storage;
 using Netcd.Store.Mvcc;
+using Netcd.Store.Storage;
 using Netcd.TestKit;
 using Netcd.TestKit.Disk;
 

@@ -1,8 +1,8 @@
 using Netcd.Base;
 using Netcd.Store.Indexing;
+using Netcd.Store.Mvcc;
 using Netcd.Store.Schema;
 using Netcd.Store.Storage;
-using Netcd.Store.Mvcc;
 using Netcd.TestKit.Disk;
 
 namespace Netcd.Store.Tests;

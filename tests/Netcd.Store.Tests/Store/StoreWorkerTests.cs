@@ -1,5 +1,5 @@
-using Netcd.Store.Storage;
 using Netcd.Store.Mvcc;
+using Netcd.Store.Storage;
 using Netcd.Store.Watch;
 using Netcd.TestKit.Disk;
 

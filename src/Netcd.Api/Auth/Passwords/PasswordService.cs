@@ -1,20 +1,17 @@
 using System.Text;
 using Microsoft.Extensions.Logging;
-using Netcd.Api.Calls;
+using Netcd.Scheduling;
 using Netcd.Store.Auth;
 using Netcd.Store.Auth.Passwords;
 
 namespace Netcd.Api.Auth.Passwords;
 
-/// <summary>Hashes and checks passwords on its own threads.</summary>
+/// <summary>Hashes and checks passwords in the pool for blocking work.</summary>
 internal sealed class PasswordService
 {
     private const int LoggedNameMax = 64;
 
-    // A hash deliberately takes tens of milliseconds of CPU time. Half of the processors remain free for other
-    // requests.
-    private readonly WorkerThreads _workers = new(
-        "passwords", Math.Max(1, Environment.ProcessorCount / 2), ApiLimits.PasswordsPending);
+    private readonly IWorkLane _workers;
     private readonly LoginCache _logins = new();
     private readonly int _cost;
     private readonly byte[] _nobody;
@@ -22,8 +19,10 @@ internal sealed class PasswordService
 
     /// <param name="cost">--bcrypt-cost.</param>
     /// <param name="logger">Receives rejected logins.</param>
-    public PasswordService(int cost, ILogger logger)
+    /// <param name="runtime">Runs the hashing.</param>
+    public PasswordService(int cost, ILogger logger, IRuntime runtime)
     {
+        _workers = runtime.NewLane("passwords", ApiLimits.PasswordThreads, ApiLimits.PasswordsPending);
         _cost = cost is >= Bcrypt.CostMin and <= Bcrypt.CostMax ? cost : Bcrypt.DefaultCost;
         _nobody = Encoding.ASCII.GetBytes($"$2a${_cost:00}${new string('.', 53)}");
         _logger = logger;

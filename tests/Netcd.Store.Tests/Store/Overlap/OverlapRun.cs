@@ -1,8 +1,8 @@
 using System.Runtime.ExceptionServices;
 using Netcd.Base;
 using Netcd.Disk;
-using Netcd.Store.Storage;
 using Netcd.Store.Mvcc;
+using Netcd.Store.Storage;
 using Netcd.Store.Watch;
 using Netcd.TestKit;
 

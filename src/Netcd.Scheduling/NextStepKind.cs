@@ -1,0 +1,11 @@
+namespace Netcd.Scheduling;
+
+/// <summary>The cases of <see cref="NextStep"/>.</summary>
+public enum NextStepKind
+{
+    Again,
+    Disk,
+    Idle,
+    Pause,
+    Ended,
+}

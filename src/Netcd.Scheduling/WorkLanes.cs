@@ -1,0 +1,29 @@
+using Netcd.Base;
+
+namespace Netcd.Scheduling;
+
+/// <summary>Lets asynchronous code wait for blocking work.</summary>
+public static class WorkLanes
+{
+    /// <summary>The queue length of a lane whose callers limit their own number.</summary>
+    public const int BoundedByCallers = int.MaxValue;
+
+    /// <summary>Runs work in a lane that is <see cref="BoundedByCallers"/>. The task has its result or exception.</summary>
+    public static Task<T> RunAsync<T>(this IWorkLane lane, Func<T> work)
+    {
+        var done = new Completion<T>();
+        var isQueued = lane.TryRun(() =>
+        {
+            try
+            {
+                done.TrySetResult(work());
+            }
+            catch (Exception failure)
+            {
+                done.TrySetException(failure);
+            }
+        });
+        Invariant.Check(isQueued, $"a lane without a limit is full");
+        return done.Task;
+    }
+}
