@@ -1,5 +1,6 @@
 using System.Text;
 using Microsoft.Extensions.Logging;
+using Netcd.Api.Calls;
 using Netcd.Scheduling;
 using Netcd.Store.Auth;
 using Netcd.Store.Auth.Passwords;
