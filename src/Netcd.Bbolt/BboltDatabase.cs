@@ -27,8 +27,8 @@ public sealed class BboltDatabase : IDisposable
     private bool _isClosed;
     private bool _isWriting;
 
-    // Not null while DisposeReplaced runs, which then closes the maps itself. The last reader sets it.
-    private ManualResetEventSlim? _unread;
+    // From BeginDisposeReplaced until Dispose: no transaction begins, but the file and its maps stay open.
+    private bool _isShrinking;
     private Exception? _failure;
 
     // The newest committed state; replaced under _lock, read anywhere.
@@ -188,8 +188,8 @@ public sealed class BboltDatabase : IDisposable
     }
 
     /// <summary>
-    /// Bytes in pages that cannot be reused because of one read transaction, possibly among others. Must not run during
-    /// a write transaction.
+    /// Bytes in pages that cannot be reused because of one read transaction, possibly among others. Must not run while
+    /// a write transaction begins or commits.
     /// </summary>
     public long HeldBytesOf(BboltReadTransaction transaction) =>
         _pending.CountSeenBy(transaction.TxId.Value) * PageSizeBytes;
@@ -202,58 +202,51 @@ public sealed class BboltDatabase : IDisposable
     {
         lock (_lock)
         {
-            if (_isClosed)
+            if (_isClosed && !_isShrinking)
             {
                 return;
             }
 
             Invariant.Check(!_isWriting, $"closing {Path} during a write transaction");
-            _isClosed = true;
+            (_isClosed, _isShrinking) = (true, false);
             _file.CloseFile();
             CloseMapsIfUnread();
         }
     }
 
-    /// <inheritdoc cref="IDiskFile.IsOrphan"/>
-    public bool IsOrphan => _file.File.IsOrphan;
-
     /// <summary>
-    /// Like <see cref="Dispose"/>, after another file has durably taken this one's name. Frees the file's blocks
-    /// gradually (<see cref="OrphanFile"/>), so it may take seconds.
+    /// Begins to close a database after another file has durably taken its name. Once no read transaction is open,
+    /// <see cref="TryShrinkReplaced"/> frees its blocks gradually. <see cref="Dispose"/> frees the rest.
     /// </summary>
-    /// <param name="readersWait">
-    /// How long to wait for open read transactions. If they last longer, the last one frees all blocks at once.
-    /// </param>
-    /// <param name="hurry">Ends the steps, so that the rest is freed at once.</param>
-    public void DisposeReplaced(TimeSpan readersWait, CancellationToken hurry)
+    /// <returns>False if the database is closed now, because somebody else can still read the file.</returns>
+    public bool BeginDisposeReplaced()
     {
-        using var unread = new ManualResetEventSlim();
         lock (_lock)
         {
-            if (_isClosed || !IsOrphan)
+            if (_isClosed || !_file.File.IsOrphan)
             {
                 Dispose();
-                return;
+                return false;
             }
 
             Invariant.Check(!_isWriting, $"closing {Path} during a write transaction");
-            _isClosed = true;
-            _unread = unread;
-            CloseMapsIfUnread();
+            (_isClosed, _isShrinking) = (true, true);
+            return true;
         }
+    }
 
-        // Shrinking also empties the maps. Unmapping gigabytes at once would block every allocation of address space.
-        if (unread.Wait(readersWait, CancellationToken.None))
-        {
-            OrphanFile.Shrink(_file.File, hurry);
-        }
-
+    /// <summary>Frees a few megabytes of a replaced file; false if there is nothing more to gain.</summary>
+    /// <remarks>
+    /// Shrinking also empties the maps. Unmapping gigabytes at once would block every allocation of address space.
+    /// </remarks>
+    public bool TryShrinkReplaced()
+    {
         lock (_lock)
         {
-            _unread = null;
-            _file.CloseFile();
-            CloseMapsIfUnread();
+            Invariant.Check(_isShrinking && _readers.Count == 0, $"shrinking {Path} while it is in use");
         }
+
+        return OrphanFile.TryShrink(_file.File);
     }
 
     internal bool IsClosed
@@ -336,16 +329,7 @@ public sealed class BboltDatabase : IDisposable
 
     private void CloseMapsIfUnread()
     {
-        if (!_isClosed || _readers.Count > 0)
-        {
-            return;
-        }
-
-        if (_unread is { } unread)
-        {
-            unread.Set();
-        }
-        else
+        if (_isClosed && !_isShrinking && _readers.Count == 0)
         {
             _file.CloseMaps();
         }

@@ -5,6 +5,9 @@ namespace Netcd.Bbolt;
 /// <summary>How a database is opened. The defaults are what etcd uses on Linux.</summary>
 public sealed record BboltOptions
 {
+    public const int UsualPageSizeBytes = 4096;
+    public const long UsualGrowthBytes = 16L << 20;
+
     /// <summary>
     /// Opens an existing file without writing to it or looking for free pages. The lock is shared with other readers.
     /// </summary>
@@ -25,7 +28,7 @@ public sealed record BboltOptions
     public bool NoLock { get; init; }
 
     /// <summary>Page size of a new database, a power of two. An existing database keeps its own.</summary>
-    public int PageSizeBytes { get; init; } = 4096;
+    public int PageSizeBytes { get; init; } = UsualPageSizeBytes;
 
     /// <summary>
     /// Address space reserved for mapping the file, in bytes; it costs nothing until the file grows into it. If the
@@ -34,5 +37,5 @@ public sealed record BboltOptions
     public long ReserveBytes { get; init; } = 64L << 30;
 
     /// <summary>How far the file is extended beyond what a commit needs, in bytes (bbolt's AllocSize).</summary>
-    public long GrowthBytes { get; init; } = 16L << 20;
+    public long GrowthBytes { get; init; } = UsualGrowthBytes;
 }

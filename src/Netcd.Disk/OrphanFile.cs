@@ -15,19 +15,32 @@ public static class OrphanFile
     /// </summary>
     public static void Shrink(IDiskFile file, CancellationToken cancellation = default)
     {
+        while (!cancellation.IsCancellationRequested && TryShrink(file))
+        {
+            // Each step has its own sync.
+        }
+    }
+
+    /// <summary>Does one step of <see cref="Shrink"/>; false if there is none to do.</summary>
+    public static bool TryShrink(IDiskFile file)
+    {
         try
         {
             var length = file.Length - StepBytes;
-            for (; length > 0 && !cancellation.IsCancellationRequested && file.IsOrphan; length -= StepBytes)
+            if (length <= 0 || !file.IsOrphan)
             {
-                // Without the sync, a file system with a journal would collect the steps and free them together.
-                file.SetLength(length);
-                file.SyncData();
+                return false;
             }
+
+            // Without the sync, a file system with a journal would collect the steps and free them together.
+            file.SetLength(length);
+            file.SyncData();
+            return true;
         }
         catch (Exception refused) when (refused is IOException or UnauthorizedAccessException)
         {
             // Nothing depends on the content, and closing the file frees the rest.
+            return false;
         }
     }
 }

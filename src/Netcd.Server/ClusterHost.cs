@@ -89,8 +89,7 @@ internal sealed class ClusterHost(Member member) : ILeaseHost, IVersionHost, ICo
     public Task<Refusal> ProposeDowngradeEndAsync() =>
         member.ProposeOwnAsync(InternalRequestKind.DowngradeInfoSet, []);
 
-    public StoreStatus Hash(long revision, out KeyValueHash hash, out long currentRevision) =>
-        member.Store.HashKeyValues(revision, out hash, out currentRevision);
+    public Task<HashResult> HashAsync(long revision) => member.Store.HashKeyValuesAsync(revision);
 
     public void RaiseCorrupt(MemberId corrupt) => member.RaiseAlarm(corrupt, AlarmType.Corrupt, static _ => { });
 

@@ -163,11 +163,8 @@ public sealed partial class Member
                 _parts.Store.CompactRevision);
         }
 
-        await Task.Factory.StartNew(
-            () => _storeLog.Defragment(_boot.Layout.Database, _options.Time),
-            cancellation,
-            TaskCreationOptions.LongRunning,
-            TaskScheduler.Default).ConfigureAwait(false);
+        cancellation.ThrowIfCancellationRequested();
+        await _storeLog.DefragmentAsync(_boot.Layout.Database, _options.Time).ConfigureAwait(false);
     }
 
     /// <summary>

@@ -209,8 +209,10 @@ public sealed record MemberOptions
         {
             Metrics = metrics,
             Wal = Wal with { Observer = new LogMetrics(metrics), Time = Time },
+            Watch = Watch with { Runtime = Runtime },
             Backend = Backend with
             {
+                Runtime = Runtime,
                 CommitPhases = new PhaseTimer(
                     Time, metrics.CommitRebalanceSeconds, metrics.CommitSpillSeconds, metrics.CommitWriteSeconds),
             },

@@ -1,5 +1,6 @@
 using Netcd.Base;
 using Netcd.Base.Records;
+using Netcd.Base.TestBuilds;
 using Netcd.Disk;
 using Netcd.Wal.Records;
 using Netcd.Wal.Segments;
@@ -15,7 +16,7 @@ namespace Netcd.Wal;
 public sealed class EntryReader(IDisk disk, string directory)
 {
     // This many readers can take turns without searching.
-    private const int PlacesMax = 8;
+    private static int WalPlacesMax => Knob.Of(8, least: 1);
 
     private readonly List<Place> _places = [];
 
@@ -83,7 +84,7 @@ public sealed class EntryReader(IDisk disk, string directory)
 
     private void Remember(Place place)
     {
-        if (_places.Count == PlacesMax)
+        if (_places.Count == WalPlacesMax)
         {
             _places.RemoveAt(0);
         }

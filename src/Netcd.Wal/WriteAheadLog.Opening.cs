@@ -1,5 +1,6 @@
 using Netcd.Base;
 using Netcd.Base.Records;
+using Netcd.Base.TestBuilds;
 using Netcd.Disk;
 using Netcd.Wal.Records;
 using Netcd.Wal.Segments;
@@ -240,10 +241,9 @@ public sealed partial class WriteAheadLog
     // Keeps the damaged file for inspection, then cuts the original at its last valid record.
     private static void Repair(IDisk disk, Segment segment, long offset)
     {
-        const int ChunkBytes = 1024 * 1024;
         using (var broken = disk.Open(segment.Path + ".broken", DiskOpenMode.Create))
         {
-            var chunk = new byte[ChunkBytes];
+            var chunk = new byte[Knob.Of(1024 * 1024, least: 512, name: "WalRepairChunkBytes")];
             for (long position = 0; ;)
             {
                 var read = segment.File.Read(position, chunk);

@@ -1,3 +1,4 @@
+using System.Runtime.ExceptionServices;
 using Netcd.Api.Access;
 using Netcd.Api.Calls;
 using Netcd.Api.Errors;
@@ -18,6 +19,30 @@ internal sealed class HashKvMethod(ApiContext api)
     {
         var began = Api.Time.GetTimestamp();
         var status = Api.Member.Store.HashKeyValues(request.Revision, out var hash, out var current);
+        if (status == StoreStatus.CompactionPending)
+        {
+            _ = AnswerLaterAsync(request.Revision, began, ticket);
+            return;
+        }
+
+        Answer(new HashResult(status, hash, current), began, ticket);
+    }
+
+    private async Task AnswerLaterAsync(long revision, long began, CallTicket ticket)
+    {
+        try
+        {
+            Answer(await Api.Member.Store.HashKeyValuesAsync(revision), began, ticket);
+        }
+        catch (Exception problem)
+        {
+            Continue(ticket, ExceptionDispatchInfo.Capture(problem).Throw);
+        }
+    }
+
+    private void Answer(HashResult result, long began, CallTicket ticket)
+    {
+        var (status, hash, current) = result;
         Api.Metrics.HashRevisionSeconds.ObserveSince(Api.Time, began);
         if (status != StoreStatus.Ok)
         {

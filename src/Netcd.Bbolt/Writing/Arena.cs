@@ -1,4 +1,5 @@
 using Netcd.Base;
+using Netcd.Base.TestBuilds;
 
 namespace Netcd.Bbolt.Writing;
 
@@ -8,7 +9,7 @@ namespace Netcd.Bbolt.Writing;
 /// </summary>
 internal sealed class Arena
 {
-    private const int ChunkBytes = 1 << 20;
+    private static int ArenaChunkBytes => Knob.Of(1 << 20, least: 256);
 
     // Enough for the commits of an idle member.
     private const int FirstChunkBytes = 16 << 10;
@@ -18,7 +19,7 @@ internal sealed class Arena
 
     // The last chunk in use, and the number of bytes used in it.
     private int _current = -1;
-    private int _used = ChunkBytes;
+    private int _used;
 
     public static bool IsArena(long location) => location < 0;
 
@@ -46,7 +47,7 @@ internal sealed class Arena
     public void Reset()
     {
         _current = -1;
-        _used = ChunkBytes;
+        _used = 0;
         var kept = 0;
         for (long bytes = 0; kept < _chunks.Count; kept++)
         {
@@ -66,7 +67,7 @@ internal sealed class Arena
         _used = 0;
         if (_current == _chunks.Count)
         {
-            var usual = _current == 0 ? FirstChunkBytes : ChunkBytes;
+            var usual = _current == 0 ? Math.Min(FirstChunkBytes, ArenaChunkBytes) : ArenaChunkBytes;
             _chunks.Add(GC.AllocateUninitializedArray<byte>(Math.Max(length, usual)));
         }
         else if (_chunks[_current].Length < length)

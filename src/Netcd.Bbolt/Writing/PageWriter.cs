@@ -1,5 +1,6 @@
 using System.Runtime.InteropServices;
 using Netcd.Base;
+using Netcd.Base.TestBuilds;
 using Netcd.Disk;
 
 namespace Netcd.Bbolt.Writing;
@@ -10,7 +11,7 @@ namespace Netcd.Bbolt.Writing;
 /// </summary>
 internal sealed class PageWriter(IDiskFile file, int pageSizeBytes)
 {
-    private const int BufferBytes = 1 << 20;
+    private static int PageBufferBytes => Knob.Of(1 << 20, least: FirstBufferBytes);
 
     // Enough for the commits of an idle member.
     private const int FirstBufferBytes = 32 << 10;
@@ -24,7 +25,9 @@ internal sealed class PageWriter(IDiskFile file, int pageSizeBytes)
     public void Write(WriteSpace space)
     {
         space.Dirty.Sort(static (left, right) => left.PageId.CompareTo(right.PageId));
-        var bufferBytes = (long)space.Dirty.Count * pageSizeBytes <= FirstBufferBytes ? FirstBufferBytes : BufferBytes;
+        var bufferBytes = (long)space.Dirty.Count * pageSizeBytes <= FirstBufferBytes
+            ? FirstBufferBytes
+            : PageBufferBytes;
         if (_buffer.Length < bufferBytes)
         {
             _buffer = GC.AllocateUninitializedArray<byte>(bufferBytes);
@@ -40,7 +43,7 @@ internal sealed class PageWriter(IDiskFile file, int pageSizeBytes)
         }
 
         Flush();
-        if (_buffer.Length > BufferBytes)
+        if (_buffer.Length > PageBufferBytes)
         {
             _buffer = [];
         }
@@ -56,7 +59,7 @@ internal sealed class PageWriter(IDiskFile file, int pageSizeBytes)
             _offset = offset;
             if (_buffer.Length < length)
             {
-                _buffer = GC.AllocateUninitializedArray<byte>(Math.Max(length, BufferBytes));
+                _buffer = GC.AllocateUninitializedArray<byte>(Math.Max(length, PageBufferBytes));
             }
         }
 

@@ -139,12 +139,7 @@ internal sealed class MemberRoutes(PeerContext context)
             return;
         }
 
-        // This reads the whole key space.
-        var hash = await Task.Factory.StartNew(
-            () => service.Hash(revision),
-            CancellationToken.None,
-            TaskCreationOptions.LongRunning,
-            TaskScheduler.Default);
+        var hash = await service.HashAsync(revision);
         if (hash.Refusal != Refusal.None)
         {
             await Answers.ErrorAsync(http, 400, RefusalTexts.Of(hash.Refusal));

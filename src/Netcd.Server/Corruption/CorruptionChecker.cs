@@ -25,7 +25,7 @@ internal sealed class CorruptionChecker(ICorruptionHost host, TimeSpan timeout, 
             "starting initial corruption check",
             new("local-member-id", host.Id),
             new("timeout", timeout));
-        if (host.Hash(0, out var own, out _) != StoreStatus.Ok)
+        if (await host.HashAsync(0).ConfigureAwait(false) is not (StoreStatus.Ok, var own, _))
         {
             return false;
         }
@@ -64,7 +64,7 @@ internal sealed class CorruptionChecker(ICorruptionHost host, TimeSpan timeout, 
     /// <summary>On the leader: raises CORRUPT for the first member that differs, which may be this one.</summary>
     internal async Task CheckAsync()
     {
-        if (host.Hash(0, out var first, out _) != StoreStatus.Ok)
+        if (await host.HashAsync(0).ConfigureAwait(false) is not (StoreStatus.Ok, var first, _))
         {
             return;
         }
@@ -76,7 +76,7 @@ internal sealed class CorruptionChecker(ICorruptionHost host, TimeSpan timeout, 
             return;
         }
 
-        if (host.Hash(0, out var second, out var currentRevision) != StoreStatus.Ok)
+        if (await host.HashAsync(0).ConfigureAwait(false) is not (StoreStatus.Ok, var second, var currentRevision))
         {
             return;
         }

@@ -8,10 +8,8 @@ internal interface ICorruptionHost
 {
     MemberId Id { get; }
 
-    /// <summary>
-    /// Returns the hash of this member's key space, at the newest revision for 0. Blocks while it reads.
-    /// </summary>
-    StoreStatus Hash(long revision, out KeyValueHash hash, out long currentRevision);
+    /// <summary>Returns the hash of this member's key space, at the newest revision for 0.</summary>
+    Task<HashResult> HashAsync(long revision);
 
     /// <summary>Hashes stored by the last compactions, in no particular order.</summary>
     IReadOnlyList<KeyValueHash> CompactionHashes { get; }

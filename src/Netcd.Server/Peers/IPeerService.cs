@@ -47,8 +47,7 @@ public interface IPeerService
     /// <summary>
     /// Returns the hash of the key space (GET /members/hashkv); 0 means the newest revision. The refusals are
     /// <see cref="Refusal.Compacted"/> and <see cref="Refusal.FutureRevision"/> (400, with the store's texts <c>mvcc:
-    /// required revision has been compacted</c> and <c>mvcc: required revision is a future revision</c>). Blocks while
-    /// it reads, so call it on a worker thread.
+    /// required revision has been compacted</c> and <c>mvcc: required revision is a future revision</c>).
     /// </summary>
-    PeerHash Hash(long revision);
+    Task<PeerHash> HashAsync(long revision);
 }

@@ -32,9 +32,9 @@ internal sealed class PeerService(Member member, ClusterHost host, LeaseService 
     public Task<MemberChange> PromoteAsync(MemberId learner, string? token, CancellationToken cancellation) =>
         member.PromoteForPeerAsync(learner, token, cancellation);
 
-    public PeerHash Hash(long revision)
+    public async Task<PeerHash> HashAsync(long revision)
     {
-        var status = host.Hash(revision, out var hash, out var current);
+        var (status, hash, current) = await host.HashAsync(revision).ConfigureAwait(false);
         return new PeerHash(
             status == StoreStatus.Ok ? Refusal.None : RangeAnswer.RefusalOf(status), member.Id, hash, current);
     }

@@ -1,3 +1,5 @@
+using Netcd.Base.TestBuilds;
+
 namespace Netcd.Store.Indexing;
 
 /// <summary>
@@ -10,11 +12,11 @@ namespace Netcd.Store.Indexing;
 /// </remarks>
 internal sealed class CountChanges
 {
-    private const int ChangesMax = 16 * 1024;
-    private const int BytesMax = 1024 * 1024;
+    private static int CountChangesMax => Knob.Of(16 * 1024, least: 2);
+    private static int CountChangeBytesMax => Knob.Of(1024 * 1024, least: 256);
 
     // Longer keys would take too much room. Counts that would need them walk the range instead.
-    private const int KeyBytesMax = 4096;
+    private static int KeyBytesMax => Math.Min(4096, CountChangeBytesMax);
 
     private Change[] _changes = [];
     private byte[] _bytes = [];
@@ -47,20 +49,21 @@ internal sealed class CountChanges
 
         if (_changes.Length == 0)
         {
-            _changes = new Change[ChangesMax];
-            _bytes = new byte[BytesMax];
+            _changes = new Change[CountChangesMax];
+            _bytes = new byte[CountChangeBytesMax];
         }
 
         // Keys do not wrap around, so skip the rest of the ring's end.
-        var offset = (int)(_bytesTail % BytesMax);
-        if (offset + key.Length > BytesMax)
+        var offset = (int)(_bytesTail % CountChangeBytesMax);
+        if (offset + key.Length > CountChangeBytesMax)
         {
-            _bytesTail += BytesMax - offset;
+            _bytesTail += CountChangeBytesMax - offset;
             offset = 0;
         }
 
         var head = _head;
-        while (head < _tail && (_tail - head == ChangesMax || _bytesTail + key.Length - At(head).KeyStart > BytesMax))
+        while (head < _tail
+            && (_tail - head == CountChangesMax || _bytesTail + key.Length - At(head).KeyStart > CountChangeBytesMax))
         {
             Volatile.Write(ref _floorMain, At(head).Main);
             head++;
@@ -88,14 +91,14 @@ internal sealed class CountChanges
         while (lowest > Volatile.Read(ref _head))
         {
             lowest--;
-            var change = changes[lowest % ChangesMax];
+            var change = changes[lowest % CountChangesMax];
             if (change.Main <= atRevision)
             {
                 break;
             }
 
-            var start = (int)(change.KeyStart % BytesMax);
-            var length = Math.Clamp(change.KeyLength, 0, BytesMax - start);
+            var start = (int)(change.KeyStart % CountChangeBytesMax);
+            var length = Math.Clamp(change.KeyLength, 0, CountChangeBytesMax - start);
             sum += range.Contains(bytes.AsSpan(start, length)) ? change.Delta : 0;
             if (position - lowest > max)
             {
@@ -108,7 +111,7 @@ internal sealed class CountChanges
         return lowest >= Volatile.Read(ref _head) && Volatile.Read(ref _floorMain) <= atRevision;
     }
 
-    private ref Change At(long position) => ref _changes[position % ChangesMax];
+    private ref Change At(long position) => ref _changes[position % CountChangesMax];
 
     private struct Change
     {

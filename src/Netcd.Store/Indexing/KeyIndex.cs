@@ -1,4 +1,5 @@
 using Netcd.Base;
+using Netcd.Base.TestBuilds;
 
 namespace Netcd.Store.Indexing;
 
@@ -17,7 +18,7 @@ namespace Netcd.Store.Indexing;
 public sealed class KeyIndex
 {
     private const int PooledCursorsMax = 64;
-    private const int CompactStepMax = 64;
+    private static int IndexCompactStepMax => Knob.Of(64, least: 1);
 
     private readonly Lock _poolLock = new();
     private readonly Stack<KeyCursor> _pool = new();
@@ -192,7 +193,7 @@ public sealed class KeyIndex
         var isDone = false;
         while (count < removed.Length && !isDone)
         {
-            var slice = removed[count..Math.Min(removed.Length, count + CompactStepMax)];
+            var slice = removed[count..Math.Min(removed.Length, count + IndexCompactStepMax)];
             lock (history.Tree.Gate)
             {
                 isDone = DropSuperseded(history, compactRevision, slice, out var dropped)
@@ -386,7 +387,7 @@ public sealed class KeyIndex
         ref long position,
         ICollection<Revision> notKept)
     {
-        for (var i = 0; i < CompactStepMax; i++)
+        for (var i = 0; i < IndexCompactStepMax; i++)
         {
             if (!old.TryAt(position, out var entry) || entry.SupersededBy > hashRevision)
             {

@@ -17,8 +17,8 @@ internal readonly ref partial struct KeyPage
         var length = key.Length - prefixLength;
         var heap = U16(2) - StateBytes - length;
         var slot = LeafSlotsStart + (count * LeafSlotBytes);
-        if (count is 0 or LeafSlotsMax || length is < 0 or > InlineSuffixMaxBytes || heap < slot + LeafSlotBytes
-            || HasLong)
+        if (count == 0 || count == IndexLeafSlots || length is < 0 or > InlineSuffixMaxBytes
+            || heap < slot + LeafSlotBytes || HasLong)
         {
             return false;
         }

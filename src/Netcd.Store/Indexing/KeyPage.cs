@@ -3,6 +3,7 @@ using System.Numerics;
 using System.Runtime.CompilerServices;
 using System.Runtime.Intrinsics;
 using Netcd.Base;
+using Netcd.Base.TestBuilds;
 
 namespace Netcd.Store.Indexing;
 
@@ -65,7 +66,7 @@ internal readonly ref partial struct KeyPage(Span<byte> bytes)
 
     public bool IsLeaf => Bytes[12] == 0;
 
-    public int Count => Math.Min((int)U16(0), SlotsMax);
+    public int Count => Math.Min((int)U16(0), IsLeaf ? LeafSlotsMax : InnerSlotsMax);
 
     public int PrefixLength => Math.Min((int)U16(6), PrefixMaxBytes);
 
@@ -100,7 +101,12 @@ internal readonly ref partial struct KeyPage(Span<byte> bytes)
     public int CapacityBytes => SizeBytes - SlotsStart;
 
     /// <summary>Maximum number of slots in the page.</summary>
-    public int SlotsMax => IsLeaf ? LeafSlotsMax : InnerSlotsMax;
+    public int SlotsMax => IsLeaf ? IndexLeafSlots : IndexBranchSlots;
+
+    // The slots that a page may use, of those that it has room for.
+    private static int IndexLeafSlots => Knob.Of(LeafSlotsMax, least: 4);
+
+    private static int IndexBranchSlots => Knob.Of(InnerSlotsMax, least: 4);
 
     private int SlotsStart => IsLeaf ? LeafSlotsStart : InnerSlotsStart;
 

@@ -1,4 +1,6 @@
+using System.Numerics;
 using Netcd.Base;
+using Netcd.Base.TestBuilds;
 
 namespace Netcd.Store.Indexing;
 
@@ -22,9 +24,7 @@ namespace Netcd.Store.Indexing;
 /// </remarks>
 internal sealed class OldRevisions
 {
-    private const int SlabBits = 12;
-    private const int SlabLength = 1 << SlabBits;
-    private const int SlabMask = SlabLength - 1;
+    private readonly int _slabBits = BitOperations.Log2((uint)Knob.Of(4096, least: 2, name: "OldRevisionsPerSlab"));
 
     private SlabDirectory _directory = new(0, []);
     private OldRevision[]? _spare;
@@ -37,6 +37,10 @@ internal sealed class OldRevisions
     public long Head => Volatile.Read(ref _head);
 
     public long AllocatedBytes => (long)_directory.Slabs.Length * SlabLength * 56;
+
+    private int SlabLength => 1 << _slabBits;
+
+    private int SlabMask => SlabLength - 1;
 
     /// <summary>Appends a revision that <paramref name="supersededBy"/> replaces; returns its position.</summary>
     public long Append(in KeyState state, long supersededBy)
@@ -58,12 +62,12 @@ internal sealed class OldRevisions
 
         var position = _tail;
         var directory = _directory;
-        if ((position >> SlabBits) - directory.FirstSlab >= directory.Slabs.Length)
+        if ((position >> _slabBits) - directory.FirstSlab >= directory.Slabs.Length)
         {
             directory = AddSlab(position);
         }
 
-        directory.Slabs[(position >> SlabBits) - directory.FirstSlab][position & SlabMask] = entry;
+        directory.Slabs[(position >> _slabBits) - directory.FirstSlab][position & SlabMask] = entry;
         _tail = position + 1;
         return position;
     }
@@ -89,7 +93,7 @@ internal sealed class OldRevisions
         Invariant.Check(_head < _tail);
         Volatile.Write(ref _head, _head + 1);
         var directory = _directory;
-        if (_head >> SlabBits > directory.FirstSlab)
+        if (_head >> _slabBits > directory.FirstSlab)
         {
             _spare = directory.Slabs[0];
             Volatile.Write(ref _directory, new SlabDirectory(directory.FirstSlab + 1, directory.Slabs[1..]));
@@ -118,7 +122,7 @@ internal sealed class OldRevisions
     private bool TryRead(long position, out OldRevision entry)
     {
         var directory = Volatile.Read(ref _directory);
-        var slab = (position >> SlabBits) - directory.FirstSlab;
+        var slab = (position >> _slabBits) - directory.FirstSlab;
         if (position == 0 || (ulong)slab >= (ulong)directory.Slabs.Length)
         {
             entry = default;
@@ -151,7 +155,7 @@ internal sealed class OldRevisions
         var slab = _spare ?? new OldRevision[SlabLength];
         _spare = null;
         var directory = old.Slabs.Length == 0
-            ? new SlabDirectory(position >> SlabBits, [slab])
+            ? new SlabDirectory(position >> _slabBits, [slab])
             : new SlabDirectory(old.FirstSlab, [.. old.Slabs, slab]);
         Volatile.Write(ref _directory, directory);
         return directory;

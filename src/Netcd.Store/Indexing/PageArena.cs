@@ -1,5 +1,7 @@
 using System.Buffers.Binary;
+using System.Numerics;
 using Netcd.Base;
+using Netcd.Base.TestBuilds;
 
 namespace Netcd.Store.Indexing;
 
@@ -13,10 +15,7 @@ namespace Netcd.Store.Indexing;
 /// </remarks>
 internal sealed class PageArena
 {
-    private const int SlabBits = 8;
-    private const int PagesPerSlab = 1 << SlabBits;
-    private const int SlabMask = PagesPerSlab - 1;
-    private const int SlabBytes = PagesPerSlab * KeyPage.SizeBytes;
+    private readonly int _slabBits = BitOperations.Log2((uint)Knob.Of(256, least: 1, name: "IndexPagesPerSlab"));
 
     // The directory is replaced, never changed, when it grows, so that readers keep a consistent one.
     private Slab[] _slabs = [];
@@ -27,19 +26,21 @@ internal sealed class PageArena
     private int _freePages;
 
     /// <summary>Bytes allocated from the system.</summary>
-    public long AllocatedBytes => (long)_slabs.Length * SlabBytes;
+    public long AllocatedBytes => ((long)_slabs.Length << _slabBits) * KeyPage.SizeBytes;
 
     /// <summary>Bytes of pages in use.</summary>
     public long UsedBytes => (long)(_allocatedPages - _freePages) * KeyPage.SizeBytes;
 
+    private int SlabMask => (1 << _slabBits) - 1;
+
     /// <summary>A page in use. Writer only.</summary>
-    public KeyPage this[int page] => Slice(_slabs[page >> SlabBits], page);
+    public KeyPage this[int page] => Slice(_slabs[page >> _slabBits], page);
 
     /// <summary>Returns any existing page. It may change while the reader looks at it.</summary>
     public bool TryGet(int page, out KeyPage found)
     {
         var slabs = Volatile.Read(ref _slabs);
-        var slab = page >> SlabBits;
+        var slab = page >> _slabBits;
         if ((uint)slab >= (uint)slabs.Length)
         {
             found = default;
@@ -51,7 +52,7 @@ internal sealed class PageArena
     }
 
     /// <summary>Counter that is odd while the writer changes the page, and increases with each change.</summary>
-    public ref int Version(int page) => ref _slabs[page >> SlabBits].Versions[page & SlabMask];
+    public ref int Version(int page) => ref _slabs[page >> _slabBits].Versions[page & SlabMask];
 
     public int Allocate()
     {
@@ -63,9 +64,9 @@ internal sealed class PageArena
             return page;
         }
 
-        if (_allocatedPages >> SlabBits == _slabs.Length)
+        if (_allocatedPages >> _slabBits == _slabs.Length)
         {
-            Slab[] grown = [.. _slabs, new Slab()];
+            Slab[] grown = [.. _slabs, new Slab(1 << _slabBits)];
             Volatile.Write(ref _slabs, grown);
         }
 
@@ -80,13 +81,13 @@ internal sealed class PageArena
         _freePages++;
     }
 
-    private static KeyPage Slice(Slab slab, int page) =>
+    private KeyPage Slice(Slab slab, int page) =>
         new(slab.Bytes.AsSpan((page & SlabMask) * KeyPage.SizeBytes, KeyPage.SizeBytes));
 
-    private sealed class Slab
+    private sealed class Slab(int pages)
     {
-        public readonly byte[] Bytes = GC.AllocateArray<byte>(SlabBytes, pinned: true);
+        public readonly byte[] Bytes = GC.AllocateArray<byte>(pages * KeyPage.SizeBytes, pinned: true);
 
-        public readonly int[] Versions = new int[PagesPerSlab];
+        public readonly int[] Versions = new int[pages];
     }
 }

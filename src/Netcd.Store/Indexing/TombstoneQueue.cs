@@ -1,5 +1,6 @@
 using System.Buffers.Binary;
 using Netcd.Base;
+using Netcd.Base.TestBuilds;
 
 namespace Netcd.Store.Indexing;
 
@@ -8,7 +9,7 @@ namespace Netcd.Store.Indexing;
 internal sealed class TombstoneQueue
 {
     private const int HeaderBytes = 16;
-    private const int SegmentBytes = 64 * 1024;
+    private static int TombstoneSegmentBytes => Knob.Of(64 * 1024, least: 32);
 
     private readonly Queue<Segment> _segments = new();
     private Segment? _last;
@@ -20,7 +21,7 @@ internal sealed class TombstoneQueue
         var needed = HeaderBytes + key.Length;
         if (_last is null || _last.Bytes.Length - _last.End < needed)
         {
-            _last = new Segment(new byte[Math.Max(SegmentBytes, needed)]);
+            _last = new Segment(new byte[Math.Max(TombstoneSegmentBytes, needed)]);
             _segments.Enqueue(_last);
             Bytes += _last.Bytes.Length;
         }

@@ -1,4 +1,5 @@
 using Netcd.Base;
+using Netcd.Scheduling;
 
 namespace Netcd.Store.Leases;
 
@@ -32,7 +33,7 @@ internal sealed class Lease(LeaseId id, long ttlSeconds)
     public HashSet<byte[]>? Keys { get; set; }
 
     /// <summary>Set while a renewal waits for the decision about the expired lease.</summary>
-    public TaskCompletionSource<LeaseStatus>? Decision { get; set; }
+    public Completion<LeaseStatus>? Decision { get; set; }
 
     /// <summary>Seconds from which a new primary counts down.</summary>
     public long RemainingSeconds => CheckpointSeconds > 0 ? CheckpointSeconds : TtlSeconds;

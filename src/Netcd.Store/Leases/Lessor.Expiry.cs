@@ -64,7 +64,7 @@ public sealed partial class Lessor
 
             if (lease.Decision is null)
             {
-                lease.Decision = new(TaskCreationOptions.RunContinuationsAsynchronously);
+                lease.Decision = new();
                 _undecided.Add(lease);
             }
 
@@ -288,7 +288,7 @@ public sealed partial class Lessor
     {
         if (lease.Decision is not null)
         {
-            lease.Decision.SetResult(status);
+            lease.Decision.TrySetResult(status);
             lease.Decision = null;
             _undecided.Remove(lease);
         }

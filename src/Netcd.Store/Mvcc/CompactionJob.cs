@@ -1,4 +1,6 @@
 using Netcd.Base;
+using Netcd.Base.TestBuilds;
+using Netcd.Scheduling;
 using Netcd.Store.Indexing;
 using Netcd.Store.Schema;
 using Netcd.Store.Storage;
@@ -8,17 +10,17 @@ namespace Netcd.Store.Mvcc;
 /// <summary>
 /// One accepted compaction. It removes dead revisions from the index, one slice at a time, and queues the deletion of
 /// their records. If a hash is wanted, further slices compute it. The last slice records that the compaction is
-/// finished, so there is a commit after the hash has released its pages. Background loop only.
+/// finished, so there is a commit after the hash has released its pages. The compaction gate guards the slices.
 /// </summary>
 internal sealed class CompactionJob
 {
     // Takes about two thirds of a millisecond.
-    private const long HashedBytesPerSlice = 4 << 20;
+    private static long HashedBytesPerSlice => Knob.Of(4 << 20, least: 1);
 
     private readonly StoreState _state;
     private readonly long _revision;
     private readonly long _previousRevision;
-    private readonly TaskCompletionSource _finished = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private readonly Completion<bool> _finished = new();
 
     // For the hash: the records before the compaction, and the removed revisions that it leaves out, which are those
     // up to the previous compaction. Null if no hash is wanted.
@@ -29,8 +31,8 @@ internal sealed class CompactionJob
     private StoreHasher? _hasher;
     private RemovedRevision[] _slice = [];
 
-    // Guarded by the compaction gate.
-    private bool _abandoned;
+    // Whether no slice is left, because all have run or the job was abandoned.
+    private bool _isDone;
 
     public CompactionJob(StoreState state, long revision, long previousRevision, bool keepsHash)
     {
@@ -43,6 +45,9 @@ internal sealed class CompactionJob
     /// <summary>Main revision. Records that only reads at older revisions could see are removed.</summary>
     public long Revision => _revision;
 
+    /// <summary>The backend that must be committed after the last slice.</summary>
+    public Backend Backend => _state.Backend;
+
     public Task Finished => _finished.Task;
 
     /// <summary>Hash of the records before the compaction; set when it is finished, if a hash is wanted.</summary>
@@ -51,21 +56,22 @@ internal sealed class CompactionJob
     /// <summary>Whether only the hash remains to be computed.</summary>
     public bool IsHashing => _hasher is not null;
 
-    /// <summary>Runs one slice. True when the compaction is finished and committed, or was abandoned.</summary>
-    public bool RunSlice(int recordsMax, Action? commitPause, out int removed)
+    /// <summary>Runs one slice. True when it was the last one, or the compaction was abandoned.</summary>
+    public bool RunSlice(int recordsMax, out int removed)
     {
         removed = 0;
         lock (_state.CompactionGate)
         {
-            if (!_abandoned && !RunSliceHeld(recordsMax, out removed))
-            {
-                return false;
-            }
+            _isDone = _isDone || RunSliceHeld(recordsMax, out removed);
+            return _isDone;
         }
+    }
 
-        _state.Backend.Commit(commitPause);
-        _finished.TrySetResult();
-        return true;
+    /// <summary>Completes the task, once the last slice is committed.</summary>
+    public void Finish()
+    {
+        Invariant.Check(_isDone, $"compaction {_revision} is finished before its last slice");
+        _finished.TrySetResult(true);
     }
 
     /// <summary>Ends the compaction, because the store was replaced, and completes its task. Thread safe.</summary>
@@ -73,12 +79,12 @@ internal sealed class CompactionJob
     {
         lock (_state.CompactionGate)
         {
-            _abandoned = true;
+            _isDone = true;
             _before?.Release();
             _before = null;
         }
 
-        _finished.TrySetResult();
+        Finish();
     }
 
     private bool RunSliceHeld(int recordsMax, out int count)
@@ -133,6 +139,7 @@ internal sealed class CompactionJob
             _before ??= backend.AcquireView();
         }
 
+        Invariant.Check(_revision >= _state.RemovedRevision, $"compaction {_revision} runs after a later one");
         _state.RemovedRevision = _revision;
         using (backend.EnterWrite())
         {

@@ -1,3 +1,5 @@
+using Netcd.Base;
+
 namespace Netcd.Store.Mvcc;
 
 /// <summary>Accepted compactions in order, and the hashes of the last finished ones. Thread safe.</summary>
@@ -40,11 +42,13 @@ internal sealed class CompactionQueue
     {
         lock (_lock)
         {
-            if (!_jobs.Remove(job))
+            if (_jobs.First?.Value != job)
             {
+                Invariant.Check(!_jobs.Contains(job), $"compaction {job.Revision} is finished out of order");
                 return false;
             }
 
+            _jobs.RemoveFirst();
             if (job.Hash is { } hash)
             {
                 _hashes.Add(hash);

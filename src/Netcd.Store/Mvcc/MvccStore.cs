@@ -1,5 +1,6 @@
 using System.Buffers;
 using Netcd.Base;
+using Netcd.Scheduling;
 using Netcd.Store.Leases;
 using Netcd.Store.Ranges;
 using Netcd.Store.Readers;
@@ -17,18 +18,21 @@ namespace Netcd.Store.Mvcc;
 /// <remarks>
 /// Threads: one writer at a time (the applier) begins write transactions, compactions and replacements. Any thread may
 /// read, hash and open history at any time, without a lock and without delaying the writer.
-/// <see cref="RunCompactionSlice"/> and commits belong to the background loop (<see cref="StoreWorker"/>).
+/// The background loop (<see cref="StoreWorker"/>) runs the slices of compaction, and commits.
 /// </remarks>
 public sealed class MvccStore : IWatchHistory
 {
+    // Hashes for peers and for the corruption check that are computed at once. Each reads the whole key bucket.
+    private const int HashesRunningMax = 4;
+
     private readonly StoreOptions _options;
     private readonly Lessor? _lessor;
     private readonly SlowReaders _slowReaders;
     private readonly RangeSelectionPool _selections;
     private readonly CompactionQueue _compactions;
     private readonly WriteTransaction _transaction;
+    private readonly IWorkLane _hashLane;
     private volatile StoreState _state;
-    private CompactionJob? _finished;
     private bool _waitsForWatchers;
 
     private MvccStore(StoreState state, Lessor? lessor, StoreOptions options, BackendOptions backendOptions)
@@ -40,6 +44,7 @@ public sealed class MvccStore : IWatchHistory
         _selections = new RangeSelectionPool(_slowReaders);
         _compactions = new CompactionQueue();
         _transaction = new WriteTransaction(_selections, lessor, Metrics);
+        _hashLane = backendOptions.Runtime.NewLane("hash", HashesRunningMax, WorkLanes.BoundedByCallers);
     }
 
     /// <summary>Is notified of changes as they are made. Set this before the first write.</summary>
@@ -70,7 +75,7 @@ public sealed class MvccStore : IWatchHistory
     /// <summary>Whether an accepted compaction is not finished yet.</summary>
     public bool IsCompacting => !_compactions.IsEmpty;
 
-    /// <summary>The pause before the next slice of compaction. Background loop only.</summary>
+    /// <summary>The pause before the next slice of compaction.</summary>
     internal TimeSpan CompactionPause =>
         (_waitsForWatchers || _compactions.First is { IsHashing: true })
         && _options.CompactionSlicePause > StoreOptions.ShortSlicePause
@@ -196,45 +201,38 @@ public sealed class MvccStore : IWatchHistory
 
     /// <summary>
     /// Runs one slice of the current compaction, once the synced watchers were notified of all changes up to its
-    /// revision, because their events include previous values. True if there is more to do. Background loop only.
+    /// revision, because their events include previous values. After its last slice, returns the compaction. The caller
+    /// then commits its backend and calls <see cref="TryFinishCompaction"/>.
     /// </summary>
-    /// <param name="pause">For the commit at the end; see <see cref="Backend.Commit(Action?)"/>.</param>
-    public bool RunCompactionSlice(Action? pause = null)
+    internal CompactionJob? CompactSlice()
     {
         if (_compactions.First is not { } job)
         {
-            return false;
+            return null;
         }
 
         _waitsForWatchers = _transaction.Watchers is { } watchers && !watchers.HasTold(job.Revision);
         if (_waitsForWatchers)
         {
-            return true;
+            return null;
         }
 
-        var isDone = job.RunSlice(_options.CompactionSliceRecords, pause, out var removed);
+        var isDone = job.RunSlice(_options.CompactionSliceRecords, out var removed);
         Metrics.CompactedRevisions.Add(removed);
-        if (isDone && _compactions.TryFinish(job))
-        {
-            _finished = job;
-        }
-
-        return !_compactions.IsEmpty;
+        return isDone ? job : null;
     }
 
-    /// <summary>
-    /// Returns the compaction that the last slice finished; null if there is none. Background loop only.
-    /// </summary>
-    internal CompactionJob? TakeFinished()
+    /// <summary>Ends a compaction whose last slice is committed; false if it was abandoned.</summary>
+    internal bool TryFinishCompaction(CompactionJob job)
     {
-        var finished = _finished;
-        _finished = null;
-        return finished;
+        var isCurrent = _compactions.TryFinish(job);
+        job.Finish();
+        return isCurrent;
     }
 
     /// <summary>
     /// Returns the hash of the key space at a revision (0: the current one), as upstream defines it. If no key is left
-    /// at that revision, waits for unfinished compactions.
+    /// at that revision, the result is <see cref="StoreStatus.CompactionPending"/> until all compactions are finished.
     /// </summary>
     public StoreStatus HashKeyValues(long revision, out KeyValueHash hash, out long currentRevision)
     {
@@ -243,18 +241,28 @@ public sealed class MvccStore : IWatchHistory
             var state = _state;
             try
             {
-                if (HashKeyValues(state, revision, out hash, out currentRevision) is { } status)
-                {
-                    return status;
-                }
-
-                // This does not throw if they are abandoned together with their store.
-                Task.WaitAny(_compactions.WhenEmptyAsync());
+                return HashKeyValues(state, revision, out hash, out currentRevision);
             }
             catch (ObjectDisposedException) when (!ReferenceEquals(state, _state))
             {
                 // The contents were replaced, as in Range.
             }
+        }
+    }
+
+    /// <summary>Does the same in the pool for blocking work, and waits for pending compactions if it must.</summary>
+    public async Task<HashResult> HashKeyValuesAsync(long revision)
+    {
+        while (true)
+        {
+            var result = await _hashLane.RunAsync(
+                () => new HashResult(HashKeyValues(revision, out var hash, out var current), hash, current));
+            if (result.Status != StoreStatus.CompactionPending)
+            {
+                return result;
+            }
+
+            await _compactions.WhenEmptyAsync();
         }
     }
 
@@ -324,9 +332,9 @@ public sealed class MvccStore : IWatchHistory
         }
     }
 
-    // Returns null if the result would depend on an unfinished compaction: when no key is left, upstream counts every
-    // old record that still exists. Members that have progressed differently would then appear to differ.
-    private StoreStatus? HashKeyValues(
+    // The result must not depend on an unfinished compaction. When no key is left, upstream counts every old record
+    // that still exists, so members that have progressed differently would appear to differ.
+    private StoreStatus HashKeyValues(
         StoreState state, long revision, out KeyValueHash hash, out long currentRevision)
     {
         currentRevision = state.CurrentRevision;
@@ -357,7 +365,7 @@ public sealed class MvccStore : IWatchHistory
             var hasKeys = revision > 0 && state.Index.Count([], [0], revision) > 0;
             if (!hasKeys && !_compactions.IsEmpty)
             {
-                return null;
+                return StoreStatus.CompactionPending;
             }
 
             view = state.Backend.AcquireView();

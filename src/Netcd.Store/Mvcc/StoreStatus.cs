@@ -15,4 +15,7 @@ public enum StoreStatus
 
     /// <summary>The read takes more work than <see cref="RangeQuery.IsBrief"/> allows.</summary>
     NotBrief,
+
+    /// <summary>The hash depends on a compaction that is not finished. Ask again afterwards.</summary>
+    CompactionPending,
 }

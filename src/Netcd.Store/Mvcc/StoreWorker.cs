@@ -1,50 +1,43 @@
 using Netcd.Base;
 using Netcd.Base.Metrics;
+using Netcd.Base.TestBuilds;
+using Netcd.Scheduling;
 using Netcd.Store.Readers;
 using Netcd.Store.Storage;
 
 namespace Netcd.Store.Mvcc;
 
 /// <summary>
-/// The background loop of a store: runs slices of compaction, commits the backend when that is due, and copies data
-/// that slow readers keep. It has one thread, and a second one while such copies are made. A simulation can run its
-/// steps instead.
+/// The background loop of a store. Each step is a slice of compaction or a part of a backend commit. After a commit it
+/// may start a job that copies data which slow readers keep. It runs on <see cref="BackendOptions.Runtime"/>.
 /// </summary>
-public sealed class StoreWorker : IDisposable
+public sealed class StoreWorker : ILoop, IDisposable
 {
-    // Slices between two commits. Under heavy writing, commits follow each other without a pause, and compaction must
-    // keep pace with the revisions that the writes supersede.
-    private const int SlicesPerStepMax = 64;
-
-    // Deletions that are committed at once. With one more slice of the default size, they still fit the pool's list.
-    private const int DirtyDeletesMax = SegmentPool.DeletesKeptMax - FlagDefaults.CompactionBatchRecords;
-
-    // A thread that wakes up behind a running one may wait for the scheduler's next tick, often 4 ms. So the loop runs
-    // for fractions of a millisecond, even inside a commit. Others may wait for the commit, so its pauses are short.
-    private static readonly TimeSpan CommitPause = TimeSpan.FromMilliseconds(1);
-
-    // Pauses between slices after which a commit that is due does not wait for the end of the step. With the default
-    // sleep interval, the step ends first.
+    // Pauses between slices after which a commit that is due does not wait for further slices. With the default sleep
+    // interval, the limit on slices comes first.
     private static readonly TimeSpan PausesPerCommitMax = TimeSpan.FromMilliseconds(100);
 
     private readonly MvccStore _store;
-    private readonly Action _pauseCommit;
     private readonly TimeProvider _time;
     private readonly Action<Exception> _onFatal;
-    private readonly AutoResetEvent _wake = new(initialState: false);
-
-    // Set when the loop must end; pauses wait for it.
-    private readonly ManualResetEvent _stopped = new(initialState: false);
-    private Thread? _thread;
+    private readonly Action _requestCommit;
+    private readonly ILoopDriver _driver;
+    private readonly IWorkLane _copyLane;
+    private ITimer? _timer;
 
     // The current work for slow readers, or the last one.
     private ReaderRelief? _relief;
-    private Thread? _reliefThread;
-    private ITimer? _timer;
+
+    // The commit that is between its steps, and when the last one began.
+    private RunningCommit? _commit;
     private long _lastCommit;
 
-    // The pauses between slices since the loop last looked whether a commit is due.
+    // The slices and their pauses since the loop last looked whether a commit is due.
+    private int _slices;
     private TimeSpan _paused;
+
+    // The rest of the pause before the next slice.
+    private TimeSpan _pauseLeft;
 
     // When the current compaction began; 0 while there is none.
     private long _compactionBegan;
@@ -57,214 +50,172 @@ public sealed class StoreWorker : IDisposable
     public StoreWorker(MvccStore store, TimeProvider time, Action<Exception> onFatal)
     {
         _store = store;
-        _pauseCommit = () => Pause(CommitPause);
         _time = time;
         _onFatal = onFatal;
+        _requestCommit = RequestCommit;
         _lastCommit = time.GetTimestamp();
+        var runtime = store.Backend.Options.Runtime;
+        _driver = runtime.NewLoop("store", this, onFatal);
+        _copyLane = runtime.NewLane("copy for readers", runningMax: 1, WorkLanes.BoundedByCallers);
     }
 
     /// <summary>Records how long each commit took.</summary>
     public Histogram? CommitSeconds { get; init; }
 
-    /// <summary>Called for each finished compaction, on the loop's thread.</summary>
+    /// <summary>Called for each finished compaction, in a step of the loop.</summary>
     public Action<CompactionReport>? Compacted { get; init; }
 
-    /// <summary>Starts the loop on a thread of its own.</summary>
+    // Slices between two commits. Under heavy writing, commits follow each other without a pause, and compaction must
+    // keep pace with the revisions that the writes supersede.
+    private static int SlicesPerCommitMax => Knob.Of(64, least: 1);
+
+    // Deletions that are committed at once. With one more slice of the default size, they still fit the pool's list.
+    private static int DirtyDeletesMax =>
+        Knob.Of(SegmentPool.DeletesKeptMax - FlagDefaults.CompactionBatchRecords, least: 1);
+
+    private bool HasManyDeletes => _store.Backend.DirtyDeletes >= DirtyDeletesMax;
+
+    /// <summary>Starts the loop.</summary>
     public void Start()
     {
-        Invariant.Check(_thread is null, $"the store worker is already running");
+        var interval = _store.Backend.Options.CommitInterval;
         _timer = _time.CreateTimer(
-            static state => ((StoreWorker)state!)._wake.Set(), // Always this object.
-            this,
-            _store.Backend.Options.CommitInterval,
-            _store.Backend.Options.CommitInterval);
-        _thread = new Thread(Run) { IsBackground = true, Name = "store" };
-        _store.Backend.OnCommitWanted = RequestCommit;
-        try
-        {
-            _thread.Start();
-        }
-        catch
-        {
-            // A thread that the system refuses to start cannot be joined.
-            _thread = null;
-            throw;
-        }
+            static state => ((StoreWorker)state!).Wake(), this, interval, interval); // Always this object.
+        _store.Backend.OnCommitWanted = _requestCommit;
+        _driver.Start();
     }
 
     /// <summary>Wakes the loop, because there is work (a compaction was accepted, the backend was replaced).</summary>
-    public void Wake() => _wake.Set();
+    public void Wake() => _driver.Wake();
 
     /// <summary>Requests a commit soon, without waiting for it.</summary>
     public void RequestCommit()
     {
         _commitWanted = true;
-        _wake.Set();
+        _driver.Wake();
     }
 
-    /// <summary>
-    /// Does one step: some slices of compaction if there are any, and a commit if it is due. True if there is more to
-    /// do at once. For simulations, instead of <see cref="Start"/>.
-    /// </summary>
-    public bool RunOnce()
+    /// <inheritdoc/>
+    NextStep ILoop.Step()
     {
-        var more = CompactSlice();
-        for (var slices = 1; more && slices < SlicesPerStepMax && !_stopping && !HasManyDeletes(); slices++)
+        Invariant.Check(_driver.IsCurrent, $"a step of the store runs outside its loop");
+        if (_stopping)
         {
-            PauseCompaction(_store.CompactionPause);
-            more = CompactSlice();
+            return NextStep.Ended;
         }
 
-        CommitIfDue();
-        return more;
+        if (_commit is { } commit)
+        {
+            var next = commit.Writing is { } writing ? commit.Backend.ContinueCommit(writing) : NextStep.Ended;
+            return next.Kind == NextStepKind.Ended ? EndCommit(commit) : next;
+        }
+
+        // Set again, because the store may have been replaced.
+        var backend = _store.Backend;
+        backend.OnCommitWanted = _requestCommit;
+        var isCompacting = _store.IsCompacting;
+        if (!isCompacting || _slices >= SlicesPerCommitMax || _paused >= PausesPerCommitMax
+            || (_slices > 0 && HasManyDeletes))
+        {
+            (_slices, _paused) = (0, TimeSpan.Zero);
+            if (IsCommitDue(backend))
+            {
+                _commitWanted = false;
+                _lastCommit = _time.GetTimestamp();
+                return BeginCommit(backend, compaction: null);
+            }
+        }
+
+        if (!isCompacting)
+        {
+            (_pauseLeft, _compactionBegan) = (TimeSpan.Zero, 0);
+            return NextStep.Idle;
+        }
+
+        return _pauseLeft > TimeSpan.Zero ? PauseCompaction() : CompactSlice();
     }
 
-    /// <summary>
-    /// Ends the loop and waits for the current step. Does not commit; disposing the backend does that.
-    /// </summary>
+    /// <summary>Ends the loop after its current step. Disposing the backend commits the rest.</summary>
     public void Dispose()
     {
         _stopping = true;
-        _store.Backend.OnCommitWanted = null;
         _timer?.Dispose();
-
-        // The events are not disposed, because others may still request work, which nobody will do.
-        _stopped.Set();
-        _wake.Set();
-        _thread?.Join();
+        _driver.Join();
+        _store.Backend.OnCommitWanted = null;
         _relief?.Stop();
-        _reliefThread?.Join();
     }
 
-    private void CommitIfDue()
-    {
-        _paused = TimeSpan.Zero;
-        var backend = _store.Backend;
-        if (_thread is not null && !_stopping)
-        {
-            // Set again, because the store may have been replaced.
-            backend.OnCommitWanted = RequestCommit;
-        }
+    private bool IsCommitDue(Backend backend) =>
+        _commitWanted
+        || HasManyDeletes
+        || backend.DirtyBytes >= backend.Options.DirtyBytesMax
+        || _time.GetElapsedTime(_lastCommit) >= backend.Options.CommitInterval;
 
-        var options = backend.Options;
-        if (_commitWanted
-            || HasManyDeletes()
-            || backend.DirtyBytes >= options.DirtyBytesMax
-            || _time.GetElapsedTime(_lastCommit) >= options.CommitInterval)
-        {
-            _commitWanted = false;
-            _lastCommit = _time.GetTimestamp();
-            backend.Commit(_pauseCommit);
-            CommitSeconds?.ObserveSince(_time, _lastCommit);
-            RelieveReaders(backend);
-        }
+    private NextStep BeginCommit(Backend backend, CompactionJob? compaction)
+    {
+        var commit = new RunningCommit(backend, backend.BeginCommit(), compaction);
+        _commit = commit;
+        return commit.Writing is null ? EndCommit(commit) : NextStep.Disk;
     }
 
-    private void PauseCompaction(TimeSpan length)
+    private NextStep EndCommit(RunningCommit commit)
     {
-        while (length > TimeSpan.Zero && _thread is not null && !_stopping)
+        _commit = null;
+        if (commit.Compaction is { } compaction)
         {
-            var part = TimeSpan.FromTicks(Math.Min(length.Ticks, (PausesPerCommitMax - _paused).Ticks));
-            Pause(part);
-            length -= part;
-            _paused += part;
-            if (_paused >= PausesPerCommitMax)
-            {
-                CommitIfDue();
-            }
+            FinishCompaction(compaction);
+            return NextStep.Again;
         }
+
+        CommitSeconds?.ObserveSince(_time, _lastCommit);
+        if (_relief is not { IsEnded: false } && _store.SlowReaders.FindRelief(commit.Backend, _onFatal) is { } relief)
+        {
+            _relief = relief;
+            Invariant.Check(_copyLane.TryRun(relief), $"a lane without a limit is full");
+        }
+
+        // Whoever wanted another commit in the meantime has woken the loop.
+        return _store.IsCompacting ? NextStep.Again : NextStep.Idle;
     }
 
-    private bool HasManyDeletes() => _store.Backend.DirtyDeletes >= DirtyDeletesMax;
-
-    private void Pause(TimeSpan length)
+    // A long pause is taken in parts, so that it holds back no commit.
+    private NextStep PauseCompaction()
     {
-        if (_thread is not null)
-        {
-            _stopped.WaitOne(length);
-        }
+        var part = TimeSpan.FromTicks(Math.Min(_pauseLeft.Ticks, (PausesPerCommitMax - _paused).Ticks));
+        _pauseLeft -= part;
+        _paused += part;
+        return NextStep.Pause(part);
     }
 
-    private void RelieveReaders(Backend backend)
+    private NextStep CompactSlice()
     {
-        if (_reliefThread is { IsAlive: true } || _store.SlowReaders.FindRelief(backend) is not { } relief)
-        {
-            return;
-        }
-
-        if (_thread is null)
-        {
-            relief.Run();
-            return;
-        }
-
-        _relief = relief;
-        _reliefThread = new Thread(() => Run(relief)) { IsBackground = true, Name = "store-copies" };
-        try
-        {
-            _reliefThread.Start();
-        }
-        catch (Exception refused) when (refused is ThreadStartException or OutOfMemoryException)
-        {
-            // The system refused to start a thread. Try again after the next commit.
-            _reliefThread = null;
-        }
-    }
-
-    private void Run(ReaderRelief relief)
-    {
-        try
-        {
-            relief.Run();
-        }
-        catch (Exception problem)
-        {
-            _onFatal(problem);
-        }
-    }
-
-    private bool CompactSlice()
-    {
-        if (!_store.IsCompacting)
-        {
-            return false;
-        }
-
         var began = _time.GetTimestamp();
         _compactionBegan = _compactionBegan == 0 ? began : _compactionBegan;
-        var more = _store.RunCompactionSlice(_pauseCommit);
-        var metrics = _store.Metrics;
+        var done = _store.CompactSlice();
         var milliseconds = _time.GetElapsedTime(began).TotalMilliseconds;
-        metrics.CompactionPauseMilliseconds.Observe(milliseconds);
-        metrics.IndexCompactionPauseMilliseconds.Observe(milliseconds);
-        if (_store.TakeFinished() is { } finished)
-        {
-            var took = _time.GetElapsedTime(_compactionBegan);
-            metrics.CompactionMilliseconds.Observe(took.TotalMilliseconds);
-            metrics.LastCompactionUnixSeconds = _time.GetUtcNow().ToUnixTimeSeconds();
-            Compacted?.Invoke(new CompactionReport(finished.Revision, finished.Hash, took));
-            _compactionBegan = _time.GetTimestamp();
-        }
-
-        _compactionBegan = more ? _compactionBegan : 0;
-        return more;
+        _store.Metrics.CompactionPauseMilliseconds.Observe(milliseconds);
+        _store.Metrics.IndexCompactionPauseMilliseconds.Observe(milliseconds);
+        _slices++;
+        _pauseLeft = _store.CompactionPause;
+        return done is null ? NextStep.Again : BeginCommit(done.Backend, done);
     }
 
-    private void Run()
+    private void FinishCompaction(CompactionJob compaction)
     {
-        try
+        var took = _time.GetElapsedTime(_compactionBegan);
+        _compactionBegan = 0;
+        if (_store.TryFinishCompaction(compaction))
         {
-            while (!_stopping)
-            {
-                if (!RunOnce())
-                {
-                    _wake.WaitOne();
-                }
-            }
+            _store.Metrics.CompactionMilliseconds.Observe(took.TotalMilliseconds);
+            _store.Metrics.LastCompactionUnixSeconds = _time.GetUtcNow().ToUnixTimeSeconds();
+            Compacted?.Invoke(new CompactionReport(compaction.Revision, compaction.Hash, took));
         }
-        catch (Exception problem)
-        {
-            _onFatal(problem);
-        }
+
+        _pauseLeft = _store.IsCompacting ? _pauseLeft : TimeSpan.Zero;
     }
+
+    /// <param name="Backend">The backend, which a snapshot may replace between two steps.</param>
+    /// <param name="Writing">Null if there was nothing to write.</param>
+    /// <param name="Compaction">The compaction that this commit finishes, if any.</param>
+    private readonly record struct RunningCommit(Backend Backend, BackendCommit? Writing, CompactionJob? Compaction);
 }

@@ -1,5 +1,6 @@
 using System.Buffers;
 using Netcd.Base;
+using Netcd.Base.TestBuilds;
 using Netcd.Store.Storage;
 
 namespace Netcd.Store.Ranges;
@@ -11,7 +12,7 @@ namespace Netcd.Store.Ranges;
 internal static class BulkLocator
 {
     // With fewer revisions than this, sorting costs more than the page misses that it saves.
-    private const int SortedMin = 32;
+    private static int SortedLookupsMin => Knob.Of(32, least: 2);
 
     /// <param name="view">The view with the records.</param>
     /// <param name="records">Revisions, with main as position and sub as length; replaced by their locations.</param>
@@ -21,7 +22,7 @@ internal static class BulkLocator
         {
             records[0] = RecordLocator.LocateOne(view, new Revision(only.Position, only.Length));
         }
-        else if (records.Length >= SortedMin && !IsAscending(records))
+        else if (records.Length >= SortedLookupsMin && !IsAscending(records))
         {
             LocateSorted(view, records);
         }

@@ -1,3 +1,4 @@
+using Netcd.Base.TestBuilds;
 using Netcd.Store.Indexing;
 using Netcd.Store.Mvcc;
 using Netcd.Store.Storage;
@@ -12,8 +13,8 @@ internal static class RangeReader
 {
     // Limits of a brief read. Finding and copying a record takes about half a microsecond, and passing a key of the
     // index or a change of the count about 20 ns. The record after the limit shows whether there are more.
-    private const int BriefRecordsMax = 100 + 1;
-    private const long BriefStepsMax = 1024;
+    private static int BriefRecordsMax => Knob.Of(100 + 1, least: 2);
+    private static long BriefStepsMax => Knob.Of(1024, least: 4);
 
     /// <summary>Reads at the requested revision, or at the store's current one.</summary>
     public static StoreStatus Read(

@@ -1,4 +1,6 @@
 using System.Buffers;
+using Netcd.Base;
+using Netcd.Base.TestBuilds;
 using Netcd.Store.Readers;
 using Netcd.Store.Storage;
 
@@ -7,12 +9,14 @@ namespace Netcd.Store.Ranges;
 /// <content>Handling of a selection whose client reads slowly.</content>
 public sealed partial class RangeSelection : ISlowReader
 {
-    // Bytes copied between two checks whether the client has gone.
-    private const int CopiedAtOnceBytes = 256 * 1024;
-
     // The remaining records, once the view is released.
     private ReaderCopy? _copy;
     private long _copyPosition;
+
+    // Only for the holder: the length of the copy that it makes, the bytes that are still missing, and their place.
+    private long _copyBytes;
+    private long _uncopiedBytes;
+    private Position _uncopied;
 
     // Whether the store is working on this selection, and whether it was released in the meantime. Guarded by _lock.
     private bool _isHeld;
@@ -27,6 +31,9 @@ public sealed partial class RangeSelection : ISlowReader
     /// <inheritdoc/>
     bool ISlowReader.MayEnd => true;
 
+    // Bytes copied between two checks whether the client has gone.
+    private static int RangeCopyPieceBytes => Knob.Of(256 * 1024, least: 16);
+
     /// <inheritdoc/>
     bool ISlowReader.TryHold()
     {
@@ -38,34 +45,45 @@ public sealed partial class RangeSelection : ISlowReader
     }
 
     /// <inheritdoc/>
-    bool ISlowReader.TryMoveTo(ReaderCopy copy)
+    void ISlowReader.BeginCopy()
     {
-        long remaining;
-        Position next;
         lock (_lock)
         {
-            remaining = RemainingBytes;
-            next = _next;
+            _copyBytes = _uncopiedBytes = RemainingBytes;
+            _uncopied = _next;
         }
+    }
 
+    /// <inheritdoc/>
+    bool ISlowReader.CopyPiece(ReaderCopy copy)
+    {
+        // The selection is held, so the view stays even if the client disconnects.
+        Invariant.Check(_isHeld && _view is not null);
+        var buffer = ArrayPool<byte>.Shared.Rent(RangeCopyPieceBytes);
         try
         {
-            CopyTo(copy, next, remaining);
+            var count = _uncopiedBytes > 0 ? Fill(_view, ref _uncopied, buffer) : 0;
+            copy.Write(buffer.AsSpan(0, count));
+            _uncopiedBytes -= count;
+            return _uncopiedBytes > 0 && !_isReleased;
         }
-        catch (IOException)
+        finally
         {
-            return false;
+            ArrayPool<byte>.Shared.Return(buffer);
         }
+    }
 
+    /// <inheritdoc/>
+    void ISlowReader.MoveTo(ReaderCopy copy)
+    {
         lock (_lock)
         {
             _copy = copy;
-            _copyPosition = remaining - RemainingBytes;
+            _copyPosition = _copyBytes - RemainingBytes;
             ReleaseState();
         }
 
         LetGo();
-        return true;
     }
 
     /// <inheritdoc/>
@@ -81,26 +99,6 @@ public sealed partial class RangeSelection : ISlowReader
 
     /// <inheritdoc/>
     void ISlowReader.LetGo() => LetGo();
-
-    private void CopyTo(ReaderCopy copy, Position next, long bytes)
-    {
-        // The selection is held, so the view stays even if the client disconnects.
-        var view = _view!;
-        var buffer = ArrayPool<byte>.Shared.Rent(CopiedAtOnceBytes);
-        try
-        {
-            while (bytes > 0 && !_isReleased)
-            {
-                var count = Fill(view, ref next, buffer);
-                copy.Write(buffer.AsSpan(0, count));
-                bytes -= count;
-            }
-        }
-        finally
-        {
-            ArrayPool<byte>.Shared.Return(buffer);
-        }
-    }
 
     private void LetGo()
     {

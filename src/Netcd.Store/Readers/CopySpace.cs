@@ -1,3 +1,5 @@
+using Netcd.Base.TestBuilds;
+
 namespace Netcd.Store.Readers;
 
 /// <summary>
@@ -6,7 +8,7 @@ namespace Netcd.Store.Readers;
 internal sealed class CopySpace(long memoryBytesMax)
 {
     // Each takes a descriptor, and the process has a limited number of them.
-    private const int FilesMax = 32;
+    private static int CopyFilesMax => Knob.Of(32, least: 1);
 
     private long _memoryBytes;
     private int _files;
@@ -30,7 +32,7 @@ internal sealed class CopySpace(long memoryBytesMax)
 
     public ReaderCopy? TryMakeOnDisk(ScratchFiles files, long bytes)
     {
-        if (Interlocked.Increment(ref _files) <= FilesMax)
+        if (Interlocked.Increment(ref _files) <= CopyFilesMax)
         {
             try
             {

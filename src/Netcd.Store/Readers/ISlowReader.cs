@@ -21,16 +21,20 @@ internal interface ISlowReader
     bool MayEnd { get; }
 
     /// <summary>
-    /// Keeps the reader's state until one of the other methods is called, even if the client disconnects. False if
-    /// there is nothing left to read from it.
+    /// Keeps the reader's state until <see cref="MoveTo"/>, <see cref="End"/> or <see cref="LetGo"/>, even if the
+    /// client disconnects. False if there is nothing left to read from it.
     /// </summary>
     bool TryHold();
 
-    /// <summary>
-    /// Copies the remaining data while the client continues reading, then reads from the copy and releases the state.
-    /// If the copy cannot be written, returns false and changes nothing.
-    /// </summary>
-    bool TryMoveTo(ReaderCopy copy);
+    /// <summary>Begins to copy the data that remains now, while the client continues reading.</summary>
+    void BeginCopy();
+
+    /// <summary>Appends the next piece of that data to a copy. True if there is more.</summary>
+    /// <exception cref="IOException">The copy cannot be written. The reader is unchanged.</exception>
+    bool CopyPiece(ReaderCopy copy);
+
+    /// <summary>Reads from the finished copy from now on, and releases the state.</summary>
+    void MoveTo(ReaderCopy copy);
 
     /// <summary>Releases the state. The next read fails with <see cref="ReaderEndedException"/>.</summary>
     void End();

@@ -1,11 +1,12 @@
 using Netcd.Base;
+using Netcd.Base.TestBuilds;
 
 namespace Netcd.Store.Readers;
 
 /// <summary>A copy in memory, released piece by piece as it is read.</summary>
 internal sealed class MemoryCopy(CopySpace space, long bytes) : ReaderCopy
 {
-    private const int PieceBytes = 256 * 1024;
+    private static int PieceBytes => Knob.Of(256 * 1024, least: 64, name: "MemoryCopyPieceBytes");
 
     private readonly byte[]?[] _pieces = new byte[]?[(bytes + PieceBytes - 1) / PieceBytes];
     private readonly long _lengthBytes = bytes;

@@ -1,3 +1,4 @@
+using Netcd.Base.TestBuilds;
 using Netcd.Disk;
 using Netcd.Store.Storage;
 
@@ -9,7 +10,7 @@ namespace Netcd.Store.Readers;
 internal sealed class ScratchFiles(IDisk disk, string directory)
 {
     // Space that stays free on the disk, because the log needs some and the backend's file may have to grow.
-    private const long ReserveBytes = 1L << 30;
+    private static long ScratchReserveBytes => Knob.Of(1L << 30, least: 0);
 
     private int _count;
 
@@ -17,7 +18,7 @@ internal sealed class ScratchFiles(IDisk disk, string directory)
     /// <exception cref="IOException">The disk failed.</exception>
     public IDiskFile? TryOpen(long bytes)
     {
-        if (disk.FreeBytes(directory) - bytes < ReserveBytes)
+        if (disk.FreeBytes(directory) - bytes < ScratchReserveBytes)
         {
             return null;
         }

@@ -1,3 +1,4 @@
+using Netcd.Base.TestBuilds;
 using Netcd.Store.Storage;
 
 namespace Netcd.Store.Readers;
@@ -9,11 +10,11 @@ namespace Netcd.Store.Readers;
 internal sealed class SlowReaders(int commitsMax, long memoryBytesMax)
 {
     // A reader also keeps the write buffer of its state. Copying a few bytes is cheaper than that.
-    private const long ShortBytesMax = 4 << 20;
+    private static long ShortReaderBytesMax => Knob.Of(4 << 20, least: 64);
 
     private const int QuotaShare = 16;
     private const int LastShare = 8;
-    private const long HeldBytesMin = 4 << 20;
+    private static long HeldBytesMin => Knob.Of(4 << 20, least: 0);
 
     private readonly Lock _lock = new();
     private readonly HashSet<ISlowReader> _readers = [];
@@ -37,7 +38,7 @@ internal sealed class SlowReaders(int commitsMax, long memoryBytesMax)
     }
 
     /// <summary>After a commit, returns the work needed to make room for others; null if there is none.</summary>
-    public ReaderRelief? FindRelief(Backend backend)
+    public ReaderRelief? FindRelief(Backend backend, Action<Exception> failed)
     {
         lock (_lock)
         {
@@ -68,14 +69,14 @@ internal sealed class SlowReaders(int commitsMax, long memoryBytesMax)
                 {
                     inTheWay.Add(reader);
                 }
-                else if (age > commitsMax && reader.RemainingBytes <= ShortBytesMax)
+                else if (age > commitsMax && reader.RemainingBytes <= ShortReaderBytesMax)
                 {
                     old.Add(reader);
                 }
             }
 
-            return old.Count + inTheWay.Count == 0 ? null
-                : new ReaderRelief(this, backend, old, OldestFirst(inTheWay), _readers.Count);
+            List<ISlowReader> all = [.. old, .. OldestFirst(inTheWay)];
+            return all.Count == 0 ? null : new ReaderRelief(this, backend, all, old.Count, _readers.Count, failed);
         }
     }
 

@@ -1,27 +1,41 @@
+using System.Numerics;
 using Netcd.Base;
+using Netcd.Base.TestBuilds;
 using Netcd.Bbolt;
 using Netcd.Disk;
+using Netcd.Scheduling;
 using Netcd.Store.Readers;
 using Netcd.Store.Schema;
 
 namespace Netcd.Store.Storage;
 
-/// <summary>The part that commits: freezing, transactions, sizes, images, defragmentation, closing.</summary>
+/// <summary>The part that commits: freezing, transactions, sizes, images, closing.</summary>
+/// <remarks>
+/// The background loop commits in steps: it freezes the buffer, writes it, and replaces the view. It holds no lock
+/// between them. Anybody else who needs the file first finishes that commit, so nobody waits for the loop.
+/// </remarks>
 public sealed partial class Backend
 {
     /// <summary>Prefix of the names of files from an unfinished defragmentation.</summary>
     internal const string TemporaryPrefix = "db.tmp";
 
+    // A thread that wakes up behind a running one may wait for the scheduler's next tick, often 4 ms. So a commit with
+    // many deletions runs for fractions of a millisecond, and pauses in between.
+    private static readonly TimeSpan DeletionPause = TimeSpan.FromMilliseconds(1);
+
     private readonly IDisk _disk;
     private readonly string _path;
 
-    // Held for a commit, the start of an image, or the swap of a defragmentation. Never acquired inside the write
-    // gate.
+    // Held for a step of a commit, the start of an image, or the swap of a defragmentation. Never acquired inside the
+    // write gate.
     private readonly Lock _commitGate = new();
 
     // Written under the commit gate.
     private BboltDatabase _database;
     private long _commits;
+
+    // The commit whose buffer is frozen. Guarded by the commit gate.
+    private BackendCommit? _pending;
 
     private volatile bool _retired;
     private volatile bool _closed;
@@ -41,25 +55,53 @@ public sealed partial class Backend
     /// <summary>Number of backend commits since opening.</summary>
     public long Commits => Volatile.Read(ref _commits);
 
+    private static int NewDatabasePageBytes => Knob.Of(BboltOptions.UsualPageSizeBytes, BboltLimits.PageSizeBytesMin);
+
     /// <summary>
     /// Freezes the active buffer and commits it; returns when it is on disk. Does nothing if nothing has changed, or if
-    /// the backend is retired. Waits for a commit in progress. Must not be called inside a <see cref="WriteSection"/>.
+    /// the backend is retired. Finishes a pending commit first. Must not be called inside a write section.
     /// </summary>
     /// <exception cref="BackendFailedException">This or an earlier commit failed; the member has been told to
     /// stop.</exception>
-    public void Commit() => Commit(pause: null);
-
-    /// <summary>Commits in the background, where it matters more not to delay requests than to finish soon.</summary>
-    /// <param name="pause">Called between batches of deletions, to leave the processor to other threads.</param>
-    internal void Commit(Action? pause)
+    public void Commit()
     {
         Invariant.Check(!_writeGate.IsHeldByCurrentThread, $"commit inside a write section");
         lock (_commitGate)
         {
             if (!_retired)
             {
-                CommitHeld(pause);
+                CommitHeld();
             }
+        }
+    }
+
+    /// <summary>
+    /// The first step of a commit: freezes the active buffer. Returns null if all changes are committed already, or if
+    /// the backend is retired. Otherwise <see cref="ContinueCommit"/> does the other steps.
+    /// </summary>
+    internal BackendCommit? BeginCommit()
+    {
+        Invariant.Check(!_writeGate.IsHeldByCurrentThread, $"commit inside a write section");
+        lock (_commitGate)
+        {
+            FinishPending();
+            if (!_retired)
+            {
+                Freeze();
+            }
+
+            return _pending;
+        }
+    }
+
+    /// <summary>Does the next step of a commit. It has ended when it is on disk, whoever has finished it.</summary>
+    /// <exception cref="BackendFailedException">This or an earlier commit failed.</exception>
+    internal NextStep ContinueCommit(BackendCommit commit)
+    {
+        lock (_commitGate)
+        {
+            ThrowIfFailed();
+            return _pending == commit ? Advance(commit) : NextStep.Ended;
         }
     }
 
@@ -80,7 +122,7 @@ public sealed partial class Backend
             }
         }
 
-        AwaitDefragment();
+        EndDefragmentation();
     }
 
     /// <summary>
@@ -134,7 +176,7 @@ public sealed partial class Backend
         }
         finally
         {
-            AwaitDefragment();
+            EndDefragmentation();
             Replaced?.Dispose();
         }
     }
@@ -192,6 +234,8 @@ public sealed partial class Backend
             {
                 _retired = true;
                 _closed = true;
+                _pending?.Dispose();
+                _pending = null;
                 _view.Release();
                 _database.Dispose();
             }
@@ -235,10 +279,12 @@ public sealed partial class Backend
         _disk.SyncDirectory(DirectoryOf(_path));
     }
 
-    private BboltDatabase OpenDatabase(string path)
+    internal BboltDatabase OpenDatabase(string path)
     {
         var options = new BboltOptions
         {
+            GrowthBytes = Knob.Of(BboltOptions.UsualGrowthBytes, least: 0, name: "DatabaseGrowthBytes"),
+            PageSizeBytes = 1 << BitOperations.Log2((uint)NewDatabasePageBytes),
             NoSync = _options.NoSync,
             LocksMemory = _options.LocksMemory,
             CommitPhases = _options.CommitPhases,
@@ -287,47 +333,65 @@ public sealed partial class Backend
         transaction.Commit();
     }
 
-    private void CommitHeld(Action? pause = null)
+    private void CommitHeld()
     {
         ThrowIfFailed();
         ObjectDisposedException.ThrowIf(_retired, this);
-        var frozen = Freeze();
-        if (frozen is null)
-        {
-            return;
-        }
+        FinishPending();
+        Freeze();
+        FinishPending();
+    }
 
+    private void FinishPending()
+    {
+        while (_pending is { } commit)
+        {
+            ThrowIfFailed();
+            Advance(commit);
+        }
+    }
+
+    private NextStep Advance(BackendCommit commit)
+    {
+        Invariant.Check(_commitGate.IsHeldByCurrentThread && _view.Frozen == commit.Buffer);
         try
         {
-            BackendCommit.Write(_database, frozen, pause);
-            _defragmentChanges?.Record(frozen);
+            if (!commit.IsWritten)
+            {
+                commit.WritePiece();
+                return commit.IsWritten ? NextStep.Again : NextStep.Pause(DeletionPause);
+            }
+
+            _defragmentChanges?.Record(commit.Buffer);
             _commits++;
             ReplaceView(new BackendPages(_database), frozen: null);
         }
         catch (Exception problem)
         {
+            commit.Dispose();
             Fail(problem);
             throw new BackendFailedException(_path, problem);
         }
 
-        frozen.ReleaseReference();
+        _pending = null;
+        commit.Buffer.ReleaseReference();
+        return NextStep.Ended;
     }
 
     // Runs between two entries: the write gate is free, so the buffer contains only complete entries.
-    private WriteBuffer? Freeze()
+    private void Freeze()
     {
+        Invariant.Check(_commitGate.IsHeldByCurrentThread && _pending is null);
         lock (_writeGate)
         {
             ThrowIfFailed();
-            if (_active.IsEmpty)
+            Invariant.Check(_sectionDepth == 0, $"a buffer is frozen inside a write section");
+            if (!_active.IsEmpty)
             {
-                return null;
+                _pending = new BackendCommit(_database, _active);
+                Volatile.Write(ref _active, new WriteBuffer(_pool));
+                ReplaceView(_view.Pages.AddReference(), _pending.Buffer);
             }
-
-            var frozen = _active;
-            Volatile.Write(ref _active, new WriteBuffer(_pool));
-            ReplaceView(_view.Pages.AddReference(), frozen);
-            return frozen;
         }
     }
 

@@ -1,144 +1,92 @@
+using Netcd.Base;
 using Netcd.Bbolt;
+using Netcd.Scheduling;
 
 namespace Netcd.Store.Storage;
 
-/// <summary>
-/// Defragmentation: copies the file densely while reads and writes continue, including commits to the old file. Changes
-/// made in the meantime are copied afterwards, in rounds; only the last and smallest round delays commits, and it does
-/// not delay writers. The new file then takes the old one's name, and the old one is freed in small steps.
-/// </summary>
+/// <summary>The backend's side of a <see cref="Defragmentation"/>.</summary>
 public sealed partial class Backend
 {
-    // A round with fewer changes than this takes milliseconds, so the next one may be the last.
-    private const int LastRoundRecordsMax = 10_000;
+    private readonly IWorkLane _defragmentLane;
+    private readonly IWorkLane _freeingLane;
 
-    // If writers are faster than the copying, there would always be another round.
-    private const int RoundsMax = 5;
-
-    // Held for a whole defragmentation. Never acquired inside the commit gate.
-    private readonly Lock _defragmentGate = new();
-
-    // The changes that commits make during a copy; null at other times. Guarded by the commit gate.
+    // The job that has begun, and the changes that commits have made since its last round; null at other times.
+    // Guarded by the commit gate.
+    private Defragmentation? _defragmentation;
     private DefragmentChanges? _defragmentChanges;
 
     /// <summary>The old file of the last defragmentation, which may still be being freed.</summary>
     internal ReplacedDatabase? Replaced { get; private set; }
 
     /// <summary>
-    /// Rewrites the file densely. This takes as long as copying it, so call it on a thread that may block. After a
-    /// failure the old file stays in use, the temporary one is deleted, and the exception is rethrown.
+    /// Rewrites the file densely, after the defragmentations that were requested earlier. After a failure the old file
+    /// stays in use, and the temporary one is deleted.
     /// </summary>
     /// <exception cref="IOException">The disk failed or is full; nothing changed.</exception>
     /// <exception cref="ObjectDisposedException">The backend was retired before the end.</exception>
+    public Task DefragmentAsync()
+    {
+        var job = new Defragmentation(this);
+        Invariant.Check(_defragmentLane.TryRun(job), $"a lane without a limit is full");
+        return job.Finished;
+    }
+
+    /// <summary>Runs the steps of <see cref="DefragmentAsync"/> on this thread. No other may be in progress.</summary>
     public void Defragment()
     {
-        lock (_defragmentGate)
+        var job = new Defragmentation(this);
+        while (job.Step().Kind != NextStepKind.Ended)
+        {
+            // The job never pauses.
+        }
+
+        job.ThrowIfFailed();
+    }
+
+    /// <summary>Lets a job begin, and returns a name for its file.</summary>
+    internal string BeginDefragmentation(Defragmentation job)
+    {
+        lock (_commitGate)
         {
             // The temporary names of a retired backend belong to its successor.
             ThrowIfRetired();
-
-            // The copy may need the space.
-            Replaced?.Dispose();
-            var temporary = TemporaryPath();
-            BboltDatabase? copy = null;
-            BboltDatabase? replaced = null;
-            try
-            {
-                BackendCopy copier;
-                var view = BeginDefragment();
-                try
-                {
-                    copy = OpenDatabase(temporary);
-                    copier = new BackendCopy(copy, ThrowIfRetired);
-                    copier.CopyAll(view.Pages);
-                }
-                finally
-                {
-                    view.Release();
-                }
-
-                CatchUp(copier);
-                replaced = SwapTo(copy, copier, temporary);
-            }
-            finally
-            {
-                if (replaced is null)
-                {
-                    AbandonDefragment(copy, temporary);
-                }
-            }
-
-            // Views still open keep the old file's map.
-            Replaced = new ReplacedDatabase(replaced);
+            Invariant.Check(_defragmentation is null, $"two defragmentations run at once");
+            _defragmentation = job;
         }
+
+        // The copy may need the space.
+        Replaced?.Dispose();
+        return TemporaryPath();
     }
 
-    // For a retired backend, whose defragmentation ends after its current transaction.
-    private void AwaitDefragment()
-    {
-        _defragmentGate.Enter();
-        _defragmentGate.Exit();
-    }
-
-    private void ThrowIfRetired()
-    {
-        if (_retired)
-        {
-            throw new ObjectDisposedException(
-                objectName: null, "the database was closed, or replaced with a snapshot, during the defragmentation");
-        }
-    }
-
-    private BackendView BeginDefragment()
+    /// <summary>Commits, and pins the result. The changes are those since the last call; null for the first.</summary>
+    internal BackendView BeginRound(out DefragmentChanges? changes)
     {
         lock (_commitGate)
         {
             ThrowIfRetired();
             CommitHeld();
+            changes = _defragmentChanges;
             _defragmentChanges = new DefragmentChanges();
             return AcquireView();
         }
     }
 
-    private void CatchUp(BackendCopy copier)
-    {
-        for (var round = 0; round < RoundsMax; round++)
-        {
-            BackendView view;
-            DefragmentChanges changes;
-            lock (_commitGate)
-            {
-                ThrowIfRetired();
-                CommitHeld();
-                view = AcquireView();
-                changes = _defragmentChanges!; // Set by BeginDefragment; only this thread clears it.
-                _defragmentChanges = new DefragmentChanges();
-            }
-
-            try
-            {
-                var (changedKeys, deletes) = changes.Take();
-                if (copier.CopyChanges(view.Pages, changedKeys, deletes) < LastRoundRecordsMax)
-                {
-                    return;
-                }
-            }
-            finally
-            {
-                view.Release();
-            }
-        }
-    }
-
-    // Returns the replaced database, which the caller must dispose.
-    private BboltDatabase SwapTo(BboltDatabase copy, BackendCopy copier, string temporary)
+    /// <summary>Copies the last changes while no commit can make more, and gives the copy the file's name.</summary>
+    /// <returns>The replaced database, for <see cref="Free"/>.</returns>
+    internal BboltDatabase SwapTo(BboltDatabase copy, BackendCopy copier, string temporary)
     {
         lock (_commitGate)
         {
             ThrowIfRetired();
             CommitHeld();
-            var (changedKeys, deletes) = _defragmentChanges!.Take(); // Set until this method clears it.
-            copier.CopyChanges(_view.Pages, changedKeys, deletes);
+            Invariant.Check(_defragmentChanges is not null && _pending is null);
+            copier.Begin(_view.Pages, _defragmentChanges);
+            while (copier.CopyPiece())
+            {
+                // The last round is short.
+            }
+
             _disk.Rename(temporary, _path);
             try
             {
@@ -160,25 +108,58 @@ public sealed partial class Backend
         }
     }
 
-    private void AbandonDefragment(BboltDatabase? copy, string temporary)
+    /// <summary>Begins to free the old file. Views that are still open keep its map.</summary>
+    internal void Free(BboltDatabase replaced)
     {
-        lock (_commitGate)
-        {
-            _defragmentChanges = null;
-        }
+        Replaced = new ReplacedDatabase(replaced);
+        Invariant.Check(_freeingLane.TryRun(Replaced), $"a lane without a limit is full");
+    }
 
-        copy?.Dispose();
+    /// <summary>Forgets a job that has ended, and deletes its file if it names one.</summary>
+    internal void ForgetDefragmentation(Defragmentation job, string? temporary)
+    {
         try
         {
-            if (_disk.FileExists(temporary))
+            if (temporary is not null && _disk.FileExists(temporary))
             {
                 _disk.DeleteFile(temporary);
             }
         }
-        catch (IOException)
+        catch (Exception refused) when (refused is IOException or UnauthorizedAccessException)
         {
             // Report the first failure. A file left behind is deleted when the backend is opened next.
         }
+
+        lock (_commitGate)
+        {
+            if (_defragmentation == job)
+            {
+                (_defragmentation, _defragmentChanges) = (null, null);
+            }
+        }
+    }
+
+    internal void ThrowIfRetired()
+    {
+        if (_retired)
+        {
+            throw RetiredFailure();
+        }
+    }
+
+    private static ObjectDisposedException RetiredFailure() =>
+        new(objectName: null, "the database was closed, or replaced with a snapshot, during the defragmentation");
+
+    // The backend is retired, so no other job can begin.
+    private void EndDefragmentation()
+    {
+        Defragmentation? job;
+        lock (_commitGate)
+        {
+            job = _defragmentation;
+        }
+
+        job?.Cancel(RetiredFailure());
     }
 
     private string TemporaryPath()

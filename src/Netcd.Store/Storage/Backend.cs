@@ -1,6 +1,7 @@
 using Netcd.Base;
 using Netcd.Base.Records;
 using Netcd.Disk;
+using Netcd.Scheduling;
 using Netcd.Store.Indexing;
 using Netcd.Store.Readers;
 using Netcd.Store.Schema;
@@ -16,8 +17,8 @@ namespace Netcd.Store.Storage;
 /// <remarks>
 /// Threads: changes need a <see cref="WriteSection"/>, which any thread may have, but only one at a time. Any thread
 /// may use views, sizes and <see cref="Get"/> at any time. Durability comes from the log: until a commit includes a
-/// change, a crash loses it, and replay from the consistent index restores it. Lock order: the store's compaction gate,
-/// commit gate, write gate, an overlay's lock.
+/// change, a crash loses it, and replay from the consistent index restores it. Lock order: the store's compaction gate
+/// or the step lock of a job, commit gate, write gate, an overlay's lock.
 /// </remarks>
 public sealed partial class Backend : IDisposable
 {
@@ -48,6 +49,8 @@ public sealed partial class Backend : IDisposable
         _options = options;
         _onFatal = onFatal;
         _pool = new SegmentPool(2 * options.DirtyBytesMax);
+        _defragmentLane = options.Runtime.NewLane("defragment", runningMax: 1, WorkLanes.BoundedByCallers);
+        _freeingLane = options.Runtime.NewLane("free replaced file", runningMax: 1, WorkLanes.BoundedByCallers);
         ScratchFiles = new ScratchFiles(disk, DirectoryOf(path));
         if (!disk.FileExists(path))
         {

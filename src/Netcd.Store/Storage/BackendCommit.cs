@@ -1,50 +1,81 @@
 using System.Buffers.Binary;
 using Netcd.Base;
+using Netcd.Base.TestBuilds;
 using Netcd.Bbolt;
 using Netcd.Store.Indexing;
 using Netcd.Store.Schema;
 
 namespace Netcd.Store.Storage;
 
-/// <summary>Writes a frozen buffer as one bbolt transaction.</summary>
-internal static class BackendCommit
+/// <summary>Writes a frozen buffer as one bbolt transaction, in pieces. The backend's commit gate guards it.</summary>
+internal sealed class BackendCommit(BboltDatabase database, WriteBuffer buffer) : IDisposable
 {
     // Revisions are only added at the end, so full pages stay full (upstream: UnsafeSeqPut).
     private const double SequentialFillPercent = 0.9;
 
-    // Deletions between two pauses: less than half a millisecond if they empty whole pages.
-    private const int DeletesPerBatch = 2048;
+    // Open from the first piece to the last.
+    private BboltWriteTransaction? _transaction;
+    private int _deleted;
 
-    public static void Write(BboltDatabase database, WriteBuffer buffer, Action? pause)
-    {
-        using var transaction = database.BeginWrite();
-        WriteRevisions(Bucket(transaction, BucketId.Key), buffer, pause);
-        for (var id = 0; id < Buckets.Count; id++)
-        {
-            if (buffer.OverlayOf((BucketId)id) is { } overlay)
-            {
-                WriteOverlay(Bucket(transaction, (BucketId)id), overlay);
-            }
-        }
+    public WriteBuffer Buffer => buffer;
 
-        WriteConsistency(Bucket(transaction, BucketId.Meta), buffer);
-        transaction.Commit();
-    }
+    /// <summary>Whether the transaction is on disk.</summary>
+    public bool IsWritten { get; private set; }
+
+    // Deletions in one piece: less than half a millisecond if they empty whole pages.
+    private static int DeletesPerCommitPiece => Knob.Of(2048, least: 1);
 
     /// <summary>Returns a bucket, which must exist since the file was opened.</summary>
     public static BboltWriteBucket Bucket(BboltWriteTransaction transaction, BucketId id) =>
         transaction.Bucket(Buckets.NameOf(id))
         ?? throw new CorruptionException("backend", $"bucket {id} is missing");
 
-    private static void WriteRevisions(BboltWriteBucket bucket, WriteBuffer buffer, Action? pause)
+    /// <summary>Adds the next deletions to the transaction. After the last ones, commits it.</summary>
+    public void WritePiece()
+    {
+        Invariant.Check(!IsWritten, $"a buffer is committed twice");
+        if (_transaction is null)
+        {
+            _transaction = database.BeginWrite();
+            WriteRevisions(Bucket(_transaction, BucketId.Key), buffer);
+        }
+
+        var count = Math.Min(DeletesPerCommitPiece, buffer.DeleteCount - _deleted);
+        if (count > 0)
+        {
+            Bucket(_transaction, BucketId.Key).Delete(new RevisionKeyList(buffer.Deletes, _deleted, count));
+            _deleted += count;
+        }
+
+        if (_deleted < buffer.DeleteCount)
+        {
+            return;
+        }
+
+        for (var id = 0; id < Buckets.Count; id++)
+        {
+            if (buffer.OverlayOf((BucketId)id) is { } overlay)
+            {
+                WriteOverlay(Bucket(_transaction, (BucketId)id), overlay);
+            }
+        }
+
+        WriteConsistency(Bucket(_transaction, BucketId.Meta), buffer);
+        _transaction.Commit();
+        IsWritten = true;
+    }
+
+    /// <summary>Discards the transaction, unless it is written.</summary>
+    public void Dispose() => _transaction?.Dispose();
+
+    private static void WriteRevisions(BboltWriteBucket bucket, WriteBuffer buffer)
     {
         bucket.FillPercent = SequentialFillPercent;
         Span<byte> key = stackalloc byte[RevisionKey.TombstoneLengthBytes];
         var revisions = buffer.Revisions;
 
         // A record that was written and compacted within one buffer never reaches the file.
-        var deletes = buffer.Deletes;
-        var neverWritten = NeverWritten(revisions, deletes);
+        var neverWritten = NeverWritten(revisions, buffer.Deletes);
         for (var i = 0; i < revisions.Count; i++)
         {
             if (neverWritten is not null && neverWritten[i])
@@ -54,16 +85,6 @@ internal static class BackendCommit
 
             var length = RevisionKey.Write(key, revisions.RevisionAt(i, out var tombstone), tombstone);
             bucket.Put(key[..length], revisions.ValueAt(i));
-        }
-
-        for (var start = 0; start < deletes.Count; start += DeletesPerBatch)
-        {
-            if (start > 0)
-            {
-                pause?.Invoke();
-            }
-
-            bucket.Delete(new RevisionKeyList(deletes, start, Math.Min(DeletesPerBatch, deletes.Count - start)));
         }
     }
 

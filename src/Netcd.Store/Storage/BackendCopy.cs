@@ -1,99 +1,149 @@
 using Netcd.Base;
+using Netcd.Base.TestBuilds;
 using Netcd.Bbolt;
-using Netcd.Store.Indexing;
 using Netcd.Store.Schema;
 
 namespace Netcd.Store.Storage;
 
 /// <summary>
-/// Writes one state of the backend densely to an empty database, and then the changes made in the meantime. Used by one
-/// thread.
+/// Writes one state of the backend densely to an empty database, and then the changes made in the meantime. Each state
+/// is a round of several pieces, and each piece is a transaction.
 /// </summary>
 /// <param name="target">The empty database.</param>
-/// <param name="throwIfStopped">Called before each transaction.</param>
-internal sealed class BackendCopy(BboltDatabase target, Action throwIfStopped)
+internal sealed class BackendCopy(BboltDatabase target)
 {
     // Keys are copied in order, so full pages stay full (upstream: defragdb).
     private const double FillPercent = 0.9;
 
-    // Size of one transaction. A sync of the log may wait until the disk has written it.
-    private const int TransactionBytes = 4 << 20;
+    // The buckets whose records remain to be appended in this round.
+    private readonly Queue<byte[]> _buckets = new();
+    private BackendPages? _source;
 
+    // The key at which the first of them continues; empty for its beginning. It exists, unless it begins a round.
+    private byte[] _next = [];
+    private bool _isNextKnown;
+
+    // The changes that remain to be copied after those records, and the number of their deletions that are done.
+    private DefragmentChanges? _changes;
+    private int _deleted;
+
+    // The last revision of the previous rounds.
     private Revision _lastRevision = new(0, -1);
 
-    /// <summary>Copies every bucket of a state.</summary>
-    public void CopyAll(BackendPages source)
+    /// <summary>Number of records that this round has copied or deleted.</summary>
+    public long Records { get; private set; }
+
+    // Size of one transaction. A sync of the log may wait until the disk has written it.
+    private static int DefragmentPieceBytes => Knob.Of(4 << 20, least: 64);
+
+    private static int DefragmentPieceDeletes => Knob.Of(64 * 1024, least: 1);
+
+    /// <summary>Begins a round.</summary>
+    /// <param name="source">The state to copy, which must stay pinned until the round has ended.</param>
+    /// <param name="changes">The changes since the last round's state; null in the first round.</param>
+    public void Begin(BackendPages source, DefragmentChanges? changes)
     {
-        foreach (var name in source.Transaction.BucketNames())
+        Invariant.Check(_buckets.Count == 0 && _changes is null, $"a round begins before the last one has ended");
+        (_source, _changes, _deleted, Records) = (source, changes, 0, 0);
+        if (changes is null)
         {
-            Invariant.Check(source.Transaction.TryGetBucket(name, out var bucket));
-            var cursor = bucket.Cursor();
-            CopyRest(name, ref cursor, cursor.First());
-            if (name.AsSpan().SequenceEqual(Buckets.NameOf(BucketId.Key)) && cursor.Last())
+            foreach (var name in source.Transaction.BucketNames())
             {
-                _lastRevision = RevisionKey.Read(cursor.Key, out _);
+                _buckets.Enqueue(name);
             }
         }
-    }
+        else
+        {
+            _buckets.Enqueue(Buckets.NameOf(BucketId.Key).ToArray());
+            _next = new byte[RevisionKey.LengthBytes];
+            RevisionKey.Write(_next, new Revision(_lastRevision.Main, _lastRevision.Sub + 1), tombstone: false);
+        }
 
-    /// <summary>Copies what has changed since the last copied state. Returns the number of records.</summary>
-    public long CopyChanges(
-        BackendPages source,
-        IReadOnlyCollection<(BucketId Bucket, byte[] Key)> changedKeys,
-        IReadOnlyList<RemovedRevision> deletes)
-    {
-        var copied = (long)changedKeys.Count + deletes.Count;
-        Span<byte> key = stackalloc byte[RevisionKey.TombstoneLengthBytes];
         var cursor = source.KeyCursor();
-        var next = new Revision(_lastRevision.Main, _lastRevision.Sub + 1);
-        var found = cursor.Seek(key[..RevisionKey.Write(key, next, tombstone: false)]);
-        copied += CopyRest(Buckets.NameOf(BucketId.Key), ref cursor, found);
         if (cursor.Last())
         {
             _lastRevision = RevisionKey.Read(cursor.Key, out _);
         }
+    }
 
-        using var transaction = target.BeginWrite();
-        var keys = BackendCommit.Bucket(transaction, BucketId.Key);
-        keys.Delete(new RevisionKeyList(deletes, 0, deletes.Count));
-        foreach (var (id, changed) in changedKeys)
+    /// <summary>Commits one transaction. True if the round needs more.</summary>
+    public bool CopyPiece()
+    {
+        Invariant.Check(_source is not null);
+        if (_buckets.TryPeek(out var name))
         {
-            var bucket = BackendCommit.Bucket(transaction, id);
-            if (source.Bucket(id).TryGet(changed, out var value))
+            AppendRecords(_source, name);
+        }
+        else
+        {
+            Invariant.Check(_changes is not null, $"the round has ended");
+            CopyChanges(_source, _changes);
+        }
+
+        return _buckets.Count > 0 || _changes is not null;
+    }
+
+    private void AppendRecords(BackendPages source, byte[] name)
+    {
+        Invariant.Check(source.Transaction.TryGetBucket(name, out var from));
+        var cursor = from.Cursor();
+        var found = _next.Length == 0 ? cursor.First() : cursor.Seek(_next);
+        CheckOrder(!_isNextKnown || (found && cursor.Key.SequenceEqual(_next)));
+        using var transaction = target.BeginWrite();
+        var bucket = transaction.CreateBucket(name);
+        bucket.FillPercent = FillPercent;
+        for (long room = DefragmentPieceBytes; found && room > 0; found = cursor.NextInScan())
+        {
+            bucket.Append(cursor.Key, cursor.Value);
+            room -= cursor.Key.Length + cursor.ValueBytes;
+            Records++;
+        }
+
+        // The file gets the database's name only when it is complete.
+        transaction.Commit(isAtomic: false);
+        CheckOrder(!found || cursor.Key.SequenceCompareTo(_next) > 0);
+        (_next, _isNextKnown) = (found ? cursor.Key.ToArray() : [], found);
+        if (!found)
+        {
+            _buckets.Dequeue();
+        }
+    }
+
+    private void CopyChanges(BackendPages source, DefragmentChanges changes)
+    {
+        using var transaction = target.BeginWrite();
+        var count = Math.Min(DefragmentPieceDeletes, changes.Deletes.Count - _deleted);
+        BackendCommit.Bucket(transaction, BucketId.Key).Delete(new RevisionKeyList(changes.Deletes, _deleted, count));
+        _deleted += count;
+        Records += count;
+        if (_deleted == changes.Deletes.Count)
+        {
+            foreach (var (id, key) in changes.Keys)
             {
-                bucket.Put(changed, value);
+                var bucket = BackendCommit.Bucket(transaction, id);
+                if (source.Bucket(id).TryGet(key, out var value))
+                {
+                    bucket.Put(key, value);
+                }
+                else
+                {
+                    bucket.Delete(key);
+                }
             }
-            else
-            {
-                bucket.Delete(changed);
-            }
+
+            Records += changes.Keys.Count;
+            _changes = null;
         }
 
         transaction.Commit();
-        return copied;
     }
 
-    private long CopyRest(ReadOnlySpan<byte> name, ref BboltCursor cursor, bool found)
+    // In a damaged file, the search for a piece's first key may skip records or lead back.
+    private static void CheckOrder(bool isInOrder)
     {
-        var copied = 0L;
-        do
+        if (!isInOrder)
         {
-            throwIfStopped();
-            using var transaction = target.BeginWrite();
-            var bucket = transaction.CreateBucket(name);
-            bucket.FillPercent = FillPercent;
-            for (var bytes = 0; found && bytes < TransactionBytes; found = cursor.NextInScan())
-            {
-                bucket.Append(cursor.Key, cursor.Value);
-                bytes += cursor.Key.Length + cursor.ValueBytes;
-                copied++;
-            }
-
-            // The file gets the database's name only when it is complete.
-            transaction.Commit(isAtomic: false);
+            throw new CorruptionException("backend", "the keys of a bucket are out of order");
         }
-        while (found);
-
-        return copied;
     }
 }

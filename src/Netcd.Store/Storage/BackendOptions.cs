@@ -1,5 +1,6 @@
 using Netcd.Base;
 using Netcd.Base.Metrics;
+using Netcd.Scheduling;
 
 namespace Netcd.Store.Storage;
 
@@ -47,6 +48,9 @@ public sealed record BackendOptions
 
     /// <summary>Address space reserved for the file (bbolt's initial map size); 0 means the engine's default.</summary>
     public long ReservedBytes { get; init; }
+
+    /// <summary>Runs the store's background loop, and long work such as a defragmentation.</summary>
+    public IRuntime Runtime { get; init; } = ThreadRuntime.Shared;
 
     /// <summary>Records how long the phases of a commit take: rebalancing, spilling, writing.</summary>
     public PhaseTimer? CommitPhases { get; init; }

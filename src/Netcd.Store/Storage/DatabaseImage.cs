@@ -1,5 +1,6 @@
 using System.Buffers;
 using Netcd.Base;
+using Netcd.Base.TestBuilds;
 using Netcd.Store.Readers;
 using Netcd.Store.Schema;
 
@@ -12,9 +13,6 @@ namespace Netcd.Store.Storage;
 /// </summary>
 public sealed class DatabaseImage : IDisposable, ISlowReader
 {
-    // Bytes copied between two checks whether the receiver has gone.
-    private const int CopiedAtOnceBytes = 1024 * 1024;
-
     private readonly SlowReaders? _readers;
     private readonly Lock _lock = new();
 
@@ -23,6 +21,9 @@ public sealed class DatabaseImage : IDisposable, ISlowReader
     private BackendView? _view;
     private ReaderCopy? _copy;
     private long _copyOffset;
+
+    // End of the part that is copied so far. Only for the holder.
+    private long _copiedTo;
 
     // End of the last read.
     private long _position;
@@ -61,6 +62,9 @@ public sealed class DatabaseImage : IDisposable, ISlowReader
 
     /// <inheritdoc/>
     long ISlowReader.RemainingBytes => LengthBytes - Volatile.Read(ref _position);
+
+    // Bytes copied between two checks whether the receiver has gone.
+    private static int ImageCopyPieceBytes => Knob.Of(1024 * 1024, least: 4096);
 
     /// <summary>
     /// Reads the stream from an offset. Returns the number of bytes, which fill the span unless the stream ends.
@@ -114,50 +118,39 @@ public sealed class DatabaseImage : IDisposable, ISlowReader
     }
 
     /// <inheritdoc/>
-    bool ISlowReader.TryMoveTo(ReaderCopy copy)
-    {
-        var start = Volatile.Read(ref _position);
-        try
-        {
-            CopyTo(copy, start);
-        }
-        catch (IOException)
-        {
-            return false;
-        }
-
-        LetGo(() =>
-        {
-            (_copy, _copyOffset) = (copy, start);
-            ReleaseView();
-        });
-        return true;
-    }
+    void ISlowReader.BeginCopy() => _copyOffset = _copiedTo = Volatile.Read(ref _position);
 
     /// <inheritdoc/>
-    void ISlowReader.End() => LetGo(ReleaseView);
-
-    /// <inheritdoc/>
-    void ISlowReader.LetGo() => LetGo(static () => { });
-
-    private void CopyTo(ReaderCopy copy, long offset)
+    bool ISlowReader.CopyPiece(ReaderCopy copy)
     {
         // The image is held, so the view stays even if the receiver goes away.
-        var pages = _view!.Pages.Transaction;
-        var buffer = ArrayPool<byte>.Shared.Rent(CopiedAtOnceBytes);
+        Invariant.Check(_isHeld && _view is not null);
+        var buffer = ArrayPool<byte>.Shared.Rent(ImageCopyPieceBytes);
         try
         {
-            for (var count = 1; count > 0 && !_isDisposed; offset += count)
-            {
-                count = pages.CopyImage(offset, buffer);
-                copy.Write(buffer.AsSpan(0, count));
-            }
+            var count = _view.Pages.Transaction.CopyImage(_copiedTo, buffer);
+            copy.Write(buffer.AsSpan(0, count));
+            _copiedTo += count;
+            return _copiedTo < LengthBytes && !_isDisposed;
         }
         finally
         {
             ArrayPool<byte>.Shared.Return(buffer);
         }
     }
+
+    /// <inheritdoc/>
+    void ISlowReader.MoveTo(ReaderCopy copy) => LetGo(() =>
+    {
+        _copy = copy;
+        ReleaseView();
+    });
+
+    /// <inheritdoc/>
+    void ISlowReader.End() => LetGo(ReleaseView);
+
+    /// <inheritdoc/>
+    void ISlowReader.LetGo() => LetGo(static () => { });
 
     private void LetGo(Action last)
     {

@@ -9,8 +9,12 @@ namespace Netcd.Store.Storage;
 /// </summary>
 internal sealed class DefragmentChanges
 {
-    private HashSet<(BucketId Bucket, byte[] Key)> _changedKeys = new(KeyComparer.Instance);
-    private List<RemovedRevision> _deletes = [];
+    private readonly HashSet<(BucketId Bucket, byte[] Key)> _changedKeys = new(KeyComparer.Instance);
+    private readonly List<RemovedRevision> _deletes = [];
+
+    public IReadOnlyCollection<(BucketId Bucket, byte[] Key)> Keys => _changedKeys;
+
+    public IReadOnlyList<RemovedRevision> Deletes => _deletes;
 
     public void Record(WriteBuffer committed)
     {
@@ -27,16 +31,6 @@ internal sealed class DefragmentChanges
         _changedKeys.Add((BucketId.Meta, MetaBucket.ConsistentIndexKey.ToArray()));
         _changedKeys.Add((BucketId.Meta, MetaBucket.TermKey.ToArray()));
         _changedKeys.Add((BucketId.Meta, MetaBucket.ConfStateKey.ToArray()));
-    }
-
-    /// <summary>Returns the recorded changes and starts a new record.</summary>
-    public (IReadOnlyCollection<(BucketId Bucket, byte[] Key)> ChangedKeys, IReadOnlyList<RemovedRevision> Deletes)
-        Take()
-    {
-        var taken = (_changedKeys, _deletes);
-        _changedKeys = new(KeyComparer.Instance);
-        _deletes = [];
-        return taken;
     }
 
     private sealed class KeyComparer : IEqualityComparer<(BucketId Bucket, byte[] Key)>

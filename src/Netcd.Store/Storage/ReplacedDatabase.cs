@@ -1,53 +1,52 @@
 using Netcd.Bbolt;
+using Netcd.Scheduling;
 
 namespace Netcd.Store.Storage;
 
 /// <summary>
-/// Frees the old file of a defragmentation on a thread of its own. That takes a sync for every few megabytes, and
-/// <c>etcdctl</c> waits only five seconds for its answer.
+/// A job that frees the old file of a defragmentation. That takes a sync for every few megabytes, and <c>etcdctl</c>
+/// waits only five seconds for its answer.
 /// </summary>
-internal sealed class ReplacedDatabase : IDisposable
+internal sealed class ReplacedDatabase(BboltDatabase database) : ILoop, IDisposable
 {
-    // Time for readers of the old file to finish, so that it can be freed gradually. Only slow clients need longer.
-    private static readonly TimeSpan ReadersWait = TimeSpan.FromSeconds(1);
+    // Readers of the old file get a second to finish, so that it can be freed gradually. Only slow clients need longer.
+    // The last of them then frees all blocks at once.
+    private const int PausesMax = 50;
+    private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(20);
 
-    private readonly CancellationTokenSource _hurry = new();
-    private readonly Thread? _thread;
+    // Held for a step, and while the file is closed.
+    private readonly Lock _step = new();
+    private volatile bool _isEnded = !database.BeginDisposeReplaced();
+    private int _pauses;
 
-    public ReplacedDatabase(BboltDatabase database)
+    public NextStep Step()
     {
-        if (database.IsOrphan)
+        lock (_step)
         {
-            _thread = TryStart(() => database.DisposeReplaced(ReadersWait, _hurry.Token));
-        }
+            if (!_isEnded && database.OpenReadTransactions > 0)
+            {
+                if (_pauses++ < PausesMax)
+                {
+                    return NextStep.Pause(Pause);
+                }
+            }
+            else if (!_isEnded && database.TryShrinkReplaced())
+            {
+                return NextStep.Disk;
+            }
 
-        if (_thread is null)
-        {
-            database.Dispose();
+            Dispose();
+            return NextStep.Ended;
         }
     }
 
-    /// <summary>Waits until the file is closed.</summary>
-    public void Wait() => _thread?.Join();
-
-    /// <summary>Frees the rest of the file at once, and waits for that. Thread safe.</summary>
+    /// <summary>Frees the rest of the file at once, after the current step. Thread safe.</summary>
     public void Dispose()
     {
-        _hurry.Cancel();
-        Wait();
-    }
-
-    private static Thread? TryStart(ThreadStart work)
-    {
-        try
+        _isEnded = true;
+        lock (_step)
         {
-            var thread = new Thread(work) { IsBackground = true, Name = "store-freeing" };
-            thread.Start();
-            return thread;
-        }
-        catch (Exception refused) when (refused is ThreadStartException or OutOfMemoryException)
-        {
-            return null;
+            database.Dispose();
         }
     }
 }

@@ -1,4 +1,6 @@
+using System.Numerics;
 using Netcd.Base;
+using Netcd.Base.TestBuilds;
 
 namespace Netcd.Store.Storage;
 
@@ -18,9 +20,7 @@ namespace Netcd.Store.Storage;
 internal sealed class RevisionBuffer
 {
     // Longer chunks of slots would be large objects, which only a full garbage collection frees.
-    private const int ChunkBits = 11;
-    private const int ChunkLength = 1 << ChunkBits;
-    private const int ChunkMask = ChunkLength - 1;
+    private readonly int _chunkBits = BitOperations.Log2((uint)Knob.Of(2048, least: 1, name: "RevisionChunkSlots"));
 
     private readonly SegmentPool _pool;
 
@@ -46,6 +46,8 @@ internal sealed class RevisionBuffer
 
     /// <summary>Bytes of the records' values.</summary>
     public long SizeBytes { get; private set; }
+
+    private int ChunkMask => (1 << _chunkBits) - 1;
 
     /// <summary>
     /// Reserves space for the next record and returns it; the record becomes visible with <see cref="Complete"/>.
@@ -98,7 +100,7 @@ internal sealed class RevisionBuffer
             return -1;
         }
 
-        var index = _mainStart[main >> ChunkBits][main & ChunkMask] + revision.Sub;
+        var index = _mainStart[main >> _chunkBits][main & ChunkMask] + revision.Sub;
         if (index >= count)
         {
             return -1;
@@ -157,9 +159,9 @@ internal sealed class RevisionBuffer
         _segments = [];
     }
 
-    private static void Set<T>(ref T[][] chunks, int index, T value)
+    private void Set<T>(ref T[][] chunks, int index, T value)
     {
-        var chunk = index >> ChunkBits;
+        var chunk = index >> _chunkBits;
         if (chunk == chunks.Length)
         {
             var larger = new T[chunks.Length * 2][];
@@ -167,11 +169,11 @@ internal sealed class RevisionBuffer
             Volatile.Write(ref chunks, larger);
         }
 
-        var target = chunks[chunk] ??= new T[ChunkLength];
+        var target = chunks[chunk] ??= new T[1 << _chunkBits];
         target[index & ChunkMask] = value;
     }
 
-    private RevisionSlot SlotAt(int index) => _slots[index >> ChunkBits][index & ChunkMask];
+    private RevisionSlot SlotAt(int index) => _slots[index >> _chunkBits][index & ChunkMask];
 
     private (int Segment, int Offset) Reserve(int length)
     {

@@ -1,3 +1,4 @@
+using Netcd.Base.TestBuilds;
 using Netcd.Store.Indexing;
 
 namespace Netcd.Store.Storage;
@@ -8,9 +9,6 @@ namespace Netcd.Store.Storage;
 /// </summary>
 internal sealed class SegmentPool
 {
-    /// <summary>Large enough that few values need a segment of their own, small enough for an idle member.</summary>
-    public const int SegmentSizeBytes = 256 * 1024;
-
     /// <summary>The background loop commits before a compaction has made this many deletions.</summary>
     public const int DeletesKeptMax = 64 * 1024;
 
@@ -20,6 +18,9 @@ internal sealed class SegmentPool
     private List<RemovedRevision>? _deletes;
 
     public SegmentPool(long freeBytesMax) => _freeMax = (int)(freeBytesMax / SegmentSizeBytes);
+
+    /// <summary>Large enough that few values need a segment of their own, small enough for an idle member.</summary>
+    public static int SegmentSizeBytes => Knob.Of(256 * 1024, least: 64, name: "RevisionSegmentBytes");
 
     public byte[] Rent()
     {

@@ -1,4 +1,5 @@
 using Netcd.Base.Buffers;
+using Netcd.Base.TestBuilds;
 
 namespace Netcd.Store.Watch;
 
@@ -11,7 +12,7 @@ internal sealed class HeldSinks
     public const int ResponsesMax = 4;
 
     // Together they stay well below what a stream can queue, because nothing leaves a held stream.
-    private const int BodyBytesMax = 32 * 1024;
+    private static int HeldBodyBytesMax => Knob.Of(32 * 1024, least: 16);
 
     private readonly List<IWatchSink> _held = [];
     private int _responses;
@@ -19,7 +20,7 @@ internal sealed class HeldSinks
     /// <inheritdoc cref="IWatchSink.TryWrite"/>
     public bool TryWrite(IWatchSink sink, ReadOnlySpan<byte> head, SharedBytes? body)
     {
-        if (_responses == ResponsesMax || body?.Length > BodyBytesMax)
+        if (_responses == ResponsesMax || body?.Length > HeldBodyBytesMax)
         {
             Send();
         }

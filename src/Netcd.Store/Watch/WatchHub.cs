@@ -1,6 +1,8 @@
 using System.Collections.Concurrent;
+using System.Runtime.ExceptionServices;
 using Netcd.Base;
-using Netcd.Disk;
+using Netcd.Base.TestBuilds;
+using Netcd.Scheduling;
 using Netcd.Store.Watch.Events;
 
 namespace Netcd.Store.Watch;
@@ -12,31 +14,27 @@ namespace Netcd.Store.Watch;
 /// <remarks>
 /// Three parties use this. The applier (<see cref="Append"/>, <see cref="NotifyUpTo"/>, <see cref="Reset"/>) never
 /// waits, and copies only what a watcher may want. Any thread may post requests through streams. The notifier owns
-/// everything else. While its thread sleeps, the applier may do a little of its work: see <see cref="NotifyHere"/>.
+/// everything else. Between its rounds, the applier may do a little of its work: see <see cref="NotifyHere"/>.
 /// </remarks>
-public sealed class WatchHub : IDisposable
+public sealed class WatchHub : ILoop, IDisposable
 {
-    private const int CommandsPerRoundMax = 256;
-
-    // The most that the applier matches with the watchers and sends itself.
-    private const int ChangesHereMax = 8;
-    private const int BytesHereMax = 64 * 1024;
-
     // Timers refuse to wait for more than 49 days, but the interval of progress notifications has no limit.
     private static readonly TimeSpan SleepMax = TimeSpan.FromDays(1);
 
     private readonly IWatchHistory _history;
     private readonly RecentChanges _changes;
     private readonly WatchNotifier _notifier;
-    private readonly TimeProvider _time;
     private readonly ConcurrentQueue<NotifierCommand> _commands = new();
-    private readonly WakeSignal _wake = new();
+    private readonly IRuntime _runtime;
+    private readonly ILoopDriver _driver;
+    private readonly ITimer _timer;
 
     // Held by the thread that acts as the notifier.
     private readonly Lock _turn = new();
-    private Thread? _thread;
-    private ITimer? _timer;
-    private Action<Exception>? _failed;
+
+    // The round that has begun: the revision up to which it notifies, and the commands that follow. Guarded by _turn.
+    private (long Revision, int Commands)? _round;
+    private Action<Exception> _failed = ExceptionDispatchInfo.Throw;
     private int _isStopped;
 
     // Written by the applier: the main revision for which the notifier was woken, and that of the last appended change.
@@ -54,9 +52,15 @@ public sealed class WatchHub : IDisposable
         ArgumentNullException.ThrowIfNull(options);
         ArgumentNullException.ThrowIfNull(time);
         _history = history;
-        _time = time;
+        _runtime = options.Runtime;
         _changes = new RecentChanges(options.RecentBytesMax);
-        _notifier = new WatchNotifier(history, options, _changes, time);
+        _notifier = new WatchNotifier(history, options, _changes, time, _turn);
+        _driver = _runtime.NewLoop("watch", this, failure => _failed(failure));
+        _timer = time.CreateTimer(
+            static hub => ((WatchHub)hub!).Wake(), // Always this object.
+            this,
+            Timeout.InfiniteTimeSpan,
+            Timeout.InfiniteTimeSpan);
     }
 
     /// <summary>Raft term for response headers. Thread safe.</summary>
@@ -79,6 +83,15 @@ public sealed class WatchHub : IDisposable
 
     /// <summary>Number of events sent to all watchers since the start.</summary>
     public long EventsSent => _notifier.EventsSent;
+
+    private static int WatchCommandsPerRoundMax => Knob.Of(256, least: 1);
+
+    private static int WatchRevisionsPerStepMax => Knob.Of(16 * 1024, least: 1);
+
+    // The most that the applier matches with the watchers and sends itself.
+    private static int WatchChangesHereMax => Knob.Of(8, least: 1);
+
+    private static int WatchBytesHereMax => Knob.Of(64 * 1024, least: 64);
 
     /// <summary>Opens a stream. Thread safe.</summary>
     public WatchStream OpenStream(IWatchSink sink)
@@ -134,7 +147,8 @@ public sealed class WatchHub : IDisposable
     public void NotifyHere(long revision)
     {
         // If the notifier is behind, the queue also has earlier changes, of unknown size.
-        var isLittle = _newChanges <= ChangesHereMax && _newBytes <= BytesHereMax && _notifier.Notified >= _announced;
+        var isLittle = _newChanges <= WatchChangesHereMax && _newBytes <= WatchBytesHereMax
+            && _notifier.Notified >= _announced;
         if (Announce(revision) && !(isLittle && TryNotifyHere()))
         {
             Wake();
@@ -175,38 +189,40 @@ public sealed class WatchHub : IDisposable
         NotifyUpTo(revision);
     }
 
-    /// <summary>Starts the notifier's thread.</summary>
-    /// <param name="failed">
-    /// Called on that thread when it fails, to stop the member. Without it, the failure ends the process.
-    /// </param>
+    /// <summary>Starts the notifier's loop.</summary>
+    /// <param name="failed">Called when it fails, to stop the member. Without it, the failure ends the process.</param>
     public void Start(Action<Exception>? failed = null)
     {
-        Invariant.Check(_thread is null);
-        _failed = failed;
-        _timer = _time.CreateTimer(
-            static hub => ((WatchHub)hub!).Wake(), // Always this object.
-            this,
-            Timeout.InfiniteTimeSpan,
-            Timeout.InfiniteTimeSpan);
-        var thread = new Thread(RunToEnd) { IsBackground = true, Name = "watch" };
-
-        // In this order, because a thread that the system refuses to start cannot be joined.
-        thread.Start();
-        _thread = thread;
+        _failed = failed ?? _failed;
+        _driver.Start();
     }
 
     /// <summary>
-    /// For simulations, instead of <see cref="Start"/>: does all work that is ready. True if there was any.
+    /// Does some of each kind of work: new changes, requests, ticks, one piece of history. That is a round. It takes
+    /// several steps if there are very many changes.
     /// </summary>
-    public bool RunOnce()
+    public NextStep Step()
     {
-        var worked = false;
-        while (Round())
+        lock (_turn)
         {
-            worked = true;
-        }
+            if (Volatile.Read(ref _isStopped) != 0)
+            {
+                return NextStep.Ended;
+            }
 
-        return worked;
+            if (ContinueRound())
+            {
+                return NextStep.Again;
+            }
+
+            if (_notifier.UntilTick is { } wait)
+            {
+                wait = wait < SleepMax ? wait : SleepMax;
+                _timer.Change(wait + TimeSpan.FromMilliseconds(1), Timeout.InfiniteTimeSpan);
+            }
+
+            return NextStep.Idle;
+        }
     }
 
     /// <summary>Stops the notifier and releases everything.</summary>
@@ -217,10 +233,12 @@ public sealed class WatchHub : IDisposable
             return;
         }
 
-        _wake.Set();
-        _thread?.Join();
-        _timer?.Dispose();
-        _notifier.Close();
+        _driver.Join();
+        lock (_turn)
+        {
+            _timer.Dispose();
+            _notifier.Close();
+        }
     }
 
     internal void Post(NotifierCommand command)
@@ -229,7 +247,7 @@ public sealed class WatchHub : IDisposable
         Wake();
     }
 
-    private void Wake() => _wake.Set();
+    private void Wake() => _driver.Wake();
 
     // Returns whether there are watchers.
     private bool Announce(long revision)
@@ -242,18 +260,24 @@ public sealed class WatchHub : IDisposable
         return _notifier.WatcherCount > 0;
     }
 
-    // Returns false if work remains for the notifier's thread.
+    // Returns false if work remains for the notifier's loop.
     private bool TryNotifyHere()
     {
-        if (!_turn.TryEnter())
+        if (!_runtime.TriesShortcut() || !_turn.TryEnter())
         {
             return false;
         }
 
         try
         {
+            // The commands of that round would be answered with an older revision than these events have.
+            if (_round is not null)
+            {
+                return false;
+            }
+
             _notifier.Term = RaftTerm;
-            var isDone = _notifier.TryNotifyFew(ReadableRevision(), BytesHereMax);
+            var isDone = _notifier.TryNotifyFew(ReadableRevision(), WatchBytesHereMax);
             _notifier.SendHeld();
             return isDone && _notifier.SlowWatcherCount == 0;
         }
@@ -263,50 +287,26 @@ public sealed class WatchHub : IDisposable
         }
     }
 
-    private void RunToEnd()
-    {
-        try
-        {
-            Run();
-        }
-        catch (Exception failure) when (_failed is not null)
-        {
-            _failed(failure);
-        }
-    }
-
-    private void Run()
-    {
-        while (Volatile.Read(ref _isStopped) == 0)
-        {
-            lock (_turn)
-            {
-                while (Volatile.Read(ref _isStopped) == 0 && Round())
-                {
-                }
-
-                if (_notifier.UntilTick is { } wait)
-                {
-                    wait = wait < SleepMax ? wait : SleepMax;
-                    _timer?.Change(wait + TimeSpan.FromMilliseconds(1), Timeout.InfiniteTimeSpan);
-                }
-            }
-
-            _wake.Wait();
-        }
-    }
-
-    /// <summary>
-    /// Does some of each kind of work: new changes, requests, ticks, one piece of history. True if there was any.
-    /// </summary>
-    private bool Round()
+    // True if there was any work.
+    private bool ContinueRound()
     {
         _notifier.Term = RaftTerm;
+        if (_round is null)
+        {
+            // Count the commands first. Everything that their senders saw in the store is then notified before the
+            // commands are carried out.
+            var count = Math.Min(_commands.Count, WatchCommandsPerRoundMax);
+            _round = (ReadableRevision(), count);
+        }
 
-        // Count the commands first. Everything that their senders saw in the store is then notified before the commands
-        // are carried out.
-        var commands = Math.Min(_commands.Count, CommandsPerRoundMax);
-        var worked = _notifier.Notify(ReadableRevision());
+        var (revision, commands) = _round.Value;
+        var worked = _notifier.Notify(Math.Min(revision, _notifier.Notified + WatchRevisionsPerStepMax));
+        if (_notifier.Notified < revision)
+        {
+            _notifier.SendHeld();
+            return true;
+        }
+
         for (var i = 0; i < commands && _commands.TryDequeue(out var command); i++)
         {
             _notifier.Execute(command);
@@ -320,6 +320,7 @@ public sealed class WatchHub : IDisposable
         worked |= _notifier.CatchUp();
         _notifier.AnswerOwedProgress();
         _notifier.SendHeld();
+        _round = null;
         return worked;
     }
 

@@ -1,4 +1,5 @@
 using Netcd.Base;
+using Netcd.Scheduling;
 
 namespace Netcd.Store.Watch;
 
@@ -35,6 +36,9 @@ public sealed record WatchHubOptions
 
     /// <summary>The same for all streams together. Beyond it, each stream keeps a 64th of its own limit.</summary>
     public int AllBacklogsBytesMax { get; init; } = 64 * 1024 * 1024;
+
+    /// <summary>Runs the notifier's loop.</summary>
+    public IRuntime Runtime { get; init; } = ThreadRuntime.Shared;
 
     /// <summary>Seed of the jitter of progress notifications.</summary>
     public ulong Seed { get; init; } = 1;

@@ -1,4 +1,5 @@
 using Netcd.Base;
+using Netcd.Base.TestBuilds;
 using Netcd.Store.Watch.Events;
 
 namespace Netcd.Store.Watch;
@@ -10,10 +11,10 @@ namespace Netcd.Store.Watch;
 internal sealed partial class WatchNotifier : IRevisionVisitor
 {
     // Upstream's watchBatchMaxRevs: maximum number of distinct revisions in one response.
-    private const int RevisionsPerPieceMax = 1000;
+    private static int RevisionsPerPieceMax => Knob.Of(1000, least: 1);
 
     // Maximum number of records read for one piece, which limits the time between two checks for new changes.
-    private const int RecordsPerPieceMax = 20_000;
+    private static int RecordsPerPieceMax => Knob.Of(20_000, least: 1);
 
     private readonly List<Watcher> _cohort = [];
     private long _cohortNumber;
@@ -31,6 +32,8 @@ internal sealed partial class WatchNotifier : IRevisionVisitor
     /// </summary>
     public bool CatchUp()
     {
+        CheckOwner();
+        Invariant.Check(_collected == 0, $"history is read before revision {_collected} is delivered");
         if (!TryFormCohort(out var from, out var to))
         {
             return false;

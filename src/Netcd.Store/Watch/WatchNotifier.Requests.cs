@@ -14,6 +14,7 @@ internal sealed partial class WatchNotifier
     /// <summary>Carries out a request. Everything announced must have been notified before.</summary>
     public void Execute(NotifierCommand command)
     {
+        Invariant.Check(_collected == 0, $"a request is carried out before revision {_collected} is delivered");
         if (!command.Stream.IsClosed)
         {
             Execute(command.Stream, command);

@@ -5,7 +5,7 @@ using Netcd.Store.Watch.Events;
 namespace Netcd.Store.Watch;
 
 /// <summary>
-/// The state of all watchers, and the work on it, which one thread at a time does without locks: it matches new changes
+/// The state of all watchers, and the work on it, which one thread at a time does: it matches new changes
 /// with the synced watchers, carries out requests, and sends history to watchers that are behind.
 /// </summary>
 /// <remarks>
@@ -16,6 +16,8 @@ namespace Netcd.Store.Watch;
 /// </remarks>
 internal sealed partial class WatchNotifier
 {
+    // The hub's lock, which every caller holds.
+    private readonly Lock _owner;
     private readonly IWatchHistory _history;
     private readonly WatchHubOptions _options;
     private readonly RecentChanges _changes;
@@ -50,8 +52,10 @@ internal sealed partial class WatchNotifier
     private int _slowCount;
     private long _eventsSent;
 
-    public WatchNotifier(IWatchHistory history, WatchHubOptions options, RecentChanges changes, TimeProvider time)
+    public WatchNotifier(
+        IWatchHistory history, WatchHubOptions options, RecentChanges changes, TimeProvider time, Lock owner)
     {
+        _owner = owner;
         _history = history;
         _options = options;
         _changes = changes;
@@ -90,6 +94,7 @@ internal sealed partial class WatchNotifier
     /// </summary>
     public bool Notify(long announced)
     {
+        CheckOwner();
         if (announced == _notified)
         {
             return false;
@@ -113,6 +118,7 @@ internal sealed partial class WatchNotifier
     /// </summary>
     public bool TryNotifyFew(long announced, long bytesMax)
     {
+        CheckOwner();
         if (_collected != 0 || _changes.SkippedThrough > _notified)
         {
             return false;
@@ -143,6 +149,7 @@ internal sealed partial class WatchNotifier
     /// <summary>Sends the progress notifications that are due. True if there were any ticks.</summary>
     public bool Tick()
     {
+        CheckOwner();
         var now = Now;
         var worked = false;
         while (_ticks.TryPeek(out var stream, out var due) && due <= now)
@@ -175,12 +182,16 @@ internal sealed partial class WatchNotifier
     /// <summary>Removes everything at the end.</summary>
     public void Close()
     {
+        CheckOwner();
         ForgetEvents();
         foreach (var stream in _streams.ToArray())
         {
             CloseStream(stream);
         }
     }
+
+    private void CheckOwner() =>
+        Invariant.Check(_owner.IsHeldByCurrentThread, $"the watchers are used without the hub's lock");
 
     // A previous value may be much longer than its change. It stays encoded for whoever delivers the event.
     private bool IsCheap(Watcher watcher, ref long bytesLeft)

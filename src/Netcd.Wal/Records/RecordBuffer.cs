@@ -2,6 +2,7 @@ using System.Buffers.Binary;
 using Netcd.Base;
 using Netcd.Base.Protobuf;
 using Netcd.Base.Records;
+using Netcd.Base.TestBuilds;
 
 namespace Netcd.Wal.Records;
 
@@ -12,14 +13,14 @@ namespace Netcd.Wal.Records;
 internal sealed class RecordBuffer(uint crc)
 {
     // Enough for a batch of small entries. A buffer that held large ones is released after use.
-    private const int InitialBytes = 256 * 1024;
-    private const int KeptBytesMax = 4 * 1024 * 1024;
+    private static int WalBufferBytes => Knob.Of(256 * 1024, least: 64);
+    private static int WalBufferKeptBytesMax => Knob.Of(4 * 1024 * 1024, least: 64);
 
     // Tag and value of the type, tag of the crc, a crc of five bytes (15 of 16 are), tag of the data.
     private const int HeadBytes = 2 + 1 + CrcBytesMax + 1;
     private const int CrcBytesMax = 5;
 
-    private byte[] _bytes = new byte[InitialBytes];
+    private byte[] _bytes = new byte[WalBufferBytes];
 
     internal uint Crc { get; private set; } = crc;
 
@@ -30,9 +31,9 @@ internal sealed class RecordBuffer(uint crc)
     internal void Clear()
     {
         Length = 0;
-        if (_bytes.Length > KeptBytesMax)
+        if (_bytes.Length > Math.Max(WalBufferKeptBytesMax, WalBufferBytes))
         {
-            _bytes = new byte[InitialBytes];
+            _bytes = new byte[WalBufferBytes];
         }
     }
 

@@ -3,6 +3,7 @@ using System.Diagnostics.CodeAnalysis;
 using Netcd.Base;
 using Netcd.Base.Protobuf;
 using Netcd.Base.Records;
+using Netcd.Base.TestBuilds;
 using Netcd.Disk;
 
 namespace Netcd.Wal.Records;
@@ -17,7 +18,7 @@ internal sealed class SegmentReader
     private const int SectorBytes = 512;
 
     // Small enough to stay in the processor's cache between the read and the checksum.
-    private const int WindowBytes = 256 * 1024;
+    private static int WalWindowBytes => Knob.Of(256 * 1024, least: 512);
 
     private readonly IDiskFile _file;
     private readonly bool _isLast;
@@ -41,7 +42,7 @@ internal sealed class SegmentReader
         _file = file;
         _isLast = isLast;
         _fileBytes = file.Length;
-        _buffer = new byte[WindowBytes];
+        _buffer = new byte[WalWindowBytes];
         _filledTo = offset;
         Crc = crc;
         Offset = offset;
@@ -216,7 +217,7 @@ internal sealed class SegmentReader
         _position = 0;
         if (bytes > _buffer.Length)
         {
-            Array.Resize(ref _buffer, (int)Math.Min((long)bytes + WindowBytes, Array.MaxLength));
+            Array.Resize(ref _buffer, (int)Math.Min((long)bytes + WalWindowBytes, Array.MaxLength));
         }
 
         var read = _file.Read(_filledTo, _buffer.AsSpan(_filled));

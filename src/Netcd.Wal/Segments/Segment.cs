@@ -1,3 +1,4 @@
+using Netcd.Base.TestBuilds;
 using Netcd.Disk;
 
 namespace Netcd.Wal.Segments;
@@ -10,9 +11,9 @@ namespace Netcd.Wal.Segments;
 internal sealed class Segment(SegmentName name, string path, IDiskFile file, long zeroedTo) : IDisposable
 {
     // One step must not delay an append for long: writing 256 KiB to the page cache takes about 0.1 ms.
-    private const int ZeroStepBytes = 256 * 1024;
+    private const int ZeroStepBytesMax = 256 * 1024;
 
-    private static readonly byte[] Zeros = new byte[ZeroStepBytes];
+    private static readonly byte[] Zeros = new byte[ZeroStepBytesMax];
 
     // Held while zeros are written, and while an append that overtakes the zeroed part claims its bytes.
     private readonly Lock _zeroing = new();
@@ -30,6 +31,8 @@ internal sealed class Segment(SegmentName name, string path, IDiskFile file, lon
     internal string Path { get; } = path;
 
     internal IDiskFile File { get; } = file;
+
+    private static int WalZeroStepBytes => Knob.Of(ZeroStepBytesMax, least: 512);
 
     public void Dispose() => File.Dispose();
 
@@ -88,7 +91,7 @@ internal sealed class Segment(SegmentName name, string path, IDiskFile file, lon
                 return false;
             }
 
-            var length = (int)Math.Min(ZeroStepBytes, missing);
+            var length = (int)Math.Min(WalZeroStepBytes, missing);
             File.Write(_zeroedTo, Zeros.AsSpan(0, length));
             _zeroedTo += length;
             if (length < missing)

@@ -35,6 +35,6 @@ internal sealed class FakeService : IPeerService
             ? new MemberChange(Refusal.None, null, Members)
             : MemberChange.Refused(Refusal));
 
-    public PeerHash Hash(long revision) =>
-        new(Refusal, new MemberId(1), new KeyValueHash(7, 2, revision == 0 ? 9 : revision), 9);
+    public Task<PeerHash> HashAsync(long revision) =>
+        Task.FromResult(new PeerHash(Refusal, new MemberId(1), new KeyValueHash(7, 2, revision == 0 ? 9 : revision), 9));
 }

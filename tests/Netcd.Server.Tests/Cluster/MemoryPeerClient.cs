@@ -46,14 +46,13 @@ internal sealed class MemoryPeerClient(Func<string, IPeerService?> find, Func<st
         find(peerUrl)?.PromoteAsync(learner, token, cancellation)
         ?? Task.FromResult(MemberChange.Refused(Refusal.Timeout));
 
-    public Task<PeerHash> HashAsync(
+    public async Task<PeerHash> HashAsync(
         string peerUrl, ulong clusterId, long revision, CancellationToken cancellation)
     {
-        var hash = find(peerUrl) is not { } peer
+        return find(peerUrl) is not { } peer
             ? new PeerHash(Refusal.Timeout, MemberId.None, default, 0)
             : peer.ClusterId != clusterId
                 ? new PeerHash(Refusal.ClusterIdMismatch, MemberId.None, default, 0)
-                : peer.Hash(revision);
-        return Task.FromResult(hash);
+                : await peer.HashAsync(revision);
     }
 }

@@ -20,11 +20,10 @@ internal sealed class FakeCorruptionHost : ICorruptionHost
 
     internal List<MemberId> Raised { get; } = [];
 
-    public StoreStatus Hash(long revision, out KeyValueHash hash, out long currentRevision)
+    public Task<HashResult> HashAsync(long revision)
     {
-        hash = Own.Count > 1 ? Own.Dequeue() : Own.Peek();
-        currentRevision = hash.Revision;
-        return StoreStatus.Ok;
+        var hash = Own.Count > 1 ? Own.Dequeue() : Own.Peek();
+        return Task.FromResult(new HashResult(StoreStatus.Ok, hash, hash.Revision));
     }
 
     public Task<IReadOnlyList<PeerHashReport>> PeerHashesAsync(long revision) => Task.FromResult(Peers(revision));

@@ -259,7 +259,7 @@ public sealed class SlowReadersTests
     private static void Commit(TestStore opened)
     {
         opened.Backend.Commit();
-        opened.Store.SlowReaders.FindRelief(opened.Backend)?.Run();
+        opened.Store.SlowReaders.FindRelief(opened.Backend, failure => Assert.Fail($"{failure}"))?.Settle();
     }
 
     private static byte[] ReadWhole(TestStore opened, bool keysOnly = false)

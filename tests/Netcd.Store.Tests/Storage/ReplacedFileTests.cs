@@ -1,3 +1,4 @@
+using Netcd.Base;
 using Netcd.Disk;
 using Netcd.Store.Mvcc;
 using Netcd.Store.Ranges;
@@ -14,12 +15,14 @@ public sealed class ReplacedFileTests : IDisposable
 
     private readonly TemporaryDirectory _directory = new();
     private readonly ObservedDisk _disk = new();
+    private readonly SimScheduler _scheduler = new(new Prng(1));
     private readonly Backend _backend;
     private readonly MvccStore _store;
 
     public ReplacedFileTests()
     {
-        _backend = Backend.Open(_disk, _directory.File("db"), new BackendOptions(), failure => Assert.Fail($"{failure}"));
+        var options = new BackendOptions { Runtime = new SimProcess(_scheduler, "store") };
+        _backend = Backend.Open(_disk, _directory.File("db"), options, failure => Assert.Fail($"{failure}"));
         _store = MvccStore.Open(_backend, lessor: null, new StoreOptions());
         for (var i = 0; i < Values; i++)
         {
@@ -82,22 +85,14 @@ public sealed class ReplacedFileTests : IDisposable
     [Fact]
     public void A_defragmentation_does_not_wait_for_the_steps_and_closing_ends_them()
     {
-        using var began = new ManualResetEventSlim();
         var steps = 0;
-        var closer = new Thread(_backend.Dispose);
-        _disk.Shrinking = _ =>
-        {
-            steps++;
-            began.Set();
-
-            // The closer waits only after it has asked for the end.
-            SpinWait.SpinUntil(() => closer.ThreadState == ThreadState.WaitSleepJoin, TimeSpan.FromMinutes(1));
-        };
-
+        _disk.Shrinking = _ => steps++;
         _backend.Defragment();
-        began.Wait(TestTimeout.Token());
-        closer.Start();
-        closer.Join();
+        Assert.Equal(0, steps);
+
+        Assert.True(_scheduler.RunUntil(() => steps > 0, TimeSpan.FromSeconds(2)));
+        _backend.Dispose();
+        _scheduler.RunFor(TimeSpan.FromSeconds(2));
 
         Assert.Equal((1, 0), (steps, _disk.OpenFiles));
     }
@@ -105,7 +100,7 @@ public sealed class ReplacedFileTests : IDisposable
     private void DefragmentAndFree()
     {
         _backend.Defragment();
-        _backend.Replaced?.Wait();
+        _scheduler.RunFor(TimeSpan.FromSeconds(2));
     }
 
     private sealed class ObservedDisk : IDisk

@@ -1,4 +1,5 @@
 using Netcd.Base;
+using Netcd.Scheduling;
 using Netcd.Store.Indexing;
 using Netcd.Store.Mvcc;
 using Netcd.Store.Schema;
@@ -32,7 +33,7 @@ public sealed class CompactionTests
     }
 
     [Fact]
-    public async Task A_hash_at_the_moment_when_a_compaction_is_accepted_equals_the_hash_after_it()
+    public void The_hash_of_an_emptied_store_is_pending_from_the_moment_when_a_compaction_is_accepted()
     {
         using var opened = TestStore.Open(new SimDisk(), new BackendOptions { DirtyBytesMax = 1 });
         opened.Put("a", "1");
@@ -40,19 +41,17 @@ public sealed class CompactionTests
         opened.Delete("a");
 
         // This is called as soon as the compaction leaves its write section. A hash without keys must wait from then on.
-        Task<uint>? early = null;
+        StoreStatus? early = null;
         opened.Backend.OnCommitWanted = () =>
         {
             opened.Backend.OnCommitWanted = null;
-            early = Task.Factory.StartNew(
-                () => opened.Hash(), CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
-            SpinWait.SpinUntil(() => early.IsCompleted, TimeSpan.FromMilliseconds(200));
+            early = opened.Store.HashKeyValues(0, out _, out _);
         };
         Assert.Equal(StoreStatus.Ok, opened.Store.Compact(opened.Store.CurrentRevision, out _));
         opened.FinishCompaction();
 
-        Assert.NotNull(early);
-        Assert.Equal(opened.Hash(), await early);
+        Assert.Equal(StoreStatus.CompactionPending, early);
+        Assert.Equal(StoreStatus.Ok, opened.Store.HashKeyValues(0, out _, out _));
     }
 
     [Fact]
@@ -282,12 +281,17 @@ public sealed class CompactionTests
 
         opened.Backend.Commit();
         opened.Compact(opened.Store.CurrentRevision);
-        var pauses = 0;
-        while (opened.Store.RunCompactionSlice(() => opened.Put($"b{++pauses}", "2")))
+        while (opened.Store.CompactSlice() is null)
         {
-            Assert.Equal(0, pauses);
         }
 
+        var commit = opened.Backend.BeginCommit()!;
+        for (var pauses = 1; opened.Backend.ContinueCommit(commit).Kind == NextStepKind.Pause; pauses++)
+        {
+            opened.Put($"b{pauses}", "2");
+        }
+
+        Assert.Equal(NextStep.Ended, opened.Backend.ContinueCommit(commit));
         Assert.Equal(["a=1", "b1=2", "b2=2", "b3=2", "b4=2"], opened.List());
         var records = new RevisionCollector();
         opened.Store.ReadRevisions(new Revision(1, 0), long.MaxValue, records);
@@ -323,12 +327,12 @@ public sealed class CompactionTests
         }
 
         compacted.FinishCompaction();
-        var hash = Task.Run(() => opened.Hash());
+        var hash = opened.Store.HashKeyValuesAsync(0);
         await Task.WhenAny(hash, Task.Delay(50));
         Assert.False(hash.IsCompleted);
         opened.FinishCompaction();
 
-        Assert.Equal(compacted.Hash(), await hash);
+        Assert.Equal(compacted.Hash(), (await hash).Hash.Hash);
     }
 
     // Twelve megabytes in the file, and two records in memory.

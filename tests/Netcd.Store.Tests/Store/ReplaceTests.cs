@@ -48,9 +48,9 @@ public sealed class ReplaceTests
         using var replaced = Replace(follower);
         var sink = new TestSink();
         hub.OpenStream(sink).Create(new WatchRequest { Key = "k1"u8 });
-        hub.RunOnce();
+        hub.Settle();
         hub.Reset(follower.Store.CurrentRevision);
-        hub.RunOnce();
+        hub.Settle();
 
         Assert.Equal([(true, leader.Store.CurrentRevision)], sink.Take().Select(seen => (seen.Created, seen.Revision)));
     }

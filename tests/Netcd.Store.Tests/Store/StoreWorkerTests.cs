@@ -10,71 +10,55 @@ public sealed class StoreWorkerTests
     [Fact]
     public void Changes_are_committed_when_the_interval_has_passed()
     {
-        var time = new StoppedTime();
-        using var opened = TestStore.Open(new SimDisk(), new BackendOptions { CommitInterval = TimeSpan.FromSeconds(2) });
-        using var worker = new StoreWorker(opened.Store, time, failure => Assert.Fail(failure.Message));
-        opened.Put("a", "1");
-        Assert.False(worker.RunOnce());
-        Assert.Equal(0, opened.Backend.Commits);
-        time.Advance(TimeSpan.FromSeconds(2));
-        worker.RunOnce();
-        Assert.Equal(1, opened.Backend.Commits);
-        time.Advance(TimeSpan.FromSeconds(2));
-        worker.RunOnce();
-        Assert.Equal(1, opened.Backend.Commits);
+        using var sim = new SteppedStore(new BackendOptions { CommitInterval = TimeSpan.FromSeconds(2) });
+        sim.Opened.Put("a", "1");
+        sim.Scheduler.RunFor(TimeSpan.FromSeconds(1.9));
+        Assert.Equal(0, sim.Backend.Commits);
+        sim.Scheduler.RunFor(TimeSpan.FromSeconds(0.1));
+        Assert.Equal(1, sim.Backend.Commits);
+        sim.Scheduler.RunFor(TimeSpan.FromSeconds(2));
+        Assert.Equal(1, sim.Backend.Commits);
     }
 
     [Fact]
     public void Changes_are_committed_when_there_are_many_or_on_request()
     {
-        using var opened = TestStore.Open(new SimDisk(), new BackendOptions { DirtyBytesMax = 1000 });
-        using var worker = new StoreWorker(opened.Store, new StoppedTime(), failure => Assert.Fail(failure.Message));
-        opened.Put("a", new string('v', 2000));
-        worker.RunOnce();
-        Assert.Equal(1, opened.Backend.Commits);
-        opened.Put("a", "1");
-        worker.RunOnce();
-        Assert.Equal(1, opened.Backend.Commits);
-        worker.RequestCommit();
-        worker.RunOnce();
-        Assert.Equal(2, opened.Backend.Commits);
+        using var sim = new SteppedStore(new BackendOptions { DirtyBytesMax = 1000 });
+        sim.Opened.Put("a", new string('v', 2000));
+        sim.Scheduler.RunFor(TimeSpan.Zero);
+        Assert.Equal(1, sim.Backend.Commits);
+        sim.Opened.Put("a", "1");
+        sim.Scheduler.RunFor(TimeSpan.Zero);
+        Assert.Equal(1, sim.Backend.Commits);
+        sim.Worker.RequestCommit();
+        sim.Scheduler.RunFor(TimeSpan.Zero);
+        Assert.Equal(2, sim.Backend.Commits);
     }
 
     [Fact]
-    public void A_long_compaction_takes_several_steps_and_ends_with_a_commit()
+    public void A_long_compaction_pauses_between_its_slices_and_ends_with_a_commit()
     {
-        using var opened = TestStore.Open(new SimDisk(), storeOptions: new StoreOptions { CompactionSliceRecords = 10 });
-        using var worker = new StoreWorker(opened.Store, new StoppedTime(), failure => Assert.Fail(failure.Message));
-        for (var i = 0; i < 1000; i++)
-        {
-            opened.Put("a", "1");
-        }
-
-        opened.Compact(opened.Store.CurrentRevision);
-        Assert.True(worker.RunOnce());
-        Assert.True(opened.Store.IsCompacting);
-        Assert.False(worker.RunOnce());
-        Assert.False(opened.Store.IsCompacting);
-        Assert.Equal(1, opened.Backend.Commits);
+        var pause = TimeSpan.FromMilliseconds(1);
+        using var sim = new SteppedStore(
+            SteppedStore.RareCommits, new StoreOptions { CompactionSliceRecords = 10, CompactionSlicePause = pause });
+        sim.PutAndCompact(1000);
+        sim.FinishCompaction();
+        Assert.Equal(99 * pause, sim.Scheduler.Now);
+        Assert.Equal(1, sim.Backend.Commits);
     }
 
     [Fact]
     public void Many_deletions_are_committed_before_the_interval_has_passed()
     {
-        var options = new StoreOptions { CompactionSliceRecords = 33_000 };
-        using var opened = TestStore.Open(new SimDisk(), storeOptions: options);
-        using var worker = new StoreWorker(opened.Store, new StoppedTime(), failure => Assert.Fail(failure.Message));
-        for (var i = 0; i < 70_000; i++)
-        {
-            opened.Put("a", "1");
-        }
-
-        opened.Backend.Commit();
-        opened.Compact(opened.Store.CurrentRevision);
-        Assert.True(worker.RunOnce());
-        Assert.Equal(2, opened.Backend.Commits);
-        Assert.False(worker.RunOnce());
-        Assert.Equal(["a=1"], opened.List());
+        using var sim = new SteppedStore(
+            SteppedStore.RareCommits with { DirtyBytesMax = 32 << 20 },
+            new StoreOptions { CompactionSliceRecords = 33_000 });
+        sim.PutAndCompact(70_000);
+        Assert.True(sim.Scheduler.RunUntil(() => sim.Backend.Commits == 1, TimeSpan.FromSeconds(1)));
+        Assert.Equal(66_000, sim.Opened.Store.Metrics.CompactedRevisions.Value);
+        sim.FinishCompaction();
+        Assert.Equal(2, sim.Backend.Commits);
+        Assert.Equal(["a=1"], sim.Opened.List());
     }
 
     [Fact]
@@ -110,7 +94,7 @@ public sealed class StoreWorkerTests
         Assert.Equal(TimeSpan.FromMilliseconds(1), opened.Store.CompactionPause);
 
         hub.NotifyUpTo(opened.Store.CurrentRevision);
-        hub.RunOnce();
+        hub.Settle();
         Assert.True(opened.Store.RunCompactionSlice());
         Assert.Equal(TimeSpan.FromHours(1), opened.Store.CompactionPause);
     }
@@ -119,32 +103,20 @@ public sealed class StoreWorkerTests
     [Theory]
     [InlineData(1)]
     [InlineData(24 * 365)]
-    public async Task A_long_sleep_interval_holds_back_no_commit(int hours)
+    public void A_long_sleep_interval_holds_back_no_commit(int hours)
     {
-        var options = new StoreOptions { CompactionSliceRecords = 1, CompactionSlicePause = TimeSpan.FromHours(hours) };
-        var backendOptions = new BackendOptions { CommitInterval = TimeSpan.FromMilliseconds(10) };
-        using var opened = TestStore.Open(new SimDisk(), backendOptions, options);
-        for (var i = 0; i < 10; i++)
-        {
-            opened.Put("a", "1");
-        }
-
-        opened.Compact(opened.Store.CurrentRevision);
-        Exception? fatal = null;
-        using var worker = new StoreWorker(opened.Store, TimeProvider.System, failure => fatal = failure);
-        worker.Start();
-        using var limit = new CancellationTokenSource(TimeSpan.FromSeconds(30));
+        using var sim = new SteppedStore(
+            new BackendOptions { CommitInterval = TimeSpan.FromMilliseconds(10) },
+            new StoreOptions { CompactionSliceRecords = 1, CompactionSlicePause = TimeSpan.FromHours(hours) });
+        sim.PutAndCompact(10);
         for (var commits = 1; commits <= 3; commits++)
         {
-            opened.Put("b", "1");
-            while (opened.Backend.Commits < commits && fatal is null)
-            {
-                await Task.Delay(10, limit.Token);
-            }
+            sim.Opened.Put("b", "1");
+            sim.Scheduler.RunFor(TimeSpan.FromMilliseconds(100));
+            Assert.Equal(commits, sim.Backend.Commits);
         }
 
-        Assert.Null(fatal);
-        Assert.Equal(1, opened.Store.Metrics.CompactedRevisions.Value);
+        Assert.Equal(1, sim.Opened.Store.Metrics.CompactedRevisions.Value);
     }
 
     [Fact]
@@ -160,16 +132,5 @@ public sealed class StoreWorkerTests
         worker.RequestCommit();
         Assert.IsType<BackendFailedException>(await failed.Task);
         Assert.NotNull(opened.Fatal);
-    }
-
-    private sealed class StoppedTime : TimeProvider
-    {
-        private long _ticks;
-
-        public override long TimestampFrequency => TimeSpan.TicksPerSecond;
-
-        public void Advance(TimeSpan time) => _ticks += time.Ticks;
-
-        public override long GetTimestamp() => _ticks;
     }
 }

@@ -19,7 +19,7 @@ public sealed class PreviousValueTests : IDisposable
         _opened.Store.Watchers = _hub;
         _hub.NotifyUpTo(_opened.Store.CurrentRevision);
         _hub.OpenStream(_sink).Create(new WatchRequest { Key = TestStore.Bytes("a"), PrevKv = true });
-        _hub.RunOnce();
+        _hub.Settle();
         _sink.Take();
     }
 
@@ -32,7 +32,7 @@ public sealed class PreviousValueTests : IDisposable
         Assert.Equal(StoreStatus.Ok, _opened.Compact(4));
         Assert.True(_opened.Store.RunCompactionSlice());
         _hub.NotifyUpTo(4);
-        _hub.RunOnce();
+        _hub.Settle();
         Assert.Equal([null, "1", "2"], _sink.Take().SelectMany(response => response.Events).Select(e => e.Previous));
     }
 
@@ -44,7 +44,7 @@ public sealed class PreviousValueTests : IDisposable
         _opened.Compact(3);
         Assert.True(_opened.Store.RunCompactionSlice());
         Assert.Equal(0, _opened.Store.Metrics.CompactedRevisions.Value);
-        _hub.RunOnce();
+        _hub.Settle();
         Assert.False(_opened.Store.RunCompactionSlice());
         Assert.Equal(1, _opened.Store.Metrics.CompactedRevisions.Value);
     }

@@ -58,10 +58,10 @@ public sealed class WatchBacklogTests
 
         fixture.Write(("b", "1"));
         stream.Create(new WatchRequest { Key = "b"u8 });
-        fixture.Hub.RunOnce();
+        fixture.Hub.Settle();
         fixture.Write(("b", "2"));
         fixture.Write(("c", "1"));
-        fixture.Hub.RunOnce();
+        fixture.Hub.Settle();
         fixture.History.Compact(8);
 
         Assert.Equal(
@@ -84,7 +84,7 @@ public sealed class WatchBacklogTests
             fixture.Write(("a", value));
         }
 
-        fixture.Hub.RunOnce();
+        fixture.Hub.Settle();
         fixture.History.Compact(5);
         Assert.Equal([3L, 4, 5], Drain(fixture, stream, sink).SelectMany(r => r.Events).Select(e => e.ModRevision));
     }
@@ -99,10 +99,10 @@ public sealed class WatchBacklogTests
         sink.Room = 0;
         fixture.Write(("a", "1"));
         fixture.Write(("a", null));
-        fixture.Hub.RunOnce();
+        fixture.Hub.Settle();
         Assert.Equal(0, fixture.Hub.SlowWatcherCount);
         fixture.Write(("a", "2"));
-        fixture.Hub.RunOnce();
+        fixture.Hub.Settle();
         Assert.Equal(1, fixture.Hub.SlowWatcherCount);
     }
 
@@ -157,7 +157,7 @@ public sealed class WatchBacklogTests
             fixture.Write(($"{i % 10}", new string('v', 1000)));
         }
 
-        fixture.Hub.RunOnce();
+        fixture.Hub.Settle();
 
         // Each stream may hold its longest response, and one that crosses its share.
         Assert.InRange(fixture.Hub.EventsSent, 20, 22);

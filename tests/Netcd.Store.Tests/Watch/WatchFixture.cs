@@ -49,7 +49,7 @@ internal sealed class WatchFixture : IDisposable
 
     public List<SeenResponse> Run(TestSink sink)
     {
-        Hub.RunOnce();
+        Hub.Settle();
         return sink.Take();
     }
 

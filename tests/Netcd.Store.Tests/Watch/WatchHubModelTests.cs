@@ -126,7 +126,7 @@ public sealed class WatchHubModelTests
 
         private void Pump()
         {
-            _fixture.Hub.RunOnce();
+            _fixture.Hub.Settle();
             ExcuseFullStreams();
             _streams.ForEach(s => s.Take());
         }

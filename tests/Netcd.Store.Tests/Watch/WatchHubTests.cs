@@ -99,7 +99,7 @@ public sealed class WatchHubTests : IDisposable
                 });
             }
 
-            fixture.Hub.RunOnce();
+            fixture.Hub.Settle();
         }
     }
 
@@ -425,7 +425,7 @@ public sealed class WatchHubTests : IDisposable
         for (var i = 0; i < 50; i++)
         {
             _fixture.Write(("a", $"{i}"));
-            _fixture.Hub.RunOnce();
+            _fixture.Hub.Settle();
         }
 
         Assert.Equal(51, otherSink.Take().Count);
@@ -475,7 +475,7 @@ public sealed class WatchHubTests : IDisposable
         Run();
         _stream.Close();
         Create("a");
-        _fixture.Hub.RunOnce();
+        _fixture.Hub.Settle();
 
         Assert.Equal((0, 0, 0), (_fixture.Hub.StreamCount, _fixture.Hub.WatcherCount, _fixture.Hub.SlowWatcherCount));
     }

@@ -1,5 +1,6 @@
 using System.Numerics;
 using Netcd.Base.Buffers;
+using Netcd.Base.TestBuilds;
 
 namespace Netcd.Store.Watch.Events;
 
@@ -14,7 +15,7 @@ namespace Netcd.Store.Watch.Events;
 internal sealed class EventBodies(EventSet events)
 {
     /// <summary>Length in bytes at which no further revision is added to a body.</summary>
-    public const int FullBytes = 1024 * 1024;
+    public static int FullBytes => Knob.Of(1024 * 1024, least: 64, name: "WatchResponseFullBytes");
 
     // The field that marks a fragment makes the head longer.
     private const int FragmentFieldBytes = 2;

@@ -1,5 +1,6 @@
 using System.Buffers;
 using Netcd.Base;
+using Netcd.Base.TestBuilds;
 
 namespace Netcd.Store.Watch.Events;
 
@@ -54,7 +55,7 @@ internal sealed class RecentChanges
             return;
         }
 
-        var next = new Segment(Math.Max(Segment.BytesMin, storedKeyValue.Length));
+        var next = new Segment(Math.Max(Segment.RecentSegmentBytes, storedKeyValue.Length));
         Interlocked.Add(ref _heldBytes, next.Length);
         Invariant.Check(next.TryAppend(revision, isTombstone, storedKeyValue));
         _tail.Link(next);
@@ -96,11 +97,11 @@ internal sealed class RecentChanges
 
     private sealed class Segment(int length)
     {
-        public const int BytesMin = 256 * 1024;
-        private const int ChangesMax = 1024;
+        public static int RecentSegmentBytes => Knob.Of(256 * 1024, least: 64);
+        private static int RecentSegmentChanges => Knob.Of(1024, least: 1);
 
         private readonly byte[] _bytes = length == 0 ? [] : ArrayPool<byte>.Shared.Rent(length);
-        private readonly Change[] _changes = length == 0 ? [] : new Change[ChangesMax];
+        private readonly Change[] _changes = length == 0 ? [] : new Change[RecentSegmentChanges];
         private int _used;
 
         // Number of changes that the reader may see; written last.

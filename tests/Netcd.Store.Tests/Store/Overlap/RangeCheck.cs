@@ -63,7 +63,11 @@ internal sealed class RangeCheck(HistoryModel model, MvccStore store, Prng rando
     {
         var revision = Math.Max(1, store.CurrentRevision - Pick(0, 0, 1, 20));
         var status = store.HashKeyValues(revision, out var hash, out _);
-        if (status != StoreStatus.Ok)
+        if (status == StoreStatus.CompactionPending)
+        {
+            Assert.Empty(model.Range(0, model.KeyCount, revision));
+        }
+        else if (status != StoreStatus.Ok)
         {
             Assert.Equal(StoreStatus.Compacted, status);
             Assert.InRange(revision, 1, model.Compacted - 1);
