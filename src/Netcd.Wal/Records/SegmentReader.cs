@@ -42,7 +42,7 @@ internal sealed class SegmentReader
         _file = file;
         _isLast = isLast;
         _fileBytes = file.Length;
-        _buffer = new byte[WalWindowBytes];
+        _buffer = new byte[Math.Clamp(_fileBytes - offset, Frame.HeaderBytes, WalWindowBytes)];
         _filledTo = offset;
         Crc = crc;
         Offset = offset;
