@@ -64,7 +64,13 @@ internal sealed class WriteSpace(PageSource source, Arena arena, FreePages free)
         node.Page = page.Id == 0 ? default : new PageSpan((int)page.Id, page.Overflow + 1);
         for (var i = 0; i < page.Count; i++)
         {
-            node.Add(ReadSlot(page, i));
+            var slot = ReadSlot(page, i);
+            if (slot.KeyBytes == 0)
+            {
+                page.ThrowCorrupt($"key[{i}] is empty");
+            }
+
+            node.Add(slot);
         }
 
         return node;

@@ -119,6 +119,19 @@ public sealed class DatabaseDamageTests
         Assert.Equal("a key has 0 bytes", corruption.Problem);
     }
 
+    [Fact]
+    public void An_empty_key_is_reported_as_damage_instead_of_rewritten()
+    {
+        const int BranchKeyLengthOffset = 16 + 4;
+        var image = Image();
+        var branch = FindPage(image, flags: 1);
+        image.AsSpan(branch + BranchKeyLengthOffset, 4).Clear();
+        using var database = TestDatabase.Open(DiskWith(image));
+        var corruption = Assert.Throws<CorruptionException>(
+            () => database.Update(transaction => transaction.CreateBucket("key"u8).Put("0399"u8, [1])));
+        Assert.Equal(($"{TestDatabase.Path}: page {branch / 4096}", "key[0] is empty"), (corruption.Place, corruption.Problem));
+    }
+
     private static int FindPage(byte[] image, byte flags)
     {
         using var database = TestDatabase.Open(DiskWith(image));
