@@ -1,7 +1,7 @@
 using Netcd.CommandLine;
 using Netcd.CommandLine.Start;
 using Netcd.Ctl;
-using Netcd.Disk;
+using Netcd.Native.Signals;
 
 IgnoredSignals.Ignore();
 UserCertificates.Ignore();

@@ -7,7 +7,7 @@ using Netcd.Daemon.Flags;
 using Netcd.Daemon.Logging;
 using Netcd.Daemon.Process;
 using Netcd.Daemon.Serving;
-using Netcd.Disk;
+using Netcd.Native.Processes;
 
 namespace Netcd.Daemon;
 
@@ -311,8 +311,7 @@ internal static class Launcher
             return 0;
         }
 
-        NativeSignal.Reraise(NativeSignal.NumberOf(ended));
-        return 128 + NativeSignal.NumberOf(ended);
+        return SignalExit.Reraise(ended);
     }
 
     private static void ReportRefusal(DaemonOptions options, StartException refused, ILogger logger)
@@ -358,8 +357,7 @@ internal static class Launcher
     private static int EndBySignal(PosixSignal signal, ILogger logger)
     {
         DaemonLog.ReceivedSignal(logger, signal == PosixSignal.SIGINT ? "interrupt" : "terminated");
-        NativeSignal.Reraise(NativeSignal.NumberOf(signal));
-        return 128 + NativeSignal.NumberOf(signal);
+        return SignalExit.Reraise(signal);
     }
 
     // The state behind an acknowledgement may be lost, so the member must not answer anything more. Therefore nothing

@@ -1,7 +1,8 @@
 using Netcd.CommandLine.Start;
 using Netcd.Daemon;
 using Netcd.Daemon.Process;
-using Netcd.Disk;
+using Netcd.Native.Processes;
+using Netcd.Native.Signals;
 
 // Run the completions of .NET's sockets, which read the streams of other members, on the polling thread. That saves a
 // hand-over for each message. The runtime reads the variable when it creates the first socket, so it must be set before

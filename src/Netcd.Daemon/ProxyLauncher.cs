@@ -33,8 +33,7 @@ internal static class ProxyLauncher
             return code;
         }
 
-        NativeSignal.Reraise(NativeSignal.NumberOf(signal));
-        return 128 + NativeSignal.NumberOf(signal);
+        return SignalExit.Reraise(signal);
 
         void OnSignal(PosixSignalContext context)
         {

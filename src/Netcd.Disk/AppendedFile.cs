@@ -1,4 +1,5 @@
 using Netcd.Disk.Unsafe;
+using Netcd.Native;
 
 namespace Netcd.Disk;
 

@@ -1,5 +1,6 @@
 using System.Runtime.InteropServices;
 using Netcd.Disk.Unsafe;
+using Netcd.Native;
 
 namespace Netcd.Disk;
 

@@ -1,4 +1,4 @@
-using Netcd.Disk.Unsafe;
+using Netcd.Native;
 
 namespace Netcd.Disk;
 

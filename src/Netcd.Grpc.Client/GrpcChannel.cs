@@ -4,6 +4,7 @@ using System.Net.Security;
 using System.Net.Sockets;
 using System.Text;
 using Google.Protobuf;
+using Netcd.Grpc.Dialing;
 using Netcd.Grpc.Wire;
 
 namespace Netcd.Grpc.Client;

@@ -3,9 +3,9 @@ using Microsoft.AspNetCore.Server.Kestrel.Core;
 using Microsoft.Extensions.Logging.Abstractions;
 using Microsoft.Extensions.Options;
 using Netcd.Base;
+using Netcd.Grpc.Server.Accepting;
 using Netcd.Grpc.Server.Calls;
 using Netcd.Grpc.Server.Codec;
-using Netcd.Grpc.Server.Accepting;
 using Netcd.Grpc.Server.Web;
 
 namespace Netcd.Grpc.Server;

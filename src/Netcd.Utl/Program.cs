@@ -1,5 +1,5 @@
 using Netcd.CommandLine;
-using Netcd.Disk;
+using Netcd.Native.Signals;
 using Netcd.Utl;
 
 IgnoredSignals.Ignore();

@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using System.Net.Sockets;
+using Netcd.Grpc.Dialing;
 using Netcd.TestKit;
 
 namespace Netcd.Grpc.Tests;

@@ -1,5 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
+using Netcd.Grpc.Dialing;
 using Netcd.TestKit;
 
 namespace Netcd.Grpc.Tests;

@@ -54,6 +54,6 @@ public sealed partial class ArchitectureTests
     [GeneratedRegex("""<ProjectReference Include="[^"]*/([\w.]+)\.csproj""")]
     private static partial Regex Reference();
 
-    [GeneratedRegex(@"^(?:src|tests)/(Netcd\.[\w.]+)/\1\.csproj$(?<!(?:Tests|Conformance|Tidy)\.csproj)")]
+    [GeneratedRegex(@"^(?:src|tests)/(Netcd\.[\w.]+)/\1\.csproj$(?<!(?:Tests|Conformance|Fuzzing|Tidy)\.csproj)")]
     private static partial Regex ProjectFile();
 }

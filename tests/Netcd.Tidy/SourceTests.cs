@@ -7,6 +7,7 @@ public sealed partial class SourceTests
 {
     private const int LineCharactersMax = 120;
     private const int FileLinesMax = 800;
+    private const int FolderFilesMax = 25;
     private const long BlobBytesMax = 512 * 1024;
 
     [Fact]
@@ -39,27 +40,33 @@ public sealed partial class SourceTests
                 .Where(file => Checkout.Text(file).Contains("Skip = ", StringComparison.Ordinal)));
 
     [Fact]
-    public void Unsafe_code_and_native_calls_are_in_one_folder()
+    public void Unsafe_code_and_native_calls_are_in_two_folders()
     {
         var outside = Checkout.Sources
             .Where(file => !file.StartsWith("src/Netcd.Disk/Unsafe/", StringComparison.Ordinal))
-            .Where(file => file is not ("src/Netcd.Daemon/Process/NativeSignal.cs"
-                or "bench/Netcd.Load/LoadSystemCalls.cs"
-                or "src/Netcd.Api/Auth/Tokens/Evp.cs" or "tests/Netcd.Tidy/SourceTests.cs"))
+            .Where(file => !file.StartsWith("src/Netcd.Native/", StringComparison.Ordinal))
+            .Where(file => file is not ("bench/Netcd.Load/LoadSystemCalls.cs"
+                or "tests/Netcd.Fuzzing/Engine/LibFuzzer.cs" or "tests/Netcd.Tidy/SourceTests.cs"))
             .Where(file => UnsafeCode().IsMatch(Checkout.Text(file)));
         Assert.Empty(outside);
     }
 
     [Fact]
-    public void Only_the_disk_project_allows_unsafe_code() =>
+    public void Only_the_projects_with_native_calls_allow_unsafe_code() =>
         Assert.Equal(
-            ["src/Netcd.Disk/Netcd.Disk.csproj"],
+            ["src/Netcd.Disk/Netcd.Disk.csproj", "src/Netcd.Native/Netcd.Native.csproj", "tests/Netcd.Fuzzing/Netcd.Fuzzing.csproj"],
             Checkout.Files.Where(file => file.EndsWith(".csproj", StringComparison.Ordinal))
-                .Where(file => Checkout.Text(file).Contains("<AllowUnsafeBlocks>true", StringComparison.Ordinal)));
+                .Where(file => Checkout.Text(file).Contains("<AllowUnsafeBlocks>true", StringComparison.Ordinal))
+                .Order(StringComparer.Ordinal));
 
     [Fact]
     public void No_file_is_larger_than_512_KiB() =>
         Assert.Empty(Checkout.Files.Where(file => new FileInfo(Path.Combine(Checkout.Root, file)).Length > BlobBytesMax));
+
+    [Fact]
+    public void No_folder_holds_more_than_25_files() =>
+        Assert.Empty(
+            Checkout.Files.CountBy(file => Path.GetDirectoryName(file) ?? "").Where(folder => folder.Value > FolderFilesMax));
 
     [Fact]
     public void No_folder_has_a_vague_name() =>

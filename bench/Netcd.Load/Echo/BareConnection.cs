@@ -1,6 +1,6 @@
 using System.Buffers;
 using System.Net.Sockets;
-using Netcd.Disk.Unsafe.Tls;
+using Netcd.Native.Tls;
 
 namespace Netcd.Load.Echo;
 

@@ -4,8 +4,8 @@ using System.Net.Security;
 using System.Net.Sockets;
 using System.Security.Cryptography.X509Certificates;
 using Microsoft.Win32.SafeHandles;
-using Netcd.Disk.Unsafe.Sockets;
-using Netcd.Disk.Unsafe.Tls;
+using Netcd.Native.Sockets;
+using Netcd.Native.Tls;
 
 namespace Netcd.Load.Echo;
 

@@ -2,7 +2,7 @@ using System.ComponentModel;
 using System.Runtime.InteropServices;
 using Netcd.Base.GoSyntax;
 using Netcd.CommandLine;
-using Netcd.Disk.Unsafe;
+using Netcd.Native.Processes;
 
 namespace Netcd.Ctl.Session;
 

@@ -1,7 +1,7 @@
 using Netcd.Client;
 using Netcd.CommandLine;
 using Netcd.Ctl.Commands.Mirror;
-using Netcd.Disk;
+using Netcd.Native.Processes;
 
 namespace Netcd.Ctl.Session;
 

@@ -1,5 +1,5 @@
 using System.Diagnostics;
-using Netcd.Disk;
+using Netcd.Native.Processes;
 
 namespace Netcd.Daemon.Process;
 

@@ -1,5 +1,5 @@
 using System.Runtime.InteropServices;
-using Netcd.Disk;
+using Netcd.Native.Signals;
 using Netcd.Web.Profiles;
 
 namespace Netcd.Daemon.Process;

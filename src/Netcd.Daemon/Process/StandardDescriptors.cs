@@ -1,5 +1,5 @@
 using Microsoft.Win32.SafeHandles;
-using Netcd.Disk;
+using Netcd.Native.Processes;
 
 namespace Netcd.Daemon.Process;
 

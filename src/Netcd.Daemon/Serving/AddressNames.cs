@@ -1,7 +1,7 @@
 using System.Net;
 using System.Net.Sockets;
 using DnsClient;
-using Netcd.Grpc;
+using Netcd.Grpc.Dialing;
 
 namespace Netcd.Daemon.Serving;
 

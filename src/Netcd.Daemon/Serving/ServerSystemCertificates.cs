@@ -1,4 +1,4 @@
-using Netcd.Disk;
+using Netcd.Native.Processes;
 
 namespace Netcd.Daemon.Serving;
 

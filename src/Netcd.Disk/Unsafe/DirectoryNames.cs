@@ -1,5 +1,6 @@
 using System.Runtime.InteropServices;
 using System.Text;
+using Netcd.Native;
 
 namespace Netcd.Disk.Unsafe;
 

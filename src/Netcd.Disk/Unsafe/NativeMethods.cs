@@ -4,8 +4,8 @@ using System.Runtime.InteropServices.Marshalling;
 namespace Netcd.Disk.Unsafe;
 
 /// <summary>
-/// Functions of libc on 64-bit Linux, x64 and arm64 (64-bit off_t; equal constants except where noted). open and fcntl
-/// are variadic in C; on both platforms variadic integer arguments are passed like named ones.
+/// Functions of libc for files on Linux, x64 and arm64 (64-bit off_t; equal constants except where noted). open and
+/// fcntl are variadic in C; on both platforms variadic integer arguments are passed like named ones.
 /// </summary>
 internal static partial class NativeMethods
 {
@@ -59,19 +59,10 @@ internal static partial class NativeMethods
     internal const int MapFixedNoReplace = 0x100000;
     internal const nint MapFailed = -1;
 
-    // RLIMIT_NOFILE and RLIMIT_AS of getrlimit, and M_ARENA_MAX of glibc's mallopt.
-    internal const int LimitOpenFiles = 7;
-    internal const int LimitAddressSpace = 9;
-    internal const int AllocatorArenasMax = -8;
-
     // AT_FDCWD, STATX_TYPE, and STATX_UID with STATX_GID.
     internal const int CurrentDirectory = -100;
     internal const uint StatusType = 1;
     internal const uint StatusOwner = 0x18;
-
-    internal const int FileSizeSignal = 25;
-    internal const int PipeSignal = 13;
-    internal const nint IgnoreSignal = 1;
 
     [LibraryImport("libc", EntryPoint = "open", SetLastError = true)]
     internal static partial int Open(
@@ -159,55 +150,4 @@ internal static partial class NativeMethods
 
     [LibraryImport("libc", EntryPoint = "munmap", SetLastError = true)]
     internal static partial int Unmap(nint address, nuint length);
-
-    [LibraryImport("libc", EntryPoint = "getrlimit", SetLastError = true)]
-    internal static partial int GetLimit(int resource, out ResourceLimit limit);
-
-    [LibraryImport("libc", EntryPoint = "setrlimit", SetLastError = true)]
-    internal static partial int SetLimit(int resource, in ResourceLimit limit);
-
-    [LibraryImport("libc", EntryPoint = "mallopt")]
-    internal static partial int SetAllocatorOption(int option, int value);
-
-    [LibraryImport("libc", EntryPoint = "malloc_trim")]
-    internal static partial int TrimAllocator(nuint keptBytes);
-
-    [LibraryImport("libc", EntryPoint = "signal", SetLastError = true)]
-    internal static partial nint SetSignal(int number, nint handler);
-
-    [LibraryImport("libc", EntryPoint = "setenv", SetLastError = true, StringMarshalling = StringMarshalling.Utf8)]
-    internal static partial int SetVariable(string name, string value, int overwrite);
-
-    // The next seven functions return the error itself instead of setting errno.
-    [LibraryImport("libc", EntryPoint = "posix_spawnp")]
-    internal static partial int Spawn(
-        out int process, byte[] program, byte[] fileActions, byte[] attributes, nint[] arguments, nint[] environment);
-
-    [LibraryImport("libc", EntryPoint = "posix_spawn_file_actions_init")]
-    internal static partial int CreateFileActions(byte[] actions);
-
-    [LibraryImport(
-        "libc", EntryPoint = "posix_spawn_file_actions_addopen", StringMarshalling = StringMarshalling.Utf8)]
-    internal static partial int AddOpen(byte[] actions, int descriptor, string path, int flags, uint mode);
-
-    [LibraryImport("libc", EntryPoint = "posix_spawn_file_actions_destroy")]
-    internal static partial int DeleteFileActions(byte[] actions);
-
-    [LibraryImport("libc", EntryPoint = "posix_spawnattr_init")]
-    internal static partial int CreateSpawnAttributes(byte[] attributes);
-
-    [LibraryImport("libc", EntryPoint = "posix_spawnattr_setsigdefault")]
-    internal static partial int SetDefaultSignals(byte[] attributes, byte[] signals);
-
-    [LibraryImport("libc", EntryPoint = "posix_spawnattr_setflags")]
-    internal static partial int SetSpawnFlags(byte[] attributes, short flags);
-
-    [LibraryImport("libc", EntryPoint = "waitpid", SetLastError = true)]
-    internal static partial int WaitFor(int process, out int status, int options);
-
-    [LibraryImport("libc", EntryPoint = "dup2", SetLastError = true)]
-    internal static partial int Duplicate(int from, int to);
-
-    [LibraryImport("libc", EntryPoint = "execve", SetLastError = true, StringMarshalling = StringMarshalling.Utf8)]
-    internal static partial int Execute(string path, nint[] arguments, nint[] environment);
 }

@@ -1,6 +1,7 @@
 using System.Text;
 using Microsoft.AspNetCore.Connections;
 using Netcd.Base;
+using Netcd.Grpc.Server.Web;
 using Netcd.Grpc.Wire;
 using Netcd.Http2;
 

@@ -4,9 +4,9 @@ using System.Net.Sockets;
 using Microsoft.AspNetCore.Connections;
 using Microsoft.AspNetCore.Connections.Features;
 using Microsoft.AspNetCore.Http.Features;
-using Netcd.Disk.Unsafe.Sockets;
-using Netcd.Disk.Unsafe.Tls;
 using Netcd.Grpc.Server.Accepting;
+using Netcd.Native.Sockets;
+using Netcd.Native.Tls;
 
 namespace Netcd.Grpc.Server.Sockets;
 

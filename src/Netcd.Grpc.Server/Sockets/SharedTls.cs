@@ -1,5 +1,5 @@
 using System.Buffers;
-using Netcd.Disk.Unsafe.Tls;
+using Netcd.Native.Tls;
 
 namespace Netcd.Grpc.Server.Sockets;
 

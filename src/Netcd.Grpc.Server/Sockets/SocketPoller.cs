@@ -1,5 +1,5 @@
 using System.Collections.Concurrent;
-using Netcd.Disk.Unsafe.Sockets;
+using Netcd.Native.Sockets;
 
 namespace Netcd.Grpc.Server.Sockets;
 

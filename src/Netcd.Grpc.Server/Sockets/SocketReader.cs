@@ -3,8 +3,8 @@ using System.IO.Pipelines;
 using System.Runtime.InteropServices;
 using Microsoft.AspNetCore.Connections;
 using Netcd.Base.Buffers;
-using Netcd.Disk.Unsafe.Sockets;
-using Netcd.Disk.Unsafe.Tls;
+using Netcd.Native.Sockets;
+using Netcd.Native.Tls;
 
 namespace Netcd.Grpc.Server.Sockets;
 

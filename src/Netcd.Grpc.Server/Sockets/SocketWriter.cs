@@ -1,6 +1,6 @@
 using System.Buffers;
 using System.IO.Pipelines;
-using Netcd.Disk.Unsafe.Sockets;
+using Netcd.Native.Sockets;
 
 namespace Netcd.Grpc.Server.Sockets;
 

@@ -2,6 +2,7 @@ using System.Net;
 using System.Net.Sockets;
 using System.Security.Cryptography.X509Certificates;
 using Netcd.Base.GoSyntax;
+using Netcd.Grpc.Dialing;
 
 namespace Netcd.Grpc.Server.Tls;
 

@@ -1,5 +1,5 @@
 using Microsoft.AspNetCore.Connections;
-using Netcd.Disk.Unsafe.Tls;
+using Netcd.Native.Tls;
 
 namespace Netcd.Grpc.Server.Tls;
 

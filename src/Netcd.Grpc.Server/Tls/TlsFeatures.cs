@@ -4,7 +4,7 @@ using System.Security.Cryptography.X509Certificates;
 using Microsoft.AspNetCore.Connections.Features;
 using Microsoft.AspNetCore.Http.Features;
 using Microsoft.AspNetCore.Server.Kestrel.Core.Features;
-using Netcd.Disk.Unsafe.Tls;
+using Netcd.Native.Tls;
 
 namespace Netcd.Grpc.Server.Tls;
 

@@ -1,8 +1,8 @@
 using System.Buffers;
 using System.IO.Pipelines;
 using System.Security.Authentication;
-using Netcd.Disk.Unsafe.Tls;
 using Netcd.Grpc.Server.Accepting;
+using Netcd.Native.Tls;
 
 namespace Netcd.Grpc.Server.Tls;
 

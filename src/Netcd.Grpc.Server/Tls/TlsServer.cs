@@ -7,9 +7,9 @@ using Microsoft.AspNetCore.Server.Kestrel.Core.Features;
 using Microsoft.Extensions.Logging;
 using Netcd.Base;
 using Netcd.Base.GoSyntax;
-using Netcd.Disk.Unsafe.Tls;
 using Netcd.Grpc.Server.Accepting;
 using Netcd.Grpc.Server.Sockets;
+using Netcd.Native.Tls;
 
 namespace Netcd.Grpc.Server.Tls;
 

@@ -1,4 +1,4 @@
-using Netcd.Disk.Unsafe.Tls;
+using Netcd.Native.Tls;
 
 namespace Netcd.Grpc.Server.Tls;
 

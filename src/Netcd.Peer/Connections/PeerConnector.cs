@@ -2,7 +2,7 @@ using System.Net;
 using System.Net.Security;
 using System.Net.Sockets;
 using System.Security.Authentication;
-using Netcd.Grpc;
+using Netcd.Grpc.Dialing;
 using Netcd.Grpc.Server.Tls;
 
 namespace Netcd.Peer.Connections;

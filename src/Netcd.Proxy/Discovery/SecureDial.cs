@@ -2,7 +2,7 @@ using System.Net.Security;
 using System.Net.Sockets;
 using System.Security.Authentication;
 using System.Security.Cryptography;
-using Netcd.Grpc;
+using Netcd.Grpc.Dialing;
 using Netcd.Grpc.Tls;
 
 namespace Netcd.Proxy.Discovery;

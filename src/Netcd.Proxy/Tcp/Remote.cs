@@ -1,6 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
-using Netcd.Grpc;
+using Netcd.Grpc.Dialing;
 using Netcd.Grpc.Server;
 using Netcd.Proxy.Discovery;
 

@@ -14,7 +14,10 @@ public sealed class ScenarioTests
         ?? Path.Combine(AppContext.BaseDirectory, "testdata");
 
     public static TheoryData<string> Files() =>
-        [.. System.IO.Directory.GetFiles(Directory, "*.txt").Select(path => Path.GetFileName(path)).Order()];
+    [
+        .. System.IO.Directory.GetFiles(Directory, "*.txt", SearchOption.AllDirectories)
+            .Select(path => Path.GetRelativePath(Directory, path)).Order(),
+    ];
 
     [Theory]
     [MemberData(nameof(Files))]

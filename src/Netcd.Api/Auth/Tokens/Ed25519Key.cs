@@ -1,6 +1,7 @@
 using System.Formats.Asn1;
 using System.Security.Cryptography;
 using System.Text;
+using Netcd.Native.Tls;
 
 namespace Netcd.Api.Auth.Tokens;
 

@@ -1,7 +1,7 @@
 using Netcd.Client;
 using Netcd.CommandLine;
 using Netcd.Ctl.Session;
-using Netcd.Disk;
+using Netcd.Native.Signals;
 
 namespace Netcd.Ctl.Commands.Concurrency;
 

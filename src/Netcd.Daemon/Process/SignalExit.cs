@@ -1,0 +1,27 @@
+using System.Runtime.InteropServices;
+using Netcd.Native.Signals;
+
+namespace Netcd.Daemon.Process;
+
+/// <summary>Ends the process after it has handled SIGINT or SIGTERM.</summary>
+internal static class SignalExit
+{
+    /// <summary>
+    /// Ends the process with the signal that it received, so that its parent sees the same as with etcd. For systemd,
+    /// death by SIGTERM is a clean stop, but an exit code of 143 is not. Signals have no such effect on process 1,
+    /// which exits with 0 instead.
+    /// </summary>
+    /// <returns>The exit code, in case the signal arrives late.</returns>
+    public static int Reraise(PosixSignal signal)
+    {
+        RuntimeFiles.Remove();
+        if (Environment.ProcessId == 1)
+        {
+            Environment.Exit(0);
+        }
+
+        var number = signal == PosixSignal.SIGINT ? NativeSignal.Interrupt : NativeSignal.Terminate;
+        NativeSignal.RaiseUnhandled(number);
+        return 128 + number;
+    }
+}

@@ -1,0 +1,32 @@
+using System.Net;
+using System.Net.Sockets;
+
+namespace Netcd.Grpc.Dialing;
+
+/// <summary>
+/// Asks the system for addresses and names. The framework blocks a thread of the pool for each look-up, even after it
+/// is canceled. A silent name server would then hold up every timer, also that of Raft's ticks.
+/// </summary>
+public static class SystemResolver
+{
+    private const int RunningMax = 256;
+
+    private static readonly SharedLookups<IPAddress[]> Addresses = new(Dns.GetHostAddresses, RunningMax);
+    private static readonly SharedLookups<string> Names =
+        new(static address => Dns.GetHostEntry(address).HostName.TrimEnd('.'), RunningMax);
+
+    /// <summary>Returns the addresses of a name, or the address itself. The caller must not change them.</summary>
+    /// <exception cref="SocketException">The name is unknown, or no name server answered.</exception>
+    public static Task<IPAddress[]> AddressesAsync(string host, CancellationToken cancellation) =>
+        IPAddress.TryParse(host, out var address)
+            ? Task.FromResult<IPAddress[]>([address])
+            : Addresses.FindAsync(host, cancellation);
+
+    /// <summary>Returns the name of an address, without a dot at its end.</summary>
+    /// <exception cref="SocketException">It has no name, or no name server answered.</exception>
+    public static Task<string> NameAsync(IPAddress address, CancellationToken cancellation)
+    {
+        ArgumentNullException.ThrowIfNull(address);
+        return Names.FindAsync(address.ToString(), cancellation);
+    }
+}

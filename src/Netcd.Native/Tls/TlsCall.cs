@@ -1,0 +1,160 @@
+using System.Buffers;
+using System.Runtime.ExceptionServices;
+using System.Runtime.InteropServices;
+
+namespace Netcd.Native.Tls;
+
+/// <summary>
+/// The current thread's call into OpenSSL, and the callbacks through which OpenSSL takes received bytes, hands out
+/// records and asks about certificates. No exception may pass through OpenSSL, so <see cref="End"/> throws it later.
+/// </summary>
+internal sealed unsafe class TlsCall
+{
+    private const int SourceOrSink = 0x400;
+    private const int ShouldRetryRead = 0x09;
+    private const int FlushCommand = 11;
+
+    private static readonly Lazy<nint> Method = new(CreateMethod);
+
+    [ThreadStatic]
+    private static TlsCall? _current;
+
+    private byte* _input;
+    private IBufferWriter<byte>? _output;
+    private Func<byte[][], ClientVerdict>? _verify;
+    private Exception? _failure;
+
+    /// <summary>Number of received bytes that OpenSSL has not taken.</summary>
+    internal int InputBytes { get; private set; }
+
+    /// <summary>Whether OpenSSL has asked for more bytes than were there.</summary>
+    internal bool IsStarved { get; private set; }
+
+    /// <summary>Returns a BIO that uses the callbacks; 0 if there is no memory.</summary>
+    internal static nint NewBio()
+    {
+        var bio = LibSsl.BIO_new(Method.Value);
+        if (bio != 0)
+        {
+            LibSsl.BIO_set_init(bio, 1);
+        }
+
+        return bio;
+    }
+
+    /// <summary>Begins a call. The input must stay pinned until <see cref="End"/>.</summary>
+    internal static TlsCall Begin(
+        byte* input, int inputBytes, IBufferWriter<byte> output, Func<byte[][], ClientVerdict>? verify = null)
+    {
+        var call = _current ??= new TlsCall();
+        call._input = input;
+        call.InputBytes = inputBytes;
+        call._output = output;
+        call._verify = verify;
+        call.IsStarved = false;
+        return call;
+    }
+
+    /// <summary>Decides on the client's certificates. OpenSSL then checks that the client has the key.</summary>
+    [UnmanagedCallersOnly]
+    internal static int VerifyClient(nint store, nint state)
+    {
+        var call = _current;
+        var verdict = ClientVerdict.Rejected;
+        try
+        {
+            // The stack has the certificates as the client sent them, its own first.
+            var stack = LibSsl.X509_STORE_CTX_get0_untrusted(store);
+            var chain = new byte[LibSsl.OPENSSL_sk_num(stack)][];
+            for (var i = 0; i < chain.Length; i++)
+            {
+                chain[i] = Encode(LibSsl.OPENSSL_sk_value(stack, i));
+            }
+
+            verdict = call?._verify?.Invoke(chain) ?? ClientVerdict.Rejected;
+        }
+        catch (Exception failure)
+        {
+            call?._failure = failure;
+        }
+
+        LibSsl.X509_STORE_CTX_set_error(store, (int)verdict);
+        return verdict == ClientVerdict.Accepted ? 1 : 0;
+    }
+
+    internal void End()
+    {
+        _input = null;
+        _output = null;
+        _verify = null;
+        if (_failure is { } failure)
+        {
+            _failure = null;
+            LibSsl.ERR_clear_error();
+            ExceptionDispatchInfo.Throw(failure);
+        }
+    }
+
+    private static byte[] Encode(nint certificate)
+    {
+        var encoded = new byte[LibSsl.i2d_X509(certificate, null)];
+        fixed (byte* start = encoded)
+        {
+            var position = start;
+            return LibSsl.i2d_X509(certificate, &position) == encoded.Length
+                ? encoded
+                : throw new IOException(LibSsl.TakeError());
+        }
+    }
+
+    // The method and its name live as long as the process.
+    private static nint CreateMethod()
+    {
+        var method = LibSsl.BIO_meth_new(SourceOrSink, Marshal.StringToCoTaskMemUTF8("netcd"));
+        return method != 0 && LibSsl.BIO_meth_set_read(method, &Read) == 1
+            && LibSsl.BIO_meth_set_write(method, &Write) == 1 && LibSsl.BIO_meth_set_ctrl(method, &Control) == 1
+            ? method
+            : throw new IOException(LibSsl.TakeError());
+    }
+
+    [UnmanagedCallersOnly]
+    private static int Read(nint bio, byte* buffer, int length)
+    {
+        var call = _current;
+        if (call is null || call._input is null || call.InputBytes == 0)
+        {
+            call?.IsStarved = true;
+            LibSsl.BIO_set_flags(bio, ShouldRetryRead);
+            return -1;
+        }
+
+        var count = Math.Min(length, call.InputBytes);
+        new ReadOnlySpan<byte>(call._input, count).CopyTo(new Span<byte>(buffer, length));
+        call._input += count;
+        call.InputBytes -= count;
+        return count;
+    }
+
+    [UnmanagedCallersOnly]
+    private static int Write(nint bio, byte* bytes, int length)
+    {
+        if (_current is not { _output: { } output } call)
+        {
+            return -1;
+        }
+
+        try
+        {
+            output.Write(new ReadOnlySpan<byte>(bytes, length));
+            return length;
+        }
+        catch (Exception failure)
+        {
+            call._failure = failure;
+            return -1;
+        }
+    }
+
+    [UnmanagedCallersOnly]
+    private static nint Control(nint bio, int command, nint number, nint pointer) => command == FlushCommand ? 1 : 0;
+}

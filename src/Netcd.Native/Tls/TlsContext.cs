@@ -1,0 +1,152 @@
+using System.Net.Security;
+using System.Runtime.InteropServices;
+using System.Security.Authentication;
+using System.Security.Cryptography;
+using System.Security.Cryptography.X509Certificates;
+using Microsoft.Win32.SafeHandles;
+
+namespace Netcd.Native.Tls;
+
+/// <summary>
+/// OpenSSL's SSL_CTX: the settings that the sessions of a server share. Immutable and thread safe. Sessions stay usable
+/// after it is disposed. The system's OpenSSL configuration decides on everything that is not set here.
+/// </summary>
+public sealed unsafe class TlsContext : SafeHandleZeroOrMinusOneIsInvalid
+{
+    // Commands of SSL_CTX_ctrl.
+    private const int SetMode = 33;
+    private const int SetSessionCache = 44;
+    private const int AddChainCertificate = 89;
+    private const int SetLowestVersion = 123;
+    private const int SetHighestVersion = 124;
+
+    private const int NoAutomaticChain = 0x8;
+    private const int ReleaseBuffers = 0x10;
+
+    private const ulong NoTicket = 0x4000;
+    private const ulong NoCompression = 0x20000;
+    private const ulong ChaChaIfClientPrefersIt = 0x200000;
+    private const ulong ServerPreference = 0x400000;
+    private const ulong NoRenegotiation = 0x40000000;
+
+    // SSL_VERIFY_PEER and SSL_VERIFY_FAIL_IF_NO_PEER_CERT.
+    private const int RequireCertificate = 0x3;
+
+    private const int ProtocolSelected = 0;
+    private const int NoCommonProtocol = 2;
+
+    /// <exception cref="AuthenticationException">OpenSSL rejects a setting, such as a short key.</exception>
+    public TlsContext(TlsContextOptions options)
+        : base(ownsHandle: true)
+    {
+        LibSsl.ERR_clear_error();
+        SetHandle(LibSsl.SSL_CTX_new(LibSsl.TLS_server_method()));
+        Check(!IsInvalid);
+        try
+        {
+            SetProtocol(options);
+            SetCertificates(options);
+        }
+        catch
+        {
+            Dispose();
+            throw;
+        }
+    }
+
+    protected override bool ReleaseHandle()
+    {
+        LibSsl.SSL_CTX_free(handle);
+        return true;
+    }
+
+    private static void Check(bool hasWorked)
+    {
+        if (!hasWorked)
+        {
+            throw new AuthenticationException(LibSsl.TakeError());
+        }
+    }
+
+    // The suites of TLS 1.3 have the numbers 0x13xx.
+    private static string Names(IEnumerable<TlsCipherSuite> suites, bool ofTls13) => string.Join(
+        ':',
+        suites.Where(suite => (int)suite >> 8 == 0x13 == ofTls13)
+            .Select(static suite => Marshal.PtrToStringUTF8(LibSsl.OPENSSL_cipher_name(suite.ToString())))
+            .Where(static name => name != "(NONE)"));
+
+    private static SafeEvpPKeyHandle KeyOf(X509Certificate2 certificate)
+    {
+        using var key = (AsymmetricAlgorithm?)certificate.GetRSAPrivateKey() ?? certificate.GetECDsaPrivateKey();
+        return !OperatingSystem.IsLinux() ? throw new PlatformNotSupportedException() : key switch
+        {
+            RSAOpenSsl rsa => rsa.DuplicateKeyHandle(),
+            ECDsaOpenSsl ecdsa => ecdsa.DuplicateKeyHandle(),
+            _ => throw new AuthenticationException("the certificate has no RSA or ECDSA key"),
+        };
+    }
+
+    // Selects h2, or else http/1.1, from names that each follow their length (RFC 7301).
+    [UnmanagedCallersOnly]
+    private static int SelectProtocol(nint session, byte** name, byte* length, byte* offer, uint offerBytes, nint state)
+    {
+        var result = NoCommonProtocol;
+        for (var at = 0; at < offerBytes && at + 1 + offer[at] <= offerBytes; at += 1 + offer[at])
+        {
+            var offered = new ReadOnlySpan<byte>(offer + at + 1, offer[at]);
+            if (offered.SequenceEqual("h2"u8) || (result != ProtocolSelected && offered.SequenceEqual("http/1.1"u8)))
+            {
+                *name = offer + at + 1;
+                *length = offer[at];
+                result = ProtocolSelected;
+            }
+        }
+
+        return result;
+    }
+
+    private void SetProtocol(TlsContextOptions options)
+    {
+        // A resumed session would still be based on the old CA file or revocation list, so there is no resumption.
+        LibSsl.SSL_CTX_set_options(
+            this, NoTicket | NoCompression | NoRenegotiation | ServerPreference | ChaChaIfClientPrefersIt);
+        LibSsl.SSL_CTX_ctrl(this, SetSessionCache, 0, 0);
+        Check(LibSsl.SSL_CTX_set_num_tickets(this, 0) == 1);
+
+        // An idle session holds no buffers.
+        LibSsl.SSL_CTX_ctrl(this, SetMode, ReleaseBuffers | NoAutomaticChain, 0);
+        var suites = Names(options.CipherSuites, ofTls13: false);
+        var hasTls12 = options.AllowsTls12 && suites.Length > 0;
+        Check(!hasTls12 || LibSsl.SSL_CTX_set_cipher_list(this, suites) == 1);
+        Check(LibSsl.SSL_CTX_set_ciphersuites(this, Names(options.CipherSuites, ofTls13: true)) == 1);
+        var lowest = hasTls12 ? TlsSession.Tls12Number : TlsSession.Tls13Number;
+        var highest = options.AllowsTls13 ? TlsSession.Tls13Number : TlsSession.Tls12Number;
+        Check(LibSsl.SSL_CTX_ctrl(this, SetLowestVersion, lowest, 0) == 1);
+        Check(LibSsl.SSL_CTX_ctrl(this, SetHighestVersion, highest, 0) == 1);
+        LibSsl.SSL_CTX_set_alpn_select_cb(this, &SelectProtocol, 0);
+    }
+
+    // OpenSSL takes references of its own to the certificates and the key.
+    private void SetCertificates(TlsContextOptions options)
+    {
+        using var key = KeyOf(options.Certificate);
+        Check(LibSsl.SSL_CTX_use_certificate(this, options.Certificate.Handle) == 1);
+        Check(LibSsl.SSL_CTX_use_PrivateKey(this, key) == 1);
+        foreach (var issuer in options.Issuers)
+        {
+            Check(LibSsl.SSL_CTX_ctrl(this, AddChainCertificate, 1, issuer.Handle) == 1);
+        }
+
+        if (options.RequiresClientCertificate)
+        {
+            LibSsl.SSL_CTX_set_verify(this, RequireCertificate, 0);
+            LibSsl.SSL_CTX_set_cert_verify_callback(this, &TlsCall.VerifyClient, 0);
+            foreach (var authority in options.ClientAuthorities)
+            {
+                Check(LibSsl.SSL_CTX_add_client_CA(this, authority.Handle) == 1);
+            }
+        }
+
+        GC.KeepAlive(options);
+    }
+}

@@ -1,0 +1,151 @@
+using System.Buffers;
+using System.Net.Security;
+using System.Runtime.InteropServices;
+using System.Security.Authentication;
+using Netcd.Base;
+
+namespace Netcd.Native.Tls;
+
+/// <summary>
+/// The server's side of one TLS connection, in OpenSSL. It does no I/O: the caller passes the received bytes in, and
+/// sends the output of all calls in the order of the calls. Not thread safe. It must be disposed.
+/// </summary>
+public sealed unsafe class TlsSession : IDisposable
+{
+    /// <summary>The largest content of a record.</summary>
+    public const int RecordBytesMax = 16 * 1024;
+
+    internal const int Tls12Number = 0x303;
+    internal const int Tls13Number = 0x304;
+
+    private const int ReceivedShutdown = 2;
+
+    private nint _session;
+
+    // After a fatal error, OpenSSL must not be asked to send anything.
+    private bool _hasFailed;
+
+    /// <exception cref="AuthenticationException">OpenSSL has no memory.</exception>
+    public TlsSession(TlsContext context)
+    {
+        _session = LibSsl.SSL_new(context);
+        var bio = _session == 0 ? 0 : TlsCall.NewBio();
+        if (bio == 0)
+        {
+            Dispose();
+            throw new AuthenticationException(LibSsl.TakeError());
+        }
+
+        LibSsl.SSL_set_bio(_session, bio, bio);
+    }
+
+    /// <summary>Whether the client has sent its closing alert.</summary>
+    public bool HasClientEnded { get; private set; }
+
+    /// <summary>The host name that the client requested; empty if there is none.</summary>
+    public string ServerName => Marshal.PtrToStringUTF8(LibSsl.SSL_get_servername(Open, 0)) ?? "";
+
+#pragma warning disable CA5397 // This reports the version; it selects none.
+    public SslProtocols Protocol => LibSsl.SSL_version(Open) == Tls13Number ? SslProtocols.Tls13 : SslProtocols.Tls12;
+#pragma warning restore CA5397
+
+    /// <summary>The suite in use. Valid after the handshake.</summary>
+    public TlsCipherSuite CipherSuite =>
+        (TlsCipherSuite)LibSsl.SSL_CIPHER_get_protocol_id(LibSsl.SSL_get_current_cipher(Open));
+
+    private nint Open => _session != 0 ? _session : throw new ObjectDisposedException(nameof(TlsSession));
+
+    /// <summary>Returns the protocol that ALPN selected; empty if the client offered none.</summary>
+    public byte[] ApplicationProtocol()
+    {
+        LibSsl.SSL_get0_alpn_selected(Open, out var name, out var length);
+        return new ReadOnlySpan<byte>(name, (int)length).ToArray();
+    }
+
+    /// <summary>Continues the handshake. Returns true when it is complete; otherwise all input was consumed.</summary>
+    /// <param name="received">Bytes from the client.</param>
+    /// <param name="consumed">The number of bytes that belong to the handshake.</param>
+    /// <param name="output">Gets the bytes for the client, after a failure the alert.</param>
+    /// <param name="verify">Decides on the client's certificates, which it gets in DER, the client's own first.</param>
+    /// <exception cref="AuthenticationException">The handshake failed. The message is OpenSSL's.</exception>
+    public bool Accept(
+        ReadOnlySpan<byte> received, out int consumed, IBufferWriter<byte> output, Func<byte[][], ClientVerdict> verify)
+    {
+        var session = Open;
+        LibSsl.ERR_clear_error();
+        fixed (byte* input = received)
+        {
+            var call = TlsCall.Begin(input, received.Length, output, verify);
+            var isComplete = LibSsl.SSL_accept(session) == 1;
+            consumed = received.Length - call.InputBytes;
+            _hasFailed |= !isComplete && !call.IsStarved;
+            call.End();
+            return _hasFailed ? throw new AuthenticationException(LibSsl.TakeError()) : isComplete;
+        }
+    }
+
+    /// <summary>Consumes all received bytes, and returns the length of the content of the completed records.</summary>
+    /// <param name="received">Bytes from the client.</param>
+    /// <param name="content">
+    /// Gets the content. It must be longer than the input by <see cref="RecordBytesMax"/>, because the first record
+    /// may have begun earlier.
+    /// </param>
+    /// <param name="output">Gets what the protocol itself answers: an alert, or an update of the keys.</param>
+    /// <exception cref="IOException">A record is invalid, or the client has sent a fatal alert.</exception>
+    public int Decrypt(ReadOnlySpan<byte> received, Span<byte> content, IBufferWriter<byte> output)
+    {
+        Invariant.Check(content.Length >= received.Length + RecordBytesMax);
+        var session = Open;
+        var (length, count) = (0, 1);
+        fixed (byte* input = received)
+        {
+            // OpenSSL does not read ahead, so it has no complete record left once the input is used up.
+            var call = TlsCall.Begin(input, received.Length, output);
+            while (count > 0 && call.InputBytes > 0)
+            {
+                count = LibSsl.SSL_read(session, content[length..], content.Length - length);
+                length += Math.Max(count, 0);
+            }
+
+            var hasEnded = count <= 0 && !call.IsStarved;
+            HasClientEnded |= hasEnded && (LibSsl.SSL_get_shutdown(session) & ReceivedShutdown) != 0;
+            _hasFailed |= hasEnded && !HasClientEnded;
+            call.End();
+            var reason = hasEnded ? LibSsl.TakeError() : null;
+            return _hasFailed ? throw new IOException($"tls: {reason}") : length;
+        }
+    }
+
+    /// <summary>Writes the content as records.</summary>
+    /// <exception cref="IOException">The session has failed.</exception>
+    public void Encrypt(ReadOnlySpan<byte> content, IBufferWriter<byte> output)
+    {
+        var session = Open;
+        var call = TlsCall.Begin(null, 0, output);
+        _hasFailed = _hasFailed || LibSsl.SSL_write(session, content, content.Length) != content.Length;
+        call.End();
+        if (_hasFailed)
+        {
+            throw new IOException($"tls: {LibSsl.TakeError()}");
+        }
+    }
+
+    /// <summary>Writes the closing alert, by which the client can tell the end from a broken connection.</summary>
+    public void ShutDown(IBufferWriter<byte> output)
+    {
+        if (!_hasFailed)
+        {
+            var session = Open;
+            var call = TlsCall.Begin(null, 0, output);
+            _ = LibSsl.SSL_shutdown(session);
+            LibSsl.ERR_clear_error();
+            call.End();
+        }
+    }
+
+    public void Dispose()
+    {
+        LibSsl.SSL_free(_session);
+        _session = 0;
+    }
+}
