@@ -6,6 +6,7 @@ using Netcd.Api.Responses;
 using Netcd.Api.Wire;
 using Netcd.Base.Buffers;
 using Netcd.Base.Protobuf;
+using Netcd.Base.TestBuilds;
 using Netcd.Grpc;
 using Netcd.Server.KeyValues;
 
@@ -63,7 +64,7 @@ internal abstract class ApiUnaryMethod : IUnaryHandler
             return Refuse(ref reply, ErrorTable.TooManyOperations);
         }
 
-        if (!verdict.IsCanonical)
+        if (!verdict.IsCanonical && !Plants.IsOn(Plant.NonCanonicalRequestLogged))
         {
             message = CanonicalForm.Of(_shape, message, KeepsUnknownFields);
         }

@@ -10,13 +10,76 @@ public enum Plant
 
     // The log and Raft.
 
+    /// <summary>A start keeps a snapshot file without its database, so a later start fails.</summary>
+    UnconfirmedSnapshotFileKept,
+
     // Members and their peers.
 
     // Applying entries, leases and users.
 
+    /// <summary>A commit has an entry's index without its effects, so a crash skips the entry. etcd 13766.</summary>
+    IndexCommittedBeforeEntry,
+
+    /// <summary>A transaction that fails halfway has its first writes committed. etcd 18679.</summary>
+    HalfTransactionCommitted,
+
+    /// <summary>A change of users is committed without its index, so a crash repeats it. etcd 11651.</summary>
+    AuthCommittedWithoutIndex,
+
+    /// <summary>After a snapshot, users have the permissions of the old roles. etcd 14571.</summary>
+    PermissionsStaleAfterSnapshot,
+
+    /// <summary>A lease with a negative id is lost at a restart or with a snapshot. etcd 14239.</summary>
+    NegativeLeaseNotRestored,
+
+    /// <summary>A lease is renewed although its revocation is on its way. etcd 20615.</summary>
+    RenewalDuringRevocation,
+
     // The store.
+
+    /// <summary>A defragmentation commits entries without their index, so a crash repeats them. etcd 14685.</summary>
+    DefragmentationOmitsIndex,
+
+    /// <summary>A defragmentation goes on after a snapshot, and replaces its database. etcd 20271.</summary>
+    DefragmentationOverwritesSnapshot,
+
+    /// <summary>A crash during a compaction at a deletion lowers the revision. etcd 17780.</summary>
+    RevisionDecreasesAfterRestart,
+
+    /// <summary>After a restart during a compaction, a recreated key has the wrong version.</summary>
+    VersionsWrongAfterRestart,
+
+    /// <summary>A list repeats keys if it must search for its position at an empty leaf of the index.</summary>
+    ListRepeatsKeys,
 
     // Watches.
 
+    /// <summary>A progress request is answered before the events of watchers that are behind. etcd 15220.</summary>
+    ProgressOvertakesEvents,
+
+    /// <summary>After a snapshot, watchers get their earlier events again. etcd 15271.</summary>
+    WatchGoesBackAfterSnapshot,
+
+    /// <summary>A slow watcher skips compacted events instead of being cancelled. etcd 17529.</summary>
+    SlowWatcherLosesEvents,
+
+    /// <summary>A watch from the compact revision misses a deletion at it. etcd 18089 and 19179.</summary>
+    CompactionDropsItsTombstone,
+
+    /// <summary>After a snapshot, a watch that starts in the future gets earlier events. etcd 20221.</summary>
+    FutureWatchGetsOldEvents,
+
+    /// <summary>A watcher is set aside as soon as a queue is full, so a compaction cancels it.</summary>
+    WatcherSetAsideEarly,
+
+    /// <summary>A progress request behind a large event gets no answer.</summary>
+    ProgressRequestDropped,
+
     // The API.
+
+    /// <summary>RangeStream with a sort target and no order repeats and loses keys.</summary>
+    RangeStreamSortsChunks,
+
+    /// <summary>A request enters the log in the client's encoding, which etcd may read differently.</summary>
+    NonCanonicalRequestLogged,
 }

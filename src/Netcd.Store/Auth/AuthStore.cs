@@ -1,6 +1,7 @@
 using System.Buffers.Binary;
 using System.Runtime.InteropServices;
 using Netcd.Base;
+using Netcd.Base.TestBuilds;
 using Netcd.Store.Ranges;
 using Netcd.Store.Schema;
 using Netcd.Store.Storage;
@@ -48,7 +49,16 @@ public sealed class AuthStore
     /// <exception cref="CorruptionException">A record is damaged.</exception>
     public void Replace(Backend backend)
     {
-        _state = Read(backend);
+        var state = Read(backend);
+        if (Plants.IsOn(Plant.PermissionsStaleAfterSnapshot))
+        {
+            foreach (var known in state.Users.Values.Where(static known => !known.User.IsRoot))
+            {
+                known.PermissionsIn(_state.Roles);
+            }
+        }
+
+        _state = state;
         _backend = backend;
     }
 
@@ -298,7 +308,8 @@ public sealed class AuthStore
         : _state.FindUser(name) is null or { HasNoPassword: true } ? AuthStatus.AuthFailed
         : AuthStatus.Ok;
 
-    private static AuthState Read(Backend backend)
+    /// <summary>Returns the state that a backend has.</summary>
+    internal static AuthState Read(Backend backend)
     {
         var users = new Dictionary<byte[], KnownUser>(ByteArrayComparer.Instance);
         foreach (var (name, record) in backend.Scan(BucketId.AuthUsers))

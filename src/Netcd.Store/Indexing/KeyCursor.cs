@@ -1,4 +1,5 @@
 using Netcd.Base;
+using Netcd.Base.TestBuilds;
 
 namespace Netcd.Store.Indexing;
 
@@ -41,6 +42,10 @@ public sealed class KeyCursor : IDisposable
     private int _slot;
     private int _endSlot;
     private bool _isLast;
+
+    // In test builds: the leaves since the last needless search, and the number of those searches.
+    private int _leaves;
+    private int _searches;
 
     internal KeyCursor(KeyIndex owner) => _owner = owner;
 
@@ -105,7 +110,7 @@ public sealed class KeyCursor : IDisposable
         _history = history;
         _atRevision = atRevision;
         _stepsLeft = stepsMax;
-        _slot = _endSlot = 0;
+        _slot = _endSlot = _leaves = _searches = 0;
         _isLast = true;
         if (range.IsEmpty)
         {
@@ -168,14 +173,15 @@ public sealed class KeyCursor : IDisposable
     private void LoadNext(KeyHistory history)
     {
         // Note the position at every leaf: the next one may be empty, and the search may be needed after that one.
-        if (_endSlot > _firstSlot)
+        var mustSearch = _owner.BetweenLeaves?.Invoke() == true || (TestBuild.IsOn && IsSearchDue());
+        if (_endSlot > _firstSlot && (mustSearch || !Plants.IsOn(Plant.ListRepeatsKeys)))
         {
             _resumeLength = ReadKey(_leaf.Page, _endSlot - 1, ref _resume);
             _resumeIsExclusive = true;
         }
 
         var tree = history.Tree;
-        if (_owner.BetweenLeaves?.Invoke() != true && tree.TryCopyNext(_leaf, _spare))
+        if (!mustSearch && tree.TryCopyNext(_leaf, _spare))
         {
             var hasLong = _spare.Page.HasLong;
             if (!hasLong || TryCopyNextWithLongKeys(tree))
@@ -188,6 +194,15 @@ public sealed class KeyCursor : IDisposable
         }
 
         Seek(tree);
+    }
+
+    // On one thread the tree never changes during a walk, so a test build acts as if it did. The distance grows,
+    // because each search goes back to the last key.
+    private bool IsSearchDue()
+    {
+        var isDue = ++_leaves >= Knob.Of(16, least: 1, name: "LeavesBetweenSearches") + _searches;
+        (_leaves, _searches) = isDue ? (0, _searches + 1) : (_leaves, _searches);
+        return isDue;
     }
 
     private bool TryCopyNextWithLongKeys(KeyTree tree)

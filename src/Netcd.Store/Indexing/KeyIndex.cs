@@ -191,13 +191,16 @@ public sealed class KeyIndex
         var history = Volatile.Read(ref _history);
         var count = 0;
         var isDone = false;
+        var dropsLastTombstone = Plants.IsOn(Plant.CompactionDropsItsTombstone)
+            || Plants.IsOn(Plant.RevisionDecreasesAfterRestart);
+        var tombstonesEnd = new Revision(dropsLastTombstone ? compactRevision + 1 : compactRevision, 0);
         while (count < removed.Length && !isDone)
         {
             var slice = removed[count..Math.Min(removed.Length, count + IndexCompactStepMax)];
             lock (history.Tree.Gate)
             {
                 isDone = DropSuperseded(history, compactRevision, slice, out var dropped)
-                    && DropTombstones(history, new Revision(compactRevision, 0), slice, ref dropped);
+                    && DropTombstones(history, tombstonesEnd, slice, ref dropped);
                 count += dropped;
             }
         }
@@ -279,7 +282,11 @@ public sealed class KeyIndex
     {
         var revision = record.Entry.Modified;
         Invariant.Check(before.Entry.Modified < revision);
-        if (!record.IsTombstone)
+        if (Plants.IsOn(Plant.VersionsWrongAfterRestart) && !record.IsTombstone)
+        {
+            Supersede(history, key, revision, before);
+        }
+        else if (!record.IsTombstone)
         {
             history.Tree.Update(key, before, record with { Older = history.Old.Append(before, record.Main) });
         }
@@ -329,7 +336,7 @@ public sealed class KeyIndex
         out int dropped)
     {
         dropped = 0;
-        var end = new Revision(compactRevision, 0);
+        var end = new Revision(Plants.IsOn(Plant.VersionsWrongAfterRestart) ? 0 : compactRevision, 0);
         while (history.Old.TryPeek(out var entry) && entry.SupersededBy <= compactRevision)
         {
             // The puts that those tombstones have deleted were superseded before this entry, so they are gone.

@@ -1,4 +1,5 @@
 using Netcd.Base;
+using Netcd.Base.TestBuilds;
 
 namespace Netcd.Store.Leases;
 
@@ -26,7 +27,8 @@ public sealed partial class Lessor
             }
 
             var now = Now;
-            if (lease.IsRevoking || lease.Expiry <= now)
+            var missesRevocation = Plants.IsOn(Plant.RenewalDuringRevocation) && lease.WakeAt > lease.Expiry;
+            if ((lease.IsRevoking || lease.Expiry <= now) && !missesRevocation)
             {
                 return LeaseStatus.Expired;
             }

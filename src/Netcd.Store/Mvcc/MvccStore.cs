@@ -1,5 +1,6 @@
 using System.Buffers;
 using Netcd.Base;
+using Netcd.Base.TestBuilds;
 using Netcd.Scheduling;
 using Netcd.Store.Leases;
 using Netcd.Store.Ranges;
@@ -81,6 +82,12 @@ public sealed class MvccStore : IWatchHistory
         && _options.CompactionSlicePause > StoreOptions.ShortSlicePause
             ? StoreOptions.ShortSlicePause
             : _options.CompactionSlicePause;
+
+    /// <inheritdoc cref="WriteTransaction.BetweenChanges"/>
+    internal Action? BetweenChanges
+    {
+        set => _transaction.BetweenChanges = value;
+    }
 
     internal SlowReaders SlowReaders => _slowReaders;
 
@@ -415,7 +422,11 @@ public sealed class MvccStore : IWatchHistory
             var previous = state.CompactRevision;
             state.CompactRevision = revision;
             state.RemovedRevision = revision;
-            StrayTombstones.Delete(state.Backend, revision);
+            if (!Plants.IsOn(Plant.VersionsWrongAfterRestart))
+            {
+                StrayTombstones.Delete(state.Backend, revision);
+            }
+
             _ = _compactions.Add(new CompactionJob(state, revision, previous, keepsHash: false));
         }
     }

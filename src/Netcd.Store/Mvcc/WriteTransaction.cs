@@ -1,4 +1,5 @@
 using Netcd.Base;
+using Netcd.Base.TestBuilds;
 using Netcd.Store.Indexing;
 using Netcd.Store.Leases;
 using Netcd.Store.Ranges;
@@ -44,6 +45,9 @@ public sealed class WriteTransaction
     public long Revision => _changes > 0 ? _beginRevision + 1 : _beginRevision;
 
     internal WatchHub? Watchers { get; set; }
+
+    /// <summary>Test builds call it before each change except the first, so that it can make an entry fail.</summary>
+    internal Action? BetweenChanges { get; set; }
 
     private StoreState State
     {
@@ -235,13 +239,26 @@ public sealed class WriteTransaction
     {
         Invariant.Check(_state is null, $"a write transaction is already open");
         _section = state.Backend.EnterWrite();
+        if (Plants.IsOn(Plant.IndexCommittedBeforeEntry) && state.Backend.ConsistentIndex.Value % 4 == 0)
+        {
+            state.Backend.CommitNextIndex();
+        }
+
         _state = state;
         _beginRevision = state.CurrentRevision;
         _changes = 0;
         _operations = 0;
     }
 
-    private Revision NextRevision() => new(_beginRevision + 1, _changes);
+    private Revision NextRevision()
+    {
+        if (TestBuild.IsOn && _changes > 0)
+        {
+            BetweenChanges?.Invoke();
+        }
+
+        return new Revision(_beginRevision + 1, _changes);
+    }
 
     private void UpdateLease(ReadOnlySpan<byte> key, LeaseId lease, bool existed)
     {

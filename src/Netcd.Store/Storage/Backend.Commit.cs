@@ -87,7 +87,8 @@ public sealed partial class Backend
             FinishPending();
             if (!_retired)
             {
-                Freeze();
+                Freeze(omitsIndex: Plants.IsOn(Plant.AuthCommittedWithoutIndex)
+                    && _active.OverlayOf(BucketId.Auth) is not null && _active.Revisions.Count == 0);
             }
 
             return _pending;
@@ -113,6 +114,11 @@ public sealed partial class Backend
     public void Retire()
     {
         Invariant.Check(!_writeGate.IsHeldByCurrentThread, $"retired inside a write section");
+        if (Plants.IsOn(Plant.DefragmentationOverwritesSnapshot) && _defragmentation is not null)
+        {
+            return;
+        }
+
         lock (_commitGate)
         {
             if (!_retired)
@@ -170,6 +176,11 @@ public sealed partial class Backend
     /// </summary>
     public void Dispose()
     {
+        while (Plants.IsOn(Plant.DefragmentationOverwritesSnapshot) && _defragmentation is { } job)
+        {
+            job.Step();
+        }
+
         try
         {
             Close();
@@ -185,7 +196,23 @@ public sealed partial class Backend
     /// Prevents any further commit, because an entry may have been applied only in part, and half of its effects must
     /// not reach the disk. The member must stop. May be called inside a write section.
     /// </summary>
-    public void Poison(Exception problem) => Interlocked.CompareExchange(ref _failure, problem, null);
+    public void Poison(Exception problem)
+    {
+        if (!Plants.IsOn(Plant.HalfTransactionCommitted))
+        {
+            Interlocked.CompareExchange(ref _failure, problem, null);
+        }
+    }
+
+    /// <summary>For a planted fault: commits as if the entry that begins had set its index first.</summary>
+    internal void CommitNextIndex()
+    {
+        lock (_commitGate)
+        {
+            _active.SetConsistent(ConsistentIndex.Next, ConsistentTerm);
+            CommitHeld();
+        }
+    }
 
     /// <summary>Closes without a last commit, like a killed process. For tests.</summary>
     internal void Abandon()
@@ -260,7 +287,8 @@ public sealed partial class Backend
         var directory = DirectoryOf(path);
         foreach (var name in disk.List(directory))
         {
-            if (name.StartsWith(TemporaryPrefix, StringComparison.Ordinal))
+            if (name.StartsWith(TemporaryPrefix, StringComparison.Ordinal)
+                && !Plants.IsOn(Plant.DefragmentationOverwritesSnapshot))
             {
                 DeleteTemporary(disk, directory + "/" + name);
             }
@@ -283,7 +311,7 @@ public sealed partial class Backend
     {
         var options = new BboltOptions
         {
-            GrowthBytes = Knob.Of(BboltOptions.UsualGrowthBytes, least: 0, name: "DatabaseGrowthBytes"),
+            GrowthBytes = Knob.Of(BboltOptions.UsualGrowthBytes, least: 4096, name: "DatabaseGrowthBytes"),
             PageSizeBytes = 1 << BitOperations.Log2((uint)NewDatabasePageBytes),
             NoSync = _options.NoSync,
             LocksMemory = _options.LocksMemory,
@@ -333,12 +361,12 @@ public sealed partial class Backend
         transaction.Commit();
     }
 
-    private void CommitHeld()
+    private void CommitHeld(bool omitsIndex = false)
     {
         ThrowIfFailed();
         ObjectDisposedException.ThrowIf(_retired, this);
         FinishPending();
-        Freeze();
+        Freeze(omitsIndex);
         FinishPending();
     }
 
@@ -378,19 +406,24 @@ public sealed partial class Backend
         return NextStep.Ended;
     }
 
-    // Runs between two entries: the write gate is free, so the buffer contains only complete entries.
-    private void Freeze()
+    // Runs between two entries: the write gate is free, so the buffer contains only complete entries. Only
+    // planted faults omit the index.
+    private void Freeze(bool omitsIndex)
     {
         Invariant.Check(_commitGate.IsHeldByCurrentThread && _pending is null);
         lock (_writeGate)
         {
             ThrowIfFailed();
-            Invariant.Check(_sectionDepth == 0, $"a buffer is frozen inside a write section");
+            Invariant.Check(_sectionDepth == 0 || Plants.IsOn(Plant.IndexCommittedBeforeEntry));
             if (!_active.IsEmpty)
             {
                 _pending = new BackendCommit(_database, _active);
                 Volatile.Write(ref _active, new WriteBuffer(_pool));
                 ReplaceView(_view.Pages.AddReference(), _pending.Buffer);
+                if (TestBuild.IsOn && omitsIndex)
+                {
+                    _pending.Buffer.MoveConsistentTo(_active);
+                }
             }
         }
     }

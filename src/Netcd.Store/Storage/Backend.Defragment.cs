@@ -1,4 +1,5 @@
 using Netcd.Base;
+using Netcd.Base.TestBuilds;
 using Netcd.Bbolt;
 using Netcd.Scheduling;
 
@@ -65,7 +66,7 @@ public sealed partial class Backend
         lock (_commitGate)
         {
             ThrowIfRetired();
-            CommitHeld();
+            CommitHeld(omitsIndex: Plants.IsOn(Plant.DefragmentationOmitsIndex));
             changes = _defragmentChanges;
             _defragmentChanges = new DefragmentChanges();
             return AcquireView();
@@ -79,7 +80,7 @@ public sealed partial class Backend
         lock (_commitGate)
         {
             ThrowIfRetired();
-            CommitHeld();
+            CommitHeld(omitsIndex: Plants.IsOn(Plant.DefragmentationOmitsIndex));
             Invariant.Check(_defragmentChanges is not null && _pending is null);
             copier.Begin(_view.Pages, _defragmentChanges);
             while (copier.CopyPiece())

@@ -43,7 +43,7 @@ internal sealed class Defragmentation(Backend backend) : ILoop
     private static int LastRoundRecordsMax => Knob.Of(10_000, least: 1);
 
     // If writers are faster than the copying, there would always be another round.
-    private static int DefragmentRoundsMax => Knob.Of(5, least: 0);
+    private static int DefragmentRoundsMax => Knob.Of(5, least: 1);
 
     public NextStep Step()
     {

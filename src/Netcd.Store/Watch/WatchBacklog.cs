@@ -1,3 +1,4 @@
+using Netcd.Base.TestBuilds;
 using Netcd.Store.Watch.Events;
 
 namespace Netcd.Store.Watch;
@@ -36,7 +37,7 @@ internal sealed class WatchBacklog(HeldBodies all, WatchHubOptions options)
     /// </summary>
     public bool HasRoomFor(Watcher watcher)
     {
-        if (IsLong && watcher.BacklogPosition > Taken)
+        if ((IsLong && watcher.BacklogPosition > Taken) || (Plants.IsOn(Plant.WatcherSetAsideEarly) && Count > 0))
         {
             return false;
         }

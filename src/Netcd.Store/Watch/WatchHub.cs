@@ -185,6 +185,14 @@ public sealed class WatchHub : ILoop, IDisposable
     /// </summary>
     public void Reset(long revision)
     {
+        if (Plants.IsOn(Plant.WatchGoesBackAfterSnapshot) || Plants.IsOn(Plant.FutureWatchGetsOldEvents))
+        {
+            lock (_turn)
+            {
+                _notifier.RewindAfterSnapshot();
+            }
+        }
+
         _changes.Skip(revision);
         NotifyUpTo(revision);
     }

@@ -1,4 +1,5 @@
 using Netcd.Base;
+using Netcd.Base.TestBuilds;
 using Netcd.Store.Schema;
 using Netcd.Store.Watch.Events;
 
@@ -254,7 +255,10 @@ internal sealed partial class WatchNotifier
             }
         }
 
-        watcher.Next = Math.Max(watcher.Next, through + 1);
+        if (!Plants.IsOn(Plant.WatchGoesBackAfterSnapshot))
+        {
+            watcher.Next = Math.Max(watcher.Next, through + 1);
+        }
     }
 
     /// <summary>

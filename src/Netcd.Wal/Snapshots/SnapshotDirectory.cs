@@ -2,6 +2,7 @@ using System.Globalization;
 using Netcd.Base;
 using Netcd.Base.Metrics;
 using Netcd.Base.Records;
+using Netcd.Base.TestBuilds;
 using Netcd.Disk;
 
 namespace Netcd.Wal.Snapshots;
@@ -134,7 +135,7 @@ public sealed class SnapshotDirectory(IDisk disk, string directory, PhaseTimer? 
     /// </summary>
     public void DeleteUnconfirmed()
     {
-        if (_unconfirmed.Count > 0)
+        if (_unconfirmed.Count > 0 && !Plants.IsOn(Plant.UnconfirmedSnapshotFileKept))
         {
             _unconfirmed.ForEach(disk.DeleteFile);
             _unconfirmed.Clear();
