@@ -1,4 +1,5 @@
 using Netcd.Base;
+using Netcd.Base.TestBuilds;
 
 namespace Netcd.Peer;
 
@@ -28,22 +29,22 @@ internal static class PeerLimits
     /// has accepted them. A peer that accepts this much within <see cref="WriteTimeout"/> keeps its stream: 13 kB/s are
     /// enough.
     /// </summary>
-    public const int StreamFlushBytes = 64 * 1024;
+    public static int StreamFlushBytes => Knob.Of(64 * 1024, least: 256);
 
     /// <summary>
     /// Largest append that may use the heartbeat stream while there is no append stream. On a slow link, a larger one
     /// would delay heartbeats, and the peer would campaign.
     /// </summary>
-    public const int AppendBesideHeartbeatsBytes = 16 * 1024;
+    public static int AppendBesideHeartbeatsBytes => Knob.Of(16 * 1024, least: 256);
 
     /// <summary>
     /// A larger batch is encoded and sent by the thread pool, not by the raft loop or the log writer. Sending a small
     /// one costs less than waking another thread; sending a large one would delay the next.
     /// </summary>
-    public const int InlineBatchBytes = 128 * 1024;
+    public static int InlineBatchBytes => Knob.Of(128 * 1024, least: 256);
 
     /// <summary>Bytes read at once from a peer's stream. For longer messages the buffer grows as they arrive.</summary>
-    public const int ReadBufferBytes = 64 * 1024;
+    public static int ReadBufferBytes => Knob.Of(64 * 1024, least: 512);
 
     /// <summary>Maximum length of the head of a peer's answer; etcd's have 200 bytes.</summary>
     public const int ResponseHeadBytesMax = 16 * 1024;
@@ -70,12 +71,12 @@ internal static class PeerLimits
     public const int RemotesMax = 32;
 
     /// <summary>Size of the pieces in which a snapshot is read and sent: few calls, and little memory.</summary>
-    public const int SnapshotPieceBytes = 256 * 1024;
+    public static int SnapshotPieceBytes => Knob.Of(256 * 1024, least: 4096);
 
     /// <summary>
-    /// Size of the pieces in which a received snapshot is written by a separate thread; there are two at once.
+    /// Size of the pieces in which a received snapshot is written to disk; there are two at once.
     /// </summary>
-    public const int ReceivedPieceBytes = 1024 * 1024;
+    public static int ReceivedPieceBytes => Knob.Of(1024 * 1024, least: 4096);
 
     /// <summary>
     /// Requests with a snapshot that are handled at once. One of them is receiving. Others may still be syncing, or

@@ -3,6 +3,8 @@ using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
 using Netcd.Base;
 using Netcd.Grpc.Server.Tls;
+using Netcd.Peer.Connections;
+using Netcd.Scheduling;
 
 namespace Netcd.Peer;
 
@@ -39,6 +41,12 @@ public sealed record PeerOptions
     public TimeProvider Time { get; init; } = TimeProvider.System;
 
     public ILogger Logger { get; init; } = NullLogger.Instance;
+
+    /// <summary>Runs the work that waits for the disk.</summary>
+    public IRuntime Runtime { get; init; } = ThreadRuntime.Shared;
+
+    /// <summary>Replaces the sockets in a simulation.</summary>
+    internal IPeerNetwork? Network { get; init; }
 
     internal TimeSpan DialTimeout => PeerLimits.DialTimeoutBase + ElectionTimeout;
 

@@ -37,12 +37,13 @@ public sealed class PeerTransport : IPeerTransport, IAsyncDisposable
 
     public PeerTransport(PeerOptions options)
     {
-        var connector = new PeerConnector(options.Tls, options.DialTimeout, options.Time, options.LocalAddress);
+        var network = options.Network
+            ?? new PeerConnector(options.Tls, options.DialTimeout, options.Time, options.LocalAddress);
         _context = new PeerContext(
-            new HostGate(), connector, new PeerHttp(connector), Metrics, options.Time, options.Logger,
+            new HostGate(), network, new PeerHttp(network), Metrics, options.Time, options.Runtime, options.Logger,
             options.MessageBytesMax, options.ReadTimeout, options.WriteTimeout);
         _routes = new PeerRoutes(_context, this);
-        _clientHttp = new PeerHttp(connector, connectionsMax: options.RequestConnectionsMax);
+        _clientHttp = new PeerHttp(network, connectionsMax: options.RequestConnectionsMax);
         _client = new PeerClient(_clientHttp);
     }
 

@@ -1,9 +1,7 @@
-using System.Net.Sockets;
-
 namespace Netcd.Peer.Connections;
 
 /// <summary>A connection to a peer. Any thread may call <see cref="Abort"/>, which ends a pending read.</summary>
-internal sealed class PeerConnection(Socket socket, Stream stream) : IAsyncDisposable
+internal sealed class PeerConnection(IDisposable socket, Stream stream) : IAsyncDisposable
 {
     /// <summary>The plain data, whether or not the connection uses TLS.</summary>
     public Stream Stream { get; } = stream;

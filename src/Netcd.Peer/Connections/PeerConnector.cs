@@ -15,7 +15,7 @@ namespace Netcd.Peer.Connections;
 /// <param name="time">The clock for the time limit.</param>
 /// <param name="local">The local address of connections; null leaves the choice to the system.</param>
 internal sealed class PeerConnector(
-    PeerTlsClient? tls, TimeSpan timeout, TimeProvider time, IPAddress? local = null)
+    PeerTlsClient? tls, TimeSpan timeout, TimeProvider time, IPAddress? local = null) : IPeerNetwork
 {
     private const int KeepAliveSeconds = 30;
 
@@ -40,6 +40,31 @@ internal sealed class PeerConnector(
             throw new TimeoutException($"dial {url.Authority}: i/o timeout", late);
         }
     }
+
+    /// <inheritdoc/>
+    public HttpMessageHandler NewHandler(TimeSpan? lifetime, int connectionsMax) => new SocketsHttpHandler
+    {
+        MaxConnectionsPerServer = connectionsMax,
+        AllowAutoRedirect = false,
+        UseProxy = false,
+        UseCookies = false,
+        ActivityHeadersPropagator = null,
+        PooledConnectionIdleTimeout = PeerLimits.IdleConnectionTimeout,
+        PooledConnectionLifetime = lifetime ?? Timeout.InfiniteTimeSpan,
+        MaxResponseHeadersLength = PeerLimits.ResponseHeadBytesMax / 1024,
+        ConnectTimeout = Timeout.InfiniteTimeSpan,
+        ConnectCallback = async (context, cancellation) =>
+        {
+            try
+            {
+                return (await ConnectAsync(PeerHttp.UrlOf(context.InitialRequestMessage), cancellation)).Stream;
+            }
+            catch (Exception refused) when (refused is AuthenticationException or TimeoutException)
+            {
+                throw new HttpRequestException(refused.Message, refused);
+            }
+        },
+    };
 
     private async Task<PeerConnection> ConnectCoreAsync(PeerUrl url, CancellationToken cancellation)
     {

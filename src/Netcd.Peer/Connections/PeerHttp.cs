@@ -1,5 +1,4 @@
 using System.Net.Http.Headers;
-using System.Security.Authentication;
 
 namespace Netcd.Peer.Connections;
 
@@ -14,13 +13,13 @@ internal sealed class PeerHttp : IDisposable
     private readonly HttpMessageInvoker _plain;
     private readonly HttpMessageInvoker _tls;
 
-    /// <param name="connector">Opens the connections.</param>
+    /// <param name="network">Opens the connections.</param>
     /// <param name="lifetime">The age at which a connection is no longer reused; null for no limit.</param>
     /// <param name="connectionsMax">Connections to one peer; further requests wait for one of them.</param>
-    public PeerHttp(PeerConnector connector, TimeSpan? lifetime = null, int connectionsMax = int.MaxValue)
+    public PeerHttp(IPeerNetwork network, TimeSpan? lifetime = null, int connectionsMax = int.MaxValue)
     {
-        _plain = new HttpMessageInvoker(Handler(connector, lifetime, connectionsMax));
-        _tls = new HttpMessageInvoker(Handler(connector, lifetime, connectionsMax));
+        _plain = new HttpMessageInvoker(network.NewHandler(lifetime, connectionsMax));
+        _tls = new HttpMessageInvoker(network.NewHandler(lifetime, connectionsMax));
     }
 
     public static HttpRequestMessage Request(HttpMethod method, PeerUrl url, string path)
@@ -36,15 +35,20 @@ internal sealed class PeerHttp : IDisposable
         return request;
     }
 
+    /// <summary>The URL of the peer for which <see cref="Request"/> made a request.</summary>
+    public static PeerUrl UrlOf(HttpRequestMessage request) =>
+        request.Options.TryGetValue(UrlKey, out var url)
+            ? url
+            : throw new ArgumentException("no peer", nameof(request));
+
     /// <summary>Sends a request. The caller must still read the answer's body, within a limit.</summary>
     /// <exception cref="HttpRequestException">There was no answer.</exception>
     /// <exception cref="OperationCanceledException">The request was canceled.</exception>
     public async Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellation)
     {
-        request.Options.TryGetValue(UrlKey, out var url);
         try
         {
-            return await (url is { IsTls: true } ? _tls : _plain).SendAsync(request, cancellation);
+            return await (UrlOf(request).IsTls ? _tls : _plain).SendAsync(request, cancellation);
         }
         catch (Exception error) when (error is not (HttpRequestException or OperationCanceledException))
         {
@@ -85,30 +89,4 @@ internal sealed class PeerHttp : IDisposable
         _plain.Dispose();
         _tls.Dispose();
     }
-
-    private static SocketsHttpHandler Handler(PeerConnector connector, TimeSpan? lifetime, int connectionsMax) => new()
-    {
-        MaxConnectionsPerServer = connectionsMax,
-        AllowAutoRedirect = false,
-        UseProxy = false,
-        UseCookies = false,
-        ActivityHeadersPropagator = null,
-        PooledConnectionIdleTimeout = PeerLimits.IdleConnectionTimeout,
-        PooledConnectionLifetime = lifetime ?? Timeout.InfiniteTimeSpan,
-        MaxResponseHeadersLength = PeerLimits.ResponseHeadBytesMax / 1024,
-        ConnectTimeout = Timeout.InfiniteTimeSpan,
-        ConnectCallback = async (context, cancellation) =>
-        {
-            context.InitialRequestMessage.Options.TryGetValue(UrlKey, out var url);
-            try
-            {
-                // Not null: each request is made above.
-                return (await connector.ConnectAsync(url!, cancellation)).Stream;
-            }
-            catch (Exception refused) when (refused is AuthenticationException or TimeoutException)
-            {
-                throw new HttpRequestException(refused.Message, refused);
-            }
-        },
-    };
 }

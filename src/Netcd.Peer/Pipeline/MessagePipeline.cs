@@ -27,7 +27,7 @@ internal sealed class MessagePipeline : IAsyncDisposable
 
         // A timer closes idle connections, and comes too late in a process that was suspended. Their age is checked
         // before each use, so no message goes into a connection that the peer has closed.
-        _http = new PeerHttp(context.Connector, lifetime: PeerLimits.IdleConnectionTimeout);
+        _http = new PeerHttp(context.Network, lifetime: PeerLimits.IdleConnectionTimeout);
         _workers = [.. Enumerable.Range(0, PeerLimits.PipelineConnections).Select(_ => Task.Run(RunAsync))];
     }
 

@@ -5,6 +5,7 @@ using Netcd.Base.Protobuf;
 using Netcd.Peer.Routes;
 using Netcd.Peer.Streams;
 using Netcd.Raft.Messages;
+using Netcd.Scheduling;
 using Netcd.Server.Peers;
 
 namespace Netcd.Peer.Snapshots;
@@ -12,6 +13,10 @@ namespace Netcd.Peer.Snapshots;
 /// <summary>Receives the body of one snapshot request: the message, then the database, which goes to a file.</summary>
 internal sealed class SnapshotReceiver(PeerContext context)
 {
+    // Each transfer has one piece of work on the disk at a time.
+    private readonly IWorkLane _disk =
+        context.Runtime.NewLane("received snapshots", PeerLimits.IncomingSnapshotsMax, WorkLanes.BoundedByCallers);
+
     /// <summary>Reads the message.</summary>
     /// <exception cref="PeerRequestException">400, with etcd's texts.</exception>
     public async Task<Message> ReadMessageAsync(BodyReader body, CancellationToken cancellation)
@@ -75,7 +80,7 @@ internal sealed class SnapshotReceiver(PeerContext context)
     }
 
     // Receives the next piece while the disk writes the previous one.
-    private static async Task<long> WriteAsync(
+    private async Task<long> WriteAsync(
         BodyReader body, IncomingSnapshot file, CancellationToken cancellation)
     {
         var filling = ArrayPool<byte>.Shared.Rent(PeerLimits.ReceivedPieceBytes);
@@ -114,7 +119,7 @@ internal sealed class SnapshotReceiver(PeerContext context)
         }
     }
 
-    // A read returns what has arrived, which may be little, while each piece costs a thread.
+    // A read returns what has arrived, which may be little, while each piece costs a hand-over.
     private static async ValueTask<int> FillAsync(
         BodyReader body, Memory<byte> piece, CancellationToken cancellation)
     {
@@ -133,13 +138,11 @@ internal sealed class SnapshotReceiver(PeerContext context)
         return length;
     }
 
-    // Use a separate thread for as long as the disk takes, because the few of the pool serve every timer and request.
-    private static async Task<T> OnDiskAsync<T>(Func<T> work)
+    private async Task<T> OnDiskAsync<T>(Func<T> work)
     {
         try
         {
-            return await Task.Factory.StartNew(
-                work, CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
+            return await _disk.RunAsync(work);
         }
         catch (IOException refused)
         {

@@ -111,7 +111,7 @@ internal sealed class IncomingStream(StreamKind kind, PeerLink peer, PeerContext
     {
         try
         {
-            await using var connection = await context.Connector.ConnectAsync(url, _stop.Token);
+            await using var connection = await context.Network.ConnectAsync(url, _stop.Token);
             Volatile.Write(ref _heardAt, context.Time.GetTimestamp());
             _connection = connection;
             return await ReadAsync(connection, url);
