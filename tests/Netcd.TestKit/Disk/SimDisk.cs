@@ -46,6 +46,12 @@ public sealed class SimDisk : IDisk
     /// <summary>The value that <see cref="IDisk.FreeBytes"/> returns, regardless of what is written.</summary>
     public long FreeSpaceBytes { get; set; } = 1L << 40;
 
+    /// <summary>Whether calls that make a file longer fail for lack of space.</summary>
+    public bool IsFull { get; set; }
+
+    /// <summary>Number of calls that have failed as planned, or because the disk was full.</summary>
+    public int Failures { get; private set; }
+
     // Guards everything reachable from this disk.
     internal Lock Gate { get; } = new();
 
@@ -82,6 +88,15 @@ public sealed class SimDisk : IDisk
         }
     }
 
+    /// <summary>Makes all later calls throw, as after a power cut.</summary>
+    public void SwitchOff()
+    {
+        lock (Gate)
+        {
+            _off = true;
+        }
+    }
+
     /// <summary>Makes writes and syncs of files hang until the event is set. Reads do not hang.</summary>
     public void HangUntil(ManualResetEventSlim resumed) => Volatile.Write(ref _resumed, resumed);
 
@@ -95,6 +110,30 @@ public sealed class SimDisk : IDisk
 
     /// <summary>Returns the disk after the process was killed, with everything written and without locks.</summary>
     public SimDisk Kill() => AfterCut(CutChoice.Everything);
+
+    /// <summary>
+    /// Frees the locks of a process that was killed, and forgets the planned faults. Unlike <see cref="Kill"/>, it keeps
+    /// unsynced data unsynced: the next process reads it, and a power cut can still lose it.
+    /// </summary>
+    public void ForgetProcess()
+    {
+        lock (Gate)
+        {
+            ForgetFaults();
+            _off = false;
+            Unlock(_root);
+        }
+    }
+
+    /// <summary>Forgets the planned failures and the planned power cut.</summary>
+    public void ForgetFaults()
+    {
+        lock (Gate)
+        {
+            _faults.Clear();
+            _cutAtChange = int.MaxValue;
+        }
+    }
 
     /// <inheritdoc/>
     public IDiskFile Open(string path, DiskOpenMode mode)
@@ -145,7 +184,7 @@ public sealed class SimDisk : IDisk
     }
 
     /// <inheritdoc/>
-    public long FreeBytes(string directory) => FreeSpaceBytes;
+    public long FreeBytes(string directory) => IsFull ? 0 : FreeSpaceBytes;
 
     /// <inheritdoc/>
     public IReadOnlyList<string> List(string directory)
@@ -275,6 +314,7 @@ public sealed class SimDisk : IDisk
         _calls[call] = number;
         if (_faults.Remove((call, number), out var error))
         {
+            Failures++;
             throw new IOException($"{call} {path}: injected error {error}", error);
         }
     }
@@ -291,6 +331,25 @@ public sealed class SimDisk : IDisk
 
         ThrowIfOff();
         Changes++;
+    }
+
+    /// <summary>Throws if the disk is full. The caller must hold the gate.</summary>
+    internal void Grow(string path)
+    {
+        if (IsFull)
+        {
+            Failures++;
+            throw new IOException($"write {path}: no space left on device", 28);
+        }
+    }
+
+    private static void Unlock(SimNode node)
+    {
+        (node as SimFileNode)?.UnlockAll();
+        foreach (var inner in (node as SimDirectoryNode)?.Names.Values.AsEnumerable() ?? [])
+        {
+            Unlock(inner);
+        }
     }
 
     private static FileNotFoundException Missing(string call, string path) =>

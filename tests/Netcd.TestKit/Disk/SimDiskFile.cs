@@ -37,6 +37,10 @@ internal sealed class SimDiskFile(SimDisk disk, string path, SimFileNode node, b
             try
             {
                 Enter(SimCall.Write);
+                if (offset + data.Length > node.Content.Length)
+                {
+                    disk.Grow(Path);
+                }
             }
             catch (IOException failure) when (failure is not PowerCutException)
             {
@@ -77,6 +81,7 @@ internal sealed class SimDiskFile(SimDisk disk, string path, SimFileNode node, b
             EnterChange(SimCall.Allocate);
             if (length > node.Content.Length)
             {
+                disk.Grow(Path);
                 node.SetLength(length);
             }
         }

@@ -88,6 +88,12 @@ internal sealed class SimFileNode : SimNode
         return true;
     }
 
+    internal void UnlockAll()
+    {
+        _locks.Clear();
+        _sharers.Clear();
+    }
+
     internal void Unlock(DiskLock kind, SimDiskFile holder)
     {
         if (kind == DiskLock.SharedFlock)

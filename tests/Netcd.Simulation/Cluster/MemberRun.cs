@@ -1,0 +1,232 @@
+using Microsoft.Extensions.Logging;
+using Netcd.Api;
+using Netcd.Base;
+using Netcd.Peer;
+using Netcd.Server;
+using Netcd.Server.Boot;
+using Netcd.Simulation.Network;
+using Netcd.Simulation.Running;
+using Netcd.TestKit;
+using Netcd.TestKit.Disk;
+using Netcd.Web.Metrics;
+
+namespace Netcd.Simulation.Cluster;
+
+/// <summary>One process of a member, wired as <c>etcd</c> wires it, from its start to its end.</summary>
+internal sealed class MemberRun
+{
+    /// <summary>How much faster or slower than true time a member's clock may run.</summary>
+    public const double DriftMax = 0.05;
+
+    private readonly World _world;
+    private readonly Prng _prng;
+    private readonly TraceLog _log;
+    private readonly CancellationTokenSource _ended = new();
+    private Member? _member;
+    private ApiServer? _api;
+    private bool _isStopping;
+
+    public MemberRun(World world, Machine machine, Prng prng)
+    {
+        _world = world;
+        _prng = prng;
+        _log = new TraceLog(world);
+        Machine = machine;
+        Disk = machine.Disk;
+        var drifts = world.Setup.Faults.Contains(Faults.FaultKind.ClockDrift);
+        Process = new SimProcess(world.Scheduler, machine.Name, drifts ? 1 + (DriftMax * prng.Next(-100, 100) / 100) : 1)
+        {
+            Pace = world.HealedAt is null ? Paces.Draw(prng, world.Setup) : Paces.Healthy(prng),
+        };
+        Transport = new PeerTransport(new PeerOptions
+        {
+            Time = Process.Time,
+            Runtime = Process,
+            Logger = _log,
+            Network = new SimDialer(world.Network, this),
+        });
+    }
+
+    public Machine Machine { get; }
+
+    public SimDisk Disk { get; }
+
+    /// <summary>Post to it whatever must run in the member, such as the call of a handler.</summary>
+    public SimProcess Process { get; }
+
+    public PeerTransport Transport { get; }
+
+    /// <summary>False once the process has ended, even in the middle of an event. Whatever it sends then is lost.</summary>
+    public bool IsUp => Process.IsAlive && !Disk.IsOff;
+
+    /// <summary>Whether it has a <see cref="Member"/> with open files.</summary>
+    public bool IsOpen { get; private set; }
+
+    /// <summary>Whether it accepts calls of clients.</summary>
+    public bool IsServing { get; private set; }
+
+    public Member Member => _member ?? throw new InvalidOperationException($"{Machine.Name} has not opened its data");
+
+    public ApiServer Api => _api ?? throw new InvalidOperationException($"{Machine.Name} has not opened its data");
+
+    /// <summary>Canceled when the process has ended. Callbacks must only post to their own process.</summary>
+    public CancellationToken Ended => _ended.Token;
+
+    /// <summary>Called in the process before an orderly stop closes the member. Calls that are open must end.</summary>
+    public event Action? Closing;
+
+    public void Start()
+    {
+        _world.Cluster.Begun(this);
+        Process.Post("main", () => _ = _world.GuardAsync(StartAsync));
+    }
+
+    /// <summary>Stops as after SIGTERM.</summary>
+    public void Stop() => Process.Post("main", () => _ = _world.GuardAsync(StopAsync));
+
+    internal void OnEnded()
+    {
+        (IsOpen, IsServing) = (false, false);
+        Process.Kill();
+        _world.Cluster.Ended(this);
+        _ended.Cancel();
+    }
+
+    private async Task StartAsync()
+    {
+        _world.Trace.Note($"starts");
+        var options = Options();
+        try
+        {
+            var formation = await new FormationPlanner(options).DecideAsync(CancellationToken.None);
+            _member = Member.Open(options with { Formation = formation });
+        }
+        catch (Exception problem)
+        {
+            OnRefusedStart(problem);
+            return;
+        }
+
+        Transport.Service = _member.PeerService;
+        _api = new ApiServer(
+            _member, new ApiOptions { BcryptCost = 4, QuotaBytes = options.QuotaBytes }, new MetricsPage(), Process.Time,
+            _log, fatal: OnFatal);
+        IsOpen = true;
+        _world.Tally.Add(Machine.HasCrashed ? Tally.CrashStates : "other starts");
+        _world.Cluster.OnOpened(this);
+        if (!await _member.IsSoundAtStartAsync())
+        {
+            _world.Fail("equal hashes", $"{Machine.Name} found at its start that its data differs from a peer's");
+        }
+
+        if (IsOpen && !_isStopping)
+        {
+            _member.Start();
+            await _member.Ready.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            IsServing = IsOpen && _member.Ready.IsCompletedSuccessfully;
+        }
+    }
+
+    private async Task StopAsync()
+    {
+        if (_isStopping)
+        {
+            return;
+        }
+
+        _isStopping = true;
+        try
+        {
+            if (_member is not null)
+            {
+                await _member.HandOverAsync(CancellationToken.None);
+                (IsOpen, IsServing) = (false, false);
+                Closing?.Invoke();
+                _api?.Dispose();
+                Transport.Service = null;
+                _member.Dispose();
+            }
+
+            await Transport.DisposeAsync();
+        }
+        catch (Exception problem)
+        {
+            OnFatal(problem);
+        }
+
+        if (IsUp)
+        {
+            Machine.End(Ending.Stopped);
+        }
+    }
+
+    private MemberOptions Options()
+    {
+        var shared = _world.Setup.Options;
+        var cluster = _world.Cluster;
+        var self = cluster.Members.FirstOrDefault(member => member.Id == Machine.Id);
+        return shared with
+        {
+            Name = Machine.Name,
+            IsNewCluster = Machine.Founders is not null,
+            InitialCluster = Machine.Founders
+                ?? [.. cluster.Members.Select(member => new InitialMember(cluster.MachineOf(member).Name, member.PeerUrls))],
+            AdvertisePeerUrls = Machine.Founders is null && self is not null ? self.PeerUrls : [Machine.PeerUrls[0]],
+            AdvertiseClientUrls = [$"http://10.0.0.{Machine.Index + 1}:2379"],
+            Backend = shared.Backend with { QuotaBytes = shared.QuotaBytes },
+            Disk = Disk,
+            Time = Process.Time,
+            Runtime = Process,
+            Seed = _prng.NextUInt64(),
+            Log = _log,
+            Transport = new UnreliableTransport(_world.Network, this),
+            PeerClient = Transport.Client,
+            OnFatal = OnFatal,
+            OnRemoved = OnRemoved,
+            OnApplying = entry => cluster.OnApplying(this, entry),
+        };
+    }
+
+    // A member without a log may find that the cluster is out of reach or has changed. One with a log must start.
+    private void OnRefusedStart(Exception problem)
+    {
+        if (IsUp && problem is MemberStartException && !Wal.WriteAheadLog.Exists(Disk, "/data/member/wal"))
+        {
+            _world.Trace.Note($"cannot join: {problem.Message}");
+            Machine.End(Ending.Stopped);
+        }
+        else
+        {
+            OnFatal(problem);
+        }
+    }
+
+    private void OnFatal(Exception failure)
+    {
+        if (!IsUp)
+        {
+            return;
+        }
+
+        if (Disk.Failures == 0 || failure.GetBaseException() is not IOException)
+        {
+            _world.Fail(_member is null ? "start" : "fatal", $"{Machine.Name}: {failure}");
+        }
+
+        _world.Tally.Add("ends after a failure of the disk");
+        Machine.EndAtChange(0, Ending.Killed);
+        Disk.SwitchOff();
+    }
+
+    private void OnRemoved()
+    {
+        _world.Cluster.LookAtMembers();
+        if (_world.Cluster.Members.Any(member => member.Id == Member.Id))
+        {
+            _world.Fail("membership", $"{Machine.Name} leaves the cluster, but was not removed");
+        }
+
+        Machine.NoteRemoved();
+        Stop();
+    }
+}

@@ -1,0 +1,25 @@
+using Microsoft.Extensions.Logging;
+using Netcd.Raft;
+using Netcd.Server;
+
+namespace Netcd.Simulation.Cluster;
+
+/// <summary>Puts the log lines of a member into the trace.</summary>
+internal sealed class TraceLog(World world) : IMemberLog, ILogger
+{
+    private bool IsOn => world.Trace.IsRecording || world.Setup.IsLogging;
+
+    public bool IsEnabled(RaftLogLevel level) => IsOn;
+
+    public bool IsEnabled(LogLevel logLevel) => IsOn && logLevel >= LogLevel.Information;
+
+    public IDisposable? BeginScope<TState>(TState state)
+        where TState : notnull => null;
+
+    public void Log(RaftLogLevel level, string message, params ReadOnlySpan<KeyValuePair<string, object?>> fields) =>
+        world.Trace.Note($"log: {message}{string.Concat(fields.ToArray().Select(static field => $" {field.Key}={field.Value}"))}");
+
+    public void Log<TState>(
+        LogLevel logLevel, EventId eventId, TState state, Exception? exception, Func<TState, Exception?, string> formatter) =>
+        world.Trace.Note($"log: {formatter(state, exception)} {exception?.Message}");
+}

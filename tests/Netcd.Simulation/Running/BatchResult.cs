@@ -1,0 +1,27 @@
+using System.Text.Json;
+
+namespace Netcd.Simulation.Running;
+
+/// <summary>What a range of seeds has given. The hash is the sum of their hashes, so it does not depend on the order.</summary>
+internal sealed record BatchResult(ulong First, ulong Last, ulong Hash, Dictionary<string, long> Counts, List<string> Failures)
+{
+    public static BatchResult Parse(string line) =>
+        JsonSerializer.Deserialize<BatchResult>(line) ?? throw new JsonException("no result");
+
+    /// <summary>Prints the counts if they are wanted, and the last line.</summary>
+    public static void PrintEnd(Tally tally, ulong hash, bool showsCounts)
+    {
+        foreach (var (name, count) in showsCounts ? tally.All : [])
+        {
+            Console.WriteLine($"{count,14} {name}");
+        }
+
+        var (simulated, processor) = (tally[Tally.SimulatedMilliseconds] / 1e3, tally[Tally.ProcessorMicroseconds] / 1e6);
+        Console.WriteLine(
+            $"{tally[Tally.Seeds]} seeds, {tally[Tally.Failures]} failed, {tally[Tally.Operations]} checked operations, "
+            + $"{tally[Tally.CrashStates]} crash states, {tally[Tally.Events]} events, {simulated:F0} s simulated in {processor:F1} s "
+            + $"({simulated / processor:F0} times real time), trace {hash:x16}");
+    }
+
+    public string ToLine() => JsonSerializer.Serialize(this);
+}

@@ -1,0 +1,117 @@
+using Netcd.Base;
+using Netcd.Server;
+using Netcd.Server.Compaction;
+using Netcd.Server.Corruption;
+using Netcd.Simulation.Faults;
+using Netcd.Store.Mvcc;
+using Netcd.Store.Storage;
+using Netcd.Store.Watch;
+using Netcd.Wal;
+
+namespace Netcd.Simulation.Running;
+
+/// <summary>What a seed decides before its run: the size of the cluster, the kinds of faults, the members' settings.</summary>
+internal sealed class RunSetup
+{
+    private static readonly int[] Sizes = [1, 1, 1, 1, 2, 2, 3, 3, 3, 3, 3, 3, 3, 3, 3, 3, 3, 4, 5, 5];
+
+    public RunSetup(Prng prng, int? members)
+    {
+        var drawn = prng.Percent(2) ? prng.Next(6, 7) : prng.Pick(Sizes);
+        Members = members ?? drawn;
+        Duration = prng.WildTime(3_000, 30_000);
+        var percent = prng.Percent(15) ? 0 : prng.Next(15, 70);
+        Faults = [.. Enum.GetValues<FaultKind>().Where(_ => prng.Percent(percent))];
+        Options = DrawOptions(prng);
+        IsLogging = prng.Percent(5);
+    }
+
+    /// <summary>The number of voters with which the cluster is founded.</summary>
+    public int Members { get; }
+
+    /// <summary>How long clients work before the faults end.</summary>
+    public TimeSpan Duration { get; }
+
+    /// <summary>The kinds of faults in this run. With none, no request may time out.</summary>
+    public IReadOnlyList<FaultKind> Faults { get; }
+
+    /// <summary>The settings that all members share.</summary>
+    public MemberOptions Options { get; }
+
+    /// <summary>Whether members build their log lines even if no trace is recorded.</summary>
+    public bool IsLogging { get; }
+
+    public override string ToString() =>
+        $"{Members} members for {Duration.TotalSeconds:F1} s; faults: {(Faults.Count == 0 ? "none" : string.Join(", ", Faults))}";
+
+    private static MemberOptions DrawOptions(Prng prng)
+    {
+        var segment = prng.Wild(4096L, 512 * 1024);
+        var checkpoints = prng.Percent(25);
+        var hashes = prng.Percent(70);
+        return new MemberOptions
+        {
+            Name = "",
+            DataDirectory = "/data",
+            PreVote = prng.Percent(85),
+            InitialElectionTickAdvance = prng.Percent(80),
+            SnapshotCount = (ulong)prng.Wild(5, 2000),
+            SnapshotIntervalMin = prng.WildTime(10, 2000),
+            SnapshotCatchUpEntries = (ulong)prng.Wild(1, 500),
+            CatchUpEntriesOnDisk = prng.Percent(50) ? 0 : (ulong)prng.Wild(1, 2000),
+            RaftLogBytesMax = prng.Wild(2048L, 32 << 20),
+            SnapshotFilesMax = prng.Next(1, 5),
+            WalFilesMax = prng.Next(1, 5),
+            QuotaBytes = prng.Percent(8) ? prng.Wild(64L * 1024, 1 << 20) : FlagDefaults.QuotaBytes,
+            LearnersMax = prng.Next(1, 3),
+            MaxClusterVersion = prng.Percent(50) ? "3.5.0" : "3.6.0",
+            LeaseCheckpoints = checkpoints,
+            LeaseCheckpointsPersist = checkpoints,
+            DefragmentAtStartBytes = prng.Percent(10) ? 1 : 0,
+            AutoCompaction = prng.Percent(10) ? new AutoCompactionOptions { Period = prng.WildTime(500, 10_000) } : new(),
+            Corruption = new CorruptionOptions
+            {
+                ChecksAtStart = prng.Percent(15),
+                CheckInterval = prng.Percent(15) ? prng.WildTime(500, 5000) : TimeSpan.Zero,
+                ChecksCompactions = hashes && prng.Percent(30),
+                CompactionCheckInterval = prng.WildTime(500, 5000),
+            },
+            Wal = new WalOptions
+            {
+                SegmentSizeBytes = segment,
+                ZeroAheadBytes = prng.Wild(4096L, Math.Min(segment, 32 * 1024)),
+                ZeroNextBytes = prng.Wild(1024L, segment),
+            },
+            Backend = DrawBackend(prng),
+            Store = new StoreOptions
+            {
+                CompactionHashEnabled = hashes,
+                CompactionSliceRecords = prng.Wild(1, 200),
+                CompactionSlicePause = prng.WildTime(0.1, 50),
+            },
+            Watch = new WatchHubOptions
+            {
+                FragmentLimitBytes = prng.Wild(256, 2 << 20),
+                ProgressInterval = prng.WildTime(200, 20_000),
+                RecentBytesMax = prng.Wild(1024, 1 << 20),
+                BacklogResponsesMax = prng.Wild(1, 256),
+                BacklogBytesMax = prng.Wild(512, 1 << 20),
+                AllBacklogsBytesMax = prng.Wild(4096, 4 << 20),
+            },
+        };
+    }
+
+    private static BackendOptions DrawBackend(Prng prng)
+    {
+        var dirty = prng.Wild(2048L, 1 << 20);
+        return new BackendOptions
+        {
+            CommitInterval = prng.WildTime(40, 4000),
+            DirtyBytesMax = dirty,
+            DirtyBytesLimit = dirty * prng.Wild(1, 16),
+            DirtyRevisionsMax = prng.Percent(20) ? prng.Wild(4, 200) : int.MaxValue,
+            PinnedCommitsMax = prng.Next(1, 8),
+            CopiedOutBytesMax = prng.Wild(1024L, 256 << 20),
+        };
+    }
+}

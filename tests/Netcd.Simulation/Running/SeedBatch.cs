@@ -1,0 +1,82 @@
+using Netcd.Base.TestBuilds;
+
+namespace Netcd.Simulation.Running;
+
+/// <summary>Runs a range of seeds in this process, one after the other.</summary>
+internal sealed class SeedBatch(SimCommand command)
+{
+    private const int LinesShown = 60;
+
+    private readonly CapturedPool _pool = new();
+    private readonly Tally _tally = new();
+    private readonly List<string> _failures = [];
+
+    public int Run()
+    {
+        Plants.Active = command.Plant;
+        var began = Environment.CpuUsage.TotalTime;
+        var hash = 0UL;
+        for (var seed = command.First; seed <= command.Last && (command.KeepsGoing || _failures.Count == 0); seed++)
+        {
+            var world = Run(seed, command.Request);
+            _tally.Add(world.Tally);
+            hash += world.Trace.Hash;
+            Print(world.Trace.Lines);
+            if (world.Failure is { } failure)
+            {
+                Report(world, failure);
+            }
+        }
+
+        _tally.Add(Tally.ProcessorMicroseconds, (long)(Environment.CpuUsage.TotalTime - began).TotalMicroseconds);
+        if (command.IsPart)
+        {
+            Console.WriteLine(new BatchResult(command.First, command.Last, hash, _tally.All.ToDictionary(), _failures).ToLine());
+        }
+        else
+        {
+            BatchResult.PrintEnd(_tally, hash, command.ShowsCounts);
+        }
+
+        return _failures.Count == 0 ? 0 : 1;
+    }
+
+    private static void Print(IEnumerable<string> lines)
+    {
+        foreach (var line in lines)
+        {
+            Console.WriteLine(line);
+        }
+    }
+
+    private World Run(ulong seed, RunRequest request)
+    {
+        var world = new World(seed, request);
+        new SeedRun(world, _pool).Run();
+        return world;
+    }
+
+    private void Report(World world, RunFailure failure)
+    {
+        var first = failure.Message.Split('\n')[0];
+        _failures.Add($"seed {world.Seed}: {failure.Check}: {first[..Math.Min(first.Length, 300)]}");
+        if (command.KeepsGoing)
+        {
+            Console.WriteLine(_failures[^1]);
+            return;
+        }
+
+        if (!world.Trace.IsRecording)
+        {
+            var again = Run(world.Seed, command.Request with { IsRecording = true, CrashStatesFolder = null });
+            Print([again.Trace.Lines[0], "...", .. again.Trace.Lines.SkipLast(1).TakeLast(LinesShown)]);
+            if (again.Trace.Hash != world.Trace.Hash)
+            {
+                Console.WriteLine("This second run of the seed differs from the first: something is not deterministic.");
+            }
+        }
+
+        Console.WriteLine($"seed {world.Seed} failed the check \"{failure.Check}\": {failure.Message}");
+        Console.WriteLine($"repeat it with: {string.Join(' ', ["tools/simulate", $"--seed={world.Seed}", .. command.RunOptions, "--trace"])}");
+    }
+}

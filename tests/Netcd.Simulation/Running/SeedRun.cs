@@ -1,0 +1,109 @@
+using System.Runtime.ExceptionServices;
+using Netcd.Base;
+using Netcd.Base.TestBuilds;
+using Netcd.Simulation.Checks;
+using Netcd.Simulation.Clients;
+using Netcd.Simulation.Faults;
+
+namespace Netcd.Simulation.Running;
+
+/// <summary>Runs one seed: clients under faults, then without them, then the checks of the end.</summary>
+internal sealed class SeedRun(World world, CapturedPool pool)
+{
+    // An expired lease, a stream that timed out and several elections fit into this, one after the other.
+    private static readonly TimeSpan ConvergenceMax = TimeSpan.FromSeconds(120);
+
+    // A hundred times what the busiest runs need. More means that something spins.
+    private const long EventsMax = 30_000_000;
+
+    public void Run()
+    {
+        var knobs = new SeedKnobs(world.Seed, usualPercent: 10);
+        Knob.Draw = knobs.Draw;
+        pool.Clear();
+        AppDomain.CurrentDomain.FirstChanceException += OnThrown;
+        world.Scheduler.Finished = done =>
+        {
+            world.Trace.Mix(world.Now.Ticks);
+            pool.GiveTo(done.Process);
+            world.Cluster.AfterEvent(done);
+        };
+        try
+        {
+            world.Trace.Note($"seed {world.Seed}: {world.Setup}");
+            RunPhases();
+        }
+        catch (Exception problem)
+        {
+            // Outside a loop's step, it would end the process.
+            world.Fail("exception", problem.ToString());
+        }
+        finally
+        {
+            AppDomain.CurrentDomain.FirstChanceException -= OnThrown;
+        }
+
+        world.Trace.Note($"small limits: {knobs.Describe()}");
+        world.Tally.Add(Tally.Seeds);
+        world.Tally.Add(Tally.Failures, world.Failure is null ? 0 : 1);
+        world.Tally.Add(Tally.Events, world.Scheduler.Events);
+        world.Tally.Add(Tally.SimulatedMilliseconds, (long)world.Now.TotalMilliseconds);
+    }
+
+    private void RunPhases()
+    {
+        var checks = new MemberChecks(world, world.Prng.Fork());
+        var workload = new Workload(world, world.Prng.Fork());
+        var faults = new FaultInjector(world, world.Prng.Fork());
+        world.Outside.Post("start", () =>
+        {
+            world.Cluster.Found();
+            workload.Start();
+            faults.Start();
+            checks.Start();
+        });
+        RunUntil(static () => false, world.Setup.Duration);
+        world.Outside.Post("heal", () =>
+        {
+            faults.Heal();
+            workload.WindDown();
+        });
+        var convergence = new Convergence(world);
+        Await("convergence", convergence.WaitAsync, convergence.Describe);
+        Await("progress", workload.FinishAsync, workload.DescribeUnfinished);
+        Await("convergence", checks.FinishAsync, convergence.Describe);
+    }
+
+    private void Await(string check, Func<Task> work, Func<string> describe)
+    {
+        Task? task = null;
+        world.Outside.Post(check, () => task = world.GuardAsync(work));
+        if (!RunUntil(() => task is { IsCompleted: true }, ConvergenceMax))
+        {
+            world.Fail(check, $"not within {ConvergenceMax.TotalSeconds} s without faults: {describe()}");
+        }
+    }
+
+    private bool RunUntil(Func<bool> isDone, TimeSpan within)
+    {
+        var scheduler = world.Scheduler;
+        var isOver = scheduler.RunUntil(() => world.Failure is not null || scheduler.Events > EventsMax || isDone(), within);
+        if (scheduler.Events > EventsMax)
+        {
+            world.Fail("spinning", $"more than {EventsMax} events");
+        }
+
+        return isOver;
+    }
+
+    // These are always mistakes, even if somebody catches them or a task swallows them.
+    private void OnThrown(object? sender, FirstChanceExceptionEventArgs thrown)
+    {
+        if (thrown.Exception is InvariantException or NullReferenceException or IndexOutOfRangeException
+                or InvalidCastException or ArgumentOutOfRangeException or KeyNotFoundException
+            && !world.Cluster.IsDying(world.Scheduler.Current?.Process))
+        {
+            world.Fail("invariant", $"{thrown.Exception.GetType().Name}: {thrown.Exception.Message}\n{new System.Diagnostics.StackTrace(1, true)}");
+        }
+    }
+}

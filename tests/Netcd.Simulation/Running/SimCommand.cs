@@ -1,0 +1,85 @@
+using Netcd.Base.TestBuilds;
+
+namespace Netcd.Simulation.Running;
+
+/// <summary>The command line of the simulator.</summary>
+internal sealed record SimCommand
+{
+    public const string Usage = """
+        usage: tools/simulate --seed=N | --seeds=A..B [OPTION ...]
+               tools/simulate --plants
+          --trace             print the whole trace; --trace=messages adds the messages between members
+          --members=N         found every cluster with N members
+          --plant=NAME        put a known fault back; --plants lists them
+          --keep-going        go on after a failure, and print one line for each
+          --counts            print all counts
+          --jobs=N            run N processes
+          --state=FILE        note finished seeds in FILE, and skip those that it has
+          --crash-states=DIR  write a crash state of each seed to DIR, with what it must contain
+        """;
+
+    public ulong First { get; init; }
+
+    public ulong Last { get; init; }
+
+    public RunRequest Request { get; init; } = new();
+
+    public Plant Plant { get; init; }
+
+    public bool KeepsGoing { get; init; }
+
+    public bool ShowsCounts { get; init; }
+
+    /// <summary>Whether the output is for a <see cref="Campaign"/>.</summary>
+    public bool IsPart { get; init; }
+
+    public int Jobs { get; init; } = 1;
+
+    public string? StateFile { get; init; }
+
+    /// <summary>The options that decide what a seed does.</summary>
+    public IReadOnlyList<string> RunOptions =>
+    [
+        .. Request.Members is { } members ? [$"--members={members}"] : Array.Empty<string>(),
+        .. Plant != Plant.None ? [$"--plant={Plant}"] : Array.Empty<string>(),
+    ];
+
+    /// <exception cref="FormatException">An argument is wrong.</exception>
+    public static SimCommand Parse(string[] arguments)
+    {
+        if (!arguments.Any(static argument => argument.StartsWith("--seed", StringComparison.Ordinal)))
+        {
+            throw new FormatException("no seed");
+        }
+
+        var command = arguments.Aggregate(new SimCommand(), With);
+        return command.First <= command.Last ? command : throw new FormatException("the first seed is after the last");
+    }
+
+    private static SimCommand With(SimCommand command, string argument) => argument.Split('=', 2) switch
+    {
+        ["--seed", var seed] => command with { First = Number(seed), Last = Number(seed) },
+        ["--seeds", var range] when range.Split("..") is [var first, var last] => command with { First = Number(first), Last = Number(last) },
+        ["--trace"] => command with { Request = command.Request with { IsRecording = true } },
+        ["--trace", "messages"] => command with { Request = command.Request with { IsRecording = true, ShowsMessages = true } },
+        ["--members", var count] => command with { Request = command.Request with { Members = (int)Number(count, 1, 7) } },
+        ["--crash-states", { Length: > 0 } folder] => command with { Request = command.Request with { CrashStatesFolder = folder } },
+        ["--plant", var name] => command with { Plant = PlantCalled(name) },
+        ["--keep-going"] => command with { KeepsGoing = true },
+        ["--counts"] => command with { ShowsCounts = true },
+        ["--part"] => command with { IsPart = true },
+        ["--jobs", var count] => command with { Jobs = (int)Number(count, 1, 4096) },
+        ["--state", { Length: > 0 } file] => command with { StateFile = file },
+        _ => throw new FormatException($"unknown argument '{argument}'"),
+    };
+
+    private static ulong Number(string text, ulong least = 0, ulong most = long.MaxValue) =>
+        ulong.TryParse(text, out var number) && number >= least && number <= most
+            ? number
+            : throw new FormatException($"'{text}' is not a number from {least} to {most}");
+
+    private static Plant PlantCalled(string name) =>
+        Enum.GetValues<Plant>().FirstOrDefault(plant => name.Equals($"{plant}", StringComparison.OrdinalIgnoreCase)) is not Plant.None and var found
+            ? found
+            : throw new FormatException($"there is no planted fault '{name}'");
+}

@@ -1,0 +1,85 @@
+using Netcd.Base;
+using Netcd.Simulation.Cluster;
+using Netcd.Simulation.Network;
+using Netcd.Simulation.Running;
+using Netcd.TestKit;
+
+namespace Netcd.Simulation;
+
+/// <summary>Everything in the run of one seed. <see cref="SeedRun"/> takes it through its phases.</summary>
+internal sealed class World
+{
+    public World(ulong seed, RunRequest request)
+    {
+        Seed = seed;
+        Request = request;
+        Prng = new Prng(seed);
+        Setup = new RunSetup(Prng.Fork(), request.Members);
+        Scheduler = new SimScheduler(Prng.Fork());
+        Trace = new RunTrace(Scheduler, request.IsRecording);
+        Outside = new SimProcess(Scheduler, "outside");
+        Network = new SimNetwork(this, Prng.Fork());
+        Cluster = new SimCluster(this, Prng.Fork());
+    }
+
+    public ulong Seed { get; }
+
+    public RunRequest Request { get; }
+
+    /// <summary>Fork it for each part.</summary>
+    public Prng Prng { get; }
+
+    public RunSetup Setup { get; }
+
+    public SimScheduler Scheduler { get; }
+
+    public RunTrace Trace { get; }
+
+    public Tally Tally { get; } = new();
+
+    /// <summary>The process of clients, operators and the network. It never pauses, and its clock is true.</summary>
+    public SimProcess Outside { get; }
+
+    public SimNetwork Network { get; }
+
+    public SimCluster Cluster { get; }
+
+    /// <summary>True time since the start.</summary>
+    public TimeSpan Now => Scheduler.Now;
+
+    /// <summary>When the faults ended; null until then.</summary>
+    public TimeSpan? HealedAt { get; set; }
+
+    public RunFailure? Failure { get; private set; }
+
+    /// <summary>Ends the run after the present event. Only the first failure counts.</summary>
+    public void Fail(string check, string message)
+    {
+        if (Failure is null)
+        {
+            Failure = new RunFailure(check, message);
+            Trace.Note($"FAILED {check}: {message}");
+        }
+    }
+
+    /// <summary>Waits in the outside process.</summary>
+    public Task DelayAsync(TimeSpan time)
+    {
+        var done = new TaskCompletionSource();
+        Outside.After(time, "delay", done.SetResult);
+        return done.Task;
+    }
+
+    /// <summary>Starts asynchronous work of the running process. An exception fails the run.</summary>
+    public async Task GuardAsync(Func<Task> work)
+    {
+        try
+        {
+            await work();
+        }
+        catch (Exception problem)
+        {
+            Fail("exception", problem.ToString());
+        }
+    }
+}
