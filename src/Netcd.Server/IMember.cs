@@ -1,6 +1,7 @@
 using Netcd.Base;
 using Netcd.Scheduling;
 using Netcd.Server.Auth;
+using Netcd.Server.Changes;
 using Netcd.Server.Peers;
 using Netcd.Server.Requests;
 using Netcd.Store.Auth;
@@ -69,6 +70,8 @@ public interface IMember
 
     WatchHub Watchers { get; }
 
+    MemberChanges Changes { get; }
+
     MemberMetrics Metrics { get; }
 
     /// <summary>Number of proposals whose result is awaited.</summary>
@@ -94,12 +97,6 @@ public interface IMember
     /// callbacks may be registered before the member starts.
     /// </summary>
     void OnBatchAnswered(Action flush);
-
-    /// <summary>
-    /// Registers the callback that decides, by the token of the request, whether another member may ask for a promotion
-    /// here. Without it, none may while auth is on.
-    /// </summary>
-    void JudgePromotionsBy(Func<string?, CancellationToken, Task<Refusal>> judge);
 
     /// <summary>Returns a new id for a proposal, which is never 0 and unique in the cluster.</summary>
     ulong NextRequestId();
@@ -143,24 +140,6 @@ public interface IMember
     ValueTask<PeerLeaseTimes> LeaseTimesAsync(LeaseId lease, bool withKeys, CancellationToken cancellation);
 
     /// <summary>
-    /// Adds a member or learner. The form of the URLs was already checked; everything else (duplicates, quorum,
-    /// learners) is checked here.
-    /// </summary>
-    Task<MemberChange> AddMemberAsync(IReadOnlyList<string> peerUrls, bool isLearner, CancellationToken cancellation);
-
-    Task<MemberChange> RemoveMemberAsync(MemberId id, CancellationToken cancellation);
-
-    Task<MemberChange> UpdateMemberAsync(
-        MemberId id, IReadOnlyList<string> peerUrls, CancellationToken cancellation);
-
-    /// <param name="id">The learner's id.</param>
-    /// <param name="token">
-    /// The caller's token, because a leader elsewhere checks the caller again; null if there is none.
-    /// </param>
-    /// <param name="cancellation">Ends the wait.</param>
-    Task<MemberChange> PromoteMemberAsync(MemberId id, string? token, CancellationToken cancellation);
-
-    /// <summary>
     /// Transfers leadership to <paramref name="target"/> and waits until it leads; completes at once if that is this
     /// member. Only for the leader.
     /// </summary>
@@ -175,7 +154,7 @@ public interface IMember
     Task<string?> DescribeRaftAsync();
 
     /// <summary>
-    /// Rewrites the backend file without its free pages. Blocks writes, and completes when it is finished.
+    /// Rewrites the backend file without its free pages. Reads and writes continue meanwhile.
     /// </summary>
     Task DefragmentAsync(CancellationToken cancellation);
 }

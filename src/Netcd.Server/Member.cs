@@ -1,18 +1,21 @@
 using System.Globalization;
 using Netcd.Base;
-using Netcd.Base.Metrics;
 using Netcd.Raft;
 using Netcd.Scheduling;
+using Netcd.Server.Apply;
 using Netcd.Server.Auth;
 using Netcd.Server.Boot;
+using Netcd.Server.CatchUp;
+using Netcd.Server.Changes;
 using Netcd.Server.Compaction;
-using Netcd.Server.Corruption;
 using Netcd.Server.Leasing;
 using Netcd.Server.Loops;
-using Netcd.Server.Membership;
 using Netcd.Server.Peers;
+using Netcd.Server.Proposals;
 using Netcd.Server.Requests;
+using Netcd.Server.Shared;
 using Netcd.Server.Snapshots;
+using Netcd.Server.Upkeep;
 using Netcd.Server.Versions;
 using Netcd.Server.Waiting;
 using Netcd.Store.Auth;
@@ -20,205 +23,145 @@ using Netcd.Store.Leases;
 using Netcd.Store.Mvcc;
 using Netcd.Store.Watch;
 using Netcd.Wal;
-using Netcd.Wal.Snapshots;
 
 namespace Netcd.Server;
 
 /// <summary>
-/// One running member: three loops (raft, applier, housekeeping) over a log and a store. <see cref="Open"/> creates it,
-/// <see cref="Start"/> starts the loops, and <see cref="Dispose"/> ends it. If the process is killed instead, nothing
-/// that was acknowledged is lost.
+/// One running member. It wires the parts together, starts and stops their loops, and shows them to the API; no part
+/// refers back to it. ARCHITECTURE.md lists the loops. <see cref="Open"/> creates a member, <see cref="Start"/> starts
+/// it, and <see cref="Dispose"/> ends it. If the process is killed instead, nothing that was acknowledged is lost.
 /// </summary>
-public sealed partial class Member : IMember, IRaftLoopHost, IDisposable
+public sealed class Member : IMember, IDisposable
 {
-    private readonly MemberOptions _options;
+    private readonly MemberCore _core;
     private readonly BootResult _boot;
-    private readonly MemberParts _parts;
-    private readonly WriteAheadLog _log;
-    private readonly SnapshotKeeper _snapshotKeeper;
-    private readonly MemberStatus _status = new();
-    private readonly PendingTable _pending = new(MemberLimits.PendingRequestsMax, MemberLimits.PendingBytesMax);
-    private readonly AppliedWaiters _waiters = new();
-    private readonly RequestIds _ids;
-    private readonly RaftNode _node;
+    private readonly RequestIntake _intake;
+    private readonly LeaseService _leases;
+    private readonly Leaving _leaving;
+    private readonly PeerRoster? _roster;
+    private readonly PeerIntake _peerIntake = new();
     private readonly RaftLoop _raft;
     private readonly Applier _applier;
-    private readonly Housekeeper _housekeeper = new();
-    private readonly Housekeeper _logReader = new();
+    private readonly MemberUpkeep _upkeep;
+    private readonly Housekeeper _housekeeper;
     private readonly StoreWorker _storeWorker;
-    private readonly StoreLog _storeLog;
-    private readonly PublicationMonitor _publication;
-    private readonly LeaseExpirer _leaseKeeper;
-    private readonly MemberPeers _peers;
-    private readonly PeerRoster? _roster;
-    private readonly ClusterHost _cluster;
-    private readonly LeaderLookup _leaders;
-    private readonly LeaseService _leases;
-    private readonly VersionMonitor _versions;
-    private readonly OldestEtcdMonitor _oldestEtcd;
-    private readonly CorruptionChecker _corruption;
     private readonly RequestExpiry _expiry;
-    private readonly ReconfigurationCheck _reconfiguration;
-    private readonly List<RepeatedWork> _repeated = [];
-    private readonly List<Action> _flushes = [];
-    private readonly List<Thread> _threads = [];
-    private readonly TaskCompletionSource _ready = new(TaskCreationOptions.RunContinuationsAsynchronously);
-    private ITimer? _timer;
-    private volatile bool _stopping;
-    private bool _disposed;
+    private ITimer? _ticks;
+    private bool _isDisposed;
 
-    private Func<string?, CancellationToken, Task<Refusal>>? _promotionJudge;
-
-    private Member(MemberOptions options, BootResult boot)
+    private Member(MemberOptions options, BootResult boot, MemberLifetime lifetime)
     {
-        _options = options;
+        var store = boot.Parts.Store;
         _boot = boot;
-        _parts = boot.Parts;
-        _log = boot.Log;
-        var snapshots = SnapshotsOf(options, boot);
-        _snapshotKeeper = new SnapshotKeeper(options, boot, snapshots, _housekeeper);
-        _ids = new RequestIds(boot.MemberId, options.Time.GetUtcNow());
-        _node = boot.CreateNode(options);
-        _ticksToAdvance = options.InitialElectionTickAdvance && options.Transport is not null
-            ? (ulong)Math.Max(0, options.ElectionTicks - 2)
-            : 0;
-        var loopOptions = RaftLoopOptions.Of(options);
-        var reads = new LinearizableReads(
-            _ids, _waiters, MemberLimits.UpkeepRoundTicks, loopOptions.RequestTimeoutTicks, Metrics, options.Time,
-            options.TickInterval, options.Log);
-        var intake = new PeerIntake();
-        _peers = new MemberPeers(this, intake, options.Log);
-        PeerOutbox? outbox = null;
-        if (options.Transport is { } transport)
-        {
-            outbox = new PeerOutbox(transport, IsRemoved, RequestSnapshot);
-            _roster = new PeerRoster(transport, boot.MemberId);
-        }
-
-        Received = new ReceivedDatabases(options.Disk, boot.Layout.Snapshots, options.Log, options.Time, Metrics);
-        var logWriter = new LogWriter(
-            boot.Log,
-            _status,
-            _snapshotKeeper.SaveLeaders,
-            outbox,
-            () => _housekeeper.PostOnce(PrepareLog),
-            options.Time,
-            Metrics.LogSyncSeconds,
-            options.Log);
-        _raft = NewRaftLoop(loopOptions, reads, intake, outbox, logWriter);
-        var installer = new SnapshotInstaller(_parts, options, boot.Layout, snapshots, Fail);
-        var watch = new SlowApplyMonitor(
-            options.Time, options.ApplyWarning, Metrics, _parts.Store, boot.ClusterId, boot.MemberId, options.Log);
-        _applier = new Applier(boot, _pending, _waiters, installer, this, watch);
-        _leaseKeeper = new LeaseExpirer(
-            _parts.Lessor, _status, options.LeaseCheckpoints, ProposeAsLeader, Metrics.LeasesExpired);
-        _storeLog = new StoreLog(options.Log, _parts.Store);
-        _publication = new PublicationMonitor(boot.MemberId, options.RequestTimeout, options.Time, options.Log);
-        _storeWorker = new StoreWorker(_parts.Store, options.Time, Fail)
+        _core = new MemberCore(options, boot, lifetime);
+        _intake = new RequestIntake(_core);
+        _leaving = new Leaving(_core);
+        _roster = options.Transport is { } transport ? new PeerRoster(transport, Id) : null;
+        _storeWorker = new StoreWorker(store, options.Time, lifetime.Fail)
         {
             CommitSeconds = Metrics.BackendCommitSeconds,
-            Compacted = _storeLog.Compacted,
+            Compacted = new StoreLog(options.Log, store).Compacted,
         };
-        Watchers = new WatchHub(
-            _parts.Store, options.Watch with { ClusterId = boot.ClusterId, MemberId = boot.MemberId }, options.Time);
-        _parts.Store.Watchers = Watchers;
-        _cluster = new ClusterHost(this);
-        _leaders = new LeaderLookup(_cluster, options.Time, options.ElectionTimeout, options.RequestTimeout);
-        _leases = new LeaseService(_cluster, Lessor, options.PeerClient, _leaders);
-        var isKnown = Release.TryParse(options.MaxClusterVersion, out var highest);
-        Invariant.Check(isKnown, $"'{options.MaxClusterVersion}' is not a cluster version");
-        _versions = new VersionMonitor(
-            _cluster, options.PeerClient, highest, options.RequestTimeout, options.Time, options.Log);
-        _oldestEtcd = new OldestEtcdMonitor(
-            _cluster, options.PeerClient, () => _parts.Checks.OldestEtcd, _cluster.ProposeOldestEtcdAsync,
-            options.RequestTimeout, options.Time);
-        _corruption = new CorruptionChecker(_cluster, options.RequestTimeout, options.Log);
-        var health = new PeerHealth(Id, options.Transport);
-        _expiry = new RequestExpiry(this, _pending, _waiters, _raft.Stall, health);
-        _reconfiguration = new ReconfigurationCheck(health, options.Time);
-        PeerService = new PeerService(this, _cluster, _leases);
+        Watchers = new WatchHub(store, options.Watch with { ClusterId = ClusterId, MemberId = Id }, options.Time);
+        store.Watchers = Watchers;
+
+        var cluster = new ClusterHost(_core, _intake);
+        var leaders = new LeaderLookup(cluster, options.Time, options.ElectionTimeout, options.RequestTimeout);
+        var primacy = new LeasePrimacy(_core);
+        _housekeeper = new Housekeeper(_core, boot);
+        _upkeep = new MemberUpkeep(_core, _intake, cluster, _housekeeper);
+        _applier = NewApplier(primacy);
+        _raft = NewRaftLoop(new RaftObserver(_core, Watchers, primacy, leaders, _upkeep, _housekeeper));
+        _core.Raft.Owner = options.Runtime.NewLoop("raft", _raft, lifetime.Fail);
+        _expiry = new RequestExpiry(_core, _raft.Stall);
+        _leases = new LeaseService(cluster, Lessor, options.PeerClient, leaders);
+        Changes = new MemberChanges(_core, _intake, _upkeep.Learners, leaders);
+        PeerService = new PeerService(_core, cluster, _leases, Changes);
     }
 
     /// <summary>Answers the requests that arrive on the peer routes.</summary>
     public IPeerService PeerService { get; }
 
     /// <summary>Completes when this member has published itself through the log and can serve.</summary>
-    public Task Ready => _ready.Task;
+    public Task Ready => _upkeep.Ready;
+
+    /// <summary>The failure that stopped the member, if there was one.</summary>
+    public Exception? Failure => _core.Lifetime.Failure;
 
     /// <inheritdoc/>
-    public ulong ClusterId => _boot.ClusterId;
+    public MemberChanges Changes { get; }
 
     /// <inheritdoc/>
-    public MemberId Id => _boot.MemberId;
+    public ulong ClusterId => _core.ClusterId;
 
     /// <inheritdoc/>
-    public Term Term => _status.Term;
+    public MemberId Id => _core.Id;
 
     /// <inheritdoc/>
-    public MemberId Leader => _status.Leader;
+    public Term Term => _core.Status.Term;
 
     /// <inheritdoc/>
-    public LogIndex CommittedIndex => _status.Committed;
+    public MemberId Leader => _core.Status.Leader;
 
     /// <inheritdoc/>
-    public LogIndex AppliedIndex => _waiters.Applied;
+    public LogIndex CommittedIndex => _core.Status.Committed;
 
     /// <inheritdoc/>
-    public bool IsLearner => _parts.Cluster.IsLearner(Id);
+    public LogIndex AppliedIndex => _core.Waiters.Applied;
 
     /// <inheritdoc/>
-    public bool IsCapable => _parts.Cluster.Version.Length > 0;
+    public bool IsLearner => _core.Parts.Cluster.IsLearner(Id);
 
     /// <inheritdoc/>
-    public string ClusterVersion => _parts.Cluster.Version;
+    public bool IsCapable => _core.Parts.Cluster.Version.Length > 0;
 
     /// <inheritdoc/>
-    public string StorageVersion => StoredVersion.Detect(_parts.Store);
+    public string ClusterVersion => _core.Parts.Cluster.Version;
 
     /// <inheritdoc/>
-    public IReadOnlyList<ClusterMember> Members => _parts.Cluster.Members;
+    public string StorageVersion => StoredVersion.Detect(_core.Parts.Store);
 
     /// <inheritdoc/>
-    public IReadOnlyCollection<MemberId> RemovedMembers => _parts.Cluster.Removed;
+    public IReadOnlyList<ClusterMember> Members => _core.Parts.Cluster.Members;
 
     /// <inheritdoc/>
-    public IReadOnlyList<Alarm> Alarms => _parts.Alarms.All;
+    public IReadOnlyCollection<MemberId> RemovedMembers => _core.Parts.Cluster.Removed;
 
     /// <inheritdoc/>
-    public AuthState Auth => _parts.Auth.State;
+    public IReadOnlyList<Alarm> Alarms => _core.Parts.Alarms.All;
 
     /// <inheritdoc/>
-    public SimpleTokens Tokens => _parts.Tokens;
+    public AuthState Auth => _core.Parts.Auth.State;
 
     /// <inheritdoc/>
-    public string DowngradeTarget => _parts.Cluster.DowngradeTarget;
+    public SimpleTokens Tokens => _core.Parts.Tokens;
 
     /// <inheritdoc/>
-    public Lessor Lessor => _parts.Lessor;
+    public string DowngradeTarget => _core.Parts.Cluster.DowngradeTarget;
+
+    /// <inheritdoc/>
+    public Lessor Lessor => _core.Parts.Lessor;
 
     /// <inheritdoc/>
     public WatchHub Watchers { get; }
 
     /// <summary>The store, for reads, hashes and history. Writes go through <see cref="Propose"/> only.</summary>
-    public MvccStore Store => _parts.Store;
+    public MvccStore Store => _core.Parts.Store;
 
     /// <inheritdoc/>
-    public IRuntime Runtime => _options.Runtime;
+    public IRuntime Runtime => _core.Options.Runtime;
 
     /// <inheritdoc/>
-    public MemberMetrics Metrics => _options.Metrics;
+    public MemberMetrics Metrics => _core.Options.Metrics;
 
     /// <inheritdoc/>
-    public int ProposalsPending => _pending.Count;
+    public int ProposalsPending => _core.Pending.Count;
 
     /// <inheritdoc/>
-    public Quota Quota => _parts.Quota;
+    public Quota Quota => _core.Parts.Quota;
 
     /// <inheritdoc/>
-    public bool MustJudge => _parts.Checks.AreReduced;
-
-    /// <summary>The failure that stopped the member, if there was one.</summary>
-    public Exception? Failure => _status.Failure;
+    public bool MustJudge => _core.Parts.Checks.AreReduced;
 
     /// <summary>
     /// Opens or creates the member's data; nothing runs before <see cref="Start"/>. Throws the exceptions of reading
@@ -227,28 +170,15 @@ public sealed partial class Member : IMember, IRaftLoopHost, IDisposable
     public static Member Open(MemberOptions options)
     {
         options = options.WithMetrics();
-
-        // The member does not exist yet while its data is opened, so a failure in between is kept for it.
-        Member? member = null;
-        Exception? early = null;
-        var boot = new MemberBoot(options, failure =>
-        {
-            if (Volatile.Read(ref member) is { } opened)
-            {
-                opened.Fail(failure);
-            }
-            else
-            {
-                early = failure;
-            }
-        }).Run();
-        Volatile.Write(ref member, new Member(options, boot));
-        if (early is not null)
+        var lifetime = new MemberLifetime();
+        var member = new Member(options, new MemberBoot(options, lifetime.Fail).Run(), lifetime);
+        if (lifetime.Failure is { } early)
         {
             member.Dispose();
             throw new IOException("the backend failed while it was being opened", early);
         }
 
+        lifetime.Failed = member.OnFailed;
         return member;
     }
 
@@ -259,11 +189,7 @@ public sealed partial class Member : IMember, IRaftLoopHost, IDisposable
     /// <remarks>
     /// The hash of a store without keys waits for the end of a compaction, which continues only after the start.
     /// </remarks>
-    public Task<bool> IsSoundAtStartAsync() =>
-        _options.Corruption.ChecksAtStart && _parts.Backend.ConsistentIndex != LogIndex.Zero
-            && !(Store.KeyCount == 0 && Store.IsCompacting)
-            ? _corruption.IsSoundAtStartAsync()
-            : Task.FromResult(true);
+    public Task<bool> IsSoundAtStartAsync() => _upkeep.IsSoundAtStartAsync();
 
     /// <summary>Describes for people what each loop is doing. Does not wait for any of them.</summary>
     public string DescribeLoops() =>
@@ -272,20 +198,21 @@ public sealed partial class Member : IMember, IRaftLoopHost, IDisposable
         {ProposalsPending} requests wait for their result
         raft: {_raft.State}
         apply: {_applier.State}
-        housekeeping: {_housekeeper.State}
-        log reader: {_logReader.State}
+        upkeep: {_upkeep.Loop.State}
+        housekeeping: {_housekeeper.Loop.State}
 
         """;
 
     /// <summary>Starts the loops. Waiters may be called from now on.</summary>
     public void Start()
     {
-        if (_options.Transport is { } transport)
+        var options = _core.Options;
+        if (options.Transport is { } transport)
         {
-            _peers.Start(transport, _boot, _roster);
+            new PeerEntrance(_core, _peerIntake, _leaving).Start(transport, _boot, _roster);
         }
 
-        Log(
+        _core.Log(
             RaftLogLevel.Information,
             "starting etcd server",
             ("local-member-id", Id),
@@ -293,91 +220,49 @@ public sealed partial class Member : IMember, IRaftLoopHost, IDisposable
             ("local-server-version", ServerVersion.Text),
             ("cluster-version", IsCapable ? Release.Short(ClusterVersion) : "to_be_decided"));
         _storeWorker.Start();
-        Watchers.NotifyUpTo(_parts.Store.CurrentRevision);
-        Watchers.Start(Fail);
-        Run("raft", _raft.Run);
-        Run("apply", _applier.Run, MemberLimits.ApplierStackBytes);
-        Run("housekeeping", _housekeeper.Run);
-        Run("log reader", _logReader.Run);
-        _timer = _options.Time.CreateTimer(
-            static state => ((RaftLoop)state!).Post(RaftInput.Tick), // The state is passed below.
-            _raft,
-            _options.TickInterval,
-            _options.TickInterval);
-        Repeat(_expiry.Interval, () =>
-        {
-            _expiry.Work();
-            return Task.CompletedTask;
-        });
-        var corruption = _options.Corruption;
-        Repeat(_options.DowngradeCheckInterval, _versions.EndDowngradeAsync);
-        Repeat(corruption.CheckInterval, () => WhileLeading(_corruption.CheckAsync));
-        if (AutoCompactor.Kind(_options.AutoCompaction, _parts.Store.CurrentRevision) is { } kind)
-        {
-            var compactor = new AutoCompactor(
-                kind, () => _parts.Store.CurrentRevision, IsLedByAnother, CompactAsync, _options.Time, _options.Log);
-            Repeat(compactor.Interval, compactor.LookAsync);
-        }
-
-        Repeat(
-            corruption.ChecksCompactions ? corruption.CompactionCheckInterval : TimeSpan.Zero,
-            () => WhileLeading(_corruption.CheckCompactionsAsync));
+        Watchers.NotifyUpTo(Store.CurrentRevision);
+        Watchers.Start(_core.Lifetime.Fail);
+        _core.Raft.Owner.Start();
+        _applier.Driver.Start();
+        _housekeeper.Loop.Start();
+        _upkeep.Start(_expiry);
+        _ticks = options.Time.CreateTimer(
+            _ => _core.Raft.Post(RaftInput.Tick), null, options.TickInterval, options.TickInterval);
     }
 
     /// <summary>If there is no leader, starts an election without waiting for the election timeout.</summary>
-    public void Campaign() => _raft.Post(RaftInput.Campaign);
+    public void Campaign() => _core.Raft.Post(RaftInput.Campaign);
 
     /// <inheritdoc/>
-    public void OnBatchAnswered(Action flush) => _flushes.Add(flush);
+    public void OnBatchAnswered(Action flush) => _core.OnBatchAnswered(flush);
 
     /// <inheritdoc/>
-    public ulong NextRequestId() => _ids.Next();
+    public ulong NextRequestId() => _core.Ids.Next();
 
     /// <inheritdoc/>
     public Refusal Judge(InternalRequestKind kind, ReadOnlySpan<byte> message, in AuthCaller caller) =>
-        _parts.Checks.Judge(kind, message, caller);
+        _core.Parts.Checks.Judge(kind, message, caller);
 
     /// <inheritdoc/>
     public void Propose(ulong requestId, ReadOnlyMemory<byte> request, IProposalWaiter waiter)
     {
-        if (request.Length > _options.RequestBytesMax)
+        if (request.Length > _core.Options.RequestBytesMax)
         {
             waiter.Refused(Refusal.RequestTooLarge);
             return;
         }
 
-        ProposeOwn(requestId, request, waiter);
-    }
-
-    /// <summary>
-    /// Does the same for the member's own requests. They have no size limit, because it could not serve without them.
-    /// </summary>
-    internal void ProposeOwn(ulong requestId, ReadOnlyMemory<byte> request, IProposalWaiter waiter)
-    {
-        var refusal = AddPending(requestId, waiter, request.Length);
-        if (refusal != Refusal.None)
-        {
-            waiter.Refused(refusal);
-            return;
-        }
-
-        Post(RaftInput.Proposal(requestId, request, waiter));
+        _intake.Propose(requestId, request, waiter);
     }
 
     /// <inheritdoc/>
-    public void RefuseForSpace(IProposalWaiter waiter) => QuotaExceeded(waiter);
+    public void RefuseForSpace(IProposalWaiter waiter) => _intake.RefuseForSpace(waiter);
 
     /// <inheritdoc/>
-    public bool TryReadIndexNow() => _status.CanReadNow(AppliedIndex);
+    public bool TryReadIndexNow() => _core.Status.CanReadNow(AppliedIndex);
 
     /// <inheritdoc/>
-    public void ReadIndex(IReadWaiter waiter)
-    {
-        if (_stopping || !_raft.PostRead(waiter))
-        {
-            waiter.Refused(Refusal.Stopped);
-        }
-    }
+    public void ReadIndex(IReadWaiter waiter) => _intake.ReadIndex(waiter);
 
     /// <inheritdoc/>
     public ValueTask<PeerLeaseRenewal> RenewLeaseAsync(LeaseId lease, CancellationToken cancellation) =>
@@ -387,190 +272,105 @@ public sealed partial class Member : IMember, IRaftLoopHost, IDisposable
     public ValueTask<PeerLeaseTimes> LeaseTimesAsync(LeaseId lease, bool withKeys, CancellationToken cancellation) =>
         _leases.TimesAsync(lease, withKeys, cancellation);
 
+    /// <inheritdoc/>
+    public Task<Refusal> MoveLeaderAsync(MemberId target, CancellationToken cancellation) =>
+        new LeaderTransfer(_core).MoveAsync(target, cancellation);
+
+    /// <inheritdoc cref="LeaderTransfer.HandOverAsync"/>
+    public Task HandOverAsync(CancellationToken cancellation) => new LeaderTransfer(_core).HandOverAsync(cancellation);
+
+    /// <inheritdoc/>
+    public Task DefragmentAsync(CancellationToken cancellation) => Defragmentation.RunAsync(_core, cancellation);
+
+    /// <inheritdoc/>
+    public async Task<string?> DescribeRaftAsync() =>
+        await _intake.StatusAsync() is { } status ? RaftStatusJson.Of(status) : null;
+
     /// <summary>
     /// Ends everything in order: rejects new requests, refuses waiting ones, syncs and closes the log and the backend.
-    /// Blocks until that is done. May be called more than once, but not on one of the member's threads.
+    /// Blocks until that is done. May be called more than once, but not by one of the member's loops.
     /// </summary>
     public void Dispose()
     {
-        if (_disposed)
+        if (_isDisposed)
         {
             return;
         }
 
-        _disposed = true;
-        _stopping = true;
-        _timer?.Dispose();
-        _leaving?.Dispose();
-        _repeated.ForEach(work => work.Dispose());
-        _raft.Close();
-        _applier.Close();
-        _housekeeper.Close();
-        _logReader.Close();
-        foreach (var thread in _threads)
-        {
-            thread.Join();
-        }
-
-        _options.Transport?.Stop();
-        RefuseEverything();
+        _isDisposed = true;
+        _core.Lifetime.BeginStop();
+        _ticks?.Dispose();
+        _leaving.Dispose();
+        _upkeep.Dispose();
+        CloseInboxes();
+        _core.Raft.Owner.Join();
+        _applier.Driver.Join();
+        _upkeep.Loop.Join();
+        _housekeeper.Loop.Join();
+        _core.Options.Transport?.Stop();
+        _expiry.RefuseAll();
         _storeWorker.Dispose();
         Watchers.Dispose();
-        CloseFiles();
-        _ready.TrySetCanceled();
-    }
-
-    private RaftLoop NewRaftLoop(
-        RaftLoopOptions loopOptions,
-        LinearizableReads reads,
-        PeerIntake intake,
-        PeerOutbox? outbox,
-        LogWriter logWriter)
-    {
-        var storage = _boot.Storage;
-        var segments = new EntryReader(_options.Disk, _boot.Layout.Wal);
-        storage.Source = new LogFetcher(_logReader, segments, EntriesFetched, _options.Log);
-        var retention = new LogRetention(storage, _log, loopOptions, _snapshotKeeper.Release);
-        return new RaftLoop(
-            _node, storage, retention, loopOptions, _status, _pending, reads, intake, outbox, logWriter, this);
-    }
-
-    private static SnapshotDirectory SnapshotsOf(MemberOptions options, BootResult boot)
-    {
-        var metrics = options.Metrics;
-        return new SnapshotDirectory(
-            options.Disk,
-            boot.Layout.Snapshots,
-            new PhaseTimer(options.Time, metrics.SnapshotEncodeSeconds, null, metrics.SnapshotSyncSeconds));
-    }
-
-    private void Repeat(TimeSpan interval, Func<Task> work)
-    {
-        if (interval > TimeSpan.Zero)
+        using (_boot.Log)
         {
-            _repeated.Add(new RepeatedWork(_options.Time, interval, work, FailUnlessStopping));
+            _core.Parts.Backend.Dispose();
         }
     }
 
-    private Task WhileLeading(Func<Task> work) => Leader == Id ? work() : Task.CompletedTask;
-
-    private void FailUnlessStopping(Exception failure)
+    private Applier NewApplier(LeasePrimacy primacy)
     {
-        if (!_stopping)
-        {
-            Fail(failure);
-        }
+        var options = _core.Options;
+        var watch = new SlowApplyMonitor(
+            options.Time, options.ApplyWarning, Metrics, Store, ClusterId, Id, options.Log);
+        var installer = new SnapshotInstaller(
+            _core.Parts, options, _core.Layout, _housekeeper.SnapshotFiles, _core.Lifetime.Fail);
+        var effects = new EffectHandler(
+            _core, _intake, _upkeep, _housekeeper, _storeWorker, Watchers, primacy, _roster, _leaving, watch);
+        return new Applier(_core, new StateMachine(_boot, installer, options.LearnersMax, watch), effects, watch);
     }
 
-    // A stack of 0 bytes means the default size.
-    private void Run(string name, Action body, int stackBytes = 0)
+    private RaftLoop NewRaftLoop(RaftObserver observer)
     {
-        var thread = new Thread(
-            () =>
-            {
-                try
-                {
-                    body();
-                }
-                catch (Exception failure)
-                {
-                    Fail(failure);
-                }
-            },
-            stackBytes)
-        {
-            IsBackground = true,
-            Name = name,
-        };
-        // In this order, because a thread that the system refuses to start cannot be joined.
-        thread.Start();
-        _threads.Add(thread);
+        var (options, snapshots) = (_core.Options, _housekeeper.Snapshots);
+        var loopOptions = RaftLoopOptions.Of(options);
+        var reads = new LinearizableReads(
+            _core.Ids, _core.Waiters, MemberLimits.UpkeepRoundTicks, loopOptions.RequestTimeoutTicks, Metrics,
+            options.Time, options.TickInterval, options.Log);
+        var outbox = options.Transport is { } transport
+            ? new PeerOutbox(transport, _core.Parts.Cluster.IsRemoved, _applier.RequestSnapshot)
+            : null;
+        var logWriter = new LogWriter(
+            _boot.Log, _core.Status, snapshots.SaveLeaders, outbox, _housekeeper.PrepareLog, options.Time,
+            Metrics.LogSyncSeconds, options.Log);
+        var node = _boot.CreateNode(options);
+        _boot.Storage.Source = new LogFetcher(
+            options.Runtime.NewLane("log reader", runningMax: 1, WorkLanes.BoundedByCallers),
+            new EntryReader(options.Disk, _core.Layout.Wal),
+            entries => _core.Raft.Post(RaftInput.EntriesFetched(entries)),
+            _core.Lifetime.FailUnlessStopping,
+            options.Log);
+        var retention = new LogRetention(_boot.Storage, _boot.Log, loopOptions, snapshots.Release);
+        var links = new RaftLinks(
+            _core.Raft, _core.Status, _core.Pending, _peerIntake, outbox, _applier, observer, _upkeep.Learners,
+            _core.FlushAnswers);
+        return new RaftLoop(node, _boot.Storage, retention, loopOptions, reads, logWriter, links);
     }
 
-    private Refusal AddPending(ulong requestId, IProposalWaiter waiter, int bytes)
+    // The loops end, and the requests that they hold are not answered as done. The process is told to end.
+    private void OnFailed(Exception failure)
     {
-        if (_stopping || _status.Failure is not null)
-        {
-            return Refusal.Stopped;
-        }
-
-        // Read in this order, the difference is never negative.
-        var applied = AppliedIndex;
-        return CommittedIndex > applied && CommittedIndex - applied > MemberLimits.UnappliedEntriesMax
-            ? Refusal.TooManyRequests
-            : _pending.TryAdd(requestId, new PendingRequest(waiter, _options.Time.GetTimestamp(), bytes));
+        _core.Parts.Backend.Poison(failure);
+        _core.Log(RaftLogLevel.Error, "fatal error; stopping the member", ("error", failure));
+        CloseInboxes();
+        _upkeep.Failed(failure);
+        _core.Options.OnFatal?.Invoke(failure);
     }
 
-    private void Post(in RaftInput input)
+    private void CloseInboxes()
     {
-        if (!_raft.Post(input) && _pending.TryTake(input.RequestId, out var pending))
-        {
-            pending.Waiter.Refused(Refusal.Stopped);
-        }
-    }
-
-    /// <summary>
-    /// Stops acknowledging at once. The loops end, and the requests that they hold are not answered as done. The
-    /// process is told to end.
-    /// </summary>
-    private void Fail(Exception failure)
-    {
-        if (!_status.TryFail(failure))
-        {
-            return;
-        }
-
-        _stopping = true;
-        _parts.Backend.Poison(failure);
-        _options.Log?.Log(
-            RaftLogLevel.Error,
-            "fatal error; stopping the member",
-            new KeyValuePair<string, object?>("error", failure));
-        _raft.Close();
+        _core.Raft.Close();
         _applier.Close();
-        _housekeeper.Close();
-        _logReader.Close();
-        _ready.TrySetException(failure);
-        _options.OnFatal?.Invoke(failure);
-    }
-
-    private void RefuseEverything()
-    {
-        var requests = new List<PendingRequest>();
-        _pending.Close(requests);
-        foreach (var request in requests)
-        {
-            request.Waiter.Refused(Refusal.Stopped);
-        }
-
-        _raft.Stall.Close();
-        var reads = new List<IReadWaiter>();
-        _waiters.TakeAll(reads);
-        foreach (var read in reads)
-        {
-            read.Refused(Refusal.Stopped);
-        }
-
-        FlushAll();
-    }
-
-    private void CloseFiles()
-    {
-        try
-        {
-            _parts.Backend.Dispose();
-        }
-        finally
-        {
-            _log.Dispose();
-        }
-    }
-
-    private void FlushAll()
-    {
-        foreach (var flush in _flushes)
-        {
-            flush();
-        }
+        _upkeep.Loop.Close();
+        _housekeeper.Loop.Close();
     }
 }

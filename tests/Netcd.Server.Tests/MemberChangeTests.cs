@@ -63,11 +63,11 @@ public sealed class MemberChangeTests
             change: options => options with { StrictReconfigCheck = false });
         if (hasLearner)
         {
-            await one.Member.AddMemberAsync(["http://127.0.0.1:2391"], isLearner: true, default);
+            await one.Member.Changes.AddAsync(["http://127.0.0.1:2391"], isLearner: true, default);
         }
 
         Assert.Equal(
-            Refusal.MemberNotEnoughStarted, (await one.Member.RemoveMemberAsync(one.Member.Id, default)).Refusal);
+            Refusal.MemberNotEnoughStarted, (await one.Member.Changes.RemoveAsync(one.Member.Id, default)).Refusal);
         await one.PutAsync("k", "v");
         Assert.Equal("v", one.Get("k"));
     }
@@ -90,10 +90,10 @@ public sealed class MemberChangeTests
         var ids = new HashSet<MemberId>();
         for (var i = 0; i < 3; i++)
         {
-            var added = await one.Member.AddMemberAsync(["http://127.0.0.1:2391"], isLearner: true, default);
+            var added = await one.Member.Changes.AddAsync(["http://127.0.0.1:2391"], isLearner: true, default);
             Assert.Equal(Refusal.None, added.Refusal);
             Assert.True(ids.Add(added.Member!.Id));
-            Assert.Equal(Refusal.None, (await one.Member.RemoveMemberAsync(added.Member.Id, default)).Refusal);
+            Assert.Equal(Refusal.None, (await one.Member.Changes.RemoveAsync(added.Member.Id, default)).Refusal);
         }
     }
 
@@ -104,7 +104,7 @@ public sealed class MemberChangeTests
         MemberId id;
         using (var one = await TestMember.StartAsync(disk))
         {
-            var added = await one.Member.AddMemberAsync(["http://127.0.0.1:2391"], isLearner: true, default);
+            var added = await one.Member.Changes.AddAsync(["http://127.0.0.1:2391"], isLearner: true, default);
             Assert.Equal(Refusal.None, added.Refusal);
             Assert.Equal(2, added.Members.Count);
             Assert.NotNull(added.Member);
@@ -114,25 +114,25 @@ public sealed class MemberChangeTests
             one.Time.Advance(TimeSpan.FromSeconds(1));
             Assert.Equal(
                 Refusal.PeerUrlExists,
-                (await one.Member.AddMemberAsync(["http://127.0.0.1:2391"], isLearner: false, default)).Refusal);
+                (await one.Member.Changes.AddAsync(["http://127.0.0.1:2391"], isLearner: false, default)).Refusal);
             Assert.Equal(
                 Refusal.TooManyLearners,
-                (await one.Member.AddMemberAsync(["http://127.0.0.1:2392"], isLearner: true, default)).Refusal);
+                (await one.Member.Changes.AddAsync(["http://127.0.0.1:2392"], isLearner: true, default)).Refusal);
             Assert.Equal(
-                Refusal.MemberNotFound, (await one.Member.RemoveMemberAsync(new MemberId(99), default)).Refusal);
+                Refusal.MemberNotFound, (await one.Member.Changes.RemoveAsync(new MemberId(99), default)).Refusal);
             await Eventually.TrueAsync(one.Member.TryReadIndexNow);
         }
 
         using (var one = await TestMember.StartAsync(disk))
         {
             Assert.Contains(one.Member.Members, member => member.Id == id && member.IsLearner);
-            var removed = await one.Member.RemoveMemberAsync(id, default);
+            var removed = await one.Member.Changes.RemoveAsync(id, default);
             Assert.Single(removed.Members);
-            Assert.Equal(Refusal.MemberNotFound, (await one.Member.RemoveMemberAsync(id, default)).Refusal);
-            var updated = await one.Member.UpdateMemberAsync(one.Member.Id, ["http://127.0.0.1:2399"], default);
+            Assert.Equal(Refusal.MemberNotFound, (await one.Member.Changes.RemoveAsync(id, default)).Refusal);
+            var updated = await one.Member.Changes.UpdateAsync(one.Member.Id, ["http://127.0.0.1:2399"], default);
             Assert.Equal("http://127.0.0.1:2399", Assert.Single(updated.Members[0].PeerUrls));
             Assert.Equal(
-                Refusal.MemberNotEnoughStarted, (await one.Member.RemoveMemberAsync(one.Member.Id, default)).Refusal);
+                Refusal.MemberNotEnoughStarted, (await one.Member.Changes.RemoveAsync(one.Member.Id, default)).Refusal);
         }
 
         using var last = await TestMember.StartAsync(disk);
@@ -145,7 +145,7 @@ public sealed class MemberChangeTests
         using var one = await TestMember.StartAsync();
         for (var round = 0; round < 20; round++)
         {
-            var updates = Enumerable.Range(0, 20).Select(i => one.Member.UpdateMemberAsync(
+            var updates = Enumerable.Range(0, 20).Select(i => one.Member.Changes.UpdateAsync(
                 one.Member.Id, [$"http://127.0.0.1:{1000 + (round * 20) + i}"], CancellationToken.None));
             var changes = await Task.WhenAll(updates).WaitAsync(TimeSpan.FromMinutes(3));
             Assert.All(changes, update => Assert.Equal(Refusal.None, update.Refusal));

@@ -1,5 +1,6 @@
 using Netcd.Base;
 using Netcd.Disk;
+using Netcd.Server.Boot;
 using Netcd.Server.Requests;
 using Netcd.Store.Mvcc;
 using Netcd.TestKit;

@@ -1,4 +1,5 @@
 using Netcd.Base;
+using Netcd.Server.Boot;
 using Netcd.Server.Requests;
 using Netcd.Store.Schema;
 using Netcd.TestKit.Disk;

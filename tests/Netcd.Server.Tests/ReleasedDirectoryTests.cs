@@ -1,5 +1,6 @@
 using System.Text;
 using Netcd.Disk;
+using Netcd.Server.Boot;
 using Netcd.Server.Requests;
 using Netcd.Server.Tests.Cluster;
 using Netcd.Store.Mvcc;

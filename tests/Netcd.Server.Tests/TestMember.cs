@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using System.Text;
+using Netcd.Server.Boot;
 using Netcd.Server.Requests;
 using Netcd.Store.Mvcc;
 using Netcd.Store.Ranges;

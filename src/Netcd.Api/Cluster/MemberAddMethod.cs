@@ -17,7 +17,7 @@ internal sealed class MemberAddMethod(ApiContext api)
 
     protected override Task<MemberChange> ChangeAsync(
         MemberAddRequest request, string? token, CancellationToken cancellation) =>
-        Api.Member.AddMemberAsync(NewMemberUrls.Normalize(request.PeerURLs), request.IsLearner, cancellation);
+        Api.Member.Changes.AddAsync(NewMemberUrls.Normalize(request.PeerURLs), request.IsLearner, cancellation);
 
     protected override IMessage Respond(MemberChange change, ResponseHeader header)
     {

@@ -14,7 +14,7 @@ internal sealed class MemberPromoteMethod(ApiContext api)
 {
     protected override Task<MemberChange> ChangeAsync(
         MemberPromoteRequest request, string? token, CancellationToken cancellation) =>
-        Api.Member.PromoteMemberAsync(new MemberId(request.ID), token, cancellation);
+        Api.Member.Changes.PromoteAsync(new MemberId(request.ID), token, cancellation);
 
     protected override IMessage Respond(MemberChange change, ResponseHeader header)
     {

@@ -14,7 +14,7 @@ internal sealed class MemberRemoveMethod(ApiContext api)
 {
     protected override Task<MemberChange> ChangeAsync(
         MemberRemoveRequest request, string? token, CancellationToken cancellation) =>
-        Api.Member.RemoveMemberAsync(new MemberId(request.ID), cancellation);
+        Api.Member.Changes.RemoveAsync(new MemberId(request.ID), cancellation);
 
     protected override IMessage Respond(MemberChange change, ResponseHeader header)
     {

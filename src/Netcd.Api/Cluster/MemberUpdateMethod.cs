@@ -17,7 +17,7 @@ internal sealed class MemberUpdateMethod(ApiContext api)
     protected override Task<MemberChange> ChangeAsync(
         MemberUpdateRequest request, string? token, CancellationToken cancellation) =>
         NewMemberUrls.AreValid(request.PeerURLs)
-            ? Api.Member.UpdateMemberAsync(new MemberId(request.ID), [.. request.PeerURLs], cancellation)
+            ? Api.Member.Changes.UpdateAsync(new MemberId(request.ID), [.. request.PeerURLs], cancellation)
             : Task.FromResult(MemberChange.Refused(Refusal.MemberBadUrls));
 
     protected override IMessage Respond(MemberChange change, ResponseHeader header)

@@ -11,6 +11,7 @@ using Netcd.Grpc;
 using Netcd.Server;
 using Netcd.Server.KeyValues;
 using Netcd.Server.Requests;
+using Netcd.Server.Versions;
 using Netcd.Store.Mvcc;
 using Netcd.Store.Ranges;
 

@@ -4,6 +4,7 @@ using Netcd.Base;
 using Netcd.Base.Protobuf;
 using Netcd.Grpc;
 using Netcd.Server.KeyValues;
+using Netcd.Server.Versions;
 using Netcd.Store.Ranges;
 using Netcd.Store.Readers;
 

@@ -1,4 +1,5 @@
 using Netcd.Server;
+using Netcd.Server.Requests;
 using AlarmType = Netcd.Server.Requests.AlarmType;
 
 namespace Netcd.Api.Maintenance;

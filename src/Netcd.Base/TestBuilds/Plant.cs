@@ -15,6 +15,15 @@ public enum Plant
 
     // Members and their peers.
 
+    /// <summary>The only voter reads without waiting for entries that a learner or a removed voter has shown.</summary>
+    SoleVoterReadsEarly,
+
+    /// <summary>A former leader goes on revoking leases that its successor has renewed. etcd 15247.</summary>
+    OldLeaderRevokes,
+
+    /// <summary>A snapshot is saved before the database has its entries. etcd 14749.</summary>
+    SnapshotBeforeCommit,
+
     // Applying entries, leases and users.
 
     /// <summary>A commit has an entry's index without its effects, so a crash skips the entry. etcd 13766.</summary>

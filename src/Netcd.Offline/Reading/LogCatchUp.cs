@@ -5,7 +5,7 @@ using Netcd.Server;
 using Netcd.Server.Apply;
 using Netcd.Server.Membership;
 using Netcd.Server.Requests;
-using Netcd.Server.Waiting;
+using Netcd.Server.Shared;
 
 namespace Netcd.Offline.Reading;
 
@@ -14,8 +14,7 @@ namespace Netcd.Offline.Reading;
 /// <param name="self">The member's id.</param>
 internal sealed class LogCatchUp(MemberParts parts, MemberId self)
 {
-    private readonly EntryApplier _entries = new(
-        parts, new PendingTable(0, 0), events: null, member: null, watch: null);
+    private readonly EntryApplier _entries = new(parts, watch: null);
 
     /// <summary>
     /// Whether an entry's data is needed, because the entry has not been applied yet or may have changed the members.

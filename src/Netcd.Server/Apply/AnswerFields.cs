@@ -1,3 +1,5 @@
+using Netcd.Server.Auth;
+
 namespace Netcd.Server.Apply;
 
 /// <summary>Field numbers of the answers that the applier encodes (api/etcdserverpb/rpc.proto).</summary>

@@ -6,8 +6,8 @@ using Netcd.Server.KeyValues;
 using Netcd.Server.Loops;
 using Netcd.Server.Membership;
 using Netcd.Server.Requests;
+using Netcd.Server.Shared;
 using Netcd.Server.Versions;
-using Netcd.Server.Waiting;
 using Netcd.Store.Leases;
 using Netcd.Store.Mvcc;
 
@@ -16,7 +16,7 @@ namespace Netcd.Server.Apply;
 /// <summary>
 /// Applies normal entries of the log. Their effects get into the backend exactly once: entries at or below its
 /// consistent index are already included. The result depends only on the state and the entry, so that every member, Go
-/// or C#, gets the same one. Applier only, inside a write section.
+/// or C#, gets the same one. Call it inside a write section.
 /// </summary>
 internal sealed class EntryApplier
 {
@@ -26,51 +26,35 @@ internal sealed class EntryApplier
     private readonly AlarmStore _alarms;
     private readonly ApplyChecks _checks;
     private readonly Quota _quota;
-    private readonly PendingTable _pending;
-
-    // Null where a tool reads a stopped member's log: nobody waits for answers.
-    private readonly ApplierEvents? _events;
-    private readonly Member? _member;
     private readonly KeyValueApplier _keyValues;
     private readonly AuthApplier _authRequests;
     private readonly ClusterLog? _log;
-    private readonly BodyWriter _answer = new();
+    private readonly EntryEffects _effects = new();
+    private readonly BodyWriter _answer;
 
-    internal EntryApplier(
-        MemberParts parts,
-        PendingTable pending,
-        ApplierEvents? events,
-        Member? member,
-        SlowApplyMonitor? watch)
+    /// <param name="parts">The state.</param>
+    /// <param name="watch">Gets times and log lines; null for none.</param>
+    internal EntryApplier(MemberParts parts, SlowApplyMonitor? watch)
     {
+        _answer = _effects.Body;
         _store = parts.Store;
         _lessor = parts.Lessor;
         _cluster = parts.Cluster;
         _alarms = parts.Alarms;
         _checks = parts.Checks;
         _quota = parts.Quota;
-        _pending = pending;
-        _events = events;
-        _member = member;
         _keyValues = new KeyValueApplier(_store, _lessor) { Times = watch?.Times };
         _authRequests = new AuthApplier(parts.Auth, parts.Tokens, watch?.AuthLog);
         _log = watch?.ClusterLog;
     }
 
-    /// <summary>The outcome of the last applied entry.</summary>
-    internal Outcome Last { get; private set; }
-
-    /// <summary>The kind of the last applied entry that had data.</summary>
-    internal InternalRequestKind LastKind { get; private set; }
-
-    /// <summary>Applies a normal entry and answers whoever waits for it.</summary>
-    internal void Apply(in Entry entry)
+    internal EntryEffects Apply(in Entry entry)
     {
-        Last = default;
+        _effects.Clear();
         var isFresh = entry.Index > _store.Backend.ConsistentIndex;
         if (entry.Data.IsEmpty)
         {
-            _member?.TermStarted(entry.Term);
+            _effects.Kind = EffectKind.TermStarted;
         }
         else
         {
@@ -81,6 +65,8 @@ internal sealed class EntryApplier
         {
             Complete(entry);
         }
+
+        return _effects;
     }
 
     /// <summary>Notes that the backend has all effects of an entry.</summary>
@@ -99,12 +85,12 @@ internal sealed class EntryApplier
         }
         catch (ProtoException)
         {
-            LastKind = InternalRequestKind.V2;
+            _effects.Request = InternalRequestKind.V2;
             ApplyV2(entry, entry.Data.Span, isFresh);
             return;
         }
 
-        LastKind = request.Kind;
+        _effects.Request = request.Kind;
         switch (request.Kind)
         {
             case InternalRequestKind.V2:
@@ -161,7 +147,7 @@ internal sealed class EntryApplier
         }
         else if (isFresh && request.WritesUserKey)
         {
-            _member?.V2KeyDropped(request.Path);
+            (_effects.Kind, _effects.V2Path) = (EffectKind.V2KeyDropped, request.Path);
         }
 
         Answer(request.Id, Refusal.None, 0);
@@ -175,7 +161,9 @@ internal sealed class EntryApplier
             _cluster.SetVersion(version);
             _checks.VersionChanged(isFresh);
             _log?.VersionChanged(previous, version);
-            _events?.ClusterVersionChanged(previous, version);
+            _effects.Kind = previous.Length > 0 && ServerVersion.IsLower(version, previous)
+                ? EffectKind.VersionLowered
+                : EffectKind.VersionRaised;
         }
     }
 
@@ -183,13 +171,12 @@ internal sealed class EntryApplier
     {
         if (!_cluster.Includes(entry.Index) && _cluster.TrySetAttributes(id, name, clientUrls))
         {
-            _events?.MembershipChanged();
+            _effects.Kind = EffectKind.MemberPublished;
         }
     }
 
     private void ApplyToStore(in Entry entry, in InternalRequestView request)
     {
-        _answer.Clear();
         if (request.OldestEtcd is { } release)
         {
             _checks.EtcdAnnounced(new OldestEtcd(release), entry.Index);
@@ -262,12 +249,7 @@ internal sealed class EntryApplier
         };
         if (refusal == Refusal.None && !fits)
         {
-            _pending.TryTake(request.Id, out var waiting);
-            Last = new Outcome(Refusal.NoSpace, revision, _answer.Length, waiting.Started);
-            _answer.Clear();
-            _member?.QuotaExceeded(waiting.Waiter);
-            _events?.Answered();
-            return;
+            (_effects.Kind, refusal) = (EffectKind.QuotaExceeded, Refusal.NoSpace);
         }
 
         Answer(request.Id, refusal, revision);
@@ -277,14 +259,8 @@ internal sealed class EntryApplier
     {
         var compaction = CompactionRequestView.Parse(request.Message);
         var refusal = RangeAnswer.RefusalOf(_store.Compact(compaction.Revision, out var finished));
-        _member?.WakeStore();
-        if (compaction.IsPhysical && !finished.IsCompleted && _pending.TryTake(request.Id, out var waiting))
-        {
-            Last = new Outcome(refusal, _store.CurrentRevision, 0, waiting.Started, IsPhysical: true);
-            _events?.AnswerAfter(finished, waiting, refusal, compaction.Revision, _store.CurrentRevision);
-            return;
-        }
-
+        _effects.Kind = EffectKind.Compaction;
+        _effects.Physical = compaction.IsPhysical && !finished.IsCompleted ? (finished, compaction.Revision) : null;
         Answer(request.Id, refusal, _store.CurrentRevision);
     }
 
@@ -349,19 +325,8 @@ internal sealed class EntryApplier
 
     private void Answer(ulong id, Refusal refusal, long revision)
     {
-        var isAwaited = _pending.TryTake(id, out var waiting);
-        Last = new Outcome(refusal, revision, _answer.Length, waiting.Started);
-        if (!isAwaited)
-        {
-            // A long answer would otherwise keep pages of the store until the next one.
-            _answer.Clear();
-            return;
-        }
-
-        waiting.Waiter.Applied(
-            refusal == Refusal.None
-                ? ApplyAnswer.Done(revision, _answer)
-                : ApplyAnswer.Refused(refusal));
-        _events?.Answered();
+        _effects.RequestId = id;
+        _effects.Refusal = refusal;
+        _effects.Revision = revision;
     }
 }

@@ -2,6 +2,7 @@ using Netcd.Base;
 using Netcd.Base.Records;
 using Netcd.Raft.ConfChanges;
 using Netcd.Server.Membership;
+using Netcd.Server.Shared;
 using Netcd.Wal;
 
 namespace Netcd.Server.Boot;

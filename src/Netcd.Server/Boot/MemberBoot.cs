@@ -4,6 +4,7 @@ using Netcd.Raft;
 using Netcd.Raft.Log;
 using Netcd.Server.Apply;
 using Netcd.Server.Membership;
+using Netcd.Server.Shared;
 using Netcd.Wal;
 using Netcd.Wal.Snapshots;
 

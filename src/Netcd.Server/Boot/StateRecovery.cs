@@ -4,6 +4,7 @@ using Netcd.Raft;
 using Netcd.Server.Apply;
 using Netcd.Server.Auth;
 using Netcd.Server.Membership;
+using Netcd.Server.Shared;
 using Netcd.Store.Auth;
 using Netcd.Store.Leases;
 using Netcd.Store.Mvcc;

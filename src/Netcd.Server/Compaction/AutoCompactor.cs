@@ -33,7 +33,7 @@ internal sealed class AutoCompactor(
     {
         if (!isPaused() && kind.Due(revision(), Now) is { } due)
         {
-            await CompactAsync(due).ConfigureAwait(false);
+            await CompactAsync(due);
         }
 
         kind.Note(revision());
@@ -43,7 +43,7 @@ internal sealed class AutoCompactor(
     {
         Log(RaftLogLevel.Information, "starting", due);
         var began = time.GetTimestamp();
-        var refusal = await compact(due).ConfigureAwait(false);
+        var refusal = await compact(due);
         if (refusal is Refusal.None or Refusal.Compacted)
         {
             kind.Done(due, Now);

@@ -39,7 +39,7 @@ internal sealed class StoreLog(IMemberLog? log, MvccStore store)
         var (size, inUse) = (backend.SizeBytes, backend.SizeInUseBytes);
         log?.Log(RaftLogLevel.Information, "defragmenting", [new("path", path), .. Sizes(size, inUse)]);
         var began = time.GetTimestamp();
-        await backend.DefragmentAsync().ConfigureAwait(false);
+        await backend.DefragmentAsync();
         log?.Log(
             RaftLogLevel.Information,
             "finished defragmenting directory",

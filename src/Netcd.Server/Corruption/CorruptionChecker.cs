@@ -25,13 +25,13 @@ internal sealed class CorruptionChecker(ICorruptionHost host, TimeSpan timeout, 
             "starting initial corruption check",
             new("local-member-id", host.Id),
             new("timeout", timeout));
-        if (await host.HashAsync(0).ConfigureAwait(false) is not (StoreStatus.Ok, var own, _))
+        if (await host.HashAsync(0) is not (StoreStatus.Ok, var own, _))
         {
             return false;
         }
 
         var mismatches = 0;
-        foreach (var peer in await host.PeerHashesAsync(own.Revision).ConfigureAwait(false))
+        foreach (var peer in await host.PeerHashesAsync(own.Revision))
         {
             if (!peer.HasHash)
             {
@@ -64,19 +64,19 @@ internal sealed class CorruptionChecker(ICorruptionHost host, TimeSpan timeout, 
     /// <summary>On the leader: raises CORRUPT for the first member that differs, which may be this one.</summary>
     internal async Task CheckAsync()
     {
-        if (await host.HashAsync(0).ConfigureAwait(false) is not (StoreStatus.Ok, var first, _))
+        if (await host.HashAsync(0) is not (StoreStatus.Ok, var first, _))
         {
             return;
         }
 
-        var peers = await host.PeerHashesAsync(first.Revision).ConfigureAwait(false);
-        if (await host.ReadIndexAsync().ConfigureAwait(false) is not Refusal.None and var refusal)
+        var peers = await host.PeerHashesAsync(first.Revision);
+        if (await host.ReadIndexAsync() is not Refusal.None and var refusal)
         {
             Log(RaftLogLevel.Warning, "failed to check hash KV", "error", refusal);
             return;
         }
 
-        if (await host.HashAsync(0).ConfigureAwait(false) is not (StoreStatus.Ok, var second, var currentRevision))
+        if (await host.HashAsync(0) is not (StoreStatus.Ok, var second, var currentRevision))
         {
             return;
         }
@@ -133,7 +133,7 @@ internal sealed class CorruptionChecker(ICorruptionHost host, TimeSpan timeout, 
         foreach (var hash in hashes)
         {
             tried++;
-            var peers = await host.PeerHashesAsync(hash.Revision).ConfigureAwait(false);
+            var peers = await host.PeerHashesAsync(hash.Revision);
             if (peers.Count > 0 && IsSettled(hash, peers))
             {
                 break;

@@ -1,4 +1,5 @@
 using System.Buffers;
+using Netcd.Server.Versions;
 
 namespace Netcd.Server.KeyValues;
 

@@ -1,15 +1,15 @@
 using Netcd.Base;
 using Netcd.Base.Metrics;
 using Netcd.Base.Protobuf;
-using Netcd.Server.Loops;
 using Netcd.Server.Requests;
+using Netcd.Server.Shared;
 using Netcd.Store.Leases;
 
 namespace Netcd.Server.Leasing;
 
 /// <summary>
-/// The leader's work for leases: revokes expired ones, and writes checkpoints for those with a long TTL. Housekeeper
-/// only.
+/// The leader's work for leases: revokes expired ones, and writes checkpoints for those with a long TTL. One call
+/// at a time.
 /// </summary>
 /// <param name="lessor">Provides what is due, while this member leads.</param>
 /// <param name="status">Provides the term.</param>

@@ -23,7 +23,7 @@ internal sealed class LeaseService(ILeaseHost host, Lessor lessor, IPeerClient? 
             // A leader that hangs or is cut off must not keep leases alive that its successor lets expire. The client
             // gets a refusal and turns to another member. If this member has heard of its successor, it asks the
             // successor.
-            var isProven = host.IsLeadershipFresh || await IsStillLeaderAsync().ConfigureAwait(false);
+            var isProven = host.IsLeadershipFresh || await IsStillLeaderAsync();
             if (!isProven && (host.Leader == host.Id || host.Leader.IsNone))
             {
                 return new PeerLeaseRenewal(Refusal.NotPrimaryLessor, 0);
@@ -31,7 +31,7 @@ internal sealed class LeaseService(ILeaseHost host, Lessor lessor, IPeerClient? 
 
             if (isProven)
             {
-                var renewal = await RenewHereAsync(lease, cancellation).ConfigureAwait(false);
+                var renewal = await RenewHereAsync(lease, cancellation);
                 if (renewal.Refusal != Refusal.NotPrimaryLessor)
                 {
                     return renewal;
@@ -39,14 +39,14 @@ internal sealed class LeaseService(ILeaseHost host, Lessor lessor, IPeerClient? 
             }
         }
 
-        return await RenewAtLeaderAsync(lease, cancellation).ConfigureAwait(false);
+        return await RenewAtLeaderAsync(lease, cancellation);
     }
 
     /// <summary>Renews a lease if this member's lessor is the primary.</summary>
     internal async ValueTask<PeerLeaseRenewal> RenewHereAsync(LeaseId lease, CancellationToken cancellation)
     {
         // Do not overtake a revocation that is committed but not applied.
-        if (!host.IsCaughtUp && await host.WaitAppliedAsync().ConfigureAwait(false) is not Refusal.None and var late)
+        if (!host.IsCaughtUp && await host.WaitAppliedAsync() is not Refusal.None and var late)
         {
             return new PeerLeaseRenewal(late, 0);
         }
@@ -61,7 +61,7 @@ internal sealed class LeaseService(ILeaseHost host, Lessor lessor, IPeerClient? 
                     return new PeerLeaseRenewal(Refusal.LeaseNotFound, 0);
                 case LeaseStatus.Expired:
                     // It will be revoked soon, unless the leader changes.
-                    if (await lessor.WhenDecidedAsync(lease, cancellation).ConfigureAwait(false)
+                    if (await lessor.WhenDecidedAsync(lease, cancellation)
                         == LeaseStatus.NotPrimary)
                     {
                         return new PeerLeaseRenewal(Refusal.NotPrimaryLessor, 0);
@@ -69,7 +69,7 @@ internal sealed class LeaseService(ILeaseHost host, Lessor lessor, IPeerClient? 
 
                     break;
                 case LeaseStatus.MustClearCheckpoint:
-                    var cleared = await host.ClearCheckpointAsync(lease).ConfigureAwait(false);
+                    var cleared = await host.ClearCheckpointAsync(lease);
                     if (cleared != Refusal.None)
                     {
                         return new PeerLeaseRenewal(cleared, 0);
@@ -87,7 +87,7 @@ internal sealed class LeaseService(ILeaseHost host, Lessor lessor, IPeerClient? 
     {
         if (host.Leader == host.Id)
         {
-            var times = await TimesHereAsync(lease, withKeys).ConfigureAwait(false);
+            var times = await TimesHereAsync(lease, withKeys);
 
             // Clients retry after this refusal.
             return times.Refusal == Refusal.NotPrimaryLessor ? Refused(Refusal.LeaderChanged) : times;
@@ -95,16 +95,16 @@ internal sealed class LeaseService(ILeaseHost host, Lessor lessor, IPeerClient? 
 
         return await leaders.AskAsync(
             async (leader, token) => leader.Id == host.Id || peers is null
-                ? await TimesHereAsync(lease, withKeys).ConfigureAwait(false)
+                ? await TimesHereAsync(lease, withKeys)
                 : await LeaderLookup.AskUrlsAsync(
                     leader,
                     url => peers.LeaseTimesAsync(url, lease, withKeys, token),
                     IsAnswer,
-                    Refused(Refusal.NoLeader)).ConfigureAwait(false),
+                    Refused(Refusal.NoLeader)),
             IsAnswer,
             Refused,
             endsWithLeader: true,
-            cancellation).ConfigureAwait(false);
+            cancellation);
 
         static bool IsAnswer(PeerLeaseTimes times) => times.Refusal is Refusal.None or Refusal.LeaseNotFound;
     }
@@ -112,7 +112,7 @@ internal sealed class LeaseService(ILeaseHost host, Lessor lessor, IPeerClient? 
     /// <summary>Returns a lease's times if this member's lessor is the primary.</summary>
     internal async ValueTask<PeerLeaseTimes> TimesHereAsync(LeaseId lease, bool withKeys)
     {
-        if (!host.IsCaughtUp && await host.WaitAppliedAsync().ConfigureAwait(false) is not Refusal.None and var late)
+        if (!host.IsCaughtUp && await host.WaitAppliedAsync() is not Refusal.None and var late)
         {
             return Refused(late);
         }
@@ -139,18 +139,18 @@ internal sealed class LeaseService(ILeaseHost host, Lessor lessor, IPeerClient? 
     private static PeerLeaseTimes Refused(Refusal refusal) => new(refusal, 0, 0, []);
 
     private async Task<bool> IsStillLeaderAsync() =>
-        await host.ReadIndexAsync().ConfigureAwait(false) == Refusal.None && host.Leader == host.Id;
+        await host.ReadIndexAsync() == Refusal.None && host.Leader == host.Id;
 
     private Task<PeerLeaseRenewal> RenewAtLeaderAsync(LeaseId lease, CancellationToken cancellation)
     {
         return leaders.AskAsync(
             async (leader, token) => leader.Id == host.Id || peers is null
-                ? await RenewHereAsync(lease, token).ConfigureAwait(false)
+                ? await RenewHereAsync(lease, token)
                 : await LeaderLookup.AskUrlsAsync(
                     leader,
                     url => peers.RenewLeaseAsync(url, lease, token),
                     IsAnswer,
-                    new PeerLeaseRenewal(Refusal.NoLeader, 0)).ConfigureAwait(false),
+                    new PeerLeaseRenewal(Refusal.NoLeader, 0)),
             IsAnswer,
             static refusal => new PeerLeaseRenewal(refusal, 0),
             endsWithLeader: true,

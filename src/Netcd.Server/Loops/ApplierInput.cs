@@ -23,7 +23,4 @@ internal readonly record struct ApplierInput
 
     /// <summary>Raft's request to send a snapshot to a follower.</summary>
     internal Message? SnapshotRequest { get; init; }
-
-    /// <summary>Passes a delayed answer to its waiter.</summary>
-    internal Action? Answer { get; init; }
 }

@@ -3,6 +3,7 @@ using Netcd.Base.Metrics;
 using Netcd.Base.Records;
 using Netcd.Raft;
 using Netcd.Server.Peers;
+using Netcd.Server.Shared;
 using Netcd.Wal;
 
 namespace Netcd.Server.Loops;

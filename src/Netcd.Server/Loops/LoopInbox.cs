@@ -1,4 +1,5 @@
-using Netcd.Disk;
+using Netcd.Base;
+using Netcd.Scheduling;
 
 namespace Netcd.Server.Loops;
 
@@ -9,7 +10,7 @@ namespace Netcd.Server.Loops;
 internal sealed class LoopInbox<T>
 {
     private readonly Lock _gate = new();
-    private readonly WakeSignal _wake = new();
+    private ILoopDriver? _owner;
     private List<T> _posted = [];
 
     // Whether one of the items must not wait for more to arrive.
@@ -22,19 +23,11 @@ internal sealed class LoopInbox<T>
     private bool _closed;
     private long _posts;
 
-    /// <summary>
-    /// Whether the owner sleeps, and the number of posts so far. If two looks at several idle inboxes show the same
-    /// numbers, nothing has happened in between. For tests that control the time.
-    /// </summary>
-    internal (bool IsIdle, long Posts) Activity
+    /// <summary>Drives the loop that takes the items. Set once, before the loop starts.</summary>
+    internal ILoopDriver Owner
     {
-        get
-        {
-            lock (_gate)
-            {
-                return ((_sleeping && !_isTimed) || _closed, _posts);
-            }
-        }
+        get => _owner ?? throw new InvariantException("an inbox has no loop");
+        set => _owner = value;
     }
 
     /// <summary>Whether the owner has finished all items so far, and waits for more.</summary>
@@ -82,7 +75,7 @@ internal sealed class LoopInbox<T>
 
         if (wake)
         {
-            _wake.Set();
+            _owner?.Wake();
         }
 
         return true;
@@ -109,7 +102,7 @@ internal sealed class LoopInbox<T>
 
         if (wake)
         {
-            _wake.Set();
+            _owner?.Wake();
         }
 
         return true;
@@ -145,42 +138,41 @@ internal sealed class LoopInbox<T>
 
         if (wake)
         {
-            _wake.Set();
+            _owner?.Wake();
         }
     }
 
     /// <summary>
-    /// Waits for posts and exchanges them for the owner's empty list; false once the inbox is closed and empty.
+    /// Exchanges the posts for the owner's empty list. If there are none, the owner now counts as asleep, and its step
+    /// must return <paramref name="rest"/>. That ends the loop once the inbox is closed and empty.
     /// </summary>
-    internal bool TakeAll(ref List<T> emptied) =>
-        TakeAll(ref emptied, atLeast: 1, Timeout.Infinite, out _);
+    internal bool TryTakeAll(ref List<T> emptied, out NextStep rest) =>
+        TryTakeAll(ref emptied, atLeast: 1, Timeout.Infinite, out _, out rest);
 
     /// <summary>
-    /// Does the same, but waits for patient posts until there are enough of them or the given milliseconds have passed.
+    /// Does the same, but leaves patient posts until there are enough of them or the given milliseconds have passed.
     /// The list may then be empty.
     /// </summary>
-    internal bool TakeAll(ref List<T> emptied, int atLeast, int patience, out bool hasWaited)
+    internal bool TryTakeAll(ref List<T> emptied, int atLeast, int patience, out bool hasWaited, out NextStep rest)
     {
-        hasWaited = false;
-        while (true)
+        lock (_gate)
         {
-            lock (_gate)
+            // Whoever wakes the owner clears the flag, so here the time has woken it.
+            hasWaited = _sleeping && _isTimed;
+            if (_isDue || _closed || hasWaited || _posted.Count >= atLeast)
             {
-                if (_isDue || _closed || hasWaited || _posted.Count >= atLeast)
-                {
-                    var isEnd = _closed && _posted.Count == 0;
-                    (_posted, emptied) = (emptied, _posted);
-                    _isDue = false;
-                    _sleeping = false;
-                    return !isEnd;
-                }
-
-                _sleeping = true;
-                _wakeAt = atLeast;
-                _isTimed = patience >= 0;
+                (_posted, emptied) = (emptied, _posted);
+                _isDue = false;
+                _sleeping = false;
+                rest = NextStep.Ended;
+                return !_closed || emptied.Count > 0;
             }
 
-            hasWaited = !_wake.Wait(patience);
+            _sleeping = true;
+            _wakeAt = atLeast;
+            _isTimed = patience >= 0;
+            rest = _isTimed ? NextStep.IdleFor(TimeSpan.FromMilliseconds(patience)) : NextStep.Idle;
+            return false;
         }
     }
 
@@ -211,7 +203,7 @@ internal sealed class LoopInbox<T>
             _sleeping = false;
         }
 
-        _wake.Set();
+        _owner?.Wake();
     }
 
     private void Add(T item)

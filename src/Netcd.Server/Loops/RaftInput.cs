@@ -3,6 +3,8 @@ using Netcd.Base;
 using Netcd.Raft;
 using Netcd.Raft.ConfChanges;
 using Netcd.Raft.Messages;
+using Netcd.Scheduling;
+using Netcd.Server.CatchUp;
 using Netcd.Server.Peers;
 using Netcd.Server.Snapshots;
 using Netcd.Server.Waiting;
@@ -71,7 +73,7 @@ internal readonly struct RaftInput
 
     internal FetchedEntries FetchedEntries => (FetchedEntries)_item!;
 
-    internal TaskCompletionSource<RaftStatus> StatusResult => (TaskCompletionSource<RaftStatus>)_item!;
+    internal Completion<RaftStatus> StatusResult => (Completion<RaftStatus>)_item!;
 
     internal static RaftInput Proposal(ulong requestId, ReadOnlyMemory<byte> data, IProposalWaiter? waiter = null) =>
         new(RaftInputKind.Proposal, requestId, waiter, data);
@@ -109,6 +111,6 @@ internal readonly struct RaftInput
 
     internal static RaftInput TransferLeader(MemberId target) => new(RaftInputKind.TransferLeader, target.Value);
 
-    internal static RaftInput Status(TaskCompletionSource<RaftStatus> result) =>
+    internal static RaftInput Status(Completion<RaftStatus> result) =>
         new(RaftInputKind.Status, item: result);
 }

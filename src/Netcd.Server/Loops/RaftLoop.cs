@@ -3,19 +3,23 @@ using System.Runtime.InteropServices;
 using Netcd.Base;
 using Netcd.Raft;
 using Netcd.Raft.Log;
+using Netcd.Scheduling;
+using Netcd.Server.CatchUp;
 using Netcd.Server.Peers;
+using Netcd.Server.Proposals;
+using Netcd.Server.Shared;
 using Netcd.Server.Snapshots;
 using Netcd.Server.Waiting;
 
 namespace Netcd.Server.Loops;
 
 /// <summary>
-/// Owns the Raft state machine: takes all posted inputs, steps them, and passes on the output. Runs on a thread of its
-/// own.
+/// Owns the Raft state machine. A round takes all posted inputs, passes on Raft's output, and writes the log. Each write
+/// is a step of its own, and no input is taken until the round is over.
 /// </summary>
-internal sealed class RaftLoop
+internal sealed class RaftLoop : ILoop
 {
-    private readonly LoopInbox<RaftInput> _inbox = new();
+    private readonly LoopInbox<RaftInput> _inbox;
     private readonly RaftNode _node;
     private readonly MemoryLogStorage _storage;
     private readonly MemberStatus _status;
@@ -23,7 +27,9 @@ internal sealed class RaftLoop
     private readonly PeerIntake _intake;
     private readonly PeerOutbox? _outbox;
     private readonly LogWriter _logWriter;
-    private readonly IRaftLoopHost _host;
+    private readonly IApplier _applier;
+    private readonly IRaftObserver _observer;
+    private readonly Action _flushAnswers;
 
     // Appends to be written, oldest first. Their entries are added to the storage once they are durable.
     private readonly Queue<StorageAppend> _appends = new();
@@ -39,107 +45,89 @@ internal sealed class RaftLoop
     private ulong _flushedAt;
     private bool _hasNewLeader;
     private bool _hasTicked;
+    private Phase _phase;
+
+    // What the loop waits for while it sleeps.
+    private (int Reads, int Patience) _turn;
+
+    // Output that commits a change of members, and waits for the write.
+    private Ready? _held;
 
     internal RaftLoop(
         RaftNode node,
         MemoryLogStorage storage,
         LogRetention retention,
         RaftLoopOptions options,
-        MemberStatus status,
-        PendingTable pending,
         LinearizableReads reads,
-        PeerIntake intake,
-        PeerOutbox? outbox,
         LogWriter logWriter,
-        IRaftLoopHost host)
+        RaftLinks links)
     {
+        (_inbox, _status, var pending, _intake, _outbox, _applier, _observer, var rules, _flushAnswers) = links;
         _node = node;
         _storage = storage;
         _retention = retention;
-        _status = status;
         _reads = reads;
-        _intake = intake;
-        _outbox = outbox;
         _logWriter = logWriter;
         _forwarded = new ForwardedProposals(pending, lostAfterTicks: options.RequestTimeoutTicks / 3);
         _proposals = new Proposer(node, pending, _forwarded, options.ProposalsFailed);
-        _changes = new ChangeProposer(node, pending, _forwarded, host);
-        _peerProposals = new PeerProposer(node, intake, host, options.Time, options.PeerProposalWaitMax);
+        _changes = new ChangeProposer(node, pending, _forwarded, rules);
+        _peerProposals = new PeerProposer(node, _intake, rules, options.Time, options.PeerProposalWaitMax);
         logWriter.Begin(node.CommitIndex, node.LastIndex);
         Stall = new StallGuard(_inbox, reads, pending);
-        _host = host;
         _snapshotIndex = storage.FirstIndex.Previous;
         _status.Term = node.Term;
         _status.Committed = node.CommitIndex;
     }
 
-    internal (bool IsIdle, long Posts) Activity => _inbox.Activity;
+    private enum Phase
+    {
+        Starting,
+        Waiting,
+        Writing,
+        Flushing,
+    }
 
     internal string State => Stall.IsWriting ? $"writing the log or applying; {_inbox.State}" : _inbox.State;
 
     internal StallGuard Stall { get; }
 
-    internal bool Post(in RaftInput input) => _inbox.Post(input);
-
-    /// <summary>
-    /// Posts a read, which may have to wait for others: see <see cref="LinearizableReads.NextTurn"/>.
-    /// </summary>
-    internal bool PostRead(IReadWaiter waiter) =>
-        _inbox.PostPatiently(RaftInput.Read(waiter));
-
-    /// <summary>
-    /// Notes applied entries. Usually nobody waits for that, so the loop is not woken, with three exceptions: it may be
-    /// holding entries back until these are applied, it may have to campaign afterwards, or proposals may be
-    /// waiting for them.
-    /// </summary>
-    internal void PostApplied(in RaftInput input, LogIndex applied)
+    public NextStep Step()
     {
-        if (_inbox.PostQuietly(input)
-            && (_status.Committed > applied || _status.Leader.IsNone || _status.HasWaitingProposals))
+        switch (_phase)
         {
-            _inbox.Wake();
+            case Phase.Starting:
+                // There may be nothing to apply that would cause this later.
+                CampaignIfAlone();
+                break;
+            case Phase.Waiting:
+                if (!_inbox.TryTakeAll(ref _inputs, _turn.Reads, _turn.Patience, out var hasWaited, out var rest))
+                {
+                    return rest;
+                }
+
+                HandleInputs(hasWaited);
+                break;
+            case Phase.Writing:
+                Write();
+                break;
+            case Phase.Flushing:
+                _logWriter.Flush();
+                Stall.EndWrite();
+                break;
         }
+
+        var next = Advance();
+        CheckIndexes();
+        return next;
     }
 
-    internal void Run()
+    private void HandleInputs(bool hasWaited)
     {
-        Stall.Enter();
-        try
-        {
-            // There may be nothing to apply that would cause this later.
-            CampaignIfAlone();
-            ProcessReady();
-            while (TakeInputs())
-            {
-                Handle();
-            }
-        }
-        finally
-        {
-            Stall.Exit();
-        }
-    }
-
-    internal void Close() => _inbox.Close();
-
-    private bool TakeInputs()
-    {
-        var (reads, patience) = _reads.NextTurn();
-        if (!_inbox.TakeAll(ref _inputs, reads, patience, out var hasWaited))
-        {
-            return false;
-        }
-
         if (hasWaited)
         {
             _reads.EndGathering();
         }
 
-        return true;
-    }
-
-    private void Handle()
-    {
         _hasTicked = false;
         foreach (ref readonly var input in CollectionsMarshal.AsSpan(_inputs))
         {
@@ -147,22 +135,72 @@ internal sealed class RaftLoop
         }
 
         _inputs.Clear();
-        do
-        {
-            // Proposals that waited for a leader must not have to wait for the next input as well.
-            _hasNewLeader = false;
-            Propose();
-            _reads.Ask(_node);
-            ProcessReady();
-        }
-        while (_hasNewLeader);
+        Propose();
+    }
 
-        FlushAnswers();
+    // Passes on Raft's output up to the next write, or to the end of the round.
+    private NextStep Advance()
+    {
+        while (_held is null && (_node.HasReady || (_hasNewLeader && _appends.Count == 0)))
+        {
+            if (_node.HasReady)
+            {
+                Process(_node.TakeReady());
+            }
+            else
+            {
+                // Proposals that waited for a leader must not have to wait for the next input as well.
+                Propose();
+            }
+        }
+
+        // Answered reads must not wait for the disk.
+        if (_reads.TakeAnswered() | _forwarded.TakeAnswered() | _proposals.TakeAnswered())
+        {
+            _flushAnswers();
+        }
+
+        if (_appends.Count > 0)
+        {
+            _phase = Phase.Writing;
+            Stall.BeginWrite();
+            return _logWriter.HasSyncAhead || _logWriter.CommitsChange ? NextStep.Disk : NextStep.Again;
+        }
+
         if (_ticks - _flushedAt >= MemberLimits.UpkeepRoundTicks)
         {
-            _flushedAt = _ticks;
-            FlushLog();
+            (_phase, _flushedAt) = (Phase.Flushing, _ticks);
+            Stall.BeginWrite();
+            return NextStep.Disk;
         }
+
+        (_phase, _turn) = (Phase.Waiting, _reads.NextTurn());
+        return NextStep.Again;
+    }
+
+    private void Write()
+    {
+        Invariant.Check(_logWriter.TryPersist(out var written));
+        Stall.EndWrite();
+        if (_held is { } ready)
+        {
+            _held = null;
+            PassOn(ready);
+        }
+
+        CompleteAppends(written);
+    }
+
+    private void CheckIndexes()
+    {
+        var (applied, committed, last) = (_node.AppliedIndex, _node.CommitIndex, _node.LastIndex);
+        Invariant.Check(
+            applied <= committed && _snapshotIndex <= committed && committed <= last,
+            $"applied {applied}, snapshot {_snapshotIndex}, committed {committed}, last {last}");
+        Invariant.Check(_status.Committed <= committed, $"committed {committed}, but {_status.Committed} was shown");
+        Invariant.Check(
+            _phase == Phase.Writing || _storage.LastIndex == last,
+            $"the log ends at {last}, but is durable up to {_storage.LastIndex}, and no write follows");
     }
 
     private void Handle(in RaftInput input)
@@ -247,15 +285,17 @@ internal sealed class RaftLoop
         _reads.Tick();
         _forwarded.Prune();
         _proposals.Prune();
-        _host.Ticked(_ticks);
+        _observer.Ticked(_ticks);
     }
 
     private void Propose()
     {
+        _hasNewLeader = false;
         _peerProposals.Propose();
         _changes.Propose(_ticks);
         _proposals.Propose(_ticks);
         _status.HasWaitingProposals = _proposals.IsWaiting || _changes.IsWaiting || _peerProposals.IsWaiting;
+        _reads.Ask(_node);
     }
 
     private void CompleteAppends(ulong id)
@@ -267,7 +307,7 @@ internal sealed class RaftLoop
             {
                 Invariant.Check(_storage.ApplySnapshot(snapshot), $"snapshot {snapshot.Metadata.Index} is not newer");
                 _snapshotIndex = snapshot.Metadata.Index;
-                _host.InstallSnapshot(snapshot);
+                _applier.InstallSnapshot(snapshot);
             }
 
             _storage.Append(append.Entries);
@@ -320,70 +360,13 @@ internal sealed class RaftLoop
             : request.Change.Change with { MemberId = MemberId.None };
         var configuration = _node.ApplyConfChange(change);
         UpdateSoleLeader();
-        _host.ConfChangeInForce(configuration, _node.IsOvertaken(request.Index));
+        _applier.ConfChangeInForce(configuration, _node.IsOvertaken(request.Index));
     }
 
     private void UpdateSoleLeader() => _status.SetSoleLeader(
         _node.Role == RaftRole.Leader && IsOnlyVoter() ? _node.Term : Term.Zero,
         _node.LastIndex,
         hasLearners: _node.ConfState.Learners.Count > 0);
-
-    private bool ProcessReady()
-    {
-        var any = false;
-        do
-        {
-            while (_node.HasReady)
-            {
-                any = true;
-                Process(_node.TakeReady());
-            }
-
-            if (_appends.Count > 0 && TryWriteLog(out var written))
-            {
-                CompleteAppends(written);
-            }
-        }
-        while (_node.HasReady);
-
-        return any;
-    }
-
-    private void FlushAnswers()
-    {
-        if (_reads.TakeAnswered() | _forwarded.TakeAnswered() | _proposals.TakeAnswered())
-        {
-            _host.FlushAnswers();
-        }
-    }
-
-    private bool TryWriteLog(out ulong written)
-    {
-        // Answered reads must not wait for the disk.
-        FlushAnswers();
-        Stall.BeginWrite();
-        try
-        {
-            return _logWriter.TryPersist(out written);
-        }
-        finally
-        {
-            Stall.EndWrite();
-        }
-    }
-
-    private void FlushLog()
-    {
-        Stall.BeginWrite();
-        try
-        {
-            _logWriter.Flush();
-        }
-        finally
-        {
-            Stall.EndWrite();
-        }
-    }
 
     private void Process(Ready ready)
     {
@@ -399,14 +382,24 @@ internal sealed class RaftLoop
             _reads.Answer(BinaryPrimitives.ReadUInt64BigEndian(read.Context.Span), read.Index);
         }
 
-        var written = 0UL;
         if (ready.Append is { } append)
         {
             _appends.Enqueue(append);
             _logWriter.Add(append);
         }
 
-        var isWritten = _logWriter.CommitsChange && TryWriteLog(out written);
+        if (_logWriter.CommitsChange)
+        {
+            _held = ready;
+        }
+        else
+        {
+            PassOn(ready);
+        }
+    }
+
+    private void PassOn(Ready ready)
+    {
         if (ready.Messages.Count > 0)
         {
             _retention.Sending(ready.Messages);
@@ -415,12 +408,7 @@ internal sealed class RaftLoop
 
         if (ready.Apply is { } apply && !TryApplyHere(apply))
         {
-            _host.Apply(apply);
-        }
-
-        if (isWritten)
-        {
-            CompleteAppends(written);
+            _applier.Apply(apply);
         }
     }
 
@@ -434,14 +422,9 @@ internal sealed class RaftLoop
         }
 
         Stall.BeginWrite();
-        try
-        {
-            return _host.TryApplyHere(batch);
-        }
-        finally
-        {
-            Stall.EndWrite();
-        }
+        var isApplied = _applier.TryApplyHere(batch);
+        Stall.EndWrite();
+        return isApplied;
     }
 
     private void LeaderChanged(in SoftState state)
@@ -449,7 +432,7 @@ internal sealed class RaftLoop
         var before = _status.Leader;
         UpdateSoleLeader();
         _status.Leader = state.Leader;
-        _host.LeaderChanged(before, state.Leader, isLeader: state.Role == RaftRole.Leader, _node.Term);
+        _observer.LeaderChanged(before, state.Leader, isLeader: state.Role == RaftRole.Leader, _node.Term);
         if (state.Leader != before && !state.Leader.IsNone)
         {
             _reads.LeaderChanged(before);

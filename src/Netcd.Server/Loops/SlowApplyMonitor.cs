@@ -14,7 +14,7 @@ namespace Netcd.Server.Loops;
 
 /// <summary>
 /// Measures how long it takes to apply each entry. It logs entries that take too long or fail, and those whose request
-/// was slow before. Applier only; any thread may read the counts. Upstream: server/etcdserver/util.go,
+/// was slow before. One thread at a time uses it. Upstream: server/etcdserver/util.go,
 /// warnOfExpensiveRequest and warnOfFailedRequest; v3_server.go, raftRequestOnce.
 /// </summary>
 internal sealed class SlowApplyMonitor(

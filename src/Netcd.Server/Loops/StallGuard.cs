@@ -1,51 +1,41 @@
+using Netcd.Base;
 using Netcd.Server.Waiting;
 
 namespace Netcd.Server.Loops;
 
 /// <summary>
-/// Lets another thread expire reads while the raft loop hangs in a write to the disk. The loop holds the gate except
-/// during writes, so whoever enters the gate may use the loop's read queue.
+/// Lets another thread expire reads while the raft loop hangs in a write to the disk. The loop does not touch its reads
+/// during a write, and cannot end the write while the other thread holds the gate.
 /// </summary>
 internal sealed class StallGuard(LoopInbox<RaftInput> inbox, LinearizableReads reads, PendingTable pending)
 {
     private readonly Lock _gate = new();
-
-    // All guarded by _gate: the number of writes begun, and that number at the last look.
     private readonly List<RaftInput> _taken = [];
+
+    // The number of writes begun, and that number at the last look. The loop changes it only between writes.
     private long _writes;
     private long _writesSeen = -1;
+    private volatile bool _isWriting;
 
-    /// <summary>Whether the raft loop is writing, or has ended. Any thread except the loop's.</summary>
-    internal bool IsWriting
-    {
-        get
-        {
-            if (!_gate.TryEnter())
-            {
-                return false;
-            }
-
-            _gate.Exit();
-            return true;
-        }
-    }
-
-    /// <summary>Called when the raft loop's thread begins its work.</summary>
-    internal void Enter() => _gate.Enter();
-
-    /// <summary>Called when the raft loop's thread ends.</summary>
-    internal void Exit() => _gate.Exit();
+    internal bool IsWriting => _isWriting;
 
     /// <summary>
     /// Called when the raft loop begins to write. Others may use its reads until <see cref="EndWrite"/>.
     /// </summary>
     internal void BeginWrite()
     {
+        Invariant.Check(!_isWriting, $"the raft loop begins a write inside another");
         _writes++;
-        _gate.Exit();
+        _isWriting = true;
     }
 
-    internal void EndWrite() => _gate.Enter();
+    internal void EndWrite()
+    {
+        lock (_gate)
+        {
+            _isWriting = false;
+        }
+    }
 
     /// <summary>
     /// If the loop is still in the write of the last call, does its work for reads: counts ticks and refuses reads that
@@ -54,23 +44,19 @@ internal sealed class StallGuard(LoopInbox<RaftInput> inbox, LinearizableReads r
     /// </summary>
     internal void ExpireReads()
     {
-        if (!_gate.TryEnter())
+        lock (_gate)
         {
-            return;
-        }
+            if (!_isWriting)
+            {
+                return;
+            }
 
-        try
-        {
             if (_writes == _writesSeen)
             {
                 StandIn();
             }
 
             _writesSeen = _writes;
-        }
-        finally
-        {
-            _gate.Exit();
         }
     }
 

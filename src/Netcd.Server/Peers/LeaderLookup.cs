@@ -1,3 +1,5 @@
+using Netcd.Scheduling;
+
 namespace Netcd.Server.Peers;
 
 /// <summary>
@@ -7,14 +9,17 @@ namespace Netcd.Server.Peers;
 internal sealed class LeaderLookup(
     ILeaderHost host, TimeProvider time, TimeSpan electionTimeout, TimeSpan requestTimeout)
 {
+    private const ConfigureAwaitOptions Quietly =
+        ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext;
+
     // Upstream waits this long for renewals. For other requests it does not wait, which burdens a leader that refuses.
     private static readonly TimeSpan RetryInterval = TimeSpan.FromMilliseconds(50);
 
     // Completed and replaced when the leader changes.
-    private TaskCompletionSource _change = NewChange();
+    private Completion<bool> _change = new();
 
     /// <summary>Called when the member has another leader, or none.</summary>
-    internal void LeaderChanged() => Interlocked.Exchange(ref _change, NewChange()).TrySetResult();
+    internal void LeaderChanged() => Interlocked.Exchange(ref _change, new Completion<bool>()).TrySetResult(true);
 
     /// <param name="ask">Asks the leader, which may be this member.</param>
     /// <param name="isAnswer">Whether an answer is final. If not, whoever leads then is asked again.</param>
@@ -40,7 +45,7 @@ internal sealed class LeaderLookup(
         {
             while (!both.IsCancellationRequested)
             {
-                var (leader, change) = await FindAsync(both.Token).ConfigureAwait(false);
+                var (leader, change) = await FindAsync(both.Token);
                 if (leader is null)
                 {
                     return refuse(Refusal.NoLeader);
@@ -49,18 +54,18 @@ internal sealed class LeaderLookup(
                 using var asking = CancellationTokenSource.CreateLinkedTokenSource(both.Token);
                 var asked = ask(leader, asking.Token);
                 if (endsWithLeader && !asked.IsCompleted
-                    && await Task.WhenAny(asked, change).ConfigureAwait(false) == change)
+                    && await Task.WhenAny(asked, change) == change)
                 {
-                    await asking.CancelAsync().ConfigureAwait(false);
-                    await ((Task)asked).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+                    asking.Cancel();
+                    await ((Task)asked).ConfigureAwait(Quietly);
                 }
 
-                if (!asked.IsCanceled && await asked.ConfigureAwait(false) is var answer && isAnswer(answer))
+                if (!asked.IsCanceled && await asked is var answer && isAnswer(answer))
                 {
                     return answer;
                 }
 
-                await Task.Delay(RetryInterval, time, both.Token).ConfigureAwait(false);
+                await Task.Delay(RetryInterval, time, both.Token);
             }
         }
         catch (OperationCanceledException)
@@ -80,7 +85,7 @@ internal sealed class LeaderLookup(
         var last = none;
         foreach (var url in member.PeerUrls)
         {
-            last = await ask(url).ConfigureAwait(false);
+            last = await ask(url);
             if (isAnswer(last))
             {
                 break;
@@ -89,8 +94,6 @@ internal sealed class LeaderLookup(
 
         return last;
     }
-
-    private static TaskCompletionSource NewChange() => new(TaskCreationOptions.RunContinuationsAsynchronously);
 
     // Also returns the task that completes when the member has another leader. The leader is null if none was found in
     // time, or if it has no URL.
@@ -107,7 +110,7 @@ internal sealed class LeaderLookup(
             }
 
             await change.WaitAsync(electionTimeout, time, cancellation)
-                .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+                .ConfigureAwait(Quietly);
             if (cancellation.IsCancellationRequested)
             {
                 return (null, change);

@@ -12,18 +12,17 @@ internal sealed class PeerPrograms(ILeaderHost host, IPeerClient? peers, TimeSpa
 {
     /// <summary>Whether every member answers, and runs netcd.</summary>
     internal async Task<bool> AreAllNetcdAsync() =>
-        !await AnyAsync(static (client, url, limit) => client.IsNetcdAsync(url, limit), answer => answer != true)
-            .ConfigureAwait(false);
+        !await AnyAsync(static (client, url, limit) => client.IsNetcdAsync(url, limit), answer => answer != true);
 
     /// <summary>Whether a member that runs etcd 3.6 or later lists this member as a learner.</summary>
     internal Task<bool> IsLearnerAtNewEtcdAsync(MemberId id) => AnyAsync(
-        async (client, url, limit) => await client.IsNetcdAsync(url, limit).ConfigureAwait(false) switch
+        async (client, url, limit) => await client.IsNetcdAsync(url, limit) switch
         {
             null => null,
             true => false,
-            false => await client.VersionAsync(url, limit).ConfigureAwait(false) is { } versions
+            false => await client.VersionAsync(url, limit) is { } versions
                 && Release.HasLearnersMax(versions.Server)
-                && await client.MembersAsync(url, limit).ConfigureAwait(false) is { } cluster
+                && await client.MembersAsync(url, limit) is { } cluster
                 && cluster.Members.Any(member => member.Id == id && member.IsLearner),
         },
         answer => answer == true);
@@ -34,9 +33,9 @@ internal sealed class PeerPrograms(ILeaderHost host, IPeerClient? peers, TimeSpa
     {
         var asked = host.Members.Where(member => member.Id != host.Id && member.Name.Length > 0)
             .Select(member => AskAsync(member, question));
-        await foreach (var answer in Task.WhenEach(asked).ConfigureAwait(false))
+        await foreach (var answer in Task.WhenEach(asked))
         {
-            if (decides(await answer.ConfigureAwait(false)))
+            if (decides(await answer))
             {
                 return true;
             }
@@ -53,7 +52,7 @@ internal sealed class PeerPrograms(ILeaderHost host, IPeerClient? peers, TimeSpa
             using var limit = new CancellationTokenSource(timeout, time);
             try
             {
-                if (peers is not null && await question(peers, url, limit.Token).ConfigureAwait(false) is { } answer)
+                if (peers is not null && await question(peers, url, limit.Token) is { } answer)
                 {
                     return answer;
                 }

@@ -1,26 +1,31 @@
 using Netcd.Base;
+using Netcd.Server.Changes;
 using Netcd.Server.KeyValues;
 using Netcd.Server.Leasing;
+using Netcd.Server.Shared;
+using Netcd.Server.Upkeep;
+using Netcd.Server.Versions;
 using Netcd.Store.Mvcc;
 
 namespace Netcd.Server.Peers;
 
 /// <summary>Answers the requests of other members while this member runs.</summary>
-internal sealed class PeerService(Member member, ClusterHost host, LeaseService leases) : IPeerService
+internal sealed class PeerService(MemberCore core, ClusterHost host, LeaseService leases, MemberChanges changes)
+    : IPeerService
 {
-    public ulong ClusterId => member.ClusterId;
+    public ulong ClusterId => core.ClusterId;
 
-    public IReadOnlyList<ClusterMember> Members => member.Members;
+    public IReadOnlyList<ClusterMember> Members => core.Members;
 
     public PeerVersions Versions => new(
         ServerVersion.Text,
-        member.ClusterVersion is { Length: > 0 } cluster ? cluster : PeerVersions.UndecidedCluster,
-        member.StorageVersion is { Length: > 0 } storage ? storage : PeerVersions.UnknownStorage);
+        core.ClusterVersion is { Length: > 0 } cluster ? cluster : PeerVersions.UndecidedCluster,
+        StoredVersion.Detect(core.Parts.Store) is { Length: > 0 } storage ? storage : PeerVersions.UnknownStorage);
 
     public async Task<PeerDowngrade> IsDowngradeEnabledAsync(CancellationToken cancellation)
     {
-        var refusal = await host.ReadIndexAsync().WaitAsync(cancellation).ConfigureAwait(false);
-        return new PeerDowngrade(refusal, refusal == Refusal.None && member.DowngradeTarget.Length > 0);
+        var refusal = await host.ReadIndexAsync().WaitAsync(cancellation);
+        return new PeerDowngrade(refusal, refusal == Refusal.None && host.DowngradeTarget.Length > 0);
     }
 
     public Task<PeerLeaseRenewal> RenewLeaseAsync(LeaseId lease, CancellationToken cancellation) =>
@@ -30,12 +35,12 @@ internal sealed class PeerService(Member member, ClusterHost host, LeaseService 
         leases.TimesHereAsync(lease, withKeys).AsTask();
 
     public Task<MemberChange> PromoteAsync(MemberId learner, string? token, CancellationToken cancellation) =>
-        member.PromoteForPeerAsync(learner, token, cancellation);
+        changes.PromoteForPeerAsync(learner, token, cancellation);
 
     public async Task<PeerHash> HashAsync(long revision)
     {
-        var (status, hash, current) = await host.HashAsync(revision).ConfigureAwait(false);
+        var (status, hash, current) = await host.HashAsync(revision);
         return new PeerHash(
-            status == StoreStatus.Ok ? Refusal.None : RangeAnswer.RefusalOf(status), member.Id, hash, current);
+            status == StoreStatus.Ok ? Refusal.None : RangeAnswer.RefusalOf(status), core.Id, hash, current);
     }
 }

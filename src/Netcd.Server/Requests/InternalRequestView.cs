@@ -1,5 +1,6 @@
 using System.Runtime.InteropServices;
 using Netcd.Base.Protobuf;
+using Netcd.Server.Versions;
 
 namespace Netcd.Server.Requests;
 

@@ -3,13 +3,14 @@ using Netcd.Base.Records;
 using Netcd.Raft;
 using Netcd.Server.Boot;
 using Netcd.Server.Membership;
+using Netcd.Server.Shared;
 using Netcd.Store.Storage;
 using Netcd.Wal.Snapshots;
 
 namespace Netcd.Server.Snapshots;
 
 /// <summary>
-/// Replaces the current database with a received one. Applier only. The order of steps makes a crash safe at any time.
+/// Replaces the current database with a received one. The order of steps makes a crash safe at any time.
 /// Before the rename, a start finds that the snapshot is newer than the database, and the received file next to it.
 /// After the rename, the database is that of the snapshot. Source: applySnapshot of etcd's server.go.
 /// </summary>
@@ -21,11 +22,13 @@ namespace Netcd.Server.Snapshots;
 internal sealed class SnapshotInstaller(
     MemberParts parts, MemberOptions options, DataLayout layout, SnapshotDirectory received, Action<Exception> failed)
 {
-    /// <summary>Installs a snapshot and returns the old backend, which must be closed later.</summary>
-    /// <exception cref="CorruptionException">The received database is missing, or not that of the snapshot.</exception>
-    internal Backend Install(Snapshot snapshot)
+    private long _began;
+
+    /// <summary>The first step: gives the received file the database's name. Reads continue in the old one.</summary>
+    /// <exception cref="CorruptionException">The received database is missing.</exception>
+    internal void Swap(Snapshot snapshot)
     {
-        var began = options.Time.GetTimestamp();
+        _began = options.Time.GetTimestamp();
         var disk = options.Disk;
         var index = snapshot.Metadata.Index;
         var path = received.DatabasePath(index);
@@ -34,11 +37,17 @@ internal sealed class SnapshotInstaller(
             throw new CorruptionException(path, $"the database of snapshot {index} is missing");
         }
 
-        var old = parts.Backend;
-        old.Retire();
+        parts.Backend.Retire();
         disk.Rename(path, layout.Database);
         disk.SyncDirectory(layout.Snapshots);
-        var opened = Backend.Open(disk, layout.Database, old.Options, failed);
+    }
+
+    /// <summary>The second step: restores everything. Returns the old backend, which must be closed later.</summary>
+    /// <exception cref="CorruptionException">The received database is not that of the snapshot.</exception>
+    internal Backend Restore(Snapshot snapshot)
+    {
+        var (old, index) = (parts.Backend, snapshot.Metadata.Index);
+        var opened = Backend.Open(options.Disk, layout.Database, old.Options, failed);
         if (opened.ConsistentIndex != index)
         {
             throw new CorruptionException(
@@ -60,7 +69,7 @@ internal sealed class SnapshotInstaller(
             RaftLogLevel.Information,
             "opened the database received with a snapshot",
             new KeyValuePair<string, object?>("snapshot-index", index.Value),
-            new KeyValuePair<string, object?>("open-took", options.Time.GetElapsedTime(began, wasOpened)),
+            new KeyValuePair<string, object?>("open-took", options.Time.GetElapsedTime(_began, wasOpened)),
             new KeyValuePair<string, object?>("restore-took", options.Time.GetElapsedTime(wasOpened)));
         return old;
     }

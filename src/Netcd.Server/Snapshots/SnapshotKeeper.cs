@@ -1,8 +1,10 @@
 using Netcd.Base;
 using Netcd.Base.Records;
+using Netcd.Base.TestBuilds;
 using Netcd.Raft;
 using Netcd.Server.Boot;
 using Netcd.Server.Loops;
+using Netcd.Server.Versions;
 using Netcd.Wal;
 using Netcd.Wal.Snapshots;
 
@@ -10,10 +12,10 @@ namespace Netcd.Server.Snapshots;
 
 /// <summary>
 /// Determines when raft snapshots are due and saves them to disk, so that older log segments and databases can be
-/// deleted. Applier only, unless a method states otherwise.
+/// deleted. The applier decides, and the housekeeping loop saves and purges.
 /// </summary>
 internal sealed class SnapshotKeeper(
-    MemberOptions options, BootResult boot, SnapshotDirectory snapshots, Housekeeper housekeeper)
+    MemberOptions options, BootResult boot, SnapshotDirectory snapshots, ChoreLoop housekeeper)
 {
     private readonly WriteAheadLog _log = boot.Log;
     private LogIndex _onDisk = boot.Snapshot.Metadata.Index;
@@ -28,12 +30,13 @@ internal sealed class SnapshotKeeper(
     // No follower needs the log up to here any more. Written by the raft loop, read by the housekeeper.
     private ulong _unneeded;
 
-    // Housekeeper only: the newest snapshot on disk.
+    // The newest snapshot on disk.
     private LogIndex _saved;
 
     /// <summary>Notes that the database of a leader's snapshot is in use now.</summary>
     internal void Installed(LogIndex index)
     {
+        Invariant.Check(index > _inMemory, $"snapshot {index} is installed after snapshot {_inMemory}");
         _onDisk = index;
         _inMemory = index;
     }
@@ -55,6 +58,7 @@ internal sealed class SnapshotKeeper(
     /// </summary>
     internal bool Made(SnapshotSource source)
     {
+        Invariant.Check(source.Index >= _inMemory, $"snapshot {source.Index} is made after snapshot {_inMemory}");
         _inMemory = source.Index;
         if (!IsDiskSnapshotDue(source.Index))
         {
@@ -91,9 +95,10 @@ internal sealed class SnapshotKeeper(
         housekeeper.PostOnce(PurgeIfShortOfSpace);
     }
 
-    /// <summary>Housekeeper: deletes the files that exceed the numbers to keep.</summary>
+    /// <summary>Deletes the files that exceed the numbers to keep.</summary>
     internal void Purge()
     {
+        housekeeper.CheckOwner();
         var disk = options.Disk;
         var layout = boot.Layout;
         ReleaseLog();
@@ -129,11 +134,26 @@ internal sealed class SnapshotKeeper(
     private void Save(SnapshotSource source)
     {
         var backend = boot.Parts.Store.Backend;
-        backend.Commit();
+        if (!Plants.IsOn(Plant.SnapshotBeforeCommit))
+        {
+            backend.Commit();
+        }
+
         Invariant.Check(backend.ConsistentIndex >= source.Index);
+        housekeeper.Continue(() => WriteFile(source));
+    }
+
+    private void WriteFile(SnapshotSource source)
+    {
         var began = options.Time.GetTimestamp();
         snapshots.Save(source.ToSnapshot());
         options.Metrics.SnapshotSaveSeconds.ObserveSince(options.Time, began);
+        housekeeper.Continue(() => Confirm(source));
+    }
+
+    private void Confirm(SnapshotSource source)
+    {
+        Invariant.Check(_isSaving && source.Index > _saved, $"snapshot {source.Index} is saved after {_saved}");
         _log.SaveSnapshot(new WalSnapshot(source.Index, source.Term, source.ConfState));
         _saved = source.Index;
         ReleaseLog();

@@ -38,7 +38,7 @@ internal sealed class OldestEtcdMonitor(
             do
             {
                 members = host.Members;
-                await LookAsync(peers, members).ConfigureAwait(false);
+                await LookAsync(peers, members);
             }
             while (!ReferenceEquals(members, host.Members));
         }
@@ -51,13 +51,13 @@ internal sealed class OldestEtcdMonitor(
     private async Task LookAsync(IPeerClient client, IReadOnlyList<ClusterMember> members)
     {
         var others = members.Where(member => member.Id != host.Id).ToList();
-        var releases = await Task.WhenAll(others.Select(member => AskAsync(client, member))).ConfigureAwait(false);
+        var releases = await Task.WhenAll(others.Select(member => AskAsync(client, member)));
         var oldest = releases.Aggregate(default(OldestEtcd), (oldest, next) => oldest.OrOlder(next ?? default));
 
         // A member that has a name was started. If it does not answer, it may be the oldest one.
         var isComplete = !others.Where((member, i) => member.Name.Length > 0 && releases[i] is null).Any();
         oldest = isComplete ? oldest : oldest.OrOlder(known());
-        if (oldest == known() || await propose(oldest).ConfigureAwait(false) == Refusal.None)
+        if (oldest == known() || await propose(oldest) == Refusal.None)
         {
             Volatile.Write(ref _settled, isComplete ? members : null);
         }
@@ -70,7 +70,7 @@ internal sealed class OldestEtcdMonitor(
             using var limit = new CancellationTokenSource(timeout, time);
             try
             {
-                if (await client.VersionAsync(url, limit.Token).ConfigureAwait(false) is { } versions)
+                if (await client.VersionAsync(url, limit.Token) is { } versions)
                 {
                     return OldestEtcd.Of(versions.Server);
                 }

@@ -28,13 +28,13 @@ internal sealed class VersionMonitor(
 
         try
         {
-            var members = await AskAllAsync().ConfigureAwait(false);
+            var members = await AskAllAsync();
             var lowest = members.Contains(null) ? null : members.Min();
             var present = Read(host.ClusterVersion);
             if (host.Leader == host.Id
                 && VersionRules.Next(present, lowest, Read(host.DowngradeTarget), highest) is { } next)
             {
-                await SetAsync(present, next.ToString()).ConfigureAwait(false);
+                await SetAsync(present, next.ToString());
             }
         }
         finally
@@ -54,14 +54,14 @@ internal sealed class VersionMonitor(
 
         try
         {
-            var members = await AskAllAsync().ConfigureAwait(false);
+            var members = await AskAllAsync();
             if (!VersionRules.HasReached(target, members))
             {
                 return;
             }
 
             Log(RaftLogLevel.Information, "the cluster has been downgraded", "cluster-version", target);
-            var refusal = await host.ProposeDowngradeEndAsync().ConfigureAwait(false);
+            var refusal = await host.ProposeDowngradeEndAsync();
             if (refusal != Refusal.None)
             {
                 Log(RaftLogLevel.Warning, "failed to cancel downgrade", "error", refusal);
@@ -79,7 +79,7 @@ internal sealed class VersionMonitor(
     internal async Task<bool> HasMemberBelowAsync(Release release)
     {
         var started = host.Members.Where(member => member.Name.Length > 0).Select(AskAsync);
-        var releases = await Task.WhenAll(started).ConfigureAwait(false);
+        var releases = await Task.WhenAll(started);
         return releases.Any(found => found < release);
     }
 
@@ -98,7 +98,7 @@ internal sealed class VersionMonitor(
                 RaftLogLevel.Information, "setting up initial cluster version using v3 API", "cluster-version", next);
         }
 
-        var refusal = await host.ProposeClusterVersionAsync(next).ConfigureAwait(false);
+        var refusal = await host.ProposeClusterVersionAsync(next);
         if (refusal == Refusal.None)
         {
             Log(RaftLogLevel.Information, "cluster version is updated", "cluster-version", next);
@@ -119,7 +119,7 @@ internal sealed class VersionMonitor(
             asked[i] = AskAsync(members[i]);
         }
 
-        return await Task.WhenAll(asked).ConfigureAwait(false);
+        return await Task.WhenAll(asked);
     }
 
     private async Task<Release?> AskAsync(ClusterMember member)
@@ -136,7 +136,7 @@ internal sealed class VersionMonitor(
 
         foreach (var url in member.PeerUrls)
         {
-            if (await AskAsync(peers, url).ConfigureAwait(false) is not { } versions)
+            if (await AskAsync(peers, url) is not { } versions)
             {
                 continue;
             }
@@ -163,7 +163,7 @@ internal sealed class VersionMonitor(
         using var limit = new CancellationTokenSource(timeout, time);
         try
         {
-            return await client.VersionAsync(url, limit.Token).ConfigureAwait(false);
+            return await client.VersionAsync(url, limit.Token);
         }
         catch (OperationCanceledException)
         {

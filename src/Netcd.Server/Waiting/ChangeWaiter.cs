@@ -1,9 +1,11 @@
+using Netcd.Scheduling;
+
 namespace Netcd.Server.Waiting;
 
 /// <summary>A task that completes with the result of a change of members.</summary>
 internal sealed class ChangeWaiter : IProposalWaiter
 {
-    private readonly TaskCompletionSource<Refusal?> _done = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private readonly Completion<Refusal?> _done = new();
 
     /// <summary>Null if the change was not made, because the members have changed since it was checked.</summary>
     internal Task<Refusal?> Result => _done.Task;

@@ -1,38 +1,39 @@
 using Netcd.Server.Loops;
 using Netcd.Server.Peers;
+using Netcd.Server.Shared;
 
 namespace Netcd.Server.Waiting;
 
 /// <summary>
 /// Refuses requests that have waited too long. Runs on a timer's thread, because the member's loops may hang while the
-/// disk hangs. Only one call at a time.
+/// disk hangs.
 /// </summary>
-internal sealed class RequestExpiry(
-    Member member, PendingTable pending, AppliedWaiters applied, StallGuard stall, PeerHealth peers)
+internal sealed class RequestExpiry(MemberCore core, StallGuard stall)
 {
     private readonly TimeoutReason _reason = new(
-        member.Id, member.Status, peers, member.Options.Time, member.Options.ElectionTimeout);
+        core.Id, core.Status, new PeerHealth(core.Id, core.Options.Transport), core.Options.Time,
+        core.Options.ElectionTimeout);
 
     private readonly List<PendingRequest> _requests = [];
     private readonly List<IReadWaiter> _reads = [];
 
     /// <summary>Time between two calls of <see cref="Work"/>.</summary>
-    internal TimeSpan Interval { get; } = member.Options.TickInterval * MemberLimits.UpkeepRoundTicks;
+    internal TimeSpan Interval { get; } = core.Options.TickInterval * MemberLimits.UpkeepRoundTicks;
 
     internal void Work()
     {
-        var time = member.Options.Time;
-        var timeout = member.Options.RequestTimeout;
-        pending.TakeStartedBefore(
+        var time = core.Options.Time;
+        var timeout = core.Options.RequestTimeout;
+        core.Pending.TakeStartedBefore(
             time.GetTimestamp() - (long)(timeout.TotalSeconds * time.TimestampFrequency), _requests);
         foreach (var request in _requests)
         {
-            member.Metrics.ProposalsFailed.Increment();
-            request.Waiter.Refused(_reason.Of(request, member.Members));
+            core.Options.Metrics.ProposalsFailed.Increment();
+            request.Waiter.Refused(_reason.Of(request, core.Members));
         }
 
         _requests.Clear();
-        applied.TakeOld((int)Math.Ceiling(timeout / Interval), _reads);
+        core.Waiters.TakeOld((int)Math.Ceiling(timeout / Interval), _reads);
         foreach (var read in _reads)
         {
             read.Refused(Refusal.Timeout);
@@ -40,6 +41,19 @@ internal sealed class RequestExpiry(
 
         _reads.Clear();
         stall.ExpireReads();
-        member.FlushAnswers();
+        core.FlushAnswers();
+    }
+
+    /// <summary>Refuses all requests, after the loops have ended.</summary>
+    internal void RefuseAll()
+    {
+        List<PendingRequest> requests = [];
+        core.Pending.Close(requests);
+        requests.ForEach(static request => request.Waiter.Refused(Refusal.Stopped));
+        stall.Close();
+        List<IReadWaiter> reads = [];
+        core.Waiters.TakeAll(reads);
+        reads.ForEach(static read => read.Refused(Refusal.Stopped));
+        core.FlushRefusals();
     }
 }

@@ -1,9 +1,11 @@
+using Netcd.Scheduling;
+
 namespace Netcd.Server.Waiting;
 
 /// <summary>A task that completes when a read's wait ends.</summary>
 internal sealed class TaskReadWaiter : IReadWaiter
 {
-    private readonly TaskCompletionSource<Refusal> _done = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private readonly Completion<Refusal> _done = new();
 
     internal Task<Refusal> Result => _done.Task;
 

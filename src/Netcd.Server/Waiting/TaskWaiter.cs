@@ -1,9 +1,11 @@
+using Netcd.Scheduling;
+
 namespace Netcd.Server.Waiting;
 
 /// <summary>A task that completes with the result of one of the member's own requests.</summary>
 internal sealed class TaskWaiter : IProposalWaiter
 {
-    private readonly TaskCompletionSource<Refusal> _done = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private readonly Completion<Refusal> _done = new();
 
     internal Task<Refusal> Result => _done.Task;
 

@@ -1,6 +1,6 @@
 using Netcd.Base;
-using Netcd.Server.Loops;
 using Netcd.Server.Peers;
+using Netcd.Server.Shared;
 
 namespace Netcd.Server.Waiting;
 

@@ -2,6 +2,7 @@ using Netcd.Base;
 using Netcd.Scheduling;
 using Netcd.Server;
 using Netcd.Server.Auth;
+using Netcd.Server.Changes;
 using Netcd.Server.Peers;
 using Netcd.Server.Requests;
 using Netcd.Store.Auth;
@@ -109,8 +110,7 @@ internal sealed class MemberProxy(IMember member) : IMember
             ? member.Judge(kind, message, caller)
             : new Permissions(OldAuth, Lessor, caller).Request(kind, message);
 
-    public void JudgePromotionsBy(Func<string?, CancellationToken, Task<Refusal>> judge) =>
-        member.JudgePromotionsBy(judge);
+    public MemberChanges Changes => member.Changes;
 
     public void OnBatchAnswered(Action flush) => member.OnBatchAnswered(flush);
 
@@ -152,20 +152,6 @@ internal sealed class MemberProxy(IMember member) : IMember
             ? new ValueTask<PeerLeaseTimes>(new PeerLeaseTimes(refusal, 0, 0, []))
             : TimesAtLeader is { } times ? new ValueTask<PeerLeaseTimes>(times)
             : member.LeaseTimesAsync(lease, withKeys, cancellation);
-
-    public Task<MemberChange> AddMemberAsync(
-        IReadOnlyList<string> peerUrls, bool isLearner, CancellationToken cancellation) =>
-        member.AddMemberAsync(peerUrls, isLearner, cancellation);
-
-    public Task<MemberChange> RemoveMemberAsync(MemberId id, CancellationToken cancellation) =>
-        member.RemoveMemberAsync(id, cancellation);
-
-    public Task<MemberChange> UpdateMemberAsync(
-        MemberId id, IReadOnlyList<string> peerUrls, CancellationToken cancellation) =>
-        member.UpdateMemberAsync(id, peerUrls, cancellation);
-
-    public Task<MemberChange> PromoteMemberAsync(MemberId id, string? token, CancellationToken cancellation) =>
-        member.PromoteMemberAsync(id, token, cancellation);
 
     public Task<Refusal> MoveLeaderAsync(MemberId target, CancellationToken cancellation) =>
         member.MoveLeaderAsync(target, cancellation);

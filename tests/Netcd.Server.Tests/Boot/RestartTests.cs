@@ -144,7 +144,7 @@ public sealed class RestartTests
         var disk = new SimDisk();
         using (var one = await TestMember.StartAsync(disk))
         {
-            await one.Member.AddMemberAsync(["http://127.0.0.1:2391"], isLearner: true, default);
+            await one.Member.Changes.AddAsync(["http://127.0.0.1:2391"], isLearner: true, default);
         }
 
         using var again = new TestMember(disk, options => options with { LearnersMax = 0 });

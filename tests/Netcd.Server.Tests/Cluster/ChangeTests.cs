@@ -62,7 +62,7 @@ public sealed class ChangeTests
     public async Task Concurrent_changes_through_all_members_are_all_made()
     {
         using var cluster = await TestCluster.StartAsync(3);
-        var updates = Enumerable.Range(0, 30).Select(i => cluster[i % 3].Member.UpdateMemberAsync(
+        var updates = Enumerable.Range(0, 30).Select(i => cluster[i % 3].Member.Changes.UpdateAsync(
             cluster[i % 3].Member.Id, [$"http://127.0.0.1:{1000 + i}"], CancellationToken.None)).ToList();
         await cluster.UntilAsync(() => updates.TrueForAll(update => update.IsCompleted));
         Assert.All(await Task.WhenAll(updates), update => Assert.Equal(Refusal.None, update.Refusal));
@@ -100,7 +100,7 @@ public sealed class ChangeTests
         // New connections do not count as healthy yet.
         var begin = cluster.Time.GetUtcNow() + TimeSpan.FromSeconds(6);
         await cluster.UntilAsync(() => cluster.Time.GetUtcNow() >= begin);
-        var change = cluster[asked].Member.RemoveMemberAsync(id, CancellationToken.None);
+        var change = cluster[asked].Member.Changes.RemoveAsync(id, CancellationToken.None);
         await cluster.UntilAsync(() => change.IsCompleted);
         Assert.Equal(Refusal.None, (await change).Refusal);
     }

@@ -25,7 +25,7 @@ public sealed class ConcurrentChangeTests
     {
         using var cluster = await StartHealthyAsync(3);
         var changes = await AtOnceAsync(
-            cluster, through, 3, (member, i) => member.AddMemberAsync([$"http://127.0.0.1:{91 + i}"], false, default));
+            cluster, through, 3, (member, i) => member.Changes.AddAsync([$"http://127.0.0.1:{91 + i}"], false, default));
 
         Assert.Equal([Refusal.None, Refusal.None, Refusal.MemberNotEnoughStarted], changes.Order());
         await cluster.UntilEqualAsync();
@@ -39,7 +39,7 @@ public sealed class ConcurrentChangeTests
         using var cluster = await StartHealthyAsync(2);
         MemberId[] ids = [cluster[cluster.Follower].Member.Id, cluster[cluster.Leader].Member.Id];
         var changes = await AtOnceAsync(
-            cluster, Through.Leader, 2, (member, i) => member.RemoveMemberAsync(ids[i], default));
+            cluster, Through.Leader, 2, (member, i) => member.Changes.RemoveAsync(ids[i], default));
 
         Assert.Equal([Refusal.None, Refusal.MemberNotEnoughStarted], changes);
         Assert.Equal(Refusal.None, (await cluster.PutAsync(cluster.Leader, "k", "v")).Refusal);
@@ -50,13 +50,13 @@ public sealed class ConcurrentChangeTests
     {
         using var cluster = await StartHealthyAsync(3);
         var (leader, follower) = (cluster[cluster.Leader], cluster[cluster.Follower]);
-        var learner = (await leader.Member.AddMemberAsync(["http://127.0.0.1:9"], true, default)).Member!.Id;
+        var learner = (await leader.Member.Changes.AddAsync(["http://127.0.0.1:9"], true, default)).Member!.Id;
         await cluster.UntilEqualAsync();
         cluster.Network.Filter = message => message.To != follower.Member.Id;
         cluster.ForwardChange(ConfChangeType.AddNode, learner, MemberJson.WritePromotion(learner));
         await cluster.SettleAsync();
 
-        var update = follower.Member.UpdateMemberAsync(learner, ["http://127.0.0.1:10"], default);
+        var update = follower.Member.Changes.UpdateAsync(learner, ["http://127.0.0.1:10"], default);
         cluster.Network.Filter = null;
         await cluster.UntilAsync(() => update.IsCompleted);
 
@@ -73,7 +73,7 @@ public sealed class ConcurrentChangeTests
     {
         using var cluster = await StartHealthyAsync(3);
         var (leader, follower) = (cluster[cluster.Leader], cluster[cluster.Follower]);
-        var learner = (await leader.Member.AddMemberAsync(["http://127.0.0.1:9"], true, default)).Member!;
+        var learner = (await leader.Member.Changes.AddAsync(["http://127.0.0.1:9"], true, default)).Member!;
         UpdateThroughEtcd("http://127.0.0.1:10");
         await cluster.UntilEqualAsync();
         var held = new ConcurrentQueue<Message>();
@@ -87,11 +87,11 @@ public sealed class ConcurrentChangeTests
             return lags ? message.To != follower.Member.Id : message.Type != MessageType.Prop;
         };
 
-        var promotion = lags ? null : follower.Member.PromoteMemberAsync(learner.Id, token: null, default);
+        var promotion = lags ? null : follower.Member.Changes.PromoteAsync(learner.Id, token: null, default);
         await cluster.UntilAsync(() => lags || !held.IsEmpty);
         UpdateThroughEtcd("http://127.0.0.1:11");
         await cluster.SettleAsync();
-        promotion ??= follower.Member.PromoteMemberAsync(learner.Id, token: null, default);
+        promotion ??= follower.Member.Changes.PromoteAsync(learner.Id, token: null, default);
         cluster.Network.Filter = null;
         if (!lags)
         {
@@ -112,7 +112,7 @@ public sealed class ConcurrentChangeTests
     {
         using var cluster = await StartHealthyAsync(3);
         var (leader, follower) = (cluster[cluster.Leader], cluster[cluster.Follower]);
-        var learner = (await leader.Member.AddMemberAsync(["http://127.0.0.1:9"], true, default)).Member!;
+        var learner = (await leader.Member.Changes.AddAsync(["http://127.0.0.1:9"], true, default)).Member!;
         cluster.ForwardChange(ConfChangeType.UpdateNode, learner.Id, MemberJson.Write(learner with { IsLearner = false }));
         await cluster.UntilEqualAsync();
         cluster.Network.Filter = message => message.To != follower.Member.Id;
@@ -122,7 +122,7 @@ public sealed class ConcurrentChangeTests
         await cluster.SettleAsync();
 
         var proposals = 0;
-        var promotion = follower.Member.PromoteMemberAsync(learner.Id, token: null, default);
+        var promotion = follower.Member.Changes.PromoteAsync(learner.Id, token: null, default);
         cluster.Network.Filter = message => message.Type != MessageType.Prop || ++proposals > 0;
         await cluster.UntilAsync(() => promotion.IsCompleted);
 
@@ -166,7 +166,7 @@ public sealed class ConcurrentChangeTests
     public async Task The_leader_drops_a_forwarded_removal_of_the_only_voter()
     {
         using var cluster = await StartHealthyAsync(1);
-        await cluster[0].Member.AddMemberAsync(["http://127.0.0.1:9"], isLearner: true, default);
+        await cluster[0].Member.Changes.AddAsync(["http://127.0.0.1:9"], isLearner: true, default);
         await cluster.SettleAsync();
         cluster.ForwardChange(ConfChangeType.RemoveNode, cluster[0].Member.Id, []);
 
@@ -183,7 +183,7 @@ public sealed class ConcurrentChangeTests
         cluster.Network.Isolate(lone.Member.Id, cluster.Running.Select(member => member.Member.Id));
         await cluster.UntilAsync(() => lone.Member.Leader.IsNone);
         using var cancellation = new CancellationTokenSource();
-        var update = lone.Member.UpdateMemberAsync(lone.Member.Id, ["http://127.0.0.1:9"], cancellation.Token);
+        var update = lone.Member.Changes.UpdateAsync(lone.Member.Id, ["http://127.0.0.1:9"], cancellation.Token);
         await cluster.SettleAsync();
         await cancellation.CancelAsync();
         await Assert.ThrowsAnyAsync<OperationCanceledException>(() => update);

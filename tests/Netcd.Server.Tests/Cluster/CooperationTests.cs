@@ -150,7 +150,7 @@ public sealed class CooperationTests
     public async Task Learners_are_promoted_through_any_member_when_they_are_ready()
     {
         using var cluster = await TestCluster.StartAsync(3, options => options with { StrictReconfigCheck = false });
-        var add = cluster[cluster.Leader].Member.AddMemberAsync(["http://127.0.0.1:9"], isLearner: true, default);
+        var add = cluster[cluster.Leader].Member.Changes.AddAsync(["http://127.0.0.1:9"], isLearner: true, default);
         var learner = (await UntilAsync(cluster, add)).Member;
         Assert.NotNull(learner);
         for (var i = 0; i < 3; i++)
@@ -158,13 +158,13 @@ public sealed class CooperationTests
             var member = cluster[i].Member;
             Assert.Equal(
                 Refusal.LearnerNotReady,
-                (await UntilAsync(cluster, member.PromoteMemberAsync(learner.Id, null, default))).Refusal);
+                (await UntilAsync(cluster, member.Changes.PromoteAsync(learner.Id, null, default))).Refusal);
             Assert.Equal(
                 Refusal.MemberNotFound,
-                (await UntilAsync(cluster, member.PromoteMemberAsync(new MemberId(5), null, default))).Refusal);
+                (await UntilAsync(cluster, member.Changes.PromoteAsync(new MemberId(5), null, default))).Refusal);
             Assert.Equal(
                 Refusal.MemberNotLearner,
-                (await UntilAsync(cluster, member.PromoteMemberAsync(member.Id, null, default))).Refusal);
+                (await UntilAsync(cluster, member.Changes.PromoteAsync(member.Id, null, default))).Refusal);
         }
 
         var failures = cluster[cluster.Leader].Member.Metrics.FailedPromotions.ToDictionary();

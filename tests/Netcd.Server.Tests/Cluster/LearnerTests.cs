@@ -183,7 +183,7 @@ public sealed class LearnerTests
     {
         using var cluster = await TestCluster.StartAsync(3, Lenient);
         var learner = (await AddAsync(cluster, cluster.Leader, Url)).Member!.Id;
-        var update = cluster[cluster.Follower].Member.UpdateMemberAsync(learner, ["http://127.0.0.1:10"], default);
+        var update = cluster[cluster.Follower].Member.Changes.UpdateAsync(learner, ["http://127.0.0.1:10"], default);
         await cluster.UntilAsync(() => update.IsCompleted);
         await cluster.UntilEqualAsync();
         Assert.All(
@@ -244,7 +244,7 @@ public sealed class LearnerTests
     {
         // The id of a new member depends on the second in which it is added.
         cluster.Time.Advance(TimeSpan.FromSeconds(1));
-        var add = cluster[through].Member.AddMemberAsync([url], isLearner: true, default);
+        var add = cluster[through].Member.Changes.AddAsync([url], isLearner: true, default);
         await cluster.UntilAsync(() => add.IsCompleted);
         return await add;
     }

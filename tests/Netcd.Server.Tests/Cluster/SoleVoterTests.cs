@@ -10,7 +10,7 @@ public sealed class SoleVoterTests
     public async Task A_read_waits_for_entries_that_a_learner_may_have_applied()
     {
         using var one = await TestMember.StartAsync();
-        await one.Member.AddMemberAsync(["http://127.0.0.1:2391"], isLearner: true, default);
+        await one.Member.Changes.AddAsync(["http://127.0.0.1:2391"], isLearner: true, default);
         await Eventually.TrueAsync(one.Member.TryReadIndexNow);
 
         using (var hold = new ApplierHold(one))
@@ -29,7 +29,7 @@ public sealed class SoleVoterTests
         var (leader, other) = (cluster[cluster.Leader], cluster[cluster.Follower]);
         using var first = new ApplierHold(leader);
         await first.Reached;
-        _ = leader.Member.RemoveMemberAsync(other.Member.Id, default);
+        _ = leader.Member.Changes.RemoveAsync(other.Member.Id, default);
         await Eventually.TrueAsync(() => other.Member.Members.Count == 1);
         using (var second = new ApplierHold(leader))
         {
@@ -63,7 +63,7 @@ public sealed class SoleVoterTests
         using var cluster = await TestCluster.StartAsync(2, Lenient);
         var (last, gone) = staysLeader ? (cluster.Leader, cluster.Follower) : (cluster.Follower, cluster.Leader);
         await cluster.UntilEqualAsync();
-        var removal = await cluster[last].Member.RemoveMemberAsync(cluster[gone].Member.Id, default);
+        var removal = await cluster[last].Member.Changes.RemoveAsync(cluster[gone].Member.Id, default);
         Assert.Equal(Refusal.None, removal.Refusal);
 
         var disk = cluster.DiskOf(last).CrashKeepNothing();

@@ -1,4 +1,4 @@
-using Netcd.Server.Loops;
+using Netcd.Server.Upkeep;
 
 namespace Netcd.Server.Tests.Loops;
 

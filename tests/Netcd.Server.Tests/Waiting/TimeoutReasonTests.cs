@@ -1,6 +1,6 @@
 using Netcd.Base;
-using Netcd.Server.Loops;
 using Netcd.Server.Peers;
+using Netcd.Server.Shared;
 using Netcd.Server.Tests.Peers;
 using Netcd.Server.Waiting;
 using Netcd.TestKit;

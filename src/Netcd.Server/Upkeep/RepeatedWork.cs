@@ -1,4 +1,4 @@
-namespace Netcd.Server.Loops;
+namespace Netcd.Server.Upkeep;
 
 /// <summary>
 /// Runs work repeatedly, each time an interval after the last run has ended. It runs on the thread pool. The work must
@@ -48,7 +48,7 @@ internal sealed class RepeatedWork : IDisposable
 
         try
         {
-            await _work().ConfigureAwait(false);
+            await _work();
         }
         catch (Exception failure)
         {

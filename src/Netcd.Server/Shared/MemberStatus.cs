@@ -1,6 +1,7 @@
 using Netcd.Base;
+using Netcd.Base.TestBuilds;
 
-namespace Netcd.Server.Loops;
+namespace Netcd.Server.Shared;
 
 /// <summary>
 /// The part of the loops' state that other threads may read. Each value has one writer and is read atomically.
@@ -18,7 +19,6 @@ internal sealed class MemberStatus
     private long _leaderSince;
     private long _lastTick;
     private bool _hasWaitingProposals;
-    private Exception? _failure;
 
     /// <summary>Written by the raft loop.</summary>
     internal Term Term
@@ -76,9 +76,6 @@ internal sealed class MemberStatus
         set => Volatile.Write(ref _lastTick, value);
     }
 
-    /// <summary>The failure that stopped the member, if there was one.</summary>
-    internal Exception? Failure => Volatile.Read(ref _failure);
-
     /// <summary>Called by the raft loop after each change of role or members, before it sends anything.</summary>
     /// <param name="term">The new <see cref="SoleLeaderTerm"/>.</param>
     /// <param name="last">The last entry of the log.</param>
@@ -96,8 +93,6 @@ internal sealed class MemberStatus
     /// leaders and removed members can have shown those that the log had when this member became the only voter. A
     /// learner can show any committed entry, and may even have been promoted by one of them.
     /// </summary>
-    internal bool CanReadNow(LogIndex applied) => applied.Value >= Volatile.Read(ref _readFloor);
-
-    /// <summary>Records the first failure; false if there was an earlier one.</summary>
-    internal bool TryFail(Exception failure) => Interlocked.CompareExchange(ref _failure, failure, null) is null;
+    internal bool CanReadNow(LogIndex applied) => applied.Value >= Volatile.Read(ref _readFloor)
+        || (Plants.IsOn(Plant.SoleVoterReadsEarly) && SoleLeaderTerm != Term.Zero && applied > LogIndex.Zero);
 }

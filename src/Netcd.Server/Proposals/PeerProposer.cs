@@ -4,10 +4,12 @@ using Netcd.Base.Records;
 using Netcd.Raft;
 using Netcd.Raft.ConfChanges;
 using Netcd.Raft.Messages;
+using Netcd.Server.Changes;
+using Netcd.Server.Loops;
 using Netcd.Server.Membership;
 using Netcd.Server.Peers;
 
-namespace Netcd.Server.Loops;
+namespace Netcd.Server.Proposals;
 
 /// <summary>
 /// Passes the proposals that other members forward to raft. Those that raft cannot accept wait here, but only as long
@@ -15,7 +17,7 @@ namespace Netcd.Server.Loops;
 /// only.
 /// </summary>
 internal sealed class PeerProposer(
-    RaftNode node, PeerIntake intake, IRaftLoopHost host, TimeProvider time, TimeSpan waitMax)
+    RaftNode node, PeerIntake intake, IChangeRules rules, TimeProvider time, TimeSpan waitMax)
 {
     private readonly Queue<Waiting> _requests = new();
 
@@ -110,14 +112,14 @@ internal sealed class PeerProposer(
         }
 
         var configuration = node.ConfState;
-        if (!ChangeBasis.Holds(waiting.Basis.Span, configuration, host.PeerUrlsOf(change.MemberId)))
+        if (!ChangeBasis.Holds(waiting.Basis.Span, configuration, rules.PeerUrlsOf(change.MemberId)))
         {
             // An etcd member would not understand the notice. Its caller times out, as it does with an etcd leader.
             return message.Context.IsEmpty
                 || node.ProposeConfChange(ChangeBasis.OutdatedNotice(change.Id)) != StepResult.ProposalDropped;
         }
 
-        if (message.Context.IsEmpty && !host.MayAppendUnchecked(change))
+        if (message.Context.IsEmpty && !rules.MayAppendUnchecked(change))
         {
             // The sender tells its caller at once that the member was not found.
             return node.ProposeConfChange(ChangeBasis.OutdatedNotice(change.Id)) != StepResult.ProposalDropped;

@@ -7,7 +7,7 @@ using Netcd.Store.Mvcc;
 using Netcd.Store.Schema;
 using Netcd.Store.Storage;
 
-namespace Netcd.Server;
+namespace Netcd.Server.Shared;
 
 /// <summary>
 /// The parts of the state machine, created together at startup. A leader's snapshot replaces their content.

@@ -3,7 +3,7 @@ using Netcd.Raft;
 using Netcd.Raft.Messages;
 using Netcd.Raft.Tracker;
 
-namespace Netcd.Server.Peers;
+namespace Netcd.Server.CatchUp;
 
 /// <summary>
 /// Tracks from which entry on followers need the log: those that accept entries, and those that were sent a snapshot

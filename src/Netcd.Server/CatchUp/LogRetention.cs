@@ -5,7 +5,7 @@ using Netcd.Raft.Messages;
 using Netcd.Server.Loops;
 using Netcd.Wal;
 
-namespace Netcd.Server.Peers;
+namespace Netcd.Server.CatchUp;
 
 /// <summary>
 /// Decides from which entry on the log is kept. Its recent part is in memory, the rest in the segments on disk. By

@@ -1,9 +1,10 @@
 using System.Runtime.InteropServices;
 using Netcd.Base.Metrics;
 using Netcd.Raft;
+using Netcd.Server.Loops;
 using Netcd.Server.Waiting;
 
-namespace Netcd.Server.Loops;
+namespace Netcd.Server.Proposals;
 
 /// <summary>
 /// Passes this member's requests to raft, in order. They wait here while there is no leader, while leadership is being

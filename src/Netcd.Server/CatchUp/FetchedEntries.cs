@@ -1,7 +1,7 @@
 using Netcd.Base.Records;
 using Netcd.Raft.Log;
 
-namespace Netcd.Server.Peers;
+namespace Netcd.Server.CatchUp;
 
 /// <summary>Entries that were read from the log's segments; empty if they cannot be read.</summary>
 /// <param name="Range">The requested range; the entries are its beginning.</param>

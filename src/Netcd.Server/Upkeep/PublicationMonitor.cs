@@ -1,11 +1,11 @@
 using Netcd.Base;
 using Netcd.Raft;
 
-namespace Netcd.Server.Loops;
+namespace Netcd.Server.Upkeep;
 
 /// <summary>
 /// Logs periodically that a member is waiting for a quorum before it can serve. Without this line, the member's log
-/// would look as if it had stopped. Housekeeper only. Upstream: publishV3 of server/etcdserver/server.go.
+/// would look as if it had stopped. Upstream: publishV3 of server/etcdserver/server.go.
 /// </summary>
 internal sealed class PublicationMonitor(MemberId member, TimeSpan timeout, TimeProvider time, IMemberLog? log)
 {

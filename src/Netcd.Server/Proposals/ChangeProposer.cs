@@ -1,8 +1,10 @@
 using Netcd.Raft;
+using Netcd.Server.Changes;
+using Netcd.Server.Loops;
 using Netcd.Server.Membership;
 using Netcd.Server.Waiting;
 
-namespace Netcd.Server.Loops;
+namespace Netcd.Server.Proposals;
 
 /// <summary>
 /// Passes this member's changes of members to raft, in order. While one is unapplied, raft would replace the next with
@@ -10,7 +12,7 @@ namespace Netcd.Server.Loops;
 /// Raft loop only.
 /// </summary>
 internal sealed class ChangeProposer(
-    RaftNode node, PendingTable pending, ForwardedProposals forwarded, IRaftLoopHost host)
+    RaftNode node, PendingTable pending, ForwardedProposals forwarded, IChangeRules rules)
 {
     private readonly Queue<RaftInput> _waiting = new();
 
@@ -43,7 +45,7 @@ internal sealed class ChangeProposer(
             return true;
         }
 
-        if (!ChangeBasis.Holds(input.Data.Span, node.ConfState, host.PeerUrlsOf(input.ConfChange.MemberId)))
+        if (!ChangeBasis.Holds(input.Data.Span, node.ConfState, rules.PeerUrlsOf(input.ConfChange.MemberId)))
         {
             if (pending.TryTake(input.RequestId, out var request))
             {

@@ -2,19 +2,24 @@ using Netcd.Base;
 using Netcd.Raft;
 using Netcd.Raft.Messages;
 using Netcd.Server.Boot;
+using Netcd.Server.Changes;
 using Netcd.Server.Loops;
-using Netcd.Server.Peers;
+using Netcd.Server.Shared;
+using Netcd.Server.Snapshots;
 
-namespace Netcd.Server;
+namespace Netcd.Server.Peers;
 
 /// <summary>The member as seen by its transport: a limited queue into the raft loop. Thread safe.</summary>
-internal sealed class MemberPeers(Member member, PeerIntake intake, IMemberLog? log) : IPeerHost
+internal sealed class PeerEntrance(MemberCore core, PeerIntake intake, Leaving leaving) : IPeerHost
 {
-    public MemberId Id => member.Id;
+    private readonly ReceivedDatabases _received = new(
+        core.Options.Disk, core.Layout.Snapshots, core.Options.Log, core.Options.Time, core.Options.Metrics);
 
-    public ulong ClusterId => member.ClusterId;
+    public MemberId Id => core.Id;
 
-    public IReadOnlyList<string> AdvertisedPeerUrls => member.AdvertisedPeerUrls;
+    public ulong ClusterId => core.ClusterId;
+
+    public IReadOnlyList<string> AdvertisedPeerUrls => core.Options.AdvertisePeerUrls;
 
     /// <summary>Starts with the peers of the stored membership. Later changes come from the applier.</summary>
     internal void Start(IPeerTransport transport, BootResult boot, PeerRoster? roster)
@@ -31,7 +36,7 @@ internal sealed class MemberPeers(Member member, PeerIntake intake, IMemberLog? 
         roster?.Become(boot.Peers);
     }
 
-    public bool IsRemoved(MemberId id) => member.IsRemoved(id);
+    public bool IsRemoved(MemberId id) => core.Parts.Cluster.IsRemoved(id);
 
     public PeerMessageResult Receive(Message message)
     {
@@ -53,7 +58,7 @@ internal sealed class MemberPeers(Member member, PeerIntake intake, IMemberLog? 
             return PeerMessageResult.Accepted;
         }
 
-        if (!member.Raft.Post(input))
+        if (!core.Raft.Post(input))
         {
             intake.Return(input);
             return PeerMessageResult.Refused;
@@ -63,17 +68,17 @@ internal sealed class MemberPeers(Member member, PeerIntake intake, IMemberLog? 
     }
 
     private void Warn(string message, string field, MemberId id) =>
-        log?.Log(RaftLogLevel.Warning, message, new("local-member-id", Id), new(field, id));
+        core.Log(RaftLogLevel.Warning, message, ("local-member-id", Id), (field, id));
 
-    public void ReportUnreachable(MemberId id) => member.Raft.Post(RaftInput.Unreachable(id));
+    public void ReportUnreachable(MemberId id) => core.Raft.Post(RaftInput.Unreachable(id));
 
     public void ReportSnapshot(MemberId id, SnapshotDelivery status) =>
-        member.Raft.Post(RaftInput.SnapshotSent(id, status));
+        core.Raft.Post(RaftInput.SnapshotSent(id, status));
 
     public void ReportDisconnected(MemberId id) =>
-        member.Raft.Post(RaftInput.Disconnected(id));
+        core.Raft.Post(RaftInput.Disconnected(id));
 
-    public void ReportRemovedFromCluster() => member.LeaveCluster();
+    public void ReportRemovedFromCluster() => leaving.Begin();
 
-    public IncomingSnapshot OpenIncomingSnapshot(LogIndex index) => member.Received.Open(index);
+    public IncomingSnapshot OpenIncomingSnapshot(LogIndex index) => _received.Open(index);
 }

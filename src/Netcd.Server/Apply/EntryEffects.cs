@@ -1,0 +1,37 @@
+using Netcd.Server.KeyValues;
+using Netcd.Server.Requests;
+
+namespace Netcd.Server.Apply;
+
+/// <summary>The result of applying one entry. It is valid until the next one is applied, which reuses it.</summary>
+internal sealed class EntryEffects
+{
+    /// <summary>The kind of the entry's request, if it has one.</summary>
+    internal InternalRequestKind Request { get; set; }
+
+    /// <summary>The id of the request to answer; null if the entry has no answer.</summary>
+    internal ulong? RequestId { get; set; }
+
+    internal Refusal Refusal { get; set; }
+
+    /// <summary>Revision for the answer's header; 0 means the store's.</summary>
+    internal long Revision { get; set; }
+
+    /// <summary>The answer after its header.</summary>
+    internal BodyWriter Body { get; } = new();
+
+    internal EffectKind Kind { get; set; }
+
+    /// <summary>With <see cref="EffectKind.V2KeyDropped"/>: the key.</summary>
+    internal string V2Path { get; set; } = "";
+
+    /// <summary>With <see cref="EffectKind.Compaction"/>: set if the answer must wait until it has finished.</summary>
+    internal (Task Finished, long Revision)? Physical { get; set; }
+
+    internal void Clear()
+    {
+        RequestId = null;
+        Kind = EffectKind.None;
+        Body.Clear();
+    }
+}

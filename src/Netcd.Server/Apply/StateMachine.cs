@@ -1,0 +1,152 @@
+using Netcd.Base;
+using Netcd.Base.Records;
+using Netcd.Server.Boot;
+using Netcd.Server.Loops;
+using Netcd.Server.Membership;
+using Netcd.Server.Shared;
+using Netcd.Server.Snapshots;
+using Netcd.Server.Waiting;
+using Netcd.Store.Storage;
+
+namespace Netcd.Server.Apply;
+
+/// <summary>
+/// The replicated state of a member: entries and snapshots in, effects out. It knows nobody who waits for anything, and
+/// its results depend on no clock. Not thread safe.
+/// </summary>
+internal sealed class StateMachine
+{
+    private readonly MemberParts _parts;
+    private readonly EntryApplier _entries;
+    private readonly SnapshotInstaller _installer;
+    private readonly IReadOnlySet<LogIndex> _refusedChanges;
+    private readonly ClusterLog? _log;
+    private readonly int _learnersMax;
+    private Term _appliedTerm;
+
+    // The membership in the form that snapshots have; null after it has changed.
+    private byte[]? _snapshotData;
+
+    // A leader's snapshot has overtaken the entries being applied: the configuration is already the snapshot's, but the
+    // members are not. Until the snapshot is installed, no other one can be created from this mixed state.
+    private bool _isOvertaken;
+
+    internal StateMachine(BootResult boot, SnapshotInstaller installer, int learnersMax, SlowApplyMonitor watch)
+    {
+        _parts = boot.Parts;
+        _entries = new EntryApplier(_parts, watch);
+        _installer = installer;
+        _refusedChanges = boot.RefusedChanges;
+        _log = watch.ClusterLog;
+        _learnersMax = learnersMax;
+        Reach(boot.Snapshot.Metadata);
+    }
+
+    /// <summary>The last applied entry. While the log is replayed after a start, the backend is ahead of it.</summary>
+    internal LogIndex Applied { get; private set; }
+
+    /// <summary>The change of members between <see cref="BeginChange"/> and <see cref="FinishChange"/>.</summary>
+    internal ConfChangeRequest? Change { get; private set; }
+
+    /// <summary>Whether store, members and configuration are all those of the applied entry.</summary>
+    internal bool IsWhole => !_isOvertaken && Change is null && Applied == _parts.Backend.ConsistentIndex;
+
+    /// <summary>Applies a normal entry. Call it inside a write section.</summary>
+    internal EntryEffects Apply(in Entry entry)
+    {
+        CheckIsNext(entry);
+        var effects = _entries.Apply(entry);
+        if (effects.Kind is EffectKind.MemberPublished or EffectKind.VersionRaised or EffectKind.VersionLowered)
+        {
+            _snapshotData = null;
+        }
+
+        (Applied, _appliedTerm) = (entry.Index, entry.Term);
+        return effects;
+    }
+
+    /// <summary>Judges a change of members. Raft must put it into force before it can be finished.</summary>
+    internal ConfChangeRequest BeginChange(in Entry entry)
+    {
+        CheckIsNext(entry);
+        var change = MembershipChange.Read(entry);
+        var isFresh = !_parts.Cluster.Includes(entry.Index);
+        var refusal = isFresh ? _parts.Cluster.Validate(change, _learnersMax)
+            : _refusedChanges.Contains(entry.Index) ? Refusal.MemberNotFound : Refusal.None;
+        return Change = new ConfChangeRequest(change, refusal, entry.Index, isFresh);
+    }
+
+    /// <param name="entry">The entry of the change.</param>
+    /// <param name="configuration">Raft's configuration after it.</param>
+    /// <param name="isOvertaken">Whether that belongs to a leader's snapshot that is not installed yet.</param>
+    internal ConfChangeRequest FinishChange(in Entry entry, ConfState configuration, bool isOvertaken)
+    {
+        Invariant.Check(Change?.Index == entry.Index, $"entry {entry.Index} is not the change in progress");
+        var request = Change;
+        using (_parts.Backend.EnterWrite())
+        {
+            if (request.Refusal == Refusal.None)
+            {
+                ApplyChange(request, configuration);
+            }
+
+            if (entry.Index > _parts.Backend.ConsistentIndex)
+            {
+                _entries.Complete(entry);
+            }
+        }
+
+        _isOvertaken |= isOvertaken;
+        (Applied, _appliedTerm, Change, _snapshotData) = (entry.Index, entry.Term, null, null);
+        return request;
+    }
+
+    /// <inheritdoc cref="SnapshotInstaller.Swap"/>
+    internal void BeginInstall(Snapshot snapshot)
+    {
+        var index = snapshot.Metadata.Index;
+        Invariant.Check(index > Applied && Change is null, $"snapshot {index} after applied {Applied}");
+        _installer.Swap(snapshot);
+    }
+
+    /// <inheritdoc cref="SnapshotInstaller.Restore"/>
+    internal Backend FinishInstall(Snapshot snapshot)
+    {
+        var old = _installer.Restore(snapshot);
+        Reach(snapshot.Metadata);
+        Invariant.Check(IsWhole, $"the database is at {_parts.Backend.ConsistentIndex} after snapshot {Applied}");
+        return old;
+    }
+
+    /// <summary>Describes the present state, which must be <see cref="IsWhole"/>.</summary>
+    internal SnapshotSource Describe()
+    {
+        Invariant.Check(IsWhole, $"a snapshot of entry {Applied} is made from a mixed state");
+        _snapshotData ??= V2Tree.Write(_parts.Cluster.View);
+        return new SnapshotSource(Applied, _appliedTerm, _parts.Cluster.Configuration, _snapshotData);
+    }
+
+    private void CheckIsNext(in Entry entry) => Invariant.Check(
+        entry.Index == Applied.Next && entry.Term >= _appliedTerm && Change is null,
+        $"entry {entry.Index} of term {entry.Term} after applied {Applied} of term {_appliedTerm}");
+
+    private void Reach(SnapshotMetadata metadata)
+    {
+        (Applied, _appliedTerm, _isOvertaken, _snapshotData) = (metadata.Index, metadata.Term, false, null);
+        _parts.Cluster.Configuration = metadata.ConfState;
+    }
+
+    private void ApplyChange(ConfChangeRequest request, ConfState configuration)
+    {
+        if (request.IsFresh)
+        {
+            var before = _parts.Cluster.TryFind(request.Change.Id, out var found) ? found : null;
+            _parts.Cluster.Apply(request.Change);
+            _log?.MemberChanged(request.Change, before);
+            _parts.Backend.SetConfState(configuration);
+        }
+
+        // After the members, so that a change is never checked against members older than its basis.
+        _parts.Cluster.Configuration = configuration;
+    }
+}

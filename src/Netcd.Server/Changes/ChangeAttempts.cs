@@ -1,0 +1,46 @@
+using Netcd.Base;
+using Netcd.Base.Records;
+using Netcd.Raft.ConfChanges;
+using Netcd.Server.Membership;
+using Netcd.Server.Proposals;
+using Netcd.Server.Shared;
+
+namespace Netcd.Server.Changes;
+
+/// <summary>Repeats the check and the proposal of a change of members while other changes come first.</summary>
+internal sealed class ChangeAttempts(MemberCore core, RequestIntake intake)
+{
+    /// <param name="attempt">
+    /// Checks a change against the given configuration and the members, and proposes it. It returns null if another
+    /// change came first: see <see cref="ChangeBasis"/>.
+    /// </param>
+    internal async Task<MemberChange> RunAsync(Func<ConfState, Task<MemberChange?>> attempt)
+    {
+        var started = core.Options.Time.GetTimestamp();
+        while (core.Options.Time.GetElapsedTime(started) < core.Options.RequestTimeout)
+        {
+            if (await attempt(core.Parts.Cluster.Configuration) is { } change)
+            {
+                return change;
+            }
+
+            await intake.WaitAppliedAsync();
+        }
+
+        return MemberChange.Refused(Refusal.Timeout);
+    }
+
+    internal Task<MemberChange?> ProposeAsync(
+        ConfChangeType type, MemberId id, byte[] context, ConfState basis, CancellationToken cancellation) =>
+        intake.ProposeChangeAsync(type, id, context, ChangeBasis.Of(basis), cancellation);
+
+    /// <summary>Proposes new peer URLs for a member.</summary>
+    internal Task<MemberChange> UpdateAsync(
+        MemberId id, IReadOnlyList<string> peerUrls, CancellationToken cancellation) => RunAsync(basis =>
+    {
+        // The other members adopt what this says about learners. Without it, a learner could not be promoted any more.
+        var isLearner = basis.Learners.Contains(id);
+        var member = new ClusterMember(id, string.Empty, ClusterIdentity.Sorted(peerUrls), [], isLearner);
+        return ProposeAsync(ConfChangeType.UpdateNode, id, MemberJson.Write(member), basis, cancellation);
+    });
+}

@@ -1,0 +1,30 @@
+using Netcd.Raft;
+using Netcd.Server.Shared;
+
+namespace Netcd.Server.Compaction;
+
+/// <summary>A defragmentation that a client asks for.</summary>
+internal static class Defragmentation
+{
+    internal static async Task RunAsync(MemberCore core, CancellationToken cancellation)
+    {
+        // Operators compact, then defragment at once, and expect the file to shrink. A compaction works in the
+        // background, and whatever it has yet to remove would be copied. The wait is limited, because a long compaction
+        // has freed most of the space by then.
+        try
+        {
+            await core.Parts.Store.WhenCompactedAsync()
+                .WaitAsync(core.Options.RequestTimeout, core.Options.Time, cancellation);
+        }
+        catch (TimeoutException)
+        {
+            core.Log(
+                RaftLogLevel.Information,
+                "defragmenting during a compaction",
+                ("compact-revision", core.Parts.Store.CompactRevision));
+        }
+
+        cancellation.ThrowIfCancellationRequested();
+        await new StoreLog(core.Options.Log, core.Parts.Store).DefragmentAsync(core.Layout.Database, core.Options.Time);
+    }
+}

@@ -1,0 +1,39 @@
+using Netcd.Base;
+using Netcd.Server.Shared;
+
+namespace Netcd.Server.Leasing;
+
+/// <summary>Makes the lessor the primary while this member leads and has applied all entries of earlier terms.</summary>
+internal sealed class LeasePrimacy(MemberCore core)
+{
+    // Without it, the applier could promote the lessor just after the raft loop has demoted it.
+    private readonly Lock _gate = new();
+
+    /// <summary>Called by the raft loop, after it has written the new leader to the status.</summary>
+    internal void Demote()
+    {
+        lock (_gate)
+        {
+            core.Parts.Lessor.Demote();
+        }
+    }
+
+    /// <summary>Called by the applier with the first entry of a term. False if this member does not lead in it.</summary>
+    internal bool TryPromote(Term term)
+    {
+        var (status, timeout) = (core.Status, core.Options.ElectionTimeout);
+        lock (_gate)
+        {
+            if (status.Leader != core.Id || status.Term != term)
+            {
+                return false;
+            }
+
+            // A leader that was cut off renews leases for up to two election timeouts after it last heard from a
+            // quorum, and another one can be elected at once: ADR 4. The only voter knows that there is no other
+            // leader.
+            core.Parts.Lessor.Promote(status.SoleLeaderTerm == term ? timeout : 2 * timeout);
+            return true;
+        }
+    }
+}

@@ -1,0 +1,254 @@
+using Netcd.Base;
+using Netcd.Base.Records;
+using Netcd.Raft;
+using Netcd.Raft.ConfChanges;
+using Netcd.Server.Apply;
+using Netcd.Server.Changes;
+using Netcd.Server.Leasing;
+using Netcd.Server.Membership;
+using Netcd.Server.Peers;
+using Netcd.Server.Proposals;
+using Netcd.Server.Shared;
+using Netcd.Server.Upkeep;
+using Netcd.Server.Waiting;
+using Netcd.Store.Mvcc;
+using Netcd.Store.Storage;
+using Netcd.Store.Watch;
+
+namespace Netcd.Server.Loops;
+
+/// <summary>
+/// Carries out the effects of the state machine: answers requests, and tells the other parts of the member. Only the
+/// applier calls it.
+/// </summary>
+internal sealed class EffectHandler(
+    MemberCore core,
+    RequestIntake intake,
+    MemberUpkeep upkeep,
+    Housekeeper housekeeper,
+    StoreWorker storeWorker,
+    WatchHub watchers,
+    LeasePrimacy primacy,
+    PeerRoster? roster,
+    Leaving leaving,
+    SlowApplyMonitor watch)
+{
+    private readonly List<IReadWaiter> _ready = [];
+    private bool _hasDroppedV2Key;
+
+    // Whether a waiter was called since the last flush.
+    private bool _hasAnswered;
+
+    internal Outcome EntryApplied(in Entry entry, EntryEffects effects)
+    {
+        if (effects.Kind != EffectKind.None)
+        {
+            Tell(entry, effects);
+        }
+
+        if (effects.RequestId is not { } id)
+        {
+            return default;
+        }
+
+        var isAwaited = core.Pending.TryTake(id, out var waiting);
+        var physical = isAwaited && effects.Kind == EffectKind.Compaction ? effects.Physical : null;
+        var outcome = new Outcome(
+            effects.Refusal, effects.Revision, effects.Body.Length, waiting.Started, physical is not null);
+        _hasAnswered |= isAwaited;
+        if (effects.Kind == EffectKind.QuotaExceeded)
+        {
+            intake.RefuseForSpace(waiting.Waiter);
+        }
+        else if (physical is var (finished, compacted))
+        {
+            AnswerAfter(finished, waiting, outcome, compacted);
+        }
+        else if (isAwaited)
+        {
+            waiting.Waiter.Applied(effects.Refusal == Refusal.None
+                ? ApplyAnswer.Done(effects.Revision, effects.Body)
+                : ApplyAnswer.Refused(effects.Refusal));
+            return outcome;
+        }
+
+        // A long answer would otherwise keep pages of the store until the next one.
+        effects.Body.Clear();
+        return outcome;
+    }
+
+    /// <summary>The change is in force in raft, store and membership.</summary>
+    internal void ChangeApplied(ConfChangeRequest request)
+    {
+        upkeep.MembersChanged();
+        if (request.Refusal == Refusal.None)
+        {
+            FollowChange(request);
+        }
+
+        if (!core.Pending.TryTake(request.Change.Change.Id, out var waiting))
+        {
+            return;
+        }
+
+        _hasAnswered = true;
+        if (ChangeBasis.IsOutdatedNotice(request.Change.Change))
+        {
+            ChangeWaiter.Outdated(waiting.Waiter);
+        }
+        else
+        {
+            waiting.Waiter.Applied(
+                request.Refusal == Refusal.None ? ApplyAnswer.Done(0, []) : ApplyAnswer.Refused(request.Refusal));
+        }
+    }
+
+    /// <summary>The store shows the batch. Now reads may rely on it, then watchers, proposers and Raft hear.</summary>
+    internal void BatchApplied(ulong id, StateMachine state)
+    {
+        var applied = state.Applied;
+        Advance(applied);
+        watchers.NotifyHere(core.Parts.Store.CurrentRevision);
+        Flush();
+        var source = state.IsWhole && housekeeper.Snapshots.IsDue(applied) ? state.Describe() : null;
+        if (source is not null && housekeeper.Snapshots.Made(source))
+        {
+            housekeeper.SettleStorageVersion();
+        }
+
+        // Usually the raft loop does not wait for this, so it is not woken. But it may be holding entries back until
+        // these are applied, it may have to campaign afterwards, or proposals may be waiting for them.
+        var status = core.Status;
+        if (core.Raft.PostQuietly(RaftInput.Applied(id, source))
+            && (status.Committed > applied || status.Leader.IsNone || status.HasWaitingProposals))
+        {
+            core.Raft.Wake();
+        }
+    }
+
+    /// <summary>Another database has replaced the old one. Readers of the old one finish with it.</summary>
+    internal void SnapshotInstalled(Snapshot snapshot, Backend old)
+    {
+        var index = snapshot.Metadata.Index;
+        if (V2Tree.HoldsUserKeys(snapshot.Data, $"snapshot {index}"))
+        {
+            V2KeyDropped("/");
+        }
+
+        Advance(index);
+        housekeeper.Snapshots.Installed(index);
+        watchers.Reset(core.Parts.Store.CurrentRevision);
+        roster?.Become(core.Members);
+        storeWorker.Wake();
+        core.Log(RaftLogLevel.Information, "applied snapshot", ("snapshot-index", index.Value));
+        housekeeper.Loop.Post(old.Dispose);
+        upkeep.SnapshotInstalled();
+    }
+
+    /// <summary>Shows the applied index to other threads, and lets the reads go on that waited for it.</summary>
+    internal void Advance(LogIndex applied)
+    {
+        core.Waiters.Advance(applied, _ready);
+        _hasAnswered |= _ready.Count > 0;
+        foreach (var waiter in _ready)
+        {
+            waiter.Ready();
+        }
+
+        _ready.Clear();
+    }
+
+    internal void Flush()
+    {
+        if (_hasAnswered)
+        {
+            _hasAnswered = false;
+            core.FlushAnswers();
+        }
+    }
+
+    private void Tell(in Entry entry, EntryEffects effects)
+    {
+        switch (effects.Kind)
+        {
+            case EffectKind.TermStarted:
+                core.Raft.Post(RaftInput.TermStarted(entry.Term));
+                if (primacy.TryPromote(entry.Term))
+                {
+                    upkeep.VersionsMayChange();
+                }
+
+                break;
+            case EffectKind.MemberPublished:
+                upkeep.MembersChanged();
+                break;
+            case EffectKind.VersionRaised:
+                upkeep.VersionsMayChange();
+                break;
+            case EffectKind.VersionLowered:
+                // Programs that only know the lower version must not find entries of the higher version in the log.
+                housekeeper.Snapshots.Force();
+                upkeep.VersionsMayChange();
+                break;
+            case EffectKind.V2KeyDropped:
+                V2KeyDropped(effects.V2Path);
+                break;
+            case EffectKind.Compaction:
+                storeWorker.Wake();
+                break;
+        }
+    }
+
+    private void FollowChange(ConfChangeRequest request)
+    {
+        var change = request.Change;
+        if (change.Id == core.Id)
+        {
+            if (change.Type == ConfChangeType.RemoveNode)
+            {
+                leaving.Begin();
+            }
+        }
+        else if (!request.IsFresh)
+        {
+            // The transport started with the members that this change led to.
+        }
+        else if (change.Type == ConfChangeType.RemoveNode)
+        {
+            roster?.Remove(change.Id);
+        }
+        else if (!change.IsPromotion)
+        {
+            roster?.Set(change.Member);
+        }
+    }
+
+    // The member continues without such keys. It soon saves a snapshot, because a start with a log that writes them is
+    // refused.
+    private void V2KeyDropped(string path)
+    {
+        housekeeper.Snapshots.Want();
+        if (!_hasDroppedV2Key)
+        {
+            _hasDroppedV2Key = true;
+            core.Log(
+                RaftLogLevel.Warning,
+                "dropped a version 2 key; this member does not keep the keys of the version 2 API",
+                ("path", path));
+        }
+    }
+
+    private void AnswerAfter(Task finished, PendingRequest waiting, Outcome outcome, long compacted)
+    {
+        var applied = watch.Start();
+        core.Lifetime.Run(async () =>
+        {
+            await finished;
+            watch.Compacted(waiting.Started, applied, compacted, outcome.Revision);
+            waiting.Waiter.Applied(outcome.Refusal == Refusal.None
+                ? ApplyAnswer.Done(outcome.Revision, [])
+                : ApplyAnswer.Refused(outcome.Refusal));
+            core.FlushAnswers();
+        });
+    }
+}

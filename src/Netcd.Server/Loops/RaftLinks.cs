@@ -1,0 +1,27 @@
+using Netcd.Server.Changes;
+using Netcd.Server.Peers;
+using Netcd.Server.Shared;
+using Netcd.Server.Waiting;
+
+namespace Netcd.Server.Loops;
+
+/// <summary>Everything outside the raft loop that it talks to.</summary>
+/// <param name="Inbox">Its inputs.</param>
+/// <param name="Status">Shows its state to other threads.</param>
+/// <param name="Pending">The proposals that wait for results.</param>
+/// <param name="Intake">Limits the inputs from other members.</param>
+/// <param name="Outbox">Takes messages to other members; null if there are none.</param>
+/// <param name="Applier">Takes committed entries and snapshots.</param>
+/// <param name="Observer">Hears of ticks and leaders.</param>
+/// <param name="Rules">Judges changes of members.</param>
+/// <param name="FlushAnswers">Sends the answers that waiters have collected on this thread.</param>
+internal sealed record RaftLinks(
+    LoopInbox<RaftInput> Inbox,
+    MemberStatus Status,
+    PendingTable Pending,
+    PeerIntake Intake,
+    PeerOutbox? Outbox,
+    IApplier Applier,
+    IRaftObserver Observer,
+    IChangeRules Rules,
+    Action FlushAnswers);

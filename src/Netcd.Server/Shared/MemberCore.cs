@@ -1,0 +1,83 @@
+using Netcd.Base;
+using Netcd.Raft;
+using Netcd.Server.Apply;
+using Netcd.Server.Boot;
+using Netcd.Server.Loops;
+using Netcd.Server.Waiting;
+
+namespace Netcd.Server.Shared;
+
+/// <summary>
+/// What all parts of one member share. Everything here is thread safe, and nothing here refers to those parts: they
+/// reach the raft loop through its inbox.
+/// </summary>
+internal sealed class MemberCore(MemberOptions options, BootResult boot, MemberLifetime lifetime)
+{
+    private readonly List<Action> _flushes = [];
+
+    internal MemberOptions Options => options;
+
+    internal MemberLifetime Lifetime => lifetime;
+
+    internal MemberId Id { get; } = boot.MemberId;
+
+    internal ulong ClusterId { get; } = boot.ClusterId;
+
+    internal DataLayout Layout { get; } = boot.Layout;
+
+    /// <summary>The applied state. Only <see cref="StateMachine"/> changes it.</summary>
+    internal MemberParts Parts { get; } = boot.Parts;
+
+    internal MemberStatus Status { get; } = new();
+
+    internal LoopInbox<RaftInput> Raft { get; } = new();
+
+    internal RequestIds Ids { get; } = new(boot.MemberId, options.Time.GetUtcNow());
+
+    /// <summary>Proposals that wait for their results.</summary>
+    internal PendingTable Pending { get; } = new(MemberLimits.PendingRequestsMax, MemberLimits.PendingBytesMax);
+
+    /// <summary>The applied index, and the reads that wait for it.</summary>
+    internal AppliedWaiters Waiters { get; } = new();
+
+    internal IReadOnlyList<ClusterMember> Members => Parts.Cluster.Members;
+
+    internal string ClusterVersion => Parts.Cluster.Version;
+
+    /// <inheritdoc cref="IMember.OnBatchAnswered"/>
+    internal void OnBatchAnswered(Action flush) => _flushes.Add(flush);
+
+    /// <summary>Sends the answers that waiters collected on the calling thread, unless the member has failed.</summary>
+    internal void FlushAnswers()
+    {
+        if (lifetime.Failure is null)
+        {
+            FlushRefusals();
+        }
+    }
+
+    /// <summary>Sends them in any case. Only for a thread that has refused requests, and carried out none.</summary>
+    internal void FlushRefusals()
+    {
+        foreach (var flush in _flushes)
+        {
+            flush();
+        }
+    }
+
+    internal void Log(RaftLogLevel level, string message, params ReadOnlySpan<(string Name, object Value)> fields)
+    {
+        if (options.Log is not { } log)
+        {
+            return;
+        }
+
+        var pairs = new KeyValuePair<string, object?>[fields.Length];
+        for (var i = 0; i < pairs.Length; i++)
+        {
+            pairs[i] = new KeyValuePair<string, object?>(fields[i].Name, fields[i].Value);
+        }
+
+        log.Log(level, message, pairs);
+    }
+}

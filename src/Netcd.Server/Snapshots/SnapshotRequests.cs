@@ -1,0 +1,54 @@
+using Netcd.Base;
+using Netcd.Base.Records;
+using Netcd.Raft;
+using Netcd.Raft.Messages;
+using Netcd.Server.Loops;
+using Netcd.Server.Peers;
+using Netcd.Server.Shared;
+using Netcd.Server.Waiting;
+
+namespace Netcd.Server.Snapshots;
+
+/// <summary>
+/// Raft's requests for snapshots on their way to the applier, which answers them with the state that it has by then.
+/// </summary>
+internal sealed class SnapshotRequests(MemberCore core)
+{
+    private readonly Budget _waiting = new(MemberLimits.SnapshotRequestsMax, long.MaxValue);
+
+    /// <summary>Called by the raft loop. If too many requests wait, Raft learns that this one has failed.</summary>
+    internal bool TryAdmit(Message request)
+    {
+        var isAdmitted = _waiting.TryTake(0);
+        if (!isAdmitted)
+        {
+            core.Raft.Post(RaftInput.SnapshotSent(request.To, SnapshotDelivery.Failed));
+        }
+
+        return isAdmitted;
+    }
+
+    /// <summary>Called by the applier, between two entries: commits the backend and sends it.</summary>
+    internal void Answer(Message request, Snapshot snapshot)
+    {
+        var database = core.Parts.Store.OpenImage(mayEnd: false);
+        var index = snapshot.Metadata.Index;
+        Invariant.Check(database.ConsistentIndex == index, $"snapshot {index} of entry {database.ConsistentIndex}");
+        _waiting.Return(0);
+        core.Log(
+            RaftLogLevel.Information,
+            "sending merged snapshot",
+            ("to", request.To),
+            ("snapshot-index", index.Value),
+            ("bytes", database.LengthBytes));
+        var outgoing = new OutgoingSnapshot(request with { Snapshot = snapshot }, database);
+        if (core.Options.Transport is { } transport && !core.Lifetime.IsStopping)
+        {
+            transport.SendSnapshot(outgoing);
+        }
+        else
+        {
+            outgoing.Dispose();
+        }
+    }
+}

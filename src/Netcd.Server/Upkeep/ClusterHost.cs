@@ -1,0 +1,113 @@
+using Netcd.Base;
+using Netcd.Base.Protobuf;
+using Netcd.Server.Apply;
+using Netcd.Server.Corruption;
+using Netcd.Server.Leasing;
+using Netcd.Server.Peers;
+using Netcd.Server.Proposals;
+using Netcd.Server.Requests;
+using Netcd.Server.Shared;
+using Netcd.Server.Versions;
+using Netcd.Store.Mvcc;
+
+namespace Netcd.Server.Upkeep;
+
+/// <summary>The member as seen by the services above raft: leases, versions, corruption checks.</summary>
+internal sealed class ClusterHost(MemberCore core, RequestIntake intake) : ILeaseHost, IVersionHost, ICorruptionHost
+{
+    // Upstream: isActive of server/etcdserver/server.go.
+    private const int FreshTicks = 3;
+
+    public MemberId Id => core.Id;
+
+    public MemberId Leader => core.Status.Leader;
+
+    public IReadOnlyList<ClusterMember> Members => core.Members;
+
+    public string ClusterVersion => core.ClusterVersion;
+
+    public string DowngradeTarget => core.Parts.Cluster.DowngradeTarget;
+
+    public bool IsLeadershipFresh => core.Status.SoleLeaderTerm != Term.Zero || HasJustTicked;
+
+    // In this order: the applied index only grows, so it may already include a commit that is recorded a moment later.
+    public bool IsCaughtUp => core.Waiters.Applied is var applied && applied >= core.Status.Committed;
+
+    public IReadOnlyList<KeyValueHash> CompactionHashes => core.Parts.Store.CompactionHashes();
+
+    private bool HasJustTicked =>
+        core.Options.Time.GetElapsedTime(core.Status.LastTick) < core.Options.TickInterval * FreshTicks;
+
+    public Task<Refusal> ReadIndexAsync() => intake.ReadIndexAsync();
+
+    public Task<Refusal> WaitAppliedAsync() => intake.WaitAppliedAsync();
+
+    public Task<Refusal> ClearCheckpointAsync(LeaseId lease) =>
+        intake.ProposeAsync(InternalRequestKind.LeaseCheckpoint, EncodeCleared(lease));
+
+    public Task<Refusal> ProposeClusterVersionAsync(string version) =>
+        intake.ProposeAsync(id => MembershipRequests.VersionChange(id, version, ClusterVersion));
+
+    // DowngradeInfoSetRequest without fields: not enabled.
+    public Task<Refusal> ProposeDowngradeEndAsync() =>
+        intake.ProposeAsync(InternalRequestKind.DowngradeInfoSet, []);
+
+    public Task<HashResult> HashAsync(long revision) => core.Parts.Store.HashKeyValuesAsync(revision);
+
+    public void RaiseCorrupt(MemberId corrupt) => intake.RaiseAlarm(corrupt, AlarmType.Corrupt, static _ => { });
+
+    public async Task<IReadOnlyList<PeerHashReport>> PeerHashesAsync(long revision)
+    {
+        if (core.Options.PeerClient is not { } peers)
+        {
+            return [];
+        }
+
+        var asked = new List<Task<PeerHashReport>>();
+        foreach (var other in Members)
+        {
+            if (other.Id != Id && other.PeerUrls.Count > 0)
+            {
+                asked.Add(AskForHashAsync(peers, other, revision));
+            }
+        }
+
+        return await Task.WhenAll(asked);
+    }
+
+    // LeaseCheckpointRequest { checkpoints: [ { ID } ] }: a remaining TTL of zero is omitted.
+    private static byte[] EncodeCleared(LeaseId lease)
+    {
+        var inner = ProtoSize.Int64(1, lease.Value);
+        var request = new byte[ProtoSize.Delimited(1, inner)];
+        var writer = new ProtoWriter(request);
+        writer.DelimitedHeader(1, inner);
+        writer.Int64(1, lease.Value);
+        return request;
+    }
+
+    // Tries one URL after the other until one returns a hash; otherwise returns the last answer.
+    private async Task<PeerHashReport> AskForHashAsync(IPeerClient peers, ClusterMember other, long revision)
+    {
+        var hash = new PeerHash(Refusal.Timeout, MemberId.None, default, 0);
+        foreach (var url in other.PeerUrls)
+        {
+            using var limit = new CancellationTokenSource(core.Options.RequestTimeout, core.Options.Time);
+            try
+            {
+                hash = await peers.HashAsync(url, core.ClusterId, revision, limit.Token);
+            }
+            catch (OperationCanceledException)
+            {
+                hash = new PeerHash(Refusal.Timeout, MemberId.None, default, 0);
+            }
+
+            if (hash.Refusal == Refusal.None)
+            {
+                break;
+            }
+        }
+
+        return new PeerHashReport(other.Id, hash);
+    }
+}

@@ -1,0 +1,83 @@
+using Netcd.Base;
+using Netcd.Base.Metrics;
+using Netcd.Raft;
+using Netcd.Server.Boot;
+using Netcd.Server.Loops;
+using Netcd.Server.Shared;
+using Netcd.Server.Snapshots;
+using Netcd.Server.Versions;
+using Netcd.Wal;
+using Netcd.Wal.Snapshots;
+
+namespace Netcd.Server.Upkeep;
+
+/// <summary>
+/// The background work that waits for the disk: preparing log segments, saving snapshots, purging. It has a loop of its
+/// own. Any thread may call the methods.
+/// </summary>
+internal sealed class Housekeeper
+{
+    private readonly MemberCore _core;
+    private readonly WriteAheadLog _log;
+
+    internal Housekeeper(MemberCore core, BootResult boot)
+    {
+        var (options, metrics) = (core.Options, core.Options.Metrics);
+        _core = core;
+        _log = boot.Log;
+        Loop = new ChoreLoop("housekeeping", options.Runtime, core.Lifetime.Fail, waitsForDisk: true);
+        SnapshotFiles = new SnapshotDirectory(
+            options.Disk,
+            boot.Layout.Snapshots,
+            new PhaseTimer(options.Time, metrics.SnapshotEncodeSeconds, null, metrics.SnapshotSyncSeconds));
+        Snapshots = new SnapshotKeeper(options, boot, SnapshotFiles, Loop);
+    }
+
+    internal ChoreLoop Loop { get; }
+
+    internal SnapshotDirectory SnapshotFiles { get; }
+
+    internal SnapshotKeeper Snapshots { get; }
+
+    internal void Ticked(ulong ticks)
+    {
+        if (ticks % MemberLimits.UpkeepRoundTicks == 0)
+        {
+            PrepareLog();
+        }
+
+        if (ticks % MemberLimits.PurgeRoundTicks == 0)
+        {
+            Loop.PostOnce(Snapshots.Purge);
+        }
+    }
+
+    /// <summary>Zeroes blocks ahead of the log's writer, and creates its next segment.</summary>
+    internal void PrepareLog() => Loop.PostOnce(PrepareLogStep);
+
+    /// <summary>Adjusts the version in the database to the cluster's.</summary>
+    internal void SettleStorageVersion() => Loop.PostOnce(SettleStorageVersionNow);
+
+    private void PrepareLogStep()
+    {
+        if (!_core.Lifetime.IsStopping && _log.PrepareStep())
+        {
+            PrepareLog();
+        }
+    }
+
+    // If the data has an older version, its log must be readable by an older program.
+    private void SettleStorageVersionNow()
+    {
+        if (!Snapshots.IsSavePending
+            && StoredVersion.Settle(_core.Parts.Store, _core.ClusterVersion, _core.Options.Log)
+            && _core.Parts.Cluster.DowngradeTarget is { Length: > 0 } target)
+        {
+            _core.Log(
+                RaftLogLevel.Information,
+                "The server is ready to downgrade",
+                ("target-version", target),
+                ("server-version", ServerVersion.Text));
+        }
+    }
+}

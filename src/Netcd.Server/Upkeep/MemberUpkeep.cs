@@ -1,0 +1,190 @@
+using Netcd.Base;
+using Netcd.Base.Protobuf;
+using Netcd.Scheduling;
+using Netcd.Server.Changes;
+using Netcd.Server.Compaction;
+using Netcd.Server.Corruption;
+using Netcd.Server.Leasing;
+using Netcd.Server.Loops;
+using Netcd.Server.Peers;
+using Netcd.Server.Proposals;
+using Netcd.Server.Requests;
+using Netcd.Server.Shared;
+using Netcd.Server.Versions;
+using Netcd.Server.Waiting;
+
+namespace Netcd.Server.Upkeep;
+
+/// <summary>
+/// What a member does by itself: it publishes itself, settles versions, expires leases, compacts and compares hashes.
+/// The work runs in the upkeep loop, which never waits for the disk, or on timers. Any thread may call the methods.
+/// </summary>
+internal sealed class MemberUpkeep : IDisposable
+{
+    private readonly MemberCore _core;
+    private readonly RequestIntake _intake;
+    private readonly Housekeeper _housekeeper;
+    private readonly Publisher _publisher;
+    private readonly LeaseExpirer _leases;
+    private readonly VersionMonitor _versions;
+    private readonly OldestEtcdMonitor _oldestEtcd;
+    private readonly CorruptionChecker _corruption;
+    private readonly List<RepeatedWork> _repeated = [];
+    private readonly Completion<bool> _ready = new();
+
+    internal MemberUpkeep(MemberCore core, RequestIntake intake, ClusterHost cluster, Housekeeper housekeeper)
+    {
+        var options = core.Options;
+        _core = core;
+        _intake = intake;
+        _housekeeper = housekeeper;
+        Loop = new ChoreLoop("upkeep", options.Runtime, core.Lifetime.Fail, waitsForDisk: false);
+        _publisher = new Publisher(core, intake, Loop, SettleVersions);
+        _leases = new LeaseExpirer(
+            core.Parts.Lessor, core.Status, options.LeaseCheckpoints, intake.ProposeAsLeader,
+            options.Metrics.LeasesExpired);
+        var isKnown = Release.TryParse(options.MaxClusterVersion, out var highest);
+        Invariant.Check(isKnown, $"'{options.MaxClusterVersion}' is not a cluster version");
+        _versions = new VersionMonitor(
+            cluster, options.PeerClient, highest, options.RequestTimeout, options.Time, options.Log);
+        _oldestEtcd = new OldestEtcdMonitor(
+            cluster, options.PeerClient, () => core.Parts.Checks.OldestEtcd,
+            oldest => intake.ProposeAsync(id => InternalRequestEncoder.EncodeOldestEtcd(id, oldest.Number)),
+            options.RequestTimeout, options.Time);
+        _corruption = new CorruptionChecker(cluster, options.RequestTimeout, options.Log);
+        var programs = new PeerPrograms(cluster, options.PeerClient, options.RequestTimeout, options.Time);
+        Learners = new LearnerChanges(core, intake, programs, _versions);
+    }
+
+    internal ChoreLoop Loop { get; }
+
+    internal LearnerChanges Learners { get; }
+
+    /// <inheritdoc cref="Member.Ready"/>
+    internal Task Ready => _ready.Task;
+
+    /// <inheritdoc cref="Member.IsSoundAtStartAsync"/>
+    internal Task<bool> IsSoundAtStartAsync()
+    {
+        var store = _core.Parts.Store;
+        return _core.Options.Corruption.ChecksAtStart && store.Backend.ConsistentIndex != LogIndex.Zero
+            && !(store.KeyCount == 0 && store.IsCompacting)
+            ? _corruption.IsSoundAtStartAsync()
+            : Task.FromResult(true);
+    }
+
+    internal void Start(RequestExpiry expiry)
+    {
+        var (options, store) = (_core.Options, _core.Parts.Store);
+        Loop.Start();
+        Repeat(expiry.Interval, () =>
+        {
+            expiry.Work();
+            return Task.CompletedTask;
+        });
+        Repeat(options.DowngradeCheckInterval, _versions.EndDowngradeAsync);
+        Repeat(options.Corruption.CheckInterval, () => WhileLeading(_corruption.CheckAsync));
+        if (AutoCompactor.Kind(options.AutoCompaction, store.CurrentRevision) is { } kind)
+        {
+            var compactor = new AutoCompactor(
+                kind, () => store.CurrentRevision, IsLedByAnother, CompactAsync, options.Time, options.Log);
+            Repeat(compactor.Interval, compactor.LookAsync);
+        }
+
+        Repeat(
+            options.Corruption.ChecksCompactions ? options.Corruption.CompactionCheckInterval : TimeSpan.Zero,
+            () => WhileLeading(_corruption.CheckCompactionsAsync));
+    }
+
+    internal void Ticked(ulong ticks)
+    {
+        if (_core.Parts.Lessor.IsPrimary)
+        {
+            Loop.PostOnce(_leases.Work);
+        }
+
+        if (ticks % MemberLimits.VersionRoundTicks == 0)
+        {
+            Loop.PostOnce(_publisher.Publish);
+            Loop.PostOnce(SettleVersions);
+        }
+    }
+
+    internal void LeaderFound() => Loop.PostOnce(_publisher.Publish);
+
+    /// <summary>A term has begun, or the cluster version has changed.</summary>
+    internal void VersionsMayChange() => Loop.PostOnce(SettleVersions);
+
+    /// <summary>A member was added, removed or started.</summary>
+    internal void MembersChanged() => Loop.PostOnce(AskOtherMembers);
+
+    internal void SnapshotInstalled()
+    {
+        Loop.PostOnce(AskOtherMembers);
+        Loop.PostOnce(_publisher.SnapshotInstalled);
+        Loop.PostOnce(SettleVersions);
+    }
+
+    /// <summary>The member will never be ready.</summary>
+    internal void Failed(Exception failure) => _ready.TrySetException(failure);
+
+    /// <summary>Ends the timers. The member is not going to be ready if it is not by now.</summary>
+    public void Dispose()
+    {
+        _repeated.ForEach(static work => work.Dispose());
+        _ready.TrySetCanceled();
+    }
+
+    // The leader determines the cluster version. Each member adjusts its storage version to it.
+    private void SettleVersions()
+    {
+        Loop.CheckOwner();
+        if (_publisher.IsPublished && _core.ClusterVersion.Length > 0)
+        {
+            _ready.TrySetResult(true);
+        }
+
+        _housekeeper.SettleStorageVersion();
+        _core.Lifetime.Run(_versions.SettleAsync);
+        _core.Lifetime.Run(_oldestEtcd.LookAsync);
+        _core.Lifetime.Run(Learners.ListThoseOfEtcdAsync);
+    }
+
+    private void AskOtherMembers()
+    {
+        _core.Lifetime.Run(_oldestEtcd.LookAsync);
+
+        // A new cluster has this version until its last member starts, and refuses passwords meanwhile.
+        if (Release.TryParse(_core.ClusterVersion, out var version) && version == Release.Lowest)
+        {
+            _core.Lifetime.Run(_versions.SettleAsync);
+        }
+
+        // From 3.6 on, only a learner that is being added is not listed, and its own update is about to follow.
+        if (!Release.HasLearnersMax(_core.ClusterVersion))
+        {
+            _core.Lifetime.Run(Learners.ListThoseOfEtcdAsync);
+        }
+    }
+
+    private void Repeat(TimeSpan interval, Func<Task> work)
+    {
+        if (interval > TimeSpan.Zero)
+        {
+            _repeated.Add(new RepeatedWork(_core.Options.Time, interval, work, _core.Lifetime.FailUnlessStopping));
+        }
+    }
+
+    private Task WhileLeading(Func<Task> work) => _core.Status.Leader == _core.Id ? work() : Task.CompletedTask;
+
+    // Until a leader is known, nobody else compacts either. Upstream also pauses only once another member leads.
+    private bool IsLedByAnother() => _core.Status.Leader is { IsNone: false } leader && leader != _core.Id;
+
+    private Task<Refusal> CompactAsync(long revision)
+    {
+        var request = new byte[ProtoSize.Int64(1, revision)];
+        var writer = new ProtoWriter(request);
+        writer.Int64(1, revision);
+        return _intake.ProposeAsync(InternalRequestKind.Compaction, request);
+    }
+}
