@@ -208,6 +208,7 @@ internal sealed partial class KeyTree
 
     private void BeginStructure()
     {
+        Invariant.Check(IsRestoring || Gate.IsHeldByCurrentThread, $"the tree is changed without the writer's lock");
         _fences = null;
         Begin(ref _structureVersion);
         Begin(ref _countVersion);

@@ -89,6 +89,7 @@ internal sealed class CompactionJob
 
     private bool RunSliceHeld(int recordsMax, out int count)
     {
+        Invariant.Check(!_state.Backend.IsWriting, $"a slice of compaction runs inside a write section");
         count = 0;
         if ((_hasher is null && !Remove(recordsMax, out count)) || !AddToHash())
         {
@@ -143,6 +144,7 @@ internal sealed class CompactionJob
         _state.RemovedRevision = _revision;
         using (backend.EnterWrite())
         {
+            Invariant.Check(_revision <= _state.CompactRevision, $"readers do not know of compaction {_revision}");
             count = _state.Index.Compact(_revision, _slice);
             backend.DeleteRevisions(_slice.AsSpan(0, count));
         }

@@ -78,8 +78,8 @@ public sealed class MvccStore : IWatchHistory
 
     /// <summary>The pause before the next slice of compaction.</summary>
     internal TimeSpan CompactionPause =>
-        (_waitsForWatchers || _compactions.First is { IsHashing: true })
-        && _options.CompactionSlicePause > StoreOptions.ShortSlicePause
+        _waitsForWatchers
+        || (_compactions.First is { IsHashing: true } && _options.CompactionSlicePause > StoreOptions.ShortSlicePause)
             ? StoreOptions.ShortSlicePause
             : _options.CompactionSlicePause;
 

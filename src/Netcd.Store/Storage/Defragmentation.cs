@@ -125,7 +125,15 @@ internal sealed class Defragmentation(Backend backend) : ILoop
         _stage = Stage.Ended;
         _failure = ExceptionDispatchInfo.Capture(problem);
         ReleaseSource();
-        _copy?.Dispose();
+        try
+        {
+            _copy?.Dispose();
+        }
+        catch (IOException)
+        {
+            // Report the first failure.
+        }
+
         backend.ForgetDefragmentation(this, _temporary);
         _finished.TrySetException(problem);
     }

@@ -6,8 +6,8 @@ using Netcd.Store.Watch.Events;
 namespace Netcd.Store.Watch;
 
 /// <summary>
-/// The state of all watchers, and the work on it, which one thread at a time does: it matches new changes
-/// with the synced watchers, carries out requests, and sends history to watchers that are behind.
+/// The state of all watchers, and the work on it, which only the holder of the hub's lock does: it matches new
+/// changes with the synced watchers, carries out requests, and sends history to watchers that are behind.
 /// </summary>
 /// <remarks>
 /// A watcher is synced when it has every event up to <see cref="_notified"/>. It then gets the events of the next
@@ -178,7 +178,11 @@ internal sealed partial class WatchNotifier
     }
 
     /// <summary>Sends the responses that <see cref="HeldSinks"/> has kept for this thread.</summary>
-    public void SendHeld() => _sender.SendHeld();
+    public void SendHeld()
+    {
+        CheckOwner();
+        _sender.SendHeld();
+    }
 
     /// <summary>Removes everything at the end.</summary>
     public void Close()

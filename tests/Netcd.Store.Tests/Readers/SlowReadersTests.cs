@@ -1,4 +1,5 @@
 using Netcd.Disk;
+using Netcd.Scheduling;
 using Netcd.Store.Mvcc;
 using Netcd.Store.Ranges;
 using Netcd.Store.Readers;
@@ -164,6 +165,27 @@ public sealed class SlowReadersTests
         Assert.True(((ISlowReader)reader).View!.IsOfReplacedFile);
         Commit(opened);
         Assert.Null(((ISlowReader)reader).View);
+        var read = new byte[whole.Length];
+        Assert.Equal(whole.Length, reader.Fill(read));
+        Assert.Equal(whole, read);
+        reader.Release();
+    }
+
+    [Fact]
+    public void A_copy_that_is_stopped_between_two_steps_frees_its_memory_and_leaves_the_reader_as_it_was()
+    {
+        using var opened = Open(new SimDisk(), valueBytes: 30_000);
+        var whole = ReadWhole(opened);
+        var reader = Begin(opened);
+        opened.Backend.Defragment();
+        var readers = opened.Store.SlowReaders;
+        var relief = readers.FindRelief(opened.Backend, failure => Assert.Fail($"{failure}"))!;
+        Assert.Equal([NextStep.Again, NextStep.Again], [relief.Step(), relief.Step()]);
+        Assert.Equal(whole.Length, readers.Copies.MemoryBytes);
+
+        relief.Stop();
+
+        Assert.Equal((NextStep.Ended, 0), (relief.Step(), readers.Copies.MemoryBytes));
         var read = new byte[whole.Length];
         Assert.Equal(whole.Length, reader.Fill(read));
         Assert.Equal(whole, read);

@@ -40,6 +40,28 @@ public sealed class NotifyHereTests : IDisposable
     }
 
     [Fact]
+    public void Requests_and_the_applier_wait_for_a_round_that_takes_several_steps()
+    {
+        const int Revisions = 20_000;
+        var stream = _fixture.Open(out var sink);
+        stream.Create(new WatchRequest { Key = "k"u8 });
+        _fixture.Run(sink);
+        for (var i = 0; i < Revisions; i++)
+        {
+            _fixture.Write(($"other{i % 100}", "v"));
+        }
+
+        stream.RequestProgress();
+        _fixture.Hub.Step();
+        Write(("k", "v"));
+
+        Assert.Empty(sink.Take());
+        Assert.Equal(
+            [(Revisions + 1L, 0), (Revisions + 2L, 1)],
+            _fixture.Run(sink).Select(response => (response.Revision, response.Events.Count)));
+    }
+
+    [Fact]
     public void A_long_previous_value_is_left_to_the_notifier()
     {
         var previous = new string('v', 70_000);
