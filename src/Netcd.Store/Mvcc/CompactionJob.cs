@@ -96,6 +96,11 @@ internal sealed class CompactionJob
             return false;
         }
 
+        if (Plants.IsOn(Plant.RevisionDecreasesAfterRestart))
+        {
+            _state.Backend.Commit();
+        }
+
         using (_state.Backend.EnterWrite())
         {
             MetaBucket.WriteFinishedCompact(_state.Backend, _revision);
