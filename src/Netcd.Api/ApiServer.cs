@@ -2,16 +2,8 @@ using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Logging;
 using Netcd.Api.Auth;
 using Netcd.Api.Calls;
-using Netcd.Api.Cluster;
-using Netcd.Api.Elections;
-using Netcd.Api.Health;
 using Netcd.Api.Inner;
-using Netcd.Api.Kv;
-using Netcd.Api.Leases;
-using Netcd.Api.Locks;
-using Netcd.Api.Maintenance;
 using Netcd.Api.Metrics;
-using Netcd.Api.Watch;
 using Netcd.Api.Web;
 using Netcd.Grpc;
 using Netcd.Grpc.Server;
@@ -48,7 +40,7 @@ public sealed class ApiServer : IDisposable
         };
         member.OnBatchAnswered(AnswerBatch.FlushHere);
         member.Changes.JudgePromotionsBy((token, cancellation) => _api.Callers.JudgeRootAsync(token, time, cancellation));
-        Methods = new MethodTable(All(_api));
+        Methods = new MethodTable([.. Handlers.All(_api, new InnerMethods(_api)), .. AuthMethods.All(_api)]);
         ServerMetrics.Add(_api);
         _web = new WebEndpoints(_api, Methods);
     }
@@ -69,49 +61,4 @@ public sealed class ApiServer : IDisposable
         _api.LeaderLoss.Dispose();
         _api.Access.Dispose();
     }
-
-    private static IEnumerable<Method> All(ApiContext api)
-    {
-        var inner = new InnerMethods(api);
-        return
-        [
-            .. Base(api),
-            new LockMethod(api, inner).Method,
-            new UnlockMethod(api, inner).Method,
-            .. ElectionMethods.All(api, inner),
-        ];
-    }
-
-    private static IEnumerable<Method> Base(ApiContext api) =>
-    [
-        new RangeMethod(api).Method,
-        new RangeStreamMethod(api).Method,
-        new PutMethod(api).Method,
-        new DeleteRangeMethod(api).Method,
-        new TxnMethod(api).Method,
-        new CompactMethod(api).Method,
-        new ApiWatchMethod(api).Method,
-        new LeaseGrantMethod(api).Method,
-        new LeaseRevokeMethod(api).Method,
-        new LeaseKeepAliveMethod(api).Method,
-        new LeaseTimeToLiveMethod(api).Method,
-        new LeaseLeasesMethod(api).Method,
-        new MemberAddMethod(api).Method,
-        new MemberRemoveMethod(api).Method,
-        new MemberUpdateMethod(api).Method,
-        new MemberListMethod(api).Method,
-        new MemberPromoteMethod(api).Method,
-        new AlarmMethod(api).Method,
-        new StatusMethod(api).Method,
-        new DefragmentMethod(api).Method,
-        new HashMethod(api).Method,
-        new HashKvMethod(api).Method,
-        new SnapshotMethod(api).Method,
-        new MoveLeaderMethod(api).Method,
-        new DowngradeMethod(api).Method,
-        .. AuthMethods.All(api),
-        new HealthCheckMethod(api).Method,
-        new HealthListMethod(api).Method,
-        new HealthWatchMethod(api).Method,
-    ];
 }

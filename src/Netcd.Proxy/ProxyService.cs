@@ -1,6 +1,5 @@
 using Netcd.Client;
 using Netcd.Grpc;
-using Netcd.Proto.Election;
 using Netcd.Proto.EtcdServer;
 using Netcd.Proxy.Calls;
 using Netcd.Proxy.Cluster;
@@ -131,55 +130,10 @@ internal sealed class ProxyService : IAsyncDisposable
         new ProxyWatchMethod(new ProxyWatchHub(_spaced, Metrics), KeyValues, _leader, _log, _time).AddTo(methods);
         new LeaseMethods(_spaced, _leader, _time).AddTo(methods);
         new ClusterMethods(client, _options.AdvertisedUrl, _proxies).AddTo(methods);
-        AddMaintenance(methods);
-        AddAuth(methods);
-        AddRecipes(methods);
-        return methods.ToTable();
-    }
-
-    private static void AddMaintenance(MethodList methods)
-    {
-        const string Service = "etcdserverpb.Maintenance";
-        methods.Pass(Service, "Alarm", isRepeatable: true);
-        methods.Pass(Service, "Status", isRepeatable: true);
-        methods.Pass(Service, "Hash", isRepeatable: true);
-        methods.Pass(Service, "HashKV", isRepeatable: true);
-        methods.Pass(Service, "MoveLeader", isRepeatable: true);
-        methods.Pass(Service, "Defragment");
-        methods.Pass(Service, "Downgrade");
-        methods.PassStream(Service, "Snapshot", SnapshotRequest.Parser, SnapshotResponse.Parser);
-    }
-
-    private void AddAuth(MethodList methods)
-    {
-        const string Service = "etcdserverpb.Auth";
 
         // When authentication is turned on, clear the cache, because from then on a member must check who may read
         // what.
-        methods.Pass(Service, "AuthEnable", done: _cache.Clear);
-        foreach (var name in new[] { "AuthStatus", "UserGet", "UserList", "RoleGet", "RoleList" })
-        {
-            methods.Pass(Service, name, isRepeatable: true);
-        }
-
-        foreach (var name in new[]
-        {
-            "AuthDisable", "Authenticate", "UserAdd", "UserDelete", "UserChangePassword", "UserGrantRole",
-            "UserRevokeRole", "RoleAdd", "RoleDelete", "RoleGrantPermission", "RoleRevokePermission",
-        })
-        {
-            methods.Pass(Service, name);
-        }
-    }
-
-    private static void AddRecipes(MethodList methods)
-    {
-        methods.Pass("v3lockpb.Lock", "Lock");
-        methods.Pass("v3lockpb.Lock", "Unlock");
-        methods.Pass("v3electionpb.Election", "Campaign");
-        methods.Pass("v3electionpb.Election", "Proclaim");
-        methods.Pass("v3electionpb.Election", "Leader", isRepeatable: true);
-        methods.Pass("v3electionpb.Election", "Resign");
-        methods.PassStream("v3electionpb.Election", "Observe", LeaderRequest.Parser, LeaderResponse.Parser);
+        PassedMethods.AddTo(methods, path => path == "/etcdserverpb.Auth/AuthEnable" ? _cache.Clear : null);
+        return methods.ToTable();
     }
 }

@@ -1,5 +1,3 @@
-using Netcd.Base;
-
 namespace Netcd.Api.Access;
 
 /// <summary>
@@ -73,31 +71,5 @@ internal static class AccessPolicy
         Rpc.HealthList => AccessRule.Open,
         Rpc.HealthWatch => AccessRule.Open,
     };
-
-    /// <summary>Returns the service and method as they appear in a call's path.</summary>
-    public static (string Service, string Name) NameOf(Rpc rpc) => rpc switch
-    {
-        Rpc.KvRange => (Kv, "Range"),
-        Rpc.KvRangeStream => (Kv, "RangeStream"),
-        Rpc.KvPut => (Kv, "Put"),
-        Rpc.KvDeleteRange => (Kv, "DeleteRange"),
-        Rpc.KvTxn => (Kv, "Txn"),
-        Rpc.KvCompact => (Kv, "Compact"),
-        Rpc.Watch => ("etcdserverpb.Watch", "Watch"),
-        >= Rpc.LeaseGrant and <= Rpc.LeaseLeases => ("etcdserverpb.Lease", rpc.ToString()),
-        >= Rpc.MemberAdd and <= Rpc.MemberPromote => ("etcdserverpb.Cluster", rpc.ToString()),
-        Rpc.HashKv => ("etcdserverpb.Maintenance", "HashKV"),
-        >= Rpc.Alarm and <= Rpc.Downgrade => ("etcdserverpb.Maintenance", rpc.ToString()),
-        >= Rpc.AuthEnable and <= Rpc.RoleRevokePermission => ("etcdserverpb.Auth", rpc.ToString()),
-        Rpc.Lock or Rpc.Unlock => ("v3lockpb.Lock", rpc.ToString()),
-        >= Rpc.Campaign and <= Rpc.Resign => ("v3electionpb.Election", rpc.ToString()),
-        Rpc.HealthCheck => (Health, "Check"),
-        Rpc.HealthList => (Health, "List"),
-        Rpc.HealthWatch => (Health, "Watch"),
-        _ => throw new InvariantException($"method {rpc} has no name"),
-    };
 #pragma warning restore CS8524
-
-    private const string Kv = "etcdserverpb.KV";
-    private const string Health = "grpc.health.v1.Health";
 }

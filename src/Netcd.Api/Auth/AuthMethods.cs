@@ -6,7 +6,7 @@ using Netcd.Server.Requests;
 
 namespace Netcd.Api.Auth;
 
-/// <summary>The methods of the Auth service.</summary>
+/// <summary>The methods of the Auth service that share their handler's class with others.</summary>
 internal static class AuthMethods
 {
     private static readonly (Rpc Rpc, MessageShape Shape, InternalRequestKind Kind)[] Logged =
@@ -31,7 +31,6 @@ internal static class AuthMethods
 
     public static IEnumerable<Method> All(ApiContext api)
     {
-        yield return new AuthenticateMethod(api).Method;
         yield return new PasswordMethod(
             api, Rpc.UserAdd, RequestShapes.AuthUserAddRequest, InternalRequestKind.AuthUserAdd).Method;
         yield return new PasswordMethod(

@@ -10,10 +10,10 @@ internal abstract class ApiStreamMethod : IStreamHandler
     {
         Api = api;
         Rule = AccessPolicy.Of(rpc);
-        var (service, name) = AccessPolicy.NameOf(rpc);
+        var (service, name) = RpcTraits.NameOf(rpc);
         Method = new Method(service, name, this, clientStreaming, serverStreaming: true)
         {
-            IsEndless = rpc is Rpc.Watch or Rpc.LeaseKeepAlive or Rpc.Observe or Rpc.HealthWatch,
+            IsEndless = RpcTraits.IsEndless(rpc),
         };
         Counters = api.Metrics.AddMethod(clientStreaming ? "bidi_stream" : "server_stream", service, name);
     }

@@ -26,7 +26,7 @@ internal abstract class ApiUnaryMethod : IUnaryHandler
         Api = api;
         _shape = shape;
         _rule = AccessPolicy.Of(rpc);
-        var (service, name) = AccessPolicy.NameOf(rpc);
+        var (service, name) = RpcTraits.NameOf(rpc);
         Method = new Method(service, name, this);
         Counters = api.Metrics.AddMethod("unary", service, name);
     }

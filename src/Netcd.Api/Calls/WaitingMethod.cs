@@ -29,7 +29,7 @@ internal abstract class WaitingMethod<TRequest> : IStreamHandler
         _inner = inner;
         Shape = shape;
         _parser = parser;
-        var (service, name) = AccessPolicy.NameOf(rpc);
+        var (service, name) = RpcTraits.NameOf(rpc);
         Method = new Method(service, name, this, clientStreaming: false, serverStreaming: false);
         Counters = api.Metrics.AddMethod("unary", service, name);
     }

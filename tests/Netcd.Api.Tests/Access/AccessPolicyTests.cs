@@ -31,15 +31,17 @@ public sealed class AccessPolicyTests
         ];
         var defined = files.SelectMany(file => file.Services)
             .SelectMany(service => service.Methods.Select(method => (service.FullName, method.Name)));
-        Assert.Equal(defined.Order(), Enum.GetValues<Rpc>().Select(AccessPolicy.NameOf).Order());
+        Assert.Equal(defined.Order(), Enum.GetValues<Rpc>().Select(RpcTraits.NameOf).Order());
     }
 
     [Fact]
-    public async Task Every_served_method_is_in_the_list()
+    public async Task Every_method_has_a_handler()
     {
         using var api = await TestApi.StartAsync();
-        var known = Enum.GetValues<Rpc>().Select(AccessPolicy.NameOf).ToHashSet();
-        Assert.All(api.Methods.Methods, method => Assert.Contains((method.Service, method.Name), known));
+        Assert.All(Enum.GetValues<Rpc>(), rpc => Assert.True(
+            api.Methods.Methods.Any(method => (method.Service, method.Name) == RpcTraits.NameOf(rpc)),
+            $"Rpc.{rpc} has no handler: write a class that passes it to its base class, as HashKvMethod does"));
+        Assert.Equal(Enum.GetValues<Rpc>().Length, api.Methods.Methods.Count);
     }
 
     [Fact]
@@ -51,7 +53,7 @@ public sealed class AccessPolicyTests
     public async Task Every_method_rejects_invalid_and_missing_tokens(string name)
     {
         var rpc = Enum.Parse<Rpc>(name);
-        var (service, method) = AccessPolicy.NameOf(rpc);
+        var (service, method) = RpcTraits.NameOf(rpc);
         if (Open.Contains(rpc) || service.StartsWith("v3", StringComparison.Ordinal))
         {
             return;
