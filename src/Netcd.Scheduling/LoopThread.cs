@@ -1,5 +1,4 @@
 using Netcd.Base;
-using Netcd.Disk;
 
 namespace Netcd.Scheduling;
 

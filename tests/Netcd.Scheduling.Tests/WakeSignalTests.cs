@@ -1,4 +1,4 @@
-namespace Netcd.Disk.Tests;
+namespace Netcd.Scheduling.Tests;
 
 public sealed class WakeSignalTests
 {

@@ -1,6 +1,6 @@
 using Netcd.Native;
 
-namespace Netcd.Disk;
+namespace Netcd.Scheduling;
 
 /// <summary>
 /// Lets one thread sleep until another one wakes it, like <see cref="AutoResetEvent"/>. The framework's events wake the
