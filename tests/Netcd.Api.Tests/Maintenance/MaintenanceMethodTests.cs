@@ -5,7 +5,6 @@ using Netcd.Base;
 using Netcd.Grpc;
 using Netcd.Proto.EtcdServer;
 using Netcd.Server;
-using Netcd.Server.Requests;
 using Action = Netcd.Proto.EtcdServer.AlarmRequest.Types.AlarmAction;
 
 namespace Netcd.Api.Tests.Maintenance;
