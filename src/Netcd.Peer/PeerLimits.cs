@@ -16,13 +16,13 @@ internal static class PeerLimits
     /// <summary>
     /// Messages waiting on one stream (etcd: streamBufSize). Further ones are dropped; raft repeats them.
     /// </summary>
-    public const int StreamMessagesMax = 4096;
+    public static int StreamMessagesMax => Knob.Of(4096, least: 8);
 
     /// <summary>
     /// Bytes of messages waiting on one stream. If a reader hangs while raft fills its window of 512 appends, the
     /// stream must not hold half a gigabyte of entries that the log has already released.
     /// </summary>
-    public const int StreamBytesMax = 64 * 1024 * 1024;
+    public static int StreamBytesMax => Knob.Of(64 * 1024 * 1024, least: 8192);
 
     /// <summary>
     /// Encoded bytes between two flushes, so that the connection's buffer stays small. A flush waits until the socket
@@ -50,7 +50,7 @@ internal static class PeerLimits
     public const int ResponseHeadBytesMax = 16 * 1024;
 
     /// <summary>Messages waiting for the pipeline of one peer (etcd: pipelineBufSize).</summary>
-    public const int PipelineMessagesMax = 64;
+    public static int PipelineMessagesMax => Knob.Of(64, least: 1);
 
     /// <summary>Unfinished requests of one pipeline (etcd: connPerPipeline).</summary>
     public const int PipelineConnections = 4;

@@ -1,6 +1,7 @@
 using System.Globalization;
 using Netcd.Base;
 using Netcd.Raft;
+using Netcd.Raft.Log;
 using Netcd.Scheduling;
 using Netcd.Server.Apply;
 using Netcd.Server.Auth;
@@ -162,6 +163,12 @@ public sealed class Member : IMember, IDisposable
 
     /// <inheritdoc/>
     public bool MustJudge => _core.Parts.Checks.AreReduced;
+
+    /// <summary>For the checks of tests.</summary>
+    internal MemberCore Core => _core;
+
+    /// <summary>For the checks of tests, between two steps of the raft loop.</summary>
+    internal MemoryLogStorage RaftLog => _boot.Storage;
 
     /// <summary>
     /// Opens or creates the member's data; nothing runs before <see cref="Start"/>. Throws the exceptions of reading

@@ -1,3 +1,5 @@
+using Netcd.Base.TestBuilds;
+
 namespace Netcd.Server;
 
 /// <summary>The limits of a member. The values are etcd's, unless a comment says otherwise.</summary>
@@ -7,13 +9,13 @@ internal static class MemberLimits
     internal static readonly TimeSpan SlowSync = TimeSpan.FromSeconds(1);
 
     /// <summary>Maximum number of committed but unapplied entries; above it, requests are refused.</summary>
-    internal const ulong UnappliedEntriesMax = 5_000;
+    internal static ulong UnappliedEntriesMax => (ulong)Knob.Of(5_000, least: 16);
 
     /// <summary>
     /// If at least this many reads are waiting at once, a round is delayed so that more can join it. With fewer, the
     /// delay gains nothing.
     /// </summary>
-    internal const int ReadersGatheredMin = 48;
+    internal static int ReadersGatheredMin => Knob.Of(48, least: 2);
 
     /// <summary>Length of that delay: the shortest time for which a thread can sleep.</summary>
     internal const int ReadGatheringMilliseconds = 1;
@@ -28,13 +30,13 @@ internal static class MemberLimits
     /// Maximum number of proposals that wait for their result. etcd has no such limit; 100 000 of the smallest take
     /// about 40 MB here.
     /// </summary>
-    internal const int PendingRequestsMax = 100_000;
+    internal static int PendingRequestsMax => Knob.Of(100_000, least: 16);
 
     /// <summary>
     /// Maximum size of those proposals, which stay in memory until they are applied. This is a second's work for the
     /// disk, or more.
     /// </summary>
-    internal const long PendingBytesMax = 256L * 1024 * 1024;
+    internal static long PendingBytesMax => Knob.Of(256L * 1024 * 1024, least: 1024 * 1024);
 
     /// <summary>
     /// Stack of the applier's thread. Only the part in use takes memory, but all of it takes address space. An etcd
@@ -44,13 +46,13 @@ internal static class MemberLimits
     internal const int ApplierStackBytes = 64 * 1024 * 1024;
 
     /// <summary>Entries between two raft snapshots in memory.</summary>
-    internal const ulong MemorySnapshotEntries = 100;
+    internal static ulong MemorySnapshotEntries => (ulong)Knob.Of(100, least: 1);
 
     /// <summary>
     /// Maximum number of unfinished revocations of expired leases, checked at each tick. etcd revokes a thousand per
     /// second. This many take a few milliseconds, so requests from clients hardly wait in the meantime.
     /// </summary>
-    internal const int RevocationsPendingMax = 1_500;
+    internal static int RevocationsPendingMax => Knob.Of(1_500, least: 1);
 
     /// <summary>
     /// Ticks between checks for timeouts, repeated requests for read indexes, and writes of a commit index that changed
@@ -65,36 +67,36 @@ internal static class MemberLimits
     internal const int ReadAttemptsMax = 16;
 
     /// <summary>Ticks between purges: 30 s at the usual tick.</summary>
-    internal const ulong PurgeRoundTicks = 300;
+    internal static ulong PurgeRoundTicks => (ulong)Knob.Of(300, least: 3);
 
     /// <summary>
     /// Maximum number of messages from other members that wait for the raft loop, as in etcd's stream reader.
     /// </summary>
-    internal const int PeerMessagesMax = 4096;
+    internal static int PeerMessagesMax => Knob.Of(4096, least: 8);
 
     /// <summary>Maximum size of their entries: 64 full appends.</summary>
-    internal const long PeerMessageBytesMax = 64L * 1024 * 1024;
+    internal static long PeerMessageBytesMax => Knob.Of(64L * 1024 * 1024, least: 1024 * 1024);
 
     /// <summary>
     /// Maximum number of messages with proposals from other members that wait for the raft loop or for a leader. etcd
     /// allows 4096 for each peer.
     /// </summary>
-    internal const int PeerProposalsMax = 16 * 1024;
+    internal static int PeerProposalsMax => Knob.Of(16 * 1024, least: 8);
 
     /// <summary>Maximum size of those proposals, as for this member's own. An etcd follower has no limit.</summary>
-    internal const long PeerProposalBytesMax = PendingBytesMax;
+    internal static long PeerProposalBytesMax => PendingBytesMax;
 
     /// <summary>
     /// A follower forwards no more while this many of its messages with proposals are unanswered: a quarter of what its
     /// stream holds. The rest waits, and is forwarded in larger messages.
     /// </summary>
-    internal const int ForwardWindowMessages = 1024;
+    internal static int ForwardWindowMessages => Knob.Of(1024, least: 2);
 
     /// <summary>The same for the size of those proposals.</summary>
-    internal const long ForwardWindowBytes = 16L * 1024 * 1024;
+    internal static long ForwardWindowBytes => Knob.Of(16L * 1024 * 1024, least: 1024);
 
     /// <summary>Maximum number of followers that wait for a snapshot; etcd's maxInFlightMsgSnap.</summary>
-    internal const int SnapshotRequestsMax = 16;
+    internal static int SnapshotRequestsMax => Knob.Of(16, least: 1);
 
     /// <summary>Maximum number of snapshots being received at once: one is in use, and leaders change.</summary>
     internal const int IncomingSnapshotsMax = 4;
@@ -104,7 +106,7 @@ internal static class MemberLimits
     /// that needs more gets another snapshot. A database of 8 GB takes ten minutes at 20 MB/s, with 7 MB/s of writes in
     /// the meantime.
     /// </summary>
-    internal const int SegmentsForFollowersMax = 128;
+    internal static int SegmentsForFollowersMax => Knob.Of(128, least: 2);
 
     /// <summary>
     /// Number of segments kept for followers that are away, with at most the usual number of entries. Five files remain
@@ -116,17 +118,23 @@ internal static class MemberLimits
     /// Number of segments after which the next snapshot is written to disk, however few entries they have: 256 MB. etcd
     /// only counts entries.
     /// </summary>
-    internal const int SegmentsReplayedMax = 4;
+    internal static int SegmentsReplayedMax => Knob.Of(4, least: 1);
 
     /// <summary>
     /// Size of the entries that are read back from the log at once. Several pieces of this size are in memory.
     /// </summary>
-    internal const long FetchedBytesMax = 4 * 1024 * 1024;
+    internal static long FetchedBytesMax => Knob.Of(4 * 1024 * 1024, least: 256);
 
     /// <summary>
     /// Maximum size of unacknowledged entries for one follower: half of what its stream holds before it drops messages.
     /// </summary>
-    internal const ulong InflightBytesMax = 32 * 1024 * 1024;
+    internal static ulong InflightBytesMax => (ulong)Knob.Of(32 * 1024 * 1024, least: 4096);
+
+    /// <summary>Maximum size of the entries in one append, and in one batch for the applier.</summary>
+    internal static ulong AppendBytesMax => (ulong)Knob.Of(1024 * 1024, least: 64);
+
+    /// <summary>Maximum number of unacknowledged appends for one follower.</summary>
+    internal static int InflightMessagesMax => Knob.Of(512, least: 1);
 
     /// <summary>
     /// How long the log is kept for a follower that was sent a snapshot and accepts no entries, because it has yet to
@@ -138,7 +146,7 @@ internal static class MemberLimits
     /// Maximum size of the proposals that a follower forwards in one message, equal to etcd's limit for an append. A
     /// single proposal always fits.
     /// </summary>
-    internal const int ForwardedBytesMax = 1024 * 1024;
+    internal static int ForwardedBytesMax => Knob.Of(1024 * 1024, least: 128);
 
     /// <summary>How long after its start a member checks whether the others are connected.</summary>
     internal static readonly TimeSpan TickAdvanceWait = TimeSpan.FromSeconds(5);

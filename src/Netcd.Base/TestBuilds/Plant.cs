@@ -10,10 +10,43 @@ public enum Plant
 
     // The log and Raft.
 
+    /// <summary>The only voter answers a write before its log is synced. etcd 14370.</summary>
+    AnswerBeforeSync,
+
+    /// <summary>The commit index of a change of members is not synced, so a crash forgets it. etcd's raft 300.</summary>
+    CommitOfChangeNotSynced,
+
+    /// <summary>A torn write after a leader's snapshot leaves a gap in the log.</summary>
+    SnapshotWithoutItsState,
+
+    /// <summary>A new leader confirms reads before it has committed an entry of its term. etcd 21378.</summary>
+    ReadIndexBeforeFirstCommit,
+
+    /// <summary>A late read index is taken for the answer to a later round. etcd 20418.</summary>
+    OldReadIndexAnswersNewRead,
+
     /// <summary>A start keeps a snapshot file without its database, so a later start fails.</summary>
     UnconfirmedSnapshotFileKept,
 
     // Members and their peers.
+
+    /// <summary>A put that its client gave up is proposed seconds later.</summary>
+    AbandonedWriteProposed,
+
+    /// <summary>Changes of members that are sent at once are checked against the same members.</summary>
+    ChangesEscapeTheCheck,
+
+    /// <summary>The filter for repeated appends drops large forwarded proposals.</summary>
+    FilterSwallowsProposals,
+
+    /// <summary>A follower forwards more proposals than its stream holds.</summary>
+    FollowerOverfillsItsStream,
+
+    /// <summary>A peer that resets a request's connection ends the member, or a worker of its pipeline.</summary>
+    ResetEndsTheMember,
+
+    /// <summary>A second snapshot deletes the database of the first before it is installed. etcd 18055.</summary>
+    SecondSnapshotDeletesFirst,
 
     /// <summary>The only voter reads without waiting for entries that a learner or a removed voter has shown.</summary>
     SoleVoterReadsEarly,
@@ -25,6 +58,15 @@ public enum Plant
     SnapshotBeforeCommit,
 
     // Applying entries, leases and users.
+
+    /// <summary>Only the leader checks the revisions of the reads in a transaction. etcd 18667.</summary>
+    MembersJudgeTransactionApart,
+
+    /// <summary>The database still lists a promoted learner as one. etcd 19557.</summary>
+    PromotionNotStored,
+
+    /// <summary>The database still lists a removed member. etcd 20967.</summary>
+    RemovalNotStored,
 
     /// <summary>A commit has an entry's index without its effects, so a crash skips the entry. etcd 13766.</summary>
     IndexCommittedBeforeEntry,

@@ -1,4 +1,5 @@
 using System.Net.Http.Headers;
+using Netcd.Base.TestBuilds;
 
 namespace Netcd.Peer.Connections;
 
@@ -50,7 +51,8 @@ internal sealed class PeerHttp : IDisposable
         {
             return await (UrlOf(request).IsTls ? _tls : _plain).SendAsync(request, cancellation);
         }
-        catch (Exception error) when (error is not (HttpRequestException or OperationCanceledException))
+        catch (Exception error) when (error is not (HttpRequestException or OperationCanceledException)
+            && !Plants.IsOn(Plant.ResetEndsTheMember))
         {
             // For example, the handler throws a bare SocketException if a new connection is reset at once.
             throw new HttpRequestException(error.Message, error);

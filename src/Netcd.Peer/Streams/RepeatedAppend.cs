@@ -1,4 +1,5 @@
 using Netcd.Base;
+using Netcd.Base.TestBuilds;
 using Netcd.Raft.Messages;
 
 namespace Netcd.Peer.Streams;
@@ -18,7 +19,7 @@ internal sealed class RepeatedAppend(TimeProvider time)
     public bool IsOnItsWay(Message append)
     {
         // Term and index identify only appends. All proposals have the same, and nobody repeats a proposal.
-        if (append.Type != MessageType.App)
+        if (append.Type != MessageType.App && !Plants.IsOn(Plant.FilterSwallowsProposals))
         {
             return false;
         }

@@ -1,4 +1,5 @@
 using Netcd.Base;
+using Netcd.Base.TestBuilds;
 using Netcd.Raft;
 using Netcd.Raft.Log;
 using Netcd.Raft.Messages;
@@ -22,10 +23,10 @@ internal sealed class LogRetention(
 {
     // Applied entries that no follower waits for stay in memory up to this size. They spare a new leader, or one whose
     // follower reconnects, a read from disk.
-    private const long SpareBytesMax = 2 * 1024 * 1024;
+    private static long SpareBytesMax => Knob.Of(2 * 1024 * 1024, least: 256);
 
     // A leader knows what its followers need, and keeps fewer. Otherwise all would survive a garbage collection.
-    private const ulong SpareEntriesMax = 512;
+    private static ulong SpareEntriesMax => (ulong)Knob.Of(512, least: 1);
 
     private readonly FollowerNeeds _needs = new(options.SnapshotReleaseTicks);
 

@@ -1,6 +1,7 @@
 using System.Buffers;
 using Netcd.Base;
 using Netcd.Base.Protobuf;
+using Netcd.Base.TestBuilds;
 using Netcd.Store.Ranges;
 
 namespace Netcd.Server.KeyValues;
@@ -16,14 +17,14 @@ namespace Netcd.Server.KeyValues;
 /// </remarks>
 public sealed class BodyWriter
 {
-    private const int KeptBytesMax = 256 * 1024;
+    private static int KeptBodyBytesMax => Knob.Of(256 * 1024, least: 256);
 
     // Records up to this length are copied, because that costs less than keeping their pages.
-    private const int CopiedBytesMax = 64 * 1024;
+    private static int CopiedRecordBytesMax => Knob.Of(64 * 1024, least: 256);
 
     // Once the buffer has this length, only the shortest records are copied to it. A transaction may have many
     // operations, and each may return a record that is much longer than itself.
-    private const int BufferBytesMax = 16 * 1024 * 1024;
+    private static int BodyBufferBytesMax => Knob.Of(16 * 1024 * 1024, least: 512);
     private const int ShortBytesMax = 256;
 
     private readonly List<BodyPart> _parts = [];
@@ -54,7 +55,7 @@ public sealed class BodyWriter
     public bool IsTooLong => Length > int.MaxValue;
 
     /// <summary>Whether only the shortest records are still copied into the body.</summary>
-    public bool IsFull => _length >= BufferBytesMax;
+    public bool IsFull => _length >= BodyBufferBytesMax;
 
     /// <summary>The number of records in each range of a transaction.</summary>
     public IReadOnlyList<int> RangeCounts => _counts;
@@ -69,7 +70,7 @@ public sealed class BodyWriter
             _partBytes = 0;
         }
 
-        if (_buffer.Length > KeptBytesMax)
+        if (_buffer.Length > KeptBodyBytesMax)
         {
             ArrayPool<byte>.Shared.Return(_buffer);
             _buffer = ArrayPool<byte>.Shared.Rent(4096);
@@ -89,7 +90,7 @@ public sealed class BodyWriter
     }
 
     /// <summary>Whether records of this length are copied to the body.</summary>
-    public bool Copies(long recordBytes) => recordBytes <= (IsFull ? ShortBytesMax : CopiedBytesMax);
+    public bool Copies(long recordBytes) => recordBytes <= (IsFull ? ShortBytesMax : CopiedRecordBytesMax);
 
     /// <summary>
     /// Appends the records of a selection and takes ownership of it. Long lists are copied when they are sent.

@@ -1,6 +1,7 @@
 using Netcd.Base;
 using Netcd.Base.Metrics;
 using Netcd.Base.Records;
+using Netcd.Base.TestBuilds;
 using Netcd.Raft;
 using Netcd.Server.Peers;
 using Netcd.Server.Shared;
@@ -24,10 +25,10 @@ internal sealed class LogWriter(
     IMemberLog? lines = null)
 {
     // If a batch has more bytes than this, it is written before more is added. This limits the write buffer.
-    private const long BatchBytesMax = 8 * 1024 * 1024;
+    private static long LogBatchBytesMax => Knob.Of(8 * 1024 * 1024, least: 256);
 
     // The log zeroes blocks ahead of the writer, and is notified after this many bytes.
-    private const long PrepareBytes = 1024 * 1024;
+    private static long PrepareBytes => Knob.Of(1024 * 1024, least: 2048);
 
     private readonly List<StorageAppend> _appends = [];
     private long _preparedAt;
@@ -64,7 +65,7 @@ internal sealed class LogWriter(
 
         if (append.HardState is { } state && state.Commit > _commit)
         {
-            CommitsChange |= _commit < _lastChange;
+            CommitsChange |= _commit < _lastChange && !Plants.IsOn(Plant.CommitOfChangeNotSynced);
             _commit = state.Commit;
         }
     }
@@ -99,7 +100,8 @@ internal sealed class LogWriter(
     // A new commit index alone stays in the buffer. It is written with the next entries, or when the log is flushed.
     private void WriteBatch()
     {
-        if (!_mustSync && !CommitsChange)
+        if ((!_mustSync && !CommitsChange)
+            || (Plants.IsOn(Plant.AnswerBeforeSync) && status.SoleLeaderTerm != Term.Zero))
         {
             return;
         }
@@ -145,7 +147,7 @@ internal sealed class LogWriter(
     {
         var bytes = 0L;
         var next = first;
-        while (next < _appends.Count && bytes < BatchBytesMax)
+        while (next < _appends.Count && bytes < LogBatchBytesMax)
         {
             var append = _appends[next++];
             if (append.Snapshot is { } snapshot)
@@ -174,8 +176,11 @@ internal sealed class LogWriter(
     {
         Invariant.Check(state is not null, $"snapshot {snapshot.Metadata.Index} has not changed the commit index");
         saveSnapshot(snapshot);
-        log.Append(state.Value with { Commit = snapshot.Metadata.Index }, []);
-        log.Sync();
+        if (!Plants.IsOn(Plant.SnapshotWithoutItsState))
+        {
+            log.Append(state.Value with { Commit = snapshot.Metadata.Index }, []);
+            log.Sync();
+        }
     }
 
     private void Prepare()

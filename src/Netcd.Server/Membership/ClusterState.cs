@@ -1,6 +1,7 @@
 using System.Diagnostics.CodeAnalysis;
 using Netcd.Base;
 using Netcd.Base.Records;
+using Netcd.Base.TestBuilds;
 using Netcd.Raft.ConfChanges;
 
 namespace Netcd.Server.Membership;
@@ -91,10 +92,15 @@ internal sealed class ClusterState
         View.Apply(change, _configuration.Voters.Contains(change.Id));
         if (change.Type == ConfChangeType.RemoveNode)
         {
-            _store.Remove(change.Id);
+            if (!Plants.IsOn(Plant.RemovalNotStored))
+            {
+                _store.Remove(change.Id);
+            }
+
             _removed = [.. View.Removed];
         }
-        else if (View.TryGet(change.Id, out var member))
+        else if (View.TryGet(change.Id, out var member)
+            && !(Plants.IsOn(Plant.PromotionNotStored) && change.IsPromotion))
         {
             _store.Put(member);
         }

@@ -1,5 +1,6 @@
 using System.Runtime.InteropServices;
 using Netcd.Base.Metrics;
+using Netcd.Base.TestBuilds;
 using Netcd.Raft;
 using Netcd.Server.Loops;
 using Netcd.Server.Waiting;
@@ -106,7 +107,7 @@ internal sealed class Proposer(RaftNode node, PendingTable pending, ForwardedPro
 
     private bool IsOver(in RaftInput input, bool hasWaited)
     {
-        if (input.Waiter is not { IsAbandoned: true })
+        if (input.Waiter is not { IsAbandoned: true } || Plants.IsOn(Plant.AbandonedWriteProposed))
         {
             return hasWaited && !pending.Contains(input.RequestId);
         }

@@ -83,6 +83,10 @@ internal sealed class SnapshotKeeper(
         snapshots.Save(snapshot);
         var metadata = snapshot.Metadata;
         _log.SaveSnapshot(new WalSnapshot(metadata.Index, metadata.Term, metadata.ConfState));
+        if (Plants.IsOn(Plant.SecondSnapshotDeletesFirst))
+        {
+            snapshots.ReleaseDatabases(metadata.Index);
+        }
     }
 
     /// <summary>

@@ -1,4 +1,5 @@
 using Netcd.Base;
+using Netcd.Base.TestBuilds;
 using Netcd.Server.Loops;
 
 namespace Netcd.Server.Waiting;
@@ -29,7 +30,7 @@ internal sealed class ForwardedProposals(PendingTable pending, ulong lostAfterTi
     /// </summary>
     internal bool HasRoom(Term term, ulong ticks)
     {
-        if (IsBelowLimits)
+        if (IsBelowLimits || Plants.IsOn(Plant.FollowerOverfillsItsStream))
         {
             return true;
         }

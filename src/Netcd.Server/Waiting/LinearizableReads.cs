@@ -1,5 +1,6 @@
 using System.Buffers.Binary;
 using Netcd.Base;
+using Netcd.Base.TestBuilds;
 using Netcd.Raft;
 using Netcd.Server.Loops;
 using Netcd.Server.SlowRequests;
@@ -88,7 +89,7 @@ internal sealed class LinearizableReads(
     /// <summary>Handles the confirmation of a round: its reads now wait until the index is applied.</summary>
     internal void Answer(ulong round, LogIndex index)
     {
-        if (!_rounds.Contains(round))
+        if (!_rounds.Contains(round) && !Plants.IsOn(Plant.OldReadIndexAnswersNewRead))
         {
             return;
         }

@@ -1,11 +1,117 @@
 using Netcd.Base;
+using Netcd.Server;
+using Netcd.Server.Membership;
+using Netcd.Server.Requests;
+using Netcd.Simulation.Cluster;
+using Netcd.Simulation.Running;
+using Netcd.Store.Storage;
 
 namespace Netcd.Simulation.Checks;
 
-/// <summary>Checks the inside of members.</summary>
+/// <summary>Looks inside the members: at each start, before each crash, at random times, and at the end.</summary>
 internal sealed class MemberChecks(World world, Prng prng)
 {
-    public void Start() => world.Trace.Note($"checks start with {prng.NextUInt64()}");
+    private const string DatabasePath = "/data/member/snap/db";
 
-    public Task FinishAsync() => new Convergence(world).WaitAsync();
+    private readonly Agreement _agreement = new(world);
+    private readonly Bounds _bounds = new(world);
+    private readonly CrashStates _crashStates = new(world);
+
+    public void Start()
+    {
+        world.Cluster.Applying += _agreement.BeforeEntry;
+        world.Cluster.Interrupting += Audit;
+        world.Cluster.Crashed += _crashStates.Keep;
+        world.Cluster.Opened += run =>
+        {
+            CheckFile(run.Machine);
+            _agreement.AtStart(run);
+            Audit(run);
+        };
+        PlanLook();
+    }
+
+    /// <summary>Compares the members when all is quiet, and stops them in order.</summary>
+    public async Task FinishAsync()
+    {
+        var convergence = new Convergence(world);
+        while (!convergence.IsReached() || world.Cluster.Running.Any(run => run.Member.Store.IsCompacting || !Bounds.IsAtRest(run)))
+        {
+            await world.DelayAsync(TimeSpan.FromMilliseconds(100));
+        }
+
+        foreach (var run in world.Cluster.Running)
+        {
+            Audit(run);
+            _agreement.CompareHash(run);
+        }
+
+        _crashStates.Write();
+        if (prng.Percent(25))
+        {
+            var run = prng.Pick(world.Cluster.Running.ToList());
+            run.Stop();
+            while (run.IsUp)
+            {
+                await world.DelayAsync(TimeSpan.FromMilliseconds(10));
+            }
+
+            CheckFile(run.Machine);
+        }
+    }
+
+    /// <summary>Says what <see cref="FinishAsync"/> still waits for.</summary>
+    public string DescribeUnfinished() => string.Concat(
+        string.Concat(world.Cluster.Running.Where(static run => !Bounds.IsAtRest(run)).Select(Bounds.DescribeUse)),
+        new Convergence(world).Describe());
+
+    private static string Describe(IEnumerable<ClusterMember> members) => string.Join(
+        "; ", members.Select(static member => $"{member.Id} {member.Name} {string.Join(',', member.PeerUrls)}{(member.IsLearner ? " learner" : "")}"));
+
+    private void PlanLook() => world.Outside.After(prng.WildTime(300, 4000), "look", () =>
+    {
+        var running = world.Cluster.Running.ToList();
+        running.ForEach(_bounds.Check);
+        if (running.Count > 0 && prng.Pick(running) is var run)
+        {
+            Audit(run);
+            _agreement.CompareHash(run);
+        }
+
+        PlanLook();
+    });
+
+    private void Audit(MemberRun run)
+    {
+        var (member, name) = (run.Member, run.Machine.Name);
+        world.Tally.Add("audits");
+        if (StoreAudit.FindDifference(member) is { } difference)
+        {
+            world.Fail("index equals file", $"{name}: {difference}");
+        }
+
+        var (stored, known) = (Describe(new MembershipStore(member.Store.Backend).Read().Members), Describe(member.Members));
+        if (stored != known)
+        {
+            world.Fail("members equal file", $"{name} has [{known}], but its database has [{stored}]");
+        }
+
+        if (member.Alarms.Any(static alarm => alarm.Type == AlarmType.Corrupt))
+        {
+            world.Fail("equal hashes", $"{name} has the alarm CORRUPT");
+        }
+    }
+
+    private void CheckFile(Machine machine)
+    {
+        try
+        {
+            // On a copy, so that the planned failures of the disk are left to the member.
+            BackendFile.Check(machine.Disk.Kill(), DatabasePath);
+        }
+        catch (CorruptionException damage)
+        {
+            world.Fail("whole file", $"{machine.Name}: {damage.Message}");
+        }
+    }
 }

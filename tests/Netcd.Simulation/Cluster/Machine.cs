@@ -65,6 +65,11 @@ internal sealed class Machine(World world, int index, Prng prng)
 
         world.Trace.Note($"{Name} ends: {ending}");
         world.Tally.Add($"ending {ending}");
+        if (run is { IsUp: true, IsOpen: true })
+        {
+            world.Cluster.OnInterrupting(run);
+        }
+
         Run = null;
         HasCrashed = ending != Ending.Stopped;
         HasPower = ending != Ending.PowerCut;
@@ -82,6 +87,11 @@ internal sealed class Machine(World world, int index, Prng prng)
         else
         {
             Disk.ForgetProcess();
+        }
+
+        if (HasCrashed)
+        {
+            world.Cluster.OnCrashed(this);
         }
 
         if (!IsRemoved)

@@ -22,6 +22,12 @@ internal sealed class SimCluster(World world, Prng prng)
     /// <summary>A member has opened its data, and is about to start.</summary>
     public event Action<MemberRun>? Opened;
 
+    /// <summary>A process is about to end between two of its steps. Its member may still be looked at.</summary>
+    public event Action<MemberRun>? Interrupting;
+
+    /// <summary>A process has crashed, and the machine's disk has what is left.</summary>
+    public event Action<Machine>? Crashed;
+
     /// <summary>All machines, including those that are not members yet, or not any more.</summary>
     public IReadOnlyList<Machine> Machines => _machines;
 
@@ -82,6 +88,10 @@ internal sealed class SimCluster(World world, Prng prng)
     internal void Begun(MemberRun run) => _runs.Add(run.Process, run);
 
     internal void Ended(MemberRun run) => _runs.Remove(run.Process);
+
+    internal void OnInterrupting(MemberRun run) => Interrupting?.Invoke(run);
+
+    internal void OnCrashed(Machine machine) => Crashed?.Invoke(machine);
 
     internal void OnOpened(MemberRun run) => Opened?.Invoke(run);
 

@@ -50,6 +50,9 @@ internal enum FaultKind
     /// <summary>A link has a long delay and little bandwidth.</summary>
     SlowLink,
 
+    /// <summary>Queues that refuse requests or drop messages when they are full are small.</summary>
+    TightQueues,
+
     /// <summary>Single messages are lost, repeated, or overtaken by later ones.</summary>
     Messages,
 }

@@ -18,7 +18,7 @@ internal sealed class SeedRun(World world, CapturedPool pool)
 
     public void Run()
     {
-        var knobs = new SeedKnobs(world.Seed, usualPercent: 10);
+        var knobs = new SeedKnobs(world.Seed, world.Setup.Faults.Contains(FaultKind.TightQueues));
         Knob.Draw = knobs.Draw;
         pool.Clear();
         AppDomain.CurrentDomain.FirstChanceException += OnThrown;
@@ -71,7 +71,7 @@ internal sealed class SeedRun(World world, CapturedPool pool)
         var convergence = new Convergence(world);
         Await("convergence", convergence.WaitAsync, convergence.Describe);
         Await("progress", workload.FinishAsync, workload.DescribeUnfinished);
-        Await("convergence", checks.FinishAsync, convergence.Describe);
+        Await("rest", checks.FinishAsync, checks.DescribeUnfinished);
     }
 
     private void Await(string check, Func<Task> work, Func<string> describe)

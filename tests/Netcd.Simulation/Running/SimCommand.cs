@@ -15,7 +15,7 @@ internal sealed record SimCommand
           --counts            print all counts
           --jobs=N            run N processes
           --state=FILE        note finished seeds in FILE, and skip those that it has
-          --crash-states=DIR  write a crash state of each seed to DIR, with what it must contain
+          --crash-states=DIR  write the data directory after the last crash of each seed to DIR
         """;
 
     public ulong First { get; init; }

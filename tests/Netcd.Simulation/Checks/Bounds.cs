@@ -1,0 +1,38 @@
+using Netcd.Server;
+using Netcd.Simulation.Cluster;
+
+namespace Netcd.Simulation.Checks;
+
+/// <summary>What a member holds stays within its limits, and is given back when the clients are gone.</summary>
+internal sealed class Bounds(World world)
+{
+    /// <summary>Whether a member holds nothing for requests: no proposal, watcher, stream or state of the database.</summary>
+    public static bool IsAtRest(MemberRun run) => run.Member is
+    {
+        ProposalsPending: 0, Watchers.StreamCount: 0, Watchers.WatcherCount: 0, Store.Backend.OpenReadTransactions: <= 1,
+    };
+
+    public static string DescribeUse(MemberRun run) =>
+        $"{run.Machine.Name} still has {run.Member.ProposalsPending} proposals, {run.Member.Watchers.StreamCount} watch streams, "
+        + $"{run.Member.Watchers.WatcherCount} watchers and {run.Member.Store.Backend.OpenReadTransactions} states of its database\n";
+
+    public void Check(MemberRun run)
+    {
+        var member = run.Member;
+        Check(run, "pending proposals", member.ProposalsPending, MemberLimits.PendingRequestsMax);
+
+        // Only entries that Raft does not know to be applied may exceed the limit.
+        if (member.Core.Raft.IsDrained && member.Core.Status.LastTick != 0 && member.RaftLog.LastIndex == member.AppliedIndex)
+        {
+            Check(run, "bytes of the log in memory", member.RaftLog.PayloadBytes, world.Setup.Options.RaftLogBytesMax);
+        }
+    }
+
+    private void Check(MemberRun run, string what, long count, long most)
+    {
+        if (count > most)
+        {
+            world.Fail("bounded memory", $"{run.Machine.Name} has {count} {what}, but the limit is {most}");
+        }
+    }
+}
