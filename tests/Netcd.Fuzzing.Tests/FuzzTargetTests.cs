@@ -51,6 +51,6 @@ public sealed class FuzzTargetTests
     {
         public override IEnumerable<byte[]> Seeds() => [];
 
-        protected override bool Run(byte[] input) => GC.AllocateArray<byte>(input[0] << 20).Length >= 0;
+        protected override bool Run(byte[] input) => !GC.AllocateArray<byte>(input[0] << 20).Contains((byte)1);
     }
 }
