@@ -3,15 +3,15 @@ namespace Netcd.MethodTables.Schema;
 /// <summary>The types and methods of all .proto files.</summary>
 internal sealed class ApiSchema
 {
-    private readonly Dictionary<string, SchemaType> _types;
+    private readonly Dictionary<string, DeclaredType> _types;
 
     public ApiSchema(IEnumerable<(string Path, string Text)> files)
     {
-        List<SchemaType> types = [];
-        List<SchemaMethod> methods = [];
+        List<DeclaredType> types = [];
+        List<DeclaredMethod> methods = [];
         foreach (var (path, text) in files)
         {
-            new SchemaParser(types, methods).Read(path, text);
+            new DeclarationReader(types, methods).Read(path, text);
         }
 
         _types = types.ToDictionary(type => type.FullName, StringComparer.Ordinal);
@@ -19,25 +19,25 @@ internal sealed class ApiSchema
     }
 
     /// <summary>The methods by service, and within it in the order of its file.</summary>
-    public IReadOnlyList<SchemaMethod> Methods { get; }
+    public IReadOnlyList<DeclaredMethod> Methods { get; }
 
-    public SchemaType RequestOf(SchemaMethod method) => Get(method.Service, method.Request);
+    public DeclaredType RequestOf(DeclaredMethod method) => Get(method.Service, method.Request);
 
-    public SchemaType ResponseOf(SchemaMethod method) => Get(method.Service, method.Response);
+    public DeclaredType ResponseOf(DeclaredMethod method) => Get(method.Service, method.Response);
 
-    public SchemaType Get(string scope, string name) =>
+    public DeclaredType Get(string scope, string name) =>
         Find(scope, name) ?? throw new InvalidDataException($"{scope}: unknown type {name}");
 
     /// <summary>Looks a name up from the innermost scope outwards, as protoc does. Null for a scalar type.</summary>
-    public SchemaType? Find(string scope, string name) => scope.Length == 0
+    public DeclaredType? Find(string scope, string name) => scope.Length == 0
         ? _types.GetValueOrDefault(name)
         : _types.GetValueOrDefault($"{scope}.{name}") ?? Find(scope[..Math.Max(0, scope.LastIndexOf('.'))], name);
 
     /// <summary>Returns messages and all that they contain. Each comes after its parts, except in a cycle.</summary>
-    public List<SchemaType> WithParts(IEnumerable<SchemaType> messages)
+    public List<DeclaredType> WithParts(IEnumerable<DeclaredType> messages)
     {
-        HashSet<SchemaType> seen = [];
-        List<SchemaType> ordered = [];
+        HashSet<DeclaredType> seen = [];
+        List<DeclaredType> ordered = [];
         foreach (var message in messages)
         {
             Visit(message);
@@ -45,7 +45,7 @@ internal sealed class ApiSchema
 
         return ordered;
 
-        void Visit(SchemaType? type)
+        void Visit(DeclaredType? type)
         {
             if (type is { IsEnum: false } && seen.Add(type))
             {

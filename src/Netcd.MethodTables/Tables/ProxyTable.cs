@@ -7,7 +7,7 @@ internal static class ProxyTable
 {
     public static string Write(ApiSchema schema)
     {
-        var passed = schema.Methods.Where(method => method.Marks.Contains(SchemaMethod.Proxied));
+        var passed = schema.Methods.Where(method => method.Marks.Contains(DeclaredMethod.Proxied));
         return $$"""
             namespace Netcd.Proxy.Calls;
 
@@ -23,10 +23,10 @@ internal static class ProxyTable
             """;
     }
 
-    private static string Pass(ApiSchema schema, SchemaMethod method)
+    private static string Pass(ApiSchema schema, DeclaredMethod method)
     {
         var names = $"\"{method.Service}\", \"{method.Name}\"";
-        var isRepeatable = CodeLines.Literal(method.Marks.Contains(SchemaMethod.Repeatable));
+        var isRepeatable = CodeLines.Literal(method.Marks.Contains(DeclaredMethod.Repeatable));
         return method switch
         {
             { StreamsRequests: true } =>

@@ -7,7 +7,7 @@ internal static class RpcTable
 {
     public static string Write(ApiSchema schema)
     {
-        var endless = schema.Methods.Where(method => method.Marks.Contains(SchemaMethod.Endless));
+        var endless = schema.Methods.Where(method => method.Marks.Contains(DeclaredMethod.Endless));
         return $$"""
             namespace Netcd.Api.Access;
 

@@ -26,7 +26,7 @@ internal static class ShapeTable
             """;
     }
 
-    private static string Add(ApiSchema schema, SchemaType message, SchemaField field)
+    private static string Add(ApiSchema schema, DeclaredType message, DeclaredField field)
     {
         var kind = (schema.Find(message.FullName, field.Type), field.Type, field.IsRepeated) switch
         {

@@ -19,14 +19,14 @@ internal static class TextTable
             """;
     }
 
-    private static string Table(ApiSchema schema, SchemaType message, List<SchemaType> earlier) => $"""
+    private static string Table(ApiSchema schema, DeclaredType message, List<DeclaredType> earlier) => $"""
         internal static readonly TextField[] {message.Name} =
             [
                 {message.Fields.Lines(8, field => Field(field, schema.Find(message.FullName, field.Type), earlier))}
             ];
         """;
 
-    private static string Field(SchemaField field, SchemaType? type, List<SchemaType> earlier)
+    private static string Field(DeclaredField field, DeclaredType? type, List<DeclaredType> earlier)
     {
         var (kind, more) = (type, field.Type) switch
         {
@@ -43,7 +43,7 @@ internal static class TextTable
             + $"{{ IsRepeated = {CodeLines.Literal(field.IsRepeated)}, HasPresence = {hasPresence}{more} }},";
     }
 
-    private static string Value(SchemaField value, int index) => value.Number == index
+    private static string Value(DeclaredField value, int index) => value.Number == index
         ? $"\"{value.Name}\""
         : throw new InvalidDataException($"{value.Name}: ProtoText needs the values of an enum to count from 0");
 }

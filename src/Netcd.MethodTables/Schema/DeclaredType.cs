@@ -1,7 +1,7 @@
 namespace Netcd.MethodTables.Schema;
 
 /// <summary>A message or an enum.</summary>
-internal sealed class SchemaType(string scope, string name, string codeNamespace, bool isEnum)
+internal sealed class DeclaredType(string scope, string name, string codeNamespace, bool isEnum)
 {
     public string Name => name;
 
@@ -14,5 +14,5 @@ internal sealed class SchemaType(string scope, string name, string codeNamespace
     public bool IsEnum => isEnum;
 
     /// <summary>The fields of a message, or the values of an enum, in the order of the file.</summary>
-    public List<SchemaField> Fields { get; } = [];
+    public List<DeclaredField> Fields { get; } = [];
 }

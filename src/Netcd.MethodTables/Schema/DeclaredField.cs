@@ -6,4 +6,4 @@ namespace Netcd.MethodTables.Schema;
 /// <param name="Type">A scalar type, or the name of a message or enum as the file spells it.</param>
 /// <param name="IsRepeated">Whether it is a list.</param>
 /// <param name="Oneof">The name of its oneof; null for none.</param>
-internal sealed record SchemaField(int Number, string Name, string Type, bool IsRepeated, string? Oneof);
+internal sealed record DeclaredField(int Number, string Name, string Type, bool IsRepeated, string? Oneof);

@@ -6,7 +6,7 @@ namespace Netcd.MethodTables.Schema;
 /// Reads a .proto file in which each declaration has a line of its own. protoc checks the file when it builds
 /// Netcd.Proto, so this only refuses lines that it would not understand.
 /// </summary>
-internal sealed partial class SchemaParser(List<SchemaType> types, List<SchemaMethod> methods)
+internal sealed partial class DeclarationReader(List<DeclaredType> types, List<DeclaredMethod> methods)
 {
     private readonly Stack<Block> _open = new();
     private string _package = "";
@@ -41,7 +41,7 @@ internal sealed partial class SchemaParser(List<SchemaType> types, List<SchemaMe
                 _codeNamespace = name;
                 break;
             case [("message" or "enum") and var kind, var name, "{", .. var rest] when rest is [] or ["}"]:
-                types.Add(new SchemaType(block?.Name ?? _package, name, _codeNamespace, isEnum: kind == "enum"));
+                types.Add(new DeclaredType(block?.Name ?? _package, name, _codeNamespace, isEnum: kind == "enum"));
                 if (rest is [])
                 {
                     _open.Push(new Block(types[^1].FullName, types[^1], Oneof: null, []));
@@ -75,12 +75,12 @@ internal sealed partial class SchemaParser(List<SchemaType> types, List<SchemaMe
     }
 
     private static string[] Marks(string[] comment) => Array.Find(comment, word => word is not
-        (['/', ..] or SchemaMethod.Proxied or SchemaMethod.Repeatable or SchemaMethod.Endless)) is { } unknown
+        (['/', ..] or DeclaredMethod.Proxied or DeclaredMethod.Repeatable or DeclaredMethod.Endless)) is { } unknown
         ? throw new InvalidDataException($"\"{unknown}\" is not a mark; rpc.proto lists the marks above its services")
         : comment;
 
     [GeneratedRegex("""[\w.-]+|[^\s"]""", RegexOptions.None, matchTimeoutMilliseconds: 60_000)]
     private static partial Regex Word();
 
-    private sealed record Block(string Name, SchemaType? Type, string? Oneof, string[] Marks);
+    private sealed record Block(string Name, DeclaredType? Type, string? Oneof, string[] Marks);
 }

@@ -6,7 +6,7 @@ namespace Netcd.MethodTables.Schema;
 /// <param name="Request">The type of requests, as the file spells it.</param>
 /// <param name="Response">The type of responses, as the file spells it.</param>
 /// <param name="Marks">The words in the comments at the end of its line and of its service's line.</param>
-internal sealed record SchemaMethod(string Service, string Name, string Request, string Response, string[] Marks)
+internal sealed record DeclaredMethod(string Service, string Name, string Request, string Response, string[] Marks)
 {
     public const string Proxied = "proxied";
     public const string Repeatable = "repeatable";
