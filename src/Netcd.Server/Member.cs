@@ -167,6 +167,9 @@ public sealed class Member : IMember, IDisposable
     /// <summary>For the checks of tests.</summary>
     internal MemberCore Core => _core;
 
+    /// <inheritdoc cref="Core"/>
+    internal Applier Applier => _applier;
+
     /// <summary>For the checks of tests, between two steps of the raft loop.</summary>
     internal MemoryLogStorage RaftLog => _boot.Storage;
 

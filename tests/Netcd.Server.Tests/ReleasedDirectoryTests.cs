@@ -18,7 +18,7 @@ public sealed class ReleasedDirectoryTests
     [InlineData("netcd-d163c43-v36", "root= u=app", "v36/m1 v36/m2 v36/m3")]
     [InlineData("netcd-d163c43-special", "alice=reader", "beside-etcd/data", "compacting/data")]
     [InlineData("netcd-format-3", "alice=reader", "after-etcd/data")]
-    public async Task Every_member_has_all_its_data_and_continues_each_key(
+    public void Every_member_has_all_its_data_and_continues_each_key(
         string fixture, string users, params string[] clusters)
     {
         using var directory = new TemporaryDirectory();
@@ -28,20 +28,20 @@ public sealed class ReleasedDirectoryTests
         {
             string[] folders = [.. members.Split(' ').Select(member => $"{top}/{member}")];
             var expected = ReleasedData.Read(Path.GetDirectoryName(folders[0])!);
-            using var cluster = await StartAsync(folders);
-            await cluster.UntilEqualAsync();
+            using var cluster = Start(folders);
+            cluster.UntilEqual();
             foreach (var member in cluster.Running)
             {
                 AssertData(expected, member);
                 Assert.Equal(users, Users(member.Member));
             }
 
-            await PutEveryKeyAsync(cluster, expected);
+            PutEveryKey(cluster, expected);
         }
     }
 
-    private static Task<TestCluster> StartAsync(string[] folders) =>
-        TestCluster.StartAsync(folders.Length, options =>
+    private static TestCluster Start(string[] folders) =>
+        TestCluster.Found(folders.Length, options =>
         {
             var index = options.Name[^1] - '0';
             return options with
@@ -66,12 +66,12 @@ public sealed class ReleasedDirectoryTests
     }
 
     // A put takes version and create revision from the index, not from the record.
-    private static async Task PutEveryKeyAsync(TestCluster cluster, ReleasedData expected)
+    private static void PutEveryKey(TestCluster cluster, ReleasedData expected)
     {
         var puts = expected.Keys.Select(key =>
             (2, (object)Messages.Operation(2, Messages.Of((1, Convert.FromBase64String(key.Key))))));
-        await cluster.UntilAsync(cluster[cluster.Leader].Ask(InternalRequestKind.Txn, Messages.Of([.. puts])));
-        await cluster.UntilEqualAsync();
+        cluster.Until(cluster[cluster.Leader].Ask(InternalRequestKind.Txn, Messages.Of([.. puts])));
+        cluster.UntilEqual();
         var next = expected.Keys.Select(key =>
             key with { Value = "", Modified = expected.Revision + 1, Version = key.Version + 1, Lease = 0 });
         Assert.All(cluster.Running, member => Assert.Equal(next, Records(member.Member)));

@@ -50,6 +50,8 @@ internal sealed class Applier : ILoop, IApplier
 
     internal string State => _inbox.State;
 
+    internal bool IsDrained => _inbox.IsDrained;
+
     // While a change of members is with the raft loop, everything after it waits.
     private bool CanWork => _work.Count > 0 && _state.Change is null;
 
@@ -113,7 +115,7 @@ internal sealed class Applier : ILoop, IApplier
         try
         {
             // Only the raft loop posts entries, so none can get in front of these after the check.
-            if (!_inbox.IsDrained || _work.Count > 0 || _snapshotRequests.Count > 0 || !TryApplyWithoutWaiting(batch))
+            if (!IsDrained || _work.Count > 0 || _snapshotRequests.Count > 0 || !TryApplyWithoutWaiting(batch))
             {
                 return false;
             }

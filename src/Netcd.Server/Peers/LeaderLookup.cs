@@ -102,7 +102,7 @@ internal sealed class LeaderLookup(
         while (true)
         {
             // In this order, so that no change is missed.
-            var change = Volatile.Read(ref _change).Task;
+            Task change = Volatile.Read(ref _change).Task;
             var id = host.Leader;
             if (!id.IsNone && host.Members.FirstOrDefault(member => member.Id == id) is { } leader)
             {

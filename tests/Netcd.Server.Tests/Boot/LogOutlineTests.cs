@@ -27,16 +27,16 @@ public sealed class LogOutlineTests
     }
 
     [Fact]
-    public async Task A_follower_gets_the_real_entries_from_members_that_restarted()
+    public void A_follower_gets_the_real_entries_from_members_that_restarted()
     {
         var snapshots = 0;
-        using var cluster = await TestCluster.StartAsync(3);
+        using var cluster = TestCluster.Found(3);
         cluster.Network.Filter = message =>
         {
             snapshots += message.Type == MessageType.Snap ? 1 : 0;
             return true;
         };
-        var laggard = await FollowerSnapshotTests.LeaveBehindAsync(cluster);
+        var laggard = FollowerSnapshotTests.LeaveBehind(cluster);
         foreach (var member in new[] { (laggard + 1) % 3, (laggard + 2) % 3 })
         {
             cluster[member].Member.Store.Backend.Commit();
@@ -44,8 +44,8 @@ public sealed class LogOutlineTests
         }
 
         cluster.Network.Heal();
-        await cluster.UntilAsync(() => cluster[laggard].Get("k49") == "v399");
-        await cluster.UntilEqualAsync();
+        cluster.Until(() => cluster[laggard].Get("k49") == "v399");
+        cluster.UntilEqual();
         Assert.Equal(0, snapshots);
     }
 }

@@ -18,36 +18,36 @@ public sealed class FollowerSnapshotTests
     private const int Many = 400;
 
     [Fact]
-    public async Task A_follower_far_behind_gets_a_snapshot_and_continues()
+    public void A_follower_far_behind_gets_a_snapshot_and_continues()
     {
-        using var cluster = await TestCluster.StartAsync(3, Small);
-        var laggard = await LeaveBehindAsync(cluster);
+        using var cluster = TestCluster.Found(3, Small);
+        var laggard = LeaveBehind(cluster);
         Assert.True(cluster[laggard].Member.AppliedIndex < cluster[cluster.Leader].Member.AppliedIndex - 100);
         cluster.Network.Heal();
-        await cluster.UntilEqualAsync();
+        cluster.UntilEqual();
         Assert.Equal($"v{Many - 1}", cluster[laggard].Get($"k{(Many - 1) % 50}"));
         Assert.Equal(3, cluster[laggard].Member.Members.Count);
 
-        await PutAsync(cluster, 20);
-        await cluster.UntilEqualAsync();
+        Put(cluster, 20);
+        cluster.UntilEqual();
         foreach (var disk in new[] { cluster.DiskOf(laggard), cluster.DiskOf(laggard).Kill() })
         {
             cluster.Stop(laggard);
             cluster.Start(laggard, disk);
-            await cluster.UntilEqualAsync();
+            cluster.UntilEqual();
         }
 
-        await PutAsync(cluster, 5);
-        await cluster.UntilEqualAsync();
+        Put(cluster, 5);
+        cluster.UntilEqual();
     }
 
     [Theory]
     [InlineData(1_000, 0)]
     [InlineData(5, 1_000)]
-    public async Task A_follower_gets_entries_as_long_as_the_leader_still_has_them(ulong inMemory, ulong onDisk)
+    public void A_follower_gets_entries_as_long_as_the_leader_still_has_them(ulong inMemory, ulong onDisk)
     {
         var snapshots = 0;
-        using var cluster = await TestCluster.StartAsync(3, options => Small(options) with
+        using var cluster = TestCluster.Found(3, options => Small(options) with
         {
             SnapshotCatchUpEntries = inMemory,
             CatchUpEntriesOnDisk = onDisk,
@@ -57,18 +57,18 @@ public sealed class FollowerSnapshotTests
             snapshots += message.Type == MessageType.Snap ? 1 : 0;
             return true;
         };
-        await LeaveBehindAsync(cluster);
+        LeaveBehind(cluster);
         cluster.Network.Heal();
-        await cluster.UntilEqualAsync();
+        cluster.UntilEqual();
         Assert.Equal(0, snapshots);
     }
 
     // In the meantime, sixteen times as much is written as the leader keeps in memory.
     [Fact]
-    public async Task Two_followers_need_one_snapshot_each_however_much_is_written_while_they_arrive()
+    public void Two_followers_need_one_snapshot_each_however_much_is_written_while_they_arrive()
     {
         var snapshots = 0;
-        using var cluster = await TestCluster.StartAsync(5, options => Small(options) with
+        using var cluster = TestCluster.Found(5, options => Small(options) with
         {
             RaftLogBytesMax = 16 * 1024,
             Wal = new WalOptions { SegmentSizeBytes = 64 * 1024, ZeroAheadBytes = 4096, ZeroNextBytes = 8192 },
@@ -80,64 +80,64 @@ public sealed class FollowerSnapshotTests
             return true;
         };
         var leader = cluster.Leader;
-        await IsolateAsync(cluster, (leader + 1) % 5);
-        await IsolateAsync(cluster, (leader + 2) % 5);
-        await PutAsync(cluster, Many);
+        Isolate(cluster, (leader + 1) % 5);
+        Isolate(cluster, (leader + 2) % 5);
+        Put(cluster, Many);
         var transport = cluster.TransportOf(leader);
         transport.IsSlow = true;
         cluster.Network.Heal();
-        await cluster.UntilAsync(() => transport.Slow.Count == 2);
-        await PutAsync(cluster, 256, value: new string('v', 1024));
+        cluster.Until(() => transport.Slow.Count == 2);
+        Put(cluster, 256, value: new string('v', 1024));
         Assert.Equal(leader, cluster.Leader);
         transport.DeliverSnapshots();
-        await cluster.UntilEqualAsync();
+        cluster.UntilEqual();
         Assert.Equal(2, snapshots);
     }
 
     [Fact]
-    public async Task Readers_of_the_old_database_finish_and_watchers_get_every_change()
+    public void Readers_of_the_old_database_finish_and_watchers_get_every_change()
     {
-        using var cluster = await TestCluster.StartAsync(3, Small);
-        await PutAsync(cluster, 10);
-        await cluster.UntilEqualAsync();
+        using var cluster = TestCluster.Found(3, Small);
+        Put(cluster, 10);
+        cluster.UntilEqual();
         var laggard = cluster.Follower;
         var sink = new RecordingSink();
         var stream = cluster[laggard].Member.Watchers.OpenStream(sink);
         stream.Create(new WatchRequest { Key = "k"u8.ToArray(), RangeEnd = "l"u8.ToArray(), StartRevision = 2 });
-        await cluster.UntilAsync(() => sink.Revisions.Count == 10);
-        await IsolateAsync(cluster, laggard);
+        cluster.Until(() => sink.Revisions.Count == 10);
+        Isolate(cluster, laggard);
         Assert.Equal(
             StoreStatus.Ok,
             cluster[laggard].Member.Store.Range(new RangeQuery { Key = "k3"u8.ToArray() }, out var selection));
         Assert.NotNull(selection);
 
-        await PutAsync(cluster, Many, from: 10);
+        Put(cluster, Many, from: 10);
         cluster.Network.Heal();
-        await cluster.UntilEqualAsync();
+        cluster.UntilEqual();
         Assert.Equal("v3", Encoding.UTF8.GetString(selection.KeyValueAt(0).Value));
         selection.Release();
-        await cluster.UntilAsync(() => sink.Revisions.Count >= Many);
+        cluster.Until(() => sink.Revisions.Count >= Many);
         Assert.Equal(Enumerable.Range(2, Many).Select(revision => (long)revision), sink.Revisions);
         stream.Close();
     }
 
     [Fact]
-    public async Task A_member_serves_clients_once_a_snapshot_shows_that_it_was_published()
+    public void A_member_serves_clients_once_a_snapshot_shows_that_it_was_published()
     {
-        using var cluster = await TestCluster.StartAsync(3, Small);
-        var laggard = await LeaveBehindAsync(cluster);
+        using var cluster = TestCluster.Found(3, Small);
+        var laggard = LeaveBehind(cluster);
         var id = cluster[laggard].Member.Id;
         cluster.Restart(laggard, cluster.DiskOf(laggard).Kill());
 
         // The member never sees its own proposal applied, as if the snapshot had been made after it.
         cluster.Network.Filter = message => message.Type != MessageType.Prop || message.From != id;
         cluster.Network.Heal();
-        await cluster.UntilAsync(() => cluster[laggard].Member.Ready.IsCompletedSuccessfully);
+        cluster.Until(() => cluster[laggard].Member.Ready.IsCompletedSuccessfully);
     }
 
     // Members that ran while both alarms were raised obey only the last one, which refuses puts but not deletions.
     [Fact]
-    public async Task A_follower_that_gets_a_snapshot_makes_the_same_checks_as_the_others()
+    public void A_follower_that_gets_a_snapshot_makes_the_same_checks_as_the_others()
     {
         var snapshots = 0;
         using var cluster = new TestCluster(3, Small) { ProgramVersion = "3.5.30" };
@@ -146,16 +146,16 @@ public sealed class FollowerSnapshotTests
             snapshots += message.Type == MessageType.Snap ? 1 : 0;
             return true;
         };
-        await cluster.UntilAsync(() => cluster.Running.All(
+        cluster.Until(() => cluster.Running.All(
             member => MetaBucket.ReadOldestEtcd(member.Member.Store.Backend) == 3_005_030));
-        await PutAsync(cluster, 1);
+        Put(cluster, 1);
         var laggard = cluster.Follower;
-        await IsolateAsync(cluster, laggard);
+        Isolate(cluster, laggard);
         var leader = cluster[cluster.Leader];
         foreach (var alarm in new[] { AlarmType.Corrupt, AlarmType.NoSpace })
         {
             var raise = Messages.Of((1, (int)AlarmAction.Activate), (2, 1), (3, (int)alarm));
-            await cluster.UntilAsync(leader.Ask(InternalRequestKind.Alarm, raise));
+            cluster.Until(leader.Ask(InternalRequestKind.Alarm, raise));
         }
 
         for (var i = 0; i < Many; i++)
@@ -163,14 +163,14 @@ public sealed class FollowerSnapshotTests
             leader.Ask(InternalRequestKind.DeleteRange, Messages.Of((1, "none")));
         }
 
-        await cluster.SettleAsync();
+        cluster.Settle();
         cluster.Network.Heal();
-        await cluster.UntilEqualAsync();
+        cluster.UntilEqual();
         Assert.Equal(1, snapshots);
-        Assert.Equal(Refusal.NoSpace, (await cluster.PutAsync(cluster.Leader, "k1", "v")).Refusal);
+        Assert.Equal(Refusal.NoSpace, cluster.Put(cluster.Leader, "k1", "v").Refusal);
         var delete = leader.Ask(InternalRequestKind.DeleteRange, Messages.Of((1, "k0")));
-        Assert.Equal(Refusal.None, (await cluster.UntilAsync(delete)).Refusal);
-        await cluster.UntilEqualAsync();
+        Assert.Equal(Refusal.None, cluster.Until(delete).Refusal);
+        cluster.UntilEqual();
         Assert.Null(cluster[laggard].Get("k0"));
     }
 
@@ -182,13 +182,13 @@ public sealed class FollowerSnapshotTests
     [InlineData(0,         "foreign", 3_005_030)]
     [InlineData(0,         "missed",  0)]
     [InlineData(3_005_033, "missed",  3_005_033)]
-    public async Task A_follower_keeps_the_oldest_release_unless_the_snapshot_has_news(
+    public void A_follower_keeps_the_oldest_release_unless_the_snapshot_has_news(
         int? said, string entry, uint expected)
     {
         using var cluster = new TestCluster(3, Small) { ProgramVersion = "3.5.30" };
-        await cluster.UntilAsync(() => cluster.Running.All(
+        cluster.Until(() => cluster.Running.All(
             member => MetaBucket.ReadOldestEtcd(member.Member.Store.Backend) == 3_005_030));
-        var laggard = await LeaveBehindAsync(cluster);
+        var laggard = LeaveBehind(cluster);
         var id = cluster[laggard].Member.Id;
         var backend = cluster[cluster.Leader].Member.Store.Backend;
         using (backend.EnterWrite())
@@ -205,18 +205,18 @@ public sealed class FollowerSnapshotTests
         // The follower cannot announce the release again.
         cluster.Network.Filter = message => message.Type != MessageType.Prop || message.From != id;
         cluster.Network.Heal();
-        await cluster.UntilEqualAsync();
+        cluster.UntilEqual();
         Assert.Equal(expected, MetaBucket.ReadOldestEtcd(cluster[laggard].Member.Store.Backend));
     }
 
     [Fact]
-    public async Task A_damaged_database_is_refused_and_the_member_keeps_running()
+    public void A_damaged_database_is_refused_and_the_member_keeps_running()
     {
-        using var cluster = await TestCluster.StartAsync(3, Small);
-        var laggard = await LeaveBehindAsync(cluster);
+        using var cluster = TestCluster.Found(3, Small);
+        var laggard = LeaveBehind(cluster);
         cluster.TransportOf(cluster.Leader).Damage = 3;
         cluster.Network.Heal();
-        await cluster.UntilEqualAsync();
+        cluster.UntilEqual();
         Assert.Equal(0, cluster.TransportOf(cluster.Leader).Damage);
         Assert.DoesNotContain(
             cluster.DiskOf(laggard).List("/data/member/snap"),
@@ -230,28 +230,28 @@ public sealed class FollowerSnapshotTests
         SnapshotCatchUpEntries = 5,
     };
 
-    internal static async Task<int> LeaveBehindAsync(TestCluster cluster)
+    internal static int LeaveBehind(TestCluster cluster)
     {
         var laggard = cluster.Follower;
-        await IsolateAsync(cluster, laggard);
-        await PutAsync(cluster, Many);
+        Isolate(cluster, laggard);
+        Put(cluster, Many);
         return laggard;
     }
 
-    internal static async Task PutAsync(TestCluster cluster, int count, int from = 0, string value = "v")
+    internal static void Put(TestCluster cluster, int count, int from = 0, string value = "v")
     {
         for (var i = from; i < count; i++)
         {
-            var put = await cluster.PutAsync(cluster.Leader, $"k{i % 50}", $"{value}{i}");
+            var put = cluster.Put(cluster.Leader, $"k{i % 50}", $"{value}{i}");
             Assert.Equal(Refusal.None, put.Refusal);
         }
     }
 
     /// <summary>Isolates a member, and waits until the leader notices that it accepts no entries.</summary>
-    internal static async Task IsolateAsync(TestCluster cluster, int member)
+    internal static void Isolate(TestCluster cluster, int member)
     {
         cluster.Network.Isolate(cluster[member].Member.Id, cluster.Running.Select(other => other.Member.Id));
         var end = cluster.Time.GetTimestamp() + (cluster.Time.TimestampFrequency / 2);
-        await cluster.UntilAsync(() => cluster.Time.GetTimestamp() >= end);
+        cluster.Until(() => cluster.Time.GetTimestamp() >= end);
     }
 }

@@ -1,61 +1,65 @@
+using Netcd.Server.Requests;
+using Netcd.TestKit;
+
 namespace Netcd.Server.Tests.Cluster;
 
 /// <summary>The disk of one member of three hangs: its clients are refused, and the cluster continues.</summary>
 public sealed class HungMemberTests
 {
+    private static readonly TimeSpan Long = TimeSpan.FromHours(1);
+
     [Fact]
-    public async Task Clients_of_a_follower_with_a_hung_disk_are_refused_until_the_disk_is_back()
+    public void Clients_of_a_follower_with_a_hung_disk_are_refused_until_the_disk_is_back()
     {
-        using var resumed = new ManualResetEventSlim();
-        using var cluster = await TestCluster.StartAsync(3);
+        using var cluster = TestCluster.Found(3);
         var (leader, follower) = (cluster.Leader, cluster.Follower);
-        cluster[follower].Disk.HangUntil(resumed);
-        try
-        {
-            Assert.Equal(Refusal.None, (await cluster.PutAsync(leader, "a", "1")).Refusal);
-            await cluster.UntilAsync(() => cluster[follower].Disk.HangingCalls > 0);
+        cluster.ProcessOf(follower).DiskHangsUntil = Long;
 
-            var put = cluster[follower].Put("b", "1");
-            Assert.Equal(Refusal.Timeout, (await cluster.ReadIndexAsync(follower)).Refusal);
-            Assert.Equal(Refusal.Timeout, (await cluster.UntilAsync(put)).Refusal);
-            Assert.Equal(leader, cluster.Leader);
-            Assert.Equal(Refusal.None, (await cluster.PutAsync(leader, "a", "2")).Refusal);
-        }
-        finally
-        {
-            resumed.Set();
-        }
+        Assert.Equal(Refusal.None, cluster.Put(leader, "a", "1").Refusal);
+        Assert.True(cluster.ProcessOf(follower).IsHanging);
+        var put = cluster[follower].Put("b", "1");
+        Assert.Equal(Refusal.Timeout, cluster.ReadIndex(follower).Refusal);
+        Assert.Equal(Refusal.Timeout, cluster.Until(put).Refusal);
+        Assert.Equal(leader, cluster.Leader);
+        Assert.Equal(Refusal.None, cluster.Put(leader, "a", "2").Refusal);
 
-        await cluster.UntilEqualAsync();
-        Assert.Equal(Refusal.None, (await cluster.ReadIndexAsync(follower)).Refusal);
-        Assert.Equal(Refusal.None, (await cluster.PutAsync(follower, "c", "1")).Refusal);
+        cluster.ProcessOf(follower).DiskHangsUntil = TimeSpan.Zero;
+        cluster.UntilEqual();
+        Assert.Equal(Refusal.None, cluster.ReadIndex(follower).Refusal);
+        Assert.Equal(Refusal.None, cluster.Put(follower, "c", "1").Refusal);
         Assert.Null(cluster[follower].Get("b"));
     }
 
     [Fact]
-    public async Task Another_member_leads_while_the_disk_of_the_leader_hangs()
+    public void Another_member_leads_while_the_disk_of_the_leader_hangs()
     {
-        using var resumed = new ManualResetEventSlim();
-        using var cluster = await TestCluster.StartAsync(3);
+        using var cluster = TestCluster.Found(3);
         var (old, other) = (cluster.Leader, cluster.Follower);
-        cluster[old].Disk.HangUntil(resumed);
-        try
-        {
-            var put = cluster[old].Put("a", "1");
-            await cluster.UntilAsync(() => cluster[old].Disk.HangingCalls > 0);
-            var read = cluster[old].ReadIndex();
-            await cluster.UntilAsync(() =>
-                cluster[other].Member.Leader is { IsNone: false } leader && leader != cluster[old].Member.Id);
-            Assert.Equal(Refusal.None, (await cluster.PutAsync(other, "b", "1")).Refusal);
-            Assert.Equal(Refusal.Timeout, (await cluster.UntilAsync(read)).Refusal);
-            Assert.NotEqual(Refusal.None, (await cluster.UntilAsync(put)).Refusal);
-        }
-        finally
-        {
-            resumed.Set();
-        }
+        cluster.ProcessOf(old).DiskHangsUntil = Long;
 
-        await cluster.UntilEqualAsync();
-        Assert.Equal(Refusal.None, (await cluster.PutAsync(old, "c", "1")).Refusal);
+        var put = cluster[old].Put("a", "1");
+        cluster.Until(() => cluster.ProcessOf(old).IsHanging);
+        var read = cluster[old].ReadIndex();
+        cluster.Until(() => cluster[other].Member.Leader is { IsNone: false } leader && leader != cluster[old].Member.Id);
+        Assert.Equal(Refusal.None, cluster.Put(other, "b", "1").Refusal);
+        Assert.Equal(Refusal.Timeout, cluster.Until(read).Refusal);
+        Assert.NotEqual(Refusal.None, cluster.Until(put).Refusal);
+
+        cluster.ProcessOf(old).DiskHangsUntil = TimeSpan.Zero;
+        cluster.UntilEqual();
+        Assert.Equal(Refusal.None, cluster.Put(old, "c", "1").Refusal);
+    }
+
+    [Fact]
+    public void A_lease_expires_while_housekeeping_is_far_behind()
+    {
+        using var cluster = TestCluster.Found(1);
+        cluster.ProcessOf(0).Pace = new SimPace { SlowTurns = new Dictionary<string, TimeSpan> { ["housekeeping"] = 100 * Long } };
+        cluster.Until(cluster[0].Ask(InternalRequestKind.LeaseGrant, Messages.LeaseGrant(1, 5)));
+        Assert.Equal(1, cluster[0].Member.Lessor.Count);
+
+        cluster.Pass(TimeSpan.FromSeconds(5.2));
+
+        Assert.Equal(0, cluster[0].Member.Lessor.Count);
     }
 }

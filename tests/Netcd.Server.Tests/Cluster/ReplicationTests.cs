@@ -3,9 +3,9 @@ namespace Netcd.Server.Tests.Cluster;
 public sealed class ReplicationTests
 {
     [Fact]
-    public async Task Three_members_elect_a_leader_and_replicate_puts()
+    public void Three_members_elect_a_leader_and_replicate_puts()
     {
-        using var cluster = await TestCluster.StartAsync(3);
+        using var cluster = TestCluster.Found(3);
         var leader = cluster.Leader;
         Assert.All(cluster.Running, member => Assert.Equal(cluster[leader].Member.Id, member.Member.Leader));
         Assert.All(cluster.Running, member => Assert.Equal(3, member.Member.Members.Count));
@@ -13,23 +13,23 @@ public sealed class ReplicationTests
 
         for (var i = 0; i < 30; i++)
         {
-            var put = await cluster.PutAsync(i % 3, $"key{i}", $"value{i}");
+            var put = cluster.Put(i % 3, $"key{i}", $"value{i}");
             Assert.Equal((Refusal.None, i + 2), (put.Refusal, put.Revision));
         }
 
-        await cluster.UntilEqualAsync();
+        cluster.UntilEqual();
         Assert.All(cluster.Running, member => Assert.Equal("value29", member.Get("key29")));
     }
 
     [Fact]
-    public async Task A_linearizable_read_on_a_follower_sees_what_was_acknowledged_elsewhere()
+    public void A_linearizable_read_on_a_follower_sees_what_was_acknowledged_elsewhere()
     {
-        using var cluster = await TestCluster.StartAsync(3);
+        using var cluster = TestCluster.Found(3);
         for (var i = 0; i < 20; i++)
         {
-            Assert.Equal(Refusal.None, (await cluster.PutAsync(i % 3, "k", $"v{i}")).Refusal);
+            Assert.Equal(Refusal.None, cluster.Put(i % 3, "k", $"v{i}").Refusal);
             var reader = (i + 1) % 3;
-            Assert.Equal(Refusal.None, (await cluster.ReadIndexAsync(reader)).Refusal);
+            Assert.Equal(Refusal.None, cluster.ReadIndex(reader).Refusal);
             Assert.Equal($"v{i}", cluster[reader].Get("k"));
         }
 
@@ -39,24 +39,24 @@ public sealed class ReplicationTests
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    public async Task Each_member_in_turn_restarts_and_catches_up(bool isKilled)
+    public void Each_member_in_turn_restarts_and_catches_up(bool isKilled)
     {
-        using var cluster = await TestCluster.StartAsync(3);
+        using var cluster = TestCluster.Found(3);
         var puts = 0;
         for (var i = 0; i < 3; i++)
         {
-            await cluster.PutAsync(i, $"k{puts}", $"v{puts++}");
+            cluster.Put(i, $"k{puts}", $"v{puts++}");
             var disk = isKilled ? cluster.DiskOf(i).Kill() : cluster.DiskOf(i);
             cluster.Stop(i);
             for (var more = 0; more < 5; more++)
             {
-                await cluster.UntilAsync(() => cluster.Leader >= 0);
-                var put = await cluster.PutAsync(cluster.Leader, $"k{puts}", $"v{puts++}");
+                cluster.Until(() => cluster.Leader >= 0);
+                var put = cluster.Put(cluster.Leader, $"k{puts}", $"v{puts++}");
                 Assert.Equal(Refusal.None, put.Refusal);
             }
 
             cluster.Start(i, disk);
-            await cluster.UntilEqualAsync();
+            cluster.UntilEqual();
             for (var n = 0; n < puts; n++)
             {
                 Assert.Equal($"v{n}", cluster[i].Get($"k{n}"));

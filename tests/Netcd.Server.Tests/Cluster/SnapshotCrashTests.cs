@@ -17,9 +17,9 @@ public sealed class SnapshotCrashTests
     private const int MissedMax = 20;
 
     [Fact]
-    public async Task A_follower_recovers_from_a_power_cut_at_any_moment_of_a_snapshot()
+    public void A_follower_recovers_from_a_power_cut_at_any_moment_of_a_snapshot()
     {
-        using var cluster = await TestCluster.StartAsync(3, FollowerSnapshotTests.Small);
+        using var cluster = TestCluster.Found(3, FollowerSnapshotTests.Small);
         var laggard = cluster.Follower;
         var crashes = 0;
         var snapshots = 0;
@@ -30,7 +30,7 @@ public sealed class SnapshotCrashTests
         while (true)
         {
             var before = Volatile.Read(ref snapshots);
-            if (!await ReceiveAsync(cluster, laggard, cut))
+            if (!Receive(cluster, laggard, cut))
             {
                 break;
             }
@@ -43,7 +43,7 @@ public sealed class SnapshotCrashTests
             Assert.True(missed < MissedMax, $"no snapshot before cut {cut}");
             var crashed = cluster.DiskOf(laggard);
             var survivor = cut % (2 * Step) == 0 ? crashed.CrashKeepNothing() : crashed.Crash(new Prng((ulong)cut));
-            await CheckAsync(cluster, laggard, survivor, $"cut {cut}");
+            Check(cluster, laggard, survivor, $"cut {cut}");
             cut += isMet ? Step : 0;
         }
 
@@ -51,31 +51,31 @@ public sealed class SnapshotCrashTests
     }
 
     // Leaves the follower behind, then lets it catch up or crash. Returns false if it finishes before the cut.
-    private static async Task<bool> ReceiveAsync(TestCluster cluster, int laggard, int cut)
+    private static bool Receive(TestCluster cluster, int laggard, int cut)
     {
-        await FollowerSnapshotTests.IsolateAsync(cluster, laggard);
-        await cluster.UntilAsync(() => cluster.Leader >= 0 && cluster.Leader != laggard);
+        FollowerSnapshotTests.Isolate(cluster, laggard);
+        cluster.Until(() => cluster.Leader >= 0 && cluster.Leader != laggard);
         var puts = Enumerable.Range(0, PutsPerRound).Select(i => cluster[cluster.Leader].Put($"k{i}", $"{cut}.{i}"));
         foreach (var put in puts.ToArray())
         {
-            Assert.Equal(Refusal.None, (await cluster.UntilAsync(put)).Refusal);
+            Assert.Equal(Refusal.None, cluster.Until(put).Refusal);
         }
 
         var disk = cluster.DiskOf(laggard);
         disk.CutPowerAtChange(disk.Changes + cut);
         cluster.Network.Heal();
-        await cluster.UntilAsync(() => disk.IsOff || IsEqual(cluster));
+        cluster.Until(() => disk.IsOff || IsEqual(cluster));
         disk.CutPowerAtChange(int.MaxValue);
         return disk.IsOff;
     }
 
-    private static async Task CheckAsync(TestCluster cluster, int laggard, SimDisk disk, string place)
+    private static void Check(TestCluster cluster, int laggard, SimDisk disk, string place)
     {
         try
         {
             cluster.Restart(laggard, disk);
-            await cluster.UntilAsync(() => IsEqual(cluster));
-            await cluster.UntilEqualAsync();
+            cluster.Until(() => IsEqual(cluster));
+            cluster.UntilEqual();
             Assert.Null(cluster[laggard].Member.Failure);
         }
         catch (Exception failure)

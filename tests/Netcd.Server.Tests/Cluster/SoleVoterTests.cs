@@ -23,25 +23,27 @@ public sealed class SoleVoterTests
     }
 
     [Fact]
-    public async Task A_read_waits_for_a_write_that_the_removed_voter_has_acknowledged()
+    public void A_read_waits_for_a_write_that_the_removed_voter_has_acknowledged()
     {
-        using var cluster = await TestCluster.StartAsync(2, Lenient);
+        using var cluster = TestCluster.Found(2, Lenient);
         var (leader, other) = (cluster[cluster.Leader], cluster[cluster.Follower]);
-        using var first = new ApplierHold(leader);
-        await first.Reached;
-        _ = leader.Member.Changes.RemoveAsync(other.Member.Id, default);
-        await Eventually.TrueAsync(() => other.Member.Members.Count == 1);
-        using (var second = new ApplierHold(leader))
+        var process = cluster.ProcessOf(cluster.Leader);
+        process.Pace = new SimPace
         {
-            Assert.Equal(Refusal.None, (await other.PutAsync("k", "new")).Refusal);
-            first.Dispose();
-            await second.Reached;
+            SlowTurns = new Dictionary<string, TimeSpan> { ["apply"] = TimeSpan.FromMilliseconds(10) },
+            DeclinedPercent = 100,
+        };
+        _ = leader.Member.Changes.RemoveAsync(other.Member.Id, default);
+        cluster.StepUntil(() => other.Member.Members.Count == 1);
+        var put = other.Put("k", "new");
+        cluster.StepUntil(() => put.Result.IsCompleted);
+        Assert.Equal(Refusal.None, cluster.Until(put).Refusal);
 
-            Assert.Single(leader.Member.Members);
-            Assert.False(leader.Member.TryReadIndexNow());
-        }
+        cluster.StepUntil(() => leader.Member.Members.Count == 1);
+        Assert.Null(leader.Get("k"));
+        Assert.False(leader.Member.TryReadIndexNow());
 
-        await Eventually.TrueAsync(leader.Member.TryReadIndexNow);
+        cluster.StepUntil(leader.Member.TryReadIndexNow);
         Assert.Equal("new", leader.Get("k"));
     }
 
@@ -58,19 +60,19 @@ public sealed class SoleVoterTests
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    public async Task The_last_member_leads_after_a_power_cut_that_follows_the_removal_of_the_other(bool staysLeader)
+    public void The_last_member_leads_after_a_power_cut_that_follows_the_removal_of_the_other(bool staysLeader)
     {
-        using var cluster = await TestCluster.StartAsync(2, Lenient);
+        using var cluster = TestCluster.Found(2, Lenient);
         var (last, gone) = staysLeader ? (cluster.Leader, cluster.Follower) : (cluster.Follower, cluster.Leader);
-        await cluster.UntilEqualAsync();
-        var removal = await cluster[last].Member.Changes.RemoveAsync(cluster[gone].Member.Id, default);
+        cluster.UntilEqual();
+        var removal = cluster.Wait(cluster[last].Member.Changes.RemoveAsync(cluster[gone].Member.Id, default));
         Assert.Equal(Refusal.None, removal.Refusal);
 
         var disk = cluster.DiskOf(last).CrashKeepNothing();
         cluster.Stop(gone);
         cluster.Restart(last, disk);
 
-        Assert.Equal(Refusal.None, (await cluster.PutAsync(last, "k", "v")).Refusal);
+        Assert.Equal(Refusal.None, cluster.Put(last, "k", "v").Refusal);
     }
 
     private static MemberOptions Lenient(MemberOptions options) => options with { StrictReconfigCheck = false };

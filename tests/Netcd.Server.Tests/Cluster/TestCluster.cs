@@ -10,14 +10,18 @@ using Netcd.TestKit.Disk;
 namespace Netcd.Server.Tests.Cluster;
 
 /// <summary>
-/// Members in one process, with simulated disks and a simulated network. The test advances time tick by tick; the next
-/// tick comes only when every member has nothing left to do.
+/// Members with simulated disks and a simulated network, whose steps run on the test's thread while it waits for
+/// something. Work takes no time, so a condition is looked at when no member has anything left to do.
 /// </summary>
 internal sealed class TestCluster : IDisposable
 {
     private const int TicksMax = 3000;
     private static readonly TimeSpan Tick = TimeSpan.FromMilliseconds(100);
 
+    private readonly SimScheduler _scheduler = new(new Prng(1));
+    private readonly SynchronizationContext? _outer = SynchronizationContext.Current;
+    private readonly SimProcess _test;
+    private readonly SimProcess[] _processes;
     private readonly SimDisk[] _disks;
     private readonly TestMember?[] _members;
     private readonly MemoryTransport[] _transports;
@@ -26,6 +30,9 @@ internal sealed class TestCluster : IDisposable
     internal TestCluster(int size, Func<MemberOptions, MemberOptions>? change = null)
     {
         _change = change ?? (static options => options);
+        _test = new SimProcess(_scheduler, "test");
+        SynchronizationContext.SetSynchronizationContext(new SimContext(_test));
+        _processes = new SimProcess[size];
         _disks = new SimDisk[size];
         _members = new TestMember?[size];
         _transports = new MemoryTransport[size];
@@ -36,7 +43,7 @@ internal sealed class TestCluster : IDisposable
         }
     }
 
-    internal ManualTime Time { get; } = new();
+    internal TimeProvider Time => _test.Time;
 
     internal MemoryNetwork Network { get; } = new();
 
@@ -54,6 +61,8 @@ internal sealed class TestCluster : IDisposable
     internal MemoryTransport TransportOf(int member) => _transports[member];
 
     internal IPeerHost HostOf(TestMember member) => Network.HostOf(member.Member.Id);
+
+    internal SimProcess ProcessOf(int member) => _processes[member];
 
     internal SimDisk DiskOf(int member) => _disks[member];
 
@@ -91,18 +100,22 @@ internal sealed class TestCluster : IDisposable
                 Stop(i);
             }
         }
+
+        SynchronizationContext.SetSynchronizationContext(_outer);
     }
 
-    internal static async Task<TestCluster> StartAsync(int size, Func<MemberOptions, MemberOptions>? change = null)
+    /// <summary>Starts a cluster, and waits until all members are ready.</summary>
+    internal static TestCluster Found(int size, Func<MemberOptions, MemberOptions>? change = null)
     {
         var cluster = new TestCluster(size, change);
-        await cluster.UntilAsync(() => cluster.Running.All(member => member.Member.Ready.IsCompletedSuccessfully));
+        cluster.Until(() => cluster.Running.All(member => member.Member.Ready.IsCompletedSuccessfully));
         return cluster;
     }
 
     internal void Start(int index, SimDisk? disk = null)
     {
         _disks[index] = disk ?? _disks[index];
+        _processes[index] = new SimProcess(_scheduler, $"m{index}");
         _transports[index] = Network.NewTransport();
         _members[index] = new TestMember(_disks[index], options => _change(options with
         {
@@ -110,7 +123,8 @@ internal sealed class TestCluster : IDisposable
             InitialCluster = [.. _disks.Select((_, i) => new InitialMember($"m{i}", [UrlOf(i)]))],
             AdvertisePeerUrls = [UrlOf(index)],
             AdvertiseClientUrls = [$"http://127.0.0.1:{2379 + (index * 10)}"],
-            Time = Time,
+            Time = _processes[index].Time,
+            Runtime = _processes[index],
             Transport = _transports[index],
             PeerClient = new MemoryPeerClient(
                 url => FindService(index, url), () => ProgramVersion, () => LearnerAtPeers),
@@ -129,6 +143,7 @@ internal sealed class TestCluster : IDisposable
             // Its machine is switched off.
         }
 
+        _processes[index].Kill();
         _members[index] = null;
     }
 
@@ -153,17 +168,17 @@ internal sealed class TestCluster : IDisposable
     }
 
     /// <summary>Advances time until a condition holds.</summary>
-    internal async Task UntilAsync(Func<bool> condition)
+    internal void Until(Func<bool> condition)
     {
         for (var tick = 0; tick < TicksMax; tick++)
         {
-            await SettleAsync();
+            Settle();
             if (condition())
             {
                 return;
             }
 
-            Time.Advance(Tick);
+            Pass(Tick);
         }
 
         var states = Running.Select(member =>
@@ -173,20 +188,30 @@ internal sealed class TestCluster : IDisposable
         Assert.Fail($"not within {TicksMax} ticks; {string.Join("; ", states)}");
     }
 
-    internal Task<MemberReply> PutAsync(int member, string key, string value) => UntilAsync(this[member].Put(key, value));
+    internal MemberReply Put(int member, string key, string value) => Until(this[member].Put(key, value));
 
-    internal Task<MemberReply> ReadIndexAsync(int member) => UntilAsync(this[member].ReadIndex());
+    internal MemberReply ReadIndex(int member) => Until(this[member].ReadIndex());
 
-    internal async Task<MemberReply> UntilAsync(ReplyWaiter waiter)
+    internal MemberReply Until(ReplyWaiter waiter) => Wait(waiter.Result);
+
+    /// <summary>Advances time until a task is complete.</summary>
+    internal void Wait(Task task)
     {
-        await UntilAsync(() => waiter.Result.IsCompleted);
-        return await waiter.Result;
+        Until(() => task.IsCompleted);
+        task.GetAwaiter().GetResult();
+    }
+
+    /// <inheritdoc cref="Wait(Task)"/>
+    internal T Wait<T>(Task<T> task)
+    {
+        Wait((Task)task);
+        return task.Result;
     }
 
     /// <summary>Waits until every member has applied everything that any member has committed.</summary>
-    internal async Task UntilEqualAsync()
+    internal void UntilEqual()
     {
-        await UntilAsync(() =>
+        Until(() =>
         {
             var committed = Running.Max(member => member.Member.CommittedIndex);
             return Running.All(member => member.Member.AppliedIndex == committed);
@@ -195,39 +220,20 @@ internal sealed class TestCluster : IDisposable
         Assert.Single(hashes.Distinct());
     }
 
-    /// <summary>Waits until no loop has anything to do at this time, except those that wait for a hung disk.</summary>
-    internal async Task SettleAsync()
+    /// <summary>Takes all steps that are due at this time.</summary>
+    internal void Settle() => Pass(TimeSpan.Zero);
+
+    internal void Pass(TimeSpan time)
     {
-        var before = (IsIdle: false, Posts: -1L);
-        while (true)
+        _scheduler.RunFor(time);
+        foreach (var failure in Running.Select(member => member.Member.Failure).OfType<Exception>())
         {
-            var now = Running.Aggregate(
-                (IsIdle: true, Posts: 0L),
-                (sum, member) =>
-                {
-                    if (member.Member.Failure is { } failure)
-                    {
-                        Assert.IsType<PowerCutException>(failure.GetBaseException());
-                        return sum;
-                    }
-
-                    if (member.Disk.HangingCalls > 0)
-                    {
-                        return sum;
-                    }
-
-                    var (isIdle, posts) = member.Member.Activity;
-                    return (sum.IsIdle && isIdle, sum.Posts + posts);
-                });
-            if (now.IsIdle && before == now)
-            {
-                return;
-            }
-
-            before = now;
-            await Task.Delay(1);
+            Assert.True(failure.GetBaseException() is PowerCutException, failure.ToString());
         }
     }
+
+    /// <summary>Takes single steps until a condition holds, so that it can catch a member in the middle of its work.</summary>
+    internal void StepUntil(Func<bool> condition) => Assert.True(_scheduler.RunUntil(condition, Tick * TicksMax));
 
     private IPeerService? FindService(int asker, string url)
     {

@@ -12,18 +12,18 @@ public sealed class WaitingProposalTests
     [Theory]
     [InlineData(true, null)]
     [InlineData(false, "v")]
-    public async Task A_put_that_waits_for_a_leader_is_proposed_only_if_its_client_still_waits(
+    public void A_put_that_waits_for_a_leader_is_proposed_only_if_its_client_still_waits(
         bool isAbandoned, string? value)
     {
-        using var cluster = await TestCluster.StartAsync(3);
-        var lone = await CutOffFollowerAsync(cluster);
+        using var cluster = TestCluster.Found(3);
+        var lone = CutOffFollower(cluster);
         var waiter = new Client();
         var id = lone.Member.NextRequestId();
         lone.Member.Propose(id, Put(id), waiter);
-        await cluster.SettleAsync();
+        cluster.Settle();
 
         waiter.IsAbandoned = isAbandoned;
-        await HealAsync(cluster, lone);
+        Heal(cluster, lone);
 
         Assert.Equal(value, lone.Get("k"));
         Assert.Equal(isAbandoned ? Refusal.Canceled : Refusal.None, waiter.Result);
@@ -33,10 +33,10 @@ public sealed class WaitingProposalTests
     [Theory]
     [InlineData(0, "v")]
     [InlineData(2, null)]
-    public async Task A_put_of_another_member_waits_for_a_leader_only_for_a_moment(int seconds, string? value)
+    public void A_put_of_another_member_waits_for_a_leader_only_for_a_moment(int seconds, string? value)
     {
-        using var cluster = await TestCluster.StartAsync(3);
-        var lone = await CutOffFollowerAsync(cluster);
+        using var cluster = TestCluster.Found(3);
+        var lone = CutOffFollower(cluster);
         cluster.HostOf(lone).Receive(new Message
         {
             Type = MessageType.Prop,
@@ -45,9 +45,9 @@ public sealed class WaitingProposalTests
             Entries = new[] { new Entry(Term.Zero, LogIndex.Zero, EntryType.Normal, Put(id: 1)) },
         });
         var end = cluster.Time.GetUtcNow() + TimeSpan.FromSeconds(seconds);
-        await cluster.UntilAsync(() => cluster.Time.GetUtcNow() >= end);
+        cluster.Until(() => cluster.Time.GetUtcNow() >= end);
 
-        await HealAsync(cluster, lone);
+        Heal(cluster, lone);
 
         Assert.Equal(value, lone.Get("k"));
     }
@@ -56,9 +56,9 @@ public sealed class WaitingProposalTests
     [Theory]
     [InlineData(70, 1_000_000)]
     [InlineData(4_500, 1)]
-    public async Task A_follower_forwards_no_more_than_a_busy_leader_can_hold_and_loses_nothing(int count, int bytes)
+    public void A_follower_forwards_no_more_than_a_busy_leader_can_hold_and_loses_nothing(int count, int bytes)
     {
-        using var cluster = await TestCluster.StartAsync(3);
+        using var cluster = TestCluster.Found(3);
         var (leader, follower) = (cluster[cluster.Leader], cluster[cluster.Follower]);
         var (messages, forwardedBytes) = (0, 0L);
         cluster.Network.Filter = message =>
@@ -73,62 +73,59 @@ public sealed class WaitingProposalTests
         };
         var request = Messages.Of((1, new byte[bytes]));
         var waiters = new List<ReplyWaiter>();
-        using var resumed = new ManualResetEventSlim();
-        leader.Disk.HangUntil(resumed);
-        try
+        var process = cluster.ProcessOf(cluster.Leader);
+        process.DiskHangsUntil = TimeSpan.FromHours(1);
+        leader.Put("k", "v");
+        cluster.Settle();
+        Assert.True(process.IsHanging);
+        for (var i = 0; i < count; i++)
         {
-            leader.Put("k", "v");
-            await Eventually.TrueAsync(() => leader.Member.Raft.Stall.IsWriting);
-            for (var i = 0; i < count; i++)
-            {
-                waiters.Add(follower.Ask(InternalRequestKind.DeleteRange, request));
-                Assert.True(SpinWait.SpinUntil(() => follower.Member.Raft.Activity.IsIdle, TimeSpan.FromMinutes(1)));
-            }
+            waiters.Add(follower.Ask(InternalRequestKind.DeleteRange, request));
+            cluster.Settle();
+        }
 
-            Assert.InRange(messages, 1, 2048);
-            Assert.InRange(forwardedBytes, 1, 32 * 1024 * 1024);
-        }
-        finally
-        {
-            resumed.Set();
-        }
+        Assert.InRange(messages, 1, 2048);
+        Assert.InRange(forwardedBytes, 1, 32 * 1024 * 1024);
 
         // The clock stands still, so the rest is forwarded without a tick.
-        var replies = await Task.WhenAll(waiters.Select(waiter => waiter.Result)).WaitAsync(TestTimeout.Token());
+        process.DiskHangsUntil = TimeSpan.Zero;
+        cluster.Settle();
+        Assert.All(waiters, waiter => Assert.True(waiter.Result.IsCompleted));
+        var replies = waiters.Select(cluster.Until);
         Assert.All(replies, reply => Assert.Equal(Refusal.None, reply.Refusal));
     }
 
     [Fact]
-    public async Task Lost_proposals_do_not_hold_later_ones_back_until_they_time_out()
+    public void Lost_proposals_do_not_hold_later_ones_back_until_they_time_out()
     {
-        using var cluster = await TestCluster.StartAsync(3);
+        using var cluster = TestCluster.Found(3);
         var follower = cluster[cluster.Follower];
         cluster.Network.Filter = message => message.Type != MessageType.Prop;
         var request = Messages.Of((1, new byte[1_000_000]));
         var lost = Enumerable.Range(0, 17).Select(_ => follower.Ask(InternalRequestKind.DeleteRange, request)).ToList();
-        await cluster.SettleAsync();
+        cluster.Settle();
         cluster.Network.Filter = null;
 
-        Assert.Equal(Refusal.None, (await cluster.UntilAsync(follower.Put("k", "v"))).Refusal);
+        Assert.Equal(Refusal.None, cluster.Until(follower.Put("k", "v")).Refusal);
         Assert.False(lost[0].Result.IsCompleted);
     }
 
     private static byte[] Put(ulong id) =>
         InternalRequestEncoder.Encode(InternalRequestKind.Put, Messages.Put("k", "v"), id, [], 0);
 
-    private static async Task<TestMember> CutOffFollowerAsync(TestCluster cluster)
+    private static TestMember CutOffFollower(TestCluster cluster)
     {
         var lone = cluster[cluster.Follower];
         cluster.Network.Isolate(lone.Member.Id, cluster.Running.Select(member => member.Member.Id));
-        await cluster.UntilAsync(() => lone.Member.Leader.IsNone);
+        cluster.Until(() => lone.Member.Leader.IsNone);
         return lone;
     }
 
-    private static async Task HealAsync(TestCluster cluster, TestMember lone)
+    private static void Heal(TestCluster cluster, TestMember lone)
     {
         cluster.Network.Heal();
-        await cluster.UntilAsync(() => !lone.Member.Leader.IsNone);
-        Assert.Equal(Refusal.None, (await cluster.UntilAsync(lone.Put("fence", "v"))).Refusal);
+        cluster.Until(() => !lone.Member.Leader.IsNone);
+        Assert.Equal(Refusal.None, cluster.Until(lone.Put("fence", "v")).Refusal);
     }
 
     private sealed class Client : IProposalWaiter

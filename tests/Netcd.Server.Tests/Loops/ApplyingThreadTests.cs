@@ -14,7 +14,7 @@ public sealed class ApplyingThreadTests
     public async Task An_idle_member_applies_only_a_light_entry_on_the_raft_loop(bool isRange, string thread)
     {
         using var member = await TestMember.StartAsync();
-        await Eventually.TrueAsync(() => member.Member.Activity.IsIdle);
+        await Eventually.TrueAsync(() => IsIdle(member.Member));
 
         var request = isRange ? Messages.Of((1, "a"), (2, "z")) : Messages.Of((1, "a"));
 
@@ -27,7 +27,7 @@ public sealed class ApplyingThreadTests
     public async Task The_raft_loop_does_not_wait_for_a_busy_backend_or_lessor(bool isBackend)
     {
         using var member = await TestMember.StartAsync();
-        await Eventually.TrueAsync(() => member.Member.Activity.IsIdle);
+        await Eventually.TrueAsync(() => IsIdle(member.Member));
         var committed = member.Member.CommittedIndex;
         Task<string?> first, second;
         var section = isBackend ? member.Member.Store.Backend.EnterWrite() : default;
@@ -52,11 +52,11 @@ public sealed class ApplyingThreadTests
 
     // A snapshot waits while the database is ahead of the log, and only the applier's thread sends it.
     [Fact]
-    public async Task A_waiting_snapshot_is_sent_when_a_light_entry_ends_its_wait()
+    public void A_waiting_snapshot_is_sent_when_a_light_entry_ends_its_wait()
     {
-        using var cluster = await TestCluster.StartAsync(2);
-        await cluster.UntilAsync(() => cluster.Running.All(one => one.Member.ClusterVersion == "3.5.0"));
-        await cluster.UntilEqualAsync();
+        using var cluster = TestCluster.Found(2);
+        cluster.Until(() => cluster.Running.All(one => one.Member.ClusterVersion == "3.5.0"));
+        cluster.UntilEqual();
         var (leader, transport) = (cluster[cluster.Leader], cluster.TransportOf(cluster.Leader));
         var next = leader.Member.AppliedIndex.Next;
         using (leader.Member.Store.Backend.EnterWrite())
@@ -65,13 +65,13 @@ public sealed class ApplyingThreadTests
         }
 
         transport.IsSlow = true;
-        leader.Member.RequestSnapshot(
+        leader.Member.Applier.RequestSnapshot(
             new Message { Type = MessageType.Snap, To = cluster[cluster.Follower].Member.Id });
-        await cluster.SettleAsync();
+        cluster.Settle();
         Assert.Empty(transport.Slow);
 
         leader.Put("a", "1");
-        await cluster.SettleAsync();
+        cluster.Settle();
 
         using var sent = Assert.Single(transport.Slow);
         Assert.Equal(next, sent.Database.ConsistentIndex);
@@ -93,6 +93,9 @@ public sealed class ApplyingThreadTests
             }
         }
     }
+
+    private static bool IsIdle(Member member) =>
+        member.ProposalsPending == 0 && member.AppliedIndex == member.CommittedIndex && member.Applier.IsDrained;
 
     private static Task<string?> Propose(TestMember member, InternalRequestKind kind, byte[] request)
     {

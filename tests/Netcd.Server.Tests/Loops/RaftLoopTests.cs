@@ -5,7 +5,9 @@ using Netcd.Raft;
 using Netcd.Raft.ConfChanges;
 using Netcd.Raft.Log;
 using Netcd.Raft.Messages;
+using Netcd.Scheduling;
 using Netcd.Server.CatchUp;
+using Netcd.Server.Changes;
 using Netcd.Server.Loops;
 using Netcd.Server.Peers;
 using Netcd.Server.Shared;
@@ -16,9 +18,10 @@ using Netcd.Wal;
 
 namespace Netcd.Server.Tests.Loops;
 
-public sealed class RaftLoopTests : IRaftLoopHost, IDisposable
+public sealed class RaftLoopTests : IApplier, IRaftObserver, IChangeRules, IDisposable
 {
     private readonly SimDisk _disk = new();
+    private readonly LoopInbox<RaftInput> _inbox = new();
     private readonly WriteAheadLog _log;
     private readonly List<long> _logBytesAtFlush = [];
 
@@ -31,11 +34,10 @@ public sealed class RaftLoopTests : IRaftLoopHost, IDisposable
     {
         var loop = NewLoop(new ConfState { Voters = [new MemberId(1)] });
         var read = new ReplyWaiter();
-        loop.Post(RaftInput.Proposal(7, new byte[] { 1 }));
-        loop.PostRead(read);
-        loop.Close();
+        _inbox.Post(RaftInput.Proposal(7, new byte[] { 1 }));
+        _inbox.PostPatiently(RaftInput.Read(read));
 
-        loop.Run();
+        RunToEnd(loop);
 
         Assert.Equal(Refusal.None, (await read.Result).Refusal);
         Assert.InRange(_logBytesAtFlush[0], 0, _log.Offset - 1);
@@ -54,10 +56,9 @@ public sealed class RaftLoopTests : IRaftLoopHost, IDisposable
         var head = new Message { Type = MessageType.Snap, From = leader, To = self, Term = term };
         var append = head with { Type = MessageType.App, Index = new LogIndex(50), LogTerm = term };
         var loop = NewLoop(configuration);
-        loop.Post(RaftInput.OfPeer(head with { Snapshot = snapshot }, 0));
-        loop.Post(RaftInput.OfPeer(append with { Entries = entries.ToArray(), Commit = new LogIndex(54) }, 0));
-        loop.Close();
-        loop.Run();
+        _inbox.Post(RaftInput.OfPeer(head with { Snapshot = snapshot }, 0));
+        _inbox.Post(RaftInput.OfPeer(append with { Entries = entries.ToArray(), Commit = new LogIndex(54) }, 0));
+        RunToEnd(loop);
 
         Assert.True(_log.Offset > 4 * SectorBytes);
         var states = new HashSet<HardState>();
@@ -95,36 +96,46 @@ public sealed class RaftLoopTests : IRaftLoopHost, IDisposable
         var status = new MemberStatus();
         var writer = new LogWriter(
             _log, status, SaveSnapshot, outbox: null, () => { }, new ManualTime(), metrics.LogSyncSeconds);
-        return new RaftLoop(
-            node, storage, retention, loopOptions, status, pending, reads, new PeerIntake(), null, writer, this);
+        var links = new RaftLinks(
+            _inbox, status, pending, new PeerIntake(), null, this, this, this, () => _logBytesAtFlush.Add(_log.Offset));
+        return new RaftLoop(node, storage, retention, loopOptions, reads, writer, links);
     }
 
-    bool IRaftLoopHost.MayAppendUnchecked(ConfChange change) => true;
+    private void RunToEnd(RaftLoop loop)
+    {
+        _inbox.Close();
+        while (loop.Step() != NextStep.Ended)
+        {
+            // A closed inbox never lets the loop sleep.
+        }
+    }
 
-    IReadOnlyList<string> IRaftLoopHost.PeerUrlsOf(MemberId id) => [];
+    bool IChangeRules.MayAppendUnchecked(ConfChange change) => true;
+
+    IReadOnlyList<string> IChangeRules.PeerUrlsOf(MemberId id) => [];
 
     private void SaveSnapshot(Snapshot snapshot) => _log.SaveSnapshot(
         new WalSnapshot(snapshot.Metadata.Index, snapshot.Metadata.Term, snapshot.Metadata.ConfState));
 
-    void IRaftLoopHost.Apply(StorageApply batch)
+    void IApplier.Apply(StorageApply batch)
     {
     }
 
-    void IRaftLoopHost.InstallSnapshot(Snapshot snapshot)
+    void IApplier.InstallSnapshot(Snapshot snapshot)
     {
     }
 
-    void IRaftLoopHost.ConfChangeInForce(ConfState configuration, bool isOvertaken)
+    void IApplier.ConfChangeInForce(ConfState configuration, bool isOvertaken)
     {
     }
 
-    void IRaftLoopHost.LeaderChanged(MemberId before, MemberId leader, bool isLeader, Term term)
+    void IRaftObserver.LeaderChanged(MemberId before, MemberId leader, bool isLeader, Term term)
     {
     }
 
-    void IRaftLoopHost.Ticked(ulong ticks)
+    void IRaftObserver.Ticked(ulong ticks)
     {
     }
 
-    void IRaftLoopHost.FlushAnswers() => _logBytesAtFlush.Add(_log.Offset);
+    bool IApplier.TryApplyHere(StorageApply batch) => false;
 }

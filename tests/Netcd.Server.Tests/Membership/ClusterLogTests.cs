@@ -24,29 +24,29 @@ public sealed class ClusterLogTests
     }
 
     [Fact]
-    public async Task An_alarm_is_logged_by_every_member()
+    public void An_alarm_is_logged_by_every_member()
     {
         var logs = new List<LogLines>();
-        using var cluster = await TestCluster.StartAsync(3, options =>
+        using var cluster = TestCluster.Found(3, options =>
         {
             logs.Add(new LogLines());
             return options with { Log = logs[^1] };
         });
-        await cluster.UntilAsync(cluster[cluster.Follower].Ask(
+        cluster.Until(cluster[cluster.Follower].Ask(
             InternalRequestKind.Alarm, Messages.Of((1, 1), (2, 0x1a), (3, 2))));
-        await cluster.UntilEqualAsync();
+        cluster.UntilEqual();
         Assert.All(logs, log => Assert.Equal("alarm=CORRUPT from=1a", log.Of("alarm raised")));
     }
 
     [Fact]
-    public async Task A_member_that_waits_for_a_quorum_logs_it_repeatedly()
+    public void A_member_that_waits_for_a_quorum_logs_it_repeatedly()
     {
         var log = new LogLines();
         using var cluster = new TestCluster(3, options => options with { Log = log });
         cluster.Stop(1);
         cluster.Stop(2);
         const string Waiting = "failed to publish local member to cluster through raft";
-        await cluster.UntilAsync(() => log.All.Count(static line => line.Message == Waiting) == 3);
+        cluster.Until(() => log.All.Count(static line => line.Message == Waiting) == 3);
         Assert.EndsWith(
             " publish-timeout=00:00:07 error=etcdserver: request timed out", log.Of(Waiting), StringComparison.Ordinal);
     }

@@ -33,31 +33,31 @@ public sealed class OldestEtcdMonitorTests
     }
 
     [Fact]
-    public async Task Members_follow_the_releases_of_the_others()
+    public void Members_follow_the_releases_of_the_others()
     {
         using var cluster = new TestCluster(3) { ProgramVersion = "3.5.30" };
-        await UntilKnownAsync(cluster, 3_005_030);
+        UntilKnown(cluster, 3_005_030);
 
         // The next start of a member makes the others ask again.
         cluster.ProgramVersion = null;
         var restarted = cluster.Follower;
         cluster.Restart(restarted, cluster.DiskOf(restarted));
-        await UntilKnownAsync(cluster, 0);
+        UntilKnown(cluster, 0);
     }
 
     [Fact]
-    public async Task A_cluster_of_new_releases_adds_nothing_to_the_log()
+    public void A_cluster_of_new_releases_adds_nothing_to_the_log()
     {
-        using var cluster = await TestCluster.StartAsync(3);
-        await cluster.UntilEqualAsync();
+        using var cluster = TestCluster.Found(3);
+        cluster.UntilEqual();
         var before = cluster[0].Member.CommittedIndex;
         var end = cluster.Time.GetTimestamp() + (20 * cluster.Time.TimestampFrequency);
-        await cluster.UntilAsync(() => cluster.Time.GetTimestamp() >= end);
+        cluster.Until(() => cluster.Time.GetTimestamp() >= end);
         Assert.Equal(before, cluster[0].Member.CommittedIndex);
     }
 
-    private static Task UntilKnownAsync(TestCluster cluster, uint release) =>
-        cluster.UntilAsync(() => cluster.Running.All(
+    private static void UntilKnown(TestCluster cluster, uint release) =>
+        cluster.Until(() => cluster.Running.All(
             member => member.Member.Ready.IsCompletedSuccessfully
                 && MetaBucket.ReadOldestEtcd(member.Member.Store.Backend) == release));
 }

@@ -53,13 +53,10 @@ internal sealed class SimLoop(SimProcess process, string name, ILoop loop, Actio
 
     internal override void Run()
     {
-        if (_state == NextStepKind.Disk && Process.DiskHangsUntil > Process.Scheduler.Now)
+        if (_state != NextStepKind.Ended && (_state != NextStepKind.Disk || !Process.HoldsForDisk(this)))
         {
-            Process.Scheduler.Schedule(this, Process.DiskHangsUntil - Process.Scheduler.Now + Process.DiskDelay());
-            return;
+            Step();
         }
-
-        Step();
     }
 
     private void Step()

@@ -8,6 +8,8 @@ namespace Netcd.TestKit;
 /// </summary>
 public sealed class SimProcess : IRuntime
 {
+    private readonly List<SimLoop> _waitingForDisk = [];
+
     /// <param name="scheduler">Runs the events.</param>
     /// <param name="name">Names the process in traces.</param>
     /// <param name="clockRate">The seconds that its clock counts in a true second.</param>
@@ -32,7 +34,19 @@ public sealed class SimProcess : IRuntime
     public TimeSpan PausedUntil { get; private set; }
 
     /// <summary>The true time until which work that needs the disk waits.</summary>
-    public TimeSpan DiskHangsUntil { get; set; }
+    public TimeSpan DiskHangsUntil
+    {
+        get;
+        set
+        {
+            field = value;
+            _waitingForDisk.ForEach(loop => Scheduler.Schedule(loop, DiskDelay()));
+            _waitingForDisk.Clear();
+        }
+    }
+
+    /// <summary>Whether a loop waits because of <see cref="DiskHangsUntil"/>.</summary>
+    public bool IsHanging => _waitingForDisk.Count > 0;
 
     public void Kill() => IsAlive = false;
 
@@ -59,6 +73,20 @@ public sealed class SimProcess : IRuntime
     public IWorkLane NewLane(string name, int runningMax, int waitingMax) => new SimLane(this, name, runningMax, waitingMax);
 
     public bool TriesShortcut() => Pace.DeclinedPercent == 0 || !Scheduler.Prng.Percent(Pace.DeclinedPercent);
+
+    /// <summary>Whether a loop must wait for the disk. It then gets its step when the disk is back.</summary>
+    internal bool HoldsForDisk(SimLoop loop)
+    {
+        _waitingForDisk.Remove(loop);
+        if (DiskHangsUntil <= Scheduler.Now)
+        {
+            return false;
+        }
+
+        _waitingForDisk.Add(loop);
+        Scheduler.Schedule(loop, DiskHangsUntil - Scheduler.Now + DiskDelay());
+        return true;
+    }
 
     internal TimeSpan TurnDelay(string name) => Pace.Draw(Scheduler.Prng, Pace.TurnOf(name));
 
