@@ -11,7 +11,6 @@ using Netcd.Grpc;
 using Netcd.Server;
 using Netcd.Server.KeyValues;
 using Netcd.Server.Requests;
-using Netcd.Server.Versions;
 using Netcd.Store.Mvcc;
 using Netcd.Store.Ranges;
 

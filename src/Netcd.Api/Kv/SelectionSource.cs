@@ -4,7 +4,6 @@ using Netcd.Base;
 using Netcd.Base.Protobuf;
 using Netcd.Grpc;
 using Netcd.Server.KeyValues;
-using Netcd.Server.Versions;
 using Netcd.Store.Ranges;
 using Netcd.Store.Readers;
 

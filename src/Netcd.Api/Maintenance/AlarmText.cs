@@ -1,5 +1,4 @@
 using Netcd.Server;
-using Netcd.Server.Requests;
 using AlarmType = Netcd.Server.Requests.AlarmType;
 
 namespace Netcd.Api.Maintenance;

@@ -10,7 +10,6 @@ using Netcd.Base.GoSyntax;
 using Netcd.Base.Protobuf;
 using Netcd.Grpc;
 using Netcd.Server;
-using Netcd.Server.Versions;
 using Netcd.Store.Readers;
 using Netcd.Store.Storage;
 

@@ -3,7 +3,6 @@ using Netcd.Api.Errors;
 using Netcd.Base.Protobuf;
 using Netcd.Grpc;
 using Netcd.Server.KeyValues;
-using Netcd.Server.Versions;
 using Netcd.Store.Readers;
 
 namespace Netcd.Api.Responses;

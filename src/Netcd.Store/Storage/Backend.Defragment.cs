@@ -5,7 +5,7 @@ using Netcd.Scheduling;
 
 namespace Netcd.Store.Storage;
 
-/// <summary>The backend's side of a <see cref="Defragmentation"/>.</summary>
+/// <summary>The backend's side of a <see cref="DefragmentJob"/>.</summary>
 public sealed partial class Backend
 {
     private readonly IWorkLane _defragmentLane;
@@ -13,7 +13,7 @@ public sealed partial class Backend
 
     // The job that has begun, and the changes that commits have made since its last round; null at other times.
     // Guarded by the commit gate.
-    private Defragmentation? _defragmentation;
+    private DefragmentJob? _defragmentation;
     private DefragmentChanges? _defragmentChanges;
 
     /// <summary>The old file of the last defragmentation, which may still be being freed.</summary>
@@ -27,7 +27,7 @@ public sealed partial class Backend
     /// <exception cref="ObjectDisposedException">The backend was retired before the end.</exception>
     public Task DefragmentAsync()
     {
-        var job = new Defragmentation(this);
+        var job = new DefragmentJob(this);
         Invariant.Check(_defragmentLane.TryRun(job), $"a lane without a limit is full");
         return job.Finished;
     }
@@ -35,7 +35,7 @@ public sealed partial class Backend
     /// <summary>Runs the steps of <see cref="DefragmentAsync"/> on this thread. No other may be in progress.</summary>
     public void Defragment()
     {
-        var job = new Defragmentation(this);
+        var job = new DefragmentJob(this);
         while (job.Step().Kind != NextStepKind.Ended)
         {
             // The job never pauses.
@@ -45,7 +45,7 @@ public sealed partial class Backend
     }
 
     /// <summary>Lets a job begin, and returns a name for its file.</summary>
-    internal string BeginDefragmentation(Defragmentation job)
+    internal string BeginDefragmentation(DefragmentJob job)
     {
         lock (_commitGate)
         {
@@ -117,7 +117,7 @@ public sealed partial class Backend
     }
 
     /// <summary>Forgets a job that has ended, and deletes its file if it names one.</summary>
-    internal void ForgetDefragmentation(Defragmentation job, string? temporary)
+    internal void ForgetDefragmentation(DefragmentJob job, string? temporary)
     {
         try
         {
@@ -154,7 +154,7 @@ public sealed partial class Backend
     // The backend is retired, so no other job can begin.
     private void EndDefragmentation()
     {
-        Defragmentation? job;
+        DefragmentJob? job;
         lock (_commitGate)
         {
             job = _defragmentation;

@@ -189,7 +189,7 @@ public sealed class WatchHub : ILoop, IDisposable
         {
             lock (_turn)
             {
-                _notifier.RewindAfterSnapshot();
+                _notifier.RewindWatchers();
             }
         }
 

@@ -61,7 +61,7 @@ internal sealed partial class WatchNotifier : IRevisionVisitor
     }
 
     /// <summary>For planted faults: moves watchers back in history after a snapshot.</summary>
-    public void RewindAfterSnapshot()
+    public void RewindWatchers()
     {
         foreach (var watcher in _streams.SelectMany(static stream => stream.Watchers.Values))
         {
