@@ -45,6 +45,7 @@ public sealed class Member : IMember, IDisposable
     private readonly Applier _applier;
     private readonly MemberUpkeep _upkeep;
     private readonly Housekeeper _housekeeper;
+    private readonly ChoreLoop _logReader;
     private readonly StoreWorker _storeWorker;
     private readonly RequestExpiry _expiry;
     private ITimer? _ticks;
@@ -70,6 +71,7 @@ public sealed class Member : IMember, IDisposable
         var leaders = new LeaderLookup(cluster, options.Time, options.ElectionTimeout, options.RequestTimeout);
         var primacy = new LeasePrimacy(_core);
         _housekeeper = new Housekeeper(_core, boot);
+        _logReader = new ChoreLoop("log reader", options.Runtime, lifetime.Fail, waitsForDisk: true);
         _upkeep = new MemberUpkeep(_core, _intake, cluster, _housekeeper);
         _applier = NewApplier(primacy);
         _raft = NewRaftLoop(new RaftObserver(_core, Watchers, primacy, leaders, _upkeep, _housekeeper));
@@ -210,6 +212,7 @@ public sealed class Member : IMember, IDisposable
         apply: {_applier.State}
         upkeep: {_upkeep.Loop.State}
         housekeeping: {_housekeeper.Loop.State}
+        log reader: {_logReader.State}
 
         """;
 
@@ -235,6 +238,7 @@ public sealed class Member : IMember, IDisposable
         _core.Raft.Owner.Start();
         _applier.Driver.Start();
         _housekeeper.Loop.Start();
+        _logReader.Start();
         _upkeep.Start(_expiry);
         _ticks = options.Time.CreateTimer(
             _ => _core.Raft.Post(RaftInput.Tick), null, options.TickInterval, options.TickInterval);
@@ -317,6 +321,7 @@ public sealed class Member : IMember, IDisposable
         _applier.Driver.Join();
         _upkeep.Loop.Join();
         _housekeeper.Loop.Join();
+        _logReader.Join();
         _core.Options.Transport?.Stop();
         _expiry.RefuseAll();
         _storeWorker.Dispose();
@@ -354,10 +359,9 @@ public sealed class Member : IMember, IDisposable
             Metrics.LogSyncSeconds, options.Log);
         var node = _boot.CreateNode(options);
         _boot.Storage.Source = new LogFetcher(
-            options.Runtime.NewLane("log reader", runningMax: 1, WorkLanes.BoundedByCallers),
+            _logReader,
             new EntryReader(options.Disk, _core.Layout.Wal),
             entries => _core.Raft.Post(RaftInput.EntriesFetched(entries)),
-            _core.Lifetime.FailUnlessStopping,
             options.Log);
         var retention = new LogRetention(_boot.Storage, _boot.Log, loopOptions, snapshots.Release);
         var links = new RaftLinks(
@@ -382,5 +386,6 @@ public sealed class Member : IMember, IDisposable
         _applier.Close();
         _upkeep.Loop.Close();
         _housekeeper.Loop.Close();
+        _logReader.Close();
     }
 }

@@ -151,7 +151,11 @@ public sealed record MemberOptions
 
     public IDisk Disk { get; init; } = RealDisk.Instance;
 
-    public TimeProvider Time { get; init; } = TimeProvider.System;
+    public TimeProvider Time { get; init; } = RealTime;
+
+#pragma warning disable RS0030 // The default of what is injected.
+    internal static TimeProvider RealTime => TimeProvider.System;
+#pragma warning restore RS0030
 
     /// <summary>Runs the member's loops and its blocking work.</summary>
     public IRuntime Runtime { get; init; } = ThreadRuntime.Shared;

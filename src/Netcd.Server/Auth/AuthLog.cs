@@ -7,7 +7,7 @@ namespace Netcd.Server.Auth;
 
 /// <summary>
 /// Logs which users, roles and permissions were changed. Audits search for these lines, so the messages and fields are
-/// etcd's. They only contain names, keys and kinds of permissions. Applier only. Upstream: server/auth/store.go.
+/// etcd's. They only contain names, keys and kinds of permissions. Upstream: server/auth/store.go.
 /// </summary>
 internal sealed class AuthLog(IMemberLog log)
 {

@@ -7,7 +7,7 @@ namespace Netcd.Server.CatchUp;
 
 /// <summary>
 /// Tracks from which entry on followers need the log: those that accept entries, and those that were sent a snapshot
-/// and have not caught up yet. Raft loop only.
+/// and have not caught up yet. Part of the raft loop.
 /// </summary>
 /// <param name="releaseTicks">How long to wait for a follower that should accept entries but does not.</param>
 internal sealed class FollowerNeeds(ulong releaseTicks)

@@ -2,32 +2,20 @@ using Netcd.Base;
 using Netcd.Base.Records;
 using Netcd.Raft;
 using Netcd.Raft.Log;
-using Netcd.Scheduling;
+using Netcd.Server.Loops;
 using Netcd.Wal;
 
 namespace Netcd.Server.CatchUp;
 
 /// <summary>Reads entries that the raft loop has dropped from memory back from the log's segments, in pieces.</summary>
-/// <param name="lane">Reads them, which blocks on the disk and must not delay raft or housekeeping.</param>
+/// <param name="worker">Reads them, which blocks on the disk and must not delay raft or housekeeping.</param>
 /// <param name="reader">Reads the segments.</param>
 /// <param name="fetched">Receives each piece.</param>
-/// <param name="failed">Receives a failure that is not the disk's.</param>
 /// <param name="log">Receives a line when a piece cannot be read.</param>
 internal sealed class LogFetcher(
-    IWorkLane lane, EntryReader reader, Action<FetchedEntries> fetched, Action<Exception> failed, IMemberLog? log)
-    : IEntrySource
+    ChoreLoop worker, EntryReader reader, Action<FetchedEntries> fetched, IMemberLog? log) : IEntrySource
 {
-    public void Fetch(EntryRange range) => Invariant.Check(lane.TryRun(() =>
-    {
-        try
-        {
-            fetched(new FetchedEntries(range, Read(range)));
-        }
-        catch (Exception failure)
-        {
-            failed(failure);
-        }
-    }));
+    public void Fetch(EntryRange range) => worker.Post(() => fetched(new FetchedEntries(range, Read(range))));
 
     private ReadOnlyMemory<Entry> Read(EntryRange range)
     {

@@ -12,7 +12,7 @@ namespace Netcd.Server.CatchUp;
 /// Decides from which entry on the log is kept. Its recent part is in memory, the rest in the segments on disk. By
 /// default about 105,000 entries are kept for followers that reconnect soon. More are kept while a follower receives a
 /// snapshot or catches up: it needs everything that was written in the meantime; otherwise it would need one snapshot
-/// after the other. Raft loop only.
+/// after the other. Part of the raft loop.
 /// </summary>
 /// <param name="storage">The log as raft sees it.</param>
 /// <param name="log">The log on disk.</param>

@@ -3,24 +3,26 @@ using Netcd.Server.Shared;
 
 namespace Netcd.Server.Leasing;
 
-/// <summary>Makes the lessor the primary while this member leads and has applied all entries of earlier terms.</summary>
+/// <summary>Makes the lessor the primary while this member leads and has applied all earlier terms.</summary>
 internal sealed class LeasePrimacy(MemberCore core)
 {
     // Without it, the applier could promote the lessor just after the raft loop has demoted it.
     private readonly Lock _gate = new();
 
-    /// <summary>Called by the raft loop, after it has written the new leader to the status.</summary>
+    /// <summary>Called after the status shows the new leader.</summary>
     internal void Demote()
     {
+        core.CheckRaftLoop();
         lock (_gate)
         {
             core.Parts.Lessor.Demote();
         }
     }
 
-    /// <summary>Called by the applier with the first entry of a term. False if this member does not lead in it.</summary>
+    /// <summary>Called with the first entry of a term. False if this member does not lead in it.</summary>
     internal bool TryPromote(Term term)
     {
+        core.CheckApplier();
         var (status, timeout) = (core.Status, core.Options.ElectionTimeout);
         lock (_gate)
         {

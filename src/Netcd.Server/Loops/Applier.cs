@@ -19,8 +19,8 @@ internal sealed class Applier : ILoop, IApplier
 {
     private readonly LoopInbox<ApplierInput> _inbox = new();
 
-    // Held by the thread that acts as the applier. It guards the state machine, the effect handler and the fields below.
-    private readonly Lock _turn = new();
+    // Guards the state machine, the effect handler and the fields below.
+    private readonly Lock _turn;
     private readonly MemberCore _core;
     private readonly StateMachine _state;
     private readonly EffectHandler _effects;
@@ -38,6 +38,7 @@ internal sealed class Applier : ILoop, IApplier
     internal Applier(MemberCore core, StateMachine state, EffectHandler effects, SlowApplyMonitor watch)
     {
         _core = core;
+        _turn = core.ApplierTurn;
         _state = state;
         _effects = effects;
         _watch = watch;
@@ -106,7 +107,7 @@ internal sealed class Applier : ILoop, IApplier
     /// </summary>
     public bool TryApplyHere(StorageApply batch)
     {
-        Invariant.Check(_core.Raft.Owner.IsCurrent);
+        _core.CheckRaftLoop();
         if (!LightEntries.Are(batch.Entries.Span) || !_core.Options.Runtime.TriesShortcut() || !_turn.TryEnter())
         {
             return false;
@@ -224,7 +225,7 @@ internal sealed class Applier : ILoop, IApplier
     // Ends early at a change of members, which goes to the raft loop. The rest follows when it comes back.
     private void ApplyEntries(ReadOnlySpan<Entry> entries)
     {
-        Invariant.Check(_turn.IsHeldByCurrentThread);
+        _core.CheckApplier();
         var backend = _core.Parts.Backend;
         var applying = _core.Options.OnApplying;
         using var section = backend.EnterWrite();

@@ -18,8 +18,7 @@ using Netcd.Store.Watch;
 namespace Netcd.Server.Loops;
 
 /// <summary>
-/// Carries out the effects of the state machine: answers requests, and tells the other parts of the member. Only the
-/// applier calls it.
+/// Carries out the effects of the state machine: answers requests, and tells the other parts of the member.
 /// </summary>
 internal sealed class EffectHandler(
     MemberCore core,
@@ -80,6 +79,7 @@ internal sealed class EffectHandler(
     /// <summary>The change is in force in raft, store and membership.</summary>
     internal void ChangeApplied(ConfChangeRequest request)
     {
+        core.CheckApplier();
         upkeep.MembersChanged();
         if (request.Refusal == Refusal.None)
         {
@@ -106,6 +106,7 @@ internal sealed class EffectHandler(
     /// <summary>The store shows the batch. Now reads may rely on it, then watchers, proposers and Raft hear.</summary>
     internal void BatchApplied(ulong id, StateMachine state)
     {
+        core.CheckApplier();
         var applied = state.Applied;
         Advance(applied);
         watchers.NotifyHere(core.Parts.Store.CurrentRevision);
@@ -129,6 +130,7 @@ internal sealed class EffectHandler(
     /// <summary>Another database has replaced the old one. Readers of the old one finish with it.</summary>
     internal void SnapshotInstalled(Snapshot snapshot, Backend old)
     {
+        core.CheckApplier();
         var index = snapshot.Metadata.Index;
         if (V2Tree.HoldsUserKeys(snapshot.Data, $"snapshot {index}"))
         {
@@ -169,6 +171,7 @@ internal sealed class EffectHandler(
 
     private void Tell(in Entry entry, EntryEffects effects)
     {
+        core.CheckApplier();
         switch (effects.Kind)
         {
             case EffectKind.TermStarted:

@@ -17,7 +17,7 @@ internal sealed record RaftLoopOptions(
     ulong RequestTimeoutTicks,
     ulong SnapshotReleaseTicks)
 {
-    internal TimeProvider Time { get; init; } = TimeProvider.System;
+    internal TimeProvider Time { get; init; } = MemberOptions.RealTime;
 
     /// <summary>How long a proposal of another member may wait here.</summary>
     internal TimeSpan PeerProposalWaitMax { get; init; }

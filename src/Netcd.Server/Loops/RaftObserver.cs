@@ -25,6 +25,7 @@ internal sealed class RaftObserver(
 
     public void LeaderChanged(MemberId before, MemberId leader, bool isLeader, Term term)
     {
+        core.CheckRaftLoop();
         watchers.RaftTerm = term;
         if (!isLeader && !Plants.IsOn(Plant.OldLeaderRevokes))
         {
@@ -47,6 +48,7 @@ internal sealed class RaftObserver(
 
     public void Ticked(ulong ticks)
     {
+        core.CheckRaftLoop();
         NoteTick();
         if (_ticksToAdvance > 0)
         {

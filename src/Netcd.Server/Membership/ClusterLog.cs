@@ -9,7 +9,7 @@ namespace Netcd.Server.Membership;
 
 /// <summary>
 /// Logs changes of the cluster: members, alarms and versions. Operators search for these lines, so the messages and
-/// fields are etcd's. Applier only. Upstream: server/etcdserver/api/membership/cluster.go, server/etcdserver/apply.go.
+/// fields are etcd's. Upstream: server/etcdserver/api/membership/cluster.go, server/etcdserver/apply.go.
 /// </summary>
 internal sealed class ClusterLog(ulong clusterId, MemberId localId, IMemberLog log)
 {

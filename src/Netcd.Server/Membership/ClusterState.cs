@@ -22,7 +22,7 @@ internal sealed class ClusterState
 
     internal ClusterState(MembershipStore store, MembershipView view, LogIndex index) => Restore(store, view, index);
 
-    /// <summary>For the applier only.</summary>
+    /// <summary>Not thread safe, unlike the other properties.</summary>
     internal MembershipView View { get; private set; }
 
     /// <summary>The members in ascending order of ids; a new list after each change.</summary>

@@ -9,7 +9,7 @@ namespace Netcd.Server.Proposals;
 /// <summary>
 /// Passes this member's changes of members to raft, in order. While one is unapplied, raft would replace the next with
 /// an empty entry, so that one waits here. If the members have changed in the meantime, its caller must check it again.
-/// Raft loop only.
+/// Part of the raft loop.
 /// </summary>
 internal sealed class ChangeProposer(
     RaftNode node, PendingTable pending, ForwardedProposals forwarded, IChangeRules rules)

@@ -13,8 +13,8 @@ namespace Netcd.Server.Proposals;
 
 /// <summary>
 /// Passes the proposals that other members forward to raft. Those that raft cannot accept wait here, but only as long
-/// as a transfer of leadership may take, because this member cannot know whether their clients still wait. Raft loop
-/// only.
+/// as a transfer of leadership may take, because this member cannot know whether their clients still wait. Part of
+/// the raft loop.
 /// </summary>
 internal sealed class PeerProposer(
     RaftNode node, PeerIntake intake, IChangeRules rules, TimeProvider time, TimeSpan waitMax)

@@ -10,7 +10,7 @@ namespace Netcd.Server.Proposals;
 /// <summary>
 /// Passes this member's requests to raft, in order. They wait here while there is no leader, while leadership is being
 /// transferred, and while too much is on its way to the leader. A request whose caller has given up is never passed on,
-/// because it could overwrite what that caller has written since. Raft loop only.
+/// because it could overwrite what that caller has written since. Part of the raft loop.
 /// </summary>
 internal sealed class Proposer(RaftNode node, PendingTable pending, ForwardedProposals forwarded, Counter failed)
 {

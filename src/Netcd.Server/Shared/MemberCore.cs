@@ -44,6 +44,14 @@ internal sealed class MemberCore(MemberOptions options, BootResult boot, MemberL
 
     internal string ClusterVersion => Parts.Cluster.Version;
 
+    /// <summary>Held by the loop that acts as the applier: see <see cref="Applier.TryApplyHere"/>.</summary>
+    internal Lock ApplierTurn { get; } = new();
+
+    internal void CheckApplier() =>
+        Invariant.Check(ApplierTurn.IsHeldByCurrentThread, $"the caller is not the applier");
+
+    internal void CheckRaftLoop() => Invariant.Check(Raft.Owner.IsCurrent, $"the caller is not the raft loop");
+
     /// <inheritdoc cref="IMember.OnBatchAnswered"/>
     internal void OnBatchAnswered(Action flush) => _flushes.Add(flush);
 

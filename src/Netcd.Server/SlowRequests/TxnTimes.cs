@@ -5,7 +5,7 @@ namespace Netcd.Server.SlowRequests;
 /// <summary>
 /// Records when the steps of a transaction ended, for its trace if it turns out to be slow: the comparisons, the
 /// checks, then each operation. Small transactions are not measured, because reading the clock is a noticeable part of
-/// one, and their steps are not what makes them slow. Applier only.
+/// one, and their steps are not what makes them slow.
 /// </summary>
 internal sealed class TxnTimes(TimeProvider time)
 {

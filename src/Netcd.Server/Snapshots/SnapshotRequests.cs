@@ -28,9 +28,10 @@ internal sealed class SnapshotRequests(MemberCore core)
         return isAdmitted;
     }
 
-    /// <summary>Called by the applier, between two entries: commits the backend and sends it.</summary>
+    /// <summary>Commits the backend and sends it. Call it between two entries.</summary>
     internal void Answer(Message request, Snapshot snapshot)
     {
+        core.CheckApplier();
         var database = core.Parts.Store.OpenImage(mayEnd: false);
         var index = snapshot.Metadata.Index;
         Invariant.Check(database.ConsistentIndex == index, $"snapshot {index} of entry {database.ConsistentIndex}");

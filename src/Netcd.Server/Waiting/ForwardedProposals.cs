@@ -7,7 +7,8 @@ namespace Netcd.Server.Waiting;
 /// <summary>
 /// This member's proposals that were forwarded to the leader. If the leader's process is gone, and everything from its
 /// term is applied, proposals that are still waiting were lost with it. They are refused in the same way as in etcd,
-/// but without waiting for their timeout. A leader that may be alive could still pass them on. Raft loop only.
+/// but without waiting for their timeout. A leader that may be alive could still pass them on. Part of
+/// the raft loop.
 /// </summary>
 /// <param name="pending">Tells which proposals are unanswered.</param>
 /// <param name="lostAfterTicks">The age from which a proposal no longer counts as on its way.</param>
