@@ -60,6 +60,13 @@ internal sealed class Spiller(WriteSpace space, Dictionary<ulong, Node> nodes, d
         {
             if (nodes.TryGetValue(slot.ChildOrFlags, out var child))
             {
+                // Rebalancing has removed the nodes that this transaction emptied.
+                if (child.Count == 0)
+                {
+                    throw new CorruptionException(
+                        $"{space.Source.Path}: page {child.Page.Start}", "empty leaf page below a branch");
+                }
+
                 Spill(child, slots);
             }
             else

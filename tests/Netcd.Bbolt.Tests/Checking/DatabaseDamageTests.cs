@@ -132,6 +132,23 @@ public sealed class DatabaseDamageTests
         Assert.Equal(($"{TestDatabase.Path}: page {branch / 4096}", "key[0] is empty"), (corruption.Place, corruption.Problem));
     }
 
+    [Fact]
+    public void An_empty_leaf_below_a_branch_is_reported_as_damage_instead_of_rewritten()
+    {
+        var image = Image();
+        var branch = FindPage(image, flags: 1);
+        var (first, second) = (BitConverter.ToInt32(image, branch + 16 + 8), BitConverter.ToInt32(image, branch + 32 + 8));
+        image.AsSpan(first * 4096 + 10, 2).Clear();
+
+        // A deletion finds its key in the second leaf, and then looks for it in the first.
+        "0000"u8.CopyTo(image.AsSpan(second * 4096 + 16 + BitConverter.ToInt32(image, second * 4096 + 16 + 4)));
+        using var database = TestDatabase.Open(DiskWith(image));
+        var corruption = Assert.Throws<CorruptionException>(
+            () => database.Update(transaction => transaction.CreateBucket("key"u8).Delete("0000"u8)));
+        Assert.Equal(
+            ($"{TestDatabase.Path}: page {first}", "empty leaf page below a branch"), (corruption.Place, corruption.Problem));
+    }
+
     private static int FindPage(byte[] image, byte flags)
     {
         using var database = TestDatabase.Open(DiskWith(image));
