@@ -32,7 +32,7 @@ internal abstract class FuzzTarget(string name, int inputBytesMax)
             var before = GC.GetAllocatedBytesForCurrentThread();
             var isAccepted = input.Length > 0 && Run(input);
             var allocated = GC.GetAllocatedBytesForCurrentThread() - before;
-            if (allocated <= AllocationBytesFixed + ((long)AllocationBytesPerByte * input.Length))
+            if (allocated <= AllocationBytesFixed + ((long)AllocationBytesPerByte * ParsedBytes(input)))
             {
                 return isAccepted;
             }
@@ -41,6 +41,9 @@ internal abstract class FuzzTarget(string name, int inputBytesMax)
             Expect(!isWarm);
         }
     }
+
+    /// <summary>Returns how many bytes the parser gets for an input.</summary>
+    protected virtual int ParsedBytes(byte[] input) => input.Length;
 
     /// <summary>Parses an input of at least one byte, which stays unchanged. Returns false for a refusal.</summary>
     protected abstract bool Run(byte[] input);

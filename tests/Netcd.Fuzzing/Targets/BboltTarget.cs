@@ -23,6 +23,8 @@ internal sealed class BboltTarget() : FuzzTarget("bbolt", inputBytesMax: 49)
 
     public override IEnumerable<byte[]> Seeds() => Enumerable.Range(0, 8).Select(mode => new byte[] { (byte)mode, 2, 200, 0 });
 
+    protected override int ParsedBytes(byte[] input) => _images.Value[^1].Length;
+
     protected override bool Run(byte[] input)
     {
         var disk = new ArrayDisk(new ArrayFile(Path, Damaged(_images.Value[input[0] % 2], input.AsSpan(1))));
