@@ -39,7 +39,8 @@ public sealed class ApiServer : IDisposable
             Faults = new CallFaults(new HandlerFault(logger, fatal)),
         };
         member.OnBatchAnswered(AnswerBatch.FlushHere);
-        member.Changes.JudgePromotionsBy((token, cancellation) => _api.Callers.JudgeRootAsync(token, time, cancellation));
+        member.Changes.JudgePromotionsBy(
+            (token, cancellation) => _api.Callers.JudgeRootAsync(token, time, cancellation));
         Methods = new MethodTable([.. Handlers.All(_api, new InnerMethods(_api)), .. AuthMethods.All(_api)]);
         ServerMetrics.Add(_api);
         _web = new WebEndpoints(_api, Methods);

@@ -6,7 +6,6 @@ using Netcd.Grpc.Server;
 using Netcd.Grpc.Server.Tls;
 using Netcd.Peer;
 using Netcd.Server;
-using Netcd.Server.Boot;
 using Netcd.Web.Metrics;
 
 namespace Netcd.Daemon;

@@ -1,6 +1,6 @@
 namespace Netcd.Scheduling;
 
-/// <summary>Work that proceeds in steps. Threads drive the steps in production, and a seed does in simulation.</summary>
+/// <summary>Work that proceeds in steps. Threads drive them in production, and a seed does in simulation.</summary>
 public interface ILoop
 {
     /// <summary>

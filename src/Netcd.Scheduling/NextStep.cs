@@ -1,6 +1,6 @@
 namespace Netcd.Scheduling;
 
-/// <summary>When a loop wants its next step. A step may come sooner, so it must check whether its work is due.</summary>
+/// <summary>When a loop wants its next step. It may come sooner, so it must check whether its work is due.</summary>
 public readonly record struct NextStep(NextStepKind Kind, TimeSpan Time)
 {
     /// <summary>There is more to do at once.</summary>

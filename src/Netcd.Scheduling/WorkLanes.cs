@@ -8,7 +8,7 @@ public static class WorkLanes
     /// <summary>The queue length of a lane whose callers limit their own number.</summary>
     public const int BoundedByCallers = int.MaxValue;
 
-    /// <summary>Runs work in a lane that is <see cref="BoundedByCallers"/>. The task has its result or exception.</summary>
+    /// <summary>Runs work in a lane that is <see cref="BoundedByCallers"/>.</summary>
     public static Task<T> RunAsync<T>(this IWorkLane lane, Func<T> work)
     {
         var done = new Completion<T>();

@@ -7,8 +7,8 @@ namespace Netcd.Testing;
 public sealed class EtcdTestMember
 {
     private readonly Lock _lock = new();
-    private readonly Func<MemberRun> _newRun;
-    private volatile MemberRun? _run;
+    private readonly Func<MemberLife> _newRun;
+    private volatile MemberLife? _run;
     private Exception? _earlierFailure;
     private bool _isClosed;
 
@@ -18,7 +18,7 @@ public sealed class EtcdTestMember
         Name = flags.Text("name");
         Endpoint = endpoint;
         DataDirectory = options.OnDisk ? storage.Path : null;
-        _newRun = () => new MemberRun(flags, member => storage.Apply(member) with { ExpiryTime = clock }, options.Log);
+        _newRun = () => new MemberLife(flags, member => storage.Apply(member) with { ExpiryTime = clock }, options.Log);
     }
 
     /// <summary>The name in the list of members: <c>member-1</c>, <c>member-2</c> and so on.</summary>
@@ -67,7 +67,7 @@ public sealed class EtcdTestMember
     }
 
     /// <summary>Returns the current run, or a new one if that has ended.</summary>
-    internal MemberRun BeginRun()
+    internal MemberLife BeginRun()
     {
         lock (_lock)
         {

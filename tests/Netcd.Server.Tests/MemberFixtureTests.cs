@@ -1,6 +1,5 @@
 using Netcd.Base;
 using Netcd.Disk;
-using Netcd.Server.Boot;
 using Netcd.Server.Requests;
 using Netcd.Store.Mvcc;
 using Netcd.TestKit;

@@ -1,5 +1,4 @@
 using Netcd.Base;
-using Netcd.Server.Boot;
 using Netcd.Server.Requests;
 using Netcd.Store.Schema;
 using Netcd.TestKit.Disk;

@@ -1,6 +1,5 @@
 using System.Text;
 using Netcd.Disk;
-using Netcd.Server.Boot;
 using Netcd.Server.Requests;
 using Netcd.Server.Tests.Cluster;
 using Netcd.Store.Mvcc;

@@ -1,6 +1,5 @@
 using System.Diagnostics;
 using System.Text;
-using Netcd.Server.Boot;
 using Netcd.Server.Requests;
 using Netcd.Store.Mvcc;
 using Netcd.Store.Ranges;

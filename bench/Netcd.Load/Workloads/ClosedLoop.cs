@@ -7,7 +7,7 @@ namespace Netcd.Load.Workloads;
 /// Runs a workload with a fixed number of clients, spread over connections. Each client sends its next request when the
 /// last one has been answered, until the total is reached.
 /// </summary>
-internal sealed class ClosedLoop(LoadOptions options, Workload workload)
+internal sealed class ClosedLoop(LoadOptions options, LoadRequests workload)
 {
     private const int ErrorsKeptMax = 5;
 

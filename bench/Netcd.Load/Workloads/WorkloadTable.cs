@@ -14,7 +14,7 @@ internal static class WorkloadTable
     private const string KvRange = "/etcdserverpb.KV/Range";
     private const string KvTxn = "/etcdserverpb.KV/Txn";
 
-    public static Workload Find(string name, LoadOptions options) => name switch
+    public static LoadRequests Find(string name, LoadOptions options) => name switch
     {
         "put" => Put(options),
         "range" => Range(options),
@@ -35,24 +35,24 @@ internal static class WorkloadTable
             prefix + digits.PadLeft(Math.Max(digits.Length, options.KeyBytes - prefix.Length), '0'));
     }
 
-    private static Workload Put(LoadOptions options)
+    private static LoadRequests Put(LoadOptions options)
     {
         var value = Value(options);
-        return new Workload(
+        return new LoadRequests(
             KvPut, number => new PutRequest { Key = Key(options, number), Value = value }.ToByteArray());
     }
 
-    private static Workload Range(LoadOptions options)
+    private static LoadRequests Range(LoadOptions options)
     {
         var request = new RangeRequest
         {
             Key = ByteString.CopyFromUtf8(options.Text("key", "foo")),
             Serializable = options.Text("consistency", "l") == "s",
         }.ToByteArray();
-        return new Workload(KvRange, _ => request);
+        return new LoadRequests(KvRange, _ => request);
     }
 
-    private static Workload List(LoadOptions options)
+    private static LoadRequests List(LoadOptions options)
     {
         var prefix = ByteString.CopyFromUtf8(options.Text("prefix", "\0"));
         var end = prefix.ToByteArray();
@@ -66,14 +66,14 @@ internal static class WorkloadTable
             KeysOnly = options.Has("keys-only"),
             Serializable = options.Text("consistency", "l") == "s",
         }.ToByteArray();
-        return new Workload(KvRange, _ => request);
+        return new LoadRequests(KvRange, _ => request);
     }
 
     // Like the API server when it updates an object: write only if nobody else did in the meantime, otherwise read it.
-    private static Workload TxnPut(LoadOptions options)
+    private static LoadRequests TxnPut(LoadOptions options)
     {
         var value = Value(options);
-        return new Workload(
+        return new LoadRequests(
             KvTxn,
             number =>
             {
@@ -94,11 +94,11 @@ internal static class WorkloadTable
     }
 
     /// <summary>Writes 100 keys per transaction, which creates many keys quickly.</summary>
-    private static Workload Fill(LoadOptions options)
+    private static LoadRequests Fill(LoadOptions options)
     {
         var value = Value(options);
         var puts = options.Number("txn-ops", 100);
-        return new Workload(
+        return new LoadRequests(
             KvTxn,
             number =>
             {

@@ -8,7 +8,7 @@ namespace Netcd.Base.TestBuilds;
 /// </summary>
 public static class Knob
 {
-    /// <summary>Gives the value of a knob from its name, its least and its usual value. Only test builds call it.</summary>
+    /// <summary>Gives a knob's value from its name, its least and its usual value. Only test builds call it.</summary>
     public static Func<string, long, long, long>? Draw { get; set; }
 
     /// <param name="usual">The value in production.</param>

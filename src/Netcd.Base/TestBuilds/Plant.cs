@@ -13,7 +13,7 @@ public enum Plant
     /// <summary>The only voter answers a write before its log is synced. etcd 14370.</summary>
     AnswerBeforeSync,
 
-    /// <summary>The commit index of a change of members is not synced, so a crash forgets it. etcd's raft 300.</summary>
+    /// <summary>The commit index of a change of members is lost in a crash. etcd's raft 300.</summary>
     CommitOfChangeNotSynced,
 
     /// <summary>A torn write after a leader's snapshot leaves a gap in the log.</summary>

@@ -1,6 +1,5 @@
 using System.Net;
 using Netcd.Server;
-using Netcd.Server.Boot;
 
 namespace Netcd.Daemon.Discovery;
 

@@ -1,7 +1,6 @@
 using System.Globalization;
 using Netcd.Base;
 using Netcd.Server;
-using Netcd.Server.Boot;
 
 namespace Netcd.Daemon.Discovery;
 

@@ -5,7 +5,6 @@ using Netcd.Bbolt;
 using Netcd.Daemon.Discovery;
 using Netcd.Disk;
 using Netcd.Server;
-using Netcd.Server.Boot;
 using Netcd.Server.Compaction;
 using Netcd.Server.Corruption;
 using Netcd.Server.Peers;

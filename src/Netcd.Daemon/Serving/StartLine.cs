@@ -2,8 +2,6 @@ using System.Runtime.InteropServices;
 using Netcd.Base;
 using Netcd.Base.GoSyntax;
 using Netcd.Daemon.Logging;
-using Netcd.Server;
-using Netcd.Server.Boot;
 using Netcd.Server.Compaction;
 
 namespace Netcd.Daemon.Serving;

@@ -4,7 +4,6 @@ using Netcd.Base;
 using Netcd.Base.Protobuf;
 using Netcd.Base.Records;
 using Netcd.Bbolt;
-using Netcd.Server;
 using Netcd.Server.Versions;
 using Netcd.Store.Schema;
 using Netcd.Wal;

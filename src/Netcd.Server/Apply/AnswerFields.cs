@@ -1,5 +1,3 @@
-using Netcd.Server.Auth;
-
 namespace Netcd.Server.Apply;
 
 /// <summary>Field numbers of the answers that the applier encodes (api/etcdserverpb/rpc.proto).</summary>

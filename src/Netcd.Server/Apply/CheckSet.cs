@@ -1,5 +1,3 @@
-using Netcd.Server.Auth;
-
 namespace Netcd.Server.Apply;
 
 /// <summary>The checks that a member makes before it carries out a request from the log.</summary>

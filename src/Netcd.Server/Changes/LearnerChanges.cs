@@ -69,7 +69,8 @@ internal sealed class LearnerChanges(
         var context = learners == 0 ? MemberJson.Write(member)
             : hasNewRules ? MemberJson.WriteLearnerForEtcd(member)
             : MemberJson.Write(member with { IsLearner = false });
-        var change = await _attempts.ProposeAsync(ConfChangeType.AddLearnerNode, member.Id, context, basis, cancellation);
+        var change = await _attempts.ProposeAsync(
+            ConfChangeType.AddLearnerNode, member.Id, context, basis, cancellation);
         return learners > 0 && change?.Refusal == Refusal.None
             ? await _attempts.UpdateAsync(member.Id, member.PeerUrls, CancellationToken.None)
             : change;

@@ -27,7 +27,8 @@ internal sealed class Leaving(MemberCore core) : IDisposable
             RaftLogLevel.Warning,
             "server error",
             ("error", "the member has been permanently removed from the cluster"));
-        core.Log(RaftLogLevel.Warning, "data-dir used by this member must be removed", ("path", core.Options.DataDirectory));
+        core.Log(
+            RaftLogLevel.Warning, "data-dir used by this member must be removed", ("path", core.Options.DataDirectory));
         _leaving = core.Options.Time.CreateTimer(
             static state => ((MemberOptions)state!).OnRemoved?.Invoke(), // Always the options.
             core.Options,

@@ -35,7 +35,9 @@ public sealed class MemberChanges
     /// learners) is checked here.
     /// </summary>
     public Task<MemberChange> AddAsync(
-        IReadOnlyList<string> peerUrls, bool isLearner, CancellationToken cancellation) => _attempts.RunAsync(async basis =>
+        IReadOnlyList<string> peerUrls,
+        bool isLearner,
+        CancellationToken cancellation) => _attempts.RunAsync(async basis =>
     {
         var urls = ClusterIdentity.Sorted(peerUrls);
         var member = new ClusterMember(NewMemberId(urls), string.Empty, urls, [], isLearner);
@@ -172,7 +174,8 @@ public sealed class MemberChanges
         if (refusal == Refusal.None)
         {
             await _learners.ListAsync(id, cancellation);
-            return await _attempts.ProposeAsync(ConfChangeType.AddNode, id, MemberJson.WritePromotion(id), basis, cancellation);
+            return await _attempts.ProposeAsync(
+                ConfChangeType.AddNode, id, MemberJson.WritePromotion(id), basis, cancellation);
         }
 
         return refusal == Refusal.NotLeader ? MemberChange.Refused(refusal) : Reject("promote", refusal);

@@ -1,5 +1,4 @@
 using System.Buffers;
-using Netcd.Server.Versions;
 
 namespace Netcd.Server.KeyValues;
 

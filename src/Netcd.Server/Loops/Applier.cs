@@ -11,9 +11,9 @@ using Netcd.Server.Snapshots;
 namespace Netcd.Server.Loops;
 
 /// <summary>
-/// The loop that feeds the state machine, one batch of committed entries at a time. Each batch has one write section, so
-/// that its effects and the consistent index are committed together. The raft loop takes its place for light batches:
-/// see <see cref="TryApplyHere"/>.
+/// The loop that feeds the state machine, one batch of committed entries at a time. Each batch has one write section,
+/// so that its effects and the consistent index are committed together. The raft loop takes its place for light
+/// batches: see <see cref="TryApplyHere"/>.
 /// </summary>
 internal sealed class Applier : ILoop, IApplier
 {

@@ -14,8 +14,8 @@ using Netcd.Server.Waiting;
 namespace Netcd.Server.Loops;
 
 /// <summary>
-/// Owns the Raft state machine. A round takes all posted inputs, passes on Raft's output, and writes the log. Each write
-/// is a step of its own, and no input is taken until the round is over.
+/// Owns the Raft state machine. A round takes all posted inputs, passes on Raft's output, and writes the log. Each
+/// write is a step of its own, and no input is taken until the round is over.
 /// </summary>
 internal sealed class RaftLoop : ILoop
 {

@@ -2,7 +2,6 @@ using System.Globalization;
 using System.Text;
 using System.Text.Json;
 using Netcd.Base;
-using Netcd.Server.Auth;
 
 namespace Netcd.Server.Membership;
 

@@ -1,6 +1,5 @@
 using Netcd.Base;
 using Netcd.Base.Protobuf;
-using Netcd.Base.Records;
 using Netcd.Base.TestBuilds;
 using Netcd.Raft;
 using Netcd.Raft.ConfChanges;

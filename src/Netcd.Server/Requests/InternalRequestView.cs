@@ -1,6 +1,5 @@
 using System.Runtime.InteropServices;
 using Netcd.Base.Protobuf;
-using Netcd.Server.Versions;
 
 namespace Netcd.Server.Requests;
 

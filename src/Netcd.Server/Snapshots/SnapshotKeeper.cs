@@ -4,7 +4,6 @@ using Netcd.Base.TestBuilds;
 using Netcd.Raft;
 using Netcd.Server.Boot;
 using Netcd.Server.Loops;
-using Netcd.Server.Versions;
 using Netcd.Wal;
 using Netcd.Wal.Snapshots;
 

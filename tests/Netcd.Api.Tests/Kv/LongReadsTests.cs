@@ -4,7 +4,6 @@ using Netcd.Api.Tests.Support;
 using Netcd.Grpc;
 using Netcd.Proto.EtcdServer;
 using Netcd.Server;
-using Netcd.Server.Requests;
 
 namespace Netcd.Api.Tests.Kv;
 

@@ -6,7 +6,6 @@ using Netcd.Base;
 using Netcd.Grpc;
 using Netcd.Proto.EtcdServer;
 using Netcd.Server;
-using Netcd.Server.Boot;
 using Netcd.TestKit;
 using Netcd.TestKit.Disk;
 using Netcd.Web.Metrics;

@@ -7,7 +7,6 @@ using Netcd.Offline.Backups;
 using Netcd.Offline.Reading;
 using Netcd.Offline.Tests.Support;
 using Netcd.Proto.EtcdServer;
-using Netcd.Server.Boot;
 using Netcd.Server.Requests;
 using Netcd.Wal;
 

@@ -2,7 +2,6 @@ using Netcd.Base;
 using Netcd.Base.Records;
 using Netcd.Raft.ConfChanges;
 using Netcd.Raft.Messages;
-using Netcd.Server.Boot;
 using Netcd.Server.Peers;
 using Netcd.TestKit;
 using Netcd.TestKit.Disk;

@@ -1,4 +1,3 @@
-using Microsoft.Extensions.Logging;
 using Netcd.Api;
 using Netcd.Base;
 using Netcd.Peer;

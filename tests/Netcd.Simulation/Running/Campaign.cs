@@ -55,9 +55,9 @@ internal sealed class Campaign(SimCommand command)
                 ? [.. File.ReadLines(command.StateFile).Select(BatchResult.Parse).OrderBy(static result => result.First)]
                 : [];
         }
-        catch (JsonException)
+        catch (JsonException wrong)
         {
-            throw new FormatException($"{command.StateFile} is not the state of a campaign");
+            throw new FormatException($"{command.StateFile} is not the state of a campaign", wrong);
         }
     }
 

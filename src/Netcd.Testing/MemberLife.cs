@@ -7,7 +7,7 @@ using Netcd.Server;
 namespace Netcd.Testing;
 
 /// <summary>One run of a member, from its start to its end. It takes the place of the process of <c>etcd</c>.</summary>
-internal sealed class MemberRun
+internal sealed class MemberLife
 {
     private readonly TaskCompletionSource<Member> _started = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly TaskCompletionSource _serving = new(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -15,7 +15,7 @@ internal sealed class MemberRun
     private readonly string _name;
     private Exception? _failure;
 
-    public MemberRun(FlagValues flags, Func<MemberOptions, MemberOptions> adjust, Action<string>? log)
+    public MemberLife(FlagValues flags, Func<MemberOptions, MemberOptions> adjust, Action<string>? log)
     {
         _name = flags.Text("name");
         Ended = Detached.RunAsync(() => RunAsync(flags, adjust, log));
