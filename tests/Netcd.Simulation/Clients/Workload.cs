@@ -1,19 +1,153 @@
 using Netcd.Base;
+using Netcd.Simulation.Clients.Operations;
+using Netcd.Simulation.Clients.Watching;
+using Netcd.Simulation.Running;
 
 namespace Netcd.Simulation.Clients;
 
-/// <summary>The clients of one run, and the checks of their answers.</summary>
-internal sealed class Workload(World world, Prng prng)
+/// <summary>The clients of one run. Every answer that they get is compared with a model of etcd.</summary>
+internal sealed class Workload
 {
+    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(20);
+
+    private readonly ClientSide _side;
+    private readonly KeyRequests _requests;
+    private readonly KeyOperations _keys;
+    private readonly LeaseOperations _leases;
+    private readonly LockOperations _locks;
+    private readonly UserOperations _users;
+    private readonly MemberOperations _members;
+    private readonly UpkeepOperations _upkeep;
+    private readonly BackupOperations _backups;
+    private readonly List<WatchingClient> _watching = [];
+    private readonly LastRound _last;
+
+    public Workload(World world, Prng prng)
+    {
+        _side = new ClientSide(world, prng);
+        _requests = new KeyRequests(_side);
+        _keys = new KeyOperations(_side, _requests);
+        _leases = new LeaseOperations(_side, _requests);
+        _locks = new LockOperations(_side, _leases);
+        _users = new UserOperations(_side, _requests);
+        _members = new MemberOperations(_side);
+        _upkeep = new UpkeepOperations(_side, _requests);
+        _backups = new BackupOperations(_side);
+        _last = new LastRound(_side, _requests, _upkeep, _watching);
+    }
+
+    private Prng Prng => _side.Prng;
+
     /// <summary>Starts the clients. The members are still starting.</summary>
-    public void Start() => world.Trace.Note($"clients start with {prng.NextUInt64()}");
+    public void Start() => _side.Start(StartAsync);
 
     /// <summary>The faults have ended: clients begin nothing new, so that the cluster can converge.</summary>
-    public void WindDown() => world.Trace.Note($"clients wind down");
+    public void WindDown() => _side.IsWindingDown = true;
 
     /// <summary>The cluster has converged: last requests and checks. Afterwards no call or stream is open.</summary>
-    public Task FinishAsync() => Task.CompletedTask;
+    public Task FinishAsync() => _last.RunAsync();
 
     /// <summary>Says what <see cref="FinishAsync"/> still waits for.</summary>
-    public string DescribeUnfinished() => "nothing";
+    public string DescribeUnfinished() => _last.Describe();
+
+    private async Task StartAsync()
+    {
+        _side.World.Trace.Note($"{_side.Plan}");
+        while (_side.Serving.Count == 0)
+        {
+            if (_side.IsWindingDown)
+            {
+                return;
+            }
+
+            await _side.World.DelayAsync(PollInterval);
+        }
+
+        var admin = new SimClient(_side, _side.Root);
+        if (_side.Plan.HasUsers)
+        {
+            _side.Start(() => _users.SetUpAsync(admin));
+        }
+
+        _side.Start(() => DisarmAsync(admin));
+        for (var i = 0; i < _side.Plan.Clients; i++)
+        {
+            _side.Start(() => RunAsync(NewClient()));
+        }
+
+        for (var i = 0; i < _side.Plan.Watchers; i++)
+        {
+            _watching.Add(new WatchingClient(_side, NewClient(), _requests));
+            _side.Start(_watching[^1].RunAsync);
+        }
+    }
+
+    private SimClient NewClient() => new(_side, _users.DrawCaller() with { DemandsLeader = Prng.Percent(15) });
+
+    private async Task DisarmAsync(SimClient admin)
+    {
+        while (!_side.IsWindingDown)
+        {
+            await _side.PauseAsync(Prng.WildTime(200, 2000));
+            await _upkeep.DisarmAsync(admin);
+        }
+    }
+
+    // A client works in spurts: some operations, one after the other or all at once, and then a pause. It does not wait
+    // for a spurt to end, so a member that hangs does not silence it.
+    private async Task RunAsync(SimClient client)
+    {
+        var interval = _side.World.Setup.Duration * _side.Plan.Clients / _side.Plan.Operations;
+        var spurtMax = Prng.Wild(1, 40);
+        while (!_side.IsWindingDown)
+        {
+            var count = Prng.Wild(1, spurtMax);
+            var lanes = Prng.Percent(40) ? Prng.Wild(1, count) : 1;
+            for (var lane = 0; lane < lanes; lane++)
+            {
+                _side.Start(() => SpurtAsync(client, count / lanes));
+            }
+
+            await _side.PauseAsync(interval * count * (Prng.Next(200) / 100.0));
+        }
+    }
+
+    private async Task SpurtAsync(SimClient client, int count)
+    {
+        for (var i = 0; i < count && !_side.IsWindingDown; i++)
+        {
+            await RunOneAsync(client, _side.Plan.Next(Prng));
+        }
+    }
+
+    private Task RunOneAsync(SimClient client, OperationKind kind) => kind switch
+    {
+        OperationKind.Put => _keys.PutAsync(client),
+        OperationKind.Delete => _keys.DeleteAsync(client),
+        OperationKind.Recreate => _keys.RecreateAsync(client),
+        OperationKind.Fill => _keys.FillAsync(client),
+        OperationKind.Txn => _keys.TxnAsync(client, writes: true),
+        OperationKind.Swap => _keys.SwapAsync(client),
+        OperationKind.WriteThenRead => _keys.WriteThenReadAsync(client),
+        OperationKind.Get => _keys.GetAsync(client),
+        OperationKind.List => _keys.ListAsync(client),
+        OperationKind.Pages => _keys.PagesAsync(client),
+        OperationKind.RangeStream => _keys.RangeStreamAsync(client),
+        OperationKind.ReadTxn => _keys.TxnAsync(client, writes: false),
+        OperationKind.Invalid => _keys.InvalidAsync(client),
+        OperationKind.Compact => _keys.CompactAsync(client),
+        OperationKind.HoldLease => _leases.HoldAsync(client),
+        OperationKind.AskLease => _leases.AskAsync(client),
+        OperationKind.Lock => _locks.LockAsync(),
+        OperationKind.Elect => _locks.ElectAsync(),
+        OperationKind.Defragment => _upkeep.DefragmentAsync(client),
+        OperationKind.Hash => _upkeep.HashAsync(client),
+        OperationKind.Status => Prng.Percent(50) ? _upkeep.StatusAsync(client) : _members.ListAsync(client),
+        OperationKind.Alarm => _upkeep.AlarmAsync(client),
+        OperationKind.Backup => _backups.SaveAsync(client),
+        OperationKind.MoveLeader => _members.MoveLeaderAsync(client),
+        OperationKind.ChangeMembers => _members.ChangeAsync(client),
+        OperationKind.ChangeUsers => _users.ChangeAsync(client),
+        _ => _users.LoginAsync(client),
+    };
 }

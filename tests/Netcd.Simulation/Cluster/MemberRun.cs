@@ -108,7 +108,7 @@ internal sealed class MemberRun
 
         Transport.Service = _member.PeerService;
         _api = new ApiServer(
-            _member, new ApiOptions { BcryptCost = 4, QuotaBytes = options.QuotaBytes }, new MetricsPage(), Process.Time,
+            _member, new ApiOptions { BcryptCost = 4, ClientCertAuth = true, QuotaBytes = options.QuotaBytes }, new MetricsPage(), Process.Time,
             _log, fatal: OnFatal);
         IsOpen = true;
         _world.Tally.Add(Machine.HasCrashed ? Tally.CrashStates : "other starts");

@@ -1,0 +1,39 @@
+using System.Collections.Concurrent;
+
+namespace Netcd.Simulation.Clients.Checking;
+
+/// <summary>
+/// Runs asynchronous work that has threads of its own to its end, within one event. Its continuations come back here
+/// instead of going to the thread pool, so the timing of those threads cannot change the run.
+/// </summary>
+internal sealed class BlockingContext : SynchronizationContext, IDisposable
+{
+    private readonly BlockingCollection<(SendOrPostCallback Callback, object? State)> _work = [];
+
+    /// <summary>Returns the completed task.</summary>
+    public static Task Run(Func<Task> work)
+    {
+        var before = Current;
+        using var context = new BlockingContext();
+        SetSynchronizationContext(context);
+        try
+        {
+            var task = work();
+            while (!task.IsCompleted)
+            {
+                var (callback, state) = context._work.Take();
+                callback(state);
+            }
+
+            return task;
+        }
+        finally
+        {
+            SetSynchronizationContext(before);
+        }
+    }
+
+    public override void Post(SendOrPostCallback d, object? state) => _work.Add((d, state));
+
+    public void Dispose() => _work.Dispose();
+}

@@ -1,0 +1,131 @@
+using Netcd.Base.Records;
+using Netcd.Proto.EtcdServer;
+using Netcd.Proto.Membership;
+using Netcd.Simulation.Clients.Operations;
+using Netcd.Simulation.Clients.Transport;
+using Netcd.Simulation.Model;
+
+namespace Netcd.Simulation.Clients.Checking;
+
+/// <summary>
+/// Sees every entry that a member applies. Members must apply the same log, and each entry must have a cause. The first
+/// member that applies an entry feeds the model with it.
+/// </summary>
+internal sealed class LogCheck(World world, EtcdModel model, AnswerJudge judge, WriteCheck writes, LeaseCheck leases)
+{
+    private readonly List<(ulong Term, EntryType Type, byte[] Data)> _entries = [];
+
+    /// <summary>Peer URLs whose addition was refused for good.</summary>
+    public HashSet<string> RefusedUrls { get; } = new(StringComparer.Ordinal);
+
+    public void OnApplying(MemberLink link, Entry entry)
+    {
+        // What a process does after its disk was switched off has no effect.
+        if (!link.Run.IsUp || world.Failure is not null)
+        {
+            return;
+        }
+
+        var index = (int)entry.Index.Value;
+        link.OnApplying(index);
+        if (index == _entries.Count + 1)
+        {
+            var data = entry.Data.ToArray();
+            _entries.Add((entry.Term.Value, entry.Type, data));
+            leases.LastTerm = entry.Term.Value;
+            Apply(entry.Type, data);
+        }
+        else if (index > _entries.Count)
+        {
+            world.Fail("log", $"{link.Name} applies entry {index}, but nobody has applied {_entries.Count + 1}");
+        }
+        else if (_entries[index - 1] is var known
+            && (known.Term != entry.Term.Value || known.Type != entry.Type || (!entry.Data.Span.SequenceEqual(known.Data) && IsFresh(link, entry))))
+        {
+            world.Fail(
+                "log",
+                $"{link.Name} applies entry {index} of term {entry.Term} with {entry.Data.Length} bytes, "
+                + $"but another one of term {known.Term} with {known.Data.Length} bytes was applied before");
+        }
+    }
+
+    // A start leaves out the keys and values of entries that are in the database already.
+    private static bool IsFresh(MemberLink link, Entry entry) => entry.Index > link.Run.Member.Store.Backend.ConsistentIndex;
+
+    private void Apply(EntryType type, byte[] data)
+    {
+        if (type != EntryType.Normal)
+        {
+            var before = model.Now.Members;
+            model.ApplyConfChange(data);
+            world.Trace.Note($"entry {model.Index} makes the members {model.Now.Members}");
+            if (model.Index > world.Setup.Members)
+            {
+                judge.Disturb();
+                CheckChange(before, model.Now.Members);
+            }
+        }
+        else if (data.Length == 0)
+        {
+            model.ApplyEmpty();
+        }
+        else
+        {
+            ApplyRequest(LoggedRequest.Parse(data));
+        }
+    }
+
+    private void ApplyRequest(LoggedRequest logged)
+    {
+        var write = writes.Match(logged);
+        if (write is null && !IsOwn(logged))
+        {
+            world.Fail("log", $"nobody has asked for entry {model.Index + 1}: {logged.Message.Descriptor.Name} {MessageText.Of(logged.Message)}");
+            return;
+        }
+
+        var revoked = logged.Message is LeaseRevokeRequest revoke ? model.Leases.Live(revoke.ID) : null;
+        var answer = model.Apply(logged, WriteCheck.PasswordIn(write?.Call.Request));
+        world.Trace.Note(
+            $"entry {model.Index} is {(write is null ? $"{logged.Message.Descriptor.Name} {(logged.Message is InternalAuthenticateRequest ? "" : MessageText.Of(logged.Message))}" : $"#{write.Call.Number}")}: {(answer.Status.IsOK ? $"revision {model.Now.Revision}" : answer.Status.Message)}");
+        write?.Answer = answer;
+        if (write is null && revoked is not null && answer.Status.IsOK)
+        {
+            leases.OnExpired(revoked);
+        }
+        else if (write is not null && answer.Response is LeaseGrantResponse granted && model.Leases.Live(granted.ID) is { } lease)
+        {
+            leases.Promise(lease, write.Call);
+        }
+    }
+
+    // What members propose by themselves, or on behalf of locks, elections and logins.
+    private bool IsOwn(LoggedRequest logged) => logged.Message switch
+    {
+        Request or ClusterVersionSetRequest or ClusterMemberAttrSetRequest or LeaseRevokeRequest or InternalAuthenticateRequest => true,
+        LeaseCheckpointRequest => world.Setup.Options.LeaseCheckpoints,
+        CompactionRequest => world.Setup.Options.AutoCompaction.Period > TimeSpan.Zero,
+        AlarmRequest { Action: AlarmRequest.Types.AlarmAction.Activate, Alarm: AlarmType.Nospace } => judge.IsQuotaSmall,
+        TxnRequest txn => logged.Bytes.IsEmpty || (txn.Compare is [var compare] && LockOperations.Owns(compare.Key)),
+        DeleteRangeRequest delete => LockOperations.Owns(delete.Key),
+        _ => false,
+    };
+
+    // Changes that are made at once must pass the strict check one after the other.
+    private void CheckChange(ModelMembers before, ModelMembers after)
+    {
+        var added = after.All.Find(member => before.Find(member.Id) is null);
+        var problem = added is not null && RefusedUrls.Contains(added.PeerUrl) ? "its addition was refused"
+            : added is { IsVoter: true } && !before.MayAddVoter ? "too few voters had started for another one"
+            : after.All.Exists(member => member.IsVoter && before.Find(member.Id) is { IsVoter: false }) && !before.MayPromote
+                ? "too few voters had started for a promotion"
+            : before.All.Exists(member => after.Find(member.Id) is null && !before.MayRemove(member.Id)) ? "too few started voters are left"
+            : after.Learners > world.Setup.Options.LearnersMax ? "there are too many learners"
+            : after.All.Exists(static member => member.IsVoter && member.IsListedLearner) ? "a voter is listed as a learner"
+            : null;
+        if (problem is not null)
+        {
+            world.Fail("member changes", $"entry {model.Index} changes [{before}] to [{after}], but {problem}");
+        }
+    }
+}

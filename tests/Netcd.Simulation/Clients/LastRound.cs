@@ -1,0 +1,81 @@
+using Google.Protobuf;
+using Netcd.Proto.EtcdServer;
+using Netcd.Simulation.Checks;
+using Netcd.Simulation.Clients.Operations;
+using Netcd.Simulation.Clients.Transport;
+using Netcd.Simulation.Clients.Watching;
+using Netcd.Simulation.Model;
+
+namespace Netcd.Simulation.Clients;
+
+/// <summary>
+/// The clients' work after the faults: all calls end, short leases expire, every member serves a write and a read, and
+/// every watcher catches up. A step that never succeeds fails the run by its time limit.
+/// </summary>
+internal sealed class LastRound(ClientSide side, KeyRequests requests, UpkeepOperations upkeep, List<WatchingClient> watching)
+{
+    private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(100);
+
+    private Func<string?> _unfinished = static () => null;
+
+    public string Describe() => $"waiting for {_unfinished() ?? "a call"}; open calls:\n"
+        + string.Join('\n', side.Network.Links.SelectMany(static link => link.Awaited).Take(20));
+
+    public async Task RunAsync()
+    {
+        await UntilAsync(() => side.Running > 0 ? "the clients' last operations" : null);
+        var convergence = new Convergence(side.World);
+        await UntilAsync(() => convergence.IsReached() ? null : $"convergence: {convergence.Describe()}", convergence.WaitAsync);
+        await UntilAsync(
+            () => side.Model.Now.Has(AlarmType.Corrupt) ? "the end of an alarm"
+                : side.Model.Leases.At(side.Model.Index).FirstOrDefault(static lease => lease.TtlSeconds <= LeaseOperations.ShortSecondsMax) is { } lease
+                    ? $"the end of lease {lease.Id}, which nobody renews"
+                    : null,
+            () => upkeep.DisarmAsync(new SimClient(side, side.Root)));
+        await upkeep.DisarmAsync(new SimClient(side, side.Root));
+        await Task.WhenAll(side.Serving.Select(ServeAsync));
+        await UntilAsync(() => watching.Select(static client => client.FindUnfinished()).ToList().Find(static what => what is not null));
+        watching.ForEach(static client => client.Close());
+        await UntilAsync(() => side.Network.Links.Find(static link => link.Exchanges.Count > 0) is { } link ? $"a call that {link.Name} never answers" : null);
+    }
+
+    private async Task UntilAsync(Func<string?> findUnfinished, Func<Task>? help = null)
+    {
+        _unfinished = findUnfinished;
+        while (findUnfinished() is not null)
+        {
+            await (help?.Invoke() ?? Task.CompletedTask);
+            await side.World.DelayAsync(Interval);
+        }
+    }
+
+    // A write that is refused for space has been served too.
+    private async Task ServeAsync(MemberLink link)
+    {
+        var isVoter = side.Model.Now.Members.Find(link.Id) is { IsVoter: true };
+        var all = new RangeRequest { Key = KeySpan.Zero, RangeEnd = KeySpan.Zero, Serializable = !isVoter };
+        if (isVoter)
+        {
+            await RepeatAsync(link, new PutRequest { Key = requests.Key(), Value = ByteString.CopyFromUtf8(link.Name) }, side.WriteAsync);
+            await RepeatAsync(link, new HashKVRequest(), upkeep.HashAsync);
+        }
+
+        await RepeatAsync(link, all, side.ReadAsync);
+    }
+
+    // The checks accept an outage only shortly after the faults.
+    private async Task RepeatAsync(MemberLink link, IMessage request, Func<ClientCall, Task> make)
+    {
+        while (link.Run.IsServing && side.Model.Now.Members.Find(link.Id) is not null)
+        {
+            var call = side.NewCall(side.Root, link, request);
+            await make(call);
+            if (call.Status is { } status && !EtcdErrors.IsOutage(status))
+            {
+                return;
+            }
+
+            await side.World.DelayAsync(Interval);
+        }
+    }
+}

@@ -1,0 +1,43 @@
+namespace Netcd.Simulation.Clients;
+
+/// <summary>What a client may do next. Each seed draws some of these, and their weights.</summary>
+internal enum OperationKind
+{
+    Put,
+    Delete,
+
+    /// <summary>Puts and deletes one key several times, and may compact at once.</summary>
+    Recreate,
+
+    /// <summary>Puts many keys at once.</summary>
+    Fill,
+
+    Txn,
+
+    /// <summary>Reads a key, and changes it unless somebody else has.</summary>
+    Swap,
+
+    /// <summary>Writes through one member, and reads through others at once.</summary>
+    WriteThenRead,
+
+    Get,
+    List,
+    Pages,
+    RangeStream,
+    ReadTxn,
+    Invalid,
+    Compact,
+    HoldLease,
+    AskLease,
+    Lock,
+    Elect,
+    Defragment,
+    Hash,
+    Status,
+    Alarm,
+    Backup,
+    MoveLeader,
+    ChangeMembers,
+    ChangeUsers,
+    Login,
+}

@@ -1,0 +1,134 @@
+using Google.Protobuf;
+using Netcd.Base;
+using Netcd.Proto.EtcdServer;
+using Netcd.Simulation.Clients.Transport;
+using Netcd.Simulation.Model;
+using Netcd.Simulation.Running;
+
+namespace Netcd.Simulation.Clients.Operations;
+
+/// <summary>What clients do with the KV service.</summary>
+internal sealed class KeyOperations(ClientSide side, KeyRequests requests)
+{
+    // Stays well below --max-request-bytes.
+    private const int RequestBytesMax = 1_200_000;
+
+    private static readonly ApiMethod RangeStream = ApiMethod.Named("RangeStream");
+
+    private Prng Prng => side.Prng;
+
+    public Task PutAsync(SimClient client) => client.WriteAsync(requests.Put(requests.Key()));
+
+    public Task DeleteAsync(SimClient client) =>
+        client.WriteAsync(requests.Delete(Prng.Percent(70) ? KeySpan.One(requests.Key()) : Prng.Percent(75) ? requests.Bounded() : requests.Span()));
+
+    public Task GetAsync(SimClient client) => side.ReadAsync(client.NewCall(requests.Range(KeySpan.One(requests.Key()))));
+
+    public Task ListAsync(SimClient client) => side.ReadAsync(client.NewCall(requests.Range(requests.Span())));
+
+    public Task TxnAsync(SimClient client, bool writes) => RunAsync(client, requests.Txn(writes));
+
+    public Task CompactAsync(SimClient client) => side.WriteAsync(client.NewRootCall(new CompactionRequest
+    {
+        Revision = Prng.Percent(40) ? side.Model.Now.Revision : requests.Revision(),
+        Physical = Prng.Percent(30),
+    }));
+
+    public async Task RecreateAsync(SimClient client)
+    {
+        var key = requests.Key();
+        for (var left = Prng.Next(2, 7); left > 0; left--)
+        {
+            await client.WriteAsync(Prng.Percent(35) ? requests.Delete(KeySpan.One(key)) : new PutRequest { Key = key, Value = requests.Value() });
+        }
+
+        if (side.Plan.Has(OperationKind.Compact) && Prng.Percent(50))
+        {
+            await CompactAsync(client);
+        }
+    }
+
+    public Task FillAsync(SimClient client)
+    {
+        var count = Prng.Wild(1, Math.Min(requests.Keys.Count, 128));
+        var puts = requests.Keys.Skip(Prng.Next(requests.Keys.Count - count + 1)).Take(count)
+            .Select(key => new PutRequest { Key = key, Value = requests.Value() }).ToList();
+        return Prng.Percent(60)
+            ? RunAsync(client, new TxnRequest { Success = { puts.Select(static put => new RequestOp { RequestPut = put }) } })
+            : Task.WhenAll(puts.Take(40).Select(client.WriteAsync));
+    }
+
+    public async Task SwapAsync(SimClient client)
+    {
+        var key = requests.Key();
+        var read = client.NewCall(new RangeRequest { Key = key });
+        await side.ReadAsync(read);
+        var revision = read.Response<RangeResponse>().Kvs.FirstOrDefault()?.ModRevision ?? 0;
+        await client.WriteAsync(new TxnRequest
+        {
+            Compare = { new Compare { Key = key, Target = Compare.Types.CompareTarget.Mod, ModRevision = revision } },
+            Success =
+            {
+                Prng.Percent(80) ? new RequestOp { RequestPut = requests.Put(key) } : new RequestOp { RequestDeleteRange = requests.Delete(KeySpan.One(key)) },
+            },
+            Failure = { new RequestOp { RequestRange = new RangeRequest { Key = key } } },
+        });
+    }
+
+    public async Task WriteThenReadAsync(SimClient client)
+    {
+        var key = requests.Key();
+        await client.WriteAsync(requests.Put(key));
+        side.Serving.ForEach(link => side.Start(() => side.ReadAsync(client.NewCall(new RangeRequest { Key = key }, link: link))));
+    }
+
+    /// <summary>Lists in pages at the revision of the first one, as Kubernetes does.</summary>
+    public async Task PagesAsync(SimClient client)
+    {
+        var span = requests.Span();
+        var request = new RangeRequest { Key = span.Key, RangeEnd = span.End, Limit = Prng.Wild(1, 50), Serializable = Prng.Percent(30) };
+        for (var pages = 0; pages < 20; pages++)
+        {
+            var call = client.NewCall(request);
+            await side.ReadAsync(call);
+            if (call.Header is not { } header || call.Response<RangeResponse>() is not { More: true, Kvs: [.., var last] })
+            {
+                return;
+            }
+
+            request = new RangeRequest(request)
+            {
+                Key = ByteString.CopyFrom([.. last.Key.Span, 0]),
+                Revision = request.Revision > 0 ? request.Revision : header.Revision,
+            };
+            if (request.Key == request.RangeEnd)
+            {
+                return;
+            }
+        }
+    }
+
+    public async Task RangeStreamAsync(SimClient client)
+    {
+        var request = requests.Range(requests.Span());
+        var call = side.Encoded(client.NewCall(request, RangeStream));
+        call.IsLinearizable = !request.Serializable;
+        var merged = new RangeResponse();
+        new StreamExchange(side.Network, call, message => merged.MergeFrom(RangeStreamResponse.Parser.ParseFrom(message.Bytes).RangeResponse)).SendOnly();
+        await call.Ended;
+        side.Reads.CheckStream(call, merged);
+    }
+
+    public Task InvalidAsync(SimClient client) => Prng.Next(5) switch
+    {
+        0 => side.ReadAsync(client.NewCall(new RangeRequest())),
+        1 => client.WriteAsync(new PutRequest { Value = requests.Value() }),
+        2 => client.WriteAsync(new DeleteRangeRequest { RangeEnd = KeySpan.Zero }),
+        3 => client.WriteAsync(new PutRequest { Key = requests.Key(), Value = KeySpan.Zero, IgnoreValue = true }),
+        _ => client.WriteAsync(new PutRequest { Key = requests.Key(), Lease = 1, IgnoreLease = true }),
+    };
+
+    private Task RunAsync(SimClient client, TxnRequest txn) => txn.CalculateSize() > RequestBytesMax ? Task.CompletedTask
+        : ModelValidation.IsReadOnly(txn) ? side.ReadAsync(client.NewCall(txn))
+        : client.WriteAsync(txn);
+}

@@ -1,0 +1,110 @@
+using Netcd.Base;
+using Netcd.Grpc;
+using Netcd.Proto.EtcdServer;
+using Netcd.Simulation.Clients.Transport;
+using Netcd.Simulation.Model;
+using Netcd.Simulation.Running;
+using static Netcd.Proto.EtcdServer.AlarmRequest.Types;
+
+namespace Netcd.Simulation.Clients.Operations;
+
+/// <summary>Defragmentation, hashes, status and alarms.</summary>
+internal sealed class UpkeepOperations(ClientSide side, KeyRequests requests)
+{
+    private readonly Dictionary<(long Compacted, long Revision), uint> _hashes = [];
+    private int _defragmentationsLeft = 20;
+
+    private Prng Prng => side.Prng;
+
+    private EtcdModel Model => side.Model;
+
+    public async Task DefragmentAsync(SimClient client)
+    {
+        // It fails if the disk does, or if a snapshot replaces the database.
+        var call = client.NewRootCall(new DefragmentRequest());
+        if (_defragmentationsLeft-- > 0 && await side.CallAsync(call, status => status.Code == StatusCode.Unknown
+            && (side.Judge.HasDiskFaults || side.Judge.IsExcused(call) || call.Link.HasSkippedAfter(call.LocalIndex))))
+        {
+            side.Judge.Count(call);
+        }
+    }
+
+    public Task HashAsync(SimClient client)
+    {
+        var revision = Prng.Percent(40) ? 0 : requests.Revision();
+        return Task.WhenAll(side.Serving.Where(_ => Prng.Percent(70))
+            .Select(link => HashAsync(client.NewRootCall(new HashKVRequest { Revision = revision }, link))));
+    }
+
+    public async Task HashAsync(ClientCall call)
+    {
+        var asked = ((HashKVRequest)call.Request).Revision;
+        if (!await side.CallAsync(call, status => (status == EtcdErrors.Future && asked > Model[call.LocalIndex].Revision)
+            || (status == EtcdErrors.Compacted && asked > 0 && asked <= Model.Now.CompactRevision)))
+        {
+            return;
+        }
+
+        side.Judge.Count(call);
+        var response = call.Response<HashKVResponse>();
+        var (compacted, revision) = (response.CompactRevision, response.HashRevision);
+
+        // At the revision of a compaction, etcd returns the hash that it has computed for that compaction.
+        var isPossible = revision == (asked == 0 ? call.Header?.Revision : asked) && compacted <= revision && revision <= Model.Now.Revision
+            && Model.AnySince(asked > 0 && asked <= Model.Now.CompactRevision ? 0 : call.LocalIndex, moment => moment.CompactRevision == compacted);
+        if (!isPossible)
+        {
+            side.Judge.Fail("hash", call, $"the store was never in the state {MessageText.Of(response)}");
+            return;
+        }
+
+        // etcd's hash of a revision that writes a key twice has no simple rule. Members must agree on it all the same.
+        if (!_hashes.TryGetValue((compacted, revision), out var expected))
+        {
+            _hashes[(compacted, revision)] = expected = Model.Keys.HasDoubleWrites ? response.Hash : ModelHash.Of(Model.Keys, compacted, revision);
+        }
+
+        if (response.Hash != expected)
+        {
+            side.Judge.Fail("hash", call, $"expected {expected}, got {MessageText.Of(response)}");
+        }
+    }
+
+    public async Task StatusAsync(SimClient client)
+    {
+        var call = client.NewCall(new StatusRequest());
+        if (await side.CallAsync(call))
+        {
+            side.Judge.Count(call);
+            var status = call.Response<StatusResponse>();
+            var alarms = status.Errors.Count(static error => error.Contains("alarm:", StringComparison.Ordinal));
+            side.Judge.Require(
+                (int)status.RaftAppliedIndex >= call.LocalIndex && (int)status.RaftAppliedIndex <= Model.Index && status.DbSizeInUse <= status.DbSize
+                && Model.AnySince(call.LocalIndex, moment => moment.Alarms.Count == alarms),
+                call,
+                $"{MessageText.Of(status)} cannot be");
+        }
+    }
+
+    /// <summary>Lists alarms, or raises one.</summary>
+    public Task AlarmAsync(SimClient client) => side.WriteAsync(client.NewRootCall(Prng.Percent(70)
+        ? new AlarmRequest { Alarm = (AlarmType)Prng.Next(3) }
+        : new AlarmRequest { Action = (AlarmAction)Prng.Next(1, 2), Alarm = (AlarmType)Prng.Next(1, 2), MemberID = Prng.Pick(Model.Now.Members.All).Id }));
+
+    /// <summary>Makes room as etcd's manual says, and disarms all alarms.</summary>
+    public async Task DisarmAsync(SimClient client)
+    {
+        if (side.Judge.IsQuotaSmall && Model.Now.Has(AlarmType.Nospace) && !side.IsWindingDown)
+        {
+            await side.WriteAsync(client.NewRootCall(requests.Delete(requests.Span())));
+            await side.WriteAsync(client.NewRootCall(new CompactionRequest { Revision = Model.Now.Revision, Physical = true }));
+            await Task.WhenAll(side.Serving.Select(_ => DefragmentAsync(client)));
+        }
+
+        foreach (var alarm in Model.Now.Alarms)
+        {
+            var request = new AlarmRequest { Action = AlarmAction.Deactivate, Alarm = alarm.Alarm, MemberID = alarm.MemberID };
+            await side.WriteAsync(side.NewCall(side.Root, client.NextLink(), request));
+        }
+    }
+}

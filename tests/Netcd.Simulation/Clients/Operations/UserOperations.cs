@@ -1,0 +1,116 @@
+using System.Globalization;
+using System.Text;
+using Google.Protobuf;
+using Netcd.Base;
+using Netcd.Proto.Auth;
+using Netcd.Proto.EtcdServer;
+using Netcd.Simulation.Clients.Transport;
+using Netcd.Simulation.Model;
+using Netcd.Simulation.Running;
+
+namespace Netcd.Simulation.Clients.Operations;
+
+/// <summary>Changes users and roles, switches authentication on and off, and logs in.</summary>
+internal sealed class UserOperations(ClientSide side, KeyRequests requests)
+{
+    private static readonly string[] Users = ["ann", "bob", "cat"];
+    private static readonly string[] Roles = ["r1", "r2", "r3"];
+    private static readonly string[] Passwords = ["one", "two"];
+
+    // Each costs a millisecond.
+    private int _hashesLeft = side.Plan.Has(OperationKind.Login) ? 10 : 0;
+
+    private Prng Prng => side.Prng;
+
+    private ModelAuth Auth => side.Model.Now.Auth;
+
+    public SimCaller DrawCaller() => !side.Plan.HasUsers || Prng.Percent(40) ? side.Root
+        : Prng.Percent(10) ? SimCaller.Nobody
+        : new SimCaller(Prng.Pick(Users));
+
+    /// <summary>Gives most users some rights, and switches authentication on.</summary>
+    public async Task SetUpAsync(SimClient client)
+    {
+        List<IMessage> steps = [NewUser(ModelAuth.Root), new AuthUserGrantRoleRequest { User = ModelAuth.Root, Role = ModelAuth.Root }];
+        foreach (var (user, role) in Users.Zip(Roles))
+        {
+            steps.AddRange([NewUser(user), new AuthRoleAddRequest { Name = role }, Grant(role), new AuthUserGrantRoleRequest { User = user, Role = role }]);
+        }
+
+        foreach (var step in steps.Append(new AuthEnableRequest()).TakeWhile(_ => !side.IsWindingDown))
+        {
+            await side.WriteAsync(side.NewCall(side.Root, client.NextLink(), step));
+        }
+    }
+
+    public Task ChangeAsync(SimClient client) => side.WriteAsync(client.NewRootCall(DrawChange()));
+
+    public async Task LoginAsync(SimClient client)
+    {
+        if (!Auth.IsEnabled && Prng.Percent(80) || _hashesLeft-- <= 0)
+        {
+            return;
+        }
+
+        var name = Prng.Pick(Users);
+        var password = Prng.Percent(85) ? Auth.Users.GetValueOrDefault(name)?.Password ?? "" : Prng.Pick(Passwords);
+        var call = client.NewCall(new AuthenticateRequest { Name = name, Password = password }, caller: SimCaller.Nobody);
+        call.IsLinearizable = true;
+        if (await side.CallAsync(call, MayEndWith))
+        {
+            side.Judge.Justify(call, call.Status, MayEndWith(Grpc.Status.OK));
+
+            // A token ends with the index of the entry before its login.
+            var token = call.Response<AuthenticateResponse>().Token;
+            var index = int.Parse(token.AsSpan(token.IndexOf('.', StringComparison.Ordinal) + 1), CultureInfo.InvariantCulture) + 1;
+            client.Caller = new SimCaller(name) { Token = Encoding.ASCII.GetBytes(token), LoginIndex = index };
+        }
+
+        bool MayEndWith(Grpc.Status status) => side.Model.AnySince(call.FirstIndex, moment => status == (
+            !moment.Auth.IsEnabled ? EtcdErrors.AuthNotEnabled
+            : !moment.Auth.Users.TryGetValue(name, out var user) ? EtcdErrors.AuthFailed
+            : user.Password is null ? EtcdErrors.NoPasswordUser
+            : user.Password == password ? Grpc.Status.OK : EtcdErrors.AuthFailed));
+    }
+
+    private AuthUserAddRequest NewUser(string name) => name != ModelAuth.Root && _hashesLeft-- > 0
+        ? new AuthUserAddRequest { Name = name, Password = Prng.Pick(Passwords) }
+        : new AuthUserAddRequest { Name = name, Options = new UserAddOptions { NoPassword = true } };
+
+    private AuthRoleGrantPermissionRequest Grant(string role)
+    {
+        var span = Prng.Percent(20) ? KeySpan.One(requests.Key()) : requests.Span();
+        var type = Prng.Percent(60) ? Permission.Types.Type.Readwrite : (Permission.Types.Type)Prng.Next(2);
+        return new AuthRoleGrantPermissionRequest { Name = role, Perm = new Permission { Key = span.Key, RangeEnd = span.End, PermType = type } };
+    }
+
+    private IMessage DrawChange()
+    {
+        var user = Prng.Percent(8) ? ModelAuth.Root : Prng.Pick(Users);
+        var role = Prng.Percent(8) ? ModelAuth.Root : Prng.Pick(Roles);
+        var granted = Auth.Roles.GetValueOrDefault(role, []);
+        var permission = granted.Count > 0 && Prng.Percent(90) ? Prng.Pick(granted) : new Permission { Key = requests.Key() };
+        return Prng.Next(26) switch
+        {
+            0 => new AuthDisableRequest(),
+            1 or 2 or 3 => !Auth.Users.TryGetValue(ModelAuth.Root, out var root) ? NewUser(ModelAuth.Root)
+                : root.Roles.Contains(ModelAuth.Root) || Prng.Percent(20) ? new AuthEnableRequest()
+                : new AuthUserGrantRoleRequest { User = ModelAuth.Root, Role = ModelAuth.Root },
+            4 or 5 => NewUser(user),
+            6 => new AuthUserDeleteRequest { Name = user },
+            7 when _hashesLeft-- > 0 => new AuthUserChangePasswordRequest { Name = user, Password = Prng.Pick(Passwords) },
+            8 or 9 or 10 => new AuthUserGrantRoleRequest { User = user, Role = role },
+            11 => new AuthUserRevokeRoleRequest { Name = user, Role = role },
+            12 or 13 => new AuthRoleAddRequest { Name = role },
+            14 => new AuthRoleDeleteRequest { Role = role },
+            15 or 16 or 17 => new AuthRoleRevokePermissionRequest { Role = role, Key = permission.Key, RangeEnd = permission.RangeEnd },
+            18 => new AuthStatusRequest(),
+            19 => new AuthUserGetRequest { Name = user },
+            20 => new AuthRoleGetRequest { Role = role },
+            21 => Prng.Percent(50) ? new AuthUserListRequest() : new AuthRoleListRequest(),
+
+            // Go's sort is stable only for short lists.
+            _ => granted.Count < 10 ? Grant(role) : new AuthStatusRequest(),
+        };
+    }
+}

@@ -1,0 +1,47 @@
+using Netcd.Simulation.Cluster;
+
+namespace Netcd.Simulation.Clients.Transport;
+
+/// <summary>The clients' connections to one process of a member, and what that process has applied.</summary>
+internal sealed class MemberLink
+{
+    private int _lastApplied;
+
+    public MemberLink(MemberRun run)
+    {
+        Run = run;
+        Id = run.Member.Id.Value;
+        _lastApplied = (int)run.Member.Store.Backend.ConsistentIndex.Value;
+        SkippedThrough = _lastApplied;
+        run.Closing += () => Exchanges.ToList().ForEach(static exchange => exchange.Close());
+    }
+
+    public MemberRun Run { get; }
+
+    public string Name => Run.Machine.Name;
+
+    public ulong Id { get; }
+
+    /// <summary>The calls that are open in the member.</summary>
+    public List<IExchange> Exchanges { get; } = [];
+
+    /// <summary>The calls for which clients wait.</summary>
+    public List<ClientCall> Awaited { get; } = [];
+
+    /// <summary>Calls during which the member has known no leader so far.</summary>
+    public List<ClientCall> Leaderless { get; } = [];
+
+    public int AppliedIndex => (int)Run.Member.AppliedIndex.Value;
+
+    private int SkippedThrough { get; set; }
+
+    /// <summary>Whether the effects of an entry after this one came from a file or a snapshot, instead of being applied.</summary>
+    public bool HasSkippedAfter(int index) =>
+        SkippedThrough > index || (int)Run.Member.Store.Backend.ConsistentIndex.Value > _lastApplied;
+
+    public void OnApplying(int index)
+    {
+        SkippedThrough = index > _lastApplied + 1 ? index - 1 : SkippedThrough;
+        _lastApplied = Math.Max(_lastApplied, index);
+    }
+}

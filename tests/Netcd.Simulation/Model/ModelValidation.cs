@@ -1,0 +1,66 @@
+using Google.Protobuf;
+using Netcd.Grpc;
+using Netcd.Proto.EtcdServer;
+
+namespace Netcd.Simulation.Model;
+
+/// <summary>What etcd sees in a request without looking at the store. Source: server/etcdserver/api/v3rpc/key.go.</summary>
+internal static class ModelValidation
+{
+    /// <summary>The error of an invalid request; null for a valid one.</summary>
+    public static Status? Check(IMessage request) => request switch
+    {
+        RangeRequest { Key.IsEmpty: true } or PutRequest { Key.IsEmpty: true } or DeleteRangeRequest { Key.IsEmpty: true } =>
+            EtcdErrors.EmptyKey,
+        PutRequest { IgnoreValue: true, Value.IsEmpty: false } => EtcdErrors.ValueProvided,
+        PutRequest { IgnoreLease: true, Lease: not 0 } => EtcdErrors.LeaseProvided,
+        TxnRequest txn when Overlaps(txn.Success, [], []) || Overlaps(txn.Failure, [], []) => EtcdErrors.DuplicateKey,
+        _ => null,
+    };
+
+    /// <summary>Whether a transaction stays out of the log.</summary>
+    public static bool IsReadOnly(TxnRequest txn) => Both(txn).All(static operation => operation.RequestRange is not null);
+
+    /// <summary>Whether the alarm NOSPACE refuses a request.</summary>
+    public static bool NeedsSpace(IMessage? request) => request is PutRequest or LeaseGrantRequest
+        || (request is TxnRequest txn && Both(txn).Any(static one => one.RequestPut is not null || NeedsSpace(one.RequestTxn)));
+
+    public static IEnumerable<RequestOp> Both(TxnRequest txn) => txn.Success.Concat(txn.Failure);
+
+    // Collects the puts and deletions of a branch. etcd overlooks deletions up to the end of the key space.
+    private static bool Overlaps(IList<RequestOp> branch, List<ByteString> puts, List<KeySpan> deletions)
+    {
+        foreach (var operation in branch)
+        {
+            if (operation.RequestDeleteRange is { RangeEnd.Span: not [0] } delete)
+            {
+                deletions.Add(new KeySpan(delete.Key, delete.RangeEnd));
+            }
+        }
+
+        foreach (var operation in branch)
+        {
+            if (operation.RequestTxn is { } inner)
+            {
+                List<ByteString> thenPuts = [], elsePuts = [];
+                List<KeySpan> thenDeletions = [], elseDeletions = [];
+                if (Overlaps(inner.Success, thenPuts, thenDeletions) || Overlaps(inner.Failure, elsePuts, elseDeletions)
+                    || !thenPuts.Union(elsePuts).All(TryAdd))
+                {
+                    return true;
+                }
+
+                deletions.AddRange([.. thenDeletions, .. elseDeletions]);
+            }
+        }
+
+        return branch.Any(operation => operation.RequestPut is { } put && !TryAdd(put.Key));
+
+        bool TryAdd(ByteString key)
+        {
+            var isFree = !puts.Contains(key) && !deletions.Exists(span => span.Contains(key));
+            puts.Add(key);
+            return isFree;
+        }
+    }
+}
