@@ -20,6 +20,9 @@ public sealed class OddEncoder(Prng prng)
     /// <summary>Whether the last message has a range_end that is present but empty.</summary>
     public bool HasEmptyRangeEnd { get; private set; }
 
+    /// <summary>Whether unknown groups end with their own number. Google.Protobuf cannot read others.</summary>
+    public bool ClosesGroupsExactly { get; init; }
+
     public byte[] Encode(IMessage message)
     {
         _percent = prng.Next(3) switch { 0 => 1, 1 => 5, _ => 25 };
@@ -134,7 +137,7 @@ public sealed class OddEncoder(Prng prng)
                 2 => Delimited(number, new byte[prng.Next(200)]),
 
                 // Go does not compare the numbers at both ends of a group.
-                3 => [.. Tag(number, 3), .. Delimited(1, [7]), .. Tag(prng.Percent(50) ? number : 6, 4)],
+                3 => [.. Tag(number, 3), .. Delimited(1, [7]), .. Tag(prng.Percent(50) || ClosesGroupsExactly ? number : 6, 4)],
                 _ => [.. Tag(number, 5), .. new byte[4]],
             };
         }

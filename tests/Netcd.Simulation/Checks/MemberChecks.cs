@@ -1,7 +1,6 @@
 using Netcd.Base;
 using Netcd.Server;
 using Netcd.Server.Membership;
-using Netcd.Server.Requests;
 using Netcd.Simulation.Cluster;
 using Netcd.Simulation.Running;
 using Netcd.Store.Storage;
@@ -94,11 +93,6 @@ internal sealed class MemberChecks(World world, Prng prng)
         if (stored != known)
         {
             world.Fail("members equal file", $"{name} has [{known}], but its database has [{stored}]");
-        }
-
-        if (member.Alarms.Any(static alarm => alarm.Type == AlarmType.Corrupt))
-        {
-            world.Fail("equal hashes", $"{name} has the alarm CORRUPT");
         }
     }
 

@@ -80,7 +80,8 @@ internal sealed class LogCheck(World world, EtcdModel model, AnswerJudge judge, 
         var write = writes.Match(logged);
         if (write is null && !IsOwn(logged))
         {
-            world.Fail("log", $"nobody has asked for entry {model.Index + 1}: {logged.Message.Descriptor.Name} {MessageText.Of(logged.Message)}");
+            var check = logged.Message is AlarmRequest { Alarm: AlarmType.Corrupt } ? "equal hashes" : "log";
+            world.Fail(check, $"nobody has asked for entry {model.Index + 1}: {logged.Message.Descriptor.Name} {MessageText.Of(logged.Message)}");
             return;
         }
 
