@@ -10,7 +10,9 @@ namespace Netcd.Simulation.Checks;
 internal sealed class Agreement(World world)
 {
     private readonly Dictionary<LogIndex, (Summary Summary, string Witness)> _summaries = [];
-    private readonly Dictionary<(long Revision, long Compacted), (uint Hash, string Witness)> _hashes = [];
+
+    // As in etcd, the hash of a compaction differs from that of HashKV if its revision has deleted the last key.
+    private readonly Dictionary<(long Revision, long Compacted, bool IsOfCompaction), (uint Hash, string Witness)> _hashes = [];
 
     public void BeforeEntry(MemberRun run, Entry entry)
     {
@@ -28,18 +30,18 @@ internal sealed class Agreement(World world)
         var store = run.Member.Store;
         foreach (var ofCompaction in store.CompactionHashes())
         {
-            Compare(run, ofCompaction);
+            Compare(run, ofCompaction, isOfCompaction: true);
         }
 
         if (!store.IsCompacting && store.HashKeyValues(0, out var hash, out _) == StoreStatus.Ok)
         {
-            Compare(run, hash);
+            Compare(run, hash, isOfCompaction: false);
         }
     }
 
-    private void Compare(MemberRun run, KeyValueHash hash)
+    private void Compare(MemberRun run, KeyValueHash hash, bool isOfCompaction)
     {
-        var key = (hash.Revision, hash.CompactRevision);
+        var key = (hash.Revision, hash.CompactRevision, isOfCompaction);
         if (_hashes.TryAdd(key, (hash.Hash, run.Machine.Name)))
         {
             return;
