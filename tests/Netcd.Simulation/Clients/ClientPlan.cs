@@ -7,46 +7,46 @@ namespace Netcd.Simulation.Clients;
 internal sealed class ClientPlan
 {
     // The share of seeds that have an operation, and the limits of its weight.
-    private static readonly (OperationKind Kind, int Percent, int Least, int Most)[] Choices =
+    private static readonly (ClientAction Kind, int Percent, int Least, int Most)[] Choices =
     [
-        (OperationKind.Put, 100, 100, 1000),
-        (OperationKind.Delete, 75, 20, 500),
-        (OperationKind.Recreate, 50, 10, 150),
-        (OperationKind.Fill, 50, 3, 40),
-        (OperationKind.Txn, 70, 30, 600),
-        (OperationKind.Swap, 50, 20, 300),
-        (OperationKind.WriteThenRead, 60, 20, 400),
-        (OperationKind.Get, 90, 200, 3000),
-        (OperationKind.List, 90, 100, 1500),
-        (OperationKind.Pages, 50, 10, 200),
-        (OperationKind.RangeStream, 40, 20, 300),
-        (OperationKind.ReadTxn, 50, 50, 800),
-        (OperationKind.Invalid, 20, 5, 30),
-        (OperationKind.Compact, 75, 10, 300),
-        (OperationKind.HoldLease, 45, 10, 200),
-        (OperationKind.AskLease, 45, 20, 200),
-        (OperationKind.Lock, 15, 20, 200),
-        (OperationKind.Elect, 15, 20, 200),
-        (OperationKind.Defragment, 35, 5, 80),
-        (OperationKind.Hash, 35, 5, 50),
-        (OperationKind.Status, 25, 10, 80),
-        (OperationKind.Alarm, 25, 5, 50),
-        (OperationKind.Backup, 15, 5, 30),
-        (OperationKind.MoveLeader, 20, 5, 60),
-        (OperationKind.ChangeMembers, 25, 10, 150),
-        (OperationKind.ChangeUsers, 18, 50, 500),
-        (OperationKind.Login, 30, 10, 50),
+        (ClientAction.Put, 100, 100, 1000),
+        (ClientAction.Delete, 75, 20, 500),
+        (ClientAction.Recreate, 50, 10, 150),
+        (ClientAction.Fill, 50, 3, 40),
+        (ClientAction.Txn, 70, 30, 600),
+        (ClientAction.Swap, 50, 20, 300),
+        (ClientAction.WriteThenRead, 60, 20, 400),
+        (ClientAction.Get, 90, 200, 3000),
+        (ClientAction.List, 90, 100, 1500),
+        (ClientAction.Pages, 50, 10, 200),
+        (ClientAction.RangeStream, 40, 20, 300),
+        (ClientAction.ReadTxn, 50, 50, 800),
+        (ClientAction.Invalid, 20, 5, 30),
+        (ClientAction.Compact, 75, 10, 300),
+        (ClientAction.HoldLease, 45, 10, 200),
+        (ClientAction.AskLease, 45, 20, 200),
+        (ClientAction.Lock, 15, 20, 200),
+        (ClientAction.Elect, 15, 20, 200),
+        (ClientAction.Defragment, 35, 5, 80),
+        (ClientAction.Hash, 35, 5, 50),
+        (ClientAction.Status, 25, 10, 80),
+        (ClientAction.Alarm, 25, 5, 50),
+        (ClientAction.Backup, 15, 5, 30),
+        (ClientAction.MoveLeader, 20, 5, 60),
+        (ClientAction.ChangeMembers, 25, 10, 150),
+        (ClientAction.ChangeUsers, 18, 50, 500),
+        (ClientAction.Login, 30, 10, 50),
     ];
 
-    private readonly (OperationKind Kind, int Weight)[] _weights;
+    private readonly (ClientAction Kind, int Weight)[] _weights;
     private readonly int _total;
 
     public ClientPlan(Prng prng)
     {
         var drawn = Choices.Where(choice => prng.Percent(choice.Percent))
             .Select(choice => (choice.Kind, Weight: prng.Wild(choice.Least, choice.Most))).ToList();
-        HasUsers = drawn.Exists(static choice => choice.Kind == OperationKind.ChangeUsers);
-        _weights = [.. drawn.Where(choice => HasUsers || choice.Kind != OperationKind.Login)];
+        HasUsers = drawn.Exists(static choice => choice.Kind == ClientAction.ChangeUsers);
+        _weights = [.. drawn.Where(choice => HasUsers || choice.Kind != ClientAction.Login)];
         _total = _weights.Sum(static choice => choice.Weight);
         Clients = prng.Wild(1, 12);
         Watchers = prng.Percent(75) ? prng.Wild(1, 5) : 0;
@@ -84,9 +84,9 @@ internal sealed class ClientPlan
 
     public bool HasUsers { get; }
 
-    public bool Has(OperationKind kind) => Array.Exists(_weights, choice => choice.Kind == kind);
+    public bool Has(ClientAction kind) => Array.Exists(_weights, choice => choice.Kind == kind);
 
-    public OperationKind Next(Prng prng)
+    public ClientAction Next(Prng prng)
     {
         var left = prng.Next(_total);
         var at = 0;

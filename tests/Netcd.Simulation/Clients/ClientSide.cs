@@ -128,7 +128,7 @@ internal sealed class ClientSide
     /// <inheritdoc cref="CallAsync"/>
     public bool Succeeded(ClientCall call, Func<Grpc.Status, bool>? hasReason = null)
     {
-        var status = EtcdErrors.WithCode(call.Status ?? ClientCall.Lost);
+        var status = ModelErrors.WithCode(call.Status ?? ClientCall.Lost);
         if (!Judge.Screen(call, status, call.Header))
         {
             return false;

@@ -53,7 +53,7 @@ internal sealed class LastRound(ClientSide side, KeyRequests requests, UpkeepOpe
     private async Task ServeAsync(MemberLink link)
     {
         var isVoter = side.Model.Now.Members.Find(link.Id) is { IsVoter: true };
-        var all = new RangeRequest { Key = KeySpan.Zero, RangeEnd = KeySpan.Zero, Serializable = !isVoter };
+        var all = new RangeRequest { Key = ModelRange.Zero, RangeEnd = ModelRange.Zero, Serializable = !isVoter };
         if (isVoter)
         {
             await RepeatAsync(link, new PutRequest { Key = requests.Key(), Value = ByteString.CopyFromUtf8(link.Name) }, side.WriteAsync);
@@ -70,7 +70,7 @@ internal sealed class LastRound(ClientSide side, KeyRequests requests, UpkeepOpe
         {
             var call = side.NewCall(side.Root, link, request);
             await make(call);
-            if (call.Status is { } status && !EtcdErrors.IsOutage(status))
+            if (call.Status is { } status && !ModelErrors.IsOutage(status))
             {
                 return;
             }

@@ -76,8 +76,8 @@ internal sealed class EtcdModel
     private Status? ByAlarms(IMessage request) =>
         Now.Has(AlarmType.Corrupt)
         && request is PutRequest or DeleteRangeRequest or TxnRequest or CompactionRequest or LeaseGrantRequest or LeaseRevokeRequest
-            ? EtcdErrors.Corrupt
-            : Now.Has(AlarmType.Nospace) && ModelValidation.NeedsSpace(request) ? EtcdErrors.NoSpace : null;
+            ? ModelErrors.Corrupt
+            : Now.Has(AlarmType.Nospace) && ModelValidation.NeedsSpace(request) ? ModelErrors.NoSpace : null;
 
     private (Moment, ModelAnswer) Run(IMessage request, int index, string? password)
     {
@@ -86,8 +86,8 @@ internal sealed class EtcdModel
             case PutRequest or DeleteRangeRequest or TxnRequest:
                 return (Now, new KeyEvaluator(Keys, Leases, Now.Revision, Now.CompactRevision).Run(request));
             case CompactionRequest compaction:
-                return compaction.Revision <= Now.CompactRevision ? (Now, new ModelAnswer(EtcdErrors.Compacted))
-                    : compaction.Revision > Now.Revision ? (Now, new ModelAnswer(EtcdErrors.Future))
+                return compaction.Revision <= Now.CompactRevision ? (Now, new ModelAnswer(ModelErrors.Compacted))
+                    : compaction.Revision > Now.Revision ? (Now, new ModelAnswer(ModelErrors.Future))
                     : (Now with { CompactRevision = compaction.Revision }, ModelAnswer.Of(new CompactionResponse()));
             case LeaseGrantRequest grant:
                 return (Now, Leases.Grant(grant, index));

@@ -25,7 +25,7 @@ internal sealed class KeyEvaluator(ModelKeys keys, ModelLeases leases, long revi
         var refusal = request switch
         {
             RangeRequest range => Check(range),
-            PutRequest put => put.Lease != 0 && leases.Live(put.Lease) is null ? EtcdErrors.LeaseNotFound : Check(put),
+            PutRequest put => put.Lease != 0 && leases.Live(put.Lease) is null ? ModelErrors.LeaseNotFound : Check(put),
             TxnRequest txn => Check(txn, checksPuts: true) ?? Check(txn, checksPuts: false),
             _ => null,
         };
@@ -53,7 +53,7 @@ internal sealed class KeyEvaluator(ModelKeys keys, ModelLeases leases, long revi
             CompareTarget.Create => record.CreateRevision.CompareTo(compare.CreateRevision),
             CompareTarget.Mod => record.ModRevision.CompareTo(compare.ModRevision),
             CompareTarget.Lease => record.Lease.CompareTo(compare.Lease),
-            _ => KeySpan.Order(record.Value, compare.Value),
+            _ => ModelRange.Order(record.Value, compare.Value),
         };
         return compare.Result switch
         {
@@ -71,7 +71,7 @@ internal sealed class KeyEvaluator(ModelKeys keys, ModelLeases leases, long revi
     {
         foreach (var compare in txn.Compare)
         {
-            var records = keys.Read(new KeySpan(compare.Key, compare.RangeEnd), _start);
+            var records = keys.Read(new ModelRange(compare.Key, compare.RangeEnd), _start);
             if (records.Count == 0
                     ? compare.Target == CompareTarget.Value || !Holds(compare, new KeyValue())
                     : !records.TrueForAll(record => Holds(compare, record)))
@@ -84,11 +84,11 @@ internal sealed class KeyEvaluator(ModelKeys keys, ModelLeases leases, long revi
     }
 
     private Status? Check(RangeRequest range) =>
-        range.Revision > _start ? EtcdErrors.Future : range.Revision > 0 && range.Revision < compactRevision ? EtcdErrors.Compacted : null;
+        range.Revision > _start ? ModelErrors.Future : range.Revision > 0 && range.Revision < compactRevision ? ModelErrors.Compacted : null;
 
     private Status? Check(PutRequest put) =>
-        (put.IgnoreValue || put.IgnoreLease) && keys.Get(put.Key, _start) is null ? EtcdErrors.KeyNotFound
-        : put.Lease != 0 && leases.Live(put.Lease) is null ? EtcdErrors.LeaseNotFound
+        (put.IgnoreValue || put.IgnoreLease) && keys.Get(put.Key, _start) is null ? ModelErrors.KeyNotFound
+        : put.Lease != 0 && leases.Live(put.Lease) is null ? ModelErrors.LeaseNotFound
         : null;
 
     // etcd 3.5 checks all puts before all ranges.
@@ -153,7 +153,7 @@ internal sealed class KeyEvaluator(ModelKeys keys, ModelLeases leases, long revi
 
     private DeleteRangeResponse Delete(DeleteRangeRequest delete)
     {
-        var records = keys.Read(new KeySpan(delete.Key, delete.RangeEnd), _revision);
+        var records = keys.Read(new ModelRange(delete.Key, delete.RangeEnd), _revision);
         records.ForEach(record => keys.Delete(record.Key));
         _revision = keys.Revision;
         return new DeleteRangeResponse { Deleted = records.Count, PrevKvs = { delete.PrevKv ? records : [] } };
@@ -161,7 +161,7 @@ internal sealed class KeyEvaluator(ModelKeys keys, ModelLeases leases, long revi
 
     private RangeResponse Range(RangeRequest range)
     {
-        var records = keys.Read(new KeySpan(range.Key, range.RangeEnd), range.Revision > 0 ? range.Revision : _revision);
+        var records = keys.Read(new ModelRange(range.Key, range.RangeEnd), range.Revision > 0 ? range.Revision : _revision);
         var response = new RangeResponse { Count = records.Count };
         if (range.CountOnly)
         {

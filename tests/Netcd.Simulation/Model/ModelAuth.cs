@@ -35,8 +35,8 @@ internal sealed record ModelAuth
     public (ModelAuth State, ModelAnswer Answer) Apply(IMessage request, int index, string? password) => request switch
     {
         AuthEnableRequest => IsEnabled ? Done(this, new AuthEnableResponse())
-            : !Users.TryGetValue(Root, out var root) ? Refused(EtcdErrors.NoRootUser)
-            : !root.Roles.Contains(Root) ? Refused(EtcdErrors.NoRootRole)
+            : !Users.TryGetValue(Root, out var root) ? Refused(ModelErrors.NoRootUser)
+            : !root.Roles.Contains(Root) ? Refused(ModelErrors.NoRootRole)
             : Done(this with { IsEnabled = true }, new AuthEnableResponse()),
         AuthDisableRequest => Done(IsEnabled ? Next with { IsEnabled = false, DisabledAt = index } : this, new AuthDisableResponse()),
         AuthStatusRequest => Done(this, new AuthStatusResponse { Enabled = IsEnabled, AuthRevision = Revision }),
@@ -44,36 +44,36 @@ internal sealed record ModelAuth
         AuthRoleListRequest => Done(this, new AuthRoleListResponse { Roles = { Roles.Keys } }),
 
         AuthUserAddRequest add => Users.ContainsKey(add.Name)
-            ? Refused(EtcdErrors.UserExists)
+            ? Refused(ModelErrors.UserExists)
             : Done(With(add.Name, new ModelUser(add.Options?.NoPassword == true ? null : password, index, NoRoles)), new AuthUserAddResponse()),
         AuthUserDeleteRequest { Name: Root } or AuthRoleDeleteRequest { Role: Root } or AuthUserRevokeRoleRequest { Name: Root, Role: Root }
-            when IsEnabled => Refused(EtcdErrors.InvalidManagement),
+            when IsEnabled => Refused(ModelErrors.InvalidManagement),
         AuthUserDeleteRequest delete => OfUser(delete.Name, _ => Done(Next with { Users = Users.Remove(delete.Name) }, new AuthUserDeleteResponse())),
         AuthUserGetRequest get => OfUser(get.Name, user => Done(this, new AuthUserGetResponse { Roles = { user.Roles } })),
         AuthUserChangePasswordRequest change => OfUser(change.Name, user => Done(
             With(change.Name, user with { Password = user.Password is null ? null : password, PasswordSetAt = index }),
             new AuthUserChangePasswordResponse())),
         AuthUserGrantRoleRequest grant => OfUser(grant.User, user => grant.Role != Root && !Roles.ContainsKey(grant.Role)
-            ? Refused(EtcdErrors.RoleNotFound)
+            ? Refused(ModelErrors.RoleNotFound)
             : Done(
                 user.Roles.Contains(grant.Role) ? this : With(grant.User, user with { Roles = user.Roles.Add(grant.Role) }),
                 new AuthUserGrantRoleResponse())),
         AuthUserRevokeRoleRequest revoke => OfUser(revoke.Name, user => user.Roles.Contains(revoke.Role)
             ? Done(With(revoke.Name, user with { Roles = user.Roles.Remove(revoke.Role) }), new AuthUserRevokeRoleResponse())
-            : Refused(EtcdErrors.RoleNotGranted)),
+            : Refused(ModelErrors.RoleNotGranted)),
 
-        AuthRoleAddRequest add => Roles.ContainsKey(add.Name) ? Refused(EtcdErrors.RoleExists) : Done(With(add.Name, []), new AuthRoleAddResponse()),
+        AuthRoleAddRequest add => Roles.ContainsKey(add.Name) ? Refused(ModelErrors.RoleExists) : Done(With(add.Name, []), new AuthRoleAddResponse()),
         AuthRoleDeleteRequest delete => OfRole(delete.Role, _ => Done(Without(delete.Role), new AuthRoleDeleteResponse())),
         AuthRoleGetRequest get => OfRole(get.Role, granted => Done(this, new AuthRoleGetResponse
         {
-            Perm = { get.Role == Root ? [new Permission { PermType = Permission.Types.Type.Readwrite, RangeEnd = KeySpan.Zero }] : granted },
+            Perm = { get.Role == Root ? [new Permission { PermType = Permission.Types.Type.Readwrite, RangeEnd = ModelRange.Zero }] : granted },
         })),
         AuthRoleGrantPermissionRequest grant => OfRole(grant.Name, granted =>
             Done(With(grant.Name, Grant(granted, grant.Perm)), new AuthRoleGrantPermissionResponse())),
         AuthRoleRevokePermissionRequest revoke => OfRole(revoke.Role, granted =>
             granted.RemoveAll(one => one.Key == revoke.Key && one.RangeEnd == revoke.RangeEnd) is var left && left.Count < granted.Count
                 ? Done(With(revoke.Role, left), new AuthRoleRevokePermissionResponse())
-                : Refused(EtcdErrors.PermissionNotGranted)),
+                : Refused(ModelErrors.PermissionNotGranted)),
         _ => throw new NotSupportedException($"the model does not know {request.Descriptor.Name}"),
     };
 
@@ -85,16 +85,16 @@ internal sealed record ModelAuth
         var first = granted.FindIndex(one => one.Key == permission.Key);
         return first >= 0 && granted[first].RangeEnd == permission.RangeEnd
             ? granted.SetItem(first, permission)
-            : granted.Insert(granted.Count(one => KeySpan.Order(one.Key, permission.Key) <= 0), permission);
+            : granted.Insert(granted.Count(one => ModelRange.Order(one.Key, permission.Key) <= 0), permission);
     }
 
     private (ModelAuth, ModelAnswer) Refused(Status status) => (this, new ModelAnswer(status));
 
     private (ModelAuth, ModelAnswer) OfUser(string name, Func<ModelUser, (ModelAuth, ModelAnswer)> then) =>
-        Users.TryGetValue(name, out var user) ? then(user) : Refused(EtcdErrors.UserNotFound);
+        Users.TryGetValue(name, out var user) ? then(user) : Refused(ModelErrors.UserNotFound);
 
     private (ModelAuth, ModelAnswer) OfRole(string name, Func<ImmutableList<Permission>, (ModelAuth, ModelAnswer)> then) =>
-        Roles.TryGetValue(name, out var granted) ? then(granted) : Refused(EtcdErrors.RoleNotFound);
+        Roles.TryGetValue(name, out var granted) ? then(granted) : Refused(ModelErrors.RoleNotFound);
 
     private ModelAuth With(string name, ModelUser user) => Next with { Users = Users.SetItem(name, user) };
 

@@ -11,8 +11,8 @@ internal static class ModelHash
     public static uint Of(ModelKeys keys, long compactRevision, long revision)
     {
         // Of the compacted records, those count that are still current. If no key is, those that the compaction has left.
-        var current = keys.Read(KeySpan.All, revision);
-        var kept = new HashSet<KeyValue>(current.Count > 0 ? current : keys.Read(KeySpan.All, compactRevision), ReferenceEqualityComparer.Instance);
+        var current = keys.Read(ModelRange.All, revision);
+        var kept = new HashSet<KeyValue>(current.Count > 0 ? current : keys.Read(ModelRange.All, compactRevision), ReferenceEqualityComparer.Instance);
         var crc = Add(uint.MaxValue, "key"u8);
         Span<byte> name = [.. new byte[8], (byte)'_', .. new byte[8], (byte)'t'];
         for (var main = 2L; main <= revision; main++)

@@ -24,7 +24,7 @@ internal sealed class ModelKeys
 
     public KeyValue? Get(ByteString key, long revision) => Find(key) is >= 0 and var at ? LiveAt(_keys[at].Records, revision) : null;
 
-    public List<KeyValue> Read(KeySpan span, long revision)
+    public List<KeyValue> Read(ModelRange span, long revision)
     {
         var found = new List<KeyValue>();
         var first = Find(span.Key);
@@ -39,7 +39,7 @@ internal sealed class ModelKeys
         return found;
     }
 
-    public List<KeyValue> OfLease(long lease, long revision) => Read(KeySpan.All, revision).FindAll(record => record.Lease == lease);
+    public List<KeyValue> OfLease(long lease, long revision) => Read(ModelRange.All, revision).FindAll(record => record.Lease == lease);
 
     public void Put(ByteString key, ByteString value, long lease)
     {
@@ -106,7 +106,7 @@ internal sealed class ModelKeys
         while (low < high)
         {
             var middle = (low + high) / 2;
-            var order = KeySpan.Order(_keys[middle].Key, key);
+            var order = ModelRange.Order(_keys[middle].Key, key);
             if (order == 0)
             {
                 return middle;

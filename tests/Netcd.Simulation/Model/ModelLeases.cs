@@ -25,7 +25,7 @@ internal sealed class ModelLeases
         var lease = new ModelLease(request.ID, Math.Max(request.TTL, TtlSecondsMin), index);
         if (request.TTL > TtlSecondsMax || !_live.TryAdd(lease.Id, lease))
         {
-            return new ModelAnswer(request.TTL > TtlSecondsMax ? EtcdErrors.TtlTooLarge : EtcdErrors.LeaseExists);
+            return new ModelAnswer(request.TTL > TtlSecondsMax ? ModelErrors.TtlTooLarge : ModelErrors.LeaseExists);
         }
 
         _all.Add(lease);
@@ -36,7 +36,7 @@ internal sealed class ModelLeases
     {
         if (!_live.Remove(id, out var lease))
         {
-            return new ModelAnswer(EtcdErrors.LeaseNotFound);
+            return new ModelAnswer(ModelErrors.LeaseNotFound);
         }
 
         lease.RevokedAt = index;

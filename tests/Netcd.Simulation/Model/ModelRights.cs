@@ -23,7 +23,7 @@ internal readonly struct ModelRights(EtcdModel model, Moment moment, string name
             or HashRequest or HashKVRequest or SnapshotRequest or MoveLeaderRequest
             or AlarmRequest { Action: not AlarmRequest.Types.AlarmAction.Get } => AsRoot(),
         LeaseGrantRequest or LeaseRevokeRequest or LeaseKeepAliveRequest or LeaseTimeToLiveRequest or LeaseLeasesRequest
-            or MemberListRequest or StatusRequest or AlarmRequest when name.Length == 0 => EtcdErrors.UserEmpty,
+            or MemberListRequest or StatusRequest or AlarmRequest when name.Length == 0 => ModelErrors.UserEmpty,
         _ => null,
     };
 
@@ -31,7 +31,7 @@ internal readonly struct ModelRights(EtcdModel model, Moment moment, string name
     public Status? Check(IMessage? request) => !moment.Auth.IsEnabled ? null : request switch
     {
         RangeRequest range => Read(range.Key, range.RangeEnd),
-        WatchRequest { CreateRequest: { } watch } => Read(watch.Key.IsEmpty ? KeySpan.Zero : watch.Key, watch.RangeEnd),
+        WatchRequest { CreateRequest: { } watch } => Read(watch.Key.IsEmpty ? ModelRange.Zero : watch.Key, watch.RangeEnd),
         PutRequest put => Write(put.Key, ByteString.Empty) ?? OfLease(put.Lease, Permission.Types.Type.Write)
             ?? (put.PrevKv ? Read(put.Key, ByteString.Empty) : null),
         DeleteRangeRequest delete => Write(delete.Key, delete.RangeEnd) ?? (delete.PrevKv ? Read(delete.Key, delete.RangeEnd) : null),
@@ -47,12 +47,12 @@ internal readonly struct ModelRights(EtcdModel model, Moment moment, string name
     };
 
     // The end of a range as the first key after it; null if there is none.
-    private static ByteString? After(KeySpan span) =>
+    private static ByteString? After(ModelRange span) =>
         span.End.IsEmpty ? ByteString.CopyFrom([.. span.Key.Span, 0]) : span.IsOpenEnded ? null : span.End;
 
-    private Status? AsRoot() => name.Length == 0 ? EtcdErrors.UserEmpty
-        : User is not { } user ? EtcdErrors.UserNotFound
-        : user.Roles.Contains(ModelAuth.Root) ? null : EtcdErrors.PermissionDenied;
+    private Status? AsRoot() => name.Length == 0 ? ModelErrors.UserEmpty
+        : User is not { } user ? ModelErrors.UserNotFound
+        : user.Roles.Contains(ModelAuth.Root) ? null : ModelErrors.PermissionDenied;
 
     private Status? Txn(TxnRequest txn)
     {
@@ -75,33 +75,33 @@ internal readonly struct ModelRights(EtcdModel model, Moment moment, string name
     private Status? OfKeys(Func<long, bool> isOfLease, Permission.Types.Type type)
     {
         Status? refusal = null;
-        foreach (var record in AsRoot() is null ? [] : model.Keys.Read(KeySpan.All, moment.Revision))
+        foreach (var record in AsRoot() is null ? [] : model.Keys.Read(ModelRange.All, moment.Revision))
         {
-            refusal ??= isOfLease(record.Lease) ? Use(KeySpan.One(record.Key), type) : null;
+            refusal ??= isOfLease(record.Lease) ? Use(ModelRange.One(record.Key), type) : null;
         }
 
         return refusal;
     }
 
-    private Status? Read(ByteString key, ByteString end) => Use(new KeySpan(key, end), Permission.Types.Type.Read);
+    private Status? Read(ByteString key, ByteString end) => Use(new ModelRange(key, end), Permission.Types.Type.Read);
 
-    private Status? Write(ByteString key, ByteString end) => Use(new KeySpan(key, end), Permission.Types.Type.Write);
+    private Status? Write(ByteString key, ByteString end) => Use(new ModelRange(key, end), Permission.Types.Type.Write);
 
-    private Status? Use(KeySpan span, Permission.Types.Type type) => authRevision == 0 ? EtcdErrors.UserEmpty
-        : authRevision < moment.Auth.Revision ? EtcdErrors.OldAuthRevision
+    private Status? Use(ModelRange span, Permission.Types.Type type) => authRevision == 0 ? ModelErrors.UserEmpty
+        : authRevision < moment.Auth.Revision ? ModelErrors.OldAuthRevision
         : User is { } user && (user.Roles.Contains(ModelAuth.Root) || Covers(user, span, type)) ? null
-        : EtcdErrors.PermissionDenied;
+        : ModelErrors.PermissionDenied;
 
     // Moves through the range from one permission to the next.
-    private bool Covers(ModelUser user, KeySpan span, Permission.Types.Type type)
+    private bool Covers(ModelUser user, ModelRange span, Permission.Types.Type type)
     {
         var roles = moment.Auth.Roles;
         var granted = user.Roles.SelectMany(role => roles.GetValueOrDefault(role, []))
             .Where(one => one.PermType == type || one.PermType == Permission.Types.Type.Readwrite)
-            .Select(static one => new KeySpan(one.Key, one.RangeEnd))
+            .Select(static one => new ModelRange(one.Key, one.RangeEnd))
             .ToList();
         var end = After(span);
-        for (var next = span.Key; next is not null && (end is null || KeySpan.Order(next, end) < 0);)
+        for (var next = span.Key; next is not null && (end is null || ModelRange.Order(next, end) < 0);)
         {
             var at = granted.FindIndex(one => one.Contains(next));
             if (at < 0)

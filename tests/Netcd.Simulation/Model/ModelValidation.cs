@@ -11,10 +11,10 @@ internal static class ModelValidation
     public static Status? Check(IMessage request) => request switch
     {
         RangeRequest { Key.IsEmpty: true } or PutRequest { Key.IsEmpty: true } or DeleteRangeRequest { Key.IsEmpty: true } =>
-            EtcdErrors.EmptyKey,
-        PutRequest { IgnoreValue: true, Value.IsEmpty: false } => EtcdErrors.ValueProvided,
-        PutRequest { IgnoreLease: true, Lease: not 0 } => EtcdErrors.LeaseProvided,
-        TxnRequest txn when Overlaps(txn.Success, [], []) || Overlaps(txn.Failure, [], []) => EtcdErrors.DuplicateKey,
+            ModelErrors.EmptyKey,
+        PutRequest { IgnoreValue: true, Value.IsEmpty: false } => ModelErrors.ValueProvided,
+        PutRequest { IgnoreLease: true, Lease: not 0 } => ModelErrors.LeaseProvided,
+        TxnRequest txn when Overlaps(txn.Success, [], []) || Overlaps(txn.Failure, [], []) => ModelErrors.DuplicateKey,
         _ => null,
     };
 
@@ -28,13 +28,13 @@ internal static class ModelValidation
     public static IEnumerable<RequestOp> Both(TxnRequest txn) => txn.Success.Concat(txn.Failure);
 
     // Collects the puts and deletions of a branch. etcd overlooks deletions up to the end of the key space.
-    private static bool Overlaps(IList<RequestOp> branch, List<ByteString> puts, List<KeySpan> deletions)
+    private static bool Overlaps(IList<RequestOp> branch, List<ByteString> puts, List<ModelRange> deletions)
     {
         foreach (var operation in branch)
         {
             if (operation.RequestDeleteRange is { RangeEnd.Span: not [0] } delete)
             {
-                deletions.Add(new KeySpan(delete.Key, delete.RangeEnd));
+                deletions.Add(new ModelRange(delete.Key, delete.RangeEnd));
             }
         }
 
@@ -43,7 +43,7 @@ internal static class ModelValidation
             if (operation.RequestTxn is { } inner)
             {
                 List<ByteString> thenPuts = [], elsePuts = [];
-                List<KeySpan> thenDeletions = [], elseDeletions = [];
+                List<ModelRange> thenDeletions = [], elseDeletions = [];
                 if (Overlaps(inner.Success, thenPuts, thenDeletions) || Overlaps(inner.Failure, elsePuts, elseDeletions)
                     || !thenPuts.Union(elsePuts).All(TryAdd))
                 {

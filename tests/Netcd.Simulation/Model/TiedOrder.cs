@@ -14,8 +14,8 @@ internal sealed record TiedOrder(RangeRequest Request, RangeResponse Response, L
         RangeRequest.Types.SortTarget.Version => left.Version.CompareTo(right.Version),
         RangeRequest.Types.SortTarget.Create => left.CreateRevision.CompareTo(right.CreateRevision),
         RangeRequest.Types.SortTarget.Mod => left.ModRevision.CompareTo(right.ModRevision),
-        RangeRequest.Types.SortTarget.Value => KeySpan.Order(left.Value, right.Value),
-        _ => KeySpan.Order(left.Key, right.Key),
+        RangeRequest.Types.SortTarget.Value => ModelRange.Order(left.Value, right.Value),
+        _ => ModelRange.Order(left.Key, right.Key),
     };
 
     /// <summary>Gives the model's answer the order of another one, as far as only ties differ.</summary>

@@ -85,7 +85,7 @@ internal sealed class AnswerJudge(World world, EtcdModel model)
         {
             world.Tally.Add("calls without an answer");
         }
-        else if (EtcdErrors.IsOutage(status))
+        else if (ModelErrors.IsOutage(status))
         {
             world.Tally.Add("calls that met an outage");
             if (!IsExcused(call))
@@ -93,11 +93,11 @@ internal sealed class AnswerJudge(World world, EtcdModel model)
                 Fail("progress", call, $"\"{status.Message}\" without a fault");
             }
         }
-        else if (status == EtcdErrors.Learner)
+        else if (status == ModelErrors.Learner)
         {
             Justify(call, status, model.AnySince(call.LocalIndex, moment => IsLearner(moment, call)));
         }
-        else if (status == EtcdErrors.NotCapable)
+        else if (status == ModelErrors.NotCapable)
         {
             Justify(call, status, string.CompareOrdinal(model[call.LocalIndex].Members.Version, "3.5") < 0);
         }
@@ -211,7 +211,7 @@ internal sealed class AnswerJudge(World world, EtcdModel model)
 
         if (caller.Token is not null && !(moment.Auth.Users.TryGetValue(caller.Name, out var user) && user.PasswordSetAt < caller.LoginIndex))
         {
-            return EtcdErrors.InvalidToken;
+            return ModelErrors.InvalidToken;
         }
 
         var rights = new ModelRights(model, moment, caller.Name, caller.Name.Length == 0 ? 0 : moment.Auth.Revision);
@@ -225,7 +225,7 @@ internal sealed class AnswerJudge(World world, EtcdModel model)
     // False if the caller was refused.
     private bool IsPermitted(ClientCall call, Status status)
     {
-        if (!EtcdErrors.RefusesCaller(status))
+        if (!ModelErrors.RefusesCaller(status))
         {
             if (status.IsOK && model[call.FirstIndex].Auth.IsEnabled && !model.AnySince(call.FirstIndex, moment => RefusalAt(moment, call) is null))
             {
@@ -236,7 +236,7 @@ internal sealed class AnswerJudge(World world, EtcdModel model)
         }
 
         // Tokens are in memory only. A member lacks those whose login it has not applied itself.
-        var mayLackToken = status == EtcdErrors.InvalidToken && call.Caller is { Token: not null, LoginIndex: var login }
+        var mayLackToken = status == ModelErrors.InvalidToken && call.Caller is { Token: not null, LoginIndex: var login }
             && (login > call.LocalIndex || model.Now.Auth.DisabledAt > login || call.Link.HasSkippedAfter(login - 1));
         Count(call);
         world.Tally.Add("callers refused");

@@ -33,7 +33,7 @@ internal sealed class BackupCheck(EtcdModel model)
         }
 
         var restore = new BackupRestore(new OfflineTools(_disk), new RestoreOptions { BackupPath = BackupPath, DataDirectory = "/restored" });
-        if (BlockingContext.Run(() => restore.RunAsync(CancellationToken.None)).Exception is { } problem)
+        if (BlockingContext.Run(() => restore.RunAsync(CancellationToken.None)) is { } problem)
         {
             return $"cannot be restored: {problem.GetBaseException()}";
         }
@@ -88,7 +88,7 @@ internal sealed class BackupCheck(EtcdModel model)
             return $"revision {revision} cannot be read: {status}";
         }
 
-        var expected = model.Keys.Read(KeySpan.All, revision);
+        var expected = model.Keys.Read(ModelRange.All, revision);
         var found = Enumerable.Range(0, selection.KvCount).Select(at => KeyValue.Parser.ParseFrom(selection.StoredAt(at))).ToList();
         selection.Release();
         return expected.SequenceEqual(found)

@@ -10,8 +10,8 @@ internal sealed class BlockingContext : SynchronizationContext, IDisposable
 {
     private readonly BlockingCollection<(SendOrPostCallback Callback, object? State)> _work = [];
 
-    /// <summary>Returns the completed task.</summary>
-    public static Task Run(Func<Task> work)
+    /// <summary>Returns the exception with which the work has ended; null if it has succeeded.</summary>
+    public static Exception? Run(Func<Task> work)
     {
         var before = Current;
         using var context = new BlockingContext();
@@ -25,7 +25,7 @@ internal sealed class BlockingContext : SynchronizationContext, IDisposable
                 callback(state);
             }
 
-            return task;
+            return task.IsCanceled ? new TaskCanceledException(task) : task.Exception;
         }
         finally
         {

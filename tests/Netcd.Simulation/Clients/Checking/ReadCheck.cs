@@ -74,8 +74,8 @@ internal sealed class ReadCheck(EtcdModel model, AnswerJudge judge)
         IMessage request = call.Request;
         var (status, compacted) = (call.Status, model.Now.CompactRevision);
         judge.Justify(call, status, status == ModelValidation.Check(request)
-            || (mayBeOvertaken && status == EtcdErrors.Compacted && compacted > model[call.FirstIndex].Revision)
+            || (mayBeOvertaken && status == ModelErrors.Compacted && compacted > model[call.FirstIndex].Revision)
             || model.AnySince(call.FirstIndex, moment => model.Read(request, moment.Revision, moment.CompactRevision).Status == status
-                || (status == EtcdErrors.Compacted && model.Read(request, moment.Revision, compacted).Status == status)));
+                || (status == ModelErrors.Compacted && model.Read(request, moment.Revision, compacted).Status == status)));
     }
 }

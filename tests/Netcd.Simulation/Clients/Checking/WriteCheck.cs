@@ -83,7 +83,7 @@ internal sealed class WriteCheck(EtcdModel model, AnswerJudge judge, Prng prng)
     {
         var call = write.Call;
         var status = call.Status ?? ClientCall.Lost;
-        if (status == ClientCall.Lost || status == ClientCall.GaveUp || EtcdErrors.LeavesOpen(status)
+        if (status == ClientCall.Lost || status == ClientCall.GaveUp || ModelErrors.LeavesOpen(status)
             || status.Message.StartsWith("netcd:", StringComparison.Ordinal))
         {
             judge.Require(!judge.IsServed(call, status), call, $"etcd would not answer \"{status.Message}\"");
@@ -103,8 +103,8 @@ internal sealed class WriteCheck(EtcdModel model, AnswerJudge judge, Prng prng)
             if (judge.Screen(call))
             {
                 judge.Justify(call, status, status == ModelValidation.Check(call.Request) || IsForSpace(call)
-                    || (status == EtcdErrors.NoSpace && ModelValidation.NeedsSpace(call.Request) && WasRaised(call, AlarmType.Nospace))
-                    || (status == EtcdErrors.Corrupt && WasRaised(call, AlarmType.Corrupt)));
+                    || (status == ModelErrors.NoSpace && ModelValidation.NeedsSpace(call.Request) && WasRaised(call, AlarmType.Nospace))
+                    || (status == ModelErrors.Corrupt && WasRaised(call, AlarmType.Corrupt)));
             }
         }
     }
@@ -164,7 +164,7 @@ internal sealed class WriteCheck(EtcdModel model, AnswerJudge judge, Prng prng)
         }
     }
 
-    private bool IsForSpace(ClientCall call) => call.Status == EtcdErrors.NoSpace && judge.IsQuotaSmall && ModelValidation.NeedsSpace(call.Request);
+    private bool IsForSpace(ClientCall call) => call.Status == ModelErrors.NoSpace && judge.IsQuotaSmall && ModelValidation.NeedsSpace(call.Request);
 
     private bool WasRaised(ClientCall call, AlarmType alarm) => model.AnySince(call.LocalIndex, moment => moment.Has(alarm));
 }

@@ -26,7 +26,7 @@ internal sealed class BackupOperations(ClientSide side)
         call.Pace = ReadPace.Draw(side.Prng) with { Pause = side.Prng.Next(1, 300) * TimeSpan.FromMilliseconds(1) };
         call.Patience = side.Prng.Percent(20) ? call.Patience : null;
         using var file = new MemoryStream();
-        new StreamExchange(side.Network, call, message => file.Write(SnapshotResponse.Parser.ParseFrom(message.Bytes).Blob.Span)).SendOnly();
+        new SimStreamCall(side.Network, call, message => file.Write(SnapshotResponse.Parser.ParseFrom(message.Bytes).Blob.Span)).SendOnly();
         await call.Ended;
         if (side.Succeeded(call, status => status == Grpc.GrpcErrors.HandlerFailed && side.Judge.HasDiskFaults))
         {

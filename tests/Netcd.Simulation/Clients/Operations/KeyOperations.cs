@@ -20,9 +20,9 @@ internal sealed class KeyOperations(ClientSide side, KeyRequests requests)
     public Task PutAsync(SimClient client) => client.WriteAsync(requests.Put(requests.Key()));
 
     public Task DeleteAsync(SimClient client) =>
-        client.WriteAsync(requests.Delete(Prng.Percent(70) ? KeySpan.One(requests.Key()) : Prng.Percent(75) ? requests.Bounded() : requests.Span()));
+        client.WriteAsync(requests.Delete(Prng.Percent(70) ? ModelRange.One(requests.Key()) : Prng.Percent(75) ? requests.Bounded() : requests.Span()));
 
-    public Task GetAsync(SimClient client) => side.ReadAsync(client.NewCall(requests.Range(KeySpan.One(requests.Key()))));
+    public Task GetAsync(SimClient client) => side.ReadAsync(client.NewCall(requests.Range(ModelRange.One(requests.Key()))));
 
     public Task ListAsync(SimClient client) => side.ReadAsync(client.NewCall(requests.Range(requests.Span())));
 
@@ -39,10 +39,10 @@ internal sealed class KeyOperations(ClientSide side, KeyRequests requests)
         var key = requests.Key();
         for (var left = Prng.Next(2, 7); left > 0; left--)
         {
-            await client.WriteAsync(Prng.Percent(35) ? requests.Delete(KeySpan.One(key)) : new PutRequest { Key = key, Value = requests.Value() });
+            await client.WriteAsync(Prng.Percent(35) ? requests.Delete(ModelRange.One(key)) : new PutRequest { Key = key, Value = requests.Value() });
         }
 
-        if (side.Plan.Has(OperationKind.Compact) && Prng.Percent(50))
+        if (side.Plan.Has(ClientAction.Compact) && Prng.Percent(50))
         {
             await CompactAsync(client);
         }
@@ -69,7 +69,7 @@ internal sealed class KeyOperations(ClientSide side, KeyRequests requests)
             Compare = { new Compare { Key = key, Target = Compare.Types.CompareTarget.Mod, ModRevision = revision } },
             Success =
             {
-                Prng.Percent(80) ? new RequestOp { RequestPut = requests.Put(key) } : new RequestOp { RequestDeleteRange = requests.Delete(KeySpan.One(key)) },
+                Prng.Percent(80) ? new RequestOp { RequestPut = requests.Put(key) } : new RequestOp { RequestDeleteRange = requests.Delete(ModelRange.One(key)) },
             },
             Failure = { new RequestOp { RequestRange = new RangeRequest { Key = key } } },
         });
@@ -114,7 +114,7 @@ internal sealed class KeyOperations(ClientSide side, KeyRequests requests)
         var call = side.Encoded(client.NewCall(request, RangeStream));
         call.IsLinearizable = !request.Serializable;
         var merged = new RangeResponse();
-        new StreamExchange(side.Network, call, message => merged.MergeFrom(RangeStreamResponse.Parser.ParseFrom(message.Bytes).RangeResponse)).SendOnly();
+        new SimStreamCall(side.Network, call, message => merged.MergeFrom(RangeStreamResponse.Parser.ParseFrom(message.Bytes).RangeResponse)).SendOnly();
         await call.Ended;
         side.Reads.CheckStream(call, merged);
     }
@@ -123,8 +123,8 @@ internal sealed class KeyOperations(ClientSide side, KeyRequests requests)
     {
         0 => side.ReadAsync(client.NewCall(new RangeRequest())),
         1 => client.WriteAsync(new PutRequest { Value = requests.Value() }),
-        2 => client.WriteAsync(new DeleteRangeRequest { RangeEnd = KeySpan.Zero }),
-        3 => client.WriteAsync(new PutRequest { Key = requests.Key(), Value = KeySpan.Zero, IgnoreValue = true }),
+        2 => client.WriteAsync(new DeleteRangeRequest { RangeEnd = ModelRange.Zero }),
+        3 => client.WriteAsync(new PutRequest { Key = requests.Key(), Value = ModelRange.Zero, IgnoreValue = true }),
         _ => client.WriteAsync(new PutRequest { Key = requests.Key(), Lease = 1, IgnoreLease = true }),
     };
 

@@ -50,19 +50,19 @@ internal sealed class KeyRequests
     public long Lease() => Leases.Count == 0 ? _prng.Next(1, 3) : Leases[^_prng.Wild(1, Leases.Count)];
 
     /// <summary>A range that is not empty, and has an end.</summary>
-    public KeySpan Bounded(int keysMax = int.MaxValue)
+    public ModelRange Bounded(int keysMax = int.MaxValue)
     {
         var length = _prng.Wild(1, Math.Min(keysMax, _keys.Length));
         var first = _prng.Next(_keys.Length - length + 1);
-        return new KeySpan(_keys[first], first + length < _keys.Length ? _keys[first + length] : ByteString.CopyFromUtf8("l"));
+        return new ModelRange(_keys[first], first + length < _keys.Length ? _keys[first + length] : ByteString.CopyFromUtf8("l"));
     }
 
-    public KeySpan Span() => _prng.Next(10) switch
+    public ModelRange Span() => _prng.Next(10) switch
     {
-        0 or 1 => KeySpan.All,
-        2 => new KeySpan(Key(), KeySpan.Zero),
-        3 => new KeySpan(ByteString.CopyFromUtf8("k"), ByteString.CopyFromUtf8("l")),
-        4 when !_side.Plan.HasUsers => new KeySpan(Key(), Key()),
+        0 or 1 => ModelRange.All,
+        2 => new ModelRange(Key(), ModelRange.Zero),
+        3 => new ModelRange(ByteString.CopyFromUtf8("k"), ByteString.CopyFromUtf8("l")),
+        4 when !_side.Plan.HasUsers => new ModelRange(Key(), Key()),
         _ => Bounded(),
     };
 
@@ -87,9 +87,9 @@ internal sealed class KeyRequests
         return put;
     }
 
-    public DeleteRangeRequest Delete(KeySpan span) => new() { Key = span.Key, RangeEnd = span.End, PrevKv = _prng.Percent(40) };
+    public DeleteRangeRequest Delete(ModelRange span) => new() { Key = span.Key, RangeEnd = span.End, PrevKv = _prng.Percent(40) };
 
-    public RangeRequest Range(KeySpan span)
+    public RangeRequest Range(ModelRange span)
     {
         var range = new RangeRequest
         {
@@ -123,7 +123,7 @@ internal sealed class KeyRequests
             // etcd lets this through, although it may write a key twice.
             RequestOp[] both =
             [
-                new() { RequestDeleteRange = Delete(new KeySpan(Key(), KeySpan.Zero)) },
+                new() { RequestDeleteRange = Delete(new ModelRange(Key(), ModelRange.Zero)) },
                 new() { RequestPut = new PutRequest { Key = Key(), Value = Value(), PrevKv = _prng.Percent(50) } },
             ];
             return new TxnRequest { Success = { _prng.Percent(50) ? both : [both[1], both[0]] } };
@@ -157,7 +157,7 @@ internal sealed class KeyRequests
         .. _prng.Percent(6) ? [_prng.Pick<byte>([0, 0xFF])] : Array.Empty<byte>(),
     ]);
 
-    private KeySpan OneOrSome(int percent) => _prng.Percent(percent) ? Bounded(keysMax: 20) : KeySpan.One(Key());
+    private ModelRange OneOrSome(int percent) => _prng.Percent(percent) ? Bounded(keysMax: 20) : ModelRange.One(Key());
 
     private RequestOp Operation(bool writes, int depth) => (writes ? _prng.Next(12) : 0) switch
     {

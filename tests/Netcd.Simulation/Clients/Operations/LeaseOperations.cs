@@ -118,7 +118,7 @@ internal sealed class LeaseOperations(ClientSide side, KeyRequests requests)
         call.Patience ??= Prng.WildTime(500, 10_000);
         var sent = ids.ConvertAll(id => side.Encoded(side.NewCall(call.Caller, call.Link, new LeaseKeepAliveRequest { ID = id })));
         var answered = 0;
-        var stream = new StreamExchange(side.Network, call, message =>
+        var stream = new SimStreamCall(side.Network, call, message =>
         {
             var response = LeaseKeepAliveResponse.Parser.ParseFrom(message.Bytes);
             side.Judge.Require(answered < sent.Count, call, "has more answers than requests");

@@ -55,7 +55,7 @@ internal sealed class LockOperations(ClientSide side, LeaseOperations leases)
     }
 
     private KeyValue? Oldest(ByteString name, long revision) => Model.Keys
-        .Read(new KeySpan(ByteString.CopyFrom([.. name.Span, (byte)'/']), ByteString.CopyFrom([.. name.Span, (byte)'0'])), revision)
+        .Read(new ModelRange(ByteString.CopyFrom([.. name.Span, (byte)'/']), ByteString.CopyFrom([.. name.Span, (byte)'0'])), revision)
         .MinBy(static record => record.CreateRevision);
 
     private ClientCall NewWait(SimClient client, IMessage request, ApiMethod? method = null)
@@ -67,11 +67,11 @@ internal sealed class LockOperations(ClientSide side, LeaseOperations leases)
 
     // The errors of the calls that a lock makes on behalf of its client.
     private bool HasReason(ClientCall call, Status status, ByteString key, long lease) =>
-        (status == EtcdErrors.LeaseNotFound && side.Leases.WasMissing(lease, call.SentIndex))
-        || ((status == EtcdErrors.SessionExpired || status == EtcdErrors.ElectionNotLeader) && WasDeleted(key, call))
-        || (status == EtcdErrors.Compacted && Model.Now.CompactRevision > Model[call.SentIndex].Revision)
-        || (status == EtcdErrors.NoSpace && (side.Judge.IsQuotaSmall || Model.AnySince(call.LocalIndex, static moment => moment.Has(AlarmType.Nospace))))
-        || (status == EtcdErrors.Corrupt && Model.AnySince(call.LocalIndex, static moment => moment.Has(AlarmType.Corrupt)))
+        (status == ModelErrors.LeaseNotFound && side.Leases.WasMissing(lease, call.SentIndex))
+        || ((status == ModelErrors.SessionExpired || status == ModelErrors.ElectionNotLeader) && WasDeleted(key, call))
+        || (status == ModelErrors.Compacted && Model.Now.CompactRevision > Model[call.SentIndex].Revision)
+        || (status == ModelErrors.NoSpace && (side.Judge.IsQuotaSmall || Model.AnySince(call.LocalIndex, static moment => moment.Has(AlarmType.Nospace))))
+        || (status == ModelErrors.Corrupt && Model.AnySince(call.LocalIndex, static moment => moment.Has(AlarmType.Corrupt)))
         || (status.Message == "lost watcher waiting for delete" && side.Judge.IsExcused(call))
         || (status.Code == StatusCode.FailedPrecondition && side.Judge.HasAuthChanged(call));
 
@@ -152,7 +152,7 @@ internal sealed class LockOperations(ClientSide side, LeaseOperations leases)
         var call = client.NewCall(new LeaderRequest { Name = ElectionName });
         call.IsLinearizable = true;
         if (await side.CallAsync(call, status =>
-            status == EtcdErrors.ElectionNoLeader && Model.AnySince(call.FirstIndex, moment => Oldest(ElectionName, moment.Revision) is null)))
+            status == ModelErrors.ElectionNoLeader && Model.AnySince(call.FirstIndex, moment => Oldest(ElectionName, moment.Revision) is null)))
         {
             side.Judge.Expect("one holder", call, ModelAnswer.Of(new LeaderResponse { Kv = Oldest(ElectionName, call.Header?.Revision ?? 0) }));
         }
@@ -161,7 +161,7 @@ internal sealed class LockOperations(ClientSide side, LeaseOperations leases)
     private async Task ObserveAsync(SimClient client)
     {
         var call = NewWait(client, new LeaderRequest { Name = ElectionName }, Observe);
-        new StreamExchange(side.Network, call, message =>
+        new SimStreamCall(side.Network, call, message =>
         {
             var response = LeaderResponse.Parser.ParseFrom(message.Bytes);
             side.Judge.Count(call);

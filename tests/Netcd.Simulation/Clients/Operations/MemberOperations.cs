@@ -1,4 +1,3 @@
-using Google.Protobuf;
 using Netcd.Base;
 using Netcd.Grpc;
 using Netcd.Proto.EtcdServer;
@@ -35,8 +34,8 @@ internal sealed class MemberOperations(ClientSide side)
         var leader = Prng.Percent(90) ? side.Serving.Find(static link => link.Run.Member.Leader == link.Run.Member.Id) : null;
         var call = client.NewRootCall(new MoveLeaderRequest { TargetID = target }, leader);
         await side.Judge.DisturbAsync(side.Network.CallAsync(call));
-        if (side.Succeeded(call, status => status == EtcdErrors.NotLeader
-            || (status == EtcdErrors.BadTransferee && Ever(call, members => members.Find(target) is not { IsVoter: true }))))
+        if (side.Succeeded(call, status => status == ModelErrors.NotLeader
+            || (status == ModelErrors.BadTransferee && Ever(call, members => members.Find(target) is not { IsVoter: true }))))
         {
             side.Judge.Justify(call, call.Status, Ever(call, members => members.Find(target) is { IsVoter: true }));
         }
@@ -84,15 +83,15 @@ internal sealed class MemberOperations(ClientSide side)
         var isLearner = Prng.Percent(_learnerPercent);
         var call = client.NewRootCall(new MemberAddRequest { PeerURLs = { url }, IsLearner = isLearner });
         var isDone = await ChangeAsync(call, status =>
-            (status == EtcdErrors.NotEnoughStarted && !isLearner && Ever(call, static members => !members.MayAddVoter))
-            || (status == EtcdErrors.TooManyLearners && isLearner && Ever(call, static members => members.Learners > 0))
-            || (status == EtcdErrors.MemberNotFound && isLearner && Members.Removed.Count > side.Model[call.SentIndex].Members.Removed.Count));
+            (status == ModelErrors.NotEnoughStarted && !isLearner && Ever(call, static members => !members.MayAddVoter))
+            || (status == ModelErrors.TooManyLearners && isLearner && Ever(call, static members => members.Learners > 0))
+            || (status == ModelErrors.MemberNotFound && isLearner && Members.Removed.Count > side.Model[call.SentIndex].Members.Removed.Count));
         if (isDone)
         {
             var response = call.Response<MemberAddResponse>();
             CheckChange(call, response.Members, members => members.Find(response.Member.ID) is { } added && added.PeerUrl == url && added.IsVoter != isLearner);
         }
-        else if (call.Status == EtcdErrors.NotEnoughStarted || call.Status == EtcdErrors.TooManyLearners || call.Status == EtcdErrors.Unhealthy)
+        else if (call.Status == ModelErrors.NotEnoughStarted || call.Status == ModelErrors.TooManyLearners || call.Status == ModelErrors.Unhealthy)
         {
             _additionsLeft++;
             side.Log.RefusedUrls.Add(url);
@@ -104,7 +103,7 @@ internal sealed class MemberOperations(ClientSide side)
     {
         var call = client.NewRootCall(new MemberRemoveRequest { ID = id });
         if (await ChangeAsync(call, status => IsMissing(call, status, id)
-            || (status == EtcdErrors.NotEnoughStarted && Ever(call, members => !members.MayRemove(id)))))
+            || (status == ModelErrors.NotEnoughStarted && Ever(call, members => !members.MayRemove(id)))))
         {
             CheckChange(call, call.Response<MemberRemoveResponse>().Members, members => members.Removed.Contains(id));
         }
@@ -124,21 +123,21 @@ internal sealed class MemberOperations(ClientSide side)
     {
         // The leader answers, and may be further behind than the member that was called.
         var call = client.NewRootCall(new MemberPromoteRequest { ID = id });
-        if (await ChangeAsync(call, status => IsMissing(call, status, id) || status == EtcdErrors.LearnerNotReady
-            || (status == EtcdErrors.NotLearner && Ever(call, members => members.Find(id) is not { IsListedLearner: true }))
-            || (status == EtcdErrors.NotEnoughStarted && Ever(call, static members => !members.MayPromote))))
+        if (await ChangeAsync(call, status => IsMissing(call, status, id) || status == ModelErrors.LearnerNotReady
+            || (status == ModelErrors.NotLearner && Ever(call, members => members.Find(id) is not { IsListedLearner: true }))
+            || (status == ModelErrors.NotEnoughStarted && Ever(call, static members => !members.MayPromote))))
         {
             CheckChange(call, call.Response<MemberPromoteResponse>().Members, members => members.Find(id) is { IsVoter: true });
         }
     }
 
-    private bool IsMissing(ClientCall call, Status status, ulong id) => status == EtcdErrors.MemberNotFound && Ever(call, members => members.Find(id) is null);
+    private bool IsMissing(ClientCall call, Status status, ulong id) => status == ModelErrors.MemberNotFound && Ever(call, members => members.Find(id) is null);
 
     private async Task<bool> ChangeAsync(ClientCall call, Func<Status, bool> hasReason)
     {
         var mayBeUnhealthy = call.SentAt < HealthyAfter || side.Judge.IsExcused(call);
         await side.Judge.DisturbAsync(side.Network.CallAsync(call));
-        return side.Succeeded(call, status => hasReason(status) || (status == EtcdErrors.Unhealthy && call.Request is MemberAddRequest or MemberRemoveRequest
+        return side.Succeeded(call, status => hasReason(status) || (status == ModelErrors.Unhealthy && call.Request is MemberAddRequest or MemberRemoveRequest
             && (mayBeUnhealthy || side.Model[call.SentIndex].Members != Members || Members.All.Count == 2)));
     }
 

@@ -39,8 +39,8 @@ internal sealed class UpkeepOperations(ClientSide side, KeyRequests requests)
     public async Task HashAsync(ClientCall call)
     {
         var asked = ((HashKVRequest)call.Request).Revision;
-        if (!await side.CallAsync(call, status => (status == EtcdErrors.Future && asked > Model[call.LocalIndex].Revision)
-            || (status == EtcdErrors.Compacted && asked > 0 && asked <= Model.Now.CompactRevision)))
+        if (!await side.CallAsync(call, status => (status == ModelErrors.Future && asked > Model[call.LocalIndex].Revision)
+            || (status == ModelErrors.Compacted && asked > 0 && asked <= Model.Now.CompactRevision)))
         {
             return;
         }

@@ -18,7 +18,7 @@ internal sealed class UserOperations(ClientSide side, KeyRequests requests)
     private static readonly string[] Passwords = ["one", "two"];
 
     // Each costs a millisecond.
-    private int _hashesLeft = side.Plan.Has(OperationKind.Login) ? 10 : 0;
+    private int _hashesLeft = side.Plan.Has(ClientAction.Login) ? 10 : 0;
 
     private Prng Prng => side.Prng;
 
@@ -67,10 +67,10 @@ internal sealed class UserOperations(ClientSide side, KeyRequests requests)
         }
 
         bool MayEndWith(Grpc.Status status) => side.Model.AnySince(call.FirstIndex, moment => status == (
-            !moment.Auth.IsEnabled ? EtcdErrors.AuthNotEnabled
-            : !moment.Auth.Users.TryGetValue(name, out var user) ? EtcdErrors.AuthFailed
-            : user.Password is null ? EtcdErrors.NoPasswordUser
-            : user.Password == password ? Grpc.Status.OK : EtcdErrors.AuthFailed));
+            !moment.Auth.IsEnabled ? ModelErrors.AuthNotEnabled
+            : !moment.Auth.Users.TryGetValue(name, out var user) ? ModelErrors.AuthFailed
+            : user.Password is null ? ModelErrors.NoPasswordUser
+            : user.Password == password ? Grpc.Status.OK : ModelErrors.AuthFailed));
     }
 
     private AuthUserAddRequest NewUser(string name) => name != ModelAuth.Root && _hashesLeft-- > 0
@@ -79,7 +79,7 @@ internal sealed class UserOperations(ClientSide side, KeyRequests requests)
 
     private AuthRoleGrantPermissionRequest Grant(string role)
     {
-        var span = Prng.Percent(20) ? KeySpan.One(requests.Key()) : requests.Span();
+        var span = Prng.Percent(20) ? ModelRange.One(requests.Key()) : requests.Span();
         var type = Prng.Percent(60) ? Permission.Types.Type.Readwrite : (Permission.Types.Type)Prng.Next(2);
         return new AuthRoleGrantPermissionRequest { Name = role, Perm = new Permission { Key = span.Key, RangeEnd = span.End, PermType = type } };
     }

@@ -49,11 +49,11 @@ internal sealed class ClientNetwork
     {
         if (HandlerOf(call).Unary is null)
         {
-            new StreamExchange(this, call, message => call.SetBody(message.Bytes)).SendOnly();
+            new SimStreamCall(this, call, message => call.SetBody(message.Bytes)).SendOnly();
         }
         else
         {
-            new UnaryExchange(this, call).Send();
+            new SimUnaryCall(this, call).Send();
         }
 
         return call.Ended;

@@ -23,7 +23,7 @@ internal sealed class MemberLink
     public ulong Id { get; }
 
     /// <summary>The calls that are open in the member.</summary>
-    public List<IExchange> Exchanges { get; } = [];
+    public List<ISimCall> Exchanges { get; } = [];
 
     /// <summary>The calls for which clients wait.</summary>
     public List<ClientCall> Awaited { get; } = [];

@@ -17,7 +17,7 @@ internal sealed class ModelWatcher(ClientCall creation, WatchCreateRequest reque
 
     public WatchCreateRequest Request => request;
 
-    public KeySpan Span { get; } = new(request.Key.IsEmpty ? KeySpan.Zero : request.Key, request.RangeEnd);
+    public ModelRange Span { get; } = new(request.Key.IsEmpty ? ModelRange.Zero : request.Key, request.RangeEnd);
 
     public long Id { get; set; }
 

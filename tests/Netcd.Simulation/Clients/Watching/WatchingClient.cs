@@ -60,8 +60,8 @@ internal sealed class WatchingClient(ClientSide side, SimClient client, KeyReque
         var before = _open;
         var call = client.NewCall(new WatchRequest());
         call.Patience = null;
-        var check = new WatchCheck(side, call);
-        var open = _open = new Connection(call, new StreamExchange(side.Network, call, check.OnMessage), check);
+        var check = new WatchStreamCheck(side, call);
+        var open = _open = new Connection(call, new SimStreamCall(side.Network, call, check.OnMessage), check);
         side.World.Outside.Post("watch", () => _ = side.World.GuardAsync(async () =>
         {
             await call.Ended;
@@ -130,7 +130,7 @@ internal sealed class WatchingClient(ClientSide side, SimClient client, KeyReque
 
     private WatchCreateRequest Draw()
     {
-        var span = Prng.Percent(35) ? KeySpan.One(requests.Key()) : Prng.Percent(5) ? KeySpan.All with { Key = Google.Protobuf.ByteString.Empty } : requests.Span();
+        var span = Prng.Percent(35) ? ModelRange.One(requests.Key()) : Prng.Percent(5) ? ModelRange.All with { Key = Google.Protobuf.ByteString.Empty } : requests.Span();
         var request = new WatchCreateRequest
         {
             Key = span.Key,
@@ -156,5 +156,5 @@ internal sealed class WatchingClient(ClientSide side, SimClient client, KeyReque
         return request;
     }
 
-    private sealed record Connection(ClientCall Call, StreamExchange Stream, WatchCheck Check);
+    private sealed record Connection(ClientCall Call, SimStreamCall Stream, WatchStreamCheck Check);
 }

@@ -1,7 +1,7 @@
 namespace Netcd.Simulation.Clients;
 
 /// <summary>What a client may do next. Each seed draws some of these, and their weights.</summary>
-internal enum OperationKind
+internal enum ClientAction
 {
     Put,
     Delete,

@@ -3,7 +3,7 @@ using Netcd.Grpc;
 namespace Netcd.Simulation.Model;
 
 /// <summary>etcd's errors, written down apart from the server's table. Source: api/v3rpc/rpctypes/error.go.</summary>
-internal static class EtcdErrors
+internal static class ModelErrors
 {
     public static readonly Status EmptyKey = Of(StatusCode.InvalidArgument, "key is not provided");
     public static readonly Status ValueProvided = Of(StatusCode.InvalidArgument, "value is provided");

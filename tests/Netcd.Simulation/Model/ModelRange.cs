@@ -3,15 +3,15 @@ using Google.Protobuf;
 namespace Netcd.Simulation.Model;
 
 /// <summary>Keys as requests name them: one key if the end is empty, and all following keys if it is a zero byte.</summary>
-internal readonly record struct KeySpan(ByteString Key, ByteString End)
+internal readonly record struct ModelRange(ByteString Key, ByteString End)
 {
     public static readonly ByteString Zero = ByteString.CopyFrom(0);
 
-    public static KeySpan All => new(Zero, Zero);
+    public static ModelRange All => new(Zero, Zero);
 
     public bool IsOpenEnded => End.Span is [0];
 
-    public static KeySpan One(ByteString key) => new(key, ByteString.Empty);
+    public static ModelRange One(ByteString key) => new(key, ByteString.Empty);
 
     public static int Order(ByteString left, ByteString right) => left.Span.SequenceCompareTo(right.Span);
 

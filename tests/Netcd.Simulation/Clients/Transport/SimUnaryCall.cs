@@ -6,7 +6,7 @@ namespace Netcd.Simulation.Clients.Transport;
 /// <summary>
 /// The transport's side of a unary call. A reply leaves only after a flush, and a long one is read at the client's pace.
 /// </summary>
-internal sealed class UnaryExchange(ClientNetwork network, ClientCall call) : ICallOwner, ICallState, IReplySink, IExchange
+internal sealed class SimUnaryCall(ClientNetwork network, ClientCall call) : ICallOwner, ICallState, IReplySink, ISimCall
 {
     // Shows bytes that a handler does not write.
     private const byte Filler = 0xEE;

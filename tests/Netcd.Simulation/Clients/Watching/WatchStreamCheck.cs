@@ -11,7 +11,7 @@ namespace Netcd.Simulation.Clients.Watching;
 /// revisions at a time. That covers etcd's guarantees: ordered, unique, reliable, atomic, resumable, filtered, with the
 /// right previous values and creations. Progress is checked as a bookmark.
 /// </summary>
-internal sealed class WatchCheck(ClientSide side, ClientCall stream)
+internal sealed class WatchStreamCheck(ClientSide side, ClientCall stream)
 {
     private const long NoId = -1;
     private const string ErrorPrefix = "rpc error: code = ";
@@ -117,8 +117,8 @@ internal sealed class WatchCheck(ClientSide side, ClientCall stream)
             return;
         }
 
-        var reason = request.StartRevision < 0 ? EtcdErrors.Compacted.Message
-            : !watcher.Span.End.IsEmpty && !watcher.Span.IsOpenEnded && KeySpan.Order(watcher.Span.Key, watcher.Span.End) >= 0 ? "mvcc: watcher range is empty"
+        var reason = request.StartRevision < 0 ? ModelErrors.Compacted.Message
+            : !watcher.Span.End.IsEmpty && !watcher.Span.IsOpenEnded && ModelRange.Order(watcher.Span.Key, watcher.Span.End) >= 0 ? "mvcc: watcher range is empty"
             : request.WatchId != 0 && Find(request.WatchId) is not null ? "mvcc: duplicate watch ID provided on the WatchStream"
             : "";
         watcher.Id = reason.Length > 0 ? NoId : request.WatchId != 0 ? request.WatchId : TakeId();

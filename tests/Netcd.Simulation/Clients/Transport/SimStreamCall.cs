@@ -8,7 +8,7 @@ namespace Netcd.Simulation.Clients.Transport;
 /// Both ends of a streaming call. As in the real transport, the queue has a limit, keeps bodies until they are read, and
 /// wakes its writer when it is half empty. Both directions keep their order.
 /// </summary>
-internal sealed class StreamExchange : StreamOut, IExchange
+internal sealed class SimStreamCall : StreamOut, ISimCall
 {
     private const byte Filler = 0xEE;
 
@@ -31,7 +31,7 @@ internal sealed class StreamExchange : StreamOut, IExchange
     /// <param name="network">The network.</param>
     /// <param name="call">Ends with the stream.</param>
     /// <param name="received">Gets each response, in the outside process.</param>
-    public StreamExchange(ClientNetwork network, ClientCall call, Action<StreamMessage> received)
+    public SimStreamCall(ClientNetwork network, ClientCall call, Action<StreamMessage> received)
     {
         (_network, _call, _received) = (network, call, received);
         network.Begin(call, Cancel);
