@@ -1,5 +1,6 @@
 using Netcd.Base;
 using Netcd.Base.Records;
+using Netcd.Base.TestBuilds;
 using Netcd.Disk;
 using Netcd.Wal.Records;
 using Netcd.Wal.Segments;
@@ -297,7 +298,9 @@ public sealed partial class WriteAheadLog : IDisposable
     private void SyncTail()
     {
         var start = _options.Time.GetTimestamp();
+        Failpoint.Hit("walBeforeSync");
         _tail.Sync();
+        Failpoint.Hit("walAfterSync");
         _options.Observer?.Synced(_options.Time.GetElapsedTime(start));
     }
 

@@ -1,5 +1,6 @@
 using Netcd.Base;
 using Netcd.Base.Records;
+using Netcd.Base.TestBuilds;
 using Netcd.Server.Boot;
 using Netcd.Server.Loops;
 using Netcd.Server.Membership;
@@ -69,6 +70,7 @@ internal sealed class StateMachine
     internal ConfChangeRequest BeginChange(in Entry entry)
     {
         CheckIsNext(entry);
+        Failpoint.Hit("beforeApplyOneConfChange");
         var change = MembershipChange.Read(entry);
         var isFresh = !_parts.Cluster.Includes(entry.Index);
         var refusal = isFresh ? _parts.Cluster.Validate(change, _learnersMax)

@@ -83,7 +83,9 @@ internal sealed class LogWriter(
         for (var first = 0; first < _appends.Count;)
         {
             var end = Append(first);
+            Failpoint.Hit("raftBeforeSave");
             WriteBatch();
+            Failpoint.Hit("raftAfterSave");
             SendMessages(first, end);
             first = end;
         }
@@ -140,6 +142,7 @@ internal sealed class LogWriter(
             messages = messages.Count == 0 ? more : more.Count == 0 ? messages : [.. messages, .. more];
         }
 
+        Failpoint.Hit("raftBeforeFollowerSend", when: TestBuild.IsOn && messages.Count > 0);
         outbox?.Send(messages);
     }
 
@@ -175,7 +178,9 @@ internal sealed class LogWriter(
     private void Save(Snapshot snapshot, HardState? state)
     {
         Invariant.Check(state is not null, $"snapshot {snapshot.Metadata.Index} has not changed the commit index");
+        Failpoint.Hit("raftBeforeSaveSnap");
         saveSnapshot(snapshot);
+        Failpoint.Hit("raftAfterSaveSnap");
         if (!Plants.IsOn(Plant.SnapshotWithoutItsState))
         {
             log.Append(state.Value with { Commit = snapshot.Metadata.Index }, []);

@@ -1,6 +1,7 @@
 using System.Buffers.Binary;
 using System.Runtime.InteropServices;
 using Netcd.Base;
+using Netcd.Base.TestBuilds;
 using Netcd.Raft;
 using Netcd.Raft.Log;
 using Netcd.Scheduling;
@@ -305,9 +306,12 @@ internal sealed class RaftLoop : ILoop
             _appends.Dequeue();
             if (append.Snapshot is { } snapshot)
             {
+                Failpoint.Hit("raftBeforeApplySnap");
                 Invariant.Check(_storage.ApplySnapshot(snapshot), $"snapshot {snapshot.Metadata.Index} is not newer");
+                Failpoint.Hit("raftAfterApplySnap");
                 _snapshotIndex = snapshot.Metadata.Index;
                 _applier.InstallSnapshot(snapshot);
+                Failpoint.Hit("raftAfterWALRelease");
             }
 
             _storage.Append(append.Entries);
@@ -400,6 +404,7 @@ internal sealed class RaftLoop : ILoop
 
     private void PassOn(Ready ready)
     {
+        Failpoint.Hit("raftBeforeLeaderSend", when: _node.Role == RaftRole.Leader);
         if (ready.Messages.Count > 0)
         {
             _retention.Sending(ready.Messages);

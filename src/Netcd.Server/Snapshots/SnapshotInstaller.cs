@@ -1,5 +1,6 @@
 using Netcd.Base;
 using Netcd.Base.Records;
+using Netcd.Base.TestBuilds;
 using Netcd.Raft;
 using Netcd.Server.Boot;
 using Netcd.Server.Membership;
@@ -28,6 +29,7 @@ internal sealed class SnapshotInstaller(
     /// <exception cref="CorruptionException">The received database is missing.</exception>
     internal void Swap(Snapshot snapshot)
     {
+        Failpoint.Hit("applyBeforeOpenSnapshot");
         _began = options.Time.GetTimestamp();
         var disk = options.Disk;
         var index = snapshot.Metadata.Index;
@@ -48,6 +50,7 @@ internal sealed class SnapshotInstaller(
     {
         var (old, index) = (parts.Backend, snapshot.Metadata.Index);
         var opened = Backend.Open(options.Disk, layout.Database, old.Options, failed);
+        Failpoint.Hit("applyAfterOpenSnapshot");
         if (opened.ConsistentIndex != index)
         {
             throw new CorruptionException(

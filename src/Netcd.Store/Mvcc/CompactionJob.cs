@@ -103,7 +103,9 @@ internal sealed class CompactionJob
 
         using (_state.Backend.EnterWrite())
         {
+            Failpoint.Hit("compactBeforeSetFinishedCompact");
             MetaBucket.WriteFinishedCompact(_state.Backend, _revision);
+            Failpoint.Hit("compactAfterSetFinishedCompact");
         }
 
         return true;

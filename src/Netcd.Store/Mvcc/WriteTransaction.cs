@@ -224,7 +224,9 @@ public sealed class WriteTransaction
         var revision = Revision;
         if (_changes > 0)
         {
+            Failpoint.Hit("beforeWritebackBuf");
             state.CurrentRevision = revision;
+            Failpoint.Hit("afterWritebackBuf");
         }
 
         CountTransaction();

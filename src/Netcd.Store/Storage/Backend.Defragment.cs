@@ -88,6 +88,7 @@ public sealed partial class Backend
                 // The last round is short.
             }
 
+            Failpoint.Hit("defragBeforeRename");
             _disk.Rename(temporary, _path);
             try
             {

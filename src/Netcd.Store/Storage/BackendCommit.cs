@@ -36,7 +36,9 @@ internal sealed class BackendCommit(BboltDatabase database, WriteBuffer buffer) 
         Invariant.Check(!IsWritten, $"a buffer is committed twice");
         if (_transaction is null)
         {
+            Failpoint.Hit("beforeStartDBTxn");
             _transaction = database.BeginWrite();
+            Failpoint.Hit("afterStartDBTxn");
             WriteRevisions(Bucket(_transaction, BucketId.Key), buffer);
         }
 
@@ -60,13 +62,24 @@ internal sealed class BackendCommit(BboltDatabase database, WriteBuffer buffer) 
             }
         }
 
+        Failpoint.Hit("commitBeforePreCommitHook");
         WriteConsistency(Bucket(_transaction, BucketId.Meta), buffer);
+        Failpoint.Hit("commitAfterPreCommitHook");
+        Failpoint.Hit("compactBeforeCommitScheduledCompact", when: TestBuild.IsOn && SchedulesCompaction());
+        Failpoint.Hit("compactBeforeCommitBatch", when: count > 0);
+        Failpoint.Hit("beforeCommit");
         _transaction.Commit();
+        Failpoint.Hit("afterCommit");
+        Failpoint.Hit("compactAfterCommitScheduledCompact", when: TestBuild.IsOn && SchedulesCompaction());
+        Failpoint.Hit("compactAfterCommitBatch", when: count > 0);
         IsWritten = true;
     }
 
     /// <summary>Discards the transaction, unless it is written.</summary>
     public void Dispose() => _transaction?.Dispose();
+
+    private bool SchedulesCompaction() =>
+        buffer.OverlayOf(BucketId.Meta) is { } meta && meta.TryGet(MetaBucket.ScheduledCompactKey, out _);
 
     private static void WriteRevisions(BboltWriteBucket bucket, WriteBuffer buffer)
     {

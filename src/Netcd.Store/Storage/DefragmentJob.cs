@@ -92,6 +92,7 @@ internal sealed class DefragmentJob(Backend backend) : ILoop
         {
             case Stage.BeginRound:
                 _source = backend.BeginRound(out var changes);
+                Failpoint.Hit("defragBeforeCopy");
                 _copier.Begin(_source.Pages, changes);
                 return Stage.Copy;
             case Stage.Copy:

@@ -1,4 +1,5 @@
 using Netcd.Base.Buffers;
+using Netcd.Base.TestBuilds;
 using Netcd.Store.Watch.Events;
 
 namespace Netcd.Store.Watch;
@@ -57,6 +58,7 @@ internal sealed class WatchSender(WatchHubOptions options)
     // Returns the backlog if the message waits in it.
     private WatchBacklog? Send(WatchStream stream, ReadOnlySpan<byte> head, SharedBytes? body, bool isAnswer = false)
     {
+        Failpoint.Hit("beforeSendWatchResponse");
         if (stream.Backlog is not { Count: > 0 } && _sinks.TryWrite(stream.Sink, head, body?.AddReference()))
         {
             return null;

@@ -1,0 +1,24 @@
+using System.Runtime.CompilerServices;
+
+namespace Netcd.Base.TestBuilds;
+
+/// <summary>
+/// A place where a test build can be told to crash or to sleep. It has the name of the same place in etcd, so that
+/// etcd's robustness suite can drive it (docs/robustness.md). A released program has neither the call nor the name.
+/// </summary>
+public static class Failpoint
+{
+    /// <summary>Called with the name of each failpoint that is reached. Only test builds call it.</summary>
+    public static Action<string>? Reached { get; set; }
+
+    /// <param name="name">A literal, which <c>tests/Netcd.Failpoints/FailpointNames.cs</c> must list.</param>
+    /// <param name="when">Whether this is the case that the name stands for. It must cost nothing to compute.</param>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    public static void Hit(string name, bool when = true)
+    {
+        if (TestBuild.IsOn && when)
+        {
+            Reached?.Invoke(name);
+        }
+    }
+}
