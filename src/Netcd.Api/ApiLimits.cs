@@ -1,3 +1,5 @@
+using Netcd.Base.TestBuilds;
+
 namespace Netcd.Api;
 
 /// <summary>Limits of the API, each with its reason.</summary>
@@ -92,11 +94,11 @@ internal static class ApiLimits
     /// Maximum number of long reads that run at once. There are more than processors, so that a few very long reads do
     /// not hold up all lists.
     /// </summary>
-    public static readonly int LongReadThreads = Math.Max(16, 2 * Environment.ProcessorCount);
+    public static int LongReadThreads => Knob.Of(Math.Max(16, 2 * Environment.ProcessorCount), least: 1);
 
     /// <summary>
     /// A hash deliberately takes tens of milliseconds of CPU time. Half of the processors remain free for other
     /// requests.
     /// </summary>
-    public static readonly int PasswordThreads = Math.Max(1, Environment.ProcessorCount / 2);
+    public static int PasswordThreads => Knob.Of(Math.Max(1, Environment.ProcessorCount / 2), least: 1);
 }

@@ -9,7 +9,9 @@ internal static class Program
         try
         {
             var command = SimCommand.Parse(arguments);
-            return command.Jobs > 1 || command.StateFile is not null ? new Campaign(command).Run() : new SeedBatch(command).Run();
+            return command.Sought.Count > 0 ? new PlantSearch(command).Run()
+                : command.Jobs > 1 || command.StateFile is not null ? new Campaign(command).Run()
+                : new SeedBatch(command).Run();
         }
         catch (FormatException wrong)
         {

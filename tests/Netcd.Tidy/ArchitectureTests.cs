@@ -30,6 +30,23 @@ public sealed partial class ArchitectureTests
         Assert.Empty(Allowed.Keys.Where(project => !new[] { "src", "tests" }.Any(folder =>
             File.Exists(Path.Combine(Checkout.Root, folder, project, project + ".csproj")))));
 
+    [Fact]
+    public void No_part_of_a_member_refers_back_to_it() => Assert.Empty(
+        from file in Checkout.Sources
+        where file.StartsWith("src/Netcd.Server/", StringComparison.Ordinal) && file != "src/Netcd.Server/Member.cs"
+        where MemberAsType().IsMatch(Checkout.Text(file))
+        select file);
+
+    [Fact]
+    public void Every_loop_is_in_the_table_of_loops()
+    {
+        var loops = Checkout.Sources.Where(file => file.StartsWith("src/", StringComparison.Ordinal))
+            .SelectMany(file => LoopName().Matches(Checkout.Text(file))).Select(match => match.Groups[1].Value).ToList();
+
+        Assert.NotEmpty(loops);
+        Assert.All(loops, name => Assert.Contains($"\n| {name} | `", Checkout.Text("ARCHITECTURE.md"), StringComparison.Ordinal));
+    }
+
     // Returns the projects to which each project may refer; null for all.
     private static Dictionary<string, string[]?> ReadTable()
     {
@@ -47,6 +64,12 @@ public sealed partial class ArchitectureTests
 
         return table;
     }
+
+    [GeneratedRegex(@"^(?! *//).*\bI?Member\?? _?[a-z]\w*[;,)]", RegexOptions.Multiline)]
+    private static partial Regex MemberAsType();
+
+    [GeneratedRegex("""(?:NewLoop|new ChoreLoop)\("([^"]+)""")]
+    private static partial Regex LoopName();
 
     [GeneratedRegex(@"^\| `(Netcd\.[\w.]+)` \|[^|]*\|([^|]*)\|", RegexOptions.Multiline)]
     private static partial Regex Row();

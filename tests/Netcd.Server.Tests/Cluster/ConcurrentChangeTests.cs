@@ -3,7 +3,6 @@ using Netcd.Base;
 using Netcd.Raft.ConfChanges;
 using Netcd.Raft.Messages;
 using Netcd.Server.Membership;
-using Netcd.TestKit;
 
 namespace Netcd.Server.Tests.Cluster;
 

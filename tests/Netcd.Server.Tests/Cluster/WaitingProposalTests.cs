@@ -2,7 +2,6 @@ using Netcd.Base;
 using Netcd.Base.Records;
 using Netcd.Raft.Messages;
 using Netcd.Server.Requests;
-using Netcd.TestKit;
 
 namespace Netcd.Server.Tests.Cluster;
 

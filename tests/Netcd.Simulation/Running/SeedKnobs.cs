@@ -31,7 +31,10 @@ internal sealed class SeedKnobs(ulong seed, bool hasTightQueues)
         }
 
         var prng = new Prng(name.Aggregate(seed, static (hash, letter) => (hash * 31) + letter));
-        var value = !hasTightQueues && Queues.Contains(name) ? Roomy(name, usual)
+
+        // The usual number of threads depends on the machine, and a seed must not.
+        var value = name.EndsWith("Threads", StringComparison.Ordinal) ? prng.Next(2, 16)
+            : !hasTightQueues && Queues.Contains(name) ? Roomy(name, usual)
             : prng.Percent(UsualPercent) ? usual
             : prng.Percent(30) ? least
             : prng.Wild(least, Math.Min(usual, prng.Percent(85) ? least * 32 : usual));

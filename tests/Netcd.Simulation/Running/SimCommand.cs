@@ -8,6 +8,7 @@ internal sealed record SimCommand
     public const string Usage = """
         usage: tools/simulate --seed=N | --seeds=A..B [OPTION ...]
                tools/simulate --plants
+               tools/simulate --find-plants[=NAME,...] [--seeds=A..B]
           --trace             print the whole trace; --trace=messages adds the messages between members
           --members=N         found every cluster with N members
           --plant=NAME        put a known fault back; --plants lists them
@@ -25,6 +26,9 @@ internal sealed record SimCommand
     public RunRequest Request { get; init; } = new();
 
     public Plant Plant { get; init; }
+
+    /// <summary>The faults to plant in turn, each until a seed fails.</summary>
+    public IReadOnlyList<Plant> Sought { get; init; } = [];
 
     public bool KeepsGoing { get; init; }
 
@@ -47,12 +51,12 @@ internal sealed record SimCommand
     /// <exception cref="FormatException">An argument is wrong.</exception>
     public static SimCommand Parse(string[] arguments)
     {
-        if (!arguments.Any(static argument => argument.StartsWith("--seed", StringComparison.Ordinal)))
+        var command = arguments.Aggregate(new SimCommand { First = 1, Last = long.MaxValue }, With);
+        if (command.Sought.Count == 0 && !arguments.Any(static argument => argument.StartsWith("--seed", StringComparison.Ordinal)))
         {
             throw new FormatException("no seed");
         }
 
-        var command = arguments.Aggregate(new SimCommand(), With);
         return command.First <= command.Last ? command : throw new FormatException("the first seed is after the last");
     }
 
@@ -65,6 +69,8 @@ internal sealed record SimCommand
         ["--members", var count] => command with { Request = command.Request with { Members = (int)Number(count, 1, 7) } },
         ["--crash-states", { Length: > 0 } folder] => command with { Request = command.Request with { CrashStatesFolder = folder } },
         ["--plant", var name] => command with { Plant = PlantCalled(name) },
+        ["--find-plants"] => command with { Sought = Enum.GetValues<Plant>()[1..] },
+        ["--find-plants", var names] => command with { Sought = [.. names.Split(',').Select(PlantCalled)] },
         ["--keep-going"] => command with { KeepsGoing = true },
         ["--counts"] => command with { ShowsCounts = true },
         ["--part"] => command with { IsPart = true },

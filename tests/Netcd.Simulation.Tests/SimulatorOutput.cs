@@ -1,0 +1,44 @@
+using System.Diagnostics;
+using Netcd.TestKit;
+
+namespace Netcd.Simulation.Tests;
+
+/// <summary>What a process of the simulator has printed.</summary>
+internal sealed record SimulatorOutput(int Status, string Text, string Errors)
+{
+    public string LastLine => Text.TrimEnd().Split('\n')[^1];
+
+    public string Hash => LastLine.Split("trace ")[1];
+
+    public static async Task<SimulatorOutput> RunAsync(string arguments, int? processors = null)
+    {
+        var program = Path.Combine(Fixtures.RepositoryRoot, "tests/Netcd.Simulation/bin/Release/net10.0/Netcd.Simulation");
+        var start = new ProcessStartInfo(program, arguments) { RedirectStandardOutput = true, RedirectStandardError = true };
+        if (processors is not null)
+        {
+            start.Environment["DOTNET_PROCESSOR_COUNT"] = $"{processors}";
+        }
+
+        using var limit = new CancellationTokenSource(TimeSpan.FromMinutes(30));
+        using var process = Process.Start(start)!; // Null only with a shell.
+        try
+        {
+            var (text, errors) = (process.StandardOutput.ReadToEndAsync(limit.Token), process.StandardError.ReadToEndAsync(limit.Token));
+            await process.WaitForExitAsync(limit.Token);
+            return new SimulatorOutput(process.ExitCode, await text, await errors);
+        }
+        finally
+        {
+            process.Kill(entireProcessTree: true);
+        }
+    }
+
+    public SimulatorOutput With(int status)
+    {
+        Assert.True(Status == status, $"status {Status}\n{Text[Math.Max(0, Text.Length - 20_000)..]}\n{Errors}");
+        return this;
+    }
+
+    /// <summary>The number in front of a name in the last line.</summary>
+    public long Count(string name) => long.Parse(LastLine.Split(", ").Single(part => part.EndsWith(name, StringComparison.Ordinal)).Split(' ')[0]);
+}

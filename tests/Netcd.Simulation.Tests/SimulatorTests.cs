@@ -1,0 +1,63 @@
+using Netcd.Base.TestBuilds;
+using Netcd.TestKit;
+
+namespace Netcd.Simulation.Tests;
+
+public sealed class SimulatorTests
+{
+    [Fact]
+    public async Task A_thousand_seeds_pass_every_check()
+    {
+        var run = (await SimulatorOutput.RunAsync("--seeds=1..1000")).With(0);
+
+        Assert.Equal(1000, run.Count("seeds"));
+        Assert.InRange(run.Count("checked operations"), 500_000, long.MaxValue);
+        Assert.InRange(run.Count("crash states"), 1000, long.MaxValue);
+    }
+
+    [Fact]
+    public async Task Seeds_give_the_same_trace_in_other_processes_and_after_a_campaign_is_resumed()
+    {
+        using var folder = new TemporaryDirectory();
+        var state = $"--state={folder.Path}/state";
+
+        var whole = (await SimulatorOutput.RunAsync("--seeds=1..12 --trace", processors: 24)).With(0);
+        (await SimulatorOutput.RunAsync($"--seeds=1..5 {state}")).With(0);
+        var resumed = (await SimulatorOutput.RunAsync($"--seeds=1..12 {state}")).With(0);
+
+        Assert.Equal(whole.Hash, resumed.Hash);
+        Assert.Equal(whole.Count("checked operations"), resumed.Count("checked operations"));
+        Assert.Equal(["1", "6"], File.ReadLines($"{folder.Path}/state").Select(line => line.Split(':', ',')[1]));
+    }
+
+    [Fact]
+    public async Task A_failure_prints_a_trace_and_the_command_that_repeats_it()
+    {
+        var failed = (await SimulatorOutput.RunAsync($"--seeds=1..1000 --plant={Plant.IndexCommittedBeforeEntry}")).With(1);
+        var lines = failed.Text.Split('\n');
+        var command = lines.Single(line => line.StartsWith("repeat it with: tools/simulate ", StringComparison.Ordinal));
+
+        var again = (await SimulatorOutput.RunAsync(command.Split("tools/simulate ")[1])).With(1);
+
+        Assert.Contains(lines.Single(line => line.Contains(" FAILED ", StringComparison.Ordinal)), again.Text, StringComparison.Ordinal);
+        Assert.DoesNotContain("not deterministic", failed.Text, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void Only_a_test_build_has_planted_faults_and_small_limits()
+    {
+        Plants.Active = Plant.AnswerBeforeSync;
+        Knob.Draw = static (_, least, _) => least;
+
+        Assert.False(Plants.IsOn(Plant.AnswerBeforeSync));
+        Assert.Equal(512, Knob.Of(512, least: 1));
+    }
+
+    [Theory]
+    [InlineData("",                        "no seed")]
+    [InlineData("--seeds=5..1",            "the first seed is after the last")]
+    [InlineData("--seed=x",                "'x' is not a number")]
+    [InlineData("--seed=1 --plant=Cactus", "there is no planted fault 'Cactus'")]
+    public async Task A_wrong_argument_is_explained(string arguments, string text) =>
+        Assert.Contains(text, (await SimulatorOutput.RunAsync(arguments)).With(2).Errors, StringComparison.Ordinal);
+}

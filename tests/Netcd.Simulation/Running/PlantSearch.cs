@@ -1,0 +1,45 @@
+using Netcd.Base.TestBuilds;
+
+namespace Netcd.Simulation.Running;
+
+/// <summary>Plants faults in turn, and runs seeds until each is found. A seed that also fails without it does not count.</summary>
+internal sealed class PlantSearch(SimCommand command)
+{
+    private static readonly TimeSpan ProcessorTimeMax = TimeSpan.FromMinutes(5);
+
+    private readonly CapturedPool _pool = new();
+
+    public int Run()
+    {
+        var found = command.Sought.Count(Find);
+        Console.WriteLine($"{found} of {command.Sought.Count} planted faults found");
+        return found == command.Sought.Count ? 0 : 1;
+    }
+
+    private bool Find(Plant plant)
+    {
+        var began = Environment.CpuUsage.TotalTime;
+        var (seed, took) = (command.First, TimeSpan.Zero);
+        for (; seed <= command.Last && took < ProcessorTimeMax; seed++)
+        {
+            var failure = Run(seed, plant);
+            took = Environment.CpuUsage.TotalTime - began;
+            if (failure is not null && Run(seed, Plant.None) is null)
+            {
+                Console.WriteLine($"{plant,-34} {seed - command.First + 1,6} seeds {took.TotalSeconds,6:F1} s  {failure.Check}");
+                return true;
+            }
+        }
+
+        Console.WriteLine($"{plant,-34} {seed - command.First,6} seeds {took.TotalSeconds,6:F1} s  NOT FOUND");
+        return false;
+    }
+
+    private RunFailure? Run(ulong seed, Plant plant)
+    {
+        Plants.Active = plant;
+        var world = new World(seed, command.Request);
+        new SeedRun(world, _pool).Run();
+        return world.Failure;
+    }
+}
