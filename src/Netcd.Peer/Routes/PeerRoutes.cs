@@ -23,6 +23,11 @@ internal sealed class PeerRoutes(PeerContext context, PeerTransport transport)
         {
             await Answers.ErrorAsync(http, refused.Status, refused.Message);
         }
+        catch (ObjectDisposedException) when (transport.Service is null && !http.Response.HasStarted)
+        {
+            // The member has stopped in the meantime.
+            await Answers.ErrorAsync(http, 503, "the member is not running");
+        }
         catch (Exception gone) when (gone is IOException or OperationCanceledException or BadHttpRequestException)
         {
             // The sender has disconnected or takes too long, so there is nobody to answer.
