@@ -64,6 +64,9 @@ internal sealed class MemberRun
     /// <summary>Whether it accepts calls of clients.</summary>
     public bool IsServing { get; private set; }
 
+    /// <summary>When it last received a snapshot; null if it never did.</summary>
+    public TimeSpan? SnapshotAt { get; set; }
+
     public Member Member => _member ?? throw new InvalidOperationException($"{Machine.Name} has not opened its data");
 
     public ApiServer Api => _api ?? throw new InvalidOperationException($"{Machine.Name} has not opened its data");

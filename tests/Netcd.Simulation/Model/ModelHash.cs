@@ -8,11 +8,12 @@ namespace Netcd.Simulation.Model;
 /// <summary>The hash of HashKV: CRC-32C over the records in the bucket <c>key</c>. Source: server/storage/mvcc/hash.go.</summary>
 internal static class ModelHash
 {
-    public static uint Of(ModelKeys keys, long compactRevision, long revision)
+    public static uint Of(ModelKeys keys, long compactRevision, long revision, bool isOfCompaction = false)
     {
         // Of the compacted records, those count that are still current. If no key is, those that the compaction has left.
+        // But the hash of a compaction keeps the deletion at its revision, so something is always current.
         var current = keys.Read(ModelRange.All, revision);
-        var kept = new HashSet<KeyValue>(current.Count > 0 ? current : keys.Read(ModelRange.All, compactRevision), ReferenceEqualityComparer.Instance);
+        var kept = new HashSet<KeyValue>(current.Count > 0 || isOfCompaction ? current : keys.Read(ModelRange.All, compactRevision), ReferenceEqualityComparer.Instance);
         var crc = Add(uint.MaxValue, "key"u8);
         Span<byte> name = [.. new byte[8], (byte)'_', .. new byte[8], (byte)'t'];
         for (var main = 2L; main <= revision; main++)

@@ -58,6 +58,7 @@ internal sealed class UnreliableTransport(SimNetwork network, MemberRun run) : I
             {
                 // It has a request of its own, and belongs to a file.
                 network.World.Tally.Add("snapshots received");
+                run.SnapshotAt = network.World.Now;
             }
             else if (percents != default)
             {

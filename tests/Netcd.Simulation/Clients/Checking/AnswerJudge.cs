@@ -88,7 +88,9 @@ internal sealed class AnswerJudge(World world, EtcdModel model)
         else if (ModelErrors.IsOutage(status))
         {
             world.Tally.Add("calls that met an outage");
-            if (!IsExcused(call))
+
+            // As in etcd, nobody answers a write whose entry reaches its member inside a snapshot.
+            if (!IsExcused(call) && !(call.Link.Run.SnapshotAt >= call.SentAt))
             {
                 Fail("progress", call, $"\"{status.Message}\" without a fault");
             }

@@ -64,7 +64,8 @@ internal sealed class UpkeepOperations(ClientSide side, KeyRequests requests)
             _hashes[(compacted, revision)] = expected = Model.Keys.HasDoubleWrites ? response.Hash : ModelHash.Of(Model.Keys, compacted, revision);
         }
 
-        if (response.Hash != expected)
+        var mayBeOfCompaction = revision <= Model.Now.CompactRevision && !Model.Keys.HasDoubleWrites;
+        if (response.Hash != expected && !(mayBeOfCompaction && response.Hash == ModelHash.Of(Model.Keys, compacted, revision, isOfCompaction: true)))
         {
             side.Judge.Fail("hash", call, $"expected {expected}, got {MessageText.Of(response)}");
         }
