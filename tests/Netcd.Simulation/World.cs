@@ -1,5 +1,6 @@
 using Netcd.Base;
 using Netcd.Simulation.Cluster;
+using Netcd.Simulation.Faults;
 using Netcd.Simulation.Network;
 using Netcd.Simulation.Running;
 using Netcd.TestKit;
@@ -20,6 +21,7 @@ internal sealed class World
         Outside = new SimProcess(Scheduler, "outside");
         Network = new SimNetwork(this, Prng.Fork());
         Cluster = new SimCluster(this, Prng.Fork());
+        Landmarks = new Landmarks(this);
     }
 
     public ulong Seed { get; }
@@ -43,6 +45,8 @@ internal sealed class World
     public SimNetwork Network { get; }
 
     public SimCluster Cluster { get; }
+
+    public Landmarks Landmarks { get; }
 
     /// <summary>True time since the start.</summary>
     public TimeSpan Now => Scheduler.Now;

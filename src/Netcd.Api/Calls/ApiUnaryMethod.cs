@@ -64,7 +64,8 @@ internal abstract class ApiUnaryMethod : IUnaryHandler
             return Refuse(ref reply, ErrorTable.TooManyOperations);
         }
 
-        if (!verdict.IsCanonical && !Plants.IsOn(Plant.NonCanonicalRequestLogged))
+        if (!verdict.IsCanonical && !Plants.IsOn(Plant.NonCanonicalRequestLogged)
+            && !(Plants.IsOn(Plant.WaitingCallEndsTheMember) && Api.Callers.MustWait(head.Metadata, out _)))
         {
             message = CanonicalForm.Of(_shape, message, KeepsUnknownFields);
         }
@@ -245,7 +246,8 @@ internal abstract class ApiUnaryMethod : IUnaryHandler
         var metadata = new CallerMetadata(head.Metadata);
         var request = message.ToArray();
         var (deadline, peer) = (head.Deadline, head.Peer);
-        return Api.TokenWaits.TryPark(token.ToArray(), request.Length, () => Continue(ticket, Resume));
+        Action resume = Plants.IsOn(Plant.WaitingCallEndsTheMember) ? Resume : () => Continue(ticket, Resume);
+        return Api.TokenWaits.TryPark(token.ToArray(), request.Length, resume);
 
         void Resume()
         {

@@ -133,4 +133,7 @@ public enum Plant
 
     /// <summary>A request enters the log in the client's encoding, which etcd may read differently.</summary>
     NonCanonicalRequestLogged,
+
+    /// <summary>An odd request that has waited for its token throws where nobody catches it.</summary>
+    WaitingCallEndsTheMember,
 }

@@ -13,17 +13,21 @@ internal sealed class MemberChecks(World world, Prng prng)
     private const string DatabasePath = "/data/member/snap/db";
 
     private readonly Agreement _agreement = new(world);
+    private readonly Recovery _recovery = new(world);
     private readonly Bounds _bounds = new(world);
     private readonly CrashStates _crashStates = new(world);
 
     public void Start()
     {
         world.Cluster.Applying += _agreement.BeforeEntry;
+        world.Cluster.Applying += _recovery.BeforeEntry;
+        world.Landmarks.Reached += AuditAfterSnapshot;
         world.Cluster.Interrupting += Audit;
         world.Cluster.Crashed += _crashStates.Keep;
         world.Cluster.Opened += run =>
         {
             CheckFile(run.Machine);
+            _recovery.AtStart(run);
             _agreement.AtStart(run);
             Audit(run);
         };
@@ -79,6 +83,20 @@ internal sealed class MemberChecks(World world, Prng prng)
 
         PlanLook();
     });
+
+    private void AuditAfterSnapshot(MemberRun run, string place)
+    {
+        if (place == "applyAfterOpenSnapshot")
+        {
+            world.Outside.After(prng.WildTime(1, 50), "look", () =>
+            {
+                if (run is { IsUp: true, IsOpen: true })
+                {
+                    Audit(run);
+                }
+            });
+        }
+    }
 
     private void Audit(MemberRun run)
     {

@@ -12,6 +12,9 @@ internal enum ClientAction
     /// <summary>Puts many keys at once.</summary>
     Fill,
 
+    /// <summary>Sends many puts to one member at once.</summary>
+    Burst,
+
     Txn,
 
     /// <summary>Reads a key, and changes it unless somebody else has.</summary>

@@ -13,6 +13,7 @@ internal sealed class ClientPlan
         (ClientAction.Delete, 75, 20, 500),
         (ClientAction.Recreate, 50, 10, 150),
         (ClientAction.Fill, 50, 3, 40),
+        (ClientAction.Burst, 10, 2, 20),
         (ClientAction.Txn, 70, 30, 600),
         (ClientAction.Swap, 50, 20, 300),
         (ClientAction.WriteThenRead, 60, 20, 400),
@@ -33,30 +34,50 @@ internal sealed class ClientPlan
         (ClientAction.Alarm, 25, 5, 50),
         (ClientAction.Backup, 15, 5, 30),
         (ClientAction.MoveLeader, 20, 5, 60),
-        (ClientAction.ChangeMembers, 25, 10, 150),
-        (ClientAction.ChangeUsers, 18, 50, 500),
+        (ClientAction.ChangeMembers, 12, 10, 150),
+        (ClientAction.ChangeUsers, 6, 50, 500),
         (ClientAction.Login, 30, 10, 50),
+    ];
+
+    private static readonly (Theme Theme, ClientAction[] Actions)[] Favored =
+    [
+        (Theme.CatchUp, [ClientAction.Put]),
+        (Theme.Members, [ClientAction.ChangeMembers, ClientAction.WriteThenRead]),
+        (Theme.Leases, [ClientAction.HoldLease, ClientAction.AskLease]),
+        (Theme.Watches, [ClientAction.Put, ClientAction.Delete, ClientAction.Compact]),
+        (Theme.History, [ClientAction.Recreate, ClientAction.Delete, ClientAction.Compact, ClientAction.Fill, ClientAction.List]),
+        (Theme.Users, [ClientAction.ChangeUsers, ClientAction.Login]),
+        (Theme.Load, [ClientAction.Burst]),
+        (Theme.Upkeep, [ClientAction.Defragment]),
     ];
 
     private readonly (ClientAction Kind, int Weight)[] _weights;
     private readonly int _total;
 
-    public ClientPlan(Prng prng)
+    public ClientPlan(RunSetup setup, Prng prng)
     {
-        var drawn = Choices.Where(choice => prng.Percent(choice.Percent))
-            .Select(choice => (choice.Kind, Weight: prng.Wild(choice.Least, choice.Most))).ToList();
+        // Half of the seeds with a theme do little else.
+        var favored = Favored.Where(one => setup.Has(one.Theme)).SelectMany(static one => one.Actions).ToList();
+        var thinning = favored.Count > 0 && prng.Percent(50) ? 3 : 1;
+        var drawn = Choices.Where(choice => favored.Contains(choice.Kind) || choice.Percent == 100 || prng.Percent(choice.Percent / thinning))
+            .Select(choice => (
+                choice.Kind,
+                Weight: favored.Contains(choice.Kind) ? prng.Wild(choice.Most / 2, choice.Most * 3) : prng.Wild(choice.Least, choice.Most)))
+            .ToList();
         HasUsers = drawn.Exists(static choice => choice.Kind == ClientAction.ChangeUsers);
         _weights = [.. drawn.Where(choice => HasUsers || choice.Kind != ClientAction.Login)];
         _total = _weights.Sum(static choice => choice.Weight);
         Clients = prng.Wild(1, 12);
-        Watchers = prng.Percent(75) ? prng.Wild(1, 5) : 0;
-        Operations = prng.Wild(80, 1200);
+        Watchers = setup.Has(Theme.Watches) ? prng.Next(3, 6) : prng.Percent(60) ? prng.Wild(1, 4) : 0;
+        Operations = prng.Wild(80, 800);
         Keys = prng.Percent(50) ? prng.Wild(1, 12) : prng.Wild(12, 500);
         KeyBytesMax = prng.Percent(3) ? prng.Wild(256, 200_000 / Keys + 256) : prng.Wild(4, 64);
-        ValueBytesMax = prng.Percent(6) ? prng.Wild(16_000, 500_000) : prng.Percent(30) ? prng.Wild(256, 16_000) : prng.Wild(4, 256);
-        OddPercent = prng.Percent(15) ? prng.Wild(2, 30) : 0;
-        SlowPercent = prng.Percent(65) ? prng.Wild(3, 80) : 0;
+        ValueBytesMax = prng.Percent(5) ? prng.Wild(16_000, 500_000)
+            : prng.Percent(setup.Has(Theme.Load) ? 60 : 25) ? prng.Wild(256, 16_000) : prng.Wild(4, 256);
+        OddPercent = prng.Percent(HasUsers ? 40 : 15) ? prng.Wild(2, 30) : 0;
+        SlowPercent = setup.Has(Theme.Watches) ? prng.Next(40, 100) : prng.Percent(65) ? prng.Wild(3, 80) : 0;
         ImpatientPercent = prng.Percent(65) ? prng.Wild(3, 90) : 0;
+        RushPercent = prng.Pick([0, 30, 100]);
     }
 
     public int Clients { get; }
@@ -81,6 +102,9 @@ internal sealed class ClientPlan
 
     /// <summary>The share of calls whose client gives up after a while.</summary>
     public int ImpatientPercent { get; }
+
+    /// <summary>The share of rare landmarks at which a client sends several requests to the member.</summary>
+    public int RushPercent { get; }
 
     public bool HasUsers { get; }
 

@@ -20,7 +20,7 @@ internal sealed class ClientSide
     {
         World = world;
         Prng = prng;
-        Plan = new ClientPlan(prng.Fork());
+        Plan = new ClientPlan(world.Setup, prng.Fork());
         Network = new ClientNetwork(world, prng.Fork());
         Judge = new AnswerJudge(world, Model);
         Reads = new ReadCheck(Model, Judge);

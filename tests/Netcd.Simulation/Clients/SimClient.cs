@@ -12,9 +12,17 @@ internal sealed class SimClient(ClientSide side, SimCaller caller)
 
     public SimCaller Caller { get; set; } = caller;
 
+    /// <summary>The only member that it calls for as long as that takes calls; null if it moves.</summary>
+    public MemberLink? Home { get; init; }
+
     /// <summary>Picks the member for the next call. While none takes calls, it is one that refuses the connection.</summary>
     public MemberLink NextLink()
     {
+        if (Home is { Run.IsServing: true })
+        {
+            return Home;
+        }
+
         if (_link is { Run.IsServing: true } && !side.Prng.Percent(_movesPercent))
         {
             return _link;

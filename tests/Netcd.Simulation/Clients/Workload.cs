@@ -1,6 +1,8 @@
 using Netcd.Base;
 using Netcd.Simulation.Clients.Operations;
 using Netcd.Simulation.Clients.Watching;
+using Netcd.Simulation.Cluster;
+using Netcd.Simulation.Faults;
 using Netcd.Simulation.Running;
 
 namespace Netcd.Simulation.Clients;
@@ -21,6 +23,8 @@ internal sealed class Workload
     private readonly BackupOperations _backups;
     private readonly List<WatchingClient> _watching = [];
     private readonly LastRound _last;
+    private int _rushesLeft = 25;
+    private TimeSpan _nextRush;
 
     public Workload(World world, Prng prng)
     {
@@ -70,6 +74,7 @@ internal sealed class Workload
         }
 
         _side.Start(() => DisarmAsync(admin));
+        _side.World.Landmarks.Reached += OnLandmark;
         for (var i = 0; i < _side.Plan.Clients; i++)
         {
             _side.Start(() => RunAsync(NewClient()));
@@ -83,6 +88,24 @@ internal sealed class Workload
     }
 
     private SimClient NewClient() => new(_side, _users.DrawCaller() with { DemandsLeader = Prng.Percent(15) });
+
+    private void OnLandmark(MemberRun run, string place)
+    {
+        var world = _side.World;
+        if (place is not (Landmarks.SnapshotArrives or Landmarks.NewTerm or Landmarks.Fault or "beforeApplyOneConfChange" or "defragBeforeCopy")
+            || !run.IsServing || _rushesLeft == 0 || (world.Now < _nextRush && place != Landmarks.SnapshotArrives)
+            || !Prng.Percent(_side.Plan.RushPercent))
+        {
+            return;
+        }
+
+        (_rushesLeft, _nextRush) = (_rushesLeft - 1, world.Now + (world.Setup.Duration / 15));
+        var client = new SimClient(_side, _users.DrawCaller()) { Home = _side.Network.LinkOf(run) };
+        for (var left = Prng.Wild(2, 12); left > 0; left--)
+        {
+            world.Outside.After(Prng.WildTime(0.01, 10), "rush", () => _side.Start(() => SpurtAsync(client, 1)));
+        }
+    }
 
     private async Task DisarmAsync(SimClient admin)
     {
@@ -126,6 +149,7 @@ internal sealed class Workload
         ClientAction.Delete => _keys.DeleteAsync(client),
         ClientAction.Recreate => _keys.RecreateAsync(client),
         ClientAction.Fill => _keys.FillAsync(client),
+        ClientAction.Burst => _keys.BurstAsync(client),
         ClientAction.Txn => _keys.TxnAsync(client, writes: true),
         ClientAction.Swap => _keys.SwapAsync(client),
         ClientAction.WriteThenRead => _keys.WriteThenReadAsync(client),

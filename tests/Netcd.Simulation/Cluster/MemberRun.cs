@@ -3,6 +3,7 @@ using Netcd.Base;
 using Netcd.Peer;
 using Netcd.Server;
 using Netcd.Server.Boot;
+using Netcd.Simulation.Faults;
 using Netcd.Simulation.Network;
 using Netcd.Simulation.Running;
 using Netcd.TestKit;
@@ -32,7 +33,7 @@ internal sealed class MemberRun
         _log = new TraceLog(world);
         Machine = machine;
         Disk = machine.Disk;
-        var drifts = world.Setup.Faults.Contains(Faults.FaultKind.ClockDrift);
+        var drifts = world.Setup.Faults.Contains(FaultKind.ClockDrift);
         Process = new SimProcess(world.Scheduler, machine.Name, drifts ? 1 + (DriftMax * prng.Next(-100, 100) / 100) : 1)
         {
             Pace = world.HealedAt is null ? Paces.Draw(prng, world.Setup) : Paces.Healthy(prng),
@@ -66,6 +67,9 @@ internal sealed class MemberRun
 
     /// <summary>When it last received a snapshot; null if it never did.</summary>
     public TimeSpan? SnapshotAt { get; set; }
+
+    /// <summary>Whether the next entry that changes several keys throws between two of them.</summary>
+    public bool FailsNextEntry { get; set; }
 
     public Member Member => _member ?? throw new InvalidOperationException($"{Machine.Name} has not opened its data");
 
@@ -109,6 +113,7 @@ internal sealed class MemberRun
             return;
         }
 
+        _member.Store.BetweenChanges = FailIfPlanned;
         Transport.Service = _member.PeerService;
         _api = new ApiServer(
             _member, new ApiOptions { BcryptCost = 4, ClientCertAuth = true, QuotaBytes = options.QuotaBytes }, new MetricsPage(), Process.Time,
@@ -203,9 +208,38 @@ internal sealed class MemberRun
         }
     }
 
+    // The member is then closed, which gives it the chance to commit what it must not.
+    private void FailIfPlanned()
+    {
+        if (!FailsNextEntry)
+        {
+            return;
+        }
+
+        (FailsNextEntry, IsOpen, IsServing, _isStopping) = (false, false, false, true);
+        _world.Tally.Add("entries that failed halfway");
+        Process.After(TimeSpan.Zero, "main", () =>
+        {
+            try
+            {
+                Closing?.Invoke();
+                _api?.Dispose();
+                Member.Dispose();
+            }
+            catch (Exception problem)
+            {
+                OnFatal(problem);
+            }
+
+            Machine.EndAtChange(0, Ending.Killed);
+            Disk.SwitchOff();
+        });
+        throw new EntryFailedException();
+    }
+
     private void OnFatal(Exception failure)
     {
-        if (!IsUp)
+        if (!IsUp || failure.GetBaseException() is EntryFailedException)
         {
             return;
         }

@@ -37,6 +37,15 @@ internal static class Paces
         return setup.Faults.Contains(FaultKind.SlowDisk) && prng.Percent(50) ? pace with { Disk = prng.WildTime(5, 200) } : pace;
     }
 
+    /// <summary>Makes one loop wait for seconds. Most often it is the applier, which others can overtake.</summary>
+    public static SimPace Stalled(Prng prng, SimPace pace) => pace with
+    {
+        SlowTurns = new Dictionary<string, TimeSpan>(pace.SlowTurns, StringComparer.Ordinal)
+        {
+            [prng.Percent(50) ? "apply" : prng.Pick(Names)] = prng.WildTime(100, 2000),
+        },
+    };
+
     private static Dictionary<string, TimeSpan> SlowTurns(Prng prng, double mostMilliseconds) => Names
         .Where(_ => prng.Percent(20))
         .ToDictionary(name => name, _ => prng.WildTime(mostMilliseconds / 30, mostMilliseconds), StringComparer.Ordinal);

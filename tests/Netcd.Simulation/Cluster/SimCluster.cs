@@ -60,6 +60,9 @@ internal sealed class SimCluster(World world, Prng prng)
 
     public Machine MachineOf(ClusterMember member) => _machines.Single(machine => machine.PeerUrls.Contains(member.PeerUrls[0]));
 
+    /// <summary>Null if the process is not a member's.</summary>
+    public MemberRun? RunOf(SimProcess? process) => process is null ? null : _runs.GetValueOrDefault(process);
+
     /// <summary>Whether a process is in the event in which it ends. What it does then has no effect.</summary>
     public bool IsDying(SimProcess? process) => process is not null && _runs.TryGetValue(process, out var run) && !run.IsUp;
 

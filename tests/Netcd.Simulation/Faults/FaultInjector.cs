@@ -6,7 +6,7 @@ using Netcd.TestKit.Disk;
 
 namespace Netcd.Simulation.Faults;
 
-/// <summary>Causes the faults of a run, at random times, until it heals everything.</summary>
+/// <summary>Causes the faults of a run, at random times and from ambushes, until it heals everything.</summary>
 internal sealed class FaultInjector(World world, Prng prng)
 {
     private const int InputOutputError = 5;
@@ -15,14 +15,20 @@ internal sealed class FaultInjector(World world, Prng prng)
     private static readonly SimCall[] FailingCalls =
         [SimCall.Write, SimCall.Write, SimCall.SyncData, SimCall.SyncData, SimCall.SyncDirectory, SimCall.Rename, SimCall.Open, SimCall.Allocate];
 
-    private readonly TimeSpan _interval = prng.WildTime(300, 5000);
+    // These hold for a whole run.
+    private static readonly FaultKind[] Lasting = [FaultKind.ClockDrift, FaultKind.SlowThreads, FaultKind.SlowDisk, FaultKind.TightQueues];
+
+    private readonly TimeSpan _interval = prng.WildTime(world.Setup.Has(Theme.Members) ? 2000 : 400, 6000);
+    private readonly FaultKind[] _kinds = [.. world.Setup.Faults.Except(Lasting)];
+    private readonly List<Ambush> _ambushes = Ambush.Draw(world.Setup, prng.Fork());
 
     private IReadOnlyList<Machine> Machines => world.Cluster.Machines;
 
     public void Start()
     {
-        if (world.Setup.Faults.Count > 0)
+        if (_kinds.Length > 0)
         {
+            world.Landmarks.Reached += OnLandmark;
             PlanNext();
         }
     }
@@ -40,6 +46,7 @@ internal sealed class FaultInjector(World world, Prng prng)
             {
                 run.Process.DiskHangsUntil = TimeSpan.Zero;
                 run.Process.Pace = Paces.Healthy(prng);
+                run.FailsNextEntry = false;
             }
             else if (machine.WasMember || machine.Founders is not null)
             {
@@ -50,7 +57,7 @@ internal sealed class FaultInjector(World world, Prng prng)
 
     private void PlanNext() => After(_interval * (prng.Percent(25) ? prng.Next(50) / 1000.0 : prng.Next(200) / 100.0), () =>
     {
-        Cause(prng.Pick(world.Setup.Faults), PickMachine());
+        Cause(prng.Pick(_kinds), PickMachine());
         PlanNext();
     });
 
@@ -62,24 +69,62 @@ internal sealed class FaultInjector(World world, Prng prng)
         }
     });
 
+    private void OnLandmark(MemberRun run, string place)
+    {
+        foreach (var ambush in _ambushes)
+        {
+            if (ambush.Strikes(place, world.Now))
+            {
+                world.Trace.Note($"ambush at {place}");
+                world.Tally.Add($"ambushes at {place}");
+                Strike(run.Machine);
+            }
+        }
+    }
+
+    // The member is in the middle of a step, so only what takes effect later may be done at once.
+    private void Strike(Machine machine)
+    {
+        var crashes = Array.FindAll(_kinds, static kind => kind is FaultKind.Kill or FaultKind.PowerCut);
+        var kind = prng.Pick(crashes.Length > 0 && prng.Percent(40) ? crashes : _kinds);
+        if (kind is FaultKind.Kill or FaultKind.PowerCut && prng.Percent(60))
+        {
+            machine.EndAtChange(prng.Wild(0, 16), kind == FaultKind.Kill ? Ending.Killed : Ending.PowerCut);
+        }
+        else if (kind is FaultKind.LoopStall or FaultKind.DiskError or FaultKind.DiskFull)
+        {
+            Cause(kind, machine);
+        }
+        else
+        {
+            After(prng.WildTime(0.01, 20), () => Cause(kind, machine, isSudden: true));
+        }
+
+        if (prng.Percent(40))
+        {
+            After(prng.WildTime(1, 1000), () => Cause(prng.Pick(_kinds), machine));
+        }
+    }
+
     // Most that can go wrong involves the leader.
     private Machine PickMachine() =>
         prng.Percent(35) && world.Cluster.Running.FirstOrDefault(static run => run.Member.Leader == run.Member.Id) is { } leader
             ? leader.Machine
             : prng.Pick(Machines);
 
-    private void Cause(FaultKind kind, Machine machine)
+    private void Cause(FaultKind kind, Machine machine, bool isSudden = false)
     {
         var time = prng.WildTime(100, 10_000);
         world.Trace.Note($"fault: {kind} at {machine.Name} ({time.TotalSeconds:F2} s)");
         world.Tally.Add("faults");
+        world.Landmarks.Reach(machine.Run, Landmarks.Fault);
         switch (kind)
         {
             case FaultKind.Stop:
                 machine.Run?.Stop();
                 break;
             case FaultKind.Kill or FaultKind.PowerCut:
-                Crash(machine, kind == FaultKind.Kill ? Ending.Killed : Ending.PowerCut);
+                Crash(machine, kind == FaultKind.Kill ? Ending.Killed : Ending.PowerCut, isSudden);
                 break;
             case FaultKind.Blackout:
                 Machines.ToList().ForEach(static one => one.End(Ending.PowerCut));
@@ -93,6 +138,13 @@ internal sealed class FaultInjector(World world, Prng prng)
                 break;
             case FaultKind.ClockJump when machine.Run is { } run:
                 run.Process.Time.WallOffset = TimeSpan.FromMilliseconds(prng.Next(-3_600_000, 3_600_000));
+                break;
+            case FaultKind.LoopStall when machine.Run is { } run:
+                run.Process.Pace = Paces.Stalled(prng, run.Process.Pace);
+                After(time, () => run.Process.Pace = Paces.Draw(prng, world.Setup));
+                break;
+            case FaultKind.EntryFails when machine.Run is { } run:
+                run.FailsNextEntry = true;
                 break;
             case FaultKind.DiskHang when machine.Run is { } run:
                 run.Process.DiskHangsUntil = world.Now + time;
@@ -113,9 +165,9 @@ internal sealed class FaultInjector(World world, Prng prng)
         }
     }
 
-    private void Crash(Machine machine, Ending ending)
+    private void Crash(Machine machine, Ending ending, bool isSudden)
     {
-        if (prng.Percent(40))
+        if (isSudden || prng.Percent(40))
         {
             machine.End(ending);
         }

@@ -29,6 +29,12 @@ internal enum FaultKind
     /// <summary>Some loops get the processor late.</summary>
     SlowThreads,
 
+    /// <summary>One loop gets almost no processor for a while.</summary>
+    LoopStall,
+
+    /// <summary>An entry throws between two of its changes, as if memory had run out.</summary>
+    EntryFails,
+
     SlowDisk,
 
     DiskHang,

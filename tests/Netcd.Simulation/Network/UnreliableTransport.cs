@@ -3,6 +3,7 @@ using Netcd.Raft;
 using Netcd.Raft.Messages;
 using Netcd.Server.Peers;
 using Netcd.Simulation.Cluster;
+using Netcd.Simulation.Faults;
 using Netcd.Simulation.Running;
 
 namespace Netcd.Simulation.Network;
@@ -58,6 +59,7 @@ internal sealed class UnreliableTransport(SimNetwork network, MemberRun run) : I
             {
                 // It has a request of its own, and belongs to a file.
                 network.World.Tally.Add("snapshots received");
+                network.World.Landmarks.Reach(run, Landmarks.SnapshotArrives);
                 run.SnapshotAt = network.World.Now;
             }
             else if (percents != default)

@@ -16,6 +16,8 @@ internal sealed class PlantSearch(SimCommand command)
         return found == command.Sought.Count ? 0 : 1;
     }
 
+    private static string Begin(string message) => message.Split('\n')[0] is var line && line.Length > 200 ? line[..200] : line;
+
     private bool Find(Plant plant)
     {
         var began = Environment.CpuUsage.TotalTime;
@@ -26,7 +28,7 @@ internal sealed class PlantSearch(SimCommand command)
             took = Environment.CpuUsage.TotalTime - began;
             if (failure is not null && Run(seed, Plant.None) is null)
             {
-                Console.WriteLine($"{plant,-34} {seed - command.First + 1,6} seeds {took.TotalSeconds,6:F1} s  {failure.Check}");
+                Console.WriteLine($"{plant,-34} {seed - command.First + 1,6} seeds {took.TotalSeconds,6:F1} s  {failure.Check}: {Begin(failure.Message)}");
                 return true;
             }
         }

@@ -15,16 +15,37 @@ internal sealed class RunSetup
 {
     private static readonly int[] Sizes = [1, 1, 1, 1, 2, 2, 3, 3, 3, 3, 3, 3, 3, 3, 3, 3, 3, 4, 5, 5];
 
+    private static readonly (Theme Theme, int Percent, FaultKind[] Faults)[] ThemeChoices =
+    [
+        (Theme.CatchUp, 28, [FaultKind.Partition, FaultKind.PowerCut, FaultKind.LoopStall]),
+        (Theme.Members, 15, [FaultKind.Kill, FaultKind.LoopStall]),
+        (Theme.Leases, 12, [FaultKind.Partition, FaultKind.DiskHang]),
+        (Theme.Watches, 18, [FaultKind.Partition]),
+        (Theme.History, 18, [FaultKind.Kill]),
+        (Theme.Users, 14, [FaultKind.Kill]),
+        (Theme.Load, 10, []),
+        (Theme.Upkeep, 16, [FaultKind.Kill]),
+    ];
+
     public RunSetup(Prng prng, int? members)
     {
-        var drawn = prng.Percent(2) ? prng.Next(6, 7) : prng.Pick(Sizes);
+        var themes = ThemeChoices.Where(choice => prng.Percent(choice.Percent)).ToList();
+        Themes = [.. themes.Select(static choice => choice.Theme)];
+        var drawn = Has(Theme.CatchUp) || Has(Theme.Load) ? prng.Pick([3, 3, 3, 3, 3, 3, 4, 5])
+            : Has(Theme.Members) ? prng.Pick([1, 1, 2, 2, 3])
+            : prng.Percent(3) ? prng.Next(6, 7) : prng.Pick(Sizes);
         Members = members ?? drawn;
-        Duration = prng.WildTime(3_000, 30_000);
-        var percent = prng.Percent(15) ? 0 : prng.Next(15, 70);
-        Faults = [.. Enum.GetValues<FaultKind>().Where(_ => prng.Percent(percent))];
+        
+        // Members accept most changes only after five seconds, and leases last for two or more.
+        Duration = prng.WildTime(Has(Theme.Members) || Has(Theme.Leases) ? 9_000 : 3_000, 25_000);
+        var percent = prng.Percent(Has(Theme.Load) ? 75 : 10) ? 0 : prng.Wild(themes.Count > 0 ? 4 : 15, 70);
+        var favored = themes.SelectMany(static choice => choice.Faults).Where(_ => percent > 0 && prng.Percent(80)).ToList();
+        Faults = [.. Enum.GetValues<FaultKind>().Where(kind => prng.Percent(percent) || favored.Contains(kind))];
         Options = DrawOptions(prng);
         IsLogging = prng.Percent(5);
     }
+
+    public IReadOnlyList<Theme> Themes { get; }
 
     /// <summary>The number of voters with which the cluster is founded.</summary>
     public int Members { get; }
@@ -41,10 +62,13 @@ internal sealed class RunSetup
     /// <summary>Whether members build their log lines even if no trace is recorded.</summary>
     public bool IsLogging { get; }
 
-    public override string ToString() =>
-        $"{Members} members for {Duration.TotalSeconds:F1} s; faults: {(Faults.Count == 0 ? "none" : string.Join(", ", Faults))}";
+    public bool Has(Theme theme) => Themes.Contains(theme);
 
-    private static MemberOptions DrawOptions(Prng prng)
+    public override string ToString() =>
+        $"{Members} members for {Duration.TotalSeconds:F1} s; themes: {(Themes.Count == 0 ? "none" : string.Join(", ", Themes))}; "
+        + $"faults: {(Faults.Count == 0 ? "none" : string.Join(", ", Faults))}";
+
+    private MemberOptions DrawOptions(Prng prng)
     {
         var segment = prng.Wild(4096L, 512 * 1024);
         var checkpoints = prng.Percent(25);
@@ -57,8 +81,8 @@ internal sealed class RunSetup
             InitialElectionTickAdvance = prng.Percent(80),
             SnapshotCount = (ulong)prng.Wild(5, 2000),
             SnapshotIntervalMin = prng.WildTime(10, 2000),
-            SnapshotCatchUpEntries = (ulong)prng.Wild(1, 500),
-            CatchUpEntriesOnDisk = prng.Percent(50) ? 0 : (ulong)prng.Wild(1, 2000),
+            SnapshotCatchUpEntries = (ulong)prng.Wild(1, Has(Theme.CatchUp) ? 8 : 500),
+            CatchUpEntriesOnDisk = prng.Percent(Has(Theme.CatchUp) ? 90 : 50) ? 0 : (ulong)prng.Wild(1, 2000),
             RaftLogBytesMax = prng.Wild(2048L, 32 << 20),
             SnapshotFilesMax = prng.Next(1, 5),
             WalFilesMax = prng.Next(1, 5),
@@ -86,7 +110,7 @@ internal sealed class RunSetup
             Store = new StoreOptions
             {
                 CompactionHashEnabled = hashes,
-                CompactionSliceRecords = prng.Wild(1, 200),
+                CompactionSliceRecords = prng.Wild(1, Has(Theme.History) ? 8 : 200),
                 CompactionSlicePause = prng.WildTime(0.1, 50),
             },
             Watch = new WatchHubOptions
@@ -94,7 +118,7 @@ internal sealed class RunSetup
                 FragmentLimitBytes = prng.Wild(256, 2 << 20),
                 ProgressInterval = prng.WildTime(200, 20_000),
                 RecentBytesMax = prng.Wild(1024, 1 << 20),
-                BacklogResponsesMax = prng.Wild(1, 256),
+                BacklogResponsesMax = prng.Wild(1, Has(Theme.Watches) ? 16 : 256),
                 BacklogBytesMax = prng.Wild(512, 1 << 20),
                 AllBacklogsBytesMax = prng.Wild(4096, 4 << 20),
             },

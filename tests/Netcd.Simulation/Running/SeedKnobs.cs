@@ -1,12 +1,13 @@
 using Netcd.Base;
 using Netcd.Server;
+using Netcd.Simulation.Faults;
 
 namespace Netcd.Simulation.Running;
 
-/// <summary>The values of the knobs in one run. Each depends on the seed and its name alone.</summary>
+/// <summary>The values of the knobs in one run. None depends on the order in which they are asked for.</summary>
 /// <param name="seed">The seed.</param>
-/// <param name="hasTightQueues">Whether requests may be refused, and messages dropped, for lack of room.</param>
-internal sealed class SeedKnobs(ulong seed, bool hasTightQueues)
+/// <param name="setup">Its themes make some knobs small. Its faults say whether queues may overflow.</param>
+internal sealed class SeedKnobs(ulong seed, RunSetup setup)
 {
     private const int UsualPercent = 10;
 
@@ -14,6 +15,14 @@ internal sealed class SeedKnobs(ulong seed, bool hasTightQueues)
     [
         "UnappliedEntriesMax", "PendingRequestsMax", "PendingBytesMax", "PeerMessagesMax", "PeerMessageBytesMax",
         "PeerProposalsMax", "SnapshotRequestsMax", "StreamMessagesMax", "StreamBytesMax", "PipelineMessagesMax",
+    ];
+
+    private static readonly (Theme Theme, string[] Knobs)[] Favored =
+    [
+        (Theme.CatchUp, ["MemorySnapshotEntries", "SpareEntriesMax", "SpareBytesMax"]),
+        (Theme.History, ["IndexLeafSlots", "LeavesBetweenSearches", "SlicesPerCommitMax", "DeletesPerCommitPiece"]),
+        (Theme.Load, ["ForwardWindowMessages", "ForwardedBytesMax", "StreamFlushBytes"]),
+        (Theme.Upkeep, ["DefragmentPieceBytes", "LastRoundRecordsMax"]),
     ];
 
     // Names are literals, so equal ones are one object.
@@ -34,13 +43,16 @@ internal sealed class SeedKnobs(ulong seed, bool hasTightQueues)
 
         // The usual number of threads depends on the machine, and a seed must not.
         var value = name.EndsWith("Threads", StringComparison.Ordinal) ? prng.Next(2, 16)
-            : !hasTightQueues && Queues.Contains(name) ? Roomy(name, usual)
+            : !setup.Faults.Contains(FaultKind.TightQueues) && Queues.Contains(name) ? Roomy(name, usual)
+            : IsFavored(name) && prng.Percent(75) ? prng.Wild(least, Math.Min(usual, least * 2))
             : prng.Percent(UsualPercent) ? usual
             : prng.Percent(30) ? least
             : prng.Wild(least, Math.Min(usual, prng.Percent(85) ? least * 32 : usual));
         _values[name] = (usual, value);
         return value;
     }
+
+    private bool IsFavored(string name) => Array.Exists(Favored, favored => setup.Has(favored.Theme) && favored.Knobs.Contains(name));
 
     // As in production, a stream holds four times the proposals that a follower may forward, beside its other messages.
     private static long Roomy(string name, long usual) =>

@@ -18,7 +18,7 @@ internal sealed class SeedRun(World world, CapturedPool pool)
 
     public void Run()
     {
-        var knobs = new SeedKnobs(world.Seed, world.Setup.Faults.Contains(FaultKind.TightQueues));
+        var knobs = new SeedKnobs(world.Seed, world.Setup);
         Knob.Draw = knobs.Draw;
         pool.Clear();
         AppDomain.CurrentDomain.FirstChanceException += OnThrown;
@@ -57,6 +57,7 @@ internal sealed class SeedRun(World world, CapturedPool pool)
         var faults = new FaultInjector(world, world.Prng.Fork());
         world.Outside.Post("start", () =>
         {
+            world.Landmarks.Start();
             world.Cluster.Found();
             workload.Start();
             faults.Start();

@@ -15,6 +15,8 @@ internal sealed class KeyOperations(ClientSide side, KeyRequests requests)
 
     private static readonly ApiMethod RangeStream = ApiMethod.Named("RangeStream");
 
+    private int _burstPutsLeft = 400;
+
     private Prng Prng => side.Prng;
 
     public Task PutAsync(SimClient client) => client.WriteAsync(requests.Put(requests.Key()));
@@ -39,7 +41,7 @@ internal sealed class KeyOperations(ClientSide side, KeyRequests requests)
         var key = requests.Key();
         for (var left = Prng.Next(2, 7); left > 0; left--)
         {
-            await client.WriteAsync(Prng.Percent(35) ? requests.Delete(ModelRange.One(key)) : new PutRequest { Key = key, Value = requests.Value() });
+            await client.WriteAsync(Prng.Percent(left == 1 ? 60 : 35) ? requests.Delete(ModelRange.One(key)) : new PutRequest { Key = key, Value = requests.Value() });
         }
 
         if (side.Plan.Has(ClientAction.Compact) && Prng.Percent(50))
@@ -56,6 +58,13 @@ internal sealed class KeyOperations(ClientSide side, KeyRequests requests)
         return Prng.Percent(60)
             ? RunAsync(client, new TxnRequest { Success = { puts.Select(static put => new RequestOp { RequestPut = put }) } })
             : Task.WhenAll(puts.Take(40).Select(client.WriteAsync));
+    }
+
+    public Task BurstAsync(SimClient client)
+    {
+        var (link, count) = (client.NextLink(), Math.Min(_burstPutsLeft, Prng.Wild(16, 160)));
+        _burstPutsLeft -= count;
+        return Task.WhenAll(Enumerable.Range(0, count).Select(_ => side.WriteAsync(client.NewCall(requests.Put(requests.Key()), link: link))));
     }
 
     public async Task SwapAsync(SimClient client)

@@ -92,6 +92,23 @@ internal sealed class LeaseOperations(ClientSide side, KeyRequests requests)
         {
             await RevokeAsync(client, id);
         }
+        else if (ttl != LongSeconds && Prng.Percent(60))
+        {
+            await RenewLateAsync(client, id, TimeSpan.FromSeconds(Math.Max(ttl, 2)));
+        }
+    }
+
+    // Renews again and again while the lease expires.
+    private async Task RenewLateAsync(SimClient client, long id, TimeSpan ttl)
+    {
+        await RenewAsync(client, [id]);
+        await side.PauseAsync(ttl);
+        var interval = Prng.WildTime(3, 60);
+        for (var left = 16; left > 0 && !side.IsWindingDown && side.Model.Leases.Live(id) is not null; left--)
+        {
+            side.Start(() => RenewAsync(client, [id]));
+            await side.PauseAsync(interval);
+        }
     }
 
     // Others go on renewing it meanwhile.

@@ -12,7 +12,7 @@ namespace Netcd.Simulation.Clients.Operations;
 internal sealed class UpkeepOperations(ClientSide side, KeyRequests requests)
 {
     private readonly Dictionary<(long Compacted, long Revision), uint> _hashes = [];
-    private int _defragmentationsLeft = 20;
+    private int _defragmentations;
 
     private Prng Prng => side.Prng;
 
@@ -22,7 +22,7 @@ internal sealed class UpkeepOperations(ClientSide side, KeyRequests requests)
     {
         // It fails if the disk does, or if a snapshot replaces the database.
         var call = client.NewRootCall(new DefragmentRequest());
-        if (_defragmentationsLeft-- > 0 && await side.CallAsync(call, status => status.Code == StatusCode.Unknown
+        if (TakeTurn(client) && await side.CallAsync(call, status => status.Code == StatusCode.Unknown
             && (side.Judge.HasDiskFaults || side.Judge.IsExcused(call) || call.Link.HasSkippedAfter(call.LocalIndex))))
         {
             side.Judge.Count(call);
@@ -107,5 +107,13 @@ internal sealed class UpkeepOperations(ClientSide side, KeyRequests requests)
             var request = new AlarmRequest { Action = AlarmAction.Deactivate, Alarm = alarm.Alarm, MemberID = alarm.MemberID };
             await side.WriteAsync(side.NewCall(side.Root, client.NextLink(), request));
         }
+    }
+
+    // Defragmentations are dear, so they are few, and spread over the run. Some are kept for clients that rush.
+    private bool TakeTurn(SimClient client)
+    {
+        var isAllowed = _defragmentations < (client.Home is null ? 4 : 12) + (12 * (side.World.Now / side.World.Setup.Duration));
+        _defragmentations += isAllowed ? 1 : 0;
+        return isAllowed;
     }
 }

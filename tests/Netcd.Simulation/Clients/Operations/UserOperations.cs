@@ -26,6 +26,7 @@ internal sealed class UserOperations(ClientSide side, KeyRequests requests)
 
     public SimCaller DrawCaller() => !side.Plan.HasUsers || Prng.Percent(40) ? side.Root
         : Prng.Percent(10) ? SimCaller.Nobody
+        : Prng.Percent(12) ? new SimCaller("forger") { Token = "madeUpByAForger.99999999"u8.ToArray(), LoginIndex = int.MaxValue }
         : new SimCaller(Prng.Pick(Users));
 
     /// <summary>Gives most users some rights, and switches authentication on.</summary>
