@@ -15,7 +15,7 @@ internal sealed class DataLayout(string dataDirectory, string? walDirectory)
 
     internal string Wal { get; } = walDirectory?.TrimEnd('/') ?? dataDirectory.TrimEnd('/') + "/member/wal";
 
-    /// <summary>Creates the directories, syncs their names, and deletes unfinished downloads.</summary>
+    /// <summary>Creates the directories, syncs what an earlier process has left, and deletes unfinished downloads.</summary>
     internal void Prepare(IDisk disk)
     {
         if (disk.DirectoryExists(Root + "/proxy"))
@@ -23,29 +23,60 @@ internal sealed class DataLayout(string dataDirectory, string? walDirectory)
             throw new MemberStartException("unable to serve as proxy: the data directory holds version 2 proxy data");
         }
 
-        // Use the parent only if the data directory is created in it, because we may not even be allowed to read it.
-        var isNew = !disk.DirectoryExists(Root);
         disk.CreateDirectory(Snapshots);
-        if (isNew)
-        {
-            disk.SyncDirectory(Parent(Root));
-        }
-
-        disk.SyncDirectory(Root);
-        disk.SyncDirectory(Member);
-        disk.SyncDirectory(Snapshots);
-
         if (Parent(Wal) != Member)
         {
             disk.CreateDirectory(Parent(Wal));
         }
 
+        SyncWhatIsThere(disk);
         foreach (var name in disk.List(Snapshots))
         {
             if (name.StartsWith("tmp", StringComparison.Ordinal))
             {
                 disk.DeleteFile($"{Snapshots}/{name}");
             }
+        }
+    }
+
+    // A process that was killed may have left names and pages that are only in the cache. This one is going to rely on
+    // them, so they must survive a power cut. The log syncs its own last segment.
+    private void SyncWhatIsThere(IDisk disk)
+    {
+        SyncIfAllowed(disk, Parent(Root));
+        disk.SyncDirectory(Root);
+        disk.SyncDirectory(Member);
+        disk.SyncDirectory(Snapshots);
+        if (disk.DirectoryExists(Wal))
+        {
+            disk.SyncDirectory(Wal);
+        }
+
+        if (Parent(Wal) != Member)
+        {
+            SyncIfAllowed(disk, Parent(Parent(Wal)));
+            SyncIfAllowed(disk, Parent(Wal));
+        }
+
+        if (disk.FileExists(Database))
+        {
+            using var file = disk.Open(Database, DiskOpenMode.ReadWrite);
+            file.SyncData();
+        }
+    }
+
+    private static void SyncIfAllowed(IDisk disk, string parent)
+    {
+        const int InvalidArgument = 22;
+        const int ReadOnlyFileSystem = 30;
+        try
+        {
+            disk.SyncDirectory(parent);
+        }
+        catch (Exception refused) when (refused is UnauthorizedAccessException
+            or IOException { HResult: InvalidArgument or ReadOnlyFileSystem })
+        {
+            // It is not ours, or on a file system that cannot be written. So we have not created anything in it.
         }
     }
 

@@ -26,7 +26,7 @@ internal sealed class TestCluster : IDisposable
     private readonly MemoryTransport[] _transports;
     private readonly Func<MemberOptions, MemberOptions> _change;
 
-    internal TestCluster(int size, Func<MemberOptions, MemberOptions>? change = null)
+    internal TestCluster(int size, Func<MemberOptions, MemberOptions>? change = null, SimDisk? firstDisk = null)
     {
         _change = change ?? (static options => options);
         _test = new SimProcess(_scheduler, "test");
@@ -37,7 +37,7 @@ internal sealed class TestCluster : IDisposable
         _transports = new MemoryTransport[size];
         for (var i = 0; i < size; i++)
         {
-            _disks[i] = new SimDisk();
+            _disks[i] = (i == 0 ? firstDisk : null) ?? new SimDisk();
             Start(i);
         }
     }
