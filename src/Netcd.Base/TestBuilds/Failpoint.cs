@@ -11,6 +11,16 @@ public static class Failpoint
     /// <summary>Called with the name of each failpoint that is reached. Only test builds call it.</summary>
     public static Action<string>? Reached { get; set; }
 
+    /// <summary>
+    /// Whether this program offers failpoints. Its leader then keeps no more of the log than etcd's does, because the
+    /// suite counts on a snapshot for a follower that is that far behind.
+    /// </summary>
+    public static bool AreOffered
+    {
+        [MethodImpl(MethodImplOptions.AggressiveInlining)]
+        get => TestBuild.IsOn && Reached is not null;
+    }
+
     /// <param name="name">A literal, which <c>tests/Netcd.Failpoints/FailpointNames.cs</c> must list.</param>
     /// <param name="when">Whether this is the case that the name stands for. It must cost nothing to compute.</param>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]

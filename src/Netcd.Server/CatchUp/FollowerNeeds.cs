@@ -1,4 +1,5 @@
 using Netcd.Base;
+using Netcd.Base.TestBuilds;
 using Netcd.Raft;
 using Netcd.Raft.Messages;
 using Netcd.Raft.Tracker;
@@ -104,7 +105,7 @@ internal sealed class FollowerNeeds(ulong releaseTicks)
                 _needs.Remove(progress.Id);
             }
         }
-        else if (progress.IsRecentlyActive)
+        else if (progress.IsRecentlyActive && (isCatchingUp || !Failpoint.AreOffered))
         {
             _needs[progress.Id] = new Need(
                 progress.Match, ticks + releaseTicks, isCatchingUp && progress.Match < usual);

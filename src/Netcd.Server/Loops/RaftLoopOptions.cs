@@ -1,4 +1,5 @@
 using Netcd.Base.Metrics;
+using Netcd.Base.TestBuilds;
 
 namespace Netcd.Server.Loops;
 
@@ -26,7 +27,7 @@ internal sealed record RaftLoopOptions(
 
     internal static RaftLoopOptions Of(MemberOptions options) => new(
         options.SnapshotCatchUpEntries,
-        options.CatchUpEntriesOnDisk,
+        Failpoint.AreOffered ? 0 : options.CatchUpEntriesOnDisk,
         options.RaftLogBytesMax,
         options.WalFilesMax == 0
             ? MemberLimits.SegmentsKept
