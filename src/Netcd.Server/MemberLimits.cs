@@ -140,7 +140,7 @@ internal static class MemberLimits
     /// How long the log is kept for a follower that was sent a snapshot and accepts no entries, because it has yet to
     /// install the snapshot or lost its connection. Source: releaseDelayAfterSnapshot of etcd's server.go.
     /// </summary>
-    internal static readonly TimeSpan SnapshotReleaseDelay = TimeSpan.FromSeconds(30);
+    internal static TimeSpan SnapshotReleaseDelay => TimeSpan.FromMilliseconds(Knob.Of(30_000, least: 200));
 
     /// <summary>
     /// Maximum size of the proposals that a follower forwards in one message, equal to etcd's limit for an append. A

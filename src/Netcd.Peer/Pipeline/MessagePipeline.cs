@@ -1,4 +1,6 @@
+using System.Net.Sockets;
 using System.Threading.Channels;
+using Netcd.Base.TestBuilds;
 using Netcd.Peer.Connections;
 using Netcd.Peer.Streams;
 using Netcd.Raft.Messages;
@@ -110,7 +112,7 @@ internal sealed class MessagePipeline : IAsyncDisposable
 
             return (PeerAnswers.Explain(_context, _peer, response, text), false);
         }
-        catch (Exception error)
+        catch (Exception error) when (!(Plants.IsOn(Plant.ResetEndsTheMember) && error is SocketException))
         {
             // Catch every exception, because nobody would replace this worker.
             return (

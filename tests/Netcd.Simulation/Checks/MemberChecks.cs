@@ -7,7 +7,7 @@ using Netcd.Store.Storage;
 
 namespace Netcd.Simulation.Checks;
 
-/// <summary>Looks inside the members: at each start, before each crash, at random times, and at the end.</summary>
+/// <summary>Looks inside the members: at each start, before each crash, after snapshots, in compactions, at random times, and at the end.</summary>
 internal sealed class MemberChecks(World world, Prng prng)
 {
     private const string DatabasePath = "/data/member/snap/db";
@@ -16,12 +16,14 @@ internal sealed class MemberChecks(World world, Prng prng)
     private readonly Recovery _recovery = new(world);
     private readonly Bounds _bounds = new(world);
     private readonly CrashStates _crashStates = new(world);
+    private TimeSpan _nextAudit;
 
     public void Start()
     {
         world.Cluster.Applying += _agreement.BeforeEntry;
         world.Cluster.Applying += _recovery.BeforeEntry;
-        world.Landmarks.Reached += AuditAfterSnapshot;
+        world.Landmarks.Reached += AuditSoon;
+        world.Landmarks.Reached += new TornLogs(world, prng.Fork()).OnLandmark;
         world.Cluster.Interrupting += Audit;
         world.Cluster.Crashed += _crashStates.Keep;
         world.Cluster.Opened += run =>
@@ -84,11 +86,12 @@ internal sealed class MemberChecks(World world, Prng prng)
         PlanLook();
     });
 
-    private void AuditAfterSnapshot(MemberRun run, string place)
+    private void AuditSoon(MemberRun run, string place)
     {
-        if (place == "applyAfterOpenSnapshot")
+        if (place == "applyAfterOpenSnapshot" || (place == "compactAfterCommitBatch" && world.Now >= _nextAudit))
         {
-            world.Outside.After(prng.WildTime(1, 50), "look", () =>
+            _nextAudit = world.Now + prng.WildTime(200, 2000);
+            world.Outside.After(prng.WildTime(0.1, 50), "look", () =>
             {
                 if (run is { IsUp: true, IsOpen: true })
                 {

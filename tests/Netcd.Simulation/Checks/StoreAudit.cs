@@ -140,6 +140,15 @@ internal sealed class StoreAudit : IRevisionVisitor
             return $"the record of {Text(key)} at {misplaced.Entry.Modified} has mod revision {misplaced.ModRevision}";
         }
 
+        // etcd reads only the version of a key's first record, and counts from there.
+        for (var i = 1; i < records.Count; i++)
+        {
+            if (!records[i].IsTombstone && records[i].Entry.Version != (records[i - 1].IsTombstone ? 1 : records[i - 1].Entry.Version + 1))
+            {
+                return $"the history of {Text(key)} has a gap between {records[i - 1].Entry.Modified} and [{records[i].Entry}]";
+            }
+        }
+
         var revisions = records.SelectMany(record => new[] { record.Entry.Modified.Main - 1, record.Entry.Modified.Main });
         foreach (var revision in revisions.Where(revision => revision > Oldest).Append(Oldest).Append(_state.CurrentRevision))
         {

@@ -9,7 +9,7 @@ internal enum ClientAction
     /// <summary>Puts and deletes one key several times, and may compact at once.</summary>
     Recreate,
 
-    /// <summary>Puts many keys at once.</summary>
+    /// <summary>Puts many keys at once, and may delete and compact some of them.</summary>
     Fill,
 
     /// <summary>Sends many puts to one member at once.</summary>

@@ -70,7 +70,7 @@ internal sealed class ClientPlan
         Clients = prng.Wild(1, 12);
         Watchers = setup.Has(Theme.Watches) ? prng.Next(3, 6) : prng.Percent(60) ? prng.Wild(1, 4) : 0;
         Operations = prng.Wild(80, 800);
-        Keys = prng.Percent(50) ? prng.Wild(1, 12) : prng.Wild(12, 500);
+        Keys = prng.Percent(50) ? prng.Wild(1, 12) : prng.Wild(20, 300);
         KeyBytesMax = prng.Percent(3) ? prng.Wild(256, 200_000 / Keys + 256) : prng.Wild(4, 64);
         ValueBytesMax = prng.Percent(5) ? prng.Wild(16_000, 500_000)
             : prng.Percent(setup.Has(Theme.Load) ? 60 : 25) ? prng.Wild(256, 16_000) : prng.Wild(4, 256);

@@ -12,7 +12,7 @@ internal static class Paces
     private static readonly string[] Names =
     [
         "raft", "apply", "housekeeping", "upkeep", "log reader", "store", "watch", "pool", "socket", "long reads",
-        "disk calls", "received snapshots",
+        "disk calls", "received snapshots", "defragment", "hash", "copy for readers", "free replaced file",
     ];
 
     /// <summary>Uneven, but too fast for any request to time out.</summary>
@@ -37,12 +37,12 @@ internal static class Paces
         return setup.Faults.Contains(FaultKind.SlowDisk) && prng.Percent(50) ? pace with { Disk = prng.WildTime(5, 200) } : pace;
     }
 
-    /// <summary>Makes one loop wait for seconds. Most often it is the applier, which others can overtake.</summary>
+    /// <summary>Makes one loop wait for seconds. Most often it is the applier or the raft loop.</summary>
     public static SimPace Stalled(Prng prng, SimPace pace) => pace with
     {
         SlowTurns = new Dictionary<string, TimeSpan>(pace.SlowTurns, StringComparer.Ordinal)
         {
-            [prng.Percent(50) ? "apply" : prng.Pick(Names)] = prng.WildTime(100, 2000),
+            [prng.Percent(70) ? prng.Pick(["apply", "raft"]) : prng.Pick(Names)] = prng.WildTime(100, 2000),
         },
     };
 

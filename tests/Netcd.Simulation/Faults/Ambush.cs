@@ -9,7 +9,7 @@ internal sealed class Ambush(string[] places, Prng prng)
     // The places of one activity, the share of seeds that wait there, and the theme that makes that likely.
     private static readonly (string[] Places, int Percent, Theme? Theme)[] Choices =
     [
-        ([Landmarks.SnapshotArrives, "raftBeforeSaveSnap", "raftAfterSaveSnap", "raftAfterApplySnap", "applyBeforeOpenSnapshot"], 40, Theme.CatchUp),
+        ([Landmarks.SnapshotArrives, Landmarks.SnapshotArrives, "raftBeforeSaveSnap", "raftAfterSaveSnap", "raftAfterApplySnap", "applyBeforeOpenSnapshot"], 40, Theme.CatchUp),
         (["compactAfterCommitScheduledCompact", "compactAfterCommitBatch", "compactBeforeSetFinishedCompact"], 15, Theme.History),
         (["defragBeforeCopy", "defragBeforeRename"], 25, Theme.Upkeep),
         (["beforeApplyOneConfChange"], 10, Theme.Members),
@@ -32,7 +32,8 @@ internal sealed class Ambush(string[] places, Prng prng)
     /// <summary>After a strike it rests, so that the cluster gets work done, and moves to another of its places.</summary>
     public bool Strikes(string place, TimeSpan now)
     {
-        if (place != _place || now < _restsUntil || !prng.Percent(_percent))
+        // Snapshots are rare, so none is let pass.
+        if (place != _place || now < _restsUntil || !(places[0] == Landmarks.SnapshotArrives || prng.Percent(_percent)))
         {
             return false;
         }

@@ -114,7 +114,7 @@ internal sealed class FaultInjector(World world, Prng prng)
 
     private void Cause(FaultKind kind, Machine machine, bool isSudden = false)
     {
-        var time = prng.WildTime(100, 10_000);
+        var time = prng.WildTime(world.Setup.Has(Theme.CatchUp) ? 600 : 100, 10_000);
         world.Trace.Note($"fault: {kind} at {machine.Name} ({time.TotalSeconds:F2} s)");
         world.Tally.Add("faults");
         world.Landmarks.Reach(machine.Run, Landmarks.Fault);
@@ -158,6 +158,7 @@ internal sealed class FaultInjector(World world, Prng prng)
                 break;
             case FaultKind.Reset:
                 world.Network.Reset(machine, prng.Pick([30, 100]));
+                Disturb(kind, machine, prng.Percent(50) ? time / 4 : TimeSpan.Zero);
                 break;
             case FaultKind.Partition or FaultKind.OneWay or FaultKind.SlowLink or FaultKind.Messages:
                 Disturb(kind, machine, time);

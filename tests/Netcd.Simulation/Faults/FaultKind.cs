@@ -50,7 +50,7 @@ internal enum FaultKind
     /// <summary>Raft's messages get through in one direction only.</summary>
     OneWay,
 
-    /// <summary>Connections are reset, with what is on its way.</summary>
+    /// <summary>Connections are reset, with what is on its way. New ones may be reset for a while too.</summary>
     Reset,
 
     /// <summary>A link has a long delay and little bandwidth.</summary>

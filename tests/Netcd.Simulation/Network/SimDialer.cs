@@ -25,10 +25,14 @@ internal sealed class SimDialer(SimNetwork network, MemberRun owner) : IPeerNetw
 
     private async Task<SimSocket?> DialAsync(PeerUrl url, CancellationToken cancellation)
     {
-        var connecting = network.ConnectAsync(owner, network.World.Cluster.Machines.Single(machine => machine.PeerUrls.Contains(url.Text)));
+        var target = network.World.Cluster.Machines.Single(machine => machine.PeerUrls.Contains(url.Text));
+        var connecting = network.ConnectAsync(owner, target);
         try
         {
-            return await connecting.WaitAsync(DialTimeout, owner.Process.Time, cancellation);
+            // The framework's client does not wrap this exception either.
+            return await connecting.WaitAsync(DialTimeout, owner.Process.Time, cancellation) is not { } socket ? null
+                : network.Link(owner.Machine, target).IsResetting ? throw new SocketException((int)SocketError.ConnectionReset)
+                : socket;
         }
         catch
         {

@@ -17,6 +17,9 @@ internal sealed class SimLink(World world, string name, TimeSpan latency)
     /// <summary>Whether no packet passes. TCP sends them again when the link is back.</summary>
     public bool IsCut { get; private set; }
 
+    /// <summary>Whether new connections are reset at once.</summary>
+    public bool IsResetting { get; private set; }
+
     /// <summary>How many of Raft's messages are lost, repeated and late.</summary>
     public (int Lost, int Repeated, int Late) Percents { get; private set; }
 
@@ -25,20 +28,21 @@ internal sealed class SimLink(World world, string name, TimeSpan latency)
     public void Disturb(FaultKind kind, Prng prng)
     {
         IsCut |= kind == FaultKind.Partition;
+        IsResetting |= kind == FaultKind.Reset;
         if (kind == FaultKind.SlowLink)
         {
             (_addedLatency, _bytesPerSecond) = (prng.WildTime(5, 700), prng.Wild(20_000L, 10_000_000));
         }
-        else if (kind != FaultKind.Partition)
+        else if (kind is FaultKind.OneWay or FaultKind.Messages)
         {
-            Percents = kind == FaultKind.OneWay ? (100, 0, 0) : (prng.Wild(0, 50), prng.Wild(0, 40), prng.Wild(0, 60));
+            Percents = kind == FaultKind.OneWay ? (100, 0, 0) : (prng.Wild(0, 50), prng.Wild(0, 40), prng.Wild(3, 80));
         }
     }
 
     public void Heal()
     {
         (IsCut, Percents, _addedLatency, _bytesPerSecond) = (false, default, default, FastBytesPerSecond);
-        _busyUntil = TimeSpan.Zero;
+        (_busyUntil, IsResetting) = (TimeSpan.Zero, false);
         foreach (var arrive in _held)
         {
             world.Outside.After(world.Scheduler.Prng.WildTime(1, 300), "packet", () => Arrive(arrive));

@@ -16,7 +16,7 @@ internal sealed class PlantSearch(SimCommand command)
         return found == command.Sought.Count ? 0 : 1;
     }
 
-    private static string Begin(string message) => message.Split('\n')[0] is var line && line.Length > 200 ? line[..200] : line;
+    private static string Begin(string message) => message.Split('\n')[0] is var line && line.Length > 140 ? line[..140] : line;
 
     private bool Find(Plant plant)
     {

@@ -17,7 +17,7 @@ internal sealed class RunSetup
 
     private static readonly (Theme Theme, int Percent, FaultKind[] Faults)[] ThemeChoices =
     [
-        (Theme.CatchUp, 28, [FaultKind.Partition, FaultKind.PowerCut, FaultKind.LoopStall]),
+        (Theme.CatchUp, 28, [FaultKind.Partition, FaultKind.PowerCut, FaultKind.LoopStall, FaultKind.Messages]),
         (Theme.Members, 15, [FaultKind.Kill, FaultKind.LoopStall]),
         (Theme.Leases, 12, [FaultKind.Partition, FaultKind.DiskHang]),
         (Theme.Watches, 18, [FaultKind.Partition]),
@@ -37,7 +37,7 @@ internal sealed class RunSetup
         Members = members ?? drawn;
         
         // Members accept most changes only after five seconds, and leases last for two or more.
-        Duration = prng.WildTime(Has(Theme.Members) || Has(Theme.Leases) ? 9_000 : 3_000, 25_000);
+        Duration = prng.WildTime(Has(Theme.Members) || Has(Theme.Leases) ? 9_000 : Has(Theme.CatchUp) ? 6_000 : 3_000, 20_000);
         var percent = prng.Percent(Has(Theme.Load) ? 75 : 10) ? 0 : prng.Wild(themes.Count > 0 ? 4 : 15, 70);
         var favored = themes.SelectMany(static choice => choice.Faults).Where(_ => percent > 0 && prng.Percent(80)).ToList();
         Faults = [.. Enum.GetValues<FaultKind>().Where(kind => prng.Percent(percent) || favored.Contains(kind))];

@@ -19,8 +19,8 @@ internal sealed class SeedKnobs(ulong seed, RunSetup setup)
 
     private static readonly (Theme Theme, string[] Knobs)[] Favored =
     [
-        (Theme.CatchUp, ["MemorySnapshotEntries", "SpareEntriesMax", "SpareBytesMax"]),
-        (Theme.History, ["IndexLeafSlots", "LeavesBetweenSearches", "SlicesPerCommitMax", "DeletesPerCommitPiece"]),
+        (Theme.CatchUp, ["MemorySnapshotEntries", "SpareEntriesMax", "SpareBytesMax", "SnapshotReleaseDelay"]),
+        (Theme.History, ["IndexLeafSlots", "LeavesBetweenSearches", "SlicesPerCommitMax", "DirtyDeletesMax"]),
         (Theme.Load, ["ForwardWindowMessages", "ForwardedBytesMax", "StreamFlushBytes"]),
         (Theme.Upkeep, ["DefragmentPieceBytes", "LastRoundRecordsMax"]),
     ];

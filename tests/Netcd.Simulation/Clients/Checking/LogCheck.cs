@@ -1,3 +1,4 @@
+using Google.Protobuf;
 using Netcd.Base.Records;
 using Netcd.Proto.EtcdServer;
 using Netcd.Proto.Membership;
@@ -71,7 +72,19 @@ internal sealed class LogCheck(World world, EtcdModel model, AnswerJudge judge, 
         }
         else
         {
+            ApplyRequest(data);
+        }
+    }
+
+    private void ApplyRequest(byte[] data)
+    {
+        try
+        {
             ApplyRequest(LoggedRequest.Parse(data));
+        }
+        catch (InvalidProtocolBufferException problem)
+        {
+            world.Fail("canonical form", $"entry {model.Index + 1} is not as Go would write it: {problem.Message}");
         }
     }
 

@@ -50,14 +50,19 @@ internal sealed class KeyOperations(ClientSide side, KeyRequests requests)
         }
     }
 
-    public Task FillAsync(SimClient client)
+    public async Task FillAsync(SimClient client)
     {
-        var count = Prng.Wild(1, Math.Min(requests.Keys.Count, 128));
+        var most = Math.Min(requests.Keys.Count, 128);
+        var count = Prng.Wild(Math.Min(most, 8), most);
         var puts = requests.Keys.Skip(Prng.Next(requests.Keys.Count - count + 1)).Take(count)
             .Select(key => new PutRequest { Key = key, Value = requests.Value() }).ToList();
-        return Prng.Percent(60)
+        await (Prng.Percent(70)
             ? RunAsync(client, new TxnRequest { Success = { puts.Select(static put => new RequestOp { RequestPut = put }) } })
-            : Task.WhenAll(puts.Take(40).Select(client.WriteAsync));
+            : Task.WhenAll(puts.Take(40).Select(client.WriteAsync)));
+        if (count > 1 && Prng.Percent(60))
+        {
+            await ThinOutAsync(client, puts.ConvertAll(static put => put.Key));
+        }
     }
 
     public Task BurstAsync(SimClient client)
@@ -136,6 +141,23 @@ internal sealed class KeyOperations(ClientSide side, KeyRequests requests)
         3 => client.WriteAsync(new PutRequest { Key = requests.Key(), Value = ModelRange.Zero, IgnoreValue = true }),
         _ => client.WriteAsync(new PutRequest { Key = requests.Key(), Lease = 1, IgnoreLease = true }),
     };
+
+    // A compaction keeps the deletions of its own revision, so a put comes between.
+    private async Task ThinOutAsync(SimClient client, List<ByteString> keys)
+    {
+        for (var left = Prng.Next(1, 3); left > 0; left--)
+        {
+            var first = Prng.Next(keys.Count - 1);
+            await client.WriteAsync(requests.Delete(new ModelRange(keys[first], keys[Math.Min(keys.Count - 1, first + Prng.Wild(2, 24))])));
+        }
+
+        if (side.Plan.Has(ClientAction.Compact))
+        {
+            await PutAsync(client);
+            await side.WriteAsync(client.NewRootCall(new CompactionRequest { Revision = side.Model.Now.Revision, Physical = true }));
+            await Task.WhenAll(ListAsync(client), ListAsync(client), ListAsync(client));
+        }
+    }
 
     private Task RunAsync(SimClient client, TxnRequest txn) => txn.CalculateSize() > RequestBytesMax ? Task.CompletedTask
         : ModelValidation.IsReadOnly(txn) ? side.ReadAsync(client.NewCall(txn))

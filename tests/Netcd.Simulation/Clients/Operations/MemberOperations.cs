@@ -15,18 +15,28 @@ internal sealed class MemberOperations(ClientSide side)
     // Members accept changes only after they have been connected to their peers for five seconds.
     private static readonly TimeSpan HealthyAfter = TimeSpan.FromSeconds(10);
 
-    private readonly int _learnerPercent = side.Prng.Pick([20, 60, 100]);
+    private readonly int _learnerPercent = side.Prng.Pick([0, 50, 100, 100]);
     private readonly List<string> _urls = [];
 
     // Each new member costs a start.
-    private int _additionsLeft = side.Prng.Wild(1, 6);
+    private int _additionsLeft = side.Prng.Wild(2, 5);
 
     private Prng Prng => side.Prng;
 
     private ModelMembers Members => side.Model.Now.Members;
 
-    public Task ChangeAsync(SimClient client) =>
-        Task.WhenAll(Enumerable.Range(0, Prng.Percent(60) ? 1 : Prng.Next(2, 4)).Select(_ => ChangeOneAsync(client)));
+    /// <summary>Changes that are made at once are often of one kind, as those of a script are.</summary>
+    public Task ChangeAsync(SimClient client)
+    {
+        // Few calls are spent on being refused.
+        if (side.World.Now < HealthyAfter / 2 && Members.All.Count > 1 && Prng.Percent(80))
+        {
+            return Task.CompletedTask;
+        }
+
+        int? kind = Prng.Percent(50) ? Prng.Next(10) : null;
+        return Task.WhenAll(Enumerable.Range(0, Prng.Percent(50) ? 1 : Prng.Next(2, 4)).Select(_ => ChangeOneAsync(client, kind ?? Prng.Next(10))));
+    }
 
     public async Task MoveLeaderAsync(SimClient client)
     {
@@ -53,11 +63,11 @@ internal sealed class MemberOperations(ClientSide side)
 
     private bool Ever(ClientCall call, Func<ModelMembers, bool> holds) => side.Model.AnySince(call.LocalIndex, moment => holds(moment.Members));
 
-    private Task ChangeOneAsync(SimClient client)
+    private Task ChangeOneAsync(SimClient client, int kind)
     {
         var member = Prng.Pick(Members.All);
         var learner = Members.All.Find(static one => !one.IsVoter);
-        return Prng.Next(10) switch
+        return kind switch
         {
             < 3 when learner is not null => PromoteAsync(client, learner.Id),
             < 4 => AddAsync(client),
