@@ -42,5 +42,6 @@ internal enum ClientAction
     MoveLeader,
     ChangeMembers,
     ChangeUsers,
+    /// <summary>Logs in, or makes up a token.</summary>
     Login,
 }

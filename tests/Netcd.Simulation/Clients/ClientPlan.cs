@@ -74,7 +74,7 @@ internal sealed class ClientPlan
         KeyBytesMax = prng.Percent(3) ? prng.Wild(256, 200_000 / Keys + 256) : prng.Wild(4, 64);
         ValueBytesMax = prng.Percent(5) ? prng.Wild(16_000, 500_000)
             : prng.Percent(setup.Has(Theme.Load) ? 60 : 25) ? prng.Wild(256, 16_000) : prng.Wild(4, 256);
-        OddPercent = prng.Percent(HasUsers ? 40 : 15) ? prng.Wild(2, 30) : 0;
+        OddPercent = prng.Percent(15) ? prng.Wild(2, 30) : 0;
         SlowPercent = setup.Has(Theme.Watches) ? prng.Next(40, 100) : prng.Percent(65) ? prng.Wild(3, 80) : 0;
         ImpatientPercent = prng.Percent(65) ? prng.Wild(3, 90) : 0;
         RushPercent = prng.Pick([0, 30, 100]);

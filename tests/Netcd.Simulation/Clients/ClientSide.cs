@@ -86,9 +86,9 @@ internal sealed class ClientSide
         };
 
     /// <summary>Sometimes gives a request that stays out of the log an odd encoding.</summary>
-    public ClientCall Encoded(ClientCall call)
+    public ClientCall Encoded(ClientCall call, int? oddPercent = null)
     {
-        call.Payload = Prng.Percent(Plan.OddPercent) ? _odd.Encode(call.Request) : null;
+        call.Payload = Prng.Percent(oddPercent ?? Plan.OddPercent) ? _odd.Encode(call.Request) : null;
         return call;
     }
 

@@ -172,6 +172,6 @@ internal sealed class Workload
         ClientAction.MoveLeader => _members.MoveLeaderAsync(client),
         ClientAction.ChangeMembers => _members.ChangeAsync(client),
         ClientAction.ChangeUsers => _users.ChangeAsync(client),
-        _ => _users.LoginAsync(client),
+        _ => Prng.Percent(30) ? _users.ForgeAsync(client) : _users.LoginAsync(client),
     };
 }

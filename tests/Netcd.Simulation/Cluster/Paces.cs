@@ -40,6 +40,8 @@ internal static class Paces
     /// <summary>Makes one loop wait for seconds. Most often it is the applier or the raft loop.</summary>
     public static SimPace Stalled(Prng prng, SimPace pace) => pace with
     {
+        // Otherwise another loop may do its work.
+        DeclinedPercent = prng.Percent(70) ? 100 : pace.DeclinedPercent,
         SlowTurns = new Dictionary<string, TimeSpan>(pace.SlowTurns, StringComparer.Ordinal)
         {
             [prng.Percent(70) ? prng.Pick(["apply", "raft"]) : prng.Pick(Names)] = prng.WildTime(100, 2000),

@@ -18,7 +18,7 @@ internal sealed class RunSetup
     private static readonly (Theme Theme, int Percent, FaultKind[] Faults)[] ThemeChoices =
     [
         (Theme.CatchUp, 28, [FaultKind.Partition, FaultKind.PowerCut, FaultKind.LoopStall, FaultKind.Messages]),
-        (Theme.Members, 15, [FaultKind.Kill, FaultKind.LoopStall]),
+        (Theme.Members, 15, [FaultKind.Kill, FaultKind.LoopStall, FaultKind.SlowThreads]),
         (Theme.Leases, 12, [FaultKind.Partition, FaultKind.DiskHang]),
         (Theme.Watches, 18, [FaultKind.Partition]),
         (Theme.History, 18, [FaultKind.Kill]),
@@ -31,8 +31,8 @@ internal sealed class RunSetup
     {
         var themes = ThemeChoices.Where(choice => prng.Percent(choice.Percent)).ToList();
         Themes = [.. themes.Select(static choice => choice.Theme)];
-        var drawn = Has(Theme.CatchUp) || Has(Theme.Load) ? prng.Pick([3, 3, 3, 3, 3, 3, 4, 5])
-            : Has(Theme.Members) ? prng.Pick([1, 1, 2, 2, 3])
+        var drawn = Has(Theme.CatchUp) || Has(Theme.Load) ? prng.Pick([3, 3, 3, 3, 3, 3, 3, 3, 4, 5])
+            : Has(Theme.Members) ? prng.Pick([1, 1, 1, 2, 2, 3])
             : prng.Percent(3) ? prng.Next(6, 7) : prng.Pick(Sizes);
         Members = members ?? drawn;
         
@@ -115,7 +115,7 @@ internal sealed class RunSetup
             },
             Watch = new WatchHubOptions
             {
-                FragmentLimitBytes = prng.Wild(256, 2 << 20),
+                FragmentLimitBytes = prng.Wild(256, prng.Percent(50) ? 2048 : 2 << 20),
                 ProgressInterval = prng.WildTime(200, 20_000),
                 RecentBytesMax = prng.Wild(1024, 1 << 20),
                 BacklogResponsesMax = prng.Wild(1, Has(Theme.Watches) ? 16 : 256),

@@ -16,6 +16,8 @@ internal sealed class MemberOperations(ClientSide side)
     private static readonly TimeSpan HealthyAfter = TimeSpan.FromSeconds(10);
 
     private readonly int _learnerPercent = side.Prng.Pick([0, 50, 100, 100]);
+    private readonly int _promotionPercent = side.Prng.Pick([3, 100, 100]);
+    private readonly int _removalPercent = side.Prng.Pick([3, 30, 100]);
     private readonly List<string> _urls = [];
 
     // Each new member costs a start.
@@ -69,9 +71,9 @@ internal sealed class MemberOperations(ClientSide side)
         var learner = Members.All.Find(static one => !one.IsVoter);
         return kind switch
         {
-            < 3 when learner is not null => PromoteAsync(client, learner.Id),
+            < 3 when learner is not null && Prng.Percent(_promotionPercent) => PromoteAsync(client, learner.Id),
             < 4 => AddAsync(client),
-            < 6 => RemoveAsync(client, member.Id),
+            < 6 when Prng.Percent(_removalPercent) => RemoveAsync(client, member.Id),
             < 8 => UpdateAsync(client, learner is not null && Prng.Percent(60) ? learner : member),
             8 when Prng.Percent(30) => PromoteAsync(client, member.Id),
             _ => ListAsync(client),

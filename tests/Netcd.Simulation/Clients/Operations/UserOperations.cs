@@ -19,6 +19,7 @@ internal sealed class UserOperations(ClientSide side, KeyRequests requests)
 
     // Each costs a millisecond.
     private int _hashesLeft = side.Plan.Has(ClientAction.Login) ? 10 : 0;
+    private int _forgeriesLeft = 4;
 
     private Prng Prng => side.Prng;
 
@@ -26,7 +27,6 @@ internal sealed class UserOperations(ClientSide side, KeyRequests requests)
 
     public SimCaller DrawCaller() => !side.Plan.HasUsers || Prng.Percent(40) ? side.Root
         : Prng.Percent(10) ? SimCaller.Nobody
-        : Prng.Percent(12) ? new SimCaller("forger") { Token = "madeUpByAForger.99999999"u8.ToArray(), LoginIndex = int.MaxValue }
         : new SimCaller(Prng.Pick(Users));
 
     /// <summary>Gives most users some rights, and switches authentication on.</summary>
@@ -45,6 +45,24 @@ internal sealed class UserOperations(ClientSide side, KeyRequests requests)
     }
 
     public Task ChangeAsync(SimClient client) => side.WriteAsync(client.NewRootCall(DrawChange()));
+
+    /// <summary>Sends odd requests with a token whose login seems to be on its way, so that they wait for it.</summary>
+    public Task ForgeAsync(SimClient client)
+    {
+        if (!Auth.IsEnabled || _forgeriesLeft-- <= 0)
+        {
+            return Task.CompletedTask;
+        }
+
+        var token = Encoding.ASCII.GetBytes($"madeUpByAForger.{side.Model.Index + Prng.Wild(0, 20)}");
+        var forger = new SimCaller("forger") { Token = token, LoginIndex = int.MaxValue };
+        return Task.WhenAll(Enumerable.Range(0, Prng.Next(4, 16)).Select(_ =>
+        {
+            var request = Prng.Pick<IMessage>(
+                [new LeaseTimeToLiveRequest { ID = requests.Lease() }, new LeaseLeasesRequest(), new MemberListRequest(), new StatusRequest()]);
+            return side.CallAsync(side.Encoded(client.NewCall(request, caller: forger), oddPercent: 100));
+        }));
+    }
 
     public async Task LoginAsync(SimClient client)
     {
