@@ -15,7 +15,7 @@ internal sealed class DataLayout(string dataDirectory, string? walDirectory)
 
     internal string Wal { get; } = walDirectory?.TrimEnd('/') ?? dataDirectory.TrimEnd('/') + "/member/wal";
 
-    /// <summary>Creates the directories, syncs what an earlier process has left, and deletes unfinished downloads.</summary>
+    /// <summary>Creates the directories, syncs what is there, and deletes unfinished downloads.</summary>
     internal void Prepare(IDisk disk)
     {
         if (disk.DirectoryExists(Root + "/proxy"))
