@@ -4,8 +4,8 @@ namespace Netcd.Scheduling;
 public interface ILoop
 {
     /// <summary>
-    /// Does a bounded piece of work, and says when to call again. A step never waits for another loop to act, and holds
-    /// no lock when it returns. Two steps of one loop never run at once.
+    /// Does a bounded piece of work, and says when to call again. A step never waits for another loop's next step, and
+    /// holds no lock when it returns. Two steps of one loop never run at once.
     /// </summary>
     NextStep Step();
 }

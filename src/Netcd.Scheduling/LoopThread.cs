@@ -21,7 +21,7 @@ internal sealed class LoopThread(string name, ILoop loop, Action<Exception> fail
         var thread = new Thread(Run, stackBytes) { IsBackground = true, Name = name };
 
         // In this order, because a thread that the system refuses to start cannot be joined.
-        thread.UnsafeStart();
+        thread.Start();
         _thread = thread;
     }
 

@@ -6,7 +6,7 @@ public sealed class ThreadRuntime : IRuntime
     // Long reads are frequent and often short, so a thread waits a while for more work.
     private readonly BlockingPool _pool = new(
         TimeSpan.FromSeconds(5),
-        static body => new Thread(body) { IsBackground = true, Name = "blocking work" }.UnsafeStart());
+        static body => new Thread(body) { IsBackground = true, Name = "blocking work" }.Start());
 
     private ThreadRuntime()
     {

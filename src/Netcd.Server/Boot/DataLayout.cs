@@ -23,7 +23,13 @@ internal sealed class DataLayout(string dataDirectory, string? walDirectory)
             throw new MemberStartException("unable to serve as proxy: the data directory holds version 2 proxy data");
         }
 
+        var isNew = !disk.DirectoryExists(Root);
         disk.CreateDirectory(Snapshots);
+        if (isNew)
+        {
+            disk.SyncDirectory(Parent(Root));
+        }
+
         if (Parent(Wal) != Member)
         {
             disk.CreateDirectory(Parent(Wal));
@@ -67,16 +73,16 @@ internal sealed class DataLayout(string dataDirectory, string? walDirectory)
 
     private static void SyncIfAllowed(IDisk disk, string parent)
     {
-        const int InvalidArgument = 22;
-        const int ReadOnlyFileSystem = 30;
+        const int InputOutputError = 5;
+        const int NoSpace = 28;
         try
         {
             disk.SyncDirectory(parent);
         }
         catch (Exception refused) when (refused is UnauthorizedAccessException
-            or IOException { HResult: InvalidArgument or ReadOnlyFileSystem })
+            or IOException { HResult: not (InputOutputError or NoSpace) })
         {
-            // It is not ours, or on a file system that cannot be written. So we have not created anything in it.
+            // It is not ours, or its file system cannot sync. So no earlier process has created anything in it.
         }
     }
 

@@ -246,7 +246,9 @@ internal sealed class EffectHandler(
         var applied = watch.Start();
         core.Lifetime.Run(async () =>
         {
-            await finished;
+            // Never inside the batch, whose answers must not leave yet.
+            await finished.ConfigureAwait(
+                ConfigureAwaitOptions.ForceYielding | ConfigureAwaitOptions.ContinueOnCapturedContext);
             watch.Compacted(waiting.Started, applied, compacted, outcome.Revision);
             waiting.Waiter.Applied(outcome.Refusal == Refusal.None
                 ? ApplyAnswer.Done(outcome.Revision, [])

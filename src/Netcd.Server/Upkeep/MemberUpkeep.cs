@@ -98,7 +98,8 @@ internal sealed class MemberUpkeep : IDisposable
 
     internal void Ticked(ulong ticks)
     {
-        if (_core.Parts.Lessor.IsPrimary)
+        // Not the lessor's own answer: its lock may be held for long, and the raft loop must not wait.
+        if (_core.Status.Leader == _core.Id)
         {
             Loop.PostOnce(_leases.Work);
         }

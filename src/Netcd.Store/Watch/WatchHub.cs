@@ -308,7 +308,11 @@ public sealed class WatchHub : ILoop, IDisposable
         }
 
         var (revision, commands) = _round.Value;
-        var worked = _notifier.Notify(Math.Min(revision, _notifier.Notified + WatchRevisionsPerStepMax));
+
+        // A restore can raise the revision by any number, and the revisions between have no events.
+        var left = revision - _notifier.Notified;
+        var stride = Math.Min(left, Math.Max(WatchRevisionsPerStepMax, left / 64));
+        var worked = _notifier.Notify(_notifier.Notified + stride);
         if (_notifier.Notified < revision)
         {
             _notifier.SendHeld();

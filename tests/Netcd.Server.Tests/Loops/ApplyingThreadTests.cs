@@ -50,6 +50,27 @@ public sealed class ApplyingThreadTests
         Assert.Equal("2", member.Get("a"));
     }
 
+    [Fact]
+    public async Task The_raft_loop_ticks_while_the_lessor_is_busy()
+    {
+        using var member = await TestMember.StartAsync();
+        await Eventually.TrueAsync(() => IsIdle(member.Member));
+        var status = member.Member.Core.Status;
+        Assert.True(SpinWait.SpinUntil(member.Member.Lessor.TryHold, TimeSpan.FromMinutes(1)));
+        try
+        {
+            for (var tick = 0; tick < 3; tick++)
+            {
+                member.Time.Advance(TimeSpan.FromMilliseconds(100));
+                Assert.True(SpinWait.SpinUntil(() => status.LastTick == member.Time.GetTimestamp(), TimeSpan.FromMinutes(1)));
+            }
+        }
+        finally
+        {
+            member.Member.Lessor.EndHold();
+        }
+    }
+
     // A snapshot waits while the database is ahead of the log, and only the applier's thread sends it.
     [Fact]
     public void A_waiting_snapshot_is_sent_when_a_light_entry_ends_its_wait()
