@@ -1,7 +1,9 @@
 using Netcd.Api.Access;
 using Netcd.Api.Calls;
 using Netcd.Api.Errors;
+using Netcd.Api.Inner;
 using Netcd.Api.Wire;
+using Netcd.Base.TestBuilds;
 using Netcd.Grpc;
 using Netcd.Server;
 using Netcd.Server.Requests;
@@ -19,8 +21,12 @@ internal sealed class AuthProposalMethod(ApiContext api, Rpc rpc, MessageShape s
     protected override CallStep Handle(
         in CallHead head, ReadOnlySpan<byte> message, ref ReplyWriter reply, CallTicket ticket)
     {
+        // The planted fault reads unknown fields as those of the longest request, in a call that has waited.
+        var isMisread = Plants.IsOn(Plant.WaitingCallEndsTheMember) && head.Metadata is CallerMetadata;
+        var request = AuthRequestView.Parse(isMisread ? InternalRequestKind.AuthUserAdd : Kind, message);
+
         // Go etcd crashes if it has to store such a name.
-        if (AuthRequestView.Parse(Kind, message).Name.Length > AuthStore.NameBytesMax)
+        if (request.Name.Length > AuthStore.NameBytesMax)
         {
             return Refuse(ref reply, ErrorTable.For(Refusal.InvalidAuthManagement));
         }

@@ -64,8 +64,7 @@ internal abstract class ApiUnaryMethod : IUnaryHandler
             return Refuse(ref reply, ErrorTable.TooManyOperations);
         }
 
-        if (!verdict.IsCanonical && !Plants.IsOn(Plant.NonCanonicalRequestLogged)
-            && !(Plants.IsOn(Plant.WaitingCallEndsTheMember) && Api.Callers.MustWait(head.Metadata, out _)))
+        if (!verdict.IsCanonical && !Plants.IsOn(Plant.NonCanonicalRequestLogged))
         {
             message = CanonicalForm.Of(_shape, message, KeepsUnknownFields);
         }

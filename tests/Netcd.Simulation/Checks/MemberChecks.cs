@@ -23,6 +23,7 @@ internal sealed class MemberChecks(World world, Prng prng)
         world.Cluster.Applying += _agreement.BeforeEntry;
         world.Cluster.Applying += _recovery.BeforeEntry;
         world.Landmarks.Reached += AuditSoon;
+        world.Landmarks.Reached += WatchInstalledFile;
         world.Landmarks.Reached += new TornLogs(world, prng.Fork()).OnLandmark;
         world.Cluster.Interrupting += Audit;
         world.Cluster.Crashed += _crashStates.Keep;
@@ -117,16 +118,36 @@ internal sealed class MemberChecks(World world, Prng prng)
         }
     }
 
-    private void CheckFile(Machine machine)
+    // The old backend is closed later, and must leave the file alone.
+    private void WatchInstalledFile(MemberRun run, string place)
+    {
+        if (place != "applyAfterOpenSnapshot")
+        {
+            return;
+        }
+
+        var installed = CheckFile(run.Machine);
+        world.Outside.After(prng.WildTime(100, 1000), "look", () =>
+        {
+            if (run.IsUp && CheckFile(run.Machine) is var stored && stored < installed)
+            {
+                world.Fail("whole file", $"{run.Machine.Name} has installed snapshot {installed}, but its file ends with entry {stored}");
+            }
+        });
+    }
+
+    // Returns the last entry that the file has.
+    private LogIndex CheckFile(Machine machine)
     {
         try
         {
             // On a copy, so that the planned failures of the disk are left to the member.
-            BackendFile.Check(machine.Disk.Kill(), DatabasePath);
+            return BackendFile.Check(machine.Disk.Kill(), DatabasePath);
         }
         catch (CorruptionException damage)
         {
             world.Fail("whole file", $"{machine.Name}: {damage.Message}");
+            return LogIndex.Zero;
         }
     }
 }

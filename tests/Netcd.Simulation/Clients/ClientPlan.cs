@@ -77,7 +77,7 @@ internal sealed class ClientPlan
         OddPercent = prng.Percent(15) ? prng.Wild(2, 30) : 0;
         SlowPercent = setup.Has(Theme.Watches) ? prng.Next(40, 100) : prng.Percent(65) ? prng.Wild(3, 80) : 0;
         ImpatientPercent = prng.Percent(65) ? prng.Wild(3, 90) : 0;
-        RushPercent = prng.Pick([0, 30, 100]);
+        RushPercent = prng.Pick([0, 50, 100, 100]);
     }
 
     public int Clients { get; }
@@ -109,6 +109,9 @@ internal sealed class ClientPlan
     public bool HasUsers { get; }
 
     public bool Has(ClientAction kind) => Array.Exists(_weights, choice => choice.Kind == kind);
+
+    /// <summary>Draws without the weights, which favors rare actions.</summary>
+    public ClientAction Any(Prng prng) => prng.Pick(_weights).Kind;
 
     public ClientAction Next(Prng prng)
     {

@@ -103,7 +103,9 @@ internal sealed class Workload
         var client = new SimClient(_side, _users.DrawCaller()) { Home = _side.Network.LinkOf(run) };
         for (var left = Prng.Wild(2, 12); left > 0; left--)
         {
-            world.Outside.After(Prng.WildTime(0.01, 10), "rush", () => _side.Start(() => SpurtAsync(client, 1)));
+            var kind = Prng.Percent(60) ? _side.Plan.Any(Prng) : _side.Plan.Next(Prng);
+            world.Outside.After(Prng.WildTime(0.01, 5), "rush", () => _side.Start(() =>
+                _side.IsWindingDown ? Task.CompletedTask : RunOneAsync(client, kind)));
         }
     }
 

@@ -24,7 +24,7 @@ internal sealed class RunSetup
         (Theme.History, 18, [FaultKind.Kill]),
         (Theme.Users, 14, [FaultKind.Kill]),
         (Theme.Load, 10, []),
-        (Theme.Upkeep, 16, [FaultKind.Kill]),
+        (Theme.Upkeep, 20, [FaultKind.Kill]),
     ];
 
     public RunSetup(Prng prng, int? members)

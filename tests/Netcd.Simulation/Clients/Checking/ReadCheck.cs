@@ -37,16 +37,18 @@ internal sealed class ReadCheck(EtcdModel model, AnswerJudge judge)
             return;
         }
 
+        var isUnsupported = request.SortTarget != RangeRequest.Types.SortTarget.Key
+            || request.SortOrder == RangeRequest.Types.SortOrder.Descend
+            || (request.MinModRevision | request.MaxModRevision | request.MinCreateRevision | request.MaxCreateRevision) != 0;
         if (status.IsOK)
         {
             merged.Header = null;
             judge.Expect("read", call, At(call, header), merged);
+            judge.Require(!isUnsupported, call, "was served, but its order or filter cannot hold across chunks");
         }
         else if (status.Code == StatusCode.Unimplemented)
         {
-            judge.Justify(call, status, request.SortTarget != RangeRequest.Types.SortTarget.Key
-                || request.SortOrder == RangeRequest.Types.SortOrder.Descend
-                || (request.MinModRevision | request.MaxModRevision | request.MinCreateRevision | request.MaxCreateRevision) != 0);
+            judge.Justify(call, status, isUnsupported);
         }
         else
         {

@@ -42,7 +42,9 @@ internal sealed class WriteCheck(EtcdModel model, AnswerJudge judge, Prng prng)
             return write;
         }
 
-        byte[] mark = [.. MarkTag, .. CanonicalCheck.Varint((ulong)call.Number)];
+        // A request without fields gets a number that other requests use for theirs.
+        byte[] tag = request.Descriptor.Fields.InFieldNumberOrder().Count == 0 ? [(byte)(prng.Next(1, 5) << 3)] : MarkTag;
+        byte[] mark = [.. tag, .. CanonicalCheck.Varint((ulong)call.Number)];
         call.Payload = [.. bytes, .. mark];
         _writes.Add((field, UnsafeByteOperations.UnsafeWrap((byte[])[.. logged, .. mark])), write);
         return write;

@@ -112,7 +112,7 @@ internal sealed class UpkeepOperations(ClientSide side, KeyRequests requests)
     // Defragmentations are dear, so they are few, and spread over the run. Some are kept for clients that rush.
     private bool TakeTurn(SimClient client)
     {
-        var isAllowed = _defragmentations < (client.Home is null ? 4 : 12) + (12 * (side.World.Now / side.World.Setup.Duration));
+        var isAllowed = _defragmentations < (client.Home is null ? 3 : 14) + (10 * (side.World.Now / side.World.Setup.Duration));
         _defragmentations += isAllowed ? 1 : 0;
         return isAllowed;
     }

@@ -58,6 +58,11 @@ internal sealed class UserOperations(ClientSide side, KeyRequests requests)
         var forger = new SimCaller("forger") { Token = token, LoginIndex = int.MaxValue };
         return Task.WhenAll(Enumerable.Range(0, Prng.Next(4, 16)).Select(_ =>
         {
+            if (Prng.Percent(50))
+            {
+                return (Task)side.WriteAsync(client.NewCall(Prng.Percent(70) ? DrawChange() : requests.Put(requests.Key()), caller: forger));
+            }
+
             var request = Prng.Pick<IMessage>(
                 [new LeaseTimeToLiveRequest { ID = requests.Lease() }, new LeaseLeasesRequest(), new MemberListRequest(), new StatusRequest()]);
             return side.CallAsync(side.Encoded(client.NewCall(request, caller: forger), oddPercent: 100));
