@@ -2,6 +2,7 @@ using System.Globalization;
 using Netcd.Base;
 using Netcd.Base.Records;
 using Netcd.Simulation.Cluster;
+using Netcd.TestKit.Disk;
 
 namespace Netcd.Simulation.Checks;
 
@@ -11,6 +12,10 @@ internal sealed class Recovery(World world)
     private const string SnapshotsPath = "/data/member/snap";
 
     private readonly Dictionary<Machine, LogIndex> _lastChanges = [];
+
+    /// <summary>The highest index in the name of a snapshot file; zero if there is none.</summary>
+    public static LogIndex NewestSnapshotOn(SimDisk disk) => new(disk.List(SnapshotsPath).Max(static file =>
+        file.Split('-', '.') is [_, var index, "snap"] ? ulong.Parse(index, NumberStyles.HexNumber, CultureInfo.InvariantCulture) : 0));
 
     public void BeforeEntry(MemberRun run, Entry entry)
     {
@@ -31,13 +36,10 @@ internal sealed class Recovery(World world)
             world.Fail("recovery", $"{name} has applied the change of members in entry {change}, but starts with commit index {committed}");
         }
 
-        // A later start may choose any of these files. Their names are "term-index.snap".
-        foreach (var file in run.Disk.Kill().List(SnapshotsPath))
+        // A later start may choose any of the files.
+        if (NewestSnapshotOn(run.Disk.Kill()) is var newest && newest > stored)
         {
-            if (file.Split('-', '.') is [_, var index, "snap"] && ulong.Parse(index, NumberStyles.HexNumber, CultureInfo.InvariantCulture) > stored.Value)
-            {
-                world.Fail("recovery", $"{name} keeps the snapshot {file}, but its database ends with entry {stored}");
-            }
+            world.Fail("recovery", $"{name} keeps the file of snapshot {newest}, but its database ends with entry {stored}");
         }
     }
 }

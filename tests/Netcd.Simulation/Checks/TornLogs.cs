@@ -1,5 +1,6 @@
 using Netcd.Base;
 using Netcd.Simulation.Cluster;
+using Netcd.TestKit.Disk;
 using Netcd.Wal;
 
 namespace Netcd.Simulation.Checks;
@@ -19,9 +20,14 @@ internal sealed class TornLogs(World world, Prng prng)
 
     public void OnLandmark(MemberRun run, string place)
     {
-        if (place is "raftAfterSaveSnap" or "raftAfterSave")
+        if (place == "raftAfterSaveSnap")
         {
-            _saving = place == "raftAfterSaveSnap" ? run : null;
+            _saving = run;
+        }
+        else if (place == "raftAfterSave" && run == _saving)
+        {
+            _saving = null;
+            CheckSaved(run);
         }
         else if (place == "walBeforeSync" && !_isLooking && run is { IsOpen: true, Disk.Failures: 0 }
             && (run == _saving || prng.Next(SyncsBetweenLooks) == 0))
@@ -36,13 +42,28 @@ internal sealed class TornLogs(World world, Prng prng)
         }
     }
 
+    // A member's own older snapshot may be recorded after the leader's.
+    private static WalSnapshot StartOf(SimDisk disk) =>
+        WriteAheadLog.ValidSnapshots(disk, WalPath).OrderBy(static snapshot => snapshot.Index.Value).Last();
+
+    // The member is about to acknowledge the snapshot.
+    private void CheckSaved(MemberRun run)
+    {
+        var disk = run.Disk.CrashKeepNothing();
+        var (saved, valid) = (Recovery.NewestSnapshotOn(disk), StartOf(disk).Index);
+        if (valid < saved)
+        {
+            world.Fail("torn log", $"{run.Machine.Name} acknowledges snapshot {saved}, but a power cut would take it back to {valid}");
+        }
+    }
+
     private void Look(MemberRun run)
     {
         world.Tally.Add("torn logs opened");
         var disk = run.Disk.Crash(prng);
         try
         {
-            WriteAheadLog.Open(disk, WalPath, WriteAheadLog.ValidSnapshots(disk, WalPath)[^1], out _, world.Setup.Options.Wal).Dispose();
+            WriteAheadLog.Open(disk, WalPath, StartOf(disk), out _, world.Setup.Options.Wal).Dispose();
         }
         catch (Exception problem)
         {

@@ -93,7 +93,7 @@ internal sealed class Workload
     {
         var world = _side.World;
         if (place is not (Landmarks.SnapshotArrives or Landmarks.NewTerm or Landmarks.Fault or "beforeApplyOneConfChange" or "defragBeforeCopy")
-            || !run.IsServing || _rushesLeft == 0 || (world.Now < _nextRush && place != Landmarks.SnapshotArrives)
+            || _side.IsWindingDown || !run.IsServing || _rushesLeft == 0 || (world.Now < _nextRush && place != Landmarks.SnapshotArrives)
             || !Prng.Percent(_side.Plan.RushPercent))
         {
             return;

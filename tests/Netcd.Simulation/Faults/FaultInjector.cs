@@ -73,7 +73,7 @@ internal sealed class FaultInjector(World world, Prng prng)
     {
         foreach (var ambush in _ambushes)
         {
-            if (ambush.Strikes(place, world.Now))
+            if (world.HealedAt is null && ambush.Strikes(place, world.Now))
             {
                 world.Trace.Note($"ambush at {place}");
                 world.Tally.Add($"ambushes at {place}");

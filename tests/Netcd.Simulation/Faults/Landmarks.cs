@@ -29,7 +29,7 @@ internal sealed class Landmarks(World world)
 
     public void Reach(MemberRun? run, string name)
     {
-        if (run is { IsUp: true } && world.HealedAt is null)
+        if (run is { IsUp: true })
         {
             Reached?.Invoke(run, name);
         }

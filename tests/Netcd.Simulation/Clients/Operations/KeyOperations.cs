@@ -15,7 +15,7 @@ internal sealed class KeyOperations(ClientSide side, KeyRequests requests)
 
     private static readonly ApiMethod RangeStream = ApiMethod.Named("RangeStream");
 
-    private int _burstPutsLeft = 400;
+    private int _burstPutsLeft = 350;
 
     private Prng Prng => side.Prng;
 
@@ -67,9 +67,11 @@ internal sealed class KeyOperations(ClientSide side, KeyRequests requests)
 
     public Task BurstAsync(SimClient client)
     {
-        var (link, count) = (client.NextLink(), Math.Min(_burstPutsLeft, Prng.Wild(16, 160)));
+        var (link, count) = (client.NextLink(), Math.Min(_burstPutsLeft, Prng.Wild(30, 160)));
         _burstPutsLeft -= count;
-        return Task.WhenAll(Enumerable.Range(0, count).Select(_ => side.WriteAsync(client.NewCall(requests.Put(requests.Key()), link: link))));
+        var length = Prng.Wild(60, 2000);
+        return Task.WhenAll(Enumerable.Range(0, count).Select(_ =>
+            side.WriteAsync(client.NewCall(new PutRequest { Key = requests.Key(), Value = requests.Value(length) }, link: link))));
     }
 
     public async Task SwapAsync(SimClient client)

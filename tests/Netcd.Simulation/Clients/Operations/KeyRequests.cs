@@ -43,9 +43,10 @@ internal sealed class KeyRequests
     public ByteString Value()
     {
         var most = _side.Network.Bytes < BytesMax && _prng.Percent(_largePercent) ? _side.Plan.ValueBytesMax : Math.Min(40, _side.Plan.ValueBytesMax);
-        var length = _prng.Percent(30) ? _prng.Next(most / 2, most) : _prng.Wild(0, most);
-        return UnsafeByteOperations.UnsafeWrap(Letters.AsMemory(_prng.Next(Letters.Length - length), length));
+        return Value(_prng.Percent(30) ? _prng.Next(most / 2, most) : _prng.Wild(0, most));
     }
+
+    public ByteString Value(int length) => UnsafeByteOperations.UnsafeWrap(Letters.AsMemory(_prng.Next(Letters.Length - length), length));
 
     public long Lease() => Leases.Count == 0 ? _prng.Next(1, 3) : Leases[^_prng.Wild(1, Leases.Count)];
 

@@ -21,6 +21,7 @@ internal sealed class ClientNetwork
         Prng = prng;
         _latency = prng.WildTime(0.02, 5);
         world.Cluster.Opened += OnOpened;
+        world.Landmarks.Reached += OnLandmark;
         world.Scheduler.Starting += LookForLeaders;
     }
 
@@ -117,6 +118,14 @@ internal sealed class ClientNetwork
             Links.Remove(link);
             World.Outside.After(NextLatency(), "connection lost", () => link.Awaited.ToList().ForEach(call => End(call, ClientCall.Lost)));
         });
+    }
+
+    private void OnLandmark(MemberRun run, string place)
+    {
+        if (place == "applyBeforeOpenSnapshot")
+        {
+            LinkOf(run).MayBeInstalling = true;
+        }
     }
 
     private void LookForLeaders(SimEvent next)
