@@ -42,7 +42,7 @@ public sealed class MemberChanges
         var urls = ClusterIdentity.Sorted(peerUrls);
         var member = new ClusterMember(NewMemberId(urls), string.Empty, urls, [], isLearner);
         if (_core.Options.StrictReconfigCheck
-            && _reconfiguration.MayAdd(_core.Members, isLearner) is not Refusal.None and var refusal)
+            && _reconfiguration.MayAdd(MembersOf(basis), isLearner) is not Refusal.None and var refusal)
         {
             return Reject("add", refusal);
         }
@@ -70,7 +70,9 @@ public sealed class MemberChanges
             return MemberChange.Refused(Refusal.MemberNotEnoughStarted);
         }
 
-        var refusal = _core.Options.StrictReconfigCheck ? _reconfiguration.MayRemove(_core.Members, id) : Refusal.None;
+        var refusal = _core.Options.StrictReconfigCheck
+            ? _reconfiguration.MayRemove(MembersOf(basis), id)
+            : Refusal.None;
         return refusal != Refusal.None
             ? Reject("remove", refusal)
             : await _attempts.ProposeAsync(ConfChangeType.RemoveNode, id, [], basis, cancellation);
@@ -134,6 +136,10 @@ public sealed class MemberChanges
         return await PromoteAsync(id, token, cancellation);
     }
 
+    // Raft decides who votes. A learner is not listed as one while it is being added, or after an update through etcd.
+    private List<ClusterMember> MembersOf(ConfState basis) =>
+        [.. _core.Members.Select(member => member with { IsLearner = basis.Learners.Contains(member.Id) })];
+
     // An id depends on the second, and is never used again. A script can add, remove and add a member in one second.
     private MemberId NewMemberId(IReadOnlyList<string> urls)
     {
@@ -168,7 +174,7 @@ public sealed class MemberChanges
 
         if (refusal == Refusal.None && _core.Options.StrictReconfigCheck)
         {
-            refusal = _reconfiguration.MayPromote(_core.Members);
+            refusal = _reconfiguration.MayPromote(MembersOf(basis));
         }
 
         if (refusal == Refusal.None)

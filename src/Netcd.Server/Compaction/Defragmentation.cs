@@ -24,7 +24,20 @@ internal static class Defragmentation
                 ("compact-revision", core.Parts.Store.CompactRevision));
         }
 
-        cancellation.ThrowIfCancellationRequested();
-        await new StoreLog(core.Options.Log, core.Parts.Store).DefragmentAsync(core.Layout.Database, core.Options.Time);
+        while (true)
+        {
+            cancellation.ThrowIfCancellationRequested();
+            try
+            {
+                var log = new StoreLog(core.Options.Log, core.Parts.Store);
+                await log.DefragmentAsync(core.Layout.Database, core.Options.Time);
+                return;
+            }
+            catch (ObjectDisposedException) when (!core.Lifetime.IsStopping)
+            {
+                // A leader's snapshot is replacing the database, and brings its own free pages.
+                await Task.Delay(core.Options.TickInterval, core.Options.Time, cancellation);
+            }
+        }
     }
 }

@@ -25,13 +25,13 @@ internal sealed class CorruptionChecker(ICorruptionHost host, TimeSpan timeout, 
             "starting initial corruption check",
             new("local-member-id", host.Id),
             new("timeout", timeout));
-        if (await host.HashAsync(0) is not (StoreStatus.Ok, var own, _))
+        if (await host.HashAsync(0) is not (StoreStatus.Ok, var own, _) result)
         {
             return false;
         }
 
         var mismatches = 0;
-        foreach (var peer in await host.PeerHashesAsync(own.Revision))
+        foreach (var peer in result.IsAmbiguous ? [] : await host.PeerHashesAsync(own.Revision))
         {
             if (!peer.HasHash)
             {
@@ -64,7 +64,7 @@ internal sealed class CorruptionChecker(ICorruptionHost host, TimeSpan timeout, 
     /// <summary>On the leader: raises CORRUPT for the first member that differs, which may be this one.</summary>
     internal async Task CheckAsync()
     {
-        if (await host.HashAsync(0) is not (StoreStatus.Ok, var first, _))
+        if (await host.HashAsync(0) is not (StoreStatus.Ok, var first, _) { IsAmbiguous: false })
         {
             return;
         }

@@ -166,6 +166,7 @@ internal sealed class Applier : ILoop, IApplier
             {
                 Invariant.Check(_work.TryPeek(out var work) && work.Batch is not null, $"no entries are being applied");
                 ref readonly var entry = ref work.Batch.Entries.Span[_position++];
+                _core.Options.OnApplying?.Invoke(entry);
                 _effects.ChangeApplied(_state.FinishChange(entry, configuration, input.IsOvertaken));
             }
             else if (input.SnapshotRequest is { } request)
@@ -234,13 +235,13 @@ internal sealed class Applier : ILoop, IApplier
             for (var start = _watch.Start(); _position < entries.Length; _position++)
             {
                 ref readonly var entry = ref entries[_position];
-                applying?.Invoke(entry);
                 if (entry.Type != EntryType.Normal)
                 {
                     _core.Raft.Post(RaftInput.ApplyConfChange(_state.BeginChange(entry)));
                     return;
                 }
 
+                applying?.Invoke(entry);
                 var effects = _state.Apply(entry);
                 start = _watch.Applied(start, entry, effects.Request, _effects.EntryApplied(entry, effects));
             }

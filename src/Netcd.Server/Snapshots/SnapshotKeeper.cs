@@ -4,6 +4,7 @@ using Netcd.Base.TestBuilds;
 using Netcd.Raft;
 using Netcd.Server.Boot;
 using Netcd.Server.Loops;
+using Netcd.Server.Waiting;
 using Netcd.Wal;
 using Netcd.Wal.Snapshots;
 
@@ -14,7 +15,7 @@ namespace Netcd.Server.Snapshots;
 /// deleted. The applier decides, and the housekeeping loop saves and purges.
 /// </summary>
 internal sealed class SnapshotKeeper(
-    MemberOptions options, BootResult boot, SnapshotDirectory snapshots, ChoreLoop housekeeper)
+    MemberOptions options, BootResult boot, SnapshotDirectory snapshots, ChoreLoop housekeeper, AppliedWaiters state)
 {
     private readonly WriteAheadLog _log = boot.Log;
     private LogIndex _onDisk = boot.Snapshot.Metadata.Index;
@@ -105,7 +106,9 @@ internal sealed class SnapshotKeeper(
         var disk = options.Disk;
         var layout = boot.Layout;
         ReleaseLog();
-        FilePurger.Purge(disk, layout.Snapshots, ".snap.db", options.SnapshotFilesMax, onlyUnlocked: false);
+
+        // Not by their number: a database that is newer than the applied state may be waiting for the applier.
+        snapshots.ReleaseDatabases(state.Applied.Next);
         FilePurger.Purge(disk, layout.Snapshots, ".snap", options.SnapshotFilesMax, onlyUnlocked: false);
         FilePurger.Purge(disk, layout.Wal, ".wal", options.WalFilesMax, onlyUnlocked: true);
     }

@@ -33,7 +33,7 @@ internal sealed class ClusterHost(MemberCore core, RequestIntake intake) : ILeas
     // In this order: the applied index only grows, so it may already include a commit that is recorded a moment later.
     public bool IsCaughtUp => core.Waiters.Applied is var applied && applied >= core.Status.Committed;
 
-    public IReadOnlyList<KeyValueHash> CompactionHashes => core.Parts.Store.CompactionHashes();
+    public IReadOnlyList<KeyValueHash> CompactionHashes => core.Parts.Store.ComparableHashes();
 
     private bool HasJustTicked =>
         core.Options.Time.GetElapsedTime(core.Status.LastTick) < core.Options.TickInterval * FreshTicks;

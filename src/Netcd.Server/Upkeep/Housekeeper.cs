@@ -30,7 +30,7 @@ internal sealed class Housekeeper
             options.Disk,
             boot.Layout.Snapshots,
             new PhaseTimer(options.Time, metrics.SnapshotEncodeSeconds, null, metrics.SnapshotSyncSeconds));
-        Snapshots = new SnapshotKeeper(options, boot, SnapshotFiles, Loop);
+        Snapshots = new SnapshotKeeper(options, boot, SnapshotFiles, Loop, core.Waiters);
     }
 
     internal ChoreLoop Loop { get; }

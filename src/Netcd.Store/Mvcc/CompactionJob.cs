@@ -53,6 +53,9 @@ internal sealed class CompactionJob
     /// <summary>Hash of the records before the compaction; set when it is finished, if a hash is wanted.</summary>
     public KeyValueHash? Hash { get; private set; }
 
+    /// <inheritdoc cref="HashResult.IsAmbiguous"/>
+    public bool IsHashAmbiguous { get; private set; }
+
     /// <summary>Whether only the hash remains to be computed.</summary>
     public bool IsHashing => _hasher is not null;
 
@@ -126,6 +129,7 @@ internal sealed class CompactionJob
         }
 
         Hash = _hasher.Result;
+        IsHashAmbiguous = _state.IsAmbiguous(_hasher.Result);
         _before.Release();
         _before = null;
         _removed = null;

@@ -12,7 +12,7 @@ internal sealed class CompactionQueue
     private readonly LinkedList<CompactionJob> _jobs = [];
 
     // Ascending by revision.
-    private readonly List<KeyValueHash> _hashes = [];
+    private readonly List<(KeyValueHash Hash, bool IsAmbiguous)> _hashes = [];
 
     public bool IsEmpty => First is null;
 
@@ -51,7 +51,7 @@ internal sealed class CompactionQueue
             _jobs.RemoveFirst();
             if (job.Hash is { } hash)
             {
-                _hashes.Add(hash);
+                _hashes.Add((hash, job.IsHashAmbiguous));
                 if (_hashes.Count > HashesMax)
                 {
                     _hashes.RemoveAt(0);
@@ -75,7 +75,7 @@ internal sealed class CompactionQueue
     {
         lock (_lock)
         {
-            foreach (var stored in _hashes)
+            foreach (var (stored, _) in _hashes)
             {
                 if (stored.Revision == revision)
                 {
@@ -89,11 +89,11 @@ internal sealed class CompactionQueue
         return false;
     }
 
-    public IReadOnlyList<KeyValueHash> Hashes()
+    public IReadOnlyList<KeyValueHash> Hashes(bool withAmbiguous)
     {
         lock (_lock)
         {
-            return [.. _hashes];
+            return [.. _hashes.Where(one => withAmbiguous || !one.IsAmbiguous).Select(static one => one.Hash)];
         }
     }
 

@@ -4,4 +4,11 @@ namespace Netcd.Store.Mvcc;
 /// <param name="Status">Whether the revision could be hashed.</param>
 /// <param name="Hash">The hash, if it could.</param>
 /// <param name="CurrentRevision">The store's revision at the time.</param>
-public readonly record struct HashResult(StoreStatus Status, KeyValueHash Hash, long CurrentRevision);
+public readonly record struct HashResult(StoreStatus Status, KeyValueHash Hash, long CurrentRevision)
+{
+    /// <summary>
+    /// Whether an equal member may answer differently. As in etcd, a revision without keys has two hashes after an
+    /// earlier compaction: the one that its own compaction stores, and the one that is computed until then.
+    /// </summary>
+    public bool IsAmbiguous { get; init; }
+}

@@ -263,7 +263,10 @@ public sealed class MvccStore : IWatchHistory
         while (true)
         {
             var result = await _hashLane.RunAsync(
-                () => new HashResult(HashKeyValues(revision, out var hash, out var current), hash, current));
+                () => new HashResult(HashKeyValues(revision, out var hash, out var current), hash, current)
+                {
+                    IsAmbiguous = _state.IsAmbiguous(hash),
+                });
             if (result.Status != StoreStatus.CompactionPending)
             {
                 return result;
@@ -285,7 +288,10 @@ public sealed class MvccStore : IWatchHistory
     public uint HashBackend() => OfBackend(static backend => backend.Hash());
 
     /// <summary>Returns the hashes of the last compactions, oldest first; at most ten.</summary>
-    public IReadOnlyList<KeyValueHash> CompactionHashes() => _compactions.Hashes();
+    public IReadOnlyList<KeyValueHash> CompactionHashes() => _compactions.Hashes(withAmbiguous: true);
+
+    /// <summary>Those of them that members can compare: see <see cref="HashResult.IsAmbiguous"/>.</summary>
+    public IReadOnlyList<KeyValueHash> ComparableHashes() => _compactions.Hashes(withAmbiguous: false);
 
     /// <inheritdoc/>
     public void ReadRevisions(Revision from, long toMain, IRevisionVisitor visitor)

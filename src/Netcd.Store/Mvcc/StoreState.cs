@@ -58,4 +58,7 @@ internal sealed class StoreState(Backend backend)
         get => Volatile.Read(ref _removedRevision);
         set => Volatile.Write(ref _removedRevision, value);
     }
+
+    /// <inheritdoc cref="HashResult.IsAmbiguous"/>
+    public bool IsAmbiguous(KeyValueHash hash) => hash.CompactRevision > 0 && Index.Count([], [0], hash.Revision) == 0;
 }

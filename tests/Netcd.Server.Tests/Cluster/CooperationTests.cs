@@ -1,5 +1,7 @@
 using Netcd.Base;
+using Netcd.Raft.ConfChanges;
 using Netcd.Server.Corruption;
+using Netcd.Server.Membership;
 using Netcd.Server.Peers;
 using Netcd.Server.Requests;
 using Netcd.Store.Indexing;
@@ -242,6 +244,43 @@ public sealed class CooperationTests
         var reply = cluster.Until(cluster[member].Ask(InternalRequestKind.LeaseGrant, request));
         Assert.Equal(Refusal.None, reply.Refusal);
         cluster.UntilEqual();
+    }
+
+    [Fact]
+    public void Equal_members_raise_no_alarm_for_the_compaction_of_an_empty_store()
+    {
+        using var cluster = TestCluster.Found(3, options => options with
+        {
+            Store = options.Store with { CompactionHashEnabled = true },
+            Corruption = new CorruptionOptions { ChecksCompactions = true, CompactionCheckInterval = TimeSpan.FromMilliseconds(100) },
+        });
+        var (leader, behind) = (cluster[cluster.Leader], cluster.Follower);
+        cluster.Until(leader.Put("a", "1"));
+        Compact(cluster, 2);
+        cluster.Until(leader.Ask(InternalRequestKind.DeleteRange, Messages.Of((1, "a"))));
+        cluster.Pass(TimeSpan.FromSeconds(1));
+
+        // This member answers for revision 3 without having compacted at it.
+        cluster.ProcessOf(behind).DiskHangsUntil = TimeSpan.FromHours(1);
+        cluster.Until(leader.Ask(InternalRequestKind.Compaction, Messages.Compact(3)));
+        cluster.Pass(TimeSpan.FromSeconds(3));
+
+        Assert.Equal(2, leader.Member.Store.CompactionHashes().Count);
+        Assert.NotEqual(leader.Member.Store.CompactionHashes()[^1].Hash, cluster[behind].HashKeyValues());
+        Assert.Empty(leader.Member.Alarms);
+    }
+
+    [Fact]
+    public void A_learner_that_is_not_listed_as_one_does_not_count_as_a_voter_in_the_strict_check()
+    {
+        using var cluster = TestCluster.Found(2);
+        var unlisted = new ClusterMember(new MemberId(77), "", ["http://127.0.0.1:9"], [], IsLearner: false);
+        cluster.ForwardChange(ConfChangeType.AddLearnerNode, unlisted.Id, MemberJson.Write(unlisted));
+        cluster.Until(() => cluster.Running.All(member => member.Member.Members.Count == 3));
+
+        var addition = cluster.Wait(cluster[0].Member.Changes.AddAsync(["http://127.0.0.1:10"], isLearner: false, default));
+
+        Assert.Equal(Refusal.None, addition.Refusal);
     }
 
     private static void Compact(TestCluster cluster, long revision)

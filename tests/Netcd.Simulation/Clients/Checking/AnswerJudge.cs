@@ -181,7 +181,11 @@ internal sealed class AnswerJudge(World world, EtcdModel model)
     public void Justify(ClientCall call, Status? status, bool hasReason)
     {
         Count(call);
-        if (!hasReason)
+
+        // docs/limits.md: a slow reader ends if its pages are needed, and there is no room for a copy.
+        var lacksRoom = world.Setup.Options.QuotaBytes < FlagDefaults.QuotaBytes || call.Link.Run.Disk is { Failures: > 0 }
+            || world.Setup.Faults.Contains(FaultKind.DiskFull);
+        if (!hasReason && !(lacksRoom && status?.Message.EndsWith("its space was reclaimed", StringComparison.Ordinal) == true))
         {
             Fail("unexpected error", call, $"etcd would not answer {status?.Code} \"{status?.Message}\"");
         }

@@ -209,6 +209,12 @@ internal sealed class WatchStreamCheck(ClientSide side, ClientCall stream)
         {
             foreach (var expected in Model.Keys.EventsAt(revision))
             {
+                if (revision <= Model.Now.CompactRevision && IsOverwritten(expected, revision)
+                    && (at == events.Count || !IsSame(watcher, expected, events[at])))
+                {
+                    continue;
+                }
+
                 if (watcher.Wants(expected) && (at == events.Count || !IsSame(watcher, expected, events[at++])))
                 {
                     Fail("watch events", $"{watcher} expects {MessageText.Of(expected)}, but gets {MessageText.Of(events[at - 1])}");
@@ -222,6 +228,10 @@ internal sealed class WatchStreamCheck(ClientSide side, ClientCall stream)
             Fail("watch events", $"{watcher} does not expect {MessageText.Of(events[at])}");
         }
     }
+
+    // As in etcd, a compaction keeps only the last write to a key, even within its own revision.
+    private bool IsOverwritten(Event change, long revision) =>
+        !ReferenceEquals(Model.Keys.EventsAt(revision).FindLast(other => other.Kv.Key == change.Kv.Key), change);
 
     // The previous value is read at the revision before the event, so a compaction may have removed it.
     private bool IsSame(ModelWatcher watcher, Event expected, Event actual) => actual.Type == expected.Type && expected.Kv.Equals(actual.Kv)
