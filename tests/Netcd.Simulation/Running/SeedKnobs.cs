@@ -48,6 +48,9 @@ internal sealed class SeedKnobs(ulong seed, RunSetup setup)
             : prng.Percent(UsualPercent) ? usual
             : prng.Percent(30) ? least
             : prng.Wild(least, Math.Min(usual, prng.Percent(85) ? least * 32 : usual));
+
+        // One small append for each round trip cannot carry a burst in time, which counts as a fault.
+        value = name == "InflightMessagesMax" && setup.Faults.Count == 0 ? Math.Max(value, 16) : value;
         _values[name] = (usual, value);
         return value;
     }
