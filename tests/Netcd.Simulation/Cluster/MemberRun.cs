@@ -256,8 +256,7 @@ internal sealed class MemberRun
 
     private void OnRemoved()
     {
-        _world.Cluster.LookAtMembers();
-        if (_world.Cluster.Members.Any(member => member.Id == Member.Id))
+        if (!_world.Cluster.IsRemoved(Member.Id))
         {
             _world.Fail("membership", $"{Machine.Name} leaves the cluster, but was not removed");
         }

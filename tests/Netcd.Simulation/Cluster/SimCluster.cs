@@ -1,5 +1,6 @@
 using Netcd.Base;
 using Netcd.Base.Records;
+using Netcd.Raft.ConfChanges;
 using Netcd.Server;
 using Netcd.Simulation.Running;
 using Netcd.TestKit;
@@ -14,6 +15,7 @@ internal sealed class SimCluster(World world, Prng prng)
 {
     private readonly List<Machine> _machines = [];
     private readonly Dictionary<SimProcess, MemberRun> _runs = [];
+    private readonly HashSet<MemberId> _removed = [];
     private LogIndex _membersAsOf;
 
     /// <summary>A member is about to apply a committed entry, possibly again after a restart.</summary>
@@ -75,6 +77,9 @@ internal sealed class SimCluster(World world, Prng prng)
         }
     }
 
+    /// <summary>Whether the log removes a member. Those who have applied that may all be down.</summary>
+    public bool IsRemoved(MemberId id) => _removed.Contains(id);
+
     public void LookAtMembers()
     {
         foreach (var run in Running)
@@ -98,7 +103,15 @@ internal sealed class SimCluster(World world, Prng prng)
 
     internal void OnOpened(MemberRun run) => Opened?.Invoke(run);
 
-    internal void OnApplying(MemberRun run, Entry entry) => Applying?.Invoke(run, entry);
+    internal void OnApplying(MemberRun run, Entry entry)
+    {
+        if (entry.Type == EntryType.ConfChange && ConfChangeCodec.Read(entry.Data.Span) is { Type: ConfChangeType.RemoveNode } removal)
+        {
+            _removed.Add(removal.MemberId);
+        }
+
+        Applying?.Invoke(run, entry);
+    }
 
     private void Supervise()
     {
