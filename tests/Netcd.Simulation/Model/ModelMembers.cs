@@ -31,9 +31,6 @@ internal sealed record ModelMembers
     /// <inheritdoc cref="MayAddVoter"/>
     public bool MayRemove(ulong id) => Find(id) is { IsVoter: false } || Started(id) >= Quorum(Voters(id));
 
-    /// <summary>The members as etcd's strict check sees them. A new learner may be listed as a voter for a moment.</summary>
-    public ModelMembers AsListed => this with { All = All.ConvertAll(static member => member with { IsVoter = !member.IsListedLearner }) };
-
     public ModelMember? Find(ulong id)
     {
         foreach (var member in All)

@@ -95,7 +95,7 @@ internal sealed class MemberOperations(ClientSide side)
         var isLearner = Prng.Percent(_learnerPercent);
         var call = client.NewRootCall(new MemberAddRequest { PeerURLs = { url }, IsLearner = isLearner });
         var isDone = await ChangeAsync(call, status =>
-            (status == ModelErrors.NotEnoughStarted && !isLearner && Ever(call, static members => !members.MayAddVoter || !members.AsListed.MayAddVoter))
+            (status == ModelErrors.NotEnoughStarted && !isLearner && Ever(call, static members => !members.MayAddVoter))
             || (status == ModelErrors.TooManyLearners && isLearner && Ever(call, static members => members.Learners > 0))
             || (status == ModelErrors.MemberNotFound && isLearner && Members.Removed.Count > side.Model[call.SentIndex].Members.Removed.Count));
         if (isDone)
@@ -115,7 +115,7 @@ internal sealed class MemberOperations(ClientSide side)
     {
         var call = client.NewRootCall(new MemberRemoveRequest { ID = id });
         if (await ChangeAsync(call, status => IsMissing(call, status, id)
-            || (status == ModelErrors.NotEnoughStarted && Ever(call, members => !members.MayRemove(id) || !members.AsListed.MayRemove(id)))))
+            || (status == ModelErrors.NotEnoughStarted && Ever(call, members => !members.MayRemove(id)))))
         {
             CheckChange(call, call.Response<MemberRemoveResponse>().Members, members => members.Removed.Contains(id));
         }
@@ -137,7 +137,7 @@ internal sealed class MemberOperations(ClientSide side)
         var call = client.NewRootCall(new MemberPromoteRequest { ID = id });
         if (await ChangeAsync(call, status => IsMissing(call, status, id) || status == ModelErrors.LearnerNotReady
             || (status == ModelErrors.NotLearner && Ever(call, members => members.Find(id) is not { IsListedLearner: true }))
-            || (status == ModelErrors.NotEnoughStarted && Ever(call, static members => !members.MayPromote || !members.AsListed.MayPromote))))
+            || (status == ModelErrors.NotEnoughStarted && Ever(call, static members => !members.MayPromote))))
         {
             CheckChange(call, call.Response<MemberPromoteResponse>().Members, members => members.Find(id) is { IsVoter: true });
         }

@@ -23,7 +23,7 @@ internal sealed class UpkeepOperations(ClientSide side, KeyRequests requests)
         // It fails if the disk does, or if a snapshot replaces the database.
         var call = client.NewRootCall(new DefragmentRequest());
         if (TakeTurn(client) && await side.CallAsync(call, status => status.Code == StatusCode.Unknown
-            && (side.Judge.HasDiskFaults || side.Judge.IsExcused(call) || call.Link.MayBeInstalling || call.Link.HasSkippedAfter(call.LocalIndex))))
+            && (side.Judge.HasDiskFaults || side.Judge.IsExcused(call) || call.Link.HasSkippedAfter(call.LocalIndex))))
         {
             side.Judge.Count(call);
         }

@@ -21,7 +21,6 @@ internal sealed class ClientNetwork
         Prng = prng;
         _latency = prng.WildTime(0.02, 5);
         world.Cluster.Opened += OnOpened;
-        world.Landmarks.Reached += OnLandmark;
         world.Scheduler.Starting += LookForLeaders;
     }
 
@@ -118,14 +117,6 @@ internal sealed class ClientNetwork
             Links.Remove(link);
             World.Outside.After(NextLatency(), "connection lost", () => link.Awaited.ToList().ForEach(call => End(call, ClientCall.Lost)));
         });
-    }
-
-    private void OnLandmark(MemberRun run, string place)
-    {
-        if (place == "applyBeforeOpenSnapshot")
-        {
-            LinkOf(run).MayBeInstalling = true;
-        }
     }
 
     private void LookForLeaders(SimEvent next)

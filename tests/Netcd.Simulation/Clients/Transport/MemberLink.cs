@@ -33,9 +33,6 @@ internal sealed class MemberLink
 
     public int AppliedIndex => (int)Run.Member.AppliedIndex.Value;
 
-    /// <summary>Whether it has begun to replace its database with a snapshot, and has applied no entry since.</summary>
-    public bool MayBeInstalling { get; set; }
-
     private int SkippedThrough { get; set; }
 
     /// <summary>Whether the effects of an entry after this one came from a file or a snapshot, instead of being applied.</summary>
@@ -46,6 +43,5 @@ internal sealed class MemberLink
     {
         SkippedThrough = index > _lastApplied + 1 ? index - 1 : SkippedThrough;
         _lastApplied = Math.Max(_lastApplied, index);
-        MayBeInstalling = false;
     }
 }
