@@ -13,7 +13,9 @@ internal sealed record SimulatorOutput(int Status, string Text, string Errors)
     public static async Task<SimulatorOutput> RunAsync(string arguments, int? processors = null)
     {
         var program = Path.Combine(Fixtures.RepositoryRoot, "tests/Netcd.Simulation/bin/Release/net10.0/Netcd.Simulation");
-        var start = new ProcessStartInfo(program, arguments) { RedirectStandardOutput = true, RedirectStandardError = true };
+
+        // Tests of real servers run at the same time.
+        var start = new ProcessStartInfo("nice", $"-n 19 \"{program}\" {arguments}") { RedirectStandardOutput = true, RedirectStandardError = true };
         if (processors is not null)
         {
             start.Environment["DOTNET_PROCESSOR_COUNT"] = $"{processors}";

@@ -43,6 +43,21 @@ public sealed class SimulatorTests
         Assert.DoesNotContain("not deterministic", failed.Text, StringComparison.Ordinal);
     }
 
+    // One for each family of checks. The others take minutes together.
+    [Fact]
+    public async Task The_general_workload_finds_planted_faults()
+    {
+        Plant[] plants =
+        [
+            Plant.AnswerBeforeSync, Plant.OldReadIndexAnswersNewRead, Plant.NegativeLeaseNotRestored, Plant.ProgressOvertakesEvents,
+            Plant.FilterSwallowsProposals, Plant.SnapshotBeforeCommit,
+        ];
+
+        var search = (await SimulatorOutput.RunAsync($"--find-plants={string.Join(',', plants)} --seeds=1..1000")).With(0);
+
+        Assert.Equal($"{plants.Length} of {plants.Length} planted faults found", search.LastLine);
+    }
+
     [Fact]
     public void Only_a_test_build_has_planted_faults_and_small_limits()
     {

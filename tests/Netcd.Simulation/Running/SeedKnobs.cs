@@ -15,6 +15,7 @@ internal sealed class SeedKnobs(ulong seed, RunSetup setup)
     [
         "UnappliedEntriesMax", "PendingRequestsMax", "PendingBytesMax", "PeerMessagesMax", "PeerMessageBytesMax",
         "PeerProposalsMax", "SnapshotRequestsMax", "StreamMessagesMax", "StreamBytesMax", "PipelineMessagesMax",
+        "CopyFilesMax",
     ];
 
     private static readonly (Theme Theme, string[] Knobs)[] Favored =

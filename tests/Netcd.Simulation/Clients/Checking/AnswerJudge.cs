@@ -23,7 +23,7 @@ internal sealed class AnswerJudge(World world, EtcdModel model)
     /// <summary>Whether members may reach their quota.</summary>
     public bool IsQuotaSmall => world.Setup.Options.QuotaBytes < FlagDefaults.QuotaBytes;
 
-    public bool HasDiskFaults => world.Setup.Faults.Contains(FaultKind.DiskError) || world.Setup.Faults.Contains(FaultKind.DiskFull);
+    public bool HasDiskFaults => world.Setup.Faults.Contains(FaultKind.DiskError) || world.Setup.Faults.Contains(FaultKind.DiskFull) || world.Setup.Faults.Contains(FaultKind.TightQueues);
 
     /// <summary>The highest revision that any process on a machine has shown.</summary>
     public long ShownBy(Machine machine) => _shown.GetValueOrDefault(machine);
