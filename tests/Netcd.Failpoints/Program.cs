@@ -22,5 +22,6 @@ catch (Exception problem) when (problem is FormatException or SocketException)
 }
 
 Failpoint.Reached = table.Hit;
+Failpoint.KeepsLogAsEtcd = true;
 var main = Assembly.Load("etcd").EntryPoint!.CreateDelegate<Func<string[], int>>();
 return main(args);

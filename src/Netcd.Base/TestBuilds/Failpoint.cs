@@ -12,13 +12,14 @@ public static class Failpoint
     public static Action<string>? Reached { get; set; }
 
     /// <summary>
-    /// Whether this program offers failpoints. Its leader then keeps no more of the log than etcd's does, because the
-    /// suite counts on a snapshot for a follower that is that far behind.
+    /// Whether a leader keeps no more of the log than etcd's does. etcd's robustness suite counts on a snapshot for a
+    /// follower that is that far behind. Always false in a released program, and in the simulator.
     /// </summary>
-    public static bool AreOffered
+    public static bool KeepsLogAsEtcd
     {
         [MethodImpl(MethodImplOptions.AggressiveInlining)]
-        get => TestBuild.IsOn && Reached is not null;
+        get => TestBuild.IsOn && field;
+        set;
     }
 
     /// <param name="name">A literal, which <c>tests/Netcd.Failpoints/FailpointNames.cs</c> must list.</param>

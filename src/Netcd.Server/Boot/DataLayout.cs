@@ -75,12 +75,14 @@ internal sealed class DataLayout(string dataDirectory, string? walDirectory)
     {
         const int InputOutputError = 5;
         const int NoSpace = 28;
+        const int StaleHandle = 116;
+        const int OverQuota = 122;
         try
         {
             disk.SyncDirectory(parent);
         }
         catch (Exception refused) when (refused is UnauthorizedAccessException
-            or IOException { HResult: not (InputOutputError or NoSpace) })
+            or IOException { HResult: not (InputOutputError or NoSpace or StaleHandle or OverQuota) })
         {
             // It is not ours, or its file system cannot sync. So no earlier process has created anything in it.
         }

@@ -105,7 +105,7 @@ internal sealed class FollowerNeeds(ulong releaseTicks)
                 _needs.Remove(progress.Id);
             }
         }
-        else if (progress.IsRecentlyActive && (isCatchingUp || !Failpoint.AreOffered))
+        else if (progress.IsRecentlyActive && (isCatchingUp || !Failpoint.KeepsLogAsEtcd))
         {
             _needs[progress.Id] = new Need(
                 progress.Match, ticks + releaseTicks, isCatchingUp && progress.Match < usual);

@@ -138,7 +138,7 @@ public sealed class MemberChanges
 
     // Raft decides who votes. A learner is not listed as one while it is being added, or after an update through etcd.
     private List<ClusterMember> MembersOf(ConfState basis) =>
-        [.. _core.Members.Select(member => member with { IsLearner = basis.Learners.Contains(member.Id) })];
+        [.. _core.Members.Select(member => member with { IsLearner = !basis.Voters.Contains(member.Id) })];
 
     // An id depends on the second, and is never used again. A script can add, remove and add a member in one second.
     private MemberId NewMemberId(IReadOnlyList<string> urls)

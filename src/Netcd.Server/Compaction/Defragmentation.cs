@@ -27,16 +27,20 @@ internal static class Defragmentation
         while (true)
         {
             cancellation.ThrowIfCancellationRequested();
+            var backend = core.Parts.Backend;
             try
             {
                 var log = new StoreLog(core.Options.Log, core.Parts.Store);
                 await log.DefragmentAsync(core.Layout.Database, core.Options.Time);
                 return;
             }
-            catch (ObjectDisposedException) when (!core.Lifetime.IsStopping)
+            catch (ObjectDisposedException) when (backend.IsRetired && !core.Lifetime.IsStopping)
             {
                 // A leader's snapshot is replacing the database, and brings its own free pages.
-                await Task.Delay(core.Options.TickInterval, core.Options.Time, cancellation);
+                while (core.Parts.Backend == backend && !core.Lifetime.IsStopping)
+                {
+                    await Task.Delay(core.Options.TickInterval, core.Options.Time, cancellation);
+                }
             }
         }
     }

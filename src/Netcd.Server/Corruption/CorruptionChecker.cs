@@ -30,8 +30,17 @@ internal sealed class CorruptionChecker(ICorruptionHost host, TimeSpan timeout, 
             return false;
         }
 
+        if (result.IsAmbiguous)
+        {
+            log?.Log(
+                RaftLogLevel.Information,
+                "skipped initial corruption check; the store has no keys",
+                new KeyValuePair<string, object?>("local-member-id", host.Id));
+            return true;
+        }
+
         var mismatches = 0;
-        foreach (var peer in result.IsAmbiguous ? [] : await host.PeerHashesAsync(own.Revision))
+        foreach (var peer in await host.PeerHashesAsync(own.Revision))
         {
             if (!peer.HasHash)
             {
@@ -64,7 +73,7 @@ internal sealed class CorruptionChecker(ICorruptionHost host, TimeSpan timeout, 
     /// <summary>On the leader: raises CORRUPT for the first member that differs, which may be this one.</summary>
     internal async Task CheckAsync()
     {
-        if (await host.HashAsync(0) is not (StoreStatus.Ok, var first, _) { IsAmbiguous: false })
+        if (await host.HashAsync(0) is not (StoreStatus.Ok, var first, _) { IsAmbiguous: var isAmbiguous })
         {
             return;
         }
@@ -82,7 +91,7 @@ internal sealed class CorruptionChecker(ICorruptionHost host, TimeSpan timeout, 
         }
 
         var corrupt = new List<MemberId>();
-        if (second.Hash != first.Hash && second.Revision == first.Revision
+        if (!isAmbiguous && second.Hash != first.Hash && second.Revision == first.Revision
             && second.CompactRevision == first.CompactRevision)
         {
             log?.Log(
@@ -103,7 +112,7 @@ internal sealed class CorruptionChecker(ICorruptionHost host, TimeSpan timeout, 
             if (peer.HasHash)
             {
                 answered++;
-                Compare(peer, first, second, currentRevision, corrupt);
+                Compare(peer, first, second, currentRevision, isAmbiguous, corrupt);
             }
         }
 
@@ -145,7 +154,7 @@ internal sealed class CorruptionChecker(ICorruptionHost host, TimeSpan timeout, 
 
     private void Compare(
         in PeerHashReport peer, in KeyValueHash first, in KeyValueHash second, long currentRevision,
-        List<MemberId> corrupt)
+        bool isAmbiguous, List<MemberId> corrupt)
     {
         var theirs = peer.Hash.Hash;
         string? problem = null;
@@ -157,7 +166,7 @@ internal sealed class CorruptionChecker(ICorruptionHost host, TimeSpan timeout, 
         {
             problem = "compact revision from follower must be less than or equal to leader's";
         }
-        else if (theirs.CompactRevision == first.CompactRevision && theirs.Hash != first.Hash)
+        else if (!isAmbiguous && theirs.CompactRevision == first.CompactRevision && theirs.Hash != first.Hash)
         {
             problem = "same compact revision then hashes must match";
         }

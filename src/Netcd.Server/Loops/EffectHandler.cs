@@ -246,7 +246,7 @@ internal sealed class EffectHandler(
         var applied = watch.Start();
         core.Lifetime.Run(async () =>
         {
-            // Never inside the batch, whose answers must not leave yet.
+            // Never on the applier's stack, where a flush would send the answers of the unfinished batch.
             await finished.ConfigureAwait(
                 ConfigureAwaitOptions.ForceYielding | ConfigureAwaitOptions.ContinueOnCapturedContext);
             watch.Compacted(waiting.Started, applied, compacted, outcome.Revision);

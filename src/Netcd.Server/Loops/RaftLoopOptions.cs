@@ -27,7 +27,7 @@ internal sealed record RaftLoopOptions(
 
     internal static RaftLoopOptions Of(MemberOptions options) => new(
         options.SnapshotCatchUpEntries,
-        Failpoint.AreOffered ? 0 : options.CatchUpEntriesOnDisk,
+        Failpoint.KeepsLogAsEtcd ? 0 : options.CatchUpEntriesOnDisk,
         options.RaftLogBytesMax,
         options.WalFilesMax == 0
             ? MemberLimits.SegmentsKept

@@ -99,7 +99,7 @@ internal sealed class SnapshotKeeper(
         housekeeper.PostOnce(PurgeIfShortOfSpace);
     }
 
-    /// <summary>Deletes the files that exceed the numbers to keep.</summary>
+    /// <summary>Deletes the files that exceed the numbers to keep, and received databases that are of no use.</summary>
     internal void Purge()
     {
         housekeeper.CheckOwner();

@@ -265,7 +265,7 @@ public sealed class MvccStore : IWatchHistory
             var result = await _hashLane.RunAsync(
                 () => new HashResult(HashKeyValues(revision, out var hash, out var current), hash, current)
                 {
-                    IsAmbiguous = _state.IsAmbiguous(hash),
+                    IsAmbiguous = revision == 0 && _state.IsAmbiguous(hash),
                 });
             if (result.Status != StoreStatus.CompactionPending)
             {

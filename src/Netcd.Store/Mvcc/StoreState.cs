@@ -60,5 +60,14 @@ internal sealed class StoreState(Backend backend)
     }
 
     /// <inheritdoc cref="HashResult.IsAmbiguous"/>
-    public bool IsAmbiguous(KeyValueHash hash) => hash.CompactRevision > 0 && Index.Count([], [0], hash.Revision) == 0;
+    public bool IsAmbiguous(KeyValueHash hash)
+    {
+        if (hash.CompactRevision <= 0)
+        {
+            return false;
+        }
+
+        using var keys = Index.OpenCursor([], [0], hash.Revision);
+        return !keys.MoveNext();
+    }
 }

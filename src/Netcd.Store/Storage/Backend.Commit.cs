@@ -40,6 +40,9 @@ public sealed partial class Backend
     private volatile bool _retired;
     private volatile bool _closed;
 
+    /// <summary>Whether it is closed, or another file is taking its place.</summary>
+    public bool IsRetired => _retired;
+
     /// <summary>Logical size of the file in bytes (high-water mark), as of the last commit.</summary>
     public long SizeBytes => Volatile.Read(ref _view).Pages.SizeBytes;
 
