@@ -114,7 +114,7 @@ internal sealed class EffectHandler(
         var source = state.IsWhole && housekeeper.Snapshots.IsDue(applied) ? state.Describe() : null;
         if (source is not null && housekeeper.Snapshots.Made(source))
         {
-            housekeeper.SettleStorageVersion();
+            housekeeper.SettleStorageVersionAfterSave();
         }
 
         // Usually the raft loop does not wait for this, so it is not woken. But it may be holding entries back until

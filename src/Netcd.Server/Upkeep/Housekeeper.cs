@@ -58,6 +58,9 @@ internal sealed class Housekeeper
     /// <summary>Adjusts the version in the database to the cluster's.</summary>
     internal void SettleStorageVersion() => Loop.PostOnce(SettleStorageVersionNow);
 
+    /// <summary>Does the same after the chores so far, even if it is already queued in front of them.</summary>
+    internal void SettleStorageVersionAfterSave() => Loop.Post(() => SettleStorageVersionNow());
+
     private void PrepareLogStep()
     {
         if (!_core.Lifetime.IsStopping && _log.PrepareStep())

@@ -7,6 +7,9 @@ using Netcd.TestKit;
 
 namespace Netcd.Grpc.Server.Tests.Sockets;
 
+// One test counts allocations, and tests that run beside it would keep emptying the shared array pool.
+[CollectionDefinition(nameof(PolledConnectionTests), DisableParallelization = true)]
+[Collection(nameof(PolledConnectionTests))]
 public sealed class PolledConnectionTests : IAsyncLifetime, IAsyncDisposable
 {
     // More than the buffers of the sockets hold.
@@ -167,7 +170,7 @@ public sealed class PolledConnectionTests : IAsyncLifetime, IAsyncDisposable
         var message = new byte[300];
         Exchange(100);
 
-        // Other tests share the array pool and may empty it once. Garbage of the connection would show in every round.
+        // A collection may empty the array pool once. Garbage of the connection would show in every round.
         Assert.InRange(Enumerable.Range(0, 3).Min(_ => Exchange(1000)), 0, 1000);
 
         long Exchange(int count)

@@ -5,6 +5,7 @@ using Netcd.Server.Membership;
 using Netcd.Server.Peers;
 using Netcd.Server.Requests;
 using Netcd.Store.Indexing;
+using Netcd.TestKit;
 
 namespace Netcd.Server.Tests.Cluster;
 
@@ -281,6 +282,22 @@ public sealed class CooperationTests
         var addition = cluster.Wait(cluster[0].Member.Changes.AddAsync(["http://127.0.0.1:10"], isLearner: false, default));
 
         Assert.Equal(Refusal.None, addition.Refusal);
+    }
+
+    [Fact]
+    public void The_storage_version_follows_a_downgrade_at_once_although_housekeeping_is_behind()
+    {
+        using var cluster = TestCluster.Found(1, options => options with { MaxClusterVersion = "3.6.0" });
+        var member = cluster[0].Member;
+        cluster.Until(() => member.StorageVersion == "3.6.0");
+        cluster.ProcessOf(0).Pace = new SimPace { SlowTurns = new Dictionary<string, TimeSpan> { ["apply"] = TimeSpan.FromMilliseconds(10) }, DeclinedPercent = 100 };
+
+        cluster[0].Ask(InternalRequestKind.DowngradeInfoSet, Messages.Of((1, 1), (2, "3.5.0")));
+        cluster.StepUntil(() => member.ClusterVersion == "3.5.0");
+        cluster.ProcessOf(0).Pace = new SimPace { Disk = TimeSpan.FromMilliseconds(50) };
+        cluster.Pass(TimeSpan.FromSeconds(1));
+
+        Assert.Equal("3.5.0", member.StorageVersion);
     }
 
     private static void Compact(TestCluster cluster, long revision)
