@@ -55,8 +55,9 @@ public static class PemCertificates
             all.RemoveAt(0);
             return (WithKey(leaf, PemText.Decode(key.Contents)), all);
         }
-        catch (CryptographicException problem)
+        catch (Exception problem) when (problem is CryptographicException or PlatformNotSupportedException)
         {
+            // The second is the framework's answer to a curve that it does not know.
             throw new CryptographicException(
                 $"{problem.Message} (certificate {certificate.Path}, key {key.Path})", problem);
         }

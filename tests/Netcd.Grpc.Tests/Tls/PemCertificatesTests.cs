@@ -99,6 +99,16 @@ public sealed class PemCertificatesTests
     }
 
     [Fact]
+    public void A_key_on_an_unknown_curve_is_refused_like_any_other_bad_key()
+    {
+        var key = Key.ExportECPrivateKey();
+        byte[] curve = [0x2A, 0x86, 0x48, 0xCE, 0x3D, 0x03, 0x01, 0x07];
+        key[key.AsSpan().IndexOf(curve) + curve.Length - 1] = 0x7F;
+
+        Assert.EndsWith("(certificate a, key b)", Refusal(Both, PemEncoding.WriteString("EC PRIVATE KEY", key)), StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void An_RSA_certificate_with_another_key_is_refused()
     {
         const string Mismatch = "tls: private key does not match public key (certificate a, key b)";
