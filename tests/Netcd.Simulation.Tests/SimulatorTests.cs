@@ -1,3 +1,4 @@
+using Netcd.Base;
 using Netcd.Base.TestBuilds;
 using Netcd.TestKit;
 
@@ -59,11 +60,13 @@ public sealed class SimulatorTests
     }
 
     [Fact]
-    public void Only_a_test_build_has_planted_faults_and_small_limits()
+    public void Only_a_test_build_has_planted_faults_small_limits_and_seeded_secrets()
     {
         Plants.Active = Plant.AnswerBeforeSync;
         Knob.Draw = static (_, least, _) => least;
+        SeededSecrets.Source = new Prng(1);
 
+        Assert.Null(SeededSecrets.Source);
         Assert.False(Plants.IsOn(Plant.AnswerBeforeSync));
         Assert.Equal(512, Knob.Of(512, least: 1));
     }

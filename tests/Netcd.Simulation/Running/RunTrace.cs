@@ -21,7 +21,6 @@ internal sealed class RunTrace(SimScheduler scheduler, bool isRecording)
 
     public void Mix(long value) => Hash = (BitOperations.RotateLeft(Hash, 23) ^ (ulong)value) * 0x9E3779B97F4A7C15;
 
-    /// <summary>Not for bytes with tokens or password hashes, whose randomness does not come from the seed.</summary>
     public void Mix(ReadOnlySpan<byte> bytes) => Mix(Crc32C.Update(0, bytes));
 
     /// <summary>Notes something with the time and the name of the running process.</summary>

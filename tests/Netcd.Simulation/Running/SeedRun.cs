@@ -20,6 +20,7 @@ internal sealed class SeedRun(World world, CapturedPool pool)
     {
         var knobs = new SeedKnobs(world.Seed, world.Setup);
         Knob.Draw = knobs.Draw;
+        SeededSecrets.Source = new Prng(~world.Seed);
         pool.Clear();
         AppDomain.CurrentDomain.FirstChanceException += OnThrown;
         world.Scheduler.Finished = done =>

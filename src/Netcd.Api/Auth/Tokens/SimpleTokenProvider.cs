@@ -1,5 +1,6 @@
 using System.Security.Cryptography;
 using Netcd.Api.Access;
+using Netcd.Base.TestBuilds;
 using Netcd.Server;
 using Netcd.Server.Auth;
 
@@ -32,7 +33,8 @@ internal sealed class SimpleTokenProvider(IMember member) : ITokenProvider
         var prefix = new byte[PrefixLetters];
         for (var i = 0; i < prefix.Length; i++)
         {
-            prefix[i] = (byte)Letters[RandomNumberGenerator.GetInt32(Letters.Length)];
+            var letter = SeededSecrets.Source?.Next(Letters.Length) ?? RandomNumberGenerator.GetInt32(Letters.Length);
+            prefix[i] = (byte)Letters[letter];
         }
 
         return prefix;

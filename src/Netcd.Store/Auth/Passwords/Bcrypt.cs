@@ -3,6 +3,7 @@ using System.Globalization;
 using System.Security.Cryptography;
 using System.Text;
 using Netcd.Base;
+using Netcd.Base.TestBuilds;
 
 namespace Netcd.Store.Auth.Passwords;
 
@@ -32,8 +33,12 @@ public static class Bcrypt
     private const string Alphabet = "./ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789";
 
     /// <summary>Hashes a password of at most <see cref="PasswordBytesMax"/> bytes with a new random salt.</summary>
-    public static byte[] Hash(ReadOnlySpan<byte> password, int cost) =>
-        Hash(password, cost, RandomNumberGenerator.GetBytes(SaltBytes));
+    public static byte[] Hash(ReadOnlySpan<byte> password, int cost)
+    {
+        var salt = RandomNumberGenerator.GetBytes(SaltBytes);
+        SeededSecrets.Source?.Fill(salt);
+        return Hash(password, cost, salt);
+    }
 
     public static byte[] Hash(ReadOnlySpan<byte> password, int cost, ReadOnlySpan<byte> salt)
     {
