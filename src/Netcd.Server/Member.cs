@@ -77,7 +77,8 @@ public sealed class Member : IMember, IDisposable
         _raft = NewRaftLoop(new RaftObserver(_core, Watchers, primacy, leaders, _upkeep, _housekeeper));
         _core.Raft.Owner = options.Runtime.NewLoop("raft", _raft, lifetime.Fail);
         _expiry = new RequestExpiry(_core, _raft.Stall);
-        _leases = new LeaseService(cluster, Lessor, options.PeerClient, leaders);
+        var proof = new LeadershipProof(cluster, options.Time, options.ElectionTimeout);
+        _leases = new LeaseService(cluster, Lessor, options.PeerClient, leaders, proof);
         Changes = new MemberChanges(_core, _intake, _upkeep.Learners, leaders);
         PeerService = new PeerService(_core, cluster, _leases, Changes);
     }

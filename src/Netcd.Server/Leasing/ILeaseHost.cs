@@ -6,11 +6,8 @@ namespace Netcd.Server.Leasing;
 /// <summary>The member as seen by the lease service. Thread safe.</summary>
 internal interface ILeaseHost : ILeaderHost
 {
-    /// <summary>
-    /// Whether this member's leadership needs no proof: it is the only voter, or its clock ticked a moment ago, so that
-    /// raft would have given up leadership if a quorum were silent.
-    /// </summary>
-    bool IsLeadershipFresh { get; }
+    /// <summary>Whether this member leads as the only voter.</summary>
+    bool IsSoleLeader { get; }
 
     /// <summary>Whether everything known to be committed is applied.</summary>
     bool IsCaughtUp { get; }

@@ -31,9 +31,9 @@ internal sealed class LeasePrimacy(MemberCore core)
                 return false;
             }
 
-            // A leader that was cut off renews leases for up to two election timeouts after it last heard from a
-            // quorum, and another one can be elected at once: ADR 4. The only voter knows that there is no other
-            // leader.
+            // A leader that runs Go etcd and was cut off renews leases for up to two election timeouts after it last
+            // heard from a quorum, and another one can be elected at once: ADR 4. The only voter knows that there is
+            // no other leader.
             core.Parts.Lessor.Promote(status.SoleLeaderTerm == term ? timeout : 2 * timeout);
             return true;
         }

@@ -9,7 +9,8 @@ namespace Netcd.Server.Leasing;
 /// leader. Neither goes through Raft. Thread safe. Upstream: LeaseRenew and LeaseTimeToLive of
 /// server/etcdserver/v3_server.go, server/lease/leasehttp/http.go.
 /// </summary>
-internal sealed class LeaseService(ILeaseHost host, Lessor lessor, IPeerClient? peers, LeaderLookup leaders)
+internal sealed class LeaseService(
+    ILeaseHost host, Lessor lessor, IPeerClient? peers, LeaderLookup leaders, LeadershipProof proof)
 {
     /// <summary>
     /// Renews a lease, on the leader if this member does not lead. Refusals: <see cref="Refusal.LeaseNotFound"/>,
@@ -20,66 +21,27 @@ internal sealed class LeaseService(ILeaseHost host, Lessor lessor, IPeerClient? 
     {
         if (host.Leader == host.Id)
         {
-            // A leader that hangs or is cut off must not keep leases alive that its successor lets expire. The client
-            // gets a refusal and turns to another member. If this member has heard of its successor, it asks the
-            // successor.
-            var isProven = host.IsLeadershipFresh || await IsStillLeaderAsync();
-            if (!isProven && (host.Leader == host.Id || host.Leader.IsNone))
+            // The client of a leader that hangs gets a refusal, and turns to another member. A leader that has stepped
+            // down asks its successor.
+            var renewal = await RenewHereAsync(lease, cancellation);
+            if (renewal.Refusal != Refusal.NotPrimaryLessor || (host.Leader == host.Id && lessor.IsPrimary))
             {
-                return new PeerLeaseRenewal(Refusal.NotPrimaryLessor, 0);
-            }
-
-            if (isProven)
-            {
-                var renewal = await RenewHereAsync(lease, cancellation);
-                if (renewal.Refusal != Refusal.NotPrimaryLessor)
-                {
-                    return renewal;
-                }
+                return renewal;
             }
         }
 
         return await RenewAtLeaderAsync(lease, cancellation);
     }
 
-    /// <summary>Renews a lease if this member's lessor is the primary.</summary>
+    /// <summary>Renews a lease if this member's lessor is the primary, and can prove it.</summary>
     internal async ValueTask<PeerLeaseRenewal> RenewHereAsync(LeaseId lease, CancellationToken cancellation)
     {
-        // Do not overtake a revocation that is committed but not applied.
-        if (!host.IsCaughtUp && await host.WaitAppliedAsync() is not Refusal.None and var late)
-        {
-            return new PeerLeaseRenewal(late, 0);
-        }
-
-        while (true)
-        {
-            switch (lessor.Renew(lease, out var ttlSeconds))
-            {
-                case LeaseStatus.Ok:
-                    return new PeerLeaseRenewal(Refusal.None, ttlSeconds);
-                case LeaseStatus.NotFound:
-                    return new PeerLeaseRenewal(Refusal.LeaseNotFound, 0);
-                case LeaseStatus.Expired:
-                    // It will be revoked soon, unless the leader changes.
-                    if (await lessor.WhenDecidedAsync(lease, cancellation)
-                        == LeaseStatus.NotPrimary)
-                    {
-                        return new PeerLeaseRenewal(Refusal.NotPrimaryLessor, 0);
-                    }
-
-                    break;
-                case LeaseStatus.MustClearCheckpoint:
-                    var cleared = await host.ClearCheckpointAsync(lease);
-                    if (cleared != Refusal.None)
-                    {
-                        return new PeerLeaseRenewal(cleared, 0);
-                    }
-
-                    break;
-                default:
-                    return new PeerLeaseRenewal(Refusal.NotPrimaryLessor, 0);
-            }
-        }
+        // A former leader must not promise a time that its successor does not know. The proof comes after the renewal,
+        // so that the lease does not expire while it waits.
+        var renewal = await RenewInLessorAsync(lease, cancellation);
+        return IsAnswer(renewal) && await proof.ProveAsync() is not Refusal.None and var unproven
+            ? new PeerLeaseRenewal(unproven, 0)
+            : renewal;
     }
 
     /// <summary>Returns a lease's times, from the leader if this member does not lead.</summary>
@@ -109,7 +71,7 @@ internal sealed class LeaseService(ILeaseHost host, Lessor lessor, IPeerClient? 
         static bool IsAnswer(PeerLeaseTimes times) => times.Refusal is Refusal.None or Refusal.LeaseNotFound;
     }
 
-    /// <summary>Returns a lease's times if this member's lessor is the primary.</summary>
+    /// <summary>Returns a lease's times if this member's lessor is the primary, and can prove it.</summary>
     internal async ValueTask<PeerLeaseTimes> TimesHereAsync(LeaseId lease, bool withKeys)
     {
         if (!host.IsCaughtUp && await host.WaitAppliedAsync() is not Refusal.None and var late)
@@ -121,6 +83,12 @@ internal sealed class LeaseService(ILeaseHost host, Lessor lessor, IPeerClient? 
         if (!lessor.IsPrimary)
         {
             return Refused(Refusal.NotPrimaryLessor);
+        }
+
+        // A former leader would show leases as expired that clients renew at its successor.
+        if (await proof.ProveAsync() is not Refusal.None and var unproven)
+        {
+            return Refused(unproven);
         }
 
         if (!lessor.TryGet(lease, out var found))
@@ -138,8 +106,51 @@ internal sealed class LeaseService(ILeaseHost host, Lessor lessor, IPeerClient? 
 
     private static PeerLeaseTimes Refused(Refusal refusal) => new(refusal, 0, 0, []);
 
-    private async Task<bool> IsStillLeaderAsync() =>
-        await host.ReadIndexAsync() == Refusal.None && host.Leader == host.Id;
+    private static bool IsAnswer(PeerLeaseRenewal renewal) => renewal.Refusal is Refusal.None or Refusal.LeaseNotFound;
+
+    private async ValueTask<PeerLeaseRenewal> RenewInLessorAsync(LeaseId lease, CancellationToken cancellation)
+    {
+        // Do not overtake a revocation that is committed but not applied.
+        if (!host.IsCaughtUp && await host.WaitAppliedAsync() is not Refusal.None and var late)
+        {
+            return new PeerLeaseRenewal(late, 0);
+        }
+
+        while (true)
+        {
+            switch (lessor.Renew(lease, out var ttlSeconds))
+            {
+                case LeaseStatus.Ok:
+                    return new PeerLeaseRenewal(Refusal.None, ttlSeconds);
+                case LeaseStatus.NotFound:
+                    return new PeerLeaseRenewal(Refusal.LeaseNotFound, 0);
+                case LeaseStatus.Expired:
+                    // It will be revoked soon, unless the leader changes.
+                    var decided = lessor.WhenDecidedAsync(lease, cancellation);
+                    if (await proof.WaitAsync(decided) is not Refusal.None and var unproven)
+                    {
+                        return new PeerLeaseRenewal(unproven, 0);
+                    }
+
+                    if (await decided == LeaseStatus.NotPrimary)
+                    {
+                        return new PeerLeaseRenewal(Refusal.NotPrimaryLessor, 0);
+                    }
+
+                    break;
+                case LeaseStatus.MustClearCheckpoint:
+                    var cleared = await host.ClearCheckpointAsync(lease);
+                    if (cleared != Refusal.None)
+                    {
+                        return new PeerLeaseRenewal(cleared, 0);
+                    }
+
+                    break;
+                default:
+                    return new PeerLeaseRenewal(Refusal.NotPrimaryLessor, 0);
+            }
+        }
+    }
 
     private Task<PeerLeaseRenewal> RenewAtLeaderAsync(LeaseId lease, CancellationToken cancellation)
     {
@@ -155,7 +166,5 @@ internal sealed class LeaseService(ILeaseHost host, Lessor lessor, IPeerClient? 
             static refusal => new PeerLeaseRenewal(refusal, 0),
             endsWithLeader: true,
             cancellation);
-
-        static bool IsAnswer(PeerLeaseRenewal renewal) => renewal.Refusal is Refusal.None or Refusal.LeaseNotFound;
     }
 }

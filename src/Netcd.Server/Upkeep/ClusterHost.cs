@@ -15,9 +15,6 @@ namespace Netcd.Server.Upkeep;
 /// <summary>The member as seen by the services above raft: leases, versions, corruption checks.</summary>
 internal sealed class ClusterHost(MemberCore core, RequestIntake intake) : ILeaseHost, IVersionHost, ICorruptionHost
 {
-    // Upstream: isActive of server/etcdserver/server.go.
-    private const int FreshTicks = 3;
-
     public MemberId Id => core.Id;
 
     public MemberId Leader => core.Status.Leader;
@@ -28,15 +25,12 @@ internal sealed class ClusterHost(MemberCore core, RequestIntake intake) : ILeas
 
     public string DowngradeTarget => core.Parts.Cluster.DowngradeTarget;
 
-    public bool IsLeadershipFresh => core.Status.SoleLeaderTerm != Term.Zero || HasJustTicked;
+    public bool IsSoleLeader => core.Status.SoleLeaderTerm != Term.Zero;
 
     // In this order: the applied index only grows, so it may already include a commit that is recorded a moment later.
     public bool IsCaughtUp => core.Waiters.Applied is var applied && applied >= core.Status.Committed;
 
     public IReadOnlyList<KeyValueHash> CompactionHashes => core.Parts.Store.ComparableHashes();
-
-    private bool HasJustTicked =>
-        core.Options.Time.GetElapsedTime(core.Status.LastTick) < core.Options.TickInterval * FreshTicks;
 
     public Task<Refusal> ReadIndexAsync() => intake.ReadIndexAsync();
 

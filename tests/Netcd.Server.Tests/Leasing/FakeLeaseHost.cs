@@ -12,7 +12,7 @@ internal sealed class FakeLeaseHost : ILeaseHost
 
     public IReadOnlyList<ClusterMember> Members { get; set; } = TestMembers.Cluster(3);
 
-    public bool IsLeadershipFresh { get; set; } = true;
+    public bool IsSoleLeader { get; set; }
 
     public bool IsCaughtUp { get; set; } = true;
 

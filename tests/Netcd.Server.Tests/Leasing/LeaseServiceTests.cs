@@ -24,12 +24,13 @@ public sealed class LeaseServiceTests
         _lessor.Promote(TimeSpan.Zero);
         _lessor.Grant(Lease, 60, out _);
         _leaders = new LeaderLookup(_host, _time, TimeSpan.FromSeconds(1), TimeSpan.FromSeconds(7));
-        _leases = new LeaseService(_host, _lessor, _peers, _leaders);
+        _leases = new LeaseService(_host, _lessor, _peers, _leaders, new LeadershipProof(_host, _time, TimeSpan.FromSeconds(1)));
     }
 
     [Fact]
-    public async Task The_leader_renews_at_once_without_asking_peers()
+    public async Task The_only_voter_renews_at_once_without_asking_anybody()
     {
+        (_host.IsSoleLeader, _host.Read) = (true, static () => Refusal.Timeout);
         var renewing = _leases.RenewAsync(Lease, CancellationToken.None).AsTask();
         Assert.True(renewing.IsCompletedSuccessfully);
         Assert.Equal(new PeerLeaseRenewal(Refusal.None, 60), await renewing);
@@ -52,18 +53,82 @@ public sealed class LeaseServiceTests
     }
 
     [Theory]
-    [InlineData(Refusal.Timeout,       false)]
-    [InlineData(Refusal.LeaderChanged, true)]
-    public async Task A_leader_that_cannot_confirm_its_leadership_renews_no_lease(Refusal read, bool isLost)
+    [InlineData(Refusal.Timeout, Refusal.NotPrimaryLessor, Refusal.LeaderChanged)]
+    [InlineData(Refusal.Stopped, Refusal.Stopped,          Refusal.Stopped)]
+    public async Task A_leader_that_cannot_confirm_its_leadership_answers_for_no_lease(Refusal read, Refusal ofRenewal, Refusal ofTimes)
     {
-        _host.IsLeadershipFresh = false;
+        _host.Read = () => read;
+        Assert.Equal(ofRenewal, (await _leases.RenewAsync(Lease, default)).Refusal);
+        Assert.Equal(ofTimes, (await _leases.TimesAsync(Lease, false, default)).Refusal);
+        Assert.Empty(_peers.Asked);
+    }
+
+    // Clients retry after this refusal.
+    [Fact]
+    public async Task A_leader_that_steps_down_during_a_renewal_says_that_there_is_no_leader()
+    {
         _host.Read = () =>
         {
-            _host.Leader = isLost ? MemberId.None : _host.Leader;
-            return read;
+            _host.Leader = MemberId.None;
+            return Refusal.LeaderChanged;
         };
-        Assert.Equal(Refusal.NotPrimaryLessor, (await _leases.RenewAsync(Lease, default)).Refusal);
+        var renewing = _leases.RenewAsync(Lease, default).AsTask();
+        _time.Advance(TimeSpan.FromSeconds(7));
+        Assert.Equal(Refusal.NoLeader, (await renewing).Refusal);
         Assert.Empty(_peers.Asked);
+    }
+
+    // The lease may be alive at the successor, and this leader will never revoke it.
+    [Fact]
+    public async Task A_leader_that_hangs_refuses_the_renewal_of_a_lease_that_it_takes_for_expired()
+    {
+        _time.Advance(TimeSpan.FromSeconds(61));
+        _host.Read = static () => Refusal.Timeout;
+        var renewing = _leases.RenewAsync(Lease, default).AsTask();
+        _time.Advance(TimeSpan.FromSeconds(1));
+        Assert.Equal(Refusal.NotPrimaryLessor, (await renewing.WaitAsync(TimeSpan.FromMinutes(1))).Refusal);
+    }
+
+    // A follower whose own disk hangs does not learn of the successor, and keeps asking the former leader.
+    [Theory]
+    [InlineData(7)]
+    [InlineData(8)]
+    public async Task A_leader_that_cannot_confirm_its_leadership_answers_no_renewal_of_a_follower(long lease)
+    {
+        _host.Read = static () => Refusal.Timeout;
+        Assert.Equal(Refusal.NotPrimaryLessor, (await _leases.RenewHereAsync(new LeaseId(lease), default)).Refusal);
+    }
+
+    [Theory]
+    [InlineData(0,   999,  Refusal.None)]
+    [InlineData(0,   1000, Refusal.NotPrimaryLessor)]
+    [InlineData(900, 99,   Refusal.None)]
+    [InlineData(900, 100,  Refusal.NotPrimaryLessor)]
+    public async Task A_confirmation_lasts_for_an_election_timeout_from_the_question(int answerMs, int laterMs, Refusal expected)
+    {
+        _host.Read = () =>
+        {
+            _time.Advance(TimeSpan.FromMilliseconds(answerMs));
+            return Refusal.None;
+        };
+        Assert.Equal(60, (await _leases.RenewAsync(Lease, default)).TtlSeconds);
+        _host.Read = static () => Refusal.Timeout;
+        _time.Advance(TimeSpan.FromMilliseconds(laterMs));
+        Assert.Equal(expected, (await _leases.RenewAsync(Lease, default)).Refusal);
+    }
+
+    [Fact]
+    public async Task A_lease_does_not_expire_while_its_renewal_waits_for_the_quorum()
+    {
+        _time.Advance(TimeSpan.FromSeconds(59));
+        _host.Read = () =>
+        {
+            _time.Advance(TimeSpan.FromSeconds(2));
+            return Refusal.None;
+        };
+        var renewing = _leases.RenewAsync(Lease, default).AsTask();
+        Assert.True(renewing.IsCompleted);
+        Assert.Equal(60, (await renewing).TtlSeconds);
     }
 
     [Theory]
@@ -71,7 +136,6 @@ public sealed class LeaseServiceTests
     [InlineData(Refusal.LeaderChanged)]
     public async Task A_leader_that_finds_that_it_was_replaced_asks_the_new_one(Refusal read)
     {
-        _host.IsLeadershipFresh = false;
         _host.Read = () =>
         {
             _host.Leader = new MemberId(2);
@@ -85,7 +149,6 @@ public sealed class LeaseServiceTests
     [Fact]
     public async Task A_leader_that_confirms_its_leadership_renews_leases()
     {
-        _host.IsLeadershipFresh = false;
         Assert.Equal(60, (await _leases.RenewAsync(Lease, default)).TtlSeconds);
     }
 

@@ -1,0 +1,53 @@
+namespace Netcd.Server.Leasing;
+
+/// <summary>
+/// Proves that no other member was elected until an election timeout ago. A successor extends each lease by at least
+/// that time, so it keeps the promise of every renewal that has such a proof. Thread safe.
+/// </summary>
+/// <remarks>
+/// etcd asks only whether Raft has just ticked. That is also true after a pause, and while late answers arrive.
+/// </remarks>
+internal sealed class LeadershipProof(ILeaseHost host, TimeProvider time, TimeSpan electionTimeout)
+{
+    private const long Never = long.MinValue;
+
+    // When the last read index that a quorum has confirmed was asked for. A race can only make it older.
+    private long _askedAt = Never;
+
+    private bool IsFresh => host.IsSoleLeader
+        || (Volatile.Read(ref _askedAt) is not Never and var asked && time.GetElapsedTime(asked) < electionTimeout);
+
+    /// <summary>
+    /// Asks a quorum, unless one has confirmed this leader lately. Refusals: <see cref="Refusal.NotPrimaryLessor"/> and
+    /// <see cref="Refusal.Stopped"/>.
+    /// </summary>
+    internal ValueTask<Refusal> ProveAsync() => IsFresh ? new(Refusal.None) : new(AskAsync());
+
+    /// <summary>Waits for work of the raft loop, which may hang, while this member can prove that it leads.</summary>
+    internal async Task<Refusal> WaitAsync(Task work)
+    {
+        while (true)
+        {
+            await work.WaitAsync(electionTimeout, time).ConfigureAwait(
+                ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
+            var refusal = work.IsCompleted ? Refusal.None : await AskAsync();
+            if (work.IsCompleted || refusal != Refusal.None)
+            {
+                return refusal;
+            }
+        }
+    }
+
+    private async Task<Refusal> AskAsync()
+    {
+        var asked = time.GetTimestamp();
+        var refusal = await host.ReadIndexAsync();
+        if (refusal != Refusal.None || host.Leader != host.Id)
+        {
+            return refusal == Refusal.Stopped ? refusal : Refusal.NotPrimaryLessor;
+        }
+
+        Volatile.Write(ref _askedAt, asked);
+        return Refusal.None;
+    }
+}
