@@ -60,7 +60,13 @@ internal sealed class LeaseExpirer(
         _expired.Clear();
         if (isCheckpointing && lessor.TakeCheckpoints(_checkpoints, CheckpointsPerRequest) > 0)
         {
-            propose(InternalRequestKind.LeaseCheckpoint, EncodeCheckpoints(), term, static _ => { });
+            var taken = _checkpoints.ToArray();
+            void Ended(Refusal _) => lessor.EndCheckpoints(taken);
+            if (!propose(InternalRequestKind.LeaseCheckpoint, EncodeCheckpoints(), term, Ended))
+            {
+                Ended(Refusal.Stopped);
+            }
+
             _checkpoints.Clear();
         }
     }

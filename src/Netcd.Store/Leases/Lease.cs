@@ -17,6 +17,9 @@ internal sealed class Lease(LeaseId id, long ttlSeconds)
     /// <summary>Remaining seconds at the last checkpoint; 0 if there is none.</summary>
     public long CheckpointSeconds { get; set; }
 
+    /// <summary>Checkpoints that were taken from the lessor, and are neither applied nor refused yet.</summary>
+    public int CheckpointsPending { get; set; }
+
     /// <summary>Expiry on the lessor's clock; <see cref="Never"/> unless the lessor is primary.</summary>
     public TimeSpan Expiry { get; set; } = Never;
 

@@ -33,7 +33,8 @@ public sealed partial class Lessor
                 return LeaseStatus.Expired;
             }
 
-            if (_options.CheckpointsEnabled && lease.CheckpointSeconds > 0)
+            // A checkpoint from before the renewal would make the next leader end the lease early.
+            if (_options.CheckpointsEnabled && (lease.CheckpointSeconds > 0 || lease.CheckpointsPending > 0))
             {
                 return LeaseStatus.MustClearCheckpoint;
             }
@@ -189,7 +190,7 @@ public sealed partial class Lessor
 
     /// <summary>
     /// For the leader's loop: adds up to <paramref name="max"/> checkpoints that are due and must be proposed. Returns
-    /// how many.
+    /// how many. Their leases are not renewed until <see cref="EndCheckpoints"/> is called.
     /// </summary>
     public int TakeCheckpoints(ICollection<LeaseCheckpoint> due, int max)
     {
@@ -210,6 +211,7 @@ public sealed partial class Lessor
                 var remaining = (left + TimeSpan.TicksPerSecond - 1) / TimeSpan.TicksPerSecond;
                 if (remaining < lease.TtlSeconds)
                 {
+                    lease.CheckpointsPending++;
                     due.Add(new LeaseCheckpoint(id, remaining));
                     count++;
                 }
@@ -217,6 +219,21 @@ public sealed partial class Lessor
         }
 
         return count;
+    }
+
+    /// <summary>Called when the proposal of checkpoints has its result, whatever that is.</summary>
+    public void EndCheckpoints(ReadOnlySpan<LeaseCheckpoint> taken)
+    {
+        lock (_lock)
+        {
+            foreach (var checkpoint in taken)
+            {
+                if (_leases.TryGetValue(checkpoint.Id, out var lease) && lease.CheckpointsPending > 0)
+                {
+                    lease.CheckpointsPending--;
+                }
+            }
+        }
     }
 
     /// <summary>

@@ -221,11 +221,29 @@ public sealed class LessorTests
 
         Assert.Equal([new LeaseCheckpoint(One, 700)], Due(lessor));
         lessor.Checkpoint(One, 700);
+        lessor.EndCheckpoints([new LeaseCheckpoint(One, 700)]);
         Assert.Equal(LeaseStatus.MustClearCheckpoint, lessor.Renew(One, out _));
         lessor.Checkpoint(One, 0);
         Assert.Equal(LeaseStatus.Ok, lessor.Renew(One, out var ttl));
         Assert.Equal(1000, ttl);
         Assert.Equal([0x08, 0x01, 0x10, 0xe8, 0x07], _table.Records[One]);
+    }
+
+    // The next leader would count from the checkpoint, and not from the renewal.
+    [Fact]
+    public void A_lease_is_not_renewed_while_its_checkpoint_is_on_the_way_to_the_log()
+    {
+        var lessor = Create(new LessorOptions { CheckpointsEnabled = true });
+        lessor.Promote(TimeSpan.Zero);
+        lessor.Grant(One, 1000, out _);
+        _time.Advance(TimeSpan.FromSeconds(300));
+        var due = Due(lessor);
+
+        Assert.Equal(LeaseStatus.MustClearCheckpoint, lessor.Renew(One, out _));
+        lessor.Checkpoint(One, 0);
+        Assert.Equal(LeaseStatus.MustClearCheckpoint, lessor.Renew(One, out _));
+        lessor.EndCheckpoints([.. due]);
+        Assert.Equal(LeaseStatus.Ok, lessor.Renew(One, out _));
     }
 
     [Fact]
