@@ -258,8 +258,7 @@ internal sealed class RaftLoop : ILoop
                 _node.ReportSnapshot(input.Member, input.Delivery);
                 break;
             case RaftInputKind.EntriesFetched:
-                _storage.AddFetched(input.FetchedEntries.Range, input.FetchedEntries.Entries);
-                _node.EntriesFetched();
+                AddFetched(input.FetchedEntries);
                 break;
             case RaftInputKind.TransferLeader:
                 _node.TransferLeader(input.Member);
@@ -330,6 +329,19 @@ internal sealed class RaftLoop : ILoop
 
         _retention.Compact(_node, _snapshotIndex);
         CampaignIfAlone();
+    }
+
+    private void AddFetched(FetchedEntries fetched)
+    {
+        // The follower now needs a snapshot, and a young log has none. Raft only has to know of one: the applier sends
+        // the state that it has.
+        if (fetched.Entries.IsEmpty)
+        {
+            _storage.CreateSnapshot(_storage.UnloadedIndex, _node.ConfState, data: default);
+        }
+
+        _storage.AddFetched(fetched.Range, fetched.Entries);
+        _node.EntriesFetched();
     }
 
     // The only voter need not wait for an election timeout. Raft itself rejects this while a conf change is unapplied.

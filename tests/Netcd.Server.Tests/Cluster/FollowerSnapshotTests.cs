@@ -6,6 +6,7 @@ using Netcd.Store.Mvcc;
 using Netcd.Store.Ranges;
 using Netcd.Store.Schema;
 using Netcd.Store.Watch;
+using Netcd.TestKit.Disk;
 using Netcd.Wal;
 
 namespace Netcd.Server.Tests.Cluster;
@@ -61,6 +62,24 @@ public sealed class FollowerSnapshotTests
         cluster.Network.Heal();
         cluster.UntilEqual();
         Assert.Equal(0, snapshots);
+    }
+
+    // The log is too short for a snapshot of its own, and nobody writes any more.
+    [Fact]
+    public void A_follower_gets_a_snapshot_if_the_leader_cannot_read_the_first_entries_of_its_log()
+    {
+        using var cluster = TestCluster.Found(3, static options => options with { RaftLogBytesMax = 2048 });
+        var laggard = cluster.Follower;
+        Isolate(cluster, laggard);
+        Put(cluster, 20, value: new string('v', 1000));
+        cluster.Pass(TimeSpan.FromSeconds(5));
+        var disk = cluster.DiskOf(cluster.Leader);
+        disk.FailCall(SimCall.Read, 1, error: 5);
+
+        cluster.Network.Heal();
+
+        cluster.UntilEqual();
+        Assert.Equal(1, disk.Failures);
     }
 
     // In the meantime, sixteen times as much is written as the leader keeps in memory.
