@@ -72,6 +72,8 @@ internal sealed class Housekeeper
     // If the data has an older version, its log must be readable by an older program.
     private void SettleStorageVersionNow()
     {
+        // The applier lowers the cluster's version and forces the snapshot within one section.
+        using var section = _core.Parts.Backend.EnterWrite();
         if (!Snapshots.IsSavePending
             && StoredVersion.Settle(_core.Parts.Store, _core.ClusterVersion, _core.Options.Log)
             && _core.Parts.Cluster.DowngradeTarget is { Length: > 0 } target)

@@ -11,6 +11,9 @@ internal interface IVersionHost : ILeaderHost
     /// <summary>The target of the current downgrade; empty if there is none.</summary>
     string DowngradeTarget { get; }
 
+    /// <summary>Waits until this member has applied everything that is committed now.</summary>
+    Task<Refusal> ReadIndexAsync();
+
     /// <summary>Sets the cluster version through the log.</summary>
     Task<Refusal> ProposeClusterVersionAsync(string version);
 

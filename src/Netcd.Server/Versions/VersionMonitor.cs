@@ -30,11 +30,12 @@ internal sealed class VersionMonitor(
         {
             var members = await AskAllAsync();
             var lowest = members.Contains(null) ? null : members.Min();
-            var present = Read(host.ClusterVersion);
-            if (host.Leader == host.Id
-                && VersionRules.Next(present, lowest, Read(host.DowngradeTarget), highest) is { } next)
+
+            // A new leader may not have applied the version that its predecessor has set, and would lower it.
+            if (Next(lowest) is not null && (members.Length == 1 || await host.ReadIndexAsync() == Refusal.None)
+                && Next(lowest) is { } next)
             {
-                await SetAsync(present, next.ToString());
+                await SetAsync(Read(host.ClusterVersion), next.ToString());
             }
         }
         finally
@@ -84,6 +85,10 @@ internal sealed class VersionMonitor(
     }
 
     private static Release? Read(string text) => Release.TryParse(text, out var release) ? release : null;
+
+    private Release? Next(Release? lowest) => host.Leader == host.Id
+        ? VersionRules.Next(Read(host.ClusterVersion), lowest, Read(host.DowngradeTarget), highest)
+        : null;
 
     private async Task SetAsync(Release? present, string next)
     {

@@ -18,6 +18,15 @@ internal sealed class FakeVersionHost : IVersionHost
 
     internal List<string> Proposed { get; } = [];
 
+    /// <summary>A version that is committed, but not applied yet.</summary>
+    internal string? Unapplied { get; set; }
+
+    public Task<Refusal> ReadIndexAsync()
+    {
+        (ClusterVersion, Unapplied) = (Unapplied ?? ClusterVersion, null);
+        return Task.FromResult(Refusal.None);
+    }
+
     public Task<Refusal> ProposeClusterVersionAsync(string version)
     {
         Proposed.Add(version);

@@ -36,6 +36,15 @@ public sealed class VersionMonitorTests
     }
 
     [Fact]
+    public async Task A_new_leader_keeps_the_version_that_it_has_yet_to_apply()
+    {
+        _host.Unapplied = "3.6.0";
+        _peers.Versions = url => url == "http://m3" ? null : new PeerVersions("3.6.14", "3.6.0");
+        await _monitor.SettleAsync();
+        Assert.Empty(_host.Proposed);
+    }
+
+    [Fact]
     public async Task The_next_url_is_tried_when_one_does_not_answer()
     {
         _host.Members = [TestMembers.Of(1), TestMembers.Of(2) with { PeerUrls = ["http://x", "http://y"] }];
