@@ -80,6 +80,19 @@ internal sealed class MemberBoot(MemberOptions options, Action<Exception> onFata
     private BootResult Restart()
     {
         var snapshots = new SnapshotDirectory(options.Disk, _layout.Snapshots);
+        try
+        {
+            return Restart(snapshots);
+        }
+        catch (CorruptionException gap) when (snapshots.ReadFailure is { } failure)
+        {
+            // The data may be whole, so the operator must not take it for damaged and delete it.
+            throw new IOException($"{failure.Message}; the log needs that snapshot: {gap.Message}", failure);
+        }
+    }
+
+    private BootResult Restart(SnapshotDirectory snapshots)
+    {
         var snapshot = StateRecovery.LoadNewest(options, _layout, snapshots, out var commit);
         var members = new MembershipView();
         if (!snapshot.IsEmpty)

@@ -23,6 +23,9 @@ public sealed class SnapshotDirectory(IDisk disk, string directory, PhaseTimer? 
     // Files that LoadNewest skipped because the log does not confirm them.
     private readonly List<string> _unconfirmed = [];
 
+    /// <summary>The first error that the system reported for a file in <see cref="LoadNewest"/>.</summary>
+    public Exception? ReadFailure { get; private set; }
+
     /// <summary>
     /// Writes a snapshot and syncs it. It becomes valid with the record that the log writes afterwards, so a file that
     /// a crash left incomplete is never used.
@@ -107,6 +110,7 @@ public sealed class SnapshotDirectory(IDisk disk, string directory, PhaseTimer? 
             {
                 problems.Add(problem);
                 _unreadable.Add(path);
+                ReadFailure ??= problem;
             }
         }
 

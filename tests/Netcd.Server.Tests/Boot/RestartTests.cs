@@ -114,7 +114,7 @@ public sealed class RestartTests
         const string Unreadable = SnapshotFolder + "/0000000000000001-0000000000000032.snap";
         disk.CreateDirectory(Unreadable);
         Write(disk, ReceivedPath(0x32), [1, 2, 3]);
-        Assert.Throws<CorruptionException>(() => new TestMember(disk));
+        Assert.Contains(Unreadable, Assert.Throws<IOException>(() => new TestMember(disk)).Message, StringComparison.Ordinal);
         Assert.True(disk.DirectoryExists(Unreadable));
         Assert.True(disk.FileExists(ReceivedPath(0x32)));
     }
