@@ -64,7 +64,7 @@ internal sealed class PeerHttp : IDisposable
     {
         await using var body = await content.ReadAsStreamAsync(cancellation);
         using var copy = new MemoryStream();
-        var buffer = new byte[8 * 1024];
+        var buffer = new byte[1024];
         int count;
         while ((count = await body.ReadAsync(buffer, cancellation)) > 0)
         {

@@ -11,11 +11,14 @@ internal sealed class BodyReader(PipeReader body, TimeProvider time, TimeSpan st
 {
     private const int FirstBytes = 64 * 1024;
 
+    // Enough for a renewal, a vote or a heartbeat.
+    private const int UsualBytes = 512;
+
     /// <summary>Reads the whole body.</summary>
     /// <exception cref="PeerRequestException">413: the body is longer than <paramref name="max"/>.</exception>
     public async Task<byte[]> ReadAllAsync(int max, CancellationToken cancellation)
     {
-        var bytes = new byte[Math.Min(max, FirstBytes)];
+        var bytes = new byte[Math.Min(max, UsualBytes)];
         var length = 0;
         while (true)
         {
