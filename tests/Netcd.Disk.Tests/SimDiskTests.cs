@@ -21,6 +21,65 @@ public sealed class SimDiskTests
         Assert.Equal("lost", Text(disk));
     }
 
+    // Copies share chunks of 64 KiB until one of them writes, and a map must see later writes all the same.
+    [Theory]
+    [InlineData(1)]
+    [InlineData(2)]
+    [InlineData(3)]
+    public void Copies_of_a_disk_are_independent_like_arrays(ulong seed)
+    {
+        const int BytesMax = 200_000;
+        var prng = new Prng(seed);
+        var first = NewDisk();
+        first.Open(Path, DiskOpenMode.Create).Dispose();
+        List<(SimDisk Disk, byte[] Bytes)> disks = [(first, [])];
+        for (var step = 0; step < 600; step++)
+        {
+            var at = prng.Next(disks.Count);
+            var (disk, bytes) = disks[at];
+            using var file = disk.Open(Path, DiskOpenMode.ReadWrite);
+            using var map = disk.Map(file, BytesMax);
+            var offset = prng.Next(prng.Percent(50) ? 3000 : BytesMax - 70_000);
+            var view = offset < bytes.Length && prng.Percent(15) ? map.Slice(offset, 1) : default;
+            if (prng.Percent(15))
+            {
+                file.SetLength(offset);
+                Array.Resize(ref bytes, offset);
+            }
+            else
+            {
+                var data = new byte[prng.Next(1, prng.Percent(80) ? 600 : 70_000)];
+                Array.Fill(data, (byte)(prng.Percent(20) ? 0 : step));
+                file.Write(offset, data);
+                Array.Resize(ref bytes, Math.Max(bytes.Length, offset + data.Length));
+                data.CopyTo(bytes, offset);
+                Assert.True(view.IsEmpty || view[0] == data[0]);
+            }
+
+            disks[at] = (disk, bytes);
+            if (prng.Percent(30))
+            {
+                file.SyncData();
+            }
+
+            if (prng.Percent(10))
+            {
+                disks = [.. disks.TakeLast(4), (disk.Kill(), [.. bytes])];
+            }
+
+            disks.ForEach(static one => AssertContent(one.Disk, one.Bytes));
+        }
+
+        static void AssertContent(SimDisk disk, byte[] expected)
+        {
+            using var file = disk.Open(Path, DiskOpenMode.Read);
+            var found = new byte[file.Length];
+            Array.Fill(found, (byte)0xEE);
+            file.Read(0, found);
+            Assert.True(found.AsSpan().SequenceEqual(expected));
+        }
+    }
+
     [Fact]
     public void A_file_whose_name_was_not_synced_is_gone_after_a_power_cut()
     {

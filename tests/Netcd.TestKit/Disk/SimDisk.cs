@@ -29,16 +29,7 @@ public sealed class SimDisk : IDisk
     public int Changes { get; private set; }
 
     /// <summary>Whether <see cref="CutPowerAtChange"/> has cut the power.</summary>
-    public bool IsOff
-    {
-        get
-        {
-            lock (Gate)
-            {
-                return _off;
-            }
-        }
-    }
+    public bool IsOff => Volatile.Read(ref _off);
 
     /// <summary>Number of writes and syncs that hang because of <see cref="HangUntil"/>.</summary>
     public int HangingCalls => Volatile.Read(ref _hangingCalls);

@@ -9,6 +9,8 @@ internal sealed class SimFileNode : SimNode
 {
     private const int SectorBytes = 512;
 
+    private static readonly byte[] Zeros = new byte[SectorBytes];
+
     private readonly SparseBytes _synced;
     private readonly List<PendingChange> _pending = [];
     private readonly Dictionary<DiskLock, SimDiskFile> _locks = [];
@@ -118,7 +120,6 @@ internal sealed class SimFileNode : SimNode
     private void Apply(SparseBytes target, CutChoice choice)
     {
         var lengths = choice.Prefix(_pending.Count(change => change.IsLength));
-        var zeros = new byte[SectorBytes];
         foreach (var change in _pending)
         {
             if (change.IsLength)
@@ -131,13 +132,19 @@ internal sealed class SimFileNode : SimNode
                 continue;
             }
 
+            if (choice == CutChoice.Everything && change.Data is not null)
+            {
+                target.Write(change.Offset, change.Data, target.Length);
+                continue;
+            }
+
             for (var done = 0; done < change.Length;)
             {
                 var offset = change.Offset + done;
                 var count = (int)Math.Min(change.Length - done, SectorBytes - (offset % SectorBytes));
                 if (choice.Keep())
                 {
-                    var data = change.Data is null ? zeros.AsSpan(0, count) : change.Data.AsSpan(done, count);
+                    var data = change.Data is null ? Zeros.AsSpan(0, count) : change.Data.AsSpan(done, count);
                     target.Write(offset, data, target.Length);
                 }
 

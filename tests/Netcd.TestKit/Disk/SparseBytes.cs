@@ -1,14 +1,15 @@
 namespace Netcd.TestKit.Disk;
 
 /// <summary>
-/// File content in chunks of 64 KiB. A missing chunk is all zeros, so a preallocated 64 MB segment uses no memory. A
-/// chunk always keeps the same array, so that spans of it show later writes, like a memory map.
+/// File content in chunks of 64 KiB. What a chunk lacks is all zeros, so a preallocated 64 MB segment uses no memory.
+/// Clones share chunks until one of them writes. A chunk that has been viewed keeps its array, so that spans of it show
+/// later writes, like a memory map.
 /// </summary>
 internal sealed class SparseBytes
 {
     internal const int ChunkBytes = 64 * 1024;
 
-    private readonly Dictionary<long, byte[]> _chunks = [];
+    private readonly Dictionary<long, Chunk> _chunks = [];
 
     internal long Length { get; private set; }
 
@@ -17,7 +18,8 @@ internal sealed class SparseBytes
         var copy = new SparseBytes { Length = Length };
         foreach (var (index, chunk) in _chunks)
         {
-            copy._chunks[index] = chunk.AsSpan().ToArray();
+            chunk.IsShared = !chunk.IsViewed;
+            copy._chunks[index] = chunk.IsShared ? chunk : new Chunk([.. chunk.Bytes]);
         }
 
         return copy;
@@ -30,18 +32,12 @@ internal sealed class SparseBytes
         while (done < available)
         {
             var (index, within) = Math.DivRem(offset + done, ChunkBytes);
-            var count = (int)Math.Min(available - done, ChunkBytes - within);
-            var target = buffer.Slice(done, count);
-            if (_chunks.TryGetValue(index, out var chunk))
-            {
-                chunk.AsSpan((int)within, count).CopyTo(target);
-            }
-            else
-            {
-                target.Clear();
-            }
-
-            done += count;
+            var target = buffer.Slice(done, (int)Math.Min(available - done, ChunkBytes - within));
+            var stored = _chunks.TryGetValue(index, out var chunk) && within < chunk.Bytes.Length ? chunk.Bytes.AsSpan((int)within) : [];
+            var count = Math.Min(stored.Length, target.Length);
+            stored[..count].CopyTo(target);
+            target[count..].Clear();
+            done += target.Length;
         }
 
         return available;
@@ -56,18 +52,13 @@ internal sealed class SparseBytes
         while (done < length)
         {
             var (index, within) = Math.DivRem(offset + done, ChunkBytes);
-            var count = (int)Math.Min(length - done, ChunkBytes - within);
-            var source = data.Slice(done, count);
-            if (_chunks.TryGetValue(index, out var chunk))
+            var source = data.Slice(done, (int)Math.Min(length - done, ChunkBytes - within));
+            if ((_chunks.TryGetValue(index, out var chunk) && within < chunk.Bytes.Length) || source.ContainsAnyExcept((byte)0))
             {
-                source.CopyTo(chunk.AsSpan((int)within));
-            }
-            else if (source.ContainsAnyExcept((byte)0))
-            {
-                source.CopyTo(Chunk(index).AsSpan((int)within));
+                source.CopyTo(Own(index, (int)within + source.Length).Bytes.AsSpan((int)within));
             }
 
-            done += count;
+            done += source.Length;
         }
     }
 
@@ -81,9 +72,9 @@ internal sealed class SparseBytes
             }
 
             var (last, within) = Math.DivRem(length, ChunkBytes);
-            if (_chunks.TryGetValue(last, out var chunk))
+            if (_chunks.ContainsKey(last))
             {
-                chunk.AsSpan((int)within).Clear();
+                Own(last, (int)within).Bytes.AsSpan((int)within).Clear();
             }
         }
 
@@ -96,7 +87,9 @@ internal sealed class SparseBytes
         var (index, within) = Math.DivRem(offset, ChunkBytes);
         if (within + length <= ChunkBytes)
         {
-            return Chunk(index).AsSpan((int)within, length);
+            var chunk = Own(index, ChunkBytes);
+            chunk.IsViewed = true;
+            return chunk.Bytes.AsSpan((int)within, length);
         }
 
         var copy = new byte[length];
@@ -104,14 +97,27 @@ internal sealed class SparseBytes
         return copy;
     }
 
-    private byte[] Chunk(long index)
+    // Returns a chunk that no clone has, with at least that many bytes.
+    private Chunk Own(long index, int lengthMin)
     {
-        if (!_chunks.TryGetValue(index, out var chunk))
+        if (_chunks.TryGetValue(index, out var chunk) && !chunk.IsShared && chunk.Bytes.Length >= lengthMin)
         {
-            chunk = new byte[ChunkBytes];
-            _chunks[index] = chunk;
+            return chunk;
         }
 
-        return chunk;
+        var old = chunk?.Bytes ?? [];
+        var bytes = new byte[old.Length >= lengthMin ? old.Length : Math.Min(ChunkBytes, Math.Max(lengthMin, old.Length * 4))];
+        old.CopyTo(bytes, 0);
+        return _chunks[index] = new Chunk(bytes);
+    }
+
+    private sealed class Chunk(byte[] bytes)
+    {
+        public byte[] Bytes => bytes;
+
+        /// <summary>A shared chunk never changes again.</summary>
+        public bool IsShared { get; set; }
+
+        public bool IsViewed { get; set; }
     }
 }
