@@ -9,7 +9,7 @@ namespace Netcd.Failpoints;
 /// gofail's HTTP interface, with one request for each connection. It has its own threads, so that it answers even if
 /// those of the server sleep at failpoints.
 /// </summary>
-internal sealed class FailpointListener(FailpointTable table)
+internal sealed class FailpointListener(FailpointTable table, IReadOnlyList<string> listed)
 {
     private const string LengthHeader = "Content-Length:";
     private const string CountSuffix = "/count";
@@ -79,7 +79,7 @@ internal sealed class FailpointListener(FailpointTable table)
     private (HttpStatusCode Status, string Text) Answer(string method, string path, string body) => method switch
     {
         "GET" when path.Length == 0 =>
-            (HttpStatusCode.OK, string.Concat(FailpointNames.All.Select(name => $"{name}={table.Find(name)?.Text}\n"))),
+            (HttpStatusCode.OK, string.Concat(listed.Select(name => $"{name}={table.Find(name)?.Text}\n"))),
         "GET" when path.EndsWith(CountSuffix, StringComparison.Ordinal) => Count(path[..^CountSuffix.Length]),
         "GET" => table.Find(path) is { } setting ? (HttpStatusCode.OK, setting.Text + "\n") : NotSet(HttpStatusCode.NotFound),
         "PUT" => Put(path, body),

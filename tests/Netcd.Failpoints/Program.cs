@@ -12,7 +12,10 @@ try
     table.SetAll(Environment.GetEnvironmentVariable("GOFAIL_FAILPOINTS") ?? "");
     if (Environment.GetEnvironmentVariable("GOFAIL_HTTP") is { Length: > 0 } address)
     {
-        new FailpointListener(table).Start(address);
+        // The suite draws its fault from those that are listed. It passes only variables with this prefix on.
+        var listed = Environment.GetEnvironmentVariable("ETCD_LISTED_FAILPOINTS")?.Split(',') ?? FailpointNames.All;
+        Environment.SetEnvironmentVariable("ETCD_LISTED_FAILPOINTS", null);
+        new FailpointListener(table, listed).Start(address);
     }
 }
 catch (Exception problem) when (problem is FormatException or SocketException)

@@ -51,7 +51,8 @@ internal sealed class SnapshotKeeper(
     internal void Want() => _isWanted = true;
 
     internal bool IsDue(LogIndex applied) =>
-        applied > _inMemory + MemberLimits.MemorySnapshotEntries || IsDiskSnapshotDue(applied);
+        applied > _inMemory + MemberLimits.MemorySnapshotEntries || IsDiskSnapshotDue(applied)
+        || (Failpoint.KeepsLogAsEtcd && applied > _inMemory + options.SnapshotCount);
 
     /// <summary>
     /// Notes a new snapshot in memory. Some of them are also saved to disk; returns whether this one is.
