@@ -13,6 +13,7 @@ internal abstract class FuzzTarget(string name, int inputBytesMax)
     // length in its input exceeds it.
     private const int AllocationBytesFixed = 256 * 1024;
     private const int AllocationBytesPerByte = 1024;
+    private const int WarmingBytesMax = 16 << 20;
 
     public string Name => name;
 
@@ -38,7 +39,7 @@ internal abstract class FuzzTarget(string name, int inputBytesMax)
             }
 
             // The first run may have filled static tables and pools.
-            Expect(!isWarm);
+            Expect(!isWarm && allocated <= WarmingBytesMax);
         }
     }
 

@@ -16,16 +16,18 @@ internal sealed class FuzzCampaign(FuzzTarget target, string root, LibFuzzer fuz
     {
         (_runs, _earlierSeconds, _edges) = _folder.ReadTotals();
         _goal = runs / target.RunsDivisor;
-        if (_runs >= _goal)
-        {
-            return 0;
-        }
-
         Directory.CreateDirectory(_folder.Crashes);
         Directory.CreateDirectory(_folder.Corpus);
         foreach (var (index, seed) in target.Seeds().Index())
         {
             File.WriteAllBytes($"{_folder.Corpus}/seed-{index}", seed);
+        }
+
+        // The parser may have changed since, so at least its corpus runs again.
+        if (_runs >= _goal)
+        {
+            _folder.WriteTotals(_runs, _earlierSeconds, CountEdges());
+            return 0;
         }
 
         // The runtime needs the signals for null references and divisions by zero.
