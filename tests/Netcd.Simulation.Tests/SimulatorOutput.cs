@@ -10,12 +10,13 @@ internal sealed record SimulatorOutput(int Status, string Text, string Errors)
 
     public string Hash => LastLine.Split("trace ")[1];
 
-    public static async Task<SimulatorOutput> RunAsync(string arguments, int? processors = null)
+    public static async Task<SimulatorOutput> RunAsync(string arguments, int? processors = null, int? cpuSecondsMax = null)
     {
         var program = Path.Combine(Fixtures.RepositoryRoot, "tests/Netcd.Simulation/bin/Release/net10.0/Netcd.Simulation");
 
         // Tests of real servers run at the same time.
-        var start = new ProcessStartInfo("nice", $"-n 19 \"{program}\" {arguments}") { RedirectStandardOutput = true, RedirectStandardError = true };
+        var limited = cpuSecondsMax is null ? "" : $"prlimit --cpu={cpuSecondsMax} ";
+        var start = new ProcessStartInfo("nice", $"-n 19 {limited}\"{program}\" {arguments}") { RedirectStandardOutput = true, RedirectStandardError = true };
         if (processors is not null)
         {
             start.Environment["DOTNET_PROCESSOR_COUNT"] = $"{processors}";

@@ -12,7 +12,7 @@ public sealed class SimulatorTests
         var run = (await SimulatorOutput.RunAsync("--seeds=1..1000")).With(0);
 
         Assert.Equal(1000, run.Count("seeds"));
-        Assert.InRange(run.Count("checked operations"), 500_000, long.MaxValue);
+        Assert.InRange(run.Count("checked operations"), 900_000, long.MaxValue);
         Assert.InRange(run.Count("crash states"), 1000, long.MaxValue);
     }
 
@@ -29,6 +29,28 @@ public sealed class SimulatorTests
         Assert.Equal(whole.Hash, resumed.Hash);
         Assert.Equal(whole.Count("checked operations"), resumed.Count("checked operations"));
         Assert.Equal(["1", "6"], File.ReadLines($"{folder.Path}/state").Select(line => line.Split(':', ',')[1]));
+    }
+
+    [Fact]
+    public async Task A_campaign_does_not_count_seeds_that_ran_with_other_options()
+    {
+        using var folder = new TemporaryDirectory();
+        var state = $"--state={folder.Path}/state";
+        (await SimulatorOutput.RunAsync($"--seeds=1..2 --members=1 {state}")).With(0);
+
+        var planted = (await SimulatorOutput.RunAsync($"--seeds=1..2 --keep-going --plant={Plant.IndexCommittedBeforeEntry} {state}")).With(1);
+
+        Assert.Contains("ran with other code or options", planted.Errors, StringComparison.Ordinal);
+        Assert.Equal(2, planted.Count("seeds"));
+    }
+
+    [Fact]
+    public async Task A_campaign_names_the_seed_that_ends_its_process()
+    {
+        var run = (await SimulatorOutput.RunAsync("--seeds=1..1000 --jobs=2", cpuSecondsMax: 2)).With(1);
+
+        Assert.Matches(@"seed \d+ hung or ended its process", run.Text);
+        Assert.Equal(2, run.Count("failed"));
     }
 
     [Fact]

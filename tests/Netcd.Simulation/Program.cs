@@ -1,3 +1,4 @@
+using Netcd.Base.TestBuilds;
 using Netcd.Simulation.Running;
 
 namespace Netcd.Simulation;
@@ -6,12 +7,19 @@ internal static class Program
 {
     private static int Main(string[] arguments)
     {
+        if (!TestBuild.IsOn)
+        {
+            Console.Error.WriteLine("simulate: this is not a test build, so it would have no small limits and no ambushes");
+            return 2;
+        }
+
         try
         {
             var command = SimCommand.Parse(arguments);
-            return command.Sought.Count > 0 ? new PlantSearch(command).Run()
+            return command.IsWorker ? CampaignWorker.Serve(command)
+                : command.Sought.Count > 0 ? new PlantSearch(command).Run()
                 : command.Jobs > 1 || command.StateFile is not null ? new Campaign(command).Run()
-                : new SeedBatch(command).Run();
+                : new SeedBatch(command, new CapturedPool()).RunAndPrint();
         }
         catch (FormatException wrong)
         {

@@ -3,7 +3,8 @@ using System.Text.Json;
 namespace Netcd.Simulation.Running;
 
 /// <summary>What a range of seeds has given. The hash is the sum of their hashes, so it does not depend on the order.</summary>
-internal sealed record BatchResult(ulong First, ulong Last, ulong Hash, Dictionary<string, long> Counts, List<string> Failures)
+internal sealed record BatchResult(
+    ulong First, ulong Last, string Origin, ulong Hash, Dictionary<string, long> Counts, List<string> Failures)
 {
     public static BatchResult Parse(string line) =>
         JsonSerializer.Deserialize<BatchResult>(line) ?? throw new JsonException("no result");

@@ -1,16 +1,14 @@
-using System.Diagnostics;
 using System.Text.Json;
 
 namespace Netcd.Simulation.Running;
 
 /// <summary>
-/// Runs many seeds in parts, each in a process of its own. The state file gets a line for each finished part, so a
-/// campaign can be interrupted and resumed. Parts with failures run again.
+/// Runs many seeds in parts, on several processes. The state file gets a line for each finished part, so a campaign
+/// can be interrupted and resumed. Parts with failures run again, and so do those of other code or other options.
 /// </summary>
 internal sealed class Campaign(SimCommand command)
 {
-    // A new process spends its first seconds compiling.
-    private const ulong PartSeedsMax = 2000;
+    private const ulong PartSeedsMax = 250;
 
     private readonly Lock _gate = new();
     private readonly Tally _tally = new();
@@ -24,7 +22,13 @@ internal sealed class Campaign(SimCommand command)
     {
         var size = Math.Min(PartSeedsMax, (SeedCount + (ulong)command.Jobs - 1) / (ulong)command.Jobs);
         var next = command.First;
-        foreach (var done in ReadState().Where(done => done.First >= next && done.Last <= command.Last && done.Failures.Count == 0))
+        var state = ReadState();
+        if (state.RemoveAll(done => done.Origin != command.Origin) is > 0 and var others)
+        {
+            Console.Error.WriteLine($"{others} parts in {command.StateFile} ran with other code or options, and do not count");
+        }
+
+        foreach (var done in state.Where(done => done.First >= next && done.Last <= command.Last && done.Failures.Count == 0))
         {
             Plan(next, done.First, size);
             Add(done);
@@ -63,34 +67,40 @@ internal sealed class Campaign(SimCommand command)
 
     private void Work()
     {
-        while (TakePart() is var (first, last))
+        while (TakePart() is { } part)
         {
-            var start = new ProcessStartInfo(Environment.ProcessPath!, [$"--seeds={first}..{last}", "--part", .. PartOptions()]) // Known on Linux.
+            using var worker = new CampaignWorker(PartOptions());
+            while (Run(worker, part) && TakePart() is { } next)
             {
-                RedirectStandardOutput = true,
-            };
-            using var process = Process.Start(start)!; // Null only with a shell.
-            var lines = process.StandardOutput.ReadToEnd().Split('\n', StringSplitOptions.RemoveEmptyEntries);
-            process.WaitForExit();
-            lock (_gate)
-            {
-                _hasFailed |= process.ExitCode != 0;
-                Array.ForEach(process.ExitCode is 0 or 1 ? lines[..^1] : lines, Console.WriteLine);
-                if (process.ExitCode is 0 or 1)
-                {
-                    Finish(lines[^1]);
-                }
-                else
-                {
-                    Console.WriteLine($"the process of seeds {first}..{last} ended with status {process.ExitCode}");
-                }
+                part = next;
             }
+        }
+    }
+
+    // False if the worker is lost.
+    private bool Run(CampaignWorker worker, (ulong First, ulong Last) part)
+    {
+        var lines = new List<string>();
+        var result = worker.Run(part.First, part.Last, lines);
+        lock (_gate)
+        {
+            lines.ForEach(Console.WriteLine);
+            _hasFailed |= result is not { Failures.Count: 0 };
+            if (result is null)
+            {
+                _tally.Add(Tally.Failures);
+                return false;
+            }
+
+            Finish(result);
+            return true;
         }
     }
 
     private IEnumerable<string> PartOptions() =>
     [
         .. command.RunOptions,
+        .. command.Request.IsRecording ? [command.Request.ShowsMessages ? "--trace=messages" : "--trace"] : Array.Empty<string>(),
         .. command.KeepsGoing ? ["--keep-going"] : Array.Empty<string>(),
         .. command.Request.CrashStatesFolder is { } folder ? [$"--crash-states={folder}"] : Array.Empty<string>(),
     ];
@@ -103,12 +113,12 @@ internal sealed class Campaign(SimCommand command)
         }
     }
 
-    private void Finish(string line)
+    private void Finish(BatchResult result)
     {
-        Add(BatchResult.Parse(line));
+        Add(result);
         if (command.StateFile is { } file)
         {
-            File.AppendAllLines(file, [line]);
+            File.AppendAllLines(file, [result.ToLine()]);
         }
 
         Console.Error.WriteLine($"{_tally[Tally.Seeds]} of {SeedCount} seeds, {_tally[Tally.Failures]} failed");

@@ -3,42 +3,34 @@ using Netcd.Base.TestBuilds;
 namespace Netcd.Simulation.Running;
 
 /// <summary>Runs a range of seeds in this process, one after the other.</summary>
-internal sealed class SeedBatch(SimCommand command)
+internal sealed class SeedBatch(SimCommand command, CapturedPool pool)
 {
     private const int LinesShown = 60;
 
-    private readonly CapturedPool _pool = new();
     private readonly Tally _tally = new();
     private readonly List<string> _failures = [];
 
-    public int Run()
+    /// <summary>Runs the seeds and prints the last line. Returns the status of the program.</summary>
+    public int RunAndPrint()
+    {
+        var result = Run(static _ => { });
+        BatchResult.PrintEnd(_tally, result.Hash, command.ShowsCounts);
+        return result.Failures.Count == 0 ? 0 : 1;
+    }
+
+    public BatchResult Run(Action<ulong> beginning)
     {
         Plants.Active = command.Plant;
         var began = Environment.CpuUsage.TotalTime;
         var hash = 0UL;
         for (var seed = command.First; seed <= command.Last && (command.KeepsGoing || _failures.Count == 0); seed++)
         {
-            var world = Run(seed, command.Request);
-            _tally.Add(world.Tally);
-            hash += world.Trace.Hash;
-            Print(world.Trace.Lines);
-            if (world.Failure is { } failure)
-            {
-                Report(world, failure);
-            }
+            beginning(seed);
+            hash += RunAndCount(seed);
         }
 
         _tally.Add(Tally.ProcessorMicroseconds, (long)(Environment.CpuUsage.TotalTime - began).TotalMicroseconds);
-        if (command.IsPart)
-        {
-            Console.WriteLine(new BatchResult(command.First, command.Last, hash, _tally.All.ToDictionary(), _failures).ToLine());
-        }
-        else
-        {
-            BatchResult.PrintEnd(_tally, hash, command.ShowsCounts);
-        }
-
-        return _failures.Count == 0 ? 0 : 1;
+        return new BatchResult(command.First, command.Last, command.Origin, hash, _tally.All.ToDictionary(), _failures);
     }
 
     private static void Print(IEnumerable<string> lines)
@@ -49,10 +41,24 @@ internal sealed class SeedBatch(SimCommand command)
         }
     }
 
+    // Returns the hash of the trace.
+    private ulong RunAndCount(ulong seed)
+    {
+        var world = Run(seed, command.Request);
+        _tally.Add(world.Tally);
+        Print(world.Trace.Lines);
+        if (world.Failure is { } failure)
+        {
+            Report(world, failure);
+        }
+
+        return world.Trace.Hash;
+    }
+
     private World Run(ulong seed, RunRequest request)
     {
         var world = new World(seed, request);
-        new SeedRun(world, _pool).Run();
+        new SeedRun(world, pool).Run();
         return world;
     }
 

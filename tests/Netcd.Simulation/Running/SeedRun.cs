@@ -21,7 +21,6 @@ internal sealed class SeedRun(World world, CapturedPool pool)
         var knobs = new SeedKnobs(world.Seed, world.Setup);
         Knob.Draw = knobs.Draw;
         SeededSecrets.Source = new Prng(~world.Seed);
-        pool.Clear();
         AppDomain.CurrentDomain.FirstChanceException += OnThrown;
         world.Scheduler.Finished = done =>
         {
@@ -45,6 +44,8 @@ internal sealed class SeedRun(World world, CapturedPool pool)
         }
 
         world.Trace.Note($"small limits: {knobs.Describe()}");
+        (Knob.Draw, Failpoint.Reached) = (null, null);
+        pool.Clear();
         world.Tally.Add(Tally.Seeds);
         world.Tally.Add(Tally.Failures, world.Failure is null ? 0 : 1);
         world.Tally.Add(Tally.Events, world.Scheduler.Events);

@@ -1,3 +1,4 @@
+using System.Security.Cryptography;
 using Netcd.Base.TestBuilds;
 
 namespace Netcd.Simulation.Running;
@@ -19,6 +20,9 @@ internal sealed record SimCommand
           --crash-states=DIR  write the data directory after the last crash of each seed to DIR
         """;
 
+    private static readonly Lazy<string> CodeHash = new(static () => Convert.ToHexStringLower(SHA256.HashData(
+        [.. Directory.GetFiles(AppContext.BaseDirectory, "Netcd.*.dll").Order(StringComparer.Ordinal).SelectMany(File.ReadAllBytes)]))[..16]);
+
     public ulong First { get; init; }
 
     public ulong Last { get; init; }
@@ -34,8 +38,8 @@ internal sealed record SimCommand
 
     public bool ShowsCounts { get; init; }
 
-    /// <summary>Whether the output is for a <see cref="Campaign"/>.</summary>
-    public bool IsPart { get; init; }
+    /// <summary>Whether this is a <see cref="CampaignWorker"/>.</summary>
+    public bool IsWorker { get; init; }
 
     public int Jobs { get; init; } = 1;
 
@@ -48,11 +52,14 @@ internal sealed record SimCommand
         .. Plant != Plant.None ? [$"--plant={Plant}"] : Array.Empty<string>(),
     ];
 
+    /// <summary>Names the code and the options. Only with the same ones is a seed the same run.</summary>
+    public string Origin => string.Join(' ', [CodeHash.Value, .. RunOptions]);
+
     /// <exception cref="FormatException">An argument is wrong.</exception>
     public static SimCommand Parse(string[] arguments)
     {
         var command = arguments.Aggregate(new SimCommand { First = 1, Last = long.MaxValue }, With);
-        if (command.Sought.Count == 0 && !arguments.Any(static argument => argument.StartsWith("--seed", StringComparison.Ordinal)))
+        if (command is { Sought.Count: 0, IsWorker: false } && !arguments.Any(static argument => argument.StartsWith("--seed", StringComparison.Ordinal)))
         {
             throw new FormatException("no seed");
         }
@@ -73,7 +80,7 @@ internal sealed record SimCommand
         ["--find-plants", var names] => command with { Sought = [.. names.Split(',').Select(PlantCalled)] },
         ["--keep-going"] => command with { KeepsGoing = true },
         ["--counts"] => command with { ShowsCounts = true },
-        ["--part"] => command with { IsPart = true },
+        ["--worker"] => command with { IsWorker = true },
         ["--jobs", var count] => command with { Jobs = (int)Number(count, 1, 4096) },
         ["--state", { Length: > 0 } file] => command with { StateFile = file },
         _ => throw new FormatException($"unknown argument '{argument}'"),
