@@ -51,6 +51,9 @@ internal sealed class World
     /// <summary>True time since the start.</summary>
     public TimeSpan Now => Scheduler.Now;
 
+    /// <summary>Whether a fault has struck, or one lasts for the whole run.</summary>
+    public bool HasHadFault { get => field || Setup.IsStrained; set; }
+
     /// <summary>When the faults ended; null until then.</summary>
     public TimeSpan? HealedAt { get; set; }
 

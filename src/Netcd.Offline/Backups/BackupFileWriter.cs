@@ -2,6 +2,7 @@ using System.Runtime.ExceptionServices;
 using System.Security.Cryptography;
 using System.Threading.Channels;
 using Netcd.Base;
+using Netcd.Base.TestBuilds;
 using Netcd.Disk;
 
 namespace Netcd.Offline.Backups;
@@ -30,10 +31,10 @@ public sealed class BackupFileWriter : IAsyncDisposable
 
     // Enough blocks to keep all threads busy.
     private const int Blocks = 12;
-    private const int BlockBytes = 1 << 20;
 
     private readonly IDiskFile _file;
     private readonly TrailingHash? _hash;
+    private readonly int _blockBytes = Knob.Of(256, least: 1, name: "BackupBlockPages") * BlockMemory.BlockBytes;
     private readonly Channel<Block> _free = Channel.CreateBounded<Block>(Blocks);
     private readonly WorkQueue<Block> _toHash = new();
     private readonly WorkQueue<Block> _toWrite = new();
@@ -55,7 +56,7 @@ public sealed class BackupFileWriter : IAsyncDisposable
         _hash = isHashed ? new TrailingHash(trailerBytes) : null;
         for (var i = 0; i < Blocks; i++)
         {
-            Invariant.Check(_free.Writer.TryWrite(new Block(BlockMemory.Allocate(BlockBytes))));
+            Invariant.Check(_free.Writer.TryWrite(new Block(BlockMemory.Allocate(_blockBytes))));
         }
 
         _threads =
@@ -81,9 +82,9 @@ public sealed class BackupFileWriter : IAsyncDisposable
     /// <summary>Adds this many bytes, which the caller has written into the buffer.</summary>
     public void Advance(int count)
     {
-        Invariant.Check(_filling is not null && count <= BlockBytes - _filling.Length);
+        Invariant.Check(_filling is not null && count <= _blockBytes - _filling.Length);
         _filling.Length += count;
-        if (_filling.Length == BlockBytes)
+        if (_filling.Length == _blockBytes)
         {
             Pass(_filling);
         }

@@ -1,3 +1,5 @@
+using Netcd.Base.TestBuilds;
+
 namespace Netcd.Server.Compaction;
 
 /// <summary>
@@ -7,7 +9,8 @@ internal sealed class RevisionCompaction(long kept) : IAutoCompaction
 {
     private long _lastCompacted;
 
-    public TimeSpan Interval => TimeSpan.FromMinutes(5);
+    public TimeSpan Interval =>
+        TimeSpan.FromMilliseconds(Knob.Of(5 * 60_000, least: 200, name: "RevisionCompactionMilliseconds"));
 
     public string Name => "revision";
 

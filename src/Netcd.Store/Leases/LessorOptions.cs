@@ -1,3 +1,5 @@
+using Netcd.Base.TestBuilds;
+
 namespace Netcd.Store.Leases;
 
 /// <summary>Settings of a <see cref="Lessor"/>; the defaults are etcd's.</summary>
@@ -14,11 +16,12 @@ public sealed record LessorOptions
     /// </summary>
     public bool CheckpointsPersisted { get; init; }
 
-    public TimeSpan CheckpointInterval { get; init; } = TimeSpan.FromMinutes(5);
+    public TimeSpan CheckpointInterval { get; init; } =
+        TimeSpan.FromMilliseconds(Knob.Of(5 * 60_000, least: 500, name: "LeaseCheckpointMilliseconds"));
 
     /// <summary>If the revocation of an expired lease is not applied within this time, it is proposed again.</summary>
     public TimeSpan ExpiredRetryInterval { get; init; } = TimeSpan.FromSeconds(7);
 
     /// <summary>Revocations per second for which promotion spreads the leases.</summary>
-    public int RevokeRatePerSecond { get; init; } = 1000;
+    public int RevokeRatePerSecond { get; init; } = Knob.Of(1000, least: 4);
 }

@@ -1,3 +1,4 @@
+using System.Text.Json.Nodes;
 using Netcd.Base;
 using Netcd.Server;
 using Netcd.Server.Membership;
@@ -82,10 +83,21 @@ internal sealed class MemberChecks(World world, Prng prng)
         {
             Audit(run);
             _agreement.CompareHash(run);
+            run.Process.Post("look", () => _ = world.GuardAsync(() => CheckRaftStatusAsync(run)));
         }
 
         PlanLook();
     });
+
+    // What /debug/vars shows.
+    private async Task CheckRaftStatusAsync(MemberRun run)
+    {
+        if (run.IsOpen && await run.Member.DescribeRaftAsync() is { } text && JsonNode.Parse(text) is var status
+            && ((string?)status?["id"] != $"{run.Member.Id}" || (ulong?)status["applied"] > (ulong?)status["commit"]))
+        {
+            world.Fail("raft status", $"{run.Machine.Name} shows {text}");
+        }
+    }
 
     private void AuditSoon(MemberRun run, string place)
     {

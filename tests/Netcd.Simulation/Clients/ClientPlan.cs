@@ -49,6 +49,7 @@ internal sealed class ClientPlan
         (Theme.Users, [ClientAction.ChangeUsers, ClientAction.Login]),
         (Theme.Load, [ClientAction.Burst]),
         (Theme.Upkeep, [ClientAction.Defragment]),
+        (Theme.Space, [ClientAction.Put, ClientAction.Backup, ClientAction.Compact, ClientAction.List]),
     ];
 
     private readonly (ClientAction Kind, int Weight)[] _weights;
@@ -73,11 +74,12 @@ internal sealed class ClientPlan
         Keys = prng.Percent(50) ? prng.Wild(1, 12) : prng.Wild(20, 300);
         KeyBytesMax = prng.Percent(3) ? prng.Wild(256, 200_000 / Keys + 256) : prng.Wild(4, 64);
         ValueBytesMax = prng.Percent(5) ? prng.Wild(16_000, 500_000)
-            : prng.Percent(setup.Has(Theme.Load) ? 60 : 25) ? prng.Wild(256, 16_000) : prng.Wild(4, 256);
+            : prng.Percent(setup.Has(Theme.Space) ? 100 : setup.Has(Theme.Load) ? 60 : 25) ? prng.Wild(256, 16_000) : prng.Wild(4, 256);
         OddPercent = prng.Percent(15) ? prng.Wild(2, 30) : 0;
         SlowPercent = setup.Has(Theme.Watches) ? prng.Next(40, 100) : prng.Percent(65) ? prng.Wild(3, 80) : 0;
         ImpatientPercent = prng.Percent(65) ? prng.Wild(3, 90) : 0;
         RushPercent = prng.Pick([0, 50, 100, 100]);
+        Polls = prng.Wild(150, 1600);
     }
 
     public int Clients { get; }
@@ -87,6 +89,9 @@ internal sealed class ClientPlan
 
     /// <summary>About how many operations all clients begin.</summary>
     public int Operations { get; }
+
+    /// <summary>About how many reads the client makes that only reads.</summary>
+    public int Polls { get; }
 
     public int Keys { get; }
 

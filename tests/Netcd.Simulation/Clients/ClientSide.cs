@@ -28,6 +28,7 @@ internal sealed class ClientSide
         _writes = new WriteCheck(Model, Judge, prng.Fork());
         _odd = new OddEncoder(prng.Fork());
         Log = new LogCheck(world, Model, Judge, _writes, Leases);
+        NewClusters = new NewClusterCheck(world, Model, prng.Fork());
         Root = Plan.HasUsers ? new SimCaller(ModelAuth.Root) : SimCaller.Nobody;
         world.Cluster.Applying += (run, entry) => Log.OnApplying(Network.LinkOf(run), entry);
     }
@@ -49,6 +50,8 @@ internal sealed class ClientSide
     public LeaseCheck Leases { get; }
 
     public LogCheck Log { get; }
+
+    public NewClusterCheck NewClusters { get; }
 
     /// <summary>Has root's certificate if the run has users.</summary>
     public SimCaller Root { get; }

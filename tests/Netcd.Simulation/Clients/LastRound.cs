@@ -37,6 +37,8 @@ internal sealed class LastRound(ClientSide side, KeyRequests requests, UpkeepOpe
         await UntilAsync(() => watching.Select(static client => client.FindUnfinished()).ToList().Find(static what => what is not null));
         watching.ForEach(static client => client.Close());
         await UntilAsync(() => side.Network.Links.Find(static link => link.Exchanges.Count > 0) is { } link ? $"a call that {link.Name} never answers" : null);
+        _unfinished = static () => "a new cluster that starts from a backup or from a member's data";
+        await side.NewClusters.FinishAsync();
     }
 
     private async Task UntilAsync(Func<string?> findUnfinished, Func<Task>? help = null)

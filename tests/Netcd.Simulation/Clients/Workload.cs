@@ -74,6 +74,8 @@ internal sealed class Workload
         }
 
         _side.Start(() => DisarmAsync(admin));
+        _side.NewClusters.Start();
+        _side.Start(() => PollAsync(NewClient()));
         _side.World.Landmarks.Reached += OnLandmark;
         for (var i = 0; i < _side.Plan.Clients; i++)
         {
@@ -115,6 +117,19 @@ internal sealed class Workload
         {
             await _side.PauseAsync(Prng.WildTime(200, 2000));
             await _upkeep.DisarmAsync(admin);
+        }
+    }
+
+    // Reads are cheap, so they can look at many more moments than the other clients do. It waits for its answers, as a controller does.
+    private async Task PollAsync(SimClient client)
+    {
+        var interval = _side.World.Setup.Duration / _side.Plan.Polls;
+        while (!_side.IsWindingDown)
+        {
+            var count = Prng.Wild(4, 48);
+            var reads = Task.WhenAll(Enumerable.Range(0, count).Select(_ => _keys.GetAsync(client)));
+            await _side.PauseAsync(interval * count * (Prng.Next(200) / 100.0));
+            await reads;
         }
     }
 

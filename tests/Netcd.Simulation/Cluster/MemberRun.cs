@@ -244,7 +244,7 @@ internal sealed class MemberRun
             return;
         }
 
-        if (Disk.Failures == 0 || failure.GetBaseException() is not IOException)
+        if (Disk.Failures == 0 || failure.GetBaseException() is not IOException { HResult: FaultInjector.InputOutputError or FaultInjector.NoSpace })
         {
             _world.Fail(_member is null ? "start" : "fatal", $"{Machine.Name}: {failure}");
         }

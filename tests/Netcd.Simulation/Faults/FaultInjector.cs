@@ -9,8 +9,8 @@ namespace Netcd.Simulation.Faults;
 /// <summary>Causes the faults of a run, at random times and from ambushes, until it heals everything.</summary>
 internal sealed class FaultInjector(World world, Prng prng)
 {
-    private const int InputOutputError = 5;
-    private const int NoSpace = 28;
+    public const int InputOutputError = 5;
+    public const int NoSpace = 28;
 
     private static readonly SimCall[] FailingCalls =
         [SimCall.Write, SimCall.Write, SimCall.SyncData, SimCall.SyncData, SimCall.SyncDirectory, SimCall.Rename, SimCall.Open, SimCall.Allocate];
@@ -89,6 +89,7 @@ internal sealed class FaultInjector(World world, Prng prng)
         var kind = prng.Pick(crashes.Length > 0 && prng.Percent(40) ? crashes : _kinds);
         if (kind is FaultKind.Kill or FaultKind.PowerCut && prng.Percent(60))
         {
+            world.HasHadFault = true;
             machine.EndAtChange(prng.Wild(0, 16), kind == FaultKind.Kill ? Ending.Killed : Ending.PowerCut);
         }
         else if (kind is FaultKind.LoopStall or FaultKind.DiskError or FaultKind.DiskFull)
@@ -117,6 +118,7 @@ internal sealed class FaultInjector(World world, Prng prng)
         var time = prng.WildTime(world.Setup.Has(Theme.CatchUp) ? 600 : 100, 10_000);
         world.Trace.Note($"fault: {kind} at {machine.Name} ({time.TotalSeconds:F2} s)");
         world.Tally.Add("faults");
+        world.HasHadFault |= kind != FaultKind.ClockJump;
         world.Landmarks.Reach(machine.Run, Landmarks.Fault);
         switch (kind)
         {

@@ -18,6 +18,10 @@ internal sealed class PlantSearch(SimCommand command)
 
     private static string Begin(string message) => message.Split('\n')[0] is var line && line.Length > 140 ? line[..140] : line;
 
+    // This fault needs another one, which watchers notice without any restart.
+    private static bool IsSideEffect(Plant plant, RunFailure failure) =>
+        plant == Plant.RevisionDecreasesAfterRestart && failure.Check is not ("equal state" or "revision");
+
     private bool Find(Plant plant)
     {
         var began = Environment.CpuUsage.TotalTime;
@@ -26,7 +30,7 @@ internal sealed class PlantSearch(SimCommand command)
         {
             var failure = Run(seed, plant);
             took = Environment.CpuUsage.TotalTime - began;
-            if (failure is not null && Run(seed, Plant.None) is null)
+            if (failure is not null && !IsSideEffect(plant, failure) && Run(seed, Plant.None) is null)
             {
                 Console.WriteLine($"{plant,-34} {seed - command.First + 1,6} seeds {took.TotalSeconds,6:F1} s  {failure.Check}: {Begin(failure.Message)}");
                 return true;

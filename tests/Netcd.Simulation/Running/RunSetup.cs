@@ -25,6 +25,7 @@ internal sealed class RunSetup
         (Theme.Users, 14, [FaultKind.Kill]),
         (Theme.Load, 10, []),
         (Theme.Upkeep, 20, [FaultKind.Kill]),
+        (Theme.Space, 6, []),
     ];
 
     public RunSetup(Prng prng, int? members)
@@ -41,6 +42,7 @@ internal sealed class RunSetup
         var percent = prng.Percent(Has(Theme.Load) ? 75 : 10) ? 0 : prng.Wild(themes.Count > 0 ? 4 : 15, 70);
         var favored = themes.SelectMany(static choice => choice.Faults).Where(_ => percent > 0 && prng.Percent(80)).ToList();
         Faults = [.. Enum.GetValues<FaultKind>().Where(kind => prng.Percent(percent) || favored.Contains(kind))];
+        IsStrained = Faults.Any(static kind => kind is FaultKind.SlowThreads or FaultKind.SlowDisk or FaultKind.TightQueues);
         Options = DrawOptions(prng);
         IsLogging = prng.Percent(5);
     }
@@ -55,6 +57,9 @@ internal sealed class RunSetup
 
     /// <summary>The kinds of faults in this run. With none, no request may time out.</summary>
     public IReadOnlyList<FaultKind> Faults { get; }
+
+    /// <summary>Whether members may be too slow, or their queues too short, to serve every request in time.</summary>
+    public bool IsStrained { get; }
 
     /// <summary>The settings that all members share.</summary>
     public MemberOptions Options { get; }
@@ -71,7 +76,7 @@ internal sealed class RunSetup
     private MemberOptions DrawOptions(Prng prng)
     {
         var segment = prng.Wild(4096L, 512 * 1024);
-        var checkpoints = prng.Percent(25);
+        var checkpoints = prng.Percent(Has(Theme.Leases) ? 50 : 25);
         var hashes = prng.Percent(70);
         return new MemberOptions
         {
@@ -86,13 +91,15 @@ internal sealed class RunSetup
             RaftLogBytesMax = prng.Wild(2048L, 32 << 20),
             SnapshotFilesMax = prng.Next(1, 5),
             WalFilesMax = prng.Next(1, 5),
-            QuotaBytes = prng.Percent(8) ? prng.Wild(64L * 1024, 1 << 20) : FlagDefaults.QuotaBytes,
+            QuotaBytes = Has(Theme.Space) || prng.Percent(5) ? prng.Wild(64L * 1024, Has(Theme.Space) ? 512 * 1024 : 1 << 20) : FlagDefaults.QuotaBytes,
             LearnersMax = prng.Next(1, 3),
             MaxClusterVersion = prng.Percent(50) ? "3.5.0" : "3.6.0",
             LeaseCheckpoints = checkpoints,
             LeaseCheckpointsPersist = checkpoints,
             DefragmentAtStartBytes = prng.Percent(10) ? 1 : 0,
-            AutoCompaction = prng.Percent(10) ? new AutoCompactionOptions { Period = prng.WildTime(500, 10_000) } : new(),
+            AutoCompaction = prng.Percent(10) ? new AutoCompactionOptions { Period = prng.WildTime(500, 10_000) }
+                : prng.Percent(5) ? new AutoCompactionOptions { Revisions = prng.Wild(1, 100) }
+                : new(),
             Corruption = new CorruptionOptions
             {
                 ChecksAtStart = prng.Percent(15),

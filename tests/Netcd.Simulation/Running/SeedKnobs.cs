@@ -23,6 +23,8 @@ internal sealed class SeedKnobs(ulong seed, RunSetup setup)
         (Theme.CatchUp, ["MemorySnapshotEntries", "SpareEntriesMax", "SpareBytesMax", "SnapshotReleaseDelay"]),
         (Theme.History, ["IndexLeafSlots", "LeavesBetweenSearches", "SlicesPerCommitMax", "DirtyDeletesMax"]),
         (Theme.Load, ["ForwardWindowMessages", "ForwardedBytesMax", "StreamFlushBytes"]),
+        (Theme.Space, ["HeldBytesMin", "DatabaseGrowthBytes"]),
+        (Theme.Leases, ["LeaseCheckpointMilliseconds"]),
         (Theme.Upkeep, ["DefragmentPieceBytes", "LastRoundRecordsMax"]),
     ];
 
@@ -51,7 +53,7 @@ internal sealed class SeedKnobs(ulong seed, RunSetup setup)
             : prng.Wild(least, Math.Min(usual, prng.Percent(85) ? least * 32 : usual));
 
         // One small append for each round trip cannot carry a burst in time, which counts as a fault.
-        value = name == "InflightMessagesMax" && setup.Faults.Count == 0 ? Math.Max(value, 16) : value;
+        value = name == "InflightMessagesMax" && !setup.IsStrained ? Math.Max(value, 16) : value;
         _values[name] = (usual, value);
         return value;
     }

@@ -27,4 +27,7 @@ internal enum Theme
 
     /// <summary>Defragmentation in small steps.</summary>
     Upkeep,
+
+    /// <summary>Slow backups and lists keep pages while the database is close to its quota.</summary>
+    Space,
 }

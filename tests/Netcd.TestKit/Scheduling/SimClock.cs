@@ -12,6 +12,9 @@ public sealed class SimClock(SimProcess process, double rate) : TimeProvider
     private TimeSpan _stillFrom;
     private TimeSpan _stillUntil;
 
+    /// <summary>The true time at which the last standstill ends; zero if there was none.</summary>
+    public TimeSpan StillUntil => _stillUntil;
+
     /// <summary>How far the time of day is wrong. It may jump; timestamps and timers do not.</summary>
     public TimeSpan WallOffset { get; set; }
 

@@ -31,19 +31,22 @@ internal sealed class AnswerJudge(World world, EtcdModel model)
     /// <summary>Notes something that may cost the cluster its leader for a while.</summary>
     public void Disturb() => _disturbedAt = world.Now;
 
-    /// <summary>Does the same for as long as a call is open.</summary>
-    public async Task DisturbAsync(Task call)
+    /// <summary>Does the same for as long as a call is open, and afterwards unless it was refused.</summary>
+    public async Task DisturbAsync(ClientCall call, Task making)
     {
         _disturbances++;
-        await call;
+        await making;
         _disturbances--;
-        Disturb();
+        if (call.Status is not { } status || status.IsOK || status == ClientCall.Lost || status == ClientCall.GaveUp || ModelErrors.IsOutage(status))
+        {
+            Disturb();
+        }
     }
 
     /// <summary>Whether faults, or the operators' own work, explain that a call was not served.</summary>
     public bool IsExcused(ClientCall call) => _disturbances > 0 || call.SentAt < _disturbedAt + Aftermath
-        || (world.Setup.Faults.Count > 0 && (world.HealedAt is not { } healed || call.SentAt < healed + Aftermath))
-        || model.Now.Members.Removed.Contains(call.Link.Id);
+        || (world.HasHadFault && (world.HealedAt is not { } healed || call.SentAt < healed + Aftermath))
+        || model.Now.Members.Removed.Contains(call.Link.Id) || HasLackedVoter(call);
 
     public void Count(ClientCall call)
     {
@@ -77,7 +80,7 @@ internal sealed class AnswerJudge(World world, EtcdModel model)
         if (status.IsOK)
         {
             var isOpenToLearners = call.Request is StatusRequest or SnapshotRequest or RangeRequest { Serializable: true };
-            Require(isOpenToLearners || model.AnySince(call.LocalIndex, moment => !IsLearner(moment, call)), call, "a learner has served it");
+            Require(isOpenToLearners || model.AnySince(call.StreamIndex ?? call.LocalIndex, moment => !IsLearner(moment, call)), call, "a learner has served it");
             return true;
         }
 
@@ -101,7 +104,7 @@ internal sealed class AnswerJudge(World world, EtcdModel model)
         }
         else if (status == ModelErrors.NotCapable)
         {
-            Justify(call, status, string.CompareOrdinal(model[call.LocalIndex].Members.Version, "3.5") < 0);
+            Justify(call, status, model.AnySince(call.LocalIndex, static moment => string.CompareOrdinal(moment.Members.Version, "3.5") < 0));
         }
         else if (status.Message.EndsWith("was read too slowly, so its space was reclaimed", StringComparison.Ordinal))
         {
@@ -227,6 +230,10 @@ internal sealed class AnswerJudge(World world, EtcdModel model)
     private static bool IsLearner(Moment moment, ClientCall call) => moment.Members.Find(call.Link.Id) is { IsListedLearner: true, IsVoter: false };
 
     private static string TextOf(ModelAnswer answer) => answer.Status.IsOK ? MessageText.Of(answer.Response, itemsMax: 30) : $"\"{answer.Status}\"";
+
+    // The quorum may need a voter that was added, and that takes long to join: as in etcd, it first waits for a read of each member.
+    private bool HasLackedVoter(ClientCall call) => world.Cluster.Machines.Count > world.Setup.Members
+        && model.AnySince(call.LocalIndex, static moment => moment.Members.All.Exists(static member => member is { IsVoter: true, Name: "" }));
 
     // False if the caller was refused.
     private bool IsPermitted(ClientCall call, Status status)

@@ -16,7 +16,7 @@ using Netcd.TestKit.Disk;
 namespace Netcd.Simulation.Clients.Checking;
 
 /// <summary>Restores a backup on a disk of its own, and compares it with the model after the entry that it names.</summary>
-internal sealed class BackupCheck(EtcdModel model)
+internal sealed class BackupCheck(EtcdModel model, NewClusterCheck newClusters)
 {
     private const string BackupPath = "/backup";
 
@@ -39,6 +39,7 @@ internal sealed class BackupCheck(EtcdModel model)
         }
 
         int index;
+        KeyValueHash ofFile;
         using (var database = BboltDatabase.Open(_disk, BackupPath, new BboltOptions { ReadOnly = true }))
         {
             if (database.Check() is [var damage, ..])
@@ -47,6 +48,7 @@ internal sealed class BackupCheck(EtcdModel model)
             }
 
             using var transaction = database.BeginRead();
+            FileHash.Read(transaction, 0, out ofFile);
             index = transaction.TryGetBucket("meta"u8, out var meta) && meta.TryGet("consistent_index"u8, out var number)
                 ? (int)BinaryPrimitives.ReadUInt64BigEndian(number)
                 : 0;
@@ -57,8 +59,29 @@ internal sealed class BackupCheck(EtcdModel model)
             return $"includes the entries up to {index}";
         }
 
+        newClusters.AddRestored(_disk.Kill(), "/restored");
         using var backend = Backend.Open(_disk, "/restored/member/snap/db", new BackendOptions { NoSync = true }, static _ => { });
-        return Compare(MvccStore.Open(backend, lessor: null, new StoreOptions()), index) is { } fault ? $"as of entry {index}: {fault}" : null;
+        var store = MvccStore.Open(backend, lessor: null, new StoreOptions());
+        return Compare(store, index) is { } fault ? $"as of entry {index}: {fault}"
+            : !store.IsCompacting && store.HashKeyValues(0, out var served, out _) == StoreStatus.Ok && served != ofFile
+                ? $"has {ofFile}, but a member on it has {served}"
+            : null;
+    }
+
+    /// <summary>Returns how a store differs from the model at a revision; null if it does not.</summary>
+    public static string? CompareKeys(EtcdModel model, MvccStore store, long revision)
+    {
+        if (store.Range(new RangeQuery { Key = [0], RangeEnd = [0], Revision = revision }, out var selection) is var status && selection is null)
+        {
+            return $"revision {revision} cannot be read: {status}";
+        }
+
+        var expected = model.Keys.Read(ModelRange.All, revision);
+        var found = Enumerable.Range(0, selection.KvCount).Select(at => KeyValue.Parser.ParseFrom(selection.StoredAt(at))).ToList();
+        selection.Release();
+        return expected.SequenceEqual(found)
+            ? null
+            : $"revision {revision} lacks {MessageText.Of(expected.Except(found).FirstOrDefault())}, and has {MessageText.Of(found.Except(expected).FirstOrDefault())}";
     }
 
     private string? Compare(MvccStore store, int index)
@@ -72,27 +95,12 @@ internal sealed class BackupCheck(EtcdModel model)
         var oldest = Math.Max(1, moment.CompactRevision);
         var leases = store.Backend.Scan(BucketId.Lease).Select(static pair => Proto.Lease.Lease.Parser.ParseFrom(pair.Value))
             .Select(static lease => (lease.ID, lease.TTL)).Order();
-        return CompareKeys(store, moment.Revision) ?? CompareKeys(store, oldest) ?? CompareKeys(store, (oldest + moment.Revision) / 2)
+        return CompareKeys(model, store, moment.Revision) ?? CompareKeys(model, store, oldest) ?? CompareKeys(model, store, (oldest + moment.Revision) / 2)
             ?? (!leases.SequenceEqual(model.Leases.At(index).Select(static lease => (lease.Id, lease.TtlSeconds)).Order()) ? "the leases differ"
                 : !Names(BucketId.AuthUsers).SequenceEqual(moment.Auth.Users.Keys) ? "the users differ"
                 : !Names(BucketId.AuthRoles).SequenceEqual(moment.Auth.Roles.Keys) ? "the roles differ"
                 : null);
 
         IEnumerable<string> Names(BucketId bucket) => store.Backend.Scan(bucket).Select(static pair => Encoding.UTF8.GetString(pair.Key));
-    }
-
-    private string? CompareKeys(MvccStore store, long revision)
-    {
-        if (store.Range(new RangeQuery { Key = [0], RangeEnd = [0], Revision = revision }, out var selection) is var status && selection is null)
-        {
-            return $"revision {revision} cannot be read: {status}";
-        }
-
-        var expected = model.Keys.Read(ModelRange.All, revision);
-        var found = Enumerable.Range(0, selection.KvCount).Select(at => KeyValue.Parser.ParseFrom(selection.StoredAt(at))).ToList();
-        selection.Release();
-        return expected.SequenceEqual(found)
-            ? null
-            : $"revision {revision} lacks {MessageText.Of(expected.Except(found).FirstOrDefault())}, and has {MessageText.Of(found.Except(expected).FirstOrDefault())}";
     }
 }

@@ -2,6 +2,7 @@ using Netcd.Proto.EtcdServer;
 using Netcd.Simulation.Clients.Transport;
 using Netcd.Simulation.Cluster;
 using Netcd.Simulation.Model;
+using Netcd.Store.Leases;
 
 namespace Netcd.Simulation.Clients.Checking;
 
@@ -89,7 +90,7 @@ internal sealed class LeaseCheck(World world, EtcdModel model, AnswerJudge judge
         {
             judge.Fail("leases", call, "has a TTL, but had been revoked before");
         }
-        else if (response.GrantedTTL != lease.TtlSeconds || response.TTL > lease.TtlSeconds + ExtensionSeconds)
+        else if (response.GrantedTTL != lease.TtlSeconds || response.TTL > lease.TtlSeconds + ExtensionSeconds + SpreadSecondsMax())
         {
             judge.Fail("leases", call, $"has {response.TTL} of {response.GrantedTTL} s left, but was granted for {lease.TtlSeconds} s");
         }
@@ -114,6 +115,9 @@ internal sealed class LeaseCheck(World world, EtcdModel model, AnswerJudge judge
     /// <summary>Whether a lease did not exist at some moment from an entry until now.</summary>
     public bool WasMissing(long id, int first) => Indexes(first).Any(index => model.Leases.Within(id, index, index) is null);
 
+    // A new leader delays leases if more would expire together than it can revoke.
+    private int SpreadSecondsMax() => model.Leases.All.Count >= new LessorOptions().RevokeRatePerSecond ? model.Leases.All.Count : 0;
+
     private IEnumerable<int> Indexes(int first) => Enumerable.Range(first, model.Index - first + 1);
 
     private void CheckMissing(ClientCall call, long id, int first)
@@ -125,7 +129,7 @@ internal sealed class LeaseCheck(World world, EtcdModel model, AnswerJudge judge
     }
 
     // A leader whose clock has stood still cannot know that it was replaced meanwhile. No lease is safe against that.
-    private bool HasClockStoodStill(ClientCall call) => network.EverLinked.Any(link => link.Run.Process.PausedUntil is var resumed
+    private bool HasClockStoodStill(ClientCall call) => network.EverLinked.Any(link => link.Run.Process.Time.StillUntil is var resumed
         && resumed > TimeSpan.Zero && resumed <= world.Now && resumed > call.SentAt - TimeSpan.FromSeconds(ExtensionSeconds));
 
     private void CheckEnd(ModelLease lease)

@@ -2,6 +2,7 @@ using Google.Protobuf;
 using Netcd.Base.Records;
 using Netcd.Proto.EtcdServer;
 using Netcd.Proto.Membership;
+using Netcd.Server.Compaction;
 using Netcd.Simulation.Clients.Operations;
 using Netcd.Simulation.Clients.Transport;
 using Netcd.Simulation.Model;
@@ -107,6 +108,11 @@ internal sealed class LogCheck(World world, EtcdModel model, AnswerJudge judge, 
         {
             leases.OnExpired(revoked);
         }
+        else if (write is null && revoked is not null)
+        {
+            // An alarm has refused it. As in etcd, renewals of this lease wait until the leader tries again.
+            judge.Disturb();
+        }
         else if (write is not null && answer.Response is LeaseGrantResponse granted && model.Leases.Live(granted.ID) is { } lease)
         {
             leases.Promise(lease, write.Call);
@@ -118,7 +124,7 @@ internal sealed class LogCheck(World world, EtcdModel model, AnswerJudge judge, 
     {
         Request or ClusterVersionSetRequest or ClusterMemberAttrSetRequest or LeaseRevokeRequest or InternalAuthenticateRequest => true,
         LeaseCheckpointRequest => world.Setup.Options.LeaseCheckpoints,
-        CompactionRequest => world.Setup.Options.AutoCompaction.Period > TimeSpan.Zero,
+        CompactionRequest => world.Setup.Options.AutoCompaction != new AutoCompactionOptions(),
         AlarmRequest { Action: AlarmRequest.Types.AlarmAction.Activate, Alarm: AlarmType.Nospace } => judge.IsQuotaSmall,
         TxnRequest txn => logged.Bytes.IsEmpty || (txn.Compare is [var compare] && LockOperations.Owns(compare.Key)),
         DeleteRangeRequest delete => LockOperations.Owns(delete.Key),

@@ -31,7 +31,7 @@ internal sealed class BackupOperations(ClientSide side)
         if (side.Succeeded(call, status => status == Grpc.GrpcErrors.HandlerFailed && side.Judge.HasDiskFaults))
         {
             side.Judge.Count(call);
-            if (new BackupCheck(side.Model).FindFault(file.ToArray(), call.LocalIndex) is { } fault)
+            if (new BackupCheck(side.Model, side.NewClusters).FindFault(file.ToArray(), call.LocalIndex) is { } fault)
             {
                 side.Judge.Fail("backup", call, fault);
             }

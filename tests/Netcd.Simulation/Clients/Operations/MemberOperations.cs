@@ -45,7 +45,7 @@ internal sealed class MemberOperations(ClientSide side)
         var target = Prng.Pick(Members.All).Id;
         var leader = Prng.Percent(90) ? side.Serving.Find(static link => link.Run.Member.Leader == link.Run.Member.Id) : null;
         var call = client.NewRootCall(new MoveLeaderRequest { TargetID = target }, leader);
-        await side.Judge.DisturbAsync(side.Network.CallAsync(call));
+        await side.Judge.DisturbAsync(call, side.Network.CallAsync(call));
         if (side.Succeeded(call, status => status == ModelErrors.NotLeader
             || (status == ModelErrors.BadTransferee && Ever(call, members => members.Find(target) is not { IsVoter: true }))))
         {
@@ -148,7 +148,7 @@ internal sealed class MemberOperations(ClientSide side)
     private async Task<bool> ChangeAsync(ClientCall call, Func<Status, bool> hasReason)
     {
         var mayBeUnhealthy = call.SentAt < HealthyAfter || side.Judge.IsExcused(call);
-        await side.Judge.DisturbAsync(side.Network.CallAsync(call));
+        await side.Judge.DisturbAsync(call, side.Network.CallAsync(call));
         return side.Succeeded(call, status => hasReason(status) || (status == ModelErrors.Unhealthy && call.Request is MemberAddRequest or MemberRemoveRequest
             && (mayBeUnhealthy || side.Model[call.SentIndex].Members != Members || Members.All.Count == 2)));
     }

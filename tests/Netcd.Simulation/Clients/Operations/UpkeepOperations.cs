@@ -20,10 +20,10 @@ internal sealed class UpkeepOperations(ClientSide side, KeyRequests requests)
 
     public async Task DefragmentAsync(SimClient client)
     {
-        // It fails if the disk does, or if a snapshot replaces the database.
+        // It fails only if the disk does, or if the member stops.
         var call = client.NewRootCall(new DefragmentRequest());
         if (TakeTurn(client) && await side.CallAsync(call, status => status.Code == StatusCode.Unknown
-            && (side.Judge.HasDiskFaults || side.Judge.IsExcused(call) || call.Link.HasSkippedAfter(call.LocalIndex))))
+            && (call.Link.Run.Disk.Failures > 0 || !call.Link.Run.IsOpen)))
         {
             side.Judge.Count(call);
         }

@@ -62,6 +62,7 @@ internal sealed class SimStreamCall : StreamOut, ISimCall
             if (TakesInput)
             {
                 request.LocalIndex = _call.Link.AppliedIndex;
+                request.StreamIndex = _call.LocalIndex;
                 _handler?.OnMessage(payload);
                 Array.Fill(payload, Filler);
             }

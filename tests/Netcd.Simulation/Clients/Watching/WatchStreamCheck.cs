@@ -209,7 +209,7 @@ internal sealed class WatchStreamCheck(ClientSide side, ClientCall stream)
         {
             foreach (var expected in Model.Keys.EventsAt(revision))
             {
-                if (revision <= Model.Now.CompactRevision && IsOverwritten(expected, revision)
+                if (Model.Keys.HasDoubleWrites && revision <= Model.Now.CompactRevision && IsOverwritten(expected, revision)
                     && (at == events.Count || !IsSame(watcher, expected, events[at])))
                 {
                     continue;

@@ -1,0 +1,118 @@
+using Netcd.Base;
+using Netcd.Server;
+using Netcd.Simulation.Cluster;
+using Netcd.Simulation.Model;
+using Netcd.Simulation.Running;
+using Netcd.TestKit;
+using Netcd.TestKit.Disk;
+
+namespace Netcd.Simulation.Clients.Checking;
+
+/// <summary>
+/// Starts a cluster of one member from a restored backup, or with <c>--force-new-cluster</c> from what a power cut leaves of a
+/// member's disk. It must serve with the model's keys, and do so again after a restart.
+/// </summary>
+internal sealed class NewClusterCheck(World world, EtcdModel model, Prng prng)
+{
+    private const int ForcedPercent = 15;
+
+    private readonly List<(SimDisk Disk, MemberOptions Options)> _sources = [];
+
+    /// <summary>In some runs, copies the disk of a member at a random time.</summary>
+    public void Start()
+    {
+        if (prng.Percent(ForcedPercent))
+        {
+            world.Outside.After(world.Setup.Duration * (prng.Next(100) / 100.0), "look", CopyDisk);
+        }
+    }
+
+    public void AddRestored(SimDisk disk, string directory) => _sources.Add((disk, Options("default") with { DataDirectory = directory }));
+
+    /// <summary>Runs when the model has all entries that the copies can have.</summary>
+    public async Task FinishAsync()
+    {
+        foreach (var (disk, options) in _sources)
+        {
+            if (await StartAsync(disk, options, revisionMin: 0) is { } revision)
+            {
+                world.Tally.Add(options.ForceNewCluster ? "clusters forced" : "clusters restored");
+                await StartAsync(disk, options with { ForceNewCluster = false }, revision);
+            }
+        }
+    }
+
+    // etcd refuses a learner too. So it does a member that the leader has not sent its own addition yet.
+    private void CopyDisk()
+    {
+        var voters = world.Cluster.Running.Where(static run => run is { IsUp: true, IsServing: true, Member.IsLearner: false }).ToList();
+        if (voters.Count > 0 && prng.Pick(voters) is var run)
+        {
+            _sources.Add((run.Disk.CrashKeepNothing(), Options(run.Machine.Name) with { ForceNewCluster = true }));
+        }
+    }
+
+    private MemberOptions Options(string name) => world.Setup.Options with
+    {
+        Name = name,
+        AutoCompaction = new(),
+        AdvertisePeerUrls = [FlagDefaults.PeerUrl],
+        InitialCluster = [new InitialMember(name, [FlagDefaults.PeerUrl])],
+        Seed = prng.NextUInt64(),
+        Log = new TraceLog(world),
+        OnFatal = problem => world.Fail("new cluster", $"{name}: {problem}"),
+    };
+
+    // Returns the revision; null if the member has a reason not to start.
+    private Task<long?> StartAsync(SimDisk disk, MemberOptions options, long revisionMin)
+    {
+        var done = new TaskCompletionSource<long?>();
+        var process = new SimProcess(world.Scheduler, "new") { Pace = Paces.Healthy(prng) };
+        process.Post("main", () => _ = world.GuardAsync(async () =>
+        {
+            var revision = await ServeAsync(options with { Disk = disk, Time = process.Time, Runtime = process }, process, revisionMin);
+            process.Kill();
+            world.Outside.Post("look", () => done.SetResult(revision));
+        }));
+        return done.Task;
+    }
+
+    private async Task<long?> ServeAsync(MemberOptions options, SimProcess process, long revisionMin)
+    {
+        Member member;
+        try
+        {
+            member = Member.Open(options);
+        }
+        catch (MemberStartException refusal) when (options.ForceNewCluster && MayBeRefused(refusal))
+        {
+            world.Trace.Note($"refuses to start: {refusal.Message}");
+            return null;
+        }
+
+        using (member)
+        {
+            member.Start();
+            await member.Ready;
+
+            // The continuation may run in one of the member's loops, which cannot close it.
+            var turn = new TaskCompletionSource();
+            process.Post("main", turn.SetResult);
+            await turn.Task;
+            var revision = member.Store.CurrentRevision;
+            var fault = member.Members is not [{ IsLearner: false } only] || only.Id != member.Id ? $"has {member.Members.Count} members"
+                : revision < revisionMin || revision > model.Now.Revision ? $"has revision {revision}"
+                : BackupCheck.CompareKeys(model, member.Store, revision);
+            if (fault is not null)
+            {
+                world.Fail("new cluster", $"from the data of {options.Name}: {fault}");
+            }
+
+            return revision;
+        }
+    }
+
+    // The copy may be from before a promotion, or from after a removal.
+    private bool MayBeRefused(MemberStartException refusal) =>
+        refusal.Message.EndsWith("it cannot form a new cluster", StringComparison.Ordinal) && world.Cluster.Machines.Count + model.Now.Members.Removed.Count > world.Setup.Members;
+}
