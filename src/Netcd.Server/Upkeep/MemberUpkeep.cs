@@ -98,7 +98,7 @@ internal sealed class MemberUpkeep : IDisposable
 
     internal void Ticked(ulong ticks)
     {
-        // Not the lessor's own answer: its lock may be held for long, and the raft loop must not wait.
+        // Not the lessor's own answer: its lock may be held for long, and a tick must not wait for it.
         if (_core.Status.Leader == _core.Id)
         {
             Loop.PostOnce(_leases.Work);
