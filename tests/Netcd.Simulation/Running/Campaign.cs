@@ -23,7 +23,8 @@ internal sealed class Campaign(SimCommand command)
         var size = Math.Min(PartSeedsMax, (SeedCount + (ulong)command.Jobs - 1) / (ulong)command.Jobs);
         var next = command.First;
         var state = ReadState();
-        if (state.RemoveAll(done => done.Origin != command.Origin) is > 0 and var others)
+        var origin = command.Origin;
+        if (state.RemoveAll(done => done.Origin != origin) is > 0 and var others)
         {
             Console.Error.WriteLine($"{others} parts in {command.StateFile} ran with other code or options, and do not count");
         }
@@ -84,6 +85,12 @@ internal sealed class Campaign(SimCommand command)
         var result = worker.Run(part.First, part.Last, lines);
         lock (_gate)
         {
+            if (result is not null && result.Origin != command.Origin)
+            {
+                lines.Add($"the code has changed during the campaign; seeds {part.First}..{part.Last} are not counted");
+                result = null;
+            }
+
             lines.ForEach(Console.WriteLine);
             _hasFailed |= result is not { Failures.Count: 0 };
             if (result is null)

@@ -17,6 +17,8 @@ internal sealed class CampaignWorker(IEnumerable<string> options) : IDisposable
     /// <summary>The other side: runs the seeds that each line of input names.</summary>
     public static int Serve(SimCommand command)
     {
+        // Read now, before a build can replace the files.
+        _ = command.Origin;
         var pool = new CapturedPool();
         while (Console.ReadLine()?.Split(' ') is [var first, var last])
         {

@@ -59,7 +59,7 @@ internal sealed class BackupCheck(EtcdModel model, NewClusterCheck newClusters)
             return $"includes the entries up to {index}";
         }
 
-        newClusters.AddRestored(_disk.Kill(), "/restored");
+        newClusters.AddRestored(_disk.Kill(), "/restored", model[index].Revision);
         using var backend = Backend.Open(_disk, "/restored/member/snap/db", new BackendOptions { NoSync = true }, static _ => { });
         var store = MvccStore.Open(backend, lessor: null, new StoreOptions());
         return Compare(store, index) is { } fault ? $"as of entry {index}: {fault}"

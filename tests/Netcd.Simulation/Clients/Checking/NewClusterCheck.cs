@@ -3,6 +3,7 @@ using Netcd.Server;
 using Netcd.Simulation.Cluster;
 using Netcd.Simulation.Model;
 using Netcd.Simulation.Running;
+using Netcd.Store.Storage;
 using Netcd.TestKit;
 using Netcd.TestKit.Disk;
 
@@ -16,7 +17,7 @@ internal sealed class NewClusterCheck(World world, EtcdModel model, Prng prng)
 {
     private const int ForcedPercent = 15;
 
-    private readonly List<(SimDisk Disk, MemberOptions Options)> _sources = [];
+    private readonly List<(SimDisk Disk, MemberOptions Options, long RevisionMin)> _sources = [];
 
     /// <summary>In some runs, copies the disk of a member at a random time.</summary>
     public void Start()
@@ -27,14 +28,15 @@ internal sealed class NewClusterCheck(World world, EtcdModel model, Prng prng)
         }
     }
 
-    public void AddRestored(SimDisk disk, string directory) => _sources.Add((disk, Options("default") with { DataDirectory = directory }));
+    public void AddRestored(SimDisk disk, string directory, long revision) =>
+        _sources.Add((disk, Options("default") with { DataDirectory = directory }, revision));
 
     /// <summary>Runs when the model has all entries that the copies can have.</summary>
     public async Task FinishAsync()
     {
-        foreach (var (disk, options) in _sources)
+        foreach (var (disk, options, revisionMin) in _sources)
         {
-            if (await StartAsync(disk, options, revisionMin: 0) is { } revision)
+            if (await StartAsync(disk, options, revisionMin) is { } revision)
             {
                 world.Tally.Add(options.ForceNewCluster ? "clusters forced" : "clusters restored");
                 await StartAsync(disk, options with { ForceNewCluster = false }, revision);
@@ -42,13 +44,15 @@ internal sealed class NewClusterCheck(World world, EtcdModel model, Prng prng)
         }
     }
 
-    // etcd refuses a learner too. So it does a member that the leader has not sent its own addition yet.
     private void CopyDisk()
     {
         var voters = world.Cluster.Running.Where(static run => run is { IsUp: true, IsServing: true, Member.IsLearner: false }).ToList();
         if (voters.Count > 0 && prng.Pick(voters) is var run)
         {
-            _sources.Add((run.Disk.CrashKeepNothing(), Options(run.Machine.Name) with { ForceNewCluster = true }));
+            // The log may have more, but its commit index is written lazily.
+            var disk = run.Disk.CrashKeepNothing();
+            var stored = BackendFile.Check(disk.Kill(), "/data/member/snap/db");
+            _sources.Add((disk, Options(run.Machine.Name) with { ForceNewCluster = true }, model[(int)stored.Value].Revision));
         }
     }
 
