@@ -161,7 +161,7 @@ internal sealed class LeaseKeepAliveCall : ApiStreamCall
         var renewal = new LeaseRenewal(lease, requests, Api.Member.Store.CurrentRevision, Api.Member.Term);
         _begun.Enqueue(renewal);
 
-        // The renewal is not canceled with the call, because it never waits for long, and then nobody needs the answer.
+        // The renewal is not canceled with the call, because it rarely waits long, and then nobody needs the answer.
         var renewing = Api.Member.RenewLeaseAsync(lease, CancellationToken.None);
         if (renewing.IsCompletedSuccessfully)
         {

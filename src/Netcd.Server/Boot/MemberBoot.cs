@@ -87,7 +87,7 @@ internal sealed class MemberBoot(MemberOptions options, Action<Exception> onFata
         catch (CorruptionException gap) when (snapshots.ReadFailure is { } failure)
         {
             // The data may be whole, so the operator must not take it for damaged and delete it.
-            throw new IOException($"{failure.Message}; the log needs that snapshot: {gap.Message}", failure);
+            throw new IOException($"{failure.Message}; without that snapshot: {gap.Message}", failure);
         }
     }
 

@@ -18,8 +18,8 @@ internal sealed class LeadershipProof(ILeaseHost host, TimeProvider time, TimeSp
         || (Volatile.Read(ref _askedAt) is not Never and var asked && time.GetElapsedTime(asked) < electionTimeout);
 
     /// <summary>
-    /// Asks a quorum, unless one has confirmed this leader lately. Refusals: <see cref="Refusal.NotPrimaryLessor"/> and
-    /// <see cref="Refusal.Stopped"/>.
+    /// Asks a quorum, unless one has confirmed this leader lately. Refusals: <see cref="Refusal.NotPrimaryLessor"/>,
+    /// <see cref="Refusal.NoLeader"/> and <see cref="Refusal.Stopped"/>.
     /// </summary>
     internal ValueTask<Refusal> ProveAsync() => IsFresh ? new(Refusal.None) : new(AskAsync());
 
@@ -44,7 +44,9 @@ internal sealed class LeadershipProof(ILeaseHost host, TimeProvider time, TimeSp
         var refusal = await host.ReadIndexAsync();
         if (refusal != Refusal.None || host.Leader != host.Id)
         {
-            return refusal == Refusal.Stopped ? refusal : Refusal.NotPrimaryLessor;
+            return refusal == Refusal.Stopped ? refusal
+                : host.Leader.IsNone ? Refusal.NoLeader
+                : Refusal.NotPrimaryLessor;
         }
 
         Volatile.Write(ref _askedAt, asked);

@@ -107,8 +107,8 @@ public sealed class ClientFaultTests(ITestOutputHelper output)
             CommandTimeout = AnswerLimit,
         });
 
-    // The remaining time of a lease that nobody keeps alive never grows, and an expired lease never returns. Like Go's,
-    // a leader that stalled for longer than the TTL may report a lease as expired until it learns of its successor.
+    // The remaining time of a lease that nobody keeps alive never grows, and an expired lease never returns. A Go
+    // leader that stalled for longer than the TTL may report a lease as expired until it learns of its successor.
     private static async Task CheckIsKeptAsync(
         EtcdClient client, LeaseKeepAlive keepAlive, long id, CancellationToken stop)
     {

@@ -73,7 +73,7 @@ public sealed class LeaseServiceTests
             return Refusal.LeaderChanged;
         };
         var renewing = _leases.RenewAsync(Lease, default).AsTask();
-        _time.Advance(TimeSpan.FromSeconds(7));
+        Assert.True(renewing.IsCompleted);
         Assert.Equal(Refusal.NoLeader, (await renewing).Refusal);
         Assert.Empty(_peers.Asked);
     }
