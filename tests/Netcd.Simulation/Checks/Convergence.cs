@@ -21,6 +21,16 @@ internal sealed class Convergence(World world)
         string.Concat(world.Cluster.Machines.Select(static machine =>
             $"{machine.Name}: {(machine.Run is { IsOpen: true } run ? $"{(run.IsServing ? "" : "not serving, ")}{run.Member.DescribeLoops()}" : "down\n")}")));
 
+    /// <summary>
+    /// Whether one of two voters was removed, and a fault kept the other from learning that. As in etcd, it then waits for
+    /// a vote that never comes, and only <c>--force-new-cluster</c> helps.
+    /// </summary>
+    public bool AwaitsRemovedVoter() => world.HasHadFault
+        && world.Cluster.Members.Where(static member => !member.IsLearner).ToList() is [var last]
+        && world.Cluster.MachineOf(last).Run is { IsOpen: true, Member: { Leader.IsNone: true } survivor }
+        && survivor.RaftLog.LastIndex > survivor.CommittedIndex
+        && survivor.Members.Any(member => !member.IsLearner && world.Cluster.IsRemoved(member.Id));
+
     public bool IsReached()
     {
         world.Cluster.LookAtMembers();

@@ -72,20 +72,37 @@ internal sealed class SeedRun(World world, CapturedPool pool)
             workload.WindDown();
         });
         var convergence = new Convergence(world);
-        Await("convergence", convergence.WaitAsync, convergence.Describe);
-        Await("progress", workload.FinishAsync, workload.DescribeUnfinished);
-        Await("rest", checks.FinishAsync, checks.DescribeUnfinished);
-    }
-
-    private void Await(string check, Func<Task> work, Func<string> describe)
-    {
-        Task? task = null;
-        world.Outside.Post(check, () => task = world.GuardAsync(work));
-        if (!RunUntil(() => task is { IsCompleted: true }, ConvergenceMax))
+        if (!Await("convergence", convergence.WaitAsync))
         {
-            world.Fail(check, $"not within {ConvergenceMax.TotalSeconds} s without faults: {describe()}");
+            if (convergence.AwaitsRemovedVoter())
+            {
+                world.Tally.Add("clusters that wait for a removed voter");
+                return;
+            }
+
+            FailLate("convergence", convergence.Describe());
+        }
+        else if (!Await("progress", workload.FinishAsync))
+        {
+            FailLate("progress", workload.DescribeUnfinished());
+        }
+        else if (!Await("rest", checks.FinishAsync))
+        {
+            FailLate("rest", checks.DescribeUnfinished());
         }
     }
+
+    // False if the time is up. A pause cannot be healed, so the time counts from its end.
+    private bool Await(string name, Func<Task> work)
+    {
+        Task? task = null;
+        world.Outside.Post(name, () => task = world.GuardAsync(work));
+        var resumed = world.Cluster.Machines.Select(static machine => machine.Run?.Process.PausedUntil ?? default).Append(world.Now).Max();
+        return RunUntil(() => task is { IsCompleted: true }, resumed - world.Now + ConvergenceMax);
+    }
+
+    private void FailLate(string check, string state) =>
+        world.Fail(check, $"not within {ConvergenceMax.TotalSeconds} s without faults: {state}");
 
     private bool RunUntil(Func<bool> isDone, TimeSpan within)
     {

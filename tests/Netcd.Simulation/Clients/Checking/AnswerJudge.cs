@@ -100,11 +100,11 @@ internal sealed class AnswerJudge(World world, EtcdModel model)
         }
         else if (status == ModelErrors.Learner)
         {
-            Justify(call, status, model.AnySince(call.LocalIndex, moment => IsLearner(moment, call)));
+            Justify(call, status, model.AnySince(call.StreamIndex ?? call.LocalIndex, moment => IsLearner(moment, call)));
         }
         else if (status == ModelErrors.NotCapable)
         {
-            Justify(call, status, model.AnySince(call.LocalIndex, static moment => string.CompareOrdinal(moment.Members.Version, "3.5") < 0));
+            Justify(call, status, model.AnySince(call.StreamIndex ?? call.LocalIndex, static moment => string.CompareOrdinal(moment.Members.Version, "3.5") < 0));
         }
         else if (status.Message.EndsWith("was read too slowly, so its space was reclaimed", StringComparison.Ordinal))
         {

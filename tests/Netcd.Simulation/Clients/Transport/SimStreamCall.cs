@@ -61,8 +61,7 @@ internal sealed class SimStreamCall : StreamOut, ISimCall
         {
             if (TakesInput)
             {
-                request.LocalIndex = _call.Link.AppliedIndex;
-                request.StreamIndex = _call.LocalIndex;
+                (request.StreamIndex, request.LocalIndex) = (_call.LocalIndex, _call.Link.AppliedIndex);
                 _handler?.OnMessage(payload);
                 Array.Fill(payload, Filler);
             }
