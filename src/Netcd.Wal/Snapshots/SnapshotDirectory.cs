@@ -9,7 +9,8 @@ namespace Netcd.Wal.Snapshots;
 
 /// <summary>
 /// The <c>.snap</c> files of a member, <c>%016x-%016x.snap</c> (term, then index), and the databases received from a
-/// leader, <c>%016x.snap.db</c> (index). Used by one thread at a time. Source: etcd's server/etcdserver/api/snap.
+/// leader, <c>%016x.snap.db</c> (index). Only the methods for the start keep state; several loops may call the others.
+/// Source: etcd's server/etcdserver/api/snap.
 /// </summary>
 public sealed class SnapshotDirectory(IDisk disk, string directory, PhaseTimer? phases = null)
 {

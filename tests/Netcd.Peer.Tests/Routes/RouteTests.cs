@@ -232,6 +232,23 @@ public sealed class RouteTests
     }
 
     [Fact]
+    public async Task A_request_that_the_stop_of_the_member_overtakes_gets_503()
+    {
+        await using var peer = await StartAsync();
+        peer.Transport.Service = new FakeService
+        {
+            Hashing = () =>
+            {
+                peer.Transport.Service = null;
+                throw new ObjectDisposedException("store");
+            },
+        };
+        using var message = Request(peer, "GET", "/members/hashkv");
+        message.Content = new ByteArrayContent([.. "{}"u8]);
+        Assert.Equal(503, (int)(await SendAsync(message)).StatusCode);
+    }
+
+    [Fact]
     public async Task The_client_returns_the_answers_of_another_member()
     {
         await using var peer = await StartAsync();

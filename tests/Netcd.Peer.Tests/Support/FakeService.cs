@@ -21,6 +21,8 @@ internal sealed class FakeService : IPeerService
     /// <summary>The refusal with which it answers every request.</summary>
     public Refusal Refusal { get; set; }
 
+    public Action? Hashing { get; init; }
+
     public Task<PeerDowngrade> IsDowngradeEnabledAsync(CancellationToken cancellation) =>
         Task.FromResult(new PeerDowngrade(Refusal, false));
 
@@ -35,6 +37,9 @@ internal sealed class FakeService : IPeerService
             ? new MemberChange(Refusal.None, null, Members)
             : MemberChange.Refused(Refusal));
 
-    public Task<PeerHash> HashAsync(long revision) =>
-        Task.FromResult(new PeerHash(Refusal, new MemberId(1), new KeyValueHash(7, 2, revision == 0 ? 9 : revision), 9));
+    public Task<PeerHash> HashAsync(long revision)
+    {
+        Hashing?.Invoke();
+        return Task.FromResult(new PeerHash(Refusal, new MemberId(1), new KeyValueHash(7, 2, revision == 0 ? 9 : revision), 9));
+    }
 }
