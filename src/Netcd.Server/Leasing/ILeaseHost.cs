@@ -6,6 +6,8 @@ namespace Netcd.Server.Leasing;
 /// <summary>The member as seen by the lease service. Thread safe.</summary>
 internal interface ILeaseHost : ILeaderHost
 {
+    Term Term { get; }
+
     /// <summary>Whether this member leads as the only voter.</summary>
     bool IsSoleLeader { get; }
 

@@ -23,8 +23,10 @@ internal sealed class LeaseService(
         {
             // The client of a leader that hangs gets a refusal, and turns to another member. A leader that has stepped
             // down asks its successor.
+            var term = host.Term;
             var renewal = await RenewHereAsync(lease, cancellation);
-            if (renewal.Refusal != Refusal.NotPrimaryLessor || (host.Leader == host.Id && lessor.IsPrimary))
+            if (renewal.Refusal != Refusal.NotPrimaryLessor
+                || (host.Leader == host.Id && host.Term == term && lessor.IsPrimary))
             {
                 return renewal;
             }
@@ -38,9 +40,16 @@ internal sealed class LeaseService(
     {
         // A former leader must not promise a time that its successor does not know. The proof comes after the renewal,
         // so that the lease does not expire while it waits.
+        var term = host.Term;
         var renewal = await RenewInLessorAsync(lease, cancellation);
-        return IsAnswer(renewal) && await proof.ProveAsync() is not Refusal.None and var unproven
-            ? new PeerLeaseRenewal(unproven, 0)
+        if (!IsAnswer(renewal))
+        {
+            return renewal;
+        }
+
+        // A proof of a later term does not count: another leader may have ended the lease in between.
+        return await proof.ProveAsync() is not Refusal.None and var unproven ? new PeerLeaseRenewal(unproven, 0)
+            : host.Term != term ? new PeerLeaseRenewal(Refusal.NotPrimaryLessor, 0)
             : renewal;
     }
 

@@ -19,6 +19,8 @@ internal sealed class ClusterHost(MemberCore core, RequestIntake intake) : ILeas
 
     public MemberId Leader => core.Status.Leader;
 
+    public Term Term => core.Status.Term;
+
     public IReadOnlyList<ClusterMember> Members => core.Members;
 
     public string ClusterVersion => core.ClusterVersion;

@@ -12,6 +12,8 @@ internal sealed class FakeLeaseHost : ILeaseHost
 
     public IReadOnlyList<ClusterMember> Members { get; set; } = TestMembers.Cluster(3);
 
+    public Term Term { get; set; } = new(2);
+
     public bool IsSoleLeader { get; set; }
 
     public bool IsCaughtUp { get; set; } = true;

@@ -63,6 +63,19 @@ public sealed class LeaseServiceTests
         Assert.Empty(_peers.Asked);
     }
 
+    [Fact]
+    public async Task A_leader_that_is_deposed_and_elected_again_during_a_renewal_repeats_it()
+    {
+        _host.Read = () =>
+        {
+            _host.Term = new Term(4);
+            _lessor.BeginRevoke(Lease, out _);
+            _lessor.CompleteRevoke(Lease);
+            return Refusal.None;
+        };
+        Assert.Equal(Refusal.LeaseNotFound, (await _leases.RenewAsync(Lease, default)).Refusal);
+    }
+
     // Clients retry after this refusal.
     [Fact]
     public async Task A_leader_that_steps_down_during_a_renewal_says_that_there_is_no_leader()
