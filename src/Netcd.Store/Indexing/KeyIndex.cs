@@ -210,6 +210,33 @@ public sealed class KeyIndex
     }
 
     /// <summary>
+    /// For HashKV: whether etcd's keep set at a revision has any element. It lacks a live key that this very revision
+    /// has deleted and created again. The caller must prevent compactions in the meantime. Thread safe.
+    /// </summary>
+    public bool KeepsAny(long hashRevision)
+    {
+        var history = Volatile.Read(ref _history);
+        var (live, deleted) = (hashRevision > 0 ? Count([], [0], hashRevision) : 0, 0L);
+        HashSet<Revision> recreated = [];
+        lock (history.Tree.Gate)
+        {
+            history.Tombstones.VisitKeys(hashRevision, _ => deleted++);
+            if (live > 0 && live <= deleted)
+            {
+                history.Tombstones.VisitKeys(hashRevision, key =>
+                {
+                    if (TryGet(key, hashRevision, out var entry))
+                    {
+                        recreated.Add(entry.Modified);
+                    }
+                });
+            }
+        }
+
+        return live > recreated.Count;
+    }
+
+    /// <summary>
     /// For HashKV: adds the revisions at or below <paramref name="compactRevision"/> that are missing in etcd's keep
     /// set at <paramref name="hashRevision"/>, in no particular order. The keep set itself has one element for each key
     /// that was live at that revision. The caller must prevent compactions in the meantime. Thread safe.

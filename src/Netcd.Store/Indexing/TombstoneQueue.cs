@@ -81,6 +81,22 @@ internal sealed class TombstoneQueue
         }
     }
 
+    /// <summary>Passes on the keys that one main revision has deleted.</summary>
+    public void VisitKeys(long main, Action<ReadOnlySpan<byte>> visit)
+    {
+        foreach (var segment in _segments)
+        {
+            for (var at = segment.Start; at < segment.End;)
+            {
+                at = segment.Read(at, out var revision, out var key);
+                if (revision.Main == main)
+                {
+                    visit(key);
+                }
+            }
+        }
+    }
+
     private sealed class Segment(byte[] bytes)
     {
         public byte[] Bytes { get; } = bytes;

@@ -37,7 +37,7 @@ public static class FileHash
 
         revision = revision == 0 ? current : revision;
         HashSet<Revision> skipped = [];
-        if (revision > 0 && index.Count([], [0], revision) > 0)
+        if (index.KeepsAny(revision))
         {
             index.CollectNotKept(revision, compacted, skipped);
         }

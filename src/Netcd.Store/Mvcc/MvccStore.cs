@@ -375,7 +375,7 @@ public sealed class MvccStore : IWatchHistory
             }
 
             revision = revision == 0 ? currentRevision : revision;
-            var hasKeys = revision > 0 && state.Index.Count([], [0], revision) > 0;
+            var hasKeys = state.Index.KeepsAny(revision);
             if (!hasKeys && !_compactions.IsEmpty)
             {
                 return StoreStatus.CompactionPending;

@@ -54,6 +54,24 @@ public sealed class CompactionTests
         Assert.Equal(StoreStatus.Ok, opened.Store.HashKeyValues(0, out _, out _));
     }
 
+    // The hash is etcd 3.5.30's. Its keep set is empty here, so the compacted record counts.
+    [Fact]
+    public void The_hash_equals_etcds_if_a_transaction_deletes_the_only_key_and_creates_it_again()
+    {
+        using var opened = TestStore.Open(new SimDisk());
+        opened.Put("a", "1");
+        opened.Put("a", "2");
+        opened.Compact(3);
+        opened.FinishCompaction();
+        opened.Apply(static transaction =>
+        {
+            transaction.DeleteRange("a"u8, [0]);
+            return transaction.Put("a"u8, "3"u8, default);
+        });
+
+        Assert.Equal(4190683044u, opened.Hash());
+    }
+
     [Fact]
     public void Compaction_deletes_superseded_revisions_and_keeps_the_newest()
     {
