@@ -57,6 +57,12 @@ internal sealed class World
     /// <summary>When the faults ended; null until then.</summary>
     public TimeSpan? HealedAt { get; set; }
 
+    /// <summary>When the last pause ends, which cannot be healed; the present if there is none.</summary>
+    public TimeSpan ResumedAt => Cluster.Machines.Select(static machine => machine.Run?.Process.PausedUntil ?? default).Append(Now).Max();
+
+    /// <summary>When the faults and the pauses have ended; null until the faults have.</summary>
+    public TimeSpan? CalmAt { get; set; }
+
     public RunFailure? Failure { get; private set; }
 
     /// <summary>Ends the run after the present event. Only the first failure counts.</summary>

@@ -7,7 +7,7 @@ namespace Netcd.Simulation.Checks;
 /// <summary>Writes the disk after a run's last crash to a real folder, so that real programs can be started on it.</summary>
 internal sealed class CrashStates(World world)
 {
-    private SimDisk? _last;
+    private (SimDisk Disk, Machine Machine)? _last;
 
     // etcd 3.5 must be able to start alone on it, and to show its keys to anybody.
     public void Keep(Machine machine)
@@ -16,15 +16,16 @@ internal sealed class CrashStates(World world)
             && machine is { Founders: not null, IsRemoved: false } && machine.Disk.Kill() is var disk
             && Wal.WriteAheadLog.Exists(disk, "/data/member/wal"))
         {
-            _last = disk;
+            _last = (disk, machine);
         }
     }
 
     public void Write()
     {
-        if (_last is not null)
+        // The disk may have a removal of its member that nobody had applied at the time.
+        if (_last is var (disk, machine) && !world.Cluster.IsRemoved(machine.Id))
         {
-            Copy(_last, "/data", $"{world.Request.CrashStatesFolder}/{world.Seed}");
+            Copy(disk, "/data", $"{world.Request.CrashStatesFolder}/{world.Seed}");
         }
     }
 

@@ -36,7 +36,7 @@ internal sealed class FaultInjector(World world, Prng prng)
     public void Heal()
     {
         world.Trace.Note($"the faults end");
-        world.HealedAt = world.Now;
+        (world.HealedAt, world.CalmAt) = (world.Now, world.ResumedAt);
         world.Network.Heal();
         foreach (var machine in Machines)
         {

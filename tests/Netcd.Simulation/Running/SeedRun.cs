@@ -97,8 +97,7 @@ internal sealed class SeedRun(World world, CapturedPool pool)
     {
         Task? task = null;
         world.Outside.Post(name, () => task = world.GuardAsync(work));
-        var resumed = world.Cluster.Machines.Select(static machine => machine.Run?.Process.PausedUntil ?? default).Append(world.Now).Max();
-        return RunUntil(() => task is { IsCompleted: true }, resumed - world.Now + ConvergenceMax);
+        return RunUntil(() => task is { IsCompleted: true }, world.ResumedAt - world.Now + ConvergenceMax);
     }
 
     private void FailLate(string check, string state) =>

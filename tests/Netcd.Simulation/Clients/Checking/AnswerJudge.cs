@@ -45,7 +45,7 @@ internal sealed class AnswerJudge(World world, EtcdModel model)
 
     /// <summary>Whether faults, or the operators' own work, explain that a call was not served.</summary>
     public bool IsExcused(ClientCall call) => _disturbances > 0 || call.SentAt < _disturbedAt + Aftermath
-        || (world.HasHadFault && (world.HealedAt is not { } healed || call.SentAt < healed + Aftermath))
+        || (world.HasHadFault && (world.CalmAt is not { } calm || call.SentAt < calm + Aftermath))
         || model.Now.Members.Removed.Contains(call.Link.Id) || HasLackedVoter(call);
 
     public void Count(ClientCall call)

@@ -34,7 +34,7 @@ internal sealed class NewClusterCheck(World world, EtcdModel model, Prng prng)
     /// <summary>Runs when the model has all entries that the copies can have.</summary>
     public async Task FinishAsync()
     {
-        foreach (var (disk, options, revisionMin) in _sources)
+        foreach (var (disk, options, revisionMin) in _sources.ToList())
         {
             if (await StartAsync(disk, options, revisionMin) is { } revision)
             {
