@@ -75,11 +75,16 @@ internal sealed class NaiveStore
     public IEnumerable<NaiveRecord> History(Revision from, long toMain) =>
         _records.Where(record => record.Revision >= from && record.Revision.Main <= toMain);
 
+    /// <summary>Whether upstream's keep set has any key. It lacks one that this very revision has deleted before it created it.</summary>
+    public bool KeepsAny(long revision) => Range("\0", "\0", revision).Any(live =>
+        !_records.Exists(record => record.IsTombstone && record.Revision.Main == revision && string.Equals(record.Key, live.Key, StringComparison.Ordinal)));
+
     /// <summary>HashKV as upstream defines it, over the records that a finished compaction leaves.</summary>
     public uint Hash(long revision)
     {
         var kept = KeptByCompaction();
         var keep = Range("\0", "\0", revision).Select(record => record.Revision).ToHashSet();
+        var keepsAny = KeepsAny(revision);
         var crc = Crc32C.Update(0, "key"u8);
         Span<byte> key = stackalloc byte[RevisionKey.TombstoneLengthBytes];
         foreach (var record in _records)
@@ -87,7 +92,7 @@ internal sealed class NaiveStore
             var old = record.Revision.Main <= CompactRevision;
             if (record.Revision.Main > revision
                 || (old && !kept.Contains(record.Revision))
-                || (old && keep.Count > 0 && !keep.Contains(record.Revision))
+                || (old && keepsAny && !keep.Contains(record.Revision))
                 || (record.Revision.Main == CompactRevision && record.IsTombstone))
             {
                 continue;

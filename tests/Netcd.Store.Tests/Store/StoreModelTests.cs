@@ -151,8 +151,8 @@ public sealed class StoreModelTests
 
     private static void CompareHash(TestStore opened, NaiveStore model, long revision, string where)
     {
-        // Without a live key, upstream also hashes records that a running compaction has not removed yet.
-        if (!opened.Store.IsCompacting || model.Range("\0", "\0", revision).Count > 0)
+        // With an empty keep set, upstream also hashes records that a running compaction has not removed yet.
+        if (!opened.Store.IsCompacting || model.KeepsAny(revision))
         {
             Assert.True(model.Hash(revision) == opened.Hash(revision), $"{where}: hash at {revision}");
         }
