@@ -9,7 +9,7 @@ public readonly record struct HashResult(StoreStatus Status, KeyValueHash Hash, 
     /// <summary>
     /// Whether an equal member may answer differently. As in etcd, a revision without keys has two hashes after an
     /// earlier compaction: the one that its own compaction stores, and the one that is computed until then.
-    /// Set only for a request for the newest revision.
+    /// So has one that has deleted and created all of its keys. Set only for a request for the newest revision.
     /// </summary>
     public bool IsAmbiguous { get; init; }
 }

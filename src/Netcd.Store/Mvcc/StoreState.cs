@@ -67,7 +67,18 @@ internal sealed class StoreState(Backend backend)
             return false;
         }
 
-        using var keys = Index.OpenCursor([], [0], hash.Revision);
-        return !keys.MoveNext();
+        // The first key usually decides, which spares counting them all.
+        using (var keys = Index.OpenCursor([], [0], hash.Revision))
+        {
+            while (keys.MoveNext())
+            {
+                if (keys.Current.CreateRevision != hash.Revision)
+                {
+                    return false;
+                }
+            }
+        }
+
+        return !Index.KeepsAny(hash.Revision);
     }
 }

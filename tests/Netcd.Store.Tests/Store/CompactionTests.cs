@@ -58,7 +58,7 @@ public sealed class CompactionTests
     [Fact]
     public void The_hash_equals_etcds_if_a_transaction_deletes_the_only_key_and_creates_it_again()
     {
-        using var opened = TestStore.Open(new SimDisk());
+        using var opened = TestStore.Open(new SimDisk(), storeOptions: new StoreOptions { CompactionHashEnabled = true });
         opened.Put("a", "1");
         opened.Put("a", "2");
         opened.Compact(3);
@@ -70,6 +70,12 @@ public sealed class CompactionTests
         });
 
         Assert.Equal(4190683044u, opened.Hash());
+
+        // The compaction's own hash differs from that, so members must not compare it.
+        opened.Compact(4);
+        opened.FinishCompaction();
+        Assert.NotEqual(4190683044u, opened.Store.CompactionHashes()[^1].Hash);
+        Assert.Equal([3], opened.Store.ComparableHashes().Select(static hash => hash.Revision));
     }
 
     [Fact]
