@@ -17,7 +17,7 @@ public sealed class FuzzTargetTests
 
         var prng = new Prng(1);
         var refused = 0;
-        for (var i = 0; i < 500 / Math.Min(target.RunsDivisor, 5); i++)
+        for (var i = 0; i < 500; i++)
         {
             var input = Mutated(seeds[prng.Next(seeds.Count)], prng);
             var crash = Record.Exception(() => refused += target.Execute(input) ? 0 : 1);

@@ -19,9 +19,6 @@ internal abstract class FuzzTarget(string name, int inputBytesMax)
 
     public int InputBytesMax => inputBytesMax;
 
-    /// <summary>A slow target gets only this fraction of the requested executions.</summary>
-    public virtual int RunsDivisor => 1;
-
     /// <summary>Returns valid inputs, from netcd's own writers where it has one.</summary>
     public abstract IEnumerable<byte[]> Seeds();
 

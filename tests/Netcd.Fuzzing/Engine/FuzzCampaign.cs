@@ -15,7 +15,7 @@ internal sealed class FuzzCampaign(FuzzTarget target, string root, LibFuzzer fuz
     public int Run(long runs)
     {
         (_runs, _earlierSeconds, _edges) = _folder.ReadTotals();
-        _goal = runs / target.RunsDivisor;
+        _goal = runs;
         Directory.CreateDirectory(_folder.Crashes);
         Directory.CreateDirectory(_folder.Corpus);
         foreach (var (index, seed) in target.Seeds().Index())

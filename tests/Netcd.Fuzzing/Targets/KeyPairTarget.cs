@@ -8,8 +8,6 @@ namespace Netcd.Fuzzing.Targets;
 /// <summary>One PEM file with certificates and a key. Nearly all of its time is spent in OpenSSL.</summary>
 internal sealed class KeyPairTarget() : FuzzTarget("key-pair", inputBytesMax: 2048)
 {
-    public override int RunsDivisor => 100;
-
     public override IEnumerable<byte[]> Seeds()
     {
         using var ecdsa = ECDsa.Create(ECCurve.NamedCurves.nistP256);
