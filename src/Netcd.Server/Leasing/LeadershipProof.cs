@@ -1,3 +1,5 @@
+using Netcd.Base;
+
 namespace Netcd.Server.Leasing;
 
 /// <summary>
@@ -14,14 +16,23 @@ internal sealed class LeadershipProof(ILeaseHost host, TimeProvider time, TimeSp
     // When the last read index that a quorum has confirmed was asked for. A race can only make it older.
     private long _askedAt = Never;
 
-    private bool IsFresh => host.IsSoleLeader
-        || (Volatile.Read(ref _askedAt) is not Never and var asked && time.GetElapsedTime(asked) < electionTimeout);
+    private bool IsFresh =>
+        Volatile.Read(ref _askedAt) is not Never and var asked && time.GetElapsedTime(asked) < electionTimeout;
 
     /// <summary>
     /// Asks a quorum, unless one has confirmed this leader lately. Refusals: <see cref="Refusal.NotPrimaryLessor"/>,
     /// <see cref="Refusal.NoLeader"/> and <see cref="Refusal.Stopped"/>.
     /// </summary>
-    internal ValueTask<Refusal> ProveAsync() => IsFresh ? new(Refusal.None) : new(AskAsync());
+    /// <param name="term">The term of the answer. A later one does not count: another leader may lie between.</param>
+    /// <param name="isLeaseOver">
+    /// Whether the answer is that a lease is missing or has run out. That needs a new confirmation, because a successor
+    /// may just have granted or renewed it.
+    /// </param>
+    internal async ValueTask<Refusal> ProveAsync(Term term, bool isLeaseOver)
+    {
+        var refusal = host.IsSoleLeader || (IsFresh && !isLeaseOver) ? Refusal.None : await AskAsync();
+        return refusal == Refusal.None && host.Term != term ? Refusal.NotPrimaryLessor : refusal;
+    }
 
     /// <summary>Waits for work of the raft loop, which may hang, while this member can prove that it leads.</summary>
     internal async Task<Refusal> WaitAsync(Task work)

@@ -23,10 +23,10 @@ internal sealed class LeaseService(
         {
             // The client of a leader that hangs gets a refusal, and turns to another member. A leader that has stepped
             // down asks its successor.
-            var term = host.Term;
+            var (term, wasPrimary) = (host.Term, lessor.IsPrimary);
             var renewal = await RenewHereAsync(lease, cancellation);
             if (renewal.Refusal != Refusal.NotPrimaryLessor
-                || (host.Leader == host.Id && host.Term == term && lessor.IsPrimary))
+                || (host.Leader == host.Id && host.Term == term && wasPrimary && lessor.IsPrimary))
             {
                 return renewal;
             }
@@ -47,10 +47,8 @@ internal sealed class LeaseService(
             return renewal;
         }
 
-        // A proof of a later term does not count: another leader may have ended the lease in between.
-        return await proof.ProveAsync() is not Refusal.None and var unproven ? new PeerLeaseRenewal(unproven, 0)
-            : host.Term != term ? new PeerLeaseRenewal(Refusal.NotPrimaryLessor, 0)
-            : renewal;
+        var unproven = await proof.ProveAsync(term, isLeaseOver: renewal.Refusal == Refusal.LeaseNotFound);
+        return unproven == Refusal.None ? renewal : new PeerLeaseRenewal(unproven, 0);
     }
 
     /// <summary>Returns a lease's times, from the leader if this member does not lead.</summary>
@@ -89,28 +87,26 @@ internal sealed class LeaseService(
         }
 
         // Check this first: until a lessor is the primary, it may lack a lease that was granted a moment ago.
+        var term = host.Term;
+        if (!lessor.IsPrimary)
+        {
+            return Refused(Refusal.NotPrimaryLessor);
+        }
+
+        var exists = lessor.TryGet(lease, out var found);
+        ReadOnlyMemory<byte>[] keys = withKeys ? [.. lessor.Keys(lease).Select(key => key.AsMemory())] : [];
+
+        // Check it again: a lessor that was demoted in the meantime has stopped counting.
         if (!lessor.IsPrimary)
         {
             return Refused(Refusal.NotPrimaryLessor);
         }
 
         // A former leader would show leases as expired that clients renew at its successor.
-        if (await proof.ProveAsync() is not Refusal.None and var unproven)
-        {
-            return Refused(unproven);
-        }
-
-        if (!lessor.TryGet(lease, out var found))
-        {
-            return Refused(Refusal.LeaseNotFound);
-        }
-
-        ReadOnlyMemory<byte>[] keys = withKeys ? [.. lessor.Keys(lease).Select(key => key.AsMemory())] : [];
-
-        // Check it again: a lessor that was demoted in the meantime has stopped counting.
-        return lessor.IsPrimary
-            ? new PeerLeaseTimes(Refusal.None, found.RemainingTtlSeconds, found.GrantedTtlSeconds, keys)
-            : Refused(Refusal.NotPrimaryLessor);
+        var unproven = await proof.ProveAsync(term, isLeaseOver: found.RemainingTtlSeconds <= 0);
+        return unproven != Refusal.None ? Refused(unproven)
+            : !exists ? Refused(Refusal.LeaseNotFound)
+            : new PeerLeaseTimes(Refusal.None, found.RemainingTtlSeconds, found.GrantedTtlSeconds, keys);
     }
 
     private static PeerLeaseTimes Refused(Refusal refusal) => new(refusal, 0, 0, []);

@@ -39,7 +39,12 @@ public sealed partial class Lessor
                 return LeaseStatus.MustClearCheckpoint;
             }
 
-            Refresh(lease, now, TimeSpan.Zero);
+            // The former leader may still renew this lease, and relies on the extension.
+            if (now >= _extensionEnd || (lease.Expiry - now).TotalSeconds < lease.TtlSeconds)
+            {
+                Refresh(lease, now, TimeSpan.Zero);
+            }
+
             RenewedTotal++;
             ttlSeconds = lease.TtlSeconds;
             return LeaseStatus.Ok;
@@ -124,7 +129,7 @@ public sealed partial class Lessor
     /// <summary>
     /// Makes this lessor the primary: every lease restarts with its remaining or full TTL plus
     /// <paramref name="extend"/>. If very many would expire together, the later ones get more time, so that they can be
-    /// revoked as they expire.
+    /// revoked as they expire. During the extension, a renewal shortens no lease.
     /// </summary>
     public void Promote(TimeSpan extend)
     {
@@ -132,6 +137,7 @@ public sealed partial class Lessor
         {
             var now = Now;
             _isPrimary = true;
+            _extensionEnd = now + extend;
             foreach (var lease in _leases.Values)
             {
                 Refresh(lease, now, extend);

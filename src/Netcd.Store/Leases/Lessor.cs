@@ -32,6 +32,7 @@ public sealed partial class Lessor
     private readonly HashSet<Lease> _undecided = [];
     private Dictionary<LeaseId, Lease> _leases = [];
     private bool _isPrimary;
+    private TimeSpan _extensionEnd;
 
     public Lessor(ILeaseStore store, LessorOptions options, TimeProvider time)
     {

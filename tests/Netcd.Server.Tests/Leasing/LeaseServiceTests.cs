@@ -68,7 +68,7 @@ public sealed class LeaseServiceTests
     {
         _host.Read = () =>
         {
-            _host.Term = new Term(4);
+            (_host.Term, _host.Read) = (new Term(4), static () => Refusal.None);
             _lessor.BeginRevoke(Lease, out _);
             _lessor.CompleteRevoke(Lease);
             return Refusal.None;
@@ -128,6 +128,28 @@ public sealed class LeaseServiceTests
         _host.Read = static () => Refusal.Timeout;
         _time.Advance(TimeSpan.FromMilliseconds(laterMs));
         Assert.Equal(expected, (await _leases.RenewAsync(Lease, default)).Refusal);
+    }
+
+    // A successor may have granted the lease since the last confirmation.
+    [Fact]
+    public async Task An_earlier_confirmation_does_not_prove_that_a_lease_is_missing()
+    {
+        Assert.Equal(60, (await _leases.RenewAsync(Lease, default)).TtlSeconds);
+        _host.Read = static () => Refusal.Timeout;
+        Assert.Equal(Refusal.NotPrimaryLessor, (await _leases.RenewHereAsync(new LeaseId(8), default)).Refusal);
+        Assert.Equal(Refusal.NotPrimaryLessor, (await _leases.TimesHereAsync(new LeaseId(8), false)).Refusal);
+        Assert.Equal(Refusal.None, (await _leases.TimesHereAsync(Lease, false)).Refusal);
+    }
+
+    [Fact]
+    public async Task A_leader_that_pauses_after_its_confirmation_reports_the_time_from_before()
+    {
+        _host.Read = () =>
+        {
+            _time.Advance(TimeSpan.FromSeconds(100));
+            return Refusal.None;
+        };
+        Assert.Equal(60, (await _leases.TimesAsync(Lease, false, default)).TtlSeconds);
     }
 
     [Fact]

@@ -127,6 +127,24 @@ public sealed class LessorTests
         Assert.Empty(Expired(lessor));
     }
 
+    // The former leader may acknowledge a renewal until the extension ends.
+    [Theory]
+    [InlineData(200, 12_000)]
+    [InlineData(2500, 12_500)]
+    public void A_renewal_keeps_the_extension_of_a_new_leader(int renewedAtMs, int expiresAtMs)
+    {
+        var lessor = Create();
+        lessor.Grant(One, 10, out _);
+        lessor.Promote(TimeSpan.FromSeconds(2));
+        _time.Advance(TimeSpan.FromMilliseconds(renewedAtMs));
+        Assert.Equal(LeaseStatus.Ok, lessor.Renew(One, out _));
+
+        _time.Advance(TimeSpan.FromMilliseconds(expiresAtMs - renewedAtMs - 1));
+        Assert.Empty(Expired(lessor));
+        _time.Advance(TimeSpan.FromMilliseconds(1));
+        Assert.Equal([One], Expired(lessor));
+    }
+
     [Fact]
     public async Task Renewal_of_an_expired_lease_waits_for_its_revocation()
     {
