@@ -78,6 +78,12 @@ internal sealed class CorruptionChecker(ICorruptionHost host, TimeSpan timeout, 
             return;
         }
 
+        // As in etcd, the stored hash of a compaction at revision 0 hides the newest one, until the member restarts.
+        if (first.Revision == 0)
+        {
+            return;
+        }
+
         var peers = await host.PeerHashesAsync(first.Revision);
         if (await host.ReadIndexAsync() is not Refusal.None and var refusal)
         {
@@ -85,7 +91,7 @@ internal sealed class CorruptionChecker(ICorruptionHost host, TimeSpan timeout, 
             return;
         }
 
-        if (await host.HashAsync(0) is not (StoreStatus.Ok, var second, var currentRevision))
+        if (await host.HashAsync(0) is not (StoreStatus.Ok, var second, var currentRevision) || second.Revision == 0)
         {
             return;
         }

@@ -215,22 +215,40 @@ public sealed class KeyIndex
     /// </summary>
     public bool KeepsAny(long hashRevision)
     {
+        if (hashRevision <= 0)
+        {
+            return false;
+        }
+
+        // The first key usually decides.
+        var live = 0L;
+        using (var keys = OpenCursor([], [0], hashRevision))
+        {
+            for (; keys.MoveNext(); live++)
+            {
+                if (keys.Current.CreateRevision != hashRevision)
+                {
+                    return true;
+                }
+            }
+        }
+
+        if (live == 0)
+        {
+            return false;
+        }
+
         var history = Volatile.Read(ref _history);
-        var (live, deleted) = (hashRevision > 0 ? Count([], [0], hashRevision) : 0, 0L);
         HashSet<Revision> recreated = [];
         lock (history.Tree.Gate)
         {
-            history.Tombstones.VisitKeys(hashRevision, _ => deleted++);
-            if (live > 0 && live <= deleted)
+            history.Tombstones.VisitKeys(hashRevision, key =>
             {
-                history.Tombstones.VisitKeys(hashRevision, key =>
+                if (TryGet(key, hashRevision, out var entry))
                 {
-                    if (TryGet(key, hashRevision, out var entry))
-                    {
-                        recreated.Add(entry.Modified);
-                    }
-                });
-            }
+                    recreated.Add(entry.Modified);
+                }
+            });
         }
 
         return live > recreated.Count;

@@ -32,6 +32,7 @@ internal sealed class TombstoneQueue
         BinaryPrimitives.WriteInt32LittleEndian(record[12..], key.Length);
         key.CopyTo(record[HeaderBytes..]);
         _last.End += needed;
+        _last.LastMain = revision.Main;
     }
 
     /// <summary>The oldest tombstone; the key is valid until it is dequeued.</summary>
@@ -86,9 +87,14 @@ internal sealed class TombstoneQueue
     {
         foreach (var segment in _segments)
         {
-            for (var at = segment.Start; at < segment.End;)
+            for (var at = segment.Start; at < segment.End && segment.LastMain >= main;)
             {
                 at = segment.Read(at, out var revision, out var key);
+                if (revision.Main > main)
+                {
+                    return;
+                }
+
                 if (revision.Main == main)
                 {
                     visit(key);
@@ -104,6 +110,8 @@ internal sealed class TombstoneQueue
         public int Start { get; set; }
 
         public int End { get; set; }
+
+        public long LastMain { get; set; }
 
         /// <summary>Reads the record at an offset; returns the offset of the next.</summary>
         public int Read(int at, out Revision revision, out ReadOnlySpan<byte> key)

@@ -129,7 +129,7 @@ internal sealed class CompactionJob
         }
 
         Hash = _hasher.Result;
-        IsHashAmbiguous = _state.IsAmbiguous(_hasher.Result);
+        IsHashAmbiguous = _previousRevision > 0 && !_state.Index.KeepsAny(_revision);
         _before.Release();
         _before = null;
         _removed = null;

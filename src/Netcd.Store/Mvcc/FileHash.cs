@@ -37,10 +37,9 @@ public static class FileHash
 
         revision = revision == 0 ? current : revision;
         HashSet<Revision> skipped = [];
-        if (index.KeepsAny(revision))
-        {
-            index.CollectNotKept(revision, compacted, skipped);
-        }
+
+        // With an empty keep set, only those records are skipped that an unfinished compaction will delete.
+        index.CollectNotKept(index.KeepsAny(revision) ? revision : compacted, compacted, skipped);
 
         var hasher = new StoreHasher(compacted, revision, skipped);
         hasher.Add(keys);

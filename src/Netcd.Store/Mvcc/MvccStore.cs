@@ -243,18 +243,8 @@ public sealed class MvccStore : IWatchHistory
     /// </summary>
     public StoreStatus HashKeyValues(long revision, out KeyValueHash hash, out long currentRevision)
     {
-        while (true)
-        {
-            var state = _state;
-            try
-            {
-                return HashKeyValues(state, revision, out hash, out currentRevision);
-            }
-            catch (ObjectDisposedException) when (!ReferenceEquals(state, _state))
-            {
-                // The contents were replaced, as in Range.
-            }
-        }
+        (var status, hash, currentRevision) = HashKeyValues(revision);
+        return status;
     }
 
     /// <summary>Does the same in the pool for blocking work, and waits for pending compactions if it must.</summary>
@@ -262,11 +252,7 @@ public sealed class MvccStore : IWatchHistory
     {
         while (true)
         {
-            var result = await _hashLane.RunAsync(
-                () => new HashResult(HashKeyValues(revision, out var hash, out var current), hash, current)
-                {
-                    IsAmbiguous = revision == 0 && _state.IsAmbiguous(hash),
-                });
+            var result = await _hashLane.RunAsync(() => HashKeyValues(revision));
             if (result.Status != StoreStatus.CompactionPending)
             {
                 return result;
@@ -345,42 +331,59 @@ public sealed class MvccStore : IWatchHistory
         }
     }
 
+    private HashResult HashKeyValues(long revision)
+    {
+        while (true)
+        {
+            var state = _state;
+            try
+            {
+                return HashKeyValues(state, revision);
+            }
+            catch (ObjectDisposedException) when (!ReferenceEquals(state, _state))
+            {
+                // The contents were replaced, as in Range.
+            }
+        }
+    }
+
     // The result must not depend on an unfinished compaction. When no key is left, upstream counts every old record
     // that still exists, so members that have progressed differently would appear to differ.
-    private StoreStatus HashKeyValues(
-        StoreState state, long revision, out KeyValueHash hash, out long currentRevision)
+    private HashResult HashKeyValues(StoreState state, long revision)
     {
-        currentRevision = state.CurrentRevision;
-        if (_compactions.TryGetHash(revision, out hash))
+        var currentRevision = state.CurrentRevision;
+        if (_compactions.TryGetHash(revision, out var stored))
         {
-            return StoreStatus.Ok;
+            return new HashResult(StoreStatus.Ok, stored, currentRevision);
         }
 
         HashSet<Revision> skipped = [];
         BackendView view;
         long compactRevision;
+        bool isAmbiguous;
         lock (state.CompactionGate)
         {
             compactRevision = state.CompactRevision;
             currentRevision = state.CurrentRevision;
-            hash = default;
             if (revision > 0 && revision < compactRevision)
             {
-                return StoreStatus.Compacted;
+                return new HashResult(StoreStatus.Compacted, default, currentRevision);
             }
 
             if (revision > currentRevision)
             {
-                return StoreStatus.FutureRevision;
+                return new HashResult(StoreStatus.FutureRevision, default, currentRevision);
             }
 
-            revision = revision == 0 ? currentRevision : revision;
+            var isNewest = revision == 0;
+            revision = isNewest ? currentRevision : revision;
             var hasKeys = state.Index.KeepsAny(revision);
             if (!hasKeys && !_compactions.IsEmpty)
             {
-                return StoreStatus.CompactionPending;
+                return new HashResult(StoreStatus.CompactionPending, default, currentRevision);
             }
 
+            isAmbiguous = isNewest && compactRevision > 0 && !hasKeys;
             view = state.Backend.AcquireView();
             CollectSkipped(state, view, revision, compactRevision, hasKeys, skipped);
         }
@@ -389,8 +392,7 @@ public sealed class MvccStore : IWatchHistory
         {
             var hasher = new StoreHasher(compactRevision, revision, skipped);
             hasher.Add(view);
-            hash = hasher.Result;
-            return StoreStatus.Ok;
+            return new HashResult(StoreStatus.Ok, hasher.Result, currentRevision) { IsAmbiguous = isAmbiguous };
         }
         finally
         {

@@ -58,27 +58,4 @@ internal sealed class StoreState(Backend backend)
         get => Volatile.Read(ref _removedRevision);
         set => Volatile.Write(ref _removedRevision, value);
     }
-
-    /// <inheritdoc cref="HashResult.IsAmbiguous"/>
-    public bool IsAmbiguous(KeyValueHash hash)
-    {
-        if (hash.CompactRevision <= 0)
-        {
-            return false;
-        }
-
-        // The first key usually decides, which spares counting them all.
-        using (var keys = Index.OpenCursor([], [0], hash.Revision))
-        {
-            while (keys.MoveNext())
-            {
-                if (keys.Current.CreateRevision != hash.Revision)
-                {
-                    return false;
-                }
-            }
-        }
-
-        return !Index.KeepsAny(hash.Revision);
-    }
 }

@@ -44,6 +44,25 @@ public sealed class CorruptionCheckerTests
     }
 
     [Fact]
+    public async Task The_stored_hash_of_a_compaction_at_revision_0_is_not_compared_with_a_restarted_follower()
+    {
+        Own(hash: 7, compacted: -1, revision: 0);
+        _host.Peers = _ => All("2:8/0/0");
+        await _checker.CheckAsync();
+        Assert.Empty(_host.Raised);
+    }
+
+    [Fact]
+    public async Task A_compaction_at_revision_0_between_two_hashes_is_not_corruption()
+    {
+        Own(hash: 7, compacted: -1, revision: 20);
+        Own(hash: 9, compacted: -1, revision: 0);
+        _host.Peers = _ => All("2:7/0/20");
+        await _checker.CheckAsync();
+        Assert.Empty(_host.Raised);
+    }
+
+    [Fact]
     public async Task A_leader_whose_own_hash_changes_without_a_write_raises_the_alarm_for_itself()
     {
         Own(hash: 7, compacted: 5, revision: 20);

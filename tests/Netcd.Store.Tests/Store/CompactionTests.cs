@@ -76,6 +76,42 @@ public sealed class CompactionTests
         opened.FinishCompaction();
         Assert.NotEqual(4190683044u, opened.Store.CompactionHashes()[^1].Hash);
         Assert.Equal([3], opened.Store.ComparableHashes().Select(static hash => hash.Revision));
+
+        // etcd loses the key here.
+        opened.Backend.Commit();
+        using var restarted = TestStore.Open(((SimDisk)opened.Disk).Kill());
+        Assert.Equal(["a=3"], restarted.List());
+    }
+
+    [Theory]
+    [InlineData("ab", "", true)]
+    [InlineData("ab", "ab", true)]
+    [InlineData("ab", "b", true)]
+    [InlineData("ab", "ac", false)]
+    [InlineData("a", "a", false)]
+    [InlineData("b", "b", false)]
+    public async Task A_hash_is_ambiguous_if_its_revision_has_deleted_every_live_key(string deleted, string put, bool isAmbiguous)
+    {
+        using var opened = TestStore.Open(new SimDisk(), storeOptions: new StoreOptions { CompactionHashEnabled = true });
+        opened.Put("a", "1");
+        opened.Put("b", "1");
+        opened.Compact(3);
+        opened.FinishCompaction();
+        opened.Apply(transaction =>
+        {
+            transaction.DeleteRange([(byte)deleted[0]], [(byte)(deleted[^1] + 1)]);
+            foreach (var key in put)
+            {
+                transaction.Put([(byte)key], "2"u8, default);
+            }
+
+            return 0;
+        });
+
+        Assert.Equal(isAmbiguous, (await opened.Store.HashKeyValuesAsync(0)).IsAmbiguous);
+        opened.Compact(4);
+        opened.FinishCompaction();
+        Assert.Equal(isAmbiguous ? 3 : 4, opened.Store.ComparableHashes()[^1].Revision);
     }
 
     [Fact]

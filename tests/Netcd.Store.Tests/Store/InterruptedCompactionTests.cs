@@ -1,4 +1,5 @@
 using Netcd.Base;
+using Netcd.Bbolt;
 using Netcd.Store.Indexing;
 using Netcd.Store.Mvcc;
 using Netcd.Store.Schema;
@@ -52,6 +53,24 @@ public sealed class InterruptedCompactionTests
         restarted.FinishCompaction();
         Assert.Equal(["k=3", "other="], restarted.List(revision: 7));
         Assert.Equal(["k=next", "other="], restarted.List());
+    }
+
+    [Fact]
+    public void The_hash_of_a_file_without_keys_is_the_one_after_its_compaction()
+    {
+        var disk = new SimDisk();
+        using var store = TestStore.Open(disk);
+        store.Put("a", "1");
+        store.Put("a", "2");
+        store.Delete("a");
+        store.Compact(4);
+        store.Backend.Commit();
+        using var file = BboltDatabase.Open(disk.Kill(), TestStore.FilePath, new BboltOptions { ReadOnly = true });
+        using var transaction = file.BeginRead();
+        store.FinishCompaction();
+
+        Assert.Equal(StoreStatus.Ok, FileHash.Read(transaction, 0, out var hash));
+        Assert.Equal(store.Hash(), hash.Hash);
     }
 
     private static RemovedRevision Put(long main) => new(new Revision(main, 0), IsTombstone: false);
