@@ -136,4 +136,18 @@ public enum Plant
 
     /// <summary>An odd request that has waited for its token throws where nobody catches it.</summary>
     WaitingCallEndsTheMember,
+
+    // Permissions.
+
+    /// <summary>Methods for members, alarms and leases serve callers that are not logged in. CVE-2026-33413.</summary>
+    MethodsServeAnybody,
+
+    /// <summary>A nested transaction needs no permissions. CVE-2026-33343.</summary>
+    NestedTransactionNotChecked,
+
+    /// <summary>A put in a transaction needs no permission for its previous value and lease. CVE-2026-44283.</summary>
+    PutOptionsNotChecked,
+
+    /// <summary>A watch from a key onwards needs permission only for that key. CVE-2026-73499.</summary>
+    OpenWatchChecksOneKey,
 }
