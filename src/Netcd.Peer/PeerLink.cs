@@ -58,6 +58,8 @@ internal sealed class PeerLink : IAsyncDisposable
 
     public MemberId Id { get; }
 
+    public IEnumerable<OutgoingStream> OutgoingStreams => _outgoing.OfType<OutgoingStream>();
+
     /// <summary>The id in hex.</summary>
     public string Name { get; }
 

@@ -4,6 +4,7 @@ using Netcd.Peer.Client;
 using Netcd.Peer.Connections;
 using Netcd.Peer.Probing;
 using Netcd.Peer.Routes;
+using Netcd.Peer.Streams;
 using Netcd.Raft;
 using Netcd.Raft.Messages;
 using Netcd.Server.Peers;
@@ -58,6 +59,8 @@ public sealed class PeerTransport : IPeerTransport, IAsyncDisposable
         get => _service;
         set => _service = value;
     }
+
+    internal IEnumerable<OutgoingStream> OutgoingStreams => _entries.SelectMany(entry => entry.Peer.OutgoingStreams);
 
     /// <summary>Answers a request on the peer port.</summary>
     public Task HandleAsync(HttpContext http) => _routes.HandleAsync(http);

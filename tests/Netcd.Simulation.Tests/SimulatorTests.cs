@@ -9,11 +9,14 @@ public sealed class SimulatorTests
     [Fact]
     public async Task A_thousand_seeds_pass_every_check()
     {
-        var run = (await SimulatorOutput.RunAsync("--seeds=1..1000")).With(0);
+        var run = (await SimulatorOutput.RunAsync("--seeds=1..1000 --counts")).With(0);
 
         Assert.Equal(1000, run.Count("seeds"));
         Assert.InRange(run.Count("checked operations"), 900_000, long.MaxValue);
         Assert.InRange(run.Count("crash states"), 1000, long.MaxValue);
+
+        // Such a seed skips the last checks, so it must stay rare.
+        Assert.DoesNotMatch(@"\d\d +clusters that wait for a removed voter", run.Text);
     }
 
     [Fact]
@@ -73,7 +76,7 @@ public sealed class SimulatorTests
         Plant[] plants =
         [
             Plant.AnswerBeforeSync, Plant.OldReadIndexAnswersNewRead, Plant.NegativeLeaseNotRestored, Plant.ProgressOvertakesEvents,
-            Plant.FilterSwallowsProposals, Plant.SnapshotBeforeCommit,
+            Plant.FilterSwallowsProposals, Plant.SnapshotBeforeCommit, Plant.OpenWatchChecksOneKey,
         ];
 
         var search = (await SimulatorOutput.RunAsync($"--find-plants={string.Join(',', plants)} --seeds=1..1000")).With(0);

@@ -65,6 +65,9 @@ internal sealed class OutgoingStream
     /// <summary>Completes when the stream is closed or broken and nobody uses the output any more.</summary>
     public Task Ended => _ended.Task;
 
+    /// <summary>Returns the messages that wait or are being sent. Only for a caller that runs all steps.</summary>
+    public (IReadOnlyList<Message> Waiting, IReadOnlyList<Message> Sending) Held => (_queue, _batch);
+
     /// <summary>
     /// Approximate memory of a message: mainly the entries' data, which the log may already have released.
     /// </summary>

@@ -22,6 +22,11 @@ internal sealed class WatchBacklog(HeldBodies all, WatchHubOptions options)
 
     public int Count => _messages.Count;
 
+    public IEnumerable<BacklogMessage> Messages => _messages;
+
+    /// <summary>The length of the longest response since the backlog was empty.</summary>
+    public long LongestBytes => _longestBytes;
+
     /// <summary>Number of messages that have left the backlog.</summary>
     public long Taken { get; private set; }
 

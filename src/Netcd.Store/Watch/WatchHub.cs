@@ -84,6 +84,9 @@ public sealed class WatchHub : ILoop, IDisposable
     /// <summary>Number of events sent to all watchers since the start.</summary>
     public long EventsSent => _notifier.EventsSent;
 
+    /// <summary>The backlogs of all streams. Only for a caller that runs the notifier's steps.</summary>
+    internal IEnumerable<WatchBacklog> Backlogs => _notifier.Backlogs;
+
     private static int WatchCommandsPerRoundMax => Knob.Of(256, least: 1);
 
     private static int WatchRevisionsPerStepMax => Knob.Of(16 * 1024, least: 1);
@@ -114,6 +117,7 @@ public sealed class WatchHub : ILoop, IDisposable
     /// </param>
     public void Append(Revision revision, bool isTombstone, ReadOnlySpan<byte> storedKeyValue)
     {
+        Invariant.Check(revision.Main >= _appended);
         if (_notifier.WatcherCount == 0)
         {
             _changes.Skip(revision.Main);
@@ -176,6 +180,7 @@ public sealed class WatchHub : ILoop, IDisposable
     /// </summary>
     public void SkipTo(long revision)
     {
+        Invariant.Check(revision >= _appended);
         _changes.Skip(revision);
         Volatile.Write(ref _appended, revision);
     }

@@ -70,6 +70,8 @@ internal sealed partial class WatchNotifier
         _sender = new WatchSender(options);
     }
 
+    public IEnumerable<WatchBacklog> Backlogs => _streams.Select(stream => stream.Backlog).OfType<WatchBacklog>();
+
     // Read by any thread.
     public int StreamCount => Volatile.Read(ref _streamCount);
 

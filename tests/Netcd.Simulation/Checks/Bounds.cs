@@ -1,3 +1,5 @@
+using Netcd.Peer;
+using Netcd.Peer.Streams;
 using Netcd.Server;
 using Netcd.Simulation.Cluster;
 
@@ -25,6 +27,23 @@ internal sealed class Bounds(World world)
         if (member.Core.Raft.IsDrained && member.Core.Status.LastTick != 0 && member.RaftLog.LastIndex == member.AppliedIndex)
         {
             Check(run, "bytes of the log in memory", member.RaftLog.PayloadBytes, world.Setup.Options.RaftLogBytesMax);
+        }
+
+        // These count the messages themselves, and not the member's totals.
+        foreach (var backlog in member.Watchers.Backlogs)
+        {
+            // The limit applies before a response is added, and leaves out the longest one.
+            var bytes = backlog.Messages.Select(static message => message.Body).Distinct().Sum(static body => (long?)body?.Length) ?? 0;
+            Check(run, "bytes in a watch backlog", bytes, world.Setup.Options.Watch.BacklogBytesMax + (2 * backlog.LongestBytes));
+        }
+
+        foreach (var (waiting, sending) in run.Transport.OutgoingStreams.Select(static stream => stream.Held))
+        {
+            Check(run, "messages for a peer", waiting.Count, PeerLimits.StreamMessagesMax);
+            if (waiting.Count + sending.Count > 1)
+            {
+                Check(run, "bytes for a peer", waiting.Concat(sending).Sum(OutgoingStream.WeightOf), PeerLimits.StreamBytesMax);
+            }
         }
     }
 
