@@ -37,6 +37,11 @@ internal sealed class Bounds(World world)
             Check(run, "bytes in a watch backlog", bytes, world.Setup.Options.Watch.BacklogBytesMax + (2 * backlog.LongestBytes));
         }
 
+        CheckStreams(run);
+    }
+
+    public void CheckStreams(MemberRun run)
+    {
         foreach (var (waiting, sending) in run.Transport.OutgoingStreams.Select(static stream => stream.Held))
         {
             Check(run, "messages for a peer", waiting.Count, PeerLimits.StreamMessagesMax);

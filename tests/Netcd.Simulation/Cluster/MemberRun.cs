@@ -56,6 +56,8 @@ internal sealed class MemberRun
 
     public PeerTransport Transport { get; }
 
+    public ApplierLoad Load { get; } = new();
+
     /// <summary>False once the process has ended, even in the middle of an event. Whatever it sends then is lost.</summary>
     public bool IsUp => Process.IsAlive && !Disk.IsOff;
 
@@ -100,7 +102,7 @@ internal sealed class MemberRun
 
     private async Task StartAsync()
     {
-        _world.Trace.Note($"starts");
+        _world.Trace.Note($"starts; {Paces.Describe(Process.Pace)}");
         var options = Options();
         try
         {
@@ -190,7 +192,11 @@ internal sealed class MemberRun
             PeerClient = Transport.Client,
             OnFatal = OnFatal,
             OnRemoved = OnRemoved,
-            OnApplying = entry => cluster.OnApplying(this, entry),
+            OnApplying = entry =>
+            {
+                Load.NoteEntry(_world.Now, isBehind: entry.Index < Member.Core.Status.Committed);
+                cluster.OnApplying(this, entry);
+            },
         };
     }
 

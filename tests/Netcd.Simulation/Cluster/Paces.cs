@@ -48,6 +48,11 @@ internal static class Paces
         },
     };
 
+    public static string Describe(SimPace pace) => "usual waits: " + string.Join(", ", pace.SlowTurns
+        .Prepend(new("disk", pace.Disk))
+        .Prepend(new("processor", pace.Turn))
+        .Select(static wait => $"{wait.Key} {wait.Value.TotalMilliseconds:F2} ms"));
+
     private static Dictionary<string, TimeSpan> SlowTurns(Prng prng, double mostMilliseconds) => Names
         .Where(_ => prng.Percent(20))
         .ToDictionary(name => name, _ => prng.WildTime(mostMilliseconds / 30, mostMilliseconds), StringComparer.Ordinal);

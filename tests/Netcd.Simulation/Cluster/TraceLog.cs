@@ -17,9 +17,11 @@ internal sealed class TraceLog(World world) : IMemberLog, ILogger
         where TState : notnull => null;
 
     public void Log(RaftLogLevel level, string message, params ReadOnlySpan<KeyValuePair<string, object?>> fields) =>
-        world.Trace.Note($"log: {message}{string.Concat(fields.ToArray().Select(static field => $" {field.Key}={field.Value}"))}");
+        world.Trace.Note($"log: {message}{string.Concat(fields.ToArray().Select(static field => $" {field.Key}={TextOf(field.Value)}"))}");
 
     public void Log<TState>(
         LogLevel logLevel, EventId eventId, TState state, Exception? exception, Func<TState, Exception?, string> formatter) =>
         world.Trace.Note($"log: {formatter(state, exception)} {exception?.Message}");
+
+    private static object? TextOf(object? value) => value is IEnumerable<string> list ? $"[{string.Join(", ", list)}]" : value;
 }

@@ -52,19 +52,19 @@ internal static class ModelErrors
     public static readonly Status NoPasswordUser =
         new(StatusCode.Unknown, "auth: authentication failed, password was given for no password user");
 
+    public static readonly Status ApplierBehind = Of(StatusCode.Unavailable, "request timed out, waiting for the applied index took too long");
     public static readonly Status SessionExpired = new(StatusCode.Unknown, "mutex: session is expired");
     public static readonly Status ElectionNotLeader = new(StatusCode.Unknown, "election: not leader");
     public static readonly Status ElectionNoLeader = new(StatusCode.Unknown, "election: no leader");
 
     private static readonly Status[] Outages =
     [
-        NoLeader, TooManyRequests, DeadlineExceeded,
+        NoLeader, TooManyRequests, DeadlineExceeded, ApplierBehind,
         Of(StatusCode.Unavailable, "leader changed"),
         Of(StatusCode.Unavailable, "server stopped"),
         Of(StatusCode.Unavailable, "request timed out"),
         Of(StatusCode.Unavailable, "request timed out, possibly due to previous leader failure"),
         Of(StatusCode.Unavailable, "request timed out, possibly due to connection lost"),
-        Of(StatusCode.Unavailable, "request timed out, waiting for the applied index took too long"),
         Of(StatusCode.Unknown, "request timed out, leader transfer took too long"),
         new(StatusCode.Unknown, "not a primary lessor"),
     ];

@@ -2,6 +2,7 @@ using Netcd.Base;
 using Netcd.Raft;
 using Netcd.Raft.Messages;
 using Netcd.Server.Peers;
+using Netcd.Simulation.Checks;
 using Netcd.Simulation.Cluster;
 using Netcd.Simulation.Faults;
 using Netcd.Simulation.Running;
@@ -14,9 +15,16 @@ namespace Netcd.Simulation.Network;
 /// </summary>
 internal sealed class UnreliableTransport(SimNetwork network, MemberRun run) : IPeerTransport
 {
+    // A stream is full only for a moment, which a look at a random time would miss.
+    private readonly Bounds? _bounds = network.World.Setup.Faults.Contains(FaultKind.TightQueues) ? new(network.World) : null;
+
     public void Start(IPeerHost host) => run.Transport.Start(new Receiver(network, run, host));
 
-    public void Send(IReadOnlyList<Message> messages) => run.Transport.Send(messages);
+    public void Send(IReadOnlyList<Message> messages)
+    {
+        run.Transport.Send(messages);
+        _bounds?.CheckStreams(run);
+    }
 
     public void SendSnapshot(OutgoingSnapshot snapshot) => run.Transport.SendSnapshot(snapshot);
 

@@ -93,7 +93,7 @@ internal sealed class AnswerJudge(World world, EtcdModel model)
             world.Tally.Add("calls that met an outage");
 
             // As in etcd, nobody answers a write whose entry reaches its member inside a snapshot.
-            if (!IsExcused(call) && !(call.Link.Run.SnapshotAt >= call.SentAt))
+            if (!IsExcused(call) && !(call.Link.Run.SnapshotAt >= call.SentAt) && !(status == ModelErrors.ApplierBehind && WasOverloaded(call)))
             {
                 Fail("progress", call, $"\"{status.Message}\" without a fault");
             }
@@ -230,6 +230,10 @@ internal sealed class AnswerJudge(World world, EtcdModel model)
     private static bool IsLearner(Moment moment, ClientCall call) => moment.Members.Find(call.Link.Id) is { IsListedLearner: true, IsVoter: false };
 
     private static string TextOf(ModelAnswer answer) => answer.Status.IsOK ? MessageText.Of(answer.Response, itemsMax: 30) : $"\"{answer.Status}\"";
+
+    // As in etcd, a call about a lease waits only one second for the applier. A slow process may need longer for a burst of writes.
+    private bool WasOverloaded(ClientCall call) =>
+        world.Now - call.SentAt >= TimeSpan.FromSeconds(1) && call.Link.Run.Load.FillsSecondAfter(call.SentAt);
 
     // The quorum may need a voter that was added, and that takes long to join: as in etcd, it first waits for a read of each member.
     private bool HasLackedVoter(ClientCall call) => world.Cluster.Machines.Count > world.Setup.Members
