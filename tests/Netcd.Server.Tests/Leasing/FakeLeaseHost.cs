@@ -8,7 +8,15 @@ internal sealed class FakeLeaseHost : ILeaseHost
 {
     public MemberId Id => TestMembers.Self;
 
-    public MemberId Leader { get; set; } = TestMembers.Self;
+    public MemberId Leader
+    {
+        get
+        {
+            AskedForLeader();
+            return field;
+        }
+        set;
+    } = TestMembers.Self;
 
     public IReadOnlyList<ClusterMember> Members { get; set; } = TestMembers.Cluster(3);
 
@@ -19,6 +27,8 @@ internal sealed class FakeLeaseHost : ILeaseHost
     public bool IsCaughtUp { get; set; } = true;
 
     internal Func<Refusal> Read { get; set; } = () => Refusal.None;
+
+    internal Action AskedForLeader { get; set; } = () => { };
 
     internal Refusal Applied { get; set; }
 

@@ -264,6 +264,22 @@ public sealed class LeaseServiceTests
         Assert.Empty(_peers.Asked);
     }
 
+    // The service asks for the leader before the lessor refuses, and again right after.
+    [Fact]
+    public async Task A_renewal_is_repeated_if_the_lessor_is_promoted_right_after_it_has_refused()
+    {
+        _lessor.Demote();
+        var asked = 0;
+        _host.AskedForLeader = () =>
+        {
+            if (++asked == 2)
+            {
+                _lessor.Promote(TimeSpan.Zero);
+            }
+        };
+        Assert.Equal(new PeerLeaseRenewal(Refusal.None, 60), await _leases.RenewAsync(Lease, default));
+    }
+
     [Theory]
     [InlineData(0, Refusal.NoLeader)] // No leader is known.
     [InlineData(9, Refusal.NoLeader)] // The leader is not a member yet.
