@@ -19,6 +19,9 @@ internal sealed class LeadershipProof(ILeaseHost host, TimeProvider time, TimeSp
     private bool IsFresh =>
         Volatile.Read(ref _askedAt) is not Never and var asked && time.GetElapsedTime(asked) < electionTimeout;
 
+    /// <summary>Whether a renewal that was made in a term needs no new confirmation.</summary>
+    internal bool Holds(Term term) => (host.IsSoleLeader || IsFresh) && host.Term == term;
+
     /// <summary>
     /// Asks a quorum, unless one has confirmed this leader lately. Refusals: <see cref="Refusal.NotPrimaryLessor"/>,
     /// <see cref="Refusal.NoLeader"/> and <see cref="Refusal.Stopped"/>.

@@ -17,22 +17,14 @@ internal sealed class LeaseService(
     /// <see cref="Refusal.NotPrimaryLessor"/> from a leader that cannot prove that it still leads, and those that
     /// waiting may end with.
     /// </summary>
-    internal async ValueTask<PeerLeaseRenewal> RenewAsync(LeaseId lease, CancellationToken cancellation)
+    internal ValueTask<PeerLeaseRenewal> RenewAsync(LeaseId lease, CancellationToken cancellation)
     {
-        if (host.Leader == host.Id)
-        {
-            // The client of a leader that hangs gets a refusal, and turns to another member. A leader that has stepped
-            // down asks its successor.
-            var (term, wasPrimary) = (host.Term, lessor.IsPrimary);
-            var renewal = await RenewHereAsync(lease, cancellation);
-            if (renewal.Refusal != Refusal.NotPrimaryLessor
-                || (host.Leader == host.Id && host.Term == term && wasPrimary && lessor.IsPrimary))
-            {
-                return renewal;
-            }
-        }
-
-        return await RenewAtLeaderAsync(lease, cancellation);
+        // Most renewals wait for nothing. The first look at the proof only avoids renewing twice.
+        var term = host.Term;
+        return host.Leader == host.Id && host.IsCaughtUp && proof.Holds(term)
+            && lessor.Renew(lease, out var ttlSeconds) == LeaseStatus.Ok && proof.Holds(term)
+            ? new(new PeerLeaseRenewal(Refusal.None, ttlSeconds))
+            : WaitAndRenewAsync(lease, cancellation);
     }
 
     /// <summary>Renews a lease if this member's lessor is the primary, and can prove it.</summary>
@@ -112,6 +104,24 @@ internal sealed class LeaseService(
     private static PeerLeaseTimes Refused(Refusal refusal) => new(refusal, 0, 0, []);
 
     private static bool IsAnswer(PeerLeaseRenewal renewal) => renewal.Refusal is Refusal.None or Refusal.LeaseNotFound;
+
+    private async ValueTask<PeerLeaseRenewal> WaitAndRenewAsync(LeaseId lease, CancellationToken cancellation)
+    {
+        if (host.Leader == host.Id)
+        {
+            // The client of a leader that hangs gets a refusal, and turns to another member. A leader that has stepped
+            // down asks its successor.
+            var (term, wasPrimary) = (host.Term, lessor.IsPrimary);
+            var renewal = await RenewHereAsync(lease, cancellation);
+            if (renewal.Refusal != Refusal.NotPrimaryLessor
+                || (host.Leader == host.Id && host.Term == term && wasPrimary && lessor.IsPrimary))
+            {
+                return renewal;
+            }
+        }
+
+        return await RenewAtLeaderAsync(lease, cancellation);
+    }
 
     private async ValueTask<PeerLeaseRenewal> RenewInLessorAsync(LeaseId lease, CancellationToken cancellation)
     {

@@ -37,6 +37,17 @@ public sealed class LeaseServiceTests
         Assert.Empty(_peers.Asked);
     }
 
+    // A follower's renewal never takes the shortcut, so it is the model. Each bit is one reason to wait or to refuse.
+    [Fact]
+    public async Task A_renewal_without_waiting_has_the_result_of_the_long_way_in_every_state()
+    {
+        for (var state = 0; state < 128; state++)
+        {
+            var expected = await new LeaseServiceTests().RenewInAsync(state, static leases => leases.RenewHereAsync(Lease, default));
+            Assert.Equal((state, expected), (state, await new LeaseServiceTests().RenewInAsync(state, static leases => leases.RenewAsync(Lease, default))));
+        }
+    }
+
     // A new leader may not have applied the grant yet, and a former one may never have received it.
     [Fact]
     public async Task Only_the_primary_lessor_says_that_a_lease_does_not_exist()
@@ -264,7 +275,7 @@ public sealed class LeaseServiceTests
         Assert.Empty(_peers.Asked);
     }
 
-    // The service asks for the leader before the lessor refuses, and again right after.
+    // The service looks at the leader twice before the lessor refuses, and again right after.
     [Fact]
     public async Task A_renewal_is_repeated_if_the_lessor_is_promoted_right_after_it_has_refused()
     {
@@ -272,7 +283,7 @@ public sealed class LeaseServiceTests
         var asked = 0;
         _host.AskedForLeader = () =>
         {
-            if (++asked == 2)
+            if (++asked == 3)
             {
                 _lessor.Promote(TimeSpan.Zero);
             }
@@ -368,6 +379,31 @@ public sealed class LeaseServiceTests
     }
 
     // The code under test waits for the clock, so the clock advances until the task has ended.
+    private async Task<(PeerLeaseRenewal Renewal, long Renewed, int Reads)> RenewInAsync(int state, Func<LeaseService, ValueTask<PeerLeaseRenewal>> renew)
+    {
+        bool Has(int bit) => (state & (1 << bit)) != 0;
+        if (Has(0))
+        {
+            await _leases.TimesHereAsync(Lease, withKeys: false);
+        }
+
+        _time.Advance(TimeSpan.FromMilliseconds(Has(1) ? 1000 : 999));
+        if (Has(2))
+        {
+            _lessor.BeginRevoke(Lease, out _);
+            _lessor.CompleteRevoke(Lease);
+        }
+
+        var reads = 0;
+        (_host.IsSoleLeader, _host.IsCaughtUp, _host.Applied) = (Has(3), Has(4), Has(5) ? Refusal.None : Refusal.TimeoutWaitAppliedIndex);
+        _host.Read = () =>
+        {
+            reads++;
+            return Has(6) ? Refusal.None : Refusal.Timeout;
+        };
+        return (await renew(_leases), _lessor.RenewedTotal, reads);
+    }
+
     private async Task AdvanceUntilAsync(Task task)
     {
         for (var steps = 0; !task.IsCompleted && steps < 10_000; steps++)
