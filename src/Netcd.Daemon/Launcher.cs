@@ -208,10 +208,8 @@ internal static class Launcher
 
         using var loggers = new LoggerFactory([provider], new LoggerFilterOptions { MinLevel = LogLevel.Trace });
         var stopped = new TaskCompletionSource<PosixSignal?>(TaskCreationOptions.RunContinuationsAsynchronously);
-        using var starting = new CancellationTokenSource();
-        using var terminate = PosixSignalRegistration.Create(PosixSignal.SIGTERM, OnSignal);
-        using var interrupt = PosixSignalRegistration.Create(PosixSignal.SIGINT, OnSignal);
-        QuitSignal.LeaveStopping();
+        var starting = new CancellationTokenSource(); // Not disposed: the handler of a signal may still be running.
+        using var signals = StopSignal.Divert(signal => Close(signal));
 
         DaemonMember host;
         try
@@ -253,16 +251,11 @@ internal static class Launcher
         return await EndAsync(host, await stopped.Task, options, logger);
 
         // The member logs this itself. The process then ends as after a signal, with a successful exit code.
-        void OnRemoved()
-        {
-            stopped.TrySetResult(null);
-            starting.Cancel();
-        }
+        void OnRemoved() => Close(null);
 
-        void OnSignal(PosixSignalContext context)
+        void Close(PosixSignal? signal)
         {
-            context.Cancel = true;
-            stopped.TrySetResult(context.Signal);
+            stopped.TrySetResult(signal);
             starting.Cancel();
         }
     }

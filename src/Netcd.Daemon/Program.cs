@@ -14,7 +14,14 @@ AddressSpace.SpareIfLimited(); // Before the signals, which need a thread.
 IgnoredSignals.Ignore();
 InheritedSignals.Obey(NativeSignal.Interrupt, NativeSignal.Quit, NativeSignal.Terminate);
 using var quit = new QuitSignal();
+using var stop = new StopSignal();
+var stopped = NativeSignal.IsPending(NativeSignal.Interrupt) || NativeSignal.IsPending(NativeSignal.Terminate);
 NativeSignal.Unblock(NativeSignal.Hangup, NativeSignal.Interrupt, NativeSignal.Quit, NativeSignal.Terminate);
+if (stopped)
+{
+    Thread.Sleep(Timeout.Infinite); // The handler ends the process. Nothing starts in the meantime.
+}
+
 _ = OpenFiles.RaiseLimit();
 UserCertificates.Ignore();
 using var memory = new MemoryReturn(TimeProvider.System, TimeSpan.FromMilliseconds(25));

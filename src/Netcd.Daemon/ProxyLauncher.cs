@@ -15,10 +15,8 @@ internal static class ProxyLauncher
     public static async Task<int> RunAsync(string[] arguments)
     {
         PosixSignal? received = null;
-        using var stop = new CancellationTokenSource();
-        using var terminate = PosixSignalRegistration.Create(PosixSignal.SIGTERM, OnSignal);
-        using var interrupt = PosixSignalRegistration.Create(PosixSignal.SIGINT, OnSignal);
-        QuitSignal.LeaveStopping();
+        var stop = new CancellationTokenSource(); // Not disposed: the handler of a signal may still be running.
+        using var signals = StopSignal.Divert(Close);
         using var console = ProgramConsole.OfProcess();
         var code = await ProxyProgram.RunAsync(
             arguments,
@@ -35,10 +33,9 @@ internal static class ProxyLauncher
 
         return SignalExit.Reraise(signal);
 
-        void OnSignal(PosixSignalContext context)
+        void Close(PosixSignal reason)
         {
-            context.Cancel = true;
-            received = context.Signal;
+            received = reason;
             stop.Cancel();
         }
     }

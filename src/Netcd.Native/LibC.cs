@@ -25,6 +25,9 @@ internal static partial class LibC
     [LibraryImport("libc", EntryPoint = "sigprocmask")]
     internal static partial int ChangeSignalMask(int change, byte[] signals, nint before);
 
+    [LibraryImport("libc", EntryPoint = "sigpending")]
+    internal static partial int GetPendingSignals([Out] byte[] signals);
+
     [LibraryImport("libc", EntryPoint = "kill")]
     internal static partial int SendSignal(int process, int number);
 

@@ -3,9 +3,25 @@ using Netcd.Native.Signals;
 
 namespace Netcd.Daemon.Process;
 
-/// <summary>Ends the process after it has handled SIGINT or SIGTERM.</summary>
+/// <summary>Ends the process after a signal.</summary>
 internal static class SignalExit
 {
+    /// <summary>The exit code of a Go program that a signal ends without killing it.</summary>
+    public const int Abrupt = 2;
+
+    /// <summary>
+    /// Call this in a handler. When it returns, the runtime lets the signal take its normal effect. Signals have none
+    /// on process 1, which exits here instead.
+    /// </summary>
+    public static void AtOnce()
+    {
+        RuntimeFiles.Remove();
+        if (Environment.ProcessId == 1)
+        {
+            NativeSignal.Exit(Abrupt);
+        }
+    }
+
     /// <summary>
     /// Ends the process with the signal that it received, so that its parent sees the same as with etcd. For systemd,
     /// death by SIGTERM is a clean stop, but an exit code of 143 is not. Signals have no such effect on process 1,

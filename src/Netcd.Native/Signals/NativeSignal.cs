@@ -28,6 +28,13 @@ public static class NativeSignal
         _ = LibC.ChangeSignalMask(Unblocking, signals, 0);
     }
 
+    /// <summary>Whether a signal has arrived while it was blocked, and still waits.</summary>
+    public static bool IsPending(int number)
+    {
+        var signals = new byte[SignalSetBytes];
+        return LibC.GetPendingSignals(signals) == 0 && (signals[(number - 1) / 8] & (1 << ((number - 1) % 8))) != 0;
+    }
+
     /// <summary>Ends the process immediately, without closing anything or waiting for anybody.</summary>
     public static void Exit(int code) => LibC.Exit(code);
 

@@ -100,6 +100,8 @@ public sealed class SignalTests
             ],
             directory.File("data"));
         Assert.Equal(2, await member.WaitForExitAsync());
+        Assert.Empty(member.Log.Trim());
+        Assert.False(Directory.Exists(directory.File("data")));
     }
 
     /// <summary>The member runs as process 1, and waits for its configuration file, which is a pipe.</summary>
