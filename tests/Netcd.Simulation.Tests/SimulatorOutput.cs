@@ -17,6 +17,13 @@ internal sealed record SimulatorOutput(int Status, string Text, string Errors)
         // Tests of real servers run at the same time.
         var limited = cpuSecondsMax is null ? "" : $"prlimit --cpu={cpuSecondsMax} ";
         var start = new ProcessStartInfo("nice", $"-n 19 {limited}\"{program}\" {arguments}") { RedirectStandardOutput = true, RedirectStandardError = true };
+
+        // Compiling each method once halves the cost of a short run. But the start then needs more than a low limit allows.
+        if (cpuSecondsMax is null)
+        {
+            start.Environment["DOTNET_TieredCompilation"] = "0";
+        }
+
         if (processors is not null)
         {
             start.Environment["DOTNET_PROCESSOR_COUNT"] = $"{processors}";
