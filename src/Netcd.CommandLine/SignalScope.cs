@@ -61,10 +61,18 @@ public sealed class SignalScope : IDisposable
         _cancel.Dispose();
     }
 
-    private void OnSignal(PosixSignalContext context, int number)
+    internal void OnSignal(PosixSignalContext context, int number)
     {
         context.Cancel = !(_endsAtSecond && _cancel.IsCancellationRequested);
         _signal = number;
-        _cancel.Cancel();
+        try
+        {
+            _cancel.Cancel();
+        }
+        catch (ObjectDisposedException)
+        {
+            // The runtime chose this handler before the scope ended, and calls it only now.
+            context.Cancel = false;
+        }
     }
 }
