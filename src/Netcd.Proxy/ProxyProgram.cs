@@ -9,7 +9,7 @@ namespace Netcd.Proxy;
 public static class ProxyProgram
 {
     /// <summary>Runs a command until it ends or is canceled, and returns the exit code.</summary>
-    public static Task<int> RunAsync(
+    public static async Task<int> RunAsync(
         IReadOnlyList<string> arguments,
         ProgramVersion version,
         ProgramConsole console,
@@ -18,7 +18,14 @@ public static class ProxyProgram
     {
         var root = new Command("etcd", "etcd server");
         root.Add(GatewayCommand.Create(parts), GrpcProxyCommand.Create(parts));
-        return new CommandLineProgram(root, version, console, HelpStyle.CobraWithSummary)
-            .RunAsync(arguments, cancellation);
+        try
+        {
+            return await new CommandLineProgram(root, version, console, HelpStyle.CobraWithSummary)
+                .RunAsync(arguments, cancellation);
+        }
+        catch (OperationCanceledException) when (cancellation.IsCancellationRequested)
+        {
+            return ExitCodes.Success; // It was still starting.
+        }
     }
 }
