@@ -30,6 +30,12 @@ internal sealed unsafe class TlsCall
     /// <summary>Whether OpenSSL has asked for more bytes than were there.</summary>
     internal bool IsStarved { get; private set; }
 
+    /// <summary>
+    /// Number of reads that OpenSSL may still complete; the next one fails. A record takes two, one for its header and
+    /// one for its body.
+    /// </summary>
+    internal int ReadsLeft { get; set; }
+
     /// <summary>Returns a BIO that uses the callbacks; 0 if there is no memory.</summary>
     internal static nint NewBio()
     {
@@ -52,6 +58,7 @@ internal sealed unsafe class TlsCall
         call._output = output;
         call._verify = verify;
         call.IsStarved = false;
+        call.ReadsLeft = int.MaxValue;
         return call;
     }
 
@@ -128,7 +135,13 @@ internal sealed unsafe class TlsCall
             return -1;
         }
 
+        if (call.ReadsLeft == 0)
+        {
+            return -1;
+        }
+
         var count = Math.Min(length, call.InputBytes);
+        call.ReadsLeft -= count == length ? 1 : 0;
         new ReadOnlySpan<byte>(call._input, count).CopyTo(new Span<byte>(buffer, length));
         call._input += count;
         call.InputBytes -= count;

@@ -20,7 +20,12 @@ public sealed unsafe class TlsSession : IDisposable
 
     private const int ReceivedShutdown = 2;
 
+    // At most 16 records without content, such as updates of the keys, may precede one with content. OpenSSL would
+    // process any number of them in one call, and so keep the thread from its other connections.
+    private const int ReadsForContentMax = 2 * (16 + 1);
+
     private nint _session;
+    private int _readsLeft = ReadsForContentMax;
 
     // After a fatal error, OpenSSL must not be asked to send anything.
     private bool _hasFailed;
@@ -91,7 +96,9 @@ public sealed unsafe class TlsSession : IDisposable
     /// may have begun earlier.
     /// </param>
     /// <param name="output">Gets what the protocol itself answers: an alert, or an update of the keys.</param>
-    /// <exception cref="IOException">A record is invalid, or the client has sent a fatal alert.</exception>
+    /// <exception cref="IOException">
+    /// A record is invalid, too many in a row have no content, or the client has sent a fatal alert.
+    /// </exception>
     public int Decrypt(ReadOnlySpan<byte> received, Span<byte> content, IBufferWriter<byte> output)
     {
         Invariant.Check(content.Length >= received.Length + RecordBytesMax);
@@ -103,7 +110,9 @@ public sealed unsafe class TlsSession : IDisposable
             var call = TlsCall.Begin(input, received.Length, output);
             while (count > 0 && call.InputBytes > 0)
             {
+                call.ReadsLeft = _readsLeft;
                 count = LibSsl.SSL_read(session, content[length..], content.Length - length);
+                _readsLeft = count > 0 ? ReadsForContentMax : call.ReadsLeft;
                 length += Math.Max(count, 0);
             }
 
@@ -112,7 +121,8 @@ public sealed unsafe class TlsSession : IDisposable
             _hasFailed |= hasEnded && !HasClientEnded;
             call.End();
             var reason = hasEnded ? LibSsl.TakeError() : null;
-            return _hasFailed ? throw new IOException($"tls: {reason}") : length;
+            return !_hasFailed ? length
+                : throw new IOException(_readsLeft == 0 ? "tls: too many ignored records" : $"tls: {reason}");
         }
     }
 

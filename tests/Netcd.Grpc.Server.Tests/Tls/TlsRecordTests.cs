@@ -18,19 +18,27 @@ public sealed class TlsRecordTests : IDisposable
     public void Dispose() => _pki.Dispose();
 
     // s_client asks for new keys when a line is "K". Its output shows when it has taken each line.
-    [Fact]
-    public async Task A_connection_continues_after_the_client_asks_for_new_keys()
+    [Theory]
+    [InlineData(16, true)]
+    [InlineData(17, false)]
+    public async Task A_connection_continues_after_at_most_16_updates_of_the_keys_in_a_row(int updates, bool isServed)
     {
         await using var server = await TestServer.StartAsync(tls: Tls());
         var log = _pki.At("client.log");
         var (_, output) = await ClientProgram.RunAsync("bash", "-c", $$"""
-            await() { until grep -qs "$1" {{log}}; do sleep 0.05; done; }
-            { await 'Verify return'; echo K; await KEYUPDATE; printf '{{Request}}'; await '"health"'; } |
-              timeout 100 openssl s_client -tls1_3 -connect 127.0.0.1:{{server.Port}} > {{log}} 2>&1
+            await() { until (($(grep -c "$1" {{log}}) >= $2)) || grep -q ENDED {{log}}; do sleep 0.01; done; }
+            : > {{log}}
+            {
+              await 'Verify return' 1
+              for i in $(seq {{updates}}); do echo K; await KEYUPDATE $i; done
+              printf '{{Request}}'; await '"health"' 1
+            } | { timeout 100 openssl s_client -tls1_3 -connect 127.0.0.1:{{server.Port}}; echo ENDED $?; } >> {{log}} 2>&1
             cat {{log}}
             """);
 
-        Assert.Contains("HTTP/1.1 200 OK", output, StringComparison.Ordinal);
+        Assert.Equal(updates, output.Split("KEYUPDATE").Length - 1);
+        Assert.DoesNotContain("ENDED 124", output, StringComparison.Ordinal);
+        Assert.Equal(isServed, output.Contains("HTTP/1.1 200 OK", StringComparison.Ordinal));
     }
 
     [Theory]
