@@ -10,6 +10,9 @@ public sealed class EndpointTests
     [InlineData("http://etcd-1:2379",         true,  "http://etcd-1:2379/",     "etcd-1",    null)]
     [InlineData("https://etcd-1:2379/path",   false, "https://etcd-1:2379/",    "etcd-1",    null)]
     [InlineData("https://[::1]:2379",         false, "https://[::1]:2379/",     "::1",       null)]
+    [InlineData("https://[127.0.0.1]:2379",   false, "https://127.0.0.1:2379/", "127.0.0.1", null)]
+    [InlineData("[etcd-1]:2379",              false, "http://etcd-1:2379/",     "etcd-1",    null)]
+    [InlineData("[0.0.0.0]:2379",             false, "http://localhost:2379/",  "localhost", null)]
     [InlineData("HTTPS://Etcd-1:2379",        false, "https://etcd-1:2379/",    "etcd-1",    null)]
     [InlineData(":2379",                      false, "http://localhost:2379/",  "localhost", null)]
     [InlineData("0.0.0.0:2379",               false, "http://localhost:2379/",  "localhost", null)]
@@ -37,6 +40,10 @@ public sealed class EndpointTests
     [InlineData("127.0.0.1")]
     [InlineData("http://etcd-1")]
     [InlineData("https://[::1]")]
+    [InlineData("https://[127.0.0.1]")]
+    [InlineData("https://[127.0.0.1]1:2379")]
+    [InlineData("https://[127.0.0.1:2379")]
+    [InlineData("https://[]:2379")]
     public void Malformed_endpoints_are_rejected(string text)
     {
         var problem = Assert.Throws<UriFormatException>(() => Endpoint.Parse(text, hasTls: false));

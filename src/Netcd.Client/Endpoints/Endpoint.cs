@@ -1,3 +1,5 @@
+using Netcd.Base.GoSyntax;
+
 namespace Netcd.Client.Endpoints;
 
 /// <summary>
@@ -32,7 +34,7 @@ internal sealed record Endpoint(string Text, Uri Address, string ServerName, boo
         }
 
         if (scheme is not ("" or "http" or "https")
-            || !Uri.TryCreate($"{(isTls ? "https" : "http")}://{Dialled(authority)}", UriKind.Absolute, out var address)
+            || !GoUrl.TryParse($"{(isTls ? "https" : "http")}://{Dialled(authority)}", out var address)
             || address.Host.Length == 0)
         {
             throw Malformed(text, "");
@@ -51,7 +53,7 @@ internal sealed record Endpoint(string Text, Uri Address, string ServerName, boo
     private static string Dialled(string authority)
     {
         var colon = authority.LastIndexOf(':');
-        return colon >= 0 && authority[..colon] is ("" or "0.0.0.0" or "[::]")
+        return colon >= 0 && authority[..colon] is ("" or "0.0.0.0" or "[0.0.0.0]" or "[::]")
             ? $"localhost{authority[colon..]}"
             : authority;
     }

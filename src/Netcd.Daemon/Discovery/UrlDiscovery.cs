@@ -1,5 +1,6 @@
 using System.Globalization;
 using Netcd.Base;
+using Netcd.Base.GoSyntax;
 using Netcd.Server;
 
 namespace Netcd.Daemon.Discovery;
@@ -18,7 +19,7 @@ internal sealed class UrlDiscovery(string url, string proxy, TimeProvider time, 
     public async Task<IReadOnlyList<InitialMember>> JoinAsync(
         MemberId self, string pairs, CancellationToken cancellation)
     {
-        if (!Uri.TryCreate(url, UriKind.Absolute, out var parsed) || parsed.Scheme is not ("http" or "https"))
+        if (!GoUrl.TryParse(url, out var parsed) || parsed.Scheme is not ("http" or "https"))
         {
             throw new DiscoveryException($"parse \"{url}\": invalid URL");
         }

@@ -1,4 +1,5 @@
 using System.Net;
+using Netcd.Base.GoSyntax;
 
 namespace Netcd.Daemon.Serving;
 
@@ -21,7 +22,7 @@ internal static class LocalAddress
         DaemonLog.SearchingLocalAddress(logger, urls);
         foreach (var url in options.AdvertisePeerUrls)
         {
-            if (Uri.TryCreate(url.Text, UriKind.Absolute, out var parsed)
+            if (GoUrl.TryParse(url.Text, out var parsed)
                 && IPAddress.TryParse(parsed.Host.Trim('[', ']'), out var address)
                 && !IPAddress.IsLoopback(address)
                 && !address.Equals(IPAddress.Any) && !address.Equals(IPAddress.IPv6Any))

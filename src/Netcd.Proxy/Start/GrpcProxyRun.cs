@@ -1,4 +1,5 @@
 using System.Net;
+using Netcd.Base.GoSyntax;
 using Netcd.Client;
 using Netcd.CommandLine;
 using Netcd.Grpc.Server;
@@ -198,7 +199,7 @@ internal sealed class GrpcProxyRun(Invocation invocation, ProxyParts parts, Time
         }
 
         // The framework does not parse a URL without a host, which stands for all addresses.
-        if (!Uri.TryCreate(text.Replace("://:", "://[::]:", StringComparison.Ordinal), UriKind.Absolute, out var url)
+        if (!GoUrl.TryParse(text.Replace("://:", "://[::]:", StringComparison.Ordinal), out var url)
             || url.Scheme is not ("http" or "https"))
         {
             throw StartRefusal.Bare(invocation, $"cannot parse \"{text}\"");
