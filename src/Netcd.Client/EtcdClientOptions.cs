@@ -1,3 +1,4 @@
+using System.Net;
 using System.Net.Security;
 using Netcd.Client.Telemetry;
 
@@ -28,6 +29,13 @@ public sealed record EtcdClientOptions
 
     /// <summary>TLS options set in code instead of files. They take precedence over <see cref="Tls"/>.</summary>
     public SslClientAuthenticationOptions? TlsAuthentication { get; init; }
+
+    /// <summary>
+    /// A forward proxy that opens tunnels to the members with HTTP's CONNECT; null for direct connections.
+    /// <see cref="HttpClient.DefaultProxy"/> follows <c>HTTPS_PROXY</c> and <c>NO_PROXY</c>. The proxy for https
+    /// applies to all endpoints but Unix sockets, and its own URL must have the scheme http.
+    /// </summary>
+    public IWebProxy? Proxy { get; init; }
 
     /// <summary>
     /// Time limit for a login. Connecting may take this long, but at least 20 seconds, because the client tries other

@@ -62,7 +62,7 @@ public sealed class GrpcChannel : IDisposable
 
         handler.ConnectCallback = (context, cancellationToken) => options.UnixPath is { } path
             ? ConnectAsync(path, cancellationToken)
-            : ConnectAsync(context.DnsEndPoint, cancellationToken);
+            : ProxyTunnel.ConnectAsync(context.DnsEndPoint, options.Proxy, cancellationToken);
 
         if (options.ConnectTimeout is { } connectTimeout)
         {
@@ -219,11 +219,6 @@ public sealed class GrpcChannel : IDisposable
         problem.InnerException is { } inner && inner.Message != problem.Message
             ? $"{problem.Message}: {inner.Message}"
             : problem.Message;
-
-    private static async ValueTask<Stream> ConnectAsync(DnsEndPoint server, CancellationToken cancellationToken) =>
-        new NetworkStream(
-            await TcpDialer.ConnectAsync(server.Host, server.Port, null, cancellationToken).ConfigureAwait(false),
-            ownsSocket: true);
 
     private static async ValueTask<Stream> ConnectAsync(string path, CancellationToken cancellationToken)
     {

@@ -1,3 +1,4 @@
+using System.Net;
 using System.Net.Security;
 
 namespace Netcd.Grpc.Client;
@@ -16,6 +17,9 @@ public sealed record GrpcChannelOptions
 
     /// <summary>Path of a Unix socket to connect to, instead of the address's host and port.</summary>
     public string? UnixPath { get; init; }
+
+    /// <summary>A forward proxy that opens tunnels to the server; null for direct connections.</summary>
+    public IWebProxy? Proxy { get; init; }
 
     /// <summary>Time limit for connecting, including the TLS handshake; null for the framework's default.</summary>
     public TimeSpan? ConnectTimeout { get; init; }

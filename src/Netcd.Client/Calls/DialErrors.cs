@@ -2,6 +2,7 @@ using System.Net.Sockets;
 using System.Security.Authentication;
 using Netcd.Client.Endpoints;
 using Netcd.Grpc.Client;
+using Netcd.Grpc.Dialing;
 
 namespace Netcd.Client.Calls;
 
@@ -18,6 +19,8 @@ internal static class DialErrors
         {
             switch (inner)
             {
+                case TunnelException:
+                    return Dialing(inner.Message);
                 case SocketException { SocketErrorCode: SocketError.HostNotFound or SocketError.NoData }:
                     return Dialing($"dial {network}: lookup {endpoint.Address.DnsSafeHost}: no such host");
                 case SocketException socket:

@@ -253,6 +253,7 @@ internal sealed class EndpointSet : IDisposable
             Tls = endpoint.IsTls ? TlsOf(endpoint) : null,
             Authority = AuthorityOf(endpoint),
             UnixPath = endpoint.UnixPath,
+            Proxy = _options.Proxy,
             ConnectTimeout = TimeLimits.IsLimit(_options.DialTimeout)
                 ? Max(_options.DialTimeout, ShortestConnectTimeout)
                 : null,

@@ -1,6 +1,7 @@
 using Netcd.Client;
 using Netcd.CommandLine;
 using Netcd.Disk;
+using Netcd.Grpc.Dialing;
 
 namespace Netcd.Ctl.Session;
 
@@ -26,6 +27,7 @@ internal static class ClientSettings
             DialTimeout = invocation.Duration(GlobalFlags.DialTimeout),
             KeepAliveTime = invocation.Duration(GlobalFlags.KeepAliveTime),
             KeepAliveTimeout = invocation.Duration(GlobalFlags.KeepAliveTimeout),
+            Proxy = EnvironmentProxy.ForGrpc(invocation.Console.Environment.GetValueOrDefault),
             Username = user,
             Password = password,
 

@@ -1,8 +1,10 @@
 using System.Net.Security;
 using System.Runtime.CompilerServices;
 using Google.Protobuf;
+using Netcd.Base.GoSyntax;
 using Netcd.Client;
 using Netcd.Grpc.Client;
+using Netcd.Grpc.Dialing;
 using Netcd.Proto.EtcdServer;
 using Netcd.Proto.Mvcc;
 
@@ -91,8 +93,7 @@ internal sealed class GrpcRegistry : IRegistry
         var separator = endpoint.IndexOf("://", StringComparison.Ordinal);
         var scheme = separator < 0 ? options.Tls is null ? "http" : "https" : endpoint[..separator];
         var address = separator < 0 ? endpoint : endpoint[(separator + 3)..];
-        if (scheme is not ("http" or "https")
-            || !Uri.TryCreate($"{scheme}://{address}", UriKind.Absolute, out var uri))
+        if (scheme is not ("http" or "https") || !GoUrl.TryParse($"{scheme}://{address}", out var uri))
         {
             throw new DiscoveryException($"invalid discovery endpoint \"{endpoint}\"");
         }
@@ -100,6 +101,7 @@ internal sealed class GrpcRegistry : IRegistry
         return new GrpcChannel(uri, new GrpcChannelOptions
         {
             Tls = scheme == "https" ? options.Tls ?? new SslClientAuthenticationOptions() : null,
+            Proxy = EnvironmentProxy.ForGrpc(Environment.GetEnvironmentVariable),
             ConnectTimeout = options.DialTimeout,
             KeepAliveTime = options.KeepAliveTime,
             KeepAliveTimeout = options.KeepAliveTimeout,

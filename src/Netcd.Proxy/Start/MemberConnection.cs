@@ -1,6 +1,7 @@
 using System.Security.Cryptography;
 using Netcd.Client;
 using Netcd.CommandLine;
+using Netcd.Grpc.Dialing;
 using Netcd.Grpc.Tls;
 using Netcd.Proxy.Logging;
 
@@ -22,6 +23,7 @@ internal static class MemberConnection
         {
             Endpoints = endpoints,
             Tls = Tls(invocation, log),
+            Proxy = EnvironmentProxy.ForGrpc(invocation.Console.Environment.GetValueOrDefault),
             DialTimeout = DialTimeout,
             EndpointSyncInterval = sync > TimeSpan.Zero ? sync : null,
             KeepAliveTime = keepAlive > TimeSpan.Zero ? keepAlive : null,

@@ -2,6 +2,7 @@ using System.Globalization;
 using Netcd.Client;
 using Netcd.Client.Endpoints;
 using Netcd.CommandLine;
+using Netcd.Grpc.Dialing;
 using Netcd.Grpc.Tls;
 
 namespace Netcd.Ctl.Commands.Checks;
@@ -16,8 +17,9 @@ internal sealed class MemoryMetric(ProgramConsole console, string endpoint, Etcd
     {
         try
         {
-            using var client = new HttpClient(Handler());
-            var page = await client.GetStringAsync(WebAddress.Of(endpoint, tls is not null, "/metrics"));
+            var url = WebAddress.Of(endpoint, tls is not null, "/metrics");
+            using var client = new HttpClient(Handler(url));
+            var page = await client.GetStringAsync(url);
             var line = page.Split('\n').FirstOrDefault(one => one.StartsWith(Name, StringComparison.Ordinal));
             if (line is null)
             {
@@ -39,9 +41,10 @@ internal sealed class MemoryMetric(ProgramConsole console, string endpoint, Etcd
         }
     }
 
-    private SocketsHttpHandler Handler()
+    private SocketsHttpHandler Handler(Uri url)
     {
-        var handler = new SocketsHttpHandler { UseProxy = false };
+        var proxy = EnvironmentProxy.ForPages(console.Environment.GetValueOrDefault, url.Scheme == "https");
+        var handler = new SocketsHttpHandler { UseProxy = proxy is not null, Proxy = proxy };
         if (tls is { CertificateFile: { Length: > 0 } certificate, KeyFile: { } key })
         {
             handler.SslOptions.ClientCertificateContext = ClientTls.ReadCertificate(certificate, key);
