@@ -1,12 +1,13 @@
 using System.Net;
 using DnsClient;
 using DnsClient.Protocol;
+using Netcd.Client.Endpoints;
 
 namespace Netcd.Client;
 
 /// <summary>
 /// Looks up DNS SRV records, in which clusters can list their members and endpoints. .NET has no method for this. Uses
-/// the system's name servers in the same way as Go's resolver.
+/// the name servers, the search list and <c>ndots</c> of /etc/resolv.conf in the same way as Go's resolver.
 /// </summary>
 /// <example>
 /// <code>
@@ -16,74 +17,104 @@ namespace Netcd.Client;
 /// </example>
 public sealed class ServiceRecords
 {
-    private const string SystemFile = "/etc/resolv.conf";
-    private const int ServersMax = 3;
-    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(5);
+    private readonly ResolverSettings _settings;
 
-    private readonly LookupClient _client;
-
-    /// <summary>Uses the system's name servers.</summary>
+    /// <summary>Uses the system's name servers and search list.</summary>
     public ServiceRecords()
-        : this([.. NameServersOf(SystemFile).Select(address => new IPEndPoint(address, NameServer.DefaultPort))])
+        : this(ResolverSettings.OfSystem())
     {
     }
 
-    /// <param name="nameServers">Name servers to use instead of the system's.</param>
-    public ServiceRecords(params IPEndPoint[] nameServers) =>
-        // The client repeats a truncated query over TCP, where an answer has at most 64 KiB.
-        _client = new LookupClient(new LookupClientOptions(nameServers)
-        {
-            UseCache = false, Timeout = Timeout, Retries = 1, ThrowDnsErrors = false,
-        });
+    /// <param name="nameServers">Name servers to use instead of the system's. No search list applies.</param>
+    public ServiceRecords(params IPEndPoint[] nameServers)
+        : this(nameServers is [] ? ResolverSettings.OfSystem() : new ResolverSettings { Servers = [.. nameServers] })
+    {
+    }
+
+    internal ServiceRecords(ResolverSettings settings) => _settings = settings;
 
     /// <summary>Returns the records of a name, the preferred ones first.</summary>
     /// <exception cref="ServiceRecordException">The name has no SRV records, or no name server answered.</exception>
     public async Task<IReadOnlyList<ServiceRecord>> LookUpAsync(
         string name, CancellationToken cancellationToken = default)
     {
-        IDnsQueryResponse answer;
-        try
+        ArgumentNullException.ThrowIfNull(name);
+        var failure = new ServiceRecordException($"lookup {name}: no such host");
+        foreach (var candidate in _settings.CandidatesOf(name))
         {
-            answer = await _client.QueryAsync(name, QueryType.SRV, QueryClass.IN, cancellationToken)
-                .ConfigureAwait(false);
-        }
-        catch (DnsResponseException problem)
-        {
-            throw new ServiceRecordException($"lookup {name}: {problem.Message}", problem);
-        }
-
-        var server = $"{answer.NameServer.Address}:{answer.NameServer.Port}";
-        var records = answer.Answers.OfType<SrvRecord>().ToArray();
-        if (answer.HasError && answer.Header.ResponseCode != DnsHeaderResponseCode.NotExistentDomain)
-        {
-            throw new ServiceRecordException($"lookup {name} on {server}: server misbehaving");
-        }
-
-        return records.Length == 0
-            ? throw new ServiceRecordException($"lookup {name} on {server}: no such host")
-            :
-            [
-                .. records.OrderBy(record => record.Priority).ThenByDescending(record => record.Weight)
-                    .Select(record => new ServiceRecord(
-                        record.Target.Value.TrimEnd('.'), record.Port, record.Priority, record.Weight)),
-            ];
-    }
-
-    // By default, the package uses the name servers of the network interfaces, and public ones if there are none. The
-    // system's resolver and Go's use the first three servers in resolv.conf, or the local host if the file names none.
-    internal static IPAddress[] NameServersOf(string file)
-    {
-        var servers = new List<IPAddress>();
-        foreach (var line in File.Exists(file) ? File.ReadAllLines(file) : [])
-        {
-            var words = line.Split([' ', '\t'], StringSplitOptions.RemoveEmptyEntries);
-            if (words is ["nameserver", var text, ..] && IPAddress.TryParse(text, out var address)
-                && servers.Count < ServersMax)
+            try
             {
-                servers.Add(address);
+                if (Parse(candidate) is { } full)
+                {
+                    return await AskAsync(name, full, cancellationToken).ConfigureAwait(false);
+                }
+            }
+            catch (ServiceRecordException problem)
+            {
+                failure = problem;
             }
         }
 
-        return servers.Count > 0 ? [.. servers] : [IPAddress.Loopback, IPAddress.IPv6Loopback];
+        throw failure;
+    }
+
+    // Returns null for a name that cannot exist, for example one that is too long with a domain of the search list.
+    private static DnsString? Parse(string name)
+    {
+        try
+        {
+            return DnsString.Parse(name);
+        }
+        catch (ArgumentException)
+        {
+            return null;
+        }
+    }
+
+    // Asks the servers in their order. The first one that has records, or denies that there are any, decides.
+    private async Task<IReadOnlyList<ServiceRecord>> AskAsync(
+        string name, DnsString full, CancellationToken cancellationToken)
+    {
+        ServiceRecordException? failure = null;
+        foreach (var server in Enumerable.Repeat(_settings.Servers, _settings.Attempts).SelectMany(static all => all))
+        {
+            // The client repeats a truncated query over TCP, where an answer has at most 64 KiB.
+            var client = new LookupClient(new LookupClientOptions(server)
+            {
+                UseCache = false, Timeout = _settings.Timeout, Retries = 0, ThrowDnsErrors = false,
+            });
+            IDnsQueryResponse answer;
+            try
+            {
+                answer = await client.QueryAsync(new DnsQuestion(full, QueryType.SRV), cancellationToken)
+                    .ConfigureAwait(false);
+            }
+            catch (DnsResponseException problem)
+            {
+                cancellationToken.ThrowIfCancellationRequested();
+                failure = new ServiceRecordException($"lookup {name}: {problem.Message}", problem);
+                continue;
+            }
+
+            if (answer.Header.ResponseCode
+                is not (DnsHeaderResponseCode.NoError or DnsHeaderResponseCode.NotExistentDomain))
+            {
+                failure = new ServiceRecordException($"lookup {name} on {server}: server misbehaving");
+                continue;
+            }
+
+            ServiceRecord[] records =
+            [
+                .. answer.Answers.OfType<SrvRecord>()
+                    .OrderBy(record => record.Priority).ThenByDescending(record => record.Weight)
+                    .Select(record => new ServiceRecord(
+                        record.Target.Value.TrimEnd('.'), record.Port, record.Priority, record.Weight)),
+            ];
+            return records.Length > 0
+                ? records
+                : throw new ServiceRecordException($"lookup {name} on {server}: no such host");
+        }
+
+        throw failure!; // Not null: there is at least one server and one attempt.
     }
 }
