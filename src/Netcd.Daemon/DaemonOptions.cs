@@ -36,7 +36,12 @@ internal sealed class DaemonOptions
         AdvertiseClientUrls = values.Urls("advertise-client-urls");
         AdvertisePeerUrls = values.Urls("initial-advertise-peer-urls");
         Discovery = new DiscoveryOptions(values);
-        InitialCluster = values.IsGiven("initial-cluster") ? values.Text("initial-cluster")
+
+        // As in etcd, the default follows the member's name and URLs even if the user has written it out.
+        var cluster = values.Text("initial-cluster");
+        var isDefault = !values.IsGiven("initial-cluster")
+            || (Name != "default" && cluster == $"default={FlagDefaults.PeerUrl}");
+        InitialCluster = !isDefault ? cluster
             : Discovery.IsUsed ? ""
             : string.Join(',', AdvertisePeerUrls.Select(url => $"{Name}={url}"));
         Gates = FeatureGates.Of(values);

@@ -138,6 +138,7 @@ internal static class Launcher
 
             Check(values, configFile);
             values.ResolveFiles();
+            DefaultHost.Advertise(values, DefaultRoute.FindAddress, notes);
         }
         catch (FlagValueException refused) when (refused is not ConfigUrlException)
         {
