@@ -22,7 +22,12 @@ internal sealed class KeysClient : IDisposable
     public KeysClient(string address, string proxy)
     {
         _address = address;
-        var handler = new SocketsHttpHandler { ConnectTimeout = ConnectTimeout, AllowAutoRedirect = true };
+
+        // As in etcd, a proxy in the environment does not apply.
+        var handler = new SocketsHttpHandler
+        {
+            ConnectTimeout = ConnectTimeout, AllowAutoRedirect = true, UseProxy = proxy.Length > 0,
+        };
         if (proxy.Length > 0)
         {
             var isUrl = proxy.StartsWith("http", StringComparison.Ordinal) && proxy.Contains("://");
@@ -101,8 +106,9 @@ internal sealed class KeysClient : IDisposable
         }
     }
 
+    // The root folder has no key.
     private static KeysNode NodeOf(JsonElement node) => new(
-        node.GetProperty("key").GetString() ?? "",
+        node.TryGetProperty("key", out var key) ? key.GetString() ?? "" : "",
         node.TryGetProperty("value", out var value) ? value.GetString() ?? "" : "",
         node.TryGetProperty("createdIndex", out var created) ? created.GetUInt64() : 0,
         node.TryGetProperty("modifiedIndex", out var modified) ? modified.GetUInt64() : 0,

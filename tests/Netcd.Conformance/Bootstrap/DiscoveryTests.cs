@@ -40,6 +40,25 @@ public sealed class DiscoveryTests
     }
 
     [Fact]
+    public async Task Version_2_discovery_works_at_the_root_folder_and_ignores_a_proxy_in_the_environment()
+    {
+        using var directory = new TemporaryDirectory();
+        await using var service = await EtcdServer.StartAsync(
+            ServerKind.Go, directory.File("service"), "--enable-v2=true");
+        using var http = new HttpClient();
+        using var size = new FormUrlEncodedContent([new("value", "1")]);
+        (await http.PutAsync($"{service.ClientUrl}/v2/keys/_config/size", size)).Dispose();
+        var (client, peer) = ($"http://127.0.0.1:{FreePorts.Take()}", $"http://127.0.0.1:{FreePorts.Take()}");
+        await using var member = EtcdServer.LaunchUnder(
+            ["env", $"HTTP_PROXY=127.0.0.1:{FreePorts.Take()}"], ServerKind.Netcd, client,
+            $"--data-dir={directory.File("data")}", $"--listen-client-urls={client}",
+            $"--advertise-client-urls={client}", $"--listen-peer-urls={peer}", $"--initial-advertise-peer-urls={peer}",
+            $"--discovery={service.ClientUrl}/v2/keys/");
+        await member.WaitReadyAsync();
+        Assert.Contains($"default={peer}", await http.GetStringAsync($"{service.ClientUrl}/v2/keys/"));
+    }
+
+    [Fact]
     public async Task Members_find_each_other_through_a_version_3_registry()
     {
         using var directory = new TemporaryDirectory();
