@@ -138,9 +138,9 @@ internal static class ConfigFile
             throw new FlagValueException(ConfigFault.At(node, flag.ConfigKey, "the value contains a zero byte"));
         }
 
-        // Like etcd, ignore empty values of these types, and unknown values of v2-deprecation.
+        // Like etcd, ignore empty values of these types and keys, and unknown values of v2-deprecation.
         var canBeEmpty = flag.Kind is FlagKind.UrlList or FlagKind.UrlListOrAny or FlagKind.Choice
-            || flag.Name is "initial-cluster-state" or "log-outputs";
+            || flag.Name is "initial-cluster-state" or "log-outputs" or "auto-compaction-mode" or "proxy";
         if ((text.Length == 0 && canBeEmpty)
             || (flag.Name == "v2-deprecation" && !flag.Choices.Contains(text, StringComparer.Ordinal)))
         {

@@ -61,7 +61,7 @@ internal static class ConfigValidator
                 throw new FlagValueException($"unknown logger option {GoText.Quote(values.Text("logger"))}");
         }
 
-        if (values.Text("log-format") is not ("json" or "console"))
+        if (values.Text("log-format") is not ("" or "json" or "console"))
         {
             throw new FlagValueException(
                 $"unknown log format: {values.Text("log-format")}, supported values json, console");

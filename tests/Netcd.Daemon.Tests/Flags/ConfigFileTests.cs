@@ -33,6 +33,18 @@ public sealed class ConfigFileTests
     }
 
     [Theory]
+    [InlineData("auto-compaction-mode")]
+    [InlineData("log-format")]
+    [InlineData("proxy")]
+    public void An_empty_text_means_the_default(string key)
+    {
+        var values = ConfigFile.Parse($"{key}: \"\"");
+        ConfigValidator.Check(values, fromFile: true);
+        Assert.Equal("periodic", new DaemonOptions(values).AutoCompactionMode);
+        Assert.False(new LogOptions(values).IsForConsole);
+    }
+
+    [Theory]
     [InlineData("listen-client-urls: ftp://x:1",       "listen-client-urls: URL scheme must be http, https, unix, or unixs: ftp://x:1")]
     [InlineData("advertise-client-urls: 10.0.0.1:2379", "advertise-client-urls: parse \"10.0.0.1:2379\": first path segment in URL cannot contain colon")]
     [InlineData("initial-cluster-state: x",            "initial-cluster-state: expected new or existing, found \"x\"")]
