@@ -110,26 +110,6 @@ internal sealed class WebEndpoints
         request.GetTypedHeaders().AcceptEncoding.Any(
             static one => one.Value.Equals("gzip", StringComparison.OrdinalIgnoreCase) && one.Quality is not 0);
 
-    // Prometheus accepts both formats, and gives the preferred one a higher weight.
-    private static bool PrefersOpenMetrics(HttpRequest request)
-    {
-        var (open, plain) = (0.0, 0.0);
-        foreach (var one in request.GetTypedHeaders().Accept)
-        {
-            var quality = one.Quality ?? 1;
-            if (one.MediaType.Equals("application/openmetrics-text", StringComparison.OrdinalIgnoreCase))
-            {
-                open = Math.Max(open, quality);
-            }
-            else if (one.MediaType.Equals("text/plain", StringComparison.OrdinalIgnoreCase))
-            {
-                plain = Math.Max(plain, quality);
-            }
-        }
-
-        return open > 0 && open >= plain;
-    }
-
     private Task VersionAsync(HttpContext context)
     {
         var cluster = _api.Member.ClusterVersion.Length == 0 ? "not_decided" : _api.Member.ClusterVersion;
@@ -149,7 +129,7 @@ internal sealed class WebEndpoints
         }
 
         var page = new ArrayBufferWriter<byte>(64 * 1024);
-        var asOpenMetrics = PrefersOpenMetrics(context.Request);
+        var asOpenMetrics = ScrapeFormat.IsOpenMetrics(context.Request);
         _api.Metrics.Page.Write(page, asOpenMetrics);
         context.Response.ContentType = asOpenMetrics ? OpenMetricsText.ContentType : MetricsPage.ContentType;
         if (!AcceptsGzip(context.Request))

@@ -82,8 +82,7 @@ internal sealed class ProxyPages : IAsyncDisposable
     private Task MetricsAsync(HttpContext context)
     {
         var page = new ArrayBufferWriter<byte>(16 * 1024);
-        var asOpenMetrics = context.Request.Headers.Accept.ToString().Contains(
-            "application/openmetrics-text", StringComparison.OrdinalIgnoreCase);
+        var asOpenMetrics = ScrapeFormat.IsOpenMetrics(context.Request);
         _metrics.Page.Write(page, asOpenMetrics);
         context.Response.ContentType = asOpenMetrics ? OpenMetricsText.ContentType : MetricsPage.ContentType;
         context.Response.ContentLength = page.WrittenCount;

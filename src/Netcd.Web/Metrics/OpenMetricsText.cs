@@ -39,7 +39,7 @@ public static class OpenMetricsText
             }
             else
             {
-                result.Append(WithFloatBound(line)).Append('\n');
+                result.Append(WithFloat(WithFloat(line, "le=\""), "quantile=\"")).Append('\n');
             }
         }
 
@@ -64,17 +64,16 @@ public static class OpenMetricsText
         result.Append("# TYPE ").Append(name).Append(' ').Append(type).Append('\n');
     }
 
-    // In OpenMetrics, bounds are floating-point numbers.
-    private static string WithFloatBound(string line)
+    // In OpenMetrics, bounds and quantiles are floating-point numbers. They are the last label of their line.
+    private static string WithFloat(string line, string label)
     {
-        const string Bound = "le=\"";
-        var start = line.IndexOf(Bound, StringComparison.Ordinal);
-        if (start < 0)
+        var start = line.LastIndexOf(label, StringComparison.Ordinal);
+        if (start < 1 || line[start - 1] is not ('{' or ','))
         {
             return line;
         }
 
-        start += Bound.Length;
+        start += label.Length;
         var end = line.IndexOf('"', start);
         return line.AsSpan(start, end - start).ContainsAnyExceptInRange('0', '9') ? line : line.Insert(end, ".0");
     }

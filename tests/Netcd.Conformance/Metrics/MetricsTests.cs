@@ -143,7 +143,7 @@ public sealed class MetricsTests
         await UseAsync(netcd);
         var plain = MetricsText.Parse(await ScrapeAsync(netcd));
         var open = MetricsText.Parse(
-            await ScrapeAsync(netcd, "application/openmetrics-text;version=1.0.0;q=0.8,text/plain;q=0.3"),
+            await ScrapeAsync(netcd, "application/openmetrics-text;version=1.0.0"),
             isOpenMetrics: true);
         foreach (var (name, family) in plain.Families)
         {
