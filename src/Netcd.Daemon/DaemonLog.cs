@@ -15,6 +15,9 @@ internal static partial class DaemonLog
     [LoggerMessage(3, LogLevel.Warning, "'data-dir' was empty; using default {DataDir}")]
     public static partial void DataDirectoryWasEmpty(ILogger logger, string dataDir);
 
+    [LoggerMessage(90, LogLevel.Warning, "the address of the collector is not host:port; no spans are sent {Address}")]
+    public static partial void InvalidTracingAddress(ILogger logger, string address);
+
     [LoggerMessage(66, LogLevel.Warning, "this flag no longer has any effect {Flag} {Now}")]
     public static partial void FlagObsolete(ILogger logger, string flag, string now);
 

@@ -150,7 +150,7 @@ internal sealed class DaemonMember : IAsyncDisposable
         _owner.Opened?.Invoke(member);
         _transport.Service = member.PeerService;
         var page = new MetricsPage();
-        _tracing = Tracing.Start(_options);
+        _tracing = Tracing.Start(_options, _logger);
         _calls = new CallMonitor(
             HostSettings.Calls(_options, traces: _tracing is not null),
             page,

@@ -23,16 +23,23 @@ public sealed class SpanCollectorTests
                 [new Method("opentelemetry.proto.collector.trace.v1.TraceService", "Export", collector)]),
         });
         await host.StartAsync();
-        await using var server = await EtcdServer.StartAsync(
-            ServerKind.Netcd, directory.File("data"), "--enable-distributed-tracing",
+        var (url, peer) = ($"http://127.0.0.1:{FreePorts.Take()}", $"http://127.0.0.1:{FreePorts.Take()}");
+
+        // Nothing listens at the proxy's port.
+        await using var server = EtcdServer.LaunchUnder(
+            ["env", $"HTTP_PROXY=127.0.0.1:{FreePorts.Take()}", "OTEL_RESOURCE_ATTRIBUTES=zone=shown-zone"],
+            ServerKind.Netcd, url, $"--data-dir={directory.File("data")}", $"--listen-client-urls={url}",
+            $"--advertise-client-urls={url}", $"--listen-peer-urls={peer}", "--enable-distributed-tracing",
             $"--distributed-tracing-address={host.EndPoints[0]}", "--distributed-tracing-sampling-rate=1000000",
             "--distributed-tracing-service-name=shown-service", "--distributed-tracing-instance-id=shown-instance");
+        await server.WaitReadyAsync();
         using var client = new V3Client(server.ClientUrl);
         await client.PutAsync("k", "v");
         var spans = await collector.First.WaitAsync(Patience);
         Assert.Contains("etcdserverpb.KV/Put", spans, StringComparison.Ordinal);
         Assert.Contains("shown-service", spans, StringComparison.Ordinal);
         Assert.Contains("shown-instance", spans, StringComparison.Ordinal);
+        Assert.Contains("shown-zone", spans, StringComparison.Ordinal);
     }
 
     private sealed class Collector : IUnaryHandler

@@ -46,7 +46,7 @@ public sealed class TracingTests
             $"{names[4]}127.0.0.1:{Port(collector)}");
         var watch = new CallMonitor(
             new CallMonitorOptions { Traces = true }, new MetricsPage(), TimeProvider.System, NullLogger.Instance);
-        var tracing = Tracing.Start(options);
+        var tracing = Tracing.Start(options, NullLogger.Instance);
         Assert.NotNull(tracing);
         await using (var served = await StartAsync(new Method("shown.Service", "Call", new Answering("Call")), watch))
         {
@@ -67,7 +67,27 @@ public sealed class TracingTests
     }
 
     [Fact]
-    public void Tracing_is_off_by_default() => Assert.Null(Tracing.Start(Options()));
+    public void Tracing_is_off_by_default() => Assert.Null(Tracing.Start(Options(), NullLogger.Instance));
+
+    [Theory]
+    [InlineData("", false)]
+    [InlineData(":1", true)]
+    [InlineData("[127.0.0.1]:1", true)]
+    public void No_address_of_a_collector_ends_the_start(string address, bool isUsed)
+    {
+        using var tracing = Tracing.Start(Options(Names[0], Names[4] + address), NullLogger.Instance);
+        Assert.Equal(isUsed, tracing is not null);
+    }
+
+    [Theory]
+    [InlineData("", "service.name=etcd")]
+    [InlineData(" zone = a%2Cb+c=d ,bad,=x,service.name=other", "zone=a,b+c=d service.name=etcd")]
+    [InlineData("service.instance.id=pod", "service.instance.id=pod service.name=etcd")]
+    [InlineData("service.instance.id=pod", "service.instance.id=m service.name=etcd", "m")]
+    public void Attributes_come_from_the_environment_and_the_flags(string pairs, string expected, string id = "") =>
+        Assert.Equal(
+            expected,
+            string.Join(' ', Tracing.AttributesOf(Options(Names[3] + id), pairs).Select(one => $"{one.Key}={one.Value}")));
 
     private static DaemonOptions Options(params string[] arguments)
     {
