@@ -4,6 +4,7 @@ using System.Net.Sockets;
 using Microsoft.AspNetCore.Connections;
 using Microsoft.AspNetCore.Connections.Features;
 using Microsoft.AspNetCore.Http.Features;
+using Netcd.Grpc.Dialing;
 using Netcd.Grpc.Server.Accepting;
 using Netcd.Native.Sockets;
 using Netcd.Native.Tls;
@@ -70,6 +71,7 @@ internal sealed class PolledConnection : ConnectionContext, IConnectionSocketFea
             if (socket.AddressFamily != AddressFamily.Unix)
             {
                 socket.NoDelay = true;
+                TcpKeepAlive.OfServer(socket);
             }
 
             connection = new PolledConnection(socket, descriptor, poller);

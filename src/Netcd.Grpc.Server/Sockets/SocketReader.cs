@@ -20,9 +20,11 @@ internal sealed class SocketReader : PipeReader
     // Limit for the input that is thrown away at the end.
     private const int DiscardedBytesMax = 1024 * 1024;
 
-    // Errors that mean that the client has gone: EPIPE and ECONNRESET.
+    // Errors that mean that the client has gone: EPIPE, ECONNRESET, ETIMEDOUT and EHOSTUNREACH.
     private const int BrokenPipe = 32;
     private const int ResetByPeer = 104;
+    private const int TimedOut = 110;
+    private const int Unreachable = 113;
 
     private readonly SocketWriter _writer;
 
@@ -222,7 +224,9 @@ internal sealed class SocketReader : PipeReader
         if (count is < 0 and not SocketCalls.WouldWait)
         {
             var text = Marshal.GetPInvokeErrorMessage(-count);
-            _failure = -count is ResetByPeer or BrokenPipe ? new ConnectionResetException(text) : new IOException(text);
+            _failure = -count is ResetByPeer or BrokenPipe or TimedOut or Unreachable
+                ? new ConnectionResetException(text)
+                : new IOException(text);
         }
 
         return Math.Max(count, 0);

@@ -46,7 +46,8 @@ public static class ProxyTunnel
 
     private static async Task<Stream> DialAsync(string host, int port, CancellationToken cancellation) =>
         new NetworkStream(
-            await TcpDialer.ConnectAsync(host, port, null, cancellation).ConfigureAwait(false), ownsSocket: true);
+            await TcpDialer.ConnectAsync(host, port, TcpKeepAlive.OfClient, cancellation).ConfigureAwait(false),
+            ownsSocket: true);
 
     private static byte[] RequestOf(Uri target, NetworkCredential? user)
     {

@@ -17,8 +17,6 @@ namespace Netcd.Peer.Connections;
 internal sealed class PeerConnector(
     PeerTlsClient? tls, TimeSpan timeout, TimeProvider time, IPAddress? local = null) : IPeerNetwork
 {
-    private const int KeepAliveSeconds = 30;
-
     /// <exception cref="SocketException">The connection failed.</exception>
     /// <exception cref="AuthenticationException">TLS failed.</exception>
     /// <exception cref="IOException">The peer ended the connection during the handshake.</exception>
@@ -91,9 +89,7 @@ internal sealed class PeerConnector(
 
     private void Prepare(Socket socket)
     {
-        socket.SetSocketOption(SocketOptionLevel.Socket, SocketOptionName.KeepAlive, true);
-        socket.SetSocketOption(SocketOptionLevel.Tcp, SocketOptionName.TcpKeepAliveTime, KeepAliveSeconds);
-        socket.SetSocketOption(SocketOptionLevel.Tcp, SocketOptionName.TcpKeepAliveInterval, KeepAliveSeconds);
+        TcpKeepAlive.OfServer(socket);
         if (local is not null)
         {
             // The socket supports both versions of IP, and uses IPv6 addresses for both.

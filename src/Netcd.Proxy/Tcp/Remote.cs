@@ -29,8 +29,8 @@ internal sealed class Remote(SrvRecord record)
             // Members may listen on a wildcard address. For a client, that means the local machine.
             IPAddress[] local = [IPAddress.Loopback, IPAddress.IPv6Loopback];
             return await (IPAddress.TryParse(Endpoint.Host, out var address) && WildcardAddress.IsAny(address)
-                ? TcpDialer.ConnectAsync(local, Endpoint.Port, null, cancellation)
-                : TcpDialer.ConnectAsync(Endpoint.Host, Endpoint.Port, null, cancellation));
+                ? TcpDialer.ConnectAsync(local, Endpoint.Port, TcpKeepAlive.OfGateway, cancellation)
+                : TcpDialer.ConnectAsync(Endpoint.Host, Endpoint.Port, TcpKeepAlive.OfGateway, cancellation));
         }
         catch (SocketException)
         {

@@ -1,5 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
+using Netcd.Grpc.Dialing;
 
 namespace Netcd.Proxy.Tcp;
 
@@ -157,6 +158,7 @@ public sealed class TcpProxy : IAsyncDisposable
                 }
 
                 incoming.NoDelay = true;
+                TcpKeepAlive.OfGateway(incoming);
                 await using var left = new NetworkStream(incoming);
                 await using var right = new NetworkStream(outgoing);
                 using var over = CancellationTokenSource.CreateLinkedTokenSource(_stop.Token);

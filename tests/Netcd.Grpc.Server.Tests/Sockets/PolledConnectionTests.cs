@@ -47,6 +47,17 @@ public sealed class PolledConnectionTests : IAsyncLifetime, IAsyncDisposable
     }
 
     [Fact]
+    public void The_system_probes_a_quiet_connection_as_often_as_for_Go()
+    {
+        var socket = _pair.Server.Socket;
+
+        Assert.Equal(1, socket.GetSocketOption(SocketOptionLevel.Socket, SocketOptionName.KeepAlive));
+        Assert.Equal(30, socket.GetSocketOption(SocketOptionLevel.Tcp, SocketOptionName.TcpKeepAliveTime));
+        Assert.Equal(15, socket.GetSocketOption(SocketOptionLevel.Tcp, SocketOptionName.TcpKeepAliveInterval));
+        Assert.Equal(9, socket.GetSocketOption(SocketOptionLevel.Tcp, SocketOptionName.TcpKeepAliveRetryCount));
+    }
+
+    [Fact]
     public async Task The_end_is_noticed_if_it_arrives_with_the_last_bytes()
     {
         _pair.Client.Send("last"u8);

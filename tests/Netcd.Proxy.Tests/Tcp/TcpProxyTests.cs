@@ -125,6 +125,28 @@ public sealed class TcpProxyTests : IDisposable
         Assert.Equal("1x", await AskAsync(proxy).WaitAsync(TimeSpan.FromSeconds(50)));
     }
 
+    [Fact]
+    public async Task The_system_probes_both_sides_of_a_quiet_connection()
+    {
+        Socket? incoming = null;
+        var record = new SrvRecord(_first.Endpoint);
+        await using var proxy = new TcpProxy(
+            new TcpProxyOptions { Listen = new IPEndPoint(IPAddress.Loopback, 0), Endpoints = [record] },
+            async (listener, stop) => incoming = await listener.AcceptSocketAsync(stop));
+        using var client = new TcpClient();
+        await client.ConnectAsync(proxy.EndPoint);
+        await client.GetStream().WriteAsync("x"u8.ToArray());
+        await client.GetStream().ReadExactlyAsync(new byte[1], TestTimeout.Token());
+        using var outgoing = await new Remote(record).TryConnectAsync(TestTimeout.Token());
+
+        Assert.All([incoming, outgoing], static socket =>
+        {
+            Assert.NotNull(socket);
+            Assert.Equal(1, socket.GetSocketOption(SocketOptionLevel.Socket, SocketOptionName.KeepAlive));
+            Assert.Equal(15, socket.GetSocketOption(SocketOptionLevel.Tcp, SocketOptionName.TcpKeepAliveTime));
+        });
+    }
+
     private static async Task<string> AskAsync(TcpProxy proxy)
     {
         using var client = new TcpClient();
