@@ -54,7 +54,8 @@ public sealed class ProgramConsole : IDisposable
     public bool IsErrorTerminal { get; init; }
 
     /// <summary>Returns the console of this process.</summary>
-    public static ProgramConsole OfProcess()
+    /// <param name="wrapError">Puts another stream in front of standard error; null for none.</param>
+    public static ProgramConsole OfProcess(Func<Stream, Stream>? wrapError = null)
     {
         var environment = new Dictionary<string, string>(StringComparer.Ordinal);
         foreach (var variable in ArgumentBytes.VariablesOfProcess())
@@ -63,11 +64,12 @@ public sealed class ProgramConsole : IDisposable
             environment[name] = variable[Math.Min(name.Length + 1, variable.Length)..];
         }
 
+        var error = StandardStreams.IsOpen(2) ? OpenShared(2, Console.OpenStandardError) : Stream.Null;
         ProgramConsole? console = null;
         console = new ProgramConsole(
             StandardStreams.IsOpen(0) ? Open(0, FileAccess.Read) : Stream.Null,
             StandardStreams.IsOpen(1) ? OpenShared(1, Console.OpenStandardOutput) : Stream.Null,
-            StandardStreams.IsOpen(2) ? OpenShared(2, Console.OpenStandardError) : Stream.Null,
+            wrapError?.Invoke(error) ?? error,
             environment,
             prompt => SecretPrompt.Ask(console, prompt))
         {

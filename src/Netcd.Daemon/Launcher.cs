@@ -181,7 +181,7 @@ internal static class Launcher
         LogOutput output;
         try
         {
-            output = LogOutput.Open(options.Outputs, options.Rotation);
+            output = LogOutput.Open(options.Outputs, options.Rotation, options.IsForConsole);
         }
         catch (FlagValueException closed)
         {
@@ -207,6 +207,7 @@ internal static class Launcher
             return ExitFailure;
         }
 
+        provider.WriteInBackground();
         using var loggers = new LoggerFactory([provider], new LoggerFilterOptions { MinLevel = LogLevel.Trace });
         var stopped = new TaskCompletionSource<PosixSignal?>(TaskCreationOptions.RunContinuationsAsynchronously);
         var starting = new CancellationTokenSource(); // Not disposed: the handler of a signal may still be running.
@@ -355,10 +356,11 @@ internal static class Launcher
     }
 
     // The state behind an acknowledgement may be lost, so the member must not answer anything more. Therefore nothing
-    // is closed or flushed.
+    // is closed, and only log lines are flushed.
     private static void Stop(ZapLoggerProvider provider, Exception failure)
     {
         provider.Write(LogLevel.Critical, "daemon/main", "fatal error; stopping the process", [], failure);
+        QueuedLogStream.DrainAll(QueuedLogStream.ExitTimeout);
         Environment.Exit(ExitFailure);
     }
 

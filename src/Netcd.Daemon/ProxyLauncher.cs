@@ -1,7 +1,10 @@
 using System.Runtime.InteropServices;
+using System.Text;
 using Netcd.Base;
 using Netcd.CommandLine;
+using Netcd.CommandLine.Output;
 using Netcd.Daemon.Discovery;
+using Netcd.Daemon.Logging;
 using Netcd.Daemon.Process;
 using Netcd.Proxy;
 using Netcd.Proxy.Discovery;
@@ -17,14 +20,13 @@ internal static class ProxyLauncher
         PosixSignal? received = null;
         var stop = new CancellationTokenSource(); // Not disposed: the handler of a signal may still be running.
         using var signals = StopSignal.Divert(Close);
-        using var console = ProgramConsole.OfProcess();
+        QueuedLogStream? log = null;
+        using var console = ProgramConsole.OfProcess(error => log = new QueuedLogStream(error, DescribeLoss));
         var code = await ProxyProgram.RunAsync(
             arguments,
             new ProgramVersion(ServerVersion.Text, ServerVersion.Api),
             console,
-            new ProxyParts(
-                new Records(),
-                () => SystemdNotifier.NotifyReady(Environment.GetEnvironmentVariable("NOTIFY_SOCKET"))),
+            new ProxyParts(new Records(), OnReady),
             stop.Token);
         if (received is not { } signal)
         {
@@ -33,12 +35,23 @@ internal static class ProxyLauncher
 
         return SignalExit.Reraise(signal);
 
+        // Until then, help and errors keep their order with standard output.
+        string? OnReady()
+        {
+            log?.Start();
+            return SystemdNotifier.NotifyReady(Environment.GetEnvironmentVariable("NOTIFY_SOCKET"));
+        }
+
         void Close(PosixSignal reason)
         {
             received = reason;
             stop.Cancel();
         }
     }
+
+    private static byte[] DescribeLoss(long lines) => Encoding.UTF8.GetBytes(LogLine.Json(
+        TimeProvider.System.GetLocalNow(), "warn", "", "etcdmain/main.go", QueuedLogStream.LossMessage,
+        json => json.Name("lines").Number(lines)) + "\n");
 
     private sealed class Records : ISrvRecords
     {

@@ -31,15 +31,26 @@ internal sealed class LogOutput(IReadOnlyList<Stream> streams, Stream? last = nu
     /// As in etcd, <c>/dev/null</c> in the list disables the other outputs (client/pkg/logutil/zap.go).
     /// </remarks>
     /// <exception cref="FlagValueException">An output cannot be opened.</exception>
-    public static LogOutput Open(IReadOnlyCollection<string> names, LogRotation? rotation)
+    public static LogOutput Open(IReadOnlyCollection<string> names, LogRotation? rotation, bool console = false)
     {
         var distinct = names.Contains(Nothing, StringComparer.Ordinal)
             ? [Nothing]
             : names.Select(static name => name == "default" ? "stderr" : name)
                 .Distinct(StringComparer.Ordinal).ToList();
         return new(
-            [.. distinct.Select(name => OpenOne(name, rotation))],
-            distinct.Any(IsShown) ? null : Console.OpenStandardError());
+            [.. distinct.Select(name => Queued(OpenOne(name, rotation)))],
+            distinct.Any(IsShown) ? null : Queued(Console.OpenStandardError()));
+
+        QueuedLogStream Queued(Stream output) => new(output, lines => DescribeLoss(lines, console));
+    }
+
+    /// <summary>From now on, a caller does not wait for the outputs of <see cref="Open"/>.</summary>
+    public void WriteInBackground()
+    {
+        foreach (var queue in streams.Append(last).OfType<QueuedLogStream>())
+        {
+            queue.Start();
+        }
     }
 
     /// <summary>
@@ -53,12 +64,12 @@ internal sealed class LogOutput(IReadOnlyList<Stream> streams, Stream? last = nu
             writeLine(_buffer);
             foreach (var stream in streams)
             {
-                WriteTo(stream);
+                WriteTo(stream, endsProcess);
             }
 
             if (endsProcess && last is not null)
             {
-                WriteTo(last);
+                WriteTo(last, endsProcess);
             }
         }
     }
@@ -75,17 +86,24 @@ internal sealed class LogOutput(IReadOnlyList<Stream> streams, Stream? last = nu
 
     private static bool IsShown(string name) => name is "stderr" or "stdout" or "systemd/journal";
 
-    private void WriteTo(Stream stream)
+    private static byte[] DescribeLoss(long lines, bool console)
     {
-        try
+        var line = new ArrayBufferWriter<byte>();
+        ZapFormatter.Write(
+            line, console, TimeProvider.System.GetLocalNow(), LogLevel.Warning, "daemon/main",
+            QueuedLogStream.LossMessage, [new("lines", lines)], null);
+        return line.WrittenSpan.ToArray();
+    }
+
+    private void WriteTo(Stream stream, bool endsProcess)
+    {
+        if (endsProcess && stream is QueuedLogStream queue)
         {
-            stream.Write(_buffer.WrittenSpan);
-            stream.Flush();
+            queue.WriteLast(_buffer.WrittenSpan);
         }
-        catch (Exception problem) when (problem is IOException or UnauthorizedAccessException
-            or ObjectDisposedException)
+        else
         {
-            // A log that cannot be written (closed pipe, full disk) must not stop the member.
+            LogStream.TryWrite(stream, _buffer.WrittenSpan);
         }
     }
 

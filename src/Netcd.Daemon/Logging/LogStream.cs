@@ -17,6 +17,21 @@ internal abstract class LogStream : Stream
         set => throw new NotSupportedException();
     }
 
+    /// <summary>Writes a line and flushes it. A log that cannot be written must not stop the member.</summary>
+    public static void TryWrite(Stream output, ReadOnlySpan<byte> line)
+    {
+        try
+        {
+            output.Write(line);
+            output.Flush();
+        }
+        catch (Exception problem) when (problem is IOException or UnauthorizedAccessException
+            or ObjectDisposedException or ArgumentOutOfRangeException)
+        {
+            // The pipe is closed, the disk is full, or the file has reached the limit on its size.
+        }
+    }
+
     public abstract override void Write(ReadOnlySpan<byte> buffer);
 
     public sealed override void Write(byte[] buffer, int offset, int count) => Write(buffer.AsSpan(offset, count));

@@ -22,6 +22,9 @@ internal sealed class ZapLoggerProvider(LogOutput output, bool console, TimeProv
         Level = Level > LogLevel.Warning ? LogLevel.Warning : Level;
     }
 
+    /// <inheritdoc cref="LogOutput.WriteInBackground"/>
+    public void WriteInBackground() => output.WriteInBackground();
+
     public ILogger CreateLogger(string categoryName) => new ZapLogger(this, categoryName);
 
     public void Write(

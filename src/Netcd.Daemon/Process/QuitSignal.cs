@@ -1,4 +1,5 @@
 using System.Runtime.InteropServices;
+using Netcd.Daemon.Logging;
 using Netcd.Native.Signals;
 using Netcd.Web.Profiles;
 
@@ -32,6 +33,7 @@ internal sealed class QuitSignal : IDisposable
     // Always print to standard error, because one of the log's outputs may be what hangs.
     private static void End()
     {
+        QueuedLogStream.DrainAll(SignalExit.AbruptLogTimeout);
         Console.Error.WriteLine("SIGQUIT: quit\n");
         if (_loops is { } loops)
         {

@@ -99,6 +99,8 @@ public sealed class FlagEffectTests
             await client.RangeAsync(range);
         }
 
+        // The new file may not have its first line yet.
+        await server.StopAsync();
         Assert.Matches(@"etcd-\d{4}-\d\d-\d\dT\d\d-\d\d-\d\d\.\d{3}\.log$", Assert.Single(old));
         Assert.InRange(new FileInfo(old[0]).Length, 900_000, 1024 * 1024);
         Assert.InRange(new FileInfo(log).Length, 1, 500_000);

@@ -35,6 +35,33 @@ public sealed class LogFileTests
         Assert.Equal(server.Log, await File.ReadAllTextAsync(log));
     }
 
+    [Fact]
+    public async Task A_full_pipe_holds_up_no_request_and_gets_every_line_before_the_exit()
+    {
+        const int Requests = 40;
+        using var directory = new TemporaryDirectory();
+        var path = directory.File("pipe");
+        Assert.Equal(0, (await ProcessRunner.RunAsync("mkfifo", [path])).ExitCode);
+        var opening = Task.Run(() => new FileStream(path, FileMode.Open, FileAccess.Read, FileShare.ReadWrite));
+        await using var server = await EtcdServer.StartAsync(
+            ServerKind.Netcd, directory.File("data"), $"--log-outputs=stderr,{path}");
+        using var pipe = new StreamReader(await opening);
+        using var client = new HttpClient();
+
+        // Each request logs its unknown check. Together they are more than the pipe holds.
+        for (var i = 0; i < Requests; i++)
+        {
+            await client.GetStringAsync(new Uri($"{server.ClientUrl}/livez?exclude={new string('x', 4000)}"));
+        }
+
+        var stopping = server.StopAsync();
+        await Eventually.TrueAsync(() => server.Log.Contains("closed etcd server", StringComparison.Ordinal));
+        var text = await pipe.ReadToEndAsync(TestTimeout.Token());
+        await stopping;
+        Assert.Equal(Requests, text.Split("cannot be excluded").Length - 1);
+        Assert.Equal(server.Log, text);
+    }
+
     // Go prints nothing there, so the service's status shows only an exit code.
     [Theory]
     [InlineData("--heartbeat-interval=0")]
