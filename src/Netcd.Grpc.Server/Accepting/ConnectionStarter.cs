@@ -17,9 +17,6 @@ internal sealed class ConnectionStarter(
     ConnectionDelegate http2,
     ConnectionDelegate http1)
 {
-    // How long an HTTP/1 request goes on after the client's end of the stream. Peers never close only their side.
-    private static readonly TimeSpan HalfCloseGrace = TimeSpan.FromSeconds(1);
-
     public async Task ServeAsync(ConnectionContext connection)
     {
         connection.Features.Set(listener);
@@ -70,19 +67,19 @@ internal sealed class ConnectionStarter(
     private async Task ServeHttp1Async(ConnectionContext connection)
     {
         // Kestrel drops a request when its client closes its side. But nc does that and then waits for the answer.
-        using var gone = new CancellationTokenSource(Timeout.InfiniteTimeSpan, time);
-        using var closed = connection.ConnectionClosed.Register(() => gone.CancelAfter(HalfCloseGrace));
-        if (listener.Kind != "peer")
+        // Peers never close only their side.
+        using var halfClose = listener.Kind == "peer" ? null : new HalfCloseTimer(time, connection.ConnectionClosed);
+        if (halfClose is not null)
         {
             connection.Features.Set(new ClientEnd(connection.ConnectionClosed));
-            connection.ConnectionClosed = gone.Token;
+            connection.ConnectionClosed = halfClose.Gone;
         }
 
         // Kestrel's HTTP/1 and the application behind it may block, so they must not run on the thread that polls the
         // sockets.
         var transport = connection.Transport;
         connection.Transport = new DuplexPipe(
-            new PoolPipeReader(transport.Input), new PoolPipeWriter(transport.Output));
+            new PoolPipeReader(transport.Input), new PoolPipeWriter(transport.Output, halfClose));
         await Task.Yield();
         await http1(connection);
         connection.Transport = transport;

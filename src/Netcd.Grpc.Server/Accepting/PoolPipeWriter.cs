@@ -3,7 +3,7 @@ using System.IO.Pipelines;
 namespace Netcd.Grpc.Server.Accepting;
 
 /// <summary>A connection's output whose writer runs on the thread pool; see <see cref="PoolHop"/>.</summary>
-internal sealed class PoolPipeWriter(PipeWriter inner) : PipeWriter
+internal sealed class PoolPipeWriter(PipeWriter inner, HalfCloseTimer? halfClose) : PipeWriter
 {
     public override bool CanGetUnflushedBytes => inner.CanGetUnflushedBytes;
 
@@ -20,5 +20,18 @@ internal sealed class PoolPipeWriter(PipeWriter inner) : PipeWriter
     public override Span<byte> GetSpan(int sizeHint = 0) => inner.GetSpan(sizeHint);
 
     public override ValueTask<FlushResult> FlushAsync(CancellationToken cancellationToken = default) =>
-        PoolHop.After(inner.FlushAsync(cancellationToken));
+        PoolHop.After(halfClose is null ? inner.FlushAsync(cancellationToken) : SendAsync(halfClose, cancellationToken));
+
+    private async ValueTask<FlushResult> SendAsync(HalfCloseTimer timer, CancellationToken cancellation)
+    {
+        timer.SetSending(true);
+        try
+        {
+            return await inner.FlushAsync(cancellation);
+        }
+        finally
+        {
+            timer.SetSending(false);
+        }
+    }
 }

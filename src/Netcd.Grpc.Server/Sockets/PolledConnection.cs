@@ -123,12 +123,15 @@ internal sealed class PolledConnection : ConnectionContext, IConnectionSocketFea
     }
 
     /// <summary>Resets the connection. Any thread may call it.</summary>
-    /// <param name="abortReason">Kestrel passes null when the client has closed its side.</param>
+    /// <param name="abortReason">
+    /// Kestrel passes null when the client has closed its side. There is no reset then, because it would drop the bytes
+    /// that the system has not delivered yet.
+    /// </param>
     public override void Abort(ConnectionAbortedException? abortReason)
     {
         if (Interlocked.Exchange(ref _isClosing, 1) == 0)
         {
-            Close(abortReason ?? Closed, isReset: true);
+            Close(abortReason ?? Closed, isReset: abortReason is not null);
         }
     }
 

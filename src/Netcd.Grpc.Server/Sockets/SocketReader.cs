@@ -39,6 +39,7 @@ internal sealed class SocketReader : PipeReader
     private Exception? _failure;
     private bool _isCanceled;
     private bool _isEnded;
+    private bool _isEndShown;
 
     // The number of bytes in the buffer that the user has seen and cannot use without more.
     private int _examined;
@@ -187,7 +188,10 @@ internal sealed class SocketReader : PipeReader
             return false;
         }
 
-        result = new ReadResult(Content, _isCanceled, _isEnded);
+        // The closing alert of TLS may arrive with the last bytes. Kestrel rejects a body in a read that shows the end,
+        // even a complete one, so the end gets a read of its own, as without TLS.
+        _isEndShown |= _isEnded && _buffer.Length <= _examined;
+        result = new ReadResult(Content, _isCanceled, _isEndShown);
         _isCanceled = false;
         return true;
     }

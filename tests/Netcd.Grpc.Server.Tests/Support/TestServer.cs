@@ -30,7 +30,10 @@ public sealed class TestServer : IAsyncDisposable
         GrpcLimits? limits = null,
         TlsServerOptions? tls = null,
         bool allowsPlaintext = false,
-        bool servesWeb = true)
+        bool servesWeb = true,
+        TimeProvider? time = null,
+        RequestDelegate? web = null,
+        ConnectionSlots? slots = null)
     {
         var methods = new TestMethods();
         var log = new TestLog();
@@ -44,10 +47,12 @@ public sealed class TestServer : IAsyncDisposable
                     Tls = tls is null ? null : new TlsServer(tls, TimeProvider.System, log),
                     AllowsPlaintext = allowsPlaintext,
                     ServesWeb = servesWeb,
+                    Slots = slots,
                 },
             ],
             Methods = methods.Table,
-            Web = WebAsync,
+            Web = web ?? WebAsync,
+            Time = time ?? TimeProvider.System,
             Limits = limits ?? new GrpcLimits(),
             Logger = log,
         });
