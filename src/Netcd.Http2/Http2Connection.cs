@@ -22,6 +22,9 @@ public sealed partial class Http2Connection
 {
     private const int InitialWindowBytes = 65535;
 
+    // Number of frames after which IsTimeUp is called again.
+    private const int FramesBetweenChecks = 16;
+
     private readonly Http2Settings _settings;
     private readonly IHttp2Handler _handler;
     private readonly FrameWriter _output;
@@ -44,6 +47,7 @@ public sealed partial class Http2Connection
     // The timestamp of the current turn.
     private long _now;
     private long _started;
+    private int _framesUnchecked;
     private bool _isStarted;
     private bool _isReportingEnds;
     private long _drainPingDue;
@@ -91,10 +95,13 @@ public sealed partial class Http2Connection
     public int UnflushedBytes => _output.UnflushedBytes;
 
     /// <summary>
-    /// Whether input was left unprocessed because the output is full. Flush, then process it again without waiting for
-    /// more.
+    /// Whether input was left unprocessed because the output is full or the time is up. Flush, then process it again
+    /// without waiting for more.
     /// </summary>
     public bool IsInputPaused { get; private set; }
+
+    /// <summary>Called after every few frames. If it returns true, the input pauses.</summary>
+    public Func<bool>? IsTimeUp { get; init; }
 
     /// <summary>
     /// Whether the responses that wait for the client's window have reached the limit. Hold back new calls until <see
@@ -376,7 +383,7 @@ public sealed partial class Http2Connection
 
         while (!IsClosed && input.Length - taken >= FrameHeader.SizeBytes)
         {
-            if (IsOutputFull)
+            if (IsOutputFull || MustYield())
             {
                 IsInputPaused = true;
                 break;
@@ -401,6 +408,12 @@ public sealed partial class Http2Connection
         }
 
         return taken;
+    }
+
+    private bool MustYield()
+    {
+        _framesUnchecked = (_framesUnchecked + 1) % FramesBetweenChecks;
+        return _framesUnchecked == 0 && IsTimeUp?.Invoke() == true;
     }
 
     private int TakePreface(ReadOnlySpan<byte> input)

@@ -67,8 +67,10 @@ internal sealed class ConnectionStarter(
     private async Task ServeHttp1Async(ConnectionContext connection)
     {
         // Kestrel drops a request when its client closes its side. But nc does that and then waits for the answer.
-        // Peers never close only their side.
-        using var halfClose = listener.Kind == "peer" ? null : new HalfCloseTimer(time, connection.ConnectionClosed);
+        // Peers never close only their side, and their messages must not wait behind the work of clients.
+        var isPeer = listener.Kind == "peer";
+        var hop = new PoolHop(isPeer ? null : new InlineLimit());
+        using var halfClose = isPeer ? null : new HalfCloseTimer(time, connection.ConnectionClosed);
         if (halfClose is not null)
         {
             connection.Features.Set(new ClientEnd(connection.ConnectionClosed));
@@ -79,7 +81,7 @@ internal sealed class ConnectionStarter(
         // sockets.
         var transport = connection.Transport;
         connection.Transport = new DuplexPipe(
-            new PoolPipeReader(transport.Input), new PoolPipeWriter(transport.Output, halfClose));
+            new PoolPipeReader(transport.Input, hop), new PoolPipeWriter(transport.Output, hop, halfClose));
         await Task.Yield();
         await http1(connection);
         connection.Transport = transport;

@@ -3,7 +3,7 @@ using System.IO.Pipelines;
 namespace Netcd.Grpc.Server.Accepting;
 
 /// <summary>A connection's input whose reader runs on the thread pool; see <see cref="PoolHop"/>.</summary>
-internal sealed class PoolPipeReader(PipeReader inner) : PipeReader
+internal sealed class PoolPipeReader(PipeReader inner, PoolHop hop) : PipeReader
 {
     public override void AdvanceTo(SequencePosition consumed) => inner.AdvanceTo(consumed);
 
@@ -17,5 +17,5 @@ internal sealed class PoolPipeReader(PipeReader inner) : PipeReader
     public override bool TryRead(out ReadResult result) => inner.TryRead(out result);
 
     public override ValueTask<ReadResult> ReadAsync(CancellationToken cancellationToken = default) =>
-        PoolHop.After(inner.ReadAsync(cancellationToken));
+        hop.After(inner.ReadAsync(cancellationToken));
 }

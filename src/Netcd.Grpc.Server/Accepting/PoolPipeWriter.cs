@@ -3,7 +3,7 @@ using System.IO.Pipelines;
 namespace Netcd.Grpc.Server.Accepting;
 
 /// <summary>A connection's output whose writer runs on the thread pool; see <see cref="PoolHop"/>.</summary>
-internal sealed class PoolPipeWriter(PipeWriter inner, HalfCloseTimer? halfClose) : PipeWriter
+internal sealed class PoolPipeWriter(PipeWriter inner, PoolHop hop, HalfCloseTimer? halfClose) : PipeWriter
 {
     public override bool CanGetUnflushedBytes => inner.CanGetUnflushedBytes;
 
@@ -20,7 +20,7 @@ internal sealed class PoolPipeWriter(PipeWriter inner, HalfCloseTimer? halfClose
     public override Span<byte> GetSpan(int sizeHint = 0) => inner.GetSpan(sizeHint);
 
     public override ValueTask<FlushResult> FlushAsync(CancellationToken cancellationToken = default) =>
-        PoolHop.After(halfClose is null ? inner.FlushAsync(cancellationToken) : SendAsync(halfClose, cancellationToken));
+        hop.After(halfClose is null ? inner.FlushAsync(cancellationToken) : SendAsync(halfClose, cancellationToken));
 
     private async ValueTask<FlushResult> SendAsync(HalfCloseTimer timer, CancellationToken cancellation)
     {

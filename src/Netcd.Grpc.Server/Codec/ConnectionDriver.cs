@@ -34,6 +34,10 @@ internal sealed class ConnectionDriver : ICallOwner, ICallState, IDeadlineOwner,
     // Replies may have to be compressed. With more bytes, the raft loop could send its heartbeats too late.
     private const int GuestReplyBytesMax = 32 * 1024;
 
+    // Time after which the owner lets other connections use its thread, even in the middle of the input. One read can
+    // bring a thousand requests.
+    private static readonly TimeSpan Slice = TimeSpan.FromMilliseconds(5);
+
     // Time limit for sending the last bytes of a closed connection.
     private static readonly TimeSpan Linger = TimeSpan.FromSeconds(5);
 
@@ -56,12 +60,15 @@ internal sealed class ConnectionDriver : ICallOwner, ICallState, IDeadlineOwner,
     private ValueTaskAwaiter<FlushResult> _flush;
     private bool _isFlushing;
 
-    // Whether received bytes were left unprocessed because of a flush.
+    // Whether received bytes were left unprocessed, because of a flush or at the end of a slice.
     private bool _isInputDue;
     private bool _isFinished;
     private bool _handsOver;
     private bool _lingers;
     private int _deferred;
+
+    // When the owner's first turn on this thread began.
+    private long _sliceBegan;
 
     // Since when the output has been stuck, or the client's last sign of life after that.
     private long _stuckSince;
@@ -76,7 +83,7 @@ internal sealed class ConnectionDriver : ICallOwner, ICallState, IDeadlineOwner,
         _output = connection.Transport.Output;
         _progress = new ClientProgress(connection);
         _calls = new CallDispatcher(server, this, connection);
-        _http2 = new Http2Connection(server.SettingsOf(connection), _calls, _output);
+        _http2 = new Http2Connection(server.SettingsOf(connection), _calls, _output) { IsTimeUp = IsSliceOver };
         _calls.Attach(_http2);
         _clock = new WheelTimer(this);
         _farewell = new WheelTimer(this);
@@ -160,6 +167,7 @@ internal sealed class ConnectionDriver : ICallOwner, ICallState, IDeadlineOwner,
     // connection has finished.
     private void TakeTurns(bool isGuest)
     {
+        var isFirst = true;
         for (var turns = 0; !_isFinished; turns++)
         {
             if (turns == TurnsMax || _handsOver)
@@ -187,6 +195,9 @@ internal sealed class ConnectionDriver : ICallOwner, ICallState, IDeadlineOwner,
 
             try
             {
+                Now = _server.Time.GetTimestamp();
+                _sliceBegan = isFirst ? Now : _sliceBegan;
+                isFirst = false;
                 Turn(bits, isGuest);
             }
             catch (ReplyEndedException)
@@ -203,6 +214,13 @@ internal sealed class ConnectionDriver : ICallOwner, ICallState, IDeadlineOwner,
         }
     }
 
+    private bool IsSliceOver()
+    {
+        var isOver = _server.Time.GetElapsedTime(_sliceBegan) >= Slice;
+        _handsOver |= isOver;
+        return isOver;
+    }
+
     private void HandOver(int bits)
     {
         _handsOver = false;
@@ -212,7 +230,7 @@ internal sealed class ConnectionDriver : ICallOwner, ICallState, IDeadlineOwner,
 
     private void Turn(int bits, bool isGuest)
     {
-        var now = Now = _server.Time.GetTimestamp();
+        var now = Now;
         if ((bits & FlushDone) != 0)
         {
             EndFlush();

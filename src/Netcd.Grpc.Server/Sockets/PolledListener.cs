@@ -10,6 +10,8 @@ internal sealed class PolledListener(Socket listening, IReadOnlyList<SocketPolle
     // Without free descriptors every attempt fails at once, until another connection ends.
     private static readonly TimeSpan PauseAfterFailure = TimeSpan.FromMilliseconds(5);
 
+    // The loop that accepts runs on the thread of .NET's sockets, which also reads the streams of other members.
+    private readonly InlineLimit _limit = new();
     private int _next;
 
     public EndPoint EndPoint { get; } = listening.LocalEndPoint!; // The socket is bound.
@@ -20,7 +22,7 @@ internal sealed class PolledListener(Socket listening, IReadOnlyList<SocketPolle
         {
             try
             {
-                var socket = await listening.AcceptAsync(cancellationToken);
+                var socket = await _limit.After(listening.AcceptAsync(cancellationToken));
                 _next = (_next + 1) % pollers.Count;
                 if (PolledConnection.TryOpen(socket, pollers[_next]) is { } connection)
                 {

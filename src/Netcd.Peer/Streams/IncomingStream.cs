@@ -1,5 +1,6 @@
 using System.Net.Sockets;
 using System.Text;
+using Netcd.Grpc.Server;
 using Netcd.Peer.Connections;
 using Netcd.Raft.Messages;
 
@@ -13,6 +14,9 @@ namespace Netcd.Peer.Streams;
 internal sealed class IncomingStream(StreamKind kind, PeerLink peer, PeerContext context) : IAsyncDisposable
 {
     private readonly CancellationTokenSource _stop = new();
+
+    // The streams of all peers share a thread. A long run of entries must not hold up heartbeats.
+    private readonly InlineLimit _limit = new();
     private Task _loop = Task.CompletedTask;
     private volatile PeerConnection? _connection;
 
@@ -194,7 +198,7 @@ internal sealed class IncomingStream(StreamKind kind, PeerLink peer, PeerContext
 
     private async ValueTask FillAsync(PeerConnection connection, ReadBuffer buffer)
     {
-        var count = await connection.Stream.ReadAsync(buffer.Free(), CancellationToken.None);
+        var count = await _limit.After(connection.Stream.ReadAsync(buffer.Free(), CancellationToken.None));
         if (count == 0)
         {
             throw new EndOfStreamException("EOF");

@@ -1,6 +1,8 @@
+using System.Buffers;
 using System.Net;
 using System.Net.Sockets;
 using Netcd.Grpc.Dialing;
+using Netcd.Grpc.Server;
 
 namespace Netcd.Proxy.Tcp;
 
@@ -12,6 +14,8 @@ public sealed class TcpProxy : IAsyncDisposable
 {
     // Each connection needs two sockets. Further connections wait in the listener's backlog.
     private const int ConnectionsMax = 16 * 1024;
+
+    private const int CopyBytes = 128 * 1024;
 
     private static readonly TimeSpan RetryDelayDefault = TimeSpan.FromMinutes(5);
 
@@ -31,6 +35,7 @@ public sealed class TcpProxy : IAsyncDisposable
     private readonly ITimer _monitor;
     private readonly SemaphoreSlim _room = new(ConnectionsMax);
     private readonly CancellationTokenSource _stop = new();
+    private readonly InlineLimit _acceptLimit = new();
     private readonly Task _accepting;
 
     // Also the lock that guards it.
@@ -92,6 +97,24 @@ public sealed class TcpProxy : IAsyncDisposable
         _stop.Dispose();
     }
 
+    /// <summary>Copies until the input ends or fails. All connections share the thread of .NET's sockets.</summary>
+    private static async Task CopyAsync(Stream input, Stream output, CancellationToken cancellation)
+    {
+        var limit = new InlineLimit();
+        var buffer = ArrayPool<byte>.Shared.Rent(CopyBytes);
+        try
+        {
+            while (await limit.After(input.ReadAsync(buffer, cancellation)) is > 0 and var count)
+            {
+                await output.WriteAsync(buffer.AsMemory(0, count), cancellation);
+            }
+        }
+        finally
+        {
+            ArrayPool<byte>.Shared.Return(buffer);
+        }
+    }
+
     private async Task AcceptAsync()
     {
         try
@@ -126,7 +149,7 @@ public sealed class TcpProxy : IAsyncDisposable
         {
             try
             {
-                return await _accept(_listener, _stop.Token);
+                return await _acceptLimit.After(_accept(_listener, _stop.Token));
             }
             catch (SocketException) when (!_stop.IsCancellationRequested)
             {
@@ -164,7 +187,7 @@ public sealed class TcpProxy : IAsyncDisposable
                 using var over = CancellationTokenSource.CreateLinkedTokenSource(_stop.Token);
 
                 // As upstream: if one side ends, close both.
-                await Task.WhenAny(left.CopyToAsync(right, over.Token), right.CopyToAsync(left, over.Token));
+                await Task.WhenAny(CopyAsync(left, right, over.Token), CopyAsync(right, left, over.Token));
                 await over.CancelAsync();
             }
             catch (Exception end) when (end is IOException or SocketException or OperationCanceledException)

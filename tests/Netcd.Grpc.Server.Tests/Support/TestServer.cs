@@ -33,7 +33,8 @@ public sealed class TestServer : IAsyncDisposable
         bool servesWeb = true,
         TimeProvider? time = null,
         RequestDelegate? web = null,
-        ConnectionSlots? slots = null)
+        ConnectionSlots? slots = null,
+        MethodTable? table = null)
     {
         var methods = new TestMethods();
         var log = new TestLog();
@@ -50,7 +51,7 @@ public sealed class TestServer : IAsyncDisposable
                     Slots = slots,
                 },
             ],
-            Methods = methods.Table,
+            Methods = table ?? methods.Table,
             Web = web ?? WebAsync,
             Time = time ?? TimeProvider.System,
             Limits = limits ?? new GrpcLimits(),
