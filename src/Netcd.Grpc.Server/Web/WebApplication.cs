@@ -1,3 +1,4 @@
+using Microsoft.AspNetCore.Connections;
 using Microsoft.AspNetCore.Hosting.Server;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;
@@ -46,6 +47,11 @@ internal sealed class WebApplication(GrpcHostOptions options, HandlerFault fault
         try
         {
             await web(context);
+        }
+        catch (ConnectionResetException)
+        {
+            // Over HTTP/1, a read fails before the request is canceled.
+            context.Abort();
         }
         catch (Exception error) when (
             HandlerFault.IsOurs(error) || !context.RequestAborted.IsCancellationRequested)

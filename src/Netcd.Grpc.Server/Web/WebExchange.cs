@@ -120,13 +120,14 @@ internal sealed class WebExchange
     /// </summary>
     public void OnClosed()
     {
-        _request.Abort();
-        _response.Abandon();
         if (!_response.IsComplete)
         {
-            // Callbacks of the application must not run on the connection's thread.
-            ThreadPool.UnsafeQueueUserWorkItem(static source => source.Cancel(), _aborted, preferLocal: false);
+            // The token is canceled before a read fails, and the application's callbacks run on the thread pool.
+            _ = _aborted.CancelAsync();
         }
+
+        _request.Abort();
+        _response.Abandon();
     }
 
     private static string Text(ReadOnlySpan<byte> bytes) => Encoding.Latin1.GetString(bytes);
