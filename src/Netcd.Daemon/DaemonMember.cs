@@ -23,7 +23,13 @@ internal sealed class DaemonMember : IAsyncDisposable
     private const int PeerConnectionsMin = 100;
     private const int PeerConnectionsAdded = 900;
     private const int PlentyOfFiles = 8192;
-    private const int MetricsConnectionsMax = 20;
+
+    // A probe must not wait behind other connections to the metrics port. So that port gets a share of the files to
+    // spare, and closes an idle connection when it is full.
+    private const int MetricsConnectionsMin = 20;
+    private const int MetricsConnectionsAddedMax = 4096;
+    private const int FilesForMetricsConnection = 16;
+    private static readonly TimeSpan MetricsIdleMax = TimeSpan.FromSeconds(1);
 
     private readonly DaemonOptions _options;
     private readonly PeerTransport _transport;
@@ -45,6 +51,10 @@ internal sealed class DaemonMember : IAsyncDisposable
     }
 
     private int AddedPeerFiles => HasPlentyOfFiles(_owner) ? PeerConnectionsAdded : 0;
+
+    private int AddedMetricsFiles => HasPlentyOfFiles(_owner) && _options.ListenMetricsUrls.Count > 0
+        ? Math.Min(MetricsConnectionsAddedMax, _owner.OpenFilesMax / FilesForMetricsConnection)
+        : 0;
 
     /// <exception cref="StartException">The flags, the data or the addresses do not allow a start.</exception>
     public static async Task<DaemonMember> StartAsync(
@@ -171,8 +181,8 @@ internal sealed class DaemonMember : IAsyncDisposable
     private async Task ServePeersAsync(TlsServer? tls)
     {
         _peerHost = await StartWebAsync(
-            _options.ListenPeerUrls, tls, "peer", _transport.HandleAsync, PeerConnectionsMin + AddedPeerFiles,
-            HostSettings.PeerLimits);
+            _options.ListenPeerUrls, tls, "peer", _transport.HandleAsync,
+            () => new ConnectionSlots(PeerConnectionsMin + AddedPeerFiles), HostSettings.PeerLimits);
         foreach (var bound in _peerHost.EndPoints)
         {
             DaemonLog.ServingPeers(_logger, $"{bound}");
@@ -188,10 +198,12 @@ internal sealed class DaemonMember : IAsyncDisposable
             return;
         }
 
+        var connectionsMax = MetricsConnectionsMin + (AddedMetricsFiles / _options.ListenMetricsUrls.Count);
+
         // Not null: the member was opened before.
         _hosts.Add(await StartWebAsync(
-            _options.ListenMetricsUrls, tls, "metrics", _api!.HandleMetricsAsync, MetricsConnectionsMax,
-            HostSettings.Limits(_options)));
+            _options.ListenMetricsUrls, tls, "metrics", _api!.HandleMetricsAsync,
+            () => new ConnectionSlots(connectionsMax, MetricsIdleMax), HostSettings.Limits(_options)));
         foreach (var url in _options.ListenMetricsUrls)
         {
             DaemonLog.ServingMetrics(_logger, url.Text);
@@ -205,8 +217,8 @@ internal sealed class DaemonMember : IAsyncDisposable
         var hasHttp = _options.ListenClientHttpUrls.Count > 0;
 
         // With the .NET runtime, each of its libraries is an open file too.
-        var slots = new ConnectionSlots(
-            Math.Max(1, _owner.OpenFilesMax - OwnFiles - AddedPeerFiles - (int)FileDescriptors.CountOpen()));
+        var reserved = OwnFiles + AddedPeerFiles + AddedMetricsFiles + (int)FileDescriptors.CountOpen();
+        var slots = new ConnectionSlots(Math.Max(1, _owner.OpenFilesMax - reserved));
         var addresses = ListenAddress.Of(_options.ListenClientUrls);
         var webAddresses = ListenAddress.Of(_options.ListenClientHttpUrls);
         ListenAddress[] all = [.. addresses, .. webAddresses];
@@ -245,17 +257,13 @@ internal sealed class DaemonMember : IAsyncDisposable
 
     /// <summary>Starts a host that serves HTTP without gRPC.</summary>
     private Task<GrpcHost> StartWebAsync(
-        IReadOnlyList<EtcdUrl> urls, TlsServer? tls, string kind, RequestDelegate web, int connectionsMax,
+        IReadOnlyList<EtcdUrl> urls, TlsServer? tls, string kind, RequestDelegate web, Func<ConnectionSlots> slots,
         GrpcLimits limits)
     {
         var addresses = ListenAddress.Of(urls);
         return StartAsync(addresses, new GrpcHostOptions
         {
-            Listeners =
-            [
-                .. addresses.Select(address =>
-                    Listener(address, tls, kind, new ConnectionSlots(connectionsMax), servesGrpc: false)),
-            ],
+            Listeners = [.. addresses.Select(address => Listener(address, tls, kind, slots(), servesGrpc: false))],
             Web = web,
             Logger = _logger,
             Fatal = _owner.Fatal,

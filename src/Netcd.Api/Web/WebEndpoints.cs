@@ -1,4 +1,3 @@
-using System.Buffers;
 using System.IO.Compression;
 using Microsoft.AspNetCore.Http;
 using Netcd.Api.Calls;
@@ -24,6 +23,7 @@ internal sealed class WebEndpoints
     private readonly JsonGateway? _gateway;
     private readonly ProfileEndpoints _profiles = new();
     private readonly ClientAccess _access;
+    private readonly ScrapeQueue _scrapes;
 
     // Handlers by their exact path: those of metrics listeners, and those that only client listeners have in addition.
     private readonly Dictionary<string, Func<HttpContext, Task>> _metrics = new(StringComparer.Ordinal);
@@ -34,6 +34,7 @@ internal sealed class WebEndpoints
         _api = api;
         _gateway = api.Options.GatewayEnabled ? new JsonGateway(methods, GatewayOptions(api)) : null;
         _access = new ClientAccess(api.Member, api.Options, api.Logger);
+        _scrapes = new ScrapeQueue(api.Metrics.Page);
         var health = new HealthEndpoint(api);
         _metrics.Add("/metrics", MetricsAsync);
         _metrics.Add("/health", http => GetAsync(http, health.HandleAsync));
@@ -128,19 +129,18 @@ internal sealed class WebEndpoints
             return;
         }
 
-        var page = new ArrayBufferWriter<byte>(64 * 1024);
         var asOpenMetrics = ScrapeFormat.IsOpenMetrics(context.Request);
-        _api.Metrics.Page.Write(page, asOpenMetrics);
+        var page = await _scrapes.WriteAsync(asOpenMetrics, context.RequestAborted);
         context.Response.ContentType = asOpenMetrics ? OpenMetricsText.ContentType : MetricsPage.ContentType;
         if (!AcceptsGzip(context.Request))
         {
-            context.Response.ContentLength = page.WrittenCount;
-            await context.Response.Body.WriteAsync(page.WrittenMemory, context.RequestAborted);
+            context.Response.ContentLength = page.Length;
+            await context.Response.Body.WriteAsync(page, context.RequestAborted);
             return;
         }
 
         context.Response.Headers.ContentEncoding = "gzip";
         await using var gzip = new GZipStream(context.Response.Body, CompressionLevel.Fastest);
-        await gzip.WriteAsync(page.WrittenMemory, context.RequestAborted);
+        await gzip.WriteAsync(page, context.RequestAborted);
     }
 }

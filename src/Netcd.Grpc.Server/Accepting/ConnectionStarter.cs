@@ -19,11 +19,13 @@ internal sealed class ConnectionStarter(
 {
     public async Task ServeAsync(ConnectionContext connection)
     {
+        var polled = (PolledConnection)connection;
+        listener.Slots?.Assign(polled);
         connection.Features.Set(listener);
         connection.RemoteEndPoint = WildcardAddress.Plain(connection.RemoteEndPoint);
         try
         {
-            await ContinueAsync(connection, await EnterAsync((PolledConnection)connection));
+            await ContinueAsync(connection, await EnterAsync(polled));
         }
         catch (Exception error) when (error is OperationCanceledException or IOException or ConnectionResetException)
         {
@@ -39,7 +41,7 @@ internal sealed class ConnectionStarter(
         {
             // Close it before its slot is free, because the slots limit the descriptors.
             await connection.DisposeAsync();
-            listener.Slots?.Release();
+            listener.Slots?.Release(polled);
         }
     }
 

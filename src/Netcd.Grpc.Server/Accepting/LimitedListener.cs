@@ -34,7 +34,7 @@ internal sealed class LimitedListener(IConnectionListener sockets, ConnectionSlo
         {
             if (connection is null)
             {
-                slots.Release();
+                slots.Release(null);
             }
         }
     }

@@ -13,14 +13,28 @@ internal sealed class PendingResult<T>(Lock gate) : IValueTaskSource<T>
     private ManualResetValueTaskSourceCore<T> _source;
     private CancellationToken _cancellation;
     private CancellationTokenRegistration _registration;
+    private long _beganAt;
 
     public bool IsWaiting { get; private set; }
+
+    /// <summary>How long the current wait has lasted; zero if there is none.</summary>
+    public TimeSpan WaitTime
+    {
+        get
+        {
+            lock (gate)
+            {
+                return TimeSpan.FromMilliseconds(IsWaiting ? Environment.TickCount64 - _beganAt : 0);
+            }
+        }
+    }
 
     public ValueTask<T> Begin(CancellationToken cancellation)
     {
         Invariant.Check(!IsWaiting);
         _source.Reset();
         IsWaiting = true;
+        _beganAt = Environment.TickCount64;
         _cancellation = cancellation;
         _registration = cancellation.UnsafeRegister(
             static pending => ((PendingResult<T>)pending!).OnCanceled(), this); // Not null: passed here.

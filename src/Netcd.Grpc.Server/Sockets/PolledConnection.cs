@@ -47,6 +47,9 @@ internal sealed class PolledConnection : ConnectionContext, IConnectionSocketFea
     /// <summary>The socket, for its options only.</summary>
     public Socket Socket { get; }
 
+    /// <summary>How long the connection has waited for its client to send or to read.</summary>
+    public TimeSpan IdleTime => TimeSpan.FromTicks(Math.Max(_reader.WaitTime.Ticks, _writer.WaitTime.Ticks));
+
     public override IDuplexPipe Transport { get; set; }
 
     public override string ConnectionId { get; set; }

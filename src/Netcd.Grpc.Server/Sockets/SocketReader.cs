@@ -57,6 +57,9 @@ internal sealed class SocketReader : PipeReader
         _read = new PendingResult<ReadResult>(_gate);
     }
 
+    /// <summary>How long a read has waited for the client.</summary>
+    public TimeSpan WaitTime => _read.WaitTime;
+
     private ReadOnlySequence<byte> Content => new(_buffer.Memory);
 
     public override ValueTask<ReadResult> ReadAsync(CancellationToken cancellationToken = default)

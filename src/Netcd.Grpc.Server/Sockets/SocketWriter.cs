@@ -29,6 +29,9 @@ internal sealed class SocketWriter : PipeWriter
         _flush = new PendingResult<FlushResult>(_gate);
     }
 
+    /// <summary>How long a flush has waited for the client.</summary>
+    public TimeSpan WaitTime => _flush.WaitTime;
+
     public override bool CanGetUnflushedBytes => true;
 
     public override long UnflushedBytes => _written.Length;
