@@ -1,4 +1,3 @@
-using System.IO.Compression;
 using Microsoft.AspNetCore.Http;
 using Netcd.Api.Calls;
 using Netcd.Base;
@@ -130,17 +129,18 @@ internal sealed class WebEndpoints
         }
 
         var asOpenMetrics = ScrapeFormat.IsOpenMetrics(context.Request);
-        var page = await _scrapes.WriteAsync(asOpenMetrics, context.RequestAborted);
+        var asGzip = AcceptsGzip(context.Request);
+        var page = await _scrapes.WriteAsync(asOpenMetrics, asGzip).WaitAsync(context.RequestAborted);
         context.Response.ContentType = asOpenMetrics ? OpenMetricsText.ContentType : MetricsPage.ContentType;
-        if (!AcceptsGzip(context.Request))
+        if (asGzip)
+        {
+            context.Response.Headers.ContentEncoding = "gzip";
+        }
+        else
         {
             context.Response.ContentLength = page.Length;
-            await context.Response.Body.WriteAsync(page, context.RequestAborted);
-            return;
         }
 
-        context.Response.Headers.ContentEncoding = "gzip";
-        await using var gzip = new GZipStream(context.Response.Body, CompressionLevel.Fastest);
-        await gzip.WriteAsync(page, context.RequestAborted);
+        await context.Response.Body.WriteAsync(page, context.RequestAborted);
     }
 }

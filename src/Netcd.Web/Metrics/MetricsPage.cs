@@ -150,7 +150,7 @@ public sealed class MetricsPage
     }
 
     /// <summary>Writes the page, in the OpenMetrics format if requested.</summary>
-    public void Write(IBufferWriter<byte> destination, bool asOpenMetrics = false)
+    public void Write(IBufferWriter<byte> destination, bool asOpenMetrics = false, int scrapes = 1)
     {
         var page = new StringBuilder(32 * 1024);
         foreach (var writer in _writers.Values)
@@ -158,7 +158,7 @@ public sealed class MetricsPage
             writer(page);
         }
 
-        _served.Increment();
+        _served.Add(scrapes);
         if (asOpenMetrics)
         {
             Encoding.UTF8.GetBytes(OpenMetricsText.From(page.ToString()), destination);
