@@ -1,8 +1,8 @@
 namespace Netcd.Client;
 
 /// <summary>
-/// Certificates and keys from files, as for etcdctl's flags. The client's certificate is read again for each new
-/// connection, so a renewed one needs no restart.
+/// Certificates and keys from files, as for etcdctl's flags. The files are read again for each new connection, so
+/// a renewed certificate or CA needs no restart.
 /// </summary>
 /// <example>
 /// <code>

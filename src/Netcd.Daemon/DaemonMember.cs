@@ -3,9 +3,10 @@ using Netcd.Api.Metrics;
 using Netcd.Daemon.Logging;
 using Netcd.Daemon.Serving;
 using Netcd.Grpc.Server;
-using Netcd.Grpc.Server.Tls;
 using Netcd.Peer;
 using Netcd.Server;
+using Netcd.Tls.Files;
+using Netcd.Tls.Serving;
 using Netcd.Web.Metrics;
 
 namespace Netcd.Daemon;
@@ -35,6 +36,7 @@ internal sealed class DaemonMember : IAsyncDisposable
     private readonly PeerTransport _transport;
     private readonly ILogger _logger;
     private readonly MemberOwner _owner;
+    private readonly ExpiryWatch _expiry;
     private readonly List<GrpcHost> _hosts = [];
     private GrpcHost? _peerHost;
     private Member? _member;
@@ -42,12 +44,14 @@ internal sealed class DaemonMember : IAsyncDisposable
     private CallMonitor? _calls;
     private IDisposable? _tracing;
 
-    private DaemonMember(DaemonOptions options, PeerTransport transport, ILogger logger, MemberOwner owner)
+    private DaemonMember(
+        DaemonOptions options, PeerTransport transport, ExpiryWatch expiry, ILogger logger, MemberOwner owner)
     {
         _options = options;
         _transport = transport;
         _logger = logger;
         _owner = owner;
+        _expiry = expiry;
     }
 
     private int AddedPeerFiles => HasPlentyOfFiles(_owner) ? PeerConnectionsAdded : 0;
@@ -88,7 +92,8 @@ internal sealed class DaemonMember : IAsyncDisposable
 
         // The members of a cluster usually have the same limit on files.
         var transport = new PeerTransport(peers with { HasFewConnections = !HasPlentyOfFiles(owner) });
-        var host = new DaemonMember(options, transport, logger, owner);
+        var expiry = new ExpiryWatch([clientTls?.Files, peerTls?.Files, peers.Tls?.Files], TimeProvider.System, logger);
+        var host = new DaemonMember(options, transport, expiry, logger, owner);
         try
         {
             await host.ServePeersAsync(peerTls);
@@ -139,6 +144,7 @@ internal sealed class DaemonMember : IAsyncDisposable
         }
 
         _tracing?.Dispose();
+        _expiry.Dispose();
 
         // The peer listeners stay open until the member has stopped.
         _api?.Dispose();
@@ -168,6 +174,7 @@ internal sealed class DaemonMember : IAsyncDisposable
             loggers.CreateLogger("Netcd.V3rpc.Interceptor"));
         PeerPage.Add(page, _transport.Metrics);
         PeerPage.AddKnown(page, member);
+        CertificateMetrics.Add(page, _expiry);
         _api = new ApiServer(
             member, HostSettings.Api(_options, tokens, provider), page, TimeProvider.System,
             loggers.CreateLogger("Netcd.Api.Etcd"), _calls, _owner.Fatal);
@@ -303,6 +310,7 @@ internal sealed class DaemonMember : IAsyncDisposable
             ReusesAddress = _options.ReusesAddress,
             EndPoint = address.EndPoint,
             Tls = address.HasTls ? tls : null,
+            ClientSan = TlsSettings.SanOf(_options, kind),
             AllowsPlaintext = address.HasPlaintext,
             Kind = kind,
             UnsentBytesMax = kind == "peer" ? PeerOptions.UnsentBytesMax : null,

@@ -1,8 +1,7 @@
 using System.Security.Authentication;
 using Netcd.Base;
 using Netcd.Daemon.Flags;
-using Netcd.Daemon.Serving;
-using Netcd.Grpc.Server.Tls;
+using Netcd.Tls.Serving;
 
 namespace Netcd.Daemon;
 
@@ -224,12 +223,12 @@ internal sealed class DaemonOptions
         CrlFile = _values.Text("peer-crl-file"),
         AllowedCommonNames = _values.Words("peer-cert-allowed-cn"),
         AllowedHostnames = _values.Words("peer-cert-allowed-hostname"),
-        VerifiesClientSan = !_values.Bool("peer-skip-client-san-verification"),
-        NamesOf = AddressNames.FindAsync,
         CipherSuites = _values.Words("cipher-suites"),
         MinVersion = TlsVersion("tls-min-version"),
         MaxVersion = TlsVersion("tls-max-version"),
     };
+
+    public bool SkipsPeerSan => _values.Bool("peer-skip-client-san-verification");
 
     public bool PeerAutoTls => _values.Bool("peer-auto-tls");
 

@@ -200,7 +200,6 @@ internal static class Launcher
     {
         using var uncaught = new UncaughtFailures(provider, failure => Stop(provider, failure));
         using var files = OpenFilesMonitor.OfProcess(logger);
-        ServerSystemCertificates.HideIfUnused(options);
         Report(options, logger);
         if (!CanUseData(options, logger))
         {

@@ -65,8 +65,7 @@ internal sealed class GreetedStream(Stream inner, Action greeted, Action closed)
         _greeting = new byte[GreetingBytesMax];
         try
         {
-            await inner.WriteAsync(preface, cancellation).ConfigureAwait(false);
-            await inner.FlushAsync(cancellation).ConfigureAwait(false);
+            await SendPrefaceAsync(preface, _greeting, cancellation).ConfigureAwait(false);
             _end = await ReadHeaderAsync(_greeting, cancellation).ConfigureAwait(false);
         }
         catch (IOException problem)
@@ -90,6 +89,22 @@ internal sealed class GreetedStream(Stream inner, Action greeted, Action closed)
 
         _isOpen = 1;
         greeted();
+    }
+
+    // A server that rejects our certificate may close the connection before this write. Its alert says more than the
+    // failed write, and reading throws it.
+    private async Task SendPrefaceAsync(ReadOnlyMemory<byte> preface, byte[] greeting, CancellationToken cancellation)
+    {
+        try
+        {
+            await inner.WriteAsync(preface, cancellation).ConfigureAwait(false);
+            await inner.FlushAsync(cancellation).ConfigureAwait(false);
+        }
+        catch (IOException)
+        {
+            await ReadHeaderAsync(greeting, cancellation).ConfigureAwait(false);
+            throw;
+        }
     }
 
     private async Task<int> ReadHeaderAsync(byte[] greeting, CancellationToken cancellation)

@@ -6,6 +6,7 @@ using System.Text;
 using Google.Protobuf;
 using Netcd.Grpc.Dialing;
 using Netcd.Grpc.Wire;
+using Netcd.Tls.Dialing;
 
 namespace Netcd.Grpc.Client;
 
@@ -25,6 +26,7 @@ public sealed class GrpcChannel : IDisposable
     private const int AheadBytes = 256 << 10;
 
     private readonly HttpMessageInvoker _invoker;
+    private readonly bool _hasOwnTls;
     private readonly Uri _address;
     private readonly GrpcChannelOptions _options;
     private readonly ChannelConnections _connections;
@@ -40,9 +42,10 @@ public sealed class GrpcChannel : IDisposable
     /// <param name="options">Connection options.</param>
     public GrpcChannel(Uri address, GrpcChannelOptions options)
     {
-        _address = address;
+        _hasOwnTls = address.Scheme == Uri.UriSchemeHttps && options.Tls is null;
+        _address = _hasOwnTls ? SecureWebHandler.WithoutTls(address) : address;
         _options = options;
-        _connections = new ChannelConnections(address, options.Authority, SendAsync);
+        _connections = new ChannelConnections(_address, options.Authority, SendAsync);
         var handler = new SocketsHttpHandler
         {
             EnableMultipleHttp2Connections = true,
@@ -60,10 +63,7 @@ public sealed class GrpcChannel : IDisposable
             handler.SslOptions = tls;
         }
 
-        handler.ConnectCallback = (context, cancellationToken) => options.UnixPath is { } path
-            ? ConnectAsync(path, cancellationToken)
-            : ProxyTunnel.ConnectAsync(context.DnsEndPoint, options.Proxy, cancellationToken);
-
+        handler.ConnectCallback = OpenAsync;
         if (options.ConnectTimeout is { } connectTimeout)
         {
             handler.ConnectTimeout = connectTimeout;
@@ -233,6 +233,23 @@ public sealed class GrpcChannel : IDisposable
             socket.Dispose();
             throw;
         }
+    }
+
+    private async ValueTask<Stream> OpenAsync(SocketsHttpConnectionContext context, CancellationToken cancellation)
+    {
+        var connection = _options.UnixPath is { } path
+            ? await ConnectAsync(path, cancellation).ConfigureAwait(false)
+            : await ProxyTunnel.ConnectAsync(context.DnsEndPoint, _options.Proxy, cancellation).ConfigureAwait(false);
+        if (!_hasOwnTls)
+        {
+            return connection;
+        }
+
+        var host = _options.Authority is not { } authority ? _address.IdnHost
+            : Uri.TryCreate($"https://{authority}", UriKind.Absolute, out var named) ? named.IdnHost
+            : authority;
+        return new SecureSchemeStream(await (_options.TlsClient ?? TlsClient.OfSystem)
+            .AuthenticateAsync(connection, host, isHttp2: true, cancellation).ConfigureAwait(false));
     }
 
     private HttpRequestMessage NewRequest(string path, HttpContent content, CallOptions options)

@@ -1,12 +1,16 @@
 using System.Net;
 using System.Net.Security;
+using Netcd.Tls.Dialing;
 
 namespace Netcd.Grpc.Client;
 
 /// <summary>Connection options of a channel.</summary>
 public sealed record GrpcChannelOptions
 {
-    /// <summary>Client certificate and trusted CAs for https; null for the system's defaults.</summary>
+    /// <summary>Client certificate and trusted CAs for https; null for the system's CAs, and no certificate.</summary>
+    public TlsClient? TlsClient { get; init; }
+
+    /// <summary>Options for the framework's TLS. If set, it is used instead of <see cref="TlsClient"/>.</summary>
     public SslClientAuthenticationOptions? Tls { get; init; }
 
     /// <summary>

@@ -1,7 +1,5 @@
-using System.Globalization;
-using System.Security.Cryptography.X509Certificates;
 using Microsoft.Extensions.Logging;
-using Netcd.Grpc.Server.Tls;
+using Netcd.Base;
 
 namespace Netcd.Grpc.Server;
 
@@ -24,58 +22,15 @@ internal static class HostLog
     /// Logs a failed TLS handshake in etcd's form. If the client just disconnected, there is no warning, because probes
     /// and load balancers do that all the time.
     /// </summary>
-    public static void Rejected(ILogger logger, string kind, string remoteAddress, string serverName, string error) =>
+    public static void Rejected(
+        ILogger logger, string kind, string remoteAddress, string serverName, string error, bool hasLeft) =>
         Write(
             logger,
-            TlsErrorText.IsDeparture(error) ? LogLevel.Debug : LogLevel.Warning,
+            hasLeft ? LogLevel.Debug : LogLevel.Warning,
             4,
             $"rejected connection on {kind} endpoint",
             null,
             [new("remote-addr", remoteAddress), new("server-name", serverName), new("error", error)]);
-
-    /// <summary>Logs that the TLS files have become unusable. The certificates read before remain in use.</summary>
-    public static void TlsFilesKept(ILogger logger, string message, string certFile, string keyFile, string error) =>
-        Write(
-            logger,
-            LogLevel.Warning,
-            5,
-            message,
-            null,
-            [new("cert-file", certFile), new("key-file", keyFile), new("error", error)]);
-
-    public static void TrustEnded(ILogger logger, string file, X509Certificate2 authority) => Write(
-        logger, LogLevel.Warning, 8,
-        "a certificate authority is no longer trusted, because it was removed from the CA file; certificates that "
-        + "it issued are rejected",
-        null, Fields(file, authority));
-
-    public static void TrustBegan(ILogger logger, string file, X509Certificate2 authority) => Write(
-        logger, LogLevel.Information, 9, "a new certificate authority is trusted", null,
-        Fields(file, authority));
-
-    /// <summary>
-    /// Warns that clients and peers will reject our certificate, because they do not report the reason themselves.
-    /// </summary>
-    public static void CertificateUnacceptable(ILogger logger, string file, string fault) => Write(
-        logger, LogLevel.Warning, 10, $"the certificate {fault}; clients and peers reject it", null,
-        [new("cert-file", file)]);
-
-    public static void GeneratingCertificate(ILogger logger, string notAfter) => Write(
-        logger,
-        LogLevel.Warning,
-        6,
-        "automatically generate certificates",
-        null,
-        [new("certificate-validity-bound-not-after", notAfter)]);
-
-    public static void FileCreated(ILogger logger, string message, string path) =>
-        Write(logger, LogLevel.Information, 7, message, null, [new("path", path)]);
-
-    private static KeyValuePair<string, object?>[] Fields(string file, X509Certificate2 authority) =>
-    [
-        new("trusted-ca-file", file), new("subject", authority.Subject), new("serial-number", authority.SerialNumber),
-        new("not-after", authority.NotAfter.ToUniversalTime().ToString("O", CultureInfo.InvariantCulture)),
-    ];
 
     private static void Write(
         ILogger logger,

@@ -1,5 +1,6 @@
 using System.Net;
-using Netcd.Grpc.Server.Tls;
+using Netcd.Tls.Serving;
+using Netcd.Tls.Trust;
 
 namespace Netcd.Grpc.Server;
 
@@ -14,6 +15,9 @@ public sealed class ListenerOptions
 
     /// <summary>The TLS configuration; null for plaintext. Listeners may share it.</summary>
     public TlsServer? Tls { get; init; }
+
+    /// <summary>Checks that a client's certificate is valid for its address; null for no check.</summary>
+    public ClientSan? ClientSan { get; init; }
 
     /// <summary>
     /// Whether to accept plaintext clients on the same port as <see cref="Tls"/>, for an address with both an http and

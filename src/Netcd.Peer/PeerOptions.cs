@@ -2,9 +2,9 @@ using System.Net;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
 using Netcd.Base;
-using Netcd.Grpc.Server.Tls;
 using Netcd.Peer.Connections;
 using Netcd.Scheduling;
+using Netcd.Tls.Dialing;
 
 namespace Netcd.Peer;
 
@@ -18,7 +18,7 @@ public sealed record PeerOptions
     public const int UnsentBytesMax = 128 * 1024;
 
     /// <summary>TLS settings for connections to peers; null without a peer certificate.</summary>
-    public PeerTlsClient? Tls { get; init; }
+    public TlsClient? Tls { get; init; }
 
     /// <summary>One election timeout: how much longer than a second connecting may take.</summary>
     public TimeSpan ElectionTimeout { get; init; } = FlagDefaults.ElectionTimeout;

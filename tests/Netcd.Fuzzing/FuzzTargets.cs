@@ -8,6 +8,7 @@ internal static class FuzzTargets
     [
         new RequestTarget(), new RecordTarget(), new SnapshotFileTarget(), new PeerStreamTarget(), new HpackTarget(),
         new Http2Target(), new GatewayJsonTarget(), new WalTarget(), new PemTarget(), new KeyPairTarget(),
+        new CertificateTarget(),
         new BboltTarget(),
     ];
 

@@ -26,9 +26,10 @@ public sealed partial class NameTests
     public void Namespaces_follow_folders() => Assert.Empty(
         from file in Checkout.Sources
         where file.StartsWith("src/", StringComparison.Ordinal) && !file.StartsWith("src/Netcd.Client/", StringComparison.Ordinal)
+        let folder = string.Join('.', file.Split('/')[1..^1])
         from line in Checkout.Text(file).Split('\n')
         where line.StartsWith("namespace ", StringComparison.Ordinal)
-        where line != $"namespace {string.Join('.', file.Split('/')[1..^1])};"
+        where line != $"namespace {(folder == "Netcd.Tls.Released" ? "Netcd.Grpc.Tls" : folder)};"
         select $"{file}: {line}");
 
     [Theory]

@@ -73,7 +73,7 @@ internal sealed class BareConnection(Socket socket, TlsContext? context) : IDisp
         var consumed = 0;
         if (!_hasShakenHands)
         {
-            _hasShakenHands = tls.Accept(records, out consumed, Output, static _ => ClientVerdict.Accepted);
+            _hasShakenHands = tls.Handshake(records, out consumed, Output, static _ => CertificateVerdict.Accepted);
             SendOutput();
         }
 

@@ -2,6 +2,7 @@ using System.Buffers;
 using System.Net;
 using System.Net.Security;
 using System.Net.Sockets;
+using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using Microsoft.Win32.SafeHandles;
 using Netcd.Native.Sockets;
@@ -175,10 +176,18 @@ internal sealed class BareEchoServer(SafeFileHandle file)
         return listener;
     }
 
-    private static TlsContext ContextOf(LoadOptions options) => new(new TlsContextOptions
+    private static TlsContext ContextOf(LoadOptions options)
     {
-        Certificate = X509Certificate2.CreateFromPemFile(options.Required("cert"), options.Required("cert-key")),
-        CipherSuites = [TlsCipherSuite.TLS_AES_128_GCM_SHA256],
-        RequiresClientCertificate = true,
-    });
+        using var own = X509Certificate2.CreateFromPemFile(options.Required("cert"), options.Required("cert-key"));
+        using var key = (AsymmetricAlgorithm?)own.GetRSAPrivateKey() ?? own.GetECDsaPrivateKey();
+        using var handle = (key as RSAOpenSsl)?.DuplicateKeyHandle() ?? (key as ECDsaOpenSsl)?.DuplicateKeyHandle();
+        return new TlsContext(new TlsContextOptions
+        {
+            IsServer = true,
+            Chain = [own.RawData],
+            Key = handle,
+            CipherSuites = [TlsCipherSuite.TLS_AES_128_GCM_SHA256],
+            RequiresClientCertificate = true,
+        });
+    }
 }

@@ -1,6 +1,6 @@
-using System.Net.Security;
 using Netcd.Client.Calls;
 using Netcd.Grpc.Client;
+using Netcd.Tls.Dialing;
 
 namespace Netcd.Client.Endpoints;
 
@@ -28,11 +28,10 @@ internal sealed class EndpointSet : IDisposable
 
     private readonly Lock _lock = new();
     private readonly EtcdClientOptions _options;
-    private readonly ClientTlsFiles? _tls;
+    private readonly TlsClient? _tls;
 
     // Channels of removed endpoints stay open until the client is disposed, because calls may still use them.
     private readonly Dictionary<string, EndpointState> _all = new(StringComparer.Ordinal);
-    private readonly List<EndpointState> _replaced = [];
     private EndpointState[] _current = [];
     private uint _turn;
     private bool _isDisposed;
@@ -40,7 +39,7 @@ internal sealed class EndpointSet : IDisposable
     public EndpointSet(EtcdClientOptions options)
     {
         _options = options;
-        _tls = options.Tls is { } tls ? new ClientTlsFiles(tls, options.Time) : null;
+        _tls = options.Tls is { } tls ? Open(tls, options.Time) : null;
         Set(options.Endpoints);
 
         // Start at a random endpoint, so that the clients of a large installation do not all use the first one.
@@ -105,7 +104,6 @@ internal sealed class EndpointSet : IDisposable
         lock (_lock)
         {
             ObjectDisposedException.ThrowIf(_isDisposed, typeof(EtcdClient));
-            RenewCertificate();
             return (_current, _turn++);
         }
     }
@@ -127,7 +125,6 @@ internal sealed class EndpointSet : IDisposable
         lock (_lock)
         {
             ObjectDisposedException.ThrowIf(_isDisposed, typeof(EtcdClient));
-            RenewCertificate();
             var now = _options.Time.GetTimestamp();
             if (only is not null)
             {
@@ -196,12 +193,22 @@ internal sealed class EndpointSet : IDisposable
         lock (_lock)
         {
             _isDisposed = true;
-            foreach (var state in _all.Values.Concat(_replaced))
+            foreach (var state in _all.Values)
             {
                 state.Channel.Dispose();
             }
         }
     }
+
+    private static TlsClient Open(EtcdTlsOptions files, TimeProvider time) => new(
+        new TlsClientOptions
+        {
+            CertFile = files.CertificateFile ?? "",
+            KeyFile = files.KeyFile ?? "",
+            TrustedCAFile = files.CaFile ?? "",
+            SkipsVerification = files.InsecureSkipVerify,
+        },
+        time);
 
     private static TimeSpan Min(TimeSpan left, TimeSpan right) => left < right ? left : right;
 
@@ -209,17 +216,6 @@ internal sealed class EndpointSet : IDisposable
 
     private TimeSpan Left(EndpointState state, long now) =>
         state.RetryAt <= now ? TimeSpan.Zero : _options.Time.GetElapsedTime(now, state.RetryAt);
-
-    // New connections use the new certificate. Calls on the old connections continue.
-    private void RenewCertificate()
-    {
-        if (_tls?.Renew() == true)
-        {
-            _replaced.AddRange(_all.Values);
-            _all.Clear();
-            _current = [.. _current.Select(state => StateOf(state.Endpoint.Text))];
-        }
-    }
 
     // Throws the same exception as a failed call, so that a command that visits all endpoints continues with the next
     // one.
@@ -250,7 +246,8 @@ internal sealed class EndpointSet : IDisposable
         endpoint.Address,
         new GrpcChannelOptions
         {
-            Tls = endpoint.IsTls ? TlsOf(endpoint) : null,
+            Tls = endpoint.IsTls ? _options.TlsAuthentication : null,
+            TlsClient = _tls,
             Authority = AuthorityOf(endpoint),
             UnixPath = endpoint.UnixPath,
             Proxy = _options.Proxy,
@@ -279,7 +276,4 @@ internal sealed class EndpointSet : IDisposable
         var name = _options.TlsAuthentication is { } given ? given.TargetHost : _options.Tls?.ServerName;
         return name is { Length: > 0 } ? name : endpoint.UnixPath is null ? null : endpoint.ServerName;
     }
-
-    private SslClientAuthenticationOptions? TlsOf(Endpoint endpoint) =>
-        _options.TlsAuthentication ?? _tls?.For(endpoint.ServerName);
 }

@@ -3,6 +3,7 @@ using Netcd.Client;
 using Netcd.CommandLine;
 using Netcd.CommandLine.Output;
 using Netcd.Grpc.Tls;
+using Netcd.Tls.Files;
 
 namespace Netcd.Ctl.Session;
 
@@ -43,8 +44,8 @@ internal sealed class AttemptLog(ProgramConsole console, EtcdTlsOptions? tls)
 
         try
         {
-            using var certificate = PemCertificates.ReadFirst(PemFile.Read(file));
-            if (OwnCertificate.FaultOf(certificate, DateTimeOffset.UtcNow) is { } fault)
+            var certificate = CertificateFile.ReadFirst(PemFile.Read(file));
+            if (CertificateFile.FaultOf(certificate, DateTimeOffset.UtcNow) is { } fault)
             {
                 console.WriteErrorLine($"The certificate in {file} {fault}.");
             }

@@ -2,6 +2,7 @@ using System.Security.Cryptography;
 using Netcd.Client;
 using Netcd.CommandLine;
 using Netcd.Grpc.Tls;
+using Netcd.Tls.Files;
 
 namespace Netcd.Ctl.Session;
 
@@ -45,7 +46,7 @@ internal static class CertificateFiles
         {
             if (certificate.Length > 0)
             {
-                PemCertificates.ReadPair(PemFile.Read(certificate), PemFile.Read(key)).Leaf.Dispose();
+                _ = new CertifiedKey(PemFile.Read(certificate), PemFile.Read(key));
             }
 
             if (tls.CaFile is { Length: > 0 } authorities)

@@ -66,7 +66,6 @@ internal sealed class CommandSession : IAsyncDisposable
         var options = ClientSettings.Read(invocation, endpoints);
         var log = new AttemptLog(invocation.Console, options.Tls);
         options = options with { AttemptFailed = attempt => log.Write("etcd-client", attempt) };
-        SystemCertificates.LeaveOutIfUnused(invocation, options);
         var printer = Printer.Create(
             invocation.Text(GlobalFlags.WriteOut), invocation.Bool(GlobalFlags.Hex), invocation.Console);
         return new CommandSession(invocation, options, log, printer);

@@ -1,6 +1,5 @@
-using System.Net.Security;
 using System.Security.Cryptography;
-using Netcd.Grpc.Tls;
+using Netcd.Tls.Dialing;
 
 namespace Netcd.Daemon.Discovery;
 
@@ -12,7 +11,7 @@ internal static class DiscoveryTls
 {
     /// <summary>Reads the flags. Returns null if endpoints without a scheme use plaintext.</summary>
     /// <exception cref="DiscoveryException">A file is missing, or does not contain a certificate.</exception>
-    public static SslClientAuthenticationOptions? Of(DiscoveryOptions options)
+    public static TlsClient? Of(DiscoveryOptions options)
     {
         var (certificate, key) = (options.CertFile, options.KeyFile);
         var trust = options.TrustedCAFile;
@@ -28,28 +27,21 @@ internal static class DiscoveryTls
             throw new DiscoveryException($"KeyFile and CertFile must both be present[key: {key}, cert: {certificate}]");
         }
 
-        var tls = new SslClientAuthenticationOptions();
+        var tls = new TlsClientOptions
+        {
+            CertFile = certificate,
+            KeyFile = key,
+            TrustedCAFile = trust,
+            SkipsVerification = isUnverified,
+            TriesFirstPair = true,
+        };
         try
         {
-            if (certificate.Length > 0)
-            {
-                tls.ClientCertificateContext = ClientTls.ReadCertificate(certificate, key);
-            }
-
-            if (isUnverified)
-            {
-                tls.TrustAnybody();
-            }
-            else
-            {
-                tls.Trust(trust.Length > 0 ? ClientTls.ReadAuthorities(trust) : null);
-            }
+            return new TlsClient(tls, TimeProvider.System);
         }
-        catch (Exception problem) when (problem is CryptographicException or IOException or UnauthorizedAccessException)
+        catch (Exception problem) when (problem is CryptographicException or IOException)
         {
             throw new DiscoveryException(problem.Message, problem);
         }
-
-        return tls;
     }
 }

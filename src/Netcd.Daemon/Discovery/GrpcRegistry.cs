@@ -1,4 +1,3 @@
-using System.Net.Security;
 using System.Runtime.CompilerServices;
 using Google.Protobuf;
 using Netcd.Base.GoSyntax;
@@ -100,7 +99,7 @@ internal sealed class GrpcRegistry : IRegistry
 
         return new GrpcChannel(uri, new GrpcChannelOptions
         {
-            Tls = scheme == "https" ? options.Tls ?? new SslClientAuthenticationOptions() : null,
+            TlsClient = options.Tls,
             Proxy = EnvironmentProxy.ForGrpc(Environment.GetEnvironmentVariable),
             ConnectTimeout = options.DialTimeout,
             KeepAliveTime = options.KeepAliveTime,

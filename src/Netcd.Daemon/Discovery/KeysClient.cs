@@ -2,6 +2,7 @@ using System.Globalization;
 using System.Net;
 using System.Net.Sockets;
 using System.Text.Json;
+using Netcd.Grpc.Tls;
 
 namespace Netcd.Daemon.Discovery;
 
@@ -28,6 +29,9 @@ internal sealed class KeysClient : IDisposable
         {
             ConnectTimeout = ConnectTimeout, AllowAutoRedirect = true, UseProxy = proxy.Length > 0,
         };
+
+        // This client has no certificate, and follows redirects, so it uses the framework's TLS with our verifier.
+        handler.SslOptions.Trust(authorities: null);
         if (proxy.Length > 0)
         {
             var isUrl = proxy.StartsWith("http", StringComparison.Ordinal) && proxy.Contains("://");

@@ -1,4 +1,4 @@
-using System.Net.Security;
+using Netcd.Tls.Dialing;
 
 namespace Netcd.Daemon.Discovery;
 
@@ -19,7 +19,7 @@ internal sealed record RegistryOptions
     public TimeSpan KeepAliveTimeout { get; init; } = TimeSpan.FromSeconds(6);
 
     /// <summary>The options for endpoints with TLS. If null, endpoints without a scheme use plaintext.</summary>
-    public SslClientAuthenticationOptions? Tls { get; init; }
+    public TlsClient? Tls { get; init; }
 
     public string User { get; init; } = "";
 

@@ -4,8 +4,8 @@ using Netcd.Api.Metrics;
 using Netcd.Daemon.Flags;
 using Netcd.Daemon.Logging;
 using Netcd.Grpc.Server;
-using Netcd.Grpc.Server.Tls;
 using Netcd.Peer;
+using Netcd.Tls.Dialing;
 
 namespace Netcd.Daemon.Serving;
 
@@ -67,7 +67,7 @@ internal static class HostSettings
     };
 
     public static PeerOptions Peers(
-        DaemonOptions options, PeerTlsClient? tls, IPAddress? local, ILogger logger) => new()
+        DaemonOptions options, TlsClient? tls, IPAddress? local, ILogger logger) => new()
         {
             Tls = tls,
             ElectionTimeout = options.ElectionTimeout,

@@ -1,6 +1,6 @@
 using System.Globalization;
 using Netcd.Base.GoSyntax;
-using Netcd.Grpc.Server.Tls;
+using Netcd.Tls;
 
 namespace Netcd.Daemon.Serving;
 

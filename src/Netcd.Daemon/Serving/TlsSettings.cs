@@ -1,4 +1,10 @@
-using Netcd.Grpc.Server.Tls;
+using System.Security.Cryptography;
+using Netcd.Grpc.Dialing;
+using Netcd.Tls;
+using Netcd.Tls.Dialing;
+using Netcd.Tls.Files;
+using Netcd.Tls.Serving;
+using Netcd.Tls.Trust;
 
 namespace Netcd.Daemon.Serving;
 
@@ -46,7 +52,7 @@ internal static class TlsSettings
     /// <summary>
     /// Returns the TLS configuration for connections to other members; null if no certificate is configured.
     /// </summary>
-    public static PeerTlsClient? PeerClient(DaemonOptions options, ILogger logger)
+    public static TlsClient? PeerClient(DaemonOptions options, ILogger logger)
     {
         var tls = options.PeerTls;
         var isSelfSigned = options.PeerAutoTls && !HasFiles(tls);
@@ -69,30 +75,34 @@ internal static class TlsSettings
 
         try
         {
-            return new PeerTlsClient(
+            return new TlsClient(
                 new TlsClientOptions
                 {
-                    Files = new TlsServerOptions
-                    {
-                        CertFile = own.Length > 0 ? own : tls.CertFile,
-                        KeyFile = own.Length > 0 ? ownKey : tls.KeyFile,
-                        TrustedCAFile = tls.TrustedCAFile,
-                        AllowedCommonNames = tls.AllowedCommonNames,
-                        AllowedHostnames = tls.AllowedHostnames,
-                        CipherSuites = tls.CipherSuites,
-                        MinVersion = tls.MinVersion,
-                        MaxVersion = tls.MaxVersion,
-                    },
+                    CertFile = own.Length > 0 ? own : tls.CertFile,
+                    KeyFile = own.Length > 0 ? ownKey : tls.KeyFile,
+                    TrustedCAFile = tls.TrustedCAFile,
+                    AllowedCommonNames = tls.AllowedCommonNames,
+                    AllowedHostnames = tls.AllowedHostnames,
+                    CipherSuites = tls.CipherSuites,
+                    MinVersion = tls.MinVersion,
+                    MaxVersion = tls.MaxVersion,
+                    TriesFirstPair = true,
                     SkipsVerification = isSelfSigned,
                 },
                 TimeProvider.System,
                 logger);
         }
-        catch (TlsConfigurationException problem)
+        catch (Exception problem) when (problem is IOException or CryptographicException or ArgumentException)
         {
             throw new StartException(problem.Message, problem);
         }
     }
+
+    /// <summary>Returns the check of a client's address for a kind of listener; null where etcd has none.</summary>
+    public static ClientSan? SanOf(DaemonOptions options, string kind) =>
+        kind == "metrics" || (kind == "peer" && !options.SkipsPeerSan)
+            ? new ClientSan(AddressNames.FindAsync, SystemResolver.AddressesAsync, TimeProvider.System)
+            : null;
 
     private static void WarnOfIgnored(DaemonOptions options, TlsServerOptions tls, ILogger logger)
     {

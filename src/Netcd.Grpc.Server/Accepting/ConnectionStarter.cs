@@ -95,7 +95,7 @@ internal sealed class ConnectionStarter(
             listener.Tls is null ? limits.PrefaceTimeout : limits.HandshakeTimeout,
             halfOpen,
             time,
-            () => listener.Tls is { IsBusy: true });
+            () => listener.Tls is { Turns.HasWaiting: true });
         patience.Begin();
         var server = listener.Tls;
         if (server is null)
@@ -113,7 +113,8 @@ internal sealed class ConnectionStarter(
             }
         }
 
-        if (!await server.HandshakeAsync(connection, listener.Kind, patience))
+        using var handshake = new TlsHandshake(connection, server, patience);
+        if (!await handshake.RunAsync(listener, logger))
         {
             return WireProtocol.Closed;
         }

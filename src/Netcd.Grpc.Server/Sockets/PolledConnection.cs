@@ -8,6 +8,7 @@ using Netcd.Grpc.Dialing;
 using Netcd.Grpc.Server.Accepting;
 using Netcd.Native.Sockets;
 using Netcd.Native.Tls;
+using Netcd.Tls;
 
 namespace Netcd.Grpc.Server.Sockets;
 

@@ -5,6 +5,7 @@ using Microsoft.AspNetCore.Connections;
 using Netcd.Base.Buffers;
 using Netcd.Native.Sockets;
 using Netcd.Native.Tls;
+using Netcd.Tls;
 
 namespace Netcd.Grpc.Server.Sockets;
 
@@ -249,7 +250,7 @@ internal sealed class SocketReader : PipeReader
         try
         {
             _buffer.Add(tls.Decrypt(records, _buffer.Reserve(records.Length + TlsSession.RecordBytesMax)));
-            _isEnded |= tls.HasClientEnded;
+            _isEnded |= tls.HasPeerEnded;
         }
         catch (IOException invalid)
         {

@@ -1,6 +1,7 @@
 using System.Buffers;
 using System.IO.Pipelines;
 using Netcd.Native.Sockets;
+using Netcd.Tls;
 
 namespace Netcd.Grpc.Server.Sockets;
 

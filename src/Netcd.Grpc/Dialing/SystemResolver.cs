@@ -29,4 +29,9 @@ public static class SystemResolver
         ArgumentNullException.ThrowIfNull(address);
         return Names.FindAsync(address.ToString(), cancellation);
     }
+
+    /// <summary>Returns the name of an address as a list. The system reports only one.</summary>
+    /// <exception cref="SocketException">It has no name, or no name server answered.</exception>
+    public static async Task<IReadOnlyList<string>> NamesAsync(IPAddress address, CancellationToken cancellation) =>
+        [await NameAsync(address, cancellation)];
 }

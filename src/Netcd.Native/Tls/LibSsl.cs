@@ -5,7 +5,7 @@ namespace Netcd.Native.Tls;
 
 /// <summary>
 /// Functions of OpenSSL that exist from 1.1.1 on, under their own names, each of which has a manual page. The library
-/// is the one that .NET has loaded, so the handles of .NET's certificates and keys are valid here.
+/// is the one that .NET has loaded, so the handles of .NET's keys are valid here.
 /// </summary>
 internal static unsafe partial class LibSsl
 {
@@ -37,7 +37,7 @@ internal static unsafe partial class LibSsl
     internal static partial nint ERR_reason_error_string(nuint error);
 
     [LibraryImport(Library)]
-    internal static partial nint TLS_server_method();
+    internal static partial nint TLS_method();
 
     [LibraryImport(Library)]
     internal static partial nint SSL_CTX_new(nint method);
@@ -47,6 +47,17 @@ internal static unsafe partial class LibSsl
 
     [LibraryImport(Library)]
     internal static partial nint SSL_CTX_ctrl(TlsContext context, int command, nint number, nint pointer);
+
+    [LibraryImport(Library, StringMarshalling = StringMarshalling.Utf8)]
+    internal static partial nint SSL_CTX_ctrl(TlsContext context, int command, nint number, string text);
+
+    [LibraryImport(Library)]
+    internal static partial delegate* unmanaged<nint, nint, int, int, int, nint, nint, int>
+        SSL_CTX_get_security_callback(TlsContext context);
+
+    [LibraryImport(Library)]
+    internal static partial void SSL_CTX_set_security_callback(
+        TlsContext context, delegate* unmanaged<nint, nint, int, int, int, nint, nint, int> callback);
 
     [LibraryImport(Library)]
     internal static partial ulong SSL_CTX_set_options(TlsContext context, ulong options);
@@ -70,7 +81,7 @@ internal static unsafe partial class LibSsl
     internal static partial int SSL_CTX_use_PrivateKey(TlsContext context, SafeHandle key);
 
     [LibraryImport(Library)]
-    internal static partial int SSL_CTX_add_client_CA(TlsContext context, nint certificate);
+    internal static partial void SSL_CTX_set_client_CA_list(TlsContext context, nint names);
 
     [LibraryImport(Library)]
     internal static partial void SSL_CTX_set_verify(TlsContext context, int mode, nint callback);
@@ -96,6 +107,21 @@ internal static unsafe partial class LibSsl
     internal static partial nint OPENSSL_sk_value(nint stack, int index);
 
     [LibraryImport(Library)]
+    internal static partial nint OPENSSL_sk_new_null();
+
+    [LibraryImport(Library)]
+    internal static partial int OPENSSL_sk_push(nint stack, nint value);
+
+    [LibraryImport(Library)]
+    internal static partial nint d2i_X509_NAME(nint reused, byte** source, nint length);
+
+    [LibraryImport(Library)]
+    internal static partial nint d2i_X509(nint reused, byte** source, nint length);
+
+    [LibraryImport(Library)]
+    internal static partial void X509_free(nint certificate);
+
+    [LibraryImport(Library)]
     internal static partial int i2d_X509(nint certificate, byte** destination);
 
     [LibraryImport(Library)]
@@ -109,6 +135,15 @@ internal static unsafe partial class LibSsl
 
     [LibraryImport(Library)]
     internal static partial int SSL_accept(nint session);
+
+    [LibraryImport(Library)]
+    internal static partial int SSL_connect(nint session);
+
+    [LibraryImport(Library, StringMarshalling = StringMarshalling.Utf8)]
+    internal static partial nint SSL_ctrl(nint session, int command, nint number, string text);
+
+    [LibraryImport(Library)]
+    internal static partial int SSL_set_alpn_protos(nint session, ReadOnlySpan<byte> names, uint length);
 
     [LibraryImport(Library)]
     internal static partial int SSL_read(nint session, Span<byte> buffer, int length);

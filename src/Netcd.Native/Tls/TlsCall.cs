@@ -21,7 +21,7 @@ internal sealed unsafe class TlsCall
 
     private byte* _input;
     private IBufferWriter<byte>? _output;
-    private Func<byte[][], ClientVerdict>? _verify;
+    private Func<byte[][], CertificateVerdict>? _verify;
     private Exception? _failure;
 
     /// <summary>Number of received bytes that OpenSSL has not taken.</summary>
@@ -50,7 +50,7 @@ internal sealed unsafe class TlsCall
 
     /// <summary>Begins a call. The input must stay pinned until <see cref="End"/>.</summary>
     internal static TlsCall Begin(
-        byte* input, int inputBytes, IBufferWriter<byte> output, Func<byte[][], ClientVerdict>? verify = null)
+        byte* input, int inputBytes, IBufferWriter<byte> output, Func<byte[][], CertificateVerdict>? verify = null)
     {
         var call = _current ??= new TlsCall();
         call._input = input;
@@ -62,15 +62,15 @@ internal sealed unsafe class TlsCall
         return call;
     }
 
-    /// <summary>Decides on the client's certificates. OpenSSL then checks that the client has the key.</summary>
+    /// <summary>Decides on the other side's certificates. OpenSSL then checks that it has the key.</summary>
     [UnmanagedCallersOnly]
-    internal static int VerifyClient(nint store, nint state)
+    internal static int Verify(nint store, nint state)
     {
         var call = _current;
-        var verdict = ClientVerdict.Rejected;
+        var verdict = CertificateVerdict.Rejected;
         try
         {
-            // The stack has the certificates as the client sent them, its own first.
+            // The stack has the certificates as they were sent, the sender's own first.
             var stack = LibSsl.X509_STORE_CTX_get0_untrusted(store);
             var chain = new byte[LibSsl.OPENSSL_sk_num(stack)][];
             for (var i = 0; i < chain.Length; i++)
@@ -78,7 +78,7 @@ internal sealed unsafe class TlsCall
                 chain[i] = Encode(LibSsl.OPENSSL_sk_value(stack, i));
             }
 
-            verdict = call?._verify?.Invoke(chain) ?? ClientVerdict.Rejected;
+            verdict = call?._verify?.Invoke(chain) ?? CertificateVerdict.Rejected;
         }
         catch (Exception failure)
         {
@@ -86,7 +86,7 @@ internal sealed unsafe class TlsCall
         }
 
         LibSsl.X509_STORE_CTX_set_error(store, (int)verdict);
-        return verdict == ClientVerdict.Accepted ? 1 : 0;
+        return verdict == CertificateVerdict.Accepted ? 1 : 0;
     }
 
     internal void End()

@@ -1,22 +1,22 @@
 using System.Net.Security;
 using System.Runtime.InteropServices;
 using System.Security.Authentication;
-using System.Security.Cryptography;
-using System.Security.Cryptography.X509Certificates;
 using Microsoft.Win32.SafeHandles;
 
 namespace Netcd.Native.Tls;
 
 /// <summary>
-/// OpenSSL's SSL_CTX: the settings that the sessions of a server share. Immutable and thread safe. Sessions stay usable
-/// after it is disposed. The system's OpenSSL configuration decides on everything that is not set here.
+/// OpenSSL's SSL_CTX: the settings that the sessions of a server or a client share. Immutable and thread safe. Sessions
+/// stay usable after it is disposed. The system's OpenSSL configuration decides on everything not set here.
 /// </summary>
 public sealed unsafe class TlsContext : SafeHandleZeroOrMinusOneIsInvalid
 {
     // Commands of SSL_CTX_ctrl.
     private const int SetMode = 33;
     private const int SetSessionCache = 44;
+    private const int SetCertificateBytesMax = 51;
     private const int AddChainCertificate = 89;
+    private const int SetGroups = 92;
     private const int SetLowestVersion = 123;
     private const int SetHighestVersion = 124;
 
@@ -35,17 +35,31 @@ public sealed unsafe class TlsContext : SafeHandleZeroOrMinusOneIsInvalid
     private const int ProtocolSelected = 0;
     private const int NoCommonProtocol = 2;
 
+    // Go's limit for all certificates of the other side.
+    private const int CertificateBytesMax = 256 * 1024;
+
+    // The names share a length of 16 bits with other extensions. If they do not fit, none is sent.
+    private const int AuthorityNameBytesMax = 60_000;
+
+    // Go's groups for the key exchange; the first list that OpenSSL knows applies. OpenSSL would also offer finite
+    // fields, with which one hello of a stranger costs up to half a second. ML-KEM and the asterisk for a group whose
+    // key a client sends at once need OpenSSL 3.5. In FIPS mode there is no X25519.
+    private static readonly string[] Groups =
+        ["*X25519MLKEM768:*X25519:P-256:P-384:P-521", "X25519:P-256:P-384:P-521", "P-256:P-384:P-521"];
+
     /// <exception cref="AuthenticationException">OpenSSL rejects a setting, such as a short key.</exception>
     public TlsContext(TlsContextOptions options)
         : base(ownsHandle: true)
     {
+        IsServer = options.IsServer;
         LibSsl.ERR_clear_error();
-        SetHandle(LibSsl.SSL_CTX_new(LibSsl.TLS_server_method()));
+        SetHandle(LibSsl.SSL_CTX_new(LibSsl.TLS_method()));
         Check(!IsInvalid);
         try
         {
             SetProtocol(options);
             SetCertificates(options);
+            SetVerification(options);
         }
         catch
         {
@@ -53,6 +67,8 @@ public sealed unsafe class TlsContext : SafeHandleZeroOrMinusOneIsInvalid
             throw;
         }
     }
+
+    internal bool IsServer { get; }
 
     protected override bool ReleaseHandle()
     {
@@ -74,17 +90,6 @@ public sealed unsafe class TlsContext : SafeHandleZeroOrMinusOneIsInvalid
         suites.Where(suite => (int)suite >> 8 == 0x13 == ofTls13)
             .Select(static suite => Marshal.PtrToStringUTF8(LibSsl.OPENSSL_cipher_name(suite.ToString())))
             .Where(static name => name != "(NONE)"));
-
-    private static SafeEvpPKeyHandle KeyOf(X509Certificate2 certificate)
-    {
-        using var key = (AsymmetricAlgorithm?)certificate.GetRSAPrivateKey() ?? certificate.GetECDsaPrivateKey();
-        return !OperatingSystem.IsLinux() ? throw new PlatformNotSupportedException() : key switch
-        {
-            RSAOpenSsl rsa => rsa.DuplicateKeyHandle(),
-            ECDsaOpenSsl ecdsa => ecdsa.DuplicateKeyHandle(),
-            _ => throw new AuthenticationException("the certificate has no RSA or ECDSA key"),
-        };
-    }
 
     // Selects h2, or else http/1.1, from names that each follow their length (RFC 7301).
     [UnmanagedCallersOnly]
@@ -123,30 +128,62 @@ public sealed unsafe class TlsContext : SafeHandleZeroOrMinusOneIsInvalid
         var highest = options.AllowsTls13 ? TlsSession.Tls13Number : TlsSession.Tls12Number;
         Check(LibSsl.SSL_CTX_ctrl(this, SetLowestVersion, lowest, 0) == 1);
         Check(LibSsl.SSL_CTX_ctrl(this, SetHighestVersion, highest, 0) == 1);
+        Check(Array.Exists(Groups, list => LibSsl.SSL_CTX_ctrl(this, SetGroups, 0, list) == 1));
+        LibSsl.ERR_clear_error();
         LibSsl.SSL_CTX_set_alpn_select_cb(this, &SelectProtocol, 0);
     }
 
     // OpenSSL takes references of its own to the certificates and the key.
     private void SetCertificates(TlsContextOptions options)
     {
-        using var key = KeyOf(options.Certificate);
-        Check(LibSsl.SSL_CTX_use_certificate(this, options.Certificate.Handle) == 1);
-        Check(LibSsl.SSL_CTX_use_PrivateKey(this, key) == 1);
-        foreach (var issuer in options.Issuers)
+        TlsSecurityLevel.ExemptChain(this);
+        for (var i = 0; i < options.Chain.Count; i++)
         {
-            Check(LibSsl.SSL_CTX_ctrl(this, AddChainCertificate, 1, issuer.Handle) == 1);
-        }
-
-        if (options.RequiresClientCertificate)
-        {
-            LibSsl.SSL_CTX_set_verify(this, RequireCertificate, 0);
-            LibSsl.SSL_CTX_set_cert_verify_callback(this, &TlsCall.VerifyClient, 0);
-            foreach (var authority in options.ClientAuthorities)
+            fixed (byte* start = options.Chain[i])
             {
-                Check(LibSsl.SSL_CTX_add_client_CA(this, authority.Handle) == 1);
+                var position = start;
+                var certificate = LibSsl.d2i_X509(0, &position, options.Chain[i].Length);
+                Check(certificate != 0);
+                var result = i == 0
+                    ? LibSsl.SSL_CTX_use_certificate(this, certificate)
+                    : LibSsl.SSL_CTX_ctrl(this, AddChainCertificate, 1, certificate);
+                LibSsl.X509_free(certificate);
+                Check(result == 1);
             }
         }
 
-        GC.KeepAlive(options);
+        Check(options.Key is null || LibSsl.SSL_CTX_use_PrivateKey(this, options.Key) == 1);
+    }
+
+    // The session's caller decides on certificates. OpenSSL's own verification is never used.
+    private void SetVerification(TlsContextOptions options)
+    {
+        if (options is { IsServer: true, RequiresClientCertificate: false })
+        {
+            return;
+        }
+
+        LibSsl.SSL_CTX_set_verify(this, RequireCertificate, 0);
+        LibSsl.SSL_CTX_set_cert_verify_callback(this, &TlsCall.Verify, 0);
+        LibSsl.SSL_CTX_ctrl(this, SetCertificateBytesMax, CertificateBytesMax, 0);
+        if (options.AuthorityNames.Sum(static name => name.Length + 2L) is 0 or > AuthorityNameBytesMax)
+        {
+            return;
+        }
+
+        // The context owns the list and its names.
+        var names = LibSsl.OPENSSL_sk_new_null();
+        Check(names != 0);
+        LibSsl.SSL_CTX_set_client_CA_list(this, names);
+        foreach (var encoded in options.AuthorityNames)
+        {
+            fixed (byte* start = encoded.Span)
+            {
+                var position = start;
+                var name = LibSsl.d2i_X509_NAME(0, &position, encoded.Length);
+                Check(name == 0 || LibSsl.OPENSSL_sk_push(names, name) > 0);
+                LibSsl.ERR_clear_error();
+            }
+        }
     }
 }

@@ -1,16 +1,18 @@
 using System.Net.Security;
-using System.Security.Cryptography.X509Certificates;
+using System.Runtime.InteropServices;
 
 namespace Netcd.Native.Tls;
 
-/// <summary>What a TLS server offers and asks for.</summary>
+/// <summary>What one side of TLS connections offers and asks for.</summary>
 public sealed record TlsContextOptions
 {
-    /// <summary>The server's certificate with its RSA or ECDSA key.</summary>
-    public required X509Certificate2 Certificate { get; init; }
+    public required bool IsServer { get; init; }
 
-    /// <summary>The certificates that are sent after it.</summary>
-    public IReadOnlyList<X509Certificate2> Issuers { get; init; } = [];
+    /// <summary>The certificates to send, in DER, our own first. A client may have none.</summary>
+    public IReadOnlyList<byte[]> Chain { get; init; } = [];
+
+    /// <summary>The private key of the first certificate, as OpenSSL's EVP_PKEY.</summary>
+    public SafeHandle? Key { get; init; }
 
     /// <summary>Suites of both versions, the preferred ones first. Those that OpenSSL lacks are ignored.</summary>
     public required IReadOnlyList<TlsCipherSuite> CipherSuites { get; init; }
@@ -19,8 +21,9 @@ public sealed record TlsContextOptions
 
     public bool AllowsTls13 { get; init; } = true;
 
+    /// <summary>Whether a server asks for certificates. A client always does.</summary>
     public bool RequiresClientCertificate { get; init; }
 
-    /// <summary>The CAs whose names are sent to clients, which may use them to choose their certificate.</summary>
-    public IReadOnlyList<X509Certificate2> ClientAuthorities { get; init; } = [];
+    /// <summary>The subjects of CAs, in DER. Clients may use them to choose their certificate.</summary>
+    public IReadOnlyList<ReadOnlyMemory<byte>> AuthorityNames { get; init; } = [];
 }

@@ -7,7 +7,7 @@ using Netcd.Base;
 namespace Netcd.Native.Tls;
 
 /// <summary>
-/// The server's side of one TLS connection, in OpenSSL. It does no I/O: the caller passes the received bytes in, and
+/// Our side of one TLS connection, in OpenSSL. It does no I/O: the caller passes the received bytes in, and
 /// sends the output of all calls in the order of the calls. Not thread safe. It must be disposed.
 /// </summary>
 public sealed unsafe class TlsSession : IDisposable
@@ -19,11 +19,13 @@ public sealed unsafe class TlsSession : IDisposable
     internal const int Tls13Number = 0x304;
 
     private const int ReceivedShutdown = 2;
+    private const int SetServerName = 55;
 
     // At most 16 records without content, such as updates of the keys, may precede one with content. OpenSSL would
     // process any number of them in one call, and so keep the thread from its other connections.
     private const int ReadsForContentMax = 2 * (16 + 1);
 
+    private readonly bool _isServer;
     private nint _session;
     private int _readsLeft = ReadsForContentMax;
 
@@ -33,6 +35,7 @@ public sealed unsafe class TlsSession : IDisposable
     /// <exception cref="AuthenticationException">OpenSSL has no memory.</exception>
     public TlsSession(TlsContext context)
     {
+        _isServer = context.IsServer;
         _session = LibSsl.SSL_new(context);
         var bio = _session == 0 ? 0 : TlsCall.NewBio();
         if (bio == 0)
@@ -44,8 +47,8 @@ public sealed unsafe class TlsSession : IDisposable
         LibSsl.SSL_set_bio(_session, bio, bio);
     }
 
-    /// <summary>Whether the client has sent its closing alert.</summary>
-    public bool HasClientEnded { get; private set; }
+    /// <summary>Whether the other side has sent its closing alert.</summary>
+    public bool HasPeerEnded { get; private set; }
 
     /// <summary>The host name that the client requested; empty if there is none.</summary>
     public string ServerName => Marshal.PtrToStringUTF8(LibSsl.SSL_get_servername(Open, 0)) ?? "";
@@ -60,28 +63,44 @@ public sealed unsafe class TlsSession : IDisposable
 
     private nint Open => _session != 0 ? _session : throw new ObjectDisposedException(nameof(TlsSession));
 
-    /// <summary>Returns the protocol that ALPN selected; empty if the client offered none.</summary>
+    /// <summary>Returns the protocol that ALPN selected; empty if there is none.</summary>
     public byte[] ApplicationProtocol()
     {
         LibSsl.SSL_get0_alpn_selected(Open, out var name, out var length);
         return new ReadOnlySpan<byte>(name, (int)length).ToArray();
     }
 
+    /// <summary>Sets what a client asks for. Call this before the handshake.</summary>
+    /// <param name="serverName">The server's host name; empty for an address.</param>
+    /// <param name="protocols">The names for ALPN, each after its length.</param>
+    /// <exception cref="AuthenticationException">The name is too long.</exception>
+    public void Request(string serverName, ReadOnlySpan<byte> protocols)
+    {
+        if ((serverName.Length > 0 && LibSsl.SSL_ctrl(Open, SetServerName, 0, serverName) != 1)
+            || (!protocols.IsEmpty && LibSsl.SSL_set_alpn_protos(Open, protocols, (uint)protocols.Length) != 0))
+        {
+            throw new AuthenticationException(LibSsl.TakeError());
+        }
+    }
+
     /// <summary>Continues the handshake. Returns true when it is complete; otherwise all input was consumed.</summary>
-    /// <param name="received">Bytes from the client.</param>
+    /// <param name="received">Bytes from the other side. A client begins with none.</param>
     /// <param name="consumed">The number of bytes that belong to the handshake.</param>
-    /// <param name="output">Gets the bytes for the client, after a failure the alert.</param>
-    /// <param name="verify">Decides on the client's certificates, which it gets in DER, the client's own first.</param>
+    /// <param name="output">Gets the bytes for the other side, after a failure the alert.</param>
+    /// <param name="verify">Decides on the other side's certificates, which it gets in DER as they were sent.</param>
     /// <exception cref="AuthenticationException">The handshake failed. The message is OpenSSL's.</exception>
-    public bool Accept(
-        ReadOnlySpan<byte> received, out int consumed, IBufferWriter<byte> output, Func<byte[][], ClientVerdict> verify)
+    public bool Handshake(
+        ReadOnlySpan<byte> received,
+        out int consumed,
+        IBufferWriter<byte> output,
+        Func<byte[][], CertificateVerdict> verify)
     {
         var session = Open;
         LibSsl.ERR_clear_error();
         fixed (byte* input = received)
         {
             var call = TlsCall.Begin(input, received.Length, output, verify);
-            var isComplete = LibSsl.SSL_accept(session) == 1;
+            var isComplete = (_isServer ? LibSsl.SSL_accept(session) : LibSsl.SSL_connect(session)) == 1;
             consumed = received.Length - call.InputBytes;
             _hasFailed |= !isComplete && !call.IsStarved;
             call.End();
@@ -90,14 +109,14 @@ public sealed unsafe class TlsSession : IDisposable
     }
 
     /// <summary>Consumes all received bytes, and returns the length of the content of the completed records.</summary>
-    /// <param name="received">Bytes from the client.</param>
+    /// <param name="received">Bytes from the other side.</param>
     /// <param name="content">
     /// Gets the content. It must be longer than the input by <see cref="RecordBytesMax"/>, because the first record
     /// may have begun earlier.
     /// </param>
     /// <param name="output">Gets what the protocol itself answers: an alert, or an update of the keys.</param>
     /// <exception cref="IOException">
-    /// A record is invalid, too many in a row have no content, or the client has sent a fatal alert.
+    /// A record is invalid, too many in a row have no content, or the other side has sent a fatal alert.
     /// </exception>
     public int Decrypt(ReadOnlySpan<byte> received, Span<byte> content, IBufferWriter<byte> output)
     {
@@ -117,10 +136,13 @@ public sealed unsafe class TlsSession : IDisposable
             }
 
             var hasEnded = count <= 0 && !call.IsStarved;
-            HasClientEnded |= hasEnded && (LibSsl.SSL_get_shutdown(session) & ReceivedShutdown) != 0;
-            _hasFailed |= hasEnded && !HasClientEnded;
             call.End();
-            var reason = hasEnded ? LibSsl.TakeError() : null;
+            var reason = hasEnded ? LibSsl.TakeError() : "";
+
+            // A fatal alert sets the same flag as the closing one, but also leaves an error.
+            HasPeerEnded |= hasEnded && (LibSsl.SSL_get_shutdown(session) & ReceivedShutdown) != 0
+                && !reason.Contains(" alert ", StringComparison.Ordinal);
+            _hasFailed |= hasEnded && !HasPeerEnded;
             return !_hasFailed ? length
                 : throw new IOException(_readsLeft == 0 ? "tls: too many ignored records" : $"tls: {reason}");
         }
@@ -140,7 +162,7 @@ public sealed unsafe class TlsSession : IDisposable
         }
     }
 
-    /// <summary>Writes the closing alert, by which the client can tell the end from a broken connection.</summary>
+    /// <summary>Writes the closing alert, which tells the end from a broken connection.</summary>
     public void ShutDown(IBufferWriter<byte> output)
     {
         if (!_hasFailed)

@@ -1,9 +1,8 @@
 using System.Net;
-using System.Net.Security;
 using System.Net.Sockets;
 using System.Security.Authentication;
 using Netcd.Grpc.Dialing;
-using Netcd.Grpc.Server.Tls;
+using Netcd.Tls.Dialing;
 
 namespace Netcd.Peer.Connections;
 
@@ -15,7 +14,7 @@ namespace Netcd.Peer.Connections;
 /// <param name="time">The clock for the time limit.</param>
 /// <param name="local">The local address of connections; null leaves the choice to the system.</param>
 internal sealed class PeerConnector(
-    PeerTlsClient? tls, TimeSpan timeout, TimeProvider time, IPAddress? local = null) : IPeerNetwork
+    TlsClient? tls, TimeSpan timeout, TimeProvider time, IPAddress? local = null) : IPeerNetwork
 {
     /// <exception cref="SocketException">The connection failed.</exception>
     /// <exception cref="AuthenticationException">TLS failed.</exception>
@@ -105,16 +104,7 @@ internal sealed class PeerConnector(
                 $"cannot dial {url.Text}: KeyFile and CertFile are not presented");
         }
 
-        var stream = new SslStream(new NetworkStream(socket, ownsSocket: true));
-        try
-        {
-            await stream.AuthenticateAsClientAsync(tls.Options(url.Host), cancellation);
-            return new PeerConnection(socket, stream);
-        }
-        catch
-        {
-            await stream.DisposeAsync();
-            throw;
-        }
+        var connection = new NetworkStream(socket, ownsSocket: true);
+        return new PeerConnection(socket, await tls.AuthenticateAsync(connection, url.Host, false, cancellation));
     }
 }

@@ -1,9 +1,8 @@
-using System.Net.Security;
 using System.Net.Sockets;
 using System.Security.Authentication;
 using System.Security.Cryptography;
 using Netcd.Grpc.Dialing;
-using Netcd.Grpc.Tls;
+using Netcd.Tls.Dialing;
 
 namespace Netcd.Proxy.Discovery;
 
@@ -27,8 +26,9 @@ internal static class SecureDial
         {
             var target = endpoint.Record.Target;
             using var socket = await TcpDialer.ConnectAsync(target.Host, target.Port, null, limit.Token);
-            await using var tls = new SslStream(new NetworkStream(socket));
-            await tls.AuthenticateAsClientAsync(Options(domain, caFile), limit.Token);
+            var client = new TlsClient(new TlsClientOptions { TrustedCAFile = caFile }, TimeProvider.System);
+            await using var tls = await client.AuthenticateAsync(
+                new NetworkStream(socket), domain, isHttp2: false, limit.Token);
             return null;
         }
         catch (OperationCanceledException) when (!cancellation.IsCancellationRequested)
@@ -44,11 +44,4 @@ internal static class SecureDial
 
     private static string Failed(FoundEndpoint endpoint, string problem) =>
         $"\"{endpoint.Url}\" failed to dial ({problem})";
-
-    private static SslClientAuthenticationOptions Options(string domain, string caFile)
-    {
-        var options = new SslClientAuthenticationOptions { TargetHost = domain };
-        options.Trust(caFile.Length > 0 ? ClientTls.ReadAuthorities(caFile) : null);
-        return options;
-    }
 }

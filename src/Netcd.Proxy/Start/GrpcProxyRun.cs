@@ -2,11 +2,16 @@ using System.Net;
 using Netcd.Base.GoSyntax;
 using Netcd.Client;
 using Netcd.CommandLine;
+using Netcd.Grpc.Dialing;
 using Netcd.Grpc.Server;
-using Netcd.Grpc.Server.Tls;
 using Netcd.Proxy.Discovery;
 using Netcd.Proxy.Logging;
 using Netcd.Proxy.Web;
+using Netcd.Tls;
+using Netcd.Tls.Files;
+using Netcd.Tls.Serving;
+using Netcd.Tls.Trust;
+using Netcd.Web.Metrics;
 
 namespace Netcd.Proxy.Start;
 
@@ -31,8 +36,11 @@ internal sealed class GrpcProxyRun(Invocation invocation, ProxyParts parts, Time
         await using var client = MembersOf(await EndpointsAsync());
         await using var self = SelfOf(tls);
         await using var service = new ProxyService(client, ServiceOptions(), _log, time);
+        var toMembers = MemberConnection.TlsClientOf(invocation, client.Options.Tls, time);
+        using var expiry = new ExpiryWatch([server?.Files, toMembers?.Files], time, new HostLogger(_log));
+        CertificateMetrics.Add(service.Metrics.Page, expiry);
         await using var pages = new ProxyPages(
-            service, new MemberPages(invocation, client.Endpoints), self, _log, invocation.Bool("enable-pprof"));
+            service, new MemberPages(toMembers, client.Endpoints), self, _log, invocation.Bool("enable-pprof"));
         var metrics = await MetricsListenerAsync(pages, server);
         await using var host = new GrpcHost(HostOptions(service, pages, listen, server, metrics));
         await StartAsync(host);
@@ -217,6 +225,7 @@ internal sealed class GrpcProxyRun(Invocation invocation, ProxyParts parts, Time
         {
             EndPoint = address ?? throw StartRefusal.Line(invocation, problem),
             Tls = url.Scheme == "https" ? tls : null,
+            ClientSan = new ClientSan(SystemResolver.NamesAsync, SystemResolver.AddressesAsync, time),
             ServesGrpc = false,
             Web = pages.HandleMetricsAsync,
         };

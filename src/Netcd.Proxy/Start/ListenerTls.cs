@@ -1,8 +1,10 @@
 using System.Security.Authentication;
 using Netcd.CommandLine;
 using Netcd.Disk;
-using Netcd.Grpc.Server.Tls;
 using Netcd.Proxy.Logging;
+using Netcd.Tls;
+using Netcd.Tls.Files;
+using Netcd.Tls.Serving;
 
 namespace Netcd.Proxy.Start;
 

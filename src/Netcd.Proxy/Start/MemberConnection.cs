@@ -4,6 +4,8 @@ using Netcd.CommandLine;
 using Netcd.Grpc.Dialing;
 using Netcd.Grpc.Tls;
 using Netcd.Proxy.Logging;
+using Netcd.Tls.Dialing;
+using Netcd.Tls.Files;
 
 namespace Netcd.Proxy.Start;
 
@@ -32,6 +34,28 @@ internal static class MemberConnection
             SendBytesMax = Bytes(invocation.Number("max-send-bytes"), 2 * 1024 * 1024),
             ReceiveBytesMax = Bytes(invocation.Number("max-recv-bytes"), int.MaxValue),
         };
+    }
+
+    /// <summary>Returns a client with the same files for other requests than gRPC; null without TLS.</summary>
+    /// <exception cref="ExitException">A file cannot be used.</exception>
+    public static TlsClient? TlsClientOf(Invocation invocation, EtcdTlsOptions? files, TimeProvider time)
+    {
+        var options = new TlsClientOptions
+        {
+            CertFile = files?.CertificateFile ?? "",
+            KeyFile = files?.KeyFile ?? "",
+            TrustedCAFile = files?.CaFile ?? "",
+            SkipsVerification = files is { InsecureSkipVerify: true },
+            TriesFirstPair = true,
+        };
+        try
+        {
+            return files is null ? null : new TlsClient(options, time);
+        }
+        catch (Exception problem) when (problem is CryptographicException or IOException)
+        {
+            throw StartRefusal.Line(invocation, problem.Message);
+        }
     }
 
     // The framework does not accept shorter times.
@@ -97,9 +121,9 @@ internal static class MemberConnection
         string name;
         try
         {
-            using var certificate = PemCertificates.ReadFirst(PemFile.Read(file));
-            name = Subject.CommonName(certificate);
-            if (OwnCertificate.FaultOf(certificate, TimeProvider.System.GetUtcNow()) is { } fault)
+            var certificate = CertificateFile.ReadFirst(PemFile.Read(file));
+            name = certificate.CommonName;
+            if (CertificateFile.FaultOf(certificate, TimeProvider.System.GetUtcNow()) is { } fault)
             {
                 log.Warn($"the certificate {fault}; members reject it", ("cert-file", file));
             }

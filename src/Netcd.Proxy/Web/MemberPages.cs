@@ -1,8 +1,7 @@
-using System.Net.Security;
 using System.Net.Sockets;
 using Netcd.Client.Endpoints;
-using Netcd.CommandLine;
-using Netcd.Grpc.Tls;
+using Netcd.Grpc.Dialing;
+using Netcd.Tls.Dialing;
 
 namespace Netcd.Proxy.Web;
 
@@ -15,15 +14,12 @@ internal sealed class MemberPages : IDisposable
     private readonly string _endpoint;
     private readonly HttpClient _http;
 
-    public MemberPages(Invocation invocation, IReadOnlyList<string> endpoints)
+    /// <param name="tls">The client for https; null for the system's CAs, and no certificate.</param>
+    /// <param name="endpoints">The members.</param>
+    public MemberPages(TlsClient? tls, IReadOnlyList<string> endpoints)
     {
         _endpoint = endpoints[Random.Shared.Next(endpoints.Count)];
-        var handler = new SocketsHttpHandler { UseProxy = false };
-        if (Tls(invocation) is { } tls)
-        {
-            handler.SslOptions = tls;
-        }
-
+        var handler = new SecureWebHandler(() => tls ?? TlsClient.OfSystem);
         _http = new HttpClient(handler) { MaxResponseContentBufferSize = ProxyLimits.MetricsPageBytesMax };
     }
 
@@ -46,32 +42,4 @@ internal sealed class MemberPages : IDisposable
     }
 
     public void Dispose() => _http.Dispose();
-
-    private static SslClientAuthenticationOptions? Tls(Invocation invocation)
-    {
-        var (certificate, key) = (invocation.Text("cert"), invocation.Text("key"));
-        var trusted = invocation.Text("cacert");
-        var isUnverified = invocation.Bool("insecure-skip-tls-verify");
-        if (certificate.Length == 0 && trusted.Length == 0 && !isUnverified)
-        {
-            return null;
-        }
-
-        var options = new SslClientAuthenticationOptions();
-        if (certificate.Length > 0)
-        {
-            options.ClientCertificateContext = ClientTls.ReadCertificate(certificate, key);
-        }
-
-        if (isUnverified)
-        {
-            options.TrustAnybody();
-        }
-        else
-        {
-            options.Trust(trusted.Length > 0 ? ClientTls.ReadAuthorities(trusted) : null);
-        }
-
-        return options;
-    }
 }

@@ -2,6 +2,7 @@ using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using System.Text;
 using Netcd.Grpc.Tls;
+using Netcd.Tls.Files;
 
 namespace Netcd.Fuzzing.Targets;
 
@@ -26,8 +27,8 @@ internal sealed class KeyPairTarget() : FuzzTarget("key-pair", inputBytesMax: 20
         try
         {
             var file = new PemFile("pair.pem", input);
-            using var leaf = PemCertificates.ReadPair(file, file).Leaf;
-            Expect(leaf.HasPrivateKey);
+            using var key = new CertifiedKey(file, file).Key.Open();
+            Expect(!key.IsInvalid);
             return true;
         }
         catch (CryptographicException)

@@ -1,7 +1,7 @@
 using System.Formats.Asn1;
 using System.Security.Cryptography;
 using System.Text;
-using Netcd.Grpc.Server.Tls;
+using Netcd.Tls.Trust;
 
 namespace Netcd.Fuzzing.Targets;
 
@@ -38,7 +38,7 @@ internal sealed class PemTarget() : FuzzTarget("pem", inputBytesMax: 256)
         {
             // The input is DER, and must mean the same in PEM.
             var inPem = RevocationList.Parse(Encoding.ASCII.GetBytes(PemEncoding.WriteString("X509 CRL", input)));
-            Expect(list.Contains([7]) == inPem.Contains([7]));
+            Expect(list.Contains(7) == inPem.Contains(7));
         }
 
         return true;

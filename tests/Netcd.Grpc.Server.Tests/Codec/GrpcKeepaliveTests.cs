@@ -18,7 +18,7 @@ public sealed class GrpcKeepaliveTests : IDisposable
     public async Task Every_ping_over_TLS_is_answered()
     {
         const int Pings = 20;
-        var tls = new Netcd.Grpc.Server.Tls.TlsServerOptions { CertFile = _pki.CertFile, KeyFile = _pki.KeyFile };
+        var tls = new Netcd.Tls.Serving.TlsServerOptions { CertFile = _pki.CertFile, KeyFile = _pki.KeyFile };
         await using var server = await TestServer.StartAsync(tls: tls);
         var options = TrustingClient.Options(null);
         options.ApplicationProtocols = [SslApplicationProtocol.Http2];

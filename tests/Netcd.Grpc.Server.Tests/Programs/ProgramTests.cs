@@ -1,6 +1,6 @@
 using Netcd.Grpc.Server.Tests.Support;
 using Netcd.Grpc.Server.Tests.Tls;
-using Netcd.Grpc.Server.Tls;
+using Netcd.Tls.Serving;
 
 namespace Netcd.Grpc.Server.Tests.Programs;
 

@@ -1,7 +1,7 @@
 using System.Net;
 using Netcd.Base.Protobuf;
 using Netcd.Grpc.Server.Tests.Support;
-using Netcd.Grpc.Server.Tls;
+using Netcd.Tls.Serving;
 
 namespace Netcd.Grpc.Server.Tests.Programs;
 

@@ -1,6 +1,7 @@
 using System.Net;
 using Microsoft.AspNetCore.Http;
-using Netcd.Grpc.Server.Tls;
+using Netcd.Tls.Serving;
+using Netcd.Tls.Trust;
 
 namespace Netcd.Grpc.Server.Tests.Support;
 
@@ -34,7 +35,8 @@ public sealed class TestServer : IAsyncDisposable
         TimeProvider? time = null,
         RequestDelegate? web = null,
         ConnectionSlots? slots = null,
-        MethodTable? table = null)
+        MethodTable? table = null,
+        ClientSan? san = null)
     {
         var methods = new TestMethods();
         var log = new TestLog();
@@ -46,6 +48,7 @@ public sealed class TestServer : IAsyncDisposable
                 {
                     EndPoint = new IPEndPoint(IPAddress.Loopback, 0),
                     Tls = tls is null ? null : new TlsServer(tls, TimeProvider.System, log),
+                    ClientSan = san,
                     AllowsPlaintext = allowsPlaintext,
                     ServesWeb = servesWeb,
                     Slots = slots,

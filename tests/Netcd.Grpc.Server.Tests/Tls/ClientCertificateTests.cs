@@ -1,9 +1,11 @@
 using System.Net;
 using System.Net.Sockets;
 using System.Security.Cryptography;
+using Netcd.Grpc.Dialing;
 using Netcd.Grpc.Server.Tests.Support;
-using Netcd.Grpc.Server.Tls;
 using Netcd.TestKit;
+using Netcd.Tls.Serving;
+using Netcd.Tls.Trust;
 
 namespace Netcd.Grpc.Server.Tests.Tls;
 
@@ -128,6 +130,18 @@ public sealed class ClientCertificateTests : IDisposable
         Assert.True(await TrustingClient.CanCallAsync(server, _pki.Client(names: ["*.example"])));
         Assert.False(await TrustingClient.CanCallAsync(server, _pki.Client("node1.example")));
         Assert.False(await TrustingClient.CanCallAsync(server, _pki.Client(names: ["node2.example"])));
+    }
+
+    [Fact]
+    public async Task A_listener_checks_names_if_configured()
+    {
+        var san = new ClientSan(SystemResolver.NamesAsync, SystemResolver.AddressesAsync, TimeProvider.System);
+        await using var server = await TestServer.StartAsync(tls: Mutual(), san: san);
+
+        Assert.True(await TrustingClient.CanCallAsync(server, _pki.Client()));
+        Assert.True(await TrustingClient.CanCallAsync(server, _pki.Client(names: ["localhost"])));
+        Assert.False(await TrustingClient.CanCallAsync(server, _pki.Client(names: ["no-such-host.invalid"])));
+        await server.Log.WaitForAsync("does not match any of DNSNames");
     }
 
     [Fact]

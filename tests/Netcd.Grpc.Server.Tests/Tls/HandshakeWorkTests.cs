@@ -1,6 +1,6 @@
 using Netcd.Grpc.Server.Accepting;
-using Netcd.Grpc.Server.Tls;
 using Netcd.TestKit;
+using Netcd.Tls.Serving;
 
 namespace Netcd.Grpc.Server.Tests.Tls;
 

@@ -1,6 +1,8 @@
 using System.Security.Cryptography.X509Certificates;
 using Netcd.Grpc.Server.Tests.Support;
-using Netcd.Grpc.Server.Tls;
+using Netcd.Tls;
+using Netcd.Tls.Files;
+using Netcd.Tls.Serving;
 
 namespace Netcd.Grpc.Server.Tests.Tls;
 

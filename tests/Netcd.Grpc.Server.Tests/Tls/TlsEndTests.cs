@@ -2,8 +2,8 @@ using System.Net.Security;
 using System.Net.Sockets;
 using System.Security.Authentication;
 using Netcd.Grpc.Server.Tests.Support;
-using Netcd.Grpc.Server.Tls;
 using Netcd.TestKit;
+using Netcd.Tls.Serving;
 
 namespace Netcd.Grpc.Server.Tests.Tls;
 

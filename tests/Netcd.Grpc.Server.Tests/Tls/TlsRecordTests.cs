@@ -3,8 +3,8 @@ using System.Net.Sockets;
 using System.Security.Authentication;
 using Netcd.Grpc.Server.Tests.Programs;
 using Netcd.Grpc.Server.Tests.Support;
-using Netcd.Grpc.Server.Tls;
 using Netcd.TestKit;
+using Netcd.Tls.Serving;
 
 namespace Netcd.Grpc.Server.Tests.Tls;
 

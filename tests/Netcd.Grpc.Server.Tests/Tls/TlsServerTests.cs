@@ -3,8 +3,9 @@ using System.Net.Sockets;
 using System.Security.Authentication;
 using System.Security.Cryptography.X509Certificates;
 using Netcd.Grpc.Server.Tests.Support;
-using Netcd.Grpc.Server.Tls;
 using Netcd.TestKit;
+using Netcd.Tls;
+using Netcd.Tls.Serving;
 
 namespace Netcd.Grpc.Server.Tests.Tls;
 

@@ -2,7 +2,8 @@ using System.Net;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using Microsoft.Extensions.Logging.Abstractions;
-using Netcd.Grpc.Server.Tls;
+using Netcd.Tls.Dialing;
+using Netcd.Tls.Serving;
 
 namespace Netcd.Peer.Tests.Support;
 
@@ -47,7 +48,6 @@ internal sealed class PeerPki : IDisposable
             KeyFile = At(name + ".key"),
             TrustedCAFile = authority ?? At("ca.crt"),
             ClientCertAuth = true,
-            VerifiesClientSan = true,
         };
     }
 
@@ -57,8 +57,15 @@ internal sealed class PeerPki : IDisposable
         ulong id, TlsServerOptions files, bool skipsVerification = false) => TestPeer.StartAsync(
         id,
         server: new TlsServer(files, TimeProvider.System, NullLogger.Instance),
-        client: new PeerTlsClient(
-            new TlsClientOptions { Files = files, SkipsVerification = skipsVerification },
+        client: new TlsClient(
+            new TlsClientOptions
+            {
+                CertFile = files.CertFile,
+                KeyFile = files.KeyFile,
+                TrustedCAFile = files.TrustedCAFile,
+                AllowedCommonNames = files.AllowedCommonNames,
+                SkipsVerification = skipsVerification,
+            },
             TimeProvider.System,
             NullLogger.Instance));
 

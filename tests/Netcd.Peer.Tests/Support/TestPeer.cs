@@ -1,6 +1,9 @@
 using System.Net;
+using Netcd.Grpc.Dialing;
 using Netcd.Grpc.Server;
-using Netcd.Grpc.Server.Tls;
+using Netcd.Tls.Dialing;
+using Netcd.Tls.Serving;
+using Netcd.Tls.Trust;
 
 namespace Netcd.Peer.Tests.Support;
 
@@ -31,7 +34,7 @@ internal sealed class TestPeer : IAsyncDisposable
     public string Url => Host.AdvertisedPeerUrls[0];
 
     public static async Task<TestPeer> StartAsync(
-        ulong id, ulong clusterId = 0xc1, TlsServer? server = null, PeerTlsClient? client = null, bool isStarted = true,
+        ulong id, ulong clusterId = 0xc1, TlsServer? server = null, TlsClient? client = null, bool isStarted = true,
         PeerOptions? options = null)
     {
         var transport = new PeerTransport((options ?? Patient) with { Tls = client });
@@ -43,6 +46,7 @@ internal sealed class TestPeer : IAsyncDisposable
                 {
                     EndPoint = new IPEndPoint(IPAddress.Loopback, 0),
                     Tls = server,
+                    ClientSan = new ClientSan(SystemResolver.NamesAsync, SystemResolver.AddressesAsync, TimeProvider.System),
                     ServesGrpc = false,
                     Kind = "peer",
                     UnsentBytesMax = PeerOptions.UnsentBytesMax,

@@ -81,10 +81,7 @@ public sealed class TlsTests : IDisposable
     [Fact]
     public async Task Self_signed_certificates_are_accepted_if_verification_is_off()
     {
-        var files = _pki.Files("x", address: "127.0.0.9") with
-        {
-            TrustedCAFile = "", ClientCertAuth = false, VerifiesClientSan = false,
-        };
+        var files = _pki.Files("x", address: "127.0.0.9") with { TrustedCAFile = "", ClientCertAuth = false };
         await using var a = await PeerPki.StartAsync(1, files, skipsVerification: true);
         await using var b = await PeerPki.StartAsync(2, files, skipsVerification: true);
         await PeerStreamTests.ConnectAsync(a, b);

@@ -67,3 +67,9 @@ groups:
     for: 10m
     labels: {severity: warning}
     annotations: {summary: "{{ $labels.instance }} has few file descriptors left."}
+  - alert: NetcdCertificateExpires
+    expr: netcd_certificate_expiry_timestamp_seconds{job=~".*etcd.*"} - time()
+      < clamp_max((netcd_certificate_expiry_timestamp_seconds - netcd_certificate_start_timestamp_seconds) / 5, 30 * 86400)
+    for: 10m
+    labels: {severity: warning}
+    annotations: {summary: "{{ $labels.subject }} in {{ $labels.file }} of {{ $labels.instance }} expires soon, or has expired."}

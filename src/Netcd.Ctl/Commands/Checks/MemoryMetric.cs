@@ -3,7 +3,7 @@ using Netcd.Client;
 using Netcd.Client.Endpoints;
 using Netcd.CommandLine;
 using Netcd.Grpc.Dialing;
-using Netcd.Grpc.Tls;
+using Netcd.Tls.Dialing;
 
 namespace Netcd.Ctl.Commands.Checks;
 
@@ -41,25 +41,15 @@ internal sealed class MemoryMetric(ProgramConsole console, string endpoint, Etcd
         }
     }
 
-    private SocketsHttpHandler Handler(Uri url)
-    {
-        var proxy = EnvironmentProxy.ForPages(console.Environment.GetValueOrDefault, url.Scheme == "https");
-        var handler = new SocketsHttpHandler { UseProxy = proxy is not null, Proxy = proxy };
-        if (tls is { CertificateFile: { Length: > 0 } certificate, KeyFile: { } key })
-        {
-            handler.SslOptions.ClientCertificateContext = ClientTls.ReadCertificate(certificate, key);
-        }
-
-        if (tls is { InsecureSkipVerify: true })
-        {
-            handler.SslOptions.TrustAnybody();
-        }
-        else
-        {
-            var authorities = tls?.CaFile is { Length: > 0 } file ? ClientTls.ReadAuthorities(file) : null;
-            handler.SslOptions.Trust(authorities);
-        }
-
-        return handler;
-    }
+    private SecureWebHandler Handler(Uri url) => new(
+        () => new TlsClient(
+            new TlsClientOptions
+            {
+                CertFile = tls?.CertificateFile ?? "",
+                KeyFile = tls?.KeyFile ?? "",
+                TrustedCAFile = tls?.CaFile ?? "",
+                SkipsVerification = tls is { InsecureSkipVerify: true },
+            },
+            TimeProvider.System),
+        EnvironmentProxy.ForPages(console.Environment.GetValueOrDefault, url.Scheme == "https"));
 }

@@ -31,6 +31,15 @@ tests:
   - {series: 'etcd_debugging_server_alarms{job="etcd-alarm"}', values: "1+0x30"}
   - {series: 'process_open_fds{job="etcd-files"}', values: "81+0x30"}
   - {series: 'process_max_fds{job="etcd-files"}', values: "100+0x30"}
+  # Certificates with 29 and 31 days left of a year, and with 1 and 3 days left of ten.
+  - {series: 'netcd_certificate_start_timestamp_seconds{job="etcd-year-ends"}', values: "-29030400+0x30"}
+  - {series: 'netcd_certificate_expiry_timestamp_seconds{job="etcd-year-ends"}', values: "2505600+0x30"}
+  - {series: 'netcd_certificate_start_timestamp_seconds{job="etcd-year-lasts"}', values: "-28857600+0x30"}
+  - {series: 'netcd_certificate_expiry_timestamp_seconds{job="etcd-year-lasts"}', values: "2678400+0x30"}
+  - {series: 'netcd_certificate_start_timestamp_seconds{job="etcd-week-ends"}', values: "-777600+0x30"}
+  - {series: 'netcd_certificate_expiry_timestamp_seconds{job="etcd-week-ends"}', values: "86400+0x30"}
+  - {series: 'netcd_certificate_start_timestamp_seconds{job="etcd-week-lasts"}', values: "-604800+0x30"}
+  - {series: 'netcd_certificate_expiry_timestamp_seconds{job="etcd-week-lasts"}', values: "259200+0x30"}
   promql_expr_test:
   - expr: max by (job, alertname) (ALERTS{alertstate="firing"})
     eval_time: 30m
@@ -48,6 +57,8 @@ tests:
     - {labels: '{job="etcd-writes",alertname="NetcdWritesFail"}', value: 1}
     - {labels: '{job="etcd-alarm",alertname="NetcdAlarm"}', value: 1}
     - {labels: '{job="etcd-files",alertname="NetcdFewFileDescriptors"}', value: 1}
+    - {labels: '{job="etcd-year-ends",alertname="NetcdCertificateExpires"}', value: 1}
+    - {labels: '{job="etcd-week-ends",alertname="NetcdCertificateExpires"}', value: 1}
   # All series have ended by then.
   - expr: max by (job, alertname) (ALERTS{alertstate="firing"})
     eval_time: 1h

@@ -1,0 +1,74 @@
+using System.Security.Cryptography;
+using System.Security.Cryptography.X509Certificates;
+using Netcd.Grpc.Tls;
+using Netcd.Tls.Certificates;
+
+namespace Netcd.Tls.Files;
+
+/// <summary>Our certificate with its key, and the certificates after it in its file. Immutable.</summary>
+public sealed class CertifiedKey
+{
+    private readonly string _files;
+
+    /// <exception cref="CryptographicException">
+    /// A file is invalid, or the key is not the certificate's. The message is Go's, and names the files.
+    /// </exception>
+    public CertifiedKey(PemFile certificate, PemFile key)
+    {
+        _files = $"certificate {certificate.Path}, key {key.Path}";
+        try
+        {
+            Chain = CertificateFile.ReadChain(certificate.Contents);
+            var encodedKey = FirstKey(PemBlock.ReadAll(key.Contents));
+            Leaf = new Certificate(Chain[0]);
+            Key = new PrivateKey(encodedKey, Leaf.Key);
+        }
+        catch (CryptographicException problem)
+        {
+            throw Refusal(problem.Message, problem);
+        }
+    }
+
+    public Certificate Leaf { get; }
+
+    /// <summary>All certificates of the file in DER. All are sent, and the other side finds its chain.</summary>
+    internal byte[][] Chain { get; }
+
+    internal PrivateKey Key { get; }
+
+    internal static bool IsKey(PemBlock block) => block.Label.EndsWith("PRIVATE KEY", StringComparison.Ordinal);
+
+    /// <summary>Adds the names of the files to a reason.</summary>
+    internal CryptographicException Refusal(string reason, Exception cause) => new($"{reason} ({_files})", cause);
+
+    /// <summary>Returns the pair for the framework's own TLS.</summary>
+    /// <exception cref="CryptographicException">The framework cannot use it.</exception>
+    internal (X509Certificate2 Leaf, X509Certificate2Collection Issuers) ToFramework()
+    {
+        try
+        {
+            using var leaf = X509CertificateLoader.LoadCertificate(Chain[0]);
+            return (Key.AttachTo(leaf), [.. Chain.Skip(1).Select(X509CertificateLoader.LoadCertificate)]);
+        }
+        catch (CryptographicException problem)
+        {
+            throw Refusal(problem.Message, problem);
+        }
+    }
+
+    private static byte[] FirstKey(List<PemBlock> blocks) => blocks.Find(IsKey) switch
+    {
+        { } key when key.Label.StartsWith("ENCRYPTED", StringComparison.Ordinal)
+            || key.Headers.Contains("ENCRYPTED", StringComparison.Ordinal) =>
+            throw new CryptographicException(
+                "tls: the private key is encrypted; write it to another file with openssl pkey -in FILE -out OTHER"),
+        { } key => key.Content,
+        null when blocks.Count == 0 =>
+            throw new CryptographicException("tls: failed to find any PEM data in key input"),
+        null when blocks.TrueForAll(static block => block.Label == "CERTIFICATE") => throw new CryptographicException(
+            "tls: found a certificate rather than a key in the PEM for the private key"),
+        null => throw new CryptographicException(
+            "tls: failed to find PEM block with type ending in \"PRIVATE KEY\" in key input after skipping PEM "
+            + $"blocks of the following types: [{string.Join(' ', blocks.Select(static block => block.Label))}]"),
+    };
+}
