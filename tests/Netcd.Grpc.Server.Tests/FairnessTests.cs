@@ -48,7 +48,8 @@ public sealed class FairnessTests
 
         Assert.NotEqual(Poller, await StartOnPoller(async () =>
         {
-            for (var i = 0; i < 100; i++)
+            // If the pool is faster than the await, the loop keeps its thread until the next attempt.
+            for (var i = 0; i < 1_000_000 && Thread.CurrentThread.Name == Poller; i++)
             {
                 Assert.Equal(i, await limit.After(ValueTask.FromResult(i)));
             }
