@@ -72,13 +72,14 @@ internal static class FreePorts
         }
     }
 
+    // The probe must not listen. A child process that starts just now has a copy of it for a moment, and a copy that
+    // listens would keep the port's owner from binding.
     private static bool IsFree(int port)
     {
         using var probe = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
         try
         {
             probe.Bind(new IPEndPoint(IPAddress.Loopback, port));
-            probe.Listen();
             return true;
         }
         catch (SocketException)
