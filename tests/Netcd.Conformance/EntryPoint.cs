@@ -3,12 +3,13 @@ using Netcd.Conformance.Histories;
 using Netcd.Conformance.Kubernetes;
 using Netcd.Conformance.Kubernetes.Load;
 using Netcd.Conformance.Recovery;
+using Netcd.Conformance.Trust;
 
 namespace Netcd.Conformance;
 
 /// <summary>
-/// The entry point of <c>tools/histories</c>, <c>tools/kubernetes</c>, <c>bench/recovery</c>, <c>bench/clients</c> and
-/// <c>bench/kubernetes</c>. The first argument selects the program.
+/// The entry point of <c>tools/histories</c>, <c>tools/kubernetes</c>, <c>tools/compare-trust</c>,
+/// <c>bench/recovery</c>, <c>bench/clients</c> and <c>bench/kubernetes</c>. The first argument selects the program.
 /// </summary>
 internal static class EntryPoint
 {
@@ -19,6 +20,7 @@ internal static class EntryPoint
             ["clients", .. var rest] => await StressProgram.RunAsync(rest),
             ["kubernetes", .. var rest] => await KubernetesProgram.RunAsync(rest),
             ["kubernetes-load", .. var rest] => await LoadProgram.RunAsync(rest),
+            ["trust", .. var rest] => await TrustProgram.RunAsync(rest),
             _ => await HistoryProgram.RunAsync(arguments),
         };
 }

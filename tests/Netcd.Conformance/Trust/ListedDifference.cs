@@ -1,0 +1,26 @@
+using Netcd.Conformance.Trust.Certificates;
+using Netcd.Conformance.Trust.Probes;
+
+namespace Netcd.Conformance.Trust;
+
+/// <summary>A known case that Go accepts and netcd treats differently. What Go refuses has no excuse.</summary>
+/// <param name="Words">Words of its row in the section "Differences from Go" of <c>docs/security.md</c>.</param>
+/// <param name="Reason">Why netcd differs.</param>
+/// <param name="Covers">Whether a difference is this one.</param>
+internal sealed record ListedDifference(string Words, string Reason, Func<TrustResult, bool> Covers)
+{
+    public static readonly ListedDifference[] All =
+    [
+        new("security level", "OpenSSL does not sign with a key below the system's security level",
+            result => result is { Pki: { IsOwnPair: true, Leaf.Key.Kind: PoolKeyKind.Rsa1024 }, Netcd.HasEnded: true }),
+        new("An own pair that cannot complete a handshake", "Go sends a block that only the probe does not refuse",
+            result => result is { Pki.IsOwnPair: true, Netcd.HasEnded: true }
+                && (result.Pki.Has("own certificate file [False] [an empty block]")
+                    || result.Pki.Has("own certificate file [False] [no certificate in its block]"))),
+        new("several lists in one file", "netcd reads all revocation lists of a file, and Go only the first",
+            result => result is { Question: not TrustQuestion.Etcdctl, Netcd: { Accepts: false, HasEnded: false } }
+                && result.Pki.Has("[with the leaf] [second in PEM]")),
+        new("a field after its signature", "OpenSSL cannot read such a certificate",
+            result => !result.Netcd.Accepts && result.Pki.Has("[a field after it]")),
+    ];
+}
