@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Net;
 using System.Net.Security;
 using System.Security.Cryptography;
@@ -11,6 +12,9 @@ namespace Netcd.Conformance.Infrastructure;
 /// </summary>
 internal sealed class TestCertificates
 {
+    // An RSA key takes a tenth of a second to make, so certificates with the same file name share one. Each CA has its own.
+    private static readonly ConcurrentDictionary<string, byte[]> Keys = new(StringComparer.Ordinal);
+
     private readonly string _directory;
     private readonly X509Certificate2 _ca;
 
@@ -100,6 +104,7 @@ internal sealed class TestCertificates
         string name, string commonName, bool server, bool client, DateTimeOffset? notAfter = null)
     {
         using var key = RSA.Create(2048);
+        key.ImportRSAPrivateKey(Keys.GetOrAdd(name, static (_, fresh) => fresh.ExportRSAPrivateKey(), key), out _);
         var request = new CertificateRequest(
             $"CN={commonName}", key, HashAlgorithmName.SHA256, RSASignaturePadding.Pkcs1);
         request.CertificateExtensions.Add(
