@@ -157,6 +157,12 @@ internal static partial class DaemonLog
     public static partial void CertificateIgnored(ILogger logger, string clientUrl);
 
     [LoggerMessage(
+        91,
+        LogLevel.Warning,
+        "peers are not authenticated; --peer-auto-tls turns off --peer-client-cert-auth and --peer-trusted-ca-file")]
+    public static partial void PeersUnverified(ILogger logger);
+
+    [LoggerMessage(
         64,
         LogLevel.Warning,
         "scheme is http or unix while --client-cert-auth is enabled; ignoring client cert auth for this URL "

@@ -5,6 +5,7 @@ using Netcd.Daemon.Serving;
 using Netcd.Grpc.Server;
 using Netcd.Peer;
 using Netcd.Server;
+using Netcd.Tls.Dialing;
 using Netcd.Tls.Files;
 using Netcd.Tls.Serving;
 using Netcd.Web.Metrics;
@@ -97,7 +98,7 @@ internal sealed class DaemonMember : IAsyncDisposable
         try
         {
             await host.ServePeersAsync(peerTls);
-            var member = await host.OpenAsync(tokens, loggers, provider, cancellation);
+            var member = await host.OpenAsync(tokens, peers.Tls, loggers, provider, cancellation);
             if (!await member.IsSoundAtStartAsync())
             {
                 throw new StartException($"{member.Id} found data inconsistency with peers");
@@ -158,10 +159,11 @@ internal sealed class DaemonMember : IAsyncDisposable
     }
 
     private async Task<Member> OpenAsync(
-        AuthTokenSettings tokens, ILoggerFactory loggers, ZapLoggerProvider provider, CancellationToken cancellation)
+        AuthTokenSettings tokens, TlsClient? peerTls, ILoggerFactory loggers, ZapLoggerProvider provider,
+        CancellationToken cancellation)
     {
         var member = await MemberSettings.OpenAsync(
-            _options, _transport, _transport.Client, new MemberLog(provider), _logger, _owner, cancellation);
+            _options, _transport, _transport.Client, peerTls, new MemberLog(provider), _logger, _owner, cancellation);
         _member = member;
         _owner.Opened?.Invoke(member);
         _transport.Service = member.PeerService;

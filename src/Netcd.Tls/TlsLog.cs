@@ -10,8 +10,8 @@ namespace Netcd.Tls;
 /// <summary>Log lines about certificates and their files. The field names are etcd's.</summary>
 internal static class TlsLog
 {
-    /// <summary>Logs that a file has become unusable. What was read before remains in use.</summary>
-    public static void FilesKept(ILogger logger, string message, TlsOptions options, string error) => Write(
+    /// <summary>Logs that a file has become unusable.</summary>
+    public static void FileUnusable(ILogger logger, string message, TlsOptions options, string error) => Write(
         logger, LogLevel.Warning, 5, message,
         [new("cert-file", options.CertFile), new("key-file", options.KeyFile), new("error", error)]);
 

@@ -19,6 +19,9 @@ internal sealed record FirstMembers(IReadOnlyList<InitialMember> Members, string
     private static readonly TimeSpan ShortestKeepAliveTimeout = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan DefaultKeepAliveTimeout = TimeSpan.FromSeconds(20);
 
+    /// <summary>The name for which the members' certificates must be valid; null for the hosts of their URLs.</summary>
+    public string? ServerName { get; private init; }
+
     /// <summary>Finds the members for a server without a log.</summary>
     /// <exception cref="StartException">The flags, or the answers of a service, do not describe a valid
     /// cluster.</exception>
@@ -39,7 +42,14 @@ internal sealed record FirstMembers(IReadOnlyList<InitialMember> Members, string
                     .FindAsync(cancellation);
             }
 
-            return new FirstMembers(InitialCluster.Parse(pairs), TokenOf(options), Service: null);
+            // Whoever forges the DNS answer can name a host of their own, for which a public CA signs. So without a CA
+            // file, etcd requires the domain itself.
+            var needsDomain = options is { Discovery.SrvDomain.Length: > 0, PeerTls.TrustedCAFile.Length: 0 }
+                && pairs.Contains("https://", StringComparison.Ordinal);
+            return new FirstMembers(InitialCluster.Parse(pairs), TokenOf(options), Service: null)
+            {
+                ServerName = needsDomain ? options.Discovery.SrvDomain : null,
+            };
         }
         catch (Exception problem) when (problem is FlagValueException or DiscoveryException)
         {

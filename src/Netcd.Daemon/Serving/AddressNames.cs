@@ -11,13 +11,39 @@ namespace Netcd.Daemon.Serving;
 /// </summary>
 internal static class AddressNames
 {
-    private static readonly Lazy<LookupClient> NameServers = new(static () => new LookupClient());
+    // DnsClient waits seconds for a name server that is down, which the system notices at once. So after this time,
+    // the system is asked too.
+    private static readonly TimeSpan HeadStart = TimeSpan.FromMilliseconds(100);
 
-    public static async Task<IReadOnlyList<string>> FindAsync(IPAddress address, CancellationToken cancellation)
+    // As in Go, the servers are asked in their order, and the first answer decides.
+    private static readonly Lazy<LookupClient> NameServers = new(static () => new LookupClient(new LookupClientOptions
     {
-        var names = await InFileAsync("/etc/hosts", address, cancellation);
-        names = names.Count > 0 ? names : await InDnsAsync(address, cancellation);
-        return names.Count > 0 ? names : await OfSystemAsync(address, cancellation);
+        UseRandomNameServer = false, UseCache = false, ContinueOnDnsError = false, ContinueOnEmptyResponse = false,
+    }));
+
+    public static async Task<IReadOnlyList<string>> FindAsync(IPAddress address, CancellationToken cancellation) =>
+        await InFileAsync("/etc/hosts", address, cancellation) is { Count: > 0 } names
+            ? names
+            : await FirstAsync(InDnsAsync(address, cancellation), () => OfSystemAsync(address, cancellation));
+
+    /// <summary>Returns the first of the two answers that has a name.</summary>
+    internal static async Task<IReadOnlyList<string>> FirstAsync(
+        Task<IReadOnlyList<string>> inDns, Func<Task<IReadOnlyList<string>>> ofSystem)
+    {
+        if (await Task.WhenAny(inDns, Task.Delay(HeadStart)) == inDns && await inDns is { Count: > 0 } all)
+        {
+            return all;
+        }
+
+        await foreach (var answer in Task.WhenEach(inDns, ofSystem()))
+        {
+            if (await answer is { Count: > 0 } names)
+            {
+                return names;
+            }
+        }
+
+        return [];
     }
 
     /// <summary>Returns the names of an address in a hosts file, from all its lines.</summary>

@@ -11,6 +11,7 @@ using Netcd.Server.Peers;
 using Netcd.Store.Mvcc;
 using Netcd.Store.Storage;
 using Netcd.Store.Watch;
+using Netcd.Tls.Dialing;
 
 namespace Netcd.Daemon.Serving;
 
@@ -26,6 +27,7 @@ internal static class MemberSettings
     /// <param name="options">The flags.</param>
     /// <param name="transport">Connects to other members; null for a member that stays alone.</param>
     /// <param name="peerClient">Sends requests to other members; null if <paramref name="transport"/> is null.</param>
+    /// <param name="peerTls">The TLS of connections to other members; null without it.</param>
     /// <param name="log">Receives the member's log lines.</param>
     /// <param name="logger">Receives log lines from before the member is opened.</param>
     /// <param name="owner">The program in which the member runs.</param>
@@ -35,6 +37,7 @@ internal static class MemberSettings
         DaemonOptions options,
         IPeerTransport? transport,
         IPeerClient? peerClient,
+        TlsClient? peerTls,
         MemberLog log,
         ILogger logger,
         MemberOwner owner,
@@ -58,6 +61,7 @@ internal static class MemberSettings
                 var first = DataDirectoryCheck.HasLog(wal ?? Path.Combine(data, "member", "wal"))
                     ? FirstMembers.OfRestart(options, logger)
                     : await FirstMembers.FindAsync(options, logger, cancellation);
+                peerTls?.ServerName = first.ServerName;
                 member = member with { InitialCluster = first.Members, InitialClusterToken = first.Token };
                 try
                 {

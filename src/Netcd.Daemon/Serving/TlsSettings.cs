@@ -36,6 +36,11 @@ internal static class TlsSettings
         var tls = options.PeerTls;
         if (options.PeerAutoTls && !HasFiles(tls))
         {
+            if (tls.RequiresClientCertificate)
+            {
+                DaemonLog.PeersUnverified(logger);
+            }
+
             tls = SelfSigned(tls, options, "peer", options.ListenPeerUrls, logger);
         }
 
@@ -66,7 +71,7 @@ internal static class TlsSettings
             return null;
         }
 
-        var (own, ownKey) = (options.PeerClientCertFile, options.PeerClientKeyFile);
+        var (own, ownKey) = isSelfSigned ? ("", "") : (options.PeerClientCertFile, options.PeerClientKeyFile);
         if ((own.Length == 0) != (ownKey.Length == 0))
         {
             throw new StartException(
@@ -152,7 +157,14 @@ internal static class TlsSettings
                 isClientToo: folder == "peer",
                 TimeProvider.System,
                 logger);
-            return tls with { CertFile = certificate, KeyFile = key };
+
+            // etcd drops the flags about trust here. Peers with self-signed certificates could never pass them, but
+            // clients can, and must not get in unchecked.
+            var kept = folder == "client" ? tls : new TlsServerOptions
+            {
+                CipherSuites = tls.CipherSuites, MinVersion = tls.MinVersion, MaxVersion = tls.MaxVersion,
+            };
+            return kept with { CertFile = certificate, KeyFile = key };
         }
         catch (TlsConfigurationException problem)
         {

@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using Netcd.Tls.Serving;
 
 namespace Netcd.Grpc.Server.Accepting;
@@ -12,15 +13,16 @@ internal sealed class HandshakeWork(HandshakeTurns turns, Patience patience)
     private bool _hasBegun;
 
     /// <summary>Called when the client has sent data to process. Waits for a turn on the thread pool.</summary>
-    public async ValueTask BeginAsync()
+    public ConfiguredTaskAwaitable BeginAsync()
     {
         patience.End();
-
-        // The data arrived on the thread that polls the sockets. Signing there would hold up all its connections.
-        await Task.Yield();
-        await turns.EnterAsync(_hasBegun);
+        var turn = turns.EnterAsync(_hasBegun);
         _hasBegun = true;
         _hasTurn = true;
+
+        // The data arrived on the thread that polls the sockets. Signing there would hold up all its connections. The
+        // caller's own await has to yield: a method that yields could be complete before the caller awaits it.
+        return turn.ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
     }
 
     /// <summary>Called when the server waits for the client again. Gives the turn back.</summary>

@@ -1,5 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
+using Netcd.Native.Sockets;
 
 namespace Netcd.Grpc.Dialing;
 
@@ -11,7 +12,7 @@ public static class SystemResolver
 {
     private const int RunningMax = 256;
 
-    private static readonly SharedLookups<IPAddress[]> Addresses = new(Dns.GetHostAddresses, RunningMax);
+    private static readonly SharedLookups<IPAddress[]> Addresses = new(LookUp, RunningMax);
     private static readonly SharedLookups<string> Names =
         new(static address => Dns.GetHostEntry(address).HostName.TrimEnd('.'), RunningMax);
 
@@ -34,4 +35,10 @@ public static class SystemResolver
     /// <exception cref="SocketException">It has no name, or no name server answered.</exception>
     public static async Task<IReadOnlyList<string>> NamesAsync(IPAddress address, CancellationToken cancellation) =>
         [await NameAsync(address, cancellation)];
+
+    // For the name of this machine, the framework adds the addresses of all its interfaces.
+    private static IPAddress[] LookUp(string host) =>
+        OperatingSystem.IsLinux() && host.Equals(Dns.GetHostName(), StringComparison.OrdinalIgnoreCase)
+            ? NameCalls.AddressesOf(host)
+            : Dns.GetHostAddresses(host);
 }

@@ -14,7 +14,6 @@ public sealed unsafe class TlsContext : SafeHandleZeroOrMinusOneIsInvalid
     // Commands of SSL_CTX_ctrl.
     private const int SetMode = 33;
     private const int SetSessionCache = 44;
-    private const int SetCertificateBytesMax = 51;
     private const int AddChainCertificate = 89;
     private const int SetGroups = 92;
     private const int SetLowestVersion = 123;
@@ -34,9 +33,6 @@ public sealed unsafe class TlsContext : SafeHandleZeroOrMinusOneIsInvalid
 
     private const int ProtocolSelected = 0;
     private const int NoCommonProtocol = 2;
-
-    // Go's limit for all certificates of the other side.
-    private const int CertificateBytesMax = 256 * 1024;
 
     // The names share a length of 16 bits with other extensions. If they do not fit, none is sent.
     private const int AuthorityNameBytesMax = 60_000;
@@ -165,7 +161,6 @@ public sealed unsafe class TlsContext : SafeHandleZeroOrMinusOneIsInvalid
 
         LibSsl.SSL_CTX_set_verify(this, RequireCertificate, 0);
         LibSsl.SSL_CTX_set_cert_verify_callback(this, &TlsCall.Verify, 0);
-        LibSsl.SSL_CTX_ctrl(this, SetCertificateBytesMax, CertificateBytesMax, 0);
         if (options.AuthorityNames.Sum(static name => name.Length + 2L) is 0 or > AuthorityNameBytesMax)
         {
             return;

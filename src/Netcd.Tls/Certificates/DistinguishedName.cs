@@ -48,7 +48,11 @@ internal sealed class DistinguishedName
     /// <summary>The first organization.</summary>
     public string? Organization { get; }
 
-    public override string ToString() => new X500DistinguishedName(Raw.Span).Name;
+    // The framework has no text for a name with characters that only Go allows.
+    public override string ToString() =>
+        new X500DistinguishedName(Raw.Span).Name is var text && text is "" && CommonName is not ""
+            ? $"CN={CommonName}"
+            : text;
 
     // Returns null for a type of string that Go does not know, or a character that the type does not allow.
     private static string? TextOf(ReadOnlySpan<byte> value, byte tag) => tag switch

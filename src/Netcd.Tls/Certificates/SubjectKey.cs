@@ -78,10 +78,14 @@ internal sealed class SubjectKey
     /// <summary>The size of an RSA key; 0 for the others.</summary>
     public int RsaBits => Modulus.IsEmpty ? 0 : (8 * Modulus.Length) - byte.LeadingZeroCount(Modulus.Span[0]);
 
+    /// <summary>Go's reason why no signature of this key counts; usually null.</summary>
+    public string? Weakness =>
+        Kind == KeyKind.Rsa && RsaBits < RsaBitsMin ? $"crypto/rsa: {RsaBits}-bit keys are insecure" : null;
+
     /// <summary>Returns Go's reason why a signature was not made with this key; null if it was.</summary>
     public string? Check(SignatureAlgorithm algorithm, ReadOnlySpan<byte> signed, ReadOnlySpan<byte> signature)
     {
-        if (algorithm.Refusal is { } refusal)
+        if ((algorithm.Refusal ?? Weakness) is { } refusal)
         {
             return refusal;
         }
@@ -91,11 +95,6 @@ internal sealed class SubjectKey
             return Kind == KeyKind.Other
                 ? SignatureAlgorithm.Unknown.Refusal
                 : "x509: signature algorithm does not match the type of the public key";
-        }
-
-        if (Kind == KeyKind.Rsa && RsaBits < RsaBitsMin)
-        {
-            return $"crypto/rsa: {RsaBits}-bit keys are insecure";
         }
 
         try

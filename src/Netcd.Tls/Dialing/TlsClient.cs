@@ -18,6 +18,10 @@ public sealed class TlsClient
     private readonly TlsClientOptions _options;
     private readonly TimeProvider _time;
 
+    // Guards _reading, the last look at the files.
+    private readonly Lock _gate = new();
+    private Task<TlsMaterial>? _reading;
+
     /// <summary>Reads the files, so that a missing or invalid one is reported at once.</summary>
     /// <exception cref="ArgumentException">There is a certificate without a key, or the other way round.</exception>
     /// <exception cref="IOException">A file cannot be read.</exception>
@@ -40,6 +44,9 @@ public sealed class TlsClient
     /// <summary>The certificate, key and CAs.</summary>
     public TlsFiles Files { get; }
 
+    /// <summary>If set, every server's certificate must be valid for this name instead of its host.</summary>
+    public string? ServerName { get; set; }
+
     /// <summary>
     /// Performs the handshake, and returns the stream of plain data. It owns the connection, and closes it on failure.
     /// </summary>
@@ -54,8 +61,8 @@ public sealed class TlsClient
     {
         try
         {
-            var material = Files.Current();
-            var check = new ServerCheck(_options, material.Authorities, host, _time);
+            var material = await ReadFilesAsync().WaitAsync(cancellation).ConfigureAwait(false);
+            var check = new ServerCheck(_options, material.Authorities, ServerName ?? host, _time);
             var name = NameSyntax.AddressOf(check.Host) is null ? check.Host.TrimEnd('.') : "";
             var (stream, protocol) = material.Context is { } context
                 ? await TlsStream.OpenAsync(connection, context, name, isHttp2, check, cancellation)
@@ -71,6 +78,16 @@ public sealed class TlsClient
         {
             await connection.DisposeAsync().ConfigureAwait(false);
             throw;
+        }
+    }
+
+    // The caller may be the thread that serves all sockets. Connections that begin together share one look, so a disk
+    // that hangs holds only one thread of the pool.
+    private Task<TlsMaterial> ReadFilesAsync()
+    {
+        lock (_gate)
+        {
+            return _reading = _reading is { IsCompleted: false } ? _reading : Task.Run(Files.Current);
         }
     }
 }

@@ -114,6 +114,8 @@ internal sealed class TlsStream : AsyncStream
         string? refusal = null;
         for (var length = 0; ;)
         {
+            // The data may have arrived on the thread that serves all sockets, which must not verify or sign.
+            await Task.CompletedTask.ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
             bool isComplete;
             int consumed;
             _records.ResetWrittenCount();

@@ -36,7 +36,7 @@ public sealed class CertifiedKey
 
     internal PrivateKey Key { get; }
 
-    internal static bool IsKey(PemBlock block) => block.Label.EndsWith("PRIVATE KEY", StringComparison.Ordinal);
+    internal static bool IsKey(PemBlock block) => $" {block.Label}".EndsWith(" PRIVATE KEY", StringComparison.Ordinal);
 
     /// <summary>Adds the names of the files to a reason.</summary>
     internal CryptographicException Refusal(string reason, Exception cause) => new($"{reason} ({_files})", cause);
@@ -56,10 +56,14 @@ public sealed class CertifiedKey
         }
     }
 
+    // The label alone proves nothing. Every plain key is a sequence that begins with a version.
+    private static bool IsEncrypted(PemBlock key) =>
+        (key.Label + key.Headers).Contains("ENCRYPTED", StringComparison.Ordinal)
+        && key.Content is not ([0x30, < 0x80, 2, 1, ..] or [0x30, 0x81, _, 2, 1, ..] or [0x30, 0x82, _, _, 2, 1, ..]);
+
     private static byte[] FirstKey(List<PemBlock> blocks) => blocks.Find(IsKey) switch
     {
-        { } key when key.Label.StartsWith("ENCRYPTED", StringComparison.Ordinal)
-            || key.Headers.Contains("ENCRYPTED", StringComparison.Ordinal) =>
+        { } key when IsEncrypted(key) =>
             throw new CryptographicException(
                 "tls: the private key is encrypted; write it to another file with openssl pkey -in FILE -out OTHER"),
         { } key => key.Content,

@@ -39,11 +39,11 @@ public sealed class ExpiryWatch : IDisposable
     }
 
     /// <summary>
-    /// Returns each certificate of each file once. A CA is left out if the same file has a later one with its subject
-    /// and key, because nothing fails when it expires.
+    /// Returns each certificate of each file once. A CA is left out if the same file has a later one with its subject,
+    /// key and issuer, because nothing fails when it expires.
     /// </summary>
     public IEnumerable<CertificateInUse> Certificates() => _files.SelectMany(static files => files.InUse())
-        .GroupBy(static used => (used.File, used.IsAuthority, used.Certificate.Identity))
+        .GroupBy(static used => (used.File, used.IsAuthority, used.Certificate.Identity, used.Certificate.Issuer.Key))
         .Select(static same => same.OrderBy(static used => used.Certificate.NotAfter).Last())
         .DistinctBy(IdentityOf);
 

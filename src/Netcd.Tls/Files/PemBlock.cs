@@ -23,7 +23,7 @@ internal sealed record PemBlock(string Label, string Headers, byte[] Content)
             rest = rest[(end + End.Length)..];
             var begin = before.LastIndexOf(Begin, StringComparison.Ordinal);
 
-            // Text before BEGIN on its line, such as the sign of a comment, turns the block off.
+            // Other text on the line of BEGIN or END, such as the sign of a comment, turns the block off.
             if (begin < 0 || !before[(before[..begin].LastIndexOfAny('\n', '\r') + 1)..begin].IsWhiteSpace())
             {
                 continue;
@@ -35,7 +35,7 @@ internal sealed record PemBlock(string Label, string Headers, byte[] Content)
             if (!title.IsEmpty && rest.StartsWith(title, StringComparison.Ordinal))
             {
                 rest = rest[title.Length..];
-                if (rest.IsEmpty || char.IsWhiteSpace(rest[0]))
+                if (EndsLine(rest))
                 {
                     blocks.AddRange(Decode(title[..labelLength].ToString(), inner[title.Length..]));
                 }
@@ -45,12 +45,17 @@ internal sealed record PemBlock(string Label, string Headers, byte[] Content)
         return blocks;
     }
 
+    // In a file without line breaks, the next block follows on the same line.
+    private static bool EndsLine(ReadOnlySpan<char> rest) =>
+        rest.TrimStart(" \t") is var next && (next is [] or ['\r' or '\n', ..] || next.StartsWith(Begin));
+
     private static PemBlock[] Decode(string label, ReadOnlySpan<char> body)
     {
         var colon = body.LastIndexOf(':');
         var headersLength = colon < 0 ? 0 : colon + Math.Max(body[colon..].IndexOf('\n'), 0);
         var content = new byte[(body.Length / 4 * 3) + 3];
-        return Convert.TryFromBase64Chars(body[headersLength..], content, out var length)
+        return (colon < 0 || EndsLine(body))
+            && Convert.TryFromBase64Chars(body[headersLength..], content, out var length)
             ? [new PemBlock(label, body[..headersLength].Trim().ToString(), content[..length])]
             : [];
     }

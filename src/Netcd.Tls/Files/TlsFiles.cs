@@ -9,8 +9,9 @@ using Netcd.Tls.Trust;
 namespace Netcd.Tls.Files;
 
 /// <summary>
-/// The pair, the CAs and the revocation list of a server or a client, as their files are now. While one of the three
-/// is missing or unusable, its previous contents stay in use, and the other two still follow their files. Thread safe.
+/// The pair, the CAs and the revocation list of a server or a client, as their files are now. While the pair or
+/// the CA file is missing or unusable, its previous contents stay in use, and the others still follow their files.
+/// Thread safe.
 /// </summary>
 public sealed class TlsFiles
 {
@@ -86,7 +87,7 @@ public sealed class TlsFiles
     }
 
     /// <summary>Returns why the current revocation list excludes a client; null if it does not.</summary>
-    /// <remarks>A list that has never been readable excludes everybody.</remarks>
+    /// <remarks>As in etcd, a list that is missing or invalid excludes everybody: it may name anybody.</remarks>
     internal string? Revoked(IEnumerable<Certificate> sent)
     {
         if (_revoked is null)
@@ -98,7 +99,7 @@ public sealed class TlsFiles
         {
             var problem = _revoked.Refresh();
             Complain("failed to read certificate revocation list", problem);
-            return _revoked.Value is { } list ? list.Refuse(sent) : problem?.Message ?? "no revocation list";
+            return problem?.Message ?? _revoked.Value!.Refuse(sent); // Not null: there is no problem.
         }
     }
 
@@ -157,7 +158,7 @@ public sealed class TlsFiles
     {
         if (problem is not null && _complaints.GetValueOrDefault(message) != problem.Message)
         {
-            TlsLog.FilesKept(_logger, message, _options, problem.Message);
+            TlsLog.FileUnusable(_logger, message, _options, problem.Message);
         }
 
         _complaints[message] = problem?.Message;

@@ -23,6 +23,9 @@ public sealed class ClientSan(
     /// </summary>
     internal static readonly TimeSpan NameWait = TimeSpan.FromMilliseconds(100);
 
+    /// <summary>How long the names of the address are awaited before the other look-ups begin.</summary>
+    internal static readonly TimeSpan AddressWait = TimeSpan.FromMilliseconds(500);
+
     /// <summary>Returns the reason why the certificate is not valid for the address; null if it is.</summary>
     public async Task<string?> RefuseAsync(Certificate certificate, EndPoint? remote, CancellationToken cancellation)
     {
@@ -39,15 +42,15 @@ public sealed class ClientSan(
             return refusal;
         }
 
-        var found = await OrNoneAsync(() => namesOf(address, cancellation)) ?? [];
-        return names.Dns.Exists(name => found.Any(one => IsNamed(name, one)))
-            || await ResolvesAsync(names.Dns.Where(CanBeLookedUp), address, cancellation)
+        // The caller may be a thread that polls sockets, and look-ups begin with reading files.
+        await Task.Yield();
+        return await IsNamedAsync(address, names.Dns, cancellation)
             ? null
             : $"tls: \"{address}\" does not match any of DNSNames [{string.Join(' ', names.Dns.Select(GoText.Quote))}]";
     }
 
     // Here, unlike in other checks, etcd lets a wildcard stand for several labels.
-    private static bool IsNamed(string pattern, string name) =>
+    private static bool Covers(string pattern, string name) =>
         pattern is ['*', '.', ..] ? name.EndsWith(pattern[1..], StringComparison.Ordinal) : name == pattern;
 
     // The system would read "127.1" as an address, and "" as the name of this machine.
@@ -55,8 +58,7 @@ public sealed class ClientSan(
         || (name.Length > 0 && !IPAddress.TryParse(name, out _)
             && name.All(static one => char.IsAsciiLetterOrDigit(one) || one is '.' or '-' or '_'));
 
-    private static async Task<T?> OrNoneAsync<T>(Func<Task<T>> lookUp)
-        where T : class
+    private static async Task<bool> OrFalseAsync(Func<Task<bool>> lookUp)
     {
         try
         {
@@ -64,35 +66,42 @@ public sealed class ClientSan(
         }
         catch (Exception problem) when (problem is SocketException or ArgumentException)
         {
-            return null;
+            return false;
         }
     }
 
-    private async Task<bool> ResolvesAsync(IEnumerable<string> names, IPAddress address, CancellationToken cancellation)
+    // The first look-up that confirms the address decides. Each begins when another has failed, or after a wait.
+    private async Task<bool> IsNamedAsync(IPAddress address, List<string> names, CancellationToken cancellation)
     {
-        var waiting = new Queue<string>(names);
-        var running = new List<Task<IPAddress[]?>>();
-        while (waiting.Count + running.Count > 0)
+        var waiting = new Queue<string>(names.Where(CanBeLookedUp));
+        List<Task<bool>> running = [OrFalseAsync(HasNameAsync)];
+        for (var wait = AddressWait; running.Count > 0; wait = NameWait)
         {
-            if (waiting.TryDequeue(out var name))
-            {
-                running.Add(OrNoneAsync(() => addressesOf(name, cancellation)));
-            }
-
             Task first = Task.WhenAny(running);
-            await first.WaitAsync(waiting.Count > 0 ? NameWait : Timeout.InfiniteTimeSpan, time, cancellation)
+            await first.WaitAsync(waiting.Count > 0 ? wait : Timeout.InfiniteTimeSpan, time, cancellation)
                 .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             cancellation.ThrowIfCancellationRequested();
             foreach (var answer in running.FindAll(static lookUp => lookUp.IsCompleted))
             {
                 running.Remove(answer);
-                if ((await answer ?? []).Select(NameSyntax.Unmapped).Contains(address))
+                if (await answer)
                 {
                     return true;
                 }
             }
+
+            if (waiting.TryDequeue(out var name))
+            {
+                running.Add(OrFalseAsync(() => HasAddressAsync(name)));
+            }
         }
 
         return false;
+
+        async Task<bool> HasNameAsync() =>
+            (await namesOf(address, cancellation)).Any(found => names.Exists(name => Covers(name, found)));
+
+        async Task<bool> HasAddressAsync(string name) =>
+            (await addressesOf(name, cancellation)).Select(NameSyntax.Unmapped).Contains(address);
     }
 }

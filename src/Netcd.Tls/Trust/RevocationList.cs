@@ -18,20 +18,16 @@ internal sealed class RevocationList
     {
     }
 
-    /// <param name="contents">One list in DER, or any number of lists in PEM.</param>
+    /// <param name="contents">One list in DER, or any number of lists in PEM, also beside other blocks.</param>
     /// <exception cref="CryptographicException">The contents are neither valid DER nor valid PEM.</exception>
     public static RevocationList Parse(byte[] contents)
     {
         var revoked = new RevocationList();
         try
         {
-            var blocks = PemBlock.ReadAll(contents);
-            blocks.ForEach(block => revoked.Add(block.Content));
-            if (blocks.Count == 0)
-            {
-                revoked.Add(contents);
-            }
-
+            var lists = PemBlock.ReadAll(contents).FindAll(static block => block.Label == "X509 CRL");
+            revoked.Add(lists is [var first, ..] ? first.Content : contents);
+            lists.Skip(1).ToList().ForEach(revoked.TryAdd);
             return revoked;
         }
         catch (AsnContentException error)
@@ -52,10 +48,38 @@ internal sealed class RevocationList
     private static string Hex(BigInteger serial) =>
         Convert.ToHexStringLower(serial.ToByteArray(isUnsigned: true, isBigEndian: true));
 
+    private static bool TrySkipTime(AsnReader reader) =>
+        reader.HasData && (reader.PeekTag() == Asn1Tag.UtcTime || reader.PeekTag() == Asn1Tag.GeneralizedTime)
+        && !reader.ReadEncodedValue().IsEmpty;
+
+    private static void SkipTime(AsnReader reader)
+    {
+        if (!TrySkipTime(reader))
+        {
+            throw new AsnContentException();
+        }
+    }
+
+    // etcd reads only the first list. A damaged later one must not keep that from replacing an old list.
+    private void TryAdd(PemBlock block)
+    {
+        try
+        {
+            Add(block.Content);
+        }
+        catch (AsnContentException)
+        {
+            // The serial numbers that could be read stay revoked.
+        }
+    }
+
+    // It reads the fields that it does not need, too. Otherwise half a file, or a certificate request, could pass for a
+    // list that revokes nobody.
     private void Add(byte[] der)
     {
         // CertificateList ::= SEQUENCE { tbsCertList, signatureAlgorithm, signatureValue }
-        var list = new AsnReader(der, AsnEncodingRules.DER).ReadSequence();
+        var file = new AsnReader(der, AsnEncodingRules.DER);
+        var list = file.ReadSequence();
         var body = list.ReadSequence();
 
         // TBSCertList ::= SEQUENCE { version?, signature, issuer, thisUpdate, nextUpdate?, revokedCertificates?, [0]? }
@@ -64,32 +88,28 @@ internal sealed class RevocationList
             body.ReadEncodedValue();
         }
 
+        body.ReadSequence().ReadObjectIdentifier();
         body.ReadSequence();
-        body.ReadSequence();
-        body.ReadEncodedValue();
-        if (body.HasData && body.PeekTag() is { TagClass: TagClass.Universal } tag && tag.TagValue is
-            (int)UniversalTagNumber.UtcTime or (int)UniversalTagNumber.GeneralizedTime)
-        {
-            body.ReadEncodedValue();
-        }
-
+        SkipTime(body);
+        _ = TrySkipTime(body);
         if (body.HasData && body.PeekTag() == Asn1Tag.Sequence)
         {
-            var entries = body.ReadSequence();
-            while (entries.HasData)
+            for (var entries = body.ReadSequence(); entries.HasData;)
             {
-                _serials.Add(BigInteger.Abs(entries.ReadSequence().ReadInteger()));
+                var entry = entries.ReadSequence();
+                _serials.Add(BigInteger.Abs(entry.ReadInteger()));
+                SkipTime(entry);
             }
         }
 
-        // Read the rest, too. Otherwise half a file could pass for a complete list.
         while (body.HasData)
         {
             body.ReadEncodedValue();
         }
 
-        list.ReadSequence();
-        list.ReadEncodedValue();
+        list.ReadSequence().ReadObjectIdentifier();
+        list.ReadBitString(out _);
         list.ThrowIfNotEmpty();
+        file.ThrowIfNotEmpty();
     }
 }

@@ -41,6 +41,7 @@ internal static class Verifier
         {
             [] => $"tls: {sender} didn't provide a certificate",
             [{ Key.Kind: KeyKind.Other }, ..] => $"tls: {sender} certificate contains an unsupported public key",
+            [{ Key.Weakness: { } weak }, ..] => $"tls: invalid signature by the {sender} certificate: {weak}",
             _ when Array.Exists(parsed, static one => one.Key.RsaBits > RsaBitsMax) =>
                 $"tls: {sender} sent certificate containing RSA key larger than {RsaBitsMax} bits",
             _ => null,

@@ -9,12 +9,12 @@ namespace Netcd.Fuzzing.Targets;
 /// A revocation list in DER or PEM, in any encoding of text. It passes through all of netcd's own code for PEM text and
 /// ASN.1, and through none of OpenSSL.
 /// </summary>
-internal sealed class PemTarget() : FuzzTarget("pem", inputBytesMax: 256)
+internal sealed class PemTarget() : FuzzTarget("pem", inputBytesMax: 512)
 {
     public override IEnumerable<byte[]> Seeds()
     {
         var list = ShortestList();
-        var text = PemEncoding.WriteString("X", list);
+        var text = PemEncoding.WriteString("X509 CRL", list);
         yield return list;
         yield return Encoding.ASCII.GetBytes(text + text);
         yield return [.. Encoding.UTF8.Preamble, .. Encoding.UTF8.GetBytes(text)];
@@ -44,27 +44,28 @@ internal sealed class PemTarget() : FuzzTarget("pem", inputBytesMax: 256)
         return true;
     }
 
-    // Revokes the serial number 7. The parts that netcd ignores are empty.
+    // Revokes the serial number 7. The parts that netcd ignores are as short as possible.
     private static byte[] ShortestList()
     {
+        byte[] algorithm = [0x30, 3, 6, 1, 1];
         var der = new AsnWriter(AsnEncodingRules.DER);
         using (der.PushSequence())
         {
             using (der.PushSequence())
             {
                 der.WriteInteger(1);
+                der.WriteEncodedValue(algorithm);
                 der.PushSequence().Dispose();
-                der.PushSequence().Dispose();
-                der.WriteNull();
                 der.WriteUtcTime(DateTimeOffset.UnixEpoch);
                 using (der.PushSequence())
                 using (der.PushSequence())
                 {
                     der.WriteInteger(7);
+                    der.WriteUtcTime(DateTimeOffset.UnixEpoch);
                 }
             }
 
-            der.PushSequence().Dispose();
+            der.WriteEncodedValue(algorithm);
             der.WriteBitString([]);
         }
 

@@ -162,7 +162,7 @@ public sealed class ClientCertificateTests : IDisposable
     }
 
     [Fact]
-    public async Task An_incomplete_revocation_list_does_not_replace_the_previous_one()
+    public async Task While_the_revocation_list_is_incomplete_or_missing_all_clients_are_rejected()
     {
         var client = _pki.Client();
         _pki.Revoke(client);
@@ -176,10 +176,12 @@ public sealed class ClientCertificateTests : IDisposable
         {
             await File.WriteAllBytesAsync(_pki.CrlFile, whole[..length]);
             Assert.False(await TrustingClient.CanCallAsync(server, client));
-            Assert.True(await TrustingClient.CanCallAsync(server, good));
+            Assert.False(await TrustingClient.CanCallAsync(server, good));
         }
 
         File.Delete(_pki.CrlFile);
+        Assert.False(await TrustingClient.CanCallAsync(server, good));
+        await File.WriteAllBytesAsync(_pki.CrlFile, whole);
         Assert.False(await TrustingClient.CanCallAsync(server, client));
         Assert.True(await TrustingClient.CanCallAsync(server, good));
     }

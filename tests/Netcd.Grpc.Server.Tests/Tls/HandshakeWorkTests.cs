@@ -15,7 +15,9 @@ public sealed class HandshakeWorkTests
         var isOnPool = await Task.Factory.StartNew(
             async () =>
             {
-                await work.BeginAsync();
+                var turn = work.BeginAsync();
+                Assert.False(SpinWait.SpinUntil(() => turn.GetAwaiter().IsCompleted, 20));
+                await turn;
                 return Thread.CurrentThread.IsThreadPoolThread;
             },
             CancellationToken.None,

@@ -135,8 +135,10 @@ public sealed class TcpProxyTests : IDisposable
             async (listener, stop) => incoming = await listener.AcceptSocketAsync(stop));
         using var client = new TcpClient();
         await client.ConnectAsync(proxy.EndPoint);
-        await client.GetStream().WriteAsync("x"u8.ToArray());
-        await client.GetStream().ReadExactlyAsync(new byte[1], TestTimeout.Token());
+
+        // The member closes a connection when it has answered, so this one stays quiet.
+        await Eventually.TrueAsync(() => incoming?.GetSocketOption(SocketOptionLevel.Tcp, SocketOptionName.TcpKeepAliveTime) is 15
+            && incoming.GetSocketOption(SocketOptionLevel.Socket, SocketOptionName.KeepAlive) is 1);
         using var outgoing = await new Remote(record).TryConnectAsync(TestTimeout.Token());
 
         Assert.All([incoming, outgoing], static socket =>

@@ -1,3 +1,4 @@
+using System.IO.Pipes;
 using System.Net;
 using System.Net.Security;
 using System.Net.Sockets;
@@ -94,9 +95,26 @@ public sealed class TlsClientTests : IDisposable
 
         await stream.DisposeAsync();
 
-        await Assert.ThrowsAsync<IOException>(() => read);
+        // The socket is shut down and then closed, so the read sees the end or an error.
+        Assert.True(await Record.ExceptionAsync(() => read.WaitAsync(TestTimeout.Token())) is IOException || await read.WaitAsync(TimeSpan.Zero) == 0);
         await Assert.ThrowsAsync<IOException>(() => stream.WriteAsync(new byte[1]).AsTask());
         Assert.Equal(" CN=client", await echo);
+    }
+
+    [Fact]
+    public async Task A_file_that_hangs_holds_neither_the_caller_nor_its_time_limit()
+    {
+        var client = new TlsClient(_files.Client, _files.Time);
+        using var pipe = new AnonymousPipeServerStream(PipeDirection.Out);
+        using var readingEnd = pipe.ClientSafePipeHandle;
+        File.Delete(_files.At("client.crt"));
+        File.CreateSymbolicLink(_files.At("client.crt"), $"/dev/fd/{readingEnd.DangerousGetHandle()}");
+        using var limit = new CancellationTokenSource();
+
+        var attempts = Enumerable.Range(0, 100).Select(_ => client.AuthenticateAsync(new MemoryStream(), "a", false, limit.Token)).ToList();
+        await limit.CancelAsync();
+
+        await Assert.AllAsync(attempts, attempt => Assert.ThrowsAnyAsync<OperationCanceledException>(() => attempt));
     }
 
     private async Task<string> RefusalAsync(TlsClientOptions options, string host = "localhost")

@@ -25,7 +25,7 @@ public sealed class CertifiedKeyTests
             _ => [own.Key.Pkcs8],
         };
 
-        foreach (var label in new[] { "PRIVATE KEY", "RSA PRIVATE KEY", "EC PRIVATE KEY", "ECDSA PRIVATE KEY" })
+        foreach (var label in new[] { "PRIVATE KEY", "RSA PRIVATE KEY", "EC PRIVATE KEY", "ECDSA PRIVATE KEY", "ENCRYPTED PRIVATE KEY" })
         {
             foreach (var key in forms.Select(form => PemEncoding.WriteString(label, form) + "\n"))
             {
@@ -46,7 +46,7 @@ public sealed class CertifiedKeyTests
     public void A_CA_that_is_commented_out_or_cut_off_is_not_trusted_and_hides_no_other()
     {
         var (off, cut, on) = (new Party("off"), new Party("cut"), new Party("on"));
-        var file = $"# {off.Pem}{cut.Pem[..200]}\n{on.Pem.Replace("CERTIFICATE", "CA")}{on.KeyPem}";
+        var file = $"# {off.Pem}{off.Pem.TrimEnd()} off\n{off.Pem.Insert(27, " note: off")}{cut.Pem[..200]}\n{on.Pem.Replace("CERTIFICATE", "CA")}{on.KeyPem}";
 
         var pool = CertificateFile.ReadAuthorities(new PemFile("ca", Encoding.ASCII.GetBytes(file)));
 

@@ -42,6 +42,17 @@ public sealed class ExpiryWatchTests : IDisposable
         Assert.Matches("^a certificate authority expired at .* subject=CN=old ", Assert.Single(_files.Lines));
     }
 
+    [Fact]
+    public void A_cross_signed_CA_is_reported_although_its_own_form_lasts()
+    {
+        var crossSigned = new Party("root", new Party("old"), X509Parts.Ca) { Key = _files.Root.Key, Days = (-99, 1), Serial = 7 };
+        _files.Write("server", _files.Leaf("server"), crossSigned, _files.Root);
+
+        using var watch = new ExpiryWatch([_files.Serve().Files], _files.Time, _files.Lines);
+
+        Assert.Matches("^a certificate authority expires at .* serial-number=07 ", Assert.Single(_files.Lines));
+    }
+
     private void Pass(int hours)
     {
         _files.Time.Suspend(TimeSpan.FromHours(hours));

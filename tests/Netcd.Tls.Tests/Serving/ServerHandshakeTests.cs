@@ -68,6 +68,35 @@ public sealed class ServerHandshakeTests : IDisposable
     }
 
     [Fact]
+    public void A_list_in_PEM_counts_whatever_follows_it()
+    {
+        WriteList(7);
+        var server = _files.Serve(_files.Server with { CrlFile = _files.At("crl") });
+        Assert.Null(_files.Shake(server).Refusal);
+
+        WriteList(2);
+        var list = PemEncoding.WriteString("X509 CRL", File.ReadAllBytes(_files.At("crl")));
+        File.WriteAllText(_files.At("crl"), $"{list}\n{_files.Root.Pem}{PemEncoding.WriteString("X509 CRL", [1])}");
+
+        Assert.EndsWith("02 revoked", _files.Shake(server).Refusal);
+    }
+
+    [Fact]
+    public void A_file_that_is_not_exactly_a_list_refuses_everybody()
+    {
+        WriteList(7);
+        var server = _files.Serve(_files.Server with { CrlFile = _files.At("crl") });
+        Assert.Null(_files.Shake(server).Refusal);
+        var request = new CertificateRequest("CN=a", (ECDsa)_files.Root.Key.Framework, HashAlgorithmName.SHA256).CreateSigningRequest();
+
+        foreach (var file in new[] { [.. File.ReadAllBytes(_files.At("crl")), 10], request, _files.Root.Raw })
+        {
+            File.WriteAllBytes(_files.At("crl"), file);
+            Assert.StartsWith("x509: malformed crl", _files.Shake(server).Refusal);
+        }
+    }
+
+    [Fact]
     public void Only_the_serial_numbers_of_certificates_that_the_client_sends_can_be_revoked()
     {
         WriteList(_files.Root.Serial);

@@ -31,10 +31,12 @@ public sealed class ClientSanTests
         Assert.Empty(_asked);
     }
 
-    [Fact]
-    public async Task A_name_without_an_answer_does_not_hold_up_the_next()
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_look_up_without_an_answer_does_not_hold_up_the_next(bool isAddressSilent)
     {
-        var check = RefuseAsync("DNS:silent DNS:silent DNS:here DNS:never");
+        var check = RefuseAsync("DNS:silent DNS:silent DNS:here DNS:never", isAddressSilent);
 
         await Eventually.TrueAsync(() =>
         {
@@ -46,8 +48,13 @@ public sealed class ClientSanTests
         Assert.Equal(["silent", "silent", "here"], _asked);
     }
 
-    private Task<string?> RefuseAsync(string names) =>
-        new ClientSan((_, _) => Task.FromResult<IReadOnlyList<string>>(["a.first", "b.c.second"]), AddressesOf, _time).RefuseAsync(
+    private Task<string?> RefuseAsync(string names, bool isAddressSilent = false) =>
+        new ClientSan(
+            (_, _) => isAddressSilent
+                ? new TaskCompletionSource<IReadOnlyList<string>>().Task
+                : Task.FromResult<IReadOnlyList<string>>(["a.first", "b.c.second"]),
+            AddressesOf,
+            _time).RefuseAsync(
             new Party("peer", null, X509Parts.San(names.Split(' '))).Certificate,
             new IPEndPoint(IPAddress.Loopback.MapToIPv6(), 40_000),
             TestTimeout.Token());

@@ -55,12 +55,13 @@ public sealed class VerifierTests
     [InlineData("RSA 1024",        null)]
     [InlineData("RSA 512",         "512-bit keys are insecure")]
     [InlineData("brainpoolP256r1", "unsupported elliptic curve")]
-    public void A_CA_may_have_the_keys_that_Go_knows(string key, string? reason)
+    public void CAs_and_leaves_may_have_the_keys_that_Go_knows(string key, string? reason)
     {
         var issuing = new Party("issuing", Root, Ca) { Key = PartyKey.Of(key) };
         var forger = new Party("issuing", Root, Ca) { Key = PartyKey.Of(key) };
 
         Check(reason, Refuse([new Party("leaf", issuing), issuing], Root));
+        Check(reason, Refuse([new Party("leaf", Root) { Key = issuing.Key }], Root));
         Assert.NotNull(Refuse([new Party("leaf", forger), issuing], Root));
     }
 
