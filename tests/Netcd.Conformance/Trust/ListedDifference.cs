@@ -3,7 +3,7 @@ using Netcd.Conformance.Trust.Probes;
 
 namespace Netcd.Conformance.Trust;
 
-/// <summary>A known case that Go accepts and netcd treats differently. What Go refuses has no excuse.</summary>
+/// <summary>A known case that Go accepts and netcd treats differently.</summary>
 /// <param name="Words">Words of its row in the section "Differences from Go" of <c>docs/security.md</c>.</param>
 /// <param name="Reason">Why netcd differs.</param>
 /// <param name="Covers">Whether a difference is this one.</param>
@@ -22,5 +22,16 @@ internal sealed record ListedDifference(string Words, string Reason, Func<TrustR
                 && result.Pki.Has("[with the leaf] [second in PEM]")),
         new("a field after its signature", "OpenSSL cannot read such a certificate",
             result => !result.Netcd.Accepts && result.Pki.Has("[a field after it]")),
+    ];
+
+    /// <summary>
+    /// Forms of files that netcd's releases have always read, and Go does not: words of the oddity, and of the row.
+    /// </summary>
+    public static readonly (string Oddity, string Words)[] FileForms =
+    [
+        ("[a byte order mark]", "with a byte-order mark"), ("[indented]", "indented"),
+        ("[no line ends between blocks]", "no line breaks"), ("[a comment before PEM]", "in PEM after other text"),
+        ("in the CA file [a key]", "A key or another block in the CA file"),
+        ("in the CA file [curve parameters]", "A key or another block in the CA file"),
     ];
 }

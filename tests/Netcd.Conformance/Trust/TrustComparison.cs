@@ -67,6 +67,7 @@ internal sealed class TrustComparison(string keptFolder)
         var netcd = answers[2].Concat(answers[3]).ToDictionary();
         var all = answers[0].Concat(answers[1])
             .Select(go => new TrustResult(go.Key.Item1, go.Key.Item2, go.Value, netcd[go.Key]));
+        all = await AskGoWithPlainFilesAsync([.. all]);
         var explained = await Task.WhenAll(all.Select(async result => !result.IsFault ? result : result with
         {
             Go = await ExplainAsync(result, result.Go, goServer, goCtl),
@@ -88,6 +89,24 @@ internal sealed class TrustComparison(string keptFolder)
         }
 
         return true;
+    }
+
+    // A form of a file excuses an acceptance only if Go accepts the same certificates and lists without it.
+    private static async Task<TrustResult[]> AskGoWithPlainFilesAsync(TrustResult[] results)
+    {
+        var accepted = new HashSet<(Pki, TrustQuestion)>();
+        foreach (var pki in results.Where(result => result.Outcome == TrustOutcome.AcceptedAlthoughGoRefuses)
+            .Select(result => result.Pki).Distinct().Where(pki => ListedDifference.FileForms.Any(form => pki.Has(form.Oddity))))
+        {
+            pki.IsPlain = true;
+            using var batch = new PkiBatch([pki]);
+            pki.IsPlain = false;
+            await using var server = new ServerProbe(ServerKind.Go, batch);
+            var answers = await Task.WhenAll(server.AskAllAsync(), new EtcdctlProbe(Programs.GoEtcdctl, batch).AskAllAsync());
+            accepted.UnionWith(answers.SelectMany(some => some).Where(answer => answer.Value.Accepts).Select(answer => answer.Key));
+        }
+
+        return [.. results.Select(result => result with { GoAcceptsPlainFiles = accepted.Contains((result.Pki, result.Question)) })];
     }
 
     private static async Task<TrustAnswer> ExplainAsync(

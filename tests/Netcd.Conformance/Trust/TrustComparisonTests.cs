@@ -2,13 +2,40 @@ using Netcd.Conformance.Trust.Certificates;
 using Netcd.Conformance.Trust.Generator;
 using Netcd.Conformance.Trust.Probes;
 using Netcd.TestKit;
+using Xunit.Abstractions;
 
 namespace Netcd.Conformance.Trust;
 
-/// <summary>The parts of <c>tools/compare-trust</c>.</summary>
-public sealed class TrustComparisonTests
+/// <summary>netcd trusts whom Go trusts. <c>tools/compare-trust</c> runs more seeds.</summary>
+public sealed class TrustComparisonTests(ITestOutputHelper output)
 {
     private const int Seeds = 100;
+
+    [Fact]
+    public async Task A_hundred_PKIs_get_the_same_answers_as_from_Go()
+    {
+        var comparison = new TrustComparison(Path.Combine(Fixtures.RepositoryRoot, "artifacts", "trust"));
+        var all = new List<IReadOnlyList<TrustResult>>();
+        comparison.Compared = all.Add;
+
+        await comparison.RunAsync(Enumerable.Range(1, Seeds), jobs: 2, CancellationToken.None);
+
+        output.WriteLine(comparison.Report.ToString());
+        var faults = all.Where(results => results.Any(result => result.IsFault)).Select(comparison.Describe);
+        Assert.True(comparison.Report.Faults == 0, string.Join('\n', faults));
+        Assert.Equal(Seeds, comparison.Report.Pkis);
+
+        // A generator or a probe with a fault would make both programs refuse everything.
+        foreach (var question in all.SelectMany(results => results).GroupBy(result => result.Question))
+        {
+            Assert.InRange(question.Count(result => result.Go.Accepts), Seeds / 4, Seeds * 3 / 4);
+        }
+
+        var onMetricsPort = all.SelectMany(results => results)
+            .Where(result => result.Question == TrustQuestion.MetricsPort && result.Pki.Seed <= DeployedOddities.All.Length)
+            .OrderBy(result => result.Pki.Seed);
+        Assert.Equal(DeployedOddities.All.Select(one => one.GoAccepts), onMetricsPort.Select(one => one.Go.Accepts));
+    }
 
     [Fact]
     public void The_hundred_PKIs_have_every_oddity() => Assert.InRange(PkiGenerator.Oddities.Count, 1, Seeds);
@@ -30,6 +57,7 @@ public sealed class TrustComparisonTests
         var section = Assert.Single(page.Split("\n#"), part => part.TrimStart('#', ' ').StartsWith("Differences from Go"));
 
         Assert.All(ListedDifference.All, listed => Assert.Contains(listed.Words, section));
+        Assert.All(ListedDifference.FileForms, form => Assert.Contains(form.Words, section));
     }
 
     [Fact]

@@ -6,6 +6,9 @@ internal enum TrustOutcome
     BothAccept,
     BothRefuse,
     ListedDifference,
+
+    /// <summary>Go cannot read a file in this form, and accepts the same PKI in plain files.</summary>
+    OnlyNetcdReadsTheFile,
     OtherDifference,
     AcceptedAlthoughGoRefuses,
 }

@@ -28,7 +28,7 @@ internal sealed class TrustReport
     public override string ToString()
     {
         string[] titles =
-            ["both accept", "both refuse", "listed difference", "other difference", "accepted although Go refuses"];
+            ["both accept", "both refuse", "listed difference", "only netcd reads the file", "other difference", "accepted although Go refuses"];
         var rows = Enum.GetNames<TrustQuestion>().Append(WholePki).Select(row => $"{row,-12}" + string.Join(
             "  ", titles.Select((title, i) => $"{_counts.GetValueOrDefault((row, (TrustOutcome)i))}".PadLeft(title.Length))));
         return string.Join('\n', rows.Prepend($"{"",-12}{string.Join("  ", titles)}"));

@@ -66,9 +66,14 @@ internal sealed class Pki
     /// <summary>Whether the programs also get the leaf's files as their own pair.</summary>
     public bool IsOwnPair { get; set; }
 
-    public string CaText => Layout(string.Concat(CaFile.Select(block => block.Render())));
+    /// <summary>Whether the files are written without the forms that only netcd reads. All certificates stay.</summary>
+    public bool IsPlain { get; set; }
 
-    public string CertText => Layout(string.Concat(CertFile.Select(block => block.Render())));
+    public string CaText => IsPlain
+        ? string.Concat(CaFile.Where(block => block.Certificate is not null).Select(block => block.Render()))
+        : Layout(string.Concat(CaFile.Select(block => block.Render())));
+
+    public string CertText => string.Concat(CertFile.Select(block => block.Render())) is var text && IsPlain ? text : Layout(text);
 
     /// <summary>The certificates that the probes send.</summary>
     public IReadOnlyList<CertificateDraft> Sent => [.. CertFile.Select(one => one.Certificate).OfType<CertificateDraft>()];

@@ -50,7 +50,7 @@ internal static class RevocationOddities
         BigInteger[] Serials() => [revokes ? pki.Leaf.Serial : 99];
         pki.RevocationLists.Add(pki.PickNamed<Func<byte[]>>(
             ("PEM", () => Pem(List(pki, Serials()))),
-            ("a comment before PEM", () => Pem(List(pki, Serials()), "# revoked\n")),
+            ("a comment before PEM", () => Pem(List(pki, Serials()), pki.IsPlain ? "" : "# revoked\n")),
             ("second in PEM", () => [.. Pem(List(pki, 98)), .. Pem(List(pki, Serials()))]),
             ("expired", () => List(pki.Root.Subject, -1, Serials())),
             ("of another CA", () => List(pki.NameOf("other"), 30, Serials())),
