@@ -8,7 +8,9 @@ namespace Netcd.Conformance.Platform;
 public sealed class AddressSpaceTests : IDisposable
 {
     private const string NoRoom = "do not fit into the address space that the process may use (ulimit -v)";
-    private static readonly string[] OneGigabyte = ["prlimit", "--as=1073741824"];
+
+    // Only the soft limit, because a test sets the exact one later. With many threads, that is a little higher.
+    private static readonly string[] OneGigabyte = ["prlimit", "--as=1073741824:"];
 
     private readonly TemporaryDirectory _directory = new();
 
