@@ -134,6 +134,10 @@ internal static unsafe partial class LibSsl
     internal static partial void SSL_set_bio(nint session, nint input, nint output);
 
     [LibraryImport(Library)]
+    internal static partial void SSL_set_msg_callback(
+        nint session, delegate* unmanaged<int, int, int, byte*, nuint, nint, nint, void> callback);
+
+    [LibraryImport(Library)]
     internal static partial int SSL_accept(nint session);
 
     [LibraryImport(Library)]

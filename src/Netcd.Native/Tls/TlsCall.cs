@@ -13,6 +13,8 @@ internal sealed unsafe class TlsCall
     private const int SourceOrSink = 0x400;
     private const int ShouldRetryRead = 0x09;
     private const int FlushCommand = 11;
+    private const int HandshakeContent = 22;
+    private const byte CertificateMessage = 11;
 
     private static readonly Lazy<nint> Method = new(CreateMethod);
 
@@ -22,6 +24,7 @@ internal sealed unsafe class TlsCall
     private byte* _input;
     private IBufferWriter<byte>? _output;
     private Func<byte[][], CertificateVerdict>? _verify;
+    private byte[]? _certificateMessage;
     private Exception? _failure;
 
     /// <summary>Number of received bytes that OpenSSL has not taken.</summary>
@@ -62,6 +65,16 @@ internal sealed unsafe class TlsCall
         return call;
     }
 
+    /// <summary>Keeps the message with the other side's certificates, which the same call then verifies.</summary>
+    [UnmanagedCallersOnly]
+    internal static void Observe(int isSent, int version, int type, byte* bytes, nuint length, nint session, nint state)
+    {
+        if (isSent == 0 && type == HandshakeContent && length > 0 && bytes[0] == CertificateMessage)
+        {
+            _current?._certificateMessage = new ReadOnlySpan<byte>(bytes, (int)length).ToArray();
+        }
+    }
+
     /// <summary>Decides on the other side's certificates. OpenSSL then checks that it has the key.</summary>
     [UnmanagedCallersOnly]
     internal static int Verify(nint store, nint state)
@@ -73,9 +86,14 @@ internal sealed unsafe class TlsCall
             // The stack has the certificates as they were sent, the sender's own first.
             var stack = LibSsl.X509_STORE_CTX_get0_untrusted(store);
             var chain = new byte[LibSsl.OPENSSL_sk_num(stack)][];
+            ReadOnlySpan<byte> rest = call?._certificateMessage;
             for (var i = 0; i < chain.Length; i++)
             {
-                chain[i] = Encode(LibSsl.OPENSSL_sk_value(stack, i));
+                // OpenSSL also reads lengths that are not DER, and writes them correctly. Go cannot parse those.
+                var encoded = Encode(LibSsl.OPENSSL_sk_value(stack, i));
+                var start = rest.IndexOf(encoded);
+                chain[i] = start < 0 ? [] : encoded;
+                rest = start < 0 ? [] : rest[(start + encoded.Length)..];
             }
 
             verdict = call?._verify?.Invoke(chain) ?? CertificateVerdict.Rejected;
@@ -94,6 +112,7 @@ internal sealed unsafe class TlsCall
         _input = null;
         _output = null;
         _verify = null;
+        _certificateMessage = null;
         if (_failure is { } failure)
         {
             _failure = null;

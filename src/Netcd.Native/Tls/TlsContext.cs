@@ -28,6 +28,9 @@ public sealed unsafe class TlsContext : SafeHandleZeroOrMinusOneIsInvalid
     private const ulong ServerPreference = 0x400000;
     private const ulong NoRenegotiation = 0x40000000;
 
+    // In both directions, from OpenSSL 3.2 on. Go has none.
+    private const ulong NoCertificateCompression = 0x300000000;
+
     // SSL_VERIFY_PEER and SSL_VERIFY_FAIL_IF_NO_PEER_CERT.
     private const int RequireCertificate = 0x3;
 
@@ -110,7 +113,9 @@ public sealed unsafe class TlsContext : SafeHandleZeroOrMinusOneIsInvalid
     {
         // A resumed session would still be based on the old CA file or revocation list, so there is no resumption.
         LibSsl.SSL_CTX_set_options(
-            this, NoTicket | NoCompression | NoRenegotiation | ServerPreference | ChaChaIfClientPrefersIt);
+            this,
+            NoTicket | NoCompression | NoCertificateCompression | NoRenegotiation | ServerPreference
+                | ChaChaIfClientPrefersIt);
         LibSsl.SSL_CTX_ctrl(this, SetSessionCache, 0, 0);
         Check(LibSsl.SSL_CTX_set_num_tickets(this, 0) == 1);
 

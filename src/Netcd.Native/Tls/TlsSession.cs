@@ -45,6 +45,7 @@ public sealed unsafe class TlsSession : IDisposable
         }
 
         LibSsl.SSL_set_bio(_session, bio, bio);
+        LibSsl.SSL_set_msg_callback(_session, &TlsCall.Observe);
     }
 
     /// <summary>Whether the other side has sent its closing alert.</summary>
@@ -103,6 +104,11 @@ public sealed unsafe class TlsSession : IDisposable
             var isComplete = (_isServer ? LibSsl.SSL_accept(session) : LibSsl.SSL_connect(session)) == 1;
             consumed = received.Length - call.InputBytes;
             _hasFailed |= !isComplete && !call.IsStarved;
+            if (isComplete)
+            {
+                LibSsl.SSL_set_msg_callback(session, null);
+            }
+
             call.End();
             return _hasFailed ? throw new AuthenticationException(LibSsl.TakeError()) : isComplete;
         }

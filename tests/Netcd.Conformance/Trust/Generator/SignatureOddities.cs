@@ -29,6 +29,7 @@ internal static class SignatureOddities
             one.Issuer.Key = pki.NewKey(pki.Percent(70) ? one.Issuer.Key.Kind : null);
         }, 2),
         new("a malformed signature", Malformed, 2),
+        new("a length that is not DER", LongLength),
     ];
 
     /// <summary>Gives the issuer a key for the method. If another oddity changes that key, the method goes.</summary>
@@ -50,6 +51,15 @@ internal static class SignatureOddities
         var method = SignatureMethod.Pss(
             hash, pki.Percent(85) ? hash : pki.Choose("SHA1", "SHA512"), pki.Percent(30) ? hashBytes : salt, salt);
         SignWith(pki, pki.Any(), PoolKeyKind.Rsa2048, method);
+    }
+
+    // The outermost length gets a leading zero. OpenSSL reads that, and would hand on the corrected form.
+    private static void LongLength(Pki pki)
+    {
+        pki.IsAlone = true;
+        pki.Leaf.Assemble = (content, algorithm, bits) => Der.Sequence(content, algorithm, Der.Bits(bits)) is [var tag, var size, .. var rest]
+            ? [tag, (byte)(size + 1), 0, .. rest]
+            : [];
     }
 
     private static void Malformed(Pki pki)
