@@ -6,7 +6,7 @@ namespace Netcd.Fuzzing.Engine;
 internal static class Instrumentation
 {
     private static readonly string[] Projects =
-        ["Api", "Base", "Bbolt", "Grpc", "Grpc.Server", "Http2", "Peer", "Raft", "Server", "Store", "Wal", "Web"];
+        ["Api", "Base", "Bbolt", "Grpc", "Grpc.Server", "Http2", "Peer", "Raft", "Server", "Store", "Tls", "Wal", "Web"];
 
     // Their branches depend on lengths and checksums, and say nothing about a parser.
     private static readonly string[] LeftOut = ["Netcd.Base.Crc32C", "Netcd.Base.Prng", "Netcd.Base.Invariant"];
