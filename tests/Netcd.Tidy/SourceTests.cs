@@ -35,6 +35,8 @@ public sealed partial class SourceTests
         Assert.Empty(
             Checkout.Sources
                 .Where(file => file is not ("tests/Netcd.Tidy/SourceTests.cs"
+                    or "tests/Netcd.Conformance/Infrastructure/ReleaseFactAttribute.cs"
+                    or "tests/Netcd.Conformance/Infrastructure/ReleaseTheoryAttribute.cs"
                     or "tests/Netcd.Conformance/Kubernetes/KubernetesFactAttribute.cs"
                     or "tests/Netcd.Kubernetes.Tests/Support/GoldenFactAttribute.cs"))
                 .Where(file => Checkout.Text(file).Contains("Skip = ", StringComparison.Ordinal)));

@@ -27,9 +27,18 @@ internal static class Programs
         ServerKind.NetcdOnRuntime => Require(
             Path.Combine(Fixtures.RepositoryRoot, "artifacts", "on-runtime", "etcd"),
             "NETCD_NATIVE=no NETCD_OUTPUT=artifacts/on-runtime ./publish etcd"),
-        ServerKind.Go3423 => OfRelease("3.4.23", "etcd"),
-        ServerKind.Go3516 => OfRelease("3.5.16", "etcd"),
-        _ => GoEtcd,
+        _ => Of(kind, "etcd"),
+    };
+
+    /// <summary>The program etcd, etcdctl or etcdutl of the same release as a server.</summary>
+    public static string Of(ServerKind kind, string name) => kind switch
+    {
+        ServerKind.Go3423 => OfRelease("3.4.23", name),
+        ServerKind.Go3516 => OfRelease("3.5.16", name),
+        ServerKind.Go => Peer(name),
+        ServerKind.Go36 => Optional("3.6", name),
+        ServerKind.Go37 => Optional("3.7", name),
+        _ => Own(name),
     };
 
     /// <summary>A program of an older release of real etcd: 3.4.23 (without etcdutl) or 3.5.16.</summary>
@@ -52,6 +61,9 @@ internal static class Programs
             : null;
         return Require(Path.Combine(newest ?? Path.Combine(Peers, "3.5"), name), "tools/get-peers");
     }
+
+    private static string Optional(string release, string name) => Path.Combine(
+        OptionalReleases.FolderOf(release) ?? throw new InvalidOperationException($"{Peers} has no etcd {release}"), name);
 
     private static string Require(string path, string command) =>
         File.Exists(path)

@@ -17,4 +17,10 @@ public enum ServerKind
 
     /// <summary>etcd 3.5.16, which writes a member to its database only when the member is added.</summary>
     Go3516,
+
+    /// <summary>etcd 3.6, which not every machine has (<see cref="OptionalReleases"/>).</summary>
+    Go36,
+
+    /// <summary>etcd 3.7, which not every machine has (<see cref="OptionalReleases"/>).</summary>
+    Go37,
 }

@@ -1,0 +1,31 @@
+namespace Netcd.Conformance.Infrastructure;
+
+/// <summary>
+/// The releases of real etcd that <c>tools/get-peers</c> cannot fetch, because Debian has no packages of them. Tests use
+/// one if <see cref="Programs.Peers"/> has a folder such as <c>3.7.1</c> with etcd, etcdctl and etcdutl.
+/// </summary>
+internal static class OptionalReleases
+{
+    /// <summary>The newest folder of a release such as <c>3.7</c>; null if there is none.</summary>
+    public static string? FolderOf(string release) => Directory.Exists(Programs.Peers)
+        ? Directory.GetDirectories(Programs.Peers, $"{release}.*")
+            .MaxBy(path => Version.TryParse(Path.GetFileName(path), out var version) ? version : new Version())
+        : null;
+
+    /// <summary>
+    /// Why something that needs these programs is left out, in the words that <c>tools/run-tests</c> lists. Null if all
+    /// are there.
+    /// </summary>
+    public static string? LeftOut(params ServerKind[] needed)
+    {
+        var missing = needed.Order().Select(NameOf).OfType<string>().Where(name => FolderOf(name) is null).ToList();
+        return missing.Count == 0 ? null : $"left out (NETCD_PEERS has no etcd {string.Join(" and no ", missing)})";
+    }
+
+    private static string? NameOf(ServerKind kind) => kind switch
+    {
+        ServerKind.Go36 => "3.6",
+        ServerKind.Go37 => "3.7",
+        _ => null,
+    };
+}
