@@ -5,10 +5,10 @@ namespace Netcd.Base;
 /// </summary>
 public static class ServerVersion
 {
-    public const string Text = "3.6.14";
+    public const string Text = "3.7.1";
 
     /// <summary>The version of the API, which help pages and <c>version</c> commands show.</summary>
-    public const string Api = "3.6";
+    public const string Api = "3.7";
 
     /// <summary>Whether a cluster or storage version requires a newer program than this one.</summary>
     public static bool IsNewerThanOurs(string version) => IsLower(Api, version);

@@ -111,6 +111,13 @@ public sealed class BboltDatabase : IDisposable
         }
     }
 
+    /// <summary>Whether a file is empty or was never created completely. Opening it to write creates it.</summary>
+    public static bool IsUnwritten(IDisk disk, string path, int pageSizeBytes)
+    {
+        using var file = disk.Open(path, DiskOpenMode.Read);
+        return NewDatabase.IsWanted(file, pageSizeBytes);
+    }
+
     /// <summary>Begins a read transaction on the newest committed state. Thread safe.</summary>
     public BboltReadTransaction BeginRead()
     {

@@ -101,7 +101,7 @@ internal sealed class DaemonOptions
 
     public long LearnersMax => _values.Int64("max-learners");
 
-    /// <summary><c>3.5</c> or <c>3.6</c>.</summary>
+    /// <summary>From <c>3.4</c> to <c>3.7</c>.</summary>
     public string MaxClusterVersion => _values.Text("max-cluster-version");
 
     public string V2Deprecation => _values.Text("v2-deprecation");

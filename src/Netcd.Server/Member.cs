@@ -74,6 +74,8 @@ public sealed class Member : IMember, IDisposable
         _logReader = new ChoreLoop("log reader", options.Runtime, lifetime.Fail, waitsForDisk: true);
         _upkeep = new MemberUpkeep(_core, _intake, cluster, _housekeeper);
         _applier = NewApplier(primacy);
+        _housekeeper.Snapshots.Remind = _applier.RemindOfSnapshot;
+        _housekeeper.Snapshots.ForcedSaved = _upkeep.VersionsMayChange;
         _raft = NewRaftLoop(new RaftObserver(_core, Watchers, primacy, leaders, _upkeep, _housekeeper));
         _core.Raft.Owner = options.Runtime.NewLoop("raft", _raft, lifetime.Fail);
         _expiry = new RequestExpiry(_core, _raft.Stall);
@@ -340,8 +342,10 @@ public sealed class Member : IMember, IDisposable
             options.Time, options.ApplyWarning, Metrics, Store, ClusterId, Id, options.Log);
         var installer = new SnapshotInstaller(
             _core.Parts, options, _core.Layout, _housekeeper.SnapshotFiles, _core.Lifetime.Fail);
+        var unreadable = new UnreadableEntries(_housekeeper.Snapshots, _core.Status, _boot.Storage.LastIndex);
         var effects = new EffectHandler(
-            _core, _intake, _upkeep, _housekeeper, _storeWorker, Watchers, primacy, _roster, _leaving, watch);
+            _core, _intake, _upkeep, _housekeeper, _storeWorker, Watchers, primacy, _roster, _leaving, unreadable,
+            watch);
         return new Applier(_core, new StateMachine(_boot, installer, options.LearnersMax, watch), effects, watch);
     }
 

@@ -103,9 +103,9 @@ public sealed record MemberOptions
     public bool StrictReconfigCheck { get; init; } = true;
 
     /// <summary>
-    /// The highest cluster version to which this member raises the cluster, <c>3.5.0</c> or <c>3.6.0</c>. With 3.5, Go
-    /// etcd 3.5 can still read the data directory, so that you can go back to it. A version that the cluster already
-    /// has is kept.
+    /// The highest cluster version to which this member raises the cluster, such as <c>3.7.0</c>. With 3.5, Go etcd 3.5
+    /// can still read the data directory, so that you can go back to it. A version that the cluster already has is
+    /// kept.
     /// </summary>
     public string MaxClusterVersion { get; init; } = "3.5.0";
 

@@ -28,6 +28,8 @@ internal sealed class LogReplay(WalSnapshot start)
     /// <summary>If null, all entries keep their data.</summary>
     internal EntrySubstitute? Substitute { get; init; }
 
+    internal WalSnapshot Start => start;
+
     internal uint Crc { get; private set; }
 
     /// <summary>End of the valid records in the segment that was read last.</summary>

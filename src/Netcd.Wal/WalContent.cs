@@ -11,7 +11,7 @@ namespace Netcd.Wal;
 /// may not be committed.
 /// </param>
 /// <param name="FoundSnapshot">Whether the log contains the record of the snapshot at which reading began.</param>
-/// <param name="Repaired">Whether a torn end was cut off.</param>
+/// <param name="Repaired">Whether opening the log cuts off a torn end.</param>
 /// <param name="AmbiguousIndex">
 /// Up to here, the segments may hold different entries with the same index and term, which <see cref="EntryReader"/>
 /// cannot tell apart. --force-new-cluster writes such entries. Zero if there are none.

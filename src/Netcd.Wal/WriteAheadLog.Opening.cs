@@ -108,38 +108,30 @@ public sealed partial class WriteAheadLog
         WalOptions? options = null,
         EntrySubstitute? substitute = null)
     {
-        options ??= WalOptions.Default;
-        for (var repaired = false; ; repaired = true)
+        using var locked = Examine(disk, directory, start, options, substitute);
+        content = locked.Content;
+        return locked.Open();
+    }
+
+    /// <summary>Does the part of <see cref="Open"/> that changes nothing: locks the segments and reads them.</summary>
+    /// <inheritdoc cref="Open" path="/exception"/>
+    public static LockedLog Examine(
+        IDisk disk, string directory, WalSnapshot start, WalOptions? options = null, EntrySubstitute? substitute = null)
+    {
+        var segments = OpenSegments(disk, directory, start.Index, DiskOpenMode.ReadWrite);
+        try
         {
-            var segments = OpenSegments(disk, directory, start.Index, DiskOpenMode.ReadWrite);
-            try
-            {
-                var replay = new LogReplay(start) { Substitute = substitute };
-                ReadSegments(segments, replay);
-                content = replay.Content(repaired);
-                if (!replay.IsTorn)
-                {
-                    // After a crash, some of this may be in the page cache only. Sync it before anything depends on it.
-                    segments[^1].ZeroToEnd(replay.Offset, options.SegmentSizeBytes);
-                    return new WriteAheadLog(
-                        disk, directory, options, segments, replay, content.Metadata.ToArray());
-                }
-
-                if (repaired)
-                {
-                    throw new CorruptionException(
-                        $"{segments[^1].Path}: offset {replay.Offset}", "unexpected EOF after a repair");
-                }
-
-                Repair(disk, segments[^1], replay.Offset);
-            }
-            catch
-            {
-                CloseAll(segments);
-                throw;
-            }
-
+            var replay = new LogReplay(start) { Substitute = substitute };
+            ReadSegments(segments, replay);
+            return new LockedLog(
+                replay.Content(repaired: replay.IsTorn),
+                () => Continue(disk, directory, options ?? WalOptions.Default, segments, replay),
+                () => CloseAll(segments));
+        }
+        catch
+        {
             CloseAll(segments);
+            throw;
         }
     }
 
@@ -199,6 +191,27 @@ public sealed partial class WriteAheadLog
         {
             CloseAll(segments);
         }
+    }
+
+    private static WriteAheadLog Continue(
+        IDisk disk, string directory, WalOptions options, List<Segment> segments, LogReplay replay)
+    {
+        if (replay.IsTorn)
+        {
+            Repair(disk, segments[^1], replay.Offset);
+            replay = new LogReplay(replay.Start) { Substitute = static (in _) => [] };
+            ReadSegments(segments, replay);
+            if (replay.IsTorn)
+            {
+                throw new CorruptionException(
+                    $"{segments[^1].Path}: offset {replay.Offset}", "unexpected EOF after a repair");
+            }
+        }
+
+        // After a crash, some of this may be in the page cache only. Sync it before anything depends on it.
+        segments[^1].ZeroToEnd(replay.Offset, options.SegmentSizeBytes);
+        var metadata = replay.Content(repaired: false).Metadata.ToArray();
+        return new WriteAheadLog(disk, directory, options, segments, replay, metadata);
     }
 
     private static void ReadSegments(List<Segment> segments, LogReplay replay)

@@ -34,6 +34,7 @@ public sealed partial class WriteAheadLog : IDisposable
     // Write position in the tail; buffered records come after it.
     private long _offset;
     private LogIndex _lastIndex;
+    private LogIndex _lastSnapshot;
 
     // The state appended last, and whether it must be synced. A change of only the commit index need not be.
     private HardState _state;
@@ -139,7 +140,10 @@ public sealed partial class WriteAheadLog : IDisposable
     }
 
     /// <summary>Records that a snapshot file exists, and syncs. Also writes what was appended before.</summary>
-    public void SaveSnapshot(WalSnapshot snapshot)
+    /// <returns>
+    /// False, with nothing written, if a newer snapshot was recorded first. etcd 3.7 starts from the last record.
+    /// </returns>
+    public bool SaveSnapshot(WalSnapshot snapshot)
     {
         if (snapshot.Index > LogIndex.Zero && snapshot.ConfState is null)
         {
@@ -149,8 +153,14 @@ public sealed partial class WriteAheadLog : IDisposable
         lock (_gate)
         {
             ThrowIfUnusable();
+            if (snapshot.Index < _lastSnapshot)
+            {
+                return false;
+            }
+
             try
             {
+                _lastSnapshot = snapshot.Index;
                 FlushState();
                 _buffer.Add(snapshot);
 
@@ -167,6 +177,7 @@ public sealed partial class WriteAheadLog : IDisposable
                 WriteBatch();
                 SyncTail();
                 _mustSync = false;
+                return true;
             }
             catch (Exception failure)
             {

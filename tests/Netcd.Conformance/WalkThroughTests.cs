@@ -119,12 +119,12 @@ public sealed class WalkThroughTests : IDisposable
     private async Task CheckStatusAsync(Etcdctl etcdctl)
     {
         var simple = (await etcdctl.OkAsync("endpoint", "status")).Split(", ");
-        Assert.Equal((ClientUrl, "3.6.14", "true", "false"), (simple[0], simple[2], simple[4], simple[5]));
+        Assert.Equal((ClientUrl, "3.7.1", "true", "false"), (simple[0], simple[2], simple[4], simple[5]));
         CheckTable(await etcdctl.OkAsync("endpoint", "status", "-w", "table"));
 
         using var json = JsonDocument.Parse(await etcdctl.OkAsync("endpoint", "status", "-w", "json"));
         var status = json.RootElement[0].GetProperty("Status");
-        Assert.Equal("3.6.14", status.GetProperty("version").GetString());
+        Assert.Equal("3.7.1", status.GetProperty("version").GetString());
         Assert.Equal(3, status.GetProperty("header").GetProperty("revision").GetInt64());
         Assert.Equal(2, status.GetProperty("raftTerm").GetInt64());
         Assert.Equal(

@@ -76,7 +76,7 @@ public sealed class MemberChangeTests
     public async Task Attributes_of_an_unknown_member_are_skipped()
     {
         using var one = await TestMember.StartAsync();
-        var request = MembershipRequests.EncodeAttributes(new MemberId(99), "stranger", ["http://127.0.0.1:99"]);
+        var request = MembershipRequests.EncodeAttributes(new ClusterMember(new MemberId(99), "stranger", [], ["http://127.0.0.1:99"], IsLearner: false));
         var answer = await one.AskAsync(InternalRequestKind.ClusterMemberAttributesSet, request);
         Assert.Equal(Refusal.None, answer.Refusal);
         Assert.Equal("one", Assert.Single(one.Member.Members).Name);

@@ -86,6 +86,8 @@ public sealed class LogFixtureTests : IDisposable
         File.WriteAllBytes(last, content);
         Assert.True(snapshots.LoadNewest(valid, damaged)?.Metadata.Index.Value < (ulong)newest);
         Assert.Single(damaged);
+        Assert.True(File.Exists(last));
+        snapshots.SetBrokenAside();
         Assert.True(File.Exists(last + ".broken"));
     }
 

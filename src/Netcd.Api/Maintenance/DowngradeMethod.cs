@@ -4,7 +4,6 @@ using Netcd.Api.Access;
 using Netcd.Api.Calls;
 using Netcd.Api.Errors;
 using Netcd.Api.Wire;
-using Netcd.Base;
 using Netcd.Grpc;
 using Netcd.Proto.EtcdServer;
 using Netcd.Proto.Membership;
@@ -86,11 +85,10 @@ internal sealed class DowngradeMethod(ApiContext api)
             return Refusal.DowngradeInProgress;
         }
 
-        // Members of this program can only go back by one minor version, whatever the cluster version is.
-        return DowngradeVersion.TryParse(ServerVersion.Text, out var own) && target.IsJustBelow(own)
-            && RequestSupport.IsUnderstood(InternalRequestKind.DowngradeInfoSet, Api.Member.ClusterVersion)
-                ? Refusal.None
-                : Refusal.InvalidDowngradeTargetVersion;
+        // etcd 3.4 knows no downgrades, so the way back ends at 3.5.
+        return RequestSupport.IsUnderstood(InternalRequestKind.DowngradeInfoSet, target.ToClusterVersion())
+            ? Refusal.None
+            : Refusal.InvalidDowngradeTargetVersion;
     }
 
     // etcd 3.6 returns the same response whether there was a downgrade or not, and only logs why it could not be

@@ -168,7 +168,7 @@ internal static class FlagTable
             "Maximum cluster version to which this member upgrades the cluster. Go etcd 3.5 can run on the data as "
             + "long as the cluster version is 3.5.")
         {
-            Choices = ["3.4", "3.5", "3.6"],
+            Choices = ["3.4", "3.5", "3.6", "3.7"],
         },
         new("max-learners", FlagKind.Int, $"{FlagDefaults.LearnersMax}", "max-learners", "Clustering",
             "Maximum number of learners in the cluster."),

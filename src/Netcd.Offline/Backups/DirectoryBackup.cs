@@ -74,14 +74,7 @@ public sealed class DirectoryBackup(OfflineTools tools, DirectoryBackupOptions o
 
     private void Copy()
     {
-        var problems = new List<Exception>();
-        var valid = WriteAheadLog.ValidSnapshots(Disk, _from.Wal);
-        var snapshot = new SnapshotDirectory(Disk, _from.Snapshots).LoadNewest(valid, problems) ?? Snapshot.Empty;
-        foreach (var problem in problems)
-        {
-            tools.Warn("failed to read a snap file", new KeyValuePair<string, object?>("error", problem.Message));
-        }
-
+        var snapshot = _from.FindStart(tools).Snapshot;
         Disk.CreateDirectory(Path.GetFullPath(_to.Snapshots));
         var start = SaveSnapshot(snapshot);
         var content = WriteAheadLog.Read(Disk, _from.Wal, start);

@@ -2,7 +2,6 @@ using Netcd.Base;
 using Netcd.Server.Apply;
 using Netcd.Server.Membership;
 using Netcd.Wal;
-using Netcd.Wal.Snapshots;
 
 namespace Netcd.Offline.Checking;
 
@@ -25,21 +24,10 @@ public static class V2StoreCheck
 
         try
         {
-            var valid = WriteAheadLog.ValidSnapshots(tools.Disk, layout.Wal);
             DataDirectory.Require(tools.Disk, layout.Snapshots);
-            var problems = new List<Exception>();
-            var snapshot = new SnapshotDirectory(tools.Disk, layout.Snapshots).LoadNewest(valid, problems);
-            foreach (var problem in problems)
-            {
-                tools.Warn(
-                    "failed to read a snap file", new KeyValuePair<string, object?>("error", problem.Message));
-            }
-
-            var start = snapshot is null
-                ? WalSnapshot.Start
-                : new WalSnapshot(snapshot.Metadata.Index, snapshot.Metadata.Term);
-            if ((snapshot is not null && V2Tree.HoldsUserKeys(snapshot.Data, layout.Snapshots))
-                || V2Writes.FindFirst(WriteAheadLog.Read(tools.Disk, layout.Wal, start).Entries) is not null)
+            var start = layout.FindStart(tools);
+            if ((!start.Snapshot.IsEmpty && V2Tree.HoldsUserKeys(start.Snapshot.Data, layout.Snapshots))
+                || V2Writes.FindFirst(WriteAheadLog.Read(tools.Disk, layout.Wal, start.Record).Entries) is not null)
             {
                 throw new OfflineException("detected custom content in v2store");
             }

@@ -7,7 +7,6 @@ using Netcd.Bbolt;
 using Netcd.Server.Versions;
 using Netcd.Store.Schema;
 using Netcd.Wal;
-using Netcd.Wal.Snapshots;
 
 namespace Netcd.Offline.Maintenance;
 
@@ -17,8 +16,7 @@ namespace Netcd.Offline.Maintenance;
 /// </summary>
 public sealed class StorageMigration(OfflineTools tools, string dataDirectory, MigrationTarget target, bool force)
 {
-    // The first release that stores its schema version, and the last that this program supports.
-    private static readonly Release Versioned = new(3, 6);
+    private static readonly Release Versioned = StoredVersion.First;
 
     // Field of InternalRaftRequest: the one request that only 3.6 understands.
     private const int DowngradeVersionTestField = 9900;
@@ -121,13 +119,13 @@ public sealed class StorageMigration(OfflineTools tools, string dataDirectory, M
             return "cannot create migration plan: changing major storage version is not supported";
         }
 
-        // A step between two minor versions applies or reverts the changes of the higher one. Only those of 3.6 are
-        // supported.
+        // A step between two minor versions applies or reverts the changes of the higher one. 3.6 adds the key with the
+        // version, and 3.7 changes nothing else.
         for (var version = current; version != target.Release;)
         {
             var isUpgrade = version < target.Release;
             var higher = isUpgrade ? version with { Minor = version.Minor + 1 } : version;
-            if (higher != Versioned)
+            if (higher < Versioned || higher > Release.Own)
             {
                 return $"cannot create migration plan: version \"{higher}\" is not supported";
             }
@@ -164,18 +162,7 @@ public sealed class StorageMigration(OfflineTools tools, string dataDirectory, M
         try
         {
             DataDirectory.Require(tools.Disk, _layout.Wal);
-            var problems = new List<Exception>();
-            var valid = WriteAheadLog.ValidSnapshots(tools.Disk, _layout.Wal);
-            var snapshot = new SnapshotDirectory(tools.Disk, _layout.Snapshots).LoadNewest(valid, problems);
-            foreach (var problem in problems)
-            {
-                tools.Warn(
-                    "failed to read a snap file", new KeyValuePair<string, object?>("error", problem.Message));
-            }
-
-            var start = snapshot is null
-                ? WalSnapshot.Start
-                : new WalSnapshot(snapshot.Metadata.Index, snapshot.Metadata.Term);
+            var start = _layout.FindStart(tools).Record;
             return WriteAheadLog.Read(tools.Disk, _layout.Wal, start).Entries.Select(Needed).Max();
         }
         catch (Exception problem) when (problem is OfflineException or CorruptionException)

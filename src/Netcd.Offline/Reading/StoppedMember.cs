@@ -3,8 +3,9 @@ using Netcd.Base.Records;
 using Netcd.Disk;
 using Netcd.Server;
 using Netcd.Server.Boot;
-using Netcd.Server.Membership;
+using Netcd.Server.Versions;
 using Netcd.Store.Mvcc;
+using Netcd.Store.Schema;
 using Netcd.Store.Storage;
 using Netcd.Wal;
 using Netcd.Wal.Snapshots;
@@ -41,15 +42,11 @@ internal static class StoppedMember
             Backend = new BackendOptions { NoSync = true },
         };
         var snapshots = new SnapshotDirectory(disk, layout.Snapshots);
-        var snapshot = StateRecovery.LoadNewest(options, layout, snapshots);
-        var members = snapshot.IsEmpty
-            ? new MembershipView()
-            : V2Tree.Read(snapshot.Data, $"{layout.Snapshots}: snapshot {snapshot.Metadata.Index}");
-
-        var backend = OpenDatabase(options, layout, snapshots, snapshot);
+        var start = StateRecovery.FindStart(options, layout, snapshots);
+        var (database, backend) = OpenDatabase(options, layout, snapshots, start.Snapshot);
         try
         {
-            return CatchUp(options, layout, snapshot, members, backend, withUncommitted, out uncommitted);
+            return CatchUp(options, layout, start, database, backend, withUncommitted, out uncommitted);
         }
         catch (Exception problem)
         {
@@ -60,13 +57,14 @@ internal static class StoppedMember
         }
     }
 
-    private static Backend OpenDatabase(
+    private static (DatabaseOutline Outline, Backend Backend) OpenDatabase(
         MemberOptions options, DataLayout layout, SnapshotDirectory snapshots, Snapshot snapshot)
     {
         try
         {
             // The callback does nothing, because a failed commit also throws, and there is no server to stop.
-            return new DatabaseRecovery(options, layout, static _ => { }).Open(snapshots, snapshot);
+            var recovery = new DatabaseRecovery(options, layout, static _ => { });
+            return (recovery.Examine(snapshots, snapshot), recovery.Open(snapshots, snapshot));
         }
         catch (CorruptionException corruption)
         {
@@ -77,22 +75,18 @@ internal static class StoppedMember
     private static MvccStore CatchUp(
         MemberOptions options,
         DataLayout layout,
-        Snapshot snapshot,
-        MembershipView members,
+        StartingPoint start,
+        DatabaseOutline database,
         Backend backend,
         bool withUncommitted,
         out int uncommitted)
     {
-        var start = snapshot.IsEmpty
-            ? WalSnapshot.Start
-            : new WalSnapshot(snapshot.Metadata.Index, snapshot.Metadata.Term);
         var consistent = backend.ConsistentIndex;
         var content = WriteAheadLog.Read(
-            options.Disk, layout.Wal, start, entry => LogCatchUp.NeedsData(entry, consistent));
-        var history = MembershipHistory.Follow(
-            members, snapshot.Metadata.Index, content.Entries, consistent, new MembershipStore(backend).Read());
+            options.Disk, layout.Wal, start.Record, entry => LogCatchUp.NeedsData(entry, consistent));
+        var history = MembershipHistory.Follow(start, content.Entries, database);
+        DataVersions.Check(history.View.Version, database.StorageVersion);
         var parts = StateRecovery.Open(options, backend, history.View, history.Index);
-        StateRecovery.CheckVersions(parts);
         var self = WalMetadata.Decode(content.Metadata.Span, layout.Wal).MemberId;
         var commit = withUncommitted ? new LogIndex(ulong.MaxValue) : content.State.Commit;
         uncommitted = new LogCatchUp(parts, self).Run(content.Entries, commit);

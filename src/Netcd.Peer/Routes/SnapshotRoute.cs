@@ -61,7 +61,7 @@ internal sealed class SnapshotRoute(PeerContext context, PeerTransport transport
             PeerLog.ReceivingSnapshot(context.Logger, message.From, index.Value);
             underWay = context.Metrics.SnapshotsBeingReceived.With(sender);
             underWay.Increment();
-            var length = await StoreAsync(http, body, message);
+            (message, var length) = await StoreAsync(http, body, message);
             context.Metrics.ReceivedBytes.With(sender).Add(length);
             context.Metrics.SnapshotReceive(sender).ObserveSince(context.Time, started);
             PeerLog.ReceivedSnapshot(
@@ -94,13 +94,12 @@ internal sealed class SnapshotRoute(PeerContext context, PeerTransport transport
         }
     }
 
-    private async Task<long> StoreAsync(HttpContext http, BodyReader body, Message message)
+    private async Task<(Message Message, long Bytes)> StoreAsync(HttpContext http, BodyReader body, Message message)
     {
         var turn = await _turns.NextAsync(message.Term, http.RequestAborted) ?? throw Refuse(http);
         try
         {
-            // Not null: such messages were refused.
-            return await _receiver.StoreAsync(body, message.Snapshot!.Metadata.Index, turn);
+            return await _receiver.StoreAsync(body, message, turn);
         }
         catch (OperationCanceledException) when (turn.IsTaken)
         {

@@ -1,6 +1,5 @@
 using System.Buffers;
 using System.Buffers.Binary;
-using Netcd.Base;
 using Netcd.Base.Protobuf;
 using Netcd.Peer.Routes;
 using Netcd.Peer.Streams;
@@ -48,12 +47,14 @@ internal sealed class SnapshotReceiver(PeerContext context)
     }
 
     /// <summary>Writes the rest of the body to the member's disk and gives the file its name.</summary>
-    /// <returns>Bytes of the database.</returns>
+    /// <returns>The message for raft, and the bytes of the database.</returns>
     /// <exception cref="PeerRequestException">500: the disk failed, or the member is not running.</exception>
     /// <exception cref="IOException">The connection was lost.</exception>
     /// <exception cref="OperationCanceledException">Another snapshot has taken the turn.</exception>
-    public async Task<long> StoreAsync(BodyReader body, LogIndex index, SnapshotTurn turn)
+    public async Task<(Message Message, long Bytes)> StoreAsync(BodyReader body, Message message, SnapshotTurn turn)
     {
+        // Not null: such messages were refused.
+        var index = message.Snapshot!.Metadata.Index;
         var file = await OnDiskAsync(() => context.Gate.OpenIncomingSnapshot(index))
             ?? throw new PeerRequestException(503, "the member is not running");
         try
@@ -67,7 +68,7 @@ internal sealed class SnapshotReceiver(PeerContext context)
                 file.Complete();
                 return 0;
             });
-            return total;
+            return (file.WithMembers(message), total);
         }
         finally
         {

@@ -30,6 +30,7 @@ internal sealed class EntryEffects
 
     internal void Clear()
     {
+        Request = InternalRequestKind.None;
         RequestId = null;
         Kind = EffectKind.None;
         Body.Clear();

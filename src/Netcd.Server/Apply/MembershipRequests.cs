@@ -2,6 +2,7 @@ using System.Text;
 using Netcd.Base;
 using Netcd.Base.Protobuf;
 using Netcd.Server.Requests;
+using Netcd.Server.Versions;
 
 namespace Netcd.Server.Apply;
 
@@ -11,22 +12,31 @@ namespace Netcd.Server.Apply;
 /// </summary>
 internal static class MembershipRequests
 {
-    /// <summary>
-    /// Returns the log entry with which a member publishes its name and client URLs, in a form that all members of a
-    /// cluster with the given version understand.
-    /// </summary>
-    internal static byte[] Publication(ulong id, ClusterMember member, string clusterVersion) =>
-        RequestSupport.IsUnderstood(InternalRequestKind.ClusterMemberAttributesSet, clusterVersion)
-            ? InternalRequestEncoder.Encode(
-                InternalRequestKind.ClusterMemberAttributesSet,
-                EncodeAttributes(member.Id, member.Name, member.ClientUrls), id, [], 0)
-            : V2Request.OfAttributes(id, member).Encode();
+    /// <summary>Returns the form that a cluster needs.</summary>
+    /// <param name="clusterVersion">Empty until it is determined; 3.0 until all members have answered.</param>
+    /// <param name="hasEtcd34">Whether a member is known to run etcd 3.4, or is to do so again.</param>
+    internal static EntryForm FormFor(string clusterVersion, bool hasEtcd34)
+    {
+        var version = Release.TryParse(clusterVersion, out var known) ? known : Release.Lowest;
+        return !(version < Release.FirstWithoutV2) ? EntryForm.Plain
+            : hasEtcd34 || version > Release.Lowest ? EntryForm.WithV2
+            : EntryForm.Guarded;
+    }
 
-    /// <summary>Returns the log entry that sets the cluster version, in a form that all members understand.</summary>
-    internal static byte[] VersionChange(ulong id, string version, string clusterVersion) =>
-        RequestSupport.IsUnderstood(InternalRequestKind.ClusterVersionSet, clusterVersion)
-            ? InternalRequestEncoder.Encode(InternalRequestKind.ClusterVersionSet, EncodeVersion(version), id, [], 0)
-            : V2Request.OfVersion(id, version).Encode();
+    /// <summary>Returns the log entry with which a member publishes its name and client URLs.</summary>
+    internal static byte[] Publication(ulong id, ClusterMember member, EntryForm form) =>
+    [
+        .. ForEtcd34(form, V2Request.OfAttributes(id, member)),
+        .. InternalRequestEncoder.Encode(
+            InternalRequestKind.ClusterMemberAttributesSet, EncodeAttributes(member), id, [], 0),
+    ];
+
+    /// <summary>Returns the log entry that sets the cluster version.</summary>
+    internal static byte[] VersionChange(ulong id, string version, EntryForm form) =>
+    [
+        .. ForEtcd34(form, V2Request.OfVersion(id, version)),
+        .. InternalRequestEncoder.Encode(InternalRequestKind.ClusterVersionSet, EncodeVersion(version), id, [], 0),
+    ];
 
     internal static byte[] EncodeVersion(string version)
     {
@@ -56,8 +66,9 @@ internal static class MembershipRequests
         return version;
     }
 
-    internal static byte[] EncodeAttributes(MemberId id, string name, IReadOnlyList<string> clientUrls)
+    internal static byte[] EncodeAttributes(ClusterMember member)
     {
+        var (id, name, clientUrls) = (member.Id, member.Name, member.ClientUrls);
         var nameBytes = Encoding.UTF8.GetBytes(name);
         var urls = clientUrls.Select(Encoding.UTF8.GetBytes).ToArray();
         var inner = ProtoSize.Bytes(1, nameBytes.Length) + urls.Sum(url => ProtoSize.Delimited(2, url.Length));
@@ -123,6 +134,22 @@ internal static class MembershipRequests
         }
 
         return isEnabled ? version : string.Empty;
+    }
+
+    // Both fields have lower numbers than the header, so the entry is in the order in which Go writes.
+    private static byte[] ForEtcd34(EntryForm form, in V2Request request)
+    {
+        if (form == EntryForm.Plain)
+        {
+            return [];
+        }
+
+        var (kind, message) = form == EntryForm.WithV2
+            ? (InternalRequestKind.V2, request.Encode())
+            : (InternalRequestKind.LeaseCheckpoint, []);
+        var bytes = new byte[ProtoSize.Delimited((int)kind, message.Length)];
+        new ProtoWriter(bytes).Delimited((int)kind, message);
+        return bytes;
     }
 
     private static void ReadAttributes(ReadOnlySpan<byte> message, ref string name, List<string> urls)

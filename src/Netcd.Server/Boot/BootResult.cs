@@ -24,7 +24,10 @@ internal sealed record BootResult(
     Snapshot Snapshot,
     MemberParts Parts)
 {
-    /// <summary>Refused conf changes in the log, up to the last entry that the membership includes.</summary>
+    /// <inheritdoc cref="StartingPoint.LacksFile"/>
+    public bool LacksSnapshotFile { get; init; }
+
+    /// <inheritdoc cref="MembershipHistory.Refused"/>
     public IReadOnlySet<LogIndex> RefusedChanges { get; init; } = new HashSet<LogIndex>();
 
     /// <summary>

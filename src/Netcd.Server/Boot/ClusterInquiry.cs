@@ -2,6 +2,7 @@ using System.Globalization;
 using Netcd.Base;
 using Netcd.Raft;
 using Netcd.Server.Peers;
+using Netcd.Server.Versions;
 
 namespace Netcd.Server.Boot;
 
@@ -10,6 +11,10 @@ namespace Netcd.Server.Boot;
 /// </summary>
 internal sealed class ClusterInquiry(IPeerClient client, TimeProvider time, IMemberLog? log)
 {
+    private const string Incompatible = "incompatible with current running cluster";
+    private const string DuringDowngrade =
+        "No member can join during a downgrade: finish it, or end it with 'etcdctl downgrade cancel'";
+
     private static readonly (int Major, int Minor, int Patch) LowestClusterVersion = (3, 0, 0);
 
     /// <summary>
@@ -36,17 +41,19 @@ internal sealed class ClusterInquiry(IPeerClient client, TimeProvider time, IMem
     }
 
     /// <summary>
-    /// Whether at least one of the members has a cluster version that this program supports, and none has one that it
-    /// does not support. Members that are down do not count.
+    /// Checks that at least one of the members has a cluster version that this program supports, and none has one that
+    /// it does not support. Members that are down do not count.
     /// </summary>
-    internal async Task<bool> IsCompatibleAsync(
+    /// <exception cref="MemberStartException">This program cannot join.</exception>
+    internal async Task CheckVersionsAsync(
         IReadOnlyList<ClusterMember> others, TimeSpan limit, CancellationToken cancellation)
     {
         var questions = others
             .Select(member => AskMemberAsync(member, client.VersionAsync, limit, cancellation))
             .ToArray();
         var versions = await Task.WhenAll(questions);
-        var (lowest, highest) = AllowedVersions(await IsDowngradingAsync(others, limit, cancellation));
+        var isDowngrading = await IsDowngradingAsync(others, limit, cancellation);
+        var (lowest, highest) = AllowedVersions(isDowngrading);
         var isCompatible = false;
         for (var i = 0; i < others.Count; i++)
         {
@@ -62,12 +69,12 @@ internal sealed class ClusterInquiry(IPeerClient client, TimeProvider time, IMem
             else if (parsed.CompareTo(lowest) < 0)
             {
                 WarnOfVersion("cluster version of remote member is not compatible; too low", id, version.Cluster);
-                return false;
+                throw new MemberStartException(isDowngrading ? $"{Incompatible}. {DuringDowngrade}" : Incompatible);
             }
             else if (parsed.CompareTo(highest) > 0)
             {
                 WarnOfVersion("cluster version of remote member is not compatible; too high", id, version.Cluster);
-                return false;
+                throw new MemberStartException($"{Incompatible}. {DataVersions.WayIn}");
             }
             else
             {
@@ -75,7 +82,10 @@ internal sealed class ClusterInquiry(IPeerClient client, TimeProvider time, IMem
             }
         }
 
-        return isCompatible;
+        if (!isCompatible)
+        {
+            throw new MemberStartException(Incompatible);
+        }
     }
 
     // While a cluster is being downgraded to our version, we can only join it if it has our version plus one.

@@ -15,7 +15,7 @@ internal sealed class DataLayout(string dataDirectory, string? walDirectory)
 
     internal string Wal { get; } = walDirectory?.TrimEnd('/') ?? dataDirectory.TrimEnd('/') + "/member/wal";
 
-    /// <summary>Creates the directories, syncs what is there, and deletes unfinished downloads.</summary>
+    /// <summary>Creates the directories that are missing, and syncs what is there.</summary>
     internal void Prepare(IDisk disk)
     {
         if (disk.DirectoryExists(Root + "/proxy"))
@@ -36,6 +36,11 @@ internal sealed class DataLayout(string dataDirectory, string? walDirectory)
         }
 
         SyncWhatIsThere(disk);
+    }
+
+    /// <summary>Deletes the databases of snapshots that were not received completely.</summary>
+    internal void DeleteDownloads(IDisk disk)
+    {
         foreach (var name in disk.List(Snapshots))
         {
             if (name.StartsWith("tmp", StringComparison.Ordinal))

@@ -1,6 +1,9 @@
 using Netcd.Base;
 using Netcd.Base.Records;
+using Netcd.Bbolt;
+using Netcd.Disk;
 using Netcd.Raft;
+using Netcd.Store.Schema;
 using Netcd.Store.Storage;
 using Netcd.Wal.Snapshots;
 
@@ -13,44 +16,58 @@ namespace Netcd.Server.Boot;
 /// </summary>
 internal sealed class DatabaseRecovery(MemberOptions options, DataLayout layout, Action<Exception> onFatal)
 {
+    /// <summary>Reads the database that <see cref="Open(SnapshotDirectory, Snapshot)"/> is going to open.</summary>
+    /// <exception cref="MemberStartException">The database is older than the snapshot, or missing.</exception>
+    internal DatabaseOutline Examine(SnapshotDirectory snapshots, Snapshot snapshot) =>
+        Find(snapshots, snapshot).Outline;
+
     /// <exception cref="MemberStartException">The database is older than the snapshot, or missing.</exception>
     internal Backend Open(SnapshotDirectory snapshots, Snapshot snapshot)
     {
-        var received = snapshots.DatabasePath(snapshot.Metadata.Index);
-        var backend = options.Disk.FileExists(layout.Database) ? Open() : null;
-        try
+        if (Find(snapshots, snapshot).Path is var path && path != layout.Database)
         {
-            if (IsBehind(backend, snapshot))
-            {
-                if (!options.Disk.FileExists(received))
-                {
-                    throw Mismatch(backend, snapshot);
-                }
-
-                backend?.Dispose();
-                backend = null;
-                SwapIn(received, snapshot);
-                backend = Open();
-                if (IsBehind(backend, snapshot))
-                {
-                    throw Mismatch(backend, snapshot);
-                }
-            }
-
-            return backend ?? Open();
+            SwapIn(path, snapshot);
         }
-        catch
-        {
-            backend?.Dispose();
-            throw;
-        }
+
+        return Open();
     }
 
     /// <summary>Opens the existing database, or creates it.</summary>
     internal Backend Open() => Backend.Open(options.Disk, layout.Database, options.Backend, onFatal);
 
-    private static bool IsBehind(Backend? backend, Snapshot snapshot) =>
-        !snapshot.IsEmpty && (backend?.ConsistentIndex ?? LogIndex.Zero) < snapshot.Metadata.Index;
+    /// <summary>Keeps other processes out until the result is disposed. Null if there is no database.</summary>
+    /// <exception cref="DatabaseLockedException">Another process uses the database.</exception>
+    internal IDisposable? Lock()
+    {
+        var file = options.Disk.FileExists(layout.Database)
+            ? options.Disk.Open(layout.Database, DiskOpenMode.Read)
+            : null;
+        if (file?.TryLock(DiskLock.Flock) == false)
+        {
+            file.Dispose();
+            throw new DatabaseLockedException(layout.Database);
+        }
+
+        return file;
+    }
+
+    private static bool IsBehind(DatabaseOutline? database, Snapshot snapshot) =>
+        (database?.ConsistentIndex ?? LogIndex.Zero) < snapshot.Metadata.Index;
+
+    private (string Path, DatabaseOutline Outline) Find(SnapshotDirectory snapshots, Snapshot snapshot)
+    {
+        var present = DatabaseOutline.Read(options.Disk, layout.Database);
+        if (!IsBehind(present, snapshot))
+        {
+            return (layout.Database, present ?? DatabaseOutline.Empty);
+        }
+
+        var path = snapshots.DatabasePath(snapshot.Metadata.Index);
+        var received = DatabaseOutline.Read(options.Disk, path);
+        return received is not null && !IsBehind(received, snapshot)
+            ? (path, received)
+            : throw Mismatch(received ?? present, snapshot);
+    }
 
     private void SwapIn(string received, Snapshot snapshot)
     {
@@ -63,9 +80,9 @@ internal sealed class DatabaseRecovery(MemberOptions options, DataLayout layout,
         options.Disk.SyncDirectory(layout.Snapshots);
     }
 
-    private MemberStartException Mismatch(Backend? backend, Snapshot snapshot) =>
-        new(backend is null
+    private MemberStartException Mismatch(DatabaseOutline? database, Snapshot snapshot) =>
+        new(database is null
             ? $"database file ({layout.Database}) of the backend is missing"
-            : $"database file ({layout.Database} index {backend.ConsistentIndex}) does not match with snapshot "
+            : $"database file ({layout.Database} index {database.ConsistentIndex}) does not match with snapshot "
               + $"(index {snapshot.Metadata.Index}).");
 }

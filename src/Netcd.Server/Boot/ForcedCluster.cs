@@ -2,7 +2,7 @@ using Netcd.Base;
 using Netcd.Base.Records;
 using Netcd.Raft.ConfChanges;
 using Netcd.Server.Membership;
-using Netcd.Server.Shared;
+using Netcd.Store.Schema;
 using Netcd.Wal;
 
 namespace Netcd.Server.Boot;
@@ -16,18 +16,20 @@ internal static class ForcedCluster
     // What etcd gives the member it adds: where it is really reached, nobody needs to know.
     private static readonly string[] PeerUrls = [FlagDefaults.PeerUrl];
 
+    /// <summary>Returns the new log, and the entries at its end that have yet to be written.</summary>
     /// <exception cref="MemberStartException">
     /// This member cannot be the only one: it is a learner, was removed, or lacks entries.
     /// </exception>
-    internal static (HardState State, IReadOnlyList<Entry> Entries) Rewrite(
-        WriteAheadLog log, WalContent content, Snapshot snapshot, MemberId self, MemberParts parts)
+    internal static (HardState State, IReadOnlyList<Entry> Entries, Entry[] Added) Plan(
+        WalContent content, StartingPoint start, DatabaseOutline database, MemberId self)
     {
         // What is in the backend was committed, even if the log does not state that yet.
-        var commit = LogIndex.Max(content.State.Commit, parts.Backend.ConsistentIndex);
+        var snapshot = start.Snapshot;
+        var commit = LogIndex.Max(content.State.Commit, database.ConsistentIndex);
         var last = content.Entries.Count > 0 ? content.Entries[^1].Index : snapshot.Metadata.Index;
         if (commit > last)
         {
-            // Check this before anything is written: the changes would leave a gap that no later start gets past.
+            // The changes would leave a gap that no later start gets past.
             throw new MemberStartException(
                 $"entry {commit} is committed, but the log ends at entry {last}: it cannot form a new cluster. "
                 + "Restore the database with 'etcdutl snapshot restore --skip-hash-check' instead");
@@ -35,8 +37,8 @@ internal static class ForcedCluster
 
         var voters = new SortedSet<MemberId>(snapshot.Metadata.ConfState.Voters);
         var learners = new SortedSet<MemberId>(snapshot.Metadata.ConfState.Learners);
-        var removed = new HashSet<MemberId>(parts.Cluster.View.Removed);
-        var refused = RefusedChanges(content, snapshot, parts);
+        var removed = MembershipHistory.Follow(start, content.Entries, database).View.Removed.ToHashSet();
+        var refused = MembershipHistory.Follow(start, content.Entries, database, upTo: last).Refused;
         var entries = new List<Entry>();
         foreach (var entry in content.Entries)
         {
@@ -63,18 +65,7 @@ internal static class ForcedCluster
         }
 
         entries.AddRange(added);
-        var state = content.State with { Commit = commit };
-        log.Append(state, added.ToArray());
-        log.Sync();
-        return (state, entries);
-    }
-
-    private static IReadOnlySet<LogIndex> RefusedChanges(WalContent content, Snapshot snapshot, MemberParts parts)
-    {
-        var index = snapshot.Metadata.Index;
-        var start = snapshot.IsEmpty ? new MembershipView() : V2Tree.Read(snapshot.Data, $"snapshot {index}");
-        var (end, voters) = (new LogIndex(ulong.MaxValue), snapshot.Metadata.ConfState.Voters);
-        return MembershipHistory.Follow(start, index, content.Entries, end, parts.Cluster.View, voters).Refused;
+        return (content.State with { Commit = commit }, entries, [.. added]);
     }
 
     // Add this member first, because there must be a voter after each change.

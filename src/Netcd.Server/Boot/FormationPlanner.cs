@@ -112,11 +112,7 @@ public sealed class FormationPlanner
         var self = members.Find(member => member.Name == _options.Name)
             ?? throw ClusterFormation.UnknownName(_options.Name);
         var others = members.FindAll(member => member.Id != self.Id);
-        if (!await inquiry.IsCompatibleAsync(others, _options.RequestTimeout, cancellation))
-        {
-            throw new MemberStartException("incompatible with current running cluster");
-        }
-
+        await inquiry.CheckVersionsAsync(others, _options.RequestTimeout, cancellation);
         return new ClusterFormation(self.Id, existing.ClusterId, members, IsNew: false);
     }
 

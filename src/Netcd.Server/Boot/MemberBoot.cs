@@ -4,7 +4,8 @@ using Netcd.Raft;
 using Netcd.Raft.Log;
 using Netcd.Server.Apply;
 using Netcd.Server.Membership;
-using Netcd.Server.Shared;
+using Netcd.Server.Versions;
+using Netcd.Store.Schema;
 using Netcd.Wal;
 using Netcd.Wal.Snapshots;
 
@@ -12,7 +13,8 @@ namespace Netcd.Server.Boot;
 
 /// <summary>
 /// Prepares a member from its data directory, up to the point where raft can start: as part of a new cluster, after a
-/// restart, or as a new cluster with one member. Source: etcd's server/etcdserver/bootstrap.go.
+/// restart, or as a new cluster with one member. Whatever can refuse a start comes before the first change to a file.
+/// Source: etcd's server/etcdserver/bootstrap.go.
 /// </summary>
 internal sealed class MemberBoot(MemberOptions options, Action<Exception> onFatal)
 {
@@ -34,11 +36,17 @@ internal sealed class MemberBoot(MemberOptions options, Action<Exception> onFata
     {
         var formation = options.Formation ?? NewFormation();
         var metadata = new WalMetadata(formation.Self, formation.ClusterId);
+        using (_database.Lock())
+        {
+            DataVersions.Check(string.Empty, DatabaseOutline.Read(options.Disk, _layout.Database)?.StorageVersion);
+        }
+
         var backend = _database.Open();
         WriteAheadLog? log = null;
         try
         {
             var parts = StateRecovery.Open(options, backend, new MembershipView(), LogIndex.Zero);
+            _layout.DeleteDownloads(options.Disk);
 
             // A joining member has an empty log, which the leader fills.
             var (state, entries) = formation.IsNew ? FirstBatch(formation.Members) : (default(HardState), []);
@@ -93,91 +101,116 @@ internal sealed class MemberBoot(MemberOptions options, Action<Exception> onFata
 
     private BootResult Restart(SnapshotDirectory snapshots)
     {
-        var snapshot = StateRecovery.LoadNewest(options, _layout, snapshots, out var commit);
-        var members = new MembershipView();
-        if (!snapshot.IsEmpty)
+        using var held = _database.Lock();
+        var start = StateRecovery.FindStart(options, _layout, snapshots);
+        var snapshot = start.Snapshot;
+        CheckV2Keys(snapshot);
+        var database = _database.Examine(snapshots, snapshot);
+        using var locked = LockLog(start, LogIndex.Min(start.Commit, database.ConsistentIndex), out var outlined);
+        var content = locked.Content;
+        var history = Check(start, content, database);
+        var metadata = WalMetadata.Decode(content.Metadata.Span, _layout.Wal);
+        var first = snapshot.IsEmpty && content.State.IsEmpty ? FirstMembersOf(metadata) : null;
+        var (state, entries, added) = first is not null ? Again(first)
+            : options.ForceNewCluster ? ForcedCluster.Plan(content, start, database, metadata.MemberId)
+            : (content.State, content.Entries, null);
+        var storage = Storage(snapshot, state, entries);
+        if (first is null)
         {
-            var place = $"{_layout.Snapshots}: snapshot {snapshot.Metadata.Index}";
-            CheckV2Keys(snapshot, place);
-            members = V2Tree.Read(snapshot.Data, place);
+            storage.AmbiguousIndex = options.ForceNewCluster ? storage.LastIndex : content.AmbiguousIndex;
+            storage.KeepAsOutline(outlined);
         }
 
+        held?.Dispose();
         var backend = _database.Open(snapshots, snapshot);
         WriteAheadLog? log = null;
         try
         {
-            (log, var content, var outlined) = OpenLog(snapshot, LogIndex.Min(commit, backend.ConsistentIndex));
-            CheckV2Writes(content.Entries);
-            var history = MembershipHistory.Follow(
-                members,
-                snapshot.Metadata.Index,
-                content.Entries,
-                backend.ConsistentIndex,
-                new MembershipStore(backend).Read(),
-                snapshot.Metadata.ConfState.Voters);
             var parts = StateRecovery.Open(options, backend, history.View, history.Index);
-            StateRecovery.CheckVersions(parts);
-            var metadata = WalMetadata.Decode(content.Metadata.Span, _layout.Wal);
-            if (snapshot.IsEmpty && content.State.IsEmpty && FirstMembersOf(metadata) is { } first)
+            log = Open(locked, state, added);
+            CleanUp(snapshots);
+            return new BootResult(_layout, metadata.MemberId, metadata.ClusterId, log, storage, snapshot, parts)
             {
-                return NewAgain(log, metadata, parts, first);
-            }
-
-            var (state, entries) = options.ForceNewCluster
-                ? ForcedCluster.Rewrite(log, content, snapshot, metadata.MemberId, parts)
-                : (content.State, content.Entries);
-            var storage = Storage(snapshot, state, entries);
-            storage.AmbiguousIndex = options.ForceNewCluster ? storage.LastIndex : content.AmbiguousIndex;
-            storage.KeepAsOutline(outlined);
-
-            // The log begins where the snapshot ends, so the member does not need the unreadable files. The remaining
-            // databases belong to snapshots that were swapped in long ago, or that never reached the log.
-            snapshots.SetUnreadableAside();
-            snapshots.DeleteUnconfirmed();
-            snapshots.ReleaseDatabases(new LogIndex(ulong.MaxValue));
-            return new BootResult(
-                _layout,
-                metadata.MemberId,
-                metadata.ClusterId,
-                log,
-                storage,
-                snapshot,
-                parts)
-            {
+                LacksSnapshotFile = start.LacksFile,
                 RefusedChanges = history.Refused,
-                Peers = options.ForceNewCluster ? [] : parts.Cluster.Members,
+                Peers = first ?? (options.ForceNewCluster ? [] : parts.Cluster.Members),
             };
         }
-        catch
+        catch (Exception problem)
         {
+            backend.Poison(problem);
             log?.Dispose();
             backend.Dispose();
             throw;
         }
     }
 
-    // The entries up to the returned index are only an outline: see LogOutline.
-    private (WriteAheadLog Log, WalContent Content, LogIndex Outlined) OpenLog(Snapshot snapshot, LogIndex settled)
+    // The entries up to the outlined one are only an outline: see LogOutline.
+    private LockedLog LockLog(StartingPoint start, LogIndex settled, out LogIndex outlined)
     {
-        var start = snapshot.IsEmpty
-            ? WalSnapshot.Start
-            : new WalSnapshot(snapshot.Metadata.Index, snapshot.Metadata.Term);
         var outline = new LogOutline(options.ForceNewCluster ? LogIndex.Zero : settled);
-        var log = WriteAheadLog.Open(
-            options.Disk, _layout.Wal, start, out var content, options.Wal, outline.Substitute);
-        if (content.Repaired)
-        {
-            Warn("repaired the log: its last write was torn", "path", _layout.Wal);
-        }
-
-        if (outline.LastIndex > LogIndex.Zero && content.AmbiguousIndex > start.Index)
+        var log = WriteAheadLog.Examine(options.Disk, _layout.Wal, start.Record, options.Wal, outline.Substitute);
+        if (outline.LastIndex > LogIndex.Zero && log.Content.AmbiguousIndex > start.Record.Index)
         {
             // These entries cannot be read for followers later, so they are needed in memory.
             log.Dispose();
-            return OpenLog(snapshot, LogIndex.Zero);
+            return LockLog(start, LogIndex.Zero, out outlined);
         }
 
-        return (log, content, outline.LastIndex);
+        outlined = outline.LastIndex;
+        return log;
+    }
+
+    // Returns the membership as of the database's last entry.
+    private MembershipHistory Check(StartingPoint start, WalContent content, DatabaseOutline database)
+    {
+        CheckV2Writes(content.Entries);
+        var history = MembershipHistory.Follow(start, content.Entries, database);
+        DataVersions.Check(history.View.Version, database.StorageVersion);
+
+        // After a crash, only the log may have the entry that raised the version.
+        if (content.State.Commit > database.ConsistentIndex)
+        {
+            var committed = MembershipHistory.Follow(start, content.Entries, database, content.State.Commit);
+            DataVersions.Check(committed.View.Version, storageVersion: null);
+        }
+
+        return history;
+    }
+
+    private WriteAheadLog Open(LockedLog locked, HardState state, Entry[]? added)
+    {
+        var log = locked.Open();
+        try
+        {
+            if (locked.Content.Repaired)
+            {
+                Warn("repaired the log: its last write was torn", "path", _layout.Wal);
+            }
+
+            if (added is not null)
+            {
+                log.Append(state, added);
+                log.Sync();
+            }
+
+            return log;
+        }
+        catch
+        {
+            log.Dispose();
+            throw;
+        }
+    }
+
+    // The log begins where the snapshot ends, so the member does not need the broken files. The remaining databases
+    // belong to snapshots that were swapped in long ago, or that never reached the log.
+    private void CleanUp(SnapshotDirectory snapshots)
+    {
+        _layout.DeleteDownloads(options.Disk);
+        snapshots.SetBrokenAside();
+        snapshots.DeleteUnconfirmed();
+        snapshots.ReleaseDatabases(new LogIndex(ulong.MaxValue));
     }
 
     // Who was to write the first batch of an empty log; null if a leader fills it: a member that joined has an id that
@@ -198,26 +231,10 @@ internal sealed class MemberBoot(MemberOptions options, Action<Exception> onFata
 
     // Another program ended after it created the log, but before it had written all of the first batch: the initial
     // members and their commit index. Nothing was promised to anybody yet, so write that batch now.
-    private BootResult NewAgain(
-        WriteAheadLog log,
-        WalMetadata metadata,
-        MemberParts parts,
-        IReadOnlyList<ClusterMember> members)
+    private static (HardState State, IReadOnlyList<Entry> Entries, Entry[]? Added) Again(List<ClusterMember> members)
     {
         var (state, entries) = FirstBatch(members);
-        log.Append(state, entries);
-        log.Sync();
-        return new BootResult(
-            _layout,
-            metadata.MemberId,
-            metadata.ClusterId,
-            log,
-            Storage(Snapshot.Empty, state, entries),
-            Snapshot.Empty,
-            parts)
-        {
-            Peers = members,
-        };
+        return (state, entries, entries);
     }
 
     private static MemoryLogStorage Storage(Snapshot snapshot, HardState state, IReadOnlyList<Entry> entries)
@@ -240,9 +257,10 @@ internal sealed class MemberBoot(MemberOptions options, Action<Exception> onFata
     }
 
     // Source: AssertNoV2StoreContent of etcd's server/storage/util.go.
-    private void CheckV2Keys(Snapshot snapshot, string place)
+    private void CheckV2Keys(Snapshot snapshot)
     {
-        if (!V2Tree.HoldsUserKeys(snapshot.Data, place))
+        if (snapshot.IsEmpty
+            || !V2Tree.HoldsUserKeys(snapshot.Data, $"{_layout.Snapshots}: snapshot {snapshot.Metadata.Index}"))
         {
             return;
         }

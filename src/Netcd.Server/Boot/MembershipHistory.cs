@@ -5,6 +5,8 @@ using Netcd.Raft.ConfChanges;
 using Netcd.Server.Apply;
 using Netcd.Server.Membership;
 using Netcd.Server.Requests;
+using Netcd.Server.Versions;
+using Netcd.Store.Schema;
 
 namespace Netcd.Server.Boot;
 
@@ -35,26 +37,24 @@ internal sealed class MembershipHistory
     /// <summary>The last entry that the view includes.</summary>
     internal LogIndex Index { get; private set; }
 
-    /// <summary>The conf changes up to that entry that were refused. Raft must ignore them, too.</summary>
+    /// <summary>
+    /// The conf changes up to that entry that raft must ignore: they were refused, or the snapshot already has them.
+    /// </summary>
     internal IReadOnlySet<LogIndex> Refused => _refused;
 
-    /// <param name="start">The membership as of the snapshot; this method changes it.</param>
-    /// <param name="snapshot">The snapshot's index.</param>
-    /// <param name="entries">The log after the snapshot.</param>
-    /// <param name="consistent">The last entry that the database has.</param>
-    /// <param name="stored">The membership stored in the database.</param>
-    /// <param name="voters">The voters as of the snapshot.</param>
+    /// <param name="start">The snapshot.</param>
+    /// <param name="entries">The log after it.</param>
+    /// <param name="database">The database.</param>
+    /// <param name="upTo">The last entry to follow; by default the last one that the database has.</param>
+    /// <exception cref="CorruptionException">The snapshot or the database has no valid membership.</exception>
     internal static MembershipHistory Follow(
-        MembershipView start,
-        LogIndex snapshot,
-        IReadOnlyList<Entry> entries,
-        LogIndex consistent,
-        MembershipView stored,
-        IEnumerable<MemberId>? voters = null)
+        StartingPoint start, IReadOnlyList<Entry> entries, DatabaseOutline database, LogIndex? upTo = null)
     {
-        var history = new MembershipHistory(start, snapshot, stored);
-        history._voters.UnionWith(voters ?? []);
-        var applied = entries.TakeWhile(entry => entry.Index <= consistent);
+        var (metadata, stored) = (start.Snapshot.Metadata, MembershipStore.Read(database));
+        var history = new MembershipHistory(ViewOf(start.Snapshot, stored, database), metadata.Index, stored);
+        history._voters.UnionWith(metadata.ConfState.Voters);
+        var last = upTo ?? database.ConsistentIndex;
+        var applied = entries.TakeWhile(entry => entry.Index <= last);
         foreach (var entry in applied.Where(entry => entry.Type != EntryType.Normal))
         {
             if (MembershipChange.Read(entry) is
@@ -66,11 +66,36 @@ internal sealed class MembershipHistory
 
         foreach (var entry in applied)
         {
-            history.Follow(entry);
+            if (entry.Index > start.MembersIndex)
+            {
+                history.Follow(entry);
+            }
+            else if (entry.Type != EntryType.Normal)
+            {
+                history._refused.Add(entry.Index);
+            }
+
             history.Index = entry.Index;
         }
 
         return history;
+    }
+
+    private static MembershipView ViewOf(Snapshot snapshot, MembershipView stored, DatabaseOutline database)
+    {
+        if (snapshot.IsEmpty)
+        {
+            return new MembershipView();
+        }
+
+        var view = V2Tree.Read(snapshot.Data, $"snapshot {snapshot.Metadata.Index}");
+        if (view.Version.Length == 0 && DataVersions.OfBackup(stored.Version, database.StorageVersion) is { } version)
+        {
+            view.Version = version.ToString();
+            view.IsVersionRestored = true;
+        }
+
+        return view;
     }
 
     private void Follow(in Entry entry)

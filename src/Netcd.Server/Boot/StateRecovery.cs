@@ -1,5 +1,4 @@
 using Netcd.Base;
-using Netcd.Base.Records;
 using Netcd.Raft;
 using Netcd.Server.Apply;
 using Netcd.Server.Auth;
@@ -10,7 +9,6 @@ using Netcd.Store.Leases;
 using Netcd.Store.Mvcc;
 using Netcd.Store.Schema;
 using Netcd.Store.Storage;
-using Netcd.Wal;
 using Netcd.Wal.Snapshots;
 
 namespace Netcd.Server.Boot;
@@ -21,27 +19,9 @@ namespace Netcd.Server.Boot;
 /// </summary>
 internal static class StateRecovery
 {
-    /// <summary>The newest readable snapshot that the log confirms; empty if there is none.</summary>
-    internal static Snapshot LoadNewest(MemberOptions options, DataLayout layout, SnapshotDirectory snapshots) =>
-        LoadNewest(options, layout, snapshots, out _);
-
-    /// <summary>Does the same, and also returns an index that the log states as committed.</summary>
-    internal static Snapshot LoadNewest(
-        MemberOptions options, DataLayout layout, SnapshotDirectory snapshots, out LogIndex commit)
-    {
-        var problems = new List<Exception>();
-        var valid = WriteAheadLog.ValidSnapshots(options.Disk, layout.Wal, snapshots.OldestIndex(), out commit);
-        var snapshot = snapshots.LoadNewest(valid, problems) ?? Snapshot.Empty;
-        foreach (var problem in problems)
-        {
-            options.Log?.Log(
-                RaftLogLevel.Warning,
-                "failed to read a snap file",
-                new KeyValuePair<string, object?>("error", problem.Message));
-        }
-
-        return snapshot;
-    }
+    internal static StartingPoint FindStart(MemberOptions options, DataLayout layout, SnapshotDirectory snapshots) =>
+        StartingPoint.Find(options.Disk, layout.Wal, layout.Database, snapshots, problem => options.Log?.Log(
+            RaftLogLevel.Warning, "failed to read a snap file", new KeyValuePair<string, object?>("error", problem)));
 
     /// <param name="options">The member's.</param>
     /// <param name="backend">Its database; nobody else writes to it.</param>
@@ -51,7 +31,6 @@ internal static class StateRecovery
         MemberOptions options, Backend backend, MembershipView members, LogIndex index)
     {
         StartDefragmentation.Run(backend, options.DefragmentAtStartBytes, options.Log);
-        MembershipCorrection.Run(backend, members, options.Log);
         var leases = new LeaseBucket(backend);
         var lessor = new Lessor(leases, LessorOptionsOf(options), options.ExpiryTime ?? options.Time);
         leases.RestoreInto(lessor);
@@ -59,6 +38,9 @@ internal static class StateRecovery
         var cluster = new ClusterState(new MembershipStore(backend), members, index);
         var alarms = new AlarmStore(backend);
         var auth = new AuthStore(backend);
+
+        // Last, so that a damaged database stays as it is.
+        MembershipCorrection.Run(backend, members, options.Log);
         return new MemberParts(
             store,
             leases,
@@ -69,23 +51,6 @@ internal static class StateRecovery
             new Quota(store, options.QuotaBytes),
             auth,
             new SimpleTokens(options.SimpleTokenLifetime, options.ExpiryTime ?? options.Time));
-    }
-
-    /// <exception cref="MemberStartException">A later release of etcd wrote the data.</exception>
-    internal static void CheckVersions(MemberParts parts)
-    {
-        if (ServerVersion.IsNewerThanOurs(parts.Cluster.Version))
-        {
-            throw new MemberStartException(
-                $"invalid downgrade; server version is lower than determined cluster version: "
-                + $"{ServerVersion.Text} below {parts.Cluster.Version}");
-        }
-
-        if (MetaBucket.ReadStorageVersion(parts.Backend) is { } storage && ServerVersion.IsNewerThanOurs(storage))
-        {
-            throw new MemberStartException(
-                $"cannot detect storage schema version: version \"{storage}\" is not supported");
-        }
     }
 
     private static LessorOptions LessorOptionsOf(MemberOptions options) => new()

@@ -72,6 +72,9 @@ internal sealed class Applier : ILoop, IApplier
         }
     }
 
+    /// <summary>Takes the member's own snapshot if one is due.</summary>
+    internal void RemindOfSnapshot() => _inbox.Post(new ApplierInput { IsReminder = true });
+
     /// <summary>Refuses further work. The loop ends after the work that it has.</summary>
     internal void Close() => _inbox.Close();
 
@@ -173,9 +176,14 @@ internal sealed class Applier : ILoop, IApplier
             {
                 _snapshotRequests.Enqueue(request);
             }
-            else
+            else if (!input.IsReminder)
             {
                 _work.Enqueue(new ApplierWork(input.Batch, input.Snapshot));
+            }
+            else if (_work.Count == 0)
+            {
+                // Otherwise the end of the work does this.
+                _effects.TakeSnapshotIfDue(_state);
             }
         }
 

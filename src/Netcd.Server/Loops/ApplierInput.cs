@@ -23,4 +23,7 @@ internal readonly record struct ApplierInput
 
     /// <summary>Raft's request to send a snapshot to a follower.</summary>
     internal Message? SnapshotRequest { get; init; }
+
+    /// <summary>A snapshot of this member may be due.</summary>
+    internal bool IsReminder { get; init; }
 }

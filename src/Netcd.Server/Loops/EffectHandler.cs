@@ -8,7 +8,9 @@ using Netcd.Server.Leasing;
 using Netcd.Server.Membership;
 using Netcd.Server.Peers;
 using Netcd.Server.Proposals;
+using Netcd.Server.Requests;
 using Netcd.Server.Shared;
+using Netcd.Server.Snapshots;
 using Netcd.Server.Upkeep;
 using Netcd.Server.Waiting;
 using Netcd.Store.Mvcc;
@@ -30,6 +32,7 @@ internal sealed class EffectHandler(
     LeasePrimacy primacy,
     PeerRoster? roster,
     Leaving leaving,
+    UnreadableEntries unreadable,
     SlowApplyMonitor watch)
 {
     private readonly List<IReadWaiter> _ready = [];
@@ -43,6 +46,11 @@ internal sealed class EffectHandler(
         if (effects.Kind != EffectKind.None)
         {
             Tell(entry, effects);
+        }
+
+        if (effects.Request == InternalRequestKind.V2)
+        {
+            unreadable.Applied(entry.Index, isRare: effects.Kind is not (EffectKind.None or EffectKind.V2KeyDropped));
         }
 
         if (effects.RequestId is not { } id)
@@ -111,11 +119,7 @@ internal sealed class EffectHandler(
         Advance(applied);
         watchers.NotifyHere(core.Parts.Store.CurrentRevision);
         Flush();
-        var source = state.IsWhole && housekeeper.Snapshots.IsDue(applied) ? state.Describe() : null;
-        if (source is not null && housekeeper.Snapshots.Made(source))
-        {
-            housekeeper.SettleStorageVersionAfterSave();
-        }
+        var source = TakeSnapshotIfDue(state);
 
         // Usually the raft loop does not wait for this, so it is not woken. But it may be holding entries back until
         // these are applied, it may have to campaign afterwards, or proposals may be waiting for them.
@@ -125,6 +129,18 @@ internal sealed class EffectHandler(
         {
             core.Raft.Wake();
         }
+    }
+
+    /// <summary>Call it between two batches. Returns null if none is due.</summary>
+    internal SnapshotSource? TakeSnapshotIfDue(StateMachine state)
+    {
+        var source = state.IsWhole && housekeeper.Snapshots.IsDue(state.Applied) ? state.Describe() : null;
+        if (source is not null && housekeeper.Snapshots.Made(source))
+        {
+            housekeeper.SettleStorageVersionAfterSave();
+        }
+
+        return source;
     }
 
     /// <summary>Another database has replaced the old one. Readers of the old one finish with it.</summary>
@@ -223,6 +239,10 @@ internal sealed class EffectHandler(
         else if (!change.IsPromotion)
         {
             roster?.Set(change.Member);
+            if (change.Type != ConfChangeType.UpdateNode)
+            {
+                unreadable.MemberAdded();
+            }
         }
     }
 

@@ -327,22 +327,30 @@ internal sealed class RaftLoop : ILoop
             _snapshotIndex = source.Index;
         }
 
+        if (_status.Withheld is var withheld && withheld >= _storage.FirstIndex && withheld <= _node.AppliedIndex)
+        {
+            RequireSnapshot(withheld);
+            _storage.Compact(withheld);
+        }
+
         _retention.Compact(_node, _snapshotIndex);
         CampaignIfAlone();
     }
 
     private void AddFetched(FetchedEntries fetched)
     {
-        // The follower now needs a snapshot, and a young log has none. Raft only has to know of one: the applier sends
-        // the state that it has.
         if (fetched.Entries.IsEmpty)
         {
-            _storage.CreateSnapshot(_storage.UnloadedIndex, _node.ConfState, data: default);
+            RequireSnapshot(_storage.UnloadedIndex);
         }
 
         _storage.AddFetched(fetched.Range, fetched.Entries);
         _node.EntriesFetched();
     }
+
+    // A follower may now need a snapshot, and a young log has none. Raft only has to know of one: the applier sends the
+    // state that it has.
+    private void RequireSnapshot(LogIndex index) => _storage.CreateSnapshot(index, _node.ConfState, data: default);
 
     // The only voter need not wait for an election timeout. Raft itself rejects this while a conf change is unapplied.
     private void CampaignIfAlone()

@@ -17,6 +17,7 @@ internal sealed class ClusterState
     private volatile ClusterMember[] _members;
     private volatile HashSet<MemberId> _removed;
     private volatile string _version;
+    private volatile bool _isVersionRestored;
     private volatile string _downgradeTarget;
     private volatile ConfState _configuration = ConfState.Empty;
 
@@ -36,6 +37,9 @@ internal sealed class ClusterState
 
     /// <summary>The cluster version; empty until it is determined.</summary>
     internal string Version => _version;
+
+    /// <inheritdoc cref="MembershipView.IsVersionRestored"/>
+    internal bool IsVersionRestored => _isVersionRestored;
 
     internal string DowngradeTarget => _downgradeTarget;
 
@@ -57,6 +61,7 @@ internal sealed class ClusterState
         _members = [.. View.Members];
         _removed = [.. View.Removed];
         _version = View.Version;
+        _isVersionRestored = View.IsVersionRestored;
         _downgradeTarget = store.ReadDowngradeTarget();
     }
 
@@ -128,6 +133,7 @@ internal sealed class ClusterState
         View.Version = version;
         _store.PutVersion(version);
         _version = version;
+        _isVersionRestored = false;
     }
 
     internal void SetDowngradeTarget(string target)

@@ -8,8 +8,8 @@ using Netcd.Store.Storage;
 namespace Netcd.Server.Membership;
 
 /// <summary>
-/// Buckets <c>members</c>, <c>members_removed</c> and <c>cluster</c>, from which etcd 3.6 reads its membership. Writers
-/// must have a write section of the backend.
+/// Buckets <c>members</c>, <c>members_removed</c> and <c>cluster</c>, from which etcd since 3.6 reads its membership.
+/// Writers must have a write section of the backend.
 /// </summary>
 internal sealed class MembershipStore(Backend backend)
 {
@@ -19,23 +19,30 @@ internal sealed class MembershipStore(Backend backend)
 
     private static ReadOnlySpan<byte> DowngradeKey => "downgrade"u8;
 
-    internal MembershipView Read()
+    internal static MembershipView Read(DatabaseOutline database) => Read(database.Scan);
+
+    internal MembershipView Read() => Read(backend.Scan);
+
+    private static MembershipView Read(Func<BucketId, IReadOnlyList<KeyValuePair<byte[], byte[]>>> scan)
     {
         var view = new MembershipView();
-        foreach (var (key, value) in backend.Scan(BucketId.Members))
+        foreach (var (key, value) in scan(BucketId.Members))
         {
             var id = ParseId(key, BucketId.Members);
             view.Set(MemberJson.Read(value, $"bucket members: {id}", out _) with { Id = id });
         }
 
-        foreach (var (key, _) in backend.Scan(BucketId.MembersRemoved))
+        foreach (var (key, _) in scan(BucketId.MembersRemoved))
         {
             view.AddRemoved(ParseId(key, BucketId.MembersRemoved));
         }
 
-        if (backend.Get(BucketId.Cluster, ClusterVersionKey) is { } version)
+        foreach (var (key, value) in scan(BucketId.Cluster))
         {
-            view.Version = Encoding.UTF8.GetString(version);
+            if (ClusterVersionKey.SequenceEqual(key))
+            {
+                view.Version = Encoding.UTF8.GetString(value);
+            }
         }
 
         return view;

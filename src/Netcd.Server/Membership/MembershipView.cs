@@ -20,7 +20,14 @@ internal sealed class MembershipView
     internal IReadOnlyCollection<MemberId> Removed => _removed;
 
     /// <summary>The cluster version, or empty.</summary>
-    internal string Version { get; set; } = string.Empty;
+    internal string Version
+    {
+        get;
+        set => (field, IsVersionRestored) = (value, false);
+    } = string.Empty;
+
+    /// <summary>Whether the version is that of a restored backup, and no entry of this cluster has named one.</summary>
+    internal bool IsVersionRestored { get; set; }
 
     /// <summary>Whether learners are treated as in etcd 3.6.</summary>
     private bool HasNewRules => Release.HasLearnersMax(Version);

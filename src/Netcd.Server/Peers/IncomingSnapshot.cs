@@ -1,3 +1,5 @@
+using Netcd.Raft.Messages;
+
 namespace Netcd.Server.Peers;
 
 /// <summary>
@@ -14,6 +16,12 @@ public abstract class IncomingSnapshot : IDisposable
     /// may then be passed to raft.
     /// </summary>
     public abstract void Complete();
+
+    /// <summary>
+    /// After <see cref="Complete"/>, returns the message for raft. etcd 3.8 sends no members in it, so they are added
+    /// from the database.
+    /// </summary>
+    public virtual Message WithMembers(Message message) => message;
 
     public void Dispose()
     {

@@ -70,17 +70,22 @@ public static class InternalRequestEncoder
     }
 
     /// <summary>
-    /// Encodes an entry that only netcd members understand: the oldest etcd release among the members. For etcd
-    /// members, it is a transaction without operations, because they skip the unknown field.
+    /// Encodes an entry that only netcd members understand: the oldest etcd release among the members. etcd skips that
+    /// field. For etcd since 3.5, the proposer publishes its attributes again. For etcd 3.4, and for all builds of
+    /// netcd, which take the last request in an entry, it is an empty checkpoint of leases.
     /// </summary>
     /// <param name="id">The proposal's id, not 0.</param>
     /// <param name="number">The release as a number, e.g. 3005030 for 3.5.30; 0 if there is none below 3.6.14.</param>
-    public static byte[] EncodeOldestEtcd(ulong id, uint number)
+    /// <param name="attributes">The request with the attributes that the proposer has already published.</param>
+    public static byte[] EncodeOldestEtcd(ulong id, uint number, ReadOnlySpan<byte> attributes)
     {
-        var request = Encode(InternalRequestKind.Txn, [], id, [], 0);
-        var encoded = new byte[request.Length + ProtoSize.UInt64(OldestEtcdField, number + 1UL)];
+        const int Checkpoint = (int)InternalRequestKind.LeaseCheckpoint;
+        var request = Encode(InternalRequestKind.ClusterMemberAttributesSet, attributes, id, [], 0);
+        var encoded = new byte[
+            request.Length + ProtoSize.Delimited(Checkpoint, 0) + ProtoSize.UInt64(OldestEtcdField, number + 1UL)];
         var writer = new ProtoWriter(encoded);
         writer.Raw(request);
+        writer.Delimited(Checkpoint, []);
         writer.UInt64(OldestEtcdField, number + 1UL);
         return encoded;
     }

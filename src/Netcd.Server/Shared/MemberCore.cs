@@ -44,6 +44,13 @@ internal sealed class MemberCore(MemberOptions options, BootResult boot, MemberL
 
     internal string ClusterVersion => Parts.Cluster.Version;
 
+    /// <summary>This member with the attributes that it publishes.</summary>
+    internal ClusterMember Self => new(Id, options.Name, [], options.AdvertiseClientUrls, IsLearner: false);
+
+    /// <summary>Whether a member is known to run etcd 3.4, or the operator keeps the way back to it open.</summary>
+    internal bool NeedsEtcd34 =>
+        Parts.Checks.OldestEtcd.Is34 || ServerVersion.IsLower(options.MaxClusterVersion, "3.5.0");
+
     /// <summary>Held by the loop that acts as the applier: see <see cref="Applier.TryApplyHere"/>.</summary>
     internal Lock ApplierTurn { get; } = new();
 

@@ -11,6 +11,7 @@ internal sealed class MemberStatus
     private ulong _term;
     private ulong _leader;
     private ulong _committed;
+    private ulong _withheld;
     private ulong _soleLeaderTerm;
 
     // The only voter may read without a read index once it has applied this entry. The highest index if it is none.
@@ -47,6 +48,13 @@ internal sealed class MemberStatus
 
             Volatile.Write(ref _committed, value.Value);
         }
+    }
+
+    /// <summary>A follower that lacks this entry gets a snapshot instead. Written by the applier.</summary>
+    internal LogIndex Withheld
+    {
+        get => new(Volatile.Read(ref _withheld));
+        set => Volatile.Write(ref _withheld, value.Value);
     }
 
     /// <summary>

@@ -1,9 +1,13 @@
 using System.Globalization;
 using Netcd.Base;
+using Netcd.Base.Records;
 using Netcd.Disk;
 using Netcd.Raft;
+using Netcd.Raft.Messages;
+using Netcd.Server.Membership;
 using Netcd.Server.Peers;
 using Netcd.Server.Waiting;
+using Netcd.Store.Schema;
 using Netcd.Store.Storage;
 
 namespace Netcd.Server.Snapshots;
@@ -49,6 +53,7 @@ internal sealed class ReceivedDatabases(
     {
         private readonly IDiskFile _file = owner.Create(temporary);
         private readonly long _opened = owner._time.GetTimestamp();
+        private byte[] _members = [];
         private long _length;
         private bool _isClosed;
         private bool _isDisposed;
@@ -66,10 +71,15 @@ internal sealed class ReceivedDatabases(
             owner._metrics.DatabaseSyncSeconds.ObserveSince(owner._time, began);
             Close();
             var synced = owner._time.GetTimestamp();
-            owner.Accept(temporary, path, index);
+            _members = owner.Accept(temporary, path, index);
             owner.Log(index, _length, owner._time.GetElapsedTime(began, synced), owner._time.GetElapsedTime(synced));
             owner._metrics.DatabaseSaveSeconds.ObserveSince(owner._time, _opened);
         }
+
+        public override Message WithMembers(Message message) =>
+            message.Snapshot is { Data.IsEmpty: true } snapshot
+                ? message with { Snapshot = new Snapshot(snapshot.Metadata, _members) }
+                : message;
 
         protected override void Dispose(bool disposing)
         {
@@ -101,9 +111,10 @@ internal sealed class ReceivedDatabases(
         return disk.Open(path, DiskOpenMode.Create);
     }
 
-    // Raft relies on the snapshot once it has the message, so reject an unusable one before.
-    private void Accept(string temporary, string path, LogIndex index)
+    // Raft relies on the snapshot once it has the message, so reject an unusable one before. Returns its members.
+    private byte[] Accept(string temporary, string path, LogIndex index)
     {
+        MembershipView members;
         try
         {
             var found = BackendFile.Check(disk, temporary);
@@ -111,6 +122,8 @@ internal sealed class ReceivedDatabases(
             {
                 throw new CorruptionException(temporary, $"the database is at entry {found}, expected {index}");
             }
+
+            members = MembershipStore.Read(DatabaseOutline.Read(disk, temporary) ?? DatabaseOutline.Empty);
         }
         catch (CorruptionException damage)
         {
@@ -128,6 +141,8 @@ internal sealed class ReceivedDatabases(
             disk.Rename(temporary, path);
             disk.SyncDirectory(directory);
         }
+
+        return V2Tree.Write(members);
     }
 
     private void Log(LogIndex index, long bytes, TimeSpan sync, TimeSpan check) => log?.Log(

@@ -20,12 +20,13 @@ internal sealed class SnapshotKeeper(
     private readonly WriteAheadLog _log = boot.Log;
     private LogIndex _onDisk = boot.Snapshot.Metadata.Index;
     private LogIndex _inMemory = boot.Snapshot.Metadata.Index;
-    private volatile bool _isForced;
-    private bool _isWanted;
+    private volatile bool _isForced = boot.LacksSnapshotFile;
+    private volatile bool _isWanted;
     private long? _takenAt;
 
     // Set by the applier, cleared by the housekeeper.
     private volatile bool _isSaving;
+    private volatile bool _isSavingForced;
 
     // No follower needs the log up to here any more. Written by the raft loop, read by the housekeeper.
     private ulong _unneeded;
@@ -33,12 +34,23 @@ internal sealed class SnapshotKeeper(
     // The newest snapshot on disk.
     private LogIndex _saved;
 
+    /// <summary>Makes the applier check whether a snapshot is due, although no entry has come. Set once.</summary>
+    internal Action? Remind { get; set; }
+
+    /// <summary>Called when a forced snapshot is on disk. Set once.</summary>
+    internal Action? ForcedSaved { get; set; }
+
+    /// <summary>Whether a forced snapshot is not on disk yet. Thread safe.</summary>
+    internal bool IsForced => _isForced || _isSavingForced;
+
     /// <summary>Notes that the database of a leader's snapshot is in use now.</summary>
     internal void Installed(LogIndex index)
     {
         Invariant.Check(index > _inMemory, $"snapshot {index} is installed after snapshot {_inMemory}");
         _onDisk = index;
         _inMemory = index;
+        _isForced = false;
+        _isWanted = false;
     }
 
     /// <summary>Makes sure that a snapshot is saved after the next batch.</summary>
@@ -49,6 +61,15 @@ internal sealed class SnapshotKeeper(
 
     /// <summary>Saves a snapshot soon, but not before the minimum time between two has passed.</summary>
     internal void Want() => _isWanted = true;
+
+    /// <summary>Called from time to time, because a snapshot that had to wait is due without another entry.</summary>
+    internal void RemindIfWaiting()
+    {
+        if (_isForced || _isWanted)
+        {
+            Remind?.Invoke();
+        }
+    }
 
     internal bool IsDue(LogIndex applied) =>
         applied > _inMemory + MemberLimits.MemorySnapshotEntries || IsDiskSnapshotDue(applied)
@@ -69,6 +90,7 @@ internal sealed class SnapshotKeeper(
         _onDisk = source.Index;
         _takenAt = options.Time.GetTimestamp();
         _isSaving = true;
+        _isSavingForced = _isForced;
         _isForced = false;
         _isWanted = false;
         housekeeper.Post(() => Save(source));
@@ -161,14 +183,28 @@ internal sealed class SnapshotKeeper(
     private void Confirm(SnapshotSource source)
     {
         Invariant.Check(_isSaving && source.Index > _saved, $"snapshot {source.Index} is saved after {_saved}");
-        _log.SaveSnapshot(new WalSnapshot(source.Index, source.Term, source.ConfState));
-        _saved = source.Index;
-        ReleaseLog();
-        snapshots.ReleaseDatabases(source.Index);
+        if (_log.SaveSnapshot(new WalSnapshot(source.Index, source.Term, source.ConfState)))
+        {
+            _saved = source.Index;
+            ReleaseLog();
+            snapshots.ReleaseDatabases(source.Index);
+            options.Log?.Log(
+                RaftLogLevel.Information,
+                "saved snapshot to disk",
+                new KeyValuePair<string, object?>("snapshot-index", source.Index.Value));
+        }
+
+        // In this order, because the applier begins the next one as soon as none is being saved.
+        var wasForced = _isSavingForced;
+        _isSavingForced = false;
         _isSaving = false;
-        options.Log?.Log(
-            RaftLogLevel.Information,
-            "saved snapshot to disk",
-            new KeyValuePair<string, object?>("snapshot-index", source.Index.Value));
+        if (_isForced)
+        {
+            Remind?.Invoke();
+        }
+        else if (wasForced)
+        {
+            ForcedSaved?.Invoke();
+        }
     }
 }

@@ -25,6 +25,8 @@ internal sealed class ClusterHost(MemberCore core, RequestIntake intake) : ILeas
 
     public string ClusterVersion => core.ClusterVersion;
 
+    public bool IsVersionRestored => core.Parts.Cluster.IsVersionRestored;
+
     public string DowngradeTarget => core.Parts.Cluster.DowngradeTarget;
 
     public bool IsSoleLeader => core.Status.SoleLeaderTerm != Term.Zero;
@@ -41,8 +43,14 @@ internal sealed class ClusterHost(MemberCore core, RequestIntake intake) : ILeas
     public Task<Refusal> ClearCheckpointAsync(LeaseId lease) =>
         intake.ProposeAsync(InternalRequestKind.LeaseCheckpoint, EncodeCleared(lease));
 
-    public Task<Refusal> ProposeClusterVersionAsync(string version) =>
-        intake.ProposeAsync(id => MembershipRequests.VersionChange(id, version, ClusterVersion));
+    public Task<Refusal> ProposeClusterVersionAsync(string version, bool hasEtcd34)
+    {
+        // A member of 3.4 must also see the version that shuts it out, so that it refuses to start.
+        var form = MembershipRequests.FormFor(ClusterVersion, hasEtcd34: false) == EntryForm.WithV2
+            ? EntryForm.WithV2
+            : MembershipRequests.FormFor(version, hasEtcd34 || core.NeedsEtcd34);
+        return intake.ProposeAsync(id => MembershipRequests.VersionChange(id, version, form));
+    }
 
     // DowngradeInfoSetRequest without fields: not enabled.
     public Task<Refusal> ProposeDowngradeEndAsync() =>

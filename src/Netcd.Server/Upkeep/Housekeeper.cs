@@ -44,6 +44,7 @@ internal sealed class Housekeeper
         if (ticks % MemberLimits.UpkeepRoundTicks == 0)
         {
             PrepareLog();
+            Snapshots.RemindIfWaiting();
         }
 
         if (ticks % MemberLimits.PurgeRoundTicks == 0)

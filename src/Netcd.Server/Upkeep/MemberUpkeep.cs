@@ -1,6 +1,7 @@
 using Netcd.Base;
 using Netcd.Base.Protobuf;
 using Netcd.Scheduling;
+using Netcd.Server.Apply;
 using Netcd.Server.Changes;
 using Netcd.Server.Compaction;
 using Netcd.Server.Corruption;
@@ -48,9 +49,8 @@ internal sealed class MemberUpkeep : IDisposable
         _versions = new VersionMonitor(
             cluster, options.PeerClient, highest, options.RequestTimeout, options.Time, options.Log);
         _oldestEtcd = new OldestEtcdMonitor(
-            cluster, options.PeerClient, () => core.Parts.Checks.OldestEtcd,
-            oldest => intake.ProposeAsync(id => InternalRequestEncoder.EncodeOldestEtcd(id, oldest.Number)),
-            options.RequestTimeout, options.Time);
+            cluster, options.PeerClient, () => core.Parts.Checks.OldestEtcd, AnnounceAsync, options.RequestTimeout,
+            options.Time);
         _corruption = new CorruptionChecker(cluster, options.RequestTimeout, options.Log);
         var programs = new PeerPrograms(cluster, options.PeerClient, options.RequestTimeout, options.Time);
         Learners = new LearnerChanges(core, intake, programs, _versions);
@@ -113,7 +113,7 @@ internal sealed class MemberUpkeep : IDisposable
 
     internal void LeaderFound() => Loop.PostOnce(_publisher.Publish);
 
-    /// <summary>A term has begun, or the cluster version has changed.</summary>
+    /// <summary>A term has begun, the cluster version has changed, or a forced snapshot is saved.</summary>
     internal void VersionsMayChange() => Loop.PostOnce(SettleVersions);
 
     /// <summary>A member was added, removed or started.</summary>
@@ -140,20 +140,23 @@ internal sealed class MemberUpkeep : IDisposable
     private void SettleVersions()
     {
         Loop.CheckOwner();
-        if (_publisher.IsPublished && _core.ClusterVersion.Length > 0)
+        _publisher.PublishForEtcd34();
+
+        // The operator may swap the program as soon as the member serves. etcd must find the snapshot that it needs.
+        if (_publisher.IsPublished && _core.ClusterVersion.Length > 0 && !_housekeeper.Snapshots.IsForced)
         {
             _ready.TrySetResult(true);
         }
 
         _housekeeper.SettleStorageVersion();
         _core.Lifetime.Run(_versions.SettleAsync);
-        _core.Lifetime.Run(_oldestEtcd.LookAsync);
+        LookForOldestEtcd();
         _core.Lifetime.Run(Learners.ListThoseOfEtcdAsync);
     }
 
     private void AskOtherMembers()
     {
-        _core.Lifetime.Run(_oldestEtcd.LookAsync);
+        LookForOldestEtcd();
 
         // A new cluster has this version until its last member starts, and refuses passwords meanwhile.
         if (Release.TryParse(_core.ClusterVersion, out var version) && version == Release.Lowest)
@@ -167,6 +170,18 @@ internal sealed class MemberUpkeep : IDisposable
             _core.Lifetime.Run(Learners.ListThoseOfEtcdAsync);
         }
     }
+
+    // The entry repeats this member's attributes, so they must be those that all members have.
+    private void LookForOldestEtcd()
+    {
+        if (_publisher.IsPublished)
+        {
+            _core.Lifetime.Run(_oldestEtcd.LookAsync);
+        }
+    }
+
+    private Task<Refusal> AnnounceAsync(OldestEtcd oldest) => _intake.ProposeAsync(id =>
+        InternalRequestEncoder.EncodeOldestEtcd(id, oldest.Number, MembershipRequests.EncodeAttributes(_core.Self)));
 
     private void Repeat(TimeSpan interval, Func<Task> work)
     {

@@ -9,7 +9,8 @@ namespace Netcd.Server.Upkeep;
 
 /// <summary>
 /// Publishes the member's name and client URLs once after each start, and repeats that until it is applied. The member
-/// is ready after that, once the cluster has a version.
+/// is ready after that, once the cluster has a version. If the cluster turns out to have members of etcd 3.4, it
+/// publishes again in the form that they need.
 /// </summary>
 /// <param name="core">The member's shared state.</param>
 /// <param name="intake">Takes the proposal.</param>
@@ -19,36 +20,46 @@ internal sealed class Publisher(MemberCore core, RequestIntake intake, ChoreLoop
 {
     private readonly PublicationMonitor _monitor =
         new(core.Id, core.Options.RequestTimeout, core.Options.Time, core.Options.Log);
-    private bool _isPublishing;
+    private int _pending;
+    private bool _isV2Pending;
+    private bool _hasV2;
 
     internal bool IsPublished { get; private set; }
+
+    private EntryForm Form => MembershipRequests.FormFor(core.ClusterVersion, core.NeedsEtcd34);
+
+    private bool LacksV2 => Form == EntryForm.WithV2 && !_hasV2;
 
     internal void Publish()
     {
         upkeep.CheckOwner();
-        if (IsPublished)
+        if (!IsPublished)
+        {
+            _monitor.Look();
+        }
+
+        var isDue = LacksV2 ? !_isV2Pending : !IsPublished && _pending == 0;
+        if (!isDue || core.Status.Leader.IsNone)
         {
             return;
         }
 
-        _monitor.Look();
-        if (_isPublishing || core.Status.Leader.IsNone)
-        {
-            return;
-        }
+        var (id, form) = (core.Ids.Next(), Form);
+        _pending++;
+        _isV2Pending |= form == EntryForm.WithV2;
+        intake.Propose(
+            id,
+            MembershipRequests.Publication(id, core.Self, form),
+            new CallbackWaiter(refusal => upkeep.Post(() => Ended(form, refusal))));
+    }
 
-        _isPublishing = true;
-        var self = new ClusterMember(core.Id, core.Options.Name, [], core.Options.AdvertiseClientUrls, false);
-        var id = core.Ids.Next();
-        var request = MembershipRequests.Publication(id, self, core.ClusterVersion);
-        intake.Propose(id, request, new CallbackWaiter(refusal => upkeep.Post(() =>
+    /// <summary>The cluster version may have changed.</summary>
+    internal void PublishForEtcd34()
+    {
+        if (LacksV2)
         {
-            _isPublishing = false;
-            if (refusal == Refusal.None)
-            {
-                Published();
-            }
-        })));
+            Publish();
+        }
     }
 
     /// <summary>
@@ -59,6 +70,26 @@ internal sealed class Publisher(MemberCore core, RequestIntake intake, ChoreLoop
     {
         if (core.Parts.Cluster.TryFind(core.Id, out var self) && self.Name == core.Options.Name
             && self.ClientUrls.SequenceEqual(core.Options.AdvertiseClientUrls))
+        {
+            Published();
+        }
+    }
+
+    private void Ended(EntryForm form, Refusal refusal)
+    {
+        _pending--;
+        _isV2Pending &= form != EntryForm.WithV2;
+        if (refusal != Refusal.None)
+        {
+            return;
+        }
+
+        _hasV2 |= form == EntryForm.WithV2;
+        if (LacksV2)
+        {
+            Publish();
+        }
+        else
         {
             Published();
         }

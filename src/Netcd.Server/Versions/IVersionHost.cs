@@ -8,6 +8,9 @@ internal interface IVersionHost : ILeaderHost
     /// <summary>The cluster version; empty until it is determined.</summary>
     string ClusterVersion { get; }
 
+    /// <inheritdoc cref="Membership.MembershipView.IsVersionRestored"/>
+    bool IsVersionRestored { get; }
+
     /// <summary>The target of the current downgrade; empty if there is none.</summary>
     string DowngradeTarget { get; }
 
@@ -15,7 +18,9 @@ internal interface IVersionHost : ILeaderHost
     Task<Refusal> ReadIndexAsync();
 
     /// <summary>Sets the cluster version through the log.</summary>
-    Task<Refusal> ProposeClusterVersionAsync(string version);
+    /// <param name="version">The new version.</param>
+    /// <param name="hasEtcd34">Whether a member has answered that it runs etcd 3.4.</param>
+    Task<Refusal> ProposeClusterVersionAsync(string version, bool hasEtcd34);
 
     /// <summary>Ends the current downgrade through the log.</summary>
     Task<Refusal> ProposeDowngradeEndAsync();

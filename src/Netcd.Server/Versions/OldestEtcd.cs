@@ -9,6 +9,7 @@ namespace Netcd.Server.Versions;
 /// <param name="Number">The release as a number, 3005030 for 3.5.30; 0 if there is no such member.</param>
 internal readonly record struct OldestEtcd(uint Number)
 {
+    private const uint First35 = 3_005_000;
     private const uint First36 = 3_006_000;
 
     // etcd's change logs: the releases that fixed costTxnReq in 3.6 and in 3.5, and the checks after an alarm.
@@ -17,6 +18,8 @@ internal readonly record struct OldestEtcd(uint Number)
     private const uint FirstThatKeepsPermissions = 3_005_036;
 
     internal bool IsNone => Number == 0;
+
+    internal bool Is34 => !IsNone && Number < First35;
 
     /// <summary>Whether it is a release of 3.6. These make all checks, whichever alarms were raised before.</summary>
     internal bool Is36 => Number >= First36;

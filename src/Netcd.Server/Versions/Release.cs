@@ -1,4 +1,5 @@
 using System.Globalization;
+using Netcd.Base;
 
 namespace Netcd.Server.Versions;
 
@@ -10,6 +11,12 @@ internal readonly record struct Release(int Major, int Minor) : IComparable<Rele
     /// <summary>The lowest cluster version (api/version/version.go, MinClusterVersion).</summary>
     internal static readonly Release Lowest = new(3, 0);
 
+    /// <summary>The release that this program is equivalent to.</summary>
+    internal static readonly Release Own = TryParse(ServerVersion.Text, out var own) ? own : Lowest;
+
+    /// <summary>The first release that knows version 3 requests about members and versions.</summary>
+    internal static readonly Release FirstWithoutV2 = new(3, 5);
+
     /// <summary>The first release with --max-learners. Members of older ones accept one learner.</summary>
     internal static readonly Release FirstWithLearnersMax = new(3, 6);
 
@@ -19,6 +26,8 @@ internal readonly record struct Release(int Major, int Minor) : IComparable<Rele
     public static bool operator <(Release left, Release right) => left.CompareTo(right) < 0;
 
     public static bool operator >(Release left, Release right) => left.CompareTo(right) > 0;
+
+    internal static Release Min(Release left, Release right) => left < right ? left : right;
 
     /// <summary>
     /// Reads a version of a member or a cluster, such as <c>3.6.14</c>, with or without a leading v. Suffixes such as

@@ -11,7 +11,9 @@ namespace Netcd.Server.Versions;
 /// </summary>
 internal static class StoredVersion
 {
-    private const string First = "3.6.0";
+    /// <summary>The first release that stores its version.</summary>
+    internal static readonly Release First = new(3, 6);
+
     private const string Before = "3.5.0";
 
     /// <summary>
@@ -26,13 +28,13 @@ internal static class StoredVersion
     /// </summary>
     internal static bool Settle(MvccStore store, string clusterVersion, IMemberLog? log)
     {
-        if (clusterVersion.Length == 0)
+        if (!Release.TryParse(clusterVersion, out var cluster))
         {
             return false;
         }
 
         var backend = store.Backend;
-        var wanted = ServerVersion.IsLower(clusterVersion, First) ? null : First;
+        var wanted = cluster < First ? null : Release.Min(cluster, Release.Own).ToString();
         if (MetaBucket.ReadStorageVersion(backend) == wanted)
         {
             return false;

@@ -1,4 +1,3 @@
-using Netcd.Base;
 using Netcd.Raft;
 using Netcd.Server.Peers;
 
@@ -29,13 +28,12 @@ internal sealed class VersionMonitor(
         try
         {
             var members = await AskAllAsync();
-            var lowest = members.Contains(null) ? null : members.Min();
 
             // A new leader may not have applied the version that its predecessor has set, and would lower it.
-            if (Next(lowest) is not null && (members.Length == 1 || await host.ReadIndexAsync() == Refusal.None)
-                && Next(lowest) is { } next)
+            if (Next(members) is not null && (members.Length == 1 || await host.ReadIndexAsync() == Refusal.None)
+                && Next(members) is { } next)
             {
-                await SetAsync(Read(host.ClusterVersion), next.ToString());
+                await SetAsync(Read(host.ClusterVersion), next.ToString(), members.Min() < Release.FirstWithoutV2);
             }
         }
         finally
@@ -86,11 +84,24 @@ internal sealed class VersionMonitor(
 
     private static Release? Read(string text) => Release.TryParse(text, out var release) ? release : null;
 
-    private Release? Next(Release? lowest) => host.Leader == host.Id
-        ? VersionRules.Next(Read(host.ClusterVersion), lowest, Read(host.DowngradeTarget), highest)
-        : null;
+    private Release? Next(Release?[] members)
+    {
+        if (host.Leader != host.Id)
+        {
+            return null;
+        }
 
-    private async Task SetAsync(Release? present, string next)
+        var (present, answered) = (Read(host.ClusterVersion), members.Min());
+        var next = VersionRules.Next(
+            present, members.Contains(null) ? null : answered, Read(host.DowngradeTarget), highest);
+
+        // Older programs do not take the version from a restored backup. They wait for an entry that names one.
+        return next is null && host.IsVersionRestored && present is { } restored
+            ? Release.Min(restored, answered ?? restored)
+            : next;
+    }
+
+    private async Task SetAsync(Release? present, string next, bool hasEtcd34)
     {
         if (present is { } from)
         {
@@ -103,7 +114,7 @@ internal sealed class VersionMonitor(
                 RaftLogLevel.Information, "setting up initial cluster version using v3 API", "cluster-version", next);
         }
 
-        var refusal = await host.ProposeClusterVersionAsync(next);
+        var refusal = await host.ProposeClusterVersionAsync(next, hasEtcd34);
         if (refusal == Refusal.None)
         {
             Log(RaftLogLevel.Information, "cluster version is updated", "cluster-version", next);
@@ -131,7 +142,7 @@ internal sealed class VersionMonitor(
     {
         if (member.Id == host.Id)
         {
-            return Read(ServerVersion.Text);
+            return Release.Own;
         }
 
         if (peers is null)

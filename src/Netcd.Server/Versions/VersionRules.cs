@@ -15,7 +15,7 @@ internal static class VersionRules
     {
         if (present is not { } version)
         {
-            return lowestMember is { } known ? Min(known, highest) : Release.Lowest;
+            return lowestMember is { } known ? Release.Min(known, highest) : Release.Lowest;
         }
 
         if (lowestMember is not { } lowest)
@@ -26,10 +26,10 @@ internal static class VersionRules
         if (downgradeTarget is { } target)
         {
             // Programs of the lower version may then join, or start with this data.
-            return target != version && target == version.Previous && target == lowest.Previous ? target : null;
+            return target == version.Previous && MayGoBack(version, lowest) ? target : null;
         }
 
-        var next = Min(lowest, highest);
+        var next = Release.Min(lowest, highest);
         return next.Major == version.Major && version < next ? next : null;
     }
 
@@ -37,5 +37,7 @@ internal static class VersionRules
     internal static bool HasReached(Release target, IEnumerable<Release?> members) =>
         members.All(member => member == target);
 
-    private static Release Min(Release left, Release right) => left < right ? left : right;
+    // etcd goes back only from the release of its programs. netcd also runs lower versions, and goes back to 3.5.
+    private static bool MayGoBack(Release version, Release lowestMember) =>
+        lowestMember == version || (lowestMember > version && version > Release.FirstWithoutV2);
 }

@@ -124,17 +124,14 @@ public static class MetaBucket
 
     internal static Term ReadTerm(BackendPages pages) => new(ReadNumber(pages, TermKey));
 
-    private static ulong ReadNumber(BackendPages pages, ReadOnlySpan<byte> key)
-    {
-        if (pages.Get(BucketId.Meta, key) is not { } bytes)
-        {
-            return 0;
-        }
+    /// <summary>Returns the number in a key's value; zero if there is no value.</summary>
+    internal static ulong ParseNumber(ReadOnlySpan<byte> key, byte[]? bytes) =>
+        bytes is null ? 0
+        : bytes.Length == 8 ? BinaryPrimitives.ReadUInt64BigEndian(bytes)
+        : throw Damaged(key, $"{bytes.Length} bytes instead of 8");
 
-        return bytes.Length == 8
-            ? BinaryPrimitives.ReadUInt64BigEndian(bytes)
-            : throw Damaged(key, $"{bytes.Length} bytes instead of 8");
-    }
+    private static ulong ReadNumber(BackendPages pages, ReadOnlySpan<byte> key) =>
+        ParseNumber(key, pages.Get(BucketId.Meta, key));
 
     private static long? ReadRevision(Backend backend, ReadOnlySpan<byte> key)
     {

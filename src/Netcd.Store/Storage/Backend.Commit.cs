@@ -58,7 +58,8 @@ public sealed partial class Backend
     /// <summary>Number of backend commits since opening.</summary>
     public long Commits => Volatile.Read(ref _commits);
 
-    private static int NewDatabasePageBytes => Knob.Of(BboltOptions.UsualPageSizeBytes, BboltLimits.PageSizeBytesMin);
+    internal static int NewDatabasePageBytes =>
+        1 << BitOperations.Log2((uint)Knob.Of(BboltOptions.UsualPageSizeBytes, BboltLimits.PageSizeBytesMin));
 
     /// <summary>
     /// Freezes the active buffer and commits it; returns when it is on disk. Does nothing if nothing has changed, or if
@@ -315,7 +316,7 @@ public sealed partial class Backend
         var options = new BboltOptions
         {
             GrowthBytes = Knob.Of(BboltOptions.UsualGrowthBytes, least: 4096, name: "DatabaseGrowthBytes"),
-            PageSizeBytes = 1 << BitOperations.Log2((uint)NewDatabasePageBytes),
+            PageSizeBytes = NewDatabasePageBytes,
             NoSync = _options.NoSync,
             LocksMemory = _options.LocksMemory,
             CommitPhases = _options.CommitPhases,

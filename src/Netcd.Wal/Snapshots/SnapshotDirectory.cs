@@ -16,10 +16,14 @@ public sealed class SnapshotDirectory(IDisk disk, string directory, PhaseTimer? 
 {
     private const string Suffix = ".snap";
     private const string DatabaseSuffix = ".snap.db";
+    private const string BrokenSuffix = ".broken";
     private const int HexDigits = 16;
 
     // Files that LoadNewest could not read because the system reported an error.
     private readonly List<string> _unreadable = [];
+
+    // Files that LoadNewest found damaged.
+    private readonly List<string> _damaged = [];
 
     // Files that LoadNewest skipped because the log does not confirm them.
     private readonly List<string> _unconfirmed = [];
@@ -34,7 +38,7 @@ public sealed class SnapshotDirectory(IDisk disk, string directory, PhaseTimer? 
     public void Save(Snapshot snapshot)
     {
         Invariant.Check(!snapshot.IsEmpty);
-        var path = $"{directory}/{snapshot.Metadata.Term.Value:x16}-{snapshot.Metadata.Index.Value:x16}{Suffix}";
+        var path = PathOf(snapshot.Metadata.Term, snapshot.Metadata.Index);
         var timing = PhaseTimer.Start(phases);
         var encoded = SnapshotFileCodec.Encode(snapshot);
         timing.Next();
@@ -67,23 +71,17 @@ public sealed class SnapshotDirectory(IDisk disk, string directory, PhaseTimer? 
         return oldest;
     }
 
-    /// <summary>
-    /// Returns the newest readable snapshot that is recorded in the log, or null. Renames damaged files to
-    /// <c>.broken</c> and deletes files of an unfinished defragmentation.
-    /// </summary>
+    /// <summary>Whether a file was written for a record of the log, even one that is damaged.</summary>
+    public bool HasFile(WalSnapshot record) =>
+        PathOf(record.Term, record.Index) is var path
+        && (disk.FileExists(path) || disk.DirectoryExists(path) || disk.FileExists(path + BrokenSuffix));
+
+    /// <summary>Returns the newest readable snapshot that is recorded in the log, or null. Changes no file.</summary>
     /// <param name="valid">The log's snapshot records.</param>
     /// <param name="problems">Receives the reasons why newer files were skipped.</param>
     public Snapshot? LoadNewest(IReadOnlyList<WalSnapshot> valid, List<Exception> problems)
     {
         var names = disk.List(directory);
-        foreach (var name in names)
-        {
-            if (name.StartsWith("db.tmp", StringComparison.Ordinal))
-            {
-                disk.DeleteFile($"{directory}/{name}");
-            }
-        }
-
         for (var i = names.Count - 1; i >= 0; i--)
         {
             if (!names[i].EndsWith(Suffix, StringComparison.Ordinal))
@@ -105,7 +103,7 @@ public sealed class SnapshotDirectory(IDisk disk, string directory, PhaseTimer? 
             catch (CorruptionException corruption)
             {
                 problems.Add(corruption);
-                disk.Rename(path, path + ".broken");
+                _damaged.Add(path);
             }
             catch (Exception problem) when (problem is IOException or UnauthorizedAccessException)
             {
@@ -119,17 +117,18 @@ public sealed class SnapshotDirectory(IDisk disk, string directory, PhaseTimer? 
     }
 
     /// <summary>
-    /// Adds <c>.broken</c> to the names of the files that <see cref="LoadNewest"/> could not read, for example because
-    /// they belong to another user or are on a bad sector. Call this once the log has turned out to be complete without
-    /// them. Under their old names they would block new snapshots.
+    /// Adds <c>.broken</c> to the names of the files that <see cref="LoadNewest"/> found damaged or could not read, for
+    /// example because they belong to another user. Call this once the log has turned out to be complete without them.
+    /// Under their old names they would block new snapshots.
     /// </summary>
-    public void SetUnreadableAside()
+    public void SetBrokenAside()
     {
-        foreach (var path in _unreadable)
+        foreach (var path in _damaged.Concat(_unreadable))
         {
-            disk.Rename(path, path + ".broken");
+            disk.Rename(path, path + BrokenSuffix);
         }
 
+        _damaged.Clear();
         _unreadable.Clear();
     }
 
@@ -182,6 +181,8 @@ public sealed class SnapshotDirectory(IDisk disk, string directory, PhaseTimer? 
 
         return false;
     }
+
+    private string PathOf(Term term, LogIndex index) => $"{directory}/{term.Value:x16}-{index.Value:x16}{Suffix}";
 
     private Snapshot Load(string path)
     {

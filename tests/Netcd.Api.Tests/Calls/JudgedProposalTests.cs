@@ -124,7 +124,7 @@ public sealed class JudgedProposalTests
     private static async Task<TestApi> StartBesideEtcdAsync()
     {
         var api = await TestApi.StartAsync();
-        Assert.Equal(Refusal.None, await api.ApplyAsync(id => InternalRequestEncoder.EncodeOldestEtcd(id, 3_005_030)));
+        Assert.Equal(Refusal.None, await api.ApplyAsync(id => InternalRequestEncoder.EncodeOldestEtcd(id, 3_005_030, [])));
         return api;
     }
 

@@ -18,7 +18,7 @@ namespace Netcd.Api.Tests.Support;
 /// </summary>
 internal sealed class TestApi : IDisposable
 {
-    public const string ServerVersion = "3.6.14";
+    public const string ServerVersion = "3.7.1";
     private static readonly TimeSpan Patience = TimeSpan.FromMinutes(3);
 
     private readonly Member _member;

@@ -189,9 +189,9 @@ public sealed class RestoreTests
         Assert.Equal(0, (await pair.RunOursAsync("migrate --data-dir=data --target-version=3.6")).ExitCode);
         var version = (await pair.RunOursAsync("db dump data --bucket=meta")).Success;
         Assert.Contains("  storageVersion 3.6.0\n", version, StringComparison.Ordinal);
-        var beyond = await pair.RunOursAsync("migrate --data-dir=data --target-version=3.7");
+        var beyond = await pair.RunOursAsync("migrate --data-dir=data --target-version=3.8");
         Assert.Equal(1, beyond.ExitCode);
-        Assert.Contains("version \"3.7.0\" is not supported", beyond.Error, StringComparison.Ordinal);
+        Assert.Contains("version \"3.8.0\" is not supported", beyond.Error, StringComparison.Ordinal);
         var low = await pair.RunOursAsync("migrate --data-dir=data --target-version=3.4");
         Assert.Equal(
             (128, "Error: target version \"3.4\" not supported. Minimal \"3.5\"\n"), (low.ExitCode, low.Error));

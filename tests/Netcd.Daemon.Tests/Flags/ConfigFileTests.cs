@@ -48,7 +48,7 @@ public sealed class ConfigFileTests
     [InlineData("listen-client-urls: ftp://x:1",       "listen-client-urls: URL scheme must be http, https, unix, or unixs: ftp://x:1")]
     [InlineData("advertise-client-urls: 10.0.0.1:2379", "advertise-client-urls: parse \"10.0.0.1:2379\": first path segment in URL cannot contain colon")]
     [InlineData("initial-cluster-state: x",            "initial-cluster-state: expected new or existing, found \"x\"")]
-    [InlineData("max-cluster-version: \"3.7\"",        "max-cluster-version: expected 3.4 or 3.5 or 3.6, found \"3.7\"")]
+    [InlineData("max-cluster-version: \"3.8\"",        "max-cluster-version: expected 3.4 or 3.5 or 3.6 or 3.7, found \"3.8\"")]
     public void Invalid_values_are_reported_with_line_and_key(string text, string expected) =>
         Assert.Equal(
             "line 2: " + expected,

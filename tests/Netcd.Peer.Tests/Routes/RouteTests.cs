@@ -23,7 +23,7 @@ public sealed class RouteTests
         { "old release", "POST", "/raft", "X-Server-Version=2.3.0", 412, "incompatible version\n" },
         { "no release", "POST", "/raft", "X-Server-Version=", 412, "incompatible version\n" },
         { "no version", "POST", "/raft", "X-Server-Version=x", 412, "incompatible version\n" },
-        { "newer minimum", "POST", "/raft", "X-Min-Cluster-Version=3.7.0", 412, "incompatible version\n" },
+        { "newer minimum", "POST", "/raft", "X-Min-Cluster-Version=3.8.0", 412, "incompatible version\n" },
         { "other cluster", "POST", "/raft", "X-Etcd-Cluster-Id=c2", 412, "cluster ID mismatch\n" },
         { "other cluster", "POST", "/raft/snapshot", "X-Etcd-Cluster-Id=c2", 412, "cluster ID mismatch\n" },
         { "other cluster", "GET", "/raft/stream/msgapp/2", "X-Etcd-Cluster-Id=c2", 412, "cluster ID mismatch\n" },
@@ -59,7 +59,7 @@ public sealed class RouteTests
             status != 405 && path != "/raft/other", answer.Headers.Contains("X-Etcd-Cluster-Id"));
         if (path.StartsWith("/raft/stream/", StringComparison.Ordinal) && status != 405)
         {
-            Assert.Equal("3.6.14", answer.Headers.GetValues("X-Server-Version").Single());
+            Assert.Equal("3.7.1", answer.Headers.GetValues("X-Server-Version").Single());
         }
     }
 

@@ -125,7 +125,7 @@ public sealed class ApplyChecksTests
     {
         var waiter = new ReplyWaiter();
         var id = one.Member.NextRequestId();
-        one.Member.Propose(id, InternalRequestEncoder.EncodeOldestEtcd(id, oldestEtcd), waiter);
+        one.Member.Propose(id, InternalRequestEncoder.EncodeOldestEtcd(id, oldestEtcd, []), waiter);
         await waiter.Result;
     }
 

@@ -4,6 +4,7 @@ using Netcd.Base;
 using Netcd.Server.Boot;
 using Netcd.Server.Membership;
 using Netcd.Server.Peers;
+using Netcd.Server.Versions;
 using Netcd.TestKit;
 using Netcd.TestKit.Disk;
 
@@ -186,10 +187,10 @@ public sealed class FormationPlannerTests
     [InlineData("count", "error validating peerURLs {ClusterID:abcdef Members:[&{ID:1 RaftAttributes:{PeerURLs:[http://127.0.0.1:2382] IsLearner:false} Attributes:{Name:m1 ClientURLs:[http://c]}} &{ID:2 RaftAttributes:{PeerURLs:[http://127.0.0.1:2381] IsLearner:false} Attributes:{Name:m2 ClientURLs:[http://c]}}] RemovedMemberIDs:[]}: member count is unequal")]
     [InlineData("url", "PeerURLs: no match found for existing member (3, [http://127.0.0.1:9]), last resolver error (resolved urls: \"http://127.0.0.1:9\" != \"http://127.0.0.1:2380\")")]
     [InlineData("too low", "incompatible with current running cluster")]
-    [InlineData("too high", "incompatible with current running cluster")]
-    [InlineData("one too high", "incompatible with current running cluster")]
+    [InlineData("too high", "incompatible with current running cluster. " + DataVersions.WayIn)]
+    [InlineData("one too high", "incompatible with current running cluster. " + DataVersions.WayIn)]
     [InlineData("undecided", "incompatible with current running cluster")]
-    [InlineData("downgrading", "incompatible with current running cluster")]
+    [InlineData("downgrading", "incompatible with current running cluster. No member can join during a downgrade: finish it, or end it with 'etcdctl downgrade cancel'")]
     [InlineData("silent", "incompatible with current running cluster")]
     public async Task A_member_does_not_join_an_incompatible_cluster(string what, string text)
     {
@@ -209,7 +210,7 @@ public sealed class FormationPlannerTests
         {
             var version = what switch
             {
-                "too low" => "2.3.0", "too high" => "3.7.0", "undecided" => "not_decided", _ => "3.5.0",
+                "too low" => "2.3.0", "too high" => "3.8.0", "undecided" => "not_decided", _ => "3.5.0",
             };
             _peers.Versions[UrlB] = new PeerVersions("3.5.30", version, "");
         }
@@ -228,7 +229,7 @@ public sealed class FormationPlannerTests
     public async Task A_member_may_join_a_newer_cluster_that_is_being_downgraded_to_its_version()
     {
         _peers.Clusters[UrlB] = Running(Member(1, UrlC), Member(2, UrlB), Member(3, UrlA));
-        _peers.Versions[UrlC] = new PeerVersions("3.7.1", "3.7.0", "");
+        _peers.Versions[UrlC] = new PeerVersions("3.8.1", "3.8.0", "");
         _peers.Downgrades[UrlC] = true;
         Assert.Equal(new MemberId(3), (await DecideAsync(Joining())).Self);
     }

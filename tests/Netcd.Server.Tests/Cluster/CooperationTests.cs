@@ -146,7 +146,7 @@ public sealed class CooperationTests
         var follower = cluster[cluster.Follower].Member;
         asked = Until(cluster, follower.PeerService.IsDowngradeEnabledAsync(default));
         Assert.Equal(new PeerDowngrade(Refusal.None, true), asked);
-        Assert.Equal(new PeerVersions("3.6.14", "3.5.0", "3.5.0"), cluster[0].Member.PeerService.Versions);
+        Assert.Equal(new PeerVersions("3.7.1", "3.5.0", "3.5.0"), cluster[0].Member.PeerService.Versions);
     }
 
     [Fact]

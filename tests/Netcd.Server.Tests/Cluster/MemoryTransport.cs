@@ -170,7 +170,7 @@ internal sealed class MemoryTransport(MemoryNetwork network) : IPeerTransport
             }
 
             incoming.Complete();
-            return receiver.Receive(message) == PeerMessageResult.Accepted;
+            return receiver.Receive(incoming.WithMembers(message)) == PeerMessageResult.Accepted;
         }
         catch (IOException)
         {

@@ -14,6 +14,8 @@ internal sealed class FakeVersionHost : IVersionHost
 
     public string ClusterVersion { get; set; } = "";
 
+    public bool IsVersionRestored { get; set; }
+
     public string DowngradeTarget { get; set; } = "";
 
     internal List<string> Proposed { get; } = [];
@@ -27,10 +29,10 @@ internal sealed class FakeVersionHost : IVersionHost
         return Task.FromResult(Refusal.None);
     }
 
-    public Task<Refusal> ProposeClusterVersionAsync(string version)
+    public Task<Refusal> ProposeClusterVersionAsync(string version, bool hasEtcd34)
     {
         Proposed.Add(version);
-        ClusterVersion = version;
+        (ClusterVersion, IsVersionRestored) = (version, false);
         return Task.FromResult(Refusal.None);
     }
 

@@ -1,0 +1,39 @@
+using Netcd.Base;
+
+namespace Netcd.Server.Versions;
+
+/// <summary>Decides whether this program can run on data, by the versions in it.</summary>
+internal static class DataVersions
+{
+    /// <summary>Tells the operator of a newer cluster how to move it to this program.</summary>
+    internal const string WayIn =
+        $"netcd runs cluster versions up to {ServerVersion.Api}. While the members still run etcd, lower the version "
+        + $"one release at a time with 'etcdctl downgrade enable', down to {ServerVersion.Api}";
+
+    /// <summary>
+    /// Returns the cluster version that a restored backup keeps, as it does in etcd since 3.6; null if the new cluster
+    /// determines one. <c>etcdutl migrate</c> lowers it together with the storage version.
+    /// </summary>
+    internal static Release? OfBackup(string clusterVersion, string? storageVersion) =>
+        Release.TryParse(clusterVersion, out var cluster) && Release.TryParse(storageVersion ?? "", out var storage)
+        && Release.Min(cluster, storage) is var version && !(version < StoredVersion.First)
+            ? version
+            : null;
+
+    /// <exception cref="MemberStartException">A later release of etcd wrote the data.</exception>
+    internal static void Check(string clusterVersion, string? storageVersion)
+    {
+        if (ServerVersion.IsNewerThanOurs(clusterVersion))
+        {
+            throw new MemberStartException(
+                "invalid downgrade; server version is lower than determined cluster version: "
+                + $"{ServerVersion.Text} below {clusterVersion}. {WayIn}");
+        }
+
+        if (storageVersion is not null && ServerVersion.IsNewerThanOurs(storageVersion))
+        {
+            throw new MemberStartException(
+                $"cannot detect storage schema version: version \"{storageVersion}\" is not supported. {WayIn}");
+        }
+    }
+}

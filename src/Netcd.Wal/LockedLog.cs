@@ -1,0 +1,35 @@
+using Netcd.Base;
+
+namespace Netcd.Wal;
+
+/// <summary>
+/// A log that is locked and read, but unchanged. A member can thus decide whether it starts before it writes anything.
+/// </summary>
+public sealed class LockedLog : IDisposable
+{
+    private readonly Func<WriteAheadLog> _open;
+
+    // Null once the segments are closed, or belong to the open log.
+    private Action? _close;
+
+    internal LockedLog(WalContent content, Func<WriteAheadLog> open, Action close) =>
+        (Content, _open, _close) = (content, open, close);
+
+    public WalContent Content { get; }
+
+    /// <summary>Cuts off a torn end, and opens the log for appending. The caller owns the result.</summary>
+    public WriteAheadLog Open()
+    {
+        Invariant.Check(_close is not null, $"the log is opened twice");
+        var log = _open();
+        _close = null;
+        return log;
+    }
+
+    /// <summary>Unlocks the log, unless it was opened.</summary>
+    public void Dispose()
+    {
+        _close?.Invoke();
+        _close = null;
+    }
+}
