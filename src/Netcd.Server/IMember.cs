@@ -91,6 +91,9 @@ public interface IMember
     /// </summary>
     Refusal Judge(InternalRequestKind kind, ReadOnlySpan<byte> message, in AuthCaller caller);
 
+    /// <summary>Whether every member is known to read entries with strings that are not UTF-8.</summary>
+    Task<bool> MayLogAnyNameAsync();
+
     /// <summary>
     /// Registers a callback for the thread that calls waiters. It is called after the last one of a batch, and at the
     /// latest before the thread waits for more work; the API then sends the answers that it has collected. Several

@@ -38,6 +38,7 @@ public sealed class Member : IMember, IDisposable
     private readonly BootResult _boot;
     private readonly RequestIntake _intake;
     private readonly LeaseService _leases;
+    private readonly StrictMembers _strictMembers;
     private readonly Leaving _leaving;
     private readonly PeerRoster? _roster;
     private readonly PeerIntake _peerIntake = new();
@@ -81,6 +82,7 @@ public sealed class Member : IMember, IDisposable
         _expiry = new RequestExpiry(_core, _raft.Stall);
         var proof = new LeadershipProof(cluster, options.Time, options.ElectionTimeout);
         _leases = new LeaseService(cluster, Lessor, options.PeerClient, leaders, proof);
+        _strictMembers = new StrictMembers(cluster, options.PeerClient, options.ElectionTimeout, options.Time);
         Changes = new MemberChanges(_core, _intake, _upkeep.Learners, leaders);
         PeerService = new PeerService(_core, cluster, _leases, Changes);
     }
@@ -259,6 +261,9 @@ public sealed class Member : IMember, IDisposable
     /// <inheritdoc/>
     public Refusal Judge(InternalRequestKind kind, ReadOnlySpan<byte> message, in AuthCaller caller) =>
         _core.Parts.Checks.Judge(kind, message, caller);
+
+    /// <inheritdoc/>
+    public Task<bool> MayLogAnyNameAsync() => _strictMembers.AreAbsentAsync();
 
     /// <inheritdoc/>
     public void Propose(ulong requestId, ReadOnlyMemory<byte> request, IProposalWaiter waiter)

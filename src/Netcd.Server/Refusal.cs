@@ -82,4 +82,7 @@ public enum Refusal : byte
     InvalidAuthToken,
     InvalidAuthManagement,
     AuthOldRevision,
+
+    /// <summary>A string of the request, or the caller's name, is not UTF-8.</summary>
+    NotUtf8,
 }

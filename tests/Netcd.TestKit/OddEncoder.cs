@@ -14,14 +14,14 @@ public sealed class OddEncoder(Prng prng)
 {
     private static readonly int[] UnknownNumbers = [1, 2, 3, 4, 5, 9, 14, 15, 16, 100, 2047, 536_870_911];
 
+    // Unknown fields go into the log as they are, so they must be readable for etcd 3.7.
+    private bool _isUnknown;
+
     // How often each oddity is chosen in the current message. One oddity alone must be noticed too.
     private int _percent;
 
     /// <summary>Whether the last message has a range_end that is present but empty.</summary>
     public bool HasEmptyRangeEnd { get; private set; }
-
-    /// <summary>Whether unknown groups end with their own number. Google.Protobuf cannot read others.</summary>
-    public bool ClosesGroupsExactly { get; init; }
 
     public byte[] Encode(IMessage message)
     {
@@ -130,16 +130,17 @@ public sealed class OddEncoder(Prng prng)
                 continue;
             }
 
-            yield return prng.Next(5) switch
+            _isUnknown = true;
+            byte[] field = prng.Next(5) switch
             {
                 0 => [.. Tag(number, 0), .. Varint(prng.NextUInt64() >> prng.Next(64))],
                 1 => [.. Tag(number, 1), .. new byte[8]],
                 2 => Delimited(number, new byte[prng.Next(200)]),
-
-                // Go does not compare the numbers at both ends of a group.
-                3 => [.. Tag(number, 3), .. Delimited(1, [7]), .. Tag(prng.Percent(50) || ClosesGroupsExactly ? number : 6, 4)],
+                3 => [.. Tag(number, 3), .. Delimited(1, [7]), .. Tag(number, 4)],
                 _ => [.. Tag(number, 5), .. new byte[4]],
             };
+            _isUnknown = false;
+            yield return field;
         }
     }
 
@@ -159,7 +160,7 @@ public sealed class OddEncoder(Prng prng)
 
     // Go takes the low 32 bits of the field number.
     private byte[] Tag(int number, int wireType) =>
-        Varint((IsOdd() && IsOdd() ? 1UL << 40 : 0) | ((ulong)number << 3) | (uint)wireType);
+        Varint((IsOdd() && IsOdd() && !_isUnknown ? 1UL << 40 : 0) | ((ulong)number << 3) | (uint)wireType);
 
     private byte[] Varint(ulong value)
     {
@@ -171,7 +172,7 @@ public sealed class OddEncoder(Prng prng)
         }
 
         // Go drops the bits after the 64th.
-        bytes[^1] = (byte)((bytes[^1] & 0x7F) | (bytes.Count == 10 && IsOdd() ? 0x7E : 0));
+        bytes[^1] = (byte)((bytes[^1] & 0x7F) | (bytes.Count == 10 && IsOdd() && !_isUnknown ? 0x7E : 0));
         return [.. bytes];
     }
 }

@@ -1,3 +1,4 @@
+using System.Text.Unicode;
 using Netcd.Api.Auth.Tokens;
 using Netcd.Api.Calls;
 using Netcd.Api.Errors;
@@ -184,6 +185,8 @@ internal sealed class LoginCall(
     private void Finish(Status status)
     {
         Array.Clear(password);
-        method.Complete(ticket, status);
+
+        // etcd 3.7 refuses every such name in this way. One answer for all does not reveal which of them exist.
+        method.Complete(ticket, Utf8.IsValid(name) ? status : ErrorTable.For(Refusal.NotUtf8));
     }
 }

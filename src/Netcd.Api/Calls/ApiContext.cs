@@ -7,6 +7,7 @@ using Netcd.Api.Responses;
 using Netcd.Grpc.Server;
 using Netcd.Scheduling;
 using Netcd.Server;
+using Netcd.Server.Auth;
 using Netcd.Server.Requests;
 using Netcd.Web.Metrics;
 
@@ -75,7 +76,36 @@ internal sealed class ApiContext(
         var size = InternalRequestEncoder.Size(kind, message.Length, id, named.Name, named.Revision);
         var encoded = ProposalMemory.Take(size);
         InternalRequestEncoder.Write(encoded.Span, kind, message, id, named.Name, named.Revision);
-        Member.Propose(id, encoded, waiter);
+        if (LoggedNames.AreUtf8(kind, message, named.Name))
+        {
+            Member.Propose(id, encoded, waiter);
+        }
+        else if (LoggedNames.AreUtf8OrKnown(kind, message, Member.Auth)
+            && (LoggedNames.AreUtf8(kind, message, []) || Member.Judge(kind, message, named) == Refusal.None))
+        {
+            _ = ProposeOldNameAsync(id, encoded, waiter);
+        }
+        else
+        {
+            waiter.Refused(Refusal.NotUtf8);
+        }
+
         return encoded;
+    }
+
+    // Earlier releases accepted any bytes as names. Their users go on working, and can be deleted, as long as no member
+    // would end on the entry.
+    private async Task ProposeOldNameAsync(ulong id, ReadOnlyMemory<byte> encoded, IProposalWaiter waiter)
+    {
+        if (await Member.MayLogAnyNameAsync())
+        {
+            Member.Propose(id, encoded, waiter);
+        }
+        else
+        {
+            waiter.Refused(Refusal.NotUtf8);
+        }
+
+        AnswerBatch.Flush();
     }
 }

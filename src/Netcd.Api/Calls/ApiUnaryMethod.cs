@@ -50,6 +50,13 @@ internal abstract class ApiUnaryMethod : IUnaryHandler
             return CallStep.Done;
         }
 
+        // Such a field in the log would end all members that run etcd 3.7.
+        if (verdict.HasUnreadableField && KeepsUnknownFields)
+        {
+            reply.Error(ErrorTable.InvalidWireFormat);
+            return CallStep.Done;
+        }
+
         Counters.Started.Increment();
         Api.Metrics.ReceivedBytes.Add(message.Length);
         if (Api.Gate.Check(head, !Api.Member.IsLearner || ServesLearner(message), isStream: false) is { } refusal)

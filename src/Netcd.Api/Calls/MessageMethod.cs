@@ -29,22 +29,16 @@ internal abstract class MessageMethod<TRequest>(
         AnswerBatch.Flush();
     }
 
-    protected sealed override CallStep Handle(
-        in CallHead head, ReadOnlySpan<byte> message, ref ReplyWriter reply, CallTicket ticket)
+    // The parser would replace the bytes of a string that are not UTF-8.
+    protected sealed override WireVerdict Check(ReadOnlySpan<byte> message)
     {
-        TRequest request;
-        try
-        {
-            request = parser.ParseFrom(message);
-        }
-        catch (InvalidProtocolBufferException problem)
-        {
-            // Unlike etcd's decoder, this one rejects strings that are not UTF-8.
-            return Refuse(ref reply, ErrorTable.Malformed(problem.Message));
-        }
-
-        return Handle(head, request, ref reply, ticket);
+        var verdict = base.Check(message);
+        return verdict.HasInvalidString ? verdict with { Problem = ErrorTable.InvalidString } : verdict;
     }
+
+    protected sealed override CallStep Handle(
+        in CallHead head, ReadOnlySpan<byte> message, ref ReplyWriter reply, CallTicket ticket) =>
+        Handle(head, parser.ParseFrom(message), ref reply, ticket);
 
     protected abstract CallStep Handle(in CallHead head, TRequest request, ref ReplyWriter reply, CallTicket ticket);
 

@@ -76,6 +76,9 @@ internal static class ErrorTable
     public static readonly Status SnapshotEnded =
         New(StatusCode.Unavailable, "netcd: the snapshot was read too slowly, so its space was reclaimed");
 
+    /// <summary>The error of etcd 3.7 for a malformed request.</summary>
+    public static readonly Status InvalidWireFormat = Malformed("proto: cannot parse invalid wire-format data");
+
     /// <summary>From the API of etcd 3.7: RangeStream in server/etcdserver/api/v3rpc/key.go.</summary>
     public static readonly Status StreamSortUnsupported =
         New(StatusCode.Unimplemented, "RangeStream does not support custom sort orders");
@@ -111,6 +114,9 @@ internal static class ErrorTable
     /// (server/etcdserver/api/v3rpc/watch.go).
     /// </summary>
     public const string WatchCompactedReason = "etcdserver: mvcc: required revision has been compacted";
+
+    /// <summary>The problem that etcd 3.7 reports for a string that is not UTF-8.</summary>
+    public const string InvalidString = "string field contains invalid UTF-8";
 
     private static readonly Status[] ByRefusal = Build();
 
@@ -246,5 +252,6 @@ internal static class ErrorTable
         (Refusal.InvalidAuthToken, StatusCode.Unauthenticated, "etcdserver: invalid auth token"),
         (Refusal.InvalidAuthManagement, StatusCode.InvalidArgument, "etcdserver: invalid auth management"),
         (Refusal.AuthOldRevision, StatusCode.InvalidArgument, "etcdserver: revision of auth store is old"),
+        (Refusal.NotUtf8, StatusCode.Internal, Malformed(InvalidString).Message),
     ];
 }

@@ -177,7 +177,7 @@ internal ref struct CanonicalForm
             return;
         }
 
-        if (field.Kind == FieldKind.Bytes)
+        if (field.Kind is FieldKind.Bytes or FieldKind.String)
         {
             Prepend(_input[found.Start..found.End]);
             PrependHeader(field, found.End - found.Start);

@@ -12,8 +12,11 @@ internal enum FieldKind : byte
     /// <summary>Only the low 32 bits count. A list of them may be packed or not.</summary>
     Enum,
 
-    /// <summary>Bytes or a string. As in etcd 3.5 and 3.6, strings need not be valid UTF-8.</summary>
+    /// <summary>Any bytes.</summary>
     Bytes,
+
+    /// <summary>Text. Each method decides whether it must be UTF-8: old names and passwords need not be.</summary>
+    String,
 
     /// <summary>A nested message.</summary>
     Message,

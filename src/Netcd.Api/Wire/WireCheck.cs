@@ -1,5 +1,6 @@
 using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
+using System.Text.Unicode;
 
 namespace Netcd.Api.Wire;
 
@@ -32,6 +33,8 @@ internal ref struct WireCheck
 
     // Whether Go might encode the message differently.
     private bool _isOdd;
+    private bool _hasUnreadableField;
+    private bool _hasInvalidString;
 
     private WireCheck(MessageShape shape, ReadOnlySpan<byte> input)
     {
@@ -81,7 +84,7 @@ internal ref struct WireCheck
         }
 
         _frames = frames.Length <= FramesKept ? frames : null;
-        return new WireVerdict(_problem, deepest, IsCanonical: !_isOdd);
+        return new WireVerdict(_problem, deepest, IsCanonical: !_isOdd, _hasUnreadableField, _hasInvalidString);
     }
 
     /// <summary>Reads a field. If it contains a message, returns that message.</summary>
@@ -112,6 +115,8 @@ internal ref struct WireCheck
             _isOdd = true;
             _position = start;
             Skip();
+            _hasUnreadableField |=
+                _problem is null && _position <= _current.End && !UnknownField.IsReadable(_input[start.._position]);
             return null;
         }
 
@@ -144,6 +149,9 @@ internal ref struct WireCheck
                 }
 
                 return null;
+            case FieldKind.String when wireType == 2:
+                ReadString(field);
+                return null;
             case FieldKind.Message when wireType == 2:
                 // Not null: RequestShapes gives every message field its shape.
                 return TryReadLength(out end) ? new Frame(field.Inner!, _position, end) : null;
@@ -154,6 +162,16 @@ internal ref struct WireCheck
             default:
                 _problem = $"proto: wrong wireType = {wireType} for field {field.GoName}";
                 return null;
+        }
+    }
+
+    private void ReadString(FieldShape field)
+    {
+        if (TryReadLength(out var end))
+        {
+            _isOdd |= end == _position && field.Role == FieldRole.Single;
+            _hasInvalidString |= !Utf8.IsValid(_input[_position..end]);
+            _position = end;
         }
     }
 

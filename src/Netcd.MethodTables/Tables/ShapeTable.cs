@@ -32,7 +32,8 @@ internal static class ShapeTable
         {
             ({ IsEnum: true }, _, _) => "Enum",
             ({ } inner, _, _) => $"Message, {inner.Name}",
-            (_, "bytes" or "string", _) => "Bytes",
+            (_, "bytes", _) => "Bytes",
+            (_, "string", _) => "String",
             (_, "int64" or "uint64", false) => "Varint",
             (_, "bool", false) => "Bool",
             _ => throw new InvalidDataException(

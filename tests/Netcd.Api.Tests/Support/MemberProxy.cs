@@ -110,6 +110,11 @@ internal sealed class MemberProxy(IMember member) : IMember
             ? member.Judge(kind, message, caller)
             : new Permissions(OldAuth, Lessor, caller).Request(kind, message);
 
+    /// <summary>Whether another member runs etcd 3.7.</summary>
+    public bool HasStrictMember { get; set; }
+
+    public Task<bool> MayLogAnyNameAsync() => HasStrictMember ? Task.FromResult(false) : member.MayLogAnyNameAsync();
+
     public MemberChanges Changes => member.Changes;
 
     public void OnBatchAnswered(Action flush) => member.OnBatchAnswered(flush);

@@ -124,8 +124,8 @@ public sealed class WireCheckTests
             var expected = field.FieldType switch
             {
                 Google.Protobuf.Reflection.FieldType.Message => FieldKind.Message,
-                Google.Protobuf.Reflection.FieldType.Bytes or Google.Protobuf.Reflection.FieldType.String =>
-                    FieldKind.Bytes,
+                Google.Protobuf.Reflection.FieldType.Bytes => FieldKind.Bytes,
+                Google.Protobuf.Reflection.FieldType.String => FieldKind.String,
                 Google.Protobuf.Reflection.FieldType.Bool => FieldKind.Bool,
                 Google.Protobuf.Reflection.FieldType.Enum => FieldKind.Enum,
                 _ => FieldKind.Varint,

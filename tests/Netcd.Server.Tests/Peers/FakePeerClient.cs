@@ -11,6 +11,8 @@ internal sealed class FakePeerClient : IPeerClient
 
     internal Func<string, PeerVersions?> Versions { get; set; } = _ => null;
 
+    internal Func<string, bool?> RunsNetcd { get; set; } = _ => null;
+
     internal Func<string, PeerLeaseRenewal> Renewals { get; set; } = _ => new PeerLeaseRenewal(Refusal.Timeout, 0);
 
     /// <summary>The URL of a member that accepts renewals and never answers them.</summary>
@@ -30,7 +32,7 @@ internal sealed class FakePeerClient : IPeerClient
         Answer(peerUrl, () => Versions(peerUrl));
 
     public Task<bool?> IsNetcdAsync(string peerUrl, CancellationToken cancellation) =>
-        throw new NotSupportedException();
+        Task.FromResult(RunsNetcd(peerUrl));
 
     public Task<bool?> IsDowngradeEnabledAsync(string peerUrl, CancellationToken cancellation) =>
         Task.FromResult<bool?>(null);

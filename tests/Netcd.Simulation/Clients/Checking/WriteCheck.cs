@@ -17,7 +17,7 @@ internal sealed class WriteCheck(EtcdModel model, AnswerJudge judge, Prng prng)
     private static readonly byte[] MarkTag = [0xC8, 0x3E];
 
     private readonly Dictionary<(int Field, ByteString Bytes), ExpectedWrite> _writes = [];
-    private readonly OddEncoder _odd = new(prng) { ClosesGroupsExactly = true };
+    private readonly OddEncoder _odd = new(prng);
 
     public static string? PasswordIn(IMessage? request) =>
         (request as AuthUserAddRequest)?.Password ?? (request as AuthUserChangePasswordRequest)?.Password;
