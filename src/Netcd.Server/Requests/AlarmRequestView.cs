@@ -19,15 +19,15 @@ public struct AlarmRequestView
         var reader = new ProtoReader(message);
         while (reader.TryReadTag(out var field, out var wireType))
         {
-            switch (field)
+            switch (field, wireType)
             {
-                case 1:
+                case (1, WireType.Varint):
                     view.Action = (AlarmAction)reader.ReadInt32(wireType);
                     break;
-                case 2:
+                case (2, WireType.Varint):
                     view.Member = new MemberId(reader.ReadUInt64(wireType));
                     break;
-                case 3:
+                case (3, WireType.Varint):
                     view.Alarm = (AlarmType)reader.ReadInt32(wireType);
                     break;
                 default:

@@ -42,7 +42,7 @@ public ref struct AuthRequestView
         var reader = new ProtoReader(message);
         while (reader.TryReadTag(out var field, out var wireType))
         {
-            switch (field <= known ? field : 0)
+            switch (field <= known && wireType == WireType.Bytes ? field : 0)
             {
                 case 1:
                     view.Name = reader.ReadBytes(wireType);

@@ -19,12 +19,12 @@ public struct CompactionRequestView
         var reader = new ProtoReader(message);
         while (reader.TryReadTag(out var field, out var wireType))
         {
-            switch (field)
+            switch (field, wireType)
             {
-                case 1:
+                case (1, WireType.Varint):
                     view.Revision = reader.ReadInt64(wireType);
                     break;
-                case 2:
+                case (2, WireType.Varint):
                     view.IsPhysical = reader.ReadBool(wireType);
                     break;
                 default:

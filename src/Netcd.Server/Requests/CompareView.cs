@@ -41,26 +41,26 @@ public ref struct CompareView
         var reader = new ProtoReader(message);
         while (reader.TryReadTag(out var field, out var wireType))
         {
-            switch (field)
+            switch (field, wireType)
             {
-                case 1:
+                case (1, WireType.Varint):
                     view.Result = (CompareResult)reader.ReadInt32(wireType);
                     break;
-                case 2:
+                case (2, WireType.Varint):
                     view.Target = (CompareTarget)reader.ReadInt32(wireType);
                     break;
-                case 3:
+                case (3, WireType.Bytes):
                     view.Key = reader.ReadBytes(wireType);
                     break;
-                case 4 or 5 or 6 or 8:
+                case (4 or 5 or 6 or 8, WireType.Varint):
                     view._number = reader.ReadInt64(wireType);
                     view._operandField = field;
                     break;
-                case 7:
+                case (7, WireType.Bytes):
                     view._value = reader.ReadBytes(wireType);
                     view._operandField = field;
                     break;
-                case 64:
+                case (64, WireType.Bytes):
                     view.RangeEnd = reader.ReadBytes(wireType);
                     break;
                 default:

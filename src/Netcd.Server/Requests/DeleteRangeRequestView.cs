@@ -18,15 +18,15 @@ public ref struct DeleteRangeRequestView
         var reader = new ProtoReader(message);
         while (reader.TryReadTag(out var field, out var wireType))
         {
-            switch (field)
+            switch (field, wireType)
             {
-                case 1:
+                case (1, WireType.Bytes):
                     view.Key = reader.ReadBytes(wireType);
                     break;
-                case 2:
+                case (2, WireType.Bytes):
                     view.RangeEnd = reader.ReadBytes(wireType);
                     break;
-                case 3:
+                case (3, WireType.Varint):
                     view.PreviousWanted = reader.ReadBool(wireType);
                     break;
                 default:

@@ -5,7 +5,8 @@ namespace Netcd.Server.Requests;
 
 /// <summary>
 /// etcdserverpb.InternalRaftRequest read in place: the data of a normal log entry. The inner request is in its
-/// canonical form, and may have unknown fields. In logs of earlier netcd releases it has the client's bytes.
+/// canonical form, and may have unknown fields. For etcd 3.7 these include known numbers with another wire type, so all
+/// views skip those. In logs of earlier netcd releases the request has the client's bytes.
 /// </summary>
 [StructLayout(LayoutKind.Auto)]
 public ref struct InternalRequestView

@@ -18,12 +18,12 @@ public struct LeaseGrantRequestView
         var reader = new ProtoReader(message);
         while (reader.TryReadTag(out var field, out var wireType))
         {
-            switch (field)
+            switch (field, wireType)
             {
-                case 1:
+                case (1, WireType.Varint):
                     view.TtlSeconds = reader.ReadInt64(wireType);
                     break;
-                case 2:
+                case (2, WireType.Varint):
                     view.Id = new LeaseId(reader.ReadInt64(wireType));
                     break;
                 default:

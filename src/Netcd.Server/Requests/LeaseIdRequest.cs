@@ -15,7 +15,7 @@ public static class LeaseIdRequest
         var reader = new ProtoReader(message);
         while (reader.TryReadTag(out var field, out var wireType))
         {
-            if (field == 1)
+            if (field == 1 && wireType == WireType.Varint)
             {
                 id = new LeaseId(reader.ReadInt64(wireType));
             }

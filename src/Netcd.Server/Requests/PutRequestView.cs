@@ -22,24 +22,24 @@ public ref struct PutRequestView
         var reader = new ProtoReader(message);
         while (reader.TryReadTag(out var field, out var wireType))
         {
-            switch (field)
+            switch (field, wireType)
             {
-                case 1:
+                case (1, WireType.Bytes):
                     view.Key = reader.ReadBytes(wireType);
                     break;
-                case 2:
+                case (2, WireType.Bytes):
                     view.Value = reader.ReadBytes(wireType);
                     break;
-                case 3:
+                case (3, WireType.Varint):
                     view.Lease = new LeaseId(reader.ReadInt64(wireType));
                     break;
-                case 4:
+                case (4, WireType.Varint):
                     view.PreviousWanted = reader.ReadBool(wireType);
                     break;
-                case 5:
+                case (5, WireType.Varint):
                     view.IgnoreValue = reader.ReadBool(wireType);
                     break;
-                case 6:
+                case (6, WireType.Varint):
                     view.IgnoreLease = reader.ReadBool(wireType);
                     break;
                 default:

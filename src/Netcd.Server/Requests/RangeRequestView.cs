@@ -38,45 +38,45 @@ public ref struct RangeRequestView
         var reader = new ProtoReader(message);
         while (reader.TryReadTag(out var field, out var wireType))
         {
-            switch (field)
+            switch (field, wireType)
             {
-                case 1:
+                case (1, WireType.Bytes):
                     view.Key = reader.ReadBytes(wireType);
                     break;
-                case 2:
+                case (2, WireType.Bytes):
                     view.RangeEnd = reader.ReadBytes(wireType);
                     break;
-                case 3:
+                case (3, WireType.Varint):
                     view.Limit = reader.ReadInt64(wireType);
                     break;
-                case 4:
+                case (4, WireType.Varint):
                     view.Revision = reader.ReadInt64(wireType);
                     break;
-                case 5:
+                case (5, WireType.Varint):
                     view.SortOrder = (SortOrder)reader.ReadInt32(wireType);
                     break;
-                case 6:
+                case (6, WireType.Varint):
                     view.SortTarget = (SortTarget)reader.ReadInt32(wireType);
                     break;
-                case 7:
+                case (7, WireType.Varint):
                     view.IsSerializable = reader.ReadBool(wireType);
                     break;
-                case 8:
+                case (8, WireType.Varint):
                     view.KeysOnly = reader.ReadBool(wireType);
                     break;
-                case 9:
+                case (9, WireType.Varint):
                     view.CountOnly = reader.ReadBool(wireType);
                     break;
-                case 10:
+                case (10, WireType.Varint):
                     view.MinModRevision = reader.ReadInt64(wireType);
                     break;
-                case 11:
+                case (11, WireType.Varint):
                     view.MaxModRevision = reader.ReadInt64(wireType);
                     break;
-                case 12:
+                case (12, WireType.Varint):
                     view.MinCreateRevision = reader.ReadInt64(wireType);
                     break;
-                case 13:
+                case (13, WireType.Varint):
                     view.MaxCreateRevision = reader.ReadInt64(wireType);
                     break;
                 default:

@@ -26,7 +26,7 @@ public ref struct RepeatedMessages(ReadOnlySpan<byte> message, int field)
     {
         while (_reader.TryReadTag(out var field, out var wireType))
         {
-            if (field == _field)
+            if (field == _field && wireType == WireType.Bytes)
             {
                 Current = _reader.ReadBytes(wireType);
                 return true;

@@ -20,7 +20,7 @@ public ref struct RequestOpView
         var reader = new ProtoReader(message);
         while (reader.TryReadTag(out var field, out var wireType))
         {
-            if (field is >= 1 and <= 4)
+            if (field is >= 1 and <= 4 && wireType == WireType.Bytes)
             {
                 view.Message = reader.ReadBytes(wireType);
                 view.Kind = (RequestOpKind)field;

@@ -25,7 +25,7 @@ public readonly ref struct TxnRequestView
         var reader = new ProtoReader(message);
         for (var start = 0; reader.TryReadTag(out var field, out var wireType); start = reader.Position)
         {
-            if (field > FailureField)
+            if (field > FailureField || wireType != WireType.Bytes)
             {
                 reader.Skip(wireType);
                 continue;

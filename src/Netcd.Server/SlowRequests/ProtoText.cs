@@ -20,7 +20,7 @@ internal static class ProtoText
             var reader = new ProtoReader(message);
             while (reader.TryReadTag(out var tag, out var wireType))
             {
-                if (tag != field.Number)
+                if (tag != field.Number || wireType is not (WireType.Bytes or WireType.Varint))
                 {
                     reader.Skip(wireType);
                     continue;

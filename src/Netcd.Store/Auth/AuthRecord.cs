@@ -157,7 +157,7 @@ public static class AuthRecord
         var reader = new ProtoReader(message);
         for (var start = 0; reader.TryReadTag(out var field, out var wireType); start = reader.Position)
         {
-            if (field == 1)
+            if (field == 1 && wireType == WireType.Varint)
             {
                 noPassword = reader.ReadBool(wireType);
                 continue;
@@ -179,15 +179,15 @@ public static class AuthRecord
         var reader = new ProtoReader(message);
         while (reader.TryReadTag(out var field, out var wireType))
         {
-            switch (field)
+            switch (field, wireType)
             {
-                case 1:
+                case (1, WireType.Varint):
                     type = (PermissionType)reader.ReadInt32(wireType);
                     break;
-                case 2:
+                case (2, WireType.Bytes):
                     key = reader.ReadBytes(wireType).ToArray();
                     break;
-                case 3:
+                case (3, WireType.Bytes):
                     rangeEnd = reader.ReadBytes(wireType).ToArray();
                     break;
                 default:

@@ -5,6 +5,7 @@ using Netcd.Grpc;
 using Netcd.Proto.EtcdServer;
 using Netcd.Server;
 using Netcd.Server.Requests;
+using Netcd.Server.SlowRequests;
 
 namespace Netcd.Api.Tests.Calls;
 
@@ -61,6 +62,41 @@ public sealed class LoggedRequestTests
                 : Refusal.UserEmpty,
                 await api.ApplyAsync(id => InternalRequestEncoder.Encode(kind, unknown, id, [], 0)));
         }
+    }
+
+    // etcd 3.7 takes such a field for an unknown one, and logs it.
+    [Fact]
+    public async Task Known_fields_with_another_wire_type_are_skipped_in_entries()
+    {
+        using var api = await TestApi.StartAsync();
+        byte[] odd = [.. Enumerable.Range(1, 13).SelectMany(number => new byte[] { (byte)((number << 3) | 5), 1, 1, 1, 1 })];
+        var key = Field(1, [(byte)'a']);
+        byte[] txn = [.. Nested(1, Field(3, [1])), .. Field(2, Nested(2, key)), .. Field(2, Nested(1, key))];
+        (InternalRequestKind Kind, byte[] Request)[] requests =
+        [
+            (InternalRequestKind.Put, key), (InternalRequestKind.DeleteRange, key),
+            (InternalRequestKind.Txn, txn),
+            (InternalRequestKind.Compaction, [0x08, 2]), (InternalRequestKind.Alarm, []),
+            (InternalRequestKind.LeaseGrant, [0x08, 60, 0x10, 7]), (InternalRequestKind.LeaseRevoke, [0x08, 7]),
+            (InternalRequestKind.AuthUserAdd, [.. key, .. Nested(3, [0x08, 1])]), (InternalRequestKind.AuthRoleAdd, key),
+            (InternalRequestKind.AuthRoleGrantPermission, [.. key, .. Nested(2, Field(2, [1]))]),
+        ];
+        foreach (var (kind, request) in requests)
+        {
+            Assert.Equal(
+                (kind, Refusal.None),
+                (kind, await api.ApplyAsync(id => InternalRequestEncoder.Encode(kind, [.. request, .. odd], id, [], 0))));
+        }
+
+        Assert.Contains("key:\"a\"", RequestText.OfTxn(txn), StringComparison.Ordinal);
+        Assert.Equal(4, Assert.Single((await api.GetAsync("a")).Kvs).ModRevision);
+
+        static byte[] Field(int number, byte[] value) => [(byte)((number << 3) | 2), .. VarintOf(value.Length), .. value];
+
+        static byte[] VarintOf(int value) => value < 0x80 ? [(byte)value] : [(byte)(value | 0x80), (byte)(value >> 7)];
+
+        // Both the inner message and the one around it end with such fields.
+        byte[] Nested(int number, byte[] inner) => [.. Field(number, [.. inner, .. odd]), .. odd];
     }
 
     [Theory]
