@@ -88,6 +88,14 @@ public sealed class AuthFixtureTests
         {
             var expected = await AskAsync(goClient.Channel, path, request, options);
             var given = await AskAsync(ourClient.Channel, path, request, options);
+
+            // As in etcd 3.7, this needs no user.
+            if (request is AuthStatusRequest && !withUnknownToken)
+            {
+                Assert.Equal("OK", given);
+                continue;
+            }
+
             if (expected != given)
             {
                 differences.Add($"{path} {request}\n  Go:    {expected}\n  netcd: {given}");

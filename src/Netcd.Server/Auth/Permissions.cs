@@ -34,7 +34,9 @@ public readonly ref struct Permissions(AuthState state, Lessor lessor, ReadOnlyS
         InternalRequestKind.DeleteRange => Delete(DeleteRangeRequestView.Parse(message)),
         InternalRequestKind.Txn => Txn(TxnRequestView.Parse(message)),
         InternalRequestKind.LeaseRevoke => WriteLease(LeaseIdRequest.Parse(message)),
-        InternalRequestKind.Authenticate => Refusal.None,
+
+        // Before 3.7, the status needs root. It changes nothing, so members need not agree on that.
+        InternalRequestKind.Authenticate or InternalRequestKind.AuthStatus => Refusal.None,
         _ when AuthApplier.Handles(kind) => UsersAndRoles(kind, AuthRequestView.Parse(kind, message)),
         _ => Refusal.None,
     };

@@ -65,7 +65,7 @@ public sealed class AccessPolicyTests
         var badToken = ErrorTable.For(Refusal.InvalidAuthToken);
         Assert.Equal(badToken, await AskAsync(api, path, ("token", "forged.1")));
         Assert.Equal(badToken, await AskAsync(api, path, ("authorization", "forged.1")));
-        Assert.Equal(ErrorTable.For(Refusal.UserEmpty), await AskAsync(api, path));
+        Assert.Equal(rpc == Rpc.AuthStatus ? Status.OK : ErrorTable.For(Refusal.UserEmpty), await AskAsync(api, path));
     }
 
     private static async Task<Status> AskAsync(TestApi api, string path, params (string, string)[] metadata)

@@ -14,6 +14,22 @@ public sealed class AuthMethodTests
     private const string Range = "/etcdserverpb.KV/Range";
 
     [Fact]
+    public async Task The_status_needs_no_login_but_refuses_an_invalid_token()
+    {
+        using var api = await TestApi.StartAsync();
+        await api.AddUserAsync("alice");
+        await api.EnableAuthAsync();
+        foreach (var token in new[] { null, await api.LoginAsync("alice") })
+        {
+            var status = (await api.AuthAsync("AuthStatus", new AuthStatusRequest(), token)).As(AuthStatusResponse.Parser);
+            Assert.Equal((true, api.Member.Auth.Revision), (status.Enabled, status.AuthRevision));
+        }
+
+        Assert.Equal(
+            ErrorTable.For(Refusal.InvalidAuthToken), (await api.AuthAsync("AuthStatus", new AuthStatusRequest(), "no.1")).Status);
+    }
+
+    [Fact]
     public async Task Login_fails_with_the_reason_while_auth_is_off()
     {
         using var api = await TestApi.StartAsync();

@@ -59,6 +59,7 @@ public sealed class LoggedRequestTests
             Assert.Equal(
                 kind == InternalRequestKind.Authenticate ? Refusal.AuthFailed
                 : kind == InternalRequestKind.AuthUserGet ? Refusal.UserNotFound
+                : kind == InternalRequestKind.AuthStatus ? Refusal.None
                 : Refusal.UserEmpty,
                 await api.ApplyAsync(id => InternalRequestEncoder.Encode(kind, unknown, id, [], 0)));
         }

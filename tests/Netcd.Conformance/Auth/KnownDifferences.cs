@@ -36,6 +36,13 @@ internal static class KnownDifferences
             return "every user sees the status in 3.6";
         }
 
+        if (cell.Path == "/etcdserverpb.Auth/AuthStatus" && netcd.StartsWith("OK ", StringComparison.Ordinal)
+            && go is "InvalidArgument: etcdserver: user name is empty" or "PermissionDenied: etcdserver: permission denied"
+                or "FailedPrecondition: etcdserver: user name not found")
+        {
+            return "everybody sees whether auth is on in 3.7";
+        }
+
         return OldTexts.Contains(cell.Path) && AsSaidBy36(go) == netcd ? "text of 3.6" : null;
     }
 

@@ -122,6 +122,12 @@ internal sealed class WireRun(ManagedMember go, ManagedMember netcd, ulong seed)
             expected = await (call with { Bytes = call.Request.ToByteArray() }).AskAsync(Go);
         }
 
+        if (call.Request is AuthStatusRequest && (call.Token is null || call.Token == _alice))
+        {
+            // As in etcd 3.7, everybody gets the answer that root gets.
+            expected = await (call with { Token = _root }).AskAsync(Go);
+        }
+
         Assert.True(ours == expected, Difference(call, expected, ours));
     }
 

@@ -42,7 +42,7 @@ internal readonly struct ModelRights(EtcdModel model, Moment moment, string name
         LeaseLeasesRequest => OfKeys(static lease => lease != 0, Permission.Types.Type.Read),
         AuthUserGetRequest get when get.Name == name => null,
         AuthRoleGetRequest get when User?.Roles.Contains(get.Role) == true => null,
-        AuthenticateRequest or null => null,
+        AuthenticateRequest or AuthStatusRequest or null => null,
         _ => request.Descriptor.Name.StartsWith("Auth", StringComparison.Ordinal) ? AsRoot() : null,
     };
 
