@@ -1,3 +1,4 @@
+using Netcd.Base;
 using Netcd.Client.Calls;
 using Netcd.Proto.Auth;
 
@@ -57,7 +58,8 @@ public sealed class AuthClient
     /// <summary>Deletes a user.</summary>
     public Task<AuthUserDeleteResponse> UserDeleteAsync(string name, CancellationToken cancellationToken = default) =>
         WriteAsync(
-            "UserDelete", new AuthUserDeleteRequest { Name = name }, AuthUserDeleteResponse.Parser, cancellationToken);
+            "UserDelete", AsBytes(name) ?? (IMessage)new AuthUserDeleteRequest { Name = name },
+            AuthUserDeleteResponse.Parser, cancellationToken);
 
     /// <summary>Changes a user's password.</summary>
     public Task<AuthUserChangePasswordResponse> UserChangePasswordAsync(
@@ -95,7 +97,8 @@ public sealed class AuthClient
     /// <summary>Deletes a role.</summary>
     public Task<AuthRoleDeleteResponse> RoleDeleteAsync(string role, CancellationToken cancellationToken = default) =>
         WriteAsync(
-            "RoleDelete", new AuthRoleDeleteRequest { Role = role }, AuthRoleDeleteResponse.Parser, cancellationToken);
+            "RoleDelete", AsBytes(role) ?? (IMessage)new AuthRoleDeleteRequest { Role = role },
+            AuthRoleDeleteResponse.Parser, cancellationToken);
 
     /// <summary>Grants a permission to a role.</summary>
     public Task<AuthRoleGrantPermissionResponse> RoleGrantPermissionAsync(
@@ -126,6 +129,11 @@ public sealed class AuthClient
     /// <summary>Returns the names of all roles.</summary>
     public Task<AuthRoleListResponse> RoleListAsync(CancellationToken cancellationToken = default) =>
         ReadAsync("RoleList", new AuthRoleListRequest(), AuthRoleListResponse.Parser, cancellationToken);
+
+    // A name that is not UTF-8 must be deleted before etcd 3.7 runs, but a string field would replace its bytes. A
+    // range request with only a key has the same encoding as a request with only a name. Null for an ordinary name.
+    private static RangeRequest? AsBytes(string name) =>
+        ByteText.MayHoldBytes(name) ? new RangeRequest { Key = ByteString.CopyFrom(ByteText.Bytes(name)) } : null;
 
     private Task<TResponse> ReadAsync<TResponse>(
         string method, IMessage request, MessageParser<TResponse> parser, CancellationToken cancellationToken)
