@@ -11,6 +11,12 @@ internal static class MemberLimits
     /// <summary>Maximum number of committed but unapplied entries; above it, requests are refused.</summary>
     internal static ulong UnappliedEntriesMax => (ulong)Knob.Of(5_000, least: 16);
 
+    /// <summary>The same for revocations of leases, with the gate PriorityRequest. Upstream: maxPriorityGap.</summary>
+    internal static ulong UnappliedEntriesForPriorityMax => 2 * UnappliedEntriesMax;
+
+    /// <summary>Slots for the leases whose revocation is not applied yet. They take 32 KiB.</summary>
+    internal static int RevocationSlots => Knob.Of(4096, least: 1);
+
     /// <summary>
     /// If at least this many reads are waiting at once, a round is delayed so that more can join it. With fewer, the
     /// delay gains nothing.

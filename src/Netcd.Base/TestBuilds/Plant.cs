@@ -86,6 +86,9 @@ public enum Plant
     /// <summary>A lease is renewed although its revocation is on its way. etcd 20615.</summary>
     RenewalDuringRevocation,
 
+    /// <summary>A leader whose applier is behind renews a lease that a follower has reported as revoked.</summary>
+    RenewalOvertakesRevocation,
+
     // The store.
 
     /// <summary>A defragmentation commits entries without their index, so a crash repeats them. etcd 14685.</summary>

@@ -3,7 +3,7 @@ using Netcd.Base.GoSyntax;
 
 namespace Netcd.Daemon.Flags;
 
-/// <summary>The feature gates of etcd 3.6 with their defaults; source: server/features/etcd_features.go.</summary>
+/// <summary>The feature gates of etcd 3.7 with their defaults; source: server/features/etcd_features.go.</summary>
 internal static class FeatureGates
 {
     private static readonly Dictionary<string, (bool Default, string Stage)> Known = new(StringComparer.Ordinal)
@@ -17,6 +17,8 @@ internal static class FeatureGates
         ["LeaseCheckpoint"] = (false, "AllAlpha"),
         ["LeaseCheckpointPersist"] = (false, "AllAlpha"),
         ["SetMemberLocalAddr"] = (false, "AllAlpha"),
+        ["FastLeaseKeepAlive"] = (true, "AllBeta"),
+        ["PriorityRequest"] = (false, "AllAlpha"),
     };
 
     /// <summary>Parses <c>A=true,B=false</c> into the state of every known gate.</summary>
@@ -52,9 +54,9 @@ internal static class FeatureGates
 
         return Known.ToDictionary(
             gate => gate.Key,
-            gate => given.TryGetValue(gate.Key, out var value)
+            gate => given.TryGetValue(gate.Key, out var value) || given.TryGetValue(gate.Value.Stage, out value)
                 ? value
-                : gate.Value.Default || (gate.Value.Stage.Length > 0 && given.GetValueOrDefault(gate.Value.Stage)),
+                : gate.Value.Default,
             StringComparer.Ordinal);
     }
 

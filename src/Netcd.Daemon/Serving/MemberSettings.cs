@@ -120,6 +120,8 @@ internal static class MemberSettings
         SimpleTokenLifetime = options.SimpleTokenLifetime,
         LeaseCheckpoints = options.Gates["LeaseCheckpoint"],
         LeaseCheckpointsPersist = options.Gates["LeaseCheckpointPersist"],
+        FastLeaseRenewal = options.Gates["FastLeaseKeepAlive"],
+        PrioritizesRevocations = options.Gates["PriorityRequest"],
         AutoCompaction = AutoCompaction(options),
         ApplyWarning = options.ApplyWarning,
         DefragmentAtStartBytes = options.DefragmentAtStartBytes,

@@ -14,8 +14,14 @@ internal interface ILeaseHost : ILeaderHost
     /// <summary>Whether everything known to be committed is applied.</summary>
     bool IsCaughtUp { get; }
 
-    /// <summary>Confirms with a quorum that the leader known here still leads.</summary>
+    /// <summary>Whether an entry of this leader that is not applied yet may revoke a lease.</summary>
+    bool MayBeRevoked(LeaseId lease);
+
+    /// <summary>Confirms with a quorum that the leader known here still leads, and waits for the applier.</summary>
     Task<Refusal> ReadIndexAsync();
+
+    /// <summary>Does the same without waiting for the applier.</summary>
+    Task<Refusal> ConfirmLeaderAsync();
 
     /// <summary>
     /// Waits until everything committed now is applied; <see cref="Refusal.TimeoutWaitAppliedIndex"/> after a second.

@@ -31,9 +31,10 @@ internal sealed class LeadershipProof(ILeaseHost host, TimeProvider time, TimeSp
     /// Whether the answer is that a lease is missing or has run out. That needs a new confirmation, because a successor
     /// may just have granted or renewed it.
     /// </param>
-    internal async ValueTask<Refusal> ProveAsync(Term term, bool isLeaseOver)
+    /// <param name="skipsApplier">Whether the confirmation may come before the applier has caught up.</param>
+    internal async ValueTask<Refusal> ProveAsync(Term term, bool isLeaseOver, bool skipsApplier = false)
     {
-        var refusal = host.IsSoleLeader || (IsFresh && !isLeaseOver) ? Refusal.None : await AskAsync();
+        var refusal = host.IsSoleLeader || (IsFresh && !isLeaseOver) ? Refusal.None : await AskAsync(skipsApplier);
         return refusal == Refusal.None && host.Term != term ? Refusal.NotPrimaryLessor : refusal;
     }
 
@@ -44,7 +45,7 @@ internal sealed class LeadershipProof(ILeaseHost host, TimeProvider time, TimeSp
         {
             await work.WaitAsync(electionTimeout, time).ConfigureAwait(
                 ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
-            var refusal = work.IsCompleted ? Refusal.None : await AskAsync();
+            var refusal = work.IsCompleted ? Refusal.None : await AskAsync(skipsApplier: false);
             if (work.IsCompleted || refusal != Refusal.None)
             {
                 return refusal;
@@ -52,10 +53,10 @@ internal sealed class LeadershipProof(ILeaseHost host, TimeProvider time, TimeSp
         }
     }
 
-    private async Task<Refusal> AskAsync()
+    private async Task<Refusal> AskAsync(bool skipsApplier)
     {
         var asked = time.GetTimestamp();
-        var refusal = await host.ReadIndexAsync();
+        var refusal = await (skipsApplier ? host.ConfirmLeaderAsync() : host.ReadIndexAsync());
         if (refusal != Refusal.None || host.Leader != host.Id)
         {
             return refusal == Refusal.Stopped ? refusal

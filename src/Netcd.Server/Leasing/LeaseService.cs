@@ -12,6 +12,9 @@ namespace Netcd.Server.Leasing;
 internal sealed class LeaseService(
     ILeaseHost host, Lessor lessor, IPeerClient? peers, LeaderLookup leaders, LeadershipProof proof)
 {
+    /// <inheritdoc cref="MemberOptions.FastLeaseRenewal"/>
+    internal bool RenewsFast { get; init; }
+
     /// <summary>
     /// Renews a lease, on the leader if this member does not lead. Refusals: <see cref="Refusal.LeaseNotFound"/>,
     /// <see cref="Refusal.NotPrimaryLessor"/> from a leader that cannot prove that it still leads, and those that
@@ -21,7 +24,7 @@ internal sealed class LeaseService(
     {
         // Most renewals wait for nothing. The first look at the proof only avoids renewing twice.
         var term = host.Term;
-        return host.Leader == host.Id && host.IsCaughtUp && proof.Holds(term)
+        return host.Leader == host.Id && MayRenewNow(lease) && proof.Holds(term)
             && lessor.Renew(lease, out var ttlSeconds) == LeaseStatus.Ok && proof.Holds(term)
             ? new(new PeerLeaseRenewal(Refusal.None, ttlSeconds))
             : WaitAndRenewAsync(lease, cancellation);
@@ -39,7 +42,8 @@ internal sealed class LeaseService(
             return renewal;
         }
 
-        var unproven = await proof.ProveAsync(term, isLeaseOver: renewal.Refusal == Refusal.LeaseNotFound);
+        var isOver = renewal.Refusal == Refusal.LeaseNotFound;
+        var unproven = await proof.ProveAsync(term, isOver, skipsApplier: RenewsFast && !isOver);
         return unproven == Refusal.None ? renewal : new PeerLeaseRenewal(unproven, 0);
     }
 
@@ -105,6 +109,11 @@ internal sealed class LeaseService(
 
     private static bool IsAnswer(PeerLeaseRenewal renewal) => renewal.Refusal is Refusal.None or Refusal.LeaseNotFound;
 
+    // A renewal must not overtake a committed revocation or grant of its lease. The lessor is asked last: otherwise a
+    // revocation could be applied between the checks, and hide the grant that follows it.
+    private bool MayRenewNow(LeaseId lease) =>
+        host.IsCaughtUp || (RenewsFast && lessor.IsPrimary && !host.MayBeRevoked(lease) && lessor.Contains(lease));
+
     private async ValueTask<PeerLeaseRenewal> WaitAndRenewAsync(LeaseId lease, CancellationToken cancellation)
     {
         if (host.Leader == host.Id)
@@ -125,8 +134,7 @@ internal sealed class LeaseService(
 
     private async ValueTask<PeerLeaseRenewal> RenewInLessorAsync(LeaseId lease, CancellationToken cancellation)
     {
-        // Do not overtake a revocation that is committed but not applied.
-        if (!host.IsCaughtUp && await host.WaitAppliedAsync() is not Refusal.None and var late)
+        if (!MayRenewNow(lease) && await host.WaitAppliedAsync() is not Refusal.None and var late)
         {
             return new PeerLeaseRenewal(late, 0);
         }

@@ -408,6 +408,11 @@ internal sealed class RaftLoop : ILoop
 
         if (ready.Append is { } append)
         {
+            if (_node.Role == RaftRole.Leader)
+            {
+                _status.Revocations.Note(append.Entries.Span);
+            }
+
             _appends.Enqueue(append);
             _logWriter.Add(append);
         }

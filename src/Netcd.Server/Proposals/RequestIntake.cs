@@ -25,7 +25,7 @@ internal sealed class RequestIntake(MemberCore core)
     /// <summary>Has no size limit, because the member could not serve without its own requests.</summary>
     internal void Propose(ulong requestId, ReadOnlyMemory<byte> request, IProposalWaiter waiter)
     {
-        var refusal = AddPending(requestId, waiter, request.Length);
+        var refusal = AddPending(requestId, InternalRequestView.KindOf(request.Span), waiter, request.Length);
         if (refusal != Refusal.None)
         {
             waiter.Refused(refusal);
@@ -57,7 +57,7 @@ internal sealed class RequestIntake(MemberCore core)
         var data = auth.IsEnabled
             ? InternalRequestEncoder.Encode(kind, request, id, AuthUser.Root, auth.Revision)
             : InternalRequestEncoder.Encode(kind, request, id, [], 0);
-        if (AddPending(id, new CallbackWaiter(done), data.Length) != Refusal.None)
+        if (AddPending(id, kind, new CallbackWaiter(done), data.Length) != Refusal.None)
         {
             return false;
         }
@@ -75,7 +75,7 @@ internal sealed class RequestIntake(MemberCore core)
         cancellation.ThrowIfCancellationRequested();
         var requestId = core.Ids.Next();
         var waiter = new ChangeWaiter();
-        Refusal? result = AddPending(requestId, waiter, context.Length);
+        Refusal? result = AddPending(requestId, InternalRequestKind.None, waiter, context.Length);
         if (result == Refusal.None)
         {
             var change = new ConfChange { Id = requestId, Type = type, MemberId = id, Context = context };
@@ -136,9 +136,9 @@ internal sealed class RequestIntake(MemberCore core)
         }
     }
 
-    internal Task<Refusal> ReadIndexAsync()
+    internal Task<Refusal> ReadIndexAsync(bool waitsForApplier = true)
     {
-        var waiter = new TaskReadWaiter();
+        var waiter = new TaskReadWaiter { WaitsForApplier = waitsForApplier };
         ReadIndex(waiter);
         return waiter.Result;
     }
@@ -181,7 +181,7 @@ internal sealed class RequestIntake(MemberCore core)
         }
     }
 
-    private Refusal AddPending(ulong requestId, IProposalWaiter waiter, int bytes)
+    private Refusal AddPending(ulong requestId, InternalRequestKind kind, IProposalWaiter waiter, int bytes)
     {
         if (core.Lifetime.IsStopping)
         {
@@ -191,7 +191,10 @@ internal sealed class RequestIntake(MemberCore core)
         // Read in this order, the difference is never negative.
         var applied = core.Waiters.Applied;
         var committed = core.Status.Committed;
-        return committed > applied && committed - applied > MemberLimits.UnappliedEntriesMax
+        var unappliedMax = kind == InternalRequestKind.LeaseRevoke && core.Options.PrioritizesRevocations
+            ? MemberLimits.UnappliedEntriesForPriorityMax
+            : MemberLimits.UnappliedEntriesMax;
+        return committed > applied && committed - applied > unappliedMax
             ? Refusal.TooManyRequests
             : core.Pending.TryAdd(requestId, new PendingRequest(waiter, core.Options.Time.GetTimestamp(), bytes));
     }

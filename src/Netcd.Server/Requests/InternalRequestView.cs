@@ -71,6 +71,29 @@ public ref struct InternalRequestView
         return view;
     }
 
+    /// <summary>Returns the kind of request in an entry. For most entries it reads only the first byte.</summary>
+    public static InternalRequestKind KindOf(ReadOnlySpan<byte> message)
+    {
+        // All releases write the fields in ascending order, so these requests come before the header.
+        var first = message.IsEmpty ? 0 : message[0];
+        return (first & 7) == (int)WireType.Bytes && (InternalRequestKind)(first >> 3)
+            is >= InternalRequestKind.Range and <= InternalRequestKind.Alarm and var kind
+            ? kind
+            : ParseKind(message);
+    }
+
+    private static InternalRequestKind ParseKind(ReadOnlySpan<byte> message)
+    {
+        try
+        {
+            return Parse(message).Kind;
+        }
+        catch (ProtoException)
+        {
+            return InternalRequestKind.V2;
+        }
+    }
+
     private static void ParseHeader(ReadOnlySpan<byte> message, ref InternalRequestView view)
     {
         var reader = new ProtoReader(message);

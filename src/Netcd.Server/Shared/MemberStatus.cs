@@ -1,5 +1,6 @@
 using Netcd.Base;
 using Netcd.Base.TestBuilds;
+using Netcd.Server.Leasing;
 
 namespace Netcd.Server.Shared;
 
@@ -20,6 +21,9 @@ internal sealed class MemberStatus
     private long _leaderSince;
     private long _lastTick;
     private bool _hasWaitingProposals;
+
+    /// <summary>Written by the raft loop while it leads.</summary>
+    internal LoggedRevocations Revocations { get; } = new();
 
     /// <summary>Written by the raft loop.</summary>
     internal Term Term

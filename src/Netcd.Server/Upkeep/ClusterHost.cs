@@ -1,5 +1,6 @@
 using Netcd.Base;
 using Netcd.Base.Protobuf;
+using Netcd.Base.TestBuilds;
 using Netcd.Server.Apply;
 using Netcd.Server.Corruption;
 using Netcd.Server.Leasing;
@@ -37,6 +38,11 @@ internal sealed class ClusterHost(MemberCore core, RequestIntake intake) : ILeas
     public IReadOnlyList<KeyValueHash> CompactionHashes => core.Parts.Store.ComparableHashes();
 
     public Task<Refusal> ReadIndexAsync() => intake.ReadIndexAsync();
+
+    public Task<Refusal> ConfirmLeaderAsync() => intake.ReadIndexAsync(waitsForApplier: false);
+
+    public bool MayBeRevoked(LeaseId lease) =>
+        core.Status.Revocations.LastFor(lease) > core.Waiters.Applied && !Plants.IsOn(Plant.RenewalOvertakesRevocation);
 
     public Task<Refusal> WaitAppliedAsync() => intake.WaitAppliedAsync();
 

@@ -104,7 +104,7 @@ internal sealed class LinearizableReads(
 
         foreach (var (waiter, _) in _asked)
         {
-            if (!applied.TryAdd(index, waiter))
+            if (waiter is TaskReadWaiter { WaitsForApplier: false } || !applied.TryAdd(index, waiter))
             {
                 waiter.Ready();
                 _answered = true;

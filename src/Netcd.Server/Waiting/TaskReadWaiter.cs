@@ -9,6 +9,9 @@ internal sealed class TaskReadWaiter : IReadWaiter
 
     internal Task<Refusal> Result => _done.Task;
 
+    /// <summary>False if the caller only needs to know that a quorum has confirmed the leader.</summary>
+    internal bool WaitsForApplier { get; init; } = true;
+
     public void Ready() => _done.TrySetResult(Refusal.None);
 
     public void Refused(Refusal refusal) => _done.TrySetResult(refusal);

@@ -4,6 +4,17 @@ namespace Netcd.Daemon.Tests.Flags;
 
 public sealed class ServerArgumentsTests
 {
+    [Theory]
+    [InlineData("",                                              true,  false)]
+    [InlineData("FastLeaseKeepAlive=false,PriorityRequest=true", false, true)]
+    [InlineData("AllAlpha=true,AllBeta=false",                   false, true)]
+    [InlineData("FastLeaseKeepAlive=true,AllBeta=false",         true,  false)]
+    public void A_gate_follows_its_own_setting_then_that_of_its_stage(string text, bool isFast, bool hasPriority)
+    {
+        var gates = FeatureGates.Parse(text);
+        Assert.Equal((isFast, hasPriority), (gates["FastLeaseKeepAlive"], gates["PriorityRequest"]));
+    }
+
     // Expected texts were observed with etcd 3.5.30 and 3.6.14.
     [Theory]
     [InlineData("flag provided but not defined: -nosuchflag", "--nosuchflag")]

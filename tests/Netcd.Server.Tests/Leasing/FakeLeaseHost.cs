@@ -28,6 +28,11 @@ internal sealed class FakeLeaseHost : ILeaseHost
 
     internal Func<Refusal> Read { get; set; } = () => Refusal.None;
 
+    /// <summary>The result of a confirmation that does not wait for the applier; null for that of a read.</summary>
+    internal Func<Refusal>? Confirm { get; set; }
+
+    internal bool IsRevoking { get; set; }
+
     internal Action AskedForLeader { get; set; } = () => { };
 
     internal Refusal Applied { get; set; }
@@ -35,6 +40,10 @@ internal sealed class FakeLeaseHost : ILeaseHost
     internal Action<LeaseId> Cleared { get; set; } = _ => { };
 
     public Task<Refusal> ReadIndexAsync() => Task.FromResult(Read());
+
+    public Task<Refusal> ConfirmLeaderAsync() => Task.FromResult((Confirm ?? Read)());
+
+    public bool MayBeRevoked(LeaseId lease) => IsRevoking;
 
     public Task<Refusal> WaitAppliedAsync() => Task.FromResult(Applied);
 

@@ -48,6 +48,24 @@ public sealed class LeaseServiceTests
         }
     }
 
+    [Theory]
+    [InlineData(true,  7, false, Refusal.None)]
+    [InlineData(true,  7, true,  Refusal.TimeoutWaitAppliedIndex)]
+    [InlineData(true,  8, false, Refusal.TimeoutWaitAppliedIndex)]
+    [InlineData(false, 7, false, Refusal.TimeoutWaitAppliedIndex)]
+    public async Task A_fast_renewal_and_its_proof_pass_the_applier_only_for_a_known_lease_that_stays(
+        bool isFast, long lease, bool isRevoking, Refusal expected)
+    {
+        (_host.IsCaughtUp, _host.Applied, _host.IsRevoking) = (false, Refusal.TimeoutWaitAppliedIndex, isRevoking);
+        (_host.Read, _host.Confirm) = (static () => Refusal.Timeout, static () => Refusal.None);
+        var proof = new LeadershipProof(_host, _time, TimeSpan.FromSeconds(1));
+        var leases = new LeaseService(_host, _lessor, _peers, _leaders, proof) { RenewsFast = isFast };
+
+        // The second renewal has the proof of the first.
+        Assert.Equal(expected, (await leases.RenewHereAsync(new LeaseId(lease), default)).Refusal);
+        Assert.Equal(expected, (await leases.RenewAsync(new LeaseId(lease), default)).Refusal);
+    }
+
     // A new leader may not have applied the grant yet, and a former one may never have received it.
     [Fact]
     public async Task Only_the_primary_lessor_says_that_a_lease_does_not_exist()

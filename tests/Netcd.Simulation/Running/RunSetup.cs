@@ -96,6 +96,8 @@ internal sealed class RunSetup
             MaxClusterVersion = prng.Percent(50) ? "3.5.0" : "3.6.0",
             LeaseCheckpoints = checkpoints,
             LeaseCheckpointsPersist = checkpoints,
+            FastLeaseRenewal = prng.Percent(75),
+            PrioritizesRevocations = prng.Percent(50),
             DefragmentAtStartBytes = prng.Percent(10) ? 1 : 0,
             AutoCompaction = prng.Percent(10) ? new AutoCompactionOptions { Period = prng.WildTime(500, 10_000) }
                 : prng.Percent(5) ? new AutoCompactionOptions { Revisions = prng.Wild(1, 100) }
