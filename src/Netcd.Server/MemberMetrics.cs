@@ -88,6 +88,9 @@ public sealed class MemberMetrics
     /// <summary>etcd_server_slow_apply_total: entries that took longer than --warning-apply-duration.</summary>
     public Counter SlowApplies { get; } = new();
 
+    /// <summary>etcd_server_request_duration_seconds.</summary>
+    public RequestTimes Requests { get; } = new();
+
     /// <summary>etcd_server_apply_duration_seconds; only kinds that were applied.</summary>
     public IEnumerable<KeyValuePair<(InternalRequestKind Kind, bool Succeeded), Histogram>> AppliedSeconds =>
         _applySeconds;

@@ -3,6 +3,7 @@ using Netcd.Api.Calls;
 using Netcd.Api.Errors;
 using Netcd.Grpc;
 using Netcd.Server;
+using Netcd.Server.SlowRequests;
 
 namespace Netcd.Api.Kv;
 
@@ -44,6 +45,7 @@ internal sealed class RangeCall : IReadWaiter
         _times.Agreed = _method.Now;
         if (_method.AdmitLater(_credentials, out _caller) is { } refusal)
         {
+            _method.NoteRefused(_request, _times, ErrorTable.OwnText(refusal));
             _method.Complete(_ticket, refusal);
         }
         else if (!TryRead(isBrief: true))
@@ -54,7 +56,7 @@ internal sealed class RangeCall : IReadWaiter
 
     public void Refused(Refusal refusal)
     {
-        _method.NoteRefused(_request, _times, refusal);
+        _method.NoteRefused(_request, _times, RefusalText.Of(refusal));
         _method.Complete(_ticket, ErrorTable.For(refusal));
     }
 

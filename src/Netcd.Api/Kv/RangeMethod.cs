@@ -9,7 +9,6 @@ using Netcd.Scheduling;
 using Netcd.Server;
 using Netcd.Server.KeyValues;
 using Netcd.Server.Requests;
-using Netcd.Server.SlowRequests;
 using Netcd.Store.Auth;
 using Netcd.Store.Mvcc;
 using Netcd.Store.Ranges;
@@ -33,9 +32,12 @@ internal sealed class RangeMethod(ApiContext api)
 
     public IWorkLane LongReads => Api.LongReads;
 
-    /// <summary>Logs a read whose read index failed, if it was slow.</summary>
-    public void NoteRefused(ReadOnlySpan<byte> message, in ReadTimes times, Refusal refusal) =>
-        Api.SlowReads.Refused(message, times, RefusalText.Of(refusal));
+    /// <summary>Notes a read that was refused after it had waited, and logs it if it was slow.</summary>
+    public void NoteRefused(ReadOnlySpan<byte> message, in ReadTimes times, string error)
+    {
+        Api.Member.Metrics.Requests.Range(succeeded: false, Api.Time.GetElapsedTime(times.Started));
+        Api.SlowReads.Refused(message, times, error);
+    }
 
     /// <summary>Reads the keys and answers a pending call. False if the read must be brief, and is not.</summary>
     public bool TryRead(
@@ -44,7 +46,7 @@ internal sealed class RangeMethod(ApiContext api)
         var request = RangeRequestView.Parse(message);
         if (Api.Reads.Check(caller, request.Key, request.RangeEnd, out var judged) is { } refusal)
         {
-            Api.SlowReads.Refused(message, times, ErrorTable.OwnText(refusal));
+            NoteRefused(message, times, ErrorTable.OwnText(refusal));
             Complete(ticket, refusal);
             return true;
         }
@@ -106,12 +108,12 @@ internal sealed class RangeMethod(ApiContext api)
         // either.
         if (Admit(head, out var caller) is { } stranger)
         {
-            return Refuse(ref reply, stranger);
+            return RefuseCaller(ref reply, stranger);
         }
 
         if (Api.Reads.Check(caller, request.Key, request.RangeEnd, out var judged) is { } refusal)
         {
-            return Refuse(ref reply, refusal);
+            return RefuseCaller(ref reply, refusal);
         }
 
         if (Select(message, request, judged, default, isBrief: true, out var selection) is { } problem)
@@ -129,6 +131,13 @@ internal sealed class RangeMethod(ApiContext api)
         }
 
         return AnswerWith(selection, ref reply);
+    }
+
+    // The check has taken far less time than the first bucket holds.
+    private CallStep RefuseCaller(ref ReplyWriter reply, Status refusal)
+    {
+        Api.Member.Metrics.Requests.Range(succeeded: false, TimeSpan.Zero);
+        return Refuse(ref reply, refusal);
     }
 
     private CallStep AnswerWith(RangeSelection selection, ref ReplyWriter reply)
@@ -184,7 +193,9 @@ internal sealed class RangeMethod(ApiContext api)
         var ended = Api.Time.GetTimestamp();
         Api.Metrics.RangeSeconds(status == StoreStatus.Ok)
             .Observe(Api.Time.GetElapsedTime(began, ended).TotalSeconds);
-        if (Api.SlowReads.IsSlow(times.Since(began), ended))
+        var took = Api.Time.GetElapsedTime(times.Since(began), ended);
+        Api.Member.Metrics.Requests.Range(status == StoreStatus.Ok, took);
+        if (Api.SlowReads.IsSlow(took))
         {
             Api.SlowReads.Range(message, times, began, ended, status, found);
         }

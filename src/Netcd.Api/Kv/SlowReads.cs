@@ -18,7 +18,10 @@ internal sealed class SlowReads(IMember member, TimeSpan tooLong, TimeProvider t
     private readonly TimeSpan _noticed = tooLong < StepTrace.Threshold ? tooLong : StepTrace.Threshold;
 
     /// <summary>Whether a read is slow enough to be logged. A time that equals the limit was rounded down.</summary>
-    public bool IsSlow(long started, long ended) => time.GetElapsedTime(started, ended) >= _noticed;
+    public bool IsSlow(TimeSpan took) => took >= _noticed;
+
+    /// <inheritdoc cref="IsSlow(TimeSpan)"/>
+    public bool IsSlow(long started, long ended) => IsSlow(time.GetElapsedTime(started, ended));
 
     public void Range(
         ReadOnlySpan<byte> message,

@@ -165,6 +165,9 @@ internal sealed class TxnMethod(ApiContext api)
         var request = TxnRequestView.Parse(message);
         var refusal = KeyValueApplier.ReadOnlyTxn(Api.Member.Store, Api.Member.Lessor, request, body, out revision);
         var ended = Api.Time.GetTimestamp();
+
+        // As in etcd, this time does not include the wait for a read index.
+        Api.Member.Metrics.Requests.ReadOnlyTransaction(refusal == Refusal.None, Api.Time.GetElapsedTime(began, ended));
         if (Api.SlowReads.IsSlow(times.Since(began), ended))
         {
             Api.SlowReads.Txn(message, times, began, ended, refusal, revision, body);

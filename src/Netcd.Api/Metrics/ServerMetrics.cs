@@ -4,6 +4,7 @@ using Netcd.Base;
 using Netcd.Server;
 using Netcd.Server.Requests;
 using Netcd.Store.Mvcc;
+using Netcd.Store.Watch;
 using Netcd.Web.Metrics;
 
 namespace Netcd.Api.Metrics;
@@ -19,6 +20,7 @@ internal static class ServerMetrics
         AddServer(api);
         AddApply(api);
         AddStore(api);
+        AddWatchTimes(api.Metrics.Page, api.Member.Watchers.Times);
         DiskMetrics.Add(api.Metrics.Page, api.Member);
         ProcessMetrics.Add(api.Metrics.Page, api.Time);
         AddProxy(api.Metrics.Page);
@@ -106,6 +108,27 @@ internal static class ServerMetrics
         page.AddGauge("etcd_debugging_auth_revision", "Revision of the auth store.", () => api.Member.Auth.Revision);
     }
 
+    private static void AddWatchTimes(MetricsPage page, WatchTimes times)
+    {
+        const string Loop = "etcd_debugging_server_watch_send_loop_";
+        page.Add(
+            Loop + "watch_stream_duration_seconds",
+            "The total duration in seconds of running through the send loop watch stream response all events.",
+            times.ResponseSeconds);
+        page.Add(
+            Loop + "watch_stream_duration_per_event_seconds",
+            "The average duration in seconds of running through the send loop watch stream response, per event.",
+            times.EventSeconds);
+        page.Add(
+            Loop + "control_stream_duration_seconds",
+            "The total duration in seconds of running through the send loop control stream response.",
+            times.ControlSeconds);
+        page.Add(
+            Loop + "progress_duration_seconds",
+            "The total duration in seconds of running through the progress loop control stream response.",
+            times.ProgressSeconds);
+    }
+
     private static void AddOperations(MetricsPage page, StoreMetrics metrics)
     {
         page.Add("etcd_mvcc_put_total", "Puts.", metrics.Puts);
@@ -151,6 +174,12 @@ internal static class ServerMetrics
                     ("op", NameOf(pair.Key.Kind)),
                     ("success", pair.Key.Succeeded ? "true" : "false")),
                 pair.Value)));
+        page.AddHistograms(
+            "etcd_server_request_duration_seconds",
+            "Response latency distribution in seconds for each type.",
+            () => metrics.Requests.Series.Select(static series => (
+                MetricsPage.Labels(("success", series.Succeeded ? "true" : "false"), ("type", series.Type)),
+                series.Seconds)));
         page.AddGauge(
             "etcd_server_snapshot_apply_in_progress_total",
             "Whether a leader's snapshot is put in place.",

@@ -55,7 +55,10 @@ public sealed class Histogram
         return bounds;
     }
 
-    public void Observe(double value)
+    public void Observe(double value) => Observe(value, 1);
+
+    /// <summary>Adds the same observation several times.</summary>
+    public void Observe(double value, int count)
     {
         var bucket = 0;
         while (bucket < _bounds.Length && value > _bounds[bucket])
@@ -63,13 +66,13 @@ public sealed class Histogram
             bucket++;
         }
 
-        Interlocked.Increment(ref _counts[bucket]);
+        Interlocked.Add(ref _counts[bucket], count);
         double before;
         do
         {
             before = Volatile.Read(ref _sum);
         }
-        while (Interlocked.CompareExchange(ref _sum, before + value, before) != before);
+        while (Interlocked.CompareExchange(ref _sum, before + (value * count), before) != before);
     }
 
     /// <summary>

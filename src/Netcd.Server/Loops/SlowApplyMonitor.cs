@@ -52,6 +52,13 @@ internal sealed class SlowApplyMonitor(
         var took = time.GetElapsedTime(start, now);
         var isOk = outcome.Refusal is Refusal.None or Refusal.Compacted;
         SecondsOf(kind, isOk).Observe(took.TotalSeconds);
+        var sinceProposal = TimeSpan.Zero;
+        if (outcome.ProposedAt != 0)
+        {
+            sinceProposal = time.GetElapsedTime(outcome.ProposedAt, now);
+            metrics.Requests.Proposal(kind, isApplied: true, sinceProposal);
+        }
+
         if (took > tooLong)
         {
             metrics.SlowApplies.Increment();
@@ -62,7 +69,7 @@ internal sealed class SlowApplyMonitor(
         {
             Warn("failed to apply request", kind, entry, outcome, took, isSlow: false);
         }
-        else if (outcome.ProposedAt != 0 && time.GetElapsedTime(outcome.ProposedAt, now) > StepTrace.Threshold)
+        else if (sinceProposal > StepTrace.Threshold)
         {
             Trace(kind, entry, outcome, start, now);
         }

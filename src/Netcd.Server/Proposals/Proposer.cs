@@ -166,7 +166,7 @@ internal sealed class Proposer(RaftNode node, PendingTable pending, ForwardedPro
             return false;
         }
 
-        request.Waiter.Refused(refusal);
+        pending.Refuse(request, refusal);
         _answered = true;
         return true;
     }

@@ -196,7 +196,8 @@ internal sealed class RequestIntake(MemberCore core)
             : MemberLimits.UnappliedEntriesMax;
         return committed > applied && committed - applied > unappliedMax
             ? Refusal.TooManyRequests
-            : core.Pending.TryAdd(requestId, new PendingRequest(waiter, core.Options.Time.GetTimestamp(), bytes));
+            : core.Pending.TryAdd(
+                requestId, new PendingRequest(waiter, core.Options.Time.GetTimestamp(), bytes, Kind: kind));
     }
 
     private void Post(in RaftInput input)

@@ -35,7 +35,11 @@ internal sealed class MemberCore(MemberOptions options, BootResult boot, MemberL
     internal RequestIds Ids { get; } = new(boot.MemberId, options.Time.GetUtcNow());
 
     /// <summary>Proposals that wait for their results.</summary>
-    internal PendingTable Pending { get; } = new(MemberLimits.PendingRequestsMax, MemberLimits.PendingBytesMax);
+    internal PendingTable Pending { get; } = new(MemberLimits.PendingRequestsMax, MemberLimits.PendingBytesMax)
+    {
+        Failed = request => options.Metrics.Requests.Proposal(
+            request.Kind, isApplied: false, options.Time.GetElapsedTime(request.Started)),
+    };
 
     /// <summary>The applied index, and the reads that wait for it.</summary>
     internal AppliedWaiters Waiters { get; } = new();

@@ -121,7 +121,7 @@ internal sealed class ForwardedProposals(PendingTable pending, ulong lostAfterTi
             {
                 if (pending.TryTake(id, out var request))
                 {
-                    request.Waiter.Refused(Refusal.TimeoutLeaderFailed);
+                    pending.Refuse(request, Refusal.TimeoutLeaderFailed);
                     _answered = true;
                 }
             }

@@ -1,4 +1,5 @@
 using System.Runtime.InteropServices;
+using Netcd.Server.Requests;
 
 namespace Netcd.Server.Waiting;
 
@@ -7,5 +8,7 @@ namespace Netcd.Server.Waiting;
 /// <param name="Started">Timestamp of the proposal.</param>
 /// <param name="Bytes">Encoded length of the request.</param>
 /// <param name="IsHeld">Whether it waits for a leader in the raft loop, and was never passed to raft.</param>
+/// <param name="Kind">The kind of request; none for a change of members.</param>
 [StructLayout(LayoutKind.Auto)]
-internal readonly record struct PendingRequest(IProposalWaiter Waiter, long Started, int Bytes, bool IsHeld = false);
+internal readonly record struct PendingRequest(
+    IProposalWaiter Waiter, long Started, int Bytes, bool IsHeld = false, InternalRequestKind Kind = default);

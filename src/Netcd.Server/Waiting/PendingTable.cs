@@ -11,6 +11,9 @@ internal sealed class PendingTable(int countMax, long bytesMax)
     private long _bytes;
     private bool _closed;
 
+    /// <summary>Hears of each request that is refused through <see cref="Refuse"/>.</summary>
+    internal Action<PendingRequest>? Failed { get; init; }
+
     internal int Count
     {
         get
@@ -74,6 +77,13 @@ internal sealed class PendingTable(int countMax, long bytesMax)
             _bytes -= request.Bytes;
             return found;
         }
+    }
+
+    /// <summary>Refuses a request that was removed without being applied.</summary>
+    internal void Refuse(in PendingRequest request, Refusal refusal)
+    {
+        Failed?.Invoke(request);
+        request.Waiter.Refused(refusal);
     }
 
     /// <summary>Removes the requests that were started at or before a timestamp.</summary>

@@ -84,6 +84,9 @@ public sealed class WatchHub : ILoop, IDisposable
     /// <summary>Number of events sent to all watchers since the start.</summary>
     public long EventsSent => _notifier.EventsSent;
 
+    /// <summary>How long the responses take.</summary>
+    public WatchTimes Times => _notifier.Times;
+
     /// <summary>The backlogs of all streams. Only for a caller that runs the notifier's steps.</summary>
     internal IEnumerable<WatchBacklog> Backlogs => _notifier.Backlogs;
 

@@ -18,7 +18,12 @@ internal sealed partial class WatchNotifier
         Invariant.Check(_collected == 0, $"a request is carried out before revision {_collected} is delivered");
         if (!command.Stream.IsClosed)
         {
+            var started = _time.GetTimestamp();
             Execute(command.Stream, command);
+            if (command.Kind is WatchCommandKind.Create or WatchCommandKind.Refuse or WatchCommandKind.Cancel)
+            {
+                Times.ControlSeconds.ObserveSince(_time, started);
+            }
         }
 
         // Do this last, so that the number of waiting messages is never too low: the answer may already be waiting.

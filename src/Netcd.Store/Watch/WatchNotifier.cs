@@ -68,7 +68,10 @@ internal sealed partial class WatchNotifier
         _events = new EventSet(history);
         _bodies = new EventBodies(_events);
         _sender = new WatchSender(options);
+        Times = new WatchTimes(time);
     }
+
+    public WatchTimes Times { get; }
 
     public IEnumerable<WatchBacklog> Backlogs => _streams.Select(stream => stream.Backlog).OfType<WatchBacklog>();
 
@@ -165,6 +168,7 @@ internal sealed partial class WatchNotifier
                 continue;
             }
 
+            var started = _time.GetTimestamp();
             foreach (var watcher in stream.Watchers.Values)
             {
                 if (watcher.ProgressNotify)
@@ -173,6 +177,7 @@ internal sealed partial class WatchNotifier
                 }
             }
 
+            Times.ProgressSeconds.ObserveSince(_time, started);
             ScheduleTick(stream, now);
         }
 
@@ -184,6 +189,7 @@ internal sealed partial class WatchNotifier
     {
         CheckOwner();
         _sender.SendHeld();
+        Times.EndRound();
     }
 
     /// <summary>Removes everything at the end.</summary>
@@ -326,6 +332,7 @@ internal sealed partial class WatchNotifier
             return end == watcher.Group.Events.Count;
         }
 
+        Times.BeginResponse();
         Span<byte> head = stackalloc byte[WatchResponseHead.EventHeadBytesMax];
         head = head[.._head.Write(head, headerRevision, Term, watcher.Id, fragment: false)];
         var bytesMax = watcher.Fragment
@@ -355,6 +362,7 @@ internal sealed partial class WatchNotifier
         }
 
         watcher.IsProgressDue = false;
+        Times.CountResponse(body.Count);
         Volatile.Write(ref _eventsSent, _eventsSent + body.Count);
         return true;
     }
