@@ -1,9 +1,20 @@
 using Netcd.Daemon.Flags;
+using Netcd.TestKit;
 
 namespace Netcd.Daemon.Tests.Flags;
 
 public sealed class ServerArgumentsTests
 {
+    [Theory]
+    [InlineData("3.7.1",  113)]
+    [InlineData("3.6.14", 138)]
+    public void Every_flag_of_etcd_is_known_also_if_a_later_release_removed_it(string release, int count)
+    {
+        var names = Etcd37Records.Lines($"flags/etcd-{release}.txt");
+        Assert.Equal(count, names.Length);
+        Assert.DoesNotContain(names, name => FlagTable.Find(name) is null);
+    }
+
     [Theory]
     [InlineData("",                                              true,  false)]
     [InlineData("FastLeaseKeepAlive=false,PriorityRequest=true", false, true)]
