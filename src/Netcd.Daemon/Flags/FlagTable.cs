@@ -24,7 +24,7 @@ internal static class FlagTable
         new("wal-dir", FlagKind.String, "", "wal-dir", "Member",
             "Path of a separate directory for the write-ahead log; '<data-dir>/member/wal' if empty."),
         new("snapshot-count", FlagKind.UInt64, $"{FlagDefaults.SnapshotCount}", "snapshot-count", "Member",
-            "Write a snapshot file each time this many entries have been applied."),
+            "Write a snapshot file each time this many entries have been applied, but at most once a second."),
         new("snapshot-catchup-entries", FlagKind.UInt64,
             $"{FlagDefaults.SnapshotCatchUpEntries}", "snapshot-catchup-entries", "Member",
             "Number of log entries to keep in memory after a snapshot, for followers that lag behind."),
