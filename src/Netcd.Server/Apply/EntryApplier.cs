@@ -91,6 +91,7 @@ internal sealed class EntryApplier
         }
 
         _effects.Request = request.Kind;
+        _effects.HasInvalidString = !LoggedNames.AreUtf8(request.Kind, request.Message, request.UserName);
         switch (request.Kind)
         {
             case InternalRequestKind.V2:
@@ -102,6 +103,9 @@ internal sealed class EntryApplier
                 break;
             case InternalRequestKind.ClusterMemberAttributesSet:
                 var (id, name, urls) = MembershipRequests.DecodeAttributes(request.Message);
+
+                // Decoding replaces the bytes that are not UTF-8.
+                _effects.HasInvalidString = urls.Append(name).Any(static text => text.Contains('\uFFFD'));
                 SetAttributes(entry, id, name, urls);
                 Answer(request.Id, Refusal.None, 0);
                 break;

@@ -9,6 +9,9 @@ internal sealed class EntryEffects
     /// <summary>The kind of the entry's request, if it has one.</summary>
     internal InternalRequestKind Request { get; set; }
 
+    /// <summary>Whether the entry has a string that is not UTF-8.</summary>
+    internal bool HasInvalidString { get; set; }
+
     /// <summary>The id of the request to answer; null if the entry has no answer.</summary>
     internal ulong? RequestId { get; set; }
 
@@ -31,6 +34,7 @@ internal sealed class EntryEffects
     internal void Clear()
     {
         Request = InternalRequestKind.None;
+        HasInvalidString = false;
         RequestId = null;
         Kind = EffectKind.None;
         Body.Clear();

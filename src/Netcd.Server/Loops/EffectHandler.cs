@@ -48,7 +48,7 @@ internal sealed class EffectHandler(
             Tell(entry, effects);
         }
 
-        if (effects.Request == InternalRequestKind.V2)
+        if (effects.Request == InternalRequestKind.V2 || effects.HasInvalidString)
         {
             unreadable.Applied(entry.Index, isRare: effects.Kind is not (EffectKind.None or EffectKind.V2KeyDropped));
         }
