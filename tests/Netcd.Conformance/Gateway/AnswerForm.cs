@@ -63,7 +63,7 @@ internal static partial class AnswerForm
 
     [GeneratedRegex(
         """
-        "((?<name>raft_term|raftTerm|dbSize|dbSizeInUse)":"\d+|(?<name>version|etcdserver)":"3\.[56]\.\d+|
+        "((?<name>raft_term|raftTerm|dbSize|dbSizeInUse)":"\d+|(?<name>version|etcdserver)":"3\.[5-7]\.\d+|
         (?<name>TTL)":"\d{3,4}|(?<name>ID)":"\d{15,19}|(?<name>token)":"[^"]*)"
         """,
         RegexOptions.IgnorePatternWhitespace | RegexOptions.ExplicitCapture)]
