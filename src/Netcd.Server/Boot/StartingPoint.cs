@@ -37,13 +37,16 @@ internal sealed record StartingPoint(Snapshot Snapshot, LogIndex MembersIndex, L
         var problems = new List<Exception>();
         var file = snapshots.LoadNewest(valid, problems) ?? Snapshot.Empty;
         problems.ForEach(problem => warn(problem.Message));
-        if (valid.MaxBy(record => record.Index) is { ConfState: { } configuration } newest
-            && newest.Index > file.Metadata.Index && !snapshots.HasFile(newest)
-            && (Covering(disk, database, newest) ?? Covering(disk, snapshots.DatabasePath(newest.Index), newest))
-                is { } stored
-            && OfDatabase(newest, configuration, stored) is { } snapshot)
+        foreach (var record in valid.Where(one => one.Index > file.Metadata.Index).OrderByDescending(one => one.Index))
         {
-            return new StartingPoint(snapshot, stored.ConsistentIndex, commit, LacksFile: true);
+            // A record without a database belongs to a leader's snapshot that a crash has interrupted.
+            if (record.ConfState is { } configuration && !snapshots.HasFile(record)
+                && (Covering(disk, database, record) ?? Covering(disk, snapshots.DatabasePath(record.Index), record))
+                    is { } stored
+                && OfDatabase(record, configuration, stored) is { } snapshot)
+            {
+                return new StartingPoint(snapshot, stored.ConsistentIndex, commit, LacksFile: true);
+            }
         }
 
         return new StartingPoint(file, file.Metadata.Index, commit, LacksFile: false);
