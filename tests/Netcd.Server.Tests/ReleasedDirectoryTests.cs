@@ -76,7 +76,7 @@ public sealed class ReleasedDirectoryTests
         Assert.All(cluster.Running, member => Assert.Equal(next, Records(member.Member)));
     }
 
-    private static List<ReleasedData.Record> Records(Member member)
+    internal static List<ReleasedData.Record> Records(Member member)
     {
         Assert.Equal(StoreStatus.Ok, member.Store.Range(new RangeQuery { Key = [0], RangeEnd = [0] }, out var all));
         List<ReleasedData.Record> records = [];

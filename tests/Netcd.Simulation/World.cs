@@ -22,6 +22,7 @@ internal sealed class World
         Network = new SimNetwork(this, Prng.Fork());
         Cluster = new SimCluster(this, Prng.Fork());
         Landmarks = new Landmarks(this);
+        OtherReleases = new OtherReleases(this, new Prng(~seed));
     }
 
     public ulong Seed { get; }
@@ -47,6 +48,8 @@ internal sealed class World
     public SimCluster Cluster { get; }
 
     public Landmarks Landmarks { get; }
+
+    public OtherReleases OtherReleases { get; }
 
     /// <summary>True time since the start.</summary>
     public TimeSpan Now => Scheduler.Now;

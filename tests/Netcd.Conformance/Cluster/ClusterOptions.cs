@@ -14,6 +14,9 @@ internal sealed record ClusterOptions(params ServerKind[] Kinds)
     /// <summary>Additional flags for every member.</summary>
     public string[] Flags { get; init; } = [];
 
+    /// <summary>How many of the last members the test starts itself, later.</summary>
+    public int LateMembers { get; init; }
+
     /// <summary>The network of the members; null for the loopback interface.</summary>
     public IClusterNetwork? Network { get; init; }
 

@@ -52,10 +52,9 @@ internal sealed class EtcdCluster : IAsyncDisposable
             foreach (var member in cluster._members)
             {
                 member.InitialCluster = initial;
-                member.Launch();
             }
 
-            await Task.WhenAll(cluster._members.Select(member => member.Server.WaitReadyAsync()));
+            await Task.WhenAll(cluster._members.SkipLast(options.LateMembers).Select(member => member.StartAsync()));
             await cluster.WaitHealthyAsync();
             return cluster;
         }

@@ -6,6 +6,9 @@ namespace Netcd.Conformance.Infrastructure;
 /// </summary>
 internal static class OptionalReleases
 {
+    /// <summary>The folder of netcd as released at commit d163c43.</summary>
+    public static string Released => Path.Combine(Programs.Peers, "netcd-d163c43");
+
     /// <summary>The newest folder of a release such as <c>3.7</c>; null if there is none.</summary>
     public static string? FolderOf(string release) => Directory.Exists(Programs.Peers)
         ? Directory.GetDirectories(Programs.Peers, $"{release}.*")
@@ -18,6 +21,11 @@ internal static class OptionalReleases
     /// </summary>
     public static string? LeftOut(params ServerKind[] needed)
     {
+        if (needed.Contains(ServerKind.NetcdD163c43) && !Directory.Exists(Released))
+        {
+            return "left out (NETCD_PEERS has no netcd of d163c43: run tools/get-released)";
+        }
+
         var missing = needed.Order().Select(NameOf).OfType<string>().Where(name => FolderOf(name) is null).ToList();
         return missing.Count == 0 ? null : $"left out (NETCD_PEERS has no etcd {string.Join(" and no ", missing)})";
     }

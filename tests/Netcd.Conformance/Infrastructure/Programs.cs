@@ -38,6 +38,7 @@ internal static class Programs
         ServerKind.Go => Peer(name),
         ServerKind.Go36 => Optional("3.6", name),
         ServerKind.Go37 => Optional("3.7", name),
+        ServerKind.NetcdD163c43 => Require(Path.Combine(OptionalReleases.Released, name), "tools/get-released"),
         _ => Own(name),
     };
 

@@ -23,4 +23,7 @@ public enum ServerKind
 
     /// <summary>etcd 3.7, which not every machine has (<see cref="OptionalReleases"/>).</summary>
     Go37,
+
+    /// <summary>netcd as released at commit d163c43, which <c>tools/get-released</c> builds.</summary>
+    NetcdD163c43,
 }

@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using Netcd.Base;
+using Netcd.Base.Records;
 using Netcd.Raft;
 using Netcd.Raft.Messages;
 using Netcd.Server.Peers;
@@ -25,6 +26,9 @@ internal sealed class MemoryTransport(MemoryNetwork network) : IPeerTransport
 
     /// <summary>Whether snapshots stay in transit until <see cref="DeliverSnapshots"/> is called.</summary>
     internal bool IsSlow { get; set; }
+
+    /// <summary>Changes the snapshot in a message before it arrives.</summary>
+    internal Func<Snapshot, Snapshot> ChangeSnapshot { get; set; } = static snapshot => snapshot;
 
     /// <summary>Snapshots in transit.</summary>
     internal ConcurrentQueue<OutgoingSnapshot> Slow { get; } = new();
@@ -140,7 +144,7 @@ internal sealed class MemoryTransport(MemoryNetwork network) : IPeerTransport
 
     private bool TrySend(OutgoingSnapshot snapshot)
     {
-        var message = snapshot.Message;
+        var message = snapshot.Message with { Snapshot = ChangeSnapshot(snapshot.Message.Snapshot!) }; // A MsgSnap has one.
         if (!network.TryFind(Host.Id, message.To, out var receiver) || !network.Passes(message))
         {
             return false;
@@ -148,7 +152,7 @@ internal sealed class MemoryTransport(MemoryNetwork network) : IPeerTransport
 
         try
         {
-            using var incoming = receiver.OpenIncomingSnapshot(message.Snapshot!.Metadata.Index); // A MsgSnap has one.
+            using var incoming = receiver.OpenIncomingSnapshot(message.Snapshot!.Metadata.Index);
             var damage = Damage;
             Damage = Math.Max(0, damage - 1);
             var piece = new byte[PieceBytes];

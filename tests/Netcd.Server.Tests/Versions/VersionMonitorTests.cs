@@ -44,6 +44,18 @@ public sealed class VersionMonitorTests
         Assert.Empty(_host.Proposed);
     }
 
+    [Theory]
+    [InlineData("3.7.1",  "3.7.0")]
+    [InlineData("3.6.14", "3.6.0")]
+    public async Task The_version_of_a_restored_backup_is_written_to_the_log_once(string other, string expected)
+    {
+        (_host.ClusterVersion, _host.IsVersionRestored) = ("3.7.0", true);
+        _peers.Versions = url => url == "http://m3" ? null : new PeerVersions(other, "not_decided");
+        await _monitor.SettleAsync();
+        await _monitor.SettleAsync();
+        Assert.Equal([expected], _host.Proposed);
+    }
+
     [Fact]
     public async Task The_next_url_is_tried_when_one_does_not_answer()
     {

@@ -21,6 +21,12 @@ public sealed class VersionRulesTests
     [InlineData("3.5.0", "3.6.1", "3.5.0", "3.6.0", null)] // Lowered already: not raised while the downgrade runs.
     [InlineData("3.5.0", "3.6.1", "3.4.0", "3.6.0", null)] // This program cannot run below 3.5.
     [InlineData("3.7.0", "3.6.1", "3.5.0", "3.6.0", null)]
+    [InlineData("3.5.0", "3.7.1", "",      "3.7.0", "3.7.0")]
+    [InlineData("3.5.0", "3.6.1", "",      "3.7.0", "3.6.0")]
+    [InlineData("3.7.0", "3.7.1", "",      "3.5.0", null)]
+    [InlineData("3.7.0", "3.7.1", "3.6.0", "3.5.0", "3.6.0")]
+    [InlineData("3.6.0", "3.7.1", "3.5.0", "3.5.0", "3.5.0")] // netcd reports 3.7 at every cluster version.
+    [InlineData("3.5.0", "3.7.1", "3.4.0", "3.5.0", null)]
     public void The_cluster_version_is_the_lowest_members_up_to_the_allowed_one(
         string present, string lowest, string target, string highest, string? next)
     {

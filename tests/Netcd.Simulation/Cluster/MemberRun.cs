@@ -106,6 +106,7 @@ internal sealed class MemberRun
         var options = Options();
         try
         {
+            _world.OtherReleases.BeforeStart(Disk);
             var formation = await new FormationPlanner(options).DecideAsync(CancellationToken.None);
             _member = Member.Open(options with { Formation = formation });
         }
@@ -133,6 +134,10 @@ internal sealed class MemberRun
             _member.Start();
             await _member.Ready.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             IsServing = IsOpen && _member.Ready.IsCompletedSuccessfully;
+            if (IsServing && IsUp)
+            {
+                _world.OtherReleases.CheckServing(this);
+            }
         }
     }
 

@@ -77,7 +77,7 @@ internal sealed record ModelMembers
         }
 
         // From 3.6 on, an update cannot make a learner a voter, or the other way round.
-        var keepsRole = Version.StartsWith("3.6", StringComparison.Ordinal);
+        var keepsRole = string.CompareOrdinal(Version, "3.6") >= 0;
         return With(known with { PeerUrl = url, IsListedLearner = keepsRole ? !known.IsVoter && (isListed || known.IsListedLearner) : isListed });
     }
 

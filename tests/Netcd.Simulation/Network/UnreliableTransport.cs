@@ -26,7 +26,8 @@ internal sealed class UnreliableTransport(SimNetwork network, MemberRun run) : I
         _bounds?.CheckStreams(run);
     }
 
-    public void SendSnapshot(OutgoingSnapshot snapshot) => run.Transport.SendSnapshot(snapshot);
+    public void SendSnapshot(OutgoingSnapshot snapshot) =>
+        run.Transport.SendSnapshot(new OutgoingSnapshot(network.World.OtherReleases.AsSent(snapshot.Message), snapshot.Database));
 
     public void AddPeer(MemberId id, IReadOnlyList<string> peerUrls) => run.Transport.AddPeer(id, peerUrls);
 

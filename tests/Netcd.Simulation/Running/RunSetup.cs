@@ -93,7 +93,7 @@ internal sealed class RunSetup
             WalFilesMax = prng.Next(1, 5),
             QuotaBytes = Has(Theme.Space) || prng.Percent(5) ? prng.Wild(64L * 1024, Has(Theme.Space) ? 512 * 1024 : 1 << 20) : FlagDefaults.QuotaBytes,
             LearnersMax = prng.Next(1, 3),
-            MaxClusterVersion = prng.Percent(50) ? "3.5.0" : "3.6.0",
+            MaxClusterVersion = prng.Next(100) switch { < 50 => "3.5.0", < 70 => "3.6.0", _ => "3.7.0" },
             LeaseCheckpoints = checkpoints,
             LeaseCheckpointsPersist = checkpoints,
             FastLeaseRenewal = prng.Percent(75),

@@ -60,6 +60,7 @@ internal sealed class SeedRun(World world, CapturedPool pool)
         world.Outside.Post("start", () =>
         {
             world.Landmarks.Start();
+            world.OtherReleases.Start();
             world.Cluster.Found();
             workload.Start();
             faults.Start();

@@ -122,11 +122,12 @@ internal sealed class LogCheck(World world, EtcdModel model, AnswerJudge judge, 
     // What members propose by themselves, or on behalf of locks, elections and logins.
     private bool IsOwn(LoggedRequest logged) => logged.Message switch
     {
-        Request or ClusterVersionSetRequest or ClusterMemberAttrSetRequest or LeaseRevokeRequest or InternalAuthenticateRequest => true,
+        Request old => old.Val.EndsWith(' '),
+        ClusterVersionSetRequest or ClusterMemberAttrSetRequest or LeaseRevokeRequest or InternalAuthenticateRequest => true,
         LeaseCheckpointRequest => world.Setup.Options.LeaseCheckpoints,
         CompactionRequest => world.Setup.Options.AutoCompaction != new AutoCompactionOptions(),
         AlarmRequest { Action: AlarmRequest.Types.AlarmAction.Activate, Alarm: AlarmType.Nospace } => judge.IsQuotaSmall,
-        TxnRequest txn => logged.Bytes.IsEmpty || (txn.Compare is [var compare] && LockOperations.Owns(compare.Key)),
+        TxnRequest txn => txn.Compare is [var compare] && LockOperations.Owns(compare.Key),
         DeleteRangeRequest delete => LockOperations.Owns(delete.Key),
         _ => false,
     };
