@@ -35,7 +35,7 @@ public sealed class PasswordTests
             await AskAsync($"{name} add", "UserAdd", Fields(User(name), password));
         }
 
-        await AskAsync("name no UTF-8", "UserAdd", Fields([0xFF, 0x00], "p"u8.ToArray()));
+        await AskAsync("zero in a name", "UserAdd", Fields([0x7F, 0x00], "p"u8.ToArray()));
         await AskAsync("no name", "UserAdd", Fields([], "p"u8.ToArray()));
         await new AuthCalls(client).EnableAsync();
         foreach (var (name, password) in Passwords)
@@ -45,7 +45,7 @@ public sealed class PasswordTests
             await AskAsync($"{name} longer", "Authenticate", Fields(User(name), [.. password, 1]));
         }
 
-        await AskAsync("name no UTF-8", "Authenticate", Fields([0xFF, 0x00], "p"u8.ToArray()));
+        await AskAsync("zero in a name", "Authenticate", Fields([0x7F, 0x00], "p"u8.ToArray()));
         await AskAsync("no name", "Authenticate", Fields([], "p"u8.ToArray()));
         return [.. answers];
 
