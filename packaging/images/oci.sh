@@ -1,5 +1,6 @@
 # Writes images as archives in the format of the OCI image specification. Their bytes depend only on the files and on
-# SOURCE_DATE_EPOCH. The functions use $work, a temporary folder, and $version and $architecture.
+# SOURCE_DATE_EPOCH. The functions use $work, a temporary folder, and $version, $architecture and $tools_version,
+# which may be empty.
 
 media=application/vnd.oci.image
 # The name has a host, so that no runtime looks for it in a public registry.
@@ -25,8 +26,8 @@ index_of() { # descriptors...
   printf '{"schemaVersion":2,"mediaType":"%s","manifests":[%s]}' "$media.index.v1+json" "$(commas "$@")"
 }
 
-write_archive() { # layout, fields of its one descriptor, tag, file
-  local names="\"io.containerd.image.name\":\"$repository:$3\",\"org.opencontainers.image.ref.name\":\"$3\""
+write_archive() { # layout, fields of its one descriptor, name with tag, file
+  local names="\"io.containerd.image.name\":\"$3\",\"org.opencontainers.image.ref.name\":\"${3##*:}\""
   index_of "{$2,\"annotations\":{$names}}" > "$1/index.json"
   printf '{"imageLayoutVersion":"1.0.0"}' > "$1/oci-layout"
   pack "$1" > "$work/archive"
@@ -43,7 +44,8 @@ make_layer() { # name, arguments of fill_NAME...
 
 # User, ports, environment, command and working directory are those of etcd's image.
 configuration() { # layers...
-  local layer ids=() history=() created
+  local layer ids=() history=() created variables=
+  [ -z "$tools_version" ] || variables=", \"NETCD_TOOLS_VERSION=$tools_version\""
   created=$(date -u -d "@$SOURCE_DATE_EPOCH" +%FT%TZ)
   for layer in "$@"; do
     ids+=("\"sha256:$(< "$work/$layer.id")\"")
@@ -59,7 +61,7 @@ configuration() { # layers...
     "ExposedPorts": {"2379/tcp": {}, "2380/tcp": {}},
     "Env": [
       "PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin",
-      "SSL_CERT_FILE=/etc/ssl/certs/ca-certificates.crt"
+      "SSL_CERT_FILE=/etc/ssl/certs/ca-certificates.crt"$variables
     ],
     "Cmd": ["/usr/local/bin/etcd"],
     "WorkingDir": "/var/lib/etcd/",
@@ -71,7 +73,7 @@ configuration() { # layers...
 END
 }
 
-write_image() { # file, tag, layers...
+write_image() { # file, name with tag, layers...
   local layout layer config manifest layers=() paths=()
   layout=$(mktemp -d -p "$work")
   for layer in "${@:3}"; do
@@ -86,12 +88,12 @@ write_image() { # file, tag, layers...
 
   # `docker load` reads this file instead of the index.
   printf '[{"Config":"blobs/sha256/%s","RepoTags":["%s"],"Layers":[%s]}]' \
-    "$(digest "$work/config")" "$repository:$2" "$(commas "${paths[@]}")" > "$layout/manifest.json"
+    "$(digest "$work/config")" "$2" "$(commas "${paths[@]}")" > "$layout/manifest.json"
   write_archive "$layout" "$manifest,\"platform\":{\"architecture\":\"$architecture\",\"os\":\"linux\"}" "$2" "$1"
 }
 
 # Writes one image for several architectures.
-combine_images() { # file, tag, files from write_image...
+combine_images() { # file, name with tag, files from write_image...
   local layout archive index manifests=()
   layout=$(mktemp -d -p "$work")
   for archive in "${@:3}"; do

@@ -10,12 +10,13 @@ public sealed class BuiltImages : IAsyncLifetime, IDisposable
     internal const string Version = "1.2.3+g0a";
     internal const string Tag = "1.2.3-g0a";
     internal const string ShellTag = Tag + "-shell";
+    internal const string KubeadmTag = "3.7.999-netcd.1.2.3.build-g0a";
 
     private readonly TemporaryDirectory _directory = new();
 
     internal static string Bin => Path.GetDirectoryName(Programs.Netcd)!;
 
-    /// <summary>The files of the default image and of the one with a shell.</summary>
+    /// <summary>The files of the default image and of the one with a shell, and then the same two for kubeadm.</summary>
     internal string[] Archives { get; private set; } = [];
 
     /// <summary>Runs <c>packaging/KIND/build</c> as <c>./package</c> does.</summary>

@@ -16,6 +16,7 @@ public sealed class ImageTests(BuiltImages images)
         Assert.Equal("/var/lib/etcd/", $"{configuration["WorkingDir"]}");
         Assert.Equal("""["/usr/local/bin/etcd"]""", configuration["Cmd"]!.ToJsonString());
         Assert.Equal("""{"2379/tcp":{},"2380/tcp":{}}""", configuration["ExposedPorts"]!.ToJsonString());
+        Assert.Equal(["PATH", "SSL_CERT_FILE"], configuration["Env"]!.AsArray().Select(variable => $"{variable}".Split('=')[0]));
         Assert.Null(configuration["Entrypoint"]);
     }
 
@@ -56,12 +57,24 @@ public sealed class ImageTests(BuiltImages images)
         Assert.Equal($"{images.ConfigurationOf(BuiltImages.Tag)}", $"{configuration}");
     }
 
+    [Theory]
+    [InlineData(2, BuiltImages.Tag, BuiltImages.KubeadmTag)]
+    [InlineData(3, BuiltImages.ShellTag, BuiltImages.KubeadmTag + "-shell")]
+    public async Task Image_for_kubeadm_differs_only_in_its_name_and_the_release_of_the_tools(
+        int archive, string usualTag, string tag)
+    {
+        var expected = images.ConfigurationOf(usualTag);
+        expected["config"]!["Env"]!.AsArray().Add("NETCD_TOOLS_VERSION=3.7");
+        var source = $"docker-archive:{images.Archives[archive]}:localhost/netcd/etcd:{tag}";
+        Assert.Equal($"{expected}", $"{JsonNode.Parse(await BuiltImages.ToolAsync("skopeo", "inspect", "--config", source))}");
+    }
+
     [Fact]
     public async Task Second_build_from_copies_of_the_programs_has_the_same_bytes()
     {
         using var folder = CopyPrograms();
         _ = (await BuiltImages.BuildAsync("images", folder.Path, folder.Path, umask: "077")).Success;
-        Assert.Equal(2, images.Archives.Length);
+        Assert.Equal(4, images.Archives.Length);
         foreach (var archive in images.Archives)
         {
             Assert.Equal("", (await ProcessRunner.RunAsync("cmp", [archive, folder.File(Path.GetFileName(archive))])).Success);
