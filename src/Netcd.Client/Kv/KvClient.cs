@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using Netcd.Client.Calls;
 
 namespace Netcd.Client;
@@ -16,6 +17,8 @@ namespace Netcd.Client;
 /// </example>
 public sealed class KvClient
 {
+    private const string RangeStreamPath = "/etcdserverpb.KV/RangeStream";
+
     internal static readonly GetOptions DefaultGet = new();
     internal static readonly PutOptions DefaultPut = new();
     internal static readonly DeleteOptions DefaultDelete = new();
@@ -43,6 +46,35 @@ public sealed class KvClient
     public Task<RangeResponse> GetAsync(
         EtcdBytes key, GetOptions? options = null, CancellationToken cancellationToken = default) =>
         RangeAsync((options ?? DefaultGet).ToRequest(key), cancellationToken);
+
+    /// <summary>
+    /// Reads a range in chunks, all at one revision. Only the last chunk has a header and a count. The server must be
+    /// netcd, or etcd 3.7 or later. It refuses revision filters and every order except ascending keys. The client's
+    /// timeout does not apply.
+    /// </summary>
+    public async IAsyncEnumerable<RangeResponse> GetStreamAsync(
+        EtcdBytes key,
+        GetOptions? options = null,
+        [EnumeratorCancellation] CancellationToken cancellationToken = default)
+    {
+        var request = (options ?? DefaultGet).ToRequest(key);
+        if (request is
+            { SortOrder: RangeRequest.Types.SortOrder.None, SortTarget: not RangeRequest.Types.SortTarget.Key })
+        {
+            // The request means the same with this order. Without it, etcd 3.7 repeats and loses keys.
+            request.SortOrder = RangeRequest.Types.SortOrder.Ascend;
+        }
+
+        var space = _client.KeySpace;
+        var messages = AnswerStream.ReadAsync(
+            _client, RangeStreamPath, space?.Inside(request) ?? request, RangeStreamResponse.Parser, cancellationToken);
+        await foreach (var message in messages.ConfigureAwait(false))
+        {
+            var chunk = RangeStreamResponse.Parser.ParseFrom(message.Span).RangeResponse ?? new RangeResponse();
+            space?.Outside(chunk);
+            yield return chunk;
+        }
+    }
 
     /// <summary>Writes a key.</summary>
     public Task<PutResponse> PutAsync(

@@ -1,6 +1,5 @@
 using System.Runtime.CompilerServices;
 using Netcd.Client.Calls;
-using Netcd.Grpc.Client;
 
 namespace Netcd.Client;
 
@@ -159,56 +158,7 @@ public sealed class MaintenanceClient
         }
     }
 
-    private async IAsyncEnumerable<ReadOnlyMemory<byte>> SnapshotMessagesAsync(
-        [EnumeratorCancellation] CancellationToken cancellationToken)
-    {
-        var pause = _client.Options.RetryPause;
-        for (var (hasBegun, attempts) = (false, 1); ; attempts++)
-        {
-            var (call, endpoint) = await _client.Core.Caller.OpenAsync(
-                SnapshotPath, SnapshotResponse.Parser, _client.Settings, cancellationToken).ConfigureAwait(false);
-            using (call)
-            {
-                GrpcException? failure = null;
-                var parts = call.ReadRawAsync(cancellationToken).GetAsyncEnumerator(cancellationToken);
-                await using (parts.ConfigureAwait(false))
-                {
-                    await WriteRequestAsync(call, cancellationToken).ConfigureAwait(false);
-                    while (true)
-                    {
-                        try
-                        {
-                            if (!await parts.MoveNextAsync().ConfigureAwait(false))
-                            {
-                                yield break;
-                            }
-                        }
-                        catch (GrpcException problem)
-                        {
-                            failure = problem;
-                            break;
-                        }
-
-                        hasBegun = true;
-                        yield return parts.Current;
-                    }
-                }
-
-                _client.Core.Caller.Ended(endpoint, failure);
-                if (hasBegun || !_client.Core.Caller.MayOpenAgain(failure, _client.Settings, attempts))
-                {
-                    throw RetryingCaller.Translated(failure);
-                }
-            }
-
-            await Task.Delay(pause, _client.Options.Time, cancellationToken).ConfigureAwait(false);
-        }
-    }
-
-    private static async Task WriteRequestAsync(
-        StreamingCall<SnapshotResponse> call, CancellationToken cancellationToken)
-    {
-        await call.WriteAsync(new SnapshotRequest(), cancellationToken).ConfigureAwait(false);
-        call.CompleteWriting();
-    }
+    private IAsyncEnumerable<ReadOnlyMemory<byte>> SnapshotMessagesAsync(CancellationToken cancellationToken) =>
+        AnswerStream.ReadAsync(
+            _client, SnapshotPath, new SnapshotRequest(), SnapshotResponse.Parser, cancellationToken);
 }

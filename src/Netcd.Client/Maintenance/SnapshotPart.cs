@@ -23,11 +23,22 @@ public readonly record struct SnapshotPart(ReadOnlyMemory<byte> Blob, ulong Rema
     // Field numbers of etcdserverpb.SnapshotResponse.
     private const int RemainingField = 2;
     private const int BlobField = 3;
+    private const int VersionField = 4;
+
+    private readonly string? _version;
+
+    /// <summary>The storage version of the database, such as 3.7.0. Empty if the member does not send it.</summary>
+    public string Version
+    {
+        get => _version ?? string.Empty;
+        internal init => _version = value.Length > 0 ? value : null;
+    }
 
     internal static SnapshotPart Read(ReadOnlyMemory<byte> message)
     {
         var remaining = 0UL;
         var blob = ReadOnlyMemory<byte>.Empty;
+        var version = string.Empty;
         var reader = new ProtoReader(message.Span);
         try
         {
@@ -42,6 +53,9 @@ public readonly record struct SnapshotPart(ReadOnlyMemory<byte> Blob, ulong Rema
                         var length = reader.ReadBytes(wireType).Length;
                         blob = message.Slice(reader.Position - length, length);
                         break;
+                    case VersionField:
+                        version = reader.ReadString(wireType);
+                        break;
                     default:
                         reader.Skip(wireType);
                         break;
@@ -53,6 +67,6 @@ public readonly record struct SnapshotPart(ReadOnlyMemory<byte> Blob, ulong Rema
             throw new EtcdException(StatusCode.Internal, $"malformed snapshot: {malformed.Message}", malformed);
         }
 
-        return new SnapshotPart(blob, remaining);
+        return new SnapshotPart(blob, remaining) { Version = version };
     }
 }
