@@ -32,7 +32,7 @@ public sealed class Command
     /// <summary>A second name, for example of the hidden command that completion scripts call.</summary>
     public string Alias { get; init; } = "";
 
-    public bool IsHidden { get; init; }
+    public bool IsHidden { get; set; }
 
     /// <summary>
     /// Whether Go etcd's tools lack the command. An abbreviation then selects it only if it matches no other command,

@@ -25,6 +25,27 @@ public sealed class CommandLineProgram
         BuiltInCommands.AddTo(root, ShowHelp, ShowUsage);
     }
 
+    /// <summary>Whether an error in the command line is printed a second time at the end.</summary>
+    public bool RepeatsErrors { get; init; } = true;
+
+    /// <summary>Runs the program that <paramref name="create"/> returns for the selected release of etcd.</summary>
+    public static Task<int> RunToolAsync(
+        IReadOnlyList<string> arguments, ProgramConsole console, Func<ToolsRelease, CommandLineProgram> create)
+    {
+        ToolsRelease release;
+        try
+        {
+            release = ToolsRelease.Of(console);
+        }
+        catch (ExitException invalid)
+        {
+            console.WriteErrorLine($"Error: {invalid.Message}");
+            return Task.FromResult(invalid.Code);
+        }
+
+        return create(release).RunAsync(arguments);
+    }
+
     /// <summary>
     /// Runs the command and returns the exit code. It does not throw for errors in the command line or in the command.
     /// </summary>
@@ -54,7 +75,7 @@ public sealed class CommandLineProgram
         {
             _console.WriteErrorLine($"Error: {unknown}");
             _console.WriteErrorLine($"Run '{_root.Path} --help' for usage.");
-            _console.WriteErrorLine($"Error: {unknown}");
+            _console.WriteError(RepeatsErrors ? $"Error: {unknown}\n" : "");
             return ExitCodes.Error;
         }
 
@@ -82,8 +103,12 @@ public sealed class CommandLineProgram
             _console.WriteErrorLine($"Error: {problem.Message}");
             ShowUsage(command);
             _console.WriteErrorLine();
-            _console.WriteError(
-                _style == HelpStyle.CobraWithSummary ? problem.Message : $"Error: {problem.Message}\n");
+            if (RepeatsErrors)
+            {
+                _console.WriteError(
+                    _style == HelpStyle.CobraWithSummary ? problem.Message : $"Error: {problem.Message}\n");
+            }
+
             return ExitCodes.Error;
         }
     }

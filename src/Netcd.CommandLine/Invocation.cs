@@ -23,6 +23,9 @@ public sealed class Invocation
     /// <summary>Canceled by SIGINT and SIGTERM, once a command handles them.</summary>
     public CancellationToken Cancellation { get; init; }
 
+    /// <summary>The release of etcd whose output the command reproduces.</summary>
+    public ToolsRelease Release => ToolsRelease.Of(Console);
+
     public string Text(string flag) => Flags[flag].Text;
 
     public bool Bool(string flag) => ((BoolValue)Flags[flag].Value).Value;

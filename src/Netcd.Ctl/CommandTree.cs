@@ -18,7 +18,7 @@ namespace Netcd.Ctl;
 /// <summary>All commands of etcdctl; source: etcdctl/ctlv3/ctl.go.</summary>
 internal static class CommandTree
 {
-    public static Command Create()
+    public static Command Create(ProgramVersion version)
     {
         var root = new Command("etcdctl", "A simple command line client for etcd3.");
         GlobalFlags.AddTo(root);
@@ -33,7 +33,7 @@ internal static class CommandTree
             Endpoint(),
             MoveLeaderCommand.Create(),
             WatchCommand.Create(),
-            VersionCommand.Create(),
+            version.CommandOf(root.Name, typeof(CommandTree)),
             Lease(),
             Member(),
             Snapshot(),
@@ -45,6 +45,7 @@ internal static class CommandTree
             Role(),
             Check(),
             DowngradeCommands.Create(),
+            OptionsCommand.Create(),
             DuCommand.Create(ClusterReader.OpenAsync),
             HistoryCommand.Create(ClusterReader.OpenAsync),
             DiffCommand.Create(ClusterReader.OpenAsync),

@@ -7,6 +7,8 @@ internal static class EtcdctlProgram
 {
     private const string ApiVariable = "ETCDCTL_API";
 
+    private static readonly ProgramVersion DefaultVersion = new("3.5.30", "3.5");
+
     public static async Task<int> RunAsync(IReadOnlyList<string> arguments, ProgramConsole console)
     {
         using (console)
@@ -18,8 +20,19 @@ internal static class EtcdctlProgram
                 return ExitCodes.Error;
             }
 
-            var program = new CommandLineProgram(CommandTree.Create(), CommandLineVersion.Shown, console);
-            return await program.RunAsync(arguments);
+            return await CommandLineProgram.RunToolAsync(arguments, console, release => Create(release, console));
         }
+    }
+
+    private static CommandLineProgram Create(ToolsRelease release, ProgramConsole console)
+    {
+        var version = release.Version ?? DefaultVersion;
+        var root = CommandTree.Create(version);
+        if (release.ShowsAdditionsOf(6))
+        {
+            LaterAdditions.Show(root, release);
+        }
+
+        return new CommandLineProgram(root, version, console) { RepeatsErrors = !release.HasNewMessages };
     }
 }

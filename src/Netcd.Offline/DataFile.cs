@@ -13,11 +13,6 @@ internal static class DataFile
     // ESPIPE, which .NET passes on in HResult.
     private const int IllegalSeek = 29;
 
-    private static readonly TimeSpan LockPause = TimeSpan.FromMilliseconds(100);
-
-    // No warning is logged if the lock is released sooner than this.
-    private static readonly TimeSpan SilentWait = TimeSpan.FromSeconds(1);
-
     /// <summary>Throws if a path does not exist, with the message of Go's stat.</summary>
     /// <exception cref="OfflineException">The path does not exist, or is a pipe.</exception>
     internal static void Require(IDisk disk, string path)
@@ -78,39 +73,31 @@ internal static class DataFile
         return transaction.SizeBytes;
     }
 
+    /// <summary>Opens a database file that a member may have locked, and waits as long as the tools allow.</summary>
+    /// <exception cref="OfflineException">The file is not a database, is damaged, or is still in use.</exception>
+    internal static BboltDatabase Open(OfflineTools tools, string path, BboltOptions options) =>
+        LockWait.Run(tools.LockTimeout, () => Open(tools.Disk, path, options));
+
     /// <summary>
     /// Opens a database file. If a member uses it, waits until the member releases it, and logs a warning, as etcd
     /// does.
     /// </summary>
-    /// <exception cref="OfflineException">The file is not a database, or is damaged.</exception>
-    internal static BboltDatabase OpenWhenFree(OfflineTools tools, string path, CancellationToken cancellation)
-    {
-        for (var waited = TimeSpan.Zero; ; waited += LockPause)
-        {
-            try
-            {
-                return Open(tools.Disk, path, new BboltOptions());
-            }
-            catch (OfflineException problem) when (problem.InnerException is DatabaseLockedException)
-            {
-                if (waited == SilentWait)
-                {
-                    tools.Warn(
-                        $"waiting for etcd to close and release its lock on {GoText.Quote(path)}. "
-                        + "To defrag a running etcd instance, omit --data-dir.");
-                }
-            }
+    /// <exception cref="OfflineException">The file is not a database, is damaged, or is still in use.</exception>
+    internal static BboltDatabase OpenWhenFree(OfflineTools tools, string path, CancellationToken cancellation) =>
+        LockWait.Run(
+            tools.LockTimeout ?? TimeSpan.Zero,
+            () => Open(tools.Disk, path, new BboltOptions()),
+            () => tools.Warn(
+                $"waiting for etcd to close and release its lock on {GoText.Quote(path)}. To defrag a running etcd "
+                + $"instance, {(tools.Release.HasNewMessages ? "use `etcdctl defrag` instead" : "omit --data-dir")}."),
+            cancellation);
 
-            cancellation.WaitHandle.WaitOne(LockPause);
-            cancellation.ThrowIfCancellationRequested();
-        }
-    }
-
-    /// <summary>
-    /// The error for a file that another process uses. etcd would wait for the lock forever; an error is more useful.
-    /// </summary>
+    /// <summary>The error for a file that another process uses.</summary>
     internal static OfflineException InUse(string path, Exception problem) =>
-        new($"database file \"{path}\" is in use by another process: stop the member that uses it first", problem);
+        new($"database file \"{path}\" is in use by another process: stop the member that uses it first", problem)
+        {
+            IsLocked = true,
+        };
 
     /// <summary>Describes why a file cannot be opened, with bbolt's own message if there is one.</summary>
     internal static string Describe(IDisk disk, string path, CorruptionException corruption)

@@ -1,3 +1,4 @@
+using Netcd.CommandLine;
 using Netcd.Disk;
 using Netcd.Raft;
 using Netcd.Server;
@@ -14,6 +15,15 @@ public sealed record OfflineTools(IDisk Disk)
 
     /// <summary>Reports the progress of long operations; null for no reports.</summary>
     public OfflineProgress? Progress { get; init; }
+
+    /// <summary>
+    /// How long to wait for a database file that a member has locked; zero for no limit. If null, a defragmentation
+    /// waits without a limit, and other operations do not wait.
+    /// </summary>
+    public TimeSpan? LockTimeout { get; init; }
+
+    /// <summary>The release of etcd whose messages and counts the operations reproduce.</summary>
+    public ToolsRelease Release { get; init; } = ToolsRelease.Default;
 
     internal void Info(string message, params ReadOnlySpan<KeyValuePair<string, object?>> fields) =>
         Log?.Log(RaftLogLevel.Information, message, fields);

@@ -12,16 +12,18 @@ namespace Netcd.Utl;
 /// <summary>etcdutl's command tree. Source: etcdutl/ctl.go.</summary>
 internal static class UtlProgram
 {
-    internal static Task<int> RunAsync(IReadOnlyList<string> arguments, ProgramConsole console)
-    {
-        var version = new ProgramVersion(ServerVersion.Text, ServerVersion.Api);
-        return new CommandLineProgram(Tree(version), version, console, HelpStyle.Cobra).RunAsync(arguments);
-    }
+    internal static Task<int> RunAsync(IReadOnlyList<string> arguments, ProgramConsole console) =>
+        CommandLineProgram.RunToolAsync(arguments, console, release =>
+        {
+            var version = release.Version ?? new ProgramVersion(ServerVersion.Text, ServerVersion.Api);
+            return new CommandLineProgram(Tree(version, release), version, console, HelpStyle.Cobra);
+        });
 
-    private static Command Tree(ProgramVersion version)
+    private static Command Tree(ProgramVersion version, ToolsRelease release)
     {
         var root = new Command("etcdutl", "An administrative command line tool for etcd3.");
         OutputFormats.AddFlag(root);
+        LockTimeoutFlag.AddTo(root, release);
         root.Add(
             BackupCommand.Create(),
             CheckCommand.Create(),
@@ -29,8 +31,8 @@ internal static class UtlProgram
             OfflineDefragCommand.Create(),
             HashKvCommand.Create(),
             MigrateCommand.Create(),
-            SnapshotCommand.Create(),
-            UtlVersionCommand.Create(version),
+            SnapshotCommand.Create(release),
+            version.CommandOf(root.Name, typeof(UtlProgram)),
             WalCommand.Create(),
             StoreFlags.AddTo(StoredGet.Create()),
             StoreFlags.AddTo(DuCommand.Create(StoreFlags.OpenStoreAsync)),

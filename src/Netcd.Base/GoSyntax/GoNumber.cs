@@ -3,6 +3,9 @@ namespace Netcd.Base.GoSyntax;
 /// <summary>Integers as Go's strconv reads them, with its error texts.</summary>
 public static class GoNumber
 {
+    /// <summary>Formats a signed number as Go's %016x does.</summary>
+    public static string Hex16(long number) => number < 0 ? $"-{(ulong)-number:x15}" : $"{number:x16}";
+
     /// <summary>
     /// Go's ParseInt for 64 bits. Base 0 takes the base from the prefix (0x, 0o, 0, 0b) and allows underscores. After a
     /// fault, the value is 0.

@@ -42,19 +42,19 @@ public static class CobraPage
         return page.Append('\n').ToString();
     }
 
+    /// <summary>Formats one or more flags. A line break precedes each of them.</summary>
+    public static string Table(IEnumerable<Flag> flags)
+    {
+        var lines = flags.Select(Describe).ToList();
+        var columns = lines.Max(line => line.Name.Length);
+        return string.Concat(lines.Select(line => $"\n{line.Name.PadRight(columns)}   {line.Usage}".TrimEnd()));
+    }
+
     private static void AppendFlags(StringBuilder page, string title, FlagSet flags)
     {
-        if (!flags.Shown.Any())
+        if (flags.Shown.Any())
         {
-            return;
-        }
-
-        page.Append("\n\n").Append(title).Append(':');
-        var lines = flags.Shown.Select(Describe).ToList();
-        var columns = lines.Max(line => line.Name.Length);
-        foreach (var (name, usage) in lines)
-        {
-            page.Append('\n').Append($"{name.PadRight(columns)}   {usage}".TrimEnd());
+            page.Append("\n\n").Append(title).Append(':').Append(Table(flags.Shown));
         }
     }
 

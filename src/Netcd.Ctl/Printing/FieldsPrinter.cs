@@ -8,8 +8,10 @@ using Netcd.Proto.Mvcc;
 namespace Netcd.Ctl.Printing;
 
 /// <summary>Prints a line for each field; source: etcdctl/ctlv3/command/printer_fields.go.</summary>
-internal sealed class FieldsPrinter(ProgramConsole console) : Printer(console, "fields")
+internal sealed class FieldsPrinter(ProgramConsole console, bool isHex) : Printer(console, "fields")
 {
+    private bool HasHexIds => isHex && Release.HasHexFields;
+
     public override void Get(RangeResponse answer, bool valueOnly = false)
     {
         Header(answer.Header);
@@ -72,7 +74,7 @@ internal sealed class FieldsPrinter(ProgramConsole console) : Printer(console, "
     public override void Grant(LeaseGrantResponse answer)
     {
         Header(answer.Header);
-        Line("ID", answer.ID.ToString());
+        Line("ID", Lease(answer.ID));
         Line("TTL", answer.TTL.ToString());
     }
 
@@ -81,14 +83,14 @@ internal sealed class FieldsPrinter(ProgramConsole console) : Printer(console, "
     public override void KeepAlive(LeaseKeepAliveResponse answer)
     {
         Header(answer.Header);
-        Line("ID", answer.ID.ToString());
+        Line("ID", Lease(answer.ID));
         Line("TTL", answer.TTL.ToString());
     }
 
     public override void TimeToLive(LeaseTimeToLiveResponse answer, bool withKeys)
     {
         Header(answer.Header);
-        Line("ID", answer.ID.ToString());
+        Line("ID", Lease(answer.ID));
         Line("TTL", answer.TTL.ToString());
         Line("GrantedTTL", answer.GrantedTTL.ToString());
         foreach (var key in answer.Keys)
@@ -102,7 +104,7 @@ internal sealed class FieldsPrinter(ProgramConsole console) : Printer(console, "
         Header(answer.Header);
         foreach (var lease in answer.Leases)
         {
-            Line("ID", lease.ID.ToString());
+            Line("ID", Lease(lease.ID));
         }
     }
 
@@ -111,7 +113,7 @@ internal sealed class FieldsPrinter(ProgramConsole console) : Printer(console, "
         Header(answer.Header);
         foreach (var member in answer.Members)
         {
-            Line("ID", member.ID.ToString());
+            Line("ID", Id(member.ID));
             Line("Name", GoText.Quote(member.Name));
             Quoted("PeerURL", member.PeerURLs);
             Quoted("ClientURL", member.ClientURLs);
@@ -138,7 +140,10 @@ internal sealed class FieldsPrinter(ProgramConsole console) : Printer(console, "
         {
             Header(status.Header);
             Line("Version", GoText.Quote(status.Version));
+            LongLine("StorageVersion", GoText.Quote(status.StorageVersion));
             Line("DBSize", status.DbSize.ToString());
+            LongLine("DBSizeInUse", status.DbSizeInUse.ToString());
+            LongLine("DBSizeQuota", status.DbSizeQuota.ToString());
             Line("Leader", status.Leader.ToString());
             Line("IsLearner", Rows.Word(status.IsLearner));
             Line("RaftIndex", status.RaftIndex.ToString());
@@ -146,6 +151,8 @@ internal sealed class FieldsPrinter(ProgramConsole console) : Printer(console, "
             Line("RaftAppliedIndex", status.RaftAppliedIndex.ToString());
             Line("Errors", $"[{string.Join(' ', status.Errors)}]");
             Line("Endpoint", GoText.Quote(endpoint));
+            LongLine("DowngradeTargetVersion", GoText.Quote(status.DowngradeInfo?.TargetVersion ?? ""));
+            LongLine("DowngradeEnabled", Rows.Word(status.DowngradeInfo is { Enabled: true }));
             Console.WriteLine();
         }
     }
@@ -157,6 +164,7 @@ internal sealed class FieldsPrinter(ProgramConsole console) : Printer(console, "
             Header(hash.Header);
             Line("Endpoint", GoText.Quote(endpoint));
             Line("Hash", hash.Hash.ToString());
+            LongLine("HashRevision", hash.HashRevision.ToString());
             Console.WriteLine();
         }
     }
@@ -166,7 +174,7 @@ internal sealed class FieldsPrinter(ProgramConsole console) : Printer(console, "
         Header(answer.Header);
         foreach (var alarm in answer.Alarms)
         {
-            Line("MemberID", alarm.MemberID.ToString());
+            Line("MemberID", Id(alarm.MemberID));
             Line("AlarmType", Words.Of(alarm.Alarm));
             Console.WriteLine();
         }
@@ -195,9 +203,13 @@ internal sealed class FieldsPrinter(ProgramConsole console) : Printer(console, "
     private void Header(ResponseHeader? header)
     {
         header ??= new ResponseHeader();
-        Line("ClusterID", header.ClusterId.ToString());
-        Line("MemberID", header.MemberId.ToString());
-        Line("Revision", header.Revision.ToString());
+        Line("ClusterID", Id(header.ClusterId));
+        Line("MemberID", Id(header.MemberId));
+        if (header.Revision > 0 || !Release.OmitsZeroRevision)
+        {
+            Line("Revision", header.Revision.ToString());
+        }
+
         Line("RaftTerm", header.RaftTerm.ToString());
     }
 
@@ -208,7 +220,7 @@ internal sealed class FieldsPrinter(ProgramConsole console) : Printer(console, "
         Line(prefix + "ModRevision", kv.ModRevision.ToString());
         Line(prefix + "Version", kv.Version.ToString());
         Line(prefix + "Value", GoText.Quote(kv.Value.Span));
-        Line(prefix + "Lease", kv.Lease.ToString());
+        Line(prefix + "Lease", Lease(kv.Lease));
     }
 
     private void Quoted(string name, RepeatedField<string> values)
@@ -216,6 +228,18 @@ internal sealed class FieldsPrinter(ProgramConsole console) : Printer(console, "
         foreach (var value in values)
         {
             Line(name, GoText.Quote(value));
+        }
+    }
+
+    private string Id(ulong id) => HasHexIds ? id.ToString("x") : id.ToString();
+
+    private string Lease(long id) => HasHexIds ? Words.Lease(id) : id.ToString();
+
+    private void LongLine(string name, string value)
+    {
+        if (Release.HasLongStatus)
+        {
+            Line(name, value);
         }
     }
 

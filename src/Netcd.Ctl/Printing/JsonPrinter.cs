@@ -18,9 +18,9 @@ internal class JsonPrinter(ProgramConsole console, bool isHex, string name = "js
         var json = NewWriter().BeginObject().Name("Header");
         JsonMessage.Write(json, Bytes(answer.Header), JsonShape.Header);
         json.Name("Events");
-        if (answer.Events.Count == 0 && answer.Header.ClusterId == 0)
+        if (answer.Events.Count == 0 && (answer.Header.ClusterId == 0 || Release.HasNewWatchJson))
         {
-            // The client made this response itself. In Go, its list of events is nil.
+            // Before 3.7, Go's list of events is nil only in a response that the client has made itself.
             json.Null();
         }
         else
@@ -36,7 +36,13 @@ internal class JsonPrinter(ProgramConsole console, bool isHex, string name = "js
 
         json.Name("CompactRevision").Number(answer.CompactRevision);
         json.Name("Canceled").Bool(answer.Canceled);
-        Print(json.Name("Created").Bool(answer.Created).EndObject());
+        json.Name("Created").Bool(answer.Created);
+        if (Release.HasNewWatchJson)
+        {
+            json.Name("CancelReason").String(answer.Header.ClusterId == 0 ? "" : answer.CancelReason);
+        }
+
+        Print(json.EndObject());
     }
 
     public override void Grant(LeaseGrantResponse answer) =>
@@ -81,13 +87,13 @@ internal class JsonPrinter(ProgramConsole console, bool isHex, string name = "js
 
     public override void MemberList(MemberListResponse answer)
     {
-        if (!isHex)
+        if (!isHex || Release.HexClientUrlsName is not { } clientUrls)
         {
             base.MemberList(answer);
             return;
         }
 
-        // etcd 3.5 has a special form here: the name is clientURLS, and learners are not marked.
+        // etcd 3.5 and 3.6 have a special form here: empty fields are included, and learners are not marked.
         var json = NewWriter().BeginObject().Name("header").BeginObject();
         json.Name("cluster_id").String(answer.Header.ClusterId.ToString("x"));
         json.Name("member_id").String(answer.Header.MemberId.ToString("x"));
@@ -99,7 +105,7 @@ internal class JsonPrinter(ProgramConsole console, bool isHex, string name = "js
             {
                 json.BeginObject().Name("ID").String(member.ID.ToString("x")).Name("name").String(member.Name);
                 Texts(json.Name("peerURLs"), member.PeerURLs);
-                Texts(json.Name("clientURLS"), member.ClientURLs);
+                Texts(json.Name(clientUrls), member.ClientURLs);
                 json.EndObject();
             }
 
@@ -127,37 +133,21 @@ internal class JsonPrinter(ProgramConsole console, bool isHex, string name = "js
         Print(json.EndArray());
     }
 
-    public override void EndpointStatus(IReadOnlyList<StatusRow> rows)
-    {
-        var json = NewWriter().BeginArray();
-        foreach (var (endpoint, status) in rows)
-        {
-            json.BeginObject().Name("Endpoint").String(endpoint).Name("Status");
-            JsonMessage.Write(json, status.ToByteArray(), JsonShape.Status);
-            json.EndObject();
-        }
+    public override void EndpointStatus(IReadOnlyList<StatusRow> rows) => PrintAnswers(
+        [.. rows.Select(row => (row.Endpoint, row.Status))],
+        "Status",
+        Release.HasAllJsonFields ? JsonShape.Status : JsonShape.ShortStatus);
 
-        Print(json.EndArray());
-    }
-
-    public override void EndpointHashKv(IReadOnlyList<HashRow> rows)
-    {
-        var json = NewWriter().BeginArray();
-        foreach (var (endpoint, hash) in rows)
-        {
-            json.BeginObject().Name("Endpoint").String(endpoint).Name("HashKV");
-            JsonMessage.Write(json, hash.ToByteArray(), JsonShape.HashKv);
-            json.EndObject();
-        }
-
-        Print(json.EndArray());
-    }
+    public override void EndpointHashKv(IReadOnlyList<HashRow> rows) => PrintAnswers(
+        [.. rows.Select(row => (row.Endpoint, row.Hash))],
+        "HashKV",
+        Release.HasAllJsonFields ? JsonShape.HashKv : JsonShape.ShortHashKv);
 
     protected override void Message(IMessage answer)
     {
-        // As in etcd 3.6, --hex changes IDs only in answers about members.
-        var isOfMembers = answer is MemberAddResponse or MemberRemoveResponse or MemberUpdateResponse
-            or MemberPromoteResponse;
+        // As in etcd 3.7, --hex changes IDs only in answers about members.
+        var isOfMembers = Release.HasHexMemberChanges && answer is MemberAddResponse or MemberRemoveResponse
+            or MemberUpdateResponse or MemberPromoteResponse or MemberListResponse;
         var json = NewWriter();
         JsonMessage.Write(json, answer.ToByteArray(), Shape(answer), isHex && isOfMembers);
         Print(json);
@@ -184,6 +174,25 @@ internal class JsonPrinter(ProgramConsole console, bool isHex, string name = "js
         DowngradeResponse => JsonShape.Downgrade,
         _ => JsonShape.HeaderOnly,
     };
+
+    private void PrintAnswers(List<(string Endpoint, IMessage Answer)> rows, string field, JsonShape shape)
+    {
+        if (rows.Count == 0 && Release.HasNullForNoEndpoints)
+        {
+            Print(NewWriter().Null());
+            return;
+        }
+
+        var json = NewWriter().BeginArray();
+        foreach (var (endpoint, answer) in rows)
+        {
+            json.BeginObject().Name("Endpoint").String(endpoint).Name(field);
+            JsonMessage.Write(json, answer.ToByteArray(), shape);
+            json.EndObject();
+        }
+
+        Print(json.EndArray());
+    }
 
     private GoJsonWriter Begin(ResponseHeader header)
     {

@@ -45,12 +45,20 @@ internal sealed class JsonShape
 
     public static readonly JsonShape Members = new(One("header", Header), Many("members", Member));
 
-    public static readonly JsonShape Status = new(
+    public static readonly JsonShape ShortStatus = new(
         One("header", Header), Text("version"), Signed("dbSize"), Number("leader"), Number("raftIndex"),
         Number("raftTerm"), Number("raftAppliedIndex"), Texts("errors"), Signed("dbSizeInUse"), Bool("isLearner"));
 
-    public static readonly JsonShape HashKv = new(
+    public static readonly JsonShape Status = new(
+    [
+        .. ShortStatus._fields, Text("storageVersion"), Signed("dbSizeQuota"),
+        One("downgradeInfo", new JsonShape(Bool("enabled"), Text("targetVersion"))),
+    ]);
+
+    public static readonly JsonShape ShortHashKv = new(
         One("header", Header), Number("hash"), Signed("compact_revision"));
+
+    public static readonly JsonShape HashKv = new([.. ShortHashKv._fields, Signed("hash_revision")]);
 
     public static readonly JsonShape Alarms = new(
         One("header", Header), Many("alarms", new JsonShape(Number("memberID"), Signed("alarm"))));

@@ -17,10 +17,12 @@ internal abstract class Printer(ProgramConsole console, string name)
 
     protected ProgramConsole Console { get; } = console;
 
+    protected ToolsRelease Release { get; } = ToolsRelease.Of(console);
+
     public static Printer Create(string format, bool isHex, ProgramConsole console) => format switch
     {
         "simple" => new SimplePrinter(console, isHex),
-        "fields" => new FieldsPrinter(console),
+        "fields" => new FieldsPrinter(console, isHex),
         "json" => new JsonPrinter(console, isHex),
         "protobuf" => new ProtobufPrinter(console),
         "table" => new TablePrinter(console),

@@ -110,12 +110,15 @@ internal sealed class SimplePrinter(ProgramConsole console, bool isHex) : Printe
     {
         foreach (var alarm in answer.Alarms)
         {
-            Console.WriteLine(Words.Of(alarm));
+            Console.WriteLine(Release.EndsAlarmWithBlank ? Words.Of(alarm) : Words.Of(alarm).TrimEnd());
         }
     }
 
-    public override void MemberAdd(MemberAddResponse answer) =>
-        MemberChange(answer.Member.ID, "added to", answer.Header, answer);
+    public override void MemberAdd(MemberAddResponse answer) => MemberChange(
+        answer.Member.ID,
+        answer.Member.IsLearner && Release.HasNewMessages ? "added as learner to" : "added to",
+        answer.Header,
+        answer);
 
     public override void MemberChange(ulong id, string deed, ResponseHeader header, IMessage answer) =>
         Console.WriteLine($"Member {Words.Padded(id)} {deed} cluster {Words.Padded(header.ClusterId)}");
@@ -137,9 +140,9 @@ internal sealed class SimplePrinter(ProgramConsole console, bool isHex) : Printe
         }
     }
 
-    public override void EndpointStatus(IReadOnlyList<StatusRow> rows) => Print(Rows.Of(rows));
+    public override void EndpointStatus(IReadOnlyList<StatusRow> rows) => Print(Rows.Of(rows, Release));
 
-    public override void EndpointHashKv(IReadOnlyList<HashRow> rows) => Print(Rows.Of(rows));
+    public override void EndpointHashKv(IReadOnlyList<HashRow> rows) => Print(Rows.Of(rows, Release));
 
     public override void MoveLeader(ulong leader, ulong target, MoveLeaderResponse answer) =>
         Console.WriteLine($"Leadership transferred from {leader:x} to {target:x}");
@@ -147,6 +150,12 @@ internal sealed class SimplePrinter(ProgramConsole console, bool isHex) : Printe
     public override void RoleGet(string role, AuthRoleGetResponse answer)
     {
         Console.WriteLine($"Role {role}");
+        if (Release.HasNewMessages && role == "root" && answer.Perm.Count == 0)
+        {
+            Console.WriteLine("KV Read:\n\t[, <open ended>\nKV Write:\n\t[, <open ended>"u8);
+            return;
+        }
+
         Console.WriteLine("KV Read:"u8);
         PrintPermissions(answer, Permission.Types.Type.Read);
         Console.WriteLine("KV Write:"u8);
@@ -240,7 +249,8 @@ internal sealed class SimplePrinter(ProgramConsole console, bool isHex) : Printe
             Console.Write(", "u8);
             Console.Write(isOpen ? "<open ended>"u8 : end.Span);
             Console.Write(isOpen ? ""u8 : ")"u8);
-            if (KeyRange.PrefixEnd(permission.Key).Bytes.Equals(end))
+            if (KeyRange.PrefixEnd(permission.Key).Bytes.Equals(end)
+                && !(permission.Key.IsEmpty && Release.HasNewMessages))
             {
                 Console.Write(" (prefix "u8);
                 Console.Write(permission.Key.Span);

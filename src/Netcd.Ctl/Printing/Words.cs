@@ -1,3 +1,4 @@
+using Netcd.Base.GoSyntax;
 using Netcd.Proto.Auth;
 using Netcd.Proto.EtcdServer;
 using Netcd.Proto.Mvcc;
@@ -36,7 +37,7 @@ internal static class Words
         + (alarm.Alarm == AlarmType.None ? "" : $"alarm:{Of(alarm.Alarm)} ");
 
     /// <summary>A lease ID as Go's %016x prints it. In Go, the ID is a signed number.</summary>
-    public static string Lease(long id) => id < 0 ? $"-{(ulong)-id:x15}" : $"{id:x16}";
+    public static string Lease(long id) => GoNumber.Hex16(id);
 
     /// <summary>An ID as Go's %16x prints it: a short number is padded with blanks on the left.</summary>
     public static string Padded(ulong id) => id.ToString("x").PadLeft(16);

@@ -20,6 +20,9 @@ internal sealed class BackupDownload(ProgramConsole console, IDisk disk, string 
     private readonly string _part = path + ".part";
     private bool _isMade;
 
+    /// <summary>The storage version that the member has sent; empty before etcd 3.6.</summary>
+    public string Version { get; private set; } = "";
+
     public async Task RunAsync(EtcdClient client, CancellationToken limit)
     {
         // etcdctl reports this only after it has downloaded the whole backup.
@@ -57,6 +60,7 @@ internal sealed class BackupDownload(ProgramConsole console, IDisk disk, string 
         {
             if (writer.Length == 0)
             {
+                Version = piece.Version;
                 Reserve(file, piece.Blob.Length + (long)piece.RemainingBytes + BackupFileWriter.TrailerBytes);
             }
 
@@ -70,9 +74,20 @@ internal sealed class BackupDownload(ProgramConsole console, IDisk disk, string 
         Log(
             "snapshot/v3_snapshot.go:88",
             "fetched snapshot",
-            fields => fields.Name("endpoint").String(endpoint)
-                .Name("size").String(HumanBytes.Format((ulong)writer.Length))
-                .Name("took").String(Ago(Stopwatch.GetElapsedTime(start))));
+            fields => Describe(fields, writer.Length, Stopwatch.GetElapsedTime(start)));
+    }
+
+    private void Describe(GoJsonWriter fields, long bytes, TimeSpan took)
+    {
+        fields.Name("endpoint").String(endpoint).Name("size").String(HumanBytes.Format((ulong)bytes)).Name("took");
+        if (ToolsRelease.Of(console).HasNewMessages)
+        {
+            fields.String(GoDuration.Format(took)).Name("etcd-version").String(Version);
+        }
+        else
+        {
+            fields.String(Ago(took));
+        }
     }
 
     private IDiskFile Create()

@@ -13,9 +13,10 @@ internal static class ClientSettings
         var certificate = PathOf(invocation, GlobalFlags.Cert);
         var key = PathOf(invocation, GlobalFlags.Key);
         var authorities = PathOf(invocation, GlobalFlags.CaCert);
+        var token = TokenOf(invocation);
         var (user, password) = Credentials(
             invocation.Console,
-            invocation.Text(GlobalFlags.User),
+            token is null ? invocation.Text(GlobalFlags.User) : "",
             invocation.Text(GlobalFlags.Password),
             "Password: ");
         var domain = invocation.Bool(GlobalFlags.InsecureDiscovery) ? "" : invocation.Text(GlobalFlags.DiscoverySrv);
@@ -30,6 +31,7 @@ internal static class ClientSettings
             Proxy = EnvironmentProxy.ForGrpc(invocation.Console.Environment.GetValueOrDefault),
             Username = user,
             Password = password,
+            Token = token,
 
             // If the output is read slowly, no events may be lost to a compaction. So watches buffer without a limit.
             WatchBatchesMax = int.MaxValue,
@@ -68,6 +70,15 @@ internal static class ClientSettings
         var parts = user.Split(':', 2);
         return parts.Length == 2 ? (parts[0], parts[1]) : (user, console.ReadSecret(prompt));
     }
+
+    // Returns null if there is no token. A token takes precedence over a user, and must fit into a header.
+    private static string? TokenOf(Invocation invocation) => invocation.Text(GlobalFlags.Token) switch
+    {
+        "" => null,
+        var token when token.AsSpan().ContainsAnyExceptInRange(' ', '~') => throw new ExitException(
+            ExitCodes.Error, $"--{GlobalFlags.Token} contains characters that are not printable ASCII"),
+        var token => token,
+    };
 
     private static int Limit(Invocation invocation, string flag, int otherwise) =>
         invocation.Number(flag) is > 0 and <= int.MaxValue and var bytes ? (int)bytes : otherwise;

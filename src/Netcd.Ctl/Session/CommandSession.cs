@@ -56,7 +56,7 @@ internal sealed class CommandSession : IAsyncDisposable
         InheritedFlags.Apply(invocation, exempt);
         if (invocation.Bool(GlobalFlags.Debug))
         {
-            foreach (var flag in invocation.Command.InheritedFlags().Shown)
+            foreach (var flag in invocation.Command.InheritedFlags().Shown.Where(one => one.Name != GlobalFlags.Token))
             {
                 invocation.Console.WriteErrorLine($"{InheritedFlags.Variable(flag.Name)}={flag.Text}");
             }

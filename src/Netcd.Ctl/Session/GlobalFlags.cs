@@ -27,6 +27,7 @@ internal static class GlobalFlags
 
     public const string MaxRequestBytes = "max-request-bytes";
     public const string MaxRecvBytes = "max-recv-bytes";
+    public const string Token = "auth-jwt-token";
 
     public static void AddTo(Command root)
     {
@@ -58,8 +59,19 @@ internal static class GlobalFlags
             DiscoverySrv, "", "domain name to query for SRV records describing cluster endpoints", 'd');
         flags.String(DiscoverySrvName, "", "service name to query when using DNS discovery");
 
-        // Flags of etcdctl 3.6. They are hidden because the help page must equal that of 3.5.
-        flags.Int(MaxRequestBytes, 0, "client-side request send limit in bytes (0: 2 MiB)").IsHidden = true;
-        flags.Int(MaxRecvBytes, 0, "client-side response receive limit in bytes (0: no limit)").IsHidden = true;
+        // Flags of etcdctl 3.6 and 3.7. They are hidden because the help page must equal that of 3.5.
+        flags.Int(
+            MaxRequestBytes,
+            0,
+            "client-side request send limit in bytes (if 0, it defaults to 2.0 MiB (2 * 1024 * 1024).)")
+            .IsHidden = true;
+        flags.Int(
+            MaxRecvBytes, 0, "client-side response receive limit in bytes (if 0, it defaults to \"math.MaxInt32\")")
+            .IsHidden = true;
+        flags.String(
+            Token,
+            "",
+            "JWT token used for authentication (if this option is used, --user and --password should not be set)")
+            .IsHidden = true;
     }
 }

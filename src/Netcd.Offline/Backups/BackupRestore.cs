@@ -57,13 +57,14 @@ public sealed class BackupRestore(OfflineTools tools, RestoreOptions options)
         tools.Info("restoring snapshot", fields);
         var existed = _disk.DirectoryExists(_root);
         var walExisted = options.WalDirectory is not { Length: > 0 } || _disk.DirectoryExists(WalDirectory);
+        StoredVersions versions;
         try
         {
             _disk.CreateDirectory(Stage + "/snap");
             await new BackupCopier(tools).CopyAsync(
                 options.BackupPath, Stage + "/snap/db", options.SkipHashCheck, cancellation);
             cancellation.ThrowIfCancellationRequested();
-            new RestoredDatabase(tools, Stage + "/snap/db").Rewrite(formation, options);
+            versions = new RestoredDatabase(tools, Stage + "/snap/db").Rewrite(formation, options);
             WriteLog(formation);
             MoveIntoPlace(existed);
         }
@@ -74,6 +75,21 @@ public sealed class BackupRestore(OfflineTools tools, RestoreOptions options)
         }
 
         tools.Info("restored snapshot", fields);
+        WarnIfTooNew(versions);
+    }
+
+    // This is no error, because etcd of that version starts on the directory.
+    private void WarnIfTooNew(StoredVersions versions)
+    {
+        if (ServerVersion.IsNewerThanOurs(versions.Needed))
+        {
+            tools.Warn(
+                $"netcd cannot start on the restored data: it is of etcd {versions.Needed}, and netcd supports up to "
+                + $"{ServerVersion.Api}. Start that etcd on it, and lower the version with `etcdctl downgrade enable`, "
+                + $"one minor version at a time, to {ServerVersion.Api}. Then netcd can replace the members",
+                new("storage-version", versions.Storage),
+                new("cluster-version", versions.Cluster));
+        }
     }
 
     private static string Full(string path) => Path.TrimEndingDirectorySeparator(Path.GetFullPath(path));

@@ -1,3 +1,4 @@
+using System.Text;
 using Netcd.Base;
 using Netcd.Bbolt;
 using Netcd.Store.Schema;
@@ -15,7 +16,7 @@ public static class BackupStatusReader
     public static BackupStatus Read(OfflineTools tools, string path)
     {
         DataFile.Require(tools.Disk, path);
-        using var database = DataFile.Open(tools.Disk, path, new BboltOptions { ReadOnly = true });
+        using var database = DataFile.Open(tools, path, new BboltOptions { ReadOnly = true });
         var problems = database.Check();
         if (problems.Count > 0)
         {
@@ -52,15 +53,36 @@ public static class BackupStatusReader
 
             if (isKeys && cursor.Last())
             {
-                revision = MainOf(path, cursor.Key);
+                revision = RevisionOf(path, cursor.Key, out _);
             }
         }
 
-        return new BackupStatus(crc, revision, keys, transaction.SizeBytes);
+        keys = tools.Release.CountsLiveKeys ? CountLiveKeys(transaction, path) : keys;
+        return new BackupStatus(crc, revision, keys, transaction.SizeBytes, StoredVersions.Read(database).Storage);
     }
 
-    private static long MainOf(string path, ReadOnlySpan<byte> key) =>
-        RevisionKey.TryRead(key, out var revision, out _)
+    // As in etcd, the record without a key that a restore with a bumped revision adds counts too.
+    private static int CountLiveKeys(BboltReadTransaction transaction, string path)
+    {
+        if (!transaction.TryGetBucket(Buckets.NameOf(BucketId.Key), out var bucket))
+        {
+            return 0;
+        }
+
+        var live = new HashSet<string>(StringComparer.Ordinal);
+        var cursor = bucket.Cursor();
+        for (var found = cursor.First(); found; found = cursor.Next())
+        {
+            RevisionOf(path, cursor.Key, out var isTombstone);
+            var key = Encoding.Latin1.GetString(StoredKeyValue.Parse(cursor.IsBucket ? [] : cursor.Value).Key);
+            _ = isTombstone ? live.Remove(key) : live.Add(key);
+        }
+
+        return live.Count;
+    }
+
+    private static long RevisionOf(string path, ReadOnlySpan<byte> key, out bool isTombstone) =>
+        RevisionKey.TryRead(key, out var revision, out isTombstone)
             ? revision.Main
             : throw new OfflineException(
                 $"{path}: bucket key: '{Convert.ToHexStringLower(key)}' is not a revision");

@@ -79,7 +79,7 @@ public sealed class DirectoryBackup(OfflineTools tools, DirectoryBackupOptions o
         var start = SaveSnapshot(snapshot);
         var content = WriteAheadLog.Read(Disk, _from.Wal, start);
         var entries = new EntryTranslation(tools, options.WithV3).Translate(content.Entries);
-        SaveDatabase(content.State);
+        SaveDatabase(content.State, hasMember: !snapshot.IsEmpty);
         var target = Path.GetFullPath(_to.Wal);
         Disk.CreateDirectory(Path.GetDirectoryName(target) ?? "/");
         using var log = WriteAheadLog.Create(Disk, target, content.Metadata.Span);
@@ -136,7 +136,7 @@ public sealed class DirectoryBackup(OfflineTools tools, DirectoryBackupOptions o
         return new WalSnapshot(metadata.Index, metadata.Term, confState);
     }
 
-    private void SaveDatabase(HardState state)
+    private void SaveDatabase(HardState state, bool hasMember)
     {
         var path = Path.GetFullPath(_to.Database);
         if (options.WithV3)
@@ -152,8 +152,15 @@ public sealed class DirectoryBackup(OfflineTools tools, DirectoryBackupOptions o
         transaction.DeleteBucket(Buckets.NameOf(BucketId.MembersRemoved));
         transaction.CreateBucket(Buckets.NameOf(BucketId.Cluster));
         transaction.CreateBucket(Buckets.NameOf(BucketId.MembersRemoved));
-        transaction.CreateBucket(Buckets.NameOf(BucketId.Members)).Put(
-            System.Text.Encoding.ASCII.GetBytes(_member.Id.ToString()), MemberJson.Write(_member));
+        var members = transaction.CreateBucket(Buckets.NameOf(BucketId.Members));
+
+        // --force-new-cluster removes only the members that the snapshot names. Any other one would stay, and etcd 3.7
+        // would wait for its vote.
+        if (hasMember)
+        {
+            members.Put(System.Text.Encoding.ASCII.GetBytes(_member.Id.ToString()), MemberJson.Write(_member));
+        }
+
         if (!options.WithV3)
         {
             // Only a new database needs an index and a term. A copied one keeps its own, because entries are replaced,
@@ -172,7 +179,7 @@ public sealed class DirectoryBackup(OfflineTools tools, DirectoryBackupOptions o
     private void CopyDatabase(string path)
     {
         DataFile.Require(Disk, _from.Database);
-        using var source = DataFile.Open(Disk, _from.Database, new BboltOptions { ReadOnly = true });
+        using var source = DataFile.Open(tools, _from.Database, new BboltOptions { ReadOnly = true });
         using var transaction = source.BeginRead();
         using var target = Disk.Open(path, DiskOpenMode.Create);
         target.Allocate(transaction.SizeBytes);

@@ -7,7 +7,8 @@ namespace Netcd.Offline.Backups;
 
 /// <summary>
 /// Replaces entries that belong to the old cluster with empty ones, and keeps their indexes and terms. Source:
-/// translateWAL of etcd 3.5's etcdutl/etcdutl/backup_command.go.
+/// translateWAL of etcd 3.5's etcdutl/etcdutl/backup_command.go. Unlike there, a version 2 request stays only if
+/// it changes a user's key, because etcd 3.7 panics on any such request.
 /// </summary>
 internal sealed class EntryTranslation(OfflineTools tools, bool withV3)
 {
@@ -53,7 +54,7 @@ internal sealed class EntryTranslation(OfflineTools tools, bool withV3)
 
         try
         {
-            return IsMemberAttributes(entry.Data.Span) ? "ignoring member attribute update on" : null;
+            return IgnoredV2Request(entry.Data.Span);
         }
         catch (ProtoException malformed)
         {
@@ -71,11 +72,7 @@ internal sealed class EntryTranslation(OfflineTools tools, bool withV3)
             switch (field)
             {
                 case V2Field:
-                    if (IsMemberAttributes(reader.ReadBytes(wireType)))
-                    {
-                        ignored ??= "ignoring member attribute update on";
-                    }
-
+                    ignored = IgnoredV2Request(reader.ReadBytes(wireType)) ?? ignored;
                     break;
                 case MemberAttributesField:
                     reader.ReadBytes(wireType);
@@ -97,6 +94,10 @@ internal sealed class EntryTranslation(OfflineTools tools, bool withV3)
         return ignored ?? (hasHeader && !withV3 ? "ignoring v3 raft entry" : null);
     }
 
-    private static bool IsMemberAttributes(ReadOnlySpan<byte> request) =>
-        V2Request.Parse(request).IsOfAttributes(out _);
+    private static string? IgnoredV2Request(ReadOnlySpan<byte> message) => V2Request.Parse(message) switch
+    {
+        var request when request.IsOfAttributes(out _) => "ignoring member attribute update on",
+        { SetsVersion: true } or { Method: "QGET" or "SYNC" } => "ignoring v2 raft entry",
+        _ => null,
+    };
 }

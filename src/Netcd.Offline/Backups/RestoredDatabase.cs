@@ -17,12 +17,14 @@ namespace Netcd.Offline.Backups;
 /// </summary>
 internal sealed class RestoredDatabase(OfflineTools tools, string path)
 {
+    /// <returns>The versions that the backup had.</returns>
     /// <exception cref="OfflineException">The file is damaged, or not a database of etcd.</exception>
-    internal void Rewrite(ClusterFormation formation, RestoreOptions options)
+    internal StoredVersions Rewrite(ClusterFormation formation, RestoreOptions options)
     {
         using var database = DataFile.Open(tools.Disk, path, new BboltOptions { GrowthBytes = 0 });
         try
         {
+            var versions = StoredVersions.Read(database);
             var latest = options.BumpRevision > 0 ? LatestRevision(database) : 0;
             var stray = FindStrayTombstones(database);
             using var transaction = database.BeginWrite();
@@ -46,6 +48,7 @@ internal sealed class RestoredDatabase(OfflineTools tools, string path)
             BinaryPrimitives.WriteUInt64BigEndian(number, 1);
             meta.Put(MetaBucket.TermKey, number);
             transaction.Commit();
+            return versions;
         }
         catch (CorruptionException corruption)
         {

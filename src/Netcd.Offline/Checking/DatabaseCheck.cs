@@ -20,6 +20,11 @@ public static class DatabaseCheck
     public static DatabaseReport Run(OfflineTools tools, string path)
     {
         DataFile.Require(tools.Disk, path);
+        return LockWait.Run(tools.LockTimeout, () => Check(tools, path));
+    }
+
+    private static DatabaseReport Check(OfflineTools tools, string path)
+    {
         try
         {
             using var database = BboltDatabase.Open(tools.Disk, path, new BboltOptions { ReadOnly = true });

@@ -27,7 +27,7 @@ public sealed class DatabaseDump(OfflineTools tools, DatabaseDumpOptions options
         var below = new DataDirectory(options.Path).Database;
         var path = tools.Disk.DirectoryExists(options.Path) ? below : options.Path;
         DataFile.Require(tools.Disk, path);
-        using var database = DataFile.Open(tools.Disk, path, new BboltOptions { ReadOnly = true });
+        using var database = DataFile.Open(tools, path, new BboltOptions { ReadOnly = true });
         using var transaction = database.BeginRead();
         if (!options.IsJson)
         {

@@ -20,7 +20,7 @@ public static class HashReader
     public static KeyValueHash Read(OfflineTools tools, string path, long revision)
     {
         DataFile.Require(tools.Disk, path);
-        using var database = DataFile.Open(tools.Disk, path, new BboltOptions { ReadOnly = true });
+        using var database = DataFile.Open(tools, path, new BboltOptions { ReadOnly = true });
         try
         {
             using var transaction = database.BeginRead();

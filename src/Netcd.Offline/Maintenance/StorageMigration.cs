@@ -29,7 +29,7 @@ public sealed class StorageMigration(OfflineTools tools, string dataDirectory, M
     public void Run()
     {
         DataFile.Require(tools.Disk, _layout.Database);
-        using var database = DataFile.Open(tools.Disk, _layout.Database, new BboltOptions());
+        using var database = DataFile.Open(tools, _layout.Database, new BboltOptions());
         try
         {
             Migrate(database);

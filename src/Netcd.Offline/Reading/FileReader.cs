@@ -50,25 +50,13 @@ public sealed class FileReader : IStoreReader
     public static FileReader Open(
         OfflineTools tools, string path, string? walDirectory = null, bool withUncommitted = false)
     {
-        var disk = new OverlayDisk();
         try
         {
-            var absolute = Path.GetFullPath(SystemPath.Of(path));
-            var uncommitted = 0;
-            var store = disk.DirectoryExists(absolute)
-                ? StoppedMember.Open(disk, absolute, Absolute(walDirectory), withUncommitted, out uncommitted)
-                : StoreFile.Open(tools, disk, absolute);
-            return new FileReader(path, disk, store, uncommitted);
+            return LockWait.Run(tools.LockTimeout, () => OpenOnce(tools, path, walDirectory, withUncommitted));
         }
-        catch (Exception problem)
+        catch (Exception problem) when (IsExpected(problem) || problem is InvariantException)
         {
-            disk.Dispose();
-            if (IsExpected(problem) || problem is InvariantException)
-            {
-                throw new StoreReadException(problem.Message, problem);
-            }
-
-            throw;
+            throw new StoreReadException(problem.Message, problem);
         }
     }
 
@@ -119,6 +107,25 @@ public sealed class FileReader : IStoreReader
         revision.Main,
         record.Version,
         record.Lease.Value);
+
+    private static FileReader OpenOnce(OfflineTools tools, string path, string? walDirectory, bool withUncommitted)
+    {
+        var disk = new OverlayDisk();
+        try
+        {
+            var absolute = Path.GetFullPath(SystemPath.Of(path));
+            var uncommitted = 0;
+            var store = disk.DirectoryExists(absolute)
+                ? StoppedMember.Open(disk, absolute, Absolute(walDirectory), withUncommitted, out uncommitted)
+                : StoreFile.Open(tools, disk, absolute);
+            return new FileReader(path, disk, store, uncommitted);
+        }
+        catch
+        {
+            disk.Dispose();
+            throw;
+        }
+    }
 
     private IEnumerable<StoredKey> ReadKeys(
         KeySpan span, long revision, bool withValues, CancellationToken cancellation)

@@ -37,7 +37,10 @@ internal static class StoreFile
     }
 
     internal static OfflineException InUse(string path) =>
-        new($"{path} is in use by a running member: use etcdctl instead, which has the same commands");
+        new($"{path} is in use by a running member: use etcdctl instead, which has the same commands")
+        {
+            IsLocked = true,
+        };
 
     private static void Check(OverlayDisk disk, string path)
     {

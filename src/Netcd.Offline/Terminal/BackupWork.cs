@@ -16,7 +16,7 @@ namespace Netcd.Offline.Terminal;
 /// </summary>
 public static class BackupWork
 {
-    private static readonly string[] StatusTitles = ["hash", "revision", "total keys", "total size"];
+    private static readonly string[] StatusTitles = ["hash", "revision", "total keys", "total size", "version"];
 
     /// <param name="format">A value of <c>--write-out</c>.</param>
     public static Task StatusAsync(Invocation invocation, string format)
@@ -31,7 +31,7 @@ public static class BackupWork
             tools =>
             {
                 var status = BackupStatusReader.Read(tools, invocation.Arguments[0]);
-                Print(invocation.Console, format, status);
+                Print(invocation.Console, invocation.Release, format, status);
             });
     }
 
@@ -104,7 +104,7 @@ public static class BackupWork
             invocation, (tools, cancellation) => new BackupRestore(tools, options).RunAsync(cancellation));
     }
 
-    private static void Print(ProgramConsole console, string format, BackupStatus status)
+    private static void Print(ProgramConsole console, ToolsRelease release, string format, BackupStatus status)
     {
         string[] cells =
         [
@@ -112,6 +112,7 @@ public static class BackupWork
             status.Revision.ToString(CultureInfo.InvariantCulture),
             status.TotalKeys.ToString(CultureInfo.InvariantCulture),
             HumanBytes.Format((ulong)status.TotalSizeBytes),
+            .. release.HasLongStatus ? [status.Version] : Array.Empty<string>(),
         ];
         switch (format)
         {
@@ -123,17 +124,23 @@ public static class BackupWork
                 console.WriteLine($"\"Revision\" : {status.Revision}");
                 console.WriteLine($"\"Keys\" : {status.TotalKeys}");
                 console.WriteLine($"\"Size\" : {status.TotalSizeBytes}");
+                console.Write(release.HasLongStatus ? $"\"Version\" : {status.Version}\n" : "");
                 break;
             case "json":
-                console.WriteLine(new GoJsonWriter().BeginObject()
+                var json = new GoJsonWriter().BeginObject()
                     .Name("hash").Number((ulong)status.Hash)
                     .Name("revision").Number(status.Revision)
                     .Name("totalKey").Number(status.TotalKeys)
-                    .Name("totalSize").Number(status.TotalSizeBytes)
-                    .EndObject().ToString());
+                    .Name("totalSize").Number(status.TotalSizeBytes);
+                if (release.HasLongStatus || (release.HasAllJsonFields && status.Version.Length > 0))
+                {
+                    json.Name("version").String(status.Version);
+                }
+
+                console.WriteLine(json.EndObject().ToString());
                 break;
             case "table":
-                console.Write(BoxTable.Format(StatusTitles, [cells]));
+                console.Write(BoxTable.Format(StatusTitles[..cells.Length], [cells], release.Tables));
                 break;
             default:
                 throw new ExitException(

@@ -56,6 +56,8 @@ public static class OfflineWork
             {
                 Log = new OfflineLog(invocation.Console, TimeProvider.System),
                 Progress = progress.Report,
+                LockTimeout = LockTimeoutFlag.Of(invocation),
+                Release = invocation.Release,
             });
         }
         catch (Exception problem) when (problem is OfflineException or CorruptionException or IOException

@@ -45,7 +45,11 @@ public static class StoreFlags
 
         using var signals = new SignalScope(invocation.Cancellation);
         using var progress = new ProgressBar(invocation.Console, TimeProvider.System, SilentTime);
-        var tools = new OfflineTools(RealDisk.Instance) { Progress = progress.Report };
+        var tools = new OfflineTools(RealDisk.Instance)
+        {
+            Progress = progress.Report,
+            LockTimeout = LockTimeoutFlag.Of(invocation),
+        };
         var (walDirectory, withUncommitted) = (invocation.Text(WalDirectory), invocation.Bool(Uncommitted));
         FileReader reader;
         try

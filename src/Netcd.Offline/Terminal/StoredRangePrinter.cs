@@ -41,6 +41,7 @@ internal sealed class StoredRangePrinter(ProgramConsole console, bool isHex, Can
     /// <summary>Prints one line per field.</summary>
     internal void Fields(RangeSelection selection)
     {
+        var hasHexIds = isHex && ToolsRelease.Of(console).HasHexFields;
         Line("ClusterID", "0");
         Line("MemberID", "0");
         Line("Revision", selection.HeaderRevision.ToString());
@@ -54,7 +55,7 @@ internal sealed class StoredRangePrinter(ProgramConsole console, bool isHex, Can
             Line("ModRevision", record.ModRevision.ToString());
             Line("Version", record.Version.ToString());
             Line("Value", GoText.Quote(selection.KeysOnly ? default : record.Value));
-            Line("Lease", record.Lease.Value.ToString());
+            Line("Lease", hasHexIds ? GoNumber.Hex16(record.Lease.Value) : record.Lease.Value.ToString());
         }
 
         Line("More", selection.More ? "true" : "false");

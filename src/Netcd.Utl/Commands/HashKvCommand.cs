@@ -59,7 +59,7 @@ internal static class HashKvCommand
                     .EndObject().ToString());
                 break;
             case OutputFormat.Table:
-                console.Write(BoxTable.Format(Titles, [cells]));
+                console.Write(BoxTable.Format(Titles, [cells], ToolsRelease.Of(console).Tables));
                 break;
             default:
                 throw OutputFormats.Unsupported(format);

@@ -8,8 +8,8 @@ namespace Netcd.Utl.Commands;
 /// <summary>Source: etcdutl/etcdutl/snapshot_command.go and printer*.go.</summary>
 internal static class SnapshotCommand
 {
-    internal static Command Create() =>
-        new Command("snapshot <subcommand>", "Manages etcd node snapshots").Add(Save(), Restore(), Status());
+    internal static Command Create(ToolsRelease release) =>
+        new Command("snapshot <subcommand>", "Manages etcd node snapshots").Add(Save(), Restore(release), Status());
 
     private static Command Save() => new("save <filename>", "Stores an etcd node backend snapshot to a given file")
     {
@@ -38,7 +38,7 @@ internal static class SnapshotCommand
         },
     };
 
-    private static Command Restore()
+    private static Command Restore(ToolsRelease release)
     {
         var command = new Command(
             "restore <filename> --data-dir {output dir} [options]",
@@ -46,7 +46,8 @@ internal static class SnapshotCommand
         {
             Run = BackupWork.RestoreAsync,
         };
-        command.Flags.String("data-dir", "", "Path to the output data directory").IsRequired = true;
+        command.Flags.String("data-dir", "", "Path to the output data directory").IsRequired =
+            release.RequiresRestoreDirectory;
         BackupWork.AddRestoreFlags(command.Flags, RestoreOptions.DefaultInitialMemoryMapSize);
         return command;
     }

@@ -19,6 +19,19 @@ public sealed class OutputTests
         Assert.Equal(expected, HumanBytes.Format(bytes));
 
     [Fact]
+    public void An_ascii_table_wraps_long_cells() => Assert.Equal(
+        """
+        +----+--------------------------------+
+        | ID |             ERRORS             |
+        +----+--------------------------------+
+        |  1 |  memberID:10276657743932975437 |
+        |    |                 alarm:NOSPACE  |
+        +----+--------------------------------+
+
+        """,
+        BoxTable.Format(["ID", "errors"], [["1", "memberID:10276657743932975437 alarm:NOSPACE "]], TableStyle.Ascii));
+
+    [Fact]
     public void A_table_has_borders() =>
         Assert.Equal(
             """

@@ -3,7 +3,8 @@ using System.Text.RegularExpressions;
 namespace Netcd.Conformance.Ctl;
 
 /// <summary>
-/// The commands that Go's etcdctl does not have. They are removed from lists of commands before a comparison.
+/// The commands that Go's etcdctl does not have. They are removed from lists of commands before a comparison, and
+/// so is the line with netcd's version.
 /// </summary>
 internal static partial class AddedCommands
 {
@@ -13,14 +14,17 @@ internal static partial class AddedCommands
     public static IEnumerable<string> In(string list) =>
         Listed().Matches(list).Select(line => line.Groups["name"].Value).Distinct();
 
-    public static string RemoveFrom(string list) => Listed().Replace(list, "");
+    public static string RemoveFrom(string list) => Listed().Replace(OwnVersion().Replace(list, ""), "");
 
     /// <summary>Removes them from any output or error, if that is a help page or suggests commands.</summary>
     public static string RemoveFromAny(string text) =>
         text.Contains("\nCOMMANDS:\n", StringComparison.Ordinal)
             || text.Contains("\nDid you mean this?\n", StringComparison.Ordinal)
                 ? RemoveFrom(text)
-                : text;
+                : OwnVersion().Replace(text, "");
+
+    [GeneratedRegex(@"(?<=^API version: .*\n)netcd version: .*\n", RegexOptions.Multiline)]
+    private static partial Regex OwnVersion();
 
     [GeneratedRegex(@"^\t?(?<name>diff|du|edit|history|k8s|undelete)(?: [a-z-]+)*(?:\t.*)?\n", RegexOptions.Multiline)]
     private static partial Regex Listed();

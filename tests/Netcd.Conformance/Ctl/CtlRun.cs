@@ -21,10 +21,12 @@ internal sealed partial class CtlRun
     private readonly string _endpoint;
     private readonly string _directory;
     private readonly string[] _clientFlags;
+    private readonly bool _isServerOf35;
     private readonly Dictionary<string, string> _kept = new(StringComparer.Ordinal);
 
-    private CtlRun(CtlTool tool, string endpoint, string directory, string[] clientFlags)
+    private CtlRun(CtlTool tool, string endpoint, string directory, string[] clientFlags, bool isServerOf35)
     {
+        _isServerOf35 = isServerOf35;
         _clientFlags = clientFlags;
         _tool = tool;
         _endpoint = endpoint;
@@ -62,7 +64,7 @@ internal sealed partial class CtlRun
         await using var between = await start(server.ClientUrl);
         var run = new CtlRun(
             tool, new Uri((between ?? server).ClientUrl).Authority, directory.Path,
-            certificates?.ClientFlags("apiserver-etcd-client") ?? []);
+            certificates?.ClientFlags("apiserver-etcd-client") ?? [], kind == ServerKind.Go);
         var results = new List<string>();
         foreach (var step in script.Steps)
         {
@@ -147,6 +149,12 @@ internal sealed partial class CtlRun
             output = Fillers().Replace(SnapshotFigure().Replace(output, "FIGURE"), " ");
         }
 
+        if (step.Arguments.Contains("endpoint") && !_isServerOf35)
+        {
+            // Real etcdctl 3.5 does not know these fields.
+            output = LaterField().Replace(output, "");
+        }
+
         if (step.Arguments.Contains("status"))
         {
             output = Size().Replace(Version().Replace(output, "VERSION"), "SIZE");
@@ -190,10 +198,13 @@ internal sealed partial class CtlRun
     [GeneratedRegex(@"(?<=""ttl"":)\d+|(?<=remaining\()\d+|(?<=""TTL"" : )\d+")]
     private static partial Regex TimeLeft();
 
+    [GeneratedRegex(""","(?:storageVersion|dbSizeQuota|downgradeInfo|hash_revision)":(?:"[^"]*"|\d+|\{\})""")]
+    private static partial Regex LaterField();
+
     [GeneratedRegex(" {2,}|─+")]
     private static partial Regex Fillers();
 
-    [GeneratedRegex(@"3\.[56]\.\d+| 3\.[56]\.\d+ ")]
+    [GeneratedRegex(@" *3\.[5-7]\.\d+")]
     private static partial Regex Version();
 
     [GeneratedRegex(@"\d+ [kM]B|(?<=""dbSize"":)\d+|(?<=""dbSizeInUse"":)\d+|(?<=""DBSize"" : )\d+")]

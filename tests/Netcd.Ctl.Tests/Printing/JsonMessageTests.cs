@@ -47,7 +47,7 @@ public sealed class JsonMessageTests
     public void Fields_of_newer_versions_are_left_out() =>
         Assert.Equal(
             """{"version":"3.6.0","dbSize":10}""",
-            Json(new StatusResponse { Version = "3.6.0", DbSize = 10, StorageVersion = "3.6.0" }, JsonShape.Status));
+            Json(new StatusResponse { Version = "3.6.0", DbSize = 10, StorageVersion = "3.6.0" }, JsonShape.ShortStatus));
 
     // JSON readers may round large decimal numbers, so IDs can be hexadecimal. Source: the JSON printer of etcdctl 3.6.
     [Fact]

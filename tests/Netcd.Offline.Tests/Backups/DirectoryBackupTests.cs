@@ -1,5 +1,9 @@
+using Netcd.Base.Records;
+using Netcd.Disk;
 using Netcd.Offline.Backups;
 using Netcd.Offline.Tests.Support;
+using Netcd.Store.Schema;
+using Netcd.Wal;
 
 namespace Netcd.Offline.Tests.Backups;
 
@@ -8,6 +12,25 @@ public sealed class DirectoryBackupTests : IDisposable
     private readonly OfflineFixture _files = new();
 
     public void Dispose() => _files.Dispose();
+
+    // etcd 3.7 panics on such an entry, and takes its voters from the database.
+    [Fact]
+    public void The_copy_of_a_young_directory_has_no_version_2_entry_and_no_member()
+    {
+        var data = _files.DataDirectory("etcd-3.5.30-crash");
+        var copy = _files.Path("copy");
+        new DirectoryBackup(_files.Tools, new DirectoryBackupOptions { DataDirectory = data, BackupDirectory = copy }).Run();
+        Assert.Contains(EntriesOf(data), IsOfVersion2);
+        Assert.DoesNotContain(EntriesOf(copy), IsOfVersion2);
+        Assert.Equal(EntriesOf(data).Count, EntriesOf(copy).Count);
+        Assert.Empty(DatabaseOutline.Read(RealDisk.Instance, copy + "/member/snap/db")!.Scan(BucketId.Members));
+
+        static IReadOnlyList<Entry> EntriesOf(string directory) =>
+            WriteAheadLog.Read(RealDisk.Instance, directory + "/member/wal", WalSnapshot.Start).Entries;
+
+        // Only such a request begins with its id.
+        static bool IsOfVersion2(Entry entry) => entry.Type == EntryType.Normal && entry.Data.Span is [0x08, ..];
+    }
 
     [Theory]
     [InlineData("backups", "is not empty")]

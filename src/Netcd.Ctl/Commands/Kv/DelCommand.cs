@@ -1,3 +1,4 @@
+using Netcd.Base.GoSyntax;
 using Netcd.Client;
 using Netcd.CommandLine;
 using Netcd.CommandLine.Flags;
@@ -8,6 +9,8 @@ namespace Netcd.Ctl.Commands.Kv;
 /// <summary>Source: etcdctl/ctlv3/command/del_command.go.</summary>
 internal static class DelCommand
 {
+    private static readonly TimeSpan RangeDelay = TimeSpan.FromSeconds(2);
+
     public static Command Create()
     {
         var command = new Command(
@@ -53,9 +56,7 @@ internal static class DelCommand
 
             if (!invocation.Bool("range"))
             {
-                invocation.Console.WriteErrorLine(
-                    "In etcd v3.6, the operation will be suspended for a few seconds to provide the user time to "
-                    + "verify range.");
+                WarnOfRange(invocation);
             }
         }
 
@@ -67,6 +68,24 @@ internal static class DelCommand
             PreviousKv = invocation.Bool("prev-kv"),
         };
         return (Arguments.Key(arguments[0]), options);
+    }
+
+    private static void WarnOfRange(Invocation invocation)
+    {
+        if (!invocation.Release.DelaysRangeDeletion)
+        {
+            invocation.Console.WriteErrorLine(
+                "In etcd v3.6, the operation will be suspended for a few seconds to provide the user time to "
+                + "verify range.");
+            return;
+        }
+
+        var ends = invocation.Arguments.Select(key => GoText.Quote(ArgumentBytes.Bytes(key))).ToArray();
+        invocation.Console.WriteErrorLine(
+            $"Warning: Keys between {ends[0]} and {ends[1]} will be deleted. Please interrupt the command within next "
+            + "2 seconds to cancel. You can provide `--range` flag to avoid the delay.");
+        invocation.Cancellation.WaitHandle.WaitOne(RangeDelay);
+        invocation.Cancellation.ThrowIfCancellationRequested();
     }
 
     private static async Task RunAsync(Invocation invocation)

@@ -10,6 +10,8 @@ namespace Netcd.Ctl.Commands.Kv;
 /// <summary>Source: etcdctl/ctlv3/command/get_command.go.</summary>
 internal static class GetCommand
 {
+    public const string StreamFlag = "stream";
+
     public static Command Create()
     {
         var command = new Command("get [options] <key> [range_end]", "Gets the key or a range of keys")
@@ -34,11 +36,12 @@ internal static class GetCommand
         flags.Bool("count-only", false, "Get only the count");
         flags.Bool("print-value-only", false, "Only write values when using the \"simple\" output format");
 
-        // Flags of etcdctl 3.6. They are hidden because the help page must equal that of 3.5.
+        // Flags of etcdctl 3.6 and 3.7. They are hidden because the help page must equal that of 3.5.
         flags.Int64("min-create-rev", 0, "Minimum create revision").IsHidden = true;
         flags.Int64("max-create-rev", 0, "Maximum create revision").IsHidden = true;
         flags.Int64("min-mod-rev", 0, "Minimum modification revision").IsHidden = true;
         flags.Int64("max-mod-rev", 0, "Maximum modification revision").IsHidden = true;
+        flags.Bool(StreamFlag, false, "Use the RangeStream RPC").IsHidden = true;
     }
 
     /// <summary>Reads the key and the options from the arguments and flags.</summary>
@@ -86,11 +89,17 @@ internal static class GetCommand
             IsFromKey = fromKey,
             KeysOnly = invocation.Bool("keys-only"),
             CountOnly = invocation.Bool("count-only"),
-            MinCreateRevision = invocation.Number("min-create-rev"),
-            MaxCreateRevision = invocation.Number("max-create-rev"),
-            MinModRevision = invocation.Number("min-mod-rev"),
-            MaxModRevision = invocation.Number("max-mod-rev"),
+            MinCreateRevision = Filter(invocation, "min-create-rev"),
+            MaxCreateRevision = Filter(invocation, "max-create-rev"),
+            MinModRevision = Filter(invocation, "min-mod-rev"),
+            MaxModRevision = Filter(invocation, "max-mod-rev"),
         };
+        if (invocation.Release.ChecksRevisionFilters)
+        {
+            CheckFilter("CreateRev", options.MinCreateRevision, options.MaxCreateRevision);
+            CheckFilter("ModRev", options.MinModRevision, options.MaxModRevision);
+        }
+
         return (Arguments.Key(arguments[0]), options);
     }
 
@@ -100,7 +109,9 @@ internal static class GetCommand
         await CommandSession.RunAsync(invocation, async session =>
         {
             var client = await session.ConnectTimedAsync();
-            var answer = await client.Kv.GetAsync(key, options);
+            var answer = invocation.Bool(StreamFlag)
+                ? await StreamedGet.ReadAsync(client, key, options, session.CommandTimeout)
+                : await client.Kv.GetAsync(key, options);
             if (options.CountOnly && session.Printer.Name != "fields")
             {
                 throw Arguments.Bad("--count-only is only for `--write-out=fields`");
@@ -114,6 +125,17 @@ internal static class GetCommand
 
             session.Printer.Get(answer, valueOnly);
         });
+    }
+
+    private static long Filter(Invocation invocation, string flag) =>
+        invocation.Release.ChecksRevisionFilters ? Math.Max(0, invocation.Number(flag)) : invocation.Number(flag);
+
+    private static void CheckFilter(string name, long min, long max)
+    {
+        if (max > 0 && min > max)
+        {
+            throw new ExitException(ExitCodes.BadFeature, $"getMin{name}(={min}) > getMax{name}(={max})");
+        }
     }
 
     private static RangeRequest.Types.SortOrder Order(string text) => text.ToUpperInvariant() switch

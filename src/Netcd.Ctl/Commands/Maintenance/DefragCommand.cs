@@ -1,3 +1,5 @@
+using System.Diagnostics;
+using Netcd.Base.GoSyntax;
 using Netcd.Client;
 using Netcd.CommandLine;
 using Netcd.Ctl.Session;
@@ -43,17 +45,19 @@ internal static class DefragCommand
         var hasFailed = false;
         foreach (var endpoint in await ClusterEndpoints.ReadAsync(invocation, session))
         {
+            var start = Stopwatch.GetTimestamp();
             try
             {
                 await client.Maintenance.DefragmentAsync(endpoint);
-                session.Console.WriteLine($"Finished defragmenting etcd member[{endpoint}]");
+                session.Console.WriteLine(
+                    $"Finished defragmenting etcd member[{endpoint}]{Took(invocation, start, "")}");
                 session.Console.Flush();
             }
             catch (EtcdException problem)
             {
                 hasFailed = true;
                 session.Console.WriteErrorLine(
-                    $"Failed to defragment etcd member[{endpoint}] ({problem.Message})");
+                    $"Failed to defragment etcd member[{endpoint}]{Took(invocation, start, ".")} ({problem.Message})");
             }
         }
 
@@ -62,4 +66,8 @@ internal static class DefragCommand
             throw new ExitException(ExitCodes.Error);
         }
     });
+
+    private static string Took(Invocation invocation, long start, string end) => invocation.Release.HasNewMessages
+        ? $". took {GoDuration.Format(Stopwatch.GetElapsedTime(start))}{end}"
+        : "";
 }

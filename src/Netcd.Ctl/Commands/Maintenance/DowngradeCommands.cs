@@ -32,6 +32,7 @@ internal static class DowngradeCommands
             version = invocation.Arguments switch
             {
                 [] => throw Arguments.Bad("TARGET_VERSION not provided"),
+                [""] when invocation.Release.HasNewMessages => throw Arguments.Bad("target version not provided"),
                 [var one] => one,
                 _ => throw Arguments.Bad("too many arguments"),
             };

@@ -19,7 +19,8 @@ internal static class SnapshotSaveCommand
     {
         if (invocation.Arguments.Count != 1)
         {
-            throw Arguments.Bad("snapshot save expects one argument");
+            throw Arguments.Bad(
+                "snapshot save expects one argument" + (invocation.Release.HasNewMessages ? " <filename>" : ""));
         }
 
         var path = invocation.Arguments[0];
@@ -41,7 +42,7 @@ internal static class SnapshotSaveCommand
 
                 // A device or a pipe, e.g. standard output, must receive only the backup.
                 var isStream = SpecialFile.Is(path);
-                await SaveAsync(invocation, session, client, path, isStream);
+                var version = await SaveAsync(invocation, session, client, path, isStream);
                 if (isStream)
                 {
                     session.Console.WriteErrorLine($"Snapshot written to {path}");
@@ -49,11 +50,16 @@ internal static class SnapshotSaveCommand
                 }
 
                 session.Console.WriteLine($"Snapshot saved at {path}");
+                if (version.Length > 0 && invocation.Release.HasNewMessages)
+                {
+                    session.Console.WriteLine($"Server version {version}");
+                }
             },
             ExitCodes.Interrupted);
     }
 
-    private static async Task SaveAsync(
+    // Returns the storage version that the member has sent with a file; empty if there is none.
+    private static async Task<string> SaveAsync(
         Invocation invocation, CommandSession session, EtcdClient client, string path, bool isStream)
     {
         using var signals = new SignalScope(invocation.Cancellation);
@@ -62,15 +68,20 @@ internal static class SnapshotSaveCommand
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(signals.Token);
         if (invocation.Changed(GlobalFlags.CommandTimeout))
         {
-            Limit(limit, session.CommandTimeout);
+            CommandTimeouts.CancelAfter(limit, session.CommandTimeout);
         }
 
         try
         {
-            await (isStream
-                ? new BackupStream(path).RunAsync(client, limit.Token)
-                : new BackupDownload(session.Console, RealDisk.Instance, session.Endpoints[0], path)
-                    .RunAsync(client, limit.Token));
+            if (isStream)
+            {
+                await new BackupStream(path).RunAsync(client, limit.Token);
+                return "";
+            }
+
+            var download = new BackupDownload(session.Console, RealDisk.Instance, session.Endpoints[0], path);
+            await download.RunAsync(client, limit.Token);
+            return download.Version;
         }
         catch (OperationCanceledException) when (signals.IsSignalled)
         {
@@ -79,19 +90,6 @@ internal static class SnapshotSaveCommand
         catch (OperationCanceledException)
         {
             throw new ExitException(ExitCodes.Interrupted, "context deadline exceeded");
-        }
-    }
-
-    // Timers take at most 24 days. A longer limit is ignored.
-    private static void Limit(CancellationTokenSource limit, TimeSpan time)
-    {
-        if (time <= TimeSpan.Zero)
-        {
-            limit.Cancel();
-        }
-        else if (time.TotalMilliseconds <= int.MaxValue)
-        {
-            limit.CancelAfter(time);
         }
     }
 }

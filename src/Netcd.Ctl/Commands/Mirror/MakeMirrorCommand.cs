@@ -98,6 +98,7 @@ internal static class MakeMirrorCommand
             Endpoints = [invocation.Arguments[0]],
             Username = user,
             Password = password,
+            Token = null,
             Tls = ClientSettings.Tls(
                 new EtcdTlsOptions
                 {

@@ -1,0 +1,30 @@
+using Netcd.CommandLine;
+using Netcd.Ctl.Commands.Kv;
+using Netcd.Ctl.Commands.Maintenance;
+using Netcd.Ctl.Session;
+
+namespace Netcd.Ctl;
+
+/// <summary>
+/// The commands and flags that etcdctl got after 3.5. They always work, but they are hidden unless a later release is
+/// selected, because the default help pages must equal those of 3.5. Nothing else in the tree is hidden.
+/// </summary>
+internal static class LaterAdditions
+{
+    public static void Show(Command command, ToolsRelease release)
+    {
+        command.IsHidden &= !release.ShowsAdditionsOf(MinorOf(command.Name));
+        foreach (var flag in command.Flags.Sorted.Concat(command.PersistentFlags.Sorted))
+        {
+            flag.IsHidden &= !release.ShowsAdditionsOf(MinorOf(flag.Name));
+        }
+
+        foreach (var child in command.Children)
+        {
+            Show(child, release);
+        }
+    }
+
+    private static int MinorOf(string name) =>
+        name is OptionsCommand.Name or GetCommand.StreamFlag or GlobalFlags.Token ? 7 : 6;
+}
