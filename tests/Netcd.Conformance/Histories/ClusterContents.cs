@@ -1,4 +1,3 @@
-using System.Text.Json;
 using Netcd.Client;
 using Netcd.Grpc;
 using Netcd.Proto.EtcdServer;
@@ -17,15 +16,13 @@ internal sealed class ClusterContents
     // Kinds of lines that are equal for all members.
     private static readonly string[] AgreedKinds = ["version", "revision", "members", "hash"];
 
-    private static readonly HttpClient Http = new() { Timeout = TimeSpan.FromSeconds(5) };
-
     private readonly SortedDictionary<string, string> _lines = new(StringComparer.Ordinal);
+
+    private readonly int _version;
 
     private bool _isLate;
 
-    private ClusterContents()
-    {
-    }
+    private ClusterContents(int version) => _version = version;
 
     public IEnumerable<string> Lines => _lines.Select(line => $"{line.Key}: {line.Value}");
 
@@ -41,7 +38,7 @@ internal sealed class ClusterContents
     /// Whether the cluster has the version that its members allow: the leader raises it some seconds after the last old
     /// member is gone.
     /// </summary>
-    public bool HasNewestVersion => Of("version").All(version => version == "3.5.0");
+    public bool HasNewestVersion => Of("version").All(text => text == Describe($"3.{_version}.0", $"3.{_version}.0"));
 
     /// <summary>Whether some of the members serve the same.</summary>
     public bool IsAgreedAmong(IReadOnlyCollection<HistoryMember> members) =>
@@ -50,7 +47,7 @@ internal sealed class ClusterContents
 
     public static async Task<ClusterContents> ReadAsync(HistoryCluster cluster)
     {
-        var state = new ClusterContents();
+        var state = new ClusterContents(Math.Max(cluster.Version, Releases.Base));
         foreach (var member in cluster.Startable.Where(member => member.IsRunning))
         {
             await state.ReadMemberAsync(cluster, member);
@@ -74,8 +71,8 @@ internal sealed class ClusterContents
     {
         await AddAsync($"version {member.Name}", async () =>
         {
-            using var answer = JsonDocument.Parse(await Http.GetStringAsync($"{member.ClientUrl}/version"));
-            return answer.RootElement.GetProperty("etcdcluster").GetString()!;
+            var versions = await member.ReadVersionsAsync();
+            return Describe(versions.Cluster, versions.Storage);
         });
         if (member.HasDisputedRole || (member.IsLearner && cluster.IsAuthOn))
         {
@@ -111,6 +108,9 @@ internal sealed class ClusterContents
             return $"{hash.Hash:x8} compacted={hash.CompactRevision}";
         });
     }
+
+    private string Describe(string cluster, string storage) =>
+        _version > Releases.Base ? $"{cluster} storage={storage}" : cluster;
 
     private static string Describe(Member member, HashSet<ulong> disputed) =>
         $"{member.ID:x} {member.Name} peers=[{string.Join(',', member.PeerURLs.Order(StringComparer.Ordinal))}] "

@@ -16,16 +16,34 @@ internal static class History
     private const ulong StepSeed = 0x9E3779B97F4A7C15;
 
     private static readonly HistoryStep[] Table =
-        [.. MembershipSteps.All, .. ProcessSteps.All, .. RecoverySteps.All, .. StoreSteps.All, .. AuthSteps.All];
+    [
+        .. MembershipSteps.All, .. ProcessSteps.All, .. RecoverySteps.All, .. StoreSteps.All, .. AuthSteps.All,
+        .. VersionSteps.All,
+    ];
 
-    /// <param name="seed">The same seed gives the same steps.</param>
+    // The programs that create a cluster. The newer releases follow, if the history may use them.
+    private static readonly ServerKind[] Founders =
+    [
+        ServerKind.Go3423, ServerKind.Go3423, ServerKind.Go3516, ServerKind.Go3516, ServerKind.Go3516, ServerKind.Go,
+        ServerKind.Netcd,
+    ];
+
+    private static readonly ServerKind[] NewerFounders =
+    [
+        ServerKind.Go, ServerKind.Go, ServerKind.Go, ServerKind.Netcd, ServerKind.Netcd, ServerKind.Netcd,
+        ServerKind.Go36, ServerKind.Go36, ServerKind.Go36, ServerKind.Go36,
+        ServerKind.Go37, ServerKind.Go37, ServerKind.Go37,
+    ];
+
+    /// <param name="seed">The same seed gives the same steps, with the same releases.</param>
+    /// <param name="newest">The minor number of the newest Go release to use.</param>
     /// <param name="parent">The folder in which the history creates its own folder while it runs.</param>
     /// <param name="keepsFailed">Whether to keep the data directories after a difference.</param>
-    public static async Task<HistoryResult> RunAsync(ulong seed, string parent, bool keepsFailed)
+    public static async Task<HistoryResult> RunAsync(ulong seed, int newest, string parent, bool keepsFailed)
     {
         var folder = Directory.CreateDirectory(Path.Combine(parent, $"history-{seed}")).FullName;
         var result = new HistoryResult(seed);
-        var cluster = new HistoryCluster(folder);
+        var cluster = new HistoryCluster(folder, newest);
         var clock = Stopwatch.StartNew();
         try
         {
@@ -41,6 +59,7 @@ internal static class History
         {
             await cluster.DisposeAsync();
             result.Steps = cluster.Steps;
+            result.Version = Math.Max(cluster.Version, Releases.Base);
             result.Duration = clock.Elapsed;
             if (result.Difference is null || !keepsFailed)
             {
@@ -70,8 +89,8 @@ internal static class History
 
     private static async Task CreateAsync(HistoryCluster cluster, Prng random)
     {
-        var kind = HistoryCluster.Pick(
-            random, [ServerKind.Go3423, ServerKind.Go3423, ServerKind.Go3516, ServerKind.Go3516, ServerKind.Go3516, ServerKind.Go, ServerKind.Netcd]);
+        var newer = NewerFounders.Where(kind => cluster.Newest > Releases.Base && !(Releases.MinorOf(kind) > cluster.Newest));
+        var kind = HistoryCluster.Pick(random, Founders.Concat(newer));
         var size = HistoryCluster.Pick(random, [1, 1, 2, 3, 3]);
         var snapshotCount = ProcessSteps.AnySnapshotCount(random);
         var servesV2 = random.Percent(15);
@@ -84,8 +103,20 @@ internal static class History
 
         cluster.Members.ForEach(member => member.InitialCluster = cluster.InitialCluster());
         cluster.Note($"created with {size} members of {kind}, snapshot count {snapshotCount}{(servesV2 ? ", with version 2" : "")}");
+        if (cluster.HasNewerThanBase && random.Percent(40))
+        {
+            // netcd founds the cluster together with that release, or alone at its version.
+            foreach (var member in cluster.Members.Take(random.Next(1, size)))
+            {
+                member.MaxClusterVersion = Releases.MinorOf(kind) ?? Releases.Base;
+                member.Kind = ServerKind.Netcd;
+                cluster.Note($"{member.Name} runs netcd instead, up to version 3.{member.MaxClusterVersion}");
+            }
+        }
+
         await cluster.StartAsync(cluster.Members);
         await cluster.ReadIdsAsync();
+        await VersionSteps.SettleAsync(cluster);
     }
 
     private static HistoryStep Choose(HistoryCluster cluster, Prng random)
@@ -110,6 +141,7 @@ internal static class History
                 await TryAsync(cluster, "members", cluster.ReadMembersAsync);
             }
 
+            await TryAsync(cluster, "version", () => VersionSteps.SettleAsync(cluster));
             await TryAsync(cluster, "writes", () => StoreSteps.WriteAsync(cluster, random, random.Next(1, 8)));
             return true;
         }

@@ -7,7 +7,8 @@ namespace Netcd.Conformance.Histories;
 
 /// <summary>The cluster of a history: its members, and the list of steps that created it.</summary>
 /// <param name="folder">Its data directories are in sub-folders: the original, and one for each copy.</param>
-internal sealed class HistoryCluster(string folder) : IAsyncDisposable
+/// <param name="newest">The minor number of the newest Go release that the history may use.</param>
+internal sealed class HistoryCluster(string folder, int newest) : IAsyncDisposable
 {
     /// <summary>The folder with the original data directories.</summary>
     public const string Original = "original";
@@ -23,6 +24,21 @@ internal sealed class HistoryCluster(string folder) : IAsyncDisposable
 
     /// <summary>The sub-folder whose data directories the members run on.</summary>
     public string Copy { get; set; } = Original;
+
+    public int Newest => newest;
+
+    /// <summary>The minor number of the cluster version. Histories without etcd 3.6 do not read it.</summary>
+    public int Version { get; set; }
+
+    /// <summary>Whether the cluster version, or the Go release of a member, is 3.6 or later.</summary>
+    public bool HasNewerThanBase =>
+        Version > Releases.Base || Members.Any(member => Releases.MinorOf(member.Kind) > Releases.Base);
+
+    /// <summary>Whether members may still read entries of etcd 3.5 or older, at which etcd 3.7 panics.</summary>
+    public bool HasVersion2Entries { get; set; }
+
+    /// <summary>Whether netcd has run any member, including those that are gone.</summary>
+    public bool HasRunNetcd { get; private set; }
 
     public bool IsAuthOn { get; private set; }
 
@@ -85,19 +101,25 @@ internal sealed class HistoryCluster(string folder) : IAsyncDisposable
     }
 
     /// <summary>
-    /// Starts members at once. If one that netcd runs does not become ready, the newest Go etcd tries the same data: if it
-    /// starts, that is a difference.
+    /// Starts members at once. If one that netcd runs does not become ready, Go etcd tries the same data: if it starts,
+    /// that is a difference. So is a start of etcd 3.6 or 3.7 that fails in a cluster in which netcd has run.
     /// </summary>
     public async Task StartAsync(IReadOnlyList<HistoryMember> members, params string[] flags)
     {
         foreach (var member in members)
         {
+            HasRunNetcd |= member.Kind == ServerKind.Netcd;
+            HasVersion2Entries |= Releases.MinorOf(member.Kind) <= Releases.Base;
             member.Launch(PathOf(Copy), flags);
         }
 
         try
         {
             await Task.WhenAll(members.Select(member => member.WaitReadyAsync()));
+        }
+        catch (InvalidOperationException problem) when (HasRunNetcd && HasNewerThanBase)
+        {
+            throw new DifferenceException($"a member does not start:\n{HistoryResult.Excerpt(problem.Message)}");
         }
         catch (InvalidOperationException problem) when (members.Any(member => member.Kind == ServerKind.Netcd))
         {

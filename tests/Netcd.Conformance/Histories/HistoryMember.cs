@@ -1,4 +1,5 @@
 using System.Globalization;
+using System.Text.Json;
 using Netcd.Client;
 using Netcd.Conformance.Infrastructure;
 
@@ -16,6 +17,8 @@ internal sealed class HistoryMember(string name, ServerKind kind, int clientPort
 
     // Enough for several members that start at once on a busy machine.
     private static readonly TimeSpan ReadyLimit = TimeSpan.FromSeconds(40);
+
+    private static readonly HttpClient Http = new() { Timeout = TimeSpan.FromSeconds(5) };
 
     private EtcdServer? _server;
     private bool _shouldRun;
@@ -45,7 +48,10 @@ internal sealed class HistoryMember(string name, ServerKind kind, int clientPort
 
     public int SnapshotCount { get; set; }
 
-    /// <summary>Whether Go etcd serves v2 requests. If so, it writes each <c>GET /health</c> to the log.</summary>
+    /// <summary>The minor number in netcd's flag <c>--max-cluster-version</c>.</summary>
+    public int MaxClusterVersion { get; set; } = Releases.Base;
+
+    /// <summary>Whether Go etcd up to 3.5 serves v2 requests. If so, it writes each <c>GET /health</c> to the log.</summary>
     public bool ServesV2 { get; set; }
 
     public string ClientUrl => $"http://127.0.0.1:{clientPort}";
@@ -102,9 +108,14 @@ internal sealed class HistoryMember(string name, ServerKind kind, int clientPort
             arguments.Add($"--snapshot-count={SnapshotCount.ToString(CultureInfo.InvariantCulture)}");
         }
 
-        if (ServesV2 && Kind != ServerKind.Netcd)
+        if (ServesV2 && Releases.MinorOf(Kind) <= Releases.Base)
         {
             arguments.Add("--enable-v2=true");
+        }
+
+        if (Kind == ServerKind.Netcd && MaxClusterVersion != Releases.Base)
+        {
+            arguments.Add($"--max-cluster-version=3.{MaxClusterVersion}");
         }
 
         _shouldRun = true;
@@ -114,6 +125,14 @@ internal sealed class HistoryMember(string name, ServerKind kind, int clientPort
 
     /// <summary>Waits until the process serves clients. Kills it if that takes too long.</summary>
     public Task WaitReadyAsync() => _server!.WaitReadyAsync(ReadyLimit); // Launched before.
+
+    /// <summary>Reads <c>/version</c>. etcd reports a storage version since 3.6.</summary>
+    public async Task<(string Cluster, string Storage)> ReadVersionsAsync()
+    {
+        using var answer = JsonDocument.Parse(await Http.GetStringAsync($"{ClientUrl}/version"));
+        string Read(string name) => answer.RootElement.TryGetProperty(name, out var value) ? value.ToString() : "";
+        return (Read("etcdcluster"), Read("storage"));
+    }
 
     public async Task StopAsync(bool kills)
     {

@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using System.Globalization;
 using System.Runtime.InteropServices;
+using Netcd.Conformance.Infrastructure;
 
 namespace Netcd.Conformance.Histories;
 
@@ -37,7 +38,7 @@ internal static class HistoryProgram
         using var terminate = PosixSignalRegistration.Create(PosixSignal.SIGTERM, Stop);
         var summary = new HistorySummary();
         var clock = Stopwatch.StartNew();
-        await HistoryRun.RunAsync(first, count, jobs, folder, keeps, result =>
+        await HistoryRun.RunAsync(first, count, Releases.Newest, jobs, folder, keeps, result =>
         {
             summary.Add(result);
             if (shows || result.Difference is not null || result.Void is not null)
@@ -51,6 +52,11 @@ internal static class HistoryProgram
             }
         }, stop.Token);
         Console.WriteLine(summary);
+        if (OptionalReleases.LeftOut(ServerKind.Go36, ServerKind.Go37) is { } leftOut)
+        {
+            Console.WriteLine($"releases after 3.{Releases.Newest}: {leftOut}");
+        }
+
         if (!Directory.EnumerateFileSystemEntries(folder).Any())
         {
             Directory.Delete(folder);

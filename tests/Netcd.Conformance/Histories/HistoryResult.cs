@@ -28,6 +28,9 @@ internal sealed class HistoryResult(ulong seed)
 
     public IReadOnlyList<(string Member, string Log)> Logs { get; set; } = [];
 
+    /// <summary>The minor number of the cluster version at which netcd takes over.</summary>
+    public int Version { get; set; }
+
     public TimeSpan Duration { get; set; }
 
     public override string ToString()

@@ -7,7 +7,7 @@ internal static class HistoryRun
     /// Reports each result when it is available, one after another. A cancellation takes effect between histories.
     /// </summary>
     public static async Task RunAsync(
-        ulong first, ulong count, int jobs, string folder, bool keepsFailed,
+        ulong first, ulong count, int newest, int jobs, string folder, bool keepsFailed,
         Action<HistoryResult> report, CancellationToken stop)
     {
         var gate = new Lock();
@@ -27,7 +27,7 @@ internal static class HistoryRun
                     seed = next++;
                 }
 
-                var result = await History.RunAsync(seed, folder, keepsFailed);
+                var result = await History.RunAsync(seed, newest, folder, keepsFailed);
                 lock (gate)
                 {
                     report(result);

@@ -6,6 +6,7 @@ namespace Netcd.Conformance.Histories;
 internal sealed class HistorySummary
 {
     private readonly SortedDictionary<string, (int Done, int Refused)> _steps = new(StringComparer.Ordinal);
+    private readonly SortedDictionary<int, int> _versions = [];
     private readonly List<ulong> _failed = [];
     private TimeSpan _total;
     private int _void;
@@ -18,6 +19,7 @@ internal sealed class HistorySummary
     {
         Count++;
         _total += result.Duration;
+        _versions[result.Version] = _versions.GetValueOrDefault(result.Version) + 1;
         _void += result.Void is null ? 0 : 1;
         if (result.Difference is not null)
         {
@@ -46,7 +48,9 @@ internal sealed class HistorySummary
         }
 
         text.Length--;
-        text.AppendLine().AppendLine($"{_total.TotalSeconds / Math.Max(Count, 1):f1} s for one history");
+        var versions = _versions.Select(pair => $"{pair.Value} at 3.{pair.Key}");
+        text.AppendLine().AppendLine($"cluster versions at the end: {string.Join(", ", versions)}");
+        text.AppendLine($"{_total.TotalSeconds / Math.Max(Count, 1):f1} s for one history");
         text.Append($"{Count} histories, {Differences} differences, {_void} that Go does not take over");
         return _failed.Count == 0 ? text.ToString() : $"{text}\ndifferent: {string.Join(' ', _failed)}";
     }

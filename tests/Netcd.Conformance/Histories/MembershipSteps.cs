@@ -175,6 +175,7 @@ internal static class MembershipSteps
     private static async Task ReplaceAsync(HistoryCluster cluster, Prng random)
     {
         var former = await RemoveAnyAsync(cluster, random);
+        await VersionSteps.SettleAsync(cluster);
         var member = await AnnounceAsync(cluster, random, former.IsLearner, former.Name);
         await StartAsync(cluster, member);
     }

@@ -29,10 +29,8 @@ internal static class ProcessSteps
     public static ServerKind AnyKind(HistoryCluster cluster, Prng random, HistoryMember? except = null)
     {
         var hasOld = cluster.Members.Any(member => member != except && member.Kind == ServerKind.Go3423);
-        ServerKind[] choices = hasOld
-            ? [ServerKind.Go3423, ServerKind.Go3516, ServerKind.Go, ServerKind.Netcd]
-            : [ServerKind.Go3516, ServerKind.Go, ServerKind.Netcd];
-        return HistoryCluster.Pick(random, choices);
+        var choices = Releases.Choices(cluster);
+        return HistoryCluster.Pick(random, hasOld ? [ServerKind.Go3423, .. choices] : choices);
     }
 
     private static async Task ChangeReleaseAsync(HistoryCluster cluster, Prng random)
@@ -43,18 +41,21 @@ internal static class ProcessSteps
 
     private static async Task ChangeAllReleasesAsync(HistoryCluster cluster, Prng random)
     {
-        var kind = HistoryCluster.Pick(random, [ServerKind.Go3516, ServerKind.Go, ServerKind.Netcd]);
+        var kind = HistoryCluster.Pick(random, Releases.Choices(cluster));
         foreach (var member in cluster.Running.ToList())
         {
             await RunAsAsync(cluster, member, kind, random.Percent(20));
         }
     }
 
-    // If the release rejects the data, the previous release runs the member again.
-    private static async Task RunAsAsync(HistoryCluster cluster, HistoryMember member, ServerKind kind, bool kills)
+    /// <summary>If the release rejects the data, the previous release runs the member again.</summary>
+    public static async Task RunAsAsync(HistoryCluster cluster, HistoryMember member, ServerKind kind, bool kills)
     {
         var former = member.Kind;
-        cluster.Note($"{member} {(kills ? "killed" : "stopped")}, started as {kind}");
+        var flag = kind == ServerKind.Netcd && member.MaxClusterVersion > Releases.Base
+            ? $" up to version 3.{member.MaxClusterVersion}"
+            : "";
+        cluster.Note($"{member} {(kills ? "killed" : "stopped")}, started as {kind}{flag}");
         await member.StopAsync(kills);
         member.Kind = kind;
         try

@@ -6,8 +6,6 @@ namespace Netcd.Conformance.Histories;
 /// <summary>Creates a new cluster from a backup or from the data of one member.</summary>
 internal static class RecoverySteps
 {
-    private static readonly ServerKind[] Tools = [ServerKind.Go3423, ServerKind.Go3516, ServerKind.Go, ServerKind.Netcd];
-
     public static readonly HistoryStep[] All =
     [
         new("restore", 8, _ => true, RestoreAsync),
@@ -38,7 +36,7 @@ internal static class RecoverySteps
         }
 
         await ChangeMembersAsync(cluster, random);
-        var tool = HistoryCluster.Pick(random, Tools);
+        var tool = HistoryCluster.Pick(random, SnapshotTools.Choices(cluster));
         foreach (var member in cluster.Members)
         {
             cluster.DeleteData(member);
@@ -50,13 +48,14 @@ internal static class RecoverySteps
         }
 
         cluster.Note($"restored with the tool of {tool} as {string.Join(", ", cluster.Members)}");
+        cluster.HasVersion2Entries = false;
         await cluster.StartAsync(cluster.Members);
         await cluster.ReadIdsAsync();
     }
 
     private static async Task SaveAsync(HistoryCluster cluster, Prng random, HistoryMember source, string snapshot)
     {
-        var tool = HistoryCluster.Pick(random, Tools);
+        var tool = HistoryCluster.Pick(random, SnapshotTools.Choices(cluster));
         string[] user = cluster.IsAuthOn ? [$"--user=root:{HistoryMember.RootPassword}"] : [];
         await RunAsync(
             SnapshotTools.Saver(tool), [$"--endpoints={source.ClientUrl}", .. user, "snapshot", "save", snapshot]);

@@ -6,8 +6,8 @@ using Netcd.Conformance.Infrastructure;
 namespace Netcd.Conformance.Histories;
 
 /// <summary>
-/// Runs copies of a cluster's data: one with the newest Go etcd, in which netcd then replaces one member, and one with
-/// only netcd. All of them must serve the same data as Go.
+/// Runs copies of a cluster's data: one with the Go etcd of its cluster version, in which netcd then replaces one member,
+/// and one with only netcd. All of them must serve the same data as Go.
 /// </summary>
 /// <param name="cluster">The cluster, which is still running.</param>
 /// <param name="random">Determines how each member is stopped, and which member netcd replaces.</param>
@@ -20,6 +20,8 @@ internal sealed class Takeover(HistoryCluster cluster, Prng random, bool keepsOr
     private static readonly TimeSpan MatchLimit = TimeSpan.FromSeconds(25);
 
     private static readonly TimeSpan PauseMin = TimeSpan.FromMilliseconds(50);
+
+    private ServerKind Go => Releases.For(cluster.Version);
 
     /// <summary>Returns why Go does not start with the data, or null if the comparison took place.</summary>
     public async Task<string?> RunAsync()
@@ -44,14 +46,17 @@ internal sealed class Takeover(HistoryCluster cluster, Prng random, bool keepsOr
             Directory.Move(cluster.PathOf(HistoryCluster.Original), cluster.PathOf("netcd"));
         }
 
+        // netcd keeps the cluster version that it finds, without a flag.
+        cluster.Members.ForEach(member => member.MaxClusterVersion = Releases.Base);
         cluster.Copy = "go";
         ClusterContents expected;
         try
         {
-            await StartAllAsync(ServerKind.Go);
+            await StartAllAsync(Go);
             expected = await SettleAsync();
         }
-        catch (Exception problem) when (problem is InvalidOperationException or DifferenceException)
+        catch (Exception problem) when (problem is InvalidOperationException
+            || (problem is DifferenceException && !(cluster.HasRunNetcd && cluster.HasNewerThanBase)))
         {
             return HistoryResult.Excerpt(problem.Message);
         }
@@ -81,7 +86,7 @@ internal sealed class Takeover(HistoryCluster cluster, Prng random, bool keepsOr
     private string BlameForDisagreement(string situation, ClusterContents state)
     {
         var text = $"{situation}, but they disagree:\n  {string.Join("\n  ", state.Lines)}";
-        var isLateGo = cluster.Running.All(member => member.Kind == ServerKind.Go) && state.IsAgreedAmong(cluster.Members);
+        var isLateGo = cluster.Running.All(member => member.Kind == Go) && state.IsAgreedAmong(cluster.Members);
         var isGoAlone = !state.IsAgreedAmong([.. cluster.Members.Where(member => !member.HasRunNetcd)]);
         return isLateGo || isGoAlone ? text : throw new DifferenceException(text);
     }
@@ -224,7 +229,7 @@ internal sealed class Takeover(HistoryCluster cluster, Prng random, bool keepsOr
     {
         var expected = await SettleAsync();
         await StopAllAsync();
-        await StartAllAsync(ServerKind.Go);
+        await StartAllAsync(Go);
         await MatchAsync(expected, "back to Go after netcd");
     }
 }
