@@ -73,12 +73,25 @@ internal sealed class Housekeeper
     // If the data has an older version, its log must be readable by an older program.
     private void SettleStorageVersionNow()
     {
+        var backend = _core.Parts.Backend;
+        string target;
+
         // The applier lowers the cluster's version and forces the snapshot within one section.
-        using var section = _core.Parts.Backend.EnterWrite();
-        if (!Snapshots.IsSavePending
-            && StoredVersion.Settle(_core.Parts.Store, _core.ClusterVersion, _core.Options.Log)
-            && _core.Parts.Cluster.DowngradeTarget is { Length: > 0 } target)
+        using (backend.EnterWrite())
         {
+            if (Snapshots.IsSavePending
+                || !StoredVersion.Settle(_core.Parts.Store, _core.ClusterVersion, _core.Options.Log))
+            {
+                return;
+            }
+
+            target = _core.Parts.Cluster.DowngradeTarget;
+        }
+
+        if (target.Length > 0)
+        {
+            // The older program reads the version from the file, also if this one is killed now.
+            backend.Commit();
             _core.Log(
                 RaftLogLevel.Information,
                 "The server is ready to downgrade",

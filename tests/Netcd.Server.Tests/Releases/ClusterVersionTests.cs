@@ -2,6 +2,7 @@ using Netcd.Base.Records;
 using Netcd.Server.Requests;
 using Netcd.Server.Tests.Cluster;
 using Netcd.Server.Versions;
+using Netcd.Store.Schema;
 
 namespace Netcd.Server.Tests.Releases;
 
@@ -30,6 +31,11 @@ public sealed class ClusterVersionTests
 
             // The older program must not find the entry that raised the version.
             Assert.All(Enumerable.Range(0, 3), i => Assert.Empty(StoredLog.AfterSnapshot(cluster.DiskOf(i))));
+
+            // Nor the newer storage version, even after a crash.
+            Assert.All(Enumerable.Range(0, 3), i => Assert.Equal(
+                target == "3.5.0" ? null : target,
+                DatabaseOutline.Read(cluster.DiskOf(i).CrashKeepNothing(), "/data/member/snap/db")?.StorageVersion));
             cluster.Until(cluster[0].Ask(InternalRequestKind.DowngradeInfoSet, []));
         }
     }
