@@ -126,6 +126,8 @@ internal sealed class HistoryMember(string name, ServerKind kind, int clientPort
     /// <summary>Waits until the process serves clients. Kills it if that takes too long.</summary>
     public Task WaitReadyAsync() => _server!.WaitReadyAsync(ReadyLimit); // Launched before.
 
+    public Task WaitForLogAsync(string text, TimeSpan limit) => _server!.WaitForLogAsync(text, limit); // Launched before.
+
     /// <summary>Reads <c>/version</c>. etcd reports a storage version since 3.6.</summary>
     public async Task<(string Cluster, string Storage)> ReadVersionsAsync()
     {

@@ -116,7 +116,11 @@ internal static class VersionSteps
         {
             member.MaxClusterVersion = Releases.Base;
             var kind = random.Percent(percentOfNetcd) ? ServerKind.Netcd : Releases.For(target);
-            await ProcessSteps.RunAsAsync(cluster, member, kind, random.Percent(20));
+            await member.WaitForLogAsync("The server is ready to downgrade", Limit);
+
+            // Go logs that line before the storage version is in its file.
+            var kills = random.Percent(40) && member.Kind == ServerKind.Netcd;
+            await ProcessSteps.RunAsAsync(cluster, member, kind, kills);
         }
 
         await EndDowngradeAsync(cluster.AnyVoter(random));
