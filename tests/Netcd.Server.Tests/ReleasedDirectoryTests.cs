@@ -17,6 +17,7 @@ public sealed class ReleasedDirectoryTests
     [InlineData("netcd-d163c43-v36", "root= u=app", "v36/m1 v36/m2 v36/m3")]
     [InlineData("netcd-d163c43-special", "alice=reader", "beside-etcd/data", "compacting/data")]
     [InlineData("netcd-format-3", "alice=reader", "after-etcd/data")]
+    [InlineData("netcd-format-4", "alice=reader", "after-etcd/data", "v37/data")]
     public void Every_member_has_all_its_data_and_continues_each_key(
         string fixture, string users, params string[] clusters)
     {

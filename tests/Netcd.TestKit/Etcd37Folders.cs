@@ -3,7 +3,7 @@ using System.IO.Compression;
 
 namespace Netcd.TestKit;
 
-/// <summary>Some folders of the fixture of etcd 3.7.1, which is too large to unpack as a whole.</summary>
+/// <summary>Some folders of the fixtures of etcd 3.7.1.</summary>
 public class Etcd37Folders : IDisposable
 {
     private readonly TemporaryDirectory _directory = new();
@@ -11,17 +11,9 @@ public class Etcd37Folders : IDisposable
     /// <summary>Unpacks the files whose paths have one of these beginnings, such as <c>outputs/</c>.</summary>
     public Etcd37Folders(params string[] beginnings)
     {
-        using var file = File.OpenRead(Fixtures.Path("etcd-3.7.1-data.tar.gz"));
-        using var gzip = new GZipStream(file, CompressionMode.Decompress);
-        using var tar = new TarReader(gzip);
-        while (tar.GetNextEntry() is { } entry)
+        foreach (var archive in beginnings.Select(ArchiveOf).Distinct())
         {
-            if (entry.EntryType != TarEntryType.Directory
-                && beginnings.Any(beginning => entry.Name.StartsWith(beginning, StringComparison.Ordinal)))
-            {
-                new FileInfo(Path(entry.Name)).Directory?.Create();
-                entry.ExtractToFile(Path(entry.Name), overwrite: false);
-            }
+            Unpack(archive, beginnings);
         }
     }
 
@@ -47,5 +39,24 @@ public class Etcd37Folders : IDisposable
     {
         _directory.Dispose();
         GC.SuppressFinalize(this);
+    }
+
+    private static string ArchiveOf(string path) =>
+        path.Split('/')[0] is ("clean" or "crash" or "downgraded" or "upgraded") and var folder ? folder : "records";
+
+    private void Unpack(string archive, string[] beginnings)
+    {
+        using var file = File.OpenRead(Fixtures.Path($"etcd-3.7.1-{archive}.tar.gz"));
+        using var gzip = new GZipStream(file, CompressionMode.Decompress);
+        using var tar = new TarReader(gzip);
+        while (tar.GetNextEntry() is { } entry)
+        {
+            if (entry.EntryType != TarEntryType.Directory
+                && beginnings.Any(beginning => entry.Name.StartsWith(beginning, StringComparison.Ordinal)))
+            {
+                new FileInfo(Path(entry.Name)).Directory?.Create();
+                entry.ExtractToFile(Path(entry.Name), overwrite: false);
+            }
+        }
     }
 }

@@ -23,33 +23,6 @@ public static class Fixtures
         TarFile.ExtractToDirectory(gzip, directory, overwriteFiles: false);
     }
 
-    /// <summary>Unpacks one folder of a <c>.tar.gz</c> fixture into a directory, and returns its path there.</summary>
-    public static string UnpackFolder(string name, string folder, string directory)
-    {
-        using var file = File.OpenRead(Path(name));
-        using var gzip = new GZipStream(file, CompressionMode.Decompress);
-        using var tar = new TarReader(gzip);
-        var target = $"{directory}/{folder}";
-        while (tar.GetNextEntry() is { } entry)
-        {
-            if (!entry.Name.StartsWith(folder + "/", StringComparison.Ordinal))
-            {
-                if (Directory.Exists(target))
-                {
-                    break;
-                }
-            }
-            else if (entry.DataStream is not null)
-            {
-                var path = $"{directory}/{entry.Name}";
-                Directory.CreateDirectory(System.IO.Path.GetDirectoryName(path) ?? directory);
-                entry.ExtractToFile(path, overwrite: false);
-            }
-        }
-
-        return target;
-    }
-
     /// <summary>Unpacks a <c>.gz</c> fixture into a file.</summary>
     public static void Gunzip(string name, string path)
     {

@@ -8,17 +8,14 @@ namespace Netcd.Conformance.Releases;
 /// <summary>Backups that etcd 3.6.14 and 3.7.1 have written are restored whole, and keep their cluster version.</summary>
 public sealed class LaterBackupTests : IDisposable
 {
-    private readonly TemporaryDirectory _directory = new();
-    private readonly string _folder;
+    private readonly Etcd37Folders _fixture = new("snapshot/");
 
-    public LaterBackupTests() => _folder = Fixtures.UnpackFolder("etcd-3.7.1-data.tar.gz", "snapshot", _directory.Path);
-
-    public void Dispose() => _directory.Dispose();
+    public void Dispose() => _fixture.Dispose();
 
     [Fact]
     public async Task Both_have_their_keys_leases_users_and_hashes()
     {
-        var expected = ReleasedData.Read(_folder);
+        var expected = ReleasedData.Read(_fixture.Path("snapshot"));
         var keys = await AssertRestoredAsync(
             "snapshot.db", "3.7.0", (expected.Revision, expected.Hash), "alice nopw root", [1001, 1002, 7587862094567890123],
             "--user=root:rootpw");
@@ -67,8 +64,8 @@ public sealed class LaterBackupTests : IDisposable
     private async Task<List<ReleasedData.Record>> AssertRestoredAsync(
         string file, string version, (long Revision, uint Hash) store, string users, long[] leases, params string[] login)
     {
-        var data = _directory.File(version);
-        var restored = await ProcessRunner.RunAsync(Programs.NetcdUtl, ["snapshot", "restore", $"{_folder}/{file}", $"--data-dir={data}"]);
+        var data = _fixture.Path(version);
+        var restored = await ProcessRunner.RunAsync(Programs.NetcdUtl, ["snapshot", "restore", _fixture.Path("snapshot/" + file), $"--data-dir={data}"]);
         Assert.True(restored.ExitCode == 0, restored.Error);
         await using var server = await EtcdServer.StartAsync(ServerKind.Netcd, data);
         using var http = new HttpClient();

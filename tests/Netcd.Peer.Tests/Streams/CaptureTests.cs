@@ -7,7 +7,7 @@ using Netcd.TestKit;
 
 namespace Netcd.Peer.Tests.Streams;
 
-/// <summary>Streams between Go etcd 3.5.30 and 3.6.14, as they were captured.</summary>
+/// <summary>Streams between members of Go etcd 3.5.30, 3.6.14 and 3.7.1, as they were captured.</summary>
 public sealed class CaptureTests : IDisposable
 {
     private static readonly MemberId Sender = new(0xf4108e3098d21e45);
@@ -22,10 +22,25 @@ public sealed class CaptureTests : IDisposable
     [Fact]
     public void Captured_streams_are_read_whole_and_those_of_3_6_written_back_to_the_same_bytes()
     {
+        var (appends, messages, compared) = ReadAll(_directory);
+        Assert.True(appends > 100 && messages > 200 && compared >= 12, $"{appends} {messages} {compared}");
+    }
+
+    // etcd 3.7 leaves out the fields that are not set.
+    [Fact]
+    public void Captured_streams_of_3_7_are_read_whole()
+    {
+        using var fixture = new Etcd37Folders("wire/");
+        var (appends, messages, _) = ReadAll(fixture.Path("wire"));
+        Assert.True(appends > 100 && messages > 200, $"{appends} {messages}");
+    }
+
+    private static (int Appends, int Messages, int Compared) ReadAll(string directory)
+    {
         var appends = 0;
         var messages = 0;
         var compared = 0;
-        foreach (var file in Directory.GetFiles(_directory, "*-resp", SearchOption.AllDirectories))
+        foreach (var file in Directory.GetFiles(directory, "*-resp", SearchOption.AllDirectories))
         {
             var request = Encoding.Latin1.GetString(File.ReadAllBytes(file[..^"resp".Length] + "req"));
             if (!request.StartsWith("GET /raft/stream/", StringComparison.Ordinal))
@@ -69,6 +84,6 @@ public sealed class CaptureTests : IDisposable
             }
         }
 
-        Assert.True(appends > 100 && messages > 200 && compared >= 12, $"{appends} {messages} {compared}");
+        return (appends, messages, compared);
     }
 }

@@ -19,8 +19,8 @@ public sealed class Etcd37DataTests
     [InlineData("upgraded",   "a b c", false)]
     public void Every_member_has_the_expected_keys_leases_users_and_hashes(string name, string members, bool hasFiles)
     {
-        using var directory = new TemporaryDirectory();
-        var top = Fixtures.UnpackFolder("etcd-3.7.1-data.tar.gz", name, directory.Path);
+        using var fixture = new Etcd37Folders(name + "/");
+        var top = fixture.Path(name);
         string[] folders = [.. members.Split(' ').Select(member => $"{top}/{member}")];
         foreach (var file in folders.SelectMany(SnapshotFiles).Where(_ => !hasFiles))
         {
