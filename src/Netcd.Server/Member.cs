@@ -43,6 +43,7 @@ public sealed class Member : IMember, IDisposable
     private readonly PeerRoster? _roster;
     private readonly PeerIntake _peerIntake = new();
     private readonly RaftLoop _raft;
+    private readonly StateMachine _state;
     private readonly Applier _applier;
     private readonly MemberUpkeep _upkeep;
     private readonly Housekeeper _housekeeper;
@@ -74,7 +75,7 @@ public sealed class Member : IMember, IDisposable
         _housekeeper = new Housekeeper(_core, boot);
         _logReader = new ChoreLoop("log reader", options.Runtime, lifetime.Fail, waitsForDisk: true);
         _upkeep = new MemberUpkeep(_core, _intake, cluster, _housekeeper);
-        _applier = NewApplier(primacy);
+        (_state, _applier) = NewApplier(primacy);
         _housekeeper.Snapshots.Remind = _applier.RemindOfSnapshot;
         _housekeeper.Snapshots.ForcedSaved = _upkeep.VersionsMayChange;
         _raft = NewRaftLoop(new RaftObserver(_core, Watchers, primacy, leaders, _upkeep, _housekeeper));
@@ -338,12 +339,16 @@ public sealed class Member : IMember, IDisposable
         _storeWorker.Dispose();
         Watchers.Dispose();
         using (_boot.Log)
+        using (_core.Parts.Backend)
         {
-            _core.Parts.Backend.Dispose();
+            if (Failure is null && _ticks is not null)
+            {
+                _housekeeper.Snapshots.SaveAtStop(_state);
+            }
         }
     }
 
-    private Applier NewApplier(LeasePrimacy primacy)
+    private (StateMachine State, Applier Applier) NewApplier(LeasePrimacy primacy)
     {
         var options = _core.Options;
         var watch = new SlowApplyMonitor(
@@ -354,7 +359,8 @@ public sealed class Member : IMember, IDisposable
         var effects = new EffectHandler(
             _core, _intake, _upkeep, _housekeeper, _storeWorker, Watchers, primacy, _roster, _leaving, unreadable,
             watch);
-        return new Applier(_core, new StateMachine(_boot, installer, options.LearnersMax, watch), effects, watch);
+        var state = new StateMachine(_boot, installer, options.LearnersMax, watch);
+        return (state, new Applier(_core, state, effects, watch));
     }
 
     private RaftLoop NewRaftLoop(RaftObserver observer)

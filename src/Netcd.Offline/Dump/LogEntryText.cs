@@ -59,7 +59,8 @@ internal sealed class LogEntryText(DumpText text)
 
     private string Describe(InternalRaftRequest request)
     {
-        foreach (var field in InternalRaftRequest.Descriptor.Fields.InFieldNumberOrder())
+        // If an entry has two requests, the one with the lower number is only there for old releases.
+        foreach (var field in InternalRaftRequest.Descriptor.Fields.InFieldNumberOrder().Reverse())
         {
             if (field.FieldType == FieldType.Message && field.Name != HeaderName
                 && field.Accessor.GetValue(request) is IMessage body)

@@ -1,3 +1,4 @@
+using System.Text.Unicode;
 using Netcd.Base;
 using Netcd.Base.Protobuf;
 using Netcd.Base.Records;
@@ -30,7 +31,7 @@ internal sealed class LogOutline(LogIndex settled)
             return null;
         }
 
-        var substitute = KindOf(entry.Data.Span) switch
+        var substitute = ReplaceableKind(entry.Data.Span) switch
         {
             InternalRequestKind.Put => Put,
             InternalRequestKind.DeleteRange => DeleteRange,
@@ -47,11 +48,13 @@ internal sealed class LogOutline(LogIndex settled)
 
     private static byte[] EmptyRequest(InternalRequestKind kind) => [(byte)(((int)kind << 3) | (int)WireType.Bytes), 0];
 
-    private static InternalRequestKind KindOf(ReadOnlySpan<byte> data)
+    private static InternalRequestKind ReplaceableKind(ReadOnlySpan<byte> data)
     {
         try
         {
-            return InternalRequestView.Parse(data).Kind;
+            // The applier must see a name that etcd 3.7 cannot read.
+            var request = InternalRequestView.Parse(data);
+            return Utf8.IsValid(request.UserName) ? request.Kind : InternalRequestKind.None;
         }
         catch (ProtoException)
         {

@@ -50,7 +50,9 @@ internal sealed class EffectHandler(
 
         if (effects.Request == InternalRequestKind.V2 || effects.HasInvalidString)
         {
-            unreadable.Applied(entry.Index, isRare: effects.Kind is not (EffectKind.None or EffectKind.V2KeyDropped));
+            var isRare = effects.Kind is not (EffectKind.None or EffectKind.V2KeyDropped)
+                || effects.Request is InternalRequestKind.AuthUserDelete or InternalRequestKind.AuthRoleDelete;
+            unreadable.Applied(entry.Index, isRare);
         }
 
         if (effects.RequestId is not { } id)
@@ -89,6 +91,11 @@ internal sealed class EffectHandler(
     {
         core.CheckApplier();
         upkeep.MembersChanged();
+        if (request.Change.Change is { Type: not ConfChangeType.RemoveNode, Context.IsEmpty: true })
+        {
+            unreadable.Applied(request.Index, isRare: true);
+        }
+
         if (request.Refusal == Refusal.None)
         {
             FollowChange(request);
@@ -206,7 +213,7 @@ internal sealed class EffectHandler(
                 break;
             case EffectKind.VersionLowered:
                 // Programs that only know the lower version must not find entries of the higher version in the log.
-                housekeeper.Snapshots.Force();
+                unreadable.Applied(entry.Index, isRare: true);
                 upkeep.VersionsMayChange();
                 break;
             case EffectKind.V2KeyDropped:

@@ -48,12 +48,14 @@ internal static class ChangeBasis
 
     /// <summary>
     /// What the leader appends instead of a follower's change whose basis no longer holds. It updates a member that
-    /// cannot exist, so every member refuses it, and the follower recognizes the id of its request.
+    /// cannot exist, so every member refuses it, and the follower recognizes the id of its request. The context must be
+    /// JSON: etcd 3.7 parses it without a check when it reads its log again.
     /// </summary>
-    internal static ConfChange OutdatedNotice(ulong requestId) =>
-        new() { Id = requestId, Type = ConfChangeType.UpdateNode, MemberId = MemberId.None };
+    internal static ConfChange OutdatedNotice(ulong requestId) => new()
+    {
+        Id = requestId, Type = ConfChangeType.UpdateNode, MemberId = MemberId.None, Context = "{}"u8.ToArray(),
+    };
 
-    /// <summary>A real update always describes its member.</summary>
     internal static bool IsOutdatedNotice(ConfChange change) =>
-        change is { Type: ConfChangeType.UpdateNode, MemberId.IsNone: true, Context.IsEmpty: true };
+        change is { Type: ConfChangeType.UpdateNode, MemberId.IsNone: true };
 }

@@ -2,6 +2,7 @@ using Netcd.Base;
 using Netcd.Base.Records;
 using Netcd.Base.TestBuilds;
 using Netcd.Raft;
+using Netcd.Server.Apply;
 using Netcd.Server.Boot;
 using Netcd.Server.Loops;
 using Netcd.Server.Waiting;
@@ -95,6 +96,20 @@ internal sealed class SnapshotKeeper(
         _isWanted = false;
         housekeeper.Post(() => Save(source));
         return true;
+    }
+
+    /// <summary>
+    /// Saves the snapshot that is still waiting when all loops have ended, because the next program may need it.
+    /// </summary>
+    internal void SaveAtStop(StateMachine state)
+    {
+        if ((_isForced || _isWanted) && state.IsWhole && state.Applied > _onDisk)
+        {
+            var source = state.Describe();
+            boot.Parts.Backend.Commit();
+            snapshots.Save(source.ToSnapshot());
+            _log.SaveSnapshot(new WalSnapshot(source.Index, source.Term, source.ConfState));
+        }
     }
 
     /// <summary>

@@ -4,8 +4,9 @@ using Netcd.Server.Shared;
 namespace Netcd.Server.Snapshots;
 
 /// <summary>
-/// Keeps entries of older programs away from etcd 3.7, which ends on them. It reads all entries after the newest
-/// snapshot in its data directory, and a new member reads all that the leader still has. Part of the applier.
+/// Keeps entries away from the releases of etcd that end on them: those of older programs from 3.7, and those of a
+/// higher cluster version from the target of a downgrade. A member reads all entries after the newest snapshot in its
+/// data directory, and a new member reads all that the leader still has. Part of the applier.
 /// </summary>
 /// <param name="snapshots">Covers them in the data directory.</param>
 /// <param name="status">Tells the raft loop which entries followers must not get.</param>
@@ -14,7 +15,7 @@ internal sealed class UnreadableEntries(SnapshotKeeper snapshots, MemberStatus s
 {
     private LogIndex _last;
 
-    /// <param name="index">An entry that etcd 3.7 cannot read.</param>
+    /// <param name="index">Such an entry, or a later one.</param>
     /// <param name="isRare">False if clients can cause any number of such entries.</param>
     internal void Applied(LogIndex index, bool isRare)
     {

@@ -26,7 +26,9 @@ internal sealed class Publisher(MemberCore core, RequestIntake intake, ChoreLoop
 
     internal bool IsPublished { get; private set; }
 
-    private EntryForm Form => MembershipRequests.FormFor(core.ClusterVersion, core.NeedsEtcd34);
+    // The version of a restored backup says nothing about the programs that run on it.
+    private EntryForm Form => MembershipRequests.FormFor(
+        core.Parts.Cluster.IsVersionRestored ? string.Empty : core.ClusterVersion, core.NeedsEtcd34);
 
     private bool LacksV2 => Form == EntryForm.WithV2 && !_hasV2;
 

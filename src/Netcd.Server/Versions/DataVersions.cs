@@ -11,14 +11,14 @@ internal static class DataVersions
         + $"one release at a time with 'etcdctl downgrade enable', down to {ServerVersion.Api}";
 
     /// <summary>
-    /// Returns the cluster version that a restored backup keeps, as it does in etcd since 3.6; null if the new cluster
-    /// determines one. <c>etcdutl migrate</c> lowers it together with the storage version.
+    /// Returns the cluster version that a restored backup keeps, as it does in etcd since 3.6; null for a backup from
+    /// before 3.5. A backup of a later release gets the version to which <c>etcdutl migrate</c> has lowered it.
     /// </summary>
     internal static Release? OfBackup(string clusterVersion, string? storageVersion) =>
-        Release.TryParse(clusterVersion, out var cluster) && Release.TryParse(storageVersion ?? "", out var storage)
-        && Release.Min(cluster, storage) is var version && !(version < StoredVersion.First)
-            ? version
-            : null;
+        !Release.TryParse(clusterVersion, out var cluster) || cluster < Release.FirstWithoutV2 ? null
+        : !(cluster > Release.Own) ? cluster
+        : Release.TryParse(storageVersion ?? string.Empty, out var storage) ? storage
+        : StoredVersion.First.Previous;
 
     /// <exception cref="MemberStartException">A later release of etcd wrote the data.</exception>
     internal static void Check(string clusterVersion, string? storageVersion)

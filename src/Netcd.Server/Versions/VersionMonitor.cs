@@ -1,3 +1,4 @@
+using Netcd.Base;
 using Netcd.Raft;
 using Netcd.Server.Peers;
 
@@ -33,7 +34,8 @@ internal sealed class VersionMonitor(
             if (Next(members) is not null && (members.Length == 1 || await host.ReadIndexAsync() == Refusal.None)
                 && Next(members) is { } next)
             {
-                await SetAsync(Read(host.ClusterVersion), next.ToString(), members.Min() < Release.FirstWithoutV2);
+                var present = host.IsVersionRestored ? null : Read(host.ClusterVersion);
+                await SetAsync(present, next.ToString(), members.Min(ProgramOf) < Release.FirstWithoutV2);
             }
         }
         finally
@@ -54,7 +56,7 @@ internal sealed class VersionMonitor(
         try
         {
             var members = await AskAllAsync();
-            if (!VersionRules.HasReached(target, members))
+            if (!VersionRules.HasReached(target, members.Select(ProgramOf)))
             {
                 return;
             }
@@ -79,26 +81,29 @@ internal sealed class VersionMonitor(
     {
         var started = host.Members.Where(member => member.Name.Length > 0).Select(AskAsync);
         var releases = await Task.WhenAll(started);
-        return releases.Any(found => found < release);
+        return releases.Any(found => ProgramOf(found) < release);
     }
 
     private static Release? Read(string text) => Release.TryParse(text, out var release) ? release : null;
 
-    private Release? Next(Release?[] members)
+    private static Release? ProgramOf(PeerVersions? answer) => Read(answer?.Server ?? string.Empty);
+
+    private Release? Next(PeerVersions?[] answers)
     {
         if (host.Leader != host.Id)
         {
             return null;
         }
 
-        var (present, answered) = (Read(host.ClusterVersion), members.Min());
-        var next = VersionRules.Next(
-            present, members.Contains(null) ? null : answered, Read(host.DowngradeTarget), highest);
+        var (present, members) = (Read(host.ClusterVersion), Array.ConvertAll(answers, ProgramOf));
+        if (host.IsVersionRestored && present is { } restored)
+        {
+            var isAwaited = answers.Any(answer => answer?.Cluster == PeerVersions.UndecidedCluster);
+            return VersionRules.AfterRestore(restored, members, isAwaited, highest);
+        }
 
-        // Older programs do not take the version from a restored backup. They wait for an entry that names one.
-        return next is null && host.IsVersionRestored && present is { } restored
-            ? Release.Min(restored, answered ?? restored)
-            : next;
+        return VersionRules.Next(
+            present, members.Contains(null) ? null : members.Min(), Read(host.DowngradeTarget), highest);
     }
 
     private async Task SetAsync(Release? present, string next, bool hasEtcd34)
@@ -125,11 +130,11 @@ internal sealed class VersionMonitor(
         }
     }
 
-    // Null for a member that could not be asked, or whose answer has no valid version.
-    private async Task<Release?[]> AskAllAsync()
+    // Null for a member that could not be asked.
+    private async Task<PeerVersions?[]> AskAllAsync()
     {
         var members = host.Members;
-        var asked = new Task<Release?>[members.Count];
+        var asked = new Task<PeerVersions?>[members.Count];
         for (var i = 0; i < asked.Length; i++)
         {
             asked[i] = AskAsync(members[i]);
@@ -138,11 +143,11 @@ internal sealed class VersionMonitor(
         return await Task.WhenAll(asked);
     }
 
-    private async Task<Release?> AskAsync(ClusterMember member)
+    private async Task<PeerVersions?> AskAsync(ClusterMember member)
     {
         if (member.Id == host.Id)
         {
-            return Release.Own;
+            return new PeerVersions(ServerVersion.Text, host.ClusterVersion);
         }
 
         if (peers is null)
@@ -157,8 +162,7 @@ internal sealed class VersionMonitor(
                 continue;
             }
 
-            var release = Read(versions.Server);
-            if (release is null)
+            if (ProgramOf(versions) is null)
             {
                 log?.Log(
                     RaftLogLevel.Warning,
@@ -167,7 +171,7 @@ internal sealed class VersionMonitor(
                     new("remote-member-version", versions.Server));
             }
 
-            return release;
+            return versions;
         }
 
         Log(RaftLogLevel.Warning, "failed to get version", "remote-member-id", member.Id);

@@ -33,6 +33,28 @@ internal static class VersionRules
         return next.Major == version.Major && version < next ? next : null;
     }
 
+    /// <summary>
+    /// Returns the first version of a cluster that was restored from a backup; null if that has to wait. It must get
+    /// into the log, because older programs do not take it from the database.
+    /// </summary>
+    /// <param name="restored">The backup's version.</param>
+    /// <param name="members">The versions of the members' programs; null for one that could not be asked.</param>
+    /// <param name="isAwaited">Whether a member has answered that it has no cluster version.</param>
+    /// <param name="highest">The highest version to which this member raises the cluster.</param>
+    internal static Release? AfterRestore(Release restored, Release?[] members, bool isAwaited, Release highest)
+    {
+        var lowest = members.Contains(null) ? null : members.Min();
+        if (restored < StoredVersion.First)
+        {
+            return Next(present: null, lowest, downgradeTarget: null, highest);
+        }
+
+        // A member that has yet to start may run an older program.
+        return lowest is not null || isAwaited
+            ? Release.Min(members.Min() ?? restored, restored < highest && lowest is not null ? highest : restored)
+            : null;
+    }
+
     /// <summary>Whether all programs have the target version of a downgrade, which is finished then.</summary>
     internal static bool HasReached(Release target, IEnumerable<Release?> members) =>
         members.All(member => member == target);

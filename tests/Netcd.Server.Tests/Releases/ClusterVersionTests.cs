@@ -81,10 +81,11 @@ public sealed class ClusterVersionTests
     [InlineData("3.7.0", "3.7.0", "3.7.0")]
     [InlineData("3.6.0", "3.6.0", "3.6.0")]
     [InlineData("3.8.0", "3.7.0", "3.7.0")] // Migrated.
-    [InlineData("3.6.0", null,    null)]
-    [InlineData("3.5.0", null,    null)]
+    [InlineData("3.7.0", "3.6.0", "3.7.0")] // As in etcd.
+    [InlineData("3.5.0", null,    "3.5.0")]
+    [InlineData("3.4.0", null,    null)]
     [InlineData("",      "3.7.0", null)]
-    public void A_restored_backup_keeps_its_version_since_3_6(string cluster, string? storage, string? kept) =>
+    public void A_restored_backup_keeps_its_version(string cluster, string? storage, string? kept) =>
         Assert.Equal(kept, DataVersions.OfBackup(cluster, storage)?.ToString());
 
     private static IEnumerable<string> Describe(Member member) =>

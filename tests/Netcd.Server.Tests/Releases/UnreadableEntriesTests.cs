@@ -1,11 +1,16 @@
+using Netcd.Base;
+using Netcd.Raft.ConfChanges;
 using Netcd.Raft.Messages;
 using Netcd.Server.Apply;
+using Netcd.Server.Membership;
+using Netcd.Server.Requests;
 using Netcd.Server.Tests.Cluster;
+using Netcd.Store.Storage;
 using Netcd.TestKit.Disk;
 
 namespace Netcd.Server.Tests.Releases;
 
-/// <summary>etcd 3.7 never gets the version 2 requests that older programs have written.</summary>
+/// <summary>No release of etcd gets the entries that would end it, such as version 2 requests for 3.7.</summary>
 public sealed class UnreadableEntriesTests
 {
     [Fact]
@@ -18,6 +23,23 @@ public sealed class UnreadableEntriesTests
 
         using var one = await TestMember.StartAsync(disk);
         Assert.DoesNotContain(StoredLog.AfterSnapshot(disk.CrashKeepNothing()), StoredLog.IsV2);
+    }
+
+    [Fact]
+    public async Task That_includes_an_applied_write_of_a_user_whose_name_is_not_UTF_8()
+    {
+        var disk = new SimDisk();
+        (await TestMember.StartAsync(disk)).Dispose();
+        var put = InternalRequestEncoder.Encode(InternalRequestKind.Put, Messages.Put("k", "v"), 1, [0xF6], 1);
+        StoredLog.Append(disk, put);
+        using (var backend = Backend.Open(disk, "/data/member/snap/db", new BackendOptions(), static failure => throw failure))
+        using (backend.EnterWrite())
+        {
+            backend.SetConsistent(backend.ConsistentIndex.Next, backend.ConsistentTerm);
+        }
+
+        using var one = await TestMember.StartAsync(disk);
+        Assert.DoesNotContain(StoredLog.AfterSnapshot(disk), entry => entry.Data.Span.SequenceEqual(put));
     }
 
     [Fact]
@@ -34,6 +56,44 @@ public sealed class UnreadableEntriesTests
         Assert.Contains(StoredLog.AfterSnapshot(cluster.DiskOf(0)), StoredLog.IsV2);
         cluster.Pass(TimeSpan.FromSeconds(2));
         Assert.Empty(StoredLog.AfterSnapshot(cluster.DiskOf(0)));
+    }
+
+    [Fact]
+    public void A_stop_saves_the_snapshot_that_had_to_wait()
+    {
+        using var cluster = TestCluster.Found(1);
+        for (var i = 0; i < 2; i++)
+        {
+            cluster.Until(cluster[0].Ask(InternalRequestKind.AuthUserGet, Messages.Of((1, new byte[] { 0xF6 }))));
+        }
+
+        Assert.Single(StoredLog.AfterSnapshot(cluster.DiskOf(0)));
+        cluster.Stop(0);
+        Assert.Empty(StoredLog.AfterSnapshot(cluster.DiskOf(0)));
+    }
+
+    [Fact]
+    public void A_snapshot_covers_the_notice_without_a_context_that_released_netcd_writes()
+    {
+        using var cluster = TestCluster.Found(1);
+        cluster.ForwardChange(ConfChangeType.UpdateNode, MemberId.None, []);
+        cluster.Settle();
+        Assert.Empty(StoredLog.AfterSnapshot(cluster.DiskOf(0)));
+        Assert.Equal("{}"u8.ToArray(), ChangeBasis.OutdatedNotice(1).Context.ToArray());
+    }
+
+    [Fact]
+    public void A_new_member_does_not_get_the_entries_from_before_a_downgrade()
+    {
+        using var cluster = TestCluster.Found(
+            3, options => options with { MaxClusterVersion = "3.7.0", StrictReconfigCheck = false });
+        var leader = cluster[cluster.Leader];
+        var raised = leader.Member.AppliedIndex;
+        cluster.Until(leader.Ask(InternalRequestKind.DowngradeInfoSet, Messages.Of((1, 1), (2, "3.6.0"))));
+        cluster.Until(() => leader.Member.ClusterVersion == "3.6.0");
+        cluster.Wait(leader.Member.Changes.AddAsync(["http://127.0.0.1:1"], isLearner: true, default));
+        cluster.Pass(TimeSpan.FromSeconds(1));
+        Assert.All(cluster.Running, one => Assert.True(one.Member.RaftLog.FirstIndex > raised));
     }
 
     [Theory]

@@ -45,15 +45,21 @@ public sealed class VersionMonitorTests
     }
 
     [Theory]
-    [InlineData("3.7.1",  "3.7.0")]
-    [InlineData("3.6.14", "3.6.0")]
-    public async Task The_version_of_a_restored_backup_is_written_to_the_log_once(string other, string expected)
+    [InlineData("3.7.0", "3.7.1",  "3.7.0",       "3.7.1",  "3.7.0")]
+    [InlineData("3.7.0", "3.7.1",  "3.7.0",       "3.6.14", "3.6.0")]
+    [InlineData("3.6.0", "3.6.14", "3.6.0",       "3.5.30", "3.5.0")] // The late member decides.
+    [InlineData("3.7.0", "3.6.14", "not_decided", "3.7.1",  "3.6.0")] // Released netcd cannot wait for it.
+    [InlineData("3.5.0", "3.7.1",  "3.5.0",       "3.4.23", "3.0.0 3.4.0")]
+    public async Task The_version_of_a_restored_backup_gets_into_the_log(
+        string restored, string early, string earlyCluster, string late, string expected)
     {
-        (_host.ClusterVersion, _host.IsVersionRestored) = ("3.7.0", true);
-        _peers.Versions = url => url == "http://m3" ? null : new PeerVersions(other, "not_decided");
+        (_host.ClusterVersion, _host.IsVersionRestored) = (restored, true);
+        _peers.Versions = url => url == "http://m3" ? null : new PeerVersions(early, earlyCluster);
+        await _monitor.SettleAsync();
+        _peers.Versions = url => new PeerVersions(url == "http://m3" ? late : early, earlyCluster);
         await _monitor.SettleAsync();
         await _monitor.SettleAsync();
-        Assert.Equal([expected], _host.Proposed);
+        Assert.Equal(expected.Split(' '), _host.Proposed);
     }
 
     [Fact]

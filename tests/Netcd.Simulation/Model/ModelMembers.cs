@@ -51,7 +51,7 @@ internal sealed record ModelMembers
     {
         var (type, id, context) = Parse(change);
         var known = Find(id);
-        if (type == RemoveNode || context.IsEmpty)
+        if (type == RemoveNode || id == 0)
         {
             return type != RemoveNode || known is null ? this : this with { All = All.Remove(known), Removed = Removed.Add(id) };
         }

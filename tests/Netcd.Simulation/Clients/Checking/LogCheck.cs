@@ -2,6 +2,7 @@ using Google.Protobuf;
 using Netcd.Base.Records;
 using Netcd.Proto.EtcdServer;
 using Netcd.Proto.Membership;
+using Netcd.Raft.ConfChanges;
 using Netcd.Server.Compaction;
 using Netcd.Simulation.Clients.Operations;
 using Netcd.Simulation.Clients.Transport;
@@ -58,6 +59,11 @@ internal sealed class LogCheck(World world, EtcdModel model, AnswerJudge judge, 
     {
         if (type != EntryType.Normal)
         {
+            if (ConfChangeCodec.Read(data) is { Type: not ConfChangeType.RemoveNode, Context.IsEmpty: true })
+            {
+                world.Fail("releases", $"etcd 3.7 ends on the change without a context in entry {model.Index + 1}");
+            }
+
             var before = model.Now.Members;
             model.ApplyConfChange(data);
             world.Trace.Note($"entry {model.Index} makes the members {model.Now.Members}");
