@@ -86,7 +86,8 @@ public sealed class BackupRestore(OfflineTools tools, RestoreOptions options)
             tools.Warn(
                 $"netcd cannot start on the restored data: it is of etcd {versions.Needed}, and netcd supports up to "
                 + $"{ServerVersion.Api}. Start that etcd on it, and lower the version with `etcdctl downgrade enable`, "
-                + $"one minor version at a time, to {ServerVersion.Api}. Then netcd can replace the members",
+                + $"one minor version at a time. Once /version shows {ServerVersion.Api}, netcd can replace the "
+                + "members",
                 new("storage-version", versions.Storage),
                 new("cluster-version", versions.Cluster));
         }

@@ -8,14 +8,14 @@ internal static class DataVersions
     /// <summary>Tells the operator of a newer cluster how to move it to this program.</summary>
     internal const string WayIn =
         $"netcd runs cluster versions up to {ServerVersion.Api}. While the members still run etcd, lower the version "
-        + $"one release at a time with 'etcdctl downgrade enable', down to {ServerVersion.Api}";
+        + $"one release at a time with 'etcdctl downgrade enable', and wait until /version shows {ServerVersion.Api}";
 
     /// <summary>
-    /// Returns the cluster version that a restored backup keeps, as it does in etcd since 3.6; null for a backup from
-    /// before 3.5. A backup of a later release gets the version to which <c>etcdutl migrate</c> has lowered it.
+    /// Returns the cluster version that a restored backup keeps, as it does in etcd since 3.6; null if it has none. A
+    /// backup of a later release gets the version to which <c>etcdutl migrate</c> has lowered it.
     /// </summary>
     internal static Release? OfBackup(string clusterVersion, string? storageVersion) =>
-        !Release.TryParse(clusterVersion, out var cluster) || cluster < Release.FirstWithoutV2 ? null
+        !Release.TryParse(clusterVersion, out var cluster) ? null
         : !(cluster > Release.Own) ? cluster
         : Release.TryParse(storageVersion ?? string.Empty, out var storage) ? storage
         : StoredVersion.First.Previous;

@@ -43,16 +43,14 @@ internal static class VersionRules
     /// <param name="highest">The highest version to which this member raises the cluster.</param>
     internal static Release? AfterRestore(Release restored, Release?[] members, bool isAwaited, Release highest)
     {
-        var lowest = members.Contains(null) ? null : members.Min();
-        if (restored < StoredVersion.First)
+        var lowest = members.Min() ?? restored;
+        if (!members.Contains(null))
         {
-            return Next(present: null, lowest, downgradeTarget: null, highest);
+            return Release.Min(lowest, restored < highest ? highest : restored);
         }
 
         // A member that has yet to start may run an older program.
-        return lowest is not null || isAwaited
-            ? Release.Min(members.Min() ?? restored, restored < highest && lowest is not null ? highest : restored)
-            : null;
+        return isAwaited ? Release.Min(lowest, restored) : null;
     }
 
     /// <summary>Whether all programs have the target version of a downgrade, which is finished then.</summary>

@@ -83,7 +83,7 @@ public sealed class ClusterVersionTests
     [InlineData("3.8.0", "3.7.0", "3.7.0")] // Migrated.
     [InlineData("3.7.0", "3.6.0", "3.7.0")] // As in etcd.
     [InlineData("3.5.0", null,    "3.5.0")]
-    [InlineData("3.4.0", null,    null)]
+    [InlineData("3.4.0", null,    "3.4.0")]
     [InlineData("",      "3.7.0", null)]
     public void A_restored_backup_keeps_its_version(string cluster, string? storage, string? kept) =>
         Assert.Equal(kept, DataVersions.OfBackup(cluster, storage)?.ToString());

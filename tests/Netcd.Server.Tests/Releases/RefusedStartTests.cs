@@ -14,7 +14,7 @@ public sealed class RefusedStartTests
 {
     private const string Snapshots = "/data/member/snap";
     private const string Database = Snapshots + "/db";
-    private const string WayIn = "'etcdctl downgrade enable', down to 3.7";
+    private const string WayIn = "'etcdctl downgrade enable', and wait until /version shows 3.7";
 
     [Theory]
     [InlineData("storage version",        "version \"3.8.0\" is not supported", WayIn)]

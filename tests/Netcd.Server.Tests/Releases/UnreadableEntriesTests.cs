@@ -73,7 +73,7 @@ public sealed class UnreadableEntriesTests
     }
 
     [Fact]
-    public void A_snapshot_covers_the_notice_without_a_context_that_released_netcd_writes()
+    public void A_snapshot_covers_the_notice_without_a_context_that_earlier_builds_write()
     {
         using var cluster = TestCluster.Found(1);
         cluster.ForwardChange(ConfChangeType.UpdateNode, MemberId.None, []);

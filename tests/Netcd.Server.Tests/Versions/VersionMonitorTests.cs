@@ -49,7 +49,9 @@ public sealed class VersionMonitorTests
     [InlineData("3.7.0", "3.7.1",  "3.7.0",       "3.6.14", "3.6.0")]
     [InlineData("3.6.0", "3.6.14", "3.6.0",       "3.5.30", "3.5.0")] // The late member decides.
     [InlineData("3.7.0", "3.6.14", "not_decided", "3.7.1",  "3.6.0")] // Released netcd cannot wait for it.
-    [InlineData("3.5.0", "3.7.1",  "3.5.0",       "3.4.23", "3.0.0 3.4.0")]
+    [InlineData("3.5.0", "3.7.1",  "3.5.0",       "3.4.23", "3.4.0")]
+    [InlineData("3.5.0", "3.7.1",  "3.5.0",       "3.7.1",  "3.6.0")] // Raised as far as the flag allows.
+    [InlineData("3.4.0", "3.5.30", "not_decided", "3.7.1",  "3.4.0 3.5.0")]
     public async Task The_version_of_a_restored_backup_gets_into_the_log(
         string restored, string early, string earlyCluster, string late, string expected)
     {
