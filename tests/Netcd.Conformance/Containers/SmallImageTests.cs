@@ -32,7 +32,7 @@ public sealed class SmallImageTests
         string before;
         await using (var server = await StartAsync(image, url, flags))
         {
-            Assert.Contains("3.6", await CtlAsync(image, url, "endpoint", "status"), StringComparison.Ordinal);
+            Assert.Contains(", 3.7.1, ", await CtlAsync(image, url, "endpoint", "status"), StringComparison.Ordinal);
             Assert.Equal("OK\n", await CtlAsync(image, url, "put", "/registry/minions/node-1", "ready"));
             before = await CtlAsync(image, url, "get", "/", "--prefix", "-w", "fields");
             await server.KillAsync();
