@@ -33,7 +33,7 @@ internal sealed class DatabaseRecovery(MemberOptions options, DataLayout layout,
     }
 
     /// <summary>Opens the existing database, or creates it.</summary>
-    internal Backend Open() => Backend.Open(options.Disk, layout.Database, options.Backend, onFatal);
+    internal Backend Open() => Backend.OpenAsFound(options.Disk, layout.Database, options.Backend, onFatal);
 
     /// <summary>Keeps other processes out until the result is disposed. Null if there is no database.</summary>
     /// <exception cref="DatabaseLockedException">Another process uses the database.</exception>

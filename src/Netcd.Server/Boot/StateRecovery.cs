@@ -30,7 +30,6 @@ internal static class StateRecovery
     internal static MemberParts Open(
         MemberOptions options, Backend backend, MembershipView members, LogIndex index)
     {
-        StartDefragmentation.Run(backend, options.DefragmentAtStartBytes, options.Log);
         var leases = new LeaseBucket(backend);
         var lessor = new Lessor(leases, LessorOptionsOf(options), options.ExpiryTime ?? options.Time);
         leases.RestoreInto(lessor);
@@ -40,6 +39,8 @@ internal static class StateRecovery
         var auth = new AuthStore(backend);
 
         // Last, so that a damaged database stays as it is.
+        backend.DeleteLeftovers();
+        StartDefragmentation.Run(backend, options.DefragmentAtStartBytes, options.Log);
         MembershipCorrection.Run(backend, members, options.Log);
         return new MemberParts(
             store,

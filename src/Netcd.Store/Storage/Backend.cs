@@ -102,8 +102,19 @@ public sealed partial class Backend : IDisposable
     public static Backend Open(IDisk disk, string path, BackendOptions options, Action<Exception> onFatal)
     {
         DeleteLeftovers(disk, path);
-        return new Backend(disk, path, options, onFatal);
+        return OpenAsFound(disk, path, options, onFatal);
     }
+
+    /// <summary>
+    /// Does the same, but keeps those files until <see cref="DeleteLeftovers()"/>. If the database turns out to be
+    /// damaged, one of them may be a whole copy.
+    /// </summary>
+    /// <exception cref="CorruptionException">The file is damaged.</exception>
+    public static Backend OpenAsFound(IDisk disk, string path, BackendOptions options, Action<Exception> onFatal) =>
+        new(disk, path, options, onFatal);
+
+    /// <summary>Deletes the temporary files of an earlier process. Call it before this backend makes its own.</summary>
+    public void DeleteLeftovers() => DeleteLeftovers(_disk, _path);
 
     /// <summary>
     /// Acquires the right to make changes. Waits for another holder, and for the disk if memory is full. Dispose the

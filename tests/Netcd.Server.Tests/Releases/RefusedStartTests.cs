@@ -22,6 +22,7 @@ public sealed class RefusedStartTests
     [InlineData("cluster version in the log", "3.7.1 below 3.8.0", WayIn)]
     [InlineData("version 2 key",          "writes /1/key", "")]
     [InlineData("commit beyond the log",  "the hard state commits entry 99", "")]
+    [InlineData("damaged lease",          "bucket lease", "")]
     [InlineData("forced with a short log", "it cannot form a new cluster", "")]
     public async Task No_byte_changes(string what, string reason, string advice)
     {
@@ -75,6 +76,9 @@ public sealed class RefusedStartTests
                 break;
             case "version 2 key":
                 StoredLog.Append(disk, new V2Request(1, "PUT", "/1/key", "v"u8.ToArray()).Encode());
+                break;
+            case "damaged lease":
+                Change(disk, backend => backend.Put(BucketId.Lease, [0, 0, 0, 0, 0, 0, 0, 1], [0xff]));
                 break;
             case "commit beyond the log":
                 using (var log = WriteAheadLog.Open(disk, StoredLog.Folder, WalSnapshot.Start, out var content))
