@@ -77,13 +77,9 @@ internal sealed class DaemonMember : IAsyncDisposable
         var tokens = AuthSettings.Tokens(options, logger);
         StartLine.Write(options, provider);
         StartWarnings.Write(options, logger);
-        if (!options.ReusesPort)
-        {
-            ListenAddress.CheckFree(
-                options.ListenPeerUrls, options.ListenClientUrls, options.ListenClientHttpUrls,
-                options.ListenMetricsUrls);
-        }
-
+        ListenAddress.CheckFree(
+            options.ReusesPort, options.ListenPeerUrls, options.ListenClientUrls, options.ListenClientHttpUrls,
+            options.ListenMetricsUrls);
         StartChecks.Retention(options);
         var peers = HostSettings.Peers(
             options,

@@ -41,7 +41,12 @@ public sealed class GrpcHost : IAsyncDisposable
 
     /// <summary>Throws if it is not possible to listen on the address now.</summary>
     /// <exception cref="ListenException">The address is in use or does not belong to this machine.</exception>
-    public static void CheckFree(EndPoint endPoint) => ListenSocket.Bind(endPoint).Dispose();
+    public static void CheckFree(EndPoint endPoint) => CheckFree(endPoint, reusesPort: false);
+
+    /// <summary>Does the same for a listener that may have <see cref="ListenerOptions.ReusesPort"/>.</summary>
+    /// <exception cref="ListenException">The address is in use or does not belong to this machine.</exception>
+    public static void CheckFree(EndPoint endPoint, bool reusesPort) =>
+        ListenSocket.Bind(endPoint, reusesPort).Dispose();
 
     /// <summary>
     /// The bound addresses, in the order of the options. They contain the actual port where the options have port 0.

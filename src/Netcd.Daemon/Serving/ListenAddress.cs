@@ -27,15 +27,16 @@ internal sealed record ListenAddress(EndPoint EndPoint, IReadOnlyList<EtcdUrl> U
     /// Rejects addresses that are not available before the data is opened. etcd also opens its listeners first: if the
     /// same command is started twice, the second one must not wait for the data of the first.
     /// </summary>
+    /// <param name="reusesPort">Whether the member shares its ports with others that allow it.</param>
     /// <param name="flags">The URLs of each flag.</param>
     /// <exception cref="StartException">An address is in use, or does not belong to this machine.</exception>
-    public static void CheckFree(params IReadOnlyList<EtcdUrl>[] flags)
+    public static void CheckFree(bool reusesPort, params IReadOnlyList<EtcdUrl>[] flags)
     {
         var taken = new HashSet<string>(StringComparer.Ordinal);
         foreach (var address in flags.SelectMany(Of))
         {
             var url = address.Urls[0];
-            if (address.EndPoint is not IPEndPoint { Port: 0 } && !taken.Add($"{address.EndPoint}"))
+            if (!reusesPort && address.EndPoint is not IPEndPoint { Port: 0 } && !taken.Add($"{address.EndPoint}"))
             {
                 throw Refusal(url, "address already in use", problem: null);
             }
@@ -48,7 +49,7 @@ internal sealed record ListenAddress(EndPoint EndPoint, IReadOnlyList<EtcdUrl> U
 
             try
             {
-                GrpcHost.CheckFree(address.EndPoint);
+                GrpcHost.CheckFree(address.EndPoint, reusesPort);
             }
             catch (ListenException problem)
             {

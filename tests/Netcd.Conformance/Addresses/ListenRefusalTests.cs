@@ -40,6 +40,27 @@ public sealed class ListenRefusalTests
         }
     }
 
+    [Theory]
+    [InlineData("--listen-client-urls")]
+    [InlineData("--listen-client-http-urls")]
+    [InlineData("--listen-metrics-urls")]
+    public async Task A_port_that_cannot_be_shared_is_refused_before_any_file_is_written(string flag)
+    {
+        using var directory = new TemporaryDirectory();
+        using var other = new TcpListener(IPAddress.Loopback, FreePorts.Take());
+        other.Start();
+        var (client, peer) = ($"http://127.0.0.1:{FreePorts.Take()}", $"http://127.0.0.1:{FreePorts.Take()}");
+        var run = await ProcessRunner.RunAsync(
+            Programs.Netcd,
+            [
+                $"--data-dir={directory.File("data")}", "--socket-reuse-port", $"--listen-client-urls={client}",
+                $"--advertise-client-urls={client}", $"--listen-peer-urls={peer}", $"{flag}=http://{other.LocalEndpoint}",
+            ]);
+        Assert.Equal(1, run.ExitCode);
+        Assert.Contains($"listen tcp {other.LocalEndpoint}: bind: address already in use", run.Error, StringComparison.Ordinal);
+        Assert.False(Directory.Exists(directory.File("data/member")));
+    }
+
     /// <summary>Go etcd deletes such a file.</summary>
     [Fact]
     public async Task A_file_that_is_not_a_socket_is_not_replaced()
