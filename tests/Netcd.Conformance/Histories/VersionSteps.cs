@@ -12,6 +12,7 @@ internal static class VersionSteps
 {
     // Go's leader checks the versions every four seconds. The rest is for a busy machine.
     private static readonly TimeSpan Limit = TimeSpan.FromSeconds(40);
+    private static readonly TimeSpan LeaderPatience = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(150);
 
     public static readonly HistoryStep[] All =
@@ -176,7 +177,30 @@ internal static class VersionSteps
                 throw cluster.HasRunNetcd ? new DifferenceException(problem) : new InvalidOperationException(problem);
             }
 
+            if (clock.Elapsed > LeaderPatience)
+            {
+                await LetUndecidedLeadAsync(cluster);
+            }
+
             await Task.Delay(Pause);
+        }
+    }
+
+    // Since 3.6, Go takes the version of a restored backup from the database and does not write it to the log. Members
+    // of 3.5 then have none for as long as such a member leads. A netcd leader gets no such help.
+    private static async Task LetUndecidedLeadAsync(HistoryCluster cluster)
+    {
+        foreach (var member in cluster.RunningVoters.Where(member => Releases.MinorOf(member.Kind) == Releases.Base))
+        {
+            var leaderId = (await member.Client.Maintenance.StatusAsync()).Leader;
+            var leader = cluster.RunningVoters.FirstOrDefault(other => other.Id == leaderId);
+            if (leader is not null && Releases.MinorOf(leader.Kind) > Releases.Base
+                && (await member.ReadVersionsAsync()).Cluster == "not_decided")
+            {
+                await leader.Client.Maintenance.MoveLeaderAsync(member.Id);
+                cluster.Note($"leadership moved from {leader} to {member}, which has no cluster version");
+                return;
+            }
         }
     }
 }
