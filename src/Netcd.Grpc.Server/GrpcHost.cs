@@ -41,12 +41,13 @@ public sealed class GrpcHost : IAsyncDisposable
 
     /// <summary>Throws if it is not possible to listen on the address now.</summary>
     /// <exception cref="ListenException">The address is in use or does not belong to this machine.</exception>
-    public static void CheckFree(EndPoint endPoint) => CheckFree(endPoint, reusesPort: false);
+    public static void CheckFree(EndPoint endPoint) => ListenSocket.Bind(endPoint).Dispose();
 
-    /// <summary>Does the same for a listener that may have <see cref="ListenerOptions.ReusesPort"/>.</summary>
+    /// <summary>
+    /// Holds an address until the result is disposed. Holding several at once shows whether they overlap.
+    /// </summary>
     /// <exception cref="ListenException">The address is in use or does not belong to this machine.</exception>
-    public static void CheckFree(EndPoint endPoint, bool reusesPort) =>
-        ListenSocket.Bind(endPoint, reusesPort).Dispose();
+    public static IDisposable Reserve(EndPoint endPoint, bool reusesPort) => ListenSocket.Reserve(endPoint, reusesPort);
 
     /// <summary>
     /// The bound addresses, in the order of the options. They contain the actual port where the options have port 0.

@@ -32,29 +32,30 @@ internal sealed record ListenAddress(EndPoint EndPoint, IReadOnlyList<EtcdUrl> U
     /// <exception cref="StartException">An address is in use, or does not belong to this machine.</exception>
     public static void CheckFree(bool reusesPort, params IReadOnlyList<EtcdUrl>[] flags)
     {
-        var taken = new HashSet<string>(StringComparer.Ordinal);
-        foreach (var address in flags.SelectMany(Of))
+        var files = new HashSet<string>(StringComparer.Ordinal);
+        var held = new List<IDisposable>();
+        try
         {
-            var url = address.Urls[0];
-            if (!reusesPort && address.EndPoint is not IPEndPoint { Port: 0 } && !taken.Add($"{address.EndPoint}"))
+            foreach (var address in flags.SelectMany(Of))
             {
-                throw Refusal(url, "address already in use", problem: null);
-            }
+                var url = address.Urls[0];
+                if (!url.IsUnix)
+                {
+                    held.Add(address.Reserve(reusesPort));
+                    continue;
+                }
 
-            if (url.IsUnix)
-            {
+                if (!reusesPort && !files.Add(url.Address))
+                {
+                    throw Refusal(url, "address already in use", problem: null);
+                }
+
                 CheckSocketFile(url);
-                continue;
             }
-
-            try
-            {
-                GrpcHost.CheckFree(address.EndPoint, reusesPort);
-            }
-            catch (ListenException problem)
-            {
-                throw Refusal(url, problem.Reason, problem);
-            }
+        }
+        finally
+        {
+            held.ForEach(static socket => socket.Dispose());
         }
     }
 
@@ -80,6 +81,18 @@ internal sealed record ListenAddress(EndPoint EndPoint, IReadOnlyList<EtcdUrl> U
 
     /// <summary>Returns the error with which the start fails if it is not possible to listen on an address.</summary>
     public StartException Refusal(ListenException problem) => Refusal(Urls[0], problem.Reason, problem);
+
+    private IDisposable Reserve(bool reusesPort)
+    {
+        try
+        {
+            return GrpcHost.Reserve(EndPoint, reusesPort);
+        }
+        catch (ListenException problem)
+        {
+            throw Refusal(problem);
+        }
+    }
 
     // Like Go's net package, report the address as it was given, but the resolved address instead of a host name.
     private static StartException Refusal(EtcdUrl url, string reason, Exception? problem) => new(

@@ -53,6 +53,28 @@ internal static class ListenSocket
         return socket;
     }
 
+    /// <summary>Returns a socket that keeps others from an address, except those that may share it.</summary>
+    /// <exception cref="ListenException">The address is in use or does not belong to this machine.</exception>
+    public static Socket Reserve(EndPoint endpoint, bool reusesPort)
+    {
+        var socket = Bind(endpoint, reusesPort);
+        try
+        {
+            // Only a socket that listens excludes others. On a shared port it would take their connections.
+            if (!reusesPort)
+            {
+                socket.Listen();
+            }
+
+            return socket;
+        }
+        catch (SocketException problem)
+        {
+            socket.Dispose();
+            throw new ListenException(endpoint, problem);
+        }
+    }
+
     // The options must be set before the bind, and the transport's own method binds at once.
     private static Socket BindShared(IPEndPoint endpoint, bool reusesPort, bool reusesAddress)
     {

@@ -61,6 +61,29 @@ public sealed class ListenRefusalTests
         Assert.False(Directory.Exists(directory.File("data/member")));
     }
 
+    [Theory]
+    [InlineData("--listen-client-urls=http://0.0.0.0:PORT,http://127.0.0.1:PORT")]
+    [InlineData("--listen-client-urls=http://127.0.0.1:PORT,http://[::]:PORT")]
+    [InlineData("--listen-metrics-urls=http://0.0.0.0:PORT")]
+    [InlineData("--listen-metrics-urls=http://127.0.0.1:PORT")]
+    [InlineData("--listen-peer-urls=http://0.0.0.0:PORT")]
+    public async Task Addresses_that_overlap_are_refused_before_any_file_is_written(string flag)
+    {
+        using var directory = new TemporaryDirectory();
+        var (port, peer) = (FreePorts.Take(), $"http://127.0.0.1:{FreePorts.Take()}");
+        var run = await ProcessRunner.RunAsync(
+            "unshare",
+            [
+                "--net", "sh", "-c", "ip link set lo up && exec \"$@\"", "-", Programs.Netcd,
+                $"--data-dir={directory.File("data")}", $"--listen-client-urls=http://127.0.0.1:{port}",
+                $"--advertise-client-urls=http://127.0.0.1:{port}", $"--listen-peer-urls={peer}",
+                flag.Replace("PORT", $"{port}", StringComparison.Ordinal),
+            ]);
+        Assert.Equal(1, run.ExitCode);
+        Assert.Contains($":{port}: bind: address already in use", run.Error, StringComparison.Ordinal);
+        Assert.False(Directory.Exists(directory.File("data/member")));
+    }
+
     /// <summary>Go etcd deletes such a file.</summary>
     [Fact]
     public async Task A_file_that_is_not_a_socket_is_not_replaced()
