@@ -32,6 +32,41 @@ public sealed class UpgradeFrom34Tests
         await MemberSteps.AssertListedAsync(cluster);
     }
 
+    [Fact]
+    public async Task A_cluster_that_is_held_at_3_4_goes_back()
+    {
+        await using var cluster = await MemberSteps.StartAsync(ServerKind.Go3423, ServerKind.Go3423);
+        await MoveAsync(cluster, ServerKind.Netcd, "--max-cluster-version=3.4");
+        await MoveAsync(cluster, ServerKind.Go3423);
+        await MemberSteps.AssertListedAsync(cluster);
+    }
+
+    [ReleaseTheory(ServerKind.Go36, ServerKind.Go37)]
+    [InlineData(ServerKind.Go36)]
+    [InlineData(ServerKind.Go37)]
+    public async Task A_later_etcd_takes_over_directly(ServerKind later)
+    {
+        await using var cluster = await MemberSteps.StartAsync(ServerKind.Go3423, ServerKind.Go3423);
+        await MoveAsync(cluster, ServerKind.Netcd);
+        foreach (var member in cluster.Members)
+        {
+            await member.Server.WaitForLogAsync("\"to\":\"3.5\"", TimeSpan.FromMinutes(1));
+        }
+
+        await MoveAsync(cluster, later);
+        await MemberSteps.AssertListedAsync(cluster);
+    }
+
+    private static async Task MoveAsync(EtcdCluster cluster, ServerKind kind, params string[] flags)
+    {
+        foreach (var member in cluster.Members)
+        {
+            member.OwnFlags = flags;
+            await member.ReplaceAsync(kind);
+            await WriteAsync(cluster, member);
+        }
+    }
+
     // Writes through every member, with the new one as leader.
     private static async Task WriteAsync(EtcdCluster cluster, ManagedMember fresh)
     {
