@@ -28,7 +28,7 @@ public sealed class MemberFaultTests
     public async Task A_failing_call_never_costs_an_acknowledged_write(SimCall call, int error)
     {
         var whole = new SimDisk();
-        Assert.Equal(Puts, await RunAsync(whole));
+        Assert.Equal(Puts, await RunAsync(whole, awaitsPurge: true));
         var total = whole.Calls(call);
         Assert.True(total > 0);
         for (var number = 1; number <= total; number += Math.Max(1, total / FaultsPerCall))
@@ -62,7 +62,7 @@ public sealed class MemberFaultTests
         Wal = new WalOptions { SegmentSizeBytes = 8_192, ZeroAheadBytes = 2_048, ZeroNextBytes = 4_096 },
     };
 
-    private static async Task<int> RunAsync(SimDisk disk)
+    private static async Task<int> RunAsync(SimDisk disk, bool awaitsPurge = false)
     {
         var acknowledged = 0;
         TestMember? one = null;
@@ -85,6 +85,9 @@ public sealed class MemberFaultTests
                     _ = one.AskAsync(InternalRequestKind.Compaction, Messages.Of((1, acknowledged - 5)));
                 }
             }
+
+            // Snapshots and purges run in the background. On a busy machine, they need more writes and more time.
+            await one.PassUntilAsync(TimeSpan.FromSeconds(31), () => !awaitsPurge || disk.Calls(SimCall.Delete) > 0);
         }
         catch (Exception failure) when (failure is IOException || failure.InnerException is IOException)
         {

@@ -109,6 +109,10 @@ internal static class VersionSteps
     {
         var target = cluster.Version - 1;
         var through = cluster.AnyVoter(random);
+
+        // After an upgrade, the storage version follows some seconds later. A member whose storage version never left
+        // the target does not log that it is ready.
+        await WaitAsync(cluster, $"3.{target + 1}, also in storage", now => now == target + 1, waitsForStorage: true);
         await through.Client.Maintenance.DowngradeAsync(DowngradeAction.Enable, $"3.{target}");
         cluster.Note($"downgrade to 3.{target} enabled through {through}");
         await WaitAsync(cluster, $"3.{target}, also in storage", now => now == target, waitsForStorage: true);

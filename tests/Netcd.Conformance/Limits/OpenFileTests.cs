@@ -58,6 +58,13 @@ public sealed class OpenFileTests
             await connection.SendAsync(Encoding.ASCII.GetBytes(request));
         }
 
+        // Go etcd accepts until it has no descriptor left, and closes idle connections after some seconds. A
+        // defragmentation before that can end it, because it closes the database and must open it again.
+        if (kind == ServerKind.Go)
+        {
+            Assert.Equal(0, await idle[200].ReceiveAsync(new byte[1], TestTimeout.Token()));
+        }
+
         // Defragmentation creates a new file.
         await EtcdCluster.UntilAsync("the member has no file descriptor left", async () =>
             (await new Etcdctl(server.ClientUrl).RunAsync("defrag", "--command-timeout=30s")).ExitCode == 0);
