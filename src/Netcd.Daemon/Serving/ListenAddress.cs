@@ -32,30 +32,33 @@ internal sealed record ListenAddress(EndPoint EndPoint, IReadOnlyList<EtcdUrl> U
     /// <exception cref="StartException">An address is in use, or does not belong to this machine.</exception>
     public static void CheckFree(bool reusesPort, params IReadOnlyList<EtcdUrl>[] flags)
     {
-        var files = new HashSet<string>(StringComparer.Ordinal);
-        var held = new List<IDisposable>();
+        ListenAddress[] addresses = [.. flags.SelectMany(Of)];
+        ListenAddress[] files = [.. addresses.Where(static address => address.Urls[0].IsUnix)];
+        var held = new Stack<IDisposable>();
         try
         {
-            foreach (var address in flags.SelectMany(Of))
+            // Ports come first, so that a second start is refused before it touches the sockets of the first.
+            foreach (var address in addresses.Except(files))
             {
-                var url = address.Urls[0];
-                if (!url.IsUnix)
-                {
-                    held.Add(address.Reserve(reusesPort));
-                    continue;
-                }
+                held.Push(address.Reserve(reusesPort));
+            }
 
-                if (!reusesPort && !files.Add(url.Address))
-                {
-                    throw Refusal(url, "address already in use", problem: null);
-                }
+            foreach (var address in files)
+            {
+                held.Push(address.MoveSocketFileAside());
+            }
 
-                CheckSocketFile(url);
+            foreach (var address in files)
+            {
+                held.Push(address.Reserve(reusesPort: false));
             }
         }
         finally
         {
-            held.ForEach(static socket => socket.Dispose());
+            while (held.TryPop(out var last))
+            {
+                last.Dispose();
+            }
         }
     }
 
@@ -91,6 +94,21 @@ internal sealed record ListenAddress(EndPoint EndPoint, IReadOnlyList<EtcdUrl> U
         catch (ListenException problem)
         {
             throw Refusal(problem);
+        }
+    }
+
+    // This needs the same rights as removing the file, but a member that still uses the socket keeps it.
+    private MovedFile MoveSocketFileAside()
+    {
+        var url = Urls[0];
+        CheckSocketFile(url);
+        try
+        {
+            return new MovedFile(url.Address);
+        }
+        catch (Exception problem) when (problem is IOException or UnauthorizedAccessException)
+        {
+            throw Refusal(url, "permission denied", problem);
         }
     }
 
@@ -135,6 +153,31 @@ internal sealed record ListenAddress(EndPoint EndPoint, IReadOnlyList<EtcdUrl> U
         if (Path.GetDirectoryName(url.Address) is { Length: > 0 } parent && !Directory.Exists(parent))
         {
             throw Refusal(url, "no such file or directory", problem: null);
+        }
+    }
+
+    /// <summary>Gives a file another name, if it exists, until this object is disposed.</summary>
+    private sealed class MovedFile : IDisposable
+    {
+        private readonly string _path;
+        private readonly string? _aside;
+
+        public MovedFile(string path)
+        {
+            _path = path;
+            if (File.Exists(path))
+            {
+                _aside = $"{path}.{Guid.NewGuid():N}";
+                File.Move(path, _aside, overwrite: true);
+            }
+        }
+
+        public void Dispose()
+        {
+            if (_aside is not null)
+            {
+                File.Move(_aside, _path, overwrite: true);
+            }
         }
     }
 }

@@ -84,6 +84,45 @@ public sealed class ListenRefusalTests
         Assert.False(Directory.Exists(directory.File("data/member")));
     }
 
+    [Theory]
+    [InlineData("closed/new",           "permission denied")]
+    [InlineData("closed/old",           "permission denied")]
+    [InlineData("open/new,link/new",    "address already in use")]
+    [InlineData("open/old,link/old",    "address already in use")]
+    public async Task A_socket_that_cannot_be_bound_is_refused_before_any_file_is_written(string names, string reason)
+    {
+        using var directory = new TemporaryDirectory();
+        Directory.CreateSymbolicLink(directory.File("link"), Directory.CreateDirectory(directory.File("open")).FullName);
+        Directory.CreateDirectory(directory.File("closed"));
+        using var inOpen = Listen(directory.File("open/old"));
+        using var inClosed = Listen(directory.File("closed/old"));
+        await ProcessRunner.RunAsync("chmod", ["555", directory.File("closed")]);
+        var urls = string.Join(',', names.Split(',').Select(name => $"unix://{directory.File(name)}"));
+
+        // Without its capabilities, root is bound by the mode of the directory.
+        var run = await ProcessRunner.RunAsync(
+            "setpriv",
+            [
+                "--bounding-set=-all", "--inh-caps=-all", Programs.Netcd, $"--data-dir={directory.File("data")}",
+                $"--listen-client-urls={urls}", $"--advertise-client-urls=http://127.0.0.1:{FreePorts.Take()}",
+                $"--listen-peer-urls=http://127.0.0.1:{FreePorts.Take()}",
+            ]);
+        Assert.Equal(1, run.ExitCode);
+        Assert.Contains($"bind: {reason}", run.Error, StringComparison.Ordinal);
+        Assert.False(Directory.Exists(directory.File("data/member")));
+        Assert.Equal([directory.File("open/old")], Directory.GetFiles(directory.File("open")));
+        using var client = new Socket(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified);
+        await client.ConnectAsync(new UnixDomainSocketEndPoint(directory.File("open/old")));
+
+        static Socket Listen(string path)
+        {
+            var socket = new Socket(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified);
+            socket.Bind(new UnixDomainSocketEndPoint(path));
+            socket.Listen();
+            return socket;
+        }
+    }
+
     /// <summary>Go etcd deletes such a file.</summary>
     [Fact]
     public async Task A_file_that_is_not_a_socket_is_not_replaced()
