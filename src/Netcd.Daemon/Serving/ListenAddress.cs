@@ -32,33 +32,19 @@ internal sealed record ListenAddress(EndPoint EndPoint, IReadOnlyList<EtcdUrl> U
     /// <exception cref="StartException">An address is in use, or does not belong to this machine.</exception>
     public static void CheckFree(bool reusesPort, params IReadOnlyList<EtcdUrl>[] flags)
     {
-        ListenAddress[] addresses = [.. flags.SelectMany(Of)];
-        ListenAddress[] files = [.. addresses.Where(static address => address.Urls[0].IsUnix)];
-        var held = new Stack<IDisposable>();
+        // All are held at once, so that addresses which overlap are refused too.
+        List<IDisposable> held = [];
+        var suffix = $".{Guid.NewGuid():N}";
         try
         {
-            // Ports come first, so that a second start is refused before it touches the sockets of the first.
-            foreach (var address in addresses.Except(files))
+            foreach (var address in flags.SelectMany(Of))
             {
-                held.Push(address.Reserve(reusesPort));
-            }
-
-            foreach (var address in files)
-            {
-                held.Push(address.MoveSocketFileAside());
-            }
-
-            foreach (var address in files)
-            {
-                held.Push(address.Reserve(reusesPort: false));
+                held.Add(address.Urls[0].IsUnix ? ReserveFile(address.Urls[0], suffix) : address.Reserve(reusesPort));
             }
         }
         finally
         {
-            while (held.TryPop(out var last))
-            {
-                last.Dispose();
-            }
+            held.ForEach(static one => one.Dispose());
         }
     }
 
@@ -97,18 +83,34 @@ internal sealed record ListenAddress(EndPoint EndPoint, IReadOnlyList<EtcdUrl> U
         }
     }
 
-    // This needs the same rights as removing the file, but a member that still uses the socket keeps it.
-    private MovedFile MoveSocketFileAside()
+    // A running member may still use the socket, so a file beside it stands in for it.
+    private static FileStream ReserveFile(EtcdUrl url, string suffix)
     {
-        var url = Urls[0];
         CheckSocketFile(url);
+        var beside = url.Address + suffix;
         try
         {
-            return new MovedFile(url.Address);
+            CheckRemovable(url.Address);
+            return new FileStream(
+                beside, FileMode.CreateNew, FileAccess.Write, FileShare.None, 0, FileOptions.DeleteOnClose);
         }
         catch (Exception problem) when (problem is IOException or UnauthorizedAccessException)
         {
-            throw Refusal(url, "permission denied", problem);
+            throw Refusal(url, File.Exists(beside) ? "address already in use" : "permission denied", problem);
+        }
+    }
+
+    // In a directory such as /tmp, only its owner may remove a file. Linux's rmdir checks that before it finds that the
+    // file is no directory.
+    private static void CheckRemovable(string path)
+    {
+        try
+        {
+            Directory.Delete(path);
+        }
+        catch (DirectoryNotFoundException)
+        {
+            // There is no file, or it may be removed.
         }
     }
 
@@ -153,31 +155,6 @@ internal sealed record ListenAddress(EndPoint EndPoint, IReadOnlyList<EtcdUrl> U
         if (Path.GetDirectoryName(url.Address) is { Length: > 0 } parent && !Directory.Exists(parent))
         {
             throw Refusal(url, "no such file or directory", problem: null);
-        }
-    }
-
-    /// <summary>Gives a file another name, if it exists, until this object is disposed.</summary>
-    private sealed class MovedFile : IDisposable
-    {
-        private readonly string _path;
-        private readonly string? _aside;
-
-        public MovedFile(string path)
-        {
-            _path = path;
-            if (File.Exists(path))
-            {
-                _aside = $"{path}.{Guid.NewGuid():N}";
-                File.Move(path, _aside, overwrite: true);
-            }
-        }
-
-        public void Dispose()
-        {
-            if (_aside is not null)
-            {
-                File.Move(_aside, _path, overwrite: true);
-            }
         }
     }
 }

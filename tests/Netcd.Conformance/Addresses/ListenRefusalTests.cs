@@ -87,6 +87,7 @@ public sealed class ListenRefusalTests
     [Theory]
     [InlineData("closed/new",           "permission denied")]
     [InlineData("closed/old",           "permission denied")]
+    [InlineData("sticky/old",           "permission denied")]
     [InlineData("open/new,link/new",    "address already in use")]
     [InlineData("open/old,link/old",    "address already in use")]
     public async Task A_socket_that_cannot_be_bound_is_refused_before_any_file_is_written(string names, string reason)
@@ -97,7 +98,13 @@ public sealed class ListenRefusalTests
         using var inOpen = Listen(directory.File("open/old"));
         using var inClosed = Listen(directory.File("closed/old"));
         await ProcessRunner.RunAsync("chmod", ["555", directory.File("closed")]);
+        using var inSticky = Listen(Path.Combine(Directory.CreateDirectory(directory.File("sticky")).FullName, "old"));
+        await ProcessRunner.RunAsync("chmod", ["1777", directory.File("sticky")]);
+        await ProcessRunner.RunAsync("chown", ["-R", "nobody", directory.File("sticky")]);
         var urls = string.Join(',', names.Split(',').Select(name => $"unix://{directory.File(name)}"));
+
+        // Even a rename there and back would change this time.
+        var changed = (await ProcessRunner.RunAsync("stat", ["-c", "%z", directory.File("open/old")])).Success;
 
         // Without its capabilities, root is bound by the mode of the directory.
         var run = await ProcessRunner.RunAsync(
@@ -111,6 +118,7 @@ public sealed class ListenRefusalTests
         Assert.Contains($"bind: {reason}", run.Error, StringComparison.Ordinal);
         Assert.False(Directory.Exists(directory.File("data/member")));
         Assert.Equal([directory.File("open/old")], Directory.GetFiles(directory.File("open")));
+        Assert.Equal(changed, (await ProcessRunner.RunAsync("stat", ["-c", "%z", directory.File("open/old")])).Success);
         using var client = new Socket(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified);
         await client.ConnectAsync(new UnixDomainSocketEndPoint(directory.File("open/old")));
 
