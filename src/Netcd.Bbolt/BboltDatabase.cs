@@ -344,7 +344,7 @@ public sealed class BboltDatabase : IDisposable
 
     private void FindFreePages()
     {
-        var reachable = ReachablePages.Find(_current);
+        var reachable = ReachablePages.Find(_current, _options.ReleasesPages);
         var meta = _current.Meta;
         if (meta.Freelist != PageFormat.NoFreelist)
         {

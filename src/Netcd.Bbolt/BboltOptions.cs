@@ -21,6 +21,11 @@ public sealed record BboltOptions
     /// <summary>Locks the mapped part of the file in memory (bbolt's Mlock). It is an error if that fails.</summary>
     public bool LocksMemory { get; init; }
 
+    /// <summary>
+    /// The search for free pages, which reads all of the file, does not keep it in the process's resident memory.
+    /// </summary>
+    public bool ReleasesPages { get; init; }
+
     /// <summary>Records how long the phases of a commit take: rebalancing, spilling, writing.</summary>
     public PhaseTimer? CommitPhases { get; init; }
 

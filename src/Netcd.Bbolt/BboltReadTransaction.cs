@@ -80,6 +80,9 @@ public sealed class BboltReadTransaction : IDisposable
     /// <summary>Prefetches bytes that <see cref="Slice"/> will soon return. A hint that only affects speed.</summary>
     public void Prefetch(long offset, int length) => Source.Prefetch(offset, length);
 
+    /// <summary>Takes the pages that were read out of the process's resident memory. Spans stay valid.</summary>
+    public void ReleasePages() => Source.ReleasePages();
+
     /// <summary>
     /// Copies a part of this state as a database file of <see cref="SizeBytes"/> bytes, in which both metas point to
     /// the state (etcd's snapshot body without its hash). Returns the number of bytes copied, 0 at the end.

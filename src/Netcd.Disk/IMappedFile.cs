@@ -22,6 +22,15 @@ public interface IMappedFile : IDisposable
     /// <exception cref="IOException">The system does not allow it.</exception>
     void LockMemory();
 
+    /// <summary>
+    /// Takes the pages that were read out of the process's resident memory. They stay in the page cache, and spans stay
+    /// valid. This is a hint, and never fails.
+    /// </summary>
+    void ReleasePages()
+    {
+        // Only a real mapping has such pages.
+    }
+
     /// <summary>Returns a bounds-checked span of the mapping, valid until this object is disposed.</summary>
     ReadOnlySpan<byte> Slice(long offset, int length);
 

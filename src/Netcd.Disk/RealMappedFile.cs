@@ -77,6 +77,8 @@ internal sealed class RealMappedFile : IMappedFile
         }
     }
 
+    public void ReleasePages() => _range.ReleaseShared(MappedBytes);
+
     public ReadOnlySpan<byte> Slice(long offset, int length)
     {
         if (offset < 0 || length < 0 || offset > MappedBytes - length)

@@ -10,16 +10,24 @@ internal static class ReachablePages
     // The header and eleven elements, whose flags are read. The processor follows longer arrays by itself.
     private const int PrefetchedBytes = 192;
 
+    // The system maps 64 KiB or more around each page that is read.
+    private const int PagesPerRelease = 512;
+
     /// <exception cref="CorruptionException">A page is damaged, out of bounds or referenced twice.</exception>
-    public static PageSet Find(PageSource source)
+    public static PageSet Find(PageSource source, bool releasesPages = false)
     {
         var reachable = new PageSet((int)source.Meta.HighWaterMark);
         reachable.Add(0);
         reachable.Add(1);
         Stack<ulong> waiting = new();
         waiting.Push(source.Meta.Root);
-        while (waiting.TryPop(out var id))
+        for (var visited = 1; waiting.TryPop(out var id); visited++)
         {
+            if (releasesPages && visited % PagesPerRelease == 0)
+            {
+                source.ReleasePages();
+            }
+
             var page = source.Page(id);
             Mark(source, reachable, page);
             if (page.IsLeaf)

@@ -88,6 +88,10 @@ internal sealed class AddressRange : SafeHandle
         }
     }
 
+    /// <summary>Unmaps the pages of <see cref="MapFile"/> until they are read again. Copies would be lost.</summary>
+    internal void ReleaseShared(long length) =>
+        _ = NativeMethods.Advise(handle, (nuint)length, NativeMethods.NotNeeded);
+
     /// <summary>
     /// The caller has checked the bounds and keeps this object alive and undisposed while it uses the span.
     /// </summary>

@@ -56,6 +56,7 @@ internal static partial class NativeMethods
     internal const int MapFixed = 0x10;
     internal const int MapAnonymous = 0x20;
     internal const int MapNoReserve = 0x4000;
+    internal const int NotNeeded = 4;
     internal const int MapFixedNoReplace = 0x100000;
     internal const nint MapFailed = -1;
 
@@ -147,6 +148,9 @@ internal static partial class NativeMethods
 
     [LibraryImport("libc", EntryPoint = "mlock", SetLastError = true)]
     internal static partial int LockMemory(nint address, nuint length);
+
+    [LibraryImport("libc", EntryPoint = "madvise")]
+    internal static partial int Advise(nint address, nuint length, int advice);
 
     [LibraryImport("libc", EntryPoint = "munmap", SetLastError = true)]
     internal static partial int Unmap(nint address, nuint length);
