@@ -1,0 +1,178 @@
+using Netcd.Backup.Format;
+using Netcd.Backup.Stores;
+
+namespace Netcd.Backup.Catalog;
+
+/// <summary>What a backup holds, as far as the names of its files and its head tell.</summary>
+public sealed class BackupCatalog
+{
+    private readonly Dictionary<string, long> _bytes = new(StringComparer.Ordinal);
+    private readonly List<RestorableSpan> _spans = [];
+    private readonly List<BackupProblem> _problems = [];
+    private readonly List<SegmentName> _superseded = [];
+    private readonly List<SegmentName> _chained = [];
+
+    public BackupCatalog(IReadOnlyList<StoredFile> files, BackupHead? head, BackupProblem? headProblem = null)
+    {
+        Head = head;
+        foreach (var file in files)
+        {
+            _bytes[file.Name] = file.Bytes;
+        }
+
+        Snapshots =
+        [
+            .. _bytes.Keys.Select(SnapshotName.Parse).OfType<SnapshotName>()
+                .OrderBy(static one => (one.Timeline, one.Revision, one.Time)),
+        ];
+        Segments =
+        [
+            .. _bytes.Keys.Select(SegmentName.Parse).OfType<SegmentName>()
+                .OrderBy(static one => (one.Timeline, one.Number, one.Writer)),
+        ];
+        HeadSegment = head?.Segment is { } name ? SegmentName.Parse(name) : null;
+        _problems.AddRange(headProblem is null ? [] : [headProblem]);
+        var (snapshots, segments) = (Snapshots.ToLookup(one => one.Timeline), Segments.ToLookup(one => one.Timeline));
+        int[] named = HeadSegment is null ? [] : [HeadSegment.Timeline];
+        var timelines = snapshots.Select(static one => one.Key).Union(segments.Select(static one => one.Key));
+        foreach (var timeline in timelines.Union(named).Order())
+        {
+            AddTimeline(timeline, [.. snapshots[timeline]], new SegmentChain(segments[timeline], _problems));
+        }
+
+        AddStrayFiles();
+    }
+
+    public BackupHead? Head { get; }
+
+    /// <summary>All snapshots, oldest first.</summary>
+    public IReadOnlyList<SnapshotName> Snapshots { get; }
+
+    /// <summary>All segments, oldest first.</summary>
+    public IReadOnlyList<SegmentName> Segments { get; }
+
+    /// <summary>The segments without those that overlap others.</summary>
+    public IReadOnlyList<SegmentName> Chained => _chained;
+
+    /// <summary>The segments that a writer added after it had lost the lock.</summary>
+    public IReadOnlyList<SegmentName> Superseded => _superseded;
+
+    /// <summary>What can be restored, oldest first. Between two spans lies a gap.</summary>
+    public IReadOnlyList<RestorableSpan> Spans => _spans;
+
+    public IReadOnlyList<BackupProblem> Problems => _problems;
+
+    /// <summary>The highest number of a timeline; 0 for an empty backup.</summary>
+    public int LastTimeline { get; private set; }
+
+    /// <summary>The last revision that was recorded in that timeline, whether or not it can be restored.</summary>
+    public long LastRevision { get; private set; }
+
+    /// <summary>The highest revision of all timelines.</summary>
+    public long HighestRevision { get; private set; }
+
+    public bool IsEmpty => LastTimeline == 0 && Snapshots.Count == 0 && Segments.Count == 0;
+
+    public long TotalBytes => _bytes.Values.Sum();
+
+    private SegmentName? HeadSegment { get; }
+
+    /// <exception cref="IOException">The store failed.</exception>
+    /// <exception cref="BackupException">The backup has a later format.</exception>
+    public static async Task<BackupCatalog> ReadAsync(IBackupStore store, CancellationToken cancellation)
+    {
+        // A running writer updates the head last, so it must be read first.
+        BackupHead? head = null;
+        BackupProblem? headProblem = null;
+        try
+        {
+            head = BackupHead.Parse(
+                await store.ReadAsync(new StoredFile(BackupHead.FileName, 0), BackupHead.BytesMax, cancellation));
+        }
+        catch (FileNotFoundException)
+        {
+            headProblem = new BackupProblem(
+                BackupHead.FileName, "is missing, so a loss of the last files would not show");
+        }
+        catch (DamagedFileException damage)
+        {
+            headProblem = new BackupProblem(damage.File, damage.Problem);
+        }
+
+        return new BackupCatalog(await store.ListAsync(cancellation), head, headProblem);
+    }
+
+    public StoredFile FileOf(SegmentName name) => FileOf(name.ToString());
+
+    public StoredFile FileOf(SnapshotName name) => FileOf(name.ToString());
+
+    public bool Has(string name) => _bytes.ContainsKey(name);
+
+    /// <summary>Returns the catalog as it would be without some files.</summary>
+    public BackupCatalog Without(IEnumerable<string> names) =>
+        new([.. _bytes.Keys.Except(names, StringComparer.Ordinal).Select(FileOf)], Head);
+
+    private StoredFile FileOf(string name) => new(name, _bytes.GetValueOrDefault(name));
+
+    private void AddTimeline(int timeline, List<SnapshotName> snapshots, SegmentChain chain)
+    {
+        List<RestorableSpan> spans = [];
+        var alone = snapshots.ToList();
+        foreach (var run in chain.Runs)
+        {
+            // Where a segment with only leases is missing, two runs share a revision. The time decides then.
+            var isLast = run[^1] == chain.Last;
+            List<SnapshotName> own =
+            [
+                .. alone.Where(one => one.Revision >= run[0].First - 1 && one.Revision <= run[^1].Last
+                    && (isLast || one.Revision < run[^1].Last || one.Time <= run[^1].End)),
+            ];
+            if (own.Count > 0)
+            {
+                var current = run[^1] == HeadSegment ? Head?.Position?.Current ?? default : default;
+                var end = new[] { run[^1].End, own[^1].Time, current }.Max();
+                spans.Add(new RestorableSpan(own, run, new Moment(run[^1].Last, end)));
+                alone.RemoveAll(own.Contains);
+            }
+
+            _chained.AddRange(run);
+        }
+
+        spans.AddRange(alone.Select(static one => new RestorableSpan([one], [], new Moment(one.Revision, one.Time))));
+        _spans.AddRange(spans.OrderBy(static span => (span.First.Revision, span.First.Time)));
+        _superseded.AddRange(chain.Superseded);
+        var named = HeadSegment?.Timeline == timeline ? HeadSegment : null;
+        LastTimeline = timeline;
+        LastRevision = new[] { chain.Last?.Last, named?.Last, snapshots.LastOrDefault()?.Revision }.Max() ?? 0;
+        HighestRevision = Math.Max(HighestRevision, LastRevision);
+        AddMissingEnds(timeline, snapshots.FirstOrDefault(), chain, named);
+    }
+
+    private void AddMissingEnds(int timeline, SnapshotName? oldest, SegmentChain chain, SegmentName? named)
+    {
+        if (oldest is not null && chain.Runs is [[var first, ..], ..] && first.First - 1 > oldest.Revision)
+        {
+            _problems.Add(SegmentChain.Missing(timeline, 1, 0, oldest.Revision + 1, first.First - 1));
+        }
+
+        // A snapshot is stored only after the segment with its revision.
+        var (number, revision) = (chain.Last?.Number ?? 0, chain.Last?.Last ?? oldest?.Revision ?? 0);
+        if (named?.Number > number || LastRevision > revision)
+        {
+            _problems.Add(SegmentChain.Missing(timeline, number + 1, named?.Number ?? 0, revision + 1, LastRevision));
+        }
+    }
+
+    private void AddStrayFiles()
+    {
+        if (Head?.Snapshot is { } name && SnapshotName.Parse(name) is not null && !Has(name))
+        {
+            _problems.Add(new BackupProblem(name, "is missing"));
+        }
+
+        _problems.AddRange(
+            _bytes.Keys.Where(static one => one.Contains('/') && !FileNames.IsOurs(one)).Order(StringComparer.Ordinal)
+                .Select(static one =>
+                    new BackupProblem(one, "does not have the name of a backup's file, and is left out")));
+    }
+}

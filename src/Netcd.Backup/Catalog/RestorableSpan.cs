@@ -1,0 +1,23 @@
+using Netcd.Backup.Format;
+
+namespace Netcd.Backup.Catalog;
+
+/// <summary>Revisions without a gap, each of which can be restored.</summary>
+/// <param name="Snapshots">At least one snapshot, oldest first. The span begins with it.</param>
+/// <param name="Segments">Consecutive segments. The first ones may lie before the span.</param>
+/// <param name="Last">The end of the span.</param>
+public sealed record RestorableSpan(
+    IReadOnlyList<SnapshotName> Snapshots, IReadOnlyList<SegmentName> Segments, Moment Last)
+{
+    public int Timeline => Snapshots[0].Timeline;
+
+    public Moment First => new(Snapshots[0].Revision, Snapshots[0].Time);
+
+    public bool Contains(long revision) => revision >= First.Revision && revision <= Last.Revision;
+
+    public bool Contains(DateTimeOffset time) => time >= First.Time && time <= Last.Time;
+
+    public override string ToString() =>
+        $"revisions {First.Revision} to {Last.Revision} of timeline {Timeline}, "
+        + $"from {TimeText.Of(First.Time)} to {TimeText.Of(Last.Time)}";
+}

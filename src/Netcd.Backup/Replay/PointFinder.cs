@@ -1,0 +1,154 @@
+using Netcd.Backup.Age;
+using Netcd.Backup.Catalog;
+using Netcd.Backup.Format;
+
+namespace Netcd.Backup.Replay;
+
+/// <summary>Finds the moment that a user asks for, or says what the backup has instead. It never guesses.</summary>
+public sealed class PointFinder(BackupArchive archive)
+{
+    // A running backup is some seconds behind, so "now" lies after its end.
+    private static readonly TimeSpan UsualLag = TimeSpan.FromSeconds(10);
+
+    private readonly BackupCatalog _catalog = archive.Catalog;
+
+    /// <exception cref="BackupException">The backup does not cover the moment.</exception>
+    public async Task<RestorePoint> FindAsync(PointRequest request, CancellationToken cancellation)
+    {
+        List<RestorableSpan> spans =
+            [.. _catalog.Spans.Where(span => request.Timeline is null || span.Timeline == request.Timeline)];
+        if (spans.Count == 0)
+        {
+            throw _catalog.Spans.Count == 0
+                ? Refusal($"{archive.Location} has no full snapshot, so nothing can be restored", [])
+                : Refusal($"nothing in timeline {request.Timeline} can be restored", [_catalog.Spans[^1]]);
+        }
+
+        return request switch
+        {
+            { Revision: { } revision } => AtRevision(spans, revision),
+            { Time: { } time } => await AtTimeAsync(spans, time, cancellation),
+            _ => Newest(spans[^1], isChosen: request.Timeline is not null),
+        };
+    }
+
+    /// <summary>Adds to the error of a file how far the backup can be restored without it.</summary>
+    public BackupException Explain(DamagedFileException damage, int timeline, long revision)
+    {
+        var lacksKey = damage.InnerException is AgeException { LacksKey: true };
+        var before = lacksKey && SnapshotName.Parse(damage.File) is not null
+            ? null
+            : _catalog.Without([damage.File]).Spans
+                .LastOrDefault(span => span.Timeline == timeline && span.First.Revision <= revision);
+        return new BackupException(
+            before is null
+                ? damage.Message
+                : $"{damage.Message}. What lies before it can be restored with "
+                    + $"--to-revision={Math.Min(revision, before.Last.Revision)}",
+            damage);
+    }
+
+    private RestorePoint Newest(RestorableSpan span, bool isChosen)
+    {
+        if (span.Timeline == _catalog.LastTimeline ? span.Last.Revision < _catalog.LastRevision : !isChosen)
+        {
+            throw Refusal(
+                $"the newest revision, {_catalog.LastRevision} of timeline {_catalog.LastTimeline}, cannot be "
+                + $"restored. Name an earlier one, such as --timeline={span.Timeline} "
+                + $"--to-revision={span.Last.Revision}",
+                [span]);
+        }
+
+        var earlier = _catalog.Spans.LastOrDefault(one => one.Timeline < span.Timeline);
+        return new RestorePoint(
+            span, span.Last.Revision, span.Last.Time,
+            !isChosen && earlier?.Last.Revision > span.First.Revision
+                ? $"the cluster's revision fell from {earlier.Last.Revision} to {span.First.Revision} after "
+                    + $"{TimeText.Of(earlier.Last.Time)}. --timeline={earlier.Timeline} selects the state before that"
+                : null);
+    }
+
+    private RestorePoint AtRevision(List<RestorableSpan> spans, long revision)
+    {
+        var found = spans.FindAll(span => span.Contains(revision));
+        if (found.Count == 0)
+        {
+            var before = spans.FindLast(one => one.Last.Revision < revision);
+            throw Refusal(
+                $"revision {revision} cannot be restored", [before, spans.Find(one => one.First.Revision > revision)]);
+        }
+
+        return found.TrueForAll(span => span.Timeline == found[0].Timeline)
+            ? new RestorePoint(found[0], revision, Time: null)
+            : throw Refusal($"more than one timeline has a revision {revision}: choose one with --timeline", found);
+    }
+
+    private async Task<RestorePoint> AtTimeAsync(
+        List<RestorableSpan> spans, DateTimeOffset time, CancellationToken cancellation)
+    {
+        var last = spans[^1];
+        if (time > last.Last.Time && time - last.Last.Time <= UsualLag && last.Timeline == _catalog.LastTimeline
+            && last.Last.Revision == _catalog.LastRevision)
+        {
+            return new RestorePoint(
+                last, last.Last.Revision, last.Last.Time,
+                $"the backup ends at {TimeText.Of(last.Last.Time)}, and has no later changes");
+        }
+
+        var span = spans.FindLast(one => one.Contains(time)) ?? throw Refusal(
+            $"the state at {TimeText.Of(time)} cannot be restored",
+            [spans.FindLast(one => one.Last.Time < time), spans.Find(one => one.First.Time > time)]);
+        var saved = span.Snapshots.Last(snapshot => snapshot.Time <= time).Revision;
+        var segment = span.Segments.FirstOrDefault(one => one.End > time && one.Last > saved && one.Last >= one.First);
+        if (segment is null)
+        {
+            return new RestorePoint(span, span.Last.Revision, time);
+        }
+
+        var next = await FindNextAsync(span, segment, saved, time, cancellation);
+        return next is not { } start ? new RestorePoint(span, span.Last.Revision, time) : new RestorePoint(
+            span, start.Revision - 1, time,
+            start.IsLate && start.NotBefore < time
+                ? $"the backup was not running or was behind from {TimeText.Of(start.NotBefore)} to "
+                    + $"{TimeText.Of(start.Time)}. It has the changes, but not their times, so some that were "
+                    + "earlier than this time may be left out. --to-revision reaches each of them"
+                : null);
+    }
+
+    // Returns the first revision that was recorded after the time. It is in this segment, or begins the next one.
+    private async Task<RevisionStart?> FindNextAsync(
+        RestorableSpan span, SegmentName segment, long saved, DateTimeOffset time, CancellationToken cancellation)
+    {
+        byte[] buffer = [];
+        foreach (var name in span.Segments.SkipWhile(one => one != segment).Where(static one => one.Last >= one.First))
+        {
+            try
+            {
+                var records = (await archive.FetchAsync(name, cancellation)).Unpack(archive.Identities, ref buffer);
+                for (var reader = new RecordReader(name, records.Span); reader.MoveNext();)
+                {
+                    if (reader.Kind == RecordKind.Revision && reader.Start.Time > time && reader.Start.Revision > saved)
+                    {
+                        return reader.Start;
+                    }
+                }
+            }
+            catch (DamagedFileException) when (name != segment)
+            {
+                // Its changes were recorded after the end of the segment before it.
+                return new RevisionStart(name.First, time, time);
+            }
+            catch (DamagedFileException damage)
+            {
+                throw Explain(damage, span.Timeline, name.First);
+            }
+        }
+
+        return null;
+    }
+
+    private BackupException Refusal(string problem, IEnumerable<RestorableSpan?> near) => new(
+        problem
+        + string.Concat(near.OfType<RestorableSpan>().Select(static span => $"\nThe backup has {span}"))
+        + string.Concat(_catalog.Problems.Take(3).Select(static one => $"\n{one}")));
+}

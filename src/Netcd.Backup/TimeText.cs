@@ -1,0 +1,162 @@
+using System.Globalization;
+using System.Text.RegularExpressions;
+
+namespace Netcd.Backup;
+
+/// <summary>Reads times as people type them, and prints them so that they can be typed again.</summary>
+public static partial class TimeText
+{
+    public const string Examples = "\"2026-12-26 14:05\", \"2026-12-26 14:05:30 +01:00\", 2026-12-26T13:05:30Z, "
+        + "\"14:05 Europe/Berlin\", \"yesterday 18:00\" or \"10m ago\"";
+
+    private const int CharsMax = 200;
+    private const RegexOptions Options =
+        RegexOptions.IgnoreCase | RegexOptions.CultureInvariant | RegexOptions.ExplicitCapture;
+
+    // Abbreviations with only one common meaning. CST, IST and BST have several.
+    private static readonly (string Name, int Hours)[] Abbreviations =
+    [
+        ("Z", 0), ("UTC", 0), ("GMT", 0), ("WET", 0), ("WEST", 1), ("CET", 1), ("CEST", 2), ("EET", 2), ("EEST", 3),
+        ("JST", 9), ("KST", 9), ("AEST", 10), ("AEDT", 11), ("EST", -5), ("EDT", -4), ("MST", -7), ("MDT", -6),
+        ("PST", -8), ("PDT", -7),
+    ];
+
+    [GeneratedRegex(
+        @"^((?<date>[0-9]{4}[-/][0-9]{1,2}[-/][0-9]{1,2})|(?<day>today|yesterday))?[T_, ]*"
+        + @"((?<hour>[0-9]{1,2}):(?<minute>[0-9]{2})(:(?<second>[0-9]{2})([.,](?<fraction>[0-9]+))?)?"
+        + @" ?(?<half>[ap]m\b)?)? *(?<zone>.*)$",
+        Options,
+        matchTimeoutMilliseconds: 1000)]
+    private static partial Regex Absolute { get; }
+
+    // Go prints the zone's name after the offset.
+    [GeneratedRegex(
+        "^(UTC|GMT)?(?<sign>[-+])(?<hours>[0-9]{1,2})(:?(?<minutes>[0-5][0-9]))?( [A-Z]+)?$", Options,
+        matchTimeoutMilliseconds: 1000)]
+    private static partial Regex Offset { get; }
+
+    [GeneratedRegex(
+        @"^(?<minus>-)?((?<count>[0-9]+(\.[0-9]+)?) ?(?<unit>(?>[a-z]+)),? *)+?(?(minus)|ago)$", Options,
+        matchTimeoutMilliseconds: 1000)]
+    private static partial Regex Relative { get; }
+
+    /// <summary>A time in UTC, to the millisecond.</summary>
+    public static string Of(DateTimeOffset time) =>
+        time.UtcDateTime.ToString("yyyy-MM-dd HH:mm:ss.fff 'UTC'", CultureInfo.InvariantCulture);
+
+    /// <summary>A time in UTC, and also in its own zone if that is another one.</summary>
+    public static string WithZone(DateTimeOffset time) => time.Offset == TimeSpan.Zero
+        ? Of(time)
+        : $"{time.ToString("yyyy-MM-dd HH:mm:ss.fff zzz", CultureInfo.InvariantCulture)}, which is {Of(time)}";
+
+    /// <summary>Reads a time. Without a zone it is local, and without a date it is today.</summary>
+    /// <exception cref="FormatException">The text is no time, or could be two.</exception>
+    public static DateTimeOffset Parse(string text, TimeProvider clock)
+    {
+        var tidy = string.Join(' ', text.Split((char[]?)null, StringSplitOptions.RemoveEmptyEntries)).Trim('"', '\'');
+        var now = clock.GetLocalNow();
+        try
+        {
+            return tidy.Length > CharsMax ? throw Unknown()
+                : tidy.Equals("now", StringComparison.OrdinalIgnoreCase) ? now
+                : tidy is ['@', .. var seconds]
+                    ? DateTimeOffset.UnixEpoch.AddTicks(Ticks(seconds, TimeSpan.TicksPerSecond))
+                : Relative.Match(tidy) is { Success: true } ago ? now - Duration(ago)
+                : FromParts(Absolute.Match(tidy), now, clock.LocalTimeZone);
+        }
+        catch (Exception problem) when (problem is ArgumentException or OverflowException)
+        {
+            throw new FormatException("there is no such date or time", problem);
+        }
+    }
+
+    /// <summary>Reads a length of time such as <c>90s</c>, <c>1h30m</c> or <c>7d</c>.</summary>
+    /// <exception cref="FormatException">The text is none.</exception>
+    public static TimeSpan ParseDuration(string text)
+    {
+        try
+        {
+            return text == "0" ? TimeSpan.Zero
+                : text.Length <= CharsMax && Relative.Match("-" + text.Trim()) is { Success: true } parts
+                    ? Duration(parts)
+                : throw new FormatException("write it like 90s, 1h30m or 7d");
+        }
+        catch (OverflowException problem)
+        {
+            throw new FormatException("it is too long", problem);
+        }
+    }
+
+    private static FormatException Unknown() => new($"write it like {Examples}");
+
+    private static long Ticks(string count, long unit) =>
+        decimal.TryParse(count, NumberStyles.AllowDecimalPoint, CultureInfo.InvariantCulture, out var number)
+            ? (long)(number * unit)
+            : throw Unknown();
+
+    private static TimeSpan Duration(Match parts) => TimeSpan.FromTicks(
+        parts.Groups["count"].Captures.Zip(parts.Groups["unit"].Captures).Sum(static part => Ticks(
+            part.First.Value,
+            part.Second.Value.ToLowerInvariant() switch
+            {
+                "ms" => TimeSpan.TicksPerMillisecond,
+                "s" or "sec" or "secs" or "second" or "seconds" => TimeSpan.TicksPerSecond,
+                "m" or "min" or "mins" or "minute" or "minutes" => TimeSpan.TicksPerMinute,
+                "h" or "hr" or "hrs" or "hour" or "hours" => TimeSpan.TicksPerHour,
+                "d" or "day" or "days" => TimeSpan.TicksPerDay,
+                "w" or "week" or "weeks" => 7 * TimeSpan.TicksPerDay,
+                _ => throw new FormatException("the units are s, m, h, d and w"),
+            })));
+
+    private static DateTimeOffset FromParts(Match parts, DateTimeOffset now, TimeZoneInfo local)
+    {
+        var groups = parts.Groups;
+        if (!groups["date"].Success && !groups["hour"].Success)
+        {
+            throw Unknown();
+        }
+
+        var zone = Zone(groups["zone"].Value, local);
+        var date = groups["date"].Value.Split('-', '/') is [var year, var month, var day]
+            ? new DateOnly(Number(year), Number(month), Number(day))
+            : DateOnly.FromDateTime(TimeZoneInfo.ConvertTime(now, zone).DateTime)
+                .AddDays(groups["day"].Value.Equals("yesterday", StringComparison.OrdinalIgnoreCase) ? -1 : 0);
+        var hour = Number(groups["hour"].Value);
+        if (groups["half"].Success)
+        {
+            hour = hour is < 1 or > 12
+                ? throw Unknown()
+                : (hour % 12) + (groups["half"].Value[0] is 'p' or 'P' ? 12 : 0);
+        }
+
+        var wall = date.ToDateTime(new TimeOnly(hour, Number(groups["minute"].Value), Number(groups["second"].Value)))
+            .AddTicks(Number(groups["fraction"].Value.PadRight(7, '0')[..7]));
+        return zone.IsInvalidTime(wall) || zone.IsAmbiguousTime(wall)
+            ? throw new FormatException("the clocks were changed in that hour: add the offset, such as +01:00")
+            : new DateTimeOffset(wall, zone.GetUtcOffset(wall));
+    }
+
+    private static TimeZoneInfo Zone(string text, TimeZoneInfo local)
+    {
+        if (text.Length == 0)
+        {
+            return local;
+        }
+
+        if (Offset.Match(text) is { Success: true, Groups: var parts })
+        {
+            var size = new TimeSpan(Number(parts["hours"].Value), Number(parts["minutes"].Value), 0);
+            return Fixed(parts["sign"].Value == "-" ? -size : size);
+        }
+
+        return Array.FindIndex(Abbreviations, one => one.Name.Equals(text, StringComparison.OrdinalIgnoreCase))
+            is >= 0 and var known ? Fixed(TimeSpan.FromHours(Abbreviations[known].Hours))
+            : text.Contains('/') && TimeZoneInfo.TryFindSystemTimeZoneById(text, out var named) ? named
+            : throw new FormatException($"its zone is not known here: write it like {Examples}");
+    }
+
+    private static TimeZoneInfo Fixed(TimeSpan offset) => TimeZoneInfo.CreateCustomTimeZone("fixed", offset, "", "");
+
+    private static int Number(string digits) =>
+        digits.Length == 0 ? 0 : int.Parse(digits, CultureInfo.InvariantCulture);
+}
