@@ -31,6 +31,7 @@ internal static class UtlProgram
             OfflineDefragCommand.Create(),
             HashKvCommand.Create(),
             MigrateCommand.Create(),
+            RestoreCommand.Create(),
             SnapshotCommand.Create(release),
             version.CommandOf(root.Name, typeof(UtlProgram)),
             WalCommand.Create(),

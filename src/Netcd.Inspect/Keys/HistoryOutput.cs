@@ -1,4 +1,6 @@
+using System.Globalization;
 using System.Text;
+using Netcd.Base.GoSyntax;
 using Netcd.CommandLine.Output;
 using Netcd.Inspect.Output;
 using Netcd.Inspect.Reading;
@@ -30,6 +32,16 @@ internal sealed class HistoryOutput(Report report)
     private static void Write(GoJsonWriter record, KeyChange change)
     {
         record.Name("revision").Number(change.Revision).Name("type").String(change.IsDeletion ? "DELETE" : "PUT");
+        if (change.Time is { } time)
+        {
+            record.Name("time").String(GoTime.Precise(time));
+        }
+
+        if (change.NotBefore is { } notBefore)
+        {
+            record.Name("notBefore").String(GoTime.Precise(notBefore));
+        }
+
         if (!change.IsDeletion)
         {
             record.Name("createRevision").Number(change.Key.CreateRevision);
@@ -38,9 +50,19 @@ internal sealed class HistoryOutput(Report report)
         }
     }
 
+    private static string When(KeyChange change) => change switch
+    {
+        { NotBefore: { } first, Time: { } last } => $" between {Text(first)} and {Text(last)}",
+        { Time: { } time } => $" at {Text(time)}",
+        _ => "",
+    };
+
+    private static string Text(DateTimeOffset time) =>
+        time.UtcDateTime.ToString("yyyy-MM-dd HH:mm:ss.fff 'UTC'", CultureInfo.InvariantCulture);
+
     private void AddText(KeyChange change)
     {
-        var text = new StringBuilder($"revision {change.Revision}: ");
+        var text = new StringBuilder($"revision {change.Revision}{When(change)}: ");
         if (change.IsDeletion)
         {
             _lastContent = null;

@@ -49,9 +49,20 @@ public sealed class BackupRestore(OfflineTools tools, RestoreOptions options)
     /// The restore was refused or failed; the message is etcd's if etcd has one.
     /// </exception>
     /// <exception cref="IOException">The disk failed or is full.</exception>
-    public async Task RunAsync(CancellationToken cancellation)
+    public Task RunAsync(CancellationToken cancellation) => RunAsync(
+        async database =>
+        {
+            await new BackupCopier(tools).CopyAsync(options.BackupPath, database, options.SkipHashCheck, cancellation);
+            return options.InitialClusterToken;
+        },
+        cancellation);
+
+    /// <summary>Does the same with a database from another source.</summary>
+    /// <param name="write">Writes the database to a path and syncs it. Returns the token of the new cluster.</param>
+    /// <param name="cancellation">Stops the restore.</param>
+    internal async Task RunAsync(Func<string, Task<string>> write, CancellationToken cancellation)
     {
-        var formation = await FormAsync(cancellation);
+        var cluster = await CheckClusterAsync(cancellation);
         CheckDirectories();
         var fields = Fields();
         tools.Info("restoring snapshot", fields);
@@ -61,8 +72,7 @@ public sealed class BackupRestore(OfflineTools tools, RestoreOptions options)
         try
         {
             _disk.CreateDirectory(Stage + "/snap");
-            await new BackupCopier(tools).CopyAsync(
-                options.BackupPath, Stage + "/snap/db", options.SkipHashCheck, cancellation);
+            var formation = ClusterFormation.OfNew(options.Name, cluster, await write(Stage + "/snap/db"));
             cancellation.ThrowIfCancellationRequested();
             versions = new RestoredDatabase(tools, Stage + "/snap/db").Rewrite(formation, options);
             WriteLog(formation);
@@ -95,7 +105,7 @@ public sealed class BackupRestore(OfflineTools tools, RestoreOptions options)
 
     private static string Full(string path) => Path.TrimEndingDirectorySeparator(Path.GetFullPath(path));
 
-    private async Task<ClusterFormation> FormAsync(CancellationToken cancellation)
+    private async Task<IReadOnlyList<InitialMember>> CheckClusterAsync(CancellationToken cancellation)
     {
         try
         {
@@ -112,7 +122,10 @@ public sealed class BackupRestore(OfflineTools tools, RestoreOptions options)
             };
             var comparer = new PeerUrlComparer(System.Net.Dns.GetHostAddressesAsync, member.Time, tools.Log);
             await new InitialClusterCheck(member, comparer).CheckNewAsync(cancellation);
-            return ClusterFormation.OfNew(options.Name, member.InitialCluster, options.InitialClusterToken);
+
+            // This refuses members with the same URLs.
+            _ = ClusterFormation.OfNew(options.Name, member.InitialCluster, options.InitialClusterToken);
+            return member.InitialCluster;
         }
         catch (Exception refused) when (refused is FlagValueException or MemberStartException)
         {

@@ -36,5 +36,8 @@ public sealed record RestoreOptions
     /// </summary>
     public ulong BumpRevision { get; init; }
 
+    /// <summary>Whether to remove the alarms, which name members of the old cluster.</summary>
+    internal bool ClearsAlarms { get; init; }
+
     public const ulong DefaultInitialMemoryMapSize = 10UL << 30;
 }

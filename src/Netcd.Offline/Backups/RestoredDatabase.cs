@@ -21,7 +21,8 @@ internal sealed class RestoredDatabase(OfflineTools tools, string path)
     /// <exception cref="OfflineException">The file is damaged, or not a database of etcd.</exception>
     internal StoredVersions Rewrite(ClusterFormation formation, RestoreOptions options)
     {
-        using var database = DataFile.Open(tools.Disk, path, new BboltOptions { GrowthBytes = 0 });
+        using var database = DataFile.Open(
+            tools.Disk, path, new BboltOptions { GrowthBytes = 0, ReleasesPages = true });
         try
         {
             var versions = StoredVersions.Read(database);
@@ -40,6 +41,12 @@ internal sealed class RestoredDatabase(OfflineTools tools, string path)
             }
 
             AddMembers(transaction, formation);
+            if (options.ClearsAlarms && transaction.Bucket(Buckets.NameOf(BucketId.Alarm)) is { } alarms
+                && alarms.TrySeek([], out _, out _))
+            {
+                tools.Warn("the cluster had an alarm when the snapshot was taken. The restored one starts without it");
+                Clear(alarms);
+            }
 
             var meta = Bucket(transaction, BucketId.Meta);
             Span<byte> number = stackalloc byte[sizeof(ulong)];
@@ -90,7 +97,7 @@ internal sealed class RestoredDatabase(OfflineTools tools, string path)
         }
     }
 
-    private static void Clear(BboltWriteBucket bucket)
+    internal static void Clear(BboltWriteBucket bucket)
     {
         while (bucket.TrySeek([], out var key, out _))
         {
@@ -121,7 +128,8 @@ internal sealed class RestoredDatabase(OfflineTools tools, string path)
         Bucket(transaction, BucketId.Meta).Put(MetaBucket.ScheduledCompactKey, revision);
     }
 
-    private long LatestRevision(BboltDatabase database)
+    /// <summary>Returns the revision that a member would start with; 0 if nothing was ever written.</summary>
+    internal long LatestRevision(BboltDatabase database)
     {
         using var transaction = database.BeginRead();
         if (!transaction.TryGetBucket(Buckets.NameOf(BucketId.Key), out var keys))

@@ -61,7 +61,8 @@ public static class Defragmenter
         }
     }
 
-    private static (long SizeBytes, long InUseBytes) Copy(
+    /// <summary>Writes a copy without free pages, and syncs it.</summary>
+    internal static (long SizeBytes, long InUseBytes) Copy(
         OfflineTools tools, BboltDatabase database, string temporary, CancellationToken cancellation)
     {
         long sizeBytes;

@@ -1,3 +1,4 @@
+using Netcd.Backup;
 using Netcd.Base;
 using Netcd.Disk;
 using Netcd.Inspect.Reading;
@@ -211,6 +212,7 @@ public sealed class FileReader : IStoreReader
         }
     }
 
-    private static bool IsExpected(Exception problem) => problem is OfflineException or CorruptionException
-        or IOException or UnauthorizedAccessException or MemberStartException or UnsupportedEntryException;
+    internal static bool IsExpected(Exception problem) => problem is OfflineException or CorruptionException
+        or IOException or UnauthorizedAccessException or MemberStartException or UnsupportedEntryException
+        or BackupException;
 }

@@ -39,20 +39,7 @@ public static class BackupWork
     /// <param name="memoryMapSize">The default of <c>--initial-memory-map-size</c>, which has no effect.</param>
     public static void AddRestoreFlags(FlagSet flags, ulong memoryMapSize)
     {
-        flags.String("wal-dir", "", "Path to the WAL directory (use --data-dir if none given)");
-        flags.String(
-            "initial-cluster",
-            $"default={FlagDefaults.PeerUrl}",
-            "Initial cluster configuration for restore bootstrap");
-        flags.String(
-            "initial-cluster-token",
-            FlagDefaults.ClusterToken,
-            "Initial cluster token for the etcd cluster during restore bootstrap");
-        flags.String(
-            "initial-advertise-peer-urls",
-            FlagDefaults.PeerUrl,
-            "List of this member's peer URLs to advertise to the rest of the cluster");
-        flags.String("name", "default", "Human-readable name for this member");
+        AddClusterFlags(flags);
         flags.Bool(
             "skip-hash-check",
             false,
@@ -70,6 +57,37 @@ public static class BackupWork
             + "(required if --bump-revision > 0, disallowed otherwise)");
     }
 
+    /// <summary>Adds the flags that describe the restored member and its cluster.</summary>
+    public static void AddClusterFlags(FlagSet flags)
+    {
+        flags.String("wal-dir", "", "Path to the WAL directory (use --data-dir if none given)");
+        flags.String(
+            "initial-cluster",
+            $"default={FlagDefaults.PeerUrl}",
+            "Initial cluster configuration for restore bootstrap");
+        flags.String(
+            "initial-cluster-token",
+            FlagDefaults.ClusterToken,
+            "Initial cluster token for the etcd cluster during restore bootstrap");
+        flags.String(
+            "initial-advertise-peer-urls",
+            FlagDefaults.PeerUrl,
+            "List of this member's peer URLs to advertise to the rest of the cluster");
+        flags.String("name", "default", "Human-readable name for this member");
+    }
+
+    /// <summary>Reads <c>--data-dir</c> and the flags of <see cref="AddClusterFlags"/>.</summary>
+    public static RestoreOptions ClusterOptions(Invocation invocation, string backup) => new()
+    {
+        BackupPath = backup,
+        Name = invocation.Text("name"),
+        DataDirectory = invocation.Text("data-dir") is { Length: > 0 } data ? data : invocation.Text("name") + ".etcd",
+        WalDirectory = SystemPath.Of(invocation.Text("wal-dir")),
+        InitialCluster = invocation.Text("initial-cluster"),
+        InitialClusterToken = invocation.Text("initial-cluster-token"),
+        InitialAdvertisePeerUrls = invocation.Text("initial-advertise-peer-urls"),
+    };
+
     public static Task RestoreAsync(Invocation invocation)
     {
         if (invocation.Arguments.Count != 1)
@@ -84,17 +102,8 @@ public static class BackupWork
                 ExitCodes.BadArguments, "--mark-compacted required if --revision-bump > 0");
         }
 
-        var name = invocation.Text("name");
-        var data = invocation.Text("data-dir");
-        var options = new RestoreOptions
+        var options = ClusterOptions(invocation, invocation.Arguments[0]) with
         {
-            BackupPath = invocation.Arguments[0],
-            Name = name,
-            DataDirectory = data.Length > 0 ? data : name + ".etcd",
-            WalDirectory = SystemPath.Of(invocation.Text("wal-dir")),
-            InitialCluster = invocation.Text("initial-cluster"),
-            InitialClusterToken = invocation.Text("initial-cluster-token"),
-            InitialAdvertisePeerUrls = invocation.Text("initial-advertise-peer-urls"),
             SkipHashCheck = invocation.Bool("skip-hash-check"),
             InitialMemoryMapSize = invocation.Unsigned("initial-memory-map-size"),
             BumpRevision = bump,

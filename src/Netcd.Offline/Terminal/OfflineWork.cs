@@ -1,3 +1,4 @@
+using Netcd.Backup;
 using Netcd.Base;
 using Netcd.CommandLine;
 using Netcd.CommandLine.Output;
@@ -61,7 +62,7 @@ public static class OfflineWork
             });
         }
         catch (Exception problem) when (problem is OfflineException or CorruptionException or IOException
-            or UnauthorizedAccessException)
+            or UnauthorizedAccessException or BackupException)
         {
             throw new ExitException(ExitCodes.Error, describe is null ? problem.Message : describe(problem.Message));
         }

@@ -1,15 +1,18 @@
+using Netcd.Backup.Stores;
 using Netcd.CommandLine;
 using Netcd.CommandLine.Output;
 using Netcd.Disk;
 using Netcd.Inspect.Reading;
+using Netcd.Offline.Continuous;
 using Netcd.Offline.Reading;
 
 namespace Netcd.Offline.Terminal;
 
-/// <summary>The flags that select the store for etcdutl's reading commands.</summary>
+/// <summary>The flags that select a store in files: a data directory, a snapshot or a continuous backup.</summary>
 public static class StoreFlags
 {
-    private const string From = "from";
+    public const string From = "from";
+
     private const string WalDirectory = "wal-dir";
     private const string Uncommitted = "uncommitted";
 
@@ -20,48 +23,86 @@ public static class StoreFlags
     public static Command AddTo(Command command)
     {
         command.PersistentFlags.String(
-            From, "", "Data directory of a stopped member, or a snapshot file, which may be compressed with gzip");
+            From,
+            "",
+            "Continuous backup (DIR or s3://BUCKET/PREFIX), snapshot file, or data directory of a stopped member");
         command.PersistentFlags.String(
             WalDirectory, "", "Directory of the member's log, if the member ran with --wal-dir");
         command.PersistentFlags.Bool(
             Uncommitted, false, "Include the last entries of the member's log, which may not be committed");
+        BackupFlags.AddMoment(command.PersistentFlags);
+        BackupFlags.AddIdentity(command.PersistentFlags);
         return command;
     }
 
-    /// <summary>A <see cref="StoreOpener"/> for the commands that read any store.</summary>
-    public static async ValueTask<IStoreReader> OpenStoreAsync(Invocation invocation) => await OpenAsync(invocation);
-
-    /// <summary>
-    /// Opens the store that the flags select. A signal ends this at once, because there is nothing to clean up.
-    /// </summary>
+    /// <summary>A <see cref="StoreOpener"/>: opens the store that the flags select.</summary>
     /// <exception cref="StoreReadException">The store cannot be read.</exception>
-    public static async ValueTask<FileReader> OpenAsync(Invocation invocation)
+    public static ValueTask<IStoreReader> OpenStoreAsync(Invocation invocation) =>
+        invocation.Text(From) is { Length: > 0 } location
+            ? OpenStoreAsync(invocation, location)
+            : throw new UsageException($"required flag(s) \"{From}\" not set");
+
+    /// <summary>Opens a store. A signal ends this at once, because there is nothing to clean up.</summary>
+    /// <exception cref="StoreReadException">The store cannot be read.</exception>
+    public static async ValueTask<IStoreReader> OpenStoreAsync(Invocation invocation, string location)
     {
-        var path = invocation.Text(From);
-        if (path.Length == 0)
+        using var signals = new SignalScope(invocation.Cancellation);
+        var cancellation = signals.Token;
+        try
         {
-            throw new UsageException($"required flag(s) \"{From}\" not set");
+            return await Task.Run(
+                async () => BackupStores.IsBackup(location)
+                    ? await OpenBackupAsync(invocation, location, cancellation)
+                    : (IStoreReader)OpenFiles(invocation, location),
+                CancellationToken.None).WaitAsync(cancellation);
+        }
+        catch (OperationCanceledException) when (signals.IsSignalled)
+        {
+            throw signals.Interrupted();
+        }
+        catch (Exception problem) when (FileReader.IsExpected(problem))
+        {
+            throw new StoreReadException(problem.Message, problem);
+        }
+    }
+
+    private static async Task<BackupReader> OpenBackupAsync(
+        Invocation invocation, string location, CancellationToken cancellation)
+    {
+        var request = BackupFlags.Request(invocation, TimeProvider.System);
+        var archive = await BackupFlags.OpenAsync(invocation, location, cancellation);
+        try
+        {
+            var point = await BackupFlags.FindAsync(invocation, archive, request, cancellation);
+            var progress = new ProgressBar(invocation.Console, TimeProvider.System, SilentTime);
+            return new BackupReader(new OfflineTools(RealDisk.Instance) { Progress = progress.Report }, archive, point)
+            {
+                Warn = warning => invocation.Console.WriteErrorLine($"Warning: {warning}"),
+                Progress = progress,
+            };
+        }
+        catch
+        {
+            archive.Dispose();
+            throw;
+        }
+    }
+
+    private static FileReader OpenFiles(Invocation invocation, string path)
+    {
+        if (BackupFlags.MomentFlag(invocation) is { } flag)
+        {
+            throw new ExitException(
+                ExitCodes.BadArguments, $"--{flag} selects a moment of a continuous backup, and {path} is none");
         }
 
-        using var signals = new SignalScope(invocation.Cancellation);
         using var progress = new ProgressBar(invocation.Console, TimeProvider.System, SilentTime);
         var tools = new OfflineTools(RealDisk.Instance)
         {
             Progress = progress.Report,
             LockTimeout = LockTimeoutFlag.Of(invocation),
         };
-        var (walDirectory, withUncommitted) = (invocation.Text(WalDirectory), invocation.Bool(Uncommitted));
-        FileReader reader;
-        try
-        {
-            reader = await Task.Run(() => FileReader.Open(tools, path, walDirectory, withUncommitted))
-                .WaitAsync(signals.Token);
-        }
-        catch (OperationCanceledException) when (signals.IsSignalled)
-        {
-            throw signals.Interrupted();
-        }
-
+        var reader = FileReader.Open(tools, path, invocation.Text(WalDirectory), invocation.Bool(Uncommitted));
         if (reader.UncommittedEntries > 0)
         {
             invocation.Console.WriteErrorLine(

@@ -1,5 +1,6 @@
 using Netcd.CommandLine;
 using Netcd.Inspect.Reading;
+using Netcd.Offline.Continuous;
 using Netcd.Offline.Reading;
 
 namespace Netcd.Offline.Terminal;
@@ -29,15 +30,15 @@ public static class StoredGet
     {
         var range = StoredRange.Of(invocation);
         var format = Format(invocation, range.CountOnly);
-        FileReader? files = null;
+        IStoreReader? store = null;
         await InspectionRun.RunAsync(
             invocation,
-            async opened => files = await StoreFlags.OpenAsync(opened),
-            (_, cancellation) =>
+            async opened => store = await StoreFlags.OpenStoreAsync(opened),
+            async (_, cancellation) =>
             {
-                // The reader is not null here, because the opener runs first.
-                FileReader.Reading(() => Print(invocation, format, range, files!, cancellation));
-                return Task.CompletedTask;
+                // The store is not null here, because the opener runs first.
+                var files = store as FileReader ?? await ((BackupReader)store!).OpenAsync(range.Revision, cancellation);
+                FileReader.Reading(() => Print(invocation, format, range, files, cancellation));
             });
     }
 

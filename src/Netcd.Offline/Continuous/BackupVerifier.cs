@@ -1,0 +1,136 @@
+using System.Security.Cryptography;
+using Netcd.Backup;
+using Netcd.Backup.Catalog;
+using Netcd.Backup.Format;
+using Netcd.Backup.Replay;
+using Netcd.Offline.Backups;
+
+namespace Netcd.Offline.Continuous;
+
+/// <summary>
+/// Reads every file of a continuous backup. Without a key, it compares encrypted files only with their checksums.
+/// </summary>
+public sealed class BackupVerifier(OfflineTools tools, BackupArchive archive)
+{
+    private const int BufferBytes = 1 << 20;
+
+    private readonly BackupCatalog _catalog = archive.Catalog;
+    private readonly List<BackupProblem> _damaged = [];
+    private readonly long _totalBytes = archive.Catalog.TotalBytes;
+    private long _doneBytes;
+    private int _unopened;
+
+    /// <exception cref="IOException">The store failed.</exception>
+    public async Task<Verdict> RunAsync(CancellationToken cancellation)
+    {
+        foreach (var snapshot in _catalog.Snapshots)
+        {
+            await TryAsync(() => CheckAsync(snapshot, cancellation));
+        }
+
+        byte[] buffer = [];
+        SegmentLink? previous = null;
+        foreach (var fetching in archive.FetchAll(_catalog.Chained, cancellation))
+        {
+            await TryAsync(async () =>
+            {
+                var (before, file) = (previous, await fetching);
+                previous = file.Link();
+                Check(before, file, ref buffer);
+                tools.Progress?.Invoke("verifying", _doneBytes += file.Content.Length, _totalBytes);
+            });
+        }
+
+        if (_damaged.Count > 0)
+        {
+            // A running writer deletes the oldest files.
+            var now = await archive.ListAgainAsync(cancellation);
+            var hasMovedOn = now.Snapshots is [var oldest, ..] && _catalog.Snapshots.Skip(1).Contains(oldest);
+            _damaged.RemoveAll(problem => hasMovedOn && !now.Has(problem.File));
+        }
+
+        return new Verdict(
+            [.. _damaged, .. _catalog.Problems],
+            _catalog.Without(_damaged.Select(static problem => problem.File)).Spans,
+            _unopened);
+    }
+
+    private async Task TryAsync(Func<Task> check)
+    {
+        try
+        {
+            await check();
+        }
+        catch (DamagedFileException damage)
+        {
+            _damaged.Add(new BackupProblem(damage.File, damage.Problem));
+        }
+    }
+
+    private bool CanOpen(bool isEncrypted)
+    {
+        var canOpen = !isEncrypted || archive.Identities.Count > 0;
+        _unopened += canOpen ? 0 : 1;
+        return canOpen;
+    }
+
+    private void Check(SegmentLink? before, SegmentFile file, ref byte[] buffer)
+    {
+        if (before?.Name.Timeline == file.Name.Timeline && before.Name.Number + 1 == file.Name.Number)
+        {
+            BackupArchive.RequireLink(before, file);
+        }
+
+        if (!CanOpen(file.Header.IsEncrypted))
+        {
+            return;
+        }
+
+        var records = file.Unpack(archive.Identities, ref buffer);
+        for (var reader = new RecordReader(file.Name, records.Span); reader.MoveNext();)
+        {
+            if (reader.Kind is RecordKind.Put or RecordKind.Deletion)
+            {
+                RecordedChange.Parse(file.Name, reader);
+            }
+        }
+    }
+
+    private async Task CheckAsync(SnapshotName name, CancellationToken cancellation)
+    {
+        using var outer = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
+        await using var stored = new CountingStream(await archive.OpenAsync(name, cancellation), outer);
+        var buffer = new byte[BufferBytes];
+        if (CanOpen(name.IsEncrypted))
+        {
+            using var inner = new TrailingHash(BackupFileWriter.TrailerBytes);
+            await using var source = Packing.Unpack(name.ToString(), stored, name.IsEncrypted, archive.Identities);
+            var length = 0L;
+            for (; Read(source) is var count and > 0; length += count)
+            {
+                inner.Append(buffer.AsSpan(0, count));
+            }
+
+            SnapshotFile.RequireHash(name, length, inner.Finish());
+        }
+
+        while (Read(stored) > 0)
+        {
+            // The stream hashes what is read.
+        }
+
+        _doneBytes += stored.Count;
+        if (!Convert.ToHexStringLower(outer.GetHashAndReset()).StartsWith(name.Checksum, StringComparison.Ordinal))
+        {
+            throw new DamagedFileException(
+                name.ToString(), "is truncated or was changed: it does not match the checksum in its name");
+        }
+
+        int Read(Stream source)
+        {
+            cancellation.ThrowIfCancellationRequested();
+            tools.Progress?.Invoke("verifying", _doneBytes + stored.Count, _totalBytes);
+            return source.Read(buffer);
+        }
+    }
+}

@@ -1,0 +1,69 @@
+using System.Globalization;
+using Netcd.Backup.Catalog;
+using Netcd.Backup.Format;
+using Netcd.Backup.Replay;
+using Netcd.Base.GoSyntax;
+using Netcd.Disk;
+using Netcd.Offline.Backups;
+
+namespace Netcd.Offline.Continuous;
+
+/// <summary>Creates the data directory for a member of a new cluster from a moment of a continuous backup.</summary>
+public sealed class PointRestore(OfflineTools tools, BackupArchive archive, RestorePoint point, RestoreOptions options)
+{
+    private const long BumpStep = 1_000_000_000;
+    private const long DefaultQuotaBytes = 2L << 30;
+
+    /// <summary>
+    /// Returns a bump that leads to a round revision, far above any that a client can have seen. It is the same on
+    /// every member, also while the backup grows.
+    /// </summary>
+    public static ulong UsualBump(BackupCatalog catalog, long revision) =>
+        (ulong)(((((Int128)catalog.HighestRevision + (BumpStep / 2)) / BumpStep) + 1) * BumpStep - revision);
+
+    /// <exception cref="OfflineException">The restore was refused.</exception>
+    /// <exception cref="Backup.BackupException">A file that the moment needs cannot be used.</exception>
+    /// <exception cref="IOException">The disk or the store failed.</exception>
+    public async Task<BuiltPoint> RunAsync(CancellationToken cancellation)
+    {
+        BuiltPoint? built = null;
+        await new BackupRestore(tools, options with { ClearsAlarms = true }).RunAsync(
+            async path =>
+            {
+                built = await new PointDatabase(tools, archive, point).BuildAsync(path, cancellation);
+                built = FitQuota(built, path, cancellation);
+                using var file = tools.Disk.Open(path, DiskOpenMode.ReadWrite);
+                file.SyncData();
+                return Token(built);
+            },
+            cancellation);
+        return built!; // Not null: the restore has written the database.
+    }
+
+    // Members that were restored to different states get different cluster IDs, and refuse to work together. So do
+    // the members of the old cluster.
+    private string Token(BuiltPoint built) => string.Create(
+        CultureInfo.InvariantCulture,
+        $"{options.InitialClusterToken} {built.Snapshot} {point.Revision} {options.BumpRevision} "
+        + $"{string.Join(' ', built.Leases.Select(static lease => (lease.Id, lease.TtlSeconds)))}");
+
+    // The cluster's compactions are not repeated, so the result can be larger than its database ever was.
+    private BuiltPoint FitQuota(BuiltPoint built, string path, CancellationToken cancellation)
+    {
+        var size = DataFile.RequireWhole(tools.Disk, path);
+        if (built.Position is not { } cluster || size <= RoomOf(cluster))
+        {
+            return built;
+        }
+
+        HistoryTrim.Run(tools, path, point.Revision, cancellation);
+        var note = $"with all changes, the database had {HumanBytes.Format((ulong)size)}, which may be too much for "
+            + "the quota. Its old revisions were compacted";
+        return built with { Warnings = [.. built.Warnings, note] };
+    }
+
+    // A database that the cluster could hold is never too large. Before 3.6, etcd does not report its quota.
+    private static long RoomOf(ClusterPosition cluster) => cluster.QuotaBytes > 0
+        ? cluster.QuotaBytes / 10 * 9
+        : Math.Max(DefaultQuotaBytes / 10 * 9, cluster.DatabaseBytes + (cluster.DatabaseBytes / 10));
+}

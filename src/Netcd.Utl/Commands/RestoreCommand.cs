@@ -1,0 +1,121 @@
+using Netcd.Backup;
+using Netcd.Backup.Replay;
+using Netcd.Backup.Stores;
+using Netcd.CommandLine;
+using Netcd.Offline;
+using Netcd.Offline.Backups;
+using Netcd.Offline.Continuous;
+using Netcd.Offline.Terminal;
+
+namespace Netcd.Utl.Commands;
+
+/// <summary>Restores a moment of a continuous backup.</summary>
+internal static class RestoreCommand
+{
+    private const string Bump = "bump-revision";
+    private const string Mark = "mark-compacted";
+
+    private const string Description = """
+        Creates a data directory with the keys, values, versions, revisions and leases of one moment of a continuous
+        backup. "etcdctl backup list" shows the moments. Go etcd starts on the result too.
+
+        The revision is then raised and the old ones are marked as compacted, so that clients with caches, such as
+        those of Kubernetes, read everything again. --bump-revision=0 leaves the revision as it was.
+        """;
+
+    internal static Command Create()
+    {
+        var command = new Command(
+            "restore --from {backup} --data-dir {output dir} [options]", "Restores any moment of a continuous backup")
+        {
+            Description = Description,
+            IsAddition = true,
+            Run = RunAsync,
+        };
+        var flags = command.Flags;
+        flags.String(StoreFlags.From, "", "The backup: a directory or s3://BUCKET/PREFIX").IsRequired = true;
+        flags.String("data-dir", "", "Path to the output data directory").IsRequired = true;
+        flags.UInt64(Bump, 0, "How much to raise the revision (default: to the next free billion)");
+        flags.Bool(Mark, true, "Mark the old revisions as compacted, which a raised revision requires");
+        BackupWork.AddClusterFlags(flags);
+        BackupFlags.AddMoment(flags);
+        BackupFlags.AddIdentity(flags);
+        return command;
+    }
+
+    private static Task RunAsync(Invocation invocation)
+    {
+        if (invocation.Arguments.Count > 0)
+        {
+            throw new ExitException(ExitCodes.BadArguments, "restore takes no arguments: name the backup with --from");
+        }
+
+        if (invocation.Changed(Mark) && invocation.Changed(Bump)
+            && invocation.Bool(Mark) != invocation.Unsigned(Bump) > 0)
+        {
+            throw new ExitException(
+                ExitCodes.BadArguments, $"--{Mark} needs --{Bump} above 0, and the other way round");
+        }
+
+        var request = BackupFlags.Request(invocation, TimeProvider.System);
+        return OfflineWork.RunInterruptiblyAsync(
+            invocation, (tools, cancellation) => RestoreAsync(invocation, request, tools, cancellation));
+    }
+
+    private static async Task RestoreAsync(
+        Invocation invocation, PointRequest request, OfflineTools tools, CancellationToken cancellation)
+    {
+        var location = invocation.Text(StoreFlags.From);
+        if (!BackupStores.IsBackup(location) && File.Exists(location))
+        {
+            throw new BackupException($"{location} is not a continuous backup: \"snapshot restore\" restores a file");
+        }
+
+        using var archive = await BackupFlags.OpenAsync(invocation, location, cancellation);
+        var point = await BackupFlags.FindAsync(invocation, archive, request, cancellation);
+        var options = BackupWork.ClusterOptions(invocation, location) with
+        {
+            BumpRevision = invocation.Changed(Bump) || !invocation.Bool(Mark)
+                ? invocation.Unsigned(Bump)
+                : PointRestore.UsualBump(archive.Catalog, point.Revision),
+        };
+
+        // Only a revision selects the same leases on each machine, however the backup grows meanwhile.
+        var hasPeers = options.InitialCluster.Split(',').Select(static one => one.Split('=')[0]).Distinct().Count() > 1;
+        point = hasPeers ? point with { Time = null } : point;
+        tools = tools with { Log = new WarningLog(invocation.Console) };
+        var built = await new PointRestore(tools, archive, point, options).RunAsync(cancellation);
+        Print(invocation.Console, point, options, built, hasPeers);
+    }
+
+    private static void Print(
+        ProgramConsole console, RestorePoint point, RestoreOptions options, BuiltPoint built, bool hasPeers)
+    {
+        foreach (var warning in built.Warnings)
+        {
+            console.WriteErrorLine($"Warning: {warning}");
+        }
+
+        console.WriteLine(
+            $"Restored revision {point.Revision} of timeline {point.Span.Timeline} to {options.DataDirectory}, "
+            + $"with {built.Leases.Count} lease{(built.Leases.Count == 1 ? "" : "s")}");
+        if (point.Time is { } time)
+        {
+            console.WriteLine($"This was the state at {TimeText.Of(time)}");
+        }
+
+        if (options.BumpRevision > 0)
+        {
+            console.WriteLine(
+                $"The cluster continues at revision {(ulong)point.Revision + options.BumpRevision}; "
+                + "older ones are marked as compacted");
+        }
+
+        if (hasPeers)
+        {
+            console.WriteLine(
+                $"Restore the other members with --{BackupFlags.Timeline}={point.Span.Timeline} "
+                + $"--{BackupFlags.Revision}={point.Revision} --{Bump}={options.BumpRevision}");
+        }
+    }
+}
