@@ -1,5 +1,6 @@
 using Netcd.CommandLine;
 using Netcd.Ctl.Commands.Auth;
+using Netcd.Ctl.Commands.Backups;
 using Netcd.Ctl.Commands.Checks;
 using Netcd.Ctl.Commands.Concurrency;
 using Netcd.Ctl.Commands.Endpoints;
@@ -46,6 +47,7 @@ internal static class CommandTree
             Check(),
             DowngradeCommands.Create(),
             OptionsCommand.Create(),
+            Backup(),
             DuCommand.Create(ClusterReader.OpenAsync),
             HistoryCommand.Create(ClusterReader.OpenAsync),
             DiffCommand.Create(ClusterReader.OpenAsync),
@@ -57,6 +59,12 @@ internal static class CommandTree
     private static Command Alarm() => new Command("alarm <subcommand>", "Alarm related commands").Add(
         AlarmDisarmCommand.Create(),
         AlarmListCommand.Create());
+
+    private static Command Backup() =>
+        new Command("backup <subcommand>", "Continuous backups, from which any moment can be restored")
+        {
+            IsAddition = true,
+        }.Add(BackupRunCommand.Create(), BackupReadCommands.List(), BackupReadCommands.Verify());
 
     private static Command Endpoint()
     {

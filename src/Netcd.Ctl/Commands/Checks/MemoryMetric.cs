@@ -1,9 +1,7 @@
 using System.Globalization;
 using Netcd.Client;
-using Netcd.Client.Endpoints;
 using Netcd.CommandLine;
-using Netcd.Grpc.Dialing;
-using Netcd.Tls.Dialing;
+using Netcd.Ctl.Session;
 
 namespace Netcd.Ctl.Commands.Checks;
 
@@ -17,9 +15,7 @@ internal sealed class MemoryMetric(ProgramConsole console, string endpoint, Etcd
     {
         try
         {
-            var url = WebAddress.Of(endpoint, tls is not null, "/metrics");
-            using var client = new HttpClient(Handler(url));
-            var page = await client.GetStringAsync(url);
+            var page = await new MemberPages(console, endpoint, tls).ReadAsync("/metrics", CancellationToken.None);
             var line = page.Split('\n').FirstOrDefault(one => one.StartsWith(Name, StringComparison.Ordinal));
             if (line is null)
             {
@@ -40,16 +36,4 @@ internal sealed class MemoryMetric(ProgramConsole console, string endpoint, Etcd
             return 0;
         }
     }
-
-    private SecureWebHandler Handler(Uri url) => new(
-        () => new TlsClient(
-            new TlsClientOptions
-            {
-                CertFile = tls?.CertificateFile ?? "",
-                KeyFile = tls?.KeyFile ?? "",
-                TrustedCAFile = tls?.CaFile ?? "",
-                SkipsVerification = tls is { InsecureSkipVerify: true },
-            },
-            TimeProvider.System),
-        EnvironmentProxy.ForPages(console.Environment.GetValueOrDefault, url.Scheme == "https"));
 }

@@ -1,0 +1,169 @@
+using System.Threading.Channels;
+using Netcd.Backup;
+using Netcd.Backup.Catalog;
+using Netcd.Backup.Format;
+using Netcd.Backup.Stores;
+
+namespace Netcd.Ctl.Recording;
+
+/// <summary>
+/// Makes all changes of the store. Segments are stored in order, and the head after them. A call that fails is
+/// repeated until the store is back. Thread safe.
+/// </summary>
+internal sealed class BackupUploader(
+    IBackupStore store, IWriterLock writerLock, BackupHead first, RecorderOptions options, RecorderReport report,
+    TimeProvider time)
+{
+    // With --once, an outage is left to the next run.
+    private static readonly TimeSpan OnceTimeout = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan Pause = TimeSpan.FromSeconds(1);
+
+    // The bytes limit long segments, and this the short ones: days of an outage.
+    private const int QueuedMax = 100_000;
+
+    private readonly Channel<Job> _jobs = Channel.CreateBounded<Job>(QueuedMax);
+    private long _queuedBytes;
+    private BackupHead _head = first;
+
+    /// <summary>Whether enough is queued that the caller should wait for <see cref="FlushAsync"/>.</summary>
+    public bool IsFull => Volatile.Read(ref _queuedBytes) > options.QueuedBytesMax;
+
+    public long Writer { get; } = first.Writer;
+
+    public ValueTask AddAsync(SegmentFile segment, CancellationToken cancellation)
+    {
+        report.Metrics.SetQueued(Interlocked.Add(ref _queuedBytes, segment.Content.Length));
+        return _jobs.Writer.WriteAsync(new Job(segment, segment.Header.Position), cancellation);
+    }
+
+    /// <summary>Notes a later position of the last segment. It is dropped if the store is far behind.</summary>
+    public void Advance(ClusterPosition position)
+    {
+        if (_jobs.Reader.Count < QueuedMax / 2)
+        {
+            _jobs.Writer.TryWrite(new Job(null, position));
+        }
+    }
+
+    /// <summary>Waits until all that was added is in the store.</summary>
+    public Task FlushAsync(CancellationToken cancellation) => FinishAsync(null, cancellation);
+
+    /// <summary>Stores a snapshot after the segments that were added, and beside later ones.</summary>
+    public async Task PutAsync(SnapshotName name, Stream content, CancellationToken cancellation)
+    {
+        await FlushAsync(cancellation);
+        await PutAsync(name.ToString(), content, cancellation);
+        await FinishAsync(name, cancellation);
+    }
+
+    /// <summary>Deletes the files that are no longer needed. If that fails, the next call deletes them.</summary>
+    public async Task DeleteExpiredAsync(CancellationToken cancellation)
+    {
+        try
+        {
+            var keepFrom = options.Keep is { } keep && keep < time.GetUtcNow() - DateTimeOffset.UnixEpoch
+                ? time.GetUtcNow() - keep
+                : DateTimeOffset.MinValue;
+            var expired = Retention.Expired(await BackupCatalog.ReadAsync(store, cancellation), keepFrom);
+            foreach (var name in expired)
+            {
+                await writerLock.ConfirmAsync(cancellation);
+                await store.DeleteAsync(name, cancellation);
+            }
+
+            if (expired.Count > 0)
+            {
+                report.Info($"Deleted {expired.Count} files that are no longer needed");
+            }
+        }
+        catch (IOException problem)
+        {
+            report.Failed(FailureSource.Retention, $"cannot delete old files: {problem.Message}");
+        }
+    }
+
+    /// <summary>Works until it is canceled.</summary>
+    /// <exception cref="BackupException">Another writer has taken over, or a single run has given up.</exception>
+    public async Task RunAsync(CancellationToken cancellation)
+    {
+        await foreach (var job in _jobs.Reader.ReadAllAsync(cancellation))
+        {
+            if (job.Segment is { } segment)
+            {
+                await PutAsync(segment.Header.Name, new MemoryStream(segment.Content.ToArray()), cancellation);
+                report.Metrics.SetQueued(Interlocked.Add(ref _queuedBytes, -segment.Content.Length));
+            }
+
+            _head = _head with
+            {
+                Segment = job.Segment?.Header.Name ?? _head.Segment,
+                Position = job.Position ?? _head.Position,
+                Snapshot = job.Snapshot?.ToString() ?? _head.Snapshot,
+            };
+            if (job.Done is not null || _jobs.Reader.Count == 0)
+            {
+                await PutAsync(BackupHead.FileName, new MemoryStream(_head.Encode()), cancellation);
+            }
+
+            Report(job);
+        }
+    }
+
+    private void Report(Job job)
+    {
+        if (_head is { Segment: { } name, Position: { } position } && SegmentName.Parse(name) is { } last)
+        {
+            report.Metrics.Stored(last.Timeline, position);
+        }
+
+        if (job.Snapshot is { } snapshot)
+        {
+            report.Metrics.Stored(snapshot);
+        }
+
+        job.Done?.SetResult();
+    }
+
+    private async Task FinishAsync(SnapshotName? snapshot, CancellationToken cancellation)
+    {
+        var done = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        await _jobs.Writer.WriteAsync(new Job(null, null, snapshot, done), cancellation);
+        await done.Task.WaitAsync(cancellation);
+    }
+
+    private async Task PutAsync(string name, Stream content, CancellationToken cancellation)
+    {
+        long? failedAt = null;
+        while (true)
+        {
+            try
+            {
+                await writerLock.ConfirmAsync(cancellation);
+                await store.PutAsync(name, content, cancellation);
+                report.Metrics.CountWritten(name == BackupHead.FileName ? 0 : content.Length);
+                if (failedAt is not null)
+                {
+                    report.Succeeded(FailureSource.Store, $"Writing to {store.Location} again");
+                }
+
+                return;
+            }
+            catch (IOException problem)
+            {
+                failedAt ??= time.GetTimestamp();
+                if (options.IsOnce
+                    && (problem is not StoreAwayException || time.GetElapsedTime(failedAt.Value) > OnceTimeout))
+                {
+                    throw new BackupException($"cannot write the backup: {problem.Message}", problem);
+                }
+
+                report.Failed(FailureSource.Store, $"cannot write the backup: {problem.Message}");
+                await Task.Delay(Pause, time, cancellation);
+            }
+        }
+    }
+
+    private sealed record Job(
+        SegmentFile? Segment, ClusterPosition? Position, SnapshotName? Snapshot = null,
+        TaskCompletionSource? Done = null);
+}

@@ -1,0 +1,107 @@
+using Netcd.Backup;
+using Netcd.Client;
+using Netcd.Ctl.Session;
+using Netcd.Grpc;
+
+namespace Netcd.Ctl.Recording;
+
+/// <summary>
+/// Follows a cluster from member to member. It continues the timeline where the cluster provably does, and begins a new
+/// one otherwise.
+/// </summary>
+/// <param name="parts">The recorder.</param>
+/// <param name="uploader">Receives the segments.</param>
+/// <param name="client">The cluster, with a time limit for calls.</param>
+/// <param name="pages">Gives access to an endpoint's web pages.</param>
+/// <param name="lastTimeline">The highest number of a timeline in the store.</param>
+internal sealed class ClusterFollower(
+    RecorderParts parts, BackupUploader uploader, EtcdClient client, Func<string, MemberPages> pages, int lastTimeline)
+{
+    // Enough for an election.
+    private static readonly TimeSpan OnceTimeout = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(250);
+
+    private bool _hasBegun;
+    private int _attempt;
+    private long _workedAt = parts.Clock.Time.GetTimestamp();
+
+    /// <summary>The timeline that is being written; null until the first member answers.</summary>
+    public TimelineWriter? Timeline { get; set; }
+
+    /// <summary>Records until it is canceled, or until a single run has caught up.</summary>
+    /// <exception cref="BackupException">The cluster refuses the backup, or a single run has given up.</exception>
+    public async Task RunAsync(CancellationToken cancellation)
+    {
+        while (true)
+        {
+            var endpoint = client.Endpoints[_attempt % client.Endpoints.Count];
+            try
+            {
+                await RecordAsync(endpoint, cancellation);
+                return;
+            }
+            catch (BrokenHistoryException broken)
+            {
+                parts.Report.Metrics.CountGap();
+                parts.Report.Warn($"timeline {Timeline?.Number} ends, because {broken.Message}");
+                await CutAsync(isLast: true, cancellation);
+                Timeline = null;
+            }
+            catch (EtcdException problem)
+            {
+                await CutAsync(isLast: false, cancellation);
+                Failed(endpoint, problem);
+            }
+
+            await Task.Delay(Pause, parts.Clock.Time, cancellation);
+        }
+    }
+
+    public Task CutAsync(bool isLast, CancellationToken cancellation) =>
+        Timeline?.CutAsync(isLast, cancellation) ?? Task.CompletedTask;
+
+    private async Task RecordAsync(string endpoint, CancellationToken cancellation)
+    {
+        // This call also renews the login, which a stream cannot do.
+        var member = client.ForEndpoint(endpoint).WithRequireLeader().WithFailFast();
+        var state = await MemberState.ReadAsync(member, parts.Clock, cancellation);
+        var timeline = Timeline ??= new TimelineWriter(
+            ++lastTimeline, null, state.ToPosition(), parts.Options, uploader);
+        await using var recording = new MemberRecording(parts, member, timeline);
+        var start = timeline.Revision;
+        try
+        {
+            await recording.RunAsync(
+                new AccessMark(pages(endpoint), parts.Options),
+                () =>
+                {
+                    _hasBegun = true;
+                    parts.Report.Succeeded(FailureSource.Cluster, "The cluster answers again");
+                    parts.Report.Info($"Recording timeline {timeline.Number} after revision {start} from {endpoint}");
+                },
+                cancellation);
+        }
+        finally
+        {
+            _workedAt = recording.HasBegun ? parts.Clock.Time.GetTimestamp() : _workedAt;
+        }
+    }
+
+    private void Failed(string endpoint, EtcdException problem)
+    {
+        var text = $"cannot record from {endpoint}: {problem.Message}";
+        if (!_hasBegun
+            && problem.Code is StatusCode.PermissionDenied or StatusCode.Unauthenticated or StatusCode.InvalidArgument)
+        {
+            throw new BackupException($"{text}. A backup needs a user with the role root", problem);
+        }
+
+        if (++_attempt >= client.Endpoints.Count && parts.Options.IsOnce
+            && parts.Clock.Time.GetElapsedTime(_workedAt) > OnceTimeout)
+        {
+            throw new BackupException(text, problem);
+        }
+
+        parts.Report.Failed(FailureSource.Cluster, text);
+    }
+}

@@ -1,0 +1,229 @@
+using Netcd.Backup.Format;
+using Netcd.Client;
+using Netcd.Grpc;
+
+namespace Netcd.Ctl.Recording;
+
+/// <summary>
+/// Records a timeline from one member, for as long as one watch lasts. One loop handles all news, so only it touches
+/// the timeline. A snapshot counts only if that watch has lasted from before it until its revision.
+/// </summary>
+internal sealed class MemberRecording(RecorderParts parts, EtcdClient member, TimelineWriter timeline)
+    : IAsyncDisposable
+{
+    private static readonly TimeSpan StallTimeout = TimeSpan.FromSeconds(30);
+
+    // Go's servers send past changes within 100 ms.
+    private static readonly TimeSpan AnchorWait = TimeSpan.FromSeconds(2);
+
+    private readonly MemberFeeds _feeds = new(
+        member, parts.Clock, new Moment(timeline.Revision, timeline.Position.Current));
+    private readonly RevisionJoiner _joiner = new(timeline);
+    private readonly TimeProvider _time = parts.Clock.Time;
+
+    // Polls whose revision the watch has not reached yet. A stall ends the recording, which limits them.
+    private readonly Queue<Moment> _ahead = new();
+    private readonly HashSet<long> _askedLeases = [];
+    private IReadOnlyDictionary<long, long> _leases = new Dictionary<long, long>();
+    private Task<TakenSnapshot>? _download;
+    private string? _access;
+    private long _openedAt;
+    private long _cutAt;
+    private long _progressAt;
+    private long _polledRevision;
+
+    // The revision that a single run must reach; null while a complete list of leases is on its way.
+    private long? _goal;
+    private bool _hasSnapshot;
+
+    /// <summary>Whether the member has answered, so that a failure is an interruption.</summary>
+    public bool HasBegun { get; private set; }
+
+    /// <summary>Records until it fails or is canceled. It returns only from a single run that has caught up.</summary>
+    /// <exception cref="EtcdException">The member failed or refused.</exception>
+    /// <exception cref="BrokenHistoryException">The cluster does not continue the timeline.</exception>
+    public async Task RunAsync(AccessMark access, Action begun, CancellationToken cancellation)
+    {
+        var state = await _feeds.OpenAsync(timeline.Revision, cancellation);
+        if (state.Contradicts(timeline.Position) is { } reason)
+        {
+            throw new BrokenHistoryException(reason);
+        }
+
+        _polledRevision = state.Latest.Revision;
+        _openedAt = _cutAt = _progressAt = _time.GetTimestamp();
+        _feeds.Poll(access);
+        await foreach (var news in _feeds.ReadAllAsync(cancellation))
+        {
+            Handle(news);
+            if (!HasBegun && _access is not null && IsAnchored())
+            {
+                HasBegun = true;
+                begun();
+            }
+
+            if (timeline.IsFull
+                || (news is ClusterNews.Tick && _time.GetElapsedTime(_cutAt) >= parts.Options.CutInterval))
+            {
+                await CutAsync(cancellation);
+            }
+
+            if (news is ClusterNews.Tick && await TickAsync(cancellation))
+            {
+                return;
+            }
+        }
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        if (!IsAnchored())
+        {
+            timeline.DropLeases();
+        }
+
+        await _feeds.DisposeAsync();
+        if (_download is not null)
+        {
+            await ((Task)_download).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            (_download.IsCompletedSuccessfully ? await _download : null)?.Dispose();
+        }
+    }
+
+    // A revision may have no changes to compare: the first one, one that a restore made, or one that was compacted.
+    private bool IsAnchored() =>
+        _joiner.IsAnchored || timeline.Position.RevisionMark.Length == 0
+        || _time.GetElapsedTime(_openedAt) > AnchorWait;
+
+    private void Handle(ClusterNews news)
+    {
+        switch (news)
+        {
+            case ClusterNews.Watched(var response, var time):
+                _joiner.Add(response, time);
+                _progressAt = _time.GetTimestamp();
+                foreach (var change in response.Events)
+                {
+                    if (change.Kv.Lease is not 0 and var id && !_leases.ContainsKey(id) && _askedLeases.Add(id))
+                    {
+                        _feeds.Leases.Ask(id);
+                    }
+                }
+
+                _feeds.Leases.Wake();
+                break;
+            case ClusterNews.Polled poll:
+                Handle(poll);
+                break;
+            case ClusterNews.Checked(var state, var access):
+                timeline.Note(state);
+                _access = access;
+                break;
+            case ClusterNews.LeaseAnswered(var lease):
+                timeline.Add(lease);
+                break;
+        }
+
+        while (_ahead.TryPeek(out var polled) && polled.Revision <= timeline.Revision && IsAnchored())
+        {
+            timeline.Confirm(_ahead.Dequeue().Time);
+        }
+    }
+
+    private void Handle(ClusterNews.Polled poll)
+    {
+        // A proxy keeps the watch open when the cluster behind it is replaced.
+        if (poll.ClusterId != timeline.Position.ClusterId || poll.Latest.Revision < _polledRevision)
+        {
+            throw new BrokenHistoryException("the cluster was replaced behind the endpoint");
+        }
+
+        _progressAt = _ahead.Count == 0 ? _time.GetTimestamp() : _progressAt;
+        _polledRevision = poll.Latest.Revision;
+        _ahead.Enqueue(poll.Latest);
+        _leases = poll.Leases;
+        _askedLeases.Clear();
+        if (poll.Change is { } change)
+        {
+            timeline.Add(change);
+            _goal = change.IsComplete ? change.Until.Revision : _goal;
+        }
+    }
+
+    private async Task CutAsync(CancellationToken cancellation)
+    {
+        // What was collected before the comparison may be from another history.
+        if (IsAnchored())
+        {
+            var start = _cutAt = _time.GetTimestamp();
+            await timeline.CutAsync(isLast: false, cancellation);
+
+            // Waiting for the store is no stall of the watch.
+            _progressAt += _time.GetTimestamp() - start;
+        }
+    }
+
+    // Returns whether a single run is complete.
+    private async Task<bool> TickAsync(CancellationToken cancellation)
+    {
+        if (_ahead.Count > 0 && _time.GetElapsedTime(_progressAt) > StallTimeout)
+        {
+            throw new EtcdException(StatusCode.Unavailable, "the member has newer revisions, but its watch sends none");
+        }
+
+        await parts.Snapshots.CollectAsync();
+        if (_download is { IsCompleted: true } download)
+        {
+            await AdoptAsync(download, cancellation);
+        }
+
+        if (_access is null || _goal is null || _download is not null || !IsAnchored())
+        {
+            return false;
+        }
+
+        if (!(parts.Options.IsOnce && _hasSnapshot) && parts.Snapshots.Reason(timeline, _access) is { } reason)
+        {
+            if (!parts.Snapshots.IsPaused)
+            {
+                parts.Report.Info($"Taking a full snapshot, because {reason}");
+                _download = TakenSnapshot.DownloadAsync(member, _access, parts.Clock, parts.Report, _feeds.Ended);
+            }
+
+            return false;
+        }
+
+        return parts.Options.IsOnce && timeline.Revision >= _goal && !parts.Snapshots.IsBusy;
+    }
+
+    private async Task AdoptAsync(Task<TakenSnapshot> download, CancellationToken cancellation)
+    {
+        try
+        {
+            var taken = await download;
+            if (taken.Revision > timeline.Revision)
+            {
+                return;
+            }
+
+            // Behind a proxy, it may come from a member that is further behind than the timeline reaches back.
+            if (taken.Revision < (timeline.Snapshot?.Name.Revision ?? timeline.Start))
+            {
+                taken.Dispose();
+                throw new IOException($"the member sent the old revision {taken.Revision}");
+            }
+
+            await CutAsync(cancellation);
+            parts.Snapshots.Store(timeline, taken);
+
+            // A lease in the snapshot may have begun and ended between two lists.
+            _feeds.Leases.WantAll();
+            (_download, _goal, _hasSnapshot) = (null, null, true);
+        }
+        catch (Exception problem) when (problem is IOException or EtcdException)
+        {
+            _download = null;
+            parts.Snapshots.Failed(problem);
+        }
+    }
+}

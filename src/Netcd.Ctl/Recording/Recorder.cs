@@ -1,0 +1,152 @@
+using Netcd.Backup;
+using Netcd.Backup.Catalog;
+using Netcd.Backup.Format;
+using Netcd.Backup.Replay;
+using Netcd.Backup.Stores;
+using Netcd.Client;
+using Netcd.Ctl.Session;
+
+namespace Netcd.Ctl.Recording;
+
+/// <summary>
+/// One run of <c>backup run</c>: it takes the lock, finds where the store ends, and records from there.
+/// </summary>
+internal sealed class Recorder(
+    IBackupStore store, EtcdClient client, Func<string, MemberPages> pages, RecorderOptions options,
+    RecorderReport report, TimeProvider time)
+{
+    private static readonly TimeSpan StopTimeout = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan StartPause = TimeSpan.FromSeconds(2);
+
+    /// <summary>
+    /// Records until it is canceled, or until a single run has caught up. Then it stores what it has received.
+    /// </summary>
+    /// <exception cref="BackupException">The backup cannot go on.</exception>
+    /// <exception cref="IOException">The store refuses the start.</exception>
+    public async Task RunAsync(CancellationToken cancellation)
+    {
+        var holder =
+            $"process {Environment.ProcessId} on {Environment.MachineName}, since {TimeText.Of(time.GetUtcNow())}";
+        await using var writerLock = await WhenReachableAsync(
+            () => store.LockAsync(holder, cancellation), cancellation);
+        var (catalog, resume, head) = await WhenReachableAsync(
+            () => BeginAsync(writerLock, cancellation), cancellation);
+        var uploader = new BackupUploader(store, writerLock, head, options, report, time);
+        var clock = new SteadyClock(time, Earliest(resume));
+        using var background = new CancellationTokenSource();
+        var snapshots = new SnapshotSchedule(options, uploader, clock, report, background.Token);
+        var follower = new ClusterFollower(
+            new RecorderParts(options, clock, report, snapshots), uploader, client, pages, catalog.LastTimeline);
+        if (resume is not null)
+        {
+            var number = resume.Link.Name.Timeline;
+            follower.Timeline = new TimelineWriter(number, resume.Link, resume.Position, options, uploader)
+            {
+                Snapshot = resume.Snapshot,
+            };
+            report.Metrics.Stored(number, resume.Position);
+        }
+
+        var earlier = catalog.Snapshots.LastOrDefault(one => one.Timeline < catalog.LastTimeline);
+        if ((resume?.Snapshot?.Name ?? earlier) is { } last)
+        {
+            report.Metrics.Stored(last);
+        }
+
+        var uploading = uploader.RunAsync(background.Token);
+        try
+        {
+            snapshots.DeleteExpired();
+            await FollowAsync(follower, uploader, uploading, cancellation);
+        }
+        finally
+        {
+            await background.CancelAsync();
+            await snapshots.EndAsync();
+            await uploading.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+    }
+
+    private async Task FollowAsync(
+        ClusterFollower follower, BackupUploader uploader, Task uploading, CancellationToken cancellation)
+    {
+        using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
+        var following = follower.RunAsync(stop.Token);
+        await Task.WhenAny(following, uploading);
+        await stop.CancelAsync();
+        await following.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+
+        // After a signal, the last changes get some seconds to reach the store.
+        using var limit = new CancellationTokenSource(
+            following.IsCompletedSuccessfully ? Timeout.InfiniteTimeSpan : StopTimeout, time);
+        try
+        {
+            await await Task.WhenAny(uploading, FinishAsync());
+        }
+        catch (OperationCanceledException) when (limit.IsCancellationRequested && !following.IsFaulted)
+        {
+            throw new BackupException(
+                $"stopped while {store.Location} was away. The next run fetches the missing changes");
+        }
+        catch (OperationCanceledException) when (limit.IsCancellationRequested)
+        {
+            // The failure below is the one to report.
+        }
+
+        await following;
+
+        async Task FinishAsync()
+        {
+            await follower.CutAsync(isLast: false, limit.Token);
+            await uploader.FlushAsync(limit.Token);
+        }
+    }
+
+    // Times within a timeline never go back.
+    private static DateTimeOffset Earliest(ResumePoint? resume) =>
+        resume is null ? DateTimeOffset.UnixEpoch : new[] { resume.Link.Name.End, resume.Position.Current }.Max();
+
+    private async Task<(BackupCatalog, ResumePoint?, BackupHead)> BeginAsync(
+        IWriterLock writerLock, CancellationToken cancellation)
+    {
+        var catalog = await BackupCatalog.ReadAsync(store, cancellation);
+        var resume = await ResumePoint.FindAsync(new BackupArchive(store, catalog, []), report, cancellation);
+        if (Earliest(resume) > time.GetUtcNow().AddMinutes(1))
+        {
+            report.Warn(
+                $"the backup ends at {TimeText.Of(Earliest(resume))}, which is ahead of this clock. A new "
+                + "timeline begins");
+            resume = null;
+        }
+
+        // The number is stored before it is used, so no two runs have the same.
+        var head = new BackupHead
+        {
+            Format = BackupHead.FormatVersion,
+            Writer = 1 + catalog.Segments.Select(static one => one.Writer).Append(catalog.Head?.Writer ?? 0).Max(),
+            Snapshot = catalog.Head?.Snapshot,
+            Segment = resume?.Link.Name.ToString() ?? catalog.Head?.Segment,
+            Position = resume?.Position ?? catalog.Head?.Position,
+        };
+        await writerLock.ConfirmAsync(cancellation);
+        using var content = new MemoryStream(head.Encode());
+        await store.PutAsync(BackupHead.FileName, content, cancellation);
+        return (catalog, resume, head);
+    }
+
+    private async Task<T> WhenReachableAsync<T>(Func<Task<T>> call, CancellationToken cancellation)
+    {
+        while (true)
+        {
+            try
+            {
+                return await call();
+            }
+            catch (StoreAwayException problem) when (!options.IsOnce)
+            {
+                report.Failed(FailureSource.Store, $"cannot open the backup: {problem.Message}");
+                await Task.Delay(StartPause, time, cancellation);
+            }
+        }
+    }
+}

@@ -1,0 +1,115 @@
+using Netcd.Backup;
+using Netcd.Backup.Format;
+using Netcd.Base.GoSyntax;
+using Netcd.Disk;
+
+namespace Netcd.Ctl.Recording;
+
+/// <summary>Decides when a full snapshot is due, and stores one at a time. The recording loop uses it.</summary>
+internal sealed class SnapshotSchedule(
+    RecorderOptions options, BackupUploader uploader, SteadyClock clock, RecorderReport report, CancellationToken stop)
+{
+    private static readonly TimeSpan FirstPause = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan LongestPause = TimeSpan.FromMinutes(10);
+
+    private (TimelineWriter Timeline, long Bytes, Task<SnapshotName> Name)? _storing;
+    private Task _deleting = Task.CompletedTask;
+    private TimeSpan _pause;
+    private long _failedAt;
+
+    /// <summary>Whether a snapshot is on its way to the store, or old files are being deleted.</summary>
+    public bool IsBusy => _storing is not null || !_deleting.IsCompleted;
+
+    /// <summary>Whether the next attempt has to wait.</summary>
+    public bool IsPaused => _storing is not null || clock.Time.GetElapsedTime(_failedAt) < _pause;
+
+    /// <summary>Returns why a timeline needs a snapshot; null if it does not.</summary>
+    public string? Reason(TimelineWriter timeline, string access) => timeline.Snapshot switch
+    {
+        null => "the timeline has none",
+        var (name, _) when name.Access != access => "users, roles or recipients have changed",
+        var (name, _) when clock.Now() - name.Time >= options.SnapshotInterval => "the last one is old",
+        var (_, bytes) when timeline.Bytes - bytes > Math.Max(options.ChangeBytesMin, timeline.Position.DatabaseBytes)
+            => "the changes since the last one exceed the database",
+        _ => null,
+    };
+
+    /// <summary>
+    /// Stores a snapshot in the background, and disposes it. The timeline must have reached its revision.
+    /// </summary>
+    public void Store(TimelineWriter timeline, TakenSnapshot taken) =>
+        _storing = (timeline, timeline.Bytes, StoreAsync(timeline.Number, taken));
+
+    /// <summary>Deletes old files in the background.</summary>
+    public void DeleteExpired() => _deleting = _deleting.IsCompleted ? uploader.DeleteExpiredAsync(stop) : _deleting;
+
+    /// <summary>Takes the results of the background work.</summary>
+    /// <exception cref="BackupException">The work cannot go on.</exception>
+    public async ValueTask CollectAsync()
+    {
+        if (_deleting.IsCompleted)
+        {
+            await _deleting;
+        }
+
+        if (_storing is not var (timeline, bytes, name) || !name.IsCompleted)
+        {
+            return;
+        }
+
+        _storing = null;
+        try
+        {
+            timeline.Snapshot = (await name, bytes);
+            _pause = TimeSpan.Zero;
+            DeleteExpired();
+        }
+        catch (IOException problem)
+        {
+            Failed(problem);
+        }
+    }
+
+    /// <summary>Notes a failed attempt. Each costs the member, so the pauses grow.</summary>
+    /// <exception cref="BackupException">This is a single run.</exception>
+    public void Failed(Exception problem)
+    {
+        var text = "cannot take a full snapshot: " + (problem is IOException full && NamelessFile.IsFull(full)
+            ? $"no room in {NamelessFile.Directory}: set TMPDIR to a directory with more space"
+            : problem.Message);
+        if (options.IsOnce)
+        {
+            throw new BackupException(text, problem);
+        }
+
+        report.Failed(FailureSource.Snapshot, text);
+        _pause = new[] { FirstPause, _pause * 2, LongestPause }.Order().ElementAt(1);
+        _failedAt = clock.Time.GetTimestamp();
+    }
+
+    /// <summary>Waits for the background work, which must have been canceled.</summary>
+    public async Task EndAsync() => await Task.WhenAll(_deleting, _storing?.Name ?? Task.CompletedTask)
+        .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+
+    private async Task<SnapshotName> StoreAsync(int timeline, TakenSnapshot taken)
+    {
+        var (name, content) = await Task.Factory.StartNew(
+            () =>
+            {
+                using (taken)
+                {
+                    return taken.Pack(timeline, options.Recipients, report, stop);
+                }
+            },
+            CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
+        await using (content)
+        {
+            await uploader.PutAsync(name, content, stop);
+            report.Info(
+                $"Stored a full snapshot of revision {name.Revision}: {name}, "
+                + $"{HumanBytes.Format((ulong)content.Length)}");
+        }
+
+        return name;
+    }
+}

@@ -1,0 +1,55 @@
+using System.Text.Json;
+using Netcd.Client;
+using Netcd.Client.Endpoints;
+using Netcd.CommandLine;
+using Netcd.Grpc.Dialing;
+using Netcd.Tls.Dialing;
+
+namespace Netcd.Ctl.Session;
+
+/// <summary>Reads the web pages on a member's client port.</summary>
+internal sealed class MemberPages(ProgramConsole console, string endpoint, EtcdTlsOptions? tls)
+{
+    private static readonly TimeSpan VersionTimeout = TimeSpan.FromSeconds(2);
+
+    /// <exception cref="HttpRequestException">The page cannot be read.</exception>
+    /// <exception cref="System.Net.Sockets.SocketException">The same.</exception>
+    /// <exception cref="FormatException">The endpoint has no web address.</exception>
+    public async Task<string> ReadAsync(string path, CancellationToken cancellation)
+    {
+        var url = WebAddress.Of(endpoint, tls is not null, path);
+        using var client = new HttpClient(Handler(url));
+        return await client.GetStringAsync(url, cancellation);
+    }
+
+    /// <summary>Returns the cluster version; null if the endpoint does not serve it.</summary>
+    public async Task<string?> ReadClusterVersionAsync(CancellationToken cancellation)
+    {
+        using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
+        limit.CancelAfter(VersionTimeout);
+        try
+        {
+            using var page = JsonDocument.Parse(await ReadAsync("/version", limit.Token));
+            return page.RootElement.GetProperty("etcdcluster").GetString();
+        }
+        catch (Exception problem) when (problem is HttpRequestException or System.Net.Sockets.SocketException
+            or FormatException or JsonException or KeyNotFoundException or InvalidOperationException
+            or NotSupportedException or OperationCanceledException)
+        {
+            cancellation.ThrowIfCancellationRequested();
+            return null;
+        }
+    }
+
+    private SecureWebHandler Handler(Uri url) => new(
+        () => new TlsClient(
+            new TlsClientOptions
+            {
+                CertFile = tls?.CertificateFile ?? "",
+                KeyFile = tls?.KeyFile ?? "",
+                TrustedCAFile = tls?.CaFile ?? "",
+                SkipsVerification = tls is { InsecureSkipVerify: true },
+            },
+            TimeProvider.System),
+        EnvironmentProxy.ForPages(console.Environment.GetValueOrDefault, url.Scheme == "https"));
+}
