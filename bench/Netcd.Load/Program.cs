@@ -12,7 +12,7 @@ const string Usage =
            netcd-load failover [--option=value ...]     measures the write outage after kill -9 of the leader
 
     workloads: put, range, list, txn-put, fill, watch, kubernetes, handshake, keep-alive, idle-watch,
-               compact, defragment, etcdctl
+               compact, defragment, steady, etcdctl
     options:   --endpoint=http://127.0.0.1:2379[,...] --conns=100 --clients=1000 --total=100000 --key-size=8
                --val-size=256 --key-space-size=100000 --prefix= --key=foo --consistency=l|s --limit=0
                --count-only --keys-only --cacert= --cert= --cert-key=
@@ -24,7 +24,8 @@ const string Usage =
                etcdctl: --etcdctl=PATH --total=2000, with the options of TLS
                keep-alive: --total=50000 --clients=1000 (requests in flight)
                idle-watch: --conns=2000 --idle-seconds=2
-               compact, defragment: --put-rate=1000
+               put: --varied gives each request another value
+               compact, defragment, steady: --put-rate=1000; steady: --seconds=10
                compare: --netcd=PATH --go=PATH --rounds=3 --members=1 --tls --only='TEXT|TEXT' --scale=PERCENT
                  --before=PATH adds an older netcd as a third program; --megabytes=100 is the size to defragment
                  --bare adds a server that only moves the same bytes, as a lower bound

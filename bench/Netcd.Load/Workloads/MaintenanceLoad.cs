@@ -39,6 +39,10 @@ internal sealed class MaintenanceLoad(LoadOptions options, UsageWindow usage)
     public Task<LoadResult> DefragmentAsync() => RunAsync((connection, _) =>
         connection.CallAsync("Maintenance/Defragment", new DefragmentRequest(), DefragmentResponse.Parser, Limit));
 
+    /// <summary>Measures the same puts for <c>--seconds</c>, without an operation.</summary>
+    public Task<LoadResult> SteadyAsync() =>
+        RunAsync((_, _) => Task.Delay(TimeSpan.FromSeconds(options.Positive("seconds", 10))));
+
     private static Task<StatusResponse> StatusAsync(GoConnection connection) =>
         connection.CallAsync("Maintenance/Status", new StatusRequest(), StatusResponse.Parser);
 

@@ -14,6 +14,7 @@ internal static class WorkloadRunner
         "idle-watch" => new IdleWatchLoad(options, usage).RunAsync(),
         "compact" => new MaintenanceLoad(options, usage).CompactAsync(),
         "defragment" => new MaintenanceLoad(options, usage).DefragmentAsync(),
+        "steady" => new MaintenanceLoad(options, usage).SteadyAsync(),
         "watch" => MeasureWholeAsync(new WatchFanOut(options).RunAsync, usage),
         _ => MeasureWholeAsync(new ClosedLoop(options, WorkloadTable.Find(name, options)).RunAsync, usage),
     };

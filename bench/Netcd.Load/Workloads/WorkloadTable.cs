@@ -37,9 +37,10 @@ internal static class WorkloadTable
 
     private static LoadRequests Put(LoadOptions options)
     {
-        var value = Value(options);
+        var value = options.Has("varied") ? null : Value(options);
         return new LoadRequests(
-            KvPut, number => new PutRequest { Key = Key(options, number), Value = value }.ToByteArray());
+            KvPut,
+            number => new PutRequest { Key = Key(options, number), Value = value ?? Varied(options, number) }.ToByteArray());
     }
 
     private static LoadRequests Range(LoadOptions options)
@@ -114,6 +115,21 @@ internal static class WorkloadTable
 
                 return txn.ToByteArray();
             });
+    }
+
+    // A value of its own for each request, which compresses to about a quarter.
+    private static ByteString Varied(LoadOptions options, int number)
+    {
+        const int PieceBytes = 64;
+        var value = new byte[options.ValueBytes];
+        new Prng(1).Fill(value);
+        var random = new Prng((ulong)number + 2);
+        for (var start = 0; start < value.Length; start += PieceBytes)
+        {
+            random.Fill(value.AsSpan(start, Math.Min(PieceBytes / 4, value.Length - start)));
+        }
+
+        return ByteString.CopyFrom(value);
     }
 
     private static ByteString Value(LoadOptions options)
