@@ -17,7 +17,7 @@ internal static class Bech32
     internal static byte[]? Decode(string prefix, string text)
     {
         var lower = text.ToLowerInvariant();
-        if ((text != lower && text != text.ToUpperInvariant()) || !Ascii.IsValid(text)
+        if ((text.Any(char.IsAsciiLetterLower) && text.Any(char.IsAsciiLetterUpper)) || !Ascii.IsValid(text)
             || !lower.StartsWith(prefix + "1", StringComparison.Ordinal))
         {
             return null;

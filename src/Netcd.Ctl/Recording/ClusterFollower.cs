@@ -21,6 +21,7 @@ internal sealed class ClusterFollower(
     private static readonly TimeSpan OnceTimeout = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(250);
 
+    private int _lastTimeline = lastTimeline;
     private bool _hasBegun;
     private int _attempt;
     private long _workedAt = parts.Clock.Time.GetTimestamp();
@@ -66,7 +67,7 @@ internal sealed class ClusterFollower(
         var member = client.ForEndpoint(endpoint).WithRequireLeader().WithFailFast();
         var state = await MemberState.ReadAsync(member, parts.Clock, cancellation);
         var timeline = Timeline ??= new TimelineWriter(
-            ++lastTimeline, null, state.ToPosition(), parts.Options, uploader);
+            ++_lastTimeline, null, state.ToPosition(), parts.Options, uploader);
         await using var recording = new MemberRecording(parts, member, timeline);
         var start = timeline.Revision;
         try

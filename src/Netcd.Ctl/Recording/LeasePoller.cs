@@ -26,6 +26,7 @@ internal sealed class LeasePoller(EtcdClient member, SteadyClock clock, Moment s
 
     private readonly Channel<bool> _wake = Channel.CreateBounded<bool>(1);
     private readonly Channel<long> _unknown = Channel.CreateBounded<long>(10_000);
+    private Moment _since = since;
     private Dictionary<long, long> _leases = [];
     private int _wantsAll = 1;
 
@@ -99,10 +100,10 @@ internal sealed class LeasePoller(EtcdClient member, SteadyClock clock, Moment s
                 .. granted,
             ];
             _leases = all.ToDictionary(static lease => lease.Id, static lease => lease.TtlSeconds);
-            change = new LeaseChange(since, until, isComplete, isComplete ? all : [.. granted], revoked);
+            change = new LeaseChange(_since, until, isComplete, isComplete ? all : [.. granted], revoked);
         }
 
-        since = latest;
+        _since = latest;
         return new ClusterNews.Polled(cluster, latest, _leases, change);
     }
 

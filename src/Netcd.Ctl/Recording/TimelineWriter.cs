@@ -14,6 +14,8 @@ namespace Netcd.Ctl.Recording;
 internal sealed class TimelineWriter(
     int number, SegmentLink? link, ClusterPosition position, RecorderOptions options, BackupUploader uploader)
 {
+    private SegmentLink? _link = link;
+    private ClusterPosition _position = position;
     private RecordWriter _records = new();
     private long _first = position.Revision + 1;
     private DateTimeOffset _end = link?.Name.End ?? position.Current;
@@ -29,7 +31,7 @@ internal sealed class TimelineWriter(
     public long Revision { get; private set; } = position.Revision;
 
     /// <summary>The length of all its records.</summary>
-    public long Bytes => (link?.TimelineBytes ?? 0) + _records.Written.Length;
+    public long Bytes => (_link?.TimelineBytes ?? 0) + _records.Written.Length;
 
     /// <summary>Its latest snapshot, and the length of the records before that; null if it has none.</summary>
     public (SnapshotName Name, long Bytes)? Snapshot { get; set; }
@@ -43,11 +45,11 @@ internal sealed class TimelineWriter(
             if (_unmarked is not null)
             {
                 var mark = RevisionMark.Of(_unmarked, hidesValues: options.Recipients.Count > 0);
-                position = position with { Revision = Revision, RevisionMark = mark };
+                _position = _position with { Revision = Revision, RevisionMark = mark };
                 _unmarked = null;
             }
 
-            return position;
+            return _position;
         }
     }
 
@@ -57,8 +59,8 @@ internal sealed class TimelineWriter(
         Invariant.Check(changes[0].Kv.ModRevision == Revision + 1, $"a revision is missing after {Revision}");
 
         // The cluster may have been asked between the arrival of these changes and now.
-        _end = new[] { _end, time, position.Current }.Max();
-        _records.Add(new RevisionStart(++Revision, _end, position.Current));
+        _end = new[] { _end, time, _position.Current }.Max();
+        _records.Add(new RevisionStart(++Revision, _end, _position.Current));
         foreach (var change in changes)
         {
             var isDeletion = change.Type == Event.Types.EventType.Delete;
@@ -82,11 +84,11 @@ internal sealed class TimelineWriter(
 
     /// <summary>Notes that the cluster had no later revision at a time.</summary>
     public void Confirm(DateTimeOffset current) =>
-        position = current > position.Current ? position with { Current = current } : position;
+        _position = current > _position.Current ? _position with { Current = current } : _position;
 
-    public void Note(MemberState member) => position = position with
+    public void Note(MemberState member) => _position = _position with
     {
-        IndexLead = Math.Max(position.IndexLead, member.IndexLeadMin),
+        IndexLead = Math.Max(_position.IndexLead, member.IndexLeadMin),
         DatabaseBytes = member.DatabaseBytes,
         QuotaBytes = member.QuotaBytes,
     };
@@ -99,9 +101,9 @@ internal sealed class TimelineWriter(
     /// <param name="cancellation">Stops the wait.</param>
     public async Task CutAsync(bool isLast, CancellationToken cancellation)
     {
-        if (_records.Written.IsEmpty && (link is null || !isLast || link.Name.End >= position.Current))
+        if (_records.Written.IsEmpty && (_link is null || !isLast || _link.Name.End >= _position.Current))
         {
-            if (link is not null)
+            if (_link is not null)
             {
                 uploader.Advance(Position);
             }
@@ -109,11 +111,11 @@ internal sealed class TimelineWriter(
             return;
         }
 
-        _end = FileNames.RoundUp(position.Current > _end ? position.Current : _end);
-        var name = new SegmentName(number, (link?.Name.Number ?? 0) + 1, _first, Revision, _end, uploader.Writer);
-        var segment = SegmentFile.Seal(name, link, Position, _records.Written.Span, options.Recipients);
+        _end = FileNames.RoundUp(_position.Current > _end ? _position.Current : _end);
+        var name = new SegmentName(number, (_link?.Name.Number ?? 0) + 1, _first, Revision, _end, uploader.Writer);
+        var segment = SegmentFile.Seal(name, _link, Position, _records.Written.Span, options.Recipients);
         await uploader.AddAsync(segment, cancellation);
-        (link, _first, _records) = (segment.Link(), Revision + 1, new RecordWriter());
+        (_link, _first, _records) = (segment.Link(), Revision + 1, new RecordWriter());
         if (uploader.IsFull)
         {
             await uploader.FlushAsync(cancellation);
