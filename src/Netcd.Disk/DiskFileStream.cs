@@ -15,10 +15,14 @@ public sealed class DiskFileStream(IDiskFile file, bool ownsFile = false) : Stre
 
     public override long Position { get; set; }
 
+    /// <summary>Receives the position after each read. It may throw to end the reading.</summary>
+    public Action<long>? OnRead { get; init; }
+
     public override int Read(Span<byte> buffer)
     {
         var count = file.Read(Position, buffer);
         Position += count;
+        OnRead?.Invoke(Position);
         return count;
     }
 

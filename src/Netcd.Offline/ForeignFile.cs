@@ -26,6 +26,8 @@ internal static class ForeignFile
             [0x04, 0x22, 0x4d, 0x18, ..] => Compressed("lz4"),
             [(byte)'B', (byte)'Z', (byte)'h', ..] => Compressed("bzip2"),
             [(byte)'P', (byte)'K', 3, 4, ..] => Archive("zip"),
+            _ when start.StartsWith("age-encryption.org/"u8) || start.StartsWith("-----BEGIN AGE "u8) =>
+                "is encrypted with age: decrypt it first",
             _ when start[Math.Min(TarMagicOffset, start.Length)..].SequenceEqual("ustar"u8) => Archive("tar"),
             _ => null,
         };

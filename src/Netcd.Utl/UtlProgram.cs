@@ -38,8 +38,8 @@ internal static class UtlProgram
             StoreFlags.AddTo(StoredGet.Create()),
             StoreFlags.AddTo(DuCommand.Create(StoreFlags.OpenStoreAsync)),
             StoreFlags.AddTo(HistoryCommand.Create(StoreFlags.OpenStoreAsync)),
-            StoreFlags.AddTo(DiffCommand.Create(StoreFlags.OpenStoreAsync)),
-            StoreFlags.AddTo(KubernetesCommands.Create(StoreFlags.OpenStoreAsync)));
+            StoreFlags.AddTo(DiffCommand.Create(StoreFlags.OpenStoreAsync, StoreFlags.OpenSecondAsync)),
+            StoreFlags.AddTo(KubernetesCommands.Create(StoreFlags.OpenStoreAsync, second: StoreFlags.OpenSecondAsync)));
         return root;
     }
 }

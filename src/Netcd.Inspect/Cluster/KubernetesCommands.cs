@@ -14,7 +14,8 @@ public static class KubernetesCommands
 
     /// <param name="open">Opens the store that the commands read.</param>
     /// <param name="time">The clock for ages; null for the system's clock.</param>
-    public static Command Create(StoreOpener open, TimeProvider? time = null)
+    /// <param name="second">Opens a second store to compare with; null if the program cannot.</param>
+    public static Command Create(StoreOpener open, TimeProvider? time = null, StoreOpener? second = null)
     {
         time ??= TimeProvider.System;
         var command = new Command("k8s <subcommand>", "Shows the Kubernetes objects in etcd")
@@ -28,7 +29,7 @@ public static class KubernetesCommands
             ObjectGetCommand.Create(open, time),
             ObjectTreeCommand.Create(open, time),
             PlaceListCommand.Create(open),
-            ObjectDiffCommand.Create(open),
+            ObjectDiffCommand.Create(open, second),
             ObjectTopCommand.Create(open),
             SecretAuditCommand.Create(open),
             DecodeCommand.Create(),

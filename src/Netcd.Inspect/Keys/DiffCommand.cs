@@ -9,7 +9,6 @@ namespace Netcd.Inspect.Keys;
 /// <summary>Shows which keys differ between two revisions, and how.</summary>
 public static class DiffCommand
 {
-    private const string Revisions = "rev";
     private const string KeysOnly = "keys-only";
 
     private const string Description = """
@@ -21,31 +20,31 @@ public static class DiffCommand
         revision, and without the first one, with the oldest revision that has not been compacted.
         """;
 
-    public static Command Create(StoreOpener open)
+    /// <param name="open">Opens the store.</param>
+    /// <param name="second">Opens a second store to compare with; null if the program cannot.</param>
+    public static Command Create(StoreOpener open, StoreOpener? second = null)
     {
         var command = new Command("diff [options] [prefix]", "Shows the keys that differ between two revisions")
         {
             Description = Description,
             IsAddition = true,
             Complete = static (_, _) => [],
-            Run = invocation => RunAsync(invocation, open),
+            Run = invocation => RunAsync(invocation, open, second),
         };
-        command.Flags.String(Revisions, "..", "the revisions to compare, as FIRST..SECOND");
+        ComparedStores.AddFlags(command, takesSecond: second is not null);
         command.Flags.Bool(KeysOnly, false, "show only the keys");
         return command;
     }
 
-    private static Task RunAsync(Invocation invocation, StoreOpener open)
+    private static Task RunAsync(Invocation invocation, StoreOpener open, StoreOpener? second)
     {
         var prefix = KeyArgument.Optional(invocation);
         return InspectionRun.RunAsync(invocation, open, async (reader, cancellation) =>
         {
             var report = Report.Create(invocation);
-            var state = await reader.GetStateAsync(cancellation);
-            var range = RevisionRange.Parse(invocation.Text(Revisions), state);
+            await using var stores = await ComparedStores.OpenAsync(invocation, reader, second, cancellation);
             var (added, changed, deleted) = (0L, 0L, 0L);
-            await foreach (var pair in StoreComparison.CompareAsync(
-                reader, KeySpan.Prefix(prefix), range.First, range.Last, cancellation))
+            await foreach (var pair in stores.CompareAsync(KeySpan.Prefix(prefix), cancellation))
             {
                 (added, changed, deleted) = (pair.Before, pair.After) switch
                 {
@@ -53,10 +52,10 @@ public static class DiffCommand
                     (_, null) => (added, changed, deleted + 1),
                     _ => (added, changed + 1, deleted),
                 };
-                var values = invocation.Bool(KeysOnly) ? pair : await WithValuesAsync(pair);
+                var values = invocation.Bool(KeysOnly) ? pair : await stores.WithValuesAsync(pair, cancellation);
                 if (report.IsText)
                 {
-                    report.Text(Text(values, invocation.Bool(KeysOnly)));
+                    report.Text(Text(values, invocation.Bool(KeysOnly), stores.IsOneStore));
                 }
                 else
                 {
@@ -66,21 +65,17 @@ public static class DiffCommand
 
             if (report.IsText)
             {
-                report.Text(
-                    $"revision {range.First} to {range.Last}: {added} added, {changed} changed, {deleted} deleted\n");
+                report.Text($"{stores.Title}: {added} added, {changed} changed, {deleted} deleted\n");
             }
-
-            async Task<KeyPair> WithValuesAsync(KeyPair pair) => new(
-                pair.Before is null ? null : await reader.FindAsync(pair.Key, range.First, cancellation),
-                pair.After is null ? null : await reader.FindAsync(pair.Key, range.Last, cancellation));
         });
     }
 
-    private static string Text(KeyPair pair, bool keysOnly)
+    private static string Text(KeyPair pair, bool keysOnly, bool isOneStore)
     {
         var text = new StringBuilder(pair.Before is null ? "+ " : pair.After is null ? "- " : "~ ");
         text.Append(VisibleText.Of(pair.Key.Span));
-        if (pair is { Before: not null, After: not null } && pair.Before.CreateRevision != pair.After.CreateRevision)
+        if (isOneStore && pair is { Before: not null, After: not null }
+            && pair.Before.CreateRevision != pair.After.CreateRevision)
         {
             text.Append(" (deleted and created again)");
         }

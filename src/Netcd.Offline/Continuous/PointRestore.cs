@@ -18,8 +18,11 @@ public sealed class PointRestore(OfflineTools tools, BackupArchive archive, Rest
     /// Returns a bump that leads to a round revision, far above any that a client can have seen. It is the same on
     /// every member, also while the backup grows.
     /// </summary>
-    public static ulong UsualBump(BackupCatalog catalog, long revision) =>
-        (ulong)(((((Int128)catalog.HighestRevision + (BumpStep / 2)) / BumpStep) + 1) * BumpStep - revision);
+    public static ulong UsualBump(BackupCatalog catalog, long revision) => UsualBump(catalog.HighestRevision, revision);
+
+    /// <summary>The same for the highest revision that the old cluster is known to have had.</summary>
+    public static ulong UsualBump(long highest, long revision) =>
+        (ulong)(((((Int128)highest + (BumpStep / 2)) / BumpStep) + 1) * BumpStep - revision);
 
     /// <exception cref="OfflineException">The restore was refused.</exception>
     /// <exception cref="Backup.BackupException">A file that the moment needs cannot be used.</exception>

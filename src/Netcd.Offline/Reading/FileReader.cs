@@ -1,6 +1,5 @@
 using Netcd.Backup;
 using Netcd.Base;
-using Netcd.Disk;
 using Netcd.Inspect.Reading;
 using Netcd.Server;
 using Netcd.Server.Apply;
@@ -21,13 +20,13 @@ public sealed class FileReader : IStoreReader
     private const int KeysAtOnce = 256;
     private const int BytesAtOnce = 1 << 20;
 
-    private readonly OverlayDisk _disk;
+    private readonly StoreSource _source;
     private readonly MvccStore _store;
 
-    private FileReader(string name, OverlayDisk disk, MvccStore store, int uncommittedEntries)
+    private FileReader(string name, StoreSource source, MvccStore store, int uncommittedEntries)
     {
         Name = name;
-        _disk = disk;
+        _source = source;
         _store = store;
         UncommittedEntries = uncommittedEntries;
     }
@@ -43,17 +42,15 @@ public sealed class FileReader : IStoreReader
 
     /// <param name="tools">Receives progress reports.</param>
     /// <param name="path">
-    /// A data directory, a backup, which may be compressed with gzip, or a copy of a database file.
+    /// A data directory, a backup, a copy of a database file, or a compressed file or an archive with one of these.
     /// </param>
-    /// <param name="walDirectory">Directory of the log; null or empty if it is in the data directory.</param>
-    /// <param name="withUncommitted">Whether to include entries that may not be committed.</param>
+    /// <param name="options">How to read it; null for the defaults.</param>
     /// <exception cref="StoreReadException">The store is missing, damaged, or used by a running member.</exception>
-    public static FileReader Open(
-        OfflineTools tools, string path, string? walDirectory = null, bool withUncommitted = false)
+    public static FileReader Open(OfflineTools tools, string path, StoreFileOptions? options = null)
     {
         try
         {
-            return LockWait.Run(tools.LockTimeout, () => OpenOnce(tools, path, walDirectory, withUncommitted));
+            return LockWait.Run(tools.LockTimeout, () => OpenOnce(tools, path, options ?? new StoreFileOptions()));
         }
         catch (Exception problem) when (IsExpected(problem) || problem is InvariantException)
         {
@@ -79,7 +76,7 @@ public sealed class FileReader : IStoreReader
     public ValueTask DisposeAsync()
     {
         _store.Backend.Dispose();
-        _disk.Dispose();
+        _source.Dispose();
         return ValueTask.CompletedTask;
     }
 
@@ -109,21 +106,17 @@ public sealed class FileReader : IStoreReader
         record.Version,
         record.Lease.Value);
 
-    private static FileReader OpenOnce(OfflineTools tools, string path, string? walDirectory, bool withUncommitted)
+    private static FileReader OpenOnce(OfflineTools tools, string path, StoreFileOptions options)
     {
-        var disk = new OverlayDisk();
+        var source = new StoreSource(path, options);
         try
         {
-            var absolute = Path.GetFullPath(SystemPath.Of(path));
-            var uncommitted = 0;
-            var store = disk.DirectoryExists(absolute)
-                ? StoppedMember.Open(disk, absolute, Absolute(walDirectory), withUncommitted, out uncommitted)
-                : StoreFile.Open(tools, disk, absolute);
-            return new FileReader(path, disk, store, uncommitted);
+            source.Unpack(tools);
+            return new FileReader(path, source, source.OpenStore(out var uncommitted), uncommitted);
         }
         catch
         {
-            disk.Dispose();
+            source.Dispose();
             throw;
         }
     }
@@ -193,9 +186,6 @@ public sealed class FileReader : IStoreReader
             next = collector.Next;
         }
     }
-
-    private static string? Absolute(string? path) =>
-        string.IsNullOrEmpty(path) ? null : Path.GetFullPath(SystemPath.Of(path));
 
     /// <summary>
     /// Calls <paramref name="read"/>, and turns errors of the files into a <see cref="StoreReadException"/>.

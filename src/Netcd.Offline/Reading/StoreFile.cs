@@ -7,22 +7,15 @@ using Netcd.Store.Storage;
 
 namespace Netcd.Offline.Reading;
 
-/// <summary>Opens the store in a single file: a backup, compressed or not, or a copy of a member's database.</summary>
+/// <summary>Opens the store in a single file: a backup, or a copy of a member's database.</summary>
 internal static class StoreFile
 {
-    /// <param name="tools">Receives progress reports.</param>
-    /// <param name="disk">Reads the file, and keeps the unpacked one.</param>
+    /// <param name="disk">Reads the file.</param>
     /// <param name="path">Absolute path of the file.</param>
     /// <exception cref="OfflineException">The file is damaged, in use, or neither a backup nor a database.</exception>
     /// <exception cref="IOException">The disk failed.</exception>
-    internal static MvccStore Open(OfflineTools tools, OverlayDisk disk, string path)
+    internal static MvccStore Open(OverlayDisk disk, string path)
     {
-        DataFile.Require(disk, path);
-        if (CompressedBackup.Is(disk, path))
-        {
-            disk.Add(path, CompressedBackup.Unpack(tools, disk, path));
-        }
-
         Check(disk, path);
         var backend = Backend.Open(disk, path, new BackendOptions { NoSync = true }, static _ => { });
         try
@@ -42,7 +35,8 @@ internal static class StoreFile
             IsLocked = true,
         };
 
-    private static void Check(OverlayDisk disk, string path)
+    /// <exception cref="OfflineException">The file is damaged, in use, or not a database of etcd.</exception>
+    internal static void Check(OverlayDisk disk, string path)
     {
         try
         {

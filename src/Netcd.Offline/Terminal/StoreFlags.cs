@@ -1,7 +1,10 @@
 using Netcd.Backup.Stores;
 using Netcd.CommandLine;
+using Netcd.CommandLine.Flags;
 using Netcd.CommandLine.Output;
+using Netcd.CommandLine.Start;
 using Netcd.Disk;
+using Netcd.Inspect.Keys;
 using Netcd.Inspect.Reading;
 using Netcd.Offline.Continuous;
 using Netcd.Offline.Reading;
@@ -13,6 +16,7 @@ public static class StoreFlags
 {
     public const string From = "from";
 
+    private const string Entry = "entry";
     private const string WalDirectory = "wal-dir";
     private const string Uncommitted = "uncommitted";
 
@@ -25,7 +29,8 @@ public static class StoreFlags
         command.PersistentFlags.String(
             From,
             "",
-            "Continuous backup (DIR or s3://BUCKET/PREFIX), snapshot file, or data directory of a stopped member");
+            "Continuous backup (DIR or s3://BUCKET/PREFIX), snapshot, data directory of a stopped member, or archive");
+        AddEntry(command.PersistentFlags);
         command.PersistentFlags.String(
             WalDirectory, "", "Directory of the member's log, if the member ran with --wal-dir");
         command.PersistentFlags.Bool(
@@ -34,6 +39,40 @@ public static class StoreFlags
         BackupFlags.AddIdentity(command.PersistentFlags);
         return command;
     }
+
+    public static void AddEntry(FlagSet flags) =>
+        flags.String(Entry, "", "The snapshot or data directory to take from an archive that has several");
+
+    /// <summary>The options for a file that come from <see cref="AddEntry"/> and from <c>--identity</c>.</summary>
+    /// <exception cref="ExitException">A flag selects a moment, and no continuous backup is read.</exception>
+    public static StoreFileOptions FileOptions(Invocation invocation, string path)
+    {
+        var isCompared = invocation.Flags.Find(ComparedStores.ToFlag) is { IsChanged: true } to
+            && (BackupStores.IsBackup(to.Text) || BackupStores.IsBackup(invocation.Text(From)));
+        if (!isCompared && BackupFlags.MomentFlag(invocation) is { } flag)
+        {
+            throw new ExitException(
+                ExitCodes.BadArguments, $"--{flag} selects a moment of a continuous backup, and {path} is not one");
+        }
+
+        return new StoreFileOptions
+        {
+            Entry = invocation.Flags.Find(Entry)?.Text ?? "",
+            EntryFlag = Entry,
+            Identities = () =>
+            {
+                OpenSsl.Require();
+                return BackupFlags.Identities(invocation);
+            },
+        };
+    }
+
+    /// <summary>A <see cref="StoreOpener"/> for the second store of a comparison.</summary>
+    /// <exception cref="StoreReadException">The store cannot be read.</exception>
+    public static ValueTask<IStoreReader> OpenSecondAsync(Invocation invocation) =>
+        invocation.Text(ComparedStores.ToFlag) is { Length: > 0 } location
+            ? OpenAsync(invocation, location, isSecond: true)
+            : throw new UsageException($"required flag(s) \"{ComparedStores.ToFlag}\" not set");
 
     /// <summary>A <see cref="StoreOpener"/>: opens the store that the flags select.</summary>
     /// <exception cref="StoreReadException">The store cannot be read.</exception>
@@ -44,7 +83,10 @@ public static class StoreFlags
 
     /// <summary>Opens a store. A signal ends this at once, because there is nothing to clean up.</summary>
     /// <exception cref="StoreReadException">The store cannot be read.</exception>
-    public static async ValueTask<IStoreReader> OpenStoreAsync(Invocation invocation, string location)
+    public static ValueTask<IStoreReader> OpenStoreAsync(Invocation invocation, string location) =>
+        OpenAsync(invocation, location, isSecond: false);
+
+    private static async ValueTask<IStoreReader> OpenAsync(Invocation invocation, string location, bool isSecond)
     {
         using var signals = new SignalScope(invocation.Cancellation);
         var cancellation = signals.Token;
@@ -53,7 +95,7 @@ public static class StoreFlags
             return await Task.Run(
                 async () => BackupStores.IsBackup(location)
                     ? await OpenBackupAsync(invocation, location, cancellation)
-                    : (IStoreReader)OpenFiles(invocation, location),
+                    : (IStoreReader)OpenFiles(invocation, location, isSecond),
                 CancellationToken.None).WaitAsync(cancellation);
         }
         catch (OperationCanceledException) when (signals.IsSignalled)
@@ -88,21 +130,22 @@ public static class StoreFlags
         }
     }
 
-    private static FileReader OpenFiles(Invocation invocation, string path)
+    private static FileReader OpenFiles(Invocation invocation, string path, bool isSecond)
     {
-        if (BackupFlags.MomentFlag(invocation) is { } flag)
-        {
-            throw new ExitException(
-                ExitCodes.BadArguments, $"--{flag} selects a moment of a continuous backup, and {path} is none");
-        }
-
+        var options = FileOptions(invocation, path) with { WithUncommitted = invocation.Bool(Uncommitted) };
+        options = isSecond
+            ? options with
+            {
+                Entry = invocation.Text(ComparedStores.ToEntryFlag), EntryFlag = ComparedStores.ToEntryFlag,
+            }
+            : options with { WalDirectory = invocation.Text(WalDirectory) };
         using var progress = new ProgressBar(invocation.Console, TimeProvider.System, SilentTime);
         var tools = new OfflineTools(RealDisk.Instance)
         {
             Progress = progress.Report,
             LockTimeout = LockTimeoutFlag.Of(invocation),
         };
-        var reader = FileReader.Open(tools, path, invocation.Text(WalDirectory), invocation.Bool(Uncommitted));
+        var reader = FileReader.Open(tools, path, options);
         if (reader.UncommittedEntries > 0)
         {
             invocation.Console.WriteErrorLine(

@@ -19,6 +19,8 @@ internal static class RestoreCommand
         Creates a data directory with the keys, values, versions, revisions and leases of one moment of a continuous
         backup. "etcdctl backup list" shows the moments. Go etcd starts on the result too.
 
+        --from also takes a snapshot or a data directory, even in a zip, tar, gzip, zstd or age file.
+
         The revision is then raised and the old ones are marked as compacted, so that clients with caches, such as
         those of Kubernetes, read everything again. --bump-revision=0 leaves the revision as it was.
         """;
@@ -33,7 +35,8 @@ internal static class RestoreCommand
             Run = RunAsync,
         };
         var flags = command.Flags;
-        flags.String(StoreFlags.From, "", "The backup: a directory or s3://BUCKET/PREFIX").IsRequired = true;
+        flags.String(StoreFlags.From, "", "The backup: a directory, s3://BUCKET/PREFIX or a file").IsRequired = true;
+        StoreFlags.AddEntry(flags);
         flags.String("data-dir", "", "Path to the output data directory").IsRequired = true;
         flags.UInt64(Bump, 0, "How much to raise the revision (default: to the next free billion)");
         flags.Bool(Mark, true, "Mark the old revisions as compacted, which a raised revision requires");
@@ -66,9 +69,10 @@ internal static class RestoreCommand
         Invocation invocation, PointRequest request, OfflineTools tools, CancellationToken cancellation)
     {
         var location = invocation.Text(StoreFlags.From);
-        if (!BackupStores.IsBackup(location) && File.Exists(location))
+        if (!BackupStores.IsBackup(location) && (File.Exists(location) || Directory.Exists($"{location}/member")))
         {
-            throw new BackupException($"{location} is not a continuous backup: \"snapshot restore\" restores a file");
+            await RestoreFileAsync(invocation, location, tools, cancellation);
+            return;
         }
 
         using var archive = await BackupFlags.OpenAsync(invocation, location, cancellation);
@@ -88,6 +92,30 @@ internal static class RestoreCommand
         Print(invocation.Console, point, options, built, hasPeers);
     }
 
+    private static async Task RestoreFileAsync(
+        Invocation invocation, string path, OfflineTools tools, CancellationToken cancellation)
+    {
+        var options = BackupWork.ClusterOptions(invocation, path);
+        tools = tools with { Log = new WarningLog(invocation.Console) };
+        var revision = await new FileRestore(tools, options, StoreFlags.FileOptions(invocation, path))
+            .RunAsync(BumpOf, cancellation);
+        invocation.Console.WriteLine($"Restored revision {revision} to {options.DataDirectory}");
+        PrintBump(invocation.Console, revision, BumpOf(revision));
+
+        ulong BumpOf(long latest) => invocation.Changed(Bump) || !invocation.Bool(Mark)
+            ? invocation.Unsigned(Bump)
+            : PointRestore.UsualBump(latest, latest);
+    }
+
+    private static void PrintBump(ProgramConsole console, long revision, ulong bump)
+    {
+        if (bump > 0)
+        {
+            console.WriteLine(
+                $"The cluster continues at revision {(ulong)revision + bump}; older ones are marked as compacted");
+        }
+    }
+
     private static void Print(
         ProgramConsole console, RestorePoint point, RestoreOptions options, BuiltPoint built, bool hasPeers)
     {
@@ -104,13 +132,7 @@ internal static class RestoreCommand
             console.WriteLine($"This was the state at {TimeText.Of(time)}");
         }
 
-        if (options.BumpRevision > 0)
-        {
-            console.WriteLine(
-                $"The cluster continues at revision {(ulong)point.Revision + options.BumpRevision}; "
-                + "older ones are marked as compacted");
-        }
-
+        PrintBump(console, point.Revision, options.BumpRevision);
         if (hasPeers)
         {
             console.WriteLine(

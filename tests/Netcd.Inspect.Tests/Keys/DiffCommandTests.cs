@@ -12,7 +12,7 @@ public sealed class DiffCommandTests
     [Fact]
     public async Task Keys_that_differ_are_shown_with_their_changes()
     {
-        var result = await CommandResult.RunAsync(DiffCommand.Create, Store(), "diff", "/", "--rev", "6..11");
+        var result = await CommandResult.RunAsync(open => DiffCommand.Create(open), Store(), "diff", "/", "--rev", "6..11");
         Assert.Equal(
             """
             ~ /b
@@ -37,7 +37,7 @@ public sealed class DiffCommandTests
     public async Task Omitted_revisions_default_to_the_oldest_and_the_latest(string revisions, string sums)
     {
         var result = await CommandResult.RunAsync(
-            DiffCommand.Create, Store(), "diff", "--keys-only", "--rev", revisions);
+            open => DiffCommand.Create(open), Store(), "diff", "--keys-only", "--rev", revisions);
         Assert.Equal(sums, result.Output.TrimEnd().Split('\n')[^1]);
     }
 
@@ -49,14 +49,14 @@ public sealed class DiffCommandTests
     [InlineData("-3", "'-3' is not a range of revisions such as 100..200")]
     public async Task Revisions_that_cannot_be_read_are_refused(string revisions, string error)
     {
-        var result = await CommandResult.RunAsync(DiffCommand.Create, Store().Compact(5), "diff", $"--rev={revisions}");
+        var result = await CommandResult.RunAsync(open => DiffCommand.Create(open), Store().Compact(5), "diff", $"--rev={revisions}");
         Assert.Equal((128, $"Error: {error}\n"), (result.Code, result.Error));
     }
 
     [Fact]
     public async Task Json_has_one_key_per_line()
     {
-        var result = await CommandResult.RunAsync(DiffCommand.Create, Store(), "diff", "/b", "--rev=6", "-w=json");
+        var result = await CommandResult.RunAsync(open => DiffCommand.Create(open), Store(), "diff", "/b", "--rev=6", "-w=json");
         Assert.Equal(
             """
             {"key":"L2I=","before":{"createRevision":3,"modRevision":3,"version":1,"value":"b2xk"},"after":{"createRevision":3,"modRevision":7,"version":2,"value":"bmV3"}}

@@ -189,7 +189,8 @@ public sealed class FileReaderTests : IDisposable
     {
         var directory = _fixture.DataDirectory("etcd-3.5.30-crash");
         Directory.Move(Path.Combine(directory, "member/wal"), _fixture.Path("wal"));
-        await using var reader = FileReader.Open(_fixture.Tools, directory, _fixture.Path("wal"));
+        await using var reader = FileReader.Open(
+            _fixture.Tools, directory, new StoreFileOptions { WalDirectory = _fixture.Path("wal") });
         Assert.Equal(61, (await KeysAsync(reader)).Count);
     }
 
@@ -202,6 +203,18 @@ public sealed class FileReaderTests : IDisposable
         Assert.Contains("is truncated: ", Refusal(Written("half.gz", packed[..(packed.Length / 2)])), Ordinal);
         packed.AsSpan(packed.Length / 2, 100).Fill(0xff);
         Assert.Contains("changed.gz is damaged: ", Refusal(Written("changed.gz", packed)), Ordinal);
+    }
+
+    [Fact]
+    public void Unpacking_stops_before_the_disk_is_full()
+    {
+        var path = _fixture.Path("backup.gz");
+        OfflineFixture.Compress(_fixture.KubeRegistry(), path);
+        var tools = new OfflineTools(new TestKit.Disk.SimDisk { FreeSpaceBytes = (16 << 20) + 5000 });
+        Assert.EndsWith(
+            $", which has 5.0 kB to spare, to unpack {path}: set TMPDIR to a directory with more space",
+            Assert.Throws<StoreReadException>(() => FileReader.Open(tools, path)).Message,
+            Ordinal);
     }
 
     private const StringComparison Ordinal = StringComparison.Ordinal;

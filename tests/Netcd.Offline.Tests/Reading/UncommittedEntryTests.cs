@@ -41,7 +41,7 @@ public sealed class UncommittedEntryTests : IDisposable
         AddToLog(Path.Combine(directory, "member/wal"), "new/committed", "new/unknown");
 
         await using var reader = FileReader.Open(
-            _fixture.Tools, directory, withUncommitted: withUncommitted);
+            _fixture.Tools, directory, new StoreFileOptions { WithUncommitted = withUncommitted });
         var found = new List<string>();
         await foreach (var key in reader.ReadKeysAsync(KeySpan.Prefix("new/"u8.ToArray()), 0, false, default))
         {

@@ -15,7 +15,6 @@ namespace Netcd.Inspect.Cluster.Commands;
 /// <summary><c>k8s diff</c>: shows the objects that differ between two revisions, with the changed fields.</summary>
 internal static class ObjectDiffCommand
 {
-    private const string RevisionsFlag = "rev";
     private const string NamesFlag = "names-only";
 
     private const string Description = """
@@ -26,16 +25,16 @@ internal static class ObjectDiffCommand
         revision, and without the first one, with the oldest revision that has not been compacted.
         """;
 
-    public static Command Create(StoreOpener open)
+    public static Command Create(StoreOpener open, StoreOpener? second)
     {
         var command = new Command("diff [KIND [NAME...]]", "Shows the objects that differ between two revisions")
         {
             Description = Description,
             Run = invocation => KubernetesRun.RunAsync(
-                invocation, open, (registry, cancellation) => RunAsync(invocation, registry, cancellation)),
+                invocation, open, (registry, cancellation) => RunAsync(invocation, registry, second, cancellation)),
             Complete = ObjectGetCommand.CompleteKind,
         };
-        command.Flags.String(RevisionsFlag, "..", "the revisions to compare, as FIRST..SECOND");
+        ComparedStores.AddFlags(command, takesSecond: second is not null);
         command.Flags.Bool(NamesFlag, false, "show only the names of the objects");
         KubernetesFlags.AddOptionalNamespace(command.Flags);
         RowOutput.AddFormatTo(command);
@@ -43,12 +42,11 @@ internal static class ObjectDiffCommand
     }
 
     private static async Task RunAsync(
-        Invocation invocation, ClusterRegistry registry, CancellationToken cancellation)
+        Invocation invocation, ClusterRegistry registry, StoreOpener? second, CancellationToken cancellation)
     {
         var console = invocation.Console;
         var output = new RowOutput(invocation, "change", "resource", "namespace", "name", "fields");
-        var range = RevisionRange.Parse(
-            invocation.Text(RevisionsFlag), await registry.Reader.GetStateAsync(cancellation));
+        await using var stores = await ComparedStores.OpenAsync(invocation, registry.Reader, second, cancellation);
         var space = KubernetesFlags.ReadNamespace(invocation);
         var requests = invocation.Arguments.Count == 0
             ? []
@@ -56,8 +54,7 @@ internal static class ObjectDiffCommand
         var (added, changed, deleted) = (0L, 0L, 0L);
         foreach (var (span, names) in Select(registry, requests, space))
         {
-            await foreach (var pair in StoreComparison.CompareAsync(
-                registry.Reader, span, range.First, range.Last, cancellation))
+            await foreach (var pair in stores.CompareAsync(span, cancellation))
             {
                 var key = Encoding.UTF8.GetString(pair.Key.Span);
                 if (!RegistryKey.TryParse(key, registry.Prefix, out var place)
@@ -72,7 +69,7 @@ internal static class ObjectDiffCommand
                 changed += mark == '~' ? 1 : 0;
                 deleted += mark == '-' ? 1 : 0;
                 var lines = mark == '~' && !invocation.Bool(NamesFlag)
-                    ? await CompareAsync(registry, pair.Key, range, cancellation)
+                    ? Compare(await stores.WithValuesAsync(pair, cancellation), registry.Kinds)
                     : [];
                 Print(console, output, mark, place, lines);
             }
@@ -80,8 +77,7 @@ internal static class ObjectDiffCommand
 
         if (output.IsTable)
         {
-            console.WriteLine(
-                $"revision {range.First} to {range.Last}: {added} added, {changed} changed, {deleted} deleted");
+            console.WriteLine($"{stores.Title}: {added} added, {changed} changed, {deleted} deleted");
         }
     }
 
@@ -115,14 +111,9 @@ internal static class ObjectDiffCommand
         return place.Namespace.Length == 0 ? name : $"{name} -n {place.Namespace}";
     }
 
-    private static async Task<List<string>> CompareAsync(
-        ClusterRegistry registry,
-        ReadOnlyMemory<byte> key,
-        RevisionRange range,
-        CancellationToken cancellation)
+    private static List<string> Compare(KeyPair pair, KindTable kinds)
     {
-        var before = await ReadAsync(range.First);
-        var after = await ReadAsync(range.Last);
+        var (before, after) = (Read(pair.Before), Read(pair.After));
         if (before is null || after is null)
         {
             return ["(encrypted or damaged: the fields cannot be compared)"];
@@ -132,9 +123,6 @@ internal static class ObjectDiffCommand
         var lines = FieldDifference.Lines(before, after);
         return lines.Count > 0 ? lines : ["(the same fields)"];
 
-        async Task<JsonObject?> ReadAsync(long revision) =>
-            await registry.Reader.FindAsync(key, revision, cancellation) is { } found
-                ? ObjectReader.Read(found.Value, registry.Kinds)?.Content
-                : null;
+        JsonObject? Read(StoredKey? key) => key is null ? null : ObjectReader.Read(key.Value, kinds)?.Content;
     }
 }

@@ -1,0 +1,109 @@
+using System.Runtime.CompilerServices;
+using Netcd.CommandLine;
+using Netcd.CommandLine.Output;
+using Netcd.Inspect.Reading;
+
+namespace Netcd.Inspect.Keys;
+
+/// <summary>The two sides of a comparison: two revisions of one store, or a revision each of two stores.</summary>
+public sealed class ComparedStores : IAsyncDisposable
+{
+    /// <summary>The flag that names the second store.</summary>
+    public const string ToFlag = "to";
+
+    /// <summary>The flag that chooses the second store in an archive.</summary>
+    public const string ToEntryFlag = "to-entry";
+
+    private const string RevisionsFlag = "rev";
+
+    private readonly IStoreReader _first;
+    private readonly IStoreReader? _second;
+    private readonly RevisionRange _range;
+
+    private ComparedStores(IStoreReader first, IStoreReader? second, RevisionRange range) =>
+        (_first, _second, _range) = (first, second, range);
+
+    /// <summary>Whether both sides have the same history, so that their revisions can be compared.</summary>
+    public bool IsOneStore => _second is null;
+
+    /// <summary>Names the two sides.</summary>
+    public string Title => _second is null
+        ? $"revision {_range.First} to {_range.Last}"
+        : VisibleText.Of($"{_first.Name} (revision {_range.First}) to {_second.Name} (revision {_range.Last})");
+
+    private IStoreReader Second => _second ?? _first;
+
+    public static void AddFlags(Command command, bool takesSecond)
+    {
+        command.Flags.String(RevisionsFlag, "..", "the revisions to compare, as FIRST..SECOND");
+        if (takesSecond)
+        {
+            command.Flags.String(ToFlag, "", "compare with this file, directory or backup, at its latest revision");
+            command.Flags.String(ToEntryFlag, "", "the same as --entry, for --to");
+        }
+    }
+
+    /// <param name="invocation">The command, with the flags of <see cref="AddFlags"/>.</param>
+    /// <param name="first">The first store, which stays open.</param>
+    /// <param name="openSecond">Opens the store that <see cref="ToFlag"/> names; null if there is no such flag.</param>
+    /// <param name="cancellation">Stops reading.</param>
+    public static async Task<ComparedStores> OpenAsync(
+        Invocation invocation, IStoreReader first, StoreOpener? openSecond, CancellationToken cancellation)
+    {
+        var text = invocation.Text(RevisionsFlag);
+        var state = await first.GetStateAsync(cancellation);
+        if (openSecond is null || !(invocation.Changed(ToFlag) || invocation.Changed(ToEntryFlag)))
+        {
+            return new ComparedStores(first, second: null, RevisionRange.Parse(text, state));
+        }
+
+        var second = await openSecond(invocation);
+        try
+        {
+            return new ComparedStores(
+                first, second, RevisionRange.Parse(text, state, await second.GetStateAsync(cancellation)));
+        }
+        catch
+        {
+            await second.DisposeAsync();
+            throw;
+        }
+    }
+
+    /// <summary>Merges the key lists of both sides. Its memory does not grow with the span.</summary>
+    public async IAsyncEnumerable<KeyPair> CompareAsync(
+        KeySpan span, [EnumeratorCancellation] CancellationToken cancellation)
+    {
+        await using var before = _first.ReadKeysAsync(span, _range.First, withValues: !IsOneStore, cancellation)
+            .GetAsyncEnumerator(cancellation);
+        await using var after = Second.ReadKeysAsync(span, _range.Last, withValues: !IsOneStore, cancellation)
+            .GetAsyncEnumerator(cancellation);
+        var old = await NextAsync(before);
+        var present = await NextAsync(after);
+        while (old is not null || present is not null)
+        {
+            var order = old is null ? 1 : present is null ? -1 : old.Key.Span.SequenceCompareTo(present.Key.Span);
+            if (order != 0 || Differ(old!, present!)) // Both exist if the order is 0.
+            {
+                yield return new KeyPair(order <= 0 ? old : null, order >= 0 ? present : null);
+            }
+
+            old = order <= 0 ? await NextAsync(before) : old;
+            present = order >= 0 ? await NextAsync(after) : present;
+        }
+    }
+
+    /// <summary>Returns a pair from <see cref="CompareAsync"/> with its values.</summary>
+    public async Task<KeyPair> WithValuesAsync(KeyPair pair, CancellationToken cancellation) => new(
+        pair.Before is null ? null : await _first.FindAsync(pair.Key, _range.First, cancellation),
+        pair.After is null ? null : await Second.FindAsync(pair.Key, _range.Last, cancellation));
+
+    public ValueTask DisposeAsync() => _second?.DisposeAsync() ?? ValueTask.CompletedTask;
+
+    private static async ValueTask<StoredKey?> NextAsync(IAsyncEnumerator<StoredKey> keys) =>
+        await keys.MoveNextAsync() ? keys.Current : null;
+
+    // Two stores can have different values at the same revision, and the same value at different ones.
+    private bool Differ(StoredKey old, StoredKey present) =>
+        IsOneStore ? old.ModRevision != present.ModRevision : !old.Value.Span.SequenceEqual(present.Value.Span);
+}
