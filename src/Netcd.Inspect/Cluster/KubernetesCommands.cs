@@ -1,5 +1,6 @@
 using Netcd.CommandLine;
 using Netcd.Inspect.Cluster.Commands;
+using Netcd.Inspect.Cluster.Helm;
 using Netcd.Inspect.Reading;
 
 namespace Netcd.Inspect.Cluster;
@@ -32,6 +33,7 @@ public static class KubernetesCommands
             ObjectDiffCommand.Create(open, second),
             ObjectTopCommand.Create(open),
             SecretAuditCommand.Create(open),
+            HelmCommand.Create(open),
             DecodeCommand.Create(),
             EncodeCommand.Create());
     }

@@ -13,4 +13,14 @@ public sealed record StoredKey(
     long CreateRevision,
     long ModRevision,
     long Version,
-    long Lease);
+    long Lease)
+{
+    /// <summary>The plain bytes of a value that an API server encrypted; empty unless it has been decrypted.</summary>
+    public ReadOnlyMemory<byte> Decrypted { get; init; }
+
+    /// <summary>Why the given keys did not decrypt the value; null if they did, or if none were given.</summary>
+    public string? DecryptionProblem { get; init; }
+
+    /// <summary>The bytes to decode: the decrypted ones if there are any, or else the value.</summary>
+    public ReadOnlyMemory<byte> Readable => Decrypted.IsEmpty ? Value : Decrypted;
+}

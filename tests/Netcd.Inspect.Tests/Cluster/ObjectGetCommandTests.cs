@@ -1,3 +1,5 @@
+using System.Text.Json.Nodes;
+
 namespace Netcd.Inspect.Tests.Cluster;
 
 public sealed class ObjectGetCommandTests
@@ -173,10 +175,15 @@ public sealed class ObjectGetCommandTests
             c      Opaque        0      <unknown>
 
             """, WithoutPadding((await store.RunAsync("get", "secrets")).Output));
-        Assert.Contains(
-            "unreadable: 'the API server encrypted this object: aescbc, key key1'",
-            (await store.RunAsync("get", "secret", "a", "-o", "yaml")).Output,
-            StringComparison.Ordinal);
+        Assert.Equal(
+            new CommandResult(
+                1, "",
+                "error: secret/a is left out: the API server encrypted this object: aescbc, key key1. "
+                + "--encryption-config names the keys\n"),
+            await store.RunAsync("get", "secret", "a", "-o", "yaml"));
+        var list = await store.RunAsync("get", "secrets", "-o", "json");
+        Assert.Equal(1, list.Code);
+        Assert.Equal(["c"], JsonNode.Parse(list.Output)!["items"]!.AsArray().Select(item => $"{item!["metadata"]!["name"]}"));
         Assert.Equal(
             "1 encrypted or damaged objects are left out: their labels cannot be read.\n",
             (await store.Delete("/registry/secrets/default/b").RunAsync("get", "secrets", "-l", "!app", "-o=name")).Error);

@@ -1,6 +1,8 @@
 using Netcd.CommandLine;
+using Netcd.Inspect.Cluster.Encryption;
 using Netcd.Inspect.Cluster.Output;
 using Netcd.Inspect.Cluster.Registry;
+using Netcd.Inspect.Reading;
 using Netcd.Kubernetes;
 
 namespace Netcd.Inspect.Cluster.Commands;
@@ -8,6 +10,8 @@ namespace Netcd.Inspect.Cluster.Commands;
 /// <summary><c>k8s decode</c>: a filter that turns a stored value into YAML or JSON.</summary>
 internal static class DecodeCommand
 {
+    private const string KeyFlag = "etcd-key";
+
     private const string Description = """
         Reads one value from standard input, as the API server stores it, and prints the object:
         etcdctl get KEY --print-value-only | etcdctl k8s decode
@@ -25,6 +29,7 @@ internal static class DecodeCommand
             Run = Run,
         };
         ObjectFormats.AddTo(command.Flags, "yaml or json");
+        command.Flags.String(KeyFlag, "", "the value's key in etcd, which is needed to decrypt aesgcm");
         return command;
     }
 
@@ -32,7 +37,7 @@ internal static class DecodeCommand
     {
         var format = ObjectFormats.Read(invocation, ObjectFormat.Yaml, ObjectFormat.Json);
         var console = invocation.Console;
-        var value = console.ReadToEnd();
+        var value = Decrypt(invocation, console.ReadToEnd());
         var length = value.AsSpan().EndsWith(EndOfEnvelope) ? value.Length - 1 : value.Length;
         var stored = ObjectReader.Read(value.AsMemory(0, length), KindsFlag.Read(invocation));
         if (stored is null)
@@ -57,5 +62,29 @@ internal static class DecodeCommand
         JsonText.Write(stored.Content, json);
         console.Write(json.ToString());
         return Task.CompletedTask;
+    }
+
+    private static byte[] Decrypt(Invocation invocation, byte[] value)
+    {
+        if (EncryptionFlag.Read(invocation) is not { } config)
+        {
+            return value;
+        }
+
+        // A newline at the end may be etcdctl's, or the last encrypted byte.
+        var stored = new StoredKey(ArgumentBytes.Bytes(invocation.Text(KeyFlag)), value, 0, 0, 0, 0);
+        var result = config.Decrypt(stored);
+        if (result.DecryptionProblem is not null && value is [.. var rest, (byte)'\n'])
+        {
+            result = config.Decrypt(stored with { Value = rest });
+        }
+
+        return result.DecryptionProblem is not { } problem
+            ? result.Readable.ToArray()
+            : throw new ExitException(
+                ExitCodes.InvalidInput,
+                stored.Key.IsEmpty && value.AsSpan().StartsWith("k8s:enc:aesgcm:"u8)
+                    ? $"aesgcm ties a value to its key in etcd: name that key with --{KeyFlag}"
+                    : $"cannot decrypt this value: {problem}");
     }
 }

@@ -1,5 +1,6 @@
 using Netcd.CommandLine;
 using Netcd.CommandLine.Flags;
+using Netcd.Inspect.Cluster.Encryption;
 
 namespace Netcd.Inspect.Cluster.Commands;
 
@@ -17,6 +18,7 @@ internal static class KubernetesFlags
     {
         flags.String(Prefix, "", "the API server's --etcd-prefix (empty: find it, usually /registry)");
         KindsFlag.AddTo(flags);
+        EncryptionFlag.AddTo(flags);
     }
 
     public static void AddRevision(FlagSet flags) =>

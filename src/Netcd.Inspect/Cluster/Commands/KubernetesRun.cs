@@ -1,7 +1,9 @@
 using Netcd.CommandLine;
 using Netcd.CommandLine.Flags;
+using Netcd.Inspect.Cluster.Encryption;
 using Netcd.Inspect.Cluster.Registry;
 using Netcd.Inspect.Reading;
+using Netcd.Kubernetes;
 
 namespace Netcd.Inspect.Cluster.Commands;
 
@@ -14,13 +16,22 @@ internal static class KubernetesRun
         var kinds = KindsFlag.Read(invocation);
         return InspectionRun.RunAsync(invocation, open, async (reader, cancellation) =>
         {
-            // In commands that compare two revisions, this flag contains text.
-            var revision = invocation.Flags.Find(KubernetesFlags.Revision)?.Value is IntegerValue one ? one.Value : 0;
-            var prefix = invocation.Changed(KubernetesFlags.Prefix)
-                ? RegistryPrefix.Normalize(invocation.Text(KubernetesFlags.Prefix))
-                : await RegistryPrefix.FindAsync(reader, revision, cancellation);
-            await body(new ClusterRegistry(reader, prefix, kinds, revision), cancellation);
+            await using var decrypting = new DecryptingReader(reader, EncryptionFlag.Read(invocation));
+            await body(await OpenAsync(invocation, decrypting, kinds, cancellation), cancellation);
+            decrypting.RequireAllDecrypted();
         });
+    }
+
+    /// <summary>Returns the registry in a store, at the prefix and the revision that the flags name.</summary>
+    public static async Task<ClusterRegistry> OpenAsync(
+        Invocation invocation, IStoreReader reader, KindTable kinds, CancellationToken cancellation)
+    {
+        // In commands that compare two revisions, this flag contains text.
+        var revision = invocation.Flags.Find(KubernetesFlags.Revision)?.Value is IntegerValue one ? one.Value : 0;
+        var prefix = invocation.Changed(KubernetesFlags.Prefix)
+            ? RegistryPrefix.Normalize(invocation.Text(KubernetesFlags.Prefix))
+            : await RegistryPrefix.FindAsync(reader, revision, cancellation);
+        return new ClusterRegistry(reader, prefix, kinds, revision);
     }
 
     /// <summary>

@@ -69,7 +69,7 @@ internal static class ObjectDiffCommand
                 changed += mark == '~' ? 1 : 0;
                 deleted += mark == '-' ? 1 : 0;
                 var lines = mark == '~' && !invocation.Bool(NamesFlag)
-                    ? Compare(await stores.WithValuesAsync(pair, cancellation), registry.Kinds)
+                    ? Compare(await stores.WithValuesAsync(pair, cancellation), registry)
                     : [];
                 Print(console, output, mark, place, lines);
             }
@@ -111,7 +111,7 @@ internal static class ObjectDiffCommand
         return place.Namespace.Length == 0 ? name : $"{name} -n {place.Namespace}";
     }
 
-    private static List<string> Compare(KeyPair pair, KindTable kinds)
+    private static List<string> Compare(KeyPair pair, ClusterRegistry registry)
     {
         var (before, after) = (Read(pair.Before), Read(pair.After));
         if (before is null || after is null)
@@ -123,6 +123,7 @@ internal static class ObjectDiffCommand
         var lines = FieldDifference.Lines(before, after);
         return lines.Count > 0 ? lines : ["(the same fields)"];
 
-        JsonObject? Read(StoredKey? key) => key is null ? null : ObjectReader.Read(key.Value, kinds)?.Content;
+        JsonObject? Read(StoredKey? key) =>
+            key is null ? null : ObjectReader.Read(registry.Decrypt(key).Readable, registry.Kinds)?.Content;
     }
 }

@@ -2,6 +2,7 @@ using System.Runtime.CompilerServices;
 using System.Text.Json.Nodes;
 using Netcd.Base.GoSyntax;
 using Netcd.CommandLine;
+using Netcd.CommandLine.Output;
 using Netcd.Inspect.Cluster.Objects;
 using Netcd.Inspect.Cluster.Output;
 using Netcd.Inspect.Cluster.Registry;
@@ -76,7 +77,13 @@ internal static class ObjectGetCommand
 
             await foreach (var item in items)
             {
-                if (item.Content is null && !selector.IsEmpty)
+                if (item.Content is null && format is ObjectFormat.Yaml or ObjectFormat.Json)
+                {
+                    // Applying a manifest without its data would empty the live object.
+                    missing.Add(
+                        $"error: {VisibleText.Of(item.Resource.NameOf(item.Name))} is left out: {item.ProblemText}");
+                }
+                else if (item.Content is null && !selector.IsEmpty)
                 {
                     unreadable++;
                 }

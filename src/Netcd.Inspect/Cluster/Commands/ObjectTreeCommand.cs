@@ -49,7 +49,7 @@ internal static class ObjectTreeCommand
         await foreach (var key in registry.Reader.ReadKeysAsync(
             registry.Everything, registry.Revision, withValues: true, cancellation))
         {
-            switch (ObjectReader.ReadHeader(key.Value, registry.Kinds))
+            switch (ObjectReader.ReadHeader(key.Readable, registry.Kinds))
             {
                 case null or { Encryption: not null }:
                     unreadable++;

@@ -1,6 +1,7 @@
 using System.Text.Json.Nodes;
 using Netcd.CommandLine;
 using Netcd.CommandLine.Output;
+using Netcd.Inspect.Cluster.Helm;
 using Netcd.Inspect.Cluster.Objects;
 using Netcd.Inspect.Cluster.Output;
 using Netcd.Inspect.Cluster.Registry;
@@ -55,7 +56,7 @@ internal static class SecretAuditCommand
                 await foreach (var item in registry.ReadStoredAsync(resource, space, cancellation))
                 {
                     var stored = ObjectReader.Read(item.Stored.Value, registry.Kinds);
-                    var content = new ObjectPart(stored?.Content);
+                    var content = new ObjectPart(ObjectReader.Read(item.Stored.Readable, registry.Kinds)?.Content);
                     var form = stored is null ? "<damaged>"
                         : stored.Encryption is { } label ? EncryptionText.Of(label)
                         : PlainText;
@@ -94,7 +95,9 @@ internal static class SecretAuditCommand
         {
             foreach (var (name, value) in content[member].Members)
             {
-                entries.Add((JsonNode?)(hasValues ? $"{name}={Value(value.Text, isEncoded)}" : name));
+                var release = hasValues && name == HelmRelease.Entry ? HelmRelease.TextOf(content) : null;
+                entries.Add((JsonNode?)(
+                    hasValues ? $"{name}={Value(release ?? value.Text, isEncoded && release is null)}" : name));
             }
         }
 

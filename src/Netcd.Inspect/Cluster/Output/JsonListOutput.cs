@@ -17,7 +17,7 @@ internal sealed class JsonListOutput(ProgramConsole console, bool isSingle) : Ob
 
     public override void Add(RegistryObject item)
     {
-        var text = Text(ContentOf(item));
+        var text = Text(item.Content);
         if (isSingle)
         {
             console.Write(text);
@@ -39,7 +39,7 @@ internal sealed class JsonListOutput(ProgramConsole console, bool isSingle) : Ob
         }
     }
 
-    private static string Text(JsonObject content)
+    private static string Text(JsonObject? content)
     {
         using var text = new StringWriter();
         JsonText.Write(content, text);

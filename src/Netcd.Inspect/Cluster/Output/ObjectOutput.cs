@@ -1,4 +1,3 @@
-using System.Text.Json.Nodes;
 using Netcd.CommandLine;
 using Netcd.Inspect.Cluster.Registry;
 
@@ -20,29 +19,4 @@ internal abstract class ObjectOutput
 
     /// <summary>Prints the rest of the output after all objects have been added.</summary>
     public abstract void End();
-
-    /// <summary>
-    /// Returns the content to print. For an unreadable object, it contains the names from the key, and the reason.
-    /// </summary>
-    protected static JsonObject ContentOf(RegistryObject item)
-    {
-        if (item.Content is not null)
-        {
-            return item.Content;
-        }
-
-        var metadata = new JsonObject { ["name"] = item.Name };
-        if (item.Namespace.Length > 0)
-        {
-            metadata["namespace"] = item.Namespace;
-        }
-
-        return new JsonObject
-        {
-            ["apiVersion"] = item.Resource.ApiVersion,
-            ["kind"] = item.Resource.Kind,
-            ["metadata"] = metadata,
-            ["unreadable"] = item.ProblemText,
-        };
-    }
 }

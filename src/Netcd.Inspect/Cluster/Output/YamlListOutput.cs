@@ -19,7 +19,7 @@ internal sealed class YamlListOutput(ProgramConsole console, bool isSingle) : Ob
         _isBegun = true;
 
         // A list of one element looks exactly like an element of the whole list.
-        console.WriteYaml(isSingle ? ContentOf(item) : new JsonArray(ContentOf(item)));
+        console.WriteYaml(isSingle ? item.Content : new JsonArray(item.Content));
     }
 
     public override void End()

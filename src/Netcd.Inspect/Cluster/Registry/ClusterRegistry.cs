@@ -1,5 +1,6 @@
 using System.Runtime.CompilerServices;
 using System.Text;
+using Netcd.Inspect.Cluster.Encryption;
 using Netcd.Inspect.Cluster.Objects;
 using Netcd.Inspect.Reading;
 using Netcd.Kubernetes;
@@ -34,6 +35,9 @@ internal sealed class ClusterRegistry(IStoreReader reader, string prefix, KindTa
     /// <summary>The span of all keys below the prefix.</summary>
     public KeySpan Everything => KeySpan.Prefix(Encoding.UTF8.GetBytes($"{prefix}/"));
 
+    /// <summary>Decrypts a key of another store, if keys for that were given.</summary>
+    public StoredKey Decrypt(StoredKey key) => reader is DecryptingReader keys ? keys.Decrypt(key) : key;
+
     /// <summary>Finds the resources that a word of kubectl means: one for most words, several for <c>all</c>.</summary>
     /// <returns>An empty list if the word is unknown.</returns>
     public async ValueTask<IReadOnlyList<ApiResource>> FindAsync(string word, CancellationToken cancellation)
@@ -61,7 +65,7 @@ internal sealed class ClusterRegistry(IStoreReader reader, string prefix, KindTa
         var span = KeySpan.Prefix(Encoding.UTF8.GetBytes($"{prefix}/{DefinitionPlace}/"));
         await foreach (var key in reader.ReadKeysAsync(span, revision, withValues: true, cancellation))
         {
-            if (ObjectReader.Read(key.Value, kinds)?.Content is { } content)
+            if (ObjectReader.Read(key.Readable, kinds)?.Content is { } content)
             {
                 custom.Add(ApiResource.Of(new ObjectPart(content)));
             }

@@ -1,3 +1,4 @@
+using Netcd.CommandLine.Output;
 using Netcd.Kubernetes;
 
 namespace Netcd.Inspect.Cluster.Registry;
@@ -7,4 +8,9 @@ internal static class EncryptionText
 {
     public static string Of(EncryptionLabel label) =>
         label.KeyName.Length == 0 ? label.Provider : $"{label.Provider}, key {label.KeyName}";
+
+    /// <summary>Says why an object cannot be read if no keys were given.</summary>
+    public static string WithoutKey(EncryptionLabel label) =>
+        $"the API server encrypted this object: {VisibleText.Of(Of(label))}. "
+        + (label.Provider == "kms" ? "Only an API server can decrypt it" : "--encryption-config names the keys");
 }

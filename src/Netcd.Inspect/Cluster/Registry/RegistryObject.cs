@@ -20,12 +20,12 @@ internal sealed record RegistryObject(ApiResource Resource, string Namespace, st
     public ObjectPart Part => new(Content);
 
     /// <summary>Returns the object with its content, or with the reason why the content cannot be read.</summary>
-    public RegistryObject Decode(KindTable kinds) => ObjectReader.Read(Stored.Value, kinds) switch
+    public RegistryObject Decode(KindTable kinds) => ObjectReader.Read(Stored.Readable, kinds) switch
     {
         { Encryption: { } label } => this with
         {
             Problem = "<encrypted>",
-            ProblemText = $"the API server encrypted this object: {EncryptionText.Of(label)}",
+            ProblemText = Stored.DecryptionProblem ?? EncryptionText.WithoutKey(label),
         },
         { Content: { } content } => this with { Content = Served(content, Stored.ModRevision) },
         _ => this with

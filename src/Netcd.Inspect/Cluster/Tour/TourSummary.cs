@@ -48,7 +48,7 @@ internal sealed class TourSummary(string prefix, KindTable kinds)
         }
 
         if (key.CreateRevision < _oldestRevision
-            && ObjectReader.ReadHeader(key.Value, kinds)?.Created is { } created)
+            && ObjectReader.ReadHeader(key.Readable, kinds)?.Created is { } created)
         {
             _oldestRevision = key.CreateRevision;
             Oldest = ($"{KindTotals.NameOf(place)}/{place.Name}", created);
@@ -95,7 +95,7 @@ internal sealed class TourSummary(string prefix, KindTable kinds)
         }
     }
 
-    private ObjectPart Read(StoredKey key) => new(ObjectReader.Read(key.Value, kinds)?.Content);
+    private ObjectPart Read(StoredKey key) => new(ObjectReader.Read(key.Readable, kinds)?.Content);
 
     private void AddPod(ObjectPart pod)
     {
