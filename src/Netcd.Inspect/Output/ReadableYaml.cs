@@ -7,6 +7,9 @@ namespace Netcd.Inspect.Output;
 /// <summary>Formats values and answers as YAML documents that end with a newline.</summary>
 public static class ReadableYaml
 {
+    /// <summary>The line before an object in protobuf whose kind is not in the table.</summary>
+    internal const string UnknownKind = "# unknown kind: fields have numbers instead of names\n";
+
     public static string Of(JsonNode? node)
     {
         using var text = new StringWriter();
@@ -24,7 +27,10 @@ public static class ReadableYaml
         var content = ValueContent.Read(value);
         if (content is { Stored: { } stored, Fields: { } fields })
         {
-            return (stored.IsKnownKind ? "" : "# unknown kind: fields have numbers instead of names\n") + Of(fields);
+            var remark = ObjectReader.FindDamage(value, KindTable.BuiltIn) is { } damage
+                ? $"# damaged: {VisibleText.Of(damage)}\n"
+                : stored.IsKnownKind ? "" : UnknownKind;
+            return remark + Of(fields);
         }
 
         var note = content.Stored?.Encryption is { } label

@@ -22,6 +22,13 @@ internal sealed class ObjectDecoder(int length)
     private FoundField[] _found = new FoundField[256];
     private int _foundCount;
 
+    // The fields that lead to the current one.
+    private readonly List<SchemaField> _path = [];
+
+    /// <summary>After an error, the field that was being read, such as <c>spec.containers.name</c>.</summary>
+    public string Place =>
+        string.Join('.', _path.Where(static one => !one.IsInline).Select(static one => one.Name));
+
     /// <param name="message">The object's bytes.</param>
     /// <param name="type">The object's type.</param>
     /// <param name="more">Fields that are not in the message, such as the kind.</param>
@@ -73,6 +80,7 @@ internal sealed class ObjectDecoder(int length)
             }
 
             var field = type.Fields[index];
+            _path.Add(field);
             if (field.IsInline)
             {
                 ReadMembers(reader.ReadBytes(wireType), field.Type!, members, $"{prefix}{field.Number}.", depth + 1);
@@ -84,6 +92,7 @@ internal sealed class ObjectDecoder(int length)
                 _found[start + index].Value = value;
             }
 
+            _path.RemoveAt(_path.Count - 1);
             _found[start + index].IsFound = true;
         }
 

@@ -16,6 +16,22 @@ internal static class QuantityText
 
     private static readonly SearchValues<char> NumberCharacters = SearchValues.Create("0123456789.");
 
+    /// <summary>Whether an API server can read a text as a quantity.</summary>
+    public static bool IsValid(string text)
+    {
+        var digits = text.AsSpan(text is ['+' or '-', ..] ? 1 : 0);
+        var suffix = digits.TrimStart("0123456789.");
+        return digits.Count('.') <= 1 && suffix switch
+        {
+            [] => true,
+            [var letter] => DecimalSuffixes.Contains(letter, StringComparison.Ordinal),
+            [var letter, 'i'] => BinarySuffixes.Contains(letter, StringComparison.Ordinal),
+            ['e' or 'E', .. var exponent] =>
+                long.TryParse(exponent, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out _),
+            _ => false,
+        };
+    }
+
     /// <summary>
     /// Returns the stored form: <c>500m</c> for <c>0.5</c>, <c>1Gi</c> for <c>1024Mi</c>; null for other texts.
     /// </summary>
@@ -25,14 +41,14 @@ internal static class QuantityText
         var end = digits.IndexOfAnyExcept(NumberCharacters);
         var suffix = end < 0 ? "" : digits[end..];
         digits = end < 0 ? digits : digits[..end];
-        if (!digits.ContainsAnyInRange('0', '9') || digits.Count('.') > 1
-            || !TryReadSuffix(suffix, out var factor, out var form))
+        if (!digits.ContainsAnyInRange('0', '9') || !IsValid(text))
         {
             return null;
         }
 
         // A decimal cannot hold so many digits exactly. An API server accepts them too, so they stay as they are.
-        if (digits.Length > DigitsMax || factor > (decimal)long.MaxValue)
+        if (!TryReadSuffix(suffix, out var factor, out var form)
+            || digits.Length > DigitsMax || factor > (decimal)long.MaxValue)
         {
             return text;
         }

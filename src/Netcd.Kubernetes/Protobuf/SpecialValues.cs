@@ -21,8 +21,7 @@ internal static class SpecialValues
         SchemaValue.Time => ReadTime(message, "yyyy-MM-dd'T'HH:mm:ss'Z'"),
         SchemaValue.MicroTime => ReadTime(message, "yyyy-MM-dd'T'HH:mm:ss.ffffff'Z'"),
         SchemaValue.Duration => JsonValue.Create(GoDuration.FormatNanoseconds(FirstNumber(message))),
-        SchemaValue.Quantity => JsonValue.Create(
-            FirstBytes(message) is { IsEmpty: false } text ? GoString.Of(text) : "0"),
+        SchemaValue.Quantity => ReadQuantity(FirstBytes(message)),
         SchemaValue.IntOrString => ReadIntOrString(message),
         SchemaValue.Json => ReadJson(FirstBytes(message)),
         SchemaValue.Texts => ReadTexts(message),
@@ -66,6 +65,12 @@ internal static class SpecialValues
             ? JsonValue.Create(time.ToString(format, CultureInfo.InvariantCulture))
             : null;
 
+    private static JsonValue ReadQuantity(ReadOnlySpan<byte> bytes)
+    {
+        var text = bytes.IsEmpty ? "0" : GoString.Of(bytes);
+        return QuantityText.IsValid(text) ? JsonValue.Create(text) : throw new ProtoException("not a quantity");
+    }
+
     private static JsonValue ReadIntOrString(ReadOnlySpan<byte> message)
     {
         var isText = false;
@@ -77,7 +82,12 @@ internal static class SpecialValues
             switch (field)
             {
                 case 1:
-                    isText = reader.ReadInt64(wireType) != 0;
+                    isText = reader.ReadInt64(wireType) switch
+                    {
+                        0 => false,
+                        1 => true,
+                        _ => throw new ProtoException("neither a number nor a text"),
+                    };
                     break;
                 case 2:
                     number = reader.ReadInt32(wireType);

@@ -26,7 +26,8 @@ public sealed class FilterCommandTests
     [InlineData("", "{", "Boat")]
     public async Task Decoding_returns_the_encoded_object(string encoding, string start, string kind)
     {
-        var yaml = Yaml.Replace("ConfigMap", kind, StringComparison.Ordinal);
+        var yaml = Yaml.Replace("ConfigMap", kind, StringComparison.Ordinal)
+            .Replace("v1", kind == "Boat" ? "example.com/v1" : "v1", StringComparison.Ordinal);
         var (_, value, _) = await FilterAsync(Encoding.UTF8.GetBytes(yaml), "encode", $"--encoding={encoding}");
         Assert.StartsWith(start, Encoding.Latin1.GetString(value), StringComparison.Ordinal);
 

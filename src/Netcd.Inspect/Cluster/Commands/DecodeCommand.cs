@@ -1,4 +1,5 @@
 using Netcd.CommandLine;
+using Netcd.CommandLine.Output;
 using Netcd.Inspect.Cluster.Encryption;
 using Netcd.Inspect.Cluster.Output;
 using Netcd.Inspect.Cluster.Registry;
@@ -39,7 +40,7 @@ internal static class DecodeCommand
         var console = invocation.Console;
         var value = Decrypt(invocation, console.ReadToEnd());
         var length = value.AsSpan().EndsWith(EndOfEnvelope) ? value.Length - 1 : value.Length;
-        var stored = ObjectReader.Read(value.AsMemory(0, length), KindsFlag.Read(invocation));
+        var stored = ObjectReader.ReadChecked(value.AsMemory(0, length), KindsFlag.Read(invocation), out var damage);
         if (stored is null)
         {
             throw new ExitException(
@@ -50,6 +51,11 @@ internal static class DecodeCommand
         {
             var label = stored.Encryption is { } encryption ? EncryptionText.Of(encryption) : "unknown provider";
             throw new ExitException(ExitCodes.InvalidInput, $"the API server encrypted this value: {label}");
+        }
+
+        if (damage is not null)
+        {
+            console.WriteErrorLine($"warning: the API server cannot decode this value: {VisibleText.Of(damage)}");
         }
 
         if (format == ObjectFormat.Yaml)

@@ -77,6 +77,11 @@ internal static class ObjectGetCommand
 
             await foreach (var item in items)
             {
+                if (item.IsDamaged && format is not (ObjectFormat.Yaml or ObjectFormat.Json))
+                {
+                    invocation.Console.WarnOfDamage(item.Stored, item.ProblemText);
+                }
+
                 if (item.Content is null && format is ObjectFormat.Yaml or ObjectFormat.Json)
                 {
                     // Applying a manifest without its data would empty the live object.

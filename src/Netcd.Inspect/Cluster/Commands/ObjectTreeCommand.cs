@@ -59,6 +59,11 @@ internal static class ObjectTreeCommand
                 case { Kind: not "Event" } header
                     when space.Length == 0 || header.Namespace is "" || header.Namespace == space:
                     forest.Add(header);
+                    if (await registry.FindDamageAsync(key, cancellation) is { } damage)
+                    {
+                        invocation.Console.WarnOfDamage(key, damage);
+                    }
+
                     break;
                 default:
                     break;

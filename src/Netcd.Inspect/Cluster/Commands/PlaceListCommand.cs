@@ -81,6 +81,10 @@ internal static class PlaceListCommand
                     var key = item.Stored;
                     output.Add(
                         Encoding.UTF8.GetString(key.Key.Span), (long)key.Value.Length, key.Version, key.ModRevision);
+                    if (await registry.FindDamageAsync(key, cancellation) is { } damage)
+                    {
+                        invocation.Console.WarnOfDamage(key, damage);
+                    }
                 }
             }
         }

@@ -27,6 +27,9 @@ internal sealed record ApiResource
     /// <summary>The columns of a custom resource; null for a built-in one.</summary>
     public IReadOnlyList<CustomColumn>? Columns { get; init; }
 
+    /// <summary>All versions in the definition of a custom resource; empty for a built-in one.</summary>
+    public IReadOnlyList<string> Versions { get; init; } = [];
+
     /// <summary>Whether <c>get all</c> includes it, for a custom resource.</summary>
     public bool IsInAll { get; init; }
 
@@ -66,6 +69,9 @@ internal sealed record ApiResource
             Kind = names["kind"].Text,
             Group = group,
             Version = version["name"].TextOr(spec["version"].Text),
+            Versions = spec["versions"].Count > 0
+                ? [.. spec["versions"].Items.Select(one => one["name"].Text)]
+                : [spec["version"].Text],
             Plural = plural,
             Singular = names["singular"].TextOr(names["kind"].Text.ToLowerInvariant()),
             ShortNames = [.. names["shortNames"].Items.Select(name => name.Text)],
@@ -79,6 +85,25 @@ internal sealed record ApiResource
                     column["priority"].Number > 0)),
             ],
         };
+    }
+
+    /// <summary>Says why an object cannot be one of this resource; null if it can.</summary>
+    public string? FindMismatch(StoredObject stored, KindTable kinds)
+    {
+        if (stored.Kind != Kind)
+        {
+            return $"its kind is \"{stored.Kind}\", not \"{Kind}\"";
+        }
+
+        var inGroup = stored.ApiVersion.StartsWith($"{Group}/", StringComparison.Ordinal);
+        var isKnown = Columns is not null
+            ? inGroup && Versions.Contains(stored.ApiVersion[(Group.Length + 1)..])
+            : kinds.Kinds.Contains((stored.ApiVersion, Kind))
+
+                // The table lacks the future versions of an unfinished API, and the versions of what users add to it.
+                || (inGroup && (Version.Contains('a', StringComparison.Ordinal)
+                    || !kinds.Kinds.Contains((ApiVersion, Kind))));
+        return isKnown ? null : $"there is no kind \"{Kind}\" in version \"{stored.ApiVersion}\"";
     }
 
     /// <summary>Whether kubectl finds the resource by this word: any of its names, with or without its group.</summary>

@@ -1,5 +1,6 @@
 using System.Runtime.CompilerServices;
 using System.Text;
+using Netcd.CommandLine.Output;
 using Netcd.Inspect.Cluster.Encryption;
 using Netcd.Inspect.Cluster.Objects;
 using Netcd.Inspect.Reading;
@@ -18,6 +19,8 @@ internal sealed class ClusterRegistry(IStoreReader reader, string prefix, KindTa
         "pods", "replicationcontrollers", "services", "daemonsets.apps", "deployments.apps", "replicasets.apps",
         "statefulsets.apps", "horizontalpodautoscalers.autoscaling", "cronjobs.batch", "jobs.batch",
     ];
+
+    private readonly Dictionary<string, ApiResource> _resourcesByName = new(StringComparer.Ordinal);
 
     // Null until custom resources are needed.
     private List<ApiResource>? _custom;
@@ -114,6 +117,45 @@ internal sealed class ClusterRegistry(IStoreReader reader, string prefix, KindTa
         return await reader.FindAsync(key, revision, cancellation) is { } found
             ? Find(resource, path, found).Decode(kinds)
             : null;
+    }
+
+    /// <summary>
+    /// Says why the API server cannot decode a key's value, in words that are safe for a terminal. Returns null if it
+    /// can, if the value is encrypted, and if the key is not that of an object.
+    /// </summary>
+    public async ValueTask<string?> FindDamageAsync(StoredKey key, CancellationToken cancellation)
+    {
+        if (!RegistryKey.TryParse(Encoding.UTF8.GetString(key.Key.Span), prefix, out var place))
+        {
+            return null;
+        }
+
+        var stored = ObjectReader.ReadChecked(key.Readable, kinds, out var damage);
+        if (damage is null && stored?.Content is not null)
+        {
+            damage = (await ResourceAtAsync(place, cancellation))?.FindMismatch(stored, kinds);
+        }
+
+        return damage is null ? null : VisibleText.Of(damage);
+    }
+
+    private async ValueTask<ApiResource?> ResourceAtAsync(RegistryPlace place, CancellationToken cancellation)
+    {
+        var name = KindTotals.NameOf(place);
+        if (!_resourcesByName.TryGetValue(name, out var resource))
+        {
+            var builtIn = kinds.Resources.FirstOrDefault(one => one.Plural == place.Resource
+                && (place.Group.Length == 0 || one.Group == place.Group));
+            resource = builtIn is not null
+                ? ApiResource.Of(builtIn)
+                : (await CustomAsync(cancellation)).FirstOrDefault(one => one.FullName == name);
+            if (resource is not null)
+            {
+                _resourcesByName[name] = resource;
+            }
+        }
+
+        return resource;
     }
 
     private ApiResource? FindBuiltIn(string word) => kinds.Find(word) is { } name ? ApiResource.Of(name) : null;

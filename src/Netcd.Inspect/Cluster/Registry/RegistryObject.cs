@@ -1,4 +1,5 @@
 using System.Text.Json.Nodes;
+using Netcd.CommandLine.Output;
 using Netcd.Inspect.Cluster.Objects;
 using Netcd.Inspect.Reading;
 using Netcd.Kubernetes;
@@ -8,6 +9,8 @@ namespace Netcd.Inspect.Cluster.Registry;
 /// <summary>An object as the registry stores it. Its namespace and name come from the key.</summary>
 internal sealed record RegistryObject(ApiResource Resource, string Namespace, string Name, StoredKey Stored)
 {
+    public const string Damaged = "<damaged>";
+
     /// <summary>The content as the API serves it; null if it cannot be read.</summary>
     public JsonObject? Content { get; private init; }
 
@@ -17,23 +20,34 @@ internal sealed record RegistryObject(ApiResource Resource, string Namespace, st
     /// <summary>The reason why the content cannot be read, in a sentence; empty if it can be read.</summary>
     public string ProblemText { get; private init; } = "";
 
+    /// <summary>Whether the API server cannot decode the value. It cannot list the resource then.</summary>
+    public bool IsDamaged => Problem == Damaged;
+
     public ObjectPart Part => new(Content);
 
     /// <summary>Returns the object with its content, or with the reason why the content cannot be read.</summary>
-    public RegistryObject Decode(KindTable kinds) => ObjectReader.Read(Stored.Readable, kinds) switch
+    public RegistryObject Decode(KindTable kinds)
     {
-        { Encryption: { } label } => this with
+        var stored = ObjectReader.ReadChecked(Stored.Readable, kinds, out var damage);
+        if (stored is { Encryption: { } label })
         {
-            Problem = "<encrypted>",
-            ProblemText = Stored.DecryptionProblem ?? EncryptionText.WithoutKey(label),
-        },
-        { Content: { } content } => this with { Content = Served(content, Stored.ModRevision) },
-        _ => this with
-        {
-            Problem = "<damaged>",
-            ProblemText = $"this value of {Stored.Value.Length} bytes is damaged or not from an API server",
-        },
-    };
+            return this with
+            {
+                Problem = "<encrypted>",
+                ProblemText = Stored.DecryptionProblem ?? EncryptionText.WithoutKey(label),
+            };
+        }
+
+        // The reader returns an object with content unless it names damage.
+        damage ??= Resource.FindMismatch(stored!, kinds);
+        return damage is null
+            ? this with { Content = Served(stored!.Content!, Stored.ModRevision) }
+            : this with
+            {
+                Problem = Damaged,
+                ProblemText = $"the API server cannot decode this value: {VisibleText.Of(damage)}",
+            };
+    }
 
     // The resource version is not stored. The API server sets it to etcd's revision when it reads an object.
     private static JsonObject Served(JsonObject content, long revision)
