@@ -40,7 +40,8 @@ internal static class WorkloadTable
         var value = options.Has("varied") ? null : Value(options);
         return new LoadRequests(
             KvPut,
-            number => new PutRequest { Key = Key(options, number), Value = value ?? Varied(options, number) }.ToByteArray());
+            number =>
+                new PutRequest { Key = Key(options, number), Value = value ?? Varied(options, number) }.ToByteArray());
     }
 
     private static LoadRequests Range(LoadOptions options)

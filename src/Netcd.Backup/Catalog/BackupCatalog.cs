@@ -9,8 +9,8 @@ public sealed class BackupCatalog
     private readonly Dictionary<string, long> _bytes = new(StringComparer.Ordinal);
     private readonly List<RestorableSpan> _spans = [];
     private readonly List<BackupProblem> _problems = [];
-    private readonly List<SegmentName> _superseded = [];
-    private readonly List<SegmentName> _chained = [];
+    private readonly List<ChangesName> _superseded = [];
+    private readonly List<ChangesName> _chained = [];
 
     public BackupCatalog(IReadOnlyList<StoredFile> files, BackupHead? head, BackupProblem? headProblem = null)
     {
@@ -27,10 +27,10 @@ public sealed class BackupCatalog
         ];
         Segments =
         [
-            .. _bytes.Keys.Select(SegmentName.Parse).OfType<SegmentName>()
+            .. _bytes.Keys.Select(ChangesName.Parse).OfType<ChangesName>()
                 .OrderBy(static one => (one.Timeline, one.Number, one.Writer)),
         ];
-        HeadSegment = head?.Segment is { } name ? SegmentName.Parse(name) : null;
+        HeadSegment = head?.Segment is { } name ? ChangesName.Parse(name) : null;
         _problems.AddRange(headProblem is null ? [] : [headProblem]);
         var (snapshots, segments) = (Snapshots.ToLookup(one => one.Timeline), Segments.ToLookup(one => one.Timeline));
         int[] named = HeadSegment is null ? [] : [HeadSegment.Timeline];
@@ -49,13 +49,13 @@ public sealed class BackupCatalog
     public IReadOnlyList<SnapshotName> Snapshots { get; }
 
     /// <summary>All segments, oldest first.</summary>
-    public IReadOnlyList<SegmentName> Segments { get; }
+    public IReadOnlyList<ChangesName> Segments { get; }
 
     /// <summary>The segments without those that overlap others.</summary>
-    public IReadOnlyList<SegmentName> Chained => _chained;
+    public IReadOnlyList<ChangesName> Chained => _chained;
 
     /// <summary>The segments that a writer added after it had lost the lock.</summary>
-    public IReadOnlyList<SegmentName> Superseded => _superseded;
+    public IReadOnlyList<ChangesName> Superseded => _superseded;
 
     /// <summary>What can be restored, oldest first. Between two spans lies a gap.</summary>
     public IReadOnlyList<RestorableSpan> Spans => _spans;
@@ -75,7 +75,7 @@ public sealed class BackupCatalog
 
     public long TotalBytes => _bytes.Values.Sum();
 
-    private SegmentName? HeadSegment { get; }
+    private ChangesName? HeadSegment { get; }
 
     /// <exception cref="IOException">The store failed.</exception>
     /// <exception cref="BackupException">The backup has a later format.</exception>
@@ -102,7 +102,7 @@ public sealed class BackupCatalog
         return new BackupCatalog(await store.ListAsync(cancellation), head, headProblem);
     }
 
-    public StoredFile FileOf(SegmentName name) => FileOf(name.ToString());
+    public StoredFile FileOf(ChangesName name) => FileOf(name.ToString());
 
     public StoredFile FileOf(SnapshotName name) => FileOf(name.ToString());
 
@@ -131,14 +131,15 @@ public sealed class BackupCatalog
             {
                 var current = run[^1] == HeadSegment ? Head?.Position?.Current ?? default : default;
                 var end = new[] { run[^1].End, own[^1].Time, current }.Max();
-                spans.Add(new RestorableSpan(own, run, new Moment(run[^1].Last, end)));
+                spans.Add(new RestorableSpan(own, run, new ClusterMoment(run[^1].Last, end)));
                 alone.RemoveAll(own.Contains);
             }
 
             _chained.AddRange(run);
         }
 
-        spans.AddRange(alone.Select(static one => new RestorableSpan([one], [], new Moment(one.Revision, one.Time))));
+        spans.AddRange(
+            alone.Select(static one => new RestorableSpan([one], [], new ClusterMoment(one.Revision, one.Time))));
         _spans.AddRange(spans.OrderBy(static span => (span.First.Revision, span.First.Time)));
         _superseded.AddRange(chain.Superseded);
         var named = HeadSegment?.Timeline == timeline ? HeadSegment : null;
@@ -148,7 +149,7 @@ public sealed class BackupCatalog
         AddMissingEnds(timeline, snapshots.FirstOrDefault(), chain, named);
     }
 
-    private void AddMissingEnds(int timeline, SnapshotName? oldest, SegmentChain chain, SegmentName? named)
+    private void AddMissingEnds(int timeline, SnapshotName? oldest, SegmentChain chain, ChangesName? named)
     {
         if (oldest is not null && chain.Runs is [[var first, ..], ..] && first.First - 1 > oldest.Revision)
         {

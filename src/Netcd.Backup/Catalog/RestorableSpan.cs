@@ -7,11 +7,11 @@ namespace Netcd.Backup.Catalog;
 /// <param name="Segments">Consecutive segments. The first ones may lie before the span.</param>
 /// <param name="Last">The end of the span.</param>
 public sealed record RestorableSpan(
-    IReadOnlyList<SnapshotName> Snapshots, IReadOnlyList<SegmentName> Segments, Moment Last)
+    IReadOnlyList<SnapshotName> Snapshots, IReadOnlyList<ChangesName> Segments, ClusterMoment Last)
 {
     public int Timeline => Snapshots[0].Timeline;
 
-    public Moment First => new(Snapshots[0].Revision, Snapshots[0].Time);
+    public ClusterMoment First => new(Snapshots[0].Revision, Snapshots[0].Time);
 
     public bool Contains(long revision) => revision >= First.Revision && revision <= Last.Revision;
 

@@ -26,6 +26,6 @@ public static class Retention
         ];
     }
 
-    private static bool IsBefore(SegmentName segment, SnapshotName snapshot) => segment.Timeline < snapshot.Timeline
+    private static bool IsBefore(ChangesName segment, SnapshotName snapshot) => segment.Timeline < snapshot.Timeline
         || (segment.Timeline == snapshot.Timeline && segment.Last <= snapshot.Revision && segment.End < snapshot.Time);
 }

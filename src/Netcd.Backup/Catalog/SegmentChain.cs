@@ -5,9 +5,9 @@ namespace Netcd.Backup.Catalog;
 /// <summary>Orders the segments of one timeline by their names, and finds those that are missing or overlap.</summary>
 internal sealed class SegmentChain
 {
-    private readonly List<List<SegmentName>> _runs = [];
+    private readonly List<List<ChangesName>> _runs = [];
 
-    internal SegmentChain(IEnumerable<SegmentName> segments, List<BackupProblem> problems)
+    internal SegmentChain(IEnumerable<ChangesName> segments, List<BackupProblem> problems)
     {
         var byNumber = segments.ToLookup(static segment => segment.Number);
         foreach (var rivals in byNumber.OrderBy(static same => same.Key))
@@ -36,12 +36,12 @@ internal sealed class SegmentChain
     }
 
     /// <summary>The series of consecutive segments, oldest first.</summary>
-    internal IReadOnlyList<IReadOnlyList<SegmentName>> Runs => _runs;
+    internal IReadOnlyList<IReadOnlyList<ChangesName>> Runs => _runs;
 
     /// <summary>The segments that a writer added after it had lost the lock.</summary>
-    internal List<SegmentName> Superseded { get; } = [];
+    internal List<ChangesName> Superseded { get; } = [];
 
-    internal SegmentName? Last => _runs.Count == 0 ? null : _runs[^1][^1];
+    internal ChangesName? Last => _runs.Count == 0 ? null : _runs[^1][^1];
 
     internal static BackupProblem Missing(
         int timeline, long firstNumber, long lastNumber, long first, long last) => new(
@@ -51,13 +51,13 @@ internal sealed class SegmentChain
             : "lacks segments")
         + (first <= last ? $", with revisions {first} to {last}" : ", with changes of leases"));
 
-    private static bool Follows(SegmentName segment, SegmentName before) =>
+    private static bool Follows(ChangesName segment, ChangesName before) =>
         segment.Number == before.Number + 1 && segment.First == before.Last + 1;
 
-    private static bool Overlaps(SegmentName segment, SegmentName before) =>
+    private static bool Overlaps(ChangesName segment, ChangesName before) =>
         segment.First <= before.Last || segment.Writer < before.Writer;
 
-    private void Add(SegmentName segment, List<BackupProblem> problems)
+    private void Add(ChangesName segment, List<BackupProblem> problems)
     {
         if (Last is { } before && Follows(segment, before))
         {

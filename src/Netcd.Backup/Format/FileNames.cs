@@ -14,7 +14,7 @@ public static class FileNames
     public static bool IsTimelineFolder(string name) => TryReadTimeline(name, out _);
 
     public static bool IsOurs(string name) =>
-        name is Lock or BackupHead.FileName || SegmentName.Parse(name) is not null
+        name is Lock or BackupHead.FileName || ChangesName.Parse(name) is not null
         || SnapshotName.Parse(name) is not null;
 
     /// <summary>Rounds a time up to the millisecond, which is what a name can hold.</summary>

@@ -9,4 +9,5 @@ namespace Netcd.Backup.Format;
 /// <param name="Granted">The new leases.</param>
 /// <param name="Revoked">The leases that were revoked or have expired.</param>
 public sealed record LeaseChange(
-    Moment Since, Moment Until, bool IsComplete, IReadOnlyList<GrantedLease> Granted, IReadOnlyList<long> Revoked);
+    ClusterMoment Since, ClusterMoment Until, bool IsComplete, IReadOnlyList<GrantedLease> Granted,
+    IReadOnlyList<long> Revoked);

@@ -6,7 +6,7 @@ namespace Netcd.Backup.Format;
 /// Reads the records of a segment, and checks that it has exactly the revisions in its name. Every method throws
 /// <see cref="DamagedFileException"/> if not.
 /// </summary>
-public ref struct RecordReader(SegmentName name, ReadOnlySpan<byte> records)
+public ref struct RecordReader(ChangesName name, ReadOnlySpan<byte> records)
 {
     // The year 9000. Later times would overflow in sums.
     private const long MicrosecondsMax = 221_845_392_000_000_000;
@@ -61,8 +61,8 @@ public ref struct RecordReader(SegmentName name, ReadOnlySpan<byte> records)
 
     private static LeaseChange ReadLeases(ProtoReader body)
     {
-        var since = new Moment(Number(ref body), Time(Number(ref body)));
-        var until = new Moment(Number(ref body), Time(Number(ref body)));
+        var since = new ClusterMoment(Number(ref body), Time(Number(ref body)));
+        var until = new ClusterMoment(Number(ref body), Time(Number(ref body)));
         var isComplete = Number(ref body) != 0;
         List<GrantedLease> granted = [];
         for (var count = Number(ref body); count > 0; count--)

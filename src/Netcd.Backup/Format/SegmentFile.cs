@@ -22,7 +22,7 @@ public sealed class SegmentFile
 
     private readonly ReadOnlyMemory<byte> _body;
 
-    private SegmentFile(SegmentName name, SegmentHeader header, ReadOnlyMemory<byte> content, int bodyStart)
+    private SegmentFile(ChangesName name, SegmentHeader header, ReadOnlyMemory<byte> content, int bodyStart)
     {
         Name = name;
         Header = header;
@@ -31,7 +31,7 @@ public sealed class SegmentFile
         _body = content[bodyStart..^ChecksumBytes];
     }
 
-    public SegmentName Name { get; }
+    public ChangesName Name { get; }
 
     public SegmentHeader Header { get; }
 
@@ -48,7 +48,7 @@ public sealed class SegmentFile
     /// <param name="records">The output of a <see cref="RecordWriter"/>.</param>
     /// <param name="recipients">Who can decrypt the records; none to leave them readable.</param>
     public static SegmentFile Seal(
-        SegmentName name, SegmentLink? previous, ClusterPosition position, ReadOnlySpan<byte> records,
+        ChangesName name, SegmentLink? previous, ClusterPosition position, ReadOnlySpan<byte> records,
         IReadOnlyList<AgeRecipient> recipients)
     {
         Invariant.Check(position.Revision == name.Last, $"{name} ends at revision {position.Revision}");
@@ -79,7 +79,7 @@ public sealed class SegmentFile
 
     /// <summary>Checks the bytes of a segment. This needs no key.</summary>
     /// <exception cref="DamagedFileException">They are not what was written under this name.</exception>
-    public static SegmentFile Parse(SegmentName name, ReadOnlyMemory<byte> content)
+    public static SegmentFile Parse(ChangesName name, ReadOnlyMemory<byte> content)
     {
         var bytes = content.Span;
         if (!bytes.StartsWith(Magic))
@@ -138,7 +138,7 @@ public sealed class SegmentFile
             : throw Damaged(Name, "does not hold as many bytes as its header says");
     }
 
-    private static SegmentHeader ReadHeader(SegmentName name, ReadOnlySpan<byte> json)
+    private static SegmentHeader ReadHeader(ChangesName name, ReadOnlySpan<byte> json)
     {
         try
         {
@@ -152,5 +152,5 @@ public sealed class SegmentFile
 
     private static string Truncated(int length) => $"is truncated: it has {length} bytes";
 
-    private static DamagedFileException Damaged(SegmentName name, string problem) => new(name.ToString(), problem);
+    private static DamagedFileException Damaged(ChangesName name, string problem) => new(name.ToString(), problem);
 }

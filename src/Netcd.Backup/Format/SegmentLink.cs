@@ -4,4 +4,4 @@ namespace Netcd.Backup.Format;
 /// <param name="Name">The last segment.</param>
 /// <param name="Checksum">Its checksum, which the next segment repeats.</param>
 /// <param name="TimelineBytes">The length of all records of the timeline so far.</param>
-public sealed record SegmentLink(SegmentName Name, string Checksum, long TimelineBytes);
+public sealed record SegmentLink(ChangesName Name, string Checksum, long TimelineBytes);

@@ -59,7 +59,7 @@ public sealed class BackupArchive(IBackupStore store, BackupCatalog catalog, IRe
     }
 
     /// <exception cref="DamagedFileException">The file is gone or damaged.</exception>
-    public async Task<SegmentFile> FetchAsync(SegmentName name, CancellationToken cancellation)
+    public async Task<SegmentFile> FetchAsync(ChangesName name, CancellationToken cancellation)
     {
         try
         {
@@ -73,7 +73,7 @@ public sealed class BackupArchive(IBackupStore store, BackupCatalog catalog, IRe
     }
 
     /// <summary>Returns a task for each segment, in order. The next ones are already on their way.</summary>
-    public IEnumerable<Task<SegmentFile>> FetchAll(IReadOnlyList<SegmentName> names, CancellationToken cancellation)
+    public IEnumerable<Task<SegmentFile>> FetchAll(IReadOnlyList<ChangesName> names, CancellationToken cancellation)
     {
         Queue<(Task<SegmentFile> File, long Bytes)> ahead = new();
         var (next, bytes) = (0, 0L);
@@ -95,7 +95,7 @@ public sealed class BackupArchive(IBackupStore store, BackupCatalog catalog, IRe
     /// <summary>Reads consecutive segments. The records are valid until the next ones are requested.</summary>
     /// <exception cref="DamagedFileException">A segment cannot be used.</exception>
     public async IAsyncEnumerable<(SegmentFile File, ReadOnlyMemory<byte> Records)> ReadAsync(
-        IReadOnlyList<SegmentName> names, [EnumeratorCancellation] CancellationToken cancellation)
+        IReadOnlyList<ChangesName> names, [EnumeratorCancellation] CancellationToken cancellation)
     {
         byte[] buffer = [];
         SegmentLink? previous = null;

@@ -12,7 +12,7 @@ public sealed class LeaseLedger
     /// <summary>For a lease that had ended before the backup could ask about it.</summary>
     public const long UnknownTtlSeconds = 60;
 
-    private readonly Moment _moment;
+    private readonly ClusterMoment _moment;
     private readonly DateTimeOffset _saved;
     private readonly HashSet<long> _held = [];
     private readonly HashSet<long> _usedLater = [];
@@ -22,7 +22,7 @@ public sealed class LeaseLedger
 
     public LeaseLedger(RestorePoint point, SnapshotName snapshot, IEnumerable<GrantedLease> saved)
     {
-        (_moment, _saved, _time) = (point.Moment, snapshot.Time, point.Time);
+        (_moment, _saved, _time) = (point.ClusterMoment, snapshot.Time, point.Time);
         foreach (var lease in saved)
         {
             _held.Add(lease.Id);

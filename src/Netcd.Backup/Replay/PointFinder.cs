@@ -117,7 +117,7 @@ public sealed class PointFinder(BackupArchive archive)
 
     // Returns the first revision that was recorded after the time. It is in this segment, or begins the next one.
     private async Task<RevisionStart?> FindNextAsync(
-        RestorableSpan span, SegmentName segment, long saved, DateTimeOffset time, CancellationToken cancellation)
+        RestorableSpan span, ChangesName segment, long saved, DateTimeOffset time, CancellationToken cancellation)
     {
         byte[] buffer = [];
         foreach (var name in span.Segments.SkipWhile(one => one != segment).Where(static one => one.Last >= one.First))

@@ -11,7 +11,7 @@ namespace Netcd.Ctl.Recording;
 /// Computes a checksum that changes with the users, the roles and the recipients. No watch reports users and roles, so
 /// a change calls for a full snapshot.
 /// </summary>
-internal sealed class AccessMark(MemberPages pages, RecorderOptions options)
+internal sealed class AccessMark(EndpointPages pages, RecorderOptions options)
 {
     private bool _isPast34;
 

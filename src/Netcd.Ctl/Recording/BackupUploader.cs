@@ -111,7 +111,7 @@ internal sealed class BackupUploader(
 
     private void Report(Job job)
     {
-        if (_head is { Segment: { } name, Position: { } position } && SegmentName.Parse(name) is { } last)
+        if (_head is { Segment: { } name, Position: { } position } && ChangesName.Parse(name) is { } last)
         {
             report.Metrics.Stored(last.Timeline, position);
         }

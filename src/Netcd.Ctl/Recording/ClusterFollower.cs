@@ -15,7 +15,8 @@ namespace Netcd.Ctl.Recording;
 /// <param name="pages">Gives access to an endpoint's web pages.</param>
 /// <param name="lastTimeline">The highest number of a timeline in the store.</param>
 internal sealed class ClusterFollower(
-    RecorderParts parts, BackupUploader uploader, EtcdClient client, Func<string, MemberPages> pages, int lastTimeline)
+    RecorderParts parts, BackupUploader uploader, EtcdClient client, Func<string, EndpointPages> pages,
+    int lastTimeline)
 {
     // Enough for an election.
     private static readonly TimeSpan OnceTimeout = TimeSpan.FromSeconds(10);

@@ -15,7 +15,8 @@ internal abstract record ClusterNews
     /// <param name="Leases">All leases. Nobody changes the collection any more.</param>
     /// <param name="Change">The difference from the list before; null if there is none.</param>
     internal sealed record Polled(
-        string ClusterId, Moment Latest, IReadOnlyDictionary<long, long> Leases, LeaseChange? Change) : ClusterNews;
+        string ClusterId, ClusterMoment Latest, IReadOnlyDictionary<long, long> Leases, LeaseChange? Change)
+        : ClusterNews;
 
     /// <summary>The member's status, and the checksum of users and roles.</summary>
     internal sealed record Checked(MemberState Member, string Access) : ClusterNews;

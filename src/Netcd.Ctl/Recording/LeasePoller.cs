@@ -13,7 +13,8 @@ namespace Netcd.Ctl.Recording;
 /// <param name="clock">The time.</param>
 /// <param name="since">The moment up to which the backup knows the leases.</param>
 /// <param name="news">Receives the answers.</param>
-internal sealed class LeasePoller(EtcdClient member, SteadyClock clock, Moment since, ChannelWriter<ClusterNews> news)
+internal sealed class LeasePoller(
+    EtcdClient member, SteadyClock clock, ClusterMoment since, ChannelWriter<ClusterNews> news)
 {
     // After a quiet time, this many polls may follow changes at once. Under steady writes there are four a second.
     private const int BurstPolls = 40;
@@ -26,7 +27,7 @@ internal sealed class LeasePoller(EtcdClient member, SteadyClock clock, Moment s
 
     private readonly Channel<bool> _wake = Channel.CreateBounded<bool>(1);
     private readonly Channel<long> _unknown = Channel.CreateBounded<long>(10_000);
-    private Moment _since = since;
+    private ClusterMoment _since = since;
     private Dictionary<long, long> _leases = [];
     private int _wantsAll = 1;
 
@@ -76,7 +77,7 @@ internal sealed class LeasePoller(EtcdClient member, SteadyClock clock, Moment s
         var isComplete = Interlocked.Exchange(ref _wantsAll, 0) == 1;
         var (cluster, latest) = await MemberState.ReadRevisionAsync(member, clock, cancellation);
         var list = await member.Leases.LeasesAsync(cancellation);
-        var until = new Moment(Math.Max(latest.Revision, list.Header.Revision), clock.Now());
+        var until = new ClusterMoment(Math.Max(latest.Revision, list.Header.Revision), clock.Now());
         var ids = list.Leases.Select(static lease => lease.ID).ToHashSet();
         ConcurrentBag<GrantedLease> granted = [];
         await Parallel.ForEachAsync(

@@ -25,7 +25,7 @@ internal sealed class MemberFeeds : IAsyncDisposable
     private readonly EtcdClient _member;
     private readonly SteadyClock _clock;
 
-    public MemberFeeds(EtcdClient member, SteadyClock clock, Moment known)
+    public MemberFeeds(EtcdClient member, SteadyClock clock, ClusterMoment known)
     {
         (_member, _clock) = (member, clock);
         Leases = new LeasePoller(member, clock, known, _news.Writer);

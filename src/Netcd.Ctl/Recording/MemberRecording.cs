@@ -17,12 +17,12 @@ internal sealed class MemberRecording(RecorderParts parts, EtcdClient member, Ti
     private static readonly TimeSpan AnchorWait = TimeSpan.FromSeconds(2);
 
     private readonly MemberFeeds _feeds = new(
-        member, parts.Clock, new Moment(timeline.Revision, timeline.Position.Current));
+        member, parts.Clock, new ClusterMoment(timeline.Revision, timeline.Position.Current));
     private readonly RevisionJoiner _joiner = new(timeline);
     private readonly TimeProvider _time = parts.Clock.Time;
 
     // Polls whose revision the watch has not reached yet. A stall ends the recording, which limits them.
-    private readonly Queue<Moment> _ahead = new();
+    private readonly Queue<ClusterMoment> _ahead = new();
     private readonly HashSet<long> _askedLeases = [];
     private IReadOnlyDictionary<long, long> _leases = new Dictionary<long, long>();
     private Task<TakenSnapshot>? _download;

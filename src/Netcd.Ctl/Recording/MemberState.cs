@@ -13,7 +13,7 @@ namespace Netcd.Ctl.Recording;
 /// <param name="QuotaBytes">Its quota; 0 if it does not report one.</param>
 /// <param name="Version">Its version.</param>
 internal sealed record MemberState(
-    string ClusterId, Moment Latest, long IndexLeadMin, long IndexLeadMax, long DatabaseBytes, long QuotaBytes,
+    string ClusterId, ClusterMoment Latest, long IndexLeadMin, long IndexLeadMax, long DatabaseBytes, long QuotaBytes,
     string Version)
 {
     private static readonly RangeRequest Probe = new()
@@ -23,12 +23,12 @@ internal sealed record MemberState(
     };
 
     /// <summary>Asks with a linearizable read, so a member that is behind or cut off gives no old answer.</summary>
-    public static async Task<(string ClusterId, Moment Latest)> ReadRevisionAsync(
+    public static async Task<(string ClusterId, ClusterMoment Latest)> ReadRevisionAsync(
         EtcdClient member, SteadyClock clock, CancellationToken cancellation)
     {
         var start = clock.Now();
         var header = (await member.Kv.RangeAsync(Probe, cancellation)).Header;
-        return ($"{header.ClusterId:x}", new Moment(header.Revision, start));
+        return ($"{header.ClusterId:x}", new ClusterMoment(header.Revision, start));
     }
 
     public static async Task<MemberState> ReadAsync(

@@ -12,7 +12,7 @@ namespace Netcd.Ctl.Recording;
 /// One run of <c>backup run</c>: it takes the lock, finds where the store ends, and records from there.
 /// </summary>
 internal sealed class Recorder(
-    IBackupStore store, EtcdClient client, Func<string, MemberPages> pages, RecorderOptions options,
+    IBackupStore store, EtcdClient client, Func<string, EndpointPages> pages, RecorderOptions options,
     RecorderReport report, TimeProvider time)
 {
     private static readonly TimeSpan StopTimeout = TimeSpan.FromSeconds(10);

@@ -11,13 +11,13 @@ internal sealed class RecorderMetrics
     private readonly long[] _failures = new long[Enum.GetValues<FailureSource>().Length];
     private SnapshotName? _snapshot;
     private (int Timeline, ClusterPosition Position)? _stored;
-    private Moment _restorable = new(0, DateTimeOffset.UnixEpoch);
+    private ClusterMoment _restorable = new(0, DateTimeOffset.UnixEpoch);
     private long _writtenBytes;
     private long _queuedBytes;
     private long _gaps;
 
     /// <summary>The latest moment that can be restored.</summary>
-    public Moment Restorable
+    public ClusterMoment Restorable
     {
         get
         {
@@ -97,7 +97,7 @@ internal sealed class RecorderMetrics
     {
         if (_stored is var (timeline, position) && timeline == _snapshot?.Timeline)
         {
-            _restorable = new Moment(position.Revision, position.Current);
+            _restorable = new ClusterMoment(position.Revision, position.Current);
         }
     }
 }

@@ -112,7 +112,7 @@ internal sealed class TimelineWriter(
         }
 
         _end = FileNames.RoundUp(_position.Current > _end ? _position.Current : _end);
-        var name = new SegmentName(number, (_link?.Name.Number ?? 0) + 1, _first, Revision, _end, uploader.Writer);
+        var name = new ChangesName(number, (_link?.Name.Number ?? 0) + 1, _first, Revision, _end, uploader.Writer);
         var segment = SegmentFile.Seal(name, _link, Position, _records.Written.Span, options.Recipients);
         await uploader.AddAsync(segment, cancellation);
         (_link, _first, _records) = (segment.Link(), Revision + 1, new RecordWriter());

@@ -46,7 +46,7 @@ public sealed class BackupReader(OfflineTools tools, BackupArchive archive, Rest
         KeySpan span, long first, long last, [EnumeratorCancellation] CancellationToken cancellation)
     {
         (first, last) = (Math.Max(first, Oldest + 1), Math.Min(last, point.Revision));
-        List<SegmentName> names = [.. point.Span.Segments.Where(one => one.Last >= first && one.First <= last)];
+        List<ChangesName> names = [.. point.Span.Segments.Where(one => one.Last >= first && one.First <= last)];
         await using var segments = archive.ReadAsync(names, cancellation).GetAsyncEnumerator(cancellation);
         List<KeyChange> changes = [];
         for (var done = 1; await ReadingAsync(async () => await segments.MoveNextAsync()); done++)
@@ -100,7 +100,7 @@ public sealed class BackupReader(OfflineTools tools, BackupArchive archive, Rest
     }
 
     private static void Collect(
-        SegmentName name, ReadOnlySpan<byte> records, KeySpan span, (long First, long Last) range,
+        ChangesName name, ReadOnlySpan<byte> records, KeySpan span, (long First, long Last) range,
         List<KeyChange> changes)
     {
         for (var reader = new RecordReader(name, records); reader.MoveNext();)

@@ -21,7 +21,7 @@ public sealed class BackupVerifier(OfflineTools tools, BackupArchive archive)
     private int _unopened;
 
     /// <exception cref="IOException">The store failed.</exception>
-    public async Task<Verdict> RunAsync(CancellationToken cancellation)
+    public async Task<BackupVerdict> RunAsync(CancellationToken cancellation)
     {
         foreach (var snapshot in _catalog.Snapshots)
         {
@@ -49,7 +49,7 @@ public sealed class BackupVerifier(OfflineTools tools, BackupArchive archive)
             _damaged.RemoveAll(problem => hasMovedOn && !now.Has(problem.File));
         }
 
-        return new Verdict(
+        return new BackupVerdict(
             [.. _damaged, .. _catalog.Problems],
             _catalog.Without(_damaged.Select(static problem => problem.File)).Spans,
             _unopened);

@@ -32,7 +32,7 @@ internal sealed class ChangeAppender(BboltDatabase database, long saved, long la
     internal bool HasLeasedKeys { get; private set; }
 
     /// <exception cref="DamagedFileException">A record is damaged.</exception>
-    internal void Add(SegmentName name, ReadOnlySpan<byte> records)
+    internal void Add(ChangesName name, ReadOnlySpan<byte> records)
     {
         for (var reader = new RecordReader(name, records); reader.MoveNext();)
         {

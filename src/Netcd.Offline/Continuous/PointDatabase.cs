@@ -76,7 +76,7 @@ internal sealed class PointDatabase(OfflineTools tools, BackupArchive archive, R
     private async Task AppendAsync(
         SnapshotName snapshot, ChangeAppender appender, string path, CancellationToken cancellation)
     {
-        List<SegmentName> rest =
+        List<ChangesName> rest =
             [.. point.Span.Segments.SkipWhile(one => one.Last <= snapshot.Revision && one.End < snapshot.Time)];
         var needed = 1 + rest.FindLastIndex(one => one.Last >= one.First
             ? one.First <= point.Revision

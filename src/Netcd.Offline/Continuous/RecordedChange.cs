@@ -9,7 +9,7 @@ namespace Netcd.Offline.Continuous;
 internal static class RecordedChange
 {
     /// <exception cref="DamagedFileException">A member could not have stored the current record.</exception>
-    internal static StoredKeyValue Parse(SegmentName name, in RecordReader reader)
+    internal static StoredKeyValue Parse(ChangesName name, in RecordReader reader)
     {
         try
         {
@@ -25,6 +25,6 @@ internal static class RecordedChange
         }
     }
 
-    private static DamagedFileException Damaged(SegmentName name, long revision, Exception? cause) =>
+    private static DamagedFileException Damaged(ChangesName name, long revision, Exception? cause) =>
         new(name.ToString(), $"has a damaged change in revision {revision}", cause);
 }

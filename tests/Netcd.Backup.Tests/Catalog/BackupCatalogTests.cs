@@ -58,8 +58,8 @@ public sealed class BackupCatalogTests
     [Fact]
     public void A_segment_of_a_writer_that_had_lost_the_lock_is_left_out_and_deleted()
     {
-        SegmentName[] own = [new(1, 1, 2, 3, Start, 1), new(1, 2, 4, 9, Start, 2), new(1, 3, 10, 11, Start, 2)];
-        SegmentName[] late = [new(1, 2, 4, 9, Start, 1), new(1, 4, 12, 12, Start, 1)];
+        ChangesName[] own = [new(1, 1, 2, 3, Start, 1), new(1, 2, 4, 9, Start, 2), new(1, 3, 10, 11, Start, 2)];
+        ChangesName[] late = [new(1, 2, 4, 9, Start, 1), new(1, 4, 12, 12, Start, 1)];
         var catalog = Of([Snapshot(1, 1, Start), .. own, .. late], own[^1]);
         Assert.Equal(own, Assert.Single(catalog.Spans).Segments);
         Assert.Equal(late.Select(static one => one.ToString()), catalog.Problems.Select(static one => one.File));
@@ -69,7 +69,7 @@ public sealed class BackupCatalogTests
     private static SnapshotName Snapshot(int timeline, long revision, DateTimeOffset time) =>
         new(timeline, time, revision, new string('a', 8), new string('b', 16), IsEncrypted: false);
 
-    private static BackupCatalog Of(IEnumerable<object> names, SegmentName last) => new(
+    private static BackupCatalog Of(IEnumerable<object> names, ChangesName last) => new(
         [.. names.Select(static name => new StoredFile($"{name}", 1))], new BackupHead { Format = 1, Writer = 1, Segment = $"{last}" });
 
     private static BackupCatalog Random(Prng random)
@@ -88,11 +88,11 @@ public sealed class BackupCatalogTests
                     names.Add(Snapshot(timeline, revision + random.Next(0, count), before.AddSeconds(1)));
                 }
 
-                names.Add(new SegmentName(timeline, number, revision + 1, revision += count, time, 1));
+                names.Add(new ChangesName(timeline, number, revision + 1, revision += count, time, 1));
             }
         }
 
-        return Of(names, (SegmentName)names[^1]);
+        return Of(names, (ChangesName)names[^1]);
     }
 
     private static SortedSet<(int Timeline, long Revision)> Restorable(BackupCatalog catalog) =>

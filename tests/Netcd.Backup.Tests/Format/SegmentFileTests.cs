@@ -6,17 +6,17 @@ namespace Netcd.Backup.Tests.Format;
 public sealed class SegmentFileTests
 {
     private static readonly DateTimeOffset Time = new(2026, 12, 26, 14, 5, 0, 7, TimeSpan.Zero);
-    private static readonly SegmentName Name = new(1, 2, 5, 6, Time, 3);
+    private static readonly ChangesName Name = new(1, 2, 5, 6, Time, 3);
 
     [Fact]
     public void Names_have_exactly_one_spelling()
     {
         const string Text = "timeline-0001/changes-00000002-5-6-20261226T140500.007Z-w3.seg";
         Assert.Equal(Text, Name.ToString());
-        Assert.Equal(Name, SegmentName.Parse(Text));
-        Assert.Null(SegmentName.Parse(Text.Replace("-5-", "-05-", StringComparison.Ordinal)));
-        Assert.Null(SegmentName.Parse(Text.Replace("-5-", "-8-", StringComparison.Ordinal)));
-        Assert.Null(SegmentName.Parse("../" + Text));
+        Assert.Equal(Name, ChangesName.Parse(Text));
+        Assert.Null(ChangesName.Parse(Text.Replace("-5-", "-05-", StringComparison.Ordinal)));
+        Assert.Null(ChangesName.Parse(Text.Replace("-5-", "-8-", StringComparison.Ordinal)));
+        Assert.Null(ChangesName.Parse("../" + Text));
     }
 
     [Fact]
@@ -78,7 +78,7 @@ public sealed class SegmentFileTests
         writer.Add(new RevisionStart(5, Time, Time));
         writer.Add(RecordKind.Put, 3).Clear();
         writer.Add(new GrantedLease(-1, 9));
-        writer.Add(new LeaseChange(new Moment(4, Time), new Moment(5, Time), false, [new GrantedLease(7, 8)], [-9]));
+        writer.Add(new LeaseChange(new ClusterMoment(4, Time), new ClusterMoment(5, Time), false, [new GrantedLease(7, 8)], [-9]));
         writer.Add(new RevisionStart(6, Time, Time.AddHours(-1)));
         writer.Add(RecordKind.Deletion, 2).Clear();
         return writer.Written.ToArray();

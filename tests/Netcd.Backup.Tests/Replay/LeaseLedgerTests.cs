@@ -25,7 +25,7 @@ public sealed class LeaseLedgerTests
         foreach (var isComplete in new[] { false, true })
         {
             var snapshot = new SnapshotName(1, At(0), 1, "", "", IsEncrypted: false);
-            var point = new RestorePoint(new RestorableSpan([snapshot], [], new Moment(99, At(99))), revision, Time: null);
+            var point = new RestorePoint(new RestorableSpan([snapshot], [], new ClusterMoment(99, At(99))), revision, Time: null);
             var ledger = new LeaseLedger(point, snapshot, [new GrantedLease(1, 100)]);
             ledger.Add(new GrantedLease(3, 300));
             ledger.Reached(new RevisionStart(revision, At(second), At(second)));

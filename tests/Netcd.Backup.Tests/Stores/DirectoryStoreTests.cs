@@ -10,7 +10,7 @@ public sealed class DirectoryStoreTests
     private const string Root = "/backup";
 
     private static readonly string[] Names =
-        [.. Enumerable.Range(1, 3).Select(static number => $"{new SegmentName(number / 2, number, 1, 1, DateTimeOffset.UnixEpoch, 1)}")];
+        [.. Enumerable.Range(1, 3).Select(static number => $"{new ChangesName(number / 2, number, 1, 1, DateTimeOffset.UnixEpoch, 1)}")];
 
     [Fact]
     public async Task After_a_power_cut_each_file_is_whole_or_absent_and_stored_ones_are_there()

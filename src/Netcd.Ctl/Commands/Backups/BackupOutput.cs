@@ -27,7 +27,7 @@ internal sealed class BackupOutput(Report report)
         }
     }
 
-    public void Verdict(BackupCatalog catalog, Verdict verdict)
+    public void BackupVerdict(BackupCatalog catalog, BackupVerdict verdict)
     {
         if (!report.IsText)
         {
@@ -90,7 +90,7 @@ internal sealed class BackupOutput(Report report)
             : PlainTable.Format(["timeline", "from", "until", "revisions", "snapshots"], rows);
     }
 
-    private static string Lost(Moment before, Moment after) =>
+    private static string Lost(ClusterMoment before, ClusterMoment after) =>
         after.Revision > before.Revision + 1 ? $"{before.Revision + 1}..{after.Revision - 1}"
         : after.Revision < before.Revision ? "went back"
         : "-";

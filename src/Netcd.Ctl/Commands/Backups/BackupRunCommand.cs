@@ -79,7 +79,7 @@ internal static class BackupRunCommand
             await using var listener = metrics is null ? null : new MetricsListener(
                 metrics, report.Metrics.Page,
                 () => TimeProvider.System.GetUtcNow() - report.Metrics.Restorable.Time < HealthyLag + options.DelayMax);
-            MemberPages Pages(string endpoint) => new(session.Console, endpoint, client.Options.Tls);
+            EndpointPages Pages(string endpoint) => new(session.Console, endpoint, client.Options.Tls);
             await new Recorder(store, client, Pages, options, report, TimeProvider.System).RunAsync(signals.Token);
             var last = report.Metrics.Restorable;
             session.Console.WriteLine(

@@ -15,7 +15,7 @@ internal sealed class MemoryMetric(ProgramConsole console, string endpoint, Etcd
     {
         try
         {
-            var page = await new MemberPages(console, endpoint, tls).ReadAsync("/metrics", CancellationToken.None);
+            var page = await new EndpointPages(console, endpoint, tls).ReadAsync("/metrics", CancellationToken.None);
             var line = page.Split('\n').FirstOrDefault(one => one.StartsWith(Name, StringComparison.Ordinal));
             if (line is null)
             {

@@ -8,7 +8,7 @@ using Netcd.Tls.Dialing;
 namespace Netcd.Ctl.Session;
 
 /// <summary>Reads the web pages on a member's client port.</summary>
-internal sealed class MemberPages(ProgramConsole console, string endpoint, EtcdTlsOptions? tls)
+internal sealed class EndpointPages(ProgramConsole console, string endpoint, EtcdTlsOptions? tls)
 {
     private static readonly TimeSpan VersionTimeout = TimeSpan.FromSeconds(2);
 

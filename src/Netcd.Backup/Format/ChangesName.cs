@@ -9,12 +9,12 @@ namespace Netcd.Backup.Format;
 /// <param name="Last">Its last revision.</param>
 /// <param name="End">No change in it was recorded later than this.</param>
 /// <param name="Writer">The run of <c>backup run</c> that wrote it. Later runs have higher numbers.</param>
-public sealed record SegmentName(int Timeline, long Number, long First, long Last, DateTimeOffset End, long Writer)
+public sealed record ChangesName(int Timeline, long Number, long First, long Last, DateTimeOffset End, long Writer)
 {
     private const string Extension = ".seg";
 
     /// <summary>Returns null if the text is not the name of a segment.</summary>
-    public static SegmentName? Parse(string name) =>
+    public static ChangesName? Parse(string name) =>
         name.EndsWith(Extension, StringComparison.Ordinal)
         && name[..^Extension.Length].Split('/') is [var folder, var file]
         && file.Split('-') is ["changes", var numberText, var firstText, var lastText, var endText, ['w', .. var run]]
@@ -25,11 +25,12 @@ public sealed record SegmentName(int Timeline, long Number, long First, long Las
         && FileNames.TryReadTime(endText, out var end)
         && FileNames.TryReadNumber(run, out var writer)
         && first <= last + 1
-        && new SegmentName(timeline, number, first, last, end, writer) is var parsed
+        && new ChangesName(timeline, number, first, last, end, writer) is var parsed
         && parsed.ToString() == name
             ? parsed
             : null;
 
     public override string ToString() => FileNames.FolderOf(Timeline) + string.Create(
-        CultureInfo.InvariantCulture, $"/changes-{Number:D8}-{First}-{Last}-{FileNames.Text(End)}-w{Writer}{Extension}");
+        CultureInfo.InvariantCulture,
+        $"/changes-{Number:D8}-{First}-{Last}-{FileNames.Text(End)}-w{Writer}{Extension}");
 }

@@ -6,4 +6,5 @@ namespace Netcd.Offline.Continuous;
 /// <param name="Problems">What is damaged or missing.</param>
 /// <param name="Spans">What can be restored all the same.</param>
 /// <param name="Unopened">The number of encrypted files of which only the checksum was compared.</param>
-public sealed record Verdict(IReadOnlyList<BackupProblem> Problems, IReadOnlyList<RestorableSpan> Spans, int Unopened);
+public sealed record BackupVerdict(
+    IReadOnlyList<BackupProblem> Problems, IReadOnlyList<RestorableSpan> Spans, int Unopened);

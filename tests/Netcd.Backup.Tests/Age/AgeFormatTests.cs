@@ -5,7 +5,7 @@ using Netcd.TestKit;
 
 namespace Netcd.Backup.Tests.Age;
 
-public sealed class AgeTests
+public sealed class AgeFormatTests
 {
     private const int Chunk = 64 << 10;
 
