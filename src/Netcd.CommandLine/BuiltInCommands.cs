@@ -9,7 +9,8 @@ internal static class BuiltInCommands
 
     public static void AddTo(Command root, Action<Command> showHelp, Action<Command> showUsage)
     {
-        root.Add(Help(root, showHelp, showUsage), CompletionCommand.Create(root.Name));
+        root.Add(HelpName, () => Help(root, showHelp, showUsage))
+            .Add("completion", () => CompletionCommand.Create(root.Name));
     }
 
     private static Command Help(Command root, Action<Command> showHelp, Action<Command> showUsage) => new(

@@ -8,8 +8,7 @@ namespace Netcd.CommandLine;
 /// </summary>
 public sealed class Command
 {
-    private readonly SortedList<string, Command> _children = new(StringComparer.Ordinal);
-    private readonly List<Command> _childrenAsAdded = [];
+    private readonly Subcommands _children;
 
     /// <param name="use">The usage line without the names of the parents. Its first word is the command's name.</param>
     /// <param name="summary">One line for the lists of commands.</param>
@@ -18,6 +17,7 @@ public sealed class Command
         Use = use;
         Summary = summary;
         Name = use.Split(' ', 2)[0];
+        _children = new Subcommands(this);
     }
 
     public string Use { get; }
@@ -59,17 +59,18 @@ public sealed class Command
     /// <summary>The flags of this command and all its descendants.</summary>
     public FlagSet PersistentFlags { get; } = new();
 
-    public Command? Parent { get; private set; }
+    public Command? Parent { get; internal set; }
 
     public Command Root => Parent?.Root ?? this;
 
     /// <summary>The subcommands, sorted by name.</summary>
-    public IList<Command> Children => _children.Values;
+    public IReadOnlyList<Command> Children =>
+        [.. _children.AsAdded.OrderBy(static child => child.Name, StringComparer.Ordinal)];
 
     /// <summary>
     /// The subcommands in the order in which they were added, which is the order of cobra's suggestions.
     /// </summary>
-    public IReadOnlyList<Command> ChildrenAsAdded => _childrenAsAdded;
+    public IReadOnlyList<Command> ChildrenAsAdded => _children.AsAdded;
 
     public string Path => Parent is null ? Name : $"{Parent.Path} {Name}";
 
@@ -93,12 +94,21 @@ public sealed class Command
         foreach (var child in children)
         {
             child.Parent = this;
-            _children.Add(child.Name, child);
-            _childrenAsAdded.Add(child);
+            _children.Add(child.Name, () => child);
         }
 
         return this;
     }
+
+    /// <summary>Adds a child that is created when it is first needed.</summary>
+    public Command Add(string name, Func<Command> create)
+    {
+        _children.Add(name, create);
+        return this;
+    }
+
+    /// <summary>Returns the child with exactly this name, without creating the others.</summary>
+    public Command? Child(string name) => _children.Find(name);
 
     /// <summary>
     /// Returns all flags that the command accepts: its own, and the persistent ones of its ancestors.

@@ -150,10 +150,11 @@ public sealed class CommandLineProgram
 
     private static void CheckRequired(FlagSet flags)
     {
-        var missing = flags.Sorted.Where(flag => flag.IsRequired && !flag.IsChanged).Select(flag => flag.Name).ToList();
+        var missing = flags.Sorted.Where(flag => flag.IsRequired && !flag.IsChanged).ToList();
         if (missing.Count > 0)
         {
-            throw new UsageException($"required flag(s) \"{string.Join("\", \"", missing)}\" not set");
+            var names = string.Join("\", \"", missing.Select(flag => flag.Name));
+            throw new UsageException($"required flag(s) \"{names}\" not set");
         }
     }
 

@@ -79,7 +79,8 @@ internal sealed class CommandSearch
     }
 
     private static Command? Next(Command command, string word) =>
-        command.Children.FirstOrDefault(child => child.Name == word || (child.Alias.Length > 0 && child.Alias == word))
+        command.Child(word)
+        ?? command.Children.FirstOrDefault(child => child.Alias.Length > 0 && child.Alias == word)
         ?? Beginning(command.Children.Where(child => !child.IsAddition), word, out var isFound)
         ?? (isFound ? null : Beginning(command.Children.Where(child => child.IsAddition), word, out _));
 

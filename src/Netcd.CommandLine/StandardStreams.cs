@@ -1,3 +1,5 @@
+using System.Text;
+
 namespace Netcd.CommandLine;
 
 /// <summary>
@@ -10,6 +12,9 @@ internal static class StandardStreams
 {
     private const string Flags = "flags:";
 
+    // The flags are in the second line.
+    private const int StartBytes = 128;
+
     // An inherited stream cannot have this flag, because descriptors with it are closed when a program starts.
     private const int CloseOnExec = 0x80000;
 
@@ -17,7 +22,9 @@ internal static class StandardStreams
     {
         try
         {
-            foreach (var line in File.ReadLines($"/proc/self/fdinfo/{descriptor}"))
+            using var file = File.OpenHandle($"/proc/self/fdinfo/{descriptor}");
+            Span<byte> start = stackalloc byte[StartBytes];
+            foreach (var line in Encoding.ASCII.GetString(start[..RandomAccess.Read(file, start, 0)]).Split('\n'))
             {
                 if (line.StartsWith(Flags, StringComparison.Ordinal))
                 {

@@ -23,37 +23,37 @@ internal static class CommandTree
     {
         var root = new Command("etcdctl", "A simple command line client for etcd3.");
         GlobalFlags.AddTo(root);
-        return root.Add(
-            GetCommand.Create(),
-            PutCommand.Create(),
-            DelCommand.Create(),
-            TxnCommand.Create(),
-            CompactionCommand.Create(),
-            Alarm(),
-            DefragCommand.Create(),
-            Endpoint(),
-            MoveLeaderCommand.Create(),
-            WatchCommand.Create(),
-            version.CommandOf(root.Name, typeof(CommandTree)),
-            Lease(),
-            Member(),
-            Snapshot(),
-            MakeMirrorCommand.Create(),
-            LockCommand.Create(),
-            ElectCommand.Create(),
-            Auth(),
-            User(),
-            Role(),
-            Check(),
-            DowngradeCommands.Create(),
-            OptionsCommand.Create(),
-            Backup(),
-            DuCommand.Create(ClusterReader.OpenAsync),
-            HistoryCommand.Create(ClusterReader.OpenAsync),
-            DiffCommand.Create(ClusterReader.OpenAsync),
-            UndeleteCommand.Create(),
-            EditCommand.Create(),
-            KubernetesCommands.Create(ClusterReader.OpenAsync));
+        return root
+            .Add("get", GetCommand.Create)
+            .Add("put", PutCommand.Create)
+            .Add("del", DelCommand.Create)
+            .Add("txn", TxnCommand.Create)
+            .Add("compaction", CompactionCommand.Create)
+            .Add("alarm", Alarm)
+            .Add("defrag", DefragCommand.Create)
+            .Add("endpoint", Endpoint)
+            .Add("move-leader", MoveLeaderCommand.Create)
+            .Add("watch", WatchCommand.Create)
+            .Add("version", () => version.CommandOf(root.Name, typeof(CommandTree)))
+            .Add("lease", Lease)
+            .Add("member", Member)
+            .Add("snapshot", Snapshot)
+            .Add("make-mirror", MakeMirrorCommand.Create)
+            .Add("lock", LockCommand.Create)
+            .Add("elect", ElectCommand.Create)
+            .Add("auth", Auth)
+            .Add("user", User)
+            .Add("role", Role)
+            .Add("check", Check)
+            .Add("downgrade", DowngradeCommands.Create)
+            .Add(OptionsCommand.Name, OptionsCommand.Create)
+            .Add("backup", Backup)
+            .Add("du", () => DuCommand.Create(ClusterReader.OpenAsync))
+            .Add("history", () => HistoryCommand.Create(ClusterReader.OpenAsync))
+            .Add("diff", () => DiffCommand.Create(ClusterReader.OpenAsync))
+            .Add("undelete", UndeleteCommand.Create)
+            .Add("edit", EditCommand.Create)
+            .Add("k8s", () => KubernetesCommands.Create(ClusterReader.OpenAsync));
     }
 
     private static Command Alarm() => new Command("alarm <subcommand>", "Alarm related commands").Add(

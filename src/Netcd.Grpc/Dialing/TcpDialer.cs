@@ -30,15 +30,21 @@ public static class TcpDialer
     public static Task<Socket> ConnectAsync(
         IEnumerable<IPAddress> addresses, int port, Action<Socket>? prepare, CancellationToken cancellation)
     {
-        var usable = addresses
-            .Where(static address => address.AddressFamily == AddressFamily.InterNetwork || Socket.OSSupportsIPv6)
-            .Select(address => new IPEndPoint(address, port))
-            .ToArray();
-        return usable.Length switch
+        // In a native program, the first Select loads types at run time, which etcdctl would do at each start.
+        List<IPEndPoint> usable = [];
+        foreach (var address in addresses)
+        {
+            if (address.AddressFamily == AddressFamily.InterNetwork || Socket.OSSupportsIPv6)
+            {
+                usable.Add(new IPEndPoint(address, port));
+            }
+        }
+
+        return usable.Count switch
         {
             0 => Task.FromException<Socket>(new SocketException((int)SocketError.AddressFamilyNotSupported)),
             1 => AttemptAsync(usable[0], prepare, cancellation),
-            _ => RaceAsync(usable, prepare, cancellation),
+            _ => RaceAsync([.. usable], prepare, cancellation),
         };
     }
 
