@@ -17,7 +17,7 @@ public sealed class KindTable
     private KindTable(string[] texts)
     {
         _texts = texts;
-        new SchemaParser(_schema).Read(new StringReader(texts[0]));
+        new SchemaParser(_schema).ReadLazily(texts[0]);
         foreach (var text in texts.Skip(1))
         {
             var parser = new SchemaParser(_schema);
@@ -80,7 +80,12 @@ public sealed class KindTable
     internal SchemaType AnyObject { get; } = new("");
 
     /// <summary>Returns the type of an object; null if its kind is not in the table.</summary>
-    internal SchemaType? FindType(string apiVersion, string kind) => _schema.Find(apiVersion, kind);
+    internal SchemaType? FindType(string apiVersion, string kind) => (apiVersion, kind) switch
+    {
+        // These versions borrow the message of another package.
+        ("resource.k8s.io/v1alpha1" or "resource.k8s.io/v1alpha2", "Status") => _schema.Find("v1", kind),
+        _ => _schema.Find(apiVersion, kind),
+    };
 
     private static string ReadBuiltIn()
     {

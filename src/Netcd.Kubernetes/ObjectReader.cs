@@ -144,6 +144,8 @@ public static class ObjectReader
                 ApiVersion = envelope.ApiVersion,
                 Kind = envelope.Kind,
                 Content = content,
+                Release = decoder.Release == ReleaseSpan.Newest ? null : decoder.Release,
+                HidesRemovedFields = decoder.HidesRemovedFields,
             };
         }
         catch (Exception problem) when (problem is ProtoException or InvalidDataException)

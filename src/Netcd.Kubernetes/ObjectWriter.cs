@@ -11,10 +11,14 @@ namespace Netcd.Kubernetes;
 public static class ObjectWriter
 {
     /// <summary>Returns the stored bytes of an object from <see cref="ObjectReader"/> or from a user's YAML.</summary>
+    /// <param name="content">The object.</param>
+    /// <param name="encoding">The encoding of the bytes.</param>
+    /// <param name="kinds">The table of kinds.</param>
+    /// <param name="release">The release to imitate: see <see cref="StoredObject.Release"/>.</param>
     /// <exception cref="ObjectFormatException">
     /// A field is unknown, or has a value of the wrong type. The message names it: <c>spec.containers[0].name</c>.
     /// </exception>
-    public static byte[] Write(JsonObject content, ValueEncoding encoding, KindTable kinds)
+    public static byte[] Write(JsonObject content, ValueEncoding encoding, KindTable kinds, int? release = null)
     {
         ArgumentNullException.ThrowIfNull(content);
         ArgumentNullException.ThrowIfNull(kinds);
@@ -23,16 +27,14 @@ public static class ObjectWriter
         switch (encoding)
         {
             case ValueEncoding.Protobuf:
-                return ObjectEncoder.Write(content, TypeOf(content, type, kinds), apiVersion, kind);
+                return ObjectEncoder.Write(
+                    content, TypeOf(content, type, kinds), apiVersion, kind, release ?? ReleaseSpan.Newest);
             case ValueEncoding.Encrypted:
                 throw new ObjectFormatException("only an API server can encrypt a value");
             default:
-                // If an API server cannot read one value, it cannot list any object of that kind.
-                if (type is not null)
-                {
-                    ObjectEncoder.Check(content, type);
-                }
-
+                // If an API server cannot read one value, it cannot list any object of that kind. In a custom
+                // resource it silently drops each part of the metadata that has a wrong type, such as all labels.
+                ObjectEncoder.Check(content, type ?? kinds.ObjectWithMetadata);
                 return encoding == ValueEncoding.Cbor
                     ? CborEncoder.Write(content)
                     : Encoding.UTF8.GetBytes(ObjectJson.Compact(content) + "\n");

@@ -17,6 +17,9 @@ public sealed record ResourceName(
     bool IsNamespaced,
     string Place)
 {
+    /// <summary>Whether each release of Kubernetes since 1.14 has the resource.</summary>
+    public bool IsInEveryRelease { get; init; } = true;
+
     /// <summary>The API group, such as <c>apps</c>; empty for the core group.</summary>
     public string Group => ApiVersion.Contains('/', StringComparison.Ordinal) ? ApiVersion.Split('/')[0] : "";
 

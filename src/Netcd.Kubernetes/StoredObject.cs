@@ -22,6 +22,15 @@ public sealed record StoredObject
     /// <summary>The object as kubectl shows it, with sorted keys; null if the value is encrypted.</summary>
     public JsonObject? Content { get; init; }
 
+    /// <summary>
+    /// The newest release of Kubernetes that can have written these bytes, such as 24 for 1.24; null if there is no
+    /// limit. <see cref="ObjectWriter"/> needs it to write the same bytes again.
+    /// </summary>
+    public int? Release { get; init; }
+
+    /// <summary>Whether the bytes contain empty fields that Kubernetes has removed. The content lacks them.</summary>
+    public bool HidesRemovedFields { get; init; }
+
     /// <summary>Describes the encryption; null if the value is not encrypted.</summary>
     public EncryptionLabel? Encryption { get; init; }
 }

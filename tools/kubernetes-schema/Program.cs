@@ -6,21 +6,21 @@ if (args is not [var folder, var output])
     return 2;
 }
 
-string[] checkouts = ["api", "apimachinery", "apiextensions-apiserver", "kube-aggregator"];
-if (checkouts.FirstOrDefault(name => !Directory.Exists(Path.Combine(folder, name))) is { } missing)
+// The folder has the sources of each release in a folder such as 1.24.
+var table = new TableText();
+foreach (var minor in Directory.EnumerateDirectories(folder, "1.*")
+    .Select(path => int.Parse(Path.GetExtension(path)[1..]))
+    .OrderDescending())
 {
-    await Console.Error.WriteLineAsync($"kubernetes-schema: {folder} has no checkout of kubernetes/{missing}");
-    return 1;
+    var packages = Directory
+        .EnumerateFiles(Path.Combine(folder, $"1.{minor}"), "generated.proto", SearchOption.AllDirectories)
+        .Where(path => !path.Contains("/testapigroup/", StringComparison.Ordinal))
+        .Select(SourcePackage.Read)
+        .OrderBy(package => package.Name, StringComparer.Ordinal)
+        .ToList();
+    table.Add(new ReleaseKinds(minor, packages));
 }
 
-var packages = checkouts
-    .SelectMany(name => Directory.EnumerateFiles(
-        Path.Combine(folder, name), "generated.proto", SearchOption.AllDirectories))
-    .Where(path => !path.Contains("/testapigroup/", StringComparison.Ordinal))
-    .Select(SourcePackage.Read)
-    .OrderBy(package => package.Name, StringComparer.Ordinal)
-    .ToList();
-var table = new TableText(packages);
 await File.WriteAllTextAsync(output, table.Write());
-Console.WriteLine($"{table.KindCount} kinds, {table.FieldCount} fields, {table.ResourceCount} resources");
+Console.WriteLine(table.Summary);
 return 0;

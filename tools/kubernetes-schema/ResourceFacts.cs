@@ -7,6 +7,7 @@ internal static class ResourceFacts
     public static IReadOnlyDictionary<string, string> ShortNames { get; } = new Dictionary<string, string>
     {
         ["certificatesigningrequests"] = "csr",
+        ["clustercidrs"] = "cc",
         ["configmaps"] = "cm",
         ["cronjobs"] = "cj",
         ["customresourcedefinitions"] = "crd,crds",
@@ -25,6 +26,7 @@ internal static class ResourceFacts
         ["persistentvolumes"] = "pv",
         ["poddisruptionbudgets"] = "pdb",
         ["pods"] = "po",
+        ["podsecuritypolicies"] = "psp",
         ["priorityclasses"] = "pc",
         ["replicasets"] = "rs",
         ["replicationcontrollers"] = "rc",
@@ -44,6 +46,7 @@ internal static class ResourceFacts
         ["endpoints"] = "services/endpoints",
         ["ingresses"] = "ingress",
         ["nodes"] = "minions",
+        ["podsecuritypolicies"] = "podsecuritypolicy",
         ["replicationcontrollers"] = "controllers",
         ["services"] = "services/specs",
     };
@@ -56,7 +59,7 @@ internal static class ResourceFacts
         var name = kind.ToLowerInvariant();
         return name switch
         {
-            "endpoints" => name,
+            "endpoints" or "resourceclaimparameters" or "resourceclassparameters" => name,
             _ when name.EndsWith('s') => name + "es",
             _ when name.EndsWith('y') => name[..^1] + "ies",
             _ => name + "s",

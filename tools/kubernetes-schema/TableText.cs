@@ -3,188 +3,93 @@ using System.Text;
 
 namespace Netcd.KubernetesSchema;
 
-/// <summary>Writes the table; <c>docs/formats/kubernetes-values.md</c> describes its lines.</summary>
-internal sealed class TableText(IReadOnlyList<SourcePackage> packages)
+/// <summary>
+/// Merges releases into one table; <c>docs/formats/kubernetes-values.md</c> describes its lines. The releases must be
+/// added from the newest to the oldest.
+/// </summary>
+internal sealed class TableText
 {
-    // Types that JSON does not represent as an object with their fields.
-    private static readonly Dictionary<string, string> SpecialTypes = new(StringComparer.Ordinal)
+    private readonly Dictionary<string, TypeHistory> _types = new(StringComparer.Ordinal);
+    private readonly Dictionary<(string Group, string Kind), (string Line, int First, int Last)> _resources = [];
+    private readonly List<int> _releases = [];
+
+    public string Summary =>
+        $"{_releases.Count} releases, {_types.Values.Count(type => type.Newest.Word == "kind")} kinds, "
+        + $"{_types.Values.Sum(type => type.FieldCount)} fields, {_resources.Count} resources";
+
+    /// <summary>Returns the last word of a line with the space before it; empty if there are no limits.</summary>
+    public static string Span(int? first, int? last) =>
+        first is null && last is null
+            ? ""
+            : $" {(first is null ? "" : $"1.{first}")}-{(last is null ? "" : $"1.{last}")}";
+
+    public void Add(ReleaseKinds release)
     {
-        ["meta/v1.Time"] = "time",
-        ["meta/v1.MicroTime"] = "microtime",
-        ["meta/v1.Duration"] = "duration",
-        ["meta/v1.FieldsV1"] = "json",
-        ["api/resource.Quantity"] = "quantity",
-        ["util/intstr.IntOrString"] = "int-or-string",
-        ["pkg/runtime.RawExtension"] = "json",
-        ["apiextensions/v1.JSON"] = "json",
-        ["apiextensions/v1beta1.JSON"] = "json",
-    };
+        _releases.Add(release.Minor);
+        var seen = new HashSet<string>(StringComparer.Ordinal);
+        foreach (var kind in release.Kinds)
+        {
+            Add(release, kind, kind, seen);
+        }
 
-    private readonly Dictionary<string, SourcePackage> _packages =
-        packages.ToDictionary(package => package.Name, StringComparer.Ordinal);
-
-    // The types that the table needs, with their packages.
-    private readonly HashSet<string> _needed = new(StringComparer.Ordinal);
-
-    public int KindCount { get; private set; }
-
-    public int FieldCount { get; private set; }
-
-    public int ResourceCount { get; private set; }
+        foreach (var (group, kind, line) in release.Resources())
+        {
+            _resources[(group, kind)] = _resources.TryGetValue((group, kind), out var later)
+                ? later with { First = release.Minor }
+                : (line, release.Minor, release.Minor);
+        }
+    }
 
     public string Write()
     {
-        foreach (var package in packages)
+        var text = new StringBuilder(
+            $"# Kinds of Kubernetes 1.{_releases[^1]} to 1.{_releases[0]}, written by tools/make-kubernetes-schema.\n"
+            + "# docs/formats/kubernetes-values.md explains the lines.\n");
+        var resources = _resources
+            .OrderBy(one => one.Key.Group, StringComparer.Ordinal)
+            .ThenBy(one => one.Key.Kind, StringComparer.Ordinal);
+        foreach (var (line, first, last) in resources.Select(one => one.Value))
         {
-            foreach (var kind in package.Messages.Keys.Where(name => IsKind(package, name)))
-            {
-                Need(package, kind);
-            }
+            var span = Span(first > _releases[^1] ? first : null, last < _releases[0] ? last : null);
+            text.Append(line).Append(span).Append('\n');
         }
 
-        var text = new StringBuilder(
-            "# Kinds of Kubernetes, written by tools/make-kubernetes-schema.\n"
-            + "# docs/formats/kubernetes-values.md explains the lines.\n");
-        WriteResources(text);
+        var packages = _types.Values
+            .GroupBy(type => type.Newest.Package, StringComparer.Ordinal)
+            .OrderBy(package => package.Key, StringComparer.Ordinal);
         foreach (var package in packages)
         {
-            WritePackage(text, package);
+            text.Append(CultureInfo.InvariantCulture, $"package {package.Key} {package.First().Newest.ApiVersion}\n");
+            foreach (var type in package.OrderBy(type => type.Newest.Name, StringComparer.Ordinal))
+            {
+                type.Write(text);
+            }
         }
 
         return text.ToString();
     }
 
-    private static bool IsKind(SourcePackage package, string name) =>
-        package.ApiVersion.Length > 0
-        && package.Structs.TryGetValue(name, out var type) && type.IsKind
-        && !name.EndsWith("List", StringComparison.Ordinal);
-
-    private void Need(SourcePackage package, string name)
+    // Adds the message that the table calls "name", and the release "oldName", with all messages in it.
+    private void Add(ReleaseKinds release, string name, string oldName, HashSet<string> seen)
     {
-        if (!_needed.Add($"{package.Name}.{name}"))
+        if (!seen.Add($"{name} {oldName}"))
         {
             return;
         }
 
-        foreach (var field in package.Messages[name].Fields.Where(field => char.IsUpper(field.Type.Split('.')[^1][0])))
+        var type = release.Describe(oldName);
+        if (!_types.TryGetValue(name, out var history))
         {
-            var (target, type) = Resolve(package, field.Type);
-            if (!IsSpecial(target, type))
+            history = _types[name] = new TypeHistory(type, release.Minor);
+        }
+
+        history.Reach(release.Minor);
+        foreach (var field in type.Fields)
+        {
+            if (history.Add(field, release.Minor) is { IsMessage: true } merged)
             {
-                Need(target, type);
+                Add(release, merged.Type, field.Type, seen);
             }
         }
-    }
-
-    private (SourcePackage Package, string Type) Resolve(SourcePackage from, string type)
-    {
-        var dot = type.LastIndexOf('.');
-        return dot < 0 ? (from, type) : (_packages[SourcePackage.ShortName(type[..dot])], type[(dot + 1)..]);
-    }
-
-    private static bool IsSpecial(SourcePackage package, string type) =>
-        SpecialTypes.ContainsKey($"{package.Name}.{type}") || IsTextList(package, type);
-
-    // A Go slice that protobuf wraps in a message.
-    private static bool IsTextList(SourcePackage package, string type) =>
-        !package.Structs.ContainsKey(type)
-        && package.Messages[type].Fields is [{ Number: 1, Type: "string", Shape: "[]" }];
-
-    private void WriteResources(StringBuilder text)
-    {
-        var resources = packages
-            .Where(package => package.ApiVersion.Length > 0 && package.Name != "extensions/v1beta1")
-            .SelectMany(package =>
-                package.Structs.Values.Where(IsResource).Select(type => (package.ApiVersion, Type: type)))
-            .GroupBy(one => (Group: GroupOf(one.ApiVersion), one.Type.Name))
-            .Select(versions => versions.MaxBy(one => Rank(one.ApiVersion)))
-            .OrderBy(one => GroupOf(one.ApiVersion), StringComparer.Ordinal)
-            .ThenBy(one => one.Type.Name, StringComparer.Ordinal);
-        foreach (var (apiVersion, type) in resources)
-        {
-            var plural = ResourceFacts.Plural(type.Name);
-            var scope = type.ClientMarkers.Contains("nonNamespaced", StringComparer.Ordinal) ? "cluster" : "namespaced";
-            var shortNames = ResourceFacts.ShortNames.GetValueOrDefault(plural, "-");
-            var place = ResourceFacts.Places.GetValueOrDefault(plural, plural);
-            text.AppendJoin(' ', "resource", plural, type.Name, apiVersion, scope, shortNames, place).Append('\n');
-            ResourceCount++;
-        }
-    }
-
-    private static bool IsResource(GoStruct type) =>
-        type.IsKind && type.ClientMarkers.Contains("", StringComparer.Ordinal)
-        && !type.ClientMarkers.Any(marker =>
-            marker == "noVerbs" || marker.StartsWith("onlyVerbs", StringComparison.Ordinal))
-        && !ResourceFacts.Computed.Contains(type.Name);
-
-    private static string GroupOf(string apiVersion) =>
-        apiVersion.Contains('/', StringComparison.Ordinal) ? apiVersion.Split('/')[0] : "";
-
-    // Ranks stable versions above beta and alpha ones, and later versions above earlier ones.
-    private static int Rank(string apiVersion)
-    {
-        var version = apiVersion.Split('/')[^1];
-        var stability = version.Contains("alpha", StringComparison.Ordinal) ? 0
-            : version.Contains("beta", StringComparison.Ordinal) ? 1 : 2;
-        return (stability * 1000) + int.Parse(version[(version.LastIndexOfAny(['v', 'a']) + 1)..]);
-    }
-
-    private void WritePackage(StringBuilder text, SourcePackage package)
-    {
-        var messages = package.Messages.Values
-            .Where(message => _needed.Contains($"{package.Name}.{message.Name}"))
-            .ToList();
-        if (messages.Count == 0)
-        {
-            return;
-        }
-
-        text.Append(CultureInfo.InvariantCulture, $"package {package.Name} {package.ApiVersion}\n");
-        foreach (var message in messages)
-        {
-            var isKind = IsKind(package, message.Name);
-            KindCount += isKind ? 1 : 0;
-            var isEither = message.Name.StartsWith("JSONSchemaPropsOr", StringComparison.Ordinal);
-            var word = isKind ? "kind" : isEither ? "either" : "type";
-            text.Append(CultureInfo.InvariantCulture, $"{word} {message.Name}\n");
-            foreach (var field in message.Fields)
-            {
-                WriteField(text, package, message.Name, field, isEither);
-            }
-        }
-    }
-
-    private void WriteField(StringBuilder text, SourcePackage package, string message, ProtoField field, bool isEither)
-    {
-        if (StructOf(package, message) is not { } type || !type.Fields.TryGetValue(field.Number, out var go))
-        {
-            throw new InvalidDataException($"{package.Name}.{message} has no Go field with number {field.Number}");
-        }
-
-        FieldCount++;
-        var name = isEither ? "-" : go.JsonName.Length > 0 ? go.JsonName : ".";
-        var omits = go.OmitsZero ? "??" : go.OmitsEmpty ? "?" : "";
-        var pointer = go.IsPointer && field.Shape.Length == 0 ? "*" : "";
-        var valueType = TypeName(package, field.Type);
-        text.Append(CultureInfo.InvariantCulture, $"{field.Number} {name}{omits} {pointer}{field.Shape}{valueType}\n");
-    }
-
-    // Some types of older versions are defined as the type of the same name in version 1.
-    private GoStruct? StructOf(SourcePackage package, string name) =>
-        package.Structs.GetValueOrDefault(name)
-        ?? _packages.GetValueOrDefault($"{package.Name.Split('/')[0]}/v1")?.Structs.GetValueOrDefault(name);
-
-    private string TypeName(SourcePackage package, string type)
-    {
-        if (char.IsLower(type.Split('.')[^1][0]))
-        {
-            return type;
-        }
-
-        var (target, name) = Resolve(package, type);
-        return SpecialTypes.TryGetValue($"{target.Name}.{name}", out var special) ? special
-            : IsTextList(target, name) ? "texts"
-            : target == package ? name
-            : $"{target.Name}.{name}";
     }
 }

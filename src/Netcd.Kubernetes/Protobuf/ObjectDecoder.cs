@@ -25,6 +25,15 @@ internal sealed class ObjectDecoder(int length)
     // The fields that lead to the current one.
     private readonly List<SchemaField> _path = [];
 
+    /// <summary>
+    /// The newest release that can have written the bytes so far. An API server stores each of its fields that is not a
+    /// pointer, so both a removed field and the lack of a newer field limit the release.
+    /// </summary>
+    public int Release { get; private set; } = ReleaseSpan.Newest;
+
+    /// <summary>Whether a removed field was left out because it is empty.</summary>
+    public bool HidesRemovedFields { get; private set; }
+
     /// <summary>After an error, the field that was being read, such as <c>spec.containers.name</c>.</summary>
     public string Place =>
         string.Join('.', _path.Where(static one => !one.IsInline).Select(static one => one.Name));
@@ -81,6 +90,7 @@ internal sealed class ObjectDecoder(int length)
 
             var field = type.Fields[index];
             _path.Add(field);
+            Release = Math.Min(Release, field.Releases.Last);
             if (field.IsInline)
             {
                 ReadMembers(reader.ReadBytes(wireType), field.Type!, members, $"{prefix}{field.Number}.", depth + 1);
@@ -98,7 +108,13 @@ internal sealed class ObjectDecoder(int length)
 
         for (var index = 0; index < type.Fields.Count; index++)
         {
-            AddMember(type.Fields[index], _found[start + index], members, depth);
+            var field = type.Fields[index];
+            if (_found[start + index].IsFound || IsInRelease(field))
+            {
+                var count = members.Count;
+                AddMember(field.In(Release), _found[start + index], members, depth);
+                HidesRemovedFields |= field.IsRemoved && _found[start + index].IsFound && members.Count == count;
+            }
         }
 
         others?.AddTo(members);
@@ -153,6 +169,24 @@ internal sealed class ObjectDecoder(int length)
         }
 
         entries[key] = hasValue ? value : Default(field, depth);
+    }
+
+    // Decides whether the writer had a field that is not in the bytes.
+    private bool IsInRelease(SchemaField field)
+    {
+        var oldest = field.In(0);
+        if (oldest.Releases.First == 0)
+        {
+            return !field.IsRemoved || (!field.IsAlwaysStored && Release <= field.Releases.Last);
+        }
+
+        if (oldest.IsAlwaysStored && field.IsAlwaysStored && Release <= field.Releases.Last)
+        {
+            Release = Math.Min(Release, oldest.Releases.First - 1);
+        }
+
+        // Nothing tells whether the writer had a newer pointer or list, so it does not appear as null either.
+        return false;
     }
 
     private void AddMember(

@@ -12,15 +12,16 @@ namespace Netcd.Kubernetes.Protobuf;
 /// Writes an object as Go does: in the order of the field numbers, with zero values for fields that are not pointers.
 /// </summary>
 /// <param name="allowsOtherFields">Whether to accept and ignore fields that are not in the table.</param>
-internal sealed class ObjectEncoder(bool allowsOtherFields = false)
+/// <param name="release">The release of Kubernetes whose fields are written also if they are not set.</param>
+internal sealed class ObjectEncoder(bool allowsOtherFields, int release)
 {
     private readonly ReverseWriter _output = new();
 
     /// <summary>Returns the object's bytes in the envelope that an API server puts around them.</summary>
     /// <exception cref="ObjectFormatException">A field is unknown or has a wrong value.</exception>
-    public static byte[] Write(JsonObject content, SchemaType type, string apiVersion, string kind)
+    public static byte[] Write(JsonObject content, SchemaType type, string apiVersion, string kind, int release)
     {
-        var encoder = new ObjectEncoder();
+        var encoder = new ObjectEncoder(allowsOtherFields: false, release);
         var output = encoder._output;
         output.Delimited(4, []);
         output.Delimited(3, []);
@@ -40,7 +41,7 @@ internal sealed class ObjectEncoder(bool allowsOtherFields = false)
     /// </summary>
     /// <exception cref="ObjectFormatException">A field has a value of the wrong type.</exception>
     public static void Check(JsonObject content, SchemaType type) =>
-        new ObjectEncoder(allowsOtherFields: true).WriteMessage(content, type, FieldPath.Root);
+        new ObjectEncoder(allowsOtherFields: true, ReleaseSpan.Newest).WriteMessage(content, type, FieldPath.Root);
 
     private void WriteMessage(JsonObject content, SchemaType type, FieldPath path)
     {
@@ -77,9 +78,9 @@ internal sealed class ObjectEncoder(bool allowsOtherFields = false)
                 WriteMembers(content, field.Type!, $"{prefix}{field.Number}.", path);
                 _output.Close(field.Number, end);
             }
-            else
+            else if (field.ExistsIn(release) || content.ContainsKey(field.Name))
             {
-                WriteField(field, content[field.Name], path.Field(field.Name));
+                WriteField(field.In(release), content[field.Name], path.Field(field.Name));
             }
         }
     }

@@ -34,16 +34,35 @@ internal sealed class SchemaParser(SchemaTable table)
         while (text.ReadLine() is { } line)
         {
             _line++;
-            var words = line.Split(' ', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries);
-            if (words.Length > 0 && words[0][0] != '#')
-            {
-                ReadLine(words);
-            }
+            ReadLine(line);
         }
 
-        if (table.Link() is { } field)
+        foreach (var (field, line) in _lines)
         {
-            throw Invalid(_lines.GetValueOrDefault(field), $"there is no type {field.TypeName}");
+            Link(field, line);
+        }
+    }
+
+    /// <summary>
+    /// Reads a table that is known to be valid and names each type once. Most commands need few types, so the fields
+    /// of a type are read when it is first used.
+    /// </summary>
+    public void ReadLazily(string text)
+    {
+        for (var start = 0; start < text.Length;)
+        {
+            var first = EndOfLine(text, start);
+            ReadLine(text[start..first]);
+            var end = first;
+            while (end < text.Length && char.IsAsciiDigit(text[end]))
+            {
+                end = EndOfLine(text, end);
+            }
+
+            var package = _package;
+            _type?.Defer(() => text[first..end].Split('\n', StringSplitOptions.RemoveEmptyEntries)
+                .Select(line => Link(FieldOf(line.Split(' '), package), 0)));
+            start = end;
         }
     }
 
@@ -62,10 +81,26 @@ internal sealed class SchemaParser(SchemaTable table)
 
     private static ObjectFormatException Invalid(int line, string problem) => new($"line {line}: {problem}");
 
-    private void ReadLine(string[] words)
+    private static int EndOfLine(string text, int start) =>
+        text.IndexOf('\n', start) is >= 0 and var end ? end + 1 : text.Length;
+
+    private SchemaField Link(SchemaField field, int line)
     {
+        if (field.TypeName.Length > 0)
+        {
+            field.Type = table.FindType(field.TypeName) ?? throw Invalid(line, $"there is no type {field.TypeName}");
+        }
+
+        return field;
+    }
+
+    private void ReadLine(string line)
+    {
+        var words = line.Split([' ', '\t'], StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries);
         switch (words)
         {
+            case [] or [['#', ..], ..]:
+                break;
             case ["package", var name, .. var rest]:
                 _package = name;
                 _apiVersion = rest.Length > 0 ? rest[0] : "";
@@ -88,8 +123,10 @@ internal sealed class SchemaParser(SchemaTable table)
                 _type = table.Open($"{_package}.{name}");
                 _type.IsEither = true;
                 break;
-            case [var digits, var name, var type] when _type is not null && int.TryParse(digits, out var number):
-                AddField(number, name, type);
+            case [var digits, _, _, ..] and { Length: <= 4 } when _type is not null && int.TryParse(digits, out _):
+                var field = FieldOf(words, _package);
+                _lines[field] = _line;
+                _type.Add(field);
                 break;
             default:
                 throw Invalid(_line, $"cannot understand '{string.Join(' ', words)}'");
@@ -102,12 +139,20 @@ internal sealed class SchemaParser(SchemaTable table)
         var slash = apiVersion.IndexOf('/', StringComparison.Ordinal);
         // Custom resources are stored under their group.
         var place = rest.Length > 1 ? rest[1] : slash < 0 ? plural : $"{apiVersion[..slash]}/{plural}";
-        table.AddResource(new ResourceName(
-            kind, apiVersion, plural, kind.ToLowerInvariant(), shortNames, isNamespaced, place));
+        table.AddResource(
+            new ResourceName(kind, apiVersion, plural, kind.ToLowerInvariant(), shortNames, isNamespaced, place)
+            {
+                IsInEveryRelease = SpanAt(rest, 2) == ReleaseSpan.All,
+            });
     }
 
-    private void AddField(int number, string name, string type)
+    private ReleaseSpan SpanAt(string[] words, int index) => index >= words.Length
+        ? ReleaseSpan.All
+        : ReleaseSpan.Parse(words[index]) ?? throw Invalid(_line, $"'{words[index]}' is not a span of releases");
+
+    private SchemaField FieldOf(string[] words, string package)
     {
+        var (number, name, type) = (int.Parse(words[0]), words[1], words[2]);
         if (number is < 1 or > NumberMax)
         {
             throw Invalid(_line, $"a field's number must be between 1 and {NumberMax}");
@@ -132,15 +177,15 @@ internal sealed class SchemaParser(SchemaTable table)
             OmitsZero = name.EndsWith("??", StringComparison.Ordinal),
             Shape = shape,
             Value = isSimple ? value : SchemaValue.Message,
-            TypeName = isSimple ? "" : type.Contains('.', StringComparison.Ordinal) ? type : $"{_package}.{type}",
+            TypeName = isSimple ? "" : type.Contains('.', StringComparison.Ordinal) ? type : $"{package}.{type}",
+            Releases = SpanAt(words, 3),
         };
         if (field.IsInline && (isSimple || shape is SchemaShape.List or SchemaShape.Map))
         {
             throw Invalid(_line, "a field with the name '.' must be one message");
         }
 
-        _lines[field] = _line;
-        _type!.Add(field);
+        return field;
     }
 
     private static (string Prefix, SchemaShape Meaning)[] Prefixes { get; } =

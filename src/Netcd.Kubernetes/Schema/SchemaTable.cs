@@ -34,21 +34,6 @@ internal sealed class SchemaTable
         _resources.Add(resource);
     }
 
-    /// <summary>Sets the types of all fields; returns a field whose type is missing, or null.</summary>
-    public SchemaField? Link()
-    {
-        foreach (var field in _types.Values.SelectMany(type => type.Fields))
-        {
-            if (field.TypeName.Length > 0)
-            {
-                field.Type = _types.GetValueOrDefault(field.TypeName);
-                if (field.Type is null)
-                {
-                    return field;
-                }
-            }
-        }
-
-        return null;
-    }
+    /// <summary>Returns the type with this name; null if there is none.</summary>
+    public SchemaType? FindType(string name) => _types.GetValueOrDefault(name);
 }

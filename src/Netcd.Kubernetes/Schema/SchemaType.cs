@@ -3,7 +3,7 @@ namespace Netcd.Kubernetes.Schema;
 /// <summary>A protobuf message in the table.</summary>
 internal sealed class SchemaType(string name)
 {
-    private readonly SortedList<int, SchemaField> _fields = [];
+    private Lazy<SortedList<int, SchemaField>>? _fields;
     private Dictionary<string, SchemaField>? _byName;
 
     /// <summary>Package and name, such as <c>core/v1.PodSpec</c>.</summary>
@@ -15,17 +15,32 @@ internal sealed class SchemaType(string name)
     public bool IsEither { get; set; }
 
     /// <summary>The fields in the order of their numbers.</summary>
-    public IList<SchemaField> Fields => _fields.Values;
+    public IList<SchemaField> Fields => ByNumber.Values;
 
-    /// <summary>Adds a field, in place of one with the same number.</summary>
-    public void Add(SchemaField field) => _fields[field.Number] = field;
+    private SortedList<int, SchemaField> ByNumber => (_fields ??= new Lazy<SortedList<int, SchemaField>>([])).Value;
+
+    /// <summary>Gives a new type its fields, which are read when they are first needed.</summary>
+    public void Defer(Func<IEnumerable<SchemaField>> read) => _fields = new Lazy<SortedList<int, SchemaField>>(() =>
+    {
+        var fields = new SortedList<int, SchemaField>();
+        foreach (var field in read())
+        {
+            Add(fields, field);
+        }
+
+        return fields;
+    });
+
+    /// <summary>Adds a field, in place of one with the same number, unless that is its older form.</summary>
+    public void Add(SchemaField field) => Add(ByNumber, field);
 
     /// <summary>Index of a field in <see cref="Fields"/>; negative if the type has no field with this number.</summary>
     public int IndexOf(int number)
     {
         // Most types number their fields from 1 without gaps.
         var guess = number - 1;
-        return guess < _fields.Count && _fields.Keys[guess] == number ? guess : _fields.IndexOfKey(number);
+        var fields = ByNumber;
+        return guess < fields.Count && fields.GetKeyAtIndex(guess) == number ? guess : fields.IndexOfKey(number);
     }
 
     /// <summary>
@@ -59,6 +74,17 @@ internal sealed class SchemaType(string name)
         }
 
         return false;
+    }
+
+    private static void Add(SortedList<int, SchemaField> fields, SchemaField field)
+    {
+        if (fields.TryGetValue(field.Number, out var known) && known.Releases.Last < field.Releases.First
+            && (known.Name, known.Value, known.TypeName) == (field.Name, field.Value, field.TypeName))
+        {
+            field.Older = known;
+        }
+
+        fields[field.Number] = field;
     }
 
     private bool IsAlwaysWritten(SchemaField field) =>

@@ -10,22 +10,30 @@ namespace Netcd.Kubernetes.Tests.Support;
 /// </summary>
 internal static class GoldenObjects
 {
-    private const string Archive = "shared/fixtures/kubernetes-objects.tar.gz";
+    private static readonly Lazy<SortedDictionary<string, GoldenObject>> Loaded =
+        new(static () => Load(ArchivePath!, Path.GetFileName));
 
-    private static readonly Lazy<SortedDictionary<string, GoldenObject>> Loaded = new(Load);
+    private static readonly Lazy<SortedDictionary<string, GoldenObject>> LoadedOlder =
+        new(static () => Load(OlderPath!, static name => name.TrimStart('.', '/')));
 
     /// <summary>The path of the archive; null if it is missing.</summary>
-    public static string? ArchivePath { get; } = Find();
+    public static string? ArchivePath { get; } = Find("shared/fixtures/kubernetes-objects.tar.gz");
+
+    /// <summary>The path of the archive with older releases; null if it is missing.</summary>
+    public static string? OlderPath { get; } = Find("shared/fixtures/kubernetes-objects-older.tar.gz");
+
+    /// <summary>The objects of older releases, such as <c>1.15/apps.v1.Deployment</c>. They have no YAML.</summary>
+    public static IReadOnlyDictionary<string, GoldenObject> Older => LoadedOlder.Value;
 
     /// <summary>The objects by name, such as <c>apps.v1.Deployment</c>.</summary>
     public static IReadOnlyDictionary<string, GoldenObject> All => Loaded.Value;
 
     // Searches the folders above the checkout.
-    private static string? Find()
+    private static string? Find(string archive)
     {
         for (var folder = Directory.GetParent(Fixtures.RepositoryRoot); folder is not null; folder = folder.Parent)
         {
-            var path = Path.Combine(folder.FullName, Archive);
+            var path = Path.Combine(folder.FullName, archive);
             if (File.Exists(path))
             {
                 return path;
@@ -35,10 +43,10 @@ internal static class GoldenObjects
         return null;
     }
 
-    private static SortedDictionary<string, GoldenObject> Load()
+    private static SortedDictionary<string, GoldenObject> Load(string path, Func<string, string> nameOf)
     {
         var files = new Dictionary<string, byte[]>(StringComparer.Ordinal);
-        using var packed = File.OpenRead(ArchivePath!);
+        using var packed = File.OpenRead(path);
         using var archive = new TarReader(new GZipStream(packed, CompressionMode.Decompress));
         while (archive.GetNextEntry() is { } entry)
         {
@@ -46,7 +54,7 @@ internal static class GoldenObjects
             {
                 var content = new byte[entry.Length];
                 data.ReadExactly(content);
-                files[Path.GetFileName(entry.Name)] = content;
+                files[nameOf(entry.Name)] = content;
             }
         }
 
@@ -54,7 +62,7 @@ internal static class GoldenObjects
         foreach (var name in files.Keys.Where(name => name.EndsWith(".pb", StringComparison.Ordinal)))
         {
             var stem = name[..^3];
-            objects[stem] = new GoldenObject(files[name], files[$"{stem}.json"], files[$"{stem}.yaml"]);
+            objects[stem] = new GoldenObject(files[name], files[$"{stem}.json"], files.GetValueOrDefault($"{stem}.yaml", []));
         }
 
         return objects;
