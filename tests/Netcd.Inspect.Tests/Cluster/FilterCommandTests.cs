@@ -37,6 +37,38 @@ public sealed class FilterCommandTests
         Assert.Equal(yaml, Text(await FilterAsync([.. value, (byte)'\n'], "decode")));
     }
 
+    [Theory]
+    [InlineData("a.io/v1", "\n\u0003\n\u0001a\u0012\u0002\b\u0005", "yaml")]
+    [InlineData("a.io/v1", "\n\u0003\n\u0001a\u0012\u0002\b\u0005", "json")]
+    [InlineData("a.io/v1", "\n\u0003\n\u0001a", "yaml")]
+    public async Task An_unknown_kind_stays_protobuf(string apiVersion, string content, string format)
+    {
+        var value = Encoding.Latin1.GetBytes(
+            $"k8s\0\n\f\n\u0007{apiVersion}\u0012\u0001W\u0012{(char)content.Length}{content}\u001a\0\"\0");
+        var text = (await FilterAsync(value, "decode", "-o", format)).Output;
+        var again = ObjectReader.Read((await FilterAsync(text, "encode")).Output, KindTable.BuiltIn)!;
+        Assert.Equal(ValueEncoding.Protobuf, again.Encoding);
+        Assert.True(JsonNode.DeepEquals(ObjectReader.Read(value, KindTable.BuiltIn)!.Content, again.Content));
+    }
+
+    [Fact]
+    public async Task An_object_of_an_old_release_keeps_its_bytes()
+    {
+        var value = ObjectWriter.Write((JsonObject)YamlText.Read(Yaml)!, ValueEncoding.Protobuf, KindTable.BuiltIn, 20);
+        var yaml = Text(await FilterAsync(value, "decode"));
+        Assert.StartsWith("# stored by Kubernetes 1.24 or older\napiVersion", yaml, StringComparison.Ordinal);
+        Assert.Equal(value, (await FilterAsync(Encoding.UTF8.GetBytes(yaml), "encode")).Output);
+    }
+
+    [Fact]
+    public async Task Encode_reads_utf16_and_refuses_other_encodings()
+    {
+        var yaml = Yaml.Replace("green", "gr\u00fcn", StringComparison.Ordinal);
+        var value = (await FilterAsync([0xff, 0xfe, .. Encoding.Unicode.GetBytes(yaml)], "encode")).Output;
+        Assert.Equal(yaml, Text(await FilterAsync(value, "decode")));
+        Assert.Equal(3, (await FilterAsync(Encoding.Latin1.GetBytes(yaml), "encode")).Code);
+    }
+
     [Fact]
     public async Task Decode_can_print_json()
     {
@@ -49,6 +81,8 @@ public sealed class FilterCommandTests
     [Theory]
     [InlineData("decode", "plain text", "these 10 bytes are not a value that an API server stored")]
     [InlineData("decode", "k8s:enc:kms:v2:vault:xx", "the API server encrypted this value: kms, key vault")]
+    [InlineData("encode", "{apiVersion: a/v1, kind: A, metadata: {labels: {v: 1.10}}}", "metadata.labels.v: must be text; put it in quotes")]
+    [InlineData("encode", "{apiVersion: a/v1, kind: A, metadata: {name: 7}}", "metadata.name: must be text; put it in quotes")]
     [InlineData("encode", "- a", "standard input does not contain an object")]
     [InlineData("encode", "", "standard input does not contain an object")]
     [InlineData("encode", "{apiVersion: v1, kind: pod}", "there is no kind pod in v1: use Pod in v1")]

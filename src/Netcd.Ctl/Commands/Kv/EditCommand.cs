@@ -1,5 +1,6 @@
 using Netcd.Client;
 using Netcd.CommandLine;
+using Netcd.CommandLine.Output;
 using Netcd.Ctl.Session;
 using Netcd.Inspect.Cluster;
 using Netcd.Kubernetes;
@@ -74,7 +75,7 @@ internal static class EditCommand
         }
         catch (ObjectFormatException problem)
         {
-            throw file.Kept(ExitCodes.InvalidInput, $"nothing was written: {problem.Message}");
+            throw file.Kept(ExitCodes.InvalidInput, $"nothing was written: {VisibleText.Of(problem.Message)}");
         }
     }
 

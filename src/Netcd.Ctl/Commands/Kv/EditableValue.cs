@@ -43,6 +43,8 @@ internal sealed class EditableValue
         {
             { Stored: { IsKnownKind: true }, Fields: { } fields } => OfObject(key, content, fields, kinds),
             { Stored.Encryption: not null } => throw Refusal("the API server encrypted the value"),
+            { Stored: { } stored } when kinds.Kinds.Contains((stored.ApiVersion, stored.Kind)) =>
+                throw Refusal($"the value is damaged: {ObjectReader.FindDamage(value, kinds)}"),
             { Stored: { } stored } => throw Refusal($"the kind {stored.Kind} is unknown: describe it with --kinds"),
             { IsText: true } => new EditableValue(content, kinds, content.Text()),
             _ => throw Refusal("the value is not text"),
@@ -71,8 +73,13 @@ internal sealed class EditableValue
             throw new ObjectFormatException($"{changed}: cannot be changed");
         }
 
+        if (!_kinds.Kinds.Contains((stored.ApiVersion, stored.Kind)) && _isYaml)
+        {
+            CustomFields.CheckTexts(stored.Content, edited);
+        }
+
         // The writer checks the fields, also of a text that is stored as it is.
-        var written = ObjectWriter.Write(edited, stored.Encoding, _kinds);
+        var written = ObjectWriter.Write(edited, stored.Encoding, _kinds, stored.Release);
         return _isYaml ? written : BytesOf(text);
     }
 
@@ -123,5 +130,5 @@ internal sealed class EditableValue
     }
 
     private static ExitException Refusal(string reason) =>
-        new(ExitCodes.Error, $"cannot edit the key: {reason}");
+        new(ExitCodes.Error, $"cannot edit the key: {VisibleText.Of(reason)}");
 }

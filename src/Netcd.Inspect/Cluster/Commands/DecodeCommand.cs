@@ -60,8 +60,14 @@ internal static class DecodeCommand
 
         if (format == ObjectFormat.Yaml)
         {
+            console.Write(StorageRemarks.Of(stored));
             console.WriteYaml(stored.Content);
             return Task.CompletedTask;
+        }
+
+        if (!stored.IsKnownKind)
+        {
+            console.WriteErrorLine("warning: the kind is unknown, so its fields have numbers instead of names");
         }
 
         using var json = new StringWriter();

@@ -1,6 +1,8 @@
 using System.Text;
 using System.Text.Json.Nodes;
+using Netcd.Base;
 using Netcd.CommandLine;
+using Netcd.CommandLine.Output;
 using Netcd.Inspect.Cluster.Objects;
 using Netcd.Kubernetes;
 
@@ -38,24 +40,40 @@ internal static class EncodeCommand
         var kinds = KindsFlag.Read(invocation);
         try
         {
-            if (YamlText.Read(Encoding.UTF8.GetString(invocation.Console.ReadToEnd())) is not JsonObject content)
+            var text = ReadText(invocation.Console);
+            if (YamlText.Read(text) is not JsonObject content)
             {
                 throw new ObjectFormatException("standard input does not contain an object");
             }
 
             var isKnown = CheckKind(new ObjectPart(content), kinds);
-            invocation.Console.Write(ObjectWriter.Write(content, ReadEncoding(invocation, content, kinds), kinds));
+            var encoding = ReadEncoding(invocation) ?? UsualEncoding(text, content, kinds);
+            invocation.Console.Write(ObjectWriter.Write(content, encoding, kinds, StorageRemarks.ReadRelease(text)));
             if (!isKnown)
             {
                 invocation.Console.WriteErrorLine(
-                    "warning: the kind is unknown in this API version, so its fields were not checked");
+                    "warning: the kind is unknown in this API version, so only its metadata was checked");
             }
 
             return Task.CompletedTask;
         }
         catch (ObjectFormatException problem)
         {
-            throw new ExitException(ExitCodes.InvalidInput, problem.Message);
+            throw new ExitException(ExitCodes.InvalidInput, VisibleText.Of(problem.Message));
+        }
+    }
+
+    private static string ReadText(ProgramConsole console)
+    {
+        try
+        {
+            return SavedText.Decode(
+                console.ReadToEnd(),
+                    new UTF8Encoding(encoderShouldEmitUTF8Identifier: false, throwOnInvalidBytes: true));
+        }
+        catch (DecoderFallbackException)
+        {
+            throw new ObjectFormatException("standard input is neither UTF-8 nor UTF-16");
         }
     }
 
@@ -83,10 +101,10 @@ internal static class EncodeCommand
             : throw new ObjectFormatException($"there is no kind {kind} in {apiVersion}: use {name} in {version}");
     }
 
-    private static ValueEncoding ReadEncoding(Invocation invocation, JsonObject content, KindTable kinds) =>
+    private static ValueEncoding? ReadEncoding(Invocation invocation) =>
         invocation.Text(EncodingFlag) switch
         {
-            "" => UsualEncoding($"{content["apiVersion"]}", $"{content["kind"]}", kinds),
+            "" => null,
             ProtobufName => ValueEncoding.Protobuf,
             JsonName => ValueEncoding.Json,
             CborName => ValueEncoding.Cbor,
@@ -94,10 +112,21 @@ internal static class EncodeCommand
                 ExitCodes.BadArguments, $"unknown encoding '{other}': use {ProtobufName}, {JsonName} or {CborName}"),
         };
 
-    // The API server stores definitions of custom resources and API services as JSON, like custom resources.
-    private static ValueEncoding UsualEncoding(string apiVersion, string kind, KindTable kinds) =>
-        kinds.Kinds.Contains((apiVersion, kind))
+    private static ValueEncoding UsualEncoding(string text, JsonObject content, KindTable kinds)
+    {
+        // Only protobuf has numbers in place of names.
+        var names = content.Select(member => member.Key).Except(["apiVersion", "kind", "metadata"]).ToList();
+        if (StorageRemarks.SayProtobuf(text)
+            || (names.Count > 0 && names.TrueForAll(name => name.All(char.IsAsciiDigit))))
+        {
+            return ValueEncoding.Protobuf;
+        }
+
+        // The API server stores definitions of custom resources and API services as JSON, like custom resources.
+        var apiVersion = $"{content["apiVersion"]}";
+        return kinds.Kinds.Contains((apiVersion, $"{content["kind"]}"))
             && apiVersion.Split('/')[0] is not ("apiextensions.k8s.io" or "apiregistration.k8s.io")
             ? ValueEncoding.Protobuf
             : ValueEncoding.Json;
+    }
 }

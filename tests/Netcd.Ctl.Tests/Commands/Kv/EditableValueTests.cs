@@ -33,6 +33,33 @@ public sealed class EditableValueTests
         Assert.Equal($"{path}: cannot be changed", Assert.Throws<ObjectFormatException>(() => Edit(value, before, after)).Message);
     }
 
+    [Theory]
+    [InlineData("label", "1.10", "metadata.labels.a")]
+    [InlineData("note", "yes", "metadata.annotations.a")]
+    [InlineData("final", "010", "metadata.finalizers[0]")]
+    [InlineData("inner", "1.10", "spec.pods[0].metadata.labels.a")]
+    [InlineData("chosen", "on", "spec.selector.matchLabels.a")]
+    public void Texts_of_a_custom_resource_need_quotes_to_look_like_other_values(string before, string after, string path)
+    {
+        var json = """
+            {"apiVersion":"x/v1","kind":"A","metadata":{"annotations":{"a":"noteX"},"finalizers":["finalX"],"labels":{"a":"labelX"}},
+            "spec":{"pods":[{"metadata":{"labels":{"a":"innerX","b":1}}}],"selector":{"matchLabels":{"a":"chosenX"}}}}
+            """;
+        var value = EditableValue.Read(default, Encoding.UTF8.GetBytes(json), KindTable.BuiltIn);
+        Assert.Equal(
+            $"{path}: must be text; put it in quotes",
+            Assert.Throws<ObjectFormatException>(() => Edit(value, $"{before}X", after)).Message);
+        Assert.Contains($"\"{after}\"", Edit(value, $"{before}X", $"'{after}'"), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void A_label_that_is_a_number_can_be_mended()
+    {
+        var json = """{"apiVersion":"x/v1","kind":"A","metadata":{"labels":{"a":1.1}}}"""u8.ToArray();
+        var value = EditableValue.Read(default, json, KindTable.BuiltIn);
+        Assert.Contains("\"1.10\"", Edit(value, "1.1", "\"1.10\""), StringComparison.Ordinal);
+    }
+
     [Fact]
     public void Protobuf_that_yaml_would_change_is_refused() =>
         Assert.Throws<ExitException>(() => Protobuf("{apiVersion: v1, kind: ConfigMap, data: {'<<': a}}", KindTable.BuiltIn));
