@@ -130,7 +130,7 @@ internal sealed class Unpacker : IDisposable
 
             Named(name, () =>
             {
-                if (name != _entry && SegmentName.Parse(string.Join('/', name.Split('/').TakeLast(2))) is not null)
+                if (name != _entry && ChangesName.Parse(string.Join('/', name.Split('/').TakeLast(2))) is not null)
                 {
                     throw new OfflineException(
                         $"{_path} holds a continuous backup: extract it, and give its directory");
