@@ -95,6 +95,7 @@ internal static class ObjectGetCommand
                 else if (Matches(selector, item))
                 {
                     RemoveManagedFields(invocation, item);
+                    ConvertEvent(item, format, registry.Kinds);
                     output.Add(item);
                     shown++;
                 }
@@ -176,6 +177,16 @@ internal static class ObjectGetCommand
         if (!invocation.Bool(ManagedFlag) && item.Content?["metadata"] is JsonObject metadata)
         {
             metadata.Remove("managedFields");
+        }
+    }
+
+    // Two groups serve the same events. Their tables are equal, but their fields have other names.
+    private static void ConvertEvent(RegistryObject item, ObjectFormat format, KindTable kinds)
+    {
+        if (item is { Resource.Group: "events.k8s.io", Content: { } content }
+            && format is ObjectFormat.Yaml or ObjectFormat.Json)
+        {
+            ServedForm.ConvertToEventsGroup(content, kinds);
         }
     }
 

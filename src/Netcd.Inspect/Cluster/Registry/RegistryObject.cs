@@ -41,7 +41,7 @@ internal sealed record RegistryObject(ApiResource Resource, string Namespace, st
         // The reader returns an object with content unless it names damage.
         damage ??= Resource.FindMismatch(stored!, kinds);
         return damage is null
-            ? this with { Content = Served(stored!.Content!, Stored.ModRevision) }
+            ? this with { Content = Served(stored!.Content!, Stored.ModRevision, kinds) }
             : this with
             {
                 Problem = Damaged,
@@ -50,8 +50,9 @@ internal sealed record RegistryObject(ApiResource Resource, string Namespace, st
     }
 
     // The resource version is not stored. The API server sets it to etcd's revision when it reads an object.
-    private static JsonObject Served(JsonObject content, long revision)
+    private static JsonObject Served(JsonObject content, long revision, KindTable kinds)
     {
+        ServedForm.Convert(content, kinds);
         const string Member = "resourceVersion";
         if (content["metadata"] is JsonObject metadata)
         {
