@@ -34,6 +34,45 @@ tls:
 
 clusterDomain: cluster.local
 
+# A pod that runs "etcdctl backup run".
+backup:
+  enabled: false
+  # s3://BUCKET/PREFIX, or empty for the volume below.
+  to: ""
+  # A Secret with AWS's variables, such as AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY, AWS_REGION and AWS_ENDPOINT_URL.
+  s3Secret: ""
+  # For a role that comes with a service account.
+  serviceAccountName: ""
+  volume:
+    size: 32Gi
+    className: ""
+    # With ReadWriteMany, all members can restore from it directly.
+    accessMode: ReadWriteOnce
+    # Use this PersistentVolumeClaim instead of a new one.
+    existingClaim: ""
+  # Public keys of age (age1...) to encrypt for.
+  recipients: []
+  # More flags, such as --keep=30d.
+  extraArgs: []
+  metricsPort: 2382
+  resources:
+    requests: {cpu: 50m, memory: 128Mi}
+
+# If no member has data, the cluster starts from a continuous backup. Members with data ignore this.
+restore:
+  # s3://BUCKET/PREFIX, or "volume" for the claim below.
+  from: ""
+  # The revision to restore, and its timeline if several have it. "etcdctl backup list" shows them.
+  revision: 0
+  timeline: 0
+  # The PersistentVolumeClaim of a backup. The default is this release's own.
+  claim: ""
+  # The same as for the backup.
+  s3Secret: ""
+  serviceAccountName: ""
+  # A Secret whose entry "key" has the secret key of an encrypted backup.
+  identitySecret: ""
+
 monitoring:
   # A PodMonitor and a PrometheusRule. Both need the Prometheus Operator.
   podMonitor: false

@@ -67,7 +67,7 @@ public sealed class DebianPackageTests(DebianPackages packages) : IClassFixture<
             echo "${COMPREPLY[@]}"
 
             touch /var/lib/etcd/data
-            dpkg --purge netcd-server
+            dpkg --purge netcd-server netcd-client
             find /var/lib/etcd /etc/default /etc/systemd -name data -o -path '/etc/*etcd*'
             """);
         Assert.Equal(
@@ -77,6 +77,32 @@ public sealed class DebianPackageTests(DebianPackages packages) : IClassFixture<
                 "--data-dir", "/var/lib/etcd/data",
             ],
             lines);
+    }
+
+    [Fact]
+    public async Task Backup_is_off_by_default_runs_with_the_command_of_its_unit_and_survives_a_purge()
+    {
+        var lines = await packages.RunOnCopyOfSystemAsync("""
+            dpkg --install /run/netcd/*.deb
+            systemctl is-enabled netcd-backup || true
+            stat -c '%U %a' /etc/default/netcd-backup
+            systemd-analyze verify --man=no netcd-backup.service 2>&1 | sed -n /netcd-backup/p
+
+            etcd --data-dir=/run/data --heartbeat-interval=10 --election-timeout=100 >&2 &
+            etcdctl put color blue --dial-timeout=60s --command-timeout=60s >&2
+            sed -i 's/^#BACKUP_ARGS/BACKUP_ARGS/' /etc/default/netcd-backup
+            setting() { sed -n "s/^$1=//p" /usr/lib/systemd/system/netcd-backup.service; }
+            install -d -o $(setting User) /var/lib/$(setting StateDirectory)
+            env $(setting Environment) bash -c ". /etc/default/netcd-backup
+              exec setpriv --reuid=$(setting User) --regid=$(setting User) --clear-groups $(setting ExecStart)" >&2 &
+            until curl -sf http://127.0.0.1:2382/health; do kill -0 $!; sleep 0.1; done
+            kill $!
+            wait $!
+
+            dpkg --purge netcd-client
+            etcdutl get color --from=/var/lib/netcd-backup --print-value-only
+            """);
+        Assert.Equal(["disabled", "root 600", "ok", "blue"], lines);
     }
 
     [Fact]

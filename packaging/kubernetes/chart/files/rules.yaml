@@ -1,4 +1,4 @@
-# Alerts for Prometheus. Each job is one cluster.
+# Alerts for Prometheus. Each job is one cluster, or its continuous backup if the name ends with "-backup".
 groups:
 - name: netcd
   rules:
@@ -8,23 +8,23 @@ groups:
     labels: {severity: critical}
     annotations: {summary: "{{ $labels.instance }} has no leader and cannot write."}
   - alert: NetcdMemberDown
-    expr: up{job=~".*etcd.*"} == 0
+    expr: up{job=~".*etcd.*",job!~".*-backup"} == 0
     for: 10m
     labels: {severity: warning}
     annotations: {summary: "{{ $labels.instance }} does not answer."}
   - alert: NetcdMemberMissing
-    expr: count by (job) (up{job=~".*etcd.*"})
+    expr: count by (job) (up{job=~".*etcd.*",job!~".*-backup"})
       < max by (job) (sum by (job, instance) (etcd_network_known_peers{job=~".*etcd.*"}))
     for: 10m
     labels: {severity: warning}
     annotations: {summary: "{{ $labels.job }} has more members than Prometheus finds."}
   - alert: NetcdNoQuorum
-    expr: avg by (job) (up{job=~".*etcd.*"}) <= 0.5
+    expr: avg by (job) (up{job=~".*etcd.*",job!~".*-backup"}) <= 0.5
     for: 1m
     labels: {severity: critical}
     annotations: {summary: "Half or more of the members of {{ $labels.job }} do not answer."}
   - alert: NetcdAbsent
-    expr: absent(up{job=~".*etcd.*"})
+    expr: absent(up{job=~".*etcd.*",job!~".*-backup"})
     for: 5m
     labels: {severity: critical}
     annotations: {summary: "Prometheus finds no member."}
@@ -73,3 +73,21 @@ groups:
     for: 10m
     labels: {severity: warning}
     annotations: {summary: "{{ $labels.subject }} in {{ $labels.file }} of {{ $labels.instance }} expires soon, or has expired."}
+- name: netcd-backup
+  rules:
+  - alert: NetcdBackupBehind
+    expr: time() - netcd_backup_restorable_timestamp_seconds{job=~".*etcd.*-backup"} > 300
+    for: 10m
+    labels: {severity: critical}
+    annotations: {summary: "The backup {{ $labels.job }} is more than 5 minutes behind."}
+  - alert: NetcdBackupDown
+    expr: max by (job) (up{job=~".*etcd.*-backup"}) == 0
+    for: 10m
+    labels: {severity: critical}
+    annotations: {summary: "The backup {{ $labels.job }} does not answer."}
+  - alert: NetcdBackupAbsent
+    expr: count by (job) (last_over_time(up{job=~".*etcd.*-backup"}[1d]))
+      unless count by (job) (up{job=~".*etcd.*-backup"})
+    for: 10m
+    labels: {severity: critical}
+    annotations: {summary: "Prometheus does not find the backup {{ $labels.job }}."}

@@ -1,11 +1,13 @@
 # Starts a member with the command in the arguments. A member with data just starts. A member without data joins the
 # running cluster, or starts a new one if no member has data. Otherwise it waits: with an empty log under its old id, it
 # could help to elect a leader that lacks acknowledged writes.
-# MEMBERS has the names of all pods, and DOMAIN the end of their DNS names.
+# MEMBERS has the names of all pods, and DOMAIN the end of their DNS names. With RESTORE_FROM, a new cluster starts from
+# that continuous backup.
 set -eu
 volume=$(dirname "$ETCD_DATA_DIR")
 # The operator creates these files to ask for a recovery at the next start.
 backup=$volume/restore.db
+[ ! -e "$volume/restore.tar.gz" ] || backup=$volume/restore.tar.gz
 restore_id=$volume/restore.id
 forced=$volume/force-new-cluster
 # This file exists until a member that joins has a vote.
@@ -35,13 +37,29 @@ set_data_aside() {
   fi
 }
 
+restore_aside() { # arguments of etcdutl...
+  rm -rf "$volume/restored"
+  etcdutl "$@" --data-dir="$volume/restored" --name="$ETCD_NAME" --initial-cluster="$ETCD_INITIAL_CLUSTER" \
+    --initial-advertise-peer-urls="$own_url"
+}
+
+# If this fails, the pod fails: it must not start an empty cluster.
+restore_continuous_backup() {
+  restore_aside restore --from="$RESTORE_FROM" --to-revision="$RESTORE_REVISION" \
+    ${RESTORE_TIMELINE:+--timeline="$RESTORE_TIMELINE"} ${RESTORE_IDENTITY:+--identity="$RESTORE_IDENTITY"}
+  mv "$volume/restored" "$ETCD_DATA_DIR"
+  sync "$volume"
+}
+
 # The token separates restored members from those that still have the old data. It includes the operator's id, because
 # the old data may come from the same backup. The higher revision makes clients that watch or cache keys reload them.
 restore() {
-  rm -rf "$volume/restored"
+  case $backup in
+    *.db) set -- snapshot restore "$backup" ;;
+    *) set -- restore --from="$backup" ;;
+  esac
   [ -s "$restore_id" ] || say "$restore_id is missing: write the same new id to it on every volume"
-  if [ -s "$restore_id" ] && etcdutl snapshot restore "$backup" --data-dir="$volume/restored" --name="$ETCD_NAME" \
-    --initial-cluster="$ETCD_INITIAL_CLUSTER" --initial-advertise-peer-urls="$own_url" \
+  if [ -s "$restore_id" ] && restore_aside "$@" \
     --initial-cluster-token="$(cat "$backup" "$restore_id" | sha256sum)" \
     --bump-revision=1000000000 --mark-compacted; then
     set_data_aside
@@ -60,12 +78,13 @@ restore() {
 page() { timeout 3 wget -q -Y off -O - "http://$1.$DOMAIN:2381/$2" 2> /dev/null; }
 
 # Succeeds if each other pod waits in this script, or runs a member that has never had a leader. Such a member has
-# committed only its first entries, one for each member.
+# committed only its first entries, one for each member. It has no keys, unless it has just restored the same backup.
 others_have_no_data() {
-  local name
+  local name revision=1
+  [ -z "${RESTORE_FROM:-}" ] || revision='.*'
   for name in $others; do
     [ "$(page "$name" no-data)" = "$name" ] ||
-      [ "$(page "$name" metrics | grep -cx -e 'etcd_debugging_mvcc_current_revision 1' \
+      [ "$(page "$name" metrics | grep -cx -e "etcd_debugging_mvcc_current_revision $revision" \
         -e "etcd_server_proposals_committed_total $(echo "$MEMBERS" | wc -w)")" = 2 ] || return 1
   done
 }
@@ -129,6 +148,7 @@ find_cluster() {
     round=$((round + 1))
     sleep 0.5
   done
+  [ -z "${RESTORE_FROM:-}" ] || [ "${ETCD_INITIAL_CLUSTER_STATE:-}" = existing ] || restore_continuous_backup
   kill -KILL "$server"
   wait "$server" 2> /dev/null || true
 }
@@ -154,7 +174,7 @@ if [ -e "$forced" ]; then
   fi
   say "ignoring $forced, because this member has no data"
 fi
-if [ -n "$others" ] && ! has_data; then
+if [ -n "$others${RESTORE_FROM:-}" ] && ! has_data; then
   set_data_aside
   find_cluster
 fi

@@ -16,6 +16,11 @@
 {app.kubernetes.io/name: netcd, app.kubernetes.io/instance: {{ quote .Release.Name }}}
 {{- end }}
 
+{{/* The backup's pod has another name, so that the Services and the disruption budget leave it out. */}}
+{{- define "netcd.backup.selector" -}}
+{app.kubernetes.io/name: netcd-backup, app.kubernetes.io/instance: {{ quote .Release.Name }}}
+{{- end }}
+
 {{/* The metadata of every object, except its name. More labels may follow. */}}
 {{- define "netcd.metadata" }}
   namespace: {{ quote .Release.Namespace }}

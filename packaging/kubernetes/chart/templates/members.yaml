@@ -15,6 +15,22 @@
 {{- fail (printf "extraArgs cannot have %s, because the chart manages the members and their data" .) }}
 {{- end }}
 {{- end }}
+
+{{- $restore := .Values.restore | default dict }}
+{{- if and $restore.from (not $restore.revision) }}
+{{- fail "restore.from needs restore.revision, so that all members restore the same moment: see etcdctl backup list" }}
+{{- end }}
+{{- if and $restore.revision (not $restore.from) }}
+{{- fail "restore.revision needs restore.from" }}
+{{- end }}
+{{- $restoreClaim := "" }}
+{{- if eq (toString $restore.from) "volume" }}
+{{- $restoreClaim = $restore.claim | default (print $name "-backup") }}
+{{- $modes := dig "spec" "accessModes" list (lookup "v1" "PersistentVolumeClaim" .Release.Namespace $restoreClaim) }}
+{{- if and (gt $count 1) $modes (not (or (has "ReadWriteMany" $modes) (has "ReadOnlyMany" $modes))) }}
+{{- fail (printf "only one node can mount %s: copy the backup to the members as restore.tar.gz instead" $restoreClaim) }}
+{{- end }}
+{{- end }}
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:
@@ -32,20 +48,9 @@ spec:
       labels: {{ include "netcd.selector" . }}
       annotations: {{ toJson .Values.podAnnotations }}
     spec:
-      automountServiceAccountToken: false
-      # A Service with the name etcd would set variables that look like flags.
-      enableServiceLinks: false
-      securityContext: {{- toYaml .Values.podSecurityContext | nindent 8 }}
-      {{- with .Values.image.pullSecrets }}
-      imagePullSecrets:
-      {{- range . }}
-      - name: {{ quote . }}
-      {{- end }}
-      {{- end }}
-      {{- range $key, $value := pick .Values "priorityClassName" "nodeSelector" "tolerations" }}
-      {{- with $value }}
-      {{ $key }}: {{ toJson . }}
-      {{- end }}
+      {{- include "netcd.pod" . }}
+      {{- with and $restore.from $restore.serviceAccountName }}
+      serviceAccountName: {{ quote . }}
       {{- end }}
       affinity:
         podAntiAffinity:
@@ -65,7 +70,7 @@ spec:
           {{- end }}
       containers:
       - name: etcd
-        image: {{ .Values.image.repository }}:{{ .Values.image.tag | default (print .Chart.AppVersion "-shell") }}
+        image: {{ include "netcd.image" . }}
         imagePullPolicy: {{ .Values.image.pullPolicy }}
         command:
         - sh
@@ -98,9 +103,20 @@ spec:
         - {name: MEMBERS, value: {{ join " " $pods }}}
         - {name: DOMAIN, value: {{ include "netcd.domain" . }}}
         - {name: ETCDCTL_ENDPOINTS, value: "https://127.0.0.1:2379"}
-        - {name: ETCDCTL_CACERT, value: /etc/netcd/client/ca.crt}
-        - {name: ETCDCTL_CERT, value: /etc/netcd/client/tls.crt}
-        - {name: ETCDCTL_KEY, value: /etc/netcd/client/tls.key}
+        {{- include "netcd.client.env" . }}
+        {{- with $restore.from }}
+        - {name: RESTORE_FROM, value: {{ ternary "/var/backups/backup" . (eq . "volume") | quote }}}
+        - {name: RESTORE_REVISION, value: "{{ int64 $restore.revision }}"}
+        {{- with $restore.timeline }}
+        - {name: RESTORE_TIMELINE, value: "{{ int . }}"}
+        {{- end }}
+        {{- if $restore.identitySecret }}
+        - {name: RESTORE_IDENTITY, value: /etc/netcd/identity/key}
+        {{- end }}
+        {{- with $restore.s3Secret }}
+        envFrom: [{secretRef: {name: {{ quote . }}}}]
+        {{- end }}
+        {{- end }}
         ports:
         - {name: client, containerPort: 2379}
         - {name: peer, containerPort: 2380}
@@ -120,18 +136,26 @@ spec:
           periodSeconds: 2
           timeoutSeconds: 5
         resources: {{- toYaml .Values.resources | nindent 10 }}
-        terminationMessagePolicy: FallbackToLogsOnError
-        securityContext:
-          allowPrivilegeEscalation: false
-          readOnlyRootFilesystem: true
-          capabilities: {drop: [ALL]}
+        {{- include "netcd.container" . }}
         volumeMounts:
         - {name: data, mountPath: /var/lib/etcd}
         - {name: tmp, mountPath: /tmp}
         {{- range prepend $roles "start" }}
         - {name: {{ . }}, mountPath: /etc/netcd/{{ . }}, readOnly: true}
         {{- end }}
+        {{- if $restoreClaim }}
+        - {name: backup, mountPath: /var/backups, readOnly: true}
+        {{- end }}
+        {{- if and $restore.from $restore.identitySecret }}
+        - {name: identity, mountPath: /etc/netcd/identity, readOnly: true}
+        {{- end }}
       volumes:
+      {{- with $restoreClaim }}
+      - {name: backup, persistentVolumeClaim: {claimName: {{ quote . }}, readOnly: true}}
+      {{- end }}
+      {{- with and $restore.from $restore.identitySecret }}
+      - {name: identity, secret: {secretName: {{ quote . }}, defaultMode: 0440}}
+      {{- end }}
       - {name: tmp, emptyDir: {}}
       - {name: start, configMap: {name: {{ $name }}-start}}
       {{- range $roles }}

@@ -4,6 +4,23 @@
 {{- end }}
 {{- $name := include "netcd.name" . }}
 {{- $job := print .Release.Namespace "/" $name }}
+{{- $hasBackup := (.Values.backup | default dict).enabled }}
+
+{{- if and .Values.monitoring.podMonitor $hasBackup }}
+---
+apiVersion: monitoring.coreos.com/v1
+kind: PodMonitor
+metadata:
+  name: {{ $name }}-backup
+  {{- include "netcd.monitoring.metadata" . }}
+spec:
+  selector:
+    matchLabels: {{ include "netcd.backup.selector" . }}
+  podMetricsEndpoints:
+  - port: metrics
+    relabelings:
+    - {action: replace, targetLabel: job, replacement: {{ print $job "-backup" | quote }}}
+{{- end }}
 
 {{- if .Values.monitoring.podMonitor }}
 ---
@@ -31,7 +48,15 @@ metadata:
   name: {{ $name }}
   {{- include "netcd.monitoring.metadata" . }}
 spec:
-  {{- .Files.Get "files/rules.yaml" | replace `job=~".*etcd.*"` (printf "job=%q" $job) | trim | nindent 2 }}
+  {{- $rules := .Files.Get "files/rules.yaml" }}
+  {{- if $hasBackup }}
+  {{- /* The chart knows that there is a backup, so it need not have been seen before. */}}
+  {{- $rules = regexReplaceAllLiteral `expr: count by \(job\) \(last_over_time.*\n.*` $rules `expr: absent(up{job=~".*etcd.*-backup"})` }}
+  {{- else }}
+  {{- $rules = splitList "- name: netcd-backup" $rules | first }}
+  {{- end }}
+  {{- $rules = replace `,job!~".*-backup"` "" $rules | replace `job=~".*etcd.*"` (printf "job=%q" $job) }}
+  {{- replace `job=~".*etcd.*-backup"` (printf "job=%q" (print $job "-backup")) $rules | trim | nindent 2 }}
 {{- end }}
 
 {{- if .Values.monitoring.dashboard }}

@@ -15,12 +15,17 @@ public sealed class ChartTests(BuiltImages images, ImagePlane plane)
             + "nodeSelector.disk=ssd,tolerations[0].operator=Exists,priorityClassName=high,podAnnotations.a=b,"
             + "tls.extraNames={store.example},monitoring.dashboard=true,monitoring.labels.team=x,compactionRetention=0";
         const string Operators = "--set=monitoring.rules=true,monitoring.podMonitor=true,tls.source=cert-manager,tls.issuerRef.name=ca";
+        const string Backup = "--set=backup.enabled=true,backup.to=s3://a/b,backup.s3Secret=s3,backup.serviceAccountName=a,"
+            + "restore.from=s3://a/b,restore.revision=2000000001,restore.timeline=2,restore.s3Secret=s3,restore.serviceAccountName=a";
         await plane.StartAsync(images);
         _ = (await plane.HelmAsync("lint", "--strict", plane.Chart)).Success;
-        _ = (await plane.HelmAsync("lint", "--strict", plane.Chart, Values, Operators)).Success;
-        var manifests = (await plane.HelmAsync("template", "store", plane.Chart, Values)).Success;
+        _ = (await plane.HelmAsync("lint", "--strict", plane.Chart, Values, Operators, Backup)).Success;
+        var manifests = (await plane.HelmAsync("template", "store", plane.Chart, Values, Backup)).Success;
         var result = await plane.Kubectl.RunAsync(manifests, ["create", "--filename=-", "--dry-run=server", "--validate=strict"]);
         Assert.Contains("statefulset.apps/store-netcd created", result.Success, StringComparison.Ordinal);
+        Assert.Contains("deployment.apps/store-netcd-backup created", result.Success, StringComparison.Ordinal);
+        Assert.Contains("{name: RESTORE_REVISION, value: \"2000000001\"}", manifests, StringComparison.Ordinal);
+        Assert.Equal(3, manifests.Split("envFrom: [{secretRef: {name: \"s3\"}}]").Length);
     }
 
     [KubernetesFact]
@@ -40,6 +45,8 @@ public sealed class ChartTests(BuiltImages images, ImagePlane plane)
             ("replicas=3",                "'replicas' not allowed"),
             ("tls.source=cert-manager",   "needs tls.issuerRef.name"),
             ("extraArgs={--wal-dir=/a}",  "extraArgs cannot have --wal-dir"),
+            ("restore.from=s3://a",       "restore.from needs restore.revision"),
+            ("restore.from=volume,restore.revision=2,restore.claim=data-netcd-0", "only one node can mount data-netcd-0"),
         })
         {
             var result = await plane.HelmAsync("install", "netcd", plane.Chart, $"--set={value}");

@@ -9,7 +9,7 @@ using Xunit.Sdk;
 namespace Netcd.Conformance.Packages.Chart;
 
 /// <summary>
-/// Does a kubelet's work for one pod of a StatefulSet. Image, command, user, environment, volumes and probes all come
+/// Does a kubelet's work for one pod of the chart. Image, command, user, environment, volumes and probes all come
 /// from the objects in the API server.
 /// </summary>
 internal sealed class MemberPod : IAsyncDisposable
@@ -20,7 +20,12 @@ internal sealed class MemberPod : IAsyncDisposable
     private readonly string[] _command;
     private Component? _process;
 
-    public MemberPod(BuiltImages images, ControlPlaneHost host, string name, JsonNode pod)
+    /// <param name="images">The images.</param>
+    /// <param name="host">The pod's network, which this object closes.</param>
+    /// <param name="name">The pod's name.</param>
+    /// <param name="pod">The pod's specification.</param>
+    /// <param name="claim">The folder behind a PersistentVolumeClaim that the specification names.</param>
+    public MemberPod(BuiltImages images, ControlPlaneHost host, string name, JsonNode pod, string claim)
     {
         (Host, Name, _pod) = (host, name, pod);
         _container = new Container(images, $"{Spec["image"]}".Split(':')[1]) { UserId = $"{pod["securityContext"]!["runAsUser"]}" };
@@ -35,7 +40,9 @@ internal sealed class MemberPod : IAsyncDisposable
         foreach (var mount in Spec["volumeMounts"]!.AsArray())
         {
             var folder = Directory.CreateDirectory(VolumeOf($"{mount!["name"]}")).FullName;
-            _container.Mount(folder, $"{mount["mountPath"]}", isWritable: mount["readOnly"] is null);
+            var isClaim = pod["volumes"]!.AsArray()
+                .Any(volume => $"{volume!["name"]}" == $"{mount["name"]}" && volume["persistentVolumeClaim"] is not null);
+            _container.Mount(isClaim ? claim : folder, $"{mount["mountPath"]}", isWritable: mount["readOnly"] is null);
         }
 
         _container.Mount("/etc/hosts", "/etc/hosts");
@@ -55,7 +62,7 @@ internal sealed class MemberPod : IAsyncDisposable
     /// <param name="objects">The Secrets and ConfigMaps of the namespace.</param>
     public async Task FillVolumesAsync(JsonArray objects)
     {
-        foreach (var volume in _pod["volumes"]!.AsArray().Where(volume => volume!["emptyDir"] is null))
+        foreach (var volume in _pod["volumes"]!.AsArray().Where(volume => (volume!["secret"] ?? volume["configMap"]) is not null))
         {
             var source = volume!["secret"] ?? volume["configMap"]!;
             var found = objects.Single(one => $"{one!["metadata"]!["name"]}" == $"{source["secretName"] ?? source["name"]}");

@@ -1,3 +1,4 @@
+using System.Text.Json.Nodes;
 using Netcd.Conformance.Infrastructure;
 using Netcd.Conformance.Kubernetes;
 using Netcd.Conformance.Packages.Images;
@@ -18,33 +19,47 @@ internal sealed class MemberPods(ImagePlane plane, string space) : IAsyncDisposa
 
     public MemberPod this[int number] => All[number];
 
-    public async Task CreateAsync(BuiltImages images)
+    /// <summary>The pod of the Deployment "netcd-backup"; null if none was asked for.</summary>
+    public MemberPod? Backup { get; private set; }
+
+    /// <summary>The folder of the backup's volume.</summary>
+    public string Claim => plane.PathOf($"claim-{space}");
+
+    private string Bridge => $"pods{_network}";
+
+    private string Subnet => $"10.244.{_network}";
+
+    public async Task CreateAsync(BuiltImages images, bool withBackup = false)
     {
         var set = (await plane.GetAsync(space, "statefulset/netcd"))["spec"]!;
-        var (bridge, subnet) = ($"pods{_network}", $"10.244.{_network}");
-        await plane.Host.RunAsync("sh", "-ec", $"ip link add {bridge} up type bridge; ip addr add {subnet}.1/24 dev {bridge}");
+        await plane.Host.RunAsync("sh", "-ec", $"ip link add {Bridge} up type bridge; ip addr add {Subnet}.1/24 dev {Bridge}");
+        await plane.Host.RunAsync("install", "-d", "-m", "2775", "-g", $"{set["template"]!["spec"]!["securityContext"]!["fsGroup"]}", Claim);
         for (var number = 0; number < (int)set["replicas"]!; number++)
         {
-            var host = await ControlPlaneHost.CreateAsync(plane.PathOf("etc"), 1);
-            All.Add(new MemberPod(images, host, $"netcd-{number}", set["template"]!["spec"]!));
-            await host.RunAsync("sh", "-ec", $"""
-                ip link add pod up type veth peer name {bridge}x{number} netns {plane.ProcessId}
-                ip addr add {subnet}.{number + 2}/24 dev pod
-                """);
-            await plane.Host.RunAsync("ip", "link", "set", $"{bridge}x{number}", "up", "master", bridge);
+            await AddAsync(images, $"netcd-{number}", number, set, All.Add);
         }
 
+        if (withBackup)
+        {
+            var deployment = (await plane.GetAsync(space, "deployment/netcd-backup"))["spec"]!;
+            await AddAsync(images, "netcd-backup", All.Count, deployment, pod => Backup = pod);
+        }
+
+        // Earlier pods of the namespace had other addresses.
+        await File.WriteAllLinesAsync(
+            plane.PathOf("etc/hosts"),
+            (await File.ReadAllLinesAsync(plane.PathOf("etc/hosts"))).Where(line => !line.EndsWith($".{space}.svc", StringComparison.Ordinal)));
         await File.AppendAllLinesAsync(
             plane.PathOf("etc/hosts"),
             All.Select((pod, number) =>
-                $"{subnet}.{number + 2} {pod.Name}.{set["serviceName"]}.{space}.svc.cluster.local {pod.Name} netcd.{space}.svc"));
+                $"{Subnet}.{number + 2} {pod.Name}.{set["serviceName"]}.{space}.svc.cluster.local {pod.Name} netcd.{space}.svc"));
         await FillVolumesAsync();
     }
 
     public async Task FillVolumesAsync()
     {
         var objects = (await plane.GetAsync(space, "secrets,configmaps"))["items"]!.AsArray();
-        foreach (var pod in All)
+        foreach (var pod in All.Append(Backup).OfType<MemberPod>())
         {
             await pod.FillVolumesAsync(objects);
         }
@@ -71,9 +86,20 @@ internal sealed class MemberPods(ImagePlane plane, string space) : IAsyncDisposa
 
     public async ValueTask DisposeAsync()
     {
-        foreach (var pod in All)
+        foreach (var pod in All.Append(Backup).OfType<MemberPod>())
         {
             await pod.DisposeAsync();
         }
+    }
+
+    private async Task AddAsync(BuiltImages images, string name, int number, JsonNode owner, Action<MemberPod> keep)
+    {
+        var host = await ControlPlaneHost.CreateAsync(plane.PathOf("etc"), 1);
+        keep(new MemberPod(images, host, name, owner["template"]!["spec"]!, Claim));
+        await host.RunAsync("sh", "-ec", $"""
+            ip link add pod up type veth peer name {Bridge}x{number} netns {plane.ProcessId}
+            ip addr add {Subnet}.{number + 2}/24 dev pod
+            """);
+        await plane.Host.RunAsync("ip", "link", "set", $"{Bridge}x{number}", "up", "master", Bridge);
     }
 }

@@ -40,6 +40,11 @@ tests:
   - {series: 'netcd_certificate_expiry_timestamp_seconds{job="etcd-week-ends"}', values: "86400+0x30"}
   - {series: 'netcd_certificate_start_timestamp_seconds{job="etcd-week-lasts"}', values: "-604800+0x30"}
   - {series: 'netcd_certificate_expiry_timestamp_seconds{job="etcd-week-lasts"}', values: "259200+0x30"}
+  - {series: 'up{job="etcd-good-backup"}', values: "1+0x30"}
+  - {series: 'netcd_backup_restorable_timestamp_seconds{job="etcd-good-backup"}', values: "0+60x30"}
+  - {series: 'netcd_backup_restorable_timestamp_seconds{job="etcd-slow-backup"}', values: "0+60x10 600+0x19"}
+  - {series: 'up{job="etcd-dead-backup"}', values: "0+0x30"}
+  - {series: 'up{job="etcd-gone-backup"}', values: "1+0x10"}
   promql_expr_test:
   - expr: max by (job, alertname) (ALERTS{alertstate="firing"})
     eval_time: 30m
@@ -59,8 +64,11 @@ tests:
     - {labels: '{job="etcd-files",alertname="NetcdFewFileDescriptors"}', value: 1}
     - {labels: '{job="etcd-year-ends",alertname="NetcdCertificateExpires"}', value: 1}
     - {labels: '{job="etcd-week-ends",alertname="NetcdCertificateExpires"}', value: 1}
+    - {labels: '{job="etcd-slow-backup",alertname="NetcdBackupBehind"}', value: 1}
+    - {labels: '{job="etcd-dead-backup",alertname="NetcdBackupDown"}', value: 1}
+    - {labels: '{job="etcd-gone-backup",alertname="NetcdBackupAbsent"}', value: 1}
   # All series have ended by then.
-  - expr: max by (job, alertname) (ALERTS{alertstate="firing"})
+  - expr: max by (job, alertname) (ALERTS{alertstate="firing",job!~".*-backup"})
     eval_time: 1h
     exp_samples:
     - {labels: '{alertname="NetcdAbsent"}', value: 1}
