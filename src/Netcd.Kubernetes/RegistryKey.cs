@@ -15,6 +15,12 @@ public static class RegistryKey
         ("controllers", "replicationcontrollers"),
         ("ingress", "ingresses"),
         ("podsecuritypolicy", "podsecuritypolicies"),
+
+        // OpenShift's, below its second prefix.
+        ("oauth/accesstokens", "oauthaccesstokens"),
+        ("oauth/authorizetokens", "oauthauthorizetokens"),
+        ("oauth/clientauthorizations", "oauthclientauthorizations"),
+        ("oauth/clients", "oauthclients"),
     ];
 
     /// <summary>

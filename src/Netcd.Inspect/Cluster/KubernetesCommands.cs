@@ -1,4 +1,5 @@
 using Netcd.CommandLine;
+using Netcd.Inspect.Cluster.Checking;
 using Netcd.Inspect.Cluster.Commands;
 using Netcd.Inspect.Cluster.Helm;
 using Netcd.Inspect.Reading;
@@ -32,6 +33,7 @@ public static class KubernetesCommands
             PlaceListCommand.Create(open),
             ObjectDiffCommand.Create(open, second),
             ObjectTopCommand.Create(open),
+            ClusterCheckCommand.Create(open, time),
             SecretAuditCommand.Create(open),
             HelmCommand.Create(open),
             DecodeCommand.Create(),

@@ -3,6 +3,7 @@ using Netcd.Base.GoSyntax;
 using Netcd.CommandLine;
 using Netcd.CommandLine.Output;
 using Netcd.Inspect.Output;
+using Netcd.Inspect.Past;
 using Netcd.Inspect.Reading;
 
 namespace Netcd.Inspect.Keys;
@@ -12,6 +13,7 @@ public static class DuCommand
 {
     private const int RowsMax = 1000;
     private const string Depth = "depth";
+    private const string History = "history";
 
     private const string Description = """
         Shows how much space keys take up, by folder: keys whose names have the same beginning up to a '/'.
@@ -20,6 +22,9 @@ public static class DuCommand
         BYTES is the size of the keys and their current values, and SHARE is their share of the database.
         The database also contains older revisions and free space.
         REVISIONS is the number of writes since each key was created.
+
+        --history also reads the changes since the last compaction. It counts the values that were replaced or deleted,
+        and the deletions. For objects of Kubernetes it names the writers, by the latest entry in managedFields.
         """;
 
     private static readonly string[] Titles = ["prefix", "keys", "bytes", "revisions", "share", "largest key"];
@@ -34,6 +39,7 @@ public static class DuCommand
             Run = invocation => RunAsync(invocation, open),
         };
         command.Flags.Int(Depth, 1, "levels of folders below the prefix to show; 0 shows only the total");
+        command.Flags.Bool(History, false, "count old revisions and deletions too, and name who writes");
         return command;
     }
 
@@ -50,6 +56,12 @@ public static class DuCommand
         {
             var report = Report.Create(invocation);
             var state = await reader.GetStateAsync(cancellation);
+            if (invocation.Bool(History))
+            {
+                await new PastReport(prefix, (int)depth, RowsMax).PrintAsync(report, reader, state, cancellation);
+                return;
+            }
+
             var sizes = new FolderSizes(prefix, (int)depth, RowsMax);
             await foreach (var key in reader.ReadKeysAsync(
                 KeySpan.Prefix(prefix), state.Revision, withValues: true, cancellation))

@@ -30,7 +30,7 @@ internal sealed class FolderSizes(ReadOnlyMemory<byte> prefix, int depth, int ro
 
     public void Add(StoredKey key)
     {
-        var length = FolderLength(key.Key.Span);
+        var length = FolderLength(key.Key.Span, _prefixBytes, depth);
         while (_open.TryPeek(out var last) && !key.Key.Span[..length].StartsWith(last.Path.Span))
         {
             Close(_open.Pop());
@@ -58,11 +58,13 @@ internal sealed class FolderSizes(ReadOnlyMemory<byte> prefix, int depth, int ro
             .OrderByDescending(row => row.Bytes).ThenBy(row => row.Path, PathOrder.Instance)];
     }
 
-    // Returns the length of the folder's path, which ends with the last separator within the depth. A key without such
-    // a separator is in the prefix itself.
-    private int FolderLength(ReadOnlySpan<byte> key)
+    /// <summary>
+    /// Returns the length of the folder's path, which ends with the last separator within the depth. A key without such
+    /// a separator is in the prefix itself.
+    /// </summary>
+    public static int FolderLength(ReadOnlySpan<byte> key, int prefixBytes, int depth)
     {
-        var length = _prefixBytes;
+        var length = prefixBytes;
 
         // After a prefix such as "/registry", or without a prefix, a separator only begins the next name.
         var position = length < key.Length && key[length] == Separator ? length + 1 : length;

@@ -13,7 +13,8 @@ namespace Netcd.Offline.Continuous;
 /// of the span, whatever the cluster has compacted. Changes come from the segments. For keys, the database of a
 /// revision is built in a temporary file.
 /// </summary>
-public sealed class BackupReader(OfflineTools tools, BackupArchive archive, RestorePoint point) : IStoreReader
+public sealed class BackupReader(OfflineTools tools, BackupArchive archive, RestorePoint point)
+    : IStoreReader, IRawStore
 {
     // Each database with the last revision in it.
     private readonly List<(long Last, IDiskFile File, FileReader Reader)> _built = [];
@@ -86,6 +87,8 @@ public sealed class BackupReader(OfflineTools tools, BackupArchive archive, Rest
         return await ReadingAsync(() => BuildAsync(wanted, cancellation));
     }
 
+    public IEnumerable<RawFile> RawFiles(CancellationToken cancellation) => BackupRawFiles.Of(archive, cancellation);
+
     public async ValueTask DisposeAsync()
     {
         foreach (var (_, file, reader) in _built)
@@ -120,7 +123,7 @@ public sealed class BackupReader(OfflineTools tools, BackupArchive archive, Rest
         }
     }
 
-    private static async Task<T> ReadingAsync<T>(Func<Task<T>> read)
+    internal static async Task<T> ReadingAsync<T>(Func<Task<T>> read)
     {
         try
         {

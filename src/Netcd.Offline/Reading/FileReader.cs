@@ -15,7 +15,7 @@ namespace Netcd.Offline.Reading;
 /// changes. The keys are kept in memory, as in a member, and so are the changes that the log adds to the database.
 /// Values are read from the file.
 /// </summary>
-public sealed class FileReader : IStoreReader
+public sealed class FileReader : IStoreReader, IRawStore
 {
     private const int KeysAtOnce = 256;
     private const int BytesAtOnce = 1 << 20;
@@ -71,6 +71,9 @@ public sealed class FileReader : IStoreReader
     public IAsyncEnumerable<KeyChange> ReadChangesAsync(
         KeySpan span, long first, long last, CancellationToken cancellation) =>
         ReadChanges(span, first, last, cancellation).ToAsyncEnumerable();
+
+    /// <inheritdoc/>
+    public IEnumerable<RawFile> RawFiles(CancellationToken cancellation) => _source.RawFiles();
 
     /// <inheritdoc/>
     public ValueTask DisposeAsync()

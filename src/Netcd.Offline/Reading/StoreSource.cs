@@ -1,4 +1,5 @@
 using Netcd.Disk;
+using Netcd.Inspect.Reading;
 using Netcd.Offline.Unpacking;
 using Netcd.Server.Boot;
 using Netcd.Store.Mvcc;
@@ -64,6 +65,25 @@ internal sealed class StoreSource(string path, StoreFileOptions options) : IDisp
         return IsDirectory
             ? StoppedMember.Open(Disk, _path, _walDirectory, options.WithUncommitted, out uncommitted)
             : StoreFile.Open(Disk, _path);
+    }
+
+    /// <summary>Lists the files as they are stored, without the changes in memory.</summary>
+    internal IEnumerable<RawFile> RawFiles()
+    {
+        using var stored = new OverlayDisk();
+        IEnumerable<string> paths = !IsDirectory
+            ? [_path]
+            : new[] { Layout.Snapshots, Layout.Wal }.Distinct(StringComparer.Ordinal)
+                .SelectMany(folder => stored.List(folder).Select(name => $"{folder}/{name}"))
+                .Where(stored.FileExists).Concat(_unpacked.Keys);
+        foreach (var file in paths)
+        {
+            var role = file == Database ? RawFileRole.Database
+                : file.EndsWith(".wal", StringComparison.Ordinal) ? RawFileRole.Log
+                : RawFileRole.Leftover;
+            yield return new RawFile(role, file, () => Task.FromResult<Stream>(new DiskFileStream(
+                stored.Open(_unpacked.GetValueOrDefault(file, file), DiskOpenMode.Read), ownsFile: true)));
+        }
     }
 
     public void Dispose() => Disk.Dispose();

@@ -107,6 +107,7 @@ public sealed class InspectionTests
 
             """);
         await OkAsync("get /app/b/c", "/app/b/c\ntext\n");
+        Assert.Matches("\ntotal +2 +21 B +2 +29 B +1\n", (await RunAsync(url, "du --history /app")).Success);
         await OkAsync("compaction 5", "compacted revision 5\n");
         await OkAsync(
             "history /app/a", "revision 3: version 2, 3 B, older versions are compacted\n  + two\n");

@@ -47,6 +47,7 @@ public sealed partial class ObjectCommandTests(SharedControlPlane shared) : ICla
         differences.AddRange(await CompareAsync(plane, "get", "cm", "texts", Space, "--output=json"));
         differences.AddRange(await CompareAsync(plane, "get", "pods", "--selector=app in (web,store)", "-A", "--output=name"));
         Assert.True(differences.Count == 0, string.Join("\n\n", differences));
+        Assert.Matches("^No problems in [0-9]{3,} objects\n$", (await RunAsync(plane, "check")).Success);
     }
 
     [KubernetesFact]

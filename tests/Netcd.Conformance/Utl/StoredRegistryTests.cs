@@ -18,6 +18,7 @@ public sealed partial class StoredRegistryTests
         ["k8s", "get", "pods", "-A", "--output=wide", Revision],
         ["k8s", "get", "nodes", "--output=yaml", Revision],
         ["k8s", "top", Revision],
+        ["k8s", "check", Revision],
         ["k8s", "audit-secrets", Revision],
 
         // This command reads the newest revision, so it gets a prefix without leases.

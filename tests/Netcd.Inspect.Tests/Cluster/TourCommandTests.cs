@@ -31,6 +31,7 @@ public sealed class TourCommandTests
             """
             Store        fake, revision 12, API server's prefix /registry
             Objects      11 of 7 kinds, ...; the database file has 10 kB
+            Problems     none (1 encrypted, not checked)
             Nodes        n1   Ready   v1.34.3   10.0.0.1
             Namespaces   1: default
             Workloads    1 deployment

@@ -11,13 +11,20 @@ namespace Netcd.Inspect.Cluster.Commands;
 internal static class KubernetesRun
 {
     public static Task RunAsync(
-        Invocation invocation, StoreOpener open, Func<ClusterRegistry, CancellationToken, Task> body)
+        Invocation invocation, StoreOpener open, Func<ClusterRegistry, CancellationToken, Task> body) =>
+        RunAsync(invocation, open, (registry, _, cancellation) => body(registry, cancellation));
+
+    /// <summary>The same for a body that also gets the store's files; null for a running cluster.</summary>
+    public static Task RunAsync(
+        Invocation invocation, StoreOpener open, Func<ClusterRegistry, IRawStore?, CancellationToken, Task> body)
     {
         var kinds = KindsFlag.Read(invocation);
-        return InspectionRun.RunAsync(invocation, open, async (reader, cancellation) =>
+        IStoreReader? store = null;
+        return InspectionRun.RunAsync(
+            invocation, async opened => store = await open(opened), async (reader, cancellation) =>
         {
             await using var decrypting = new DecryptingReader(reader, EncryptionFlag.Read(invocation));
-            await body(await OpenAsync(invocation, decrypting, kinds, cancellation), cancellation);
+            await body(await OpenAsync(invocation, decrypting, kinds, cancellation), store as IRawStore, cancellation);
             decrypting.RequireAllDecrypted();
         });
     }

@@ -52,12 +52,13 @@ internal static class ObjectDiffCommand
             ? []
             : await ResourceRequest.ReadAsync(registry, invocation, cancellation);
         var (added, changed, deleted) = (0L, 0L, 0L);
-        foreach (var (span, names) in Select(registry, requests, space))
+        var parts = await RegistryPrefix.AllAsync(invocation, registry, cancellation);
+        foreach (var (prefix, span, names) in Select(parts, requests, space))
         {
             await foreach (var pair in stores.CompareAsync(span, cancellation))
             {
                 var key = Encoding.UTF8.GetString(pair.Key.Span);
-                if (!RegistryKey.TryParse(key, registry.Prefix, out var place)
+                if (!RegistryKey.TryParse(key, prefix, out var place)
                     || (space.Length > 0 && place.Namespace != space)
                     || (names.Count > 0 && !names.Contains(place.Name)))
                 {
@@ -82,12 +83,13 @@ internal static class ObjectDiffCommand
     }
 
     // Returns the keys of each resource once, with the names that were requested for it.
-    private static IEnumerable<(KeySpan Span, HashSet<string> Names)> Select(
-        ClusterRegistry registry, IReadOnlyList<ResourceRequest> requests, string space) =>
+    private static IEnumerable<(string Prefix, KeySpan Span, HashSet<string> Names)> Select(
+        IReadOnlyList<ClusterRegistry> parts, IReadOnlyList<ResourceRequest> requests, string space) =>
         requests.Count == 0
-            ? [(registry.Everything, [])]
+            ? parts.Select(part => (part.Prefix, part.Everything, new HashSet<string>(StringComparer.Ordinal)))
             : requests.GroupBy(request => request.Resource.Place, StringComparer.Ordinal).Select(group => (
-                registry.SpanOf(group.First().Resource, space),
+                parts[0].Prefix,
+                parts[0].SpanOf(group.First().Resource, space),
                 group.SelectMany(request => request.Names).ToHashSet(StringComparer.Ordinal)));
 
     private static void Print(

@@ -29,8 +29,19 @@ internal static class PlaceListCommand
     private static async Task ListResourcesAsync(
         Invocation invocation, ClusterRegistry registry, CancellationToken cancellation)
     {
-        // Keys are read in order, so the objects of a resource follow each other.
         var output = new RowOutput(invocation, "resource", "objects", "prefix");
+        foreach (var part in await RegistryPrefix.AllAsync(invocation, registry, cancellation))
+        {
+            await AddResourcesAsync(output, part, cancellation);
+        }
+
+        output.End();
+    }
+
+    private static async Task AddResourcesAsync(
+        RowOutput output, ClusterRegistry registry, CancellationToken cancellation)
+    {
+        // Keys are read in order, so the objects of a resource follow each other.
         var (place, name, count) = ("", "", 0L);
         await foreach (var key in registry.Reader.ReadKeysAsync(
             registry.Everything, registry.Revision, withValues: false, cancellation))
@@ -50,8 +61,6 @@ internal static class PlaceListCommand
         {
             output.Add(name, count, place);
         }
-
-        output.End();
     }
 
     // Returns the resource's name, and the key up to the namespace or the object's name.

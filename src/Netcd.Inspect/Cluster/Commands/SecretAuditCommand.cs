@@ -1,6 +1,7 @@
 using System.Text.Json.Nodes;
 using Netcd.CommandLine;
 using Netcd.CommandLine.Output;
+using Netcd.Inspect.Cluster.Audit;
 using Netcd.Inspect.Cluster.Helm;
 using Netcd.Inspect.Cluster.Objects;
 using Netcd.Inspect.Cluster.Output;
@@ -23,6 +24,9 @@ internal static class SecretAuditCommand
         Lists secrets, including tokens, and config maps, and shows how the API server stored each: in plain text, or
         encrypted with a provider and key. Anybody who has the database or a backup can read plain text.
         Their entries are listed by name. The values are shown only with --show-values.
+
+        It also finds earlier values in plain text: in older revisions, and with etcdutl in unused pages, in a member's
+        log, and in all files of a continuous backup. Config maps count there only if some are encrypted.
         """;
 
     public static Command Create(StoreOpener open)
@@ -32,7 +36,8 @@ internal static class SecretAuditCommand
             Description = Description,
             Arguments = ArgumentRule.None,
             Run = invocation => KubernetesRun.RunAsync(
-                invocation, open, (registry, cancellation) => RunAsync(invocation, registry, cancellation)),
+                invocation, open, (registry, files, cancellation) =>
+                    RunAsync(invocation, registry, files, cancellation)),
         };
         command.Flags.Bool(ValuesFlag, false, "print the values too");
         KubernetesFlags.AddOptionalNamespace(command.Flags);
@@ -42,11 +47,13 @@ internal static class SecretAuditCommand
     }
 
     private static async Task RunAsync(
-        Invocation invocation, ClusterRegistry registry, CancellationToken cancellation)
+        Invocation invocation, ClusterRegistry registry, IRawStore? files, CancellationToken cancellation)
     {
         var space = KubernetesFlags.ReadNamespace(invocation);
         var output = new RowOutput(invocation, "namespace", "name", "type", "stored", "entries");
         var summaries = new List<string>();
+        var copies = new OlderCopies(
+            registry, space, content => Entries(content, invocation.Bool(ValuesFlag)).Select(entry => $"{entry}"));
         var isEmpty = true;
         foreach (var (word, name) in Resources)
         {
@@ -63,6 +70,8 @@ internal static class SecretAuditCommand
                     output.Add(
                         item.Namespace, resource.NameOf(item.Name), content["type"].Text, form,
                         Entries(content, invocation.Bool(ValuesFlag)));
+                    copies.AddCurrent(item.Stored);
+                    copies.WithConfigMaps |= word == "configmaps" && stored?.Encryption is not null;
                     all++;
                     isEmpty = false;
                     plain += stored is { Encryption: null } ? 1 : 0;
@@ -80,11 +89,33 @@ internal static class SecretAuditCommand
                 $"no Kubernetes objects found in {registry.Reader.Name}: there is no key below {registry.Prefix}/");
         }
 
+        await copies.SearchHistoryAsync(cancellation);
+        if (files is not null)
+        {
+            using var progress = new ProgressBar(invocation.Console, TimeProvider.System, TimeSpan.FromSeconds(1));
+            await copies.SearchFilesAsync(files, progress, cancellation);
+        }
+
+        Print(invocation.Console, output, copies, string.Join(", ", summaries));
+    }
+
+    private static void Print(ProgramConsole console, RowOutput output, OlderCopies copies, string summary)
+    {
+        foreach (var copy in copies.Found)
+        {
+            output.Add(
+                copy.Namespace, $"{(copy.IsSecret ? "secret" : "configmap")}/{copy.Name}", copy.Type,
+                $"{PlainText} in {copy.PlaceText}", new JsonArray([.. copy.Entries.Select(entry => (JsonNode?)entry)]));
+        }
+
         output.End();
+        var findings = AuditNotes.Findings(copies);
         if (output.IsTable)
         {
-            invocation.Console.WriteLine($"\nIn plain text: {string.Join(", ", summaries)}");
+            console.WriteLine(string.Join('\n', findings.Prepend($"\nIn plain text: {summary}")));
         }
+
+        console.WriteErrorLine(string.Join('\n', (output.IsTable ? [] : findings).Concat(AuditNotes.Limits(copies))));
     }
 
     private static JsonArray Entries(ObjectPart content, bool hasValues)

@@ -1,4 +1,5 @@
 using Netcd.CommandLine;
+using Netcd.Inspect.Cluster.Checking;
 using Netcd.Inspect.Cluster.Output;
 using Netcd.Inspect.Cluster.Registry;
 using Netcd.Inspect.Cluster.Tour;
@@ -15,7 +16,9 @@ internal static class TourCommand
         {
             Arguments = ArgumentRule.None,
             Run = invocation => KubernetesRun.RunAsync(
-                invocation, open, (registry, cancellation) => RunAsync(invocation, registry, time, cancellation)),
+                invocation,
+                open,
+                (registry, files, cancellation) => RunAsync(invocation, registry, files is null, time, cancellation)),
         };
         KubernetesFlags.AddRevision(command.Flags);
         RowOutput.AddFormatTo(command);
@@ -23,19 +26,36 @@ internal static class TourCommand
     }
 
     private static async Task RunAsync(
-        Invocation invocation, ClusterRegistry registry, TimeProvider time, CancellationToken cancellation)
+        Invocation invocation, ClusterRegistry registry, bool isLive, TimeProvider time, CancellationToken cancellation)
     {
         var output = new DocumentOutput(invocation);
         var state = await registry.Reader.GetStateAsync(cancellation);
-        var revision = registry.Revision > 0 ? registry.Revision : state.Revision;
-        var summary = new TourSummary(registry.Prefix, registry.Kinds);
-        await foreach (var key in registry.Reader.ReadKeysAsync(
-            registry.Everything, revision, withValues: true, cancellation))
+        var parts = await RegistryPrefix.AllAsync(invocation, registry, cancellation);
+        var check = new ClusterCheck(parts[0], time.GetUtcNow(), static _ => { });
+        var summary = new TourSummary(registry.Prefix, registry.Kinds)
         {
-            summary.Add(key);
+            Check = check,
+            Second = parts is [_, var second] ? (second.Prefix, new KindTotals(second.Prefix)) : null,
+        };
+        foreach (var part in parts)
+        {
+            await foreach (var key in part.Reader.ReadKeysAsync(
+                part.Everything, part.Revision, withValues: true, cancellation))
+            {
+                await check.AddAsync(part, key, space: "", cancellation);
+                if (part == parts[0])
+                {
+                    summary.Add(key);
+                }
+                else
+                {
+                    summary.Second?.Totals.Add(key);
+                }
+            }
         }
 
-        var (store, shown) = (registry.Reader.Name, state with { Revision = revision });
+        check.End(isLive && registry.Revision == 0, ClusterCheck.UsualPatience);
+        var (store, shown) = (registry.Reader.Name, state with { Revision = parts[0].Revision });
         if (output.IsTable)
         {
             new TourPage(invocation.Console, time.GetUtcNow()).Print(store, registry.Prefix, shown, summary);

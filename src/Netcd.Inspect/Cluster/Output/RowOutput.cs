@@ -11,7 +11,7 @@ namespace Netcd.Inspect.Cluster.Output;
 /// </summary>
 internal sealed class RowOutput
 {
-    /// <summary>The name of columns that contain sizes. Tables show them in the largest fitting unit.</summary>
+    /// <summary>How the names of columns with sizes end. Tables show them in the largest fitting unit.</summary>
     public const string Bytes = "bytes";
 
     private readonly ProgramConsole _console;
@@ -25,14 +25,14 @@ internal sealed class RowOutput
         _console = invocation.Console;
         _format = ObjectFormats.Read(invocation, ObjectFormat.Table, ObjectFormat.Yaml, ObjectFormat.Json);
         _columns = columns;
-        _table = new StreamedTable(_console, [.. columns.Select(column => column.ToUpperInvariant())]);
+        _table = new StreamedTable(_console, [.. columns.Select(Head)]);
     }
 
     public bool IsTable => _format == ObjectFormat.Table;
 
     public static void AddFormatTo(Command command) => ObjectFormats.AddTo(command.Flags, "table, yaml or json");
 
-    /// <param name="cells">A text, a number or a list of texts for each column.</param>
+    /// <param name="cells">A text, a number, a list of texts, or counts by name for each column.</param>
     public void Add(params JsonNode?[] cells)
     {
         if (IsTable)
@@ -61,6 +61,10 @@ internal sealed class RowOutput
         }
     }
 
+    // "oldBytes" becomes OLD-BYTES.
+    private static string Head(string column) =>
+        string.Concat(column.Select(letter => char.IsUpper(letter) ? $"-{letter}" : $"{letter}")).ToUpperInvariant();
+
     private string Json(JsonNode?[] cells)
     {
         var row = new GoJsonWriter().BeginObject();
@@ -76,6 +80,10 @@ internal sealed class RowOutput
                 }
 
                 row.EndArray();
+            }
+            else if (cell is JsonObject counts)
+            {
+                row.Raw(counts.ToJsonString());
             }
             else if (cell?.GetValueKind() == JsonValueKind.Number)
             {
@@ -93,7 +101,9 @@ internal sealed class RowOutput
     private static string Text(JsonNode? cell, string column) => cell switch
     {
         JsonArray items => string.Join(", ", items.Select(item => $"{item}")),
-        JsonValue when column == Bytes && cell.GetValueKind() == JsonValueKind.Number =>
+        JsonObject counts => string.Join(", ", counts.Select(count => $"{count.Key} ({count.Value})")),
+        JsonValue when column.EndsWith(Bytes, StringComparison.OrdinalIgnoreCase)
+            && cell.GetValueKind() == JsonValueKind.Number =>
             HumanBytes.Format((ulong)(long)cell),
         _ => $"{cell}",
     };

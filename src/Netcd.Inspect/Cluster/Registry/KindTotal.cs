@@ -11,13 +11,9 @@ internal sealed class KindTotal(string name)
     /// <summary>The bytes of all keys and values, without earlier revisions.</summary>
     public long Bytes { get; private set; }
 
-    /// <summary>The number of writes since the objects were created.</summary>
-    public long Writes { get; private set; }
-
-    public void Add(long bytes, long writes)
+    public void Add(long bytes)
     {
         Objects++;
         Bytes += bytes;
-        Writes += writes;
     }
 }

@@ -13,8 +13,6 @@ internal sealed class KindTotals(string prefix)
 
     public IReadOnlyCollection<KindTotal> All => _totals.Values;
 
-    public static long BytesOf(StoredKey key) => key.Key.Length + key.Value.Length;
-
     /// <summary>
     /// Adds a key. Returns the resource, namespace and name in it, or null if it is not the key of an object.
     /// </summary>
@@ -31,12 +29,12 @@ internal sealed class KindTotals(string prefix)
             total = _totals.TryGetValue(name, out var others) ? others : _totals[name] = new KindTotal(name);
         }
 
-        total.Add(BytesOf(key), key.Version);
+        total.Add(key.Key.Length + key.Value.Length);
         return place;
     }
 
     /// <summary>Returns the resource, namespace and name in a key, or null if it is not the key of an object.</summary>
-    public RegistryPlace? PlaceOf(StoredKey key) =>
+    private RegistryPlace? PlaceOf(StoredKey key) =>
         RegistryKey.TryParse(Encoding.UTF8.GetString(key.Key.Span), prefix, out var place) ? place : null;
 
     public static string NameOf(RegistryPlace place) =>

@@ -1,4 +1,6 @@
 using System.Text;
+using Netcd.CommandLine;
+using Netcd.Inspect.Cluster.Commands;
 using Netcd.Inspect.Reading;
 
 namespace Netcd.Inspect.Cluster.Registry;
@@ -7,6 +9,11 @@ namespace Netcd.Inspect.Cluster.Registry;
 internal static class RegistryPrefix
 {
     public const string Usual = "/registry";
+
+    // OpenShift keeps the objects of Kubernetes below the first prefix, and those of its own API servers below the
+    // second.
+    private const string FirstOfOpenShift = "/kubernetes.io";
+    private const string SecondOfOpenShift = "/openshift.io";
 
     // Other users of the store may have many top-level folders.
     private const int FoldersMax = 100;
@@ -52,6 +59,21 @@ internal static class RegistryPrefix
         throw new StoreReadException(
             $"no Kubernetes objects found in {reader.Name}: there is no key below {Usual}/. "
             + "If the API server has another --etcd-prefix, give it with --prefix.");
+    }
+
+    /// <summary>
+    /// Returns the registry, and then OpenShift's second one unless the user has named a prefix. All are at the same
+    /// fixed revision.
+    /// </summary>
+    public static async Task<IReadOnlyList<ClusterRegistry>> AllAsync(
+        Invocation invocation, ClusterRegistry registry, CancellationToken cancellation)
+    {
+        var reader = registry.Reader;
+        var revision = registry.Revision > 0 ? registry.Revision : (await reader.GetStateAsync(cancellation)).Revision;
+        var first = new ClusterRegistry(reader, registry.Prefix, registry.Kinds, revision);
+        return registry.Prefix == FirstOfOpenShift && !invocation.Changed(KubernetesFlags.Prefix)
+            ? [first, new ClusterRegistry(reader, SecondOfOpenShift, registry.Kinds, revision)]
+            : [first];
     }
 
     private static async Task<string?> FirstAsync(

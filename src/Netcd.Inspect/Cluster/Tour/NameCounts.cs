@@ -15,10 +15,10 @@ internal sealed class NameCounts(int namesMax = 10_000)
 
     public long this[string name] => _counts.GetValueOrDefault(name);
 
-    public void Add(string name)
+    public void Add(string name, long count = 1)
     {
         var counted = _counts.Count < namesMax || _counts.ContainsKey(name) ? name : Others;
-        _counts[counted] = _counts.GetValueOrDefault(counted) + 1;
+        _counts[counted] = _counts.GetValueOrDefault(counted) + count;
     }
 
     /// <summary>The names with their counts, most frequent first.</summary>

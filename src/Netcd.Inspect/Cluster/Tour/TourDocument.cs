@@ -1,5 +1,7 @@
 using System.Text.Json.Nodes;
+using Netcd.Inspect.Cluster.Checking;
 using Netcd.Inspect.Cluster.Output;
+using Netcd.Inspect.Cluster.Registry;
 using Netcd.Inspect.Reading;
 
 namespace Netcd.Inspect.Cluster.Tour;
@@ -13,8 +15,11 @@ internal static class TourDocument
         ["prefix"] = prefix,
         ["revision"] = state.Revision,
         ["databaseBytes"] = state.DatabaseBytes,
-        ["resources"] = new JsonObject(summary.Totals.All.Select(kind =>
-            Member(kind.Name, new JsonObject { ["objects"] = kind.Objects, ["bytes"] = kind.Bytes }))),
+        ["resources"] = Resources(summary.Totals),
+        ["secondPrefix"] = summary.Second is { } second
+            ? new JsonObject { ["prefix"] = second.Prefix, ["resources"] = Resources(second.Totals) }
+            : null,
+        ["problems"] = new JsonObject(ObjectProblem.Kinds.Select(kind => Member(kind, summary.Check.CountOf(kind)))),
         ["nodes"] = Rows(summary.Nodes, "name", "status", "version", "address"),
         ["namespaces"] = Rows(summary.Namespaces, "name"),
         ["services"] = Rows(summary.Services, "name", "type", "clusterIP", "ports"),
@@ -34,6 +39,9 @@ internal static class TourDocument
     };
 
     private static KeyValuePair<string, JsonNode?> Member(string name, JsonNode? value) => new(name, value);
+
+    private static JsonObject Resources(KindTotals totals) => new(totals.All.Select(kind =>
+        Member(kind.Name, new JsonObject { ["objects"] = kind.Objects, ["bytes"] = kind.Bytes })));
 
     private static JsonObject Counts(NameCounts counts) => new(counts.Sorted.Select(one => Member(one.Key, one.Value)));
 

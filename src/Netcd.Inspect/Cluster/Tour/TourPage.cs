@@ -1,6 +1,7 @@
 using Netcd.Base.GoSyntax;
 using Netcd.CommandLine;
 using Netcd.CommandLine.Output;
+using Netcd.Inspect.Cluster.Checking;
 using Netcd.Inspect.Cluster.Objects;
 using Netcd.Inspect.Cluster.Registry;
 using Netcd.Inspect.Reading;
@@ -25,6 +26,17 @@ internal sealed class TourPage(ProgramConsole console, DateTimeOffset now)
             "Objects",
             $"{totals.Sum(kind => kind.Objects)} of {totals.Count} kinds, {Size(totals.Sum(kind => kind.Bytes))}"
             + (state.DatabaseBytes > 0 ? $"; the database file has {Size(state.DatabaseBytes)}" : ""));
+        if (summary.Second is { Totals.All: { Count: > 0 } own } second)
+        {
+            var most = own.OrderByDescending(kind => kind.Objects).Take(KindsShownMax);
+            Line(
+                "OpenShift",
+                $"{own.Sum(kind => kind.Objects)} more of {own.Count} kinds below {second.Prefix}, "
+                + $"{Size(own.Sum(kind => kind.Bytes))}: "
+                + string.Join(", ", most.Select(kind => $"{kind.Objects} {kind.Name}")));
+        }
+
+        Line("Problems", ProblemText(summary.Check));
         Lines("Nodes", summary.Nodes);
         Line("Namespaces", $"{summary.Namespaces.Count}: {Names(summary.Namespaces)}");
         Line("Workloads", WorkloadText(totals));
@@ -71,6 +83,10 @@ internal sealed class TourPage(ProgramConsole console, DateTimeOffset now)
         return $"{(isOfNames ? counts.Names : counts.Total)}: {string.Join(", ", shown)}"
             + (hidden > 0 ? $" and {hidden} more" : "");
     }
+
+    private static string ProblemText(ClusterCheck check) =>
+        (check.HasProblems ? $"{check.Summary}; k8s check lists them" : "none")
+        + (check.Encrypted > 0 ? $" ({check.Encrypted} encrypted, not checked)" : "");
 
     private static string SecretText(TourSummary summary)
     {

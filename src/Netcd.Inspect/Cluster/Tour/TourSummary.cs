@@ -1,3 +1,4 @@
+using Netcd.Inspect.Cluster.Checking;
 using Netcd.Inspect.Cluster.Columns;
 using Netcd.Inspect.Cluster.Objects;
 using Netcd.Inspect.Cluster.Registry;
@@ -14,6 +15,12 @@ internal sealed class TourSummary(string prefix, KindTable kinds)
     private long _oldestRevision = long.MaxValue;
 
     public KindTotals Totals { get; } = new(prefix);
+
+    /// <summary>The check of the same objects.</summary>
+    public required ClusterCheck Check { get; init; }
+
+    /// <summary>The objects below OpenShift's second prefix; null in other clusters.</summary>
+    public (string Prefix, KindTotals Totals)? Second { get; init; }
 
     public LineList Nodes { get; } = new();
 

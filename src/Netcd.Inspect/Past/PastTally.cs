@@ -1,0 +1,111 @@
+using System.Runtime.CompilerServices;
+using System.Runtime.InteropServices;
+using Netcd.Inspect.Reading;
+using Netcd.Kubernetes;
+using Netcd.Kubernetes.Traces;
+
+namespace Netcd.Inspect.Past;
+
+/// <summary>
+/// Sums up all stored revisions by the group of their key. Changes do not come in key order, so each group needs a row
+/// until the end. If there are too many, it keeps the groups with certain hashes, and reads again for the others.
+/// </summary>
+/// <param name="reader">The store.</param>
+/// <param name="kinds">Describes the objects whose writers are counted.</param>
+/// <param name="groupOf">Returns the name of a key's group; null to leave the key out.</param>
+/// <param name="rowsMax">The most rows in memory. A row has about 300 bytes.</param>
+internal sealed class PastTally(
+    IStoreReader reader, KindTable kinds, Func<StoredKey, string?> groupOf, int rowsMax = 200_000)
+{
+    private const int HashBits = 32;
+
+    private readonly Dictionary<string, PastRow> _rows = new(StringComparer.Ordinal);
+    private readonly Stack<Share> _later = new();
+    private Share _share;
+
+    /// <summary>Returns one exact row for each group, in any order.</summary>
+    /// <param name="spans">The keys to read. The spans must not overlap.</param>
+    /// <param name="state">The store's state, with the revision that counts as current.</param>
+    /// <param name="cancellation">Stops reading.</param>
+    public async IAsyncEnumerable<PastRow> CountAsync(
+        IReadOnlyList<KeySpan> spans, StoreSummary state, [EnumeratorCancellation] CancellationToken cancellation)
+    {
+        _later.Push(new Share(Bits: 0, Value: 0));
+        while (_later.TryPop(out _share))
+        {
+            foreach (var span in spans)
+            {
+                await ReadAsync(span, state, cancellation);
+            }
+
+            // A running cluster skips the changes that it has compacted in the meantime.
+            if ((await reader.GetStateAsync(cancellation)).CompactRevision != state.CompactRevision)
+            {
+                throw new StoreReadException("revisions were compacted while they were read: run the command again");
+            }
+
+            foreach (var row in _rows.Values)
+            {
+                yield return row;
+            }
+
+            _rows.Clear();
+        }
+    }
+
+    private async Task ReadAsync(KeySpan span, StoreSummary state, CancellationToken cancellation)
+    {
+        await foreach (var key in reader.ReadKeysAsync(span, state.Revision, withValues: true, cancellation))
+        {
+            RowOf(key)?.AddCurrent(key);
+        }
+
+        if (state.CompactRevision > 0)
+        {
+            await foreach (var key in reader.ReadKeysAsync(span, state.CompactRevision, withValues: true, cancellation))
+            {
+                RowOf(key)?.AddStored(key, isDeletion: false, writer: null);
+            }
+        }
+
+        await foreach (var change in reader.ReadChangesAsync(
+            span, state.CompactRevision + 1, state.Revision, cancellation))
+        {
+            RowOf(change.Key)?.AddStored(change.Key, change.IsDeletion, WriterName.Of(change.Key.Readable, kinds));
+        }
+    }
+
+    private PastRow? RowOf(StoredKey key)
+    {
+        if (groupOf(key) is not { } name || !_share.Has(name))
+        {
+            return null;
+        }
+
+        if (_rows.TryGetValue(name, out var row))
+        {
+            return row;
+        }
+
+        row = _rows[name] = new PastRow(name);
+        while (_rows.Count > rowsMax && _share.Bits < HashBits)
+        {
+            _later.Push(new Share(_share.Bits + 1, _share.Value | (1L << _share.Bits)));
+            _share = _share with { Bits = _share.Bits + 1 };
+            foreach (var other in _rows.Keys.Where(other => !_share.Has(other)).ToList())
+            {
+                _rows.Remove(other);
+            }
+        }
+
+        return row;
+    }
+
+    /// <summary>The groups whose hashes have a value in their lowest bits.</summary>
+    [StructLayout(LayoutKind.Auto)]
+    private readonly record struct Share(int Bits, long Value)
+    {
+        public bool Has(string name) =>
+            Bits == 0 || (name.GetHashCode(StringComparison.Ordinal) & ((1L << Bits) - 1)) == Value;
+    }
+}

@@ -1,0 +1,50 @@
+using System.Text;
+using Netcd.Base;
+using Netcd.Inspect.Past;
+using Netcd.Inspect.Reading;
+using Netcd.Kubernetes;
+
+namespace Netcd.Inspect.Tests.Past;
+
+public sealed class PastTallyTests
+{
+    [Theory]
+    [InlineData(1000, 0)]
+    [InlineData(1000, 120)]
+    [InlineData(3, 0)]
+    [InlineData(3, 120)]
+    public async Task Rows_equal_a_list_of_all_records_however_few_fit_into_memory(int rowsMax, int compacted)
+    {
+        var store = new FakeStore();
+        var random = new Prng(7);
+        Dictionary<string, List<int?>> records = [];
+        for (var revision = 2; revision < 200; revision++)
+        {
+            // A record is the size of a value, or null for a deletion.
+            var key = $"k{random.Next(20):D2}";
+            records.TryAdd(key, []);
+            int? size = records[key] is [.., not null] && random.Next(3) == 0 ? null : random.Next(50);
+            _ = size is null ? store.Delete(key) : store.Put(key, new byte[size.Value]);
+            records[key] = revision > compacted ? [.. records[key], size] : size is null ? [] : [size];
+        }
+
+        var expected = records.Where(one => one.Value.Count > 0).Select(one =>
+        {
+            var old = one.Value[^1] is null ? one.Value : one.Value[..^1];
+            return (one.Key, (long)(one.Value[^1] + 3 ?? 0), (long)old.Count(size => size is not null),
+                (long)old.Sum(size => 3 + (size ?? 0)), (long)old.Count(size => size is null));
+        });
+        var tally = new PastTally(store.Compact(compacted), KindTable.BuiltIn, key => Encoding.UTF8.GetString(key.Key.Span), rowsMax);
+        var rows = await tally.CountAsync([KeySpan.All], await store.GetStateAsync(default), default).ToListAsync();
+        Assert.Equal(expected.Order(), rows.Select(row => (row.Name, row.Bytes, row.OldRevisions, row.OldBytes, row.Deleted)).Order());
+    }
+
+    [Fact]
+    public async Task A_compaction_in_the_meantime_is_an_error()
+    {
+        var store = new FakeStore().Put("a", "1").Put("a", "2");
+        var state = await store.GetStateAsync(default);
+        var tally = new PastTally(store.Compact(3), KindTable.BuiltIn, _ => "");
+        await Assert.ThrowsAsync<StoreReadException>(async () => await tally.CountAsync([KeySpan.All], state, default).ToListAsync());
+    }
+}
