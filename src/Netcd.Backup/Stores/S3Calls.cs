@@ -1,9 +1,11 @@
+using System.Diagnostics.CodeAnalysis;
 using System.Net;
 using System.Net.Sockets;
 using System.Xml;
 using Amazon;
 using Amazon.Runtime;
 using Amazon.S3;
+using Amazon.SecurityToken;
 
 namespace Netcd.Backup.Stores;
 
@@ -69,6 +71,9 @@ internal sealed class S3Calls(string location) : IDisposable
         }
     }
 
+    // To assume a role, the SDK creates these types by name. A native program has them only if they are named here.
+    [DynamicDependency(DynamicallyAccessedMemberTypes.PublicConstructors, typeof(AmazonSecurityTokenServiceClient))]
+    [DynamicDependency(DynamicallyAccessedMemberTypes.PublicConstructors, typeof(AmazonSecurityTokenServiceConfig))]
     private static AmazonS3Client CreateClient()
     {
         // Many other S3 servers reject the newer checksums. The files have their own.

@@ -1,3 +1,4 @@
+using Google.Protobuf;
 using Netcd.Conformance.Cluster;
 using Netcd.Conformance.Infrastructure;
 using Netcd.Proto.EtcdServer;
@@ -156,6 +157,34 @@ public sealed class TimelineTests
         var missing = await (place with { Location = "s3://no-such-bucket/x" }).CtlAsync("backup", "list");
         Assert.Equal(1, missing.ExitCode);
         Assert.Contains("s3://no-such-bucket/x", missing.Error, StringComparison.Ordinal);
+    }
+
+    /// <summary>A part has 64 MiB, and random values do not get shorter.</summary>
+    [S3Fact]
+    public async Task A_snapshot_that_needs_several_parts_goes_to_S3_and_back()
+    {
+        using var directory = new TemporaryDirectory();
+        await using var s3 = new S3Server();
+        await s3.StartAsync();
+        var place = new BackupPlace($"s3://{S3Server.Bucket}/a b+ü/", s3.Environment);
+        await using var server = await EtcdServer.StartAsync(ServerKind.Netcd, directory.File("data"));
+        using var client = new V3Client(server.ClientUrl);
+        var (random, value) = (new Random(1), new byte[1 << 20]);
+        for (var i = 0; i < 68; i++)
+        {
+            random.NextBytes(value);
+            await client.PutAsync(new PutRequest { Key = ByteString.CopyFromUtf8($"k{i}"), Value = ByteString.CopyFrom(value) });
+        }
+
+        Assert.NotEmpty((await place.OnceAsync(server.ClientUrl)).Success);
+        Assert.NotEmpty((await place.UtlAsync("restore", "--bump-revision=0", $"--data-dir={directory.File("restored")}")).Success);
+        var state = RestoredState.Read(directory.File("restored"));
+        Assert.Equal(68, state.Keys.Count);
+        Assert.Equal(ByteString.CopyFrom(value), state.Keys.Single(static key => key.Version == 1 && key.ModRevision == 69).Value);
+        var refused = await (place with { Environment = new(s3.Environment, StringComparer.Ordinal) { ["AWS_SECRET_ACCESS_KEY"] = "wrong" } })
+            .OnceAsync(server.ClientUrl);
+        Assert.Equal(1, refused.ExitCode);
+        Assert.Contains("SignatureDoesNotMatch", refused.Error, StringComparison.Ordinal);
     }
 
     private static async Task PutAsync(string url, string value, int count)
