@@ -23,7 +23,7 @@ public sealed class ReleaseScriptTests
         chmod +x "$2/dotnet"
         git init -q "$2/origin"
         cd "$1"
-        cp -r --parents package publish tools/version packaging/sbom packaging/THIRD-PARTY.md "$2/origin"
+        cp -r --parents package publish tools/version packaging/sbom packaging/THIRD-PARTY.md Directory.Packages.props "$2/origin"
         cd "$2/origin"
         for kind in debian nuget; do
           mkdir packaging/$kind
