@@ -15,14 +15,14 @@ public sealed class LeaseLedger
     private readonly ClusterMoment _moment;
     private readonly DateTimeOffset _saved;
     private readonly HashSet<long> _held = [];
-    private readonly HashSet<long> _usedLater = [];
+    private readonly Dictionary<long, long> _usedLater = [];
     private readonly Dictionary<long, long> _ttls = [];
     private readonly List<LeaseChange> _open = [];
     private DateTimeOffset? _time;
 
     public LeaseLedger(RestorePoint point, SnapshotName snapshot, IEnumerable<GrantedLease> saved)
     {
-        (_moment, _saved, _time) = (point.ClusterMoment, snapshot.Time, point.Time);
+        (_moment, _saved, _time) = (point.Moment, snapshot.Time, point.Time);
         foreach (var lease in saved)
         {
             _held.Add(lease.Id);
@@ -34,7 +34,7 @@ public sealed class LeaseLedger
     public void Reached(RevisionStart start) => _time ??= start.IsLate ? null : start.Time;
 
     /// <summary>Notes that a write after the moment uses a lease.</summary>
-    public void UsedLater(long id) => _usedLater.Add(id);
+    public void UsedLater(long id, long revision) => _usedLater.TryAdd(id, revision);
 
     public void Add(GrantedLease lease) => _ttls.TryAdd(lease.Id, lease.TtlSeconds);
 
@@ -80,8 +80,11 @@ public sealed class LeaseLedger
 
             // A lease that had keys and has none is most likely the reason why they are gone.
             _held.ExceptWith(
-                [.. RevokedBy(change).Where(id => !_usedLater.Contains(id) && (isNearer || used.Contains(id)))]);
-            _held.UnionWith(change.Granted.Select(static lease => lease.Id).Where(id => isNearer || used.Contains(id)));
+                [.. RevokedBy(change).Where(id => !_usedLater.ContainsKey(id) && (isNearer || used.Contains(id)))]);
+
+            // A lease is most likely granted just before its first key.
+            _held.UnionWith(change.Granted.Select(static lease => lease.Id).Where(id => used.Contains(id)
+                || (isNearer && _usedLater.GetValueOrDefault(id, long.MaxValue) > change.Until.Revision)));
         }
 
         _open.Clear();

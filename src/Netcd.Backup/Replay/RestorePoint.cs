@@ -10,7 +10,7 @@ namespace Netcd.Backup.Replay;
 /// <param name="Warning">Tells the user if this may not be the moment that was meant.</param>
 public sealed record RestorePoint(RestorableSpan Span, long Revision, DateTimeOffset? Time, string? Warning = null)
 {
-    public ClusterMoment ClusterMoment => new(Revision, Time ?? DateTimeOffset.MinValue);
+    public ClusterMoment Moment => new(Revision, Time ?? DateTimeOffset.MinValue);
 
     /// <summary>The snapshots from which the moment can be reached, newest first.</summary>
     public IEnumerable<SnapshotName> Snapshots =>

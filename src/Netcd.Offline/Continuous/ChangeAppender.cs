@@ -70,7 +70,7 @@ internal sealed class ChangeAppender(BboltDatabase database, long saved, long la
     {
         if (reader.Start.Revision > last)
         {
-            leases.UsedLater(lease);
+            leases.UsedLater(lease, reader.Start.Revision);
             return;
         }
 

@@ -19,6 +19,8 @@ public sealed class LeaseLedgerTests
     [InlineData(15,      11.5,  "1",  "",      "1",   "12")]
     [InlineData(15,      10.5,  "3",  "3",     "",    "13")]
     [InlineData(15,      10.5,  "3",  "",      "",    "1")]
+    [InlineData(15,      11.5,  "",   "",      "2",   "")]
+    [InlineData(19,      11.5,  "",   "",      "2",   "2")]
     public void Keys_decide_first_and_then_the_nearer_list(
         long revision, double second, string used, string attached, string later, string expected)
     {
@@ -29,7 +31,7 @@ public sealed class LeaseLedgerTests
             var ledger = new LeaseLedger(point, snapshot, [new GrantedLease(1, 100)]);
             ledger.Add(new GrantedLease(3, 300));
             ledger.Reached(new RevisionStart(revision, At(second), At(second)));
-            Ids(later).ToList().ForEach(ledger.UsedLater);
+            Ids(later).ToList().ForEach(id => ledger.UsedLater(id, revision + 3));
             ledger.Add(new LeaseChange(new(10, At(10)), new(20, At(12)), isComplete, [new(2, 200)], isComplete ? [] : [1]));
             Assert.Equal(Ids(expected).Select(static id => new GrantedLease(id, id * 100)), ledger.Resolve(Ids(used), Ids(attached)));
         }

@@ -27,7 +27,7 @@ internal sealed class BackupOutput(Report report)
         }
     }
 
-    public void BackupVerdict(BackupCatalog catalog, BackupVerdict verdict)
+    public void Verdict(BackupCatalog catalog, BackupVerdict verdict)
     {
         if (!report.IsText)
         {

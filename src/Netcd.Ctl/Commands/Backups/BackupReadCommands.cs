@@ -33,7 +33,7 @@ internal static class BackupReadCommands
                 Run = invocation => RunAsync(invocation, async (output, tools, archive, cancellation) =>
                 {
                     var verdict = await new BackupVerifier(tools, archive).RunAsync(cancellation);
-                    output.BackupVerdict(archive.Catalog, verdict);
+                    output.Verdict(archive.Catalog, verdict);
                     if (verdict.Problems.Count > 0 || verdict.Spans.Count == 0)
                     {
                         throw new ExitException(ExitCodes.Error);
