@@ -34,7 +34,7 @@ public static class ReadableYaml
         }
 
         var note = content.Stored?.Encryption is { } label
-            ? $"# encrypted by {label.Provider} {label.Version} with the key {VisibleText.Of(label.KeyName)}\n"
+            ? VisibleText.Of($"# encrypted by {label.Provider} {label.Version} with the key {label.KeyName}") + "\n"
             : "";
         return note + Of(content.IsText ? content.Text() : ValueContent.Hexadecimal(value.Span));
     }

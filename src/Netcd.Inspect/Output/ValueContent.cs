@@ -37,7 +37,7 @@ public sealed class ValueContent
     {
         null => IsText ? "" : "binary, ",
         { Encryption: not null } => "encrypted, ",
-        { Kind.Length: > 0 } => $"{Stored.Kind}, ",
+        { Kind.Length: > 0 } => $"{VisibleText.Of(Stored.Kind)}, ",
         _ => "",
     };
 

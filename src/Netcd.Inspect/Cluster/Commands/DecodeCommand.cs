@@ -72,7 +72,7 @@ internal static class DecodeCommand
 
         using var json = new StringWriter();
         JsonText.Write(stored.Content, json);
-        console.Write(json.ToString());
+        console.WriteJson(json.ToString());
         return Task.CompletedTask;
     }
 

@@ -107,6 +107,11 @@ internal static class ObjectGetCommand
             output.End();
         }
 
+        if (shown == 0 && requests is [{ Resource.Columns: null } only])
+        {
+            await MentionNamesakesAsync(registry, invocation.Console, only.Resource, cancellation);
+        }
+
         Report(invocation.Console, missing, unreadable);
         if (shown == 0 && format is not (ObjectFormat.Yaml or ObjectFormat.Json))
         {
@@ -149,7 +154,9 @@ internal static class ObjectGetCommand
             }
             else
             {
-                missing.Add($"Error from server (NotFound): {resource.FullName} {GoText.Quote(name)} not found");
+                missing.Add(
+                    $"Error from server (NotFound): {VisibleText.Of(resource.FullName)} {GoText.Quote(name)} "
+                    + "not found");
             }
         }
     }
@@ -187,6 +194,15 @@ internal static class ObjectGetCommand
             && format is ObjectFormat.Yaml or ObjectFormat.Json)
         {
             ServedForm.ConvertToEventsGroup(content, kinds);
+        }
+    }
+
+    private static async Task MentionNamesakesAsync(
+        ClusterRegistry registry, ProgramConsole console, ApiResource resource, CancellationToken cancellation)
+    {
+        foreach (var name in await new ResourceSearch(registry).FindNamesakesAsync(resource, cancellation))
+        {
+            console.WriteErrorLine($"note: a custom resource has the same name: {VisibleText.Of(name)}");
         }
     }
 

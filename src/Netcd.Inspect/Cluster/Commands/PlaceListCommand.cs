@@ -30,23 +30,28 @@ internal static class PlaceListCommand
         Invocation invocation, ClusterRegistry registry, CancellationToken cancellation)
     {
         var output = new RowOutput(invocation, "resource", "objects", "prefix");
+        var space = KubernetesFlags.ReadNamespace(invocation);
         foreach (var part in await RegistryPrefix.AllAsync(invocation, registry, cancellation))
         {
-            await AddResourcesAsync(output, part, cancellation);
+            await AddResourcesAsync(output, part, space, cancellation);
         }
 
         output.End();
     }
 
     private static async Task AddResourcesAsync(
-        RowOutput output, ClusterRegistry registry, CancellationToken cancellation)
+        RowOutput output, ClusterRegistry registry, string space, CancellationToken cancellation)
     {
         // Keys are read in order, so the objects of a resource follow each other.
         var (place, name, count) = ("", "", 0L);
         await foreach (var key in registry.Reader.ReadKeysAsync(
             registry.Everything, registry.Revision, withValues: false, cancellation))
         {
-            var (nextName, nextPlace) = PlaceOf(Encoding.UTF8.GetString(key.Key.Span), registry.Prefix);
+            if (PlaceOf(Encoding.UTF8.GetString(key.Key.Span), registry.Prefix, space) is not var (nextName, nextPlace))
+            {
+                continue;
+            }
+
             if (nextPlace != place && count > 0)
             {
                 output.Add(name, count, place);
@@ -63,10 +68,17 @@ internal static class PlaceListCommand
         }
     }
 
-    // Returns the resource's name, and the key up to the namespace or the object's name.
-    private static (string Name, string Place) PlaceOf(string key, string prefix)
+    // Returns the resource's name, and the key up to the namespace or the object's name. If a namespace is wanted, it
+    // returns the key up to the name, or null for keys outside of the namespace.
+    private static (string Name, string Place)? PlaceOf(string key, string prefix, string space)
     {
-        if (!RegistryKey.TryParse(key, prefix, out var place))
+        var isObject = RegistryKey.TryParse(key, prefix, out var place);
+        if (space.Length > 0)
+        {
+            return place.Namespace == space ? (KindTotals.NameOf(place), key[..^place.Name.Length]) : null;
+        }
+
+        if (!isObject)
         {
             var end = key.IndexOf('/', prefix.Length + 1);
             return ("", end < 0 ? key : key[..(end + 1)]);

@@ -27,6 +27,6 @@ internal sealed class DocumentOutput(Invocation invocation)
 
         using var text = new StringWriter();
         JsonText.Write(document, text);
-        invocation.Console.Write(text.ToString());
+        invocation.Console.WriteJson(text.ToString());
     }
 }

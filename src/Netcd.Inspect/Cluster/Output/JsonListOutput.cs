@@ -20,14 +20,14 @@ internal sealed class JsonListOutput(ProgramConsole console, bool isSingle) : Ob
         var text = Text(item.Content);
         if (isSingle)
         {
-            console.Write(text);
+            console.WriteJson(text);
             return;
         }
 
         // Newlines within texts are escaped, so each newline here starts a line of the object.
         const string Indent = "\n        ";
         console.Write(_isBegun ? $",{Indent}" : Head + Indent);
-        console.Write(text.TrimEnd('\n').Replace("\n", Indent, StringComparison.Ordinal));
+        console.WriteJson(text.TrimEnd('\n').Replace("\n", Indent, StringComparison.Ordinal));
         _isBegun = true;
     }
 

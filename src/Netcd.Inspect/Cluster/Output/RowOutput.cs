@@ -43,7 +43,7 @@ internal sealed class RowOutput
 
         if (_format == ObjectFormat.Json)
         {
-            _console.WriteLine(Json(cells));
+            _console.WriteJson(Json(cells) + "\n");
             return;
         }
 

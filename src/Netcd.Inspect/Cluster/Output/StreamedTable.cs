@@ -16,8 +16,9 @@ internal sealed class StreamedTable(ProgramConsole console, IReadOnlyList<string
     private const int Gap = 3;
     private const int WidthMin = 3;
 
-    private readonly int[] _widths = [.. heads.Select(head => hasHeads ? Math.Max(WidthMin, head.Length) : WidthMin)];
-    private List<string[]>? _held = hasHeads ? [[.. heads]] : [];
+    private readonly int[] _widths =
+        [.. heads.Select(head => hasHeads ? Math.Max(WidthMin, TextWidth.Of(OneLine(head))) : WidthMin)];
+    private List<string[]>? _held = hasHeads ? [[.. heads.Select(OneLine)]] : [];
 
     public void Add(IEnumerable<string> cells)
     {

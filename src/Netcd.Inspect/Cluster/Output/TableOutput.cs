@@ -25,6 +25,12 @@ internal sealed class TableOutput(ProgramConsole console, TableOptions options) 
 
         var cells = Cells(item);
         var name = IndexOfName();
+        if (name >= 0 && cells[name].Length == 0)
+        {
+            // The API server's own records have their name only in the key.
+            cells[name] = item.Name;
+        }
+
         if (options.HasTypes && name >= 0)
         {
             cells[name] = item.Resource.NameOf(cells[name]);

@@ -30,6 +30,9 @@ internal sealed record ApiResource
     /// <summary>All versions in the definition of a custom resource; empty for a built-in one.</summary>
     public IReadOnlyList<string> Versions { get; init; } = [];
 
+    /// <summary>Whether only the keys and the first value describe the resource.</summary>
+    public bool IsGuessed { get; init; }
+
     /// <summary>Whether <c>get all</c> includes it, for a custom resource.</summary>
     public bool IsInAll { get; init; }
 
@@ -90,6 +93,11 @@ internal sealed record ApiResource
     /// <summary>Says why an object cannot be one of this resource; null if it can.</summary>
     public string? FindMismatch(StoredObject stored, KindTable kinds)
     {
+        if (IsGuessed)
+        {
+            return null;
+        }
+
         if (stored.Kind != Kind)
         {
             return $"its kind is \"{stored.Kind}\", not \"{Kind}\"";

@@ -11,7 +11,7 @@ namespace Netcd.Inspect.Cluster.Registry;
 /// <summary>The objects that an API server keeps in a store, at one revision.</summary>
 internal sealed class ClusterRegistry(IStoreReader reader, string prefix, KindTable kinds, long revision)
 {
-    private const string DefinitionPlace = "apiextensions.k8s.io/customresourcedefinitions";
+    public const string DefinitionPlace = "apiextensions.k8s.io/customresourcedefinitions";
 
     // The resources of "get all", in kubectl's order.
     private static readonly string[] AllWords =
@@ -51,9 +51,7 @@ internal sealed class ClusterRegistry(IStoreReader reader, string prefix, KindTa
             return [.. AllWords.Select(FindBuiltIn).OfType<ApiResource>(), .. custom.Where(item => item.IsInAll)];
         }
 
-        return FindBuiltIn(word) is { } found
-            ? [found]
-            : [.. (await CustomAsync(cancellation)).Where(item => item.IsNamed(word)).Take(1)];
+        return await new ResourceSearch(this).FindAsync(word, cancellation) is { } found ? [found] : [];
     }
 
     /// <summary>Returns the resources that custom resource definitions add.</summary>
