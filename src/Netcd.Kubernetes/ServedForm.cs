@@ -9,6 +9,9 @@ namespace Netcd.Kubernetes;
 /// </summary>
 public static class ServedForm
 {
+    // A converted object gets no empty fields that are newer than this release, because its clusters refuse them.
+    private const int TargetRelease = 34;
+
     /// <summary>
     /// Converts the content of a sound object in place. If that cannot be done exactly, the version stays as it is.
     /// </summary>
@@ -32,6 +35,16 @@ public static class ServedForm
                 && OldVersions.TargetOf(apiVersion, kind) is { } target:
                 Replace(content, target, kinds, copy => OldVersions.Convert(copy, apiVersion, kind));
                 break;
+        }
+
+        // The claims in a stateful set have their own kind only when they are served.
+        if ((content["apiVersion"].Text(), content["kind"].Text()) is ("apps/v1", "StatefulSet"))
+        {
+            foreach (var claim in content.At("spec", "volumeClaimTemplates").Objects())
+            {
+                claim["apiVersion"] = "v1";
+                claim["kind"] = "PersistentVolumeClaim";
+            }
         }
     }
 
@@ -74,7 +87,7 @@ public static class ServedForm
         {
             convert(copy);
             copy["apiVersion"] = apiVersion;
-            written = ObjectWriter.Write(copy, ValueEncoding.Protobuf, kinds);
+            written = ObjectWriter.Write(copy, ValueEncoding.Protobuf, kinds, TargetRelease);
         }
         catch (ObjectFormatException)
         {

@@ -34,6 +34,9 @@ internal sealed record Envelope(string ApiVersion, string Kind, ReadOnlyMemory<b
                     throw new ProtoException("the object is compressed");
                 case 3:
                     break;
+                case 4:
+                    reader.ReadBytes(wireType);
+                    break;
                 default:
                     reader.Skip(wireType);
                     break;

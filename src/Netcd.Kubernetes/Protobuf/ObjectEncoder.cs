@@ -45,11 +45,12 @@ internal sealed class ObjectEncoder(bool allowsOtherFields, int release)
 
     private void WriteMessage(JsonObject content, SchemaType type, FieldPath path)
     {
-        var isRoot = path == FieldPath.Root;
+        // The claims in a stateful set are served with their kind, which is not stored.
+        var hasType = path == FieldPath.Root || type.Name == "core/v1.PersistentVolumeClaim";
         foreach (var name in content.Select(static member => member.Key))
         {
-            var isInEnvelope = isRoot && name is "apiVersion" or "kind";
-            if (type.Find(name) is null && !isInEnvelope && !allowsOtherFields && !NumberedFields.IsNumber(name))
+            var isType = hasType && name is "apiVersion" or "kind";
+            if (type.Find(name) is null && !isType && !allowsOtherFields && !NumberedFields.IsNumber(name))
             {
                 throw path.Field(name).Invalid("there is no such field");
             }

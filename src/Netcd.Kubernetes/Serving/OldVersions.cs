@@ -134,7 +134,7 @@ internal static class OldVersions
         {
             var exactly = request.Gather(
                 "deviceClassName", "selectors", "allocationMode", "count", "adminAccess", "tolerations", "capacity");
-            request.Put("exactly", request["firstAvailable"] is null ? exactly : null);
+            request.Put("exactly", exactly["deviceClassName"].Text().Length > 0 ? exactly : null);
         }
     }
 }

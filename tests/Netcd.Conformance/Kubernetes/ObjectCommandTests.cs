@@ -13,15 +13,8 @@ public sealed partial class ObjectCommandTests(SharedControlPlane shared) : ICla
 
     private static readonly TimeSpan AgreementLimit = TimeSpan.FromSeconds(30);
 
-    // Secrets are encrypted, component statuses are not stored, and events are stored once for both of their APIs.
-    private static readonly string[] Exceptions = ["secrets", "componentstatuses", "events.events.k8s.io"];
-
-    // Their YAML differs from what is stored. The API server converts definitions of custom resources from an old
-    // version, and adds the phase of a new claim. A CSI node has a status only in newer versions than this one.
-    private static readonly string[] Converted =
-    [
-        "customresourcedefinitions.apiextensions.k8s.io", "persistentvolumeclaims", "csinodes.storage.k8s.io",
-    ];
+    // Secrets are encrypted, and component statuses are not stored.
+    private static readonly string[] Exceptions = ["secrets", "componentstatuses"];
 
     [KubernetesFact]
     public async Task Tables_and_yaml_of_all_resources_equal_those_of_kubectl()
@@ -36,10 +29,7 @@ public sealed partial class ObjectCommandTests(SharedControlPlane shared) : ICla
         foreach (var resource in resources)
         {
             differences.AddRange(await CompareAsync(plane, "get", resource, "--all-namespaces", "--output=wide"));
-            if (!Converted.Contains(resource))
-            {
-                differences.AddRange(await CompareAsync(plane, "get", resource, "--all-namespaces", "--output=yaml"));
-            }
+            differences.AddRange(await CompareAsync(plane, "get", resource, "--all-namespaces", "--output=yaml"));
         }
 
         differences.AddRange(await CompareAsync(plane, "get", "all", "--all-namespaces"));

@@ -47,6 +47,15 @@ public sealed class ResourceSearchTests
     }
 
     [Fact]
+    public async Task Get_finds_a_resource_below_the_second_prefix_of_openshift()
+    {
+        var store = new FakeStore()
+            .PutObject("{apiVersion: v1, kind: Namespace, metadata: {name: default}}", "/kubernetes.io")
+            .Put("/openshift.io/routes/default/r", """{"apiVersion":"route.openshift.io/v1","kind":"Route"}""");
+        Assert.Equal("route/r\n", (await store.RunAsync("get", "routes", "-o=name")).Output);
+    }
+
+    [Fact]
     public async Task Ls_counts_only_the_namespace()
     {
         var store = RegistryStore.Of(

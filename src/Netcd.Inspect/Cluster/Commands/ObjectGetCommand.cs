@@ -55,6 +55,7 @@ internal static class ObjectGetCommand
             ObjectFormat.Table, ObjectFormat.Wide, ObjectFormat.Yaml, ObjectFormat.Json, ObjectFormat.Name);
         var space = KubernetesFlags.ReadNamespace(invocation);
         var selector = ReadSelector(invocation);
+        registry = await ResourceRequest.ChooseRegistryAsync(registry, invocation, cancellation);
         var requests = await ResourceRequest.ReadAsync(registry, invocation, cancellation);
         var options = new TableOptions(
             IsWide: format == ObjectFormat.Wide,

@@ -93,6 +93,7 @@ internal static class PlaceListCommand
     {
         var space = KubernetesFlags.ReadNamespace(invocation);
         var output = new RowOutput(invocation, "key", RowOutput.Bytes, "writes", "revision");
+        registry = await ResourceRequest.ChooseRegistryAsync(registry, invocation, cancellation);
         foreach (var request in await ResourceRequest.ReadAsync(registry, invocation, cancellation))
         {
             await foreach (var item in registry.ReadStoredAsync(request.Resource, space, cancellation))

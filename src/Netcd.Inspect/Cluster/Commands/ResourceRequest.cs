@@ -42,6 +42,29 @@ internal sealed record ResourceRequest(ApiResource Resource, IReadOnlyList<strin
         return requests;
     }
 
+    /// <summary>
+    /// Returns the registry that has the first resource of the arguments. OpenShift has a second one.
+    /// </summary>
+    public static async ValueTask<ClusterRegistry> ChooseRegistryAsync(
+        ClusterRegistry registry, Invocation invocation, CancellationToken cancellation)
+    {
+        var word = invocation.Arguments[0].Split('/', ',')[0];
+        if (registry.Kinds.Find(word) is not null || (await registry.FindAsync(word, cancellation)).Count > 0)
+        {
+            return registry;
+        }
+
+        foreach (var other in await RegistryPrefix.AllAsync(invocation, registry, cancellation))
+        {
+            if ((await other.FindAsync(word, cancellation)).Count > 0)
+            {
+                return other;
+            }
+        }
+
+        return registry;
+    }
+
     private static async ValueTask<IEnumerable<ResourceRequest>> FindAsync(
         ClusterRegistry registry, ProgramConsole console, string word, string[] names, CancellationToken cancellation)
     {
