@@ -151,6 +151,9 @@ internal sealed class ObjectEncoder(bool allowsOtherFields, int release)
                 var content = (value ?? new JsonObject()) as JsonObject ?? throw path.Invalid("must be an object");
                 WriteMessage(content, field.Type!, path);
                 break;
+            case SchemaValue.Time or SchemaValue.MicroTime when allowsOtherFields:
+                SpecialWriter.CheckTime(value, path);
+                break;
             default:
                 SpecialWriter.Write(_output, value, field.Value, path);
                 break;

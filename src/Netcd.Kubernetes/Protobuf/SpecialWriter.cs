@@ -10,6 +10,8 @@ namespace Netcd.Kubernetes.Protobuf;
 /// <summary>Writes the messages that <see cref="SpecialValues"/> reads.</summary>
 internal static class SpecialWriter
 {
+    private const string NoTime = "must be a time such as 2006-01-02T15:04:05Z";
+
     private static readonly string[] TimeFormats = ["yyyy-MM-dd'T'HH:mm:ssK", "yyyy-MM-dd'T'HH:mm:ss.FFFFFFFK"];
 
     /// <summary>Writes the content of the message, without its tag. Null is written as the type's zero value.</summary>
@@ -56,6 +58,26 @@ internal static class SpecialWriter
             ? text
             : throw path.Invalid("must be text; put it in quotes");
 
+    /// <summary>Checks a time that is stored as text. Go needs its zone as <c>Z</c> or <c>+01:00</c>.</summary>
+    public static void CheckTime(JsonNode? value, FieldPath path)
+    {
+        if (value is null)
+        {
+            return;
+        }
+
+        // Go accepts more digits after the point than the framework.
+        var text = TextOf(value, path);
+        var zone = text switch { [.., 'Z'] => 1, [.., '+' or '-', _, _, ':', _, _] => 6, _ => 0 };
+        var local = text[..^zone].Split('.', 2);
+        if (zone == 0 || (local is [_, var digits] && (digits.Length == 0 || !digits.All(char.IsAsciiDigit)))
+            || !DateTimeOffset.TryParseExact(
+                local[0] + text[^zone..], TimeFormats, CultureInfo.InvariantCulture, DateTimeStyles.None, out _))
+        {
+            throw path.Invalid(NoTime);
+        }
+    }
+
     private static void WriteTime(ReverseWriter output, JsonNode? value, SchemaValue type, FieldPath path)
     {
         if (value is null)
@@ -67,7 +89,7 @@ internal static class SpecialWriter
         if (!DateTimeOffset.TryParseExact(
                 text, TimeFormats, CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out var time))
         {
-            throw path.Invalid("must be a time such as 2006-01-02T15:04:05Z");
+            throw path.Invalid(NoTime);
         }
 
         var microseconds = time.Ticks % TimeSpan.TicksPerSecond / TimeSpan.TicksPerMicrosecond;

@@ -82,12 +82,17 @@ public sealed class DamagedObjectTests
         Assert.Equal(isDamaged, (await store.RunAsync("ls", "boats")).Error.Contains("is damaged", StringComparison.Ordinal));
     }
 
-    [Fact]
-    public void Built_in_kinds_in_json_are_checked_against_the_table()
+    [Theory]
+    [InlineData("2026-01-0xT00:00:00Z", true)]
+    [InlineData("2026-01-01T00:00:00", true)]
+    [InlineData("2026-01-01T00:00:00+0000", true)]
+    [InlineData("2026-01-01T00:00:00.123456789-05:30", false)]
+    public void Built_in_kinds_in_json_are_checked_against_the_table(string time, bool isDamaged)
     {
-        var value = """{"apiVersion":"v1","kind":"Pod","metadata":{"creationTimestamp":"2026-01-0xT00:00:00Z"}}"""u8;
-        Assert.StartsWith(
-            "metadata.creationTimestamp: ", ObjectReader.FindDamage(value.ToArray(), KindTable.BuiltIn), StringComparison.Ordinal);
+        var value = $$$"""{"apiVersion":"v1","kind":"Pod","metadata":{"creationTimestamp":"{{{time}}}"}}""";
+        Assert.Equal(
+            isDamaged ? "metadata.creationTimestamp: must be a time such as 2006-01-02T15:04:05Z" : null,
+            ObjectReader.FindDamage(Encoding.UTF8.GetBytes(value), KindTable.BuiltIn));
     }
 
     [Fact]

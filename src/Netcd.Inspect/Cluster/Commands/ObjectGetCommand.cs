@@ -57,13 +57,7 @@ internal static class ObjectGetCommand
         var selector = ReadSelector(invocation);
         registry = await ResourceRequest.ChooseRegistryAsync(registry, invocation, cancellation);
         var requests = await ResourceRequest.ReadAsync(registry, invocation, cancellation);
-        var options = new TableOptions(
-            IsWide: format == ObjectFormat.Wide,
-            HasNamespaces: space.Length == 0,
-            HasLabels: invocation.Bool(LabelsFlag),
-            HasHeads: !invocation.Bool(NoHeadsFlag),
-            HasTypes: requests.DistinctBy(request => request.Resource.FullName).Skip(1).Any(),
-            time.GetUtcNow());
+        var options = ReadTableOptions(invocation, format, requests, time);
         var isSingle = requests is [{ Names.Count: 1 }];
         var output = ObjectOutput.Create(invocation.Console, format, options, isSingle);
         var (shown, unreadable, missing) = (0L, 0L, new List<string>());
@@ -121,6 +115,15 @@ internal static class ObjectGetCommand
                 isInNamespace ? $"No resources found in {space} namespace." : "No resources found");
         }
     }
+
+    private static TableOptions ReadTableOptions(
+        Invocation invocation, ObjectFormat format, IReadOnlyList<ResourceRequest> requests, TimeProvider time) => new(
+            IsWide: format == ObjectFormat.Wide,
+            HasNamespaces: KubernetesFlags.ReadNamespace(invocation).Length == 0,
+            HasLabels: invocation.Bool(LabelsFlag),
+            HasHeads: !invocation.Bool(NoHeadsFlag),
+            HasTypes: requests.DistinctBy(request => request.Resource.FullName).Skip(1).Any(),
+            time.GetUtcNow());
 
     private static async IAsyncEnumerable<RegistryObject> ReadAsync(
         ClusterRegistry registry,
