@@ -69,6 +69,8 @@ public sealed class ClusterCheckTests
     [Theory]
     [InlineData("OpenShift    2 more of 2 kinds below /openshift.io", "tour")]
     [InlineData("\nroutes ", "top")]
+    [InlineData(" routes/r ", "top routes")]
+    [InlineData("+ routes/r -n gone", "diff routes")]
     [InlineData("/openshift.io/oauth/accesstokens/\n", "ls")]
     [InlineData("+ oauthaccesstokens/t\n", "diff")]
     [InlineData("orphaned   gone        routes/r   its namespace does not exist   /openshift.io/routes/gone/r\n\nProblems in 3 objects: 1", "check")]
@@ -77,8 +79,8 @@ public sealed class ClusterCheckTests
         var store = new FakeStore().PutObject(Namespace, "/kubernetes.io")
             .Put("/openshift.io/routes/gone/r", """{"apiVersion":"route.openshift.io/v1","kind":"Route","metadata":{"namespace":"gone"}}""")
             .Put("/openshift.io/oauth/accesstokens/t", "k8s:enc:aescbc:v1:key1:xxxx");
-        Assert.Contains(expected, (await store.RunAsync(command)).Output, StringComparison.Ordinal);
-        Assert.DoesNotContain(expected, (await store.RunAsync(command, "--prefix=/kubernetes.io")).Output, StringComparison.Ordinal);
+        Assert.Contains(expected, (await store.RunAsync(command.Split(' '))).Output, StringComparison.Ordinal);
+        Assert.DoesNotContain(expected, (await store.RunAsync([.. command.Split(' '), "--prefix=/kubernetes.io"])).Output, StringComparison.Ordinal);
     }
 
     private static string Pod(string name, string metadata) =>

@@ -48,6 +48,9 @@ internal static class ObjectDiffCommand
         var output = new RowOutput(invocation, "change", "resource", "namespace", "name", "fields");
         await using var stores = await ComparedStores.OpenAsync(invocation, registry.Reader, second, cancellation);
         var space = KubernetesFlags.ReadNamespace(invocation);
+        registry = invocation.Arguments.Count == 0
+            ? registry
+            : await ResourceRequest.ChooseRegistryAsync(registry, invocation, cancellation);
         var requests = invocation.Arguments.Count == 0
             ? []
             : await ResourceRequest.ReadAsync(registry, invocation, cancellation);

@@ -56,6 +56,9 @@ internal static class ObjectTopCommand
         var showsObjects = invocation.Arguments.Count > 0 || invocation.Bool(ObjectsFlag);
         var output = new RowOutput(
             invocation, showsObjects ? ["namespace", "name", .. Sums] : ["resource", "objects", .. Sums]);
+        registry = invocation.Arguments.Count == 0
+            ? registry
+            : await ResourceRequest.ChooseRegistryAsync(registry, invocation, cancellation);
         var parts = await RegistryPrefix.AllAsync(invocation, registry, cancellation);
         List<KeySpan> spans = invocation.Arguments.Count == 0
             ? [.. parts.Select(static part => part.Everything)]
