@@ -10,23 +10,23 @@ public sealed class OlderReleaseTests
     private static readonly byte[] OldConfigMap =
         "k8s\0\n\u000f\n\u0002v1\u0012\tConfigMap\u0012\u0007\n\u0005\n\u0001az\0\u001a\0\"\0"u8.ToArray();
 
-    [OlderGoldenTheory]
-    [InlineData("1.15")]
-    [InlineData("1.20")]
-    [InlineData("1.24")]
-    [InlineData("1.28")]
-    [InlineData("1.32")]
-    [InlineData("1.35")]
-    public void Golden_objects_are_read_and_written_exactly(string release)
-    {
-        // A WatchEvent is a message between API server and client, and never stored.
-        var objects = GoldenObjects.Older
-            .Where(one => one.Key.StartsWith($"{release}/", StringComparison.Ordinal)
-                && !one.Key.EndsWith(".WatchEvent", StringComparison.Ordinal))
-            .ToList();
-        Assert.InRange(objects.Count, 100, 300);
-        Assert.Empty(objects.Where(one => !IsExact(one.Value)).Select(one => one.Key));
-    }
+    [GoldenFact]
+    public void Golden_objects_of_1_15_are_read_and_written_exactly() => AssertExact("1.15");
+
+    [GoldenFact]
+    public void Golden_objects_of_1_20_are_read_and_written_exactly() => AssertExact("1.20");
+
+    [GoldenFact]
+    public void Golden_objects_of_1_24_are_read_and_written_exactly() => AssertExact("1.24");
+
+    [GoldenFact]
+    public void Golden_objects_of_1_28_are_read_and_written_exactly() => AssertExact("1.28");
+
+    [GoldenFact]
+    public void Golden_objects_of_1_32_are_read_and_written_exactly() => AssertExact("1.32");
+
+    [GoldenFact]
+    public void Golden_objects_of_1_35_are_read_and_written_exactly() => AssertExact("1.35");
 
     [Fact]
     public void An_empty_removed_field_is_hidden()
@@ -61,6 +61,17 @@ public sealed class OlderReleaseTests
                 ObjectWriter.Write(content, ValueEncoding.Protobuf, eager, 20),
                 ObjectWriter.Write(content, ValueEncoding.Protobuf, KindTable.BuiltIn, 20));
         });
+    }
+
+    private static void AssertExact(string release)
+    {
+        // A WatchEvent is a message between API server and client, and never stored.
+        var objects = GoldenObjects.Older
+            .Where(one => one.Key.StartsWith($"{release}/", StringComparison.Ordinal)
+                && !one.Key.EndsWith(".WatchEvent", StringComparison.Ordinal))
+            .ToList();
+        Assert.InRange(objects.Count, 100, 300);
+        Assert.Empty(objects.Where(one => !IsExact(one.Value)).Select(one => one.Key));
     }
 
     private static bool IsExact(GoldenObject golden) =>

@@ -68,20 +68,24 @@ public sealed class ServedFormTests
         Assert.NotEmpty(ObjectWriter.Write(content, apiVersion.StartsWith("example", StringComparison.Ordinal) ? ValueEncoding.Json : ValueEncoding.Protobuf, KindTable.BuiltIn));
     }
 
-    [OlderGoldenTheory]
-    [InlineData("1.15/extensions.v1beta1.DaemonSet", "apps/v1")]
-    [InlineData("1.15/apps.v1beta1.Deployment", "apps/v1")]
-    [InlineData("1.20/autoscaling.v2beta1.HorizontalPodAutoscaler", "autoscaling/v2")]
-    [InlineData("1.20/batch.v1beta1.CronJob", "batch/v1")]
-    [InlineData("1.24/discovery.k8s.io.v1beta1.EndpointSlice", "discovery.k8s.io/v1")]
-    [InlineData("1.28/flowcontrol.apiserver.k8s.io.v1beta2.PriorityLevelConfiguration", "flowcontrol.apiserver.k8s.io/v1")]
-    [InlineData("1.32/resource.k8s.io.v1beta1.ResourceSlice", "resource.k8s.io/v1")]
-    [InlineData("1.32/resource.k8s.io.v1beta1.ResourceClaimTemplate", "resource.k8s.io/v1")]
-    public void All_fields_of_a_golden_object_find_their_place(string name, string apiVersion)
+    [GoldenFact]
+    public void All_fields_of_golden_objects_find_their_place()
     {
-        var content = ObjectReader.Read(GoldenObjects.Older[name].Stored, KindTable.BuiltIn)!.Content!;
-        ServedForm.Convert(content, KindTable.BuiltIn);
-        Assert.Equal(apiVersion, (string?)content["apiVersion"]);
+        AssertConverted("1.15/extensions.v1beta1.DaemonSet", "apps/v1");
+        AssertConverted("1.15/apps.v1beta1.Deployment", "apps/v1");
+        AssertConverted("1.20/autoscaling.v2beta1.HorizontalPodAutoscaler", "autoscaling/v2");
+        AssertConverted("1.20/batch.v1beta1.CronJob", "batch/v1");
+        AssertConverted("1.24/discovery.k8s.io.v1beta1.EndpointSlice", "discovery.k8s.io/v1");
+        AssertConverted("1.28/flowcontrol.apiserver.k8s.io.v1beta2.PriorityLevelConfiguration", "flowcontrol.apiserver.k8s.io/v1");
+        AssertConverted("1.32/resource.k8s.io.v1beta1.ResourceSlice", "resource.k8s.io/v1");
+        AssertConverted("1.32/resource.k8s.io.v1beta1.ResourceClaimTemplate", "resource.k8s.io/v1");
+
+        static void AssertConverted(string name, string apiVersion)
+        {
+            var content = ObjectReader.Read(GoldenObjects.Older[name].Stored, KindTable.BuiltIn)!.Content!;
+            ServedForm.Convert(content, KindTable.BuiltIn);
+            Assert.Equal(apiVersion, (string?)content["apiVersion"]);
+        }
     }
 
     [Fact]

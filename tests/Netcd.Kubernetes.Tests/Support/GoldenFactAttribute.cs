@@ -9,7 +9,7 @@ internal sealed class GoldenFactAttribute : FactAttribute
 {
     public GoldenFactAttribute()
     {
-        if (GoldenObjects.ArchivePath is null)
+        if (GoldenObjects.ArchivePath is null || GoldenObjects.OlderPath is null)
         {
             Skip = "left out (Kubernetes' golden objects are missing: shared/fixtures beside the checkout)";
         }
