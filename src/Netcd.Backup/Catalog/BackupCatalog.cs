@@ -6,18 +6,27 @@ namespace Netcd.Backup.Catalog;
 /// <summary>What a backup holds, as far as the names of its files and its head tell.</summary>
 public sealed class BackupCatalog
 {
+    // A week of a busy cluster has 170,000 segments, so their names are not kept as text.
+    private readonly Dictionary<ChangesName, long> _segmentBytes = [];
     private readonly Dictionary<string, long> _bytes = new(StringComparer.Ordinal);
     private readonly List<RestorableSpan> _spans = [];
     private readonly List<BackupProblem> _problems = [];
     private readonly List<ChangesName> _superseded = [];
     private readonly List<ChangesName> _chained = [];
 
-    public BackupCatalog(IReadOnlyList<StoredFile> files, BackupHead? head, BackupProblem? headProblem = null)
+    public BackupCatalog(IEnumerable<StoredFile> files, BackupHead? head, BackupProblem? headProblem = null)
     {
         Head = head;
         foreach (var file in files)
         {
-            _bytes[file.Name] = file.Bytes;
+            if (ChangesName.Parse(file.Name) is { } segment)
+            {
+                _segmentBytes[segment] = file.Bytes;
+            }
+            else
+            {
+                _bytes[file.Name] = file.Bytes;
+            }
         }
 
         Snapshots =
@@ -25,11 +34,10 @@ public sealed class BackupCatalog
             .. _bytes.Keys.Select(SnapshotName.Parse).OfType<SnapshotName>()
                 .OrderBy(static one => (one.Timeline, one.Revision, one.Time)),
         ];
-        Segments =
-        [
-            .. _bytes.Keys.Select(ChangesName.Parse).OfType<ChangesName>()
-                .OrderBy(static one => (one.Timeline, one.Number, one.Writer)),
-        ];
+        ChangesName[] sorted = [.. _segmentBytes.Keys];
+        Array.Sort(sorted, static (one, other) =>
+            (one.Timeline, one.Number, one.Writer).CompareTo((other.Timeline, other.Number, other.Writer)));
+        Segments = sorted;
         HeadSegment = head?.Segment is { } name ? ChangesName.Parse(name) : null;
         _problems.AddRange(headProblem is null ? [] : [headProblem]);
         var (snapshots, segments) = (Snapshots.ToLookup(one => one.Timeline), Segments.ToLookup(one => one.Timeline));
@@ -37,7 +45,7 @@ public sealed class BackupCatalog
         var timelines = snapshots.Select(static one => one.Key).Union(segments.Select(static one => one.Key));
         foreach (var timeline in timelines.Union(named).Order())
         {
-            AddTimeline(timeline, [.. snapshots[timeline]], new SegmentChain(segments[timeline], _problems));
+            AddTimeline(timeline, [.. snapshots[timeline]], new SegmentChain([.. segments[timeline]], _problems));
         }
 
         AddStrayFiles();
@@ -73,7 +81,7 @@ public sealed class BackupCatalog
 
     public bool IsEmpty => LastTimeline == 0 && Snapshots.Count == 0 && Segments.Count == 0;
 
-    public long TotalBytes => _bytes.Values.Sum();
+    public long TotalBytes => _bytes.Values.Sum() + _segmentBytes.Values.Sum();
 
     private ChangesName? HeadSegment { get; }
 
@@ -102,15 +110,20 @@ public sealed class BackupCatalog
         return new BackupCatalog(await store.ListAsync(cancellation), head, headProblem);
     }
 
-    public StoredFile FileOf(ChangesName name) => FileOf(name.ToString());
+    public StoredFile FileOf(ChangesName name) => new(name.ToString(), _segmentBytes.GetValueOrDefault(name));
 
     public StoredFile FileOf(SnapshotName name) => FileOf(name.ToString());
 
-    public bool Has(string name) => _bytes.ContainsKey(name);
+    public bool Has(string name) =>
+        ChangesName.Parse(name) is { } segment ? _segmentBytes.ContainsKey(segment) : _bytes.ContainsKey(name);
 
     /// <summary>Returns the catalog as it would be without some files.</summary>
-    public BackupCatalog Without(IEnumerable<string> names) =>
-        new([.. _bytes.Keys.Except(names, StringComparer.Ordinal).Select(FileOf)], Head);
+    public BackupCatalog Without(IEnumerable<string> names)
+    {
+        var gone = names.ToHashSet(StringComparer.Ordinal);
+        var files = _bytes.Keys.Select(FileOf).Concat(Segments.Select(FileOf));
+        return new BackupCatalog(files.Where(file => !gone.Contains(file.Name)), Head);
+    }
 
     private StoredFile FileOf(string name) => new(name, _bytes.GetValueOrDefault(name));
 

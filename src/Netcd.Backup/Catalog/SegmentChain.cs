@@ -7,27 +7,17 @@ internal sealed class SegmentChain
 {
     private readonly List<List<ChangesName>> _runs = [];
 
-    internal SegmentChain(IEnumerable<ChangesName> segments, List<BackupProblem> problems)
+    /// <param name="segments">The segments, ordered by number.</param>
+    /// <param name="problems">Receives what is wrong.</param>
+    internal SegmentChain(ChangesName[] segments, List<BackupProblem> problems)
     {
-        var byNumber = segments.ToLookup(static segment => segment.Number);
-        foreach (var rivals in byNumber.OrderBy(static same => same.Key))
+        for (var start = 0; start < segments.Length;)
         {
-            // A later writer continued from what it found. An earlier one may have added a file after that.
-            var chosen = rivals.Where(segment => Last is null || !Overlaps(segment, Last))
-                .OrderByDescending(segment => Last is not null && Follows(segment, Last))
-                .ThenByDescending(static segment => segment.Writer)
-                .ThenByDescending(segment => byNumber[rivals.Key + 1].Any(next => Follows(next, segment)))
-                .ThenBy(static segment => segment.ToString(), StringComparer.Ordinal)
-                .FirstOrDefault();
-            foreach (var other in rivals.Where(segment => segment != chosen))
-            {
-                problems.Add(new BackupProblem($"{other}", $"overlaps {chosen ?? Last}, and is left out"));
-                if (other.Writer < (chosen ?? Last)?.Writer)
-                {
-                    Superseded.Add(other);
-                }
-            }
-
+            var rivals = SameNumber(segments, start);
+            start += rivals.Count;
+            var chosen = rivals is [var only] && Last is { } before && Follows(only, before) && !Overlaps(only, before)
+                ? only
+                : Choose(rivals, SameNumber(segments, start), problems);
             if (chosen is not null)
             {
                 Add(chosen, problems);
@@ -56,6 +46,39 @@ internal sealed class SegmentChain
 
     private static bool Overlaps(ChangesName segment, ChangesName before) =>
         segment.First <= before.Last || segment.Writer < before.Writer;
+
+    private static ArraySegment<ChangesName> SameNumber(ChangesName[] segments, int start)
+    {
+        var end = start;
+        while (end < segments.Length && segments[end].Number == segments[start].Number)
+        {
+            end++;
+        }
+
+        return new ArraySegment<ChangesName>(segments, start, end - start);
+    }
+
+    // A later writer continued from what it found. An earlier one may have added a file after that.
+    private ChangesName? Choose(
+        ArraySegment<ChangesName> rivals, ArraySegment<ChangesName> later, List<BackupProblem> problems)
+    {
+        var chosen = rivals.Where(segment => Last is null || !Overlaps(segment, Last))
+            .OrderByDescending(segment => Last is not null && Follows(segment, Last))
+            .ThenByDescending(static segment => segment.Writer)
+            .ThenByDescending(segment => later.Any(next => Follows(next, segment)))
+            .ThenBy(static segment => segment.ToString(), StringComparer.Ordinal)
+            .FirstOrDefault();
+        foreach (var other in rivals.Where(segment => segment != chosen))
+        {
+            problems.Add(new BackupProblem($"{other}", $"overlaps {chosen ?? Last}, and is left out"));
+            if (other.Writer < (chosen ?? Last)?.Writer)
+            {
+                Superseded.Add(other);
+            }
+        }
+
+        return chosen;
+    }
 
     private void Add(ChangesName segment, List<BackupProblem> problems)
     {
