@@ -9,10 +9,13 @@ using Netcd.Ctl.Commands.Leases;
 using Netcd.Ctl.Commands.Maintenance;
 using Netcd.Ctl.Commands.Members;
 using Netcd.Ctl.Commands.Mirror;
+using Netcd.Ctl.Commands.Undelete;
 using Netcd.Ctl.Inspection;
 using Netcd.Ctl.Session;
 using Netcd.Inspect.Cluster;
+using Netcd.Inspect.Cluster.Restoring;
 using Netcd.Inspect.Keys;
+using Netcd.Offline.Terminal;
 
 namespace Netcd.Ctl;
 
@@ -53,8 +56,11 @@ internal static class CommandTree
             .Add("diff", () => DiffCommand.Create(ClusterReader.OpenAsync))
             .Add("undelete", UndeleteCommand.Create)
             .Add("edit", EditCommand.Create)
-            .Add("k8s", () => KubernetesCommands.Create(ClusterReader.OpenAsync));
+            .Add("k8s", Kubernetes);
     }
+
+    private static Command Kubernetes() => KubernetesCommands.Create(ClusterReader.OpenAsync).Add(
+        StoreFlags.AddTo(NamespaceRestoreCommand.Create(RestoreRun.RunAsync)));
 
     private static Command Alarm() => new Command("alarm <subcommand>", "Alarm related commands").Add(
         AlarmDisarmCommand.Create(),

@@ -39,6 +39,14 @@ internal sealed class FakeStore : IStoreReader
         return this;
     }
 
+    /// <summary>Lets revisions pass in which only another key changes.</summary>
+    public FakeStore Pass(long revisions)
+    {
+        var revision = Revision + revisions;
+        _changes.Add(new KeyChange(revision, IsDeletion: false, new StoredKey("idle"u8.ToArray(), default, 1, revision, 1, 0)));
+        return this;
+    }
+
     public FakeStore Compact(long revision)
     {
         _compactRevision = revision;

@@ -1,6 +1,7 @@
 using Netcd.CommandLine;
 using Netcd.Inspect.Cluster.Checking;
 using Netcd.Inspect.Cluster.Commands;
+using Netcd.Inspect.Cluster.Export;
 using Netcd.Inspect.Cluster.Helm;
 using Netcd.Inspect.Reading;
 
@@ -11,7 +12,7 @@ public static class KubernetesCommands
 {
     private const string Description = """
         Reads the objects of a Kubernetes cluster from etcd, without the API server. Kinds have the same names as in
-        kubectl: pods, po, deployments.apps, all. The commands write nothing to etcd.
+        kubectl: pods, po, deployments.apps, all. Only etcdctl k8s restore writes to etcd.
         """;
 
     /// <param name="open">Opens the store that the commands read.</param>
@@ -35,6 +36,7 @@ public static class KubernetesCommands
             ObjectTopCommand.Create(open),
             ClusterCheckCommand.Create(open, time),
             SecretAuditCommand.Create(open),
+            ExportCommand.Create(open),
             HelmCommand.Create(open),
             DecodeCommand.Create(),
             EncodeCommand.Create());

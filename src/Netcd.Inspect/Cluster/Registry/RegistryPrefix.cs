@@ -12,8 +12,8 @@ internal static class RegistryPrefix
 
     // OpenShift keeps the objects of Kubernetes below the first prefix, and those of its own API servers below the
     // second.
-    private const string FirstOfOpenShift = "/kubernetes.io";
-    private const string SecondOfOpenShift = "/openshift.io";
+    public const string FirstOfOpenShift = "/kubernetes.io";
+    public const string SecondOfOpenShift = "/openshift.io";
 
     // Other users of the store may have many top-level folders.
     private const int FoldersMax = 100;

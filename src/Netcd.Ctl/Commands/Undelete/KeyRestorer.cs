@@ -1,24 +1,29 @@
 using Netcd.Client;
 using Netcd.CommandLine;
+using Netcd.Ctl.Inspection;
+using Netcd.Grpc;
+using Netcd.Inspect.Cluster.Restoring;
 using Netcd.Inspect.Reading;
 using Netcd.Proto.EtcdServer;
 
-namespace Netcd.Ctl.Commands.Kv;
+namespace Netcd.Ctl.Commands.Undelete;
 
 /// <summary>Writes deleted keys again, several per transaction, but skips keys that exist again by then.</summary>
-internal sealed class KeyRestorer(EtcdClient client)
+internal sealed class KeyRestorer(ClusterReader cluster) : IRestoreTarget
 {
     // By default, a server accepts 128 operations and 1.5 MiB in one transaction.
     private const int KeysMax = 100;
     private const int BytesMax = 1 << 20;
 
     private readonly List<StoredKey> _batch = [];
+    private readonly List<ReadOnlyMemory<byte>> _skipped = [];
     private long _bytes;
+
+    public IStoreReader Reader => cluster;
 
     public long Restored { get; private set; }
 
-    /// <summary>Keys that exist again, because somebody else wrote them.</summary>
-    public List<ReadOnlyMemory<byte>> Skipped { get; } = [];
+    public IReadOnlyList<ReadOnlyMemory<byte>> Skipped => _skipped;
 
     public async Task AddAsync(StoredKey key, CancellationToken cancellation)
     {
@@ -40,13 +45,28 @@ internal sealed class KeyRestorer(EtcdClient client)
             {
                 if (!await WriteAsync([key], cancellation))
                 {
-                    Skipped.Add(key.Key.ToArray());
+                    _skipped.Add(key.Key.ToArray());
                 }
             }
         }
 
         _batch.Clear();
         _bytes = 0;
+    }
+
+    public async Task<bool> TryReplaceAsync(StoredKey read, ReadOnlyMemory<byte> value, CancellationToken cancellation)
+    {
+        try
+        {
+            var request = new TxnRequest();
+            request.Compare.Add(Cmp.ModRevision(read.Key).EqualTo(read.ModRevision));
+            request.Success.Add(Op.Put(read.Key, value));
+            return (await cluster.Client.Kv.TxnAsync(request, cancellation)).Succeeded;
+        }
+        catch (EtcdException problem)
+        {
+            throw Failure(problem);
+        }
     }
 
     private async Task<bool> WriteAsync(List<StoredKey> keys, CancellationToken cancellation)
@@ -60,15 +80,23 @@ internal sealed class KeyRestorer(EtcdClient client)
                 request.Success.Add(Op.Put(key.Key, key.Value));
             }
 
-            var answer = await client.Kv.TxnAsync(request, cancellation);
+            var answer = await cluster.Client.Kv.TxnAsync(request, cancellation);
             Restored += answer.Succeeded ? keys.Count : 0;
             return answer.Succeeded;
         }
+        catch (EtcdException problem) when (keys.Count > 1 && (problem.Is(EtcdErrors.TooManyOperations)
+            || problem.Is(EtcdErrors.RequestTooLarge) || problem.Code == StatusCode.ResourceExhausted))
+        {
+            // This server has lower limits, so the keys are written one by one.
+            return false;
+        }
         catch (EtcdException problem)
         {
-            throw new ExitException(
-                ExitCodes.Error,
-                $"{problem.Message}; restored {Restored} keys before the error. Run the command again for the others");
+            throw Failure(problem);
         }
     }
+
+    private ExitException Failure(EtcdException problem) => new(
+        ExitCodes.Error,
+        $"{problem.Message}; restored {Restored} keys before the error. Run the command again for the others");
 }

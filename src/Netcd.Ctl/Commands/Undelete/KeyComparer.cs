@@ -1,4 +1,4 @@
-namespace Netcd.Ctl.Commands.Kv;
+namespace Netcd.Ctl.Commands.Undelete;
 
 /// <summary>Compares keys byte by byte.</summary>
 internal sealed class KeyComparer : IEqualityComparer<ReadOnlyMemory<byte>>, IComparer<ReadOnlyMemory<byte>>

@@ -1,0 +1,32 @@
+using Netcd.CommandLine;
+using Netcd.Ctl.Inspection;
+using Netcd.Inspect.Cluster.Restoring;
+using Netcd.Inspect.Reading;
+using Netcd.Offline.Terminal;
+
+namespace Netcd.Ctl.Commands.Undelete;
+
+/// <summary>
+/// Runs a command that writes keys into the cluster, from a backup or from the cluster's own history.
+/// </summary>
+internal static class RestoreRun
+{
+    public static bool HasSource(Invocation invocation) => invocation.Changed(StoreFlags.From);
+
+    /// <summary>A <see cref="RestoreStores"/> for a command with the flags of <see cref="StoreFlags"/>.</summary>
+    public static async Task RunAsync(
+        Invocation invocation, Func<IStoreReader, IRestoreTarget, CancellationToken, Task> body)
+    {
+        if (!HasSource(invocation)
+            && invocation.Command.PersistentFlags.Shown.FirstOrDefault(flag => flag.IsChanged) is { } lone)
+        {
+            throw new ExitException(ExitCodes.BadArguments, $"--{lone.Name} needs --{StoreFlags.From}");
+        }
+
+        await using var cluster = await ClusterReader.ConnectAsync(invocation);
+        await InspectionRun.RunAsync(
+            invocation,
+            HasSource(invocation) ? StoreFlags.OpenStoreAsync : _ => ValueTask.FromResult<IStoreReader>(cluster),
+            (source, cancellation) => body(source, new KeyRestorer(cluster), cancellation));
+    }
+}

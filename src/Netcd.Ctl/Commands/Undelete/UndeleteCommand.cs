@@ -1,0 +1,135 @@
+using Netcd.Base.GoSyntax;
+using Netcd.CommandLine;
+using Netcd.CommandLine.Output;
+using Netcd.Ctl.Inspection;
+using Netcd.Ctl.Session;
+using Netcd.Inspect.Cluster.Restoring;
+using Netcd.Inspect.Reading;
+using Netcd.Offline.Terminal;
+
+namespace Netcd.Ctl.Commands.Undelete;
+
+/// <summary>Restores deleted keys from a backup, or from the history that compaction has left.</summary>
+internal sealed class UndeleteCommand(Invocation invocation, IStoreReader source, IRestoreTarget target, KeySpan span)
+{
+    private const string Description = """
+        Restores a deleted key with its last value, as long as the revision before the deletion is not compacted.
+        With --from, it restores the keys that a backup has or had, and the cluster lacks. With --to-revision or
+        --to-time, only the keys of that moment count.
+
+        Without --yes, the command only shows what it would restore. It never overwrites a key that exists.
+        Restored keys have no lease, so they stay until they are deleted.
+
+        Objects of Kubernetes come back as they were before their deletion began, and after their owners.
+        For a whole namespace, use k8s restore.
+        """;
+
+    private readonly bool _writes = invocation.Bool("yes");
+    private long _found;
+    private long _leases;
+
+    public static Command Create()
+    {
+        var command = new Command("undelete [options] <key>", "Restores deleted keys")
+        {
+            Description = Description,
+            IsAddition = true,
+            Complete = static (_, _) => [],
+            Run = RunAsync,
+        };
+        command.Flags.Bool("prefix", false, "restore all deleted keys that start with the given key");
+        command.Flags.Bool("yes", false, "write the keys; without it, they are only shown");
+        DeletedObjects.AddFlags(command.Flags);
+        return StoreFlags.AddTo(command);
+    }
+
+    private static Task RunAsync(Invocation invocation)
+    {
+        var isPrefix = invocation.Bool("prefix");
+        if (invocation.Arguments.Count != 1 || (invocation.Arguments[0].Length == 0 && !isPrefix))
+        {
+            throw Arguments.Bad("undelete needs one key as argument");
+        }
+
+        var key = ArgumentBytes.Bytes(invocation.Arguments[0]);
+        var span = isPrefix ? KeySpan.Prefix(key) : KeySpan.Single(key);
+        return RestoreRun.RunAsync(
+            invocation,
+            (source, target, cancellation) =>
+                new UndeleteCommand(invocation, source, target, span).RestoreAsync(cancellation));
+    }
+
+    private static string Count(long keys) => keys == 1 ? "1 key" : $"{keys} keys";
+
+    private async Task RestoreAsync(CancellationToken cancellation)
+    {
+        var state = await source.GetStateAsync(cancellation);
+        var objects = new DeletedObjects(invocation, source, target);
+        var deletions = new Dictionary<ReadOnlyMemory<byte>, long>(KeyComparer.Instance);
+        var keys = new DeletedKeys(source, target.Reader, span, state);
+        var hasMoment = invocation.Changed(BackupFlags.Revision) || invocation.Changed(BackupFlags.Time);
+        await foreach (var (deletedAt, key) in RestoreRun.HasSource(invocation)
+            ? keys.ReadBackupAsync(withHistory: !hasMoment, cancellation)
+            : keys.ReadOwnAsync(((ClusterReader)target.Reader).Client, cancellation))
+        {
+            if (objects.TryAdd(key))
+            {
+                deletions[key.Key.ToArray()] = deletedAt;
+                continue;
+            }
+
+            Show(key, deletedAt, []);
+            await (_writes ? target.AddAsync(key, cancellation) : Task.CompletedTask);
+        }
+
+        await target.FlushAsync(cancellation);
+        foreach (var (key, notes) in await objects.PlanAsync(span.IsSingle, cancellation))
+        {
+            Show(key, deletions[key.Key], notes);
+        }
+
+        if (_found == 0)
+        {
+            throw new StoreReadException(
+                deletions.Count > 0 ? "no key can be restored" : await ReasonAsync(state, cancellation));
+        }
+
+        await (_writes ? objects.WriteAsync(cancellation) : Task.CompletedTask);
+        Summarize();
+        if (objects.Refused > 0)
+        {
+            throw new ExitException(ExitCodes.Error, $"{Count(objects.Refused)} cannot be restored");
+        }
+    }
+
+    private void Show(StoredKey key, long deletedAt, IReadOnlyList<string> notes)
+    {
+        _found++;
+        _leases += key.Lease == 0 ? 0 : 1;
+        invocation.Console.WriteLine(
+            $"{VisibleText.Of(key.Key.Span)} ({HumanBytes.Format((ulong)key.Value.Length)}, "
+            + (deletedAt == 0 ? $"written at revision {key.ModRevision}" : $"deleted at revision {deletedAt}")
+            + $"{(key.Lease == 0 ? "" : ", had a lease")}{string.Concat(notes.Select(note => $"; {note}"))})");
+    }
+
+    private void Summarize()
+    {
+        foreach (var key in target.Skipped)
+        {
+            invocation.Console.WriteErrorLine(
+                $"{VisibleText.Of(key.Span)} was written in the meantime and stays as it is");
+        }
+
+        var note = _leases == 0 ? "" : $"; {_leases} of them without the lease that they had";
+        invocation.Console.WriteLine(
+            _writes
+                ? $"restored {target.Restored} of {Count(_found)}{note}"
+                : $"{Count(_found)} can be restored{note}. Nothing was written: use --yes to restore.");
+    }
+
+    private async Task<string> ReasonAsync(StoreSummary state, CancellationToken cancellation) =>
+        span.IsSingle && await target.Reader.FindAsync(span.Start, 0, cancellation) is not null ? "the key exists"
+        : RestoreRun.HasSource(invocation) ? $"{source.Name} has no such key that the cluster lacks"
+        : state.CompactRevision == 0 ? "no key was deleted"
+        : $"no key was deleted since revision {state.CompactRevision}; older revisions have been compacted";
+}

@@ -1,0 +1,102 @@
+using Netcd.CommandLine;
+using Netcd.CommandLine.Output;
+using Netcd.Inspect.Cluster.Commands;
+using Netcd.Inspect.Cluster.Encryption;
+using Netcd.Inspect.Cluster.Output;
+using Netcd.Inspect.Cluster.Recovery;
+using Netcd.Inspect.Cluster.Registry;
+using Netcd.Inspect.Reading;
+
+namespace Netcd.Inspect.Cluster.Export;
+
+/// <summary><c>k8s export</c>: prints a namespace as manifests for <c>kubectl apply</c>.</summary>
+internal static class ExportCommand
+{
+    private const string SkipFlag = "skip-unreadable";
+
+    private const string Description = """
+        Prints a namespace, its objects, and the definitions and volumes that they need, for kubectl apply -f -.
+        If the namespace was deleted, it prints the state just before that. The output contains secrets.
+
+        Fields that the cluster sets are left out, and so are objects that its controllers make again.
+        If an object is encrypted or damaged, nothing is printed.
+        """;
+
+    public static Command Create(StoreOpener open)
+    {
+        var command = new Command("export -n NAMESPACE", "Prints a namespace as manifests for kubectl apply")
+        {
+            Description = Description,
+            Arguments = ArgumentRule.None,
+            Run = invocation => RunAsync(invocation, open),
+        };
+        NamespaceContent.AddFlag(command.Flags);
+        KubernetesFlags.AddRevision(command.Flags);
+        ObjectFormats.AddTo(command.Flags, "yaml or json");
+        command.Flags.Bool(SkipFlag, false, "print the other objects if some are encrypted or damaged");
+        return command;
+    }
+
+    private static Task RunAsync(Invocation invocation, StoreOpener open)
+    {
+        var (space, kinds) = (NamespaceContent.ReadFlag(invocation), KindsFlag.Read(invocation));
+        return InspectionRun.RunAsync(invocation, open, async (reader, cancellation) =>
+        {
+            await using var source = new DecryptingReader(reader, EncryptionFlag.Read(invocation));
+            var registry = await KubernetesRun.OpenAsync(invocation, source, kinds, cancellation);
+            await ExportAsync(invocation, registry, space, cancellation);
+        });
+    }
+
+    private static async Task ExportAsync(
+        Invocation invocation, ClusterRegistry registry, string space, CancellationToken cancellation)
+    {
+        var console = invocation.Console;
+        var isYaml = ObjectFormats.Read(invocation, ObjectFormat.Yaml, ObjectFormat.Json) == ObjectFormat.Yaml;
+        var all = await NamespaceContent.ReadAsync(registry, space, console, cancellation);
+        var export = new NamespaceExport(all, registry.Kinds);
+        var remade = all.Where(export.IsRemade).ToList();
+        var objects = all.Except(remade).ToList();
+        RemoveUnreadable(invocation, objects);
+
+        // A pod that has ended would run again, and cannot be suspended.
+        var ended = objects.FindAll(item => item.Resource == ResourceWords.Pods
+            && item.Read()["status"]["phase"].Text is "Succeeded" or "Failed");
+        objects = [.. objects.Except(ended)];
+        await DeletionMark.UndoAsync(registry.Reader, objects, cancellation);
+        foreach (var item in objects.OrderBy(NamespaceExport.RankOf))
+        {
+            cancellation.ThrowIfCancellationRequested();
+            foreach (var (comment, content) in export.DocumentsOf(item))
+            {
+                console.Write(isYaml ? $"---\n{comment}" : "");
+                new DocumentOutput(invocation).Write(content);
+            }
+
+            item.Notes.ForEach(note => console.WriteErrorLine($"{item.Title}: {VisibleText.Of(note)}"));
+        }
+
+        ended.ForEach(item => console.WriteErrorLine($"{item.Title} is left out: it had ended, and would run again"));
+        console.WriteErrorLine(
+            (objects.Count == 1 ? "Exported 1 object." : $"Exported {objects.Count} objects.")
+            + (remade.Count == 0 ? "" : $" The cluster makes these again: {ResourceWords.Count(remade)}."));
+    }
+
+    // The reader of a pipe does not see the exit code. So nothing is printed unless all can be.
+    private static void RemoveUnreadable(Invocation invocation, List<SavedObject> objects)
+    {
+        var isSkipped = invocation.Bool(SkipFlag);
+        foreach (var item in objects.Where(item => NamespaceExport.ProblemOf(item) is not null))
+        {
+            invocation.Console.WriteErrorLine(
+                $"{item.Title} {(isSkipped ? "is left out" : "cannot be read")}: {NamespaceExport.ProblemOf(item)}");
+        }
+
+        if (objects.RemoveAll(item => NamespaceExport.ProblemOf(item) is not null) is > 0 and var count && !isSkipped)
+        {
+            throw new StoreReadException(
+                $"nothing was exported, because {count} of the objects cannot be read. --{SkipFlag} exports "
+                + "the others");
+        }
+    }
+}

@@ -1,0 +1,115 @@
+using System.Text;
+using System.Text.Json.Nodes;
+using Netcd.Inspect.Cluster.Objects;
+using Netcd.Inspect.Cluster.Recovery;
+using Netcd.Kubernetes;
+
+namespace Netcd.Inspect.Cluster.Export;
+
+/// <summary>Turns the objects of a namespace into manifests.</summary>
+internal sealed class NamespaceExport(List<SavedObject> objects, KindTable kinds)
+{
+    // kubectl apply copies an object into an annotation, and annotations may have 256 KiB in all.
+    private const int ApplyBytesMax = 256 << 10;
+
+    private readonly RemadeObjects _remade = new(objects);
+
+    private readonly Dictionary<string, ObjectPart> _definitions = objects
+        .Where(item => item.Resource == ResourceWords.Definitions)
+        .ToDictionary(item => item.Place.Name, item => item.Read()["spec"], StringComparer.Ordinal);
+
+    /// <summary>Volumes come before their claims, which then need not wait for the controller's next round.</summary>
+    public static int RankOf(SavedObject item) =>
+        (2 * ResourceWords.RankOf(item)) - (item.Resource == ResourceWords.Volumes ? 3 : 0);
+
+    /// <summary>Says why no manifest can be made of an object; null if one can.</summary>
+    public static string? ProblemOf(SavedObject item) => item.Problem
+        ?? (item.IsKnownKind ? null : "its kind is unknown, so its fields have no names. --kinds describes more kinds");
+
+    public bool IsRemade(SavedObject item) =>
+        _remade.IsRuntimeState(item) || _remade.IsMadeByController(item) || item.Resource switch
+        {
+            ResourceWords.ConfigMaps => item.Place.Name is "kube-root-ca.crt" or "openshift-service-ca.crt",
+            ResourceWords.Secrets => ResourceWords.IsToken(item) && Manifest.IsGeneratedToken(
+                item.Read()["metadata"]["annotations"][ResourceWords.AccountName].Text, item.Place.Name)
+                && IsListedByAccount(item),
+
+            // kubectl fails if the controller creates the account between its read and its write.
+            ResourceWords.Accounts => item is { Place.Name: "default", Problem: null } && IsPlain(item),
+            ResourceWords.Volumes => IsForRemadeClaim(item),
+            _ => false,
+        };
+
+    /// <summary>Returns the documents for an object, each with a comment that may be empty.</summary>
+    public IEnumerable<(string Comment, JsonObject Content)> DocumentsOf(SavedObject item)
+    {
+        var content = item.Copy();
+        var part = new ObjectPart(content);
+        ServedForm.Convert(content, kinds);
+        item.Notes.AddRange(ServedForm.MakeCreatable(content, kinds));
+        var isBound = part["metadata"]["annotations"][ResourceWords.BindCompleted].Exists;
+        var keepsStatus = _definitions.TryGetValue(item.Resource, out var definition)
+            && !ChooseVersion(item, part, definition)["subresources"]["status"].Exists
+            && !definition["subresources"]["status"].Exists;
+        Manifest.Clean(item, part, keepsStatus);
+        if (item.Stored.Value.Length > ApplyBytesMax / 2
+            && Encoding.UTF8.GetByteCount(content.ToJsonString()) > ApplyBytesMax)
+        {
+            item.Notes.Add(
+                "kubectl apply refuses objects above 256 KiB. Run kubectl create on the same file afterwards");
+        }
+
+        if (item.Resource == ResourceWords.Claims && isBound)
+        {
+            // Applying the volume removes the claim's ID from it. If the claim is bound at that time, the controller
+            // calls it lost until this annotation is gone. kubectl only removes what it has applied before.
+            var first = new ObjectPart(content.DeepClone());
+            first["metadata"].Set(
+                "annotations", first["metadata"]["annotations"].Node?.DeepClone() ?? new JsonObject());
+            first["metadata"]["annotations"].Set(ResourceWords.BindCompleted, "yes");
+            yield return (
+                "# This claim comes twice. The second copy removes bind-completed, so that it is bound again.\n",
+                (JsonObject)first.Node!); // A clone of an object.
+        }
+
+        yield return ("", content);
+    }
+
+    // An object stays stored in its old version after the definition has stopped serving that.
+    private static ObjectPart ChooseVersion(SavedObject item, ObjectPart content, ObjectPart definition)
+    {
+        var served = definition["versions"].Items.Where(version => version["served"].IsTrue).ToList();
+        var stored = served.Find(version => $"{item.Place.Group}/{version["name"].Text}" == content["apiVersion"].Text);
+        if (stored.Exists || served.Count == 0)
+        {
+            return stored;
+        }
+
+        var other = served.FirstOrDefault(version => version["storage"].IsTrue, served[0]);
+        if (definition["conversion"]["strategy"].Text == "Webhook")
+        {
+            item.Notes.Add("its stored version is not served, and only the definition's webhook can convert it");
+        }
+        else
+        {
+            content.Set("apiVersion", $"{item.Place.Group}/{other["name"].Text}");
+        }
+
+        return other;
+    }
+
+    private static bool IsPlain(SavedObject account)
+    {
+        var content = new ObjectPart(account.Copy());
+        Manifest.Clean(account, content, keepsStatus: false);
+        return content.Members.All(member => member.Key is "apiVersion" or "kind" or "metadata")
+            && content["metadata"].Members.All(member => member.Key is "name" or "namespace");
+    }
+
+    private bool IsListedByAccount(SavedObject secret) => objects.Exists(item => item.Resource == ResourceWords.Accounts
+        && secret.Place.Name.StartsWith(item.Place.Name, StringComparison.Ordinal)
+        && item.Read()["secrets"].Items.Any(listed => listed["name"].Text == secret.Place.Name));
+
+    private bool IsForRemadeClaim(SavedObject volume) => volume.Read()["spec"]["claimRef"]["name"].Text is var name
+        && objects.Exists(item => item.Place.Name == name && item.Resource == ResourceWords.Claims && IsRemade(item));
+}

@@ -1,0 +1,83 @@
+using System.Text;
+using Netcd.CommandLine;
+using Netcd.CommandLine.Flags;
+using Netcd.Inspect.Cluster.Registry;
+using Netcd.Inspect.Reading;
+using Netcd.Kubernetes;
+
+namespace Netcd.Inspect.Cluster.Recovery;
+
+/// <summary>Reads a namespace with its objects, and the definitions and volumes that they need.</summary>
+internal static class NamespaceContent
+{
+    private const string Flag = "namespace";
+
+    public static void AddFlag(FlagSet flags) => flags.String(Flag, "", "the namespace (required)", 'n');
+
+    public static string ReadFlag(Invocation invocation) =>
+        invocation.Text(Flag) is { Length: > 0 } space && !space.Contains('/', StringComparison.Ordinal)
+            ? space
+            : throw new ExitException(ExitCodes.BadArguments, "name one namespace with -n");
+
+    /// <summary>Returns the objects at the revision that <see cref="NamespaceMoment"/> finds, in key order.</summary>
+    public static async Task<List<SavedObject>> ReadAsync(
+        ClusterRegistry registry, string space, ProgramConsole console, CancellationToken cancellation)
+    {
+        var revision = await new NamespaceMoment(registry, space, console.WriteErrorLine).FindAsync(cancellation);
+        List<SavedObject> objects = [];
+        string[] prefixes = registry.Prefix == RegistryPrefix.FirstOfOpenShift
+            ? [registry.Prefix, RegistryPrefix.SecondOfOpenShift]
+            : [registry.Prefix];
+        foreach (var prefix in prefixes)
+        {
+            foreach (var folder in await FindFoldersAsync(registry.Reader, prefix, space, revision, cancellation))
+            {
+                await AddAsync(prefix, KeySpan.Prefix(Encoding.UTF8.GetBytes(folder)));
+            }
+        }
+
+        var needed = objects.Select(NeededBy).OfType<string>().Prepend($"namespaces/{space}");
+        foreach (var path in needed.Distinct(StringComparer.Ordinal).ToList())
+        {
+            await AddAsync(registry.Prefix, KeySpan.Single(Encoding.UTF8.GetBytes($"{registry.Prefix}/{path}")));
+        }
+
+        return objects;
+
+        async Task AddAsync(string prefix, KeySpan span) => objects.AddRange(
+            await registry.Reader.ReadKeysAsync(span, revision, withValues: true, cancellation)
+                .Select(key => SavedObject.At(key, prefix, registry.Kinds)).OfType<SavedObject>()
+                .ToListAsync(cancellation));
+    }
+
+    /// <summary>The path of a custom resource's definition below the prefix; null for a built-in resource.</summary>
+    public static string? DefinitionOf(SavedObject item) =>
+        item.Place.Group is "" or "apiextensions.k8s.io" or "apiregistration.k8s.io"
+        || item.Prefix == RegistryPrefix.SecondOfOpenShift
+            ? null
+            : $"apiextensions.k8s.io/customresourcedefinitions/{item.Resource}";
+
+    private static string? NeededBy(SavedObject item) =>
+        item.Resource == ResourceWords.Claims && item.Read()["spec"]["volumeName"].Text is { Length: > 0 } volume
+            ? $"{ResourceWords.Volumes}/{volume}"
+            : DefinitionOf(item);
+
+    // All keys are listed, so that resources are found which neither the table of kinds nor a definition names.
+    private static async Task<List<string>> FindFoldersAsync(
+        IStoreReader reader, string prefix, string space, long revision, CancellationToken cancellation)
+    {
+        List<string> folders = [];
+        var span = KeySpan.Prefix(Encoding.UTF8.GetBytes($"{prefix}/"));
+        await foreach (var stored in reader.ReadKeysAsync(span, revision, withValues: false, cancellation))
+        {
+            var key = Encoding.UTF8.GetString(stored.Key.Span);
+            if (RegistryKey.TryParse(key, prefix, out var place) && place.Namespace == space
+                && key[..^place.Name.Length] is var folder && folders.LastOrDefault() != folder)
+            {
+                folders.Add(folder);
+            }
+        }
+
+        return folders;
+    }
+}

@@ -1,0 +1,129 @@
+using System.Text;
+using System.Text.Unicode;
+using Netcd.CommandLine;
+using Netcd.CommandLine.Flags;
+using Netcd.CommandLine.Output;
+using Netcd.Inspect.Cluster.Encryption;
+using Netcd.Inspect.Cluster.Recovery;
+using Netcd.Inspect.Reading;
+using Netcd.Kubernetes;
+
+namespace Netcd.Inspect.Cluster.Restoring;
+
+/// <summary>
+/// The objects of Kubernetes among the keys of <c>undelete</c>. They are collected in memory, because they must be
+/// written in order, and without their deletion marks.
+/// </summary>
+/// <param name="invocation">The command, with the flags of <see cref="AddFlags"/>.</param>
+/// <param name="source">The store that had the keys.</param>
+/// <param name="target">The store that gets them back.</param>
+public sealed class DeletedObjects(Invocation invocation, IStoreReader source, IRestoreTarget target)
+{
+    private const int PrefixDepthMax = 3;
+
+    private readonly EncryptionConfig? _config = EncryptionFlag.Read(invocation);
+    private readonly List<SavedObject> _objects = [];
+    private KindTable? _kinds;
+    private RestorePlan? _plan;
+
+    /// <summary>The number of objects that would harm the cluster if they were written.</summary>
+    public int Refused => _plan?.Steps.Count(step => step.Outcome == RestoreOutcome.Refused) ?? 0;
+
+    // Loading the table takes a while, and other values do not need it.
+    private KindTable Kinds => _kinds ??= KindsFlag.Read(invocation);
+
+    public static void AddFlags(FlagSet flags)
+    {
+        KindsFlag.AddTo(flags);
+        EncryptionFlag.AddTo(flags);
+    }
+
+    /// <summary>Takes a key if an API server wrote it.</summary>
+    public bool TryAdd(StoredKey key)
+    {
+        var hasMagic = key.Value.Span.StartsWith("k8s\0"u8) || key.Value.Span.StartsWith("k8s:enc:"u8);
+        if (!key.Key.Span.StartsWith("/"u8) || !Utf8.IsValid(key.Key.Span)
+            || !(hasMagic || key.Value.Span is [0xd9, 0xd9, 0xf7, ..]
+                || (key.Value.Span is [(byte)'{', ..] && key.Value.Span.IndexOf("\"apiVersion\""u8) > 0)))
+        {
+            return false;
+        }
+
+        // A page of values would stay in memory with this one.
+        key = key with { Key = key.Key.ToArray(), Value = key.Value.ToArray() };
+        key = _config?.Decrypt(key) ?? key;
+        var header = ObjectReader.ReadHeader(key.Readable, Kinds);
+        var text = Encoding.UTF8.GetString(key.Key.Span);
+        var names = text.Split('/');
+        for (var depth = 2; depth <= Math.Min(PrefixDepthMax + 1, names.Length); depth++)
+        {
+            // Other programs store manifests as JSON too, but not with an ID and under such a key.
+            var prefix = string.Join('/', names[..depth]);
+            if (RegistryKey.TryParse(text, prefix, out var place) && (header is { Name.Length: > 0 }
+                ? header.Namespace == place.Namespace
+                    && (hasMagic || (header.Uid.Length > 0 && header.Name == place.Name))
+                : hasMagic))
+            {
+                _objects.Add(new SavedObject(key, prefix, place, Kinds));
+                return true;
+            }
+        }
+
+        return false;
+    }
+
+    /// <summary>
+    /// Returns the keys to write with what the user should know about each, and prints why others are left out.
+    /// </summary>
+    /// <param name="isSingle">Whether the user named one key.</param>
+    /// <param name="cancellation">Stops reading.</param>
+    public async Task<List<(StoredKey Key, IReadOnlyList<string> Notes)>> PlanAsync(
+        bool isSingle, CancellationToken cancellation)
+    {
+        if (_objects.Count == 0)
+        {
+            return [];
+        }
+
+        // Without their leases, events would stay for ever, and so would the address of an API server that has gone.
+        var expiring = _objects.FindAll(item => item.Stored.Lease != 0 && !isSingle);
+        var objects = _objects.Except(expiring).ToList();
+        await using var decrypting = new DecryptingReader(source, _config);
+        await DeletionMark.UndoAsync(decrypting, objects, cancellation);
+        _plan = new RestorePlan(target, objects, Kinds, _config, cancellation);
+        await _plan.PrepareAsync(decrypting, isLeftToOwner: _ => false);
+        foreach (var step in _plan.Steps)
+        {
+            if (!step.IsWritten)
+            {
+                Tell($"{VisibleText.Of(step.Item.Key)} is left out: {step.Reason}");
+            }
+            else if (step.Item is { Problem: { } problem, Stored.Version: > 1 })
+            {
+                Tell($"Warning: if {VisibleText.Of(step.Item.Key)} has a deletionTimestamp, Kubernetes will delete it "
+                    + $"again. That cannot be checked: {problem}");
+            }
+        }
+
+        _plan.Warnings.ForEach(Tell);
+        if (expiring.Count > 0)
+        {
+            Tell($"Left out, because Kubernetes lets them expire: {ResourceWords.Count(expiring)}");
+        }
+
+        return
+        [
+            .. _plan.Steps.Where(step => step.IsWritten)
+                .Select(step => (step.Item.Stored with { Value = step.Value }, (IReadOnlyList<string>)step.Item.Notes)),
+        ];
+    }
+
+    /// <summary>Writes the keys of <see cref="PlanAsync"/>.</summary>
+    public async Task WriteAsync(CancellationToken cancellation)
+    {
+        using var progress = new ProgressBar(invocation.Console, TimeProvider.System, TimeSpan.FromSeconds(1));
+        await (_plan?.WriteAsync(progress, cancellation) ?? Task.CompletedTask);
+    }
+
+    private void Tell(string line) => invocation.Console.WriteErrorLine(line);
+}

@@ -1,0 +1,159 @@
+using System.Text;
+using System.Text.Json.Nodes;
+using Netcd.Base.GoSyntax;
+using Netcd.CommandLine;
+using Netcd.CommandLine.Output;
+using Netcd.Inspect.Cluster.Commands;
+using Netcd.Inspect.Cluster.Encryption;
+using Netcd.Inspect.Cluster.Objects;
+using Netcd.Inspect.Cluster.Output;
+using Netcd.Inspect.Cluster.Recovery;
+using Netcd.Inspect.Cluster.Registry;
+using Netcd.Inspect.Reading;
+
+namespace Netcd.Inspect.Cluster.Restoring;
+
+/// <summary><c>k8s restore</c>: writes the missing objects of a namespace into a running store.</summary>
+public static class NamespaceRestoreCommand
+{
+    private const string YesFlag = "yes";
+
+    private const string Description = """
+        Writes a namespace, its objects, and the definitions and volumes that they need into the running cluster.
+        They come from the backup that --from names, or else from the cluster's own history. If the namespace was
+        deleted there, the state just before that is used. Objects keep their IDs, owners, status and addresses.
+
+        Without --yes, the command only shows what it would restore. It never overwrites an object that exists, and
+        can be run again after an interruption.
+        """;
+
+    public static Command Create(RestoreStores open)
+    {
+        var command = new Command("restore -n NAMESPACE", "Writes the missing objects of a namespace into etcd")
+        {
+            Description = Description,
+            Arguments = ArgumentRule.None,
+            Run = invocation => RunAsync(invocation, open),
+        };
+        NamespaceContent.AddFlag(command.Flags);
+        KubernetesFlags.AddRevision(command.Flags);
+        RowOutput.AddFormatTo(command);
+        command.Flags.Bool(YesFlag, false, "write the objects; without it, they are only shown");
+        return command;
+    }
+
+    private static Task RunAsync(Invocation invocation, RestoreStores open)
+    {
+        var (space, kinds) = (NamespaceContent.ReadFlag(invocation), KindsFlag.Read(invocation));
+        return open(invocation, async (reader, target, cancellation) =>
+        {
+            var output = new RowOutput(invocation, "object", "action", "notes");
+            var config = EncryptionFlag.Read(invocation);
+            await using var source = new DecryptingReader(reader, config);
+            var registry = await KubernetesRun.OpenAsync(invocation, source, kinds, cancellation);
+            await using var live = new DecryptingReader(target.Reader, config);
+            var exists = await CheckTargetAsync(registry, live, space, cancellation);
+            var all = await NamespaceContent.ReadAsync(registry, space, invocation.Console, cancellation);
+            var remade = new RemadeObjects(all);
+            var passing = all.FindAll(remade.IsRuntimeState);
+            var objects = all.Except(passing).ToList();
+            await DeletionMark.UndoAsync(source, objects, cancellation);
+            objects.ForEach(ResetPod);
+            var plan = new RestorePlan(target, objects, kinds, config, cancellation);
+
+            // If the namespace is missing, an owner that exists is from an interrupted run, and has not made anything.
+            await plan.PrepareAsync(source, item => exists && remade.IsMadeByController(item));
+            Show(invocation.Console, output, plan, passing);
+            await FinishAsync(invocation, plan, target, output.IsTable, cancellation);
+        });
+    }
+
+    // Returns whether the namespace exists.
+    private static async Task<bool> CheckTargetAsync(
+        ClusterRegistry source, DecryptingReader live, string space, CancellationToken cancellation)
+    {
+        var folder = $"{source.Prefix}/{ResourceWords.Namespaces}/";
+        if (await live.FindAsync(Encoding.UTF8.GetBytes(folder + space), 0, cancellation) is { } key)
+        {
+            return SavedObject.At(key, source.Prefix, source.Kinds) is not { IsMarked: true } ? true
+                : throw new StoreReadException(
+                    $"namespace {GoText.Quote(space)} is still being deleted in {live.Name}, and Kubernetes would "
+                    + "delete all that is restored. Run the command again when it is gone");
+        }
+
+        return await live.ReadKeysAsync(source.Everything, 0, withValues: false, cancellation).AnyAsync(cancellation)
+            ? false
+            : throw new StoreReadException(
+                $"{live.Name} has no key below {source.Prefix}/, so no API server with that prefix uses it");
+    }
+
+    // The pod's containers are gone, and its address may belong to another pod. It starts like a new one.
+    private static void ResetPod(SavedObject item)
+    {
+        if (item is { Resource: ResourceWords.Pods, Problem: null }
+            && item.Read()["status"]["phase"].Text is not ("Succeeded" or "Failed"))
+        {
+            var content = new ObjectPart(item.Edit());
+            var status = new JsonObject { ["phase"] = "Pending", ["qosClass"] = content["status"]["qosClass"].Text };
+            content["spec"].Remove(content.IsSetByClient("nodeName") == false ? ["nodeName"] : []);
+            content.Set("status", status);
+        }
+    }
+
+    private static void Show(ProgramConsole console, RowOutput output, RestorePlan plan, List<SavedObject> passing)
+    {
+        foreach (var step in plan.Steps)
+        {
+            var action = step.Outcome switch
+            {
+                RestoreOutcome.Written => "restore",
+                RestoreOutcome.Exists => "keep",
+                RestoreOutcome.Needless => "leave out",
+                _ => "refuse",
+            };
+            output.Add(step.Item.Title, action, step.IsWritten ? string.Join("; ", step.Item.Notes) : step.Reason);
+        }
+
+        output.End();
+        plan.Warnings.ForEach(console.WriteErrorLine);
+        var encrypted = plan.Steps.Where(step => step is { IsWritten: true, Item.Problem: not null }).ToList();
+        if (encrypted is [{ Item: var first }, ..])
+        {
+            console.WriteErrorLine(
+                $"{encrypted.Count} of the objects are restored as they are, without a check of their owners and "
+                + $"deletion marks. {first.Title}: {first.Problem}.");
+        }
+
+        if (passing.Count > 0)
+        {
+            console.WriteErrorLine($"The cluster makes these again: {ResourceWords.Count(passing)}.");
+        }
+    }
+
+    private static async Task FinishAsync(
+        Invocation invocation, RestorePlan plan, IRestoreTarget target, bool isText, CancellationToken cancellation)
+    {
+        var console = invocation.Console;
+        var count = plan.Steps.Count(step => step.IsWritten);
+        var objects = count == 1 ? "1 object" : $"{count} objects";
+        if (invocation.Bool(YesFlag))
+        {
+            using var progress = new ProgressBar(console, TimeProvider.System, TimeSpan.FromSeconds(1));
+            await plan.WriteAsync(progress, cancellation);
+        }
+
+        foreach (var key in target.Skipped)
+        {
+            console.WriteErrorLine($"{VisibleText.Of(key.Span)} was written in the meantime and stays as it is");
+        }
+
+        var summary = count == 0 ? "There is nothing to restore."
+            : invocation.Bool(YesFlag) ? $"restored {target.Restored} of {objects}"
+            : $"{objects} can be restored. Nothing was written: use --{YesFlag} to restore.";
+        (isText ? (Action<string>)console.WriteLine : console.WriteErrorLine)(summary);
+        if (plan.Steps.Count(step => step.Outcome == RestoreOutcome.Refused) is > 0 and var refused)
+        {
+            throw new ExitException(ExitCodes.Error, $"{refused} of the objects cannot be restored");
+        }
+    }
+}

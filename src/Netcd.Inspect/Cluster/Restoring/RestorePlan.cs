@@ -1,0 +1,202 @@
+using System.Text.Json.Nodes;
+using Netcd.CommandLine.Output;
+using Netcd.Inspect.Cluster.Encryption;
+using Netcd.Inspect.Cluster.Objects;
+using Netcd.Inspect.Cluster.Recovery;
+using Netcd.Inspect.Reading;
+using Netcd.Kubernetes;
+
+namespace Netcd.Inspect.Cluster.Restoring;
+
+/// <summary>Decides how objects are written into a store whose controllers are running, and writes them.</summary>
+/// <remarks>
+/// A namespace is written after its objects. Until it exists, the API server refuses to create or change anything in
+/// it, so no controller fills a gap with a new object. And an interrupted restore still looks like a deleted
+/// namespace, so the next run finds the same revision.
+/// </remarks>
+internal sealed class RestorePlan
+{
+    // The garbage collector remembers the IDs of deleted owners. If it sees an object before its owner, it checks that
+    // owner's owners against this memory, and deletes it. So it gets time to see an owner that has owners.
+    private static readonly TimeSpan OwnerPause = TimeSpan.FromSeconds(1);
+    private const int PausesMax = 5;
+
+    private readonly IRestoreTarget _target;
+    private readonly LiveCluster _live;
+    private readonly StoredForms _forms;
+
+    public RestorePlan(
+        IRestoreTarget target, IEnumerable<SavedObject> objects, KindTable kinds, EncryptionConfig? config,
+        CancellationToken cancellation)
+    {
+        Steps = [.. objects.OrderBy(RankOf).Select(item => new RestoreStep(item))];
+        _target = target;
+        _live = new LiveCluster(new DecryptingReader(target.Reader, config), kinds, Steps, cancellation);
+        _forms = new StoredForms(_live, config);
+    }
+
+    /// <summary>The steps; after <see cref="PrepareAsync"/> in the order of writing.</summary>
+    public List<RestoreStep> Steps { get; private set; }
+
+    public List<string> Warnings { get; } = [];
+
+    private IEnumerable<RestoreStep> Written => Steps.Where(step => step.IsWritten);
+
+    /// <summary>Compares the objects with the store. This writes nothing.</summary>
+    /// <param name="source">The store that the objects are from.</param>
+    /// <param name="isLeftToOwner">Whether an object is not needed if its controller is running.</param>
+    public async Task PrepareAsync(IStoreReader source, Func<SavedObject, bool> isLeftToOwner)
+    {
+        await ForEachAsync(resource: null, CheckKeyAsync);
+        await ForEachAsync(resource: null, CheckPlaceAsync);
+        await ForEachAsync(ResourceWords.Secrets, CheckTokenAsync);
+        await ForEachAsync(ResourceWords.Claims, step => VolumeLinks.CheckClaimAsync(_live, step));
+        foreach (var services in Of(ResourceWords.Services).GroupBy(step => step.Item.Prefix, StringComparer.Ordinal))
+        {
+            await ServiceAddresses.CheckAsync(_live, [.. services]);
+        }
+
+        var owners = new OwnerLinks(_live, isLeftToOwner);
+        foreach (var step in Steps)
+        {
+            await owners.VisitAsync(step);
+        }
+
+        await ForEachAsync(ResourceWords.Volumes, step => VolumeLinks.CheckVolumeAsync(_live, step));
+        var (deepest, ownerIds) = (Steps.Select(step => step.Depth).DefaultIfEmpty().Max(), OwnerIds());
+        foreach (var step in Of(ResourceWords.Namespaces).Where(step => !ownerIds.Contains(step.Item.Uid)))
+        {
+            step.Depth = deepest;
+        }
+
+        Steps = [.. owners.Order.OrderBy(WaveOf)];
+        Written.ToList().ForEach(_forms.Encode);
+        await _forms.CheckUnreadAsync(source, Written);
+        Warnings.AddRange(await _forms.CheckAsync(Written));
+    }
+
+    public async Task WriteAsync(ProgressBar progress, CancellationToken cancellation)
+    {
+        foreach (var services in Of(ResourceWords.Services).GroupBy(step => step.Item.Prefix, StringComparer.Ordinal))
+        {
+            await ServiceAddresses.ReserveAsync(
+                _target, [.. services.Select(step => step.Item)], _live.Kinds, cancellation);
+        }
+
+        var wave = 0;
+        foreach (var step in Written)
+        {
+            if (WaveOf(step) > wave && wave < PausesMax)
+            {
+                await _target.FlushAsync(cancellation);
+                await Task.Delay(OwnerPause, cancellation);
+                wave = WaveOf(step);
+            }
+
+            await _target.AddAsync(step.Item.Stored with { Value = step.Value }, cancellation);
+            progress.Report("writing", _target.Restored, "keys");
+        }
+
+        await _target.FlushAsync(cancellation);
+    }
+
+    // A volume without its claim is released at once, and its data may be deleted. So volumes follow their claims.
+    private static int RankOf(SavedObject item) => item.Resource switch
+    {
+        ResourceWords.Namespaces => int.MaxValue,
+        ResourceWords.Volumes => int.MaxValue - 1,
+        _ => ResourceWords.RankOf(item),
+    };
+
+    private static int WaveOf(RestoreStep step) => Math.Max(0, step.Depth - 1);
+
+    private IEnumerable<RestoreStep> Of(string resource) => Written.Where(step => step.Item.Resource == resource);
+
+    private HashSet<string> OwnerIds() => [.. Written.SelectMany(step => step.Item.Owners).Select(owner => owner.Uid)];
+
+    private async Task ForEachAsync(string? resource, Func<RestoreStep, Task> check)
+    {
+        foreach (var step in resource is null ? Written : Of(resource))
+        {
+            await check(step);
+        }
+    }
+
+    private async Task CheckKeyAsync(RestoreStep step)
+    {
+        if (await _live.FindSameAsync(step.Item) is { } present)
+        {
+            step.Skip(
+                present.IsMarked ? RestoreOutcome.Refused : RestoreOutcome.Exists,
+                present.IsMarked ? "it exists, and is being deleted. Run the command again when it is gone"
+                : present.Uid != step.Item.Uid ? "it was created again"
+                : "it exists");
+        }
+        else if (step.Item is { IsDamaged: true, Problem: { } problem })
+        {
+            step.Skip(RestoreOutcome.Refused, problem);
+        }
+    }
+
+    // Checks the namespace and the definition, without which the API server cannot serve the object.
+    private async Task CheckPlaceAsync(RestoreStep step)
+    {
+        var item = step.Item;
+        var path = $"{ResourceWords.Namespaces}/{item.Place.Namespace}";
+        if (item.Place.Namespace.Length > 0 && _live.Planned(item, path) is null)
+        {
+            var space = await _live.FindAsync(item, path);
+            if (space is { IsMarked: true })
+            {
+                step.Skip(
+                    RestoreOutcome.Refused, "its namespace is being deleted. Run the command again when it is gone");
+            }
+
+            item.Notes.AddRange(space is null ? ["its namespace does not exist"] : []);
+        }
+
+        if (NamespaceContent.DefinitionOf(item) is not { } definitionPath || item.Problem is not null)
+        {
+            return;
+        }
+
+        var planned = _live.Planned(item, definitionPath)?.Item;
+        var definition = planned ?? await _live.FindAsync(item, definitionPath);
+        var (spec, version) = (definition?.Read()["spec"] ?? default, item.Read()["apiVersion"].Text.Split('/')[^1]);
+        item.Notes.AddRange(definition is null ? ["its definition does not exist"] : []);
+        if (planned is null && definition is { IsMarked: true })
+        {
+            step.Skip(RestoreOutcome.Refused, "its definition is being deleted. Run the command again when it is gone");
+        }
+        else if (spec.Exists && spec["version"].Text != version
+            && !spec["versions"].Items.Any(one => one["name"].Text == version))
+        {
+            step.Skip(RestoreOutcome.Refused, $"its definition no longer has the version {VisibleText.Of(version)}");
+        }
+    }
+
+    // The token controller deletes a token whose account has another ID, and fills in one that is missing.
+    private async Task CheckTokenAsync(RestoreStep step)
+    {
+        var item = step.Item;
+        var annotations = item.Read()["metadata"]["annotations"];
+        var path = $"{ResourceWords.Accounts}/{item.Place.Namespace}/{annotations[ResourceWords.AccountName].Text}";
+        if (!ResourceWords.IsToken(item))
+        {
+            return;
+        }
+
+        var account = _live.Planned(item, path)?.Item ?? await _live.FindAsync(item, path);
+        if (account is null)
+        {
+            step.Skip(RestoreOutcome.Needless, "its service account is gone, so Kubernetes would delete it again");
+        }
+        else if (account.Uid.Length > 0 && account.Uid != annotations[ResourceWords.AccountUid].TextOr(account.Uid))
+        {
+            var content = new ObjectPart(item.Edit());
+            content["metadata"]["annotations"].Set(ResourceWords.AccountUid, JsonValue.Create(account.Uid));
+            content["data"].Remove("token");
+            item.Notes.Add("its service account was created again, so Kubernetes issues a new token");
+        }
+    }
+}

@@ -1,0 +1,31 @@
+using Netcd.Inspect.Cluster.Recovery;
+
+namespace Netcd.Inspect.Cluster.Restoring;
+
+/// <summary>What happens to one object in a restore.</summary>
+internal sealed class RestoreStep(SavedObject item)
+{
+    public SavedObject Item => item;
+
+    public RestoreOutcome Outcome { get; private set; }
+
+    /// <summary>Why the object is not written; empty if it is.</summary>
+    public string Reason { get; private set; } = "";
+
+    /// <summary>The number of owners above the object that the same restore writes.</summary>
+    public int Depth { get; set; }
+
+    /// <summary>The bytes to write.</summary>
+    public ReadOnlyMemory<byte> Value { get; set; } = item.Stored.Value;
+
+    public bool IsWritten => Outcome == RestoreOutcome.Written;
+
+    /// <summary>Keeps the object from being written. The first reason counts.</summary>
+    public void Skip(RestoreOutcome outcome, string reason)
+    {
+        if (IsWritten)
+        {
+            (Outcome, Reason) = (outcome, reason);
+        }
+    }
+}

@@ -1,0 +1,156 @@
+using System.Text.Json.Nodes;
+using Netcd.Conformance.Backups;
+using Netcd.Conformance.Infrastructure;
+using Netcd.TestKit;
+
+namespace Netcd.Conformance.Kubernetes.Recovery;
+
+/// <summary>Deleted namespaces come back from a continuous backup, while the real controllers run.</summary>
+public sealed class NamespaceRecoveryTests
+{
+    private const string Applied = "applied";
+    private const string Restored = "restored";
+
+    private const string Kinds = "pvc,cm,secret,sa,role,rolebinding,svc,endpoints,ingress,netpol,limits,quota,deploy,ds,"
+        + "rs,sts,controllerrevision,rc,job,cronjob,pod,podtemplate,hpa,pdb,lease,carts";
+
+    // The garbage collector and the namespace controller act within seconds. The slowest loops run twice in this time.
+    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(1);
+
+    [KubernetesFact]
+    public async Task A_deleted_namespace_comes_back_both_ways_and_informers_notice_a_whole_restore()
+    {
+        await using var plane = await ControlPlane.StartAsync(new ControlPlaneOptions(ServerKind.Netcd)
+        {
+            EncryptsSecrets = true,
+            ApiServerFlags = new Dictionary<string, string>(StringComparer.Ordinal) { ["etcd-compaction-interval"] = "5s" },
+        });
+        var kubectl = plane.Kubectl;
+        var place = new BackupPlace(Path.Combine(plane.Folder, "backup"));
+        await using var backup = place.Start(plane.ClientUrl(1), plane.EtcdctlFlags);
+        await backup.CatchUpAsync();
+        await CreateAsync(kubectl);
+        var (applied, restored) = (await SettledAsync(kubectl, Applied), await SettledAsync(kubectl, Restored));
+        var whole = await backup.CatchUpAsync();
+        await kubectl.OkAsync("delete", "namespace", Applied, Restored, "--wait=false");
+        await ControlPlane.UntilAsync(
+            "the namespaces are not gone",
+            async () => await kubectl.OkAsync("get", "namespace", Applied, Restored, "--ignore-not-found") == "");
+        await backup.CatchUpAsync();
+
+        var keys = $"--encryption-config={plane.Folder}/etc/kubernetes/encryption.yaml";
+        await kubectl.ApplyAsync((await place.UtlAsync("k8s", "export", "-n", Applied, keys)).Success);
+        string[] restore = ["k8s", "restore", "-n", Restored, $"--endpoints={plane.ClientUrl(1)}", .. plane.EtcdctlFlags];
+        Assert.EndsWith("use --yes to restore.\n", (await place.CtlAsync(restore)).Success, StringComparison.Ordinal);
+        Assert.Matches(@"\nrestored (\d+) of \1 objects\n$", (await place.CtlAsync([.. restore, "--yes"])).Success);
+        await Task.Delay(Patience);
+
+        AssertSame(applied, await ReadAsync(kubectl, Applied), keepsIdentity: false);
+        AssertSame(restored, await ReadAsync(kubectl, Restored), keepsIdentity: true);
+        await AssertNodePortsAreTakenAsync(kubectl, restored["Service/door"]);
+        await backup.StopAsync();
+        await AssertInformersListAgainAsync(plane, place, whole, applied["ReplicaSet/plain"]);
+    }
+
+    private static string Manifest(string name) => File.ReadAllText(
+        Path.Combine(Fixtures.RepositoryRoot, "tests/Netcd.Conformance/Kubernetes/Recovery", name));
+
+    private static async Task CreateAsync(Kubectl kubectl)
+    {
+        await kubectl.ApplyAsync(Manifest("carts.yaml"));
+        await kubectl.OkAsync("wait", "--for=condition=established", "crd/carts.example.com");
+        foreach (var (space, port) in new[] { (Applied, "30001"), (Restored, "30002") })
+        {
+            await kubectl.ApplyAsync(Manifest("shop.yaml")
+                .Replace("SPACE", space, StringComparison.Ordinal).Replace("PORT", port, StringComparison.Ordinal));
+        }
+    }
+
+    // Waits until the controllers have made their pods and tokens, and have bound the claims.
+    private static async Task<Dictionary<string, JsonNode>> SettledAsync(Kubectl kubectl, string space)
+    {
+        Dictionary<string, JsonNode> objects = [];
+        await ControlPlane.UntilAsync($"{space} is not complete", async () =>
+        {
+            await Task.Delay(TimeSpan.FromSeconds(1));
+            objects = await ReadAsync(kubectl, space);
+            return objects.Keys.Count(name => name.StartsWith("Pod/", StringComparison.Ordinal)) == 7
+                && objects.Values.Count(item => $"{item["status"]?["phase"]}" == "Bound") == 2
+                && objects["Secret/robot"]["data"]?["token"] is not null
+                && objects.Keys.Count(name => name.StartsWith("Endpoints/", StringComparison.Ordinal)) == 5
+                && objects.Keys.Count(name => name.StartsWith("ControllerRevision/", StringComparison.Ordinal)) == 2
+                && objects.ContainsKey("ConfigMap/kube-root-ca.crt");
+        });
+        Assert.InRange(objects.Count, 40, 100);
+        return objects;
+    }
+
+    // Pods with random names count under the name of their controller.
+    private static async Task<Dictionary<string, JsonNode>> ReadAsync(Kubectl kubectl, string space) =>
+        JsonNode.Parse(await kubectl.OkAsync("get", Kinds, "-n", space, "-o=json"))!["items"]!.AsArray().ToDictionary(
+            item => $"{item!["kind"]}/{item["metadata"]!["generateName"] ?? item["metadata"]!["name"]}",
+            item => item!, StringComparer.Ordinal);
+
+    private static void AssertSame(
+        Dictionary<string, JsonNode> before, Dictionary<string, JsonNode> after, bool keepsIdentity)
+    {
+        Assert.Equal(before.Keys.Order(StringComparer.Ordinal), after.Keys.Order(StringComparer.Ordinal));
+        foreach (var (name, old) in before)
+        {
+            var item = after[name];
+            var kind = name.Split('/')[0];
+            Assert.Null(item["metadata"]!["deletionTimestamp"]);
+            if ((kind == "Endpoints" && name != "Endpoints/legacy") || (kind == "Pod" && name != "Pod/shell"))
+            {
+                continue;
+            }
+
+            string[] fields = keepsIdentity ? ["spec", "data", "metadata.uid", "metadata.ownerReferences"]
+                : kind is "Service" ? ["spec.type", "spec.selector"]
+                : kind is "Job" ? ["spec.template.spec"]
+                : name is "Secret/robot" ? ["type"]
+                : ["spec", "data", "metadata.labels"];
+            fields = [.. fields, "binaryData", "rules", "subjects", "subsets", "status.phase", "status.paid"];
+            Assert.All(fields, field => Assert.Equal($"{name} {field}: {At(old, field)}", $"{name} {field}: {At(item, field)}"));
+        }
+
+        Assert.NotNull(after["Secret/robot"]["data"]!["token"]);
+        Assert.Equal(At(before["Service/door"], "spec.ports"), At(after["Service/door"], "spec.ports"));
+    }
+
+    private static string? At(JsonNode item, string path) =>
+        path.Split('.').Aggregate((JsonNode?)item, (node, name) => node?[name])?.ToJsonString();
+
+    private static async Task AssertNodePortsAreTakenAsync(Kubectl kubectl, JsonNode service)
+    {
+        var port = $"--node-port={service["spec"]!["ports"]![0]!["nodePort"]}";
+        var result = await kubectl.RunAsync("create", "service", "nodeport", "thief", "--tcp=80", port);
+        Assert.Contains("provided port is already allocated", result.Error, StringComparison.Ordinal);
+    }
+
+    // The API server and the controller manager keep running, with caches that are ahead of the restored store.
+    private static async Task AssertInformersListAgainAsync(
+        ControlPlane plane, BackupPlace place, DateTimeOffset time, JsonNode replicaSet)
+    {
+        var (data, fresh) = (Path.Combine(plane.Folder, "cp1"), Path.Combine(plane.Folder, "fresh"));
+        var peer = plane.ClientUrl(1).Replace(":2379", ":2380", StringComparison.Ordinal);
+        _ = (await place.UtlAsync(
+            "restore", $"--to-time={time.UtcDateTime:O}", $"--data-dir={fresh}", "--name=cp1",
+            $"--initial-cluster=cp1={peer}", $"--initial-advertise-peer-urls={peer}")).Success;
+        await plane.Member(1).KillAsync();
+        Directory.Delete(data, recursive: true);
+        Directory.Move(fresh, data);
+        await plane.StartMemberAsync(1, ServerKind.Netcd);
+
+        // Version 0 reads the API server's cache. The replica set that kubectl created has another ID.
+        var uid = $"{replicaSet["metadata"]!["uid"]}";
+        await ControlPlane.UntilAsync("the API server's cache is stale", async () =>
+            (await plane.Kubectl.RunAsync("get", $"--raw=/apis/apps/v1/namespaces/{Applied}/replicasets?resourceVersion=0"))
+                .Output.Contains(uid, StringComparison.Ordinal));
+        await plane.Kubectl.OkAsync("scale", "rs/plain", "-n", Applied, "--replicas=2");
+        await ControlPlane.UntilAsync("the controller manager's cache is stale", async () =>
+            await plane.Kubectl.OkAsync(
+                "get", "pods", "-n", Applied, "-l=app=plain", "-o=jsonpath={.items[*].metadata.ownerReferences[0].uid}")
+                == $"{uid} {uid}");
+    }
+}

@@ -1,0 +1,126 @@
+using System.Text.Json.Nodes;
+using Netcd.Client;
+using Netcd.Ctl.Tests.Support;
+using Netcd.Kubernetes;
+using Netcd.Testing;
+using Netcd.TestKit;
+
+namespace Netcd.Ctl.Tests.Commands;
+
+/// <summary>With a member in process, whose transactions take fewer keys than usual.</summary>
+public sealed class UndeleteCommandTests : IAsyncLifetime
+{
+    private const string Space = "/registry/namespaces/shop";
+    private const string Mark = "deletionTimestamp: '2026-01-01T00:00:00Z'";
+
+    private EtcdTestCluster _cluster = null!; // InitializeAsync sets it.
+
+    private KvClient Kv => _cluster.Client.Kv;
+
+    public async Task InitializeAsync() =>
+        _cluster = await EtcdTestCluster.StartAsync(new EtcdTestClusterOptions { Flags = ["--max-txn-ops=2"] });
+
+    public async Task DisposeAsync() => await _cluster.DisposeAsync();
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task An_object_comes_back_as_before_its_deletion_began(bool isCompacted)
+    {
+        const string Start = "apiVersion: v1, kind: Namespace, metadata: {name: shop";
+        await PutAsync(Space, $"{{{Start}, finalizers: [a/b]}}, spec: {{finalizers: [kubernetes]}}, status: {{phase: Active}}}}");
+        await PutAsync(Space, $"{{{Start}, finalizers: [a/b, orphan], {Mark}}}, status: {{phase: Terminating}}}}");
+        var last = await PutAsync(Space, $"{{{Start}, finalizers: [orphan], {Mark}}}, status: {{phase: Terminating}}}}");
+        await Kv.DeleteAsync(Space);
+        await (isCompacted ? Kv.CompactAsync(last) : Task.CompletedTask);
+        var result = await RunAsync("undelete", Space, "--yes");
+        Assert.Equal((0, ""), (result.Code, result.Error));
+        Assert.Contains(isCompacted ? "only the mark is removed" : "as at revision 2", result.Output, StringComparison.Ordinal);
+        Assert.Equal(
+            $$$"""{"apiVersion":"v1","kind":"Namespace","metadata":{{{{(isCompacted ? "" : "\"finalizers\":[\"a/b\"],")}}}"name":"shop"},"""
+            + """
+              "spec":{"finalizers":["kubernetes"]},"status":{"phase":"Active"}}
+              """,
+            ObjectReader.Read((await Kv.GetAsync(Space)).Kvs[0].Value.Memory, KindTable.BuiltIn)!.Content!.ToJsonString()
+                .Replace("\"creationTimestamp\":null,", "", StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public async Task Objects_that_Kubernetes_would_delete_again_are_named()
+    {
+        await PutAsync(Space, $"{{apiVersion: v1, kind: Namespace, metadata: {{name: shop, {Mark}}}}}");
+        await PutAsync("/registry/pods/shop/a", "{apiVersion: v1, kind: Pod, metadata: {name: a, namespace: shop}}");
+        await Kv.PutAsync("/registry/secrets/other/a", "k8s:enc:aescbc:v1:key1:first");
+        await Kv.PutAsync("/registry/secrets/other/a", "k8s:enc:aescbc:v1:key1:second");
+        await Kv.PutAsync(
+            "/registry/events/other/a", Encode("{apiVersion: v1, kind: Event, metadata: {name: a, namespace: other}}"),
+            new PutOptions { Lease = (await _cluster.Client.Leases.GrantAsync(3600)).ID });
+        foreach (var key in new[] { "pods/shop/a", "secrets/other/a", "events/other/a" })
+        {
+            await Kv.DeleteAsync($"/registry/{key}");
+        }
+
+        var result = await RunAsync("undelete", "/registry/", "--prefix", "--yes");
+        Assert.Equal(1, result.Code);
+        Assert.EndsWith("restored 1 of 1 key\n", result.Output, StringComparison.Ordinal);
+        Assert.All(
+            [
+                "/registry/pods/shop/a is left out: its namespace is being deleted", "lets them expire: events (1)",
+                "if /registry/secrets/other/a has a deletionTimestamp",
+            ],
+            text => Assert.Contains(text, result.Error, StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public async Task A_manifest_of_another_program_comes_back_unchanged()
+    {
+        const string Value = """{"apiVersion":"v1","kind":"Pod","metadata":{"name":"a","deletionTimestamp":"2026-01-01T00:00:00Z"}}""";
+        await Kv.PutAsync("/app/pods/a", Value);
+        await Kv.DeleteAsync("/app/pods/a");
+        Assert.Equal(0, (await RunAsync("undelete", "/app/pods/a", "--yes")).Code);
+        Assert.Equal(Value, (await Kv.GetAsync("/app/pods/a")).Kvs[0].Value.ToStringUtf8());
+    }
+
+    [Fact]
+    public async Task A_backup_gives_back_the_keys_that_it_has_or_had_and_the_cluster_lacks()
+    {
+        using var directory = new TemporaryDirectory();
+        var (backup, snapshot) = (directory.File("backup"), directory.File("snapshot.db"));
+        foreach (var key in new[] { "a", "b", "c", "d", "e" })
+        {
+            await Kv.PutAsync($"/{key}", $"old {key}");
+        }
+
+        Assert.Equal(0, (await RunAsync("backup", "run", "--once", $"--to={backup}")).Code);
+        await Kv.DeleteAsync("/a");
+        Assert.Equal(0, (await RunAsync("backup", "run", "--once", $"--to={backup}")).Code);
+        await Kv.DeleteAsync("/", new DeleteOptions { IsPrefix = true });
+        await Kv.CompactAsync((await Kv.PutAsync("/c", "new c")).Header.Revision);
+
+        Assert.Equal((128, "", "Error: --to-revision needs --from\n"), await RunAsync("undelete", "/a", "--to-revision=3"));
+        Assert.Equal((1, "", "Error: the key exists\n"), await RunAsync("undelete", "/c", $"--from={backup}"));
+        Assert.Equal(
+            (0, "/b (5 B, written at revision 3)\n/d (5 B, written at revision 5)\n/e (5 B, written at revision 6)\n"
+                + "3 keys can be restored. Nothing was written: use --yes to restore.\n", ""),
+            await RunAsync("undelete", "/", "--prefix", $"--from={backup}", "--to-revision=7"));
+        Assert.EndsWith(
+            "/a (5 B, deleted at revision 7)\nrestored 4 of 4 keys\n",
+            (await RunAsync("undelete", "/", "--prefix", $"--from={backup}", "--yes")).Output, StringComparison.Ordinal);
+        Assert.Equal(
+            "old a\nold b\nnew c\nold d\nold e\n", (await RunAsync("get", "/", "--prefix", "--print-value-only")).Output);
+
+        Assert.Equal(0, (await RunAsync("snapshot", "save", snapshot)).Code);
+        await Kv.DeleteAsync("/c");
+        Assert.Equal(
+            (0, "/c (5 B, written at revision 9)\nrestored 1 of 1 key\n", ""),
+            await RunAsync("undelete", "/c", $"--from={snapshot}", "--yes"));
+    }
+
+    private static byte[] Encode(string yaml) =>
+        ObjectWriter.Write((JsonObject)YamlText.Read(yaml)!, ValueEncoding.Protobuf, KindTable.BuiltIn);
+
+    private async Task<long> PutAsync(string key, string yaml) => (await Kv.PutAsync(key, Encode(yaml))).Header.Revision;
+
+    private Task<(int Code, string Output, string Error)> RunAsync(params string[] arguments) =>
+        CtlProcess.RunAsync("", [.. arguments, $"--endpoints={_cluster.Endpoints[0]}", "--command-timeout=60s"]);
+}
