@@ -110,6 +110,33 @@ public sealed class FilterCommandTests
     public async Task Unknown_kind_causes_a_warning() =>
         Assert.StartsWith("warning:", (await FilterAsync("{apiVersion: v2, kind: Pod}"u8.ToArray(), "encode")).Error, StringComparison.Ordinal);
 
+    [Fact]
+    public async Task Decoding_a_damaged_object_shows_what_is_left_and_fails()
+    {
+        var (code, output, error) = await FilterAsync(
+            """{"apiVersion":"v1","kind":"Secret","metadata":{"name":"a","labels":{"b":1}}}"""u8.ToArray(), "decode");
+        Assert.Equal(3, code);
+        Assert.Contains("kind: Secret", Encoding.UTF8.GetString(output), StringComparison.Ordinal);
+        Assert.StartsWith("Error: the API server cannot decode this value", error, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("secrets", "", false, 0)]
+    [InlineData("secrets", "", true, 0)]
+    [InlineData("configmaps", "", false, 3)]
+    [InlineData("configmaps", "/registry/configmaps/default/db", true, 0)]
+    public async Task Decoding_decrypts_a_value(string resource, string key, bool hasNewline, int code)
+    {
+        using var values = new Recovery.EncryptedValues();
+        var result = await FilterAsync(
+            [.. Recovery.EncryptedValues.Of(resource), .. hasNewline ? "\n"u8 : []], "decode", values.Flag(),
+            $"--etcd-key={key}");
+        Assert.Equal(code, result.Code);
+        Assert.Contains(
+            code == 0 ? "password: " : "--etcd-key", Encoding.UTF8.GetString(result.Output) + result.Error,
+            StringComparison.Ordinal);
+    }
+
     private static string Text((int Code, byte[] Output, string Error) result)
     {
         Assert.Equal((0, ""), (result.Code, result.Error));

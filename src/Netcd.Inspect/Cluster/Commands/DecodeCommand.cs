@@ -53,16 +53,21 @@ internal static class DecodeCommand
             throw new ExitException(ExitCodes.InvalidInput, $"the API server encrypted this value: {label}");
         }
 
-        if (damage is not null)
-        {
-            console.WriteErrorLine($"warning: the API server cannot decode this value: {VisibleText.Of(damage)}");
-        }
+        // What is left of a damaged object helps to repair it, but must not pass for the object.
+        Print(console, stored, format);
+        return damage is null
+            ? Task.CompletedTask
+            : throw new ExitException(
+                ExitCodes.InvalidInput, $"the API server cannot decode this value: {VisibleText.Of(damage)}");
+    }
 
+    private static void Print(ProgramConsole console, StoredObject stored, ObjectFormat format)
+    {
         if (format == ObjectFormat.Yaml)
         {
             console.Write(StorageRemarks.Of(stored));
             console.WriteYaml(stored.Content);
-            return Task.CompletedTask;
+            return;
         }
 
         if (!stored.IsKnownKind)
@@ -73,7 +78,6 @@ internal static class DecodeCommand
         using var json = new StringWriter();
         JsonText.Write(stored.Content, json);
         console.WriteJson(json.ToString());
-        return Task.CompletedTask;
     }
 
     private static byte[] Decrypt(Invocation invocation, byte[] value)
