@@ -31,7 +31,9 @@ public sealed class NamespaceRecoveryTests
         await backup.CatchUpAsync();
         await CreateAsync(kubectl);
         var (applied, restored) = (await SettledAsync(kubectl, Applied), await SettledAsync(kubectl, Restored));
-        var whole = await backup.CatchUpAsync();
+        await ControlPlane.UntilAsync("the marker has no pod", async () => (await MarkerPodsAsync(kubectl)).Length > 0);
+        var (pods, whole) = (await MarkerPodsAsync(kubectl), await backup.CatchUpAsync());
+        await kubectl.OkAsync("delete", "replicaset/marker");
         await kubectl.OkAsync("delete", "namespace", Applied, Restored, "--wait=false");
         await ControlPlane.UntilAsync(
             "the namespaces are not gone",
@@ -49,7 +51,7 @@ public sealed class NamespaceRecoveryTests
         AssertSame(restored, await ReadAsync(kubectl, Restored), keepsIdentity: true);
         await AssertNodePortsAreTakenAsync(kubectl, restored["Service/door"]);
         await backup.StopAsync();
-        await AssertInformersListAgainAsync(plane, place, whole, applied["ReplicaSet/plain"]);
+        await AssertInformersListAgainAsync(plane, place, whole, pods);
     }
 
     private static string Manifest(string name) => File.ReadAllText(
@@ -57,7 +59,7 @@ public sealed class NamespaceRecoveryTests
 
     private static async Task CreateAsync(Kubectl kubectl)
     {
-        await kubectl.ApplyAsync(Manifest("carts.yaml"));
+        await kubectl.ApplyAsync(Manifest("cluster.yaml"));
         await kubectl.OkAsync("wait", "--for=condition=established", "crd/carts.example.com");
         foreach (var (space, port) in new[] { (Applied, "30001"), (Restored, "30002") })
         {
@@ -129,8 +131,9 @@ public sealed class NamespaceRecoveryTests
     }
 
     // The API server and the controller manager keep running, with caches that are ahead of the restored store.
+    // No event tells them that the marker is back. They know it, and replace its pod, only if they list again.
     private static async Task AssertInformersListAgainAsync(
-        ControlPlane plane, BackupPlace place, DateTimeOffset time, JsonNode replicaSet)
+        ControlPlane plane, BackupPlace place, DateTimeOffset time, string[] pods)
     {
         var (data, fresh) = (Path.Combine(plane.Folder, "cp1"), Path.Combine(plane.Folder, "fresh"));
         var peer = plane.ClientUrl(1).Replace(":2379", ":2380", StringComparison.Ordinal);
@@ -142,15 +145,15 @@ public sealed class NamespaceRecoveryTests
         Directory.Move(fresh, data);
         await plane.StartMemberAsync(1, ServerKind.Netcd);
 
-        // Version 0 reads the API server's cache. The replica set that kubectl created has another ID.
-        var uid = $"{replicaSet["metadata"]!["uid"]}";
+        // Version 0 reads the API server's cache.
         await ControlPlane.UntilAsync("the API server's cache is stale", async () =>
-            (await plane.Kubectl.RunAsync("get", $"--raw=/apis/apps/v1/namespaces/{Applied}/replicasets?resourceVersion=0"))
-                .Output.Contains(uid, StringComparison.Ordinal));
-        await plane.Kubectl.OkAsync("scale", "rs/plain", "-n", Applied, "--replicas=2");
+            (await plane.Kubectl.RunAsync("get", "--raw=/apis/apps/v1/namespaces/default/replicasets?resourceVersion=0"))
+                .Output.Contains("\"marker\"", StringComparison.Ordinal));
+        await plane.Kubectl.OkAsync("delete", "pods", "--all", "--wait=false");
         await ControlPlane.UntilAsync("the controller manager's cache is stale", async () =>
-            await plane.Kubectl.OkAsync(
-                "get", "pods", "-n", Applied, "-l=app=plain", "-o=jsonpath={.items[*].metadata.ownerReferences[0].uid}")
-                == $"{uid} {uid}");
+            (await MarkerPodsAsync(plane.Kubectl)).Except(pods, StringComparer.Ordinal).Any());
     }
+
+    private static async Task<string[]> MarkerPodsAsync(Kubectl kubectl) =>
+        (await kubectl.OkAsync("get", "pods", "-o=name")).Split('\n', StringSplitOptions.RemoveEmptyEntries);
 }
