@@ -65,7 +65,9 @@ restore:
   # The revision to restore, and its timeline if several have it. "etcdctl backup list" shows them.
   revision: 0
   timeline: 0
-  # The PersistentVolumeClaim of a backup. The default is this release's own.
+  # How much all members raise the revision. 0 means to the next billion that the backup has not seen.
+  bumpRevision: 0
+  # The PersistentVolumeClaim of a backup. The default is that of backup.volume.
   claim: ""
   # The same as for the backup.
   s3Secret: ""

@@ -46,6 +46,7 @@ restore_aside() { # arguments of etcdutl...
 # If this fails, the pod fails: it must not start an empty cluster.
 restore_continuous_backup() {
   restore_aside restore --from="$RESTORE_FROM" --to-revision="$RESTORE_REVISION" \
+    ${RESTORE_BUMP:+--bump-revision="$RESTORE_BUMP"} \
     ${RESTORE_TIMELINE:+--timeline="$RESTORE_TIMELINE"} ${RESTORE_IDENTITY:+--identity="$RESTORE_IDENTITY"}
   mv "$volume/restored" "$ETCD_DATA_DIR"
   sync "$volume"

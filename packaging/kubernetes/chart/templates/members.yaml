@@ -25,7 +25,7 @@
 {{- end }}
 {{- $restoreClaim := "" }}
 {{- if eq (toString $restore.from) "volume" }}
-{{- $restoreClaim = $restore.claim | default (print $name "-backup") }}
+{{- $restoreClaim = $restore.claim | default (dig "volume" "existingClaim" "" (.Values.backup | default dict)) | default (print $name "-backup") }}
 {{- $modes := dig "spec" "accessModes" list (lookup "v1" "PersistentVolumeClaim" .Release.Namespace $restoreClaim) }}
 {{- if and (gt $count 1) $modes (not (or (has "ReadWriteMany" $modes) (has "ReadOnlyMany" $modes))) }}
 {{- fail (printf "only one node can mount %s: copy the backup to the members as restore.tar.gz instead" $restoreClaim) }}
@@ -107,6 +107,9 @@ spec:
         {{- with $restore.from }}
         - {name: RESTORE_FROM, value: {{ ternary "/var/backups/backup" . (eq . "volume") | quote }}}
         - {name: RESTORE_REVISION, value: "{{ int64 $restore.revision }}"}
+        {{- with $restore.bumpRevision }}
+        - {name: RESTORE_BUMP, value: "{{ int64 . }}"}
+        {{- end }}
         {{- with $restore.timeline }}
         - {name: RESTORE_TIMELINE, value: "{{ int . }}"}
         {{- end }}

@@ -22,11 +22,12 @@ public sealed class ChartBackupTests(BuiltImages images, ImagePlane plane)
         await HelmAsync("install", $"backup.enabled=true,backup.volume.accessMode=ReadWriteMany,backup.recipients={{{recipient}}}");
         await BackUpAsync();
 
-        await HelmAsync("upgrade", "restore.from=volume,restore.revision=2,restore.identitySecret=age");
+        await HelmAsync("upgrade", "restore.from=volume,restore.revision=2,restore.bumpRevision=1500000000,restore.identitySecret=age");
         await using var pods = new MemberPods(plane, Space);
         await pods.CreateAsync(images);
         await pods.StartAsync();
         await ExpectAsync(pods, "blue");
+        await ExpectRevisionAsync(pods, 1_500_000_002);
 
         // With the same values, a member keeps its data, and one without data joins the others.
         await pods.EtcdctlAsync("put", "color", "green");
@@ -40,7 +41,11 @@ public sealed class ChartBackupTests(BuiltImages images, ImagePlane plane)
 
         await RestoreFromArchiveAsync(pods);
         await ExpectAsync(pods, "red");
+        await ExpectRevisionAsync(pods, 2_000_000_000);
     }
+
+    private static async Task ExpectRevisionAsync(MemberPods pods, long revision) => Assert.Contains(
+        $"\"Revision\" : {revision}\n", await pods[0].ExecAsync("etcdctl get color -w fields"), StringComparison.Ordinal);
 
     private async Task HelmAsync(string command, string values) =>
         _ = (await plane.HelmAsync(command, "netcd", plane.Chart, $"--namespace={Space}", $"--set={values}")).Success;
@@ -64,7 +69,7 @@ public sealed class ChartBackupTests(BuiltImages images, ImagePlane plane)
     private static async Task RestoreFromArchiveAsync(MemberPods pods)
     {
         await pods[0].ExecAsync(
-            "etcdutl restore --from=$RESTORE_FROM --identity=$RESTORE_IDENTITY --bump-revision=0 --data-dir=/tmp/moment;"
+            "etcdutl restore --from=$RESTORE_FROM --identity=$RESTORE_IDENTITY --data-dir=/tmp/moment;"
             + "tar -czf /tmp/restore.tar.gz -C /tmp/moment member; echo 1 > /tmp/restore.id");
         foreach (var pod in pods.All)
         {

@@ -47,6 +47,7 @@ public sealed class ChartTests(BuiltImages images, ImagePlane plane)
             ("extraArgs={--wal-dir=/a}",  "extraArgs cannot have --wal-dir"),
             ("restore.from=s3://a",       "restore.from needs restore.revision"),
             ("restore.from=volume,restore.revision=2,restore.claim=data-netcd-0", "only one node can mount data-netcd-0"),
+            ("restore.from=volume,restore.revision=2,backup.volume.existingClaim=data-netcd-0", "only one node can mount data-netcd-0"),
         })
         {
             var result = await plane.HelmAsync("install", "netcd", plane.Chart, $"--set={value}");
