@@ -60,18 +60,24 @@ internal sealed class PastTally(
             RowOf(key)?.AddCurrent(key);
         }
 
+        var writers = new WriterTrail(kinds);
         if (state.CompactRevision > 0)
         {
             await foreach (var key in reader.ReadKeysAsync(span, state.CompactRevision, withValues: true, cancellation))
             {
-                RowOf(key)?.AddStored(key, isDeletion: false, writer: null);
+                if (RowOf(key) is { } row)
+                {
+                    row.AddStored(key, isDeletion: false, writer: null);
+                    writers.Next(key.Key.Span, key.Readable, hasPrevious: false);
+                }
             }
         }
 
         await foreach (var change in reader.ReadChangesAsync(
             span, state.CompactRevision + 1, state.Revision, cancellation))
         {
-            RowOf(change.Key)?.AddStored(change.Key, change.IsDeletion, WriterName.Of(change.Key.Readable, kinds));
+            var key = change.Key;
+            RowOf(key)?.AddStored(key, change.IsDeletion, writers.Next(key.Key.Span, key.Readable, key.Version > 1));
         }
     }
 

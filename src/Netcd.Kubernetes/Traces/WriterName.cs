@@ -7,8 +7,8 @@ using Netcd.Kubernetes.Protobuf;
 
 namespace Netcd.Kubernetes.Traces;
 
-/// <summary>Finds out who wrote a revision of an object.</summary>
-public static class WriterName
+/// <summary>Reads what one revision of an object says about its writer.</summary>
+internal static class WriterName
 {
     private const int MetadataField = 1;
     private const int ManagedFieldsField = 17;
@@ -16,11 +16,10 @@ public static class WriterName
     private const int TimeField = 4;
 
     /// <summary>
-    /// Returns the manager with the latest time in <c>managedFields</c>. The times are whole seconds, so the result
-    /// can be "a or b". Without managers, it returns the holder of a lease or the source of an event.
+    /// Returns the entries of <c>managedFields</c>, or else the holder of a lease or the source of an event.
     /// </summary>
-    /// <returns>Null if the value names no writer, or is not a readable object.</returns>
-    public static string? Of(ReadOnlyMemory<byte> value, KindTable kinds)
+    /// <returns>An empty list if the value names no writer, or is not a readable object.</returns>
+    public static List<(string Name, DateTimeOffset? Time)> AllOf(ReadOnlyMemory<byte> value, KindTable kinds)
     {
         List<(string Name, DateTimeOffset? Time)> managers = [];
         bool needsContent;
@@ -35,19 +34,14 @@ public static class WriterName
         }
         catch (Exception problem) when (problem is ProtoException or InvalidDataException)
         {
-            return null;
+            return [];
         }
 
-        return Latest(managers) ?? (needsContent ? OfContent(ObjectReader.Read(value, kinds)?.Content) : null);
+        managers.RemoveAll(IsNameless);
+        return managers.Count == 0 && needsContent ? OfContent(ObjectReader.Read(value, kinds)?.Content) : managers;
     }
 
-    private static string? Latest(List<(string Name, DateTimeOffset? Time)> managers)
-    {
-        var latest = managers.Max(static manager => manager.Time);
-        var names = managers.Where(manager => manager.Time == latest && manager.Name.Length > 0)
-            .Select(static manager => manager.Name).Distinct(StringComparer.Ordinal).Order(StringComparer.Ordinal);
-        return string.Join(" or ", names) is { Length: > 0 } text ? text : null;
-    }
+    private static bool IsNameless((string Name, DateTimeOffset? Time) manager) => manager.Name.Length == 0;
 
     // These two read only the managers, which takes a fraction of the time for the whole object. They return whether
     // the kind names its writer in other fields too.
@@ -91,7 +85,7 @@ public static class WriterName
 
     private static bool NamesWriter(string kind) => kind is "Lease" or "Event";
 
-    private static string? OfContent(JsonObject? content)
+    private static List<(string Name, DateTimeOffset? Time)> OfContent(JsonObject? content)
     {
         var entries = Member(Member(content, "metadata"), "managedFields") as JsonArray ?? [];
         string[] others =
@@ -99,8 +93,11 @@ public static class WriterName
             Text(Member(content, "spec"), "holderIdentity"), Text(content, "reportingComponent"),
             Text(content, "reportingController"), Text(Member(content, "source"), "component"),
         ];
-        return Latest([.. entries.Select(static entry => (Text(entry, "manager"), TimeOf(Text(entry, "time"))))])
-            ?? Array.Find(others, static name => name.Length > 0);
+        var managers = entries.Select(static entry => (Text(entry, "manager"), TimeOf(Text(entry, "time")))).ToList();
+        managers.RemoveAll(IsNameless);
+        return managers.Count == 0 && Array.Find(others, static name => name.Length > 0) is { } other
+            ? [(other, null)]
+            : managers;
     }
 
     private static ReadOnlySpan<byte> Field(ReadOnlySpan<byte> message, int number)
