@@ -47,6 +47,20 @@ public sealed class DecryptionTests : IDisposable
     }
 
     [Fact]
+    public async Task The_check_lists_a_value_that_it_cannot_decrypt()
+    {
+        var value = EncryptedValues.Of("configmaps");
+        value[^1] ^= 1;
+        var store = RegistryStore.Of("{apiVersion: v1, kind: Namespace, metadata: {name: other}}")
+            .Put("/registry/configmaps/default/db", value);
+        var result = await store.RunAsync("check", _values.Flag());
+        Assert.Equal((1, ""), (result.Code, result.Error));
+        Assert.Matches("undecryptable +default +configmaps/db .*the value is damaged", result.Output);
+        Assert.DoesNotContain("No problems", result.Output, StringComparison.Ordinal);
+        Assert.Equal(new CommandResult(0, "No problems in 1 objects\n", ""), await store.RunAsync("check", "-n=other", _values.Flag()));
+    }
+
+    [Fact]
     public async Task A_value_of_a_KMS_plugin_is_an_error()
     {
         var result = await new FakeStore().Put("/registry/secrets/default/db", "k8s:enc:kms:v2:vault:123")

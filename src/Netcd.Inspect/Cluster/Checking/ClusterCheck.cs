@@ -56,9 +56,15 @@ internal sealed class ClusterCheck(ClusterRegistry main, DateTimeOffset now, Act
         }
 
         Objects++;
-        Encrypted += stored?.Encryption is null ? 0 : 1;
         var problem = new ObjectProblem(
             ObjectProblem.Undecodable, text, place.Namespace, $"{KindTotals.NameOf(place)}/{place.Name}", "");
+        if (key.DecryptionProblem is { } reason)
+        {
+            Report(problem with { Kind = ObjectProblem.Undecryptable, Detail = reason });
+            return;
+        }
+
+        Encrypted += stored?.Encryption is null ? 0 : 1;
         if (await part.FindDamageAsync(key, cancellation) is { } damage)
         {
             Report(problem with { Detail = damage });

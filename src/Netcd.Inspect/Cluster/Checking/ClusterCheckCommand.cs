@@ -1,6 +1,7 @@
 using Netcd.Base.GoSyntax;
 using Netcd.CommandLine;
 using Netcd.Inspect.Cluster.Commands;
+using Netcd.Inspect.Cluster.Encryption;
 using Netcd.Inspect.Cluster.Output;
 using Netcd.Inspect.Cluster.Registry;
 using Netcd.Inspect.Reading;
@@ -15,9 +16,10 @@ internal static class ClusterCheckCommand
     private const string Description = """
         Lists the objects with a problem, and exits with 1 if there are any.
 
-        undecodable  The API server cannot decode the value, and so cannot list its resource.
-        stuck        The object is marked for deletion, but a finalizer or its node does not let it go.
-        orphaned     Its namespace, its custom resource definition, or all its owners are gone.
+        undecodable    The API server cannot decode the value, and so cannot list its resource.
+        undecryptable  The keys of --encryption-config do not decrypt the value.
+        stuck          The object is marked for deletion, but a finalizer or its node does not let it go.
+        orphaned       Its namespace, its custom resource definition, or all its owners are gone.
 
         In a file or a backup, the age of a deletion is measured against the latest time in any object.
         """;
@@ -64,6 +66,8 @@ internal static class ClusterCheckCommand
                 + (space.Length > 0 ? $" in the namespace {GoText.Quote(space)}" : ""));
         }
 
+        // Each checked value that cannot be decrypted has its row. Those of other namespaces do not matter.
+        (registry.Reader as DecryptingReader)?.ForgetFailures();
         check.End(isLive && registry.Revision == 0, patience);
         if (check.HasProblems)
         {

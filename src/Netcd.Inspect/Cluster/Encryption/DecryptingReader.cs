@@ -32,6 +32,9 @@ internal sealed class DecryptingReader(IStoreReader store, EncryptionConfig? con
         }
     }
 
+    /// <summary>For a command that has reported the failures itself.</summary>
+    public void ForgetFailures() => _firstFailure = null;
+
     public ValueTask DisposeAsync() => ValueTask.CompletedTask;
 
     public StoredKey Decrypt(StoredKey key)
