@@ -1,4 +1,6 @@
+using Netcd.Inspect.Cluster;
 using Netcd.Inspect.Cluster.Audit;
+using Netcd.Inspect.Reading;
 using Netcd.Kubernetes;
 
 namespace Netcd.Inspect.Tests.Cluster;
@@ -23,7 +25,7 @@ public sealed class SecretAuditCommandTests
             default     secret/odd               <damaged>
             other       configmap/app            plain text            color
 
-            In plain text: 1 of 3 secrets, 1 of 1 config maps
+            In plain text: 2 of 3 secrets, 1 of 1 config maps
 
             """, string.Join('\n', result.Output.Split('\n').Select(line => line.TrimEnd())));
     }
@@ -61,7 +63,7 @@ public sealed class SecretAuditCommandTests
         }
 
         var after = await store.Compact(7).RunAsync("audit-secrets");
-        Assert.EndsWith("In plain text: 0 of 3 secrets, 0 of 1 config maps\n", after.Output, StringComparison.Ordinal);
+        Assert.EndsWith("In plain text: 1 of 3 secrets, 0 of 1 config maps\n", after.Output, StringComparison.Ordinal);
         Assert.StartsWith("Not searched: the members' free pages and logs.", after.Error, StringComparison.Ordinal);
     }
 
@@ -89,11 +91,52 @@ public sealed class SecretAuditCommandTests
         }
     }
 
+    [Theory]
+    [InlineData(ValueEncoding.Protobuf)]
+    [InlineData(ValueEncoding.Json)]
+    public async Task A_truncated_secret_is_plain_text_and_not_its_own_earlier_copy(ValueEncoding encoding)
+    {
+        const string Key = "/registry/secrets/default/s";
+        var whole = encoding == ValueEncoding.Json
+            ? [.. """{"kind":"Secret","apiVersion":"v1","metadata":{"name":"s"},"data":{"a":"c3dvcmRmaXNo"},"type":"Opaque"}"""u8]
+            : ObjectWriter.Write(
+                RegistryStore.Parse("{apiVersion: v1, kind: Secret, metadata: {name: s}, type: Opaque, data: {a: c3dvcmRmaXNo}}"),
+                encoding,
+                KindTable.BuiltIn);
+        var cut = whole[..^12];
+        var store = new FakeStore().Put(Key, cut);
+        Assert.EndsWith("In plain text: 1 of 1 secrets, 0 of 0 config maps\n", await AuditAsync([.. cut, .. new byte[50]]), StringComparison.Ordinal);
+        Assert.Contains("plain text in unused pages", await AuditAsync([.. cut, .. new byte[50], .. whole]), StringComparison.Ordinal);
+        store.Put(Key, "k8s:enc:aescbc:v1:key1:xxxx");
+        Assert.Matches("plain text in older revisions *\n", await AuditAsync([.. cut, .. new byte[50]]));
+
+        async Task<string> AuditAsync(byte[] file) =>
+            (await CommandResult.RunAsync(open => KubernetesCommands.Create(open), new FileStore(store, file), "k8s", "audit-secrets")).Output;
+    }
+
     [Fact]
     public async Task String_data_is_listed()
     {
         var result = await RegistryStore.Of("{apiVersion: v1, kind: Secret, metadata: {name: s}, stringData: {a: word}}")
             .RunAsync("audit-secrets", "--show-values");
         Assert.Contains("a=word", result.Output, StringComparison.Ordinal);
+    }
+
+    private sealed class FileStore(FakeStore store, byte[] file) : IStoreReader, IRawStore
+    {
+        public string Name => store.Name;
+
+        public IEnumerable<RawFile> RawFiles(CancellationToken cancellation) =>
+            [new(RawFileRole.Database, Name, () => Task.FromResult<Stream>(new MemoryStream(file)))];
+
+        public ValueTask<StoreSummary> GetStateAsync(CancellationToken cancellation) => store.GetStateAsync(cancellation);
+
+        public IAsyncEnumerable<StoredKey> ReadKeysAsync(KeySpan span, long revision, bool withValues, CancellationToken cancellation) =>
+            store.ReadKeysAsync(span, revision, withValues, cancellation);
+
+        public IAsyncEnumerable<KeyChange> ReadChangesAsync(KeySpan span, long first, long last, CancellationToken cancellation) =>
+            store.ReadChangesAsync(span, first, last, cancellation);
+
+        public ValueTask DisposeAsync() => ValueTask.CompletedTask;
     }
 }

@@ -19,10 +19,14 @@ internal sealed class OlderCopies(
 {
     private const int BufferBytes = 4 * PlainCopy.BytesMax;
     private const int EntriesMax = 100;
+    private const int DamagedMax = 100;
 
     // Hashes of the values that need no further mention: the current ones, and those in older revisions.
     private readonly HashSet<long> _current = [];
     private readonly HashSet<long> _older = [];
+
+    // The end of a damaged value cannot be found in a file, so these are recognized by their bytes.
+    private readonly List<PlainCopy> _damaged = [];
 
     private readonly Dictionary<(bool IsSecret, string Namespace, string Name), CopiedObject> _objects = [];
 
@@ -60,7 +64,7 @@ internal sealed class OlderCopies(
 
             await foreach (var key in keys)
             {
-                if (ObjectReader.ReadHeader(key.Value, registry.Kinds) is { Encryption: null }
+                if (PlainCopy.IsPlain(key.Value)
                     && RegistryKey.TryParse(Encoding.UTF8.GetString(key.Key.Span), registry.Prefix, out var place)
                     && CopyOf(key, isSecret) is var copy && !_current.Contains(copy.Hash))
                 {
@@ -100,12 +104,37 @@ internal sealed class OlderCopies(
     }
 
     // Cuts a value as it would be cut from a file, so that both have the same hash.
-    private static PlainCopy CopyOf(StoredKey key, bool isSecret) =>
-        PlainCopy.FindAll(key.Value, startsBelow: 1).FirstOrDefault() ?? new PlainCopy(isSecret, key.Value);
+    private PlainCopy CopyOf(StoredKey key, bool isSecret)
+    {
+        var copy = PlainCopy.FindAll(key.Value, startsBelow: 1).FirstOrDefault();
+        if (copy is not null && IsSound(copy))
+        {
+            return copy;
+        }
+
+        var whole = new PlainCopy(isSecret, key.Value);
+        if (copy is not null && _damaged.Count < DamagedMax)
+        {
+            _damaged.Add(whole with { Bytes = key.Value.ToArray() });
+        }
+
+        return whole;
+    }
+
+    private bool IsSound(PlainCopy copy) =>
+        ObjectReader.Read(copy.Bytes, registry.Kinds) is { IsKnownKind: true, Content: { } content }
+        && new ObjectPart(content)["metadata"]["name"].Exists;
+
+    // A sound copy that begins like a truncated value is another, complete one.
+    private long HashOf(PlainCopy copy) =>
+        _damaged.Where(one => copy.Onward.Span.StartsWith(one.Bytes.Span)).MaxBy(static one => one.Bytes.Length)
+            is { } damaged && !IsSound(copy)
+            ? damaged.Hash
+            : copy.Hash;
 
     private void AddRaw(PlainCopy copy, RawFileRole role)
     {
-        if (!(copy.IsSecret || WithConfigMaps) || (copy.Hash is var hash && _current.Contains(hash))
+        if (!(copy.IsSecret || WithConfigMaps) || (HashOf(copy) is var hash && _current.Contains(hash))
             || (role is RawFileRole.Database or RawFileRole.Backup && _older.Contains(hash)))
         {
             return;

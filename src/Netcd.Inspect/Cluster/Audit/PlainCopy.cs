@@ -25,6 +25,12 @@ internal sealed record PlainCopy(bool IsSecret, ReadOnlyMemory<byte> Bytes)
     /// <summary>Is the same for copies of the same value.</summary>
     public long Hash => BinaryPrimitives.ReadInt64LittleEndian(SHA256.HashData(Bytes.Span));
 
+    /// <summary>The bytes from the object's start on, with what follows it.</summary>
+    public ReadOnlyMemory<byte> Onward { get; private init; }
+
+    /// <summary>Whether a stored value is not encrypted. Damage does not keep anybody from reading it.</summary>
+    public static bool IsPlain(ReadOnlyMemory<byte> value) => !value.Span.StartsWith("k8s:enc:"u8);
+
     /// <summary>Finds the objects that begin in the first <paramref name="startsBelow"/> bytes.</summary>
     public static IEnumerable<PlainCopy> FindAll(ReadOnlyMemory<byte> bytes, int startsBelow)
     {
@@ -36,7 +42,7 @@ internal sealed record PlainCopy(bool IsSecret, ReadOnlyMemory<byte> Bytes)
                 position += skipped;
                 var rest = bytes.Slice(position, Math.Min(BytesMax, bytes.Length - position));
                 var length = start[0] == '{' ? JsonLength(rest.Span) : ProtobufLength(rest.Span, start.Length);
-                yield return new PlainCopy(isSecret, rest[..length]);
+                yield return new PlainCopy(isSecret, rest[..length]) { Onward = rest };
                 position += start.Length;
             }
         }

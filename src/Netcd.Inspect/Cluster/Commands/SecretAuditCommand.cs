@@ -74,7 +74,7 @@ internal static class SecretAuditCommand
                     copies.WithConfigMaps |= word == "configmaps" && stored?.Encryption is not null;
                     all++;
                     isEmpty = false;
-                    plain += stored is { Encryption: null } ? 1 : 0;
+                    plain += PlainCopy.IsPlain(item.Stored.Value) ? 1 : 0;
                 }
             }
 
