@@ -1,3 +1,4 @@
+using Netcd.Backup.Replay;
 using Netcd.Backup.Stores;
 using Netcd.CommandLine;
 using Netcd.CommandLine.Flags;
@@ -94,7 +95,7 @@ public static class StoreFlags
         {
             return await Task.Run(
                 async () => BackupStores.IsBackup(location)
-                    ? await OpenBackupAsync(invocation, location, cancellation)
+                    ? await OpenBackupAsync(invocation, location, isSecond, cancellation)
                     : (IStoreReader)OpenFiles(invocation, location, isSecond),
                 CancellationToken.None).WaitAsync(cancellation);
         }
@@ -109,9 +110,12 @@ public static class StoreFlags
     }
 
     private static async Task<BackupReader> OpenBackupAsync(
-        Invocation invocation, string location, CancellationToken cancellation)
+        Invocation invocation, string location, bool isSecond, CancellationToken cancellation)
     {
-        var request = BackupFlags.Request(invocation, TimeProvider.System);
+        // If both sides of a comparison are backups, the moment belongs to the first one.
+        var request = isSecond && BackupStores.IsBackup(invocation.Text(From))
+            ? new PointRequest(null, null, null)
+            : BackupFlags.Request(invocation, TimeProvider.System);
         var archive = await BackupFlags.OpenAsync(invocation, location, cancellation);
         try
         {

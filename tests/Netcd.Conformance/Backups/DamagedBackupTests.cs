@@ -119,6 +119,10 @@ public sealed class DamagedBackupTests(SmallBackup backup) : IClassFixture<Small
         Assert.Equal("k\nsecret-3\n", (await place.UtlAsync("get", "k", key, "--to-revision=3")).Success);
         Assert.Contains(
             "revision 3 to 6: 0 added, 1 changed", (await place.UtlAsync("diff", "--rev=3..6", key)).Success, StringComparison.Ordinal);
+        Assert.EndsWith(
+            "(revision 8): 0 added, 1 changed, 0 deleted\n",
+            (await place.UtlAsync("diff", $"--to={place.Location}", "--to-revision=3", key)).Success,
+            StringComparison.Ordinal);
         Assert.Matches(@"revision 7 (at|between) 20\d\d-.* UTC: version 6", (await place.UtlAsync("history", "k", key)).Success);
         Assert.DoesNotContain(
             "revision 7", (await place.UtlAsync("history", "k", key, "--to-revision=6")).Success, StringComparison.Ordinal);
