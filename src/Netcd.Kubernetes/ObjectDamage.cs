@@ -17,11 +17,12 @@ internal static class ObjectDamage
         var type = kinds.FindType(stored.ApiVersion, stored.Kind);
         if (type is null)
         {
-            // Nobody else can add kinds to the core group.
+            // Nobody else can add kinds to the core group. A custom resource without metadata ends the API server.
             return !stored.ApiVersion.Contains('/', StringComparison.Ordinal)
                 ? $"there is no kind \"{stored.Kind}\" in version \"{stored.ApiVersion}\""
-                : content["metadata"] is not (null or JsonObject) ? "metadata: must be an object"
-                : null;
+                : content["metadata"] is JsonObject || stored.Encoding == ValueEncoding.Protobuf ? null
+                : content["metadata"] is null ? "the object has no metadata"
+                : "metadata: must be an object";
         }
 
         try

@@ -60,6 +60,13 @@ public static class RegistryKey
         return true;
     }
 
+    /// <summary>Returns the path below the prefix at which the keys of a resource begin.</summary>
+    /// <param name="resource">The resource, as <see cref="TryParse"/> names it.</param>
+    /// <param name="group">The group in its keys; empty if they have none.</param>
+    public static string FolderOf(string resource, string group) => string.IsNullOrEmpty(group)
+        ? Array.Find(Irregular, one => one.Resource == resource).Place ?? resource
+        : $"{group}/{resource}";
+
     private static bool IsUnder(string path, string place) =>
         path.Length > place.Length && path[place.Length] == '/' && path.StartsWith(place, StringComparison.Ordinal);
 

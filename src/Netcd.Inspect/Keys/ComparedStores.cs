@@ -31,7 +31,9 @@ public sealed class ComparedStores : IAsyncDisposable
         ? $"revision {_range.First} to {_range.Last}"
         : VisibleText.Of($"{_first.Name} (revision {_range.First}) to {_second.Name} (revision {_range.Last})");
 
-    private IStoreReader Second => _second ?? _first;
+    internal RevisionRange Range => _range;
+
+    internal IStoreReader Second => _second ?? _first;
 
     public static void AddFlags(Command command, bool takesSecond)
     {
@@ -71,18 +73,37 @@ public sealed class ComparedStores : IAsyncDisposable
     }
 
     /// <summary>Merges the key lists of both sides. Its memory does not grow with the span.</summary>
-    public async IAsyncEnumerable<KeyPair> CompareAsync(
-        KeySpan span, [EnumeratorCancellation] CancellationToken cancellation)
+    public IAsyncEnumerable<KeyPair> CompareAsync(KeySpan span, CancellationToken cancellation) =>
+        MergeAsync((span, 0), (span, 0), cancellation);
+
+    /// <summary>Merges the keys below one prefix on the first side with those below another on the second.</summary>
+    internal IAsyncEnumerable<KeyPair> ComparePrefixesAsync(
+        byte[] first, byte[] second, CancellationToken cancellation) =>
+        MergeAsync((KeySpan.Prefix(first), first.Length), (KeySpan.Prefix(second), second.Length), cancellation);
+
+    /// <summary>Returns a pair from <see cref="CompareAsync"/> with its values.</summary>
+    public async Task<KeyPair> WithValuesAsync(KeyPair pair, CancellationToken cancellation) => new(
+        pair.Before is null ? null : await _first.FindAsync(pair.Before.Key, _range.First, cancellation),
+        pair.After is null ? null : await Second.FindAsync(pair.After.Key, _range.Last, cancellation));
+
+    public ValueTask DisposeAsync() => _second?.DisposeAsync() ?? ValueTask.CompletedTask;
+
+    // Keys are compared without their first bytes.
+    private async IAsyncEnumerable<KeyPair> MergeAsync(
+        (KeySpan Span, int Ignored) first,
+        (KeySpan Span, int Ignored) second,
+        [EnumeratorCancellation] CancellationToken cancellation)
     {
-        await using var before = _first.ReadKeysAsync(span, _range.First, withValues: !IsOneStore, cancellation)
+        await using var before = _first.ReadKeysAsync(first.Span, _range.First, withValues: !IsOneStore, cancellation)
             .GetAsyncEnumerator(cancellation);
-        await using var after = Second.ReadKeysAsync(span, _range.Last, withValues: !IsOneStore, cancellation)
+        await using var after = Second.ReadKeysAsync(second.Span, _range.Last, withValues: !IsOneStore, cancellation)
             .GetAsyncEnumerator(cancellation);
         var old = await NextAsync(before);
         var present = await NextAsync(after);
         while (old is not null || present is not null)
         {
-            var order = old is null ? 1 : present is null ? -1 : old.Key.Span.SequenceCompareTo(present.Key.Span);
+            var order = old is null ? 1 : present is null ? -1
+                : old.Key.Span[first.Ignored..].SequenceCompareTo(present.Key.Span[second.Ignored..]);
             if (order != 0 || Differ(old!, present!)) // Both exist if the order is 0.
             {
                 yield return new KeyPair(order <= 0 ? old : null, order >= 0 ? present : null);
@@ -92,13 +113,6 @@ public sealed class ComparedStores : IAsyncDisposable
             present = order >= 0 ? await NextAsync(after) : present;
         }
     }
-
-    /// <summary>Returns a pair from <see cref="CompareAsync"/> with its values.</summary>
-    public async Task<KeyPair> WithValuesAsync(KeyPair pair, CancellationToken cancellation) => new(
-        pair.Before is null ? null : await _first.FindAsync(pair.Key, _range.First, cancellation),
-        pair.After is null ? null : await Second.FindAsync(pair.Key, _range.Last, cancellation));
-
-    public ValueTask DisposeAsync() => _second?.DisposeAsync() ?? ValueTask.CompletedTask;
 
     private static async ValueTask<StoredKey?> NextAsync(IAsyncEnumerator<StoredKey> keys) =>
         await keys.MoveNextAsync() ? keys.Current : null;

@@ -22,7 +22,7 @@ public sealed class ClusterCheckTests
             .Put("/registry/secrets/default/encrypted", "k8s:enc:aescbc:v1:key1:xxxx")
             .Put(
                 "/registry/apiregistration.k8s.io/apiservices/v1.served.io",
-                """{"apiVersion":"apiregistration.k8s.io/v1","kind":"APIService","spec":{"service":{"name":"a"}}}""");
+                """{"apiVersion":"apiregistration.k8s.io/v1","kind":"APIService","metadata":{"name":"v1.served.io"},"spec":{"service":{"name":"a"}}}""");
         Assert.Equal(detail.Length == 0 ? [] : [$"orphaned pods/a: {detail}", $"orphaned pods/b: {detail}"], await CheckAsync(store));
     }
 

@@ -74,12 +74,26 @@ public sealed class DamagedObjectTests
     [InlineData("""{"apiVersion":"example.com/v1","kind":"Goat","metadata":{"name":"b"}}""", true)]
     [InlineData("""{"apiVersion":"example.com/v1","kine":"Boat","metadata":{"name":"b"}}""", true)]
     [InlineData("""{"apiVersion":"example.com/v1","kind":"Boat","metadata":7}""", true)]
+    [InlineData("""{"apiVersion":"example.com/v1","kind":"Boat","mmtadata":{"name":"b"}}""", true)]
+    [InlineData("""{"apiVersion":"example.com/v1","kind":"Boat","metadata":{"nbme":"b"}}""", true)]
+    [InlineData("""{"apiVersion":"example.com/v1","kind":"Boat","metadata":{"name":"c"}}""", true)]
     [InlineData("""{"apiVersion":"example.com/v1","kind":"Boat","metadata":{"name";"b"}}""", true)]
     public async Task Custom_resources_are_checked_against_their_definition(string value, bool isDamaged)
     {
         var store = RegistryStore.Of(Definition).Put("/registry/example.com/boats/b", value);
         Assert.Equal(isDamaged, (await store.RunAsync("get", "boats")).Output.Contains("<damaged>", StringComparison.Ordinal));
         Assert.Equal(isDamaged, (await store.RunAsync("ls", "boats")).Error.Contains("is damaged", StringComparison.Ordinal));
+        Assert.Equal(isDamaged ? 1 : 0, (await store.RunAsync("check")).Code);
+    }
+
+    [Theory]
+    [InlineData("gone.io/things/t", "gone.io/v1", "Thing", "the object has no metadata")]
+    [InlineData("configmaps/default/c", "v1", "ConfigMap", "the object has no name")]
+    [InlineData("masterleases/10.0.0.1", "v1", "Endpoints", "No problems")]
+    public async Task Only_records_of_the_api_server_may_lack_metadata(string path, string version, string kind, string text)
+    {
+        var store = new FakeStore().Put($"/registry/{path}", $$"""{"apiVersion":"{{version}}","kind":"{{kind}}"}""");
+        Assert.Contains(text, (await store.RunAsync("check")).Output, StringComparison.Ordinal);
     }
 
     [Theory]

@@ -32,7 +32,7 @@ public sealed class ResourceSearchTests
         var store = Custom("boats", "Boat")
             .Put("/registry/gone.io/things/default/t", """{"apiVersion":"gone.io/v1","kind":"Thing","metadata":{"name":"t"}}""")
             .Put("/registry/masterleases/10.0.0.1", """{"apiVersion":"v1","kind":"Endpoints"}""")
-            .Put("/registry/podsecuritypolicy/p", """{"apiVersion":"policy/v1beta1","kind":"PodSecurityPolicy"}""")
+            .Put("/registry/podsecuritypolicy/p", """{"apiVersion":"policy/v1beta1","kind":"PodSecurityPolicy","metadata":{"name":"p"}}""")
             .Put("/registry/ranges/serviceips", """{"apiVersion":"v1","kind":"RangeAllocation"}""");
         var rows = (await store.RunAsync("ls")).Output.Split('\n', StringSplitOptions.RemoveEmptyEntries)[1..];
         Assert.Equal(6, rows.Length);
@@ -46,13 +46,69 @@ public sealed class ResourceSearchTests
         Assert.Equal(1, (await store.RunAsync("get", "gone.io")).Code);
     }
 
-    [Fact]
-    public async Task Get_finds_a_resource_below_the_second_prefix_of_openshift()
+    [Theory]
+    [InlineData("routes", "route/r")]
+    [InlineData("route", "route/r")]
+    [InlineData("routes.route.openshift.io", "route/r")]
+    [InlineData("routes.other.io", "")]
+    [InlineData("oauthaccesstokens", "oauthaccesstoken/t")]
+    [InlineData("routes,secrets", "route/r secret/s")]
+    [InlineData("secrets,routes", "secret/s route/r")]
+    public async Task Each_resource_is_found_below_its_own_prefix_of_openshift(string words, string names)
     {
         var store = new FakeStore()
             .PutObject("{apiVersion: v1, kind: Namespace, metadata: {name: default}}", "/kubernetes.io")
-            .Put("/openshift.io/routes/default/r", """{"apiVersion":"route.openshift.io/v1","kind":"Route"}""");
-        Assert.Equal("route/r\n", (await store.RunAsync("get", "routes", "-o=name")).Output);
+            .PutObject("{apiVersion: v1, kind: Secret, metadata: {name: s}}", "/kubernetes.io")
+            .Put("/openshift.io/health", "")
+            .Put("/openshift.io/oauth/accesstokens/t", """{"apiVersion":"oauth.openshift.io/v1","kind":"OAuthAccessToken","metadata":{"name":"t"}}""")
+            .Put("/openshift.io/routes/default/r", """{"apiVersion":"route.openshift.io/v1","kind":"Route","metadata":{"name":"r"}}""");
+        var expected = names.Split(' ', StringSplitOptions.RemoveEmptyEntries);
+        Assert.Equal(expected, Lines(await store.RunAsync("get", words, "-o=name")));
+        foreach (var command in new[] { "ls", "top", "diff" })
+        {
+            Assert.Equal(expected.Length, Lines(await store.RunAsync(command, words, "-o=json")).Length);
+        }
+
+        static string[] Lines(CommandResult result) => result.Output.Split('\n', StringSplitOptions.RemoveEmptyEntries);
+    }
+
+    [Theory]
+    [InlineData(0)]
+    [InlineData(3)]
+    public async Task Top_and_diff_find_a_resource_that_is_gone(int compacted)
+    {
+        var store = Custom("boats", "Boat").Delete("/registry/example.com/boats/default/a")
+            .Delete("/registry/apiextensions.k8s.io/customresourcedefinitions/boats.example.com")
+            .PutObject("{apiVersion: v1, kind: Namespace, metadata: {name: default}}").Compact(compacted);
+        foreach (var command in new[] { "top boats.example.com", "diff boats.example.com --rev=3.." })
+        {
+            Assert.Contains("boats.example.com/a", (await store.RunAsync(command.Split(' '))).Output, StringComparison.Ordinal);
+        }
+
+        Assert.Equal(1, (await store.RunAsync("top", "ships.example.com")).Code);
+    }
+
+    [Theory]
+    [InlineData("None", "boats", "v10")]
+    [InlineData("None", "boats.v2.example.com", "v2")]
+    [InlineData("None", "boats.v11beta1.example.com", "v11beta1")]
+    [InlineData("Webhook", "boats.v2.example.com", "v1")]
+    public async Task A_custom_resource_has_the_served_version_unless_a_webhook_converts_it(string strategy, string word, string version)
+    {
+        var store = Custom("boats", "Boat").PutObject($$"""
+            apiVersion: apiextensions.k8s.io/v1
+            kind: CustomResourceDefinition
+            metadata: {name: boats.example.com}
+            spec:
+              group: example.com
+              names: {plural: boats, kind: Boat}
+              conversion: {strategy: {{strategy}} }
+              versions: [{name: a, served: true}, {name: v1, served: true, storage: true}, {name: v2, served: true},
+                {name: v11beta1, served: true}, {name: v10, served: true}, {name: v12}]
+            """);
+        var result = await store.RunAsync("get", word, "a", "-o=yaml");
+        Assert.StartsWith($"apiVersion: example.com/{version}\n", result.Output, StringComparison.Ordinal);
+        Assert.Equal(strategy == "Webhook", result.Error.Contains("only their webhook converts them to v2", StringComparison.Ordinal));
     }
 
     [Fact]

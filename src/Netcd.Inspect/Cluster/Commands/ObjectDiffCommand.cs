@@ -48,20 +48,20 @@ internal static class ObjectDiffCommand
         var output = new RowOutput(invocation, "change", "resource", "namespace", "name", "fields");
         await using var stores = await ComparedStores.OpenAsync(invocation, registry.Reader, second, cancellation);
         var space = KubernetesFlags.ReadNamespace(invocation);
-        registry = invocation.Arguments.Count == 0
-            ? registry
-            : await ResourceRequest.ChooseRegistryAsync(registry, invocation, cancellation);
-        var requests = invocation.Arguments.Count == 0
-            ? []
-            : await ResourceRequest.ReadAsync(registry, invocation, cancellation);
+        var before = RegistryPrefix.All(invocation, registry.At(stores.Range.First));
+        var after = RegistryPrefix.All(invocation, await SecondAsync(invocation, registry, stores, cancellation));
+        var requests = await ResourceRequest.ReadAsync(
+            [.. after, .. before], invocation, withDeleted: true, cancellation);
         var (added, changed, deleted) = (0L, 0L, 0L);
-        var parts = await RegistryPrefix.AllAsync(invocation, registry, cancellation);
-        foreach (var (prefix, span, names) in Select(parts, requests, space))
+        foreach (var (prefixes, folder, names) in Select(before, after, requests, space))
         {
-            await foreach (var pair in stores.CompareAsync(span, cancellation))
+            await foreach (var pair in stores.ComparePrefixesAsync(
+                Encoding.UTF8.GetBytes($"{prefixes.Before}/{folder}"),
+                Encoding.UTF8.GetBytes($"{prefixes.After}/{folder}"),
+                cancellation))
             {
-                var key = Encoding.UTF8.GetString(pair.Key.Span);
-                if (!RegistryKey.TryParse(key, prefix, out var place)
+                var key = Encoding.UTF8.GetString((pair.After?.Key ?? pair.Key).Span);
+                if (!RegistryKey.TryParse(key, pair.After is null ? prefixes.Before : prefixes.After, out var place)
                     || (space.Length > 0 && place.Namespace != space)
                     || (names.Count > 0 && !names.Contains(place.Name)))
                 {
@@ -73,7 +73,7 @@ internal static class ObjectDiffCommand
                 changed += mark == '~' ? 1 : 0;
                 deleted += mark == '-' ? 1 : 0;
                 var lines = mark == '~' && !invocation.Bool(NamesFlag)
-                    ? Compare(await stores.WithValuesAsync(pair, cancellation), registry)
+                    ? Compare(await stores.WithValuesAsync(pair, cancellation), place, registry)
                     : [];
                 Print(console, output, mark, place, lines);
             }
@@ -85,15 +85,44 @@ internal static class ObjectDiffCommand
         }
     }
 
-    // Returns the keys of each resource once, with the names that were requested for it.
-    private static IEnumerable<(string Prefix, KeySpan Span, HashSet<string> Names)> Select(
-        IReadOnlyList<ClusterRegistry> parts, IReadOnlyList<ResourceRequest> requests, string space) =>
-        requests.Count == 0
-            ? parts.Select(part => (part.Prefix, part.Everything, new HashSet<string>(StringComparer.Ordinal)))
-            : requests.GroupBy(request => request.Resource.Place, StringComparer.Ordinal).Select(group => (
-                parts[0].Prefix,
-                parts[0].SpanOf(group.First().Resource, space),
+    // Another store may have another prefix.
+    private static async Task<ClusterRegistry> SecondAsync(
+        Invocation invocation, ClusterRegistry first, ComparedStores stores, CancellationToken cancellation)
+    {
+        if (stores.IsOneStore)
+        {
+            return first.At(stores.Range.Last);
+        }
+
+        var prefix = invocation.Changed(KubernetesFlags.Prefix)
+            ? null
+            : await RegistryPrefix.SearchAsync(stores.Second, stores.Range.Last, cancellation);
+        return new ClusterRegistry(stores.Second, prefix ?? first.Prefix, first.Kinds, stores.Range.Last);
+    }
+
+    // Returns the folder of each resource once, with the names that were requested for it.
+    private static IEnumerable<((string Before, string After) Prefixes, string Folder, HashSet<string> Names)> Select(
+        IReadOnlyList<ClusterRegistry> before,
+        IReadOnlyList<ClusterRegistry> after,
+        IReadOnlyList<ResourceRequest> requests,
+        string space)
+    {
+        var main = (before[0].Prefix, after[0].Prefix);
+        var extra = (RegistryPrefix.SecondOfOpenShift, RegistryPrefix.SecondOfOpenShift);
+        if (requests.Count == 0)
+        {
+            return before.Count + after.Count > 2 ? [(main, "", []), (extra, "", [])] : [(main, "", [])];
+        }
+
+        return requests
+            .GroupBy(request => (
+                Prefixes: request.Registry == before[0] || request.Registry == after[0] ? main : extra,
+                Folder: request.Resource.FolderOf(space)))
+            .Select(group => (
+                group.Key.Prefixes,
+                group.Key.Folder,
                 group.SelectMany(request => request.Names).ToHashSet(StringComparer.Ordinal)));
+    }
 
     private static void Print(
         ProgramConsole console, RowOutput output, char mark, RegistryPlace place, List<string> lines)
@@ -116,15 +145,14 @@ internal static class ObjectDiffCommand
         return place.Namespace.Length == 0 ? name : $"{name} -n {place.Namespace}";
     }
 
-    private static List<string> Compare(KeyPair pair, ClusterRegistry registry)
+    private static List<string> Compare(KeyPair pair, RegistryPlace place, ClusterRegistry registry)
     {
         var (before, after) = (Read(pair.Before), Read(pair.After));
-        if (before is null || after is null)
+        if (before is null || after is null || !SecretMask.TryApply(place, before, after))
         {
             return ["(encrypted or damaged: the fields cannot be compared)"];
         }
 
-        SecretMask.Apply(before, after);
         var lines = FieldDifference.Lines(before, after);
         return lines.Count > 0 ? lines : ["(the same fields)"];
 

@@ -55,15 +55,16 @@ internal static class ObjectGetCommand
             ObjectFormat.Table, ObjectFormat.Wide, ObjectFormat.Yaml, ObjectFormat.Json, ObjectFormat.Name);
         var space = KubernetesFlags.ReadNamespace(invocation);
         var selector = ReadSelector(invocation);
-        registry = await ResourceRequest.ChooseRegistryAsync(registry, invocation, cancellation);
-        var requests = await ResourceRequest.ReadAsync(registry, invocation, cancellation);
+        var requests = await ResourceRequest.ReadAsync(
+            RegistryPrefix.All(invocation, registry), invocation, withDeleted: false, cancellation);
         var options = ReadTableOptions(invocation, format, requests, time);
         var isSingle = requests is [{ Names.Count: 1 }];
         var output = ObjectOutput.Create(invocation.Console, format, options, isSingle);
         var (shown, unreadable, missing) = (0L, 0L, new List<string>());
+        var notes = new HashSet<string>(StringComparer.Ordinal);
         foreach (var request in requests)
         {
-            var items = ReadAsync(registry, invocation.Console, request, space, missing, cancellation);
+            var items = ReadAsync(invocation.Console, request, space, missing, cancellation);
             if (request.Resource.Kind == "FlowSchema" && format is ObjectFormat.Table or ObjectFormat.Wide)
             {
                 // The API server sorts only this table, because the first schema that matches a request applies.
@@ -91,6 +92,7 @@ internal static class ObjectGetCommand
                 {
                     RemoveManagedFields(invocation, item);
                     ConvertEvent(item, format, registry.Kinds);
+                    MentionWebhook(invocation.Console, item, notes);
                     output.Add(item);
                     shown++;
                 }
@@ -110,11 +112,14 @@ internal static class ObjectGetCommand
         Report(invocation.Console, missing, unreadable);
         if (shown == 0 && format is not (ObjectFormat.Yaml or ObjectFormat.Json))
         {
-            var isInNamespace = space.Length > 0 && requests.Any(request => request.Resource.IsNamespaced);
-            invocation.Console.WriteErrorLine(
-                isInNamespace ? $"No resources found in {space} namespace." : "No resources found");
+            invocation.Console.WriteErrorLine(NothingFound(requests, space));
         }
     }
+
+    private static string NothingFound(IReadOnlyList<ResourceRequest> requests, string space) =>
+        space.Length > 0 && requests.Any(request => request.Resource.IsNamespaced)
+            ? $"No resources found in {space} namespace."
+            : "No resources found";
 
     private static TableOptions ReadTableOptions(
         Invocation invocation, ObjectFormat format, IReadOnlyList<ResourceRequest> requests, TimeProvider time) => new(
@@ -126,14 +131,13 @@ internal static class ObjectGetCommand
             time.GetUtcNow());
 
     private static async IAsyncEnumerable<RegistryObject> ReadAsync(
-        ClusterRegistry registry,
         ProgramConsole console,
         ResourceRequest request,
         string space,
         List<string> missing,
         [EnumeratorCancellation] CancellationToken cancellation)
     {
-        var resource = request.Resource;
+        var (registry, resource) = (request.Registry, request.Resource);
         if (request.Names.Count == 0)
         {
             await foreach (var item in registry.ReadAsync(resource, space, cancellation))
@@ -198,6 +202,17 @@ internal static class ObjectGetCommand
             && format is ObjectFormat.Yaml or ObjectFormat.Json)
         {
             ServedForm.ConvertToEventsGroup(content, kinds);
+        }
+    }
+
+    private static void MentionWebhook(ProgramConsole console, RegistryObject item, HashSet<string> mentioned)
+    {
+        if (item is { Resource: { NeedsWebhook: true, WantedVersion: { } wanted } resource, Content: not null }
+            && item.Part["apiVersion"].Text != $"{resource.Group}/{wanted}" && mentioned.Add(resource.FullName))
+        {
+            console.WriteErrorLine(VisibleText.Of(
+                $"note: {resource.FullName} are shown as they are stored: only their webhook converts them to "
+                + $"{wanted}"));
         }
     }
 

@@ -24,7 +24,7 @@ internal static class ObjectTopCommand
 
         BYTES is the size of the current objects, and WRITES counts their writes since they were created.
         OLD-REVISIONS and OLD-BYTES are the values that were replaced or deleted. They take space until etcd compacts
-        them. DELETED counts the deletions and WRITERS the writes since then, by the latest entry in managedFields.
+        them. DELETED counts the deletions and WRITERS the writes since then, by the entries in managedFields.
         """;
 
     private static readonly string[] Sums =
@@ -56,15 +56,12 @@ internal static class ObjectTopCommand
         var showsObjects = invocation.Arguments.Count > 0 || invocation.Bool(ObjectsFlag);
         var output = new RowOutput(
             invocation, showsObjects ? ["namespace", "name", .. Sums] : ["resource", "objects", .. Sums]);
-        registry = invocation.Arguments.Count == 0
-            ? registry
-            : await ResourceRequest.ChooseRegistryAsync(registry, invocation, cancellation);
         var parts = await RegistryPrefix.AllAsync(invocation, registry, cancellation);
         List<KeySpan> spans = invocation.Arguments.Count == 0
             ? [.. parts.Select(static part => part.Everything)]
-            : [.. (await ResourceRequest.ReadAsync(registry, invocation, cancellation))
-                .DistinctBy(static request => request.Resource.Place, StringComparer.Ordinal)
-                .Select(request => registry.SpanOf(request.Resource, space))];
+            : [.. (await ResourceRequest.ReadAsync(parts, invocation, withDeleted: true, cancellation))
+                .DistinctBy(static request => (request.Registry.Prefix, request.Resource.Place))
+                .Select(request => request.Registry.SpanOf(request.Resource, space))];
         var state = await registry.Reader.GetStateAsync(cancellation) with { Revision = parts[0].Revision };
         var tally = new PastTally(registry.Reader, registry.Kinds, key => GroupOf(key, parts, space, showsObjects));
         await foreach (var row in tally.CountAsync(spans, state, cancellation))

@@ -41,33 +41,13 @@ internal static class ObjectTreeCommand
     {
         var output = new DocumentOutput(invocation);
         var space = KubernetesFlags.ReadNamespace(invocation);
-        var requests = invocation.Arguments.Count == 0
-            ? []
-            : await ResourceRequest.ReadAsync(registry, invocation, cancellation);
+        var parts = RegistryPrefix.All(invocation, registry);
+        var requests = await ResourceRequest.ReadAsync(parts, invocation, withDeleted: false, cancellation);
         var forest = new OwnerForest();
         var unreadable = 0L;
-        await foreach (var key in registry.Reader.ReadKeysAsync(
-            registry.Everything, registry.Revision, withValues: true, cancellation))
+        foreach (var part in parts)
         {
-            switch (ObjectReader.ReadHeader(key.Readable, registry.Kinds))
-            {
-                case null or { Encryption: not null }:
-                    unreadable++;
-                    break;
-
-                // Events have no owner, and are the most numerous objects.
-                case { Kind: not "Event" } header
-                    when space.Length == 0 || header.Namespace is "" || header.Namespace == space:
-                    forest.Add(header);
-                    if (await registry.FindDamageAsync(key, cancellation) is { } damage)
-                    {
-                        invocation.Console.WarnOfDamage(key, damage);
-                    }
-
-                    break;
-                default:
-                    break;
-            }
+            unreadable += await AddAsync(forest, part, space, invocation.Console, cancellation);
         }
 
         var roots = forest.Connect();
@@ -86,6 +66,42 @@ internal static class ObjectTreeCommand
             invocation.Console.WriteErrorLine(
                 $"{unreadable} encrypted or damaged objects are left out: their owners cannot be read.");
         }
+    }
+
+    // Returns the number of objects that cannot be read.
+    private static async Task<long> AddAsync(
+        OwnerForest forest,
+        ClusterRegistry registry,
+        string space,
+        ProgramConsole console,
+        CancellationToken cancellation)
+    {
+        var unreadable = 0L;
+        await foreach (var key in registry.Reader.ReadKeysAsync(
+            registry.Everything, registry.Revision, withValues: true, cancellation))
+        {
+            switch (ObjectReader.ReadHeader(key.Readable, registry.Kinds))
+            {
+                case null or { Encryption: not null }:
+                    unreadable++;
+                    break;
+
+                // Events have no owner, and are the most numerous objects.
+                case { Kind: not "Event" } header
+                    when space.Length == 0 || header.Namespace is "" || header.Namespace == space:
+                    forest.Add(header);
+                    if (await registry.FindDamageAsync(key, cancellation) is { } damage)
+                    {
+                        console.WarnOfDamage(key, damage);
+                    }
+
+                    break;
+                default:
+                    break;
+            }
+        }
+
+        return unreadable;
     }
 
     private static IReadOnlyList<OwnedObject> Select(

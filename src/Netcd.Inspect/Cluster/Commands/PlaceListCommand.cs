@@ -93,17 +93,17 @@ internal static class PlaceListCommand
     {
         var space = KubernetesFlags.ReadNamespace(invocation);
         var output = new RowOutput(invocation, "key", RowOutput.Bytes, "writes", "revision");
-        registry = await ResourceRequest.ChooseRegistryAsync(registry, invocation, cancellation);
-        foreach (var request in await ResourceRequest.ReadAsync(registry, invocation, cancellation))
+        foreach (var request in await ResourceRequest.ReadAsync(
+            RegistryPrefix.All(invocation, registry), invocation, withDeleted: false, cancellation))
         {
-            await foreach (var item in registry.ReadStoredAsync(request.Resource, space, cancellation))
+            await foreach (var item in request.Registry.ReadStoredAsync(request.Resource, space, cancellation))
             {
                 if (request.Names.Count == 0 || request.Names.Contains(item.Name))
                 {
                     var key = item.Stored;
                     output.Add(
                         Encoding.UTF8.GetString(key.Key.Span), (long)key.Value.Length, key.Version, key.ModRevision);
-                    if (await registry.FindDamageAsync(key, cancellation) is { } damage)
+                    if (await request.Registry.FindDamageAsync(key, cancellation) is { } damage)
                     {
                         invocation.Console.WarnOfDamage(key, damage);
                     }

@@ -5,73 +5,76 @@ using Netcd.Inspect.Cluster.Registry;
 namespace Netcd.Inspect.Cluster.Commands;
 
 /// <summary>A resource that the command line names, with the names of single objects if there are any.</summary>
-internal sealed record ResourceRequest(ApiResource Resource, IReadOnlyList<string> Names)
+/// <param name="Registry">The registry that has the resource. OpenShift has two.</param>
+/// <param name="Resource">The resource.</param>
+/// <param name="Names">The names; empty for all objects.</param>
+internal sealed record ResourceRequest(ClusterRegistry Registry, ApiResource Resource, IReadOnlyList<string> Names)
 {
     /// <summary>
     /// Reads arguments as kubectl does: <c>pods</c>, <c>pods web-0 web-1</c>, <c>deploy,svc</c>, <c>all</c>, or
-    /// <c>pod/web-0 svc/web</c>.
+    /// <c>pod/web-0 svc/web</c>. Without arguments, the result is empty.
     /// </summary>
+    /// <param name="registries">Each word is taken from the first of these that knows it.</param>
+    /// <param name="invocation">The command.</param>
+    /// <param name="withDeleted">Whether resources count of which only older revisions have objects.</param>
+    /// <param name="cancellation">Stops reading.</param>
     public static async ValueTask<IReadOnlyList<ResourceRequest>> ReadAsync(
-        ClusterRegistry registry, Invocation invocation, CancellationToken cancellation)
+        IReadOnlyList<ClusterRegistry> registries,
+        Invocation invocation,
+        bool withDeleted,
+        CancellationToken cancellation)
     {
-        var arguments = invocation.Arguments;
         var requests = new List<ResourceRequest>();
-        if (arguments[0].Contains('/', StringComparison.Ordinal))
+        foreach (var (word, names) in Words(invocation))
         {
-            foreach (var argument in arguments)
-            {
-                if (argument.Split('/') is not [{ Length: > 0 } type, { Length: > 0 } name])
-                {
-                    throw KubernetesRun.Fail(
-                        invocation.Console,
-                        $"error: arguments in resource/name form must have a single resource and name: {argument}");
-                }
-
-                requests.AddRange(await FindAsync(registry, invocation.Console, type, [name], cancellation));
-            }
-
-            return requests;
-        }
-
-        foreach (var word in arguments[0].Split(',', StringSplitOptions.RemoveEmptyEntries))
-        {
-            string[] names = [.. arguments.Skip(1)];
-            requests.AddRange(await FindAsync(registry, invocation.Console, word, names, cancellation));
+            var found = await FindAsync(registries, word, withDeleted, cancellation) ?? throw KubernetesRun.Fail(
+                invocation.Console, $"error: the server doesn't have a resource type {GoText.Quote(word)}");
+            requests.AddRange(found.Resources.Select(resource => new ResourceRequest(found.Registry, resource, names)));
         }
 
         return requests;
     }
 
-    /// <summary>
-    /// Returns the registry that has the first resource of the arguments. OpenShift has a second one.
-    /// </summary>
-    public static async ValueTask<ClusterRegistry> ChooseRegistryAsync(
-        ClusterRegistry registry, Invocation invocation, CancellationToken cancellation)
+    private static IEnumerable<(string Word, string[] Names)> Words(Invocation invocation)
     {
-        var word = invocation.Arguments[0].Split('/', ',')[0];
-        if (registry.Kinds.Find(word) is not null || (await registry.FindAsync(word, cancellation)).Count > 0)
+        var arguments = invocation.Arguments;
+        if (arguments.Count == 0)
         {
-            return registry;
+            return [];
         }
 
-        foreach (var other in await RegistryPrefix.AllAsync(invocation, registry, cancellation))
+        if (!arguments[0].Contains('/', StringComparison.Ordinal))
         {
-            if ((await other.FindAsync(word, cancellation)).Count > 0)
+            return arguments[0].Split(',', StringSplitOptions.RemoveEmptyEntries)
+                .Select(word => (word, arguments.Skip(1).ToArray()));
+        }
+
+        return arguments.Select(argument => argument.Split('/') is [{ Length: > 0 } type, { Length: > 0 } name]
+            ? (type, new[] { name })
+            : throw KubernetesRun.Fail(
+                invocation.Console,
+                $"error: arguments in resource/name form must have a single resource and name: {argument}"));
+    }
+
+    private static async ValueTask<(ClusterRegistry Registry, IReadOnlyList<ApiResource> Resources)?> FindAsync(
+        IReadOnlyList<ClusterRegistry> registries, string word, bool withDeleted, CancellationToken cancellation)
+    {
+        foreach (var registry in registries)
+        {
+            if (await registry.FindAsync(word, cancellation) is { Count: > 0 } resources)
             {
-                return other;
+                return (registry, resources);
             }
         }
 
-        return registry;
-    }
+        foreach (var registry in withDeleted ? registries : [])
+        {
+            if (await new ResourceSearch(registry).FindDeletedAsync(word, cancellation) is { } deleted)
+            {
+                return (registry, [deleted]);
+            }
+        }
 
-    private static async ValueTask<IEnumerable<ResourceRequest>> FindAsync(
-        ClusterRegistry registry, ProgramConsole console, string word, string[] names, CancellationToken cancellation)
-    {
-        var found = await registry.FindAsync(word, cancellation);
-        return found.Count > 0
-            ? found.Select(resource => new ResourceRequest(resource, names))
-            : throw KubernetesRun.Fail(
-                console, $"error: the server doesn't have a resource type {GoText.Quote(word)}");
+        return null;
     }
 }

@@ -1,4 +1,5 @@
 using System.Text.Json.Nodes;
+using Netcd.Kubernetes;
 
 namespace Netcd.Inspect.Cluster.Objects;
 
@@ -7,15 +8,26 @@ internal static class SecretMask
 {
     private const string LastApplied = "kubectl.kubernetes.io/last-applied-configuration";
 
-    /// <summary>Replaces the values of both objects if they are secrets. Different values stay different.</summary>
-    public static void Apply(JsonObject before, JsonObject after)
+    private static readonly string[] OpenMembers = ["apiVersion", "kind", "metadata", "type", "immutable"];
+
+    /// <summary>
+    /// Replaces the values of both objects if their key or their kind is that of a secret. Different values stay
+    /// different. Returns false if a secret is so damaged that its values may be in any field.
+    /// </summary>
+    public static bool TryApply(RegistryPlace place, JsonObject before, JsonObject after)
     {
-        if (!IsSecret(before) && !IsSecret(after))
+        if (place is not { Resource: "secrets", Group: "" } && !IsSecret(before) && !IsSecret(after))
         {
-            return;
+            return true;
         }
 
-        foreach (var member in new[] { "data", "stringData" })
+        if (!IsRecognizable(before, place) || !IsRecognizable(after, place))
+        {
+            return false;
+        }
+
+        // Damage can give the data another name.
+        foreach (var member in Names(before).Union(Names(after)).Except(OpenMembers).ToList())
         {
             Hide(before[member] as JsonObject, after[member] as JsonObject);
 
@@ -28,7 +40,11 @@ internal static class SecretMask
         // kubectl apply keeps a copy of the whole secret in this annotation.
         (new ObjectPart(before)["metadata"]["annotations"].Node as JsonObject)?.Remove(LastApplied);
         (new ObjectPart(after)["metadata"]["annotations"].Node as JsonObject)?.Remove(LastApplied);
+        return true;
     }
+
+    private static bool IsRecognizable(JsonObject content, RegistryPlace place) =>
+        IsSecret(content) && new ObjectPart(content)["metadata"]["name"].TextOr(place.Name) == place.Name;
 
     private static bool IsSecret(JsonObject content) => new ObjectPart(content)["kind"].Text == "Secret";
 

@@ -30,6 +30,15 @@ internal sealed record ApiResource
     /// <summary>All versions in the definition of a custom resource; empty for a built-in one.</summary>
     public IReadOnlyList<string> Versions { get; init; } = [];
 
+    /// <summary>The versions in which a custom resource is served, the one that kubectl prefers first.</summary>
+    public IReadOnlyList<ServedVersion> Served { get; init; } = [];
+
+    /// <summary>Whether only a webhook can convert between the versions of a custom resource.</summary>
+    public bool NeedsWebhook { get; init; }
+
+    /// <summary>The version to show a custom resource in; null to show it as it is stored.</summary>
+    public string? WantedVersion { get; init; }
+
     /// <summary>Whether only the keys and the first value describe the resource.</summary>
     public bool IsGuessed { get; init; }
 
@@ -44,6 +53,10 @@ internal sealed record ApiResource
     /// <summary>An object's name with its type, such as <c>deployment.apps/web</c>.</summary>
     public string NameOf(string name) =>
         Kind.ToLowerInvariant() + (Group.Length == 0 ? "" : $".{Group}") + $"/{name}";
+
+    /// <summary>The start of the objects' keys below the registry's prefix.</summary>
+    /// <param name="space">The namespace; empty for all namespaces.</param>
+    public string FolderOf(string space) => IsNamespaced && space.Length > 0 ? $"{Place}/{space}/" : $"{Place}/";
 
     public static ApiResource Of(ResourceName name) => new()
     {
@@ -63,9 +76,6 @@ internal sealed record ApiResource
         var spec = definition["spec"];
         var names = spec["names"];
         var version = spec["versions"].Items.FirstOrDefault(version => version["storage"].IsTrue);
-        var columns = version["additionalPrinterColumns"] is { Exists: true } own
-            ? own
-            : spec["additionalPrinterColumns"];
         var (group, plural) = (spec["group"].Text, names["plural"].Text);
         return new ApiResource
         {
@@ -81,17 +91,25 @@ internal sealed record ApiResource
             IsNamespaced = spec["scope"].Text != "Cluster",
             Place = $"{group}/{plural}",
             IsInAll = names["categories"].Items.Any(category => category.Text == "all"),
-            Columns =
-            [
-                .. columns.Items.Select(column => new CustomColumn(
-                    column["name"].Text, column["type"].Text, column["jsonPath"].TextOr(column["JSONPath"].Text),
-                    column["priority"].Number > 0)),
-            ],
+            Columns = ServedVersion.ColumnsOf(spec, version),
+            Served = ServedVersion.AllOf(spec),
+            NeedsWebhook = spec["conversion"]["strategy"].TextOr("None") != "None",
         };
     }
 
-    /// <summary>Says why an object cannot be one of this resource; null if it can.</summary>
-    public string? FindMismatch(StoredObject stored, KindTable kinds)
+    /// <summary>
+    /// Returns the resource in the version that a word names, or else in the one that kubectl prefers.
+    /// </summary>
+    public ApiResource AsServed(string word)
+    {
+        var named = word.ToLowerInvariant().Split('.', 2) is [_, var rest] ? VersionIn(rest) : null;
+        return Served.FirstOrDefault(one => named is null || one.Name == named) is { } served
+            ? this with { WantedVersion = served.Name, Columns = NeedsWebhook ? Columns : served.Columns }
+            : this;
+    }
+
+    /// <summary>Says why an object cannot be the one of this resource that its key names; null if it can.</summary>
+    public string? FindMismatch(StoredObject stored, string space, string name, KindTable kinds)
     {
         if (IsGuessed)
         {
@@ -111,7 +129,9 @@ internal sealed record ApiResource
                 // The table lacks the future versions of an unfinished API, and the versions of what users add to it.
                 || (inGroup && (Version.Contains('a', StringComparison.Ordinal)
                     || !kinds.Kinds.Contains((ApiVersion, Kind))));
-        return isKnown ? null : $"there is no kind \"{Kind}\" in version \"{stored.ApiVersion}\"";
+        return isKnown
+            ? FindWrongName(new ObjectPart(stored.Content)["metadata"], space, name)
+            : $"there is no kind \"{Kind}\" in version \"{stored.ApiVersion}\"";
     }
 
     /// <summary>Whether kubectl finds the resource by this word: any of its names, with or without its group.</summary>
@@ -120,7 +140,21 @@ internal sealed record ApiResource
         var parts = word.ToLowerInvariant().Split('.', 2);
         var isNamed = parts[0] == Plural || parts[0] == Singular || ShortNames.Contains(parts[0])
             || parts[0].Equals(Kind, StringComparison.OrdinalIgnoreCase);
-        return isNamed && (parts.Length == 1 || $"{Version}.{Group}" == parts[1]
+        return isNamed && (parts.Length == 1 || VersionIn(parts[1]) is not null
             || Group.StartsWith(parts[1], StringComparison.Ordinal));
     }
+
+    private string? VersionIn(string versionAndGroup) => Served.Select(static one => one.Name).Append(Version)
+        .FirstOrDefault(version => $"{version}.{Group}" == versionAndGroup);
+
+    private string? FindWrongName(ObjectPart metadata, string space, string name) =>
+        (metadata["name"].Text, metadata["namespace"].Text) switch
+        {
+            ("", _) => "the object has no name",
+            _ when Columns is null => null,
+            var (own, _) when own != name => $"its name is \"{own}\", but its key has \"{name}\"",
+            (_, { Length: > 0 } own) when IsNamespaced && own != space =>
+                $"its namespace is \"{own}\", but its key has \"{space}\"",
+            _ => null,
+        };
 }

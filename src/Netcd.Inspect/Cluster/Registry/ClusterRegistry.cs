@@ -38,6 +38,9 @@ internal sealed class ClusterRegistry(IStoreReader reader, string prefix, KindTa
     /// <summary>The span of all keys below the prefix.</summary>
     public KeySpan Everything => KeySpan.Prefix(Encoding.UTF8.GetBytes($"{prefix}/"));
 
+    /// <summary>Returns the registry at another revision.</summary>
+    public ClusterRegistry At(long other) => new(reader, prefix, kinds, other);
+
     /// <summary>Decrypts a key of another store, if keys for that were given.</summary>
     public StoredKey Decrypt(StoredKey key) => reader is DecryptingReader keys ? keys.Decrypt(key) : key;
 
@@ -47,8 +50,8 @@ internal sealed class ClusterRegistry(IStoreReader reader, string prefix, KindTa
     {
         if (word == "all")
         {
-            var custom = await CustomAsync(cancellation);
-            return [.. AllWords.Select(FindBuiltIn).OfType<ApiResource>(), .. custom.Where(item => item.IsInAll)];
+            var custom = (await CustomAsync(cancellation)).Where(item => item.IsInAll);
+            return [.. AllWords.Select(FindBuiltIn).OfType<ApiResource>(), .. custom.Select(one => one.AsServed(word))];
         }
 
         return await new ResourceSearch(this).FindAsync(word, cancellation) is { } found ? [found] : [];
@@ -78,11 +81,8 @@ internal sealed class ClusterRegistry(IStoreReader reader, string prefix, KindTa
     /// <summary>Returns the span of the keys of a resource's objects.</summary>
     /// <param name="resource">The resource.</param>
     /// <param name="space">The namespace; empty for all namespaces.</param>
-    public KeySpan SpanOf(ApiResource resource, string space)
-    {
-        var folder = resource.IsNamespaced && space.Length > 0 ? $"{space}/" : "";
-        return KeySpan.Prefix(Encoding.UTF8.GetBytes($"{prefix}/{resource.Place}/{folder}"));
-    }
+    public KeySpan SpanOf(ApiResource resource, string space) =>
+        KeySpan.Prefix(Encoding.UTF8.GetBytes($"{prefix}/{resource.FolderOf(space)}"));
 
     /// <summary>Reads the objects of a resource in the order of their keys, without decoding them.</summary>
     public async IAsyncEnumerable<RegistryObject> ReadStoredAsync(
@@ -131,7 +131,8 @@ internal sealed class ClusterRegistry(IStoreReader reader, string prefix, KindTa
         var stored = ObjectReader.ReadChecked(key.Readable, kinds, out var damage);
         if (damage is null && stored?.Content is not null)
         {
-            damage = (await ResourceAtAsync(place, cancellation))?.FindMismatch(stored, kinds);
+            damage = (await ResourceAtAsync(place, cancellation))
+                ?.FindMismatch(stored, place.Namespace, place.Name, kinds);
         }
 
         return damage is null ? null : VisibleText.Of(damage);

@@ -39,7 +39,7 @@ internal sealed record RegistryObject(ApiResource Resource, string Namespace, st
         }
 
         // The reader returns an object with content unless it names damage.
-        damage ??= Resource.FindMismatch(stored!, kinds);
+        damage ??= Resource.FindMismatch(stored!, Namespace, Name, kinds);
         return damage is null
             ? this with { Content = Served(stored!.Content!, Stored.ModRevision, kinds) }
             : this with
@@ -50,9 +50,14 @@ internal sealed record RegistryObject(ApiResource Resource, string Namespace, st
     }
 
     // The resource version is not stored. The API server sets it to etcd's revision when it reads an object.
-    private static JsonObject Served(JsonObject content, long revision, KindTable kinds)
+    private JsonObject Served(JsonObject content, long revision, KindTable kinds)
     {
         ServedForm.Convert(content, kinds);
+        if (Resource is { WantedVersion: { } version, NeedsWebhook: false })
+        {
+            content["apiVersion"] = $"{Resource.Group}/{version}";
+        }
+
         const string Member = "resourceVersion";
         if (content["metadata"] is JsonObject metadata)
         {

@@ -24,7 +24,13 @@ internal static class RegistryPrefix
     public static string Normalize(string prefix) => "/" + prefix.Trim('/');
 
     /// <summary>Searches for a folder that contains namespaces. This reads only a few keys.</summary>
-    public static async Task<string> FindAsync(IStoreReader reader, long revision, CancellationToken cancellation)
+    public static async Task<string> FindAsync(IStoreReader reader, long revision, CancellationToken cancellation) =>
+        await SearchAsync(reader, revision, cancellation) ?? throw new StoreReadException(
+            $"no Kubernetes objects found in {reader.Name}: there is no key below {Usual}/. "
+            + "If the API server has another --etcd-prefix, give it with --prefix.");
+
+    /// <summary>Searches like <see cref="FindAsync"/>, but returns null if there is no such folder.</summary>
+    public static async Task<string?> SearchAsync(IStoreReader reader, long revision, CancellationToken cancellation)
     {
         if (await FirstAsync(reader, KeySpan.Prefix(Bytes(Usual + "/")), revision, cancellation) is not null)
         {
@@ -56,9 +62,7 @@ internal static class RegistryPrefix
             start = Bytes(names.Length > 2 ? $"/{names[1]}0" : key + "\0");
         }
 
-        throw new StoreReadException(
-            $"no Kubernetes objects found in {reader.Name}: there is no key below {Usual}/. "
-            + "If the API server has another --etcd-prefix, give it with --prefix.");
+        return null;
     }
 
     /// <summary>
@@ -70,11 +74,14 @@ internal static class RegistryPrefix
     {
         var reader = registry.Reader;
         var revision = registry.Revision > 0 ? registry.Revision : (await reader.GetStateAsync(cancellation)).Revision;
-        var first = new ClusterRegistry(reader, registry.Prefix, registry.Kinds, revision);
-        return registry.Prefix == FirstOfOpenShift && !invocation.Changed(KubernetesFlags.Prefix)
-            ? [first, new ClusterRegistry(reader, SecondOfOpenShift, registry.Kinds, revision)]
-            : [first];
+        return All(invocation, registry.At(revision));
     }
+
+    /// <summary>Returns the same as <see cref="AllAsync"/>, without fixing the revision.</summary>
+    public static IReadOnlyList<ClusterRegistry> All(Invocation invocation, ClusterRegistry registry) =>
+        registry.Prefix == FirstOfOpenShift && !invocation.Changed(KubernetesFlags.Prefix)
+            ? [registry, new ClusterRegistry(registry.Reader, SecondOfOpenShift, registry.Kinds, registry.Revision)]
+            : [registry];
 
     private static async Task<string?> FirstAsync(
         IStoreReader reader, KeySpan span, long revision, CancellationToken cancellation)
