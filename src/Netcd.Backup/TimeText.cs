@@ -54,11 +54,11 @@ public static partial class TimeText
     public static DateTimeOffset Parse(string text, TimeProvider clock)
     {
         var tidy = string.Join(' ', text.Split((char[]?)null, StringSplitOptions.RemoveEmptyEntries)).Trim('"', '\'');
+        tidy = tidy.Length > CharsMax ? throw Unknown() : TimeSpellings.Plain(tidy);
         var now = clock.GetLocalNow();
         try
         {
-            return tidy.Length > CharsMax ? throw Unknown()
-                : tidy.Equals("now", StringComparison.OrdinalIgnoreCase) ? now
+            return tidy.Equals("now", StringComparison.OrdinalIgnoreCase) ? now
                 : tidy is ['@', .. var seconds]
                     ? DateTimeOffset.UnixEpoch.AddTicks(Ticks(seconds, TimeSpan.TicksPerSecond))
                 : Relative.Match(tidy) is { Success: true } ago ? now - Duration(ago)
@@ -101,6 +101,8 @@ public static partial class TimeText
             {
                 "ms" => TimeSpan.TicksPerMillisecond,
                 "s" or "sec" or "secs" or "second" or "seconds" => TimeSpan.TicksPerSecond,
+                "m" when part.Second.Value == "M" =>
+                    throw new FormatException("M can mean minutes or months: write m for minutes, or d for days"),
                 "m" or "min" or "mins" or "minute" or "minutes" => TimeSpan.TicksPerMinute,
                 "h" or "hr" or "hrs" or "hour" or "hours" => TimeSpan.TicksPerHour,
                 "d" or "day" or "days" => TimeSpan.TicksPerDay,
