@@ -18,6 +18,7 @@ namespace Netcd.Offline.Backups;
 /// All files are created in <c>member.restoring</c>, which is renamed to <c>member</c> when they are complete and
 /// synced. A member can therefore never start on incomplete files. After a failure, the empty directory stays and
 /// prevents a start, because a script that ignores the failure would otherwise get a healthy member without any data.
+/// Go etcd ignores that directory, so a plain file named <c>member</c> stops it.
 /// </remarks>
 public sealed class BackupRestore(OfflineTools tools, RestoreOptions options)
 {
@@ -27,6 +28,8 @@ public sealed class BackupRestore(OfflineTools tools, RestoreOptions options)
     private readonly string _root = Full(options.DataDirectory);
 
     private string Stage => $"{_root}/{UnfinishedRestore.DirectoryName}";
+
+    private string Barrier => _root + "/member";
 
     // A log directory inside the member's directory is created together with the other files. Unit files often name
     // this default location explicitly.
@@ -71,6 +74,7 @@ public sealed class BackupRestore(OfflineTools tools, RestoreOptions options)
         StoredVersions versions;
         try
         {
+            ForbidStart();
             _disk.CreateDirectory(Stage + "/snap");
             var formation = ClusterFormation.OfNew(options.Name, cluster, await write(Stage + "/snap/db"));
             cancellation.ThrowIfCancellationRequested();
@@ -162,13 +166,27 @@ public sealed class BackupRestore(OfflineTools tools, RestoreOptions options)
         }
     }
 
-    // Whether the directory is empty, or contains only what a failed restore left.
-    private bool IsFree() => _disk.List(_root) switch
+    // Whether the directory is empty or a new file system, or contains only what a failed restore left.
+    private bool IsFree() => _disk.List(_root).All(name => name switch
     {
-        [] => true,
-        [UnfinishedRestore.DirectoryName] => _disk.DirectoryExists(Stage) && _disk.List(Stage).Count == 0,
+        "lost+found" => true,
+        "member" => _disk.FileExists(Barrier) && IsEmpty(Barrier),
+        UnfinishedRestore.DirectoryName => _disk.DirectoryExists(Stage) && _disk.List(Stage).Count == 0,
         _ => false,
-    };
+    });
+
+    private bool IsEmpty(string path)
+    {
+        using var file = _disk.Open(path, DiskOpenMode.Read);
+        return file.Length == 0;
+    }
+
+    private void ForbidStart()
+    {
+        _disk.CreateDirectory(Stage);
+        _disk.Open(Barrier, DiskOpenMode.OpenOrCreate).Dispose();
+        _disk.SyncDirectory(_root);
+    }
 
     private KeyValuePair<string, object?>[] Fields() =>
     [
@@ -211,6 +229,7 @@ public sealed class BackupRestore(OfflineTools tools, RestoreOptions options)
     {
         _disk.SyncDirectory(Stage + "/snap");
         _disk.SyncDirectory(Stage);
+        _disk.DeleteFile(Barrier);
         _disk.Rename(Stage, _root + "/member");
         _disk.SyncDirectory(_root);
         if (!existed)
@@ -236,12 +255,14 @@ public sealed class BackupRestore(OfflineTools tools, RestoreOptions options)
                 {
                     Delete($"{Stage}/{name}");
                 }
+
+                ForbidStart();
             }
             else if (!existed && _disk.DirectoryExists(_root))
             {
                 // The files were complete, but may not be synced.
                 _disk.DeleteDirectory(_root);
-                _disk.CreateDirectory(Stage);
+                ForbidStart();
             }
         }
         catch (Exception problem) when (problem is IOException or UnauthorizedAccessException)

@@ -70,8 +70,8 @@ public sealed class CtlInterruptTests
             "expect Error: interrupted; nothing was changed");
         Assert.EndsWith($"[exit {InterruptedExit}]\n", shown, StringComparison.Ordinal);
         Assert.Equal(
-            [directory.File("restored/member.restoring")],
-            Directory.GetFileSystemEntries(directory.File("restored"), "*", SearchOption.AllDirectories));
+            [directory.File("restored/member"), directory.File("restored/member.restoring")],
+            Directory.GetFileSystemEntries(directory.File("restored"), "*", SearchOption.AllDirectories).Order(StringComparer.Ordinal));
         var start = await ProcessRunner.RunAsync(Programs.Netcd, [$"--data-dir={directory.File("restored")}"]);
         Assert.Equal(1, start.ExitCode);
         Assert.Contains("was not finished", start.Error, StringComparison.Ordinal);

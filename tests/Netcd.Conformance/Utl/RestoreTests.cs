@@ -150,7 +150,9 @@ public sealed class RestoreTests
         var result = await pair.RunOursAsync($"snapshot restore {Snapshot} --data-dir=disk/data");
         Assert.Equal(1, result.ExitCode);
         Assert.Contains("no space left on device", result.Error, StringComparison.Ordinal);
-        Assert.Equal([disk.File("data/member.restoring")], Directory.GetFileSystemEntries(disk.File("data")));
+        Assert.Equal(
+            [disk.File("data/member"), disk.File("data/member.restoring")],
+            Directory.GetFileSystemEntries(disk.File("data")).Order(StringComparer.Ordinal));
         Assert.Equal(megabytesTaken > 0 ? 2 : 1, Directory.GetFileSystemEntries(pair.Ours("disk")).Length);
     }
 

@@ -128,7 +128,9 @@ public sealed class UtlComparisonTests
         pair.Give(Snapshot, Damaged(damage));
         var result = await pair.CompareAsync($"snapshot restore {Snapshot} --data-dir=data");
         Assert.Equal(1, result.ExitCode);
-        Assert.Equal([pair.Ours("data/member.restoring")], Directory.GetFileSystemEntries(pair.Ours("data")));
+        Assert.Equal(
+            [pair.Ours("data/member"), pair.Ours("data/member.restoring")],
+            Directory.GetFileSystemEntries(pair.Ours("data")).Order(StringComparer.Ordinal));
 
         // Go crashes on damaged pages, and does not compare the hash at the end of the file.
         var status = await pair.RunOursAsync($"snapshot status {Snapshot}");
@@ -160,7 +162,9 @@ public sealed class UtlComparisonTests
             Assert.NotEqual(0, (await pair.RunGoAsync($"snapshot {line} {Snapshot}")).ExitCode);
             Assert.Equal(1, ours.ExitCode);
             Assert.Contains($"Error: {expected}", ours.Error, StringComparison.Ordinal);
-            Assert.Equal([pair.Ours("data/member.restoring")], Directory.GetFileSystemEntries(pair.Ours("data")));
+            Assert.Equal(
+                [pair.Ours("data/member"), pair.Ours("data/member.restoring")],
+                Directory.GetFileSystemEntries(pair.Ours("data")).Order(StringComparer.Ordinal));
         }
     }
 

@@ -14,12 +14,12 @@ namespace Netcd.Offline.Tests.Backups;
 
 public sealed class BackupRestoreTests : IDisposable
 {
-    // A failed restore leaves an empty directory. Without it, the next start would create an empty member.
+    // A failed restore leaves an empty directory and an empty file. Without them, the next start would create an empty member.
     private static void AssertForbidsStart(string data)
     {
         Assert.Equal(
-            [Path.Combine(data, "member.restoring")],
-            Directory.EnumerateFileSystemEntries(data, "*", SearchOption.AllDirectories));
+            [Path.Combine(data, "member"), Path.Combine(data, "member.restoring")],
+            Directory.EnumerateFileSystemEntries(data, "*", SearchOption.AllDirectories).Order(StringComparer.Ordinal));
         Assert.NotNull(UnfinishedRestore.Find(data));
     }
 

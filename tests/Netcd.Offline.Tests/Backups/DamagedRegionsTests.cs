@@ -34,7 +34,7 @@ public sealed class DamagedRegionsTests : IDisposable
             var disk = DiskOf(bytes);
             var refused = await Assert.ThrowsAsync<OfflineException>(() => RestoreAsync(disk, skipHashCheck: false));
             Assert.StartsWith("expected sha256 [", refused.Message, StringComparison.Ordinal);
-            Assert.Equal([UnfinishedRestore.DirectoryName], disk.List("/data"));
+            Assert.Equal(["member", UnfinishedRestore.DirectoryName], disk.List("/data"));
             await CheckUnhashedAsync(bytes, offset);
             bytes[offset] ^= 0x40;
         }
@@ -52,7 +52,7 @@ public sealed class DamagedRegionsTests : IDisposable
             {
                 var disk = DiskOf(bytes[..Math.Min(cut, bytes.Length - 1)]);
                 await Assert.ThrowsAsync<OfflineException>(() => RestoreAsync(disk, skipHashCheck: false));
-                Assert.Equal([UnfinishedRestore.DirectoryName], disk.List("/data"));
+                Assert.Equal(["member", UnfinishedRestore.DirectoryName], disk.List("/data"));
             }
         }
     }

@@ -68,7 +68,8 @@ public sealed class RestoreCrashTests : IDisposable
             failures++;
             Assert.IsAssignableFrom<IOException>(failure);
             Assert.Contains(error, new[] { failure.HResult, failure.InnerException?.HResult ?? 0 });
-            Assert.Equal([UnfinishedRestore.DirectoryName], disk.List("/data"));
+            Assert.Equal(["member", UnfinishedRestore.DirectoryName], disk.List("/data"));
+            Assert.True(disk.FileExists("/data/member"));
             Assert.Empty(disk.List($"/data/{UnfinishedRestore.DirectoryName}"));
         }
 
