@@ -11,7 +11,7 @@ namespace Netcd.Offline.Continuous;
 /// <summary>Creates the data directory for a member of a new cluster from a moment of a continuous backup.</summary>
 public sealed class PointRestore(OfflineTools tools, BackupArchive archive, RestorePoint point, RestoreOptions options)
 {
-    private const long BumpStep = 1_000_000_000;
+    public const long BumpStep = 1_000_000_000;
     private const long DefaultQuotaBytes = 2L << 30;
 
     /// <summary>

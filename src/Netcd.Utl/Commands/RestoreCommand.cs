@@ -84,9 +84,9 @@ internal static class RestoreCommand
                 : PointRestore.UsualBump(archive.Catalog, point.Revision),
         };
 
-        // Only a revision selects the same leases on each machine, however the backup grows meanwhile.
+        // The other members get the flags that were given, and a revision in place of "the newest".
         var hasPeers = options.InitialCluster.Split(',').Select(static one => one.Split('=')[0]).Distinct().Count() > 1;
-        point = hasPeers ? point with { Time = null } : point;
+        point = hasPeers && request.Time is null ? point with { Time = null } : point;
         tools = tools with { Log = new WarningLog(invocation.Console) };
         var built = await new PointRestore(tools, archive, point, options).RunAsync(cancellation);
         Print(invocation.Console, point, options, built, hasPeers);
@@ -113,6 +113,9 @@ internal static class RestoreCommand
         {
             console.WriteLine(
                 $"The cluster continues at revision {(ulong)revision + bump}; older ones are marked as compacted");
+            console.WriteLine(
+                "If you restore again before this cluster is backed up, clients notice only with a higher "
+                + $"--{Bump}, such as {(UInt128)(ulong)revision + bump + PointRestore.BumpStep}");
         }
     }
 
@@ -135,9 +138,12 @@ internal static class RestoreCommand
         PrintBump(console, point.Revision, options.BumpRevision);
         if (hasPeers)
         {
+            var moment = point.Time is { } exact
+                ? $"--{BackupFlags.Time}={exact.UtcDateTime:O}"
+                : $"--{BackupFlags.Revision}={point.Revision}";
             console.WriteLine(
-                $"Restore the other members with --{BackupFlags.Timeline}={point.Span.Timeline} "
-                + $"--{BackupFlags.Revision}={point.Revision} --{Bump}={options.BumpRevision}");
+                $"Restore the other members with --{BackupFlags.Timeline}={point.Span.Timeline} {moment} "
+                + $"--{Bump}={options.BumpRevision}");
         }
     }
 }
