@@ -3,20 +3,29 @@ using Netcd.Backup.Format;
 namespace Netcd.Backup.Catalog;
 
 /// <summary>Chooses the files that are not needed to restore any moment from some time on.</summary>
-public static class Retention
+/// <param name="catalog">The backup.</param>
+/// <param name="now">The present. A snapshot with a later time was taken while the clock was wrong.</param>
+public sealed class Retention(BackupCatalog catalog, DateTimeOffset now)
 {
+    /// <summary>Returns the snapshots from which all moments since a time can be reached, newest first.</summary>
+    public IEnumerable<SnapshotName> Before(DateTimeOffset keepFrom) => catalog.Snapshots
+        .TakeWhile(one => one.Time <= keepFrom || one.Time > now).Where(one => one.Time <= keepFrom).Reverse();
+
     /// <summary>Returns the files to delete. In this order, the backup is whole after each deletion.</summary>
-    public static IReadOnlyList<string> Expired(BackupCatalog catalog, DateTimeOffset keepFrom)
+    /// <param name="oldest">The oldest snapshot that stays; null to keep all.</param>
+    public IReadOnlyList<string> Expired(SnapshotName? oldest)
     {
-        IEnumerable<string> superseded = catalog.Superseded.Select(static segment => segment.ToString());
-        var oldest = catalog.Snapshots.TakeWhile(snapshot => snapshot.Time <= keepFrom).LastOrDefault();
+        // A segment that was left out stays while it has revisions that no other has.
+        var superseded = catalog.Superseded
+            .Where(segment => segment.Timeline < oldest?.Timeline || segment.Last <= LastOf(segment.Timeline)?.Last)
+            .Select(static segment => segment.ToString());
         if (oldest is null)
         {
             return [.. superseded];
         }
 
         // The last segment of a timeline stays, because the next run continues from it.
-        var last = catalog.Chained.LastOrDefault(segment => segment.Timeline == oldest.Timeline);
+        var last = LastOf(oldest.Timeline);
         return
         [
             .. superseded,
@@ -28,4 +37,6 @@ public static class Retention
 
     private static bool IsBefore(ChangesName segment, SnapshotName snapshot) => segment.Timeline < snapshot.Timeline
         || (segment.Timeline == snapshot.Timeline && segment.Last <= snapshot.Revision && segment.End < snapshot.Time);
+
+    private ChangesName? LastOf(int timeline) => catalog.Chained.LastOrDefault(one => one.Timeline == timeline);
 }

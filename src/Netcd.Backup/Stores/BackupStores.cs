@@ -25,6 +25,11 @@ public static class BackupStores
                 : throw new BackupException($"{location} names no bucket: write s3://BUCKET/PREFIX");
         }
 
+        if (location.StartsWith("~/", StringComparison.Ordinal))
+        {
+            throw new BackupException($"the shell has not expanded {location}: write $HOME instead of ~");
+        }
+
         return IsUrl(location)
             ? throw new BackupException($"{location} is neither a directory nor s3://BUCKET/PREFIX")
             : new DirectoryStore(RealDisk.Instance, Full(location), location);
@@ -57,8 +62,9 @@ public static class BackupStores
     }
 
     private static bool IsUrl(string location) =>
-        location.IndexOf("://", StringComparison.Ordinal) is > 0 and var end
-        && location[..end].All(char.IsAsciiLetterOrDigit);
+        location.StartsWith("s3:", StringComparison.OrdinalIgnoreCase)
+        || (location.IndexOf("://", StringComparison.Ordinal) is > 0 and var end
+            && location[..end].All(char.IsAsciiLetterOrDigit));
 
     private static string Full(string path) =>
         Path.TrimEndingDirectorySeparator(Path.GetFullPath(SystemPath.Of(path)));

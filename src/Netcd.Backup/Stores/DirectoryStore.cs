@@ -12,7 +12,7 @@ public sealed class DirectoryStore(IDisk disk, string root, string location) : I
 {
     private const string Unfinished = ".part";
     private const int BufferBytes = 1 << 20;
-    private const int HolderBytesMax = 256;
+    private const int HolderBytesMax = 1024;
 
     public string Location => location;
 
@@ -22,6 +22,9 @@ public sealed class DirectoryStore(IDisk disk, string root, string location) : I
             .. Names().Where(static name => !name.EndsWith(Unfinished, StringComparison.Ordinal))
                 .Select(name => new StoredFile(name, LengthOf(name))).Where(static file => file.Bytes >= 0),
         ]);
+
+    public Task<bool> ExistsAsync(string name, CancellationToken cancellation) =>
+        RunAsync(() => disk.FileExists($"{root}/{name}"));
 
     public Task<Stream> OpenAsync(string name, CancellationToken cancellation) => RunAsync(
         Stream () => disk.FileExists($"{root}/{name}")
@@ -65,8 +68,9 @@ public sealed class DirectoryStore(IDisk disk, string root, string location) : I
         var file = disk.Open($"{root}/{FileNames.Lock}", DiskOpenMode.OpenOrCreate);
         try
         {
-            Take(file, holder);
-            return new FileLock(disk, file, location);
+            var own = $"{holder}\n{Guid.NewGuid():N}\n";
+            Take(file, own);
+            return new FileLock(disk, file, location, own);
         }
         catch
         {
@@ -92,16 +96,21 @@ public sealed class DirectoryStore(IDisk disk, string root, string location) : I
         }
     });
 
-    private void Take(IDiskFile file, string holder)
+    private static string TextOf(IDiskFile lockFile)
+    {
+        var content = new byte[HolderBytesMax];
+        return Encoding.UTF8.GetString(content, 0, lockFile.Read(0, content));
+    }
+
+    private void Take(IDiskFile file, string own)
     {
         if (!file.TryLock(DiskLock.Flock))
         {
-            var other = new byte[HolderBytesMax];
-            throw WriterLocks.Held(location, Encoding.UTF8.GetString(other, 0, file.Read(0, other)));
+            throw WriterLocks.Held(location, TextOf(file).Split('\n')[0]);
         }
 
         file.SetLength(0);
-        file.Write(0, Encoding.UTF8.GetBytes(holder + "\n"));
+        file.Write(0, Encoding.UTF8.GetBytes(own));
         foreach (var name in Names().Where(static name => name.EndsWith(Unfinished, StringComparison.Ordinal)))
         {
             if (FileNames.IsOurs(name[..^Unfinished.Length]))
@@ -174,12 +183,22 @@ public sealed class DirectoryStore(IDisk disk, string root, string location) : I
     }
 
     // The system releases the lock when the process ends, however it ends.
-    private sealed class FileLock(IDisk disk, IDiskFile file, string location) : IWriterLock
+    private sealed class FileLock(IDisk disk, IDiskFile file, string location, string own) : IWriterLock
     {
-        // Without this, files would go into the empty mount point of a disk that is gone.
-        public Task ConfirmAsync(CancellationToken cancellation) => disk.FileExists(file.Path)
-            ? Task.CompletedTask
-            : Task.FromException(new IOException($"{location} has been moved, emptied or unmounted"));
+        public Task ConfirmAsync(CancellationToken cancellation) => RunAsync(() =>
+        {
+            // Without this, files would go into the empty mount point of a disk that is gone.
+            if (!disk.FileExists(file.Path))
+            {
+                throw new IOException($"{location} has been moved, emptied or unmounted");
+            }
+
+            // If the file was deleted, another writer can lock a new one.
+            using var current = disk.Open(file.Path, DiskOpenMode.Read);
+            return TextOf(current) is var text && text == own
+                ? true
+                : throw WriterLocks.Lost(location, text.Split('\n')[0]);
+        });
 
         public ValueTask DisposeAsync()
         {

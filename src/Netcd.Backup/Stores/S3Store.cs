@@ -35,6 +35,14 @@ internal sealed class S3Store : IBackupStore
         return files;
     }
 
+    // A list tells a missing file from a missing bucket or permission, which the answer to HEAD does not.
+    public async Task<bool> ExistsAsync(string name, CancellationToken cancellation)
+    {
+        List<StoredFile> files = [];
+        await ListAsync(name, files, cancellation);
+        return files.Exists(file => file.Name == name);
+    }
+
     public async Task<Stream> OpenAsync(string name, CancellationToken cancellation) => new S3Download(
         $"{Location}/{name}",
         await _calls.RunAsync(name, 0, (s3, limit) => s3.GetObjectAsync(_bucket, _prefix + name, limit), cancellation),

@@ -1,13 +1,12 @@
 using System.Threading.Channels;
 using Netcd.Backup;
-using Netcd.Backup.Catalog;
 using Netcd.Backup.Format;
 using Netcd.Backup.Stores;
 
 namespace Netcd.Ctl.Recording;
 
 /// <summary>
-/// Makes all changes of the store. Segments are stored in order, and the head after them. A call that fails is
+/// Adds all files to the store. Segments are stored in order, and the head after them. A call that fails is
 /// repeated until the store is back. Thread safe.
 /// </summary>
 internal sealed class BackupUploader(
@@ -54,32 +53,6 @@ internal sealed class BackupUploader(
         await FlushAsync(cancellation);
         await PutAsync(name.ToString(), content, cancellation);
         await FinishAsync(name, cancellation);
-    }
-
-    /// <summary>Deletes the files that are no longer needed. If that fails, the next call deletes them.</summary>
-    public async Task DeleteExpiredAsync(CancellationToken cancellation)
-    {
-        try
-        {
-            var keepFrom = options.Keep is { } keep && keep < time.GetUtcNow() - DateTimeOffset.UnixEpoch
-                ? time.GetUtcNow() - keep
-                : DateTimeOffset.MinValue;
-            var expired = Retention.Expired(await BackupCatalog.ReadAsync(store, cancellation), keepFrom);
-            foreach (var name in expired)
-            {
-                await writerLock.ConfirmAsync(cancellation);
-                await store.DeleteAsync(name, cancellation);
-            }
-
-            if (expired.Count > 0)
-            {
-                report.Info($"Deleted {expired.Count} files that are no longer needed");
-            }
-        }
-        catch (IOException problem)
-        {
-            report.Failed(FailureSource.Retention, $"cannot delete old files: {problem.Message}");
-        }
     }
 
     /// <summary>Works until it is canceled.</summary>

@@ -24,6 +24,7 @@ internal sealed class ClusterFollower(
 
     private int _lastTimeline = lastTimeline;
     private bool _hasBegun;
+    private bool _needsFragments;
     private int _attempt;
     private long _workedAt = parts.Clock.Time.GetTimestamp();
 
@@ -40,7 +41,12 @@ internal sealed class ClusterFollower(
             try
             {
                 await RecordAsync(endpoint, cancellation);
-                return;
+                if (parts.Options.IsOnce)
+                {
+                    return;
+                }
+
+                _needsFragments = false;
             }
             catch (BrokenHistoryException broken)
             {
@@ -48,6 +54,12 @@ internal sealed class ClusterFollower(
                 parts.Report.Warn($"timeline {Timeline?.Number} ends, because {broken.Message}");
                 await CutAsync(isLast: true, cancellation);
                 Timeline = null;
+                parts.Clock.Follow();
+            }
+            catch (EtcdException problem) when (problem.Code == StatusCode.ResourceExhausted && !_needsFragments)
+            {
+                await CutAsync(isLast: false, cancellation);
+                _needsFragments = true;
             }
             catch (EtcdException problem)
             {
@@ -75,6 +87,7 @@ internal sealed class ClusterFollower(
         {
             await recording.RunAsync(
                 new AccessMark(pages(endpoint), parts.Options),
+                _needsFragments,
                 () =>
                 {
                     _hasBegun = true;

@@ -13,8 +13,10 @@ namespace Netcd.Ctl.Recording;
 /// </summary>
 internal sealed class MemberFeeds : IAsyncDisposable
 {
-    // A message of the watch has up to 2 MB.
-    private const int QueuedMax = 16;
+    /// <summary>The longest message of the watch that the client should take in one piece.</summary>
+    public const int MessageBytesMax = 128 << 20;
+
+    private const int QueuedMax = 2;
 
     private static readonly TimeSpan CheckInterval = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan TickInterval = TimeSpan.FromMilliseconds(100);
@@ -39,11 +41,24 @@ internal sealed class MemberFeeds : IAsyncDisposable
     /// <summary>
     /// Opens the watch, and then reads the member's state. In this order, the state belongs to the watched history.
     /// </summary>
+    /// <param name="revision">Where the watch begins.</param>
+    /// <param name="inFragments">
+    /// Whether the member divides long messages. Go etcd takes minutes to divide the deletion of 100,000 keys.
+    /// </param>
+    /// <param name="cancellation">Stops the wait.</param>
     /// <exception cref="EtcdException">The member failed or refused.</exception>
-    public async Task<MemberState> OpenAsync(long revision, CancellationToken cancellation)
+    public async Task<MemberState> OpenAsync(long revision, bool inFragments, CancellationToken cancellation)
     {
         var created = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
-        var watching = WatchAsync(revision, created, _stop.Token);
+        var all = ByteString.CopyFrom(0);
+        var request = new WatchCreateRequest
+        {
+            Key = all,
+            RangeEnd = all,
+            StartRevision = revision,
+            Fragment = inFragments,
+        };
+        var watching = WatchAsync(request, created, _stop.Token);
         Start(watching);
         try
         {
@@ -95,11 +110,9 @@ internal sealed class MemberFeeds : IAsyncDisposable
         }
     }
 
-    private async Task WatchAsync(long revision, TaskCompletionSource created, CancellationToken stop)
+    private async Task WatchAsync(WatchCreateRequest request, TaskCompletionSource created, CancellationToken stop)
     {
         using var stream = await _member.OpenStreamAsync("/etcdserverpb.Watch/Watch", WatchResponse.Parser, stop);
-        var all = ByteString.CopyFrom(0);
-        var request = new WatchCreateRequest { Key = all, RangeEnd = all, StartRevision = revision, Fragment = true };
         await stream.WriteAsync(new WatchRequest { CreateRequest = request }, stop);
         await foreach (var response in stream.ReadAllAsync(stop))
         {

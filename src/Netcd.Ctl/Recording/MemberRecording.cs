@@ -39,18 +39,22 @@ internal sealed class MemberRecording(RecorderParts parts, EtcdClient member, Ti
     /// <summary>Whether the member has answered, so that a failure is an interruption.</summary>
     public bool HasBegun { get; private set; }
 
-    /// <summary>Records until it fails or is canceled. It returns only from a single run that has caught up.</summary>
+    /// <summary>
+    /// Records until it fails or is canceled. It returns from a single run that has caught up. A watch in fragments
+    /// also returns then, so that a plain one can follow.
+    /// </summary>
     /// <exception cref="EtcdException">The member failed or refused.</exception>
     /// <exception cref="BrokenHistoryException">The cluster does not continue the timeline.</exception>
-    public async Task RunAsync(AccessMark access, Action begun, CancellationToken cancellation)
+    public async Task RunAsync(AccessMark access, bool inFragments, Action begun, CancellationToken cancellation)
     {
-        var state = await _feeds.OpenAsync(timeline.Revision, cancellation);
+        var state = await _feeds.OpenAsync(timeline.Revision, inFragments, cancellation);
         if (state.Contradicts(timeline.Position) is { } reason)
         {
             throw new BrokenHistoryException(reason);
         }
 
         _polledRevision = state.Latest.Revision;
+        var fragmentsUntil = inFragments && !parts.Options.IsOnce ? state.Latest.Revision : long.MaxValue;
         _openedAt = _cutAt = _progressAt = _time.GetTimestamp();
         _feeds.Poll(access);
         await foreach (var news in _feeds.ReadAllAsync(cancellation))
@@ -68,7 +72,8 @@ internal sealed class MemberRecording(RecorderParts parts, EtcdClient member, Ti
                 await CutAsync(cancellation);
             }
 
-            if (news is ClusterNews.Tick && await TickAsync(cancellation))
+            if (news is ClusterNews.Tick
+                && (await TickAsync(cancellation) || (timeline.Revision > fragmentsUntil && _download is null)))
             {
                 return;
             }
@@ -166,12 +171,17 @@ internal sealed class MemberRecording(RecorderParts parts, EtcdClient member, Ti
     // Returns whether a single run is complete.
     private async Task<bool> TickAsync(CancellationToken cancellation)
     {
+        if (parts.Clock.HasGoneBack)
+        {
+            throw new BrokenHistoryException("the clock of this machine was set back");
+        }
+
         if (_ahead.Count > 0 && _time.GetElapsedTime(_progressAt) > StallTimeout)
         {
             throw new EtcdException(StatusCode.Unavailable, "the member has newer revisions, but its watch sends none");
         }
 
-        await parts.Snapshots.CollectAsync();
+        await parts.Snapshots.CollectAsync(timeline);
         if (_download is { IsCompleted: true } download)
         {
             await AdoptAsync(download, cancellation);

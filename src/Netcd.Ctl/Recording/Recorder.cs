@@ -34,7 +34,9 @@ internal sealed class Recorder(
         var uploader = new BackupUploader(store, writerLock, head, options, report, time);
         var clock = new SteadyClock(time, Earliest(resume));
         using var background = new CancellationTokenSource();
-        var snapshots = new SnapshotSchedule(options, uploader, clock, report, background.Token);
+        var keeper = new BackupKeeper(
+            store, writerLock, options, report, time, catalog.Spans is [.., var span] ? span.Last.Time : clock.Now());
+        var snapshots = new SnapshotSchedule(options, uploader, keeper, clock, report, background.Token);
         var follower = new ClusterFollower(
             new RecorderParts(options, clock, report, snapshots), uploader, client, pages, catalog.LastTimeline);
         if (resume is not null)
@@ -110,8 +112,14 @@ internal sealed class Recorder(
         IWriterLock writerLock, CancellationToken cancellation)
     {
         var catalog = await BackupCatalog.ReadAsync(store, cancellation);
+        if (catalog.Snapshots is [.., { IsEncrypted: true }] && options.Recipients.Count == 0)
+        {
+            throw new BackupException(
+                $"the backup in {store.Location} is encrypted: give --recipient, or choose another place");
+        }
+
         var resume = await ResumePoint.FindAsync(new BackupArchive(store, catalog, []), report, cancellation);
-        if (Earliest(resume) > time.GetUtcNow().AddMinutes(1))
+        if (Earliest(resume) > time.GetUtcNow() + SteadyClock.StepMax)
         {
             report.Warn(
                 $"the backup ends at {TimeText.Of(Earliest(resume))}, which is ahead of this clock. A new "

@@ -54,6 +54,16 @@ internal sealed class RecorderMetrics
         }
     }
 
+    /// <summary>Notes that the store has lost a snapshot. If it was the latest, changes no longer count.</summary>
+    public void Lost(SnapshotName snapshot)
+    {
+        CountFailure(FailureSource.Store);
+        lock (_lock)
+        {
+            _snapshot = _snapshot == snapshot ? null : _snapshot;
+        }
+    }
+
     /// <summary>Returns the metrics in Prometheus's text format.</summary>
     public string Page()
     {

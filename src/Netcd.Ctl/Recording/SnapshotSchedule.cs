@@ -7,13 +7,17 @@ namespace Netcd.Ctl.Recording;
 
 /// <summary>Decides when a full snapshot is due, and stores one at a time. The recording loop uses it.</summary>
 internal sealed class SnapshotSchedule(
-    RecorderOptions options, BackupUploader uploader, SteadyClock clock, RecorderReport report, CancellationToken stop)
+    RecorderOptions options, BackupUploader uploader, BackupKeeper keeper, SteadyClock clock, RecorderReport report,
+    CancellationToken stop)
 {
+    private static readonly TimeSpan LookInterval = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan FirstPause = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan LongestPause = TimeSpan.FromMinutes(10);
 
     private (TimelineWriter Timeline, long Bytes, Task<SnapshotName> Name)? _storing;
     private Task _deleting = Task.CompletedTask;
+    private Task _looking = Task.CompletedTask;
+    private long _lookedAt = clock.Time.GetTimestamp();
     private TimeSpan _pause;
     private long _failedAt;
 
@@ -27,6 +31,7 @@ internal sealed class SnapshotSchedule(
     public string? Reason(TimelineWriter timeline, string access) => timeline.Snapshot switch
     {
         null => "the timeline has none",
+        var (name, _) when keeper.IsLost(name) => "the last one is lost",
         var (name, _) when name.Access != access => "users, roles or recipients have changed",
         var (name, _) when clock.Now() - name.Time >= options.SnapshotInterval => "the last one is old",
         var (_, bytes) when timeline.Bytes - bytes > Math.Max(options.ChangeBytesMin, timeline.Position.DatabaseBytes)
@@ -41,12 +46,19 @@ internal sealed class SnapshotSchedule(
         _storing = (timeline, timeline.Bytes, StoreAsync(timeline.Number, taken));
 
     /// <summary>Deletes old files in the background.</summary>
-    public void DeleteExpired() => _deleting = _deleting.IsCompleted ? uploader.DeleteExpiredAsync(stop) : _deleting;
+    public void DeleteExpired() => _deleting = _deleting.IsCompleted ? keeper.DeleteExpiredAsync(stop) : _deleting;
 
-    /// <summary>Takes the results of the background work.</summary>
+    /// <summary>Takes the results of the background work, and checks now and then on a timeline's snapshot.</summary>
     /// <exception cref="BackupException">The work cannot go on.</exception>
-    public async ValueTask CollectAsync()
+    public async ValueTask CollectAsync(TimelineWriter current)
     {
+        if (_looking.IsCompleted && _storing is null && current.Snapshot is var (latest, _)
+            && clock.Time.GetElapsedTime(_lookedAt) > LookInterval)
+        {
+            await _looking;
+            (_looking, _lookedAt) = (keeper.LookAsync(latest, stop), clock.Time.GetTimestamp());
+        }
+
         if (_deleting.IsCompleted)
         {
             await _deleting;
@@ -88,7 +100,7 @@ internal sealed class SnapshotSchedule(
     }
 
     /// <summary>Waits for the background work, which must have been canceled.</summary>
-    public async Task EndAsync() => await Task.WhenAll(_deleting, _storing?.Name ?? Task.CompletedTask)
+    public async Task EndAsync() => await Task.WhenAll(_deleting, _looking, _storing?.Name ?? Task.CompletedTask)
         .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
 
     private async Task<SnapshotName> StoreAsync(int timeline, TakenSnapshot taken)

@@ -73,7 +73,8 @@ internal sealed class TimelineWriter(
 
     public void Add(LeaseChange change)
     {
-        _end = change.Until.Time > _end ? change.Until.Time : _end;
+        // While the watch is behind, the timeline does not reach the time of the list.
+        _end = change.Until.Revision <= Revision && change.Until.Time > _end ? change.Until.Time : _end;
         _records.Add(change);
     }
 

@@ -37,7 +37,8 @@ public sealed class BackupCatalogTests
             var random = new Prng(seed);
             var whole = Random(random);
             var from = Start.AddSeconds(random.Next(80));
-            var expired = Retention.Expired(whole, from);
+            var retention = new Retention(whole, DateTimeOffset.MaxValue);
+            var expired = retention.Expired(retention.Before(from).FirstOrDefault());
             deleted += expired.Count;
             for (var count = 1; count <= expired.Count; count++)
             {
@@ -63,7 +64,9 @@ public sealed class BackupCatalogTests
         var catalog = Of([Snapshot(1, 1, Start), .. own, .. late], own[^1]);
         Assert.Equal(own, Assert.Single(catalog.Spans).Segments);
         Assert.Equal(late.Select(static one => one.ToString()), catalog.Problems.Select(static one => one.File));
-        Assert.Equal(late.Select(static one => one.ToString()), Retention.Expired(catalog, DateTimeOffset.MinValue));
+
+        // Only the second one has a revision that no other segment has.
+        Assert.Equal([late[0].ToString()], new Retention(catalog, Start).Expired(null));
     }
 
     private static SnapshotName Snapshot(int timeline, long revision, DateTimeOffset time) =>

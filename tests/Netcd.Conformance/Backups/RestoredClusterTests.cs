@@ -77,6 +77,53 @@ public sealed class RestoredClusterTests(SmallBackup backup) : IClassFixture<Sma
         Assert.True(File.Exists($"{data}/member.restoring/snap/db"), run.Error);
         var refusal = await Assert.ThrowsAsync<InvalidOperationException>(() => EtcdServer.StartAsync(ServerKind.Netcd, data));
         Assert.Contains("member.restoring", refusal.Message, StringComparison.Ordinal);
+        refusal = await Assert.ThrowsAsync<InvalidOperationException>(() => EtcdServer.StartAsync(ServerKind.Go, data));
+        Assert.Contains("member", refusal.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_failed_restore_can_be_repeated_on_a_new_file_system()
+    {
+        using var directory = new TemporaryDirectory();
+        var place = await backup.CopyAsync(directory);
+        var data = Directory.CreateDirectory(directory.File("data/lost+found")).Parent!.FullName;
+        Assert.Equal(1, (await place.UtlAsync("restore", $"--identity={backup.OtherKey}", $"--data-dir={data}")).ExitCode);
+        await Assert.ThrowsAsync<InvalidOperationException>(() => EtcdServer.StartAsync(ServerKind.Go, data));
+        Assert.NotEmpty((await place.UtlAsync("restore", $"--identity={backup.Key}", $"--data-dir={data}")).Success);
+        Assert.Equal(8, RestoredState.Read(data).Keys[0].ModRevision);
+    }
+
+    [Fact]
+    public async Task Each_member_gets_the_users_and_leases_of_a_time()
+    {
+        using var directory = new TemporaryDirectory();
+        var place = new BackupPlace(directory.File("backup"));
+        await using var server = await EtcdServer.StartAsync(ServerKind.Netcd, directory.File("data"));
+        using var client = new V3Client(server.ClientUrl);
+        await client.GrantAsync(1000, id: 7);
+        Assert.NotEmpty((await place.OnceAsync(server.ClientUrl)).Success);
+        string[] moment = [$"--to-time={(await place.SpansAsync())[0].Until:O}"];
+        await client.RevokeAsync(7);
+        await new Etcdctl(server.ClientUrl).OkAsync("role", "add", "leads-to-a-snapshot");
+        Assert.NotEmpty((await place.OnceAsync(server.ClientUrl)).Success);
+        foreach (var (name, url) in new[] { ("a", "http://127.0.0.1:1"), ("b", "http://127.0.0.1:2") })
+        {
+            var output = (await place.UtlAsync(
+            [
+                "restore", $"--data-dir={directory.File(name)}", $"--name={name}", $"--initial-advertise-peer-urls={url}",
+                "--initial-cluster=a=http://127.0.0.1:1,b=http://127.0.0.1:2", .. moment,
+            ])).Success;
+            moment = output.Split("Restore the other members with ")[1].Trim().Split(' ');
+            Assert.Equal([7], RestoredState.Read(directory.File(name)).Leases.Keys);
+        }
+    }
+
+    [Fact]
+    public async Task An_encrypted_backup_gets_no_plain_files()
+    {
+        using var directory = new TemporaryDirectory();
+        var run = await (await backup.CopyAsync(directory)).OnceAsync($"127.0.0.1:{FreePorts.Take()}");
+        Assert.Contains("is encrypted: give --recipient", run.Error, StringComparison.Ordinal);
     }
 
     [Fact]

@@ -108,13 +108,50 @@ public sealed class TimelineTests
         }
 
         await client.DeleteAsync(new DeleteRangeRequest { Key = V3Client.Bytes("0"), RangeEnd = V3Client.Bytes("9") });
-        Assert.NotEmpty((await place.OnceAsync(server.ClientUrl)).Success);
+
+        // The backup asks for fragments only when a message is too long for it.
+        Assert.NotEmpty((await place.OnceAsync(server.ClientUrl, "--max-recv-bytes=1000000")).Success);
+        await using (var backup = place.Start(server.ClientUrl, "--max-recv-bytes=1000000"))
+        {
+            foreach (var value in new[] { "after the long revision", "after the fragments" })
+            {
+                await client.PutAsync("k", value);
+                await backup.CatchUpAsync();
+            }
+
+            await backup.StopAsync();
+        }
+
         Assert.Equal(1, Assert.Single(await place.SpansAsync()).Snapshots);
         Assert.NotEmpty((await place.UtlAsync("restore", "--bump-revision=0", $"--data-dir={directory.File("restored")}")).Success);
         await using var restored = await EtcdServer.StartAsync(ServerKind.Go, directory.File("restored"));
         using var other = new V3Client(restored.ClientUrl);
         Assert.Equal((await client.HashKvAsync()).Hash, (await other.HashKvAsync()).Hash);
     }
+
+    /// <summary>The first timeline has no revision to compare, so the list of leases comes before the watch fails.</summary>
+    [Fact]
+    public async Task A_timeline_does_not_grow_over_changes_that_were_compacted()
+    {
+        using var directory = new TemporaryDirectory();
+        var place = new BackupPlace(directory.File("backup"));
+        await using var server = await EtcdServer.StartAsync(ServerKind.Go, directory.File("data"));
+        using var client = new V3Client(server.ClientUrl);
+        Assert.NotEmpty((await place.OnceAsync(server.ClientUrl)).Success);
+        await PutAsync(server.ClientUrl, "v", 3);
+        var written = DateTimeOffset.UtcNow;
+        await client.CompactAsync(4);
+        Assert.NotEmpty((await place.OnceAsync(server.ClientUrl)).Success);
+        var spans = await place.SpansAsync();
+        Assert.Equal([1, 2], spans.Select(static span => span.Timeline));
+        Assert.True(spans[0].Until < written);
+    }
+
+    [Theory]
+    [InlineData("s3:/bucket/x", "neither a directory nor")]
+    [InlineData("~/backup",     "write $HOME")]
+    public async Task A_mistyped_place_is_refused(string location, string problem) => Assert.Contains(
+        problem, (await new BackupPlace(location).OnceAsync($"127.0.0.1:{FreePorts.Take()}")).Error, StringComparison.Ordinal);
 
     [Fact]
     public async Task Old_files_are_deleted_and_a_second_writer_is_refused()

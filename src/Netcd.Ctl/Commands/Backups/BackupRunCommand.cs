@@ -75,10 +75,11 @@ internal static class BackupRunCommand
         try
         {
             using var store = BackupStores.Open(invocation.Text(To));
-            var client = await session.ConnectReaderAsync(isHandled: static _ => true);
+            var client = await session.ConnectReaderAsync(MemberFeeds.MessageBytesMax, static _ => true);
             await using var listener = metrics is null ? null : new MetricsListener(
                 metrics, report.Metrics.Page,
-                () => TimeProvider.System.GetUtcNow() - report.Metrics.Restorable.Time < HealthyLag + options.DelayMax);
+                () => (TimeProvider.System.GetUtcNow() - report.Metrics.Restorable.Time).Duration()
+                    < HealthyLag + options.DelayMax);
             EndpointPages Pages(string endpoint) => new(session.Console, endpoint, client.Options.Tls);
             await new Recorder(store, client, Pages, options, report, TimeProvider.System).RunAsync(signals.Token);
             var last = report.Metrics.Restorable;

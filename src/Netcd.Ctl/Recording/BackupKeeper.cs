@@ -1,0 +1,116 @@
+using System.Collections.Concurrent;
+using System.Security.Cryptography;
+using Netcd.Backup.Catalog;
+using Netcd.Backup.Format;
+using Netcd.Backup.Stores;
+
+namespace Netcd.Ctl.Recording;
+
+/// <summary>
+/// Deletes old files, and notices snapshots that the store has lost. The calls of one kind must not overlap.
+/// </summary>
+/// <param name="store">The store.</param>
+/// <param name="writerLock">The right to change it.</param>
+/// <param name="options">The settings.</param>
+/// <param name="report">Receives the messages.</param>
+/// <param name="time">The time.</param>
+/// <param name="end">The time at which the backup ended before this run.</param>
+internal sealed class BackupKeeper(
+    IBackupStore store, IWriterLock writerLock, RecorderOptions options, RecorderReport report, TimeProvider time,
+    DateTimeOffset end)
+{
+    private readonly long _startedAt = time.GetTimestamp();
+    private readonly ConcurrentDictionary<SnapshotName, bool> _lost = [];
+    private SnapshotName? _sound;
+
+    /// <summary>Whether a snapshot was found missing or damaged. Thread safe.</summary>
+    public bool IsLost(SnapshotName name) => _lost.ContainsKey(name);
+
+    /// <summary>Looks whether a snapshot is still there.</summary>
+    public async Task LookAsync(SnapshotName name, CancellationToken cancellation)
+    {
+        try
+        {
+            // A disk that is not mounted has lost nothing.
+            var exists = await store.ExistsAsync(name.ToString(), cancellation);
+            await writerLock.ConfirmAsync(cancellation);
+            if (!exists)
+            {
+                Lose(name, "is missing");
+            }
+        }
+        catch (IOException)
+        {
+            // The uploader reports a store that is away.
+        }
+    }
+
+    /// <summary>Deletes the files that are no longer needed. If that fails, the next call deletes them.</summary>
+    public async Task DeleteExpiredAsync(CancellationToken cancellation)
+    {
+        try
+        {
+            var retention = new Retention(await BackupCatalog.ReadAsync(store, cancellation), time.GetUtcNow());
+            var expired = retention.Expired(await FindOldestAsync(retention, cancellation));
+            foreach (var name in expired)
+            {
+                await writerLock.ConfirmAsync(cancellation);
+                await store.DeleteAsync(name, cancellation);
+            }
+
+            if (expired.Count > 0)
+            {
+                report.Info($"Deleted {expired.Count} files that are no longer needed");
+            }
+        }
+        catch (IOException problem)
+        {
+            report.Failed(FailureSource.Retention, $"cannot delete old files: {problem.Message}");
+        }
+    }
+
+    // Returns the oldest snapshot that stays. The files before it are deleted, so it must be sound.
+    private async Task<SnapshotName?> FindOldestAsync(Retention retention, CancellationToken cancellation)
+    {
+        // A pause of the backup or a jump of the clock must not make all of it old at once.
+        var (now, reach) = (time.GetUtcNow(), end + (2 * time.GetElapsedTime(_startedAt)));
+        var present = now < reach ? now : reach;
+        if (options.Keep is not { } keep || keep > present - DateTimeOffset.UnixEpoch)
+        {
+            return null;
+        }
+
+        foreach (var name in retention.Before(present - keep).Where(name => !IsLost(name)))
+        {
+            if (name == _sound || retention.Expired(name).Count == 0 || await CheckAsync(name, cancellation))
+            {
+                return name;
+            }
+        }
+
+        return null;
+    }
+
+    private async Task<bool> CheckAsync(SnapshotName name, CancellationToken cancellation)
+    {
+        await using var content = await store.OpenAsync(name.ToString(), cancellation);
+        var checksum = Convert.ToHexStringLower(await SHA256.HashDataAsync(content, cancellation));
+        if (!checksum.StartsWith(name.Checksum, StringComparison.Ordinal))
+        {
+            Lose(name, "is truncated or was changed, so the files before it are kept");
+            return false;
+        }
+
+        _sound = name;
+        return true;
+    }
+
+    private void Lose(SnapshotName name, string problem)
+    {
+        if (_lost.TryAdd(name, true))
+        {
+            report.Metrics.Lost(name);
+            report.Warn($"{name} {problem}");
+        }
+    }
+}
