@@ -60,8 +60,11 @@ internal static class Autoscalers
         status.Put("conditions", TakeAnnotation(content, "conditions"));
 
         static JsonNode Processor(string name, JsonNode value) =>
-            new JsonObject { ["type"] = "Resource",
-                ["resource"] = new JsonObject { ["name"] = "cpu", [name] = value } };
+            new JsonObject
+            {
+                ["type"] = "Resource",
+                ["resource"] = new JsonObject { ["name"] = "cpu", [name] = value }
+            };
     }
 
     // The side is "target" in the spec and "current" in the status. It begins the old names, and holds the new ones.

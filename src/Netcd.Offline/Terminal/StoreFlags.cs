@@ -140,7 +140,8 @@ public static class StoreFlags
         options = isSecond
             ? options with
             {
-                Entry = invocation.Text(ComparedStores.ToEntryFlag), EntryFlag = ComparedStores.ToEntryFlag,
+                Entry = invocation.Text(ComparedStores.ToEntryFlag),
+                EntryFlag = ComparedStores.ToEntryFlag,
             }
             : options with { WalDirectory = invocation.Text(WalDirectory) };
         using var progress = new ProgressBar(invocation.Console, TimeProvider.System, SilentTime);

@@ -1,4 +1,3 @@
-using Netcd.Conformance.Cluster;
 using Netcd.Conformance.Infrastructure;
 using Netcd.TestKit;
 
