@@ -148,7 +148,10 @@ internal sealed class ClusterReader : IStoreReader
         }
         catch (EtcdException problem)
         {
-            throw new StoreReadException(problem.Message, problem);
+            throw new StoreReadException(problem.Message, problem)
+            {
+                IsDenied = problem.Code == StatusCode.PermissionDenied,
+            };
         }
     }
 

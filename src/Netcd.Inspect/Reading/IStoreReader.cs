@@ -7,6 +7,18 @@ public interface IStoreReader : IAsyncDisposable
     /// <summary>The endpoints or the path, as the user gave them.</summary>
     string Name { get; }
 
+    /// <summary>
+    /// The store with its newest state. It is another one only for an earlier moment of a continuous backup. The caller
+    /// does not dispose it.
+    /// </summary>
+    IStoreReader Newest => this;
+
+    /// <summary>
+    /// The parts of a continuous backup that lie before a gap, newest first. Each text names the revisions and the
+    /// flags that select them.
+    /// </summary>
+    IReadOnlyList<string> EarlierParts => [];
+
     ValueTask<StoreSummary> GetStateAsync(CancellationToken cancellation);
 
     /// <summary>

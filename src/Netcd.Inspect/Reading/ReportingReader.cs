@@ -10,6 +10,10 @@ internal sealed class ReportingReader(IStoreReader store, ProgressBar progress) 
 
     public string Name => store.Name;
 
+    public IStoreReader Newest => new ReportingReader(store.Newest, progress);
+
+    public IReadOnlyList<string> EarlierParts => store.EarlierParts;
+
     public ValueTask<StoreSummary> GetStateAsync(CancellationToken cancellation) => store.GetStateAsync(cancellation);
 
     public async IAsyncEnumerable<StoredKey> ReadKeysAsync(

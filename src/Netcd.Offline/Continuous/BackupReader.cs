@@ -1,4 +1,5 @@
 using System.Runtime.CompilerServices;
+using Netcd.Backup.Catalog;
 using Netcd.Backup.Format;
 using Netcd.Backup.Replay;
 using Netcd.Base;
@@ -16,10 +17,24 @@ namespace Netcd.Offline.Continuous;
 public sealed class BackupReader(OfflineTools tools, BackupArchive archive, RestorePoint point)
     : IStoreReader, IRawStore
 {
-    // Each database with the last revision in it.
-    private readonly List<(long Last, IDiskFile File, FileReader Reader)> _built = [];
+    // Shared with the reader of the newest state.
+    private DatabaseCache<TemporaryDatabase> Databases { get; init; } = new();
 
     public string Name => archive.Location;
+
+    public IStoreReader Newest => archive.Catalog.Spans[^1] is var span
+        && (span != point.Span || span.Last.Revision != point.Revision)
+            ? new BackupReader(tools, archive, new RestorePoint(span, span.Last.Revision, span.Last.Time))
+            {
+                Databases = Databases,
+            }
+            : this;
+
+    public IReadOnlyList<string> EarlierParts =>
+    [
+        .. archive.Catalog.Spans.TakeWhile(span => span != point.Span).Reverse()
+            .Select(span => $"{FlagsOf(span)} selects {span}"),
+    ];
 
     /// <summary>Receives what the user should know about a database that was built.</summary>
     public Action<string>? Warn { get; init; }
@@ -36,10 +51,17 @@ public sealed class BackupReader(OfflineTools tools, BackupArchive archive, Rest
         KeySpan span, long revision, bool withValues, [EnumeratorCancellation] CancellationToken cancellation)
     {
         revision = revision == 0 ? point.Revision : revision;
-        var reader = await OpenAsync(revision, cancellation);
-        await foreach (var key in reader.ReadKeysAsync(span, revision, withValues, cancellation))
+        var database = await AcquireAsync(revision, cancellation);
+        try
         {
-            yield return key;
+            await foreach (var key in database.Reader.ReadKeysAsync(span, revision, withValues, cancellation))
+            {
+                yield return key;
+            }
+        }
+        finally
+        {
+            Databases.Release(database);
         }
     }
 
@@ -65,39 +87,14 @@ public sealed class BackupReader(OfflineTools tools, BackupArchive archive, Rest
 
     /// <summary>Returns a store that has a revision; 0 means the chosen one. This object disposes it.</summary>
     /// <exception cref="StoreReadException">The revision cannot be read.</exception>
-    public async Task<FileReader> OpenAsync(long revision, CancellationToken cancellation)
-    {
-        revision = revision == 0 ? point.Revision : revision;
-        if (revision < Oldest || revision > point.Revision)
-        {
-            throw new StoreReadException(
-                $"revision {revision} is not in this part of the backup, which has {Oldest} to {point.Revision}. "
-                + "--to-revision selects another part");
-        }
-
-        foreach (var (last, _, reader) in _built)
-        {
-            if (revision <= last && revision >= (await reader.GetStateAsync(cancellation)).CompactRevision)
-            {
-                return reader;
-            }
-        }
-
-        var wanted = revision == point.Revision ? point : new RestorePoint(point.Span, revision, Time: null);
-        return await ReadingAsync(() => BuildAsync(wanted, cancellation));
-    }
+    public async Task<FileReader> OpenAsync(long revision, CancellationToken cancellation) =>
+        (await AcquireAsync(revision == 0 ? point.Revision : revision, cancellation)).Reader;
 
     public IEnumerable<RawFile> RawFiles(CancellationToken cancellation) => BackupRawFiles.Of(archive, cancellation);
 
     public async ValueTask DisposeAsync()
     {
-        foreach (var (_, file, reader) in _built)
-        {
-            await reader.DisposeAsync();
-            file.Dispose();
-        }
-
-        _built.Clear();
+        await Databases.DisposeAsync();
         archive.Dispose();
         Progress?.Dispose();
     }
@@ -140,7 +137,31 @@ public sealed class BackupReader(OfflineTools tools, BackupArchive archive, Rest
         }
     }
 
-    private async Task<FileReader> BuildAsync(RestorePoint wanted, CancellationToken cancellation)
+    // A timeline alone selects its last span, with the keys that were deleted in it.
+    private string FlagsOf(RestorableSpan span) => $"--timeline={span.Timeline}"
+        + (span.Timeline != archive.Catalog.LastTimeline
+            && span == archive.Catalog.Spans.Last(one => one.Timeline == span.Timeline)
+                ? ""
+                : $" --to-revision={span.Last.Revision}");
+
+    private Task<TemporaryDatabase> AcquireAsync(long revision, CancellationToken cancellation)
+    {
+        if (revision < Oldest || revision > point.Revision)
+        {
+            throw new StoreReadException(
+                $"revision {revision} is not in this part of the backup, which has {Oldest} to {point.Revision}. "
+                + (archive.Catalog.Spans.LastOrDefault(span => span.Contains(revision)) is { } other
+                    ? $"--timeline={other.Timeline} --to-revision={revision} selects it"
+                    : "No other part has it"));
+        }
+
+        var wanted = revision == point.Revision ? point : new RestorePoint(point.Span, revision, Time: null);
+        return Databases.AcquireAsync(
+            one => one.Point.Span == point.Span && revision >= one.First && revision <= one.Point.Revision,
+            () => ReadingAsync(() => BuildAsync(wanted, cancellation)));
+    }
+
+    private async Task<TemporaryDatabase> BuildAsync(RestorePoint wanted, CancellationToken cancellation)
     {
         var file = NamelessFile.Create();
         try
@@ -153,13 +174,24 @@ public sealed class BackupReader(OfflineTools tools, BackupArchive archive, Rest
             }
 
             var reader = FileReader.Open(tools, path);
-            _built.Add((wanted.Revision, file, reader));
-            return reader;
+            var first = (await reader.GetStateAsync(cancellation)).CompactRevision;
+            return new TemporaryDatabase(wanted, first, file, reader);
         }
         catch
         {
             file.Dispose();
             throw;
+        }
+    }
+
+    /// <summary>A database with the revisions from the first one to that of the point.</summary>
+    private sealed record TemporaryDatabase(RestorePoint Point, long First, IDiskFile File, FileReader Reader)
+        : IAsyncDisposable
+    {
+        public async ValueTask DisposeAsync()
+        {
+            await Reader.DisposeAsync();
+            File.Dispose();
         }
     }
 }

@@ -12,6 +12,10 @@ internal sealed class DecryptingReader(IStoreReader store, EncryptionConfig? con
 
     public string Name => store.Name;
 
+    public IStoreReader Newest => new DecryptingReader(store.Newest, config);
+
+    public IReadOnlyList<string> EarlierParts => store.EarlierParts;
+
     public ValueTask<StoreSummary> GetStateAsync(CancellationToken cancellation) => store.GetStateAsync(cancellation);
 
     public IAsyncEnumerable<StoredKey> ReadKeysAsync(
