@@ -1,7 +1,12 @@
 using System.Text.Json.Nodes;
+using Netcd.Backup.Replay;
 using Netcd.Client;
 using Netcd.Ctl.Tests.Support;
+using Netcd.Disk;
+using Netcd.Inspect.Reading;
 using Netcd.Kubernetes;
+using Netcd.Offline;
+using Netcd.Offline.Continuous;
 using Netcd.Testing;
 using Netcd.TestKit;
 
@@ -115,6 +120,93 @@ public sealed class UndeleteCommandTests : IAsyncLifetime
             (0, "/c (5 B, written at revision 9)\nrestored 1 of 1 key\n", ""),
             await RunAsync("undelete", "/c", $"--from={snapshot}", "--yes"));
     }
+
+    [Fact]
+    public async Task Replaced_pods_and_refused_values_come_back_only_with_all()
+    {
+        const string Calico = "/calico/resources/v3/projectcalico.org/ippools/p";
+        await PutAsync(Space, "{apiVersion: v1, kind: Namespace, metadata: {name: shop}}");
+        await PutAsync("/registry/secrets/shop/live", "{apiVersion: v1, kind: Secret, metadata: {name: live, namespace: shop}}");
+        await PutAsync(
+            "/registry/replicasets/shop/r", "{apiVersion: apps/v1, kind: ReplicaSet, metadata: {name: r, namespace: shop, uid: r}}");
+        await PutAsync(
+            "/registry/pods/shop/a",
+            "{apiVersion: v1, kind: Pod, metadata: {name: a, namespace: shop, uid: a, ownerReferences: "
+            + "[{apiVersion: apps/v1, kind: ReplicaSet, name: r, uid: r, controller: true}]}}");
+        await Kv.PutAsync("/registry/secrets/shop/a", "k8s:enc:aescbc:v1:key1:first");
+        await Kv.PutAsync(Calico, """{"kind":"IPPool","apiVersion":"projectcalico.org/v3","metadata":{"name":"p","uid":"1"}}""");
+        foreach (var key in new[] { "/registry/pods/shop/a", "/registry/secrets/shop/a", Calico })
+        {
+            await Kv.DeleteAsync(key);
+        }
+
+        var result = await RunAsync("undelete", "/", "--prefix", "--yes");
+        Assert.Equal((1, $"{Calico} (87 B, deleted at revision 10)\nrestored 1 of 1 key\n"), (result.Code, result.Output));
+        Assert.Contains("their controllers make new ones: pods (1)", result.Error, StringComparison.Ordinal);
+        result = await RunAsync("undelete", "/", "--prefix", "--yes", "--all");
+        Assert.Equal(0, result.Code);
+        Assert.EndsWith("restored 2 of 2 keys\n", result.Output, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_user_with_one_prefix_restores_with_a_warning()
+    {
+        const string Key = "/registry/services/specs/shop/a";
+        await PutAsync(Key, "{apiVersion: v1, kind: Service, metadata: {name: a, namespace: shop}, spec: {clusterIP: 10.0.0.9}}");
+        await Kv.DeleteAsync(Key);
+        string[] commands =
+        [
+            "user add root --no-password", "user grant-role root root", "role add t", "user add t:t", "user grant-role t t",
+            "role grant-permission t --prefix readwrite /registry/services/specs/shop/", "auth enable",
+        ];
+        foreach (var command in commands)
+        {
+            Assert.Equal(0, (await RunAsync(command.Split(' '))).Code);
+        }
+
+        var result = await RunAsync("undelete", Key, "--yes", "--user=t:t");
+        Assert.Equal(0, result.Code);
+        Assert.EndsWith("restored 1 of 1 key\n", result.Output, StringComparison.Ordinal);
+        Assert.Contains("the user lacks the permission", result.Error, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task An_earlier_timeline_is_named_and_its_reader_knows_the_later_one()
+    {
+        using var directory = new TemporaryDirectory();
+        var backup = directory.File("backup");
+        await PutAsync(Space, "{apiVersion: v1, kind: Namespace, metadata: {name: shop}}");
+        await PutAsync("/registry/namespaces/other", "{apiVersion: v1, kind: Namespace, metadata: {name: other}}");
+        await PutAsync(
+            "/registry/persistentvolumeclaims/shop/a",
+            "{apiVersion: v1, kind: PersistentVolumeClaim, metadata: {name: a, namespace: shop}, spec: {volumeName: v}}");
+        await PutVolumeAsync("shop");
+        Assert.Equal(0, (await RunAsync("backup", "run", "--once", $"--to={backup}")).Code);
+        await Kv.DeleteAsync(Space);
+        await Kv.PutAsync("/a", "");
+        await Kv.CompactAsync(await PutVolumeAsync("other"));
+        Assert.Equal(0, (await RunAsync("backup", "run", "--once", $"--to={backup}")).Code);
+        foreach (var command in new[] { "k8s restore -n shop", $"undelete {Space}" })
+        {
+            string[] arguments = [.. command.Split(' '), $"--from={backup}"];
+            Assert.Contains(
+                "--timeline=1 selects revisions 5 to 5", (await RunAsync(arguments)).Error, StringComparison.Ordinal);
+            Assert.Contains("can be restored", (await RunAsync([.. arguments, "--timeline=1"])).Output, StringComparison.Ordinal);
+        }
+
+        var archive = await BackupArchive.OpenAsync(backup, [], default);
+        await using var reader = new BackupReader(
+            new OfflineTools(RealDisk.Instance), archive, new RestorePoint(archive.Catalog.Spans[0], 5, Time: null));
+        var key = "/registry/persistentvolumes/v"u8.ToArray();
+        foreach (var (store, revision) in new[] { (reader, 5L), (reader.Newest, 8L), (reader, 5L) })
+        {
+            Assert.Equal(revision, (await store.FindAsync(key, 0, default))!.ModRevision);
+        }
+    }
+
+    private Task<long> PutVolumeAsync(string space) => PutAsync(
+        "/registry/persistentvolumes/v",
+        $"{{apiVersion: v1, kind: PersistentVolume, metadata: {{name: v}}, spec: {{claimRef: {{namespace: {space}, name: a}}}}}}");
 
     private static byte[] Encode(string yaml) =>
         ObjectWriter.Write((JsonObject)YamlText.Read(yaml)!, ValueEncoding.Protobuf, KindTable.BuiltIn);

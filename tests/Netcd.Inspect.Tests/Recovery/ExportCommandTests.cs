@@ -155,6 +155,70 @@ public sealed class ExportCommandTests
         Assert.Contains("secrets/bad is left out", skipped.Error, StringComparison.Ordinal);
     }
 
+    [Fact]
+    public async Task Only_known_controllers_make_their_objects_again()
+    {
+        var store = With(
+            Item("Deployment", "web"), Item("Service", "rest", metadata: OwnedBy("Deployment", "web")),
+            Item("ReplicaSet", "web-1", metadata: OwnedBy("Deployment", "web")),
+            Item("Pod", "helper", metadata: OwnedBy("Deployment", "web")), Item("Event", "news"));
+        Assert.Equal("shop rest helper web", Names((await ExportAsync(store)).Documents));
+        Assert.Equal("shop rest news helper web web-1", Names((await ExportAsync(store, "--all")).Documents));
+    }
+
+    [Fact]
+    public async Task A_definition_comes_from_the_newest_state_or_is_skipped()
+    {
+        var store = With().PutCart("v1", "v1").PutObject(Terminating).PutObject(Definition("v2"));
+        var (documents, result) = await ExportAsync(store);
+        Assert.Equal("v2", documents[1]["spec"]["versions"].Items.Single()["name"].Text);
+        Assert.Matches("replaces these definitions .* revision 7.*\n.*apply the same manifests again", result.Error);
+        (documents, result) = await ExportAsync(store, "--skip-definitions");
+        Assert.Equal(("shop one", "example.com/v2"), (Names(documents), documents[1]["apiVersion"].Text));
+        Assert.DoesNotContain("Warning", result.Error, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("claimRef: {namespace: shop, name: data, uid: data}", true)]
+    [InlineData("", true)]
+    [InlineData("claimRef: {namespace: other, name: data}", false)]
+    public async Task A_volume_is_exported_in_its_newest_state_unless_another_claim_has_it(string claim, bool isFree)
+    {
+        var (documents, result) = await ExportAsync(With(
+            Volume("Delete"), Claim(), Terminating,
+            Item("PersistentVolume", "disk", $"spec: {{persistentVolumeReclaimPolicy: Retain, {claim}}}")));
+        Assert.Equal(isFree ? "shop disk data data" : "shop data", Names(documents));
+        Assert.Equal(isFree, documents[^1]["spec"]["volumeName"].Exists);
+        Assert.Equal(isFree ? "shop" : "", documents[1]["spec"]["claimRef"]["namespace"].Text);
+        Assert.DoesNotContain("Delete", result.Output, StringComparison.Ordinal);
+        Assert.Contains(isFree ? "takes these volumes" : "now belongs to other/data", result.Error, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Users_of_kubectl_apply_learn_how_to_apply_their_own_manifests_again()
+    {
+        var (_, result) = await ExportAsync(With(
+            Item("Secret", "a", metadata: "annotations: {kubectl.kubernetes.io/last-applied-configuration: x}")));
+        Assert.Contains("kubectl apply set-last-applied", result.Error, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData(1100, true)]
+    [InlineData(3500, false)]
+    [InlineData(9_000_000, true)]
+    [InlineData(9_000_000, false)]
+    public async Task Objects_that_were_deleted_long_before_are_pointed_out(long distance, bool isDeleted)
+    {
+        var store = With(Item("Secret", "old"), Item("Secret", "a"), Item("Secret", "b"))
+            .Delete("/registry/secrets/shop/old").Pass(2000).Delete("/registry/secrets/shop/a").Pass(900)
+            .Delete("/registry/secrets/shop/b").Pass(distance);
+        var (_, result) = await ExportAsync(isDeleted ? store.Delete(Key) : store);
+        Assert.Single(result.Error.Split('\n'), "2 of its objects had been deleted before, the first at revision 2008. --rev=2007 includes them.");
+    }
+
+    private static string Names(ObjectPart[] documents) =>
+        string.Join(' ', documents.Select(one => one["metadata"]["name"].Text));
+
     private static async Task<(ObjectPart[] Documents, CommandResult Result)> ExportAsync(
         FakeStore store, params string[] flags)
     {

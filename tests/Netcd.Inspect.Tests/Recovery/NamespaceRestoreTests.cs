@@ -203,5 +203,55 @@ public sealed class NamespaceRestoreTests
         Assert.Contains(error, result.Error, StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData("- identity: {}\n  - aescbc:", true)]
+    [InlineData("- aescbc:", false)]
+    [InlineData("- kms: {name: vault}\n  - aescbc:", false)]
+    public async Task A_cluster_with_plain_secrets_gets_no_encrypted_one(string providers, bool isWritten)
+    {
+        using var values = new EncryptedValues();
+        var target = Live(Item("Secret", "live"));
+        var result = await target.RestoreAsync(
+            With().Put("/registry/secrets/shop/db", EncryptedValues.Of("secrets")), "--yes",
+            values.Flag(EncryptedValues.Config.Replace("- aescbc:", providers, StringComparison.Ordinal)));
+        Assert.Equal(isWritten ? (0, 2) : (1, 0), (result.Code, target.Written.Count));
+        Assert.True(isWritten
+            ? (await target.FindAsync("secrets/shop/db")).Value.Span.StartsWith("k8s\0"u8)
+            : result.Error.Contains("in the cluster is stored in plain text", StringComparison.Ordinal));
+    }
+
+    [Theory]
+    [InlineData("same", 2)]
+    [InlineData("other", 0)]
+    public async Task A_value_of_a_KMS_plugin_is_copied_only_within_its_cluster(string cluster, int written)
+    {
+        const string System = "{apiVersion: v1, kind: Namespace, metadata: {name: kube-system, uid: same}}";
+        var target = Live(System.Replace("same", cluster, StringComparison.Ordinal));
+        await target.RestoreAsync(With(System).Put("/registry/secrets/shop/db", "k8s:enc:kms:v2:vault:AAAA"), "--yes");
+        Assert.Equal(written, target.Written.Count);
+    }
+
+    [Theory]
+    [InlineData("--yes", "services/specs/shop/rest")]
+    [InlineData("--all", "services/specs/shop/rest replicasets/shop/web-1 pods/shop/web-1-a")]
+    public async Task A_running_controller_stands_in_only_for_what_it_makes(string flag, string written)
+    {
+        var target = Live(Namespace, Workload[0]);
+        await target.RestoreAsync(
+            With([.. Workload[..3], Item("Service", "rest", metadata: OwnedBy("Deployment", "web"))]), "--yes", flag);
+        Assert.Equal(written, string.Join(' ', target.Written));
+    }
+
+    [Fact]
+    public async Task The_revision_is_named_that_has_what_was_not_restored()
+    {
+        var source = With(Item("Secret", "kept"), Item("Service", "web", "spec: {clusterIP: 10.0.0.9}"))
+            .Delete("/registry/services/specs/shop/web");
+        var target = Live(Namespace, Item("Secret", "kept"), Item("Service", "new", "spec: {clusterIP: 10.0.0.9}"));
+        Assert.Contains("--rev=5 includes them", (await target.RestoreAsync(source)).Error, StringComparison.Ordinal);
+        Assert.Contains(
+            "k8s export -n shop --rev=5", (await target.RestoreAsync(source, "--rev=5")).Output, StringComparison.Ordinal);
+    }
+
     private static FakeTarget Live(params string[] objects) => new(RegistryStore.Of([Other, .. objects]));
 }

@@ -63,6 +63,10 @@ internal sealed class KeyRestorer(ClusterReader cluster) : IRestoreTarget
             request.Success.Add(Op.Put(read.Key, value));
             return (await cluster.Client.Kv.TxnAsync(request, cancellation)).Succeeded;
         }
+        catch (EtcdException problem) when (problem.Code == StatusCode.PermissionDenied)
+        {
+            throw new StoreReadException(problem.Message, problem) { IsDenied = true };
+        }
         catch (EtcdException problem)
         {
             throw Failure(problem);

@@ -21,6 +21,7 @@ internal sealed class UndeleteCommand(Invocation invocation, IStoreReader source
         Restored keys have no lease, so they stay until they are deleted.
 
         Objects of Kubernetes come back as they were before their deletion began, and after their owners.
+        Those that the cluster does not need or that may harm it are left out, unless you give --all.
         For a whole namespace, use k8s restore.
         """;
 
@@ -72,7 +73,7 @@ internal sealed class UndeleteCommand(Invocation invocation, IStoreReader source
             ? keys.ReadBackupAsync(withHistory: !hasMoment, cancellation)
             : keys.ReadOwnAsync(((ClusterReader)target.Reader).Client, cancellation))
         {
-            if (objects.TryAdd(key))
+            if (await objects.TryAddAsync(key, deletedAt == 0 ? state.Revision : deletedAt - 1, cancellation))
             {
                 deletions[key.Key.ToArray()] = deletedAt;
                 continue;
@@ -96,6 +97,11 @@ internal sealed class UndeleteCommand(Invocation invocation, IStoreReader source
 
         await (_writes ? objects.WriteAsync(cancellation) : Task.CompletedTask);
         Summarize();
+        if (!span.IsSingle && !hasMoment && source.UnreadParts() is { Length: > 0 } parts)
+        {
+            invocation.Console.WriteErrorLine(parts.TrimStart());
+        }
+
         if (objects.Refused > 0)
         {
             throw new ExitException(ExitCodes.Error, $"{Count(objects.Refused)} cannot be restored");
@@ -129,7 +135,11 @@ internal sealed class UndeleteCommand(Invocation invocation, IStoreReader source
 
     private async Task<string> ReasonAsync(StoreSummary state, CancellationToken cancellation) =>
         span.IsSingle && await target.Reader.FindAsync(span.Start, 0, cancellation) is not null ? "the key exists"
-        : RestoreRun.HasSource(invocation) ? $"{source.Name} has no such key that the cluster lacks"
+        : RestoreRun.HasSource(invocation) ?
+            $"{source.Name} has no such key that the cluster lacks"
+            + (source.EarlierParts.Count == 0
+                ? ""
+                : $" in revisions {Math.Max(state.CompactRevision, 1)} to {state.Revision}{source.UnreadParts()}")
         : state.CompactRevision == 0 ? "no key was deleted"
         : $"no key was deleted since revision {state.CompactRevision}; older revisions have been compacted";
 }

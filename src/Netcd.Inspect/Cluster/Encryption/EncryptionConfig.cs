@@ -14,7 +14,8 @@ internal sealed class EncryptionConfig
     private readonly List<ProviderKey> _keys = [];
 
     // For each entry, its resources and the key that writes them; null if its first provider has no key in the file.
-    private readonly List<(string[] Resources, ProviderKey? Writer)> _entries = [];
+    private readonly List<(string[] Resources, ProviderKey? Writer, bool StartsWithPlugin)> _entries = [];
+    private readonly List<string> _plugins = [];
 
     private EncryptionConfig(string file) => _file = file;
 
@@ -35,10 +36,12 @@ internal sealed class EncryptionConfig
         foreach (var (path, entry) in Items(root, "", "resources"))
         {
             var providers = Items(entry, $"{path}.", "providers").Select(ReadProvider).ToList();
+            var plugins = entry["providers"].Items.Select(provider => provider[Kms]).ToList();
+            config._plugins.AddRange(plugins.Where(plugin => plugin.Exists).Select(plugin => plugin["name"].Text));
             config._keys.AddRange(providers.SelectMany(keys => keys));
             config._entries.Add((
                 [.. Items(entry, $"{path}.", "resources").Select(one => one.Item.Text)],
-                providers[0].FirstOrDefault()));
+                providers[0].FirstOrDefault(), plugins[0].Exists));
         }
 
         return config;
@@ -63,9 +66,18 @@ internal sealed class EncryptionConfig
     /// <summary>
     /// Returns the key with which the API server writes a resource; null if it uses none of the file.
     /// </summary>
-    public ProviderKey? WriterOf(string resource, string group) => _entries.Find(entry => entry.Resources.Any(name =>
+    public ProviderKey? WriterOf(string resource, string group) =>
+        _entries.Find(entry => Covers(entry.Resources, resource, group)).Writer;
+
+    /// <summary>Whether the API server writes a resource through a KMS plugin.</summary>
+    public bool WritesWithPlugin(string resource, string group) =>
+        _entries.Find(entry => Covers(entry.Resources, resource, group)).StartsWithPlugin;
+
+    public bool HasPlugin(string name) => _plugins.Contains(name);
+
+    private static bool Covers(string[] names, string resource, string group) => names.Any(name =>
         name == "*.*" || name == $"*.{group}" || name == $"{resource}.{group}"
-        || (name == resource && group.Length == 0))).Writer;
+        || (name == resource && group.Length == 0));
 
     private static IEnumerable<(string Path, ObjectPart Item)> Items(ObjectPart parent, string path, string name) =>
         parent[name].Items.Any()

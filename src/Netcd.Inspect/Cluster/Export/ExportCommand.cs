@@ -19,6 +19,7 @@ internal static class ExportCommand
         If the namespace was deleted, it prints the state just before that. The output contains secrets.
 
         Fields that the cluster sets are left out, and so are objects that its controllers make again.
+        Definitions and volumes are those of the source's newest state. Applying replaces the cluster's.
         If an object is encrypted or damaged, nothing is printed.
         """;
 
@@ -34,6 +35,9 @@ internal static class ExportCommand
         KubernetesFlags.AddRevision(command.Flags);
         ObjectFormats.AddTo(command.Flags, "yaml or json");
         command.Flags.Bool(SkipFlag, false, "print the other objects if some are encrypted or damaged");
+        command.Flags.Bool(SharedObjects.SkipDefinitionsFlag, false, "leave out the definitions of custom resources");
+        command.Flags.Bool(
+            RemadeObjects.AllFlag, false, "also print events, ended pods, and objects that controllers make");
         return command;
     }
 
@@ -53,17 +57,25 @@ internal static class ExportCommand
     {
         var console = invocation.Console;
         var isYaml = ObjectFormats.Read(invocation, ObjectFormat.Yaml, ObjectFormat.Json) == ObjectFormat.Yaml;
-        var all = await NamespaceContent.ReadAsync(registry, space, console, cancellation);
-        var export = new NamespaceExport(all, registry.Kinds);
-        var remade = all.Where(export.IsRemade).ToList();
+        var moment = new NamespaceMoment(registry, space, console.WriteErrorLine);
+        var all = await NamespaceContent.ReadAsync(registry, space, moment, cancellation);
+        var isAll = invocation.Bool(RemadeObjects.AllFlag);
+        var remade = isAll ? [] : all.FindAll(new NamespaceExport(all, registry.Kinds).IsRemade);
         var objects = all.Except(remade).ToList();
         RemoveUnreadable(invocation, objects);
 
         // A pod that has ended would run again, and cannot be suspended.
-        var ended = objects.FindAll(item => item.Resource == ResourceWords.Pods
+        var ended = objects.FindAll(item => !isAll && item.Resource == ResourceWords.Pods
             && item.Read()["status"]["phase"].Text is "Succeeded" or "Failed");
         objects = [.. objects.Except(ended)];
         await DeletionMark.UndoAsync(registry.Reader, objects, cancellation);
+        var shared = new SharedObjects(registry.Reader.Newest, objects, console.WriteErrorLine);
+        await shared.UpdateAsync(cancellation);
+
+        // Definitions that are left out still decide the versions of their objects.
+        var export = new NamespaceExport([.. objects], registry.Kinds);
+        objects.RemoveAll(item =>
+            item.Resource == ResourceWords.Definitions && invocation.Bool(SharedObjects.SkipDefinitionsFlag));
         foreach (var item in objects.OrderBy(NamespaceExport.RankOf))
         {
             cancellation.ThrowIfCancellationRequested();
@@ -77,9 +89,17 @@ internal static class ExportCommand
         }
 
         ended.ForEach(item => console.WriteErrorLine($"{item.Title} is left out: it had ended, and would run again"));
+        shared.Warn(objects);
+        if (objects.Exists(item => item.Read()["metadata"]["annotations"][Manifest.LastApplied].Exists))
+        {
+            console.WriteErrorLine(
+                "Before you apply your own manifests again, run \"kubectl apply set-last-applied --create-annotation "
+                + "-f FILE\" on them. Otherwise kubectl removes each field that only the export has.");
+        }
+
         console.WriteErrorLine(
             (objects.Count == 1 ? "Exported 1 object." : $"Exported {objects.Count} objects.")
-            + (remade.Count == 0 ? "" : $" The cluster makes these again: {ResourceWords.Count(remade)}."));
+            + (remade.Count == 0 ? "" : $" {RemadeObjects.Describe(remade)}"));
     }
 
     // The reader of a pipe does not see the exit code. So nothing is printed unless all can be.

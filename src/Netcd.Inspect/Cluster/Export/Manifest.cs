@@ -7,9 +7,12 @@ namespace Netcd.Inspect.Cluster.Export;
 /// <summary>Removes from an object what the API server and the controllers set, so that it can be created.</summary>
 internal static class Manifest
 {
+    /// <summary>The annotation in which <c>kubectl apply</c> keeps a manifest. It always overwrites it.</summary>
+    public const string LastApplied = "kubectl.kubernetes.io/last-applied-configuration";
+
     private static readonly string[] ServerAnnotations =
     [
-        "kubectl.kubernetes.io/last-applied-configuration", "deployment.kubernetes.io/revision",
+        LastApplied, "deployment.kubernetes.io/revision",
         "deprecated.daemonset.template.generation", "batch.kubernetes.io/job-tracking", ResourceWords.BindCompleted,
         "pv.kubernetes.io/bound-by-controller", "volume.kubernetes.io/selected-node", ResourceWords.AccountUid,
         "autoscaling.alpha.kubernetes.io/conditions", "autoscaling.alpha.kubernetes.io/current-metrics",

@@ -52,6 +52,11 @@ internal sealed class NamespaceExport(List<SavedObject> objects, KindTable kinds
             && !ChooseVersion(item, part, definition)["subresources"]["status"].Exists
             && !definition["subresources"]["status"].Exists;
         Manifest.Clean(item, part, keepsStatus);
+        if (item.Controller is { } owner)
+        {
+            item.Notes.Add($"without the reference to its controller {owner.Kind} {owner.Name}");
+        }
+
         if (item.Stored.Value.Length > ApplyBytesMax / 2
             && Encoding.UTF8.GetByteCount(content.ToJsonString()) > ApplyBytesMax)
         {

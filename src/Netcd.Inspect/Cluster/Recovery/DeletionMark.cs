@@ -15,19 +15,22 @@ internal static class DeletionMark
     {
         var oldest = (await source.GetStateAsync(cancellation)).CompactRevision;
 
-        // A continuous backup builds a database for a revision, which then serves the earlier ones too.
-        foreach (var (index, item) in objects.Index().Where(one => one.Item.IsMarked)
-            .OrderByDescending(one => one.Item.Stored.ModRevision).ToList())
+        // A continuous backup builds a database for a revision, which then serves the earlier ones too. So the
+        // revisions are read in falling order.
+        var marked = new PriorityQueue<int, long>(objects.Index().Where(one => one.Item.IsMarked)
+            .Select(one => (one.Index, -one.Item.Stored.ModRevision)));
+        while (marked.TryDequeue(out var index, out _))
         {
-            var earlier = item;
-            while (earlier is { IsMarked: true, Stored: { Version: > 1 } key } && key.ModRevision > oldest
+            var earlier = objects[index];
+            if (earlier is { IsMarked: true, Stored: { Version: > 1 } key } && key.ModRevision > oldest
                 && await source.FindAsync(key.Key, key.ModRevision - 1, cancellation) is { } before
-                && item.With(before) is { Problem: null } readable)
+                && earlier.With(before) is { Problem: null } readable)
             {
-                earlier = readable;
+                objects[index] = readable;
+                marked.Enqueue(index, -before.ModRevision);
+                continue;
             }
 
-            objects[index] = earlier;
             earlier.Notes.Add(earlier.IsMarked
                 ? "its state before the deletion began is compacted, so only the mark is removed. Finalizers and "
                     + "status may differ"

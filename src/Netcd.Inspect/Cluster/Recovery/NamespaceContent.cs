@@ -21,9 +21,9 @@ internal static class NamespaceContent
 
     /// <summary>Returns the objects at the revision that <see cref="NamespaceMoment"/> finds, in key order.</summary>
     public static async Task<List<SavedObject>> ReadAsync(
-        ClusterRegistry registry, string space, ProgramConsole console, CancellationToken cancellation)
+        ClusterRegistry registry, string space, NamespaceMoment moment, CancellationToken cancellation)
     {
-        var revision = await new NamespaceMoment(registry, space, console.WriteErrorLine).FindAsync(cancellation);
+        var revision = await moment.FindAsync(cancellation);
         List<SavedObject> objects = [];
         string[] prefixes = registry.Prefix == RegistryPrefix.FirstOfOpenShift
             ? [registry.Prefix, RegistryPrefix.SecondOfOpenShift]
@@ -42,6 +42,11 @@ internal static class NamespaceContent
             await AddAsync(registry.Prefix, KeySpan.Single(Encoding.UTF8.GetBytes($"{registry.Prefix}/{path}")));
         }
 
+        if (objects.TrueForAll(IsInEveryNamespace))
+        {
+            await moment.TellOfMissingAsync(cancellation);
+        }
+
         return objects;
 
         async Task AddAsync(string prefix, KeySpan span) => objects.AddRange(
@@ -56,6 +61,10 @@ internal static class NamespaceContent
         || item.Prefix == RegistryPrefix.SecondOfOpenShift
             ? null
             : $"apiextensions.k8s.io/customresourcedefinitions/{item.Resource}";
+
+    private static bool IsInEveryNamespace(SavedObject item) => (item.Resource, item.Place.Name)
+        is (ResourceWords.Namespaces or "events", _) or (ResourceWords.Accounts, "default")
+        or (ResourceWords.ConfigMaps, "kube-root-ca.crt" or "openshift-service-ca.crt");
 
     private static string? NeededBy(SavedObject item) =>
         item.Resource == ResourceWords.Claims && item.Read()["spec"]["volumeName"].Text is { Length: > 0 } volume

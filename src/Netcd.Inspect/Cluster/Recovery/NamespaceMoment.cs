@@ -18,10 +18,18 @@ internal sealed class NamespaceMoment(ClusterRegistry registry, string space, Ac
     // Most deletions are recent, and a continuous backup may have days of changes. So the search goes back in steps.
     private const long FirstStep = 100_000;
 
-    // "kubectl delete -f" and "helm uninstall" delete objects shortly before their namespace.
-    private const long PreludeRevisions = 1000;
+    // "kubectl delete -f" and "helm uninstall" delete many objects, with at most this many revisions between two.
+    private const long PauseRevisions = 1000;
 
     private readonly byte[] _key = Encoding.UTF8.GetBytes($"{registry.Prefix}/namespaces/{space}");
+
+    // The revisions in which the namespace was whole, as far as the source has them.
+    private (long First, long Last) _life;
+    private bool _isCutOff;
+    private bool _hasTold;
+
+    /// <summary>The revision that <see cref="FindAsync"/> has found.</summary>
+    public long Revision => _life.Last;
 
     private IStoreReader Reader => registry.Reader;
 
@@ -43,15 +51,39 @@ internal sealed class NamespaceMoment(ClusterRegistry registry, string space, Ac
                     + $"--rev={earlier.Revision - 1} selects its state before the deletion.");
             }
 
+            (_life, _isCutOff) = ((Math.Max(oldest, created), chosen), created <= oldest);
             return chosen;
         }
 
         var deletion = await FindDeletionAsync(oldest, chosen, cancellation) ?? throw new StoreReadException(
             (present is null ? $"{Name} not found in" : $"the deletion of {Name} began before the history of")
-            + $" {Reader.Name}, revisions {Math.Max(oldest, 1)} to {chosen}: use a backup from before its deletion");
+            + $" {Reader.Name}, revisions {Math.Max(oldest, 1)} to {chosen}"
+            + (Reader.UnreadParts() is { Length: > 0 } parts ? parts : ": use a backup from before its deletion"));
         tell($"The deletion of {Name} began at {When(deletion)}. Using revision {deletion.Revision - 1}.");
-        await TellOfPreludeAsync(Math.Max(oldest, deletion.Revision - PreludeRevisions), deletion, cancellation);
-        return deletion.Revision - 1;
+        var start = (await Reader.FindAsync(_key, deletion.Revision - 1, cancellation))?.CreateRevision ?? 0;
+        (_life, _isCutOff) = ((Math.Max(oldest, start), deletion.Revision - 1), start <= oldest);
+        await TellOfDeletedAsync(Math.Max(_life.First, _life.Last - FirstStep), cancellation);
+        return _life.Last;
+    }
+
+    /// <summary>
+    /// For a result that cannot be what the user wants: says where the missing objects are, unless that has been said.
+    /// This may read the whole history.
+    /// </summary>
+    public async Task TellOfMissingAsync(CancellationToken cancellation)
+    {
+        if (!_hasTold)
+        {
+            await TellOfDeletedAsync(_life.First, cancellation);
+        }
+
+        if (!_hasTold && _isCutOff)
+        {
+            tell($"The history of {Reader.Name} begins at revision {_life.First}, and lacks objects that were deleted "
+                + $"before.{Reader.UnreadParts()}");
+        }
+
+        _hasTold = true;
     }
 
     private static string When(KeyChange change) => $"revision {change.Revision}" + (change.Time is { } time
@@ -99,18 +131,34 @@ internal sealed class NamespaceMoment(ClusterRegistry registry, string space, Ac
         return null;
     }
 
-    private async Task TellOfPreludeAsync(long after, KeyChange deletion, CancellationToken cancellation)
+    // Names the last run of deletions after a revision.
+    private async Task TellOfDeletedAsync(long oldest, CancellationToken cancellation)
+    {
+        for (var (step, after) = (4 * PauseRevisions, _life.Last); after > oldest; step *= 4)
+        {
+            after = Math.Max(oldest, _life.Last - step);
+            var deleted = await ReadDeletionsAsync(after, cancellation);
+            var count = deleted.TakeWhile(
+                (change, index) => index == 0 || deleted[index - 1].Revision - change.Revision <= PauseRevisions)
+                    .Count();
+            if (count > 0 && deleted[count - 1] is var first
+                && (after == oldest || first.Revision - after > PauseRevisions))
+            {
+                tell($"{count} of its objects had been deleted before, the first at {When(first)}. "
+                    + $"--rev={first.Revision - 1} includes them.");
+                _hasTold = true;
+                return;
+            }
+        }
+    }
+
+    // Returns the deletions of objects that were not created again, newest first.
+    private async Task<List<KeyChange>> ReadDeletionsAsync(long after, CancellationToken cancellation)
     {
         var deleted = new Dictionary<RegistryPlace, KeyChange>();
-        await foreach (var change in Reader.ReadChangesAsync(
-            registry.Everything, after + 1, deletion.Revision - 1, cancellation))
+        await foreach (var change in Reader.ReadChangesAsync(registry.Everything, after + 1, _life.Last, cancellation))
         {
-            if (change.Key.Key.Span.SequenceEqual(_key) && change.IsDeletion)
-            {
-                // Those objects belonged to an earlier namespace of this name.
-                deleted.Clear();
-            }
-            else if (RegistryKey.TryParse(Encoding.UTF8.GetString(change.Key.Key.Span), registry.Prefix, out var place)
+            if (RegistryKey.TryParse(Encoding.UTF8.GetString(change.Key.Key.Span), registry.Prefix, out var place)
                 && place.Namespace == space && !RemadeObjects.ComesAndGoes(place.Resource)
                 && !deleted.Remove(place) && change.IsDeletion)
             {
@@ -118,10 +166,6 @@ internal sealed class NamespaceMoment(ClusterRegistry registry, string space, Ac
             }
         }
 
-        if (deleted.Values.MinBy(change => change.Revision) is { } first)
-        {
-            tell($"{deleted.Count} of its objects had been deleted shortly before, the first at {When(first)}. "
-                + $"--rev={first.Revision - 1} includes them.");
-        }
+        return [.. deleted.Values.OrderByDescending(change => change.Revision)];
     }
 }

@@ -3,6 +3,9 @@ namespace Netcd.Inspect.Cluster.Recovery;
 /// <summary>Decides which objects of a namespace need not come back, because the cluster makes them again.</summary>
 internal sealed class RemadeObjects(List<SavedObject> objects)
 {
+    /// <summary>The flag that brings back such objects too.</summary>
+    public const string AllFlag = "all";
+
     private readonly HashSet<string> _uids = [.. objects.Select(item => item.Uid).Where(uid => uid.Length > 0)];
 
     private readonly HashSet<string> _selectingServices =
@@ -11,9 +14,31 @@ internal sealed class RemadeObjects(List<SavedObject> objects)
             .Select(item => item.Place.Name),
     ];
 
+    /// <summary>Tells the user about objects that were left out.</summary>
+    public static string Describe(List<SavedObject> remade) =>
+        $"The cluster makes these again: {ResourceWords.Count(remade)}. --{AllFlag} includes them.";
+
     /// <summary>Whether objects of a resource are deleted all the time in a healthy cluster.</summary>
     public static bool ComesAndGoes(string resource) => resource is "events" or ResourceWords.Pods or "endpoints"
         or "endpointslices" or "replicasets" or "controllerrevisions" or ResourceWords.Jobs or "leases";
+
+    /// <summary>
+    /// Whether the object's controller is of a kind that makes such objects. Any program can name any owner: Flink
+    /// gives its services to a deployment, which never makes one.
+    /// </summary>
+    public static bool HasMaker(SavedObject item) => item.Controller is { } owner && (item.Resource, owner.Kind) switch
+    {
+        ("replicasets", "Deployment") or (ResourceWords.Jobs, "CronJob") => true,
+        (ResourceWords.Pods, "ReplicaSet" or "ReplicationController" or "StatefulSet" or "DaemonSet" or "Job") => true,
+        ("controllerrevisions", "StatefulSet" or "DaemonSet") => true,
+        ("endpointslices", "Service" or "Endpoints") => true,
+        (ResourceWords.Claims or "resourceclaims", "Pod") => true,
+
+        // An operator that owns pods runs them in place of a deployment. Copies would run beside its new ones.
+        (ResourceWords.Pods or "replicasets" or "replicationcontrollers" or "controllerrevisions", _) =>
+            owner.ApiVersion.Split('/') is [var group, _] && group.Contains('.', StringComparison.Ordinal),
+        _ => false,
+    };
 
     /// <summary>
     /// Whether an object only describes what was running: events, the pods of controllers, and their addresses.
@@ -22,21 +47,15 @@ internal sealed class RemadeObjects(List<SavedObject> objects)
     {
         "events" => true,
         "endpoints" => _selectingServices.Contains(item.Place.Name),
-        "endpointslices" => HasController(item),
-        ResourceWords.Pods => HasController(item) || item.Controller is { Kind: "Node" },
+        "endpointslices" => IsMadeByController(item),
+        ResourceWords.Pods => IsMadeByController(item) || item.Controller is { Kind: "Node" },
 
         // A pod refuses an ephemeral volume that belongs to another pod.
-        ResourceWords.Claims or "resourceclaims" => HasController(item) && item.Controller is { Kind: "Pod" },
+        ResourceWords.Claims or "resourceclaims" => IsMadeByController(item),
         _ => false,
     };
 
-    /// <summary>
-    /// Whether the object's controller makes an equal one. Claims, secrets and config maps would be made without their
-    /// data, or with new passwords.
-    /// </summary>
-    public bool IsMadeByController(SavedObject item) => HasController(item)
-        && item.Resource is not (ResourceWords.Claims or ResourceWords.Secrets or ResourceWords.ConfigMaps)
-        && item.Place.Namespace.Length > 0;
-
-    private bool HasController(SavedObject item) => item.Controller is { } owner && _uids.Contains(owner.Uid);
+    /// <summary>Whether the object's controller is among the objects, and makes an equal one.</summary>
+    public bool IsMadeByController(SavedObject item) =>
+        HasMaker(item) && item.Controller is { } owner && _uids.Contains(owner.Uid);
 }

@@ -5,6 +5,7 @@ using Netcd.CommandLine.Flags;
 using Netcd.CommandLine.Output;
 using Netcd.Inspect.Cluster.Encryption;
 using Netcd.Inspect.Cluster.Recovery;
+using Netcd.Inspect.Cluster.Registry;
 using Netcd.Inspect.Reading;
 using Netcd.Kubernetes;
 
@@ -23,6 +24,8 @@ public sealed class DeletedObjects(Invocation invocation, IStoreReader source, I
 
     private readonly EncryptionConfig? _config = EncryptionFlag.Read(invocation);
     private readonly List<SavedObject> _objects = [];
+    private readonly Dictionary<string, long> _revisions = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, bool> _isRegistry = new(StringComparer.Ordinal);
     private KindTable? _kinds;
     private RestorePlan? _plan;
 
@@ -36,10 +39,15 @@ public sealed class DeletedObjects(Invocation invocation, IStoreReader source, I
     {
         KindsFlag.AddTo(flags);
         EncryptionFlag.AddTo(flags);
+        flags.Bool(
+            RemadeObjects.AllFlag, false, "also restore objects that Kubernetes does not need, or that may harm it");
     }
 
     /// <summary>Takes a key if an API server wrote it.</summary>
-    public bool TryAdd(StoredKey key)
+    /// <param name="key">The key with its value.</param>
+    /// <param name="revision">The last revision at which the source has it.</param>
+    /// <param name="cancellation">Stops reading.</param>
+    public async ValueTask<bool> TryAddAsync(StoredKey key, long revision, CancellationToken cancellation)
     {
         var hasMagic = key.Value.Span.StartsWith("k8s\0"u8) || key.Value.Span.StartsWith("k8s:enc:"u8);
         if (!key.Key.Span.StartsWith("/"u8) || !Utf8.IsValid(key.Key.Span)
@@ -62,8 +70,9 @@ public sealed class DeletedObjects(Invocation invocation, IStoreReader source, I
             if (RegistryKey.TryParse(text, prefix, out var place) && (header is { Name.Length: > 0 }
                 ? header.Namespace == place.Namespace
                     && (hasMagic || (header.Uid.Length > 0 && header.Name == place.Name))
-                : hasMagic))
+                : hasMagic) && (hasMagic || await IsRegistryAsync(prefix, cancellation)))
             {
+                _revisions[text] = revision;
                 _objects.Add(new SavedObject(key, prefix, place, Kinds));
                 return true;
             }
@@ -86,12 +95,19 @@ public sealed class DeletedObjects(Invocation invocation, IStoreReader source, I
         }
 
         // Without their leases, events would stay for ever, and so would the address of an API server that has gone.
-        var expiring = _objects.FindAll(item => item.Stored.Lease != 0 && !isSingle);
-        var objects = _objects.Except(expiring).ToList();
+        var isAll = invocation.Bool(RemadeObjects.AllFlag);
+        var expiring = _objects.FindAll(item => item.Stored.Lease != 0 && !isSingle && !isAll);
+        var replaced = isSingle || isAll ? [] : FindReplaced([.. _objects.Except(expiring)]);
+        var objects = _objects.Except(expiring).Except(replaced).ToList();
         await using var decrypting = new DecryptingReader(source, _config);
         await DeletionMark.UndoAsync(decrypting, objects, cancellation);
-        _plan = new RestorePlan(target, objects, Kinds, _config, cancellation);
-        await _plan.PrepareAsync(decrypting, isLeftToOwner: _ => false);
+        var rules = new RestoreRules(item => !isSingle && RemadeObjects.HasMaker(item), item => _revisions[item.Key])
+        {
+            WritesNeedless = isAll,
+            WritesRefused = isAll,
+        };
+        _plan = new RestorePlan(target, objects, Kinds, _config, rules, cancellation);
+        await _plan.PrepareAsync(decrypting);
         foreach (var step in _plan.Steps)
         {
             if (!step.IsWritten)
@@ -111,6 +127,16 @@ public sealed class DeletedObjects(Invocation invocation, IStoreReader source, I
             Tell($"Left out, because Kubernetes lets them expire: {ResourceWords.Count(expiring)}");
         }
 
+        if (replaced.Count > 0)
+        {
+            Tell($"Left out, because their controllers make new ones: {ResourceWords.Count(replaced)}");
+        }
+
+        if (_objects.Count > _plan.Steps.Count(step => step.IsWritten || step.IsTaken))
+        {
+            Tell($"--{RemadeObjects.AllFlag} also restores the objects that are left out.");
+        }
+
         return
         [
             .. _plan.Steps.Where(step => step.IsWritten)
@@ -122,7 +148,49 @@ public sealed class DeletedObjects(Invocation invocation, IStoreReader source, I
     public async Task WriteAsync(CancellationToken cancellation)
     {
         using var progress = new ProgressBar(invocation.Console, TimeProvider.System, TimeSpan.FromSeconds(1));
-        await (_plan?.WriteAsync(progress, cancellation) ?? Task.CompletedTask);
+        await (_plan?.WriteAsync(progress, Tell, cancellation) ?? Task.CompletedTask);
+    }
+
+    // A controller that finds too many pods deletes the newest. Ephemeral claims belong to one pod.
+    private static List<SavedObject> FindReplaced(List<SavedObject> objects)
+    {
+        var replaced = objects.FindAll(
+            item => item.Resource is ResourceWords.Pods or "endpointslices" && RemadeObjects.HasMaker(item));
+        var uids = replaced.Select(item => item.Uid).ToHashSet(StringComparer.Ordinal);
+        return
+        [
+            .. replaced,
+            .. objects.Where(item => item.Controller is { Kind: "Pod" } pod && uids.Contains(pod.Uid)
+                && RemadeObjects.HasMaker(item)),
+        ];
+    }
+
+    // Calico writes its own keys like an API server, but has no namespaces beside them.
+    private async Task<bool> IsRegistryAsync(string prefix, CancellationToken cancellation)
+    {
+        if (prefix is RegistryPrefix.Usual or RegistryPrefix.FirstOfOpenShift or RegistryPrefix.SecondOfOpenShift)
+        {
+            return true;
+        }
+
+        if (!_isRegistry.TryGetValue(prefix, out var isRegistry))
+        {
+            var span = KeySpan.Prefix(Encoding.UTF8.GetBytes($"{prefix}/{ResourceWords.Namespaces}/"));
+            try
+            {
+                isRegistry = await target.Reader.ReadKeysAsync(span, 0, withValues: false, cancellation)
+                    .AnyAsync(cancellation);
+            }
+            catch (StoreReadException problem) when (problem.IsDenied)
+            {
+                // The plan warns that it cannot check.
+                isRegistry = true;
+            }
+
+            _isRegistry[prefix] = isRegistry;
+        }
+
+        return isRegistry;
     }
 
     private void Tell(string line) => invocation.Console.WriteErrorLine(line);

@@ -13,10 +13,26 @@ internal sealed class LiveCluster(
     private readonly Dictionary<string, RestoreStep> _steps =
         steps.ToDictionary(step => step.Item.Key, StringComparer.Ordinal);
 
-    private readonly Dictionary<string, SavedObject?> _found = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, Task<SavedObject?>> _found = new(StringComparer.Ordinal);
     private readonly Dictionary<string, List<ApiResource>> _resources = new(StringComparer.Ordinal);
 
     public KindTable Kinds => kinds;
+
+    /// <summary>Whether <see cref="IfAllowedAsync"/> has skipped something.</summary>
+    public bool WasDenied { get; private set; }
+
+    /// <summary>Runs a check, unless it needs keys that the user has no permission for.</summary>
+    public async Task IfAllowedAsync(Func<Task> check)
+    {
+        try
+        {
+            await check();
+        }
+        catch (StoreReadException problem) when (problem.IsDenied)
+        {
+            WasDenied = true;
+        }
+    }
 
     /// <summary>Returns the step that writes an object; null if none does.</summary>
     /// <param name="near">An object of the same cluster.</param>
@@ -25,17 +41,20 @@ internal sealed class LiveCluster(
         _steps.GetValueOrDefault($"{PrefixOf(near)}/{path}") is { IsWritten: true } step ? step : null;
 
     /// <summary>Returns an object of the store as it was when it was first asked for; null if there was none.</summary>
-    public async Task<SavedObject?> FindAsync(SavedObject near, string path)
+    public Task<SavedObject?> FindAsync(SavedObject near, string path)
     {
         var key = $"{PrefixOf(near)}/{path}";
         if (!_found.TryGetValue(key, out var item))
         {
-            _found[key] = item = await reader.FindAsync(Encoding.UTF8.GetBytes(key), 0, cancellation) is { } stored
-                ? SavedObject.At(stored, PrefixOf(near), kinds)
-                : null;
+            _found[key] = item = ReadAsync();
         }
 
         return item;
+
+        async Task<SavedObject?> ReadAsync() =>
+            await reader.FindAsync(Encoding.UTF8.GetBytes(key), 0, cancellation) is { } stored
+                ? SavedObject.At(stored, PrefixOf(near), kinds)
+                : null;
     }
 
     /// <summary>Returns the store's object with the same key; null if there is none.</summary>
@@ -64,10 +83,13 @@ internal sealed class LiveCluster(
         var prefix = PrefixOf(item);
         if (!_resources.TryGetValue(prefix, out var resources))
         {
+            List<ApiResource> custom = [];
+            await IfAllowedAsync(async () =>
+                custom.AddRange(await new ClusterRegistry(reader, prefix, kinds, 0).CustomAsync(cancellation)));
             _resources[prefix] = resources =
             [
                 .. kinds.Resources.Select(ApiResource.Of),
-                .. await new ClusterRegistry(reader, prefix, kinds, 0).CustomAsync(cancellation),
+                .. custom,
                 .. steps.Where(step => step.Item is { Resource: ResourceWords.Definitions, Problem: null })
                     .Select(step => ApiResource.Of(step.Item.Read())),
             ];

@@ -39,6 +39,7 @@ public static class NamespaceRestoreCommand
         KubernetesFlags.AddRevision(command.Flags);
         RowOutput.AddFormatTo(command);
         command.Flags.Bool(YesFlag, false, "write the objects; without it, they are only shown");
+        command.Flags.Bool(RemadeObjects.AllFlag, false, "also restore events, and objects that controllers make");
         return command;
     }
 
@@ -53,17 +54,29 @@ public static class NamespaceRestoreCommand
             var registry = await KubernetesRun.OpenAsync(invocation, source, kinds, cancellation);
             await using var live = new DecryptingReader(target.Reader, config);
             var exists = await CheckTargetAsync(registry, live, space, cancellation);
-            var all = await NamespaceContent.ReadAsync(registry, space, invocation.Console, cancellation);
+            var moment = new NamespaceMoment(registry, space, invocation.Console.WriteErrorLine);
+            var all = await NamespaceContent.ReadAsync(registry, space, moment, cancellation);
+            var isAll = invocation.Bool(RemadeObjects.AllFlag);
             var remade = new RemadeObjects(all);
-            var passing = all.FindAll(remade.IsRuntimeState);
+            var passing = isAll ? [] : all.FindAll(remade.IsRuntimeState);
             var objects = all.Except(passing).ToList();
             await DeletionMark.UndoAsync(source, objects, cancellation);
             objects.ForEach(ResetPod);
-            var plan = new RestorePlan(target, objects, kinds, config, cancellation);
 
             // If the namespace is missing, an owner that exists is from an interrupted run, and has not made anything.
-            await plan.PrepareAsync(source, item => exists && remade.IsMadeByController(item));
+            var rules = new RestoreRules(item => exists && remade.IsMadeByController(item), _ => moment.Revision)
+            {
+                WritesNeedless = isAll,
+                StopsAtEncryption = true,
+            };
+            var plan = new RestorePlan(target, objects, kinds, config, rules, cancellation);
+            await plan.PrepareAsync(source);
             Show(invocation.Console, output, plan, passing);
+            if (plan.Steps.TrueForAll(step => step.Outcome is RestoreOutcome.Exists or RestoreOutcome.Needless))
+            {
+                await moment.TellOfMissingAsync(cancellation);
+            }
+
             await FinishAsync(invocation, plan, target, output.IsTable, cancellation);
         });
     }
@@ -126,7 +139,7 @@ public static class NamespaceRestoreCommand
 
         if (passing.Count > 0)
         {
-            console.WriteErrorLine($"The cluster makes these again: {ResourceWords.Count(passing)}.");
+            console.WriteErrorLine(RemadeObjects.Describe(passing));
         }
     }
 
@@ -139,7 +152,7 @@ public static class NamespaceRestoreCommand
         if (invocation.Bool(YesFlag))
         {
             using var progress = new ProgressBar(console, TimeProvider.System, TimeSpan.FromSeconds(1));
-            await plan.WriteAsync(progress, cancellation);
+            await plan.WriteAsync(progress, console.WriteErrorLine, cancellation);
         }
 
         foreach (var key in target.Skipped)

@@ -10,8 +10,8 @@ namespace Netcd.Inspect.Cluster.Restoring;
 /// the recorded ID.
 /// </summary>
 /// <param name="live">The cluster.</param>
-/// <param name="isLeftToOwner">Whether an object is not needed if its controller is running.</param>
-internal sealed class OwnerLinks(LiveCluster live, Func<SavedObject, bool> isLeftToOwner)
+/// <param name="rules">They say which objects are not needed.</param>
+internal sealed class OwnerLinks(LiveCluster live, RestoreRules rules)
 {
     private readonly HashSet<RestoreStep> _visited = [];
 
@@ -31,7 +31,7 @@ internal sealed class OwnerLinks(LiveCluster live, Func<SavedObject, bool> isLef
         {
             if (step.IsWritten && await live.PathOfAsync(step.Item, owner) is { } path)
             {
-                await LinkAsync(step, owner, path);
+                await live.IfAllowedAsync(() => LinkAsync(step, owner, path));
             }
         }
 
@@ -52,7 +52,7 @@ internal sealed class OwnerLinks(LiveCluster live, Func<SavedObject, bool> isLef
         step.Depth = Math.Max(step.Depth, (planned?.Depth + 1) ?? 0);
         if (present is null || (planned is null && present.IsMarked))
         {
-            if (owner.IsController && RemadeObjects.ComesAndGoes(item.Resource))
+            if (owner.IsController && !rules.WritesNeedless && RemadeObjects.ComesAndGoes(item.Resource))
             {
                 step.Skip(RestoreOutcome.Needless, $"its owner {name} is gone, so Kubernetes would delete it again");
                 return;
@@ -61,7 +61,7 @@ internal sealed class OwnerLinks(LiveCluster live, Func<SavedObject, bool> isLef
             new ObjectPart(item.Edit())["metadata"].RemoveItems("ownerReferences", IsOwner);
             item.Notes.Add($"without the reference to its owner {name}, which is gone");
         }
-        else if (planned is null && owner.IsController && isLeftToOwner(item))
+        else if (planned is null && owner.IsController && !rules.WritesNeedless && rules.IsLeftToOwner(item))
         {
             step.Skip(RestoreOutcome.Needless, $"its controller {name} exists, and makes what it needs");
         }

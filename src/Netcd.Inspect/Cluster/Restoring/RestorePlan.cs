@@ -21,18 +21,21 @@ internal sealed class RestorePlan
     private static readonly TimeSpan OwnerPause = TimeSpan.FromSeconds(1);
     private const int PausesMax = 5;
 
+    private const string Denied = "Warning: the user lacks the permission for other keys of Kubernetes, so";
+
     private readonly IRestoreTarget _target;
+    private readonly RestoreRules _rules;
     private readonly LiveCluster _live;
     private readonly StoredForms _forms;
 
     public RestorePlan(
         IRestoreTarget target, IEnumerable<SavedObject> objects, KindTable kinds, EncryptionConfig? config,
-        CancellationToken cancellation)
+        RestoreRules rules, CancellationToken cancellation)
     {
-        Steps = [.. objects.OrderBy(RankOf).Select(item => new RestoreStep(item))];
-        _target = target;
+        Steps = [.. objects.OrderBy(RankOf).Select(item => new RestoreStep(item, rules))];
+        (_target, _rules) = (target, rules);
         _live = new LiveCluster(new DecryptingReader(target.Reader, config), kinds, Steps, cancellation);
-        _forms = new StoredForms(_live, config);
+        _forms = new StoredForms(_live, config, RefuseForm);
     }
 
     /// <summary>The steps; after <see cref="PrepareAsync"/> in the order of writing.</summary>
@@ -44,19 +47,22 @@ internal sealed class RestorePlan
 
     /// <summary>Compares the objects with the store. This writes nothing.</summary>
     /// <param name="source">The store that the objects are from.</param>
-    /// <param name="isLeftToOwner">Whether an object is not needed if its controller is running.</param>
-    public async Task PrepareAsync(IStoreReader source, Func<SavedObject, bool> isLeftToOwner)
+    public async Task PrepareAsync(IStoreReader source)
     {
-        await ForEachAsync(resource: null, CheckKeyAsync);
+        foreach (var step in Steps)
+        {
+            await CheckKeyAsync(step);
+        }
+
         await ForEachAsync(resource: null, CheckPlaceAsync);
         await ForEachAsync(ResourceWords.Secrets, CheckTokenAsync);
         await ForEachAsync(ResourceWords.Claims, step => VolumeLinks.CheckClaimAsync(_live, step));
         foreach (var services in Of(ResourceWords.Services).GroupBy(step => step.Item.Prefix, StringComparer.Ordinal))
         {
-            await ServiceAddresses.CheckAsync(_live, [.. services]);
+            await _live.IfAllowedAsync(() => ServiceAddresses.CheckAsync(_live, [.. services], _rules));
         }
 
-        var owners = new OwnerLinks(_live, isLeftToOwner);
+        var owners = new OwnerLinks(_live, _rules);
         foreach (var step in Steps)
         {
             await owners.VisitAsync(step);
@@ -71,16 +77,32 @@ internal sealed class RestorePlan
 
         Steps = [.. owners.Order.OrderBy(WaveOf)];
         Written.ToList().ForEach(_forms.Encode);
-        await _forms.CheckUnreadAsync(source, Written);
-        Warnings.AddRange(await _forms.CheckAsync(Written));
+        await ForEachAsync(resource: null, step => _forms.CheckUnreadAsync(source, step));
+        foreach (var alike in _forms.GroupByForm(Written))
+        {
+            await _live.IfAllowedAsync(async () =>
+                Warnings.AddRange(await _forms.CheckAsync(alike) is { } warning ? [warning] : []));
+        }
+
+        Warnings.AddRange(_live.WasDenied
+            ? [$"{Denied} the checks of namespaces, owners, volumes, addresses and encryption are incomplete."]
+            : []);
     }
 
-    public async Task WriteAsync(ProgressBar progress, CancellationToken cancellation)
+    public async Task WriteAsync(ProgressBar progress, Action<string> warn, CancellationToken cancellation)
     {
         foreach (var services in Of(ResourceWords.Services).GroupBy(step => step.Item.Prefix, StringComparer.Ordinal))
         {
-            await ServiceAddresses.ReserveAsync(
-                _target, [.. services.Select(step => step.Item)], _live.Kinds, cancellation);
+            try
+            {
+                await ServiceAddresses.ReserveAsync(
+                    _target, [.. services.Select(step => step.Item)], _live.Kinds, cancellation);
+            }
+            catch (StoreReadException problem) when (problem.IsDenied)
+            {
+                warn(
+                    $"{Denied} the addresses of services are not reserved. The API server does that in three minutes.");
+            }
         }
 
         var wave = 0;
@@ -118,14 +140,19 @@ internal sealed class RestorePlan
     {
         foreach (var step in resource is null ? Written : Of(resource))
         {
-            await check(step);
+            await _live.IfAllowedAsync(() => check(step));
         }
     }
+
+    private void RefuseForm(RestoreStep step, string reason) => step.Skip(
+        RestoreOutcome.Refused,
+        _rules.StopsAtEncryption ? throw new StoreReadException($"no object was written: {reason}") : reason);
 
     private async Task CheckKeyAsync(RestoreStep step)
     {
         if (await _live.FindSameAsync(step.Item) is { } present)
         {
+            step.IsTaken = true;
             step.Skip(
                 present.IsMarked ? RestoreOutcome.Refused : RestoreOutcome.Exists,
                 present.IsMarked ? "it exists, and is being deleted. Run the command again when it is gone"
@@ -163,7 +190,11 @@ internal sealed class RestorePlan
         var planned = _live.Planned(item, definitionPath)?.Item;
         var definition = planned ?? await _live.FindAsync(item, definitionPath);
         var (spec, version) = (definition?.Read()["spec"] ?? default, item.Read()["apiVersion"].Text.Split('/')[^1]);
-        item.Notes.AddRange(definition is null ? ["its definition does not exist"] : []);
+        if (definition is null && !await IsAggregatedAsync(item, version))
+        {
+            item.Notes.Add("its definition does not exist");
+        }
+
         if (planned is null && definition is { IsMarked: true })
         {
             step.Skip(RestoreOutcome.Refused, "its definition is being deleted. Run the command again when it is gone");
@@ -174,6 +205,11 @@ internal sealed class RestorePlan
             step.Skip(RestoreOutcome.Refused, $"its definition no longer has the version {VisibleText.Of(version)}");
         }
     }
+
+    // Another API server may keep its objects in the same store. They need no definition.
+    private async Task<bool> IsAggregatedAsync(SavedObject item, string version) =>
+        await _live.FindAsync(item, $"apiregistration.k8s.io/apiservices/{version}.{item.Place.Group}") is { } api
+        && api.Read()["spec"]["service"].Exists;
 
     // The token controller deletes a token whose account has another ID, and fills in one that is missing.
     private async Task CheckTokenAsync(RestoreStep step)

@@ -3,7 +3,7 @@ using Netcd.Inspect.Cluster.Recovery;
 namespace Netcd.Inspect.Cluster.Restoring;
 
 /// <summary>What happens to one object in a restore.</summary>
-internal sealed class RestoreStep(SavedObject item)
+internal sealed class RestoreStep(SavedObject item, RestoreRules rules)
 {
     public SavedObject Item => item;
 
@@ -20,9 +20,20 @@ internal sealed class RestoreStep(SavedObject item)
 
     public bool IsWritten => Outcome == RestoreOutcome.Written;
 
-    /// <summary>Keeps the object from being written. The first reason counts.</summary>
+    /// <summary>Whether the cluster has the key, so that no flag gets it written.</summary>
+    public bool IsTaken { get; set; }
+
+    /// <summary>
+    /// Keeps the object from being written. The first reason counts. If the rules override it, it becomes a note.
+    /// </summary>
     public void Skip(RestoreOutcome outcome, string reason)
     {
+        if (!IsTaken && (outcome == RestoreOutcome.Needless ? rules.WritesNeedless : rules.WritesRefused))
+        {
+            item.Notes.Add($"despite this: {reason}");
+            return;
+        }
+
         if (IsWritten)
         {
             (Outcome, Reason) = (outcome, reason);

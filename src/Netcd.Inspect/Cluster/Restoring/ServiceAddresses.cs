@@ -19,7 +19,7 @@ internal static class ServiceAddresses
     private static readonly string[] Ranges = ["servicenodeports", "serviceips", "secondaryserviceips"];
 
     /// <summary>Refuses services whose addresses belong to another one.</summary>
-    public static async Task CheckAsync(LiveCluster live, List<RestoreStep> services)
+    public static async Task CheckAsync(LiveCluster live, List<RestoreStep> services, RestoreRules rules)
     {
         var users = new Dictionary<string, RegistryPlace>(StringComparer.Ordinal);
         await foreach (var key in live.ReadAlikeAsync(services[0].Item))
@@ -33,7 +33,8 @@ internal static class ServiceAddresses
             {
                 step.Skip(RestoreOutcome.Refused, VisibleText.Of(
                     $"its IP or node port {address} now belongs to {users[address].Namespace}/{users[address].Name}. "
-                    + "Create it from the output of k8s export"));
+                    + $"Create it with a free address from the output of k8s export -n {step.Item.Place.Namespace} "
+                    + $"--rev={rules.RevisionOf(step.Item)}, with the same source"));
             }
             else
             {

@@ -11,10 +11,15 @@ namespace Netcd.Inspect.Cluster.Restoring;
 /// Makes the bytes that a restore writes. If the API server cannot decrypt one value, it cannot list any object of that
 /// resource, in any namespace.
 /// </summary>
-internal sealed class StoredForms(LiveCluster live, EncryptionConfig? config)
+/// <param name="live">The cluster.</param>
+/// <param name="config">The user's keys; null if there are none.</param>
+/// <param name="refuse">Receives a step whose value the API server probably cannot read, with the reason.</param>
+internal sealed class StoredForms(LiveCluster live, EncryptionConfig? config, Action<RestoreStep, string> refuse)
 {
     private const string Advice = "One value that the API server cannot read stops all lists of its resource. Give "
-        + "--encryption-config with the API server's keys first and the backup's after them, or use k8s export";
+        + "--encryption-config with the API server's providers first and the backup's after them, or use k8s export";
+
+    private bool? _isOtherCluster;
 
     /// <summary>Encodes an object if it was edited, and encrypts it as the API server would.</summary>
     public void Encode(RestoreStep step)
@@ -30,7 +35,11 @@ internal sealed class StoredForms(LiveCluster live, EncryptionConfig? config)
             var plain = item.IsEdited ? ObjectWriter.Write(item.Edit(), item.Form, live.Kinds) : item.Stored.Readable;
             var group = item.Place.Group is "" ? live.Kinds.Find(item.Place.Resource)?.Group ?? "" : item.Place.Group;
             var old = config?.KeyOf(item.Stored);
-            var key = config?.WriterOf(item.Place.Resource, group) ?? old;
+
+            // Only an API server can use a plugin, so the old key stays. Without a key, the value is plain.
+            var key = config?.WritesWithPlugin(item.Place.Resource, group) == true
+                ? old
+                : config?.WriterOf(item.Place.Resource, group);
             if (item.IsEdited || key != old)
             {
                 step.Value = key?.Encrypt(item.Stored.Key.Span, plain.Span) ?? plain;
@@ -43,52 +52,54 @@ internal sealed class StoredForms(LiveCluster live, EncryptionConfig? config)
     }
 
     /// <summary>Checks values that are copied without being decrypted. Different keys often have one name.</summary>
-    /// <exception cref="StoreReadException">The API server may have another key.</exception>
-    public async Task CheckUnreadAsync(IStoreReader source, IEnumerable<RestoreStep> steps)
+    public async Task CheckUnreadAsync(IStoreReader source, RestoreStep step)
     {
-        var item = steps.FirstOrDefault(step => step.Item.Problem is not null
-            && LabelOf(step.Value) is not { Provider: "kms" })?.Item;
-        if (item is not null && config is not null)
+        var item = step.Item;
+        if (item.Problem is null || LabelOf(step.Value) is not { } label)
         {
-            throw new StoreReadException($"no object was written: cannot decrypt {item.Title}: {item.Problem}");
+            return;
         }
 
-        if (item is not null && await live.DiffersFromAsync(source, item))
+        var isPlugin = label.Provider == "kms";
+        if (config is not null && !(isPlugin && config.HasPlugin(label.KeyName)))
         {
-            throw new StoreReadException(
-                $"no object was written: {item.Title} was encrypted by another cluster. {Advice}");
+            refuse(step, $"cannot decrypt {item.Title}: {item.Problem}");
+        }
+        else if (_isOtherCluster ??= await live.DiffersFromAsync(source, item))
+        {
+            refuse(step, $"{item.Title} was encrypted by another cluster. " + (isPlugin
+                ? "If both use the same key of the KMS plugin, undelete --all copies it"
+                : Advice));
         }
     }
 
-    /// <summary>Compares the encryption of the values with that of the live objects. Returns warnings.</summary>
-    /// <exception cref="StoreReadException">The API server probably cannot read a value.</exception>
-    public async Task<List<string>> CheckAsync(IEnumerable<RestoreStep> steps)
-    {
-        List<string> warnings = [];
-        foreach (var step in steps.DistinctBy(step => (step.Item.Prefix, step.Item.Resource, LabelOf(step.Value))))
-        {
-            var label = LabelOf(step.Value);
-            var (isSeen, other) = await FindAsync(step.Item, label);
-            if (!isSeen && other is not null)
-            {
-                throw new StoreReadException(
-                    $"no object was written: {step.Item.Title} is stored {Text(label)}, but "
-                    + $"{VisibleText.Of(other.Key.Span)} "
-                    + (other.DecryptionProblem is { } problem
-                        ? $"in the cluster cannot be decrypted: {problem}"
-                        : $"in the cluster is stored {Text(LabelOf(other.Value))}")
-                    + $". {Advice}");
-            }
+    /// <summary>Groups the steps that <see cref="CheckAsync"/> checks together.</summary>
+    public List<List<RestoreStep>> GroupByForm(IEnumerable<RestoreStep> steps) =>
+    [
+        .. steps.GroupBy(step => (step.Item.Prefix, step.Item.Resource, LabelOf(step.Value), step.Item.Problem is null))
+            .Select(group => group.ToList()),
+    ];
 
-            if (!isSeen && label is not null)
-            {
-                warnings.Add(
-                    $"Warning: {step.Item.Title} is stored {Text(label)}, and no such object in the cluster is. "
-                    + "The API server must have that key.");
-            }
+    /// <summary>Compares the encryption of values with that of the live objects. Returns a warning or null.</summary>
+    public async Task<string?> CheckAsync(List<RestoreStep> steps)
+    {
+        var (item, label) = (steps[0].Item, LabelOf(steps[0].Value));
+        var (isSeen, other) = await FindAsync(item, label);
+        if (other is null)
+        {
+            return isSeen || label is null ? null
+                : $"Warning: {item.Title} is stored {Text(label)}, and no such object in the cluster is. "
+                    + "The API server must have that key.";
         }
 
-        return warnings;
+        var contrast = other.DecryptionProblem is { } problem && LabelOf(other.Value) is not { Provider: "kms" }
+            ? $"cannot be decrypted: {problem}"
+            : $"is stored {Text(LabelOf(other.Value))}";
+        steps.ForEach(step => refuse(
+            step,
+            $"{step.Item.Title} is stored {Text(label)}, but {VisibleText.Of(other.Key.Span)} in the cluster "
+            + $"{contrast}. {Advice}"));
+        return null;
     }
 
     private static string Text(EncryptionLabel? label) =>
@@ -108,7 +119,7 @@ internal sealed class StoredForms(LiveCluster live, EncryptionConfig? config)
                 return (true, null);
             }
 
-            other ??= config is null || key.DecryptionProblem is not null ? key : null;
+            other ??= key;
         }
 
         return (false, other);
