@@ -151,8 +151,12 @@ public static partial class TimeText
             return Fixed(parts["sign"].Value == "-" ? -size : size);
         }
 
-        return Array.FindIndex(Abbreviations, one => one.Name.Equals(text, StringComparison.OrdinalIgnoreCase))
-            is >= 0 and var known ? Fixed(TimeSpan.FromHours(Abbreviations[known].Hours))
+        // date prints the local abbreviation, and PST is also that of Manila.
+        var known = Array.FindIndex(Abbreviations, one => one.Name.Equals(text, StringComparison.OrdinalIgnoreCase));
+        var isLocal = new[] { local.StandardName, local.DaylightName }.Contains(text, StringComparer.OrdinalIgnoreCase);
+        return known >= 0 && (!isLocal || Math.Abs(Abbreviations[known].Hours - local.BaseUtcOffset.TotalHours) <= 1)
+            ? Fixed(TimeSpan.FromHours(Abbreviations[known].Hours))
+            : isLocal ? local
             : text.Contains('/') && TimeZoneInfo.TryFindSystemTimeZoneById(text, out var named) ? named
             : throw new FormatException($"its zone is not known here: write it like {Examples}");
     }

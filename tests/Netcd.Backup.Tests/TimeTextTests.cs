@@ -40,6 +40,14 @@ public sealed class TimeTextTests
         DateTimeOffset.Parse(expected, CultureInfo.InvariantCulture), TimeText.Parse(text, new BerlinClock()));
 
     [Theory]
+    [InlineData("Asia/Manila",     "Sat Dec 26 14:05:30 PST 2026", "2026-12-26T06:05:30Z")]
+    [InlineData("America/Chicago", "Wed Jul  1 14:05:30 CDT 2026", "2026-07-01T19:05:30Z")]
+    [InlineData("Asia/Kolkata",    "2026-12-26 14:05 IST",         "2026-12-26T08:35:00Z")]
+    [InlineData("Europe/Berlin",   "2026-10-25 02:30 CET",         "2026-10-25T01:30:00Z")]
+    public void The_abbreviations_of_the_local_zone_come_first(string zone, string text, string expected) => Assert.Equal(
+        DateTimeOffset.Parse(expected, CultureInfo.InvariantCulture), TimeText.Parse(text, new ZoneClock(zone)));
+
+    [Theory]
     [InlineData("",                       "write it like")]
     [InlineData("10m",                    "write it like")]
     [InlineData("yesterday",              "write it like")]
@@ -72,6 +80,11 @@ public sealed class TimeTextTests
     [InlineData("")]
     public void A_duration_needs_a_unit_and_no_sign(string text) =>
         Assert.Throws<FormatException>(() => TimeText.ParseDuration(text));
+
+    private sealed class ZoneClock(string zone) : TimeProvider
+    {
+        public override TimeZoneInfo LocalTimeZone => TimeZoneInfo.FindSystemTimeZoneById(zone);
+    }
 
     private sealed class BerlinClock : TimeProvider
     {
