@@ -3,13 +3,14 @@ using Netcd.Backup.Format;
 namespace Netcd.Backup.Catalog;
 
 /// <summary>Chooses the files that are not needed to restore any moment from some time on.</summary>
-/// <param name="catalog">The backup.</param>
-/// <param name="now">The present. A snapshot with a later time was taken while the clock was wrong.</param>
-public sealed class Retention(BackupCatalog catalog, DateTimeOffset now)
+public sealed class Retention(BackupCatalog catalog)
 {
-    /// <summary>Returns the snapshots from which all moments since a time can be reached, newest first.</summary>
+    /// <summary>Returns the snapshots before which no moment since a time lies, newest first.</summary>
+    /// <remarks>After a step of the clock, a timeline can have earlier times than the one before it.</remarks>
     public IEnumerable<SnapshotName> Before(DateTimeOffset keepFrom) => catalog.Snapshots
-        .TakeWhile(one => one.Time <= keepFrom || one.Time > now).Where(one => one.Time <= keepFrom).Reverse();
+        .TakeWhile(one => one.Time <= keepFrom
+            && !catalog.Spans.Any(span => span.Timeline < one.Timeline && span.Last.Time > keepFrom))
+        .Reverse();
 
     /// <summary>Returns the files to delete. In this order, the backup is whole after each deletion.</summary>
     /// <param name="oldest">The oldest snapshot that stays; null to keep all.</param>

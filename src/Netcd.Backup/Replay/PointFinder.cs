@@ -98,6 +98,12 @@ public sealed class PointFinder(BackupArchive archive)
         var span = spans.FindLast(one => one.Contains(time)) ?? throw Refusal(
             $"the state at {TimeText.Of(time)} cannot be restored",
             [spans.FindLast(one => one.Last.Time < time), spans.Find(one => one.First.Time > time)]);
+        if (spans.FindAll(one => one.Contains(time)) is var all && all.Exists(one => one.Timeline != span.Timeline))
+        {
+            throw Refusal(
+                "more than one timeline has that time, because a clock was wrong: choose one with --timeline", all);
+        }
+
         var saved = span.Snapshots.Last(snapshot => snapshot.Time <= time).Revision;
         var segment = span.Segments.FirstOrDefault(one => one.End > time && one.Last > saved && one.Last >= one.First);
         if (segment is null)

@@ -190,7 +190,9 @@ public sealed class DirectoryStore(IDisk disk, string root, string location) : I
             // Without this, files would go into the empty mount point of a disk that is gone.
             if (!disk.FileExists(file.Path))
             {
-                throw new IOException($"{location} has been moved, emptied or unmounted");
+                throw disk.FileExists($"{Path.GetDirectoryName(file.Path)}/{BackupHead.FileName}")
+                    ? new BackupException($"{location}/{FileNames.Lock} was deleted: start the backup again")
+                    : new IOException($"{location} has been moved, emptied or unmounted");
             }
 
             // If the file was deleted, another writer can lock a new one.

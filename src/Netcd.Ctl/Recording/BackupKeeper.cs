@@ -23,7 +23,11 @@ internal sealed class BackupKeeper(
     private readonly ConcurrentDictionary<SnapshotName, bool> _lost = [];
     private SnapshotName? _sound;
 
-    /// <summary>Whether a snapshot was found missing or damaged. Thread safe.</summary>
+    /// <summary>How often to delete. A full store takes no new snapshot, so that cannot be the only occasion.</summary>
+    public TimeSpan Interval { get; } =
+        TimeSpan.FromSeconds(Math.Clamp((options.Keep ?? TimeSpan.MaxValue).TotalSeconds / 10, 1, 600));
+
+    /// <summary>Whether a snapshot was found missing, damaged or cut off from later changes. Thread safe.</summary>
     public bool IsLost(SnapshotName name) => _lost.ContainsKey(name);
 
     /// <summary>Looks whether a snapshot is still there.</summary>
@@ -45,12 +49,21 @@ internal sealed class BackupKeeper(
         }
     }
 
-    /// <summary>Deletes the files that are no longer needed. If that fails, the next call deletes them.</summary>
+    /// <summary>
+    /// Looks for missing segments, and deletes the files that are no longer needed. If that fails, the next call does.
+    /// </summary>
     public async Task DeleteExpiredAsync(CancellationToken cancellation)
     {
         try
         {
-            var retention = new Retention(await BackupCatalog.ReadAsync(store, cancellation), time.GetUtcNow());
+            var catalog = await BackupCatalog.ReadAsync(store, cancellation);
+            if (catalog is { Snapshots: [.., var latest], Chained: [.., var last], Spans: [.., var span] }
+                && latest.Timeline == last.Timeline && span.Last.Revision < last.Last)
+            {
+                Lose(latest, "is followed by missing segments");
+            }
+
+            var retention = new Retention(catalog);
             var expired = retention.Expired(await FindOldestAsync(retention, cancellation));
             foreach (var name in expired)
             {

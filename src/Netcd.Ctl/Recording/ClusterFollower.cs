@@ -50,16 +50,17 @@ internal sealed class ClusterFollower(
             }
             catch (BrokenHistoryException broken)
             {
-                parts.Report.Metrics.CountGap();
-                parts.Report.Warn($"timeline {Timeline?.Number} ends, because {broken.Message}");
-                await CutAsync(isLast: true, cancellation);
-                Timeline = null;
-                parts.Clock.Follow();
+                await EndTimelineAsync(broken.Message, cancellation);
             }
-            catch (EtcdException problem) when (problem.Code == StatusCode.ResourceExhausted && !_needsFragments)
+            catch (EtcdException problem) when (IsTooLong(problem) && !_needsFragments)
             {
                 await CutAsync(isLast: false, cancellation);
                 _needsFragments = true;
+            }
+            catch (EtcdException problem) when (IsTooLong(problem) && Timeline?.Snapshot is not null)
+            {
+                // A gRPC proxy sends no fragments.
+                await EndTimelineAsync($"{endpoint} cannot send the next changes: {problem.Message}", cancellation);
             }
             catch (EtcdException problem)
             {
@@ -73,6 +74,18 @@ internal sealed class ClusterFollower(
 
     public Task CutAsync(bool isLast, CancellationToken cancellation) =>
         Timeline?.CutAsync(isLast, cancellation) ?? Task.CompletedTask;
+
+    private static bool IsTooLong(EtcdException problem) => problem.Code == StatusCode.ResourceExhausted
+        && problem.Message.Contains("larger than max", StringComparison.Ordinal);
+
+    private async Task EndTimelineAsync(string reason, CancellationToken cancellation)
+    {
+        parts.Report.Metrics.CountGap();
+        parts.Report.Warn($"timeline {Timeline?.Number} ends, because {reason}");
+        await CutAsync(isLast: true, cancellation);
+        Timeline = null;
+        parts.Clock.Follow();
+    }
 
     private async Task RecordAsync(string endpoint, CancellationToken cancellation)
     {

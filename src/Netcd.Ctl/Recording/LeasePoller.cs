@@ -19,6 +19,7 @@ internal sealed class LeasePoller(
     // After a quiet time, this many polls may follow changes at once. Under steady writes there are four a second.
     private const int BurstPolls = 40;
     private const int CallsAtOnce = 8;
+    private const int DoubtedMax = 100;
 
     // A member sorts the list under its lock, so long lists are requested less often: 10,000 leases once a second.
     private static readonly TimeSpan PausePerLease = TimeSpan.FromMicroseconds(100);
@@ -27,6 +28,7 @@ internal sealed class LeasePoller(
 
     private readonly Channel<bool> _wake = Channel.CreateBounded<bool>(1);
     private readonly Channel<long> _unknown = Channel.CreateBounded<long>(10_000);
+    private readonly Channel<long> _doubted = Channel.CreateBounded<long>(DoubtedMax);
     private ClusterMoment _since = since;
     private Dictionary<long, long> _leases = [];
     private int _wantsAll = 1;
@@ -43,6 +45,9 @@ internal sealed class LeasePoller(
 
     /// <summary>Asks about a lease at once, because it may end before the next poll. Thread safe.</summary>
     public void Ask(long id) => _unknown.Writer.TryWrite(id);
+
+    /// <summary>Makes the next poll ask about a lease again, because its ID may be in new use. Thread safe.</summary>
+    public void Doubt(long id) => _doubted.Writer.TryWrite(id);
 
     public async Task AnswerAsync(CancellationToken cancellation)
     {
@@ -75,17 +80,23 @@ internal sealed class LeasePoller(
     private async Task<ClusterNews.Polled> ReadAsync(CancellationToken cancellation)
     {
         var isComplete = Interlocked.Exchange(ref _wantsAll, 0) == 1;
+        HashSet<long> doubted = [];
+        while (doubted.Count < DoubtedMax && _doubted.Reader.TryRead(out var one))
+        {
+            doubted.Add(one);
+        }
+
         var (cluster, latest) = await MemberState.ReadRevisionAsync(member, clock, cancellation);
         var list = await member.Leases.LeasesAsync(cancellation);
         var until = new ClusterMoment(Math.Max(latest.Revision, list.Header.Revision), clock.Now());
         var ids = list.Leases.Select(static lease => lease.ID).ToHashSet();
         ConcurrentBag<GrantedLease> granted = [];
         await Parallel.ForEachAsync(
-            ids.Where(id => !_leases.ContainsKey(id)),
+            ids.Where(id => isComplete || doubted.Contains(id) || !_leases.ContainsKey(id)),
             new ParallelOptions { MaxDegreeOfParallelism = CallsAtOnce, CancellationToken = cancellation },
             async (id, stop) =>
             {
-                if (await TtlAsync(id, stop) is > 0 and var ttl)
+                if (await TtlAsync(id, stop) is > 0 and var ttl && ttl != _leases.GetValueOrDefault(id))
                 {
                     granted.Add(new GrantedLease(id, ttl));
                 }
@@ -94,14 +105,14 @@ internal sealed class LeasePoller(
         LeaseChange? change = null;
         if (isComplete || !granted.IsEmpty || revoked.Length > 0)
         {
-            GrantedLease[] all =
-            [
-                .. _leases.Where(one => ids.Contains(one.Key))
-                    .Select(static one => new GrantedLease(one.Key, one.Value)),
-                .. granted,
-            ];
-            _leases = all.ToDictionary(static lease => lease.Id, static lease => lease.TtlSeconds);
-            change = new LeaseChange(_since, until, isComplete, isComplete ? all : [.. granted], revoked);
+            _leases = _leases.Where(one => ids.Contains(one.Key)).ToDictionary();
+            foreach (var lease in granted)
+            {
+                _leases[lease.Id] = lease.TtlSeconds;
+            }
+
+            var all = _leases.Select(static one => new GrantedLease(one.Key, one.Value));
+            change = new LeaseChange(_since, until, isComplete, [.. isComplete ? all : granted], revoked);
         }
 
         _since = latest;

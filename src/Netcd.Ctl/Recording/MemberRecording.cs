@@ -1,6 +1,7 @@
 using Netcd.Backup.Format;
 using Netcd.Client;
 using Netcd.Grpc;
+using Netcd.Proto.Mvcc;
 
 namespace Netcd.Ctl.Recording;
 
@@ -109,10 +110,7 @@ internal sealed class MemberRecording(RecorderParts parts, EtcdClient member, Ti
                 _progressAt = _time.GetTimestamp();
                 foreach (var change in response.Events)
                 {
-                    if (change.Kv.Lease is not 0 and var id && !_leases.ContainsKey(id) && _askedLeases.Add(id))
-                    {
-                        _feeds.Leases.Ask(id);
-                    }
+                    AskAboutLease(change.Kv);
                 }
 
                 _feeds.Leases.Wake();
@@ -132,6 +130,25 @@ internal sealed class MemberRecording(RecorderParts parts, EtcdClient member, Ti
         while (_ahead.TryPeek(out var polled) && polled.Revision <= timeline.Revision && IsAnchored())
         {
             timeline.Confirm(_ahead.Dequeue().Time);
+        }
+    }
+
+    // A client can revoke a lease and grant its ID again between two lists.
+    private void AskAboutLease(KeyValue key)
+    {
+        var isKnown = _leases.ContainsKey(key.Lease);
+        if (key.Lease == 0 || (isKnown && key.Version > 1) || !_askedLeases.Add(key.Lease))
+        {
+            return;
+        }
+
+        if (isKnown)
+        {
+            _feeds.Leases.Doubt(key.Lease);
+        }
+        else
+        {
+            _feeds.Leases.Ask(key.Lease);
         }
     }
 

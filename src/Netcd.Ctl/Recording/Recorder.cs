@@ -34,8 +34,7 @@ internal sealed class Recorder(
         var uploader = new BackupUploader(store, writerLock, head, options, report, time);
         var clock = new SteadyClock(time, Earliest(resume));
         using var background = new CancellationTokenSource();
-        var keeper = new BackupKeeper(
-            store, writerLock, options, report, time, catalog.Spans is [.., var span] ? span.Last.Time : clock.Now());
+        var keeper = KeeperOf(catalog, writerLock);
         var snapshots = new SnapshotSchedule(options, uploader, keeper, clock, report, background.Token);
         var follower = new ClusterFollower(
             new RecorderParts(options, clock, report, snapshots), uploader, client, pages, catalog.LastTimeline);
@@ -138,9 +137,22 @@ internal sealed class Recorder(
         };
         await writerLock.ConfirmAsync(cancellation);
         using var content = new MemoryStream(head.Encode());
-        await store.PutAsync(BackupHead.FileName, content, cancellation);
+        try
+        {
+            await store.PutAsync(BackupHead.FileName, content, cancellation);
+        }
+        catch (IOException problem) when (problem is not StoreAwayException)
+        {
+            // The store may be full.
+            await KeeperOf(catalog, writerLock).DeleteExpiredAsync(cancellation);
+            await store.PutAsync(BackupHead.FileName, content, cancellation);
+        }
+
         return (catalog, resume, head);
     }
+
+    private BackupKeeper KeeperOf(BackupCatalog catalog, IWriterLock writerLock) => new(
+        store, writerLock, options, report, time, catalog.Spans is [.., var span] ? span.Last.Time : time.GetUtcNow());
 
     private async Task<T> WhenReachableAsync<T>(Func<Task<T>> call, CancellationToken cancellation)
     {

@@ -18,6 +18,7 @@ internal sealed class SnapshotSchedule(
     private Task _deleting = Task.CompletedTask;
     private Task _looking = Task.CompletedTask;
     private long _lookedAt = clock.Time.GetTimestamp();
+    private long _deletedAt;
     private TimeSpan _pause;
     private long _failedAt;
 
@@ -46,7 +47,11 @@ internal sealed class SnapshotSchedule(
         _storing = (timeline, timeline.Bytes, StoreAsync(timeline.Number, taken));
 
     /// <summary>Deletes old files in the background.</summary>
-    public void DeleteExpired() => _deleting = _deleting.IsCompleted ? keeper.DeleteExpiredAsync(stop) : _deleting;
+    public void DeleteExpired()
+    {
+        _deleting = _deleting.IsCompleted ? keeper.DeleteExpiredAsync(stop) : _deleting;
+        _deletedAt = clock.Time.GetTimestamp();
+    }
 
     /// <summary>Takes the results of the background work, and checks now and then on a timeline's snapshot.</summary>
     /// <exception cref="BackupException">The work cannot go on.</exception>
@@ -62,6 +67,10 @@ internal sealed class SnapshotSchedule(
         if (_deleting.IsCompleted)
         {
             await _deleting;
+            if (!options.IsOnce && clock.Time.GetElapsedTime(_deletedAt) > keeper.Interval)
+            {
+                DeleteExpired();
+            }
         }
 
         if (_storing is not var (timeline, bytes, name) || !name.IsCompleted)

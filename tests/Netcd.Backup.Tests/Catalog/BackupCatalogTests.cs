@@ -37,7 +37,7 @@ public sealed class BackupCatalogTests
             var random = new Prng(seed);
             var whole = Random(random);
             var from = Start.AddSeconds(random.Next(80));
-            var retention = new Retention(whole, DateTimeOffset.MaxValue);
+            var retention = new Retention(whole);
             var expired = retention.Expired(retention.Before(from).FirstOrDefault());
             deleted += expired.Count;
             for (var count = 1; count <= expired.Count; count++)
@@ -66,7 +66,16 @@ public sealed class BackupCatalogTests
         Assert.Equal(late.Select(static one => one.ToString()), catalog.Problems.Select(static one => one.File));
 
         // Only the second one has a revision that no other segment has.
-        Assert.Equal([late[0].ToString()], new Retention(catalog, Start).Expired(null));
+        Assert.Equal([late[0].ToString()], new Retention(catalog).Expired(null));
+    }
+
+    [Fact]
+    public void A_timeline_with_times_in_the_past_does_not_make_the_one_before_it_old()
+    {
+        ChangesName[] segments = [new(1, 1, 2, 3, Start.AddSeconds(50), 1), new(2, 1, 4, 4, Start.AddSeconds(55), 1)];
+        var retention = new Retention(Of([Snapshot(1, 1, Start), Snapshot(2, 3, Start.AddHours(-1)), .. segments], segments[1]));
+        Assert.Equal(1, retention.Before(Start.AddSeconds(45)).First().Timeline);
+        Assert.Equal(2, retention.Before(Start.AddSeconds(50)).First().Timeline);
     }
 
     private static SnapshotName Snapshot(int timeline, long revision, DateTimeOffset time) =>

@@ -25,7 +25,7 @@ public sealed class LostFileTests : IAsyncLifetime, IDisposable
         File.Delete($"{Place.Location}/lock");
         await OnceAsync("v");
         Assert.Equal(1, await first.Process.WaitForExitAsync());
-        Assert.Contains("has taken over", first.Process.Log, StringComparison.Ordinal);
+        Assert.Matches("has taken over|lock was deleted", first.Process.Log);
         Assert.Equal("k\nv\n", (await Place.UtlAsync("get", "k")).Success);
     }
 
@@ -39,6 +39,24 @@ public sealed class LostFileTests : IAsyncLifetime, IDisposable
         await backup.StopAsync();
         Assert.Contains("is missing", backup.Process.Log, StringComparison.Ordinal);
         Assert.Single(await Place.SpansAsync());
+    }
+
+    [Fact]
+    public async Task A_segment_that_vanishes_leads_to_a_snapshot()
+    {
+        await using var backup = Place.Start(_server.ClientUrl, "--keep=10s");
+        using var client = new V3Client(_server.ClientUrl);
+        foreach (var value in new[] { "lost", "kept" })
+        {
+            await backup.CatchUpAsync();
+            await client.PutAsync("k", value);
+        }
+
+        await backup.CatchUpAsync();
+        File.Delete(SmallBackup.Find(Place, "changes-*-2-2-*"));
+        await backup.PassAsync("snapshot", DateTimeOffset.UtcNow);
+        await backup.StopAsync();
+        Assert.Equal("k\nkept\n", (await Place.UtlAsync("get", "k")).Success);
     }
 
     [Fact]

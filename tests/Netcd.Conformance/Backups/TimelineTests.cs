@@ -154,6 +154,26 @@ public sealed class TimelineTests
         problem, (await new BackupPlace(location).OnceAsync($"127.0.0.1:{FreePorts.Take()}")).Error, StringComparison.Ordinal);
 
     [Fact]
+    public async Task A_lease_that_is_granted_again_has_its_new_time_to_live()
+    {
+        using var directory = new TemporaryDirectory();
+        var place = new BackupPlace(directory.File("backup"));
+        await using var server = await EtcdServer.StartAsync(ServerKind.Netcd, directory.File("data"));
+        using var client = new V3Client(server.ClientUrl);
+        await client.GrantAsync(500, id: 7);
+        await using var backup = place.Start(server.ClientUrl);
+        await backup.CatchUpAsync();
+        await client.RevokeAsync(7);
+        await client.GrantAsync(9000, id: 7);
+        await client.PutAsync("k", "v", lease: 7);
+        await backup.CatchUpAsync();
+        await backup.CatchUpAsync();
+        await backup.StopAsync();
+        Assert.NotEmpty((await place.UtlAsync("restore", $"--data-dir={directory.File("restored")}")).Success);
+        Assert.Equal(9000, RestoredState.Read(directory.File("restored")).Leases[7]);
+    }
+
+    [Fact]
     public async Task Old_files_are_deleted_and_a_second_writer_is_refused()
     {
         using var directory = new TemporaryDirectory();

@@ -1,4 +1,6 @@
+using Netcd.Backup;
 using Netcd.Backup.Catalog;
+using Netcd.Backup.Replay;
 using Netcd.Backup.Stores;
 using Netcd.CommandLine;
 using Netcd.Ctl.Recording;
@@ -37,6 +39,13 @@ public sealed class WrongClockTests
         Assert.Equal(first.Snapshots[0], last.Snapshots[0]);
         Assert.Equal([1, 2], last.Spans.Select(static span => span.Timeline));
         Assert.True(last.Spans[^1].Last.Time <= DateTimeOffset.UtcNow.AddSeconds(1));
+
+        // Both timelines claim some times, and a restore does not guess.
+        using var archive = await BackupArchive.OpenAsync(directory.Path, [], CancellationToken.None);
+        var shared = days > 0 ? last.Spans[1].First.Time : last.Spans[0].First.Time;
+        var refusal = await Assert.ThrowsAsync<BackupException>(
+            () => new PointFinder(archive).FindAsync(new PointRequest(null, shared, null), CancellationToken.None));
+        Assert.Contains("--timeline", refusal.Message, StringComparison.Ordinal);
 
         async Task<BackupCatalog> SnapshotNowAsync()
         {
