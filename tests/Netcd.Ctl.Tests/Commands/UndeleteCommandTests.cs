@@ -148,6 +148,41 @@ public sealed class UndeleteCommandTests : IAsyncLifetime
         Assert.EndsWith("restored 2 of 2 keys\n", result.Output, StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData("/clusters/prod.example.com")]
+    [InlineData("/registry/staging")]
+    public async Task A_second_run_restores_the_rest_below_any_prefix(string prefix)
+    {
+        await PutAsync($"{prefix}/namespaces/kube-system", "{apiVersion: v1, kind: Namespace, metadata: {name: kube-system}}");
+        await PutAsync(
+            $"{prefix}/deployments/shop/d", "{apiVersion: apps/v1, kind: Deployment, metadata: {name: d, namespace: shop, uid: d}}");
+        await PutAsync(
+            $"{prefix}/replicasets/shop/r",
+            "{apiVersion: apps/v1, kind: ReplicaSet, metadata: {name: r, namespace: shop, ownerReferences: "
+            + "[{apiVersion: apps/v1, kind: Deployment, name: d, uid: d, controller: true}]}}");
+        await Kv.PutAsync($"{prefix}/secrets/shop/s", "k8s:enc:aescbc:v1:key1:first");
+        await PutAsync($"{prefix}/namespaces/shop", "{apiVersion: v1, kind: Namespace, metadata: {name: shop}}");
+        foreach (var path in new[] { "replicasets/shop/r", "secrets/shop/s", "namespaces/shop" })
+        {
+            await Kv.DeleteAsync($"{prefix}/{path}");
+        }
+
+        var result = await RunAsync("undelete", "/", "--prefix", "--yes");
+        Assert.EndsWith("restored 3 of 3 keys\n", result.Output, StringComparison.Ordinal);
+        Assert.DoesNotMatch("does not exist|is gone", result.Output);
+        Assert.Equal("namespace/kube-system\nnamespace/shop\n", (await RunAsync("k8s", "get", "ns", "-o=name")).Output);
+    }
+
+    [Fact]
+    public async Task A_value_that_is_too_large_is_named()
+    {
+        await Kv.PutAsync("/large", new string('x', 5000));
+        await Kv.DeleteAsync("/large");
+        var result = await RunAsync("undelete", "/large", "--yes", "--max-request-bytes=4000");
+        Assert.Equal(1, result.Code);
+        Assert.Matches("/large is too large: .* Raise --max-request-bytes", result.Error);
+    }
+
     [Fact]
     public async Task A_user_with_one_prefix_restores_with_a_warning()
     {

@@ -166,6 +166,18 @@ public sealed class ExportCommandTests
         Assert.Equal("shop rest news helper web web-1", Names((await ExportAsync(store, "--all")).Documents));
     }
 
+    [Theory]
+    [InlineData("endpointslice-controller.k8s.io", "shop web")]
+    [InlineData("staff", "shop web web-1")]
+    public async Task Only_the_endpoint_slices_of_Kubernetes_are_made_again(string manager, string names)
+    {
+        var slice = Item(
+            "EndpointSlice", "web-1",
+            metadata: $"labels: {{endpointslice.kubernetes.io/managed-by: {manager}}}, {OwnedBy("Service", "web")}");
+        var store = With(Item("Service", "web"), slice.Replace("{apiVersion: v1, kind: E", "{apiVersion: discovery.k8s.io/v1, kind: E", StringComparison.Ordinal));
+        Assert.Equal(names, Names((await ExportAsync(store)).Documents));
+    }
+
     [Fact]
     public async Task A_definition_comes_from_the_newest_state_or_is_skipped()
     {

@@ -168,6 +168,7 @@ public sealed class NamespaceRestoreTests
             var result = await target.RestoreAsync(source, flags);
             Assert.Equal((1, 0), (result.Code, target.Written.Count));
             Assert.Contains("secrets/db is stored with aescbc, key key1, but", result.Error, StringComparison.Ordinal);
+            Assert.Equal(flags.Length > 1, result.Error.Contains("with kubectl first", StringComparison.Ordinal));
         }
 
         Assert.Equal(0, (await target.RestoreAsync(source, "--yes", values.Flag(rotated))).Code);

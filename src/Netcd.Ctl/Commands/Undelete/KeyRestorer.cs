@@ -1,5 +1,6 @@
 using Netcd.Client;
 using Netcd.CommandLine;
+using Netcd.CommandLine.Output;
 using Netcd.Ctl.Inspection;
 using Netcd.Grpc;
 using Netcd.Inspect.Cluster.Restoring;
@@ -93,6 +94,15 @@ internal sealed class KeyRestorer(ClusterReader cluster) : IRestoreTarget
         {
             // This server has lower limits, so the keys are written one by one.
             return false;
+        }
+        catch (EtcdException problem) when (problem.Is(EtcdErrors.RequestTooLarge)
+            || problem.Message.Contains("message larger than max", StringComparison.Ordinal))
+        {
+            throw new ExitException(
+                ExitCodes.Error,
+                $"{VisibleText.Of(keys[0].Key.Span)} is too large: {problem.Message}; restored {Restored} keys before "
+                + "it. Raise --max-request-bytes of both etcdctl and the server above its "
+                + $"{keys[0].Value.Length} bytes, and run the command again");
         }
         catch (EtcdException problem)
         {

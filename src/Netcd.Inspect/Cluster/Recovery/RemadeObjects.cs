@@ -31,7 +31,9 @@ internal sealed class RemadeObjects(List<SavedObject> objects)
         ("replicasets", "Deployment") or (ResourceWords.Jobs, "CronJob") => true,
         (ResourceWords.Pods, "ReplicaSet" or "ReplicationController" or "StatefulSet" or "DaemonSet" or "Job") => true,
         ("controllerrevisions", "StatefulSet" or "DaemonSet") => true,
-        ("endpointslices", "Service" or "Endpoints") => true,
+        ("endpointslices", "Service" or "Endpoints") =>
+            item.Read()["metadata"]["labels"]["endpointslice.kubernetes.io/managed-by"].Text
+                is "endpointslice-controller.k8s.io" or "endpointslicemirroring-controller.k8s.io",
         (ResourceWords.Claims or "resourceclaims", "Pod") => true,
 
         // An operator that owns pods runs them in place of a deployment. Copies would run beside its new ones.

@@ -32,9 +32,10 @@ internal static class RegistryPrefix
     /// <summary>Searches like <see cref="FindAsync"/>, but returns null if there is no such folder.</summary>
     public static async Task<string?> SearchAsync(IStoreReader reader, long revision, CancellationToken cancellation)
     {
-        if (await FirstAsync(reader, KeySpan.Prefix(Bytes(Usual + "/")), revision, cancellation) is not null)
+        if (await FirstAsync(reader, KeySpan.Prefix(Bytes(Usual + "/")), revision, cancellation) is { } first)
         {
-            return Usual;
+            // Clusters that share a store may have prefixes like /registry/staging.
+            return await AboveAsync(reader, first, revision, cancellation) ?? Usual;
         }
 
         var end = Bytes("0");
@@ -47,18 +48,13 @@ internal static class RegistryPrefix
                 break;
             }
 
-            var names = key.Split('/');
-            for (var depth = 2; depth <= Math.Min(DepthMax + 1, names.Length - 1); depth++)
+            if (await AboveAsync(reader, key, revision, cancellation) is { } prefix)
             {
-                var prefix = string.Join('/', names[..depth]);
-                var namespaces = KeySpan.Prefix(Bytes($"{prefix}/namespaces/"));
-                if (await FirstAsync(reader, namespaces, revision, cancellation) is not null)
-                {
-                    return prefix;
-                }
+                return prefix;
             }
 
             // The character after '/' is '0', so the search continues with the first key after the folder.
+            var names = key.Split('/');
             start = Bytes(names.Length > 2 ? $"/{names[1]}0" : key + "\0");
         }
 
@@ -82,6 +78,24 @@ internal static class RegistryPrefix
         registry.Prefix == FirstOfOpenShift && !invocation.Changed(KubernetesFlags.Prefix)
             ? [registry, new ClusterRegistry(registry.Reader, SecondOfOpenShift, registry.Kinds, registry.Revision)]
             : [registry];
+
+    // Returns the outermost folder of a key that contains namespaces.
+    private static async Task<string?> AboveAsync(
+        IStoreReader reader, string key, long revision, CancellationToken cancellation)
+    {
+        var names = key.Split('/');
+        for (var depth = 2; depth <= Math.Min(DepthMax + 1, names.Length - 1); depth++)
+        {
+            var prefix = string.Join('/', names[..depth]);
+            var namespaces = KeySpan.Prefix(Bytes($"{prefix}/namespaces/"));
+            if (await FirstAsync(reader, namespaces, revision, cancellation) is not null)
+            {
+                return prefix;
+            }
+        }
+
+        return null;
+    }
 
     private static async Task<string?> FirstAsync(
         IStoreReader reader, KeySpan span, long revision, CancellationToken cancellation)

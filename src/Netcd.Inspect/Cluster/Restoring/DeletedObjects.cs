@@ -26,6 +26,7 @@ public sealed class DeletedObjects(Invocation invocation, IStoreReader source, I
     private readonly List<SavedObject> _objects = [];
     private readonly Dictionary<string, long> _revisions = new(StringComparer.Ordinal);
     private readonly Dictionary<string, bool> _isRegistry = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, bool> _hasSystemNamespace = new(StringComparer.Ordinal);
     private KindTable? _kinds;
     private RestorePlan? _plan;
 
@@ -69,8 +70,10 @@ public sealed class DeletedObjects(Invocation invocation, IStoreReader source, I
             var prefix = string.Join('/', names[..depth]);
             if (RegistryKey.TryParse(text, prefix, out var place) && (header is { Name.Length: > 0 }
                 ? header.Namespace == place.Namespace
+                    && (place.Group is "" || header.ApiVersion.StartsWith($"{place.Group}/", StringComparison.Ordinal))
                     && (hasMagic || (header.Uid.Length > 0 && header.Name == place.Name))
-                : hasMagic) && (hasMagic || await IsRegistryAsync(prefix, cancellation)))
+                : hasMagic && !await HasSystemNamespaceAsync($"{prefix}/{names[depth]}", cancellation))
+                && (hasMagic || await IsRegistryAsync(prefix, cancellation)))
             {
                 _revisions[text] = revision;
                 _objects.Add(new SavedObject(key, prefix, place, Kinds));
@@ -163,6 +166,27 @@ public sealed class DeletedObjects(Invocation invocation, IStoreReader source, I
             .. objects.Where(item => item.Controller is { Kind: "Pod" } pod && uids.Contains(pod.Uid)
                 && RemadeObjects.HasMaker(item)),
         ];
+    }
+
+    // The last folder of a prefix can look like a resource or a group, and an encrypted value does not say which it is.
+    private async Task<bool> HasSystemNamespaceAsync(string prefix, CancellationToken cancellation)
+    {
+        if (!_hasSystemNamespace.TryGetValue(prefix, out var has))
+        {
+            var key = Encoding.UTF8.GetBytes($"{prefix}/{ResourceWords.Namespaces}/kube-system");
+            try
+            {
+                has = await target.Reader.FindAsync(key, 0, cancellation) is not null;
+            }
+            catch (StoreReadException problem) when (problem.IsDenied)
+            {
+                has = false;
+            }
+
+            _hasSystemNamespace[prefix] = has;
+        }
+
+        return has;
     }
 
     // Calico writes its own keys like an API server, but has no namespaces beside them.

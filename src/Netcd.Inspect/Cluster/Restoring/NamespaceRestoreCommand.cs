@@ -53,7 +53,7 @@ public static class NamespaceRestoreCommand
             await using var source = new DecryptingReader(reader, config);
             var registry = await KubernetesRun.OpenAsync(invocation, source, kinds, cancellation);
             await using var live = new DecryptingReader(target.Reader, config);
-            var exists = await CheckTargetAsync(registry, live, space, cancellation);
+            await CheckTargetAsync(registry, live, space, cancellation);
             var moment = new NamespaceMoment(registry, space, invocation.Console.WriteErrorLine);
             var all = await NamespaceContent.ReadAsync(registry, space, moment, cancellation);
             var isAll = invocation.Bool(RemadeObjects.AllFlag);
@@ -62,9 +62,7 @@ public static class NamespaceRestoreCommand
             var objects = all.Except(passing).ToList();
             await DeletionMark.UndoAsync(source, objects, cancellation);
             objects.ForEach(ResetPod);
-
-            // If the namespace is missing, an owner that exists is from an interrupted run, and has not made anything.
-            var rules = new RestoreRules(item => exists && remade.IsMadeByController(item), _ => moment.Revision)
+            var rules = new RestoreRules(remade.IsMadeByController, _ => moment.Revision)
             {
                 WritesNeedless = isAll,
                 StopsAtEncryption = true,
@@ -81,23 +79,26 @@ public static class NamespaceRestoreCommand
         });
     }
 
-    // Returns whether the namespace exists.
-    private static async Task<bool> CheckTargetAsync(
+    private static async Task CheckTargetAsync(
         ClusterRegistry source, DecryptingReader live, string space, CancellationToken cancellation)
     {
         var folder = $"{source.Prefix}/{ResourceWords.Namespaces}/";
         if (await live.FindAsync(Encoding.UTF8.GetBytes(folder + space), 0, cancellation) is { } key)
         {
-            return SavedObject.At(key, source.Prefix, source.Kinds) is not { IsMarked: true } ? true
-                : throw new StoreReadException(
+            if (SavedObject.At(key, source.Prefix, source.Kinds) is { IsMarked: true })
+            {
+                throw new StoreReadException(
                     $"namespace {GoText.Quote(space)} is still being deleted in {live.Name}, and Kubernetes would "
-                    + "delete all that is restored. Run the command again when it is gone");
+                    + "delete all that is restored. Run the command again when it is gone. If it stays, k8s check "
+                    + "shows what it waits for");
+            }
         }
-
-        return await live.ReadKeysAsync(source.Everything, 0, withValues: false, cancellation).AnyAsync(cancellation)
-            ? false
-            : throw new StoreReadException(
+        else if (!await live.ReadKeysAsync(source.Everything, 0, withValues: false, cancellation)
+            .AnyAsync(cancellation))
+        {
+            throw new StoreReadException(
                 $"{live.Name} has no key below {source.Prefix}/, so no API server with that prefix uses it");
+        }
     }
 
     // The pod's containers are gone, and its address may belong to another pod. It starts like a new one.

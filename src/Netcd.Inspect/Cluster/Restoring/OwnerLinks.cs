@@ -38,6 +38,10 @@ internal sealed class OwnerLinks(LiveCluster live, RestoreRules rules)
         Order.Add(step);
     }
 
+    // If the namespace is missing, an owner that exists is from an interrupted run, and has not made anything.
+    private bool IsLeftToOwner(SavedObject item) =>
+        rules.IsLeftToOwner(item) && live.Planned(item, $"{ResourceWords.Namespaces}/{item.Place.Namespace}") is null;
+
     private async Task LinkAsync(RestoreStep step, ObjectOwner owner, string path)
     {
         var item = step.Item;
@@ -61,7 +65,7 @@ internal sealed class OwnerLinks(LiveCluster live, RestoreRules rules)
             new ObjectPart(item.Edit())["metadata"].RemoveItems("ownerReferences", IsOwner);
             item.Notes.Add($"without the reference to its owner {name}, which is gone");
         }
-        else if (planned is null && owner.IsController && !rules.WritesNeedless && rules.IsLeftToOwner(item))
+        else if (planned is null && owner.IsController && !rules.WritesNeedless && IsLeftToOwner(item))
         {
             step.Skip(RestoreOutcome.Needless, $"its controller {name} exists, and makes what it needs");
         }

@@ -19,6 +19,9 @@ internal sealed class StoredForms(LiveCluster live, EncryptionConfig? config, Ac
     private const string Advice = "One value that the API server cannot read stops all lists of its resource. Give "
         + "--encryption-config with the API server's providers first and the backup's after them, or use k8s export";
 
+    private const string NewKeyAdvice =
+        ". If the API server has just got this configuration, write one such object with kubectl first";
+
     private bool? _isOtherCluster;
 
     /// <summary>Encodes an object if it was edited, and encrypts it as the API server would.</summary>
@@ -98,7 +101,7 @@ internal sealed class StoredForms(LiveCluster live, EncryptionConfig? config, Ac
         steps.ForEach(step => refuse(
             step,
             $"{step.Item.Title} is stored {Text(label)}, but {VisibleText.Of(other.Key.Span)} in the cluster "
-            + $"{contrast}. {Advice}"));
+            + $"{contrast}. {Advice}{(config is null ? "" : NewKeyAdvice)}"));
         return null;
     }
 
