@@ -53,6 +53,9 @@ public sealed class ProgramConsole : IDisposable
 
     public bool IsErrorTerminal { get; init; }
 
+    /// <summary>Whether this is the console of the process, which ends with its command.</summary>
+    public bool IsOfProcess { get; private init; }
+
     /// <summary>Returns the console of this process.</summary>
     /// <param name="wrapError">Puts another stream in front of standard error; null for none.</param>
     public static ProgramConsole OfProcess(Func<Stream, Stream>? wrapError = null)
@@ -76,6 +79,7 @@ public sealed class ProgramConsole : IDisposable
             IsInputTerminal = !Console.IsInputRedirected,
             IsOutputTerminal = !Console.IsOutputRedirected,
             IsErrorTerminal = !Console.IsErrorRedirected,
+            IsOfProcess = true,
         };
         return console;
     }

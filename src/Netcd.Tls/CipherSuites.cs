@@ -47,9 +47,10 @@ public static class CipherSuites
         TlsCipherSuite.TLS_RSA_WITH_RC4_128_SHA,
     ];
 
-    private static readonly FrozenDictionary<string, TlsCipherSuite> ByName = Table();
-
     internal static IReadOnlyList<string> Names => ByName.Keys;
+
+    // Most starts name no suite, and need not pay for the table.
+    private static FrozenDictionary<string, TlsCipherSuite> ByName => field ??= Table();
 
     /// <summary>Finds a suite by its name in Go. The older names without _SHA256 are accepted too.</summary>
     public static bool TryParse(string name, out TlsCipherSuite suite) => ByName.TryGetValue(name, out suite);
@@ -80,8 +81,9 @@ public static class CipherSuites
             throw new TlsConfigurationException(error);
         }
 
-        var chosen = names.Count == 0 ? Defaults : names.Select(name => ByName[name]);
-        return [.. Defaults.Concat(Others).Intersect(chosen), .. Tls13];
+        return names.Count == 0
+            ? [.. Defaults, .. Tls13]
+            : [.. Defaults.Concat(Others).Intersect(names.Select(name => ByName[name])), .. Tls13];
     }
 
     private static FrozenDictionary<string, TlsCipherSuite> Table()

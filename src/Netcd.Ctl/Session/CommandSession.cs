@@ -161,6 +161,18 @@ internal sealed class CommandSession : IAsyncDisposable
         return client;
     }
 
+    /// <summary>
+    /// Leaves the connections to the end of the process, as Go's etcdctl does. Closing them throws several exceptions
+    /// inside the framework, which a short command feels.
+    /// </summary>
+    public void LeaveOpen()
+    {
+        if (Console.IsOfProcess)
+        {
+            _clients.Clear();
+        }
+    }
+
     public async ValueTask DisposeAsync()
     {
         foreach (var client in _clients)

@@ -20,7 +20,6 @@ internal sealed record TlsMaterial(CertifiedKey? Pair, CertificatePool? Authorit
     public static TlsContext ContextOf(TlsOptions options, CertifiedKey? pair, CertificatePool? authorities)
     {
         var server = options as TlsServerOptions;
-        var subjects = server is null ? [] : authorities?.All.Select(static one => one.Subject) ?? [];
         using var key = pair?.Key.Open();
         try
         {
@@ -33,7 +32,10 @@ internal sealed record TlsMaterial(CertifiedKey? Pair, CertificatePool? Authorit
                 AllowsTls12 = options.AllowsTls12,
                 AllowsTls13 = options.AllowsTls13,
                 RequiresClientCertificate = server is { RequiresClientCertificate: true },
-                AuthorityNames = [.. subjects.DistinctBy(static name => name.Key).Select(static name => name.Raw)],
+                AuthorityNames = server is null || authorities is null
+                    ? []
+                    : [.. authorities.All.DistinctBy(static one => one.Subject.Key)
+                        .Select(static one => one.Subject.Raw)],
             });
         }
         catch (AuthenticationException problem)

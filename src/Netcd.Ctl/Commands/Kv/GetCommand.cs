@@ -124,6 +124,7 @@ internal static class GetCommand
             }
 
             session.Printer.Get(answer, valueOnly);
+            session.LeaveOpen();
         });
     }
 
