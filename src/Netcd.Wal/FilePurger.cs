@@ -1,10 +1,12 @@
 using Netcd.Disk;
+using Netcd.Wal.Segments;
 
 namespace Netcd.Wal;
 
 /// <summary>
 /// Deletes the oldest files with a suffix until no more than a maximum are left, as etcd does every 30 seconds. The
-/// names sort by age. Source: etcd's client/pkg/fileutil/purge.go.
+/// names sort by age. Files with names that no member gives are left alone. Source: etcd's
+/// client/pkg/fileutil/purge.go.
 /// </summary>
 public static class FilePurger
 {
@@ -26,7 +28,7 @@ public static class FilePurger
         var names = new List<string>();
         foreach (var name in disk.List(directory))
         {
-            if (name.EndsWith(suffix, StringComparison.Ordinal))
+            if (SegmentName.HasForm(name, suffix))
             {
                 names.Add(name);
             }

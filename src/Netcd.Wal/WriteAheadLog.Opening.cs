@@ -11,30 +11,16 @@ namespace Netcd.Wal;
 public sealed partial class WriteAheadLog
 {
     /// <summary>Whether the directory contains a log.</summary>
-    public static bool Exists(IDisk disk, string directory)
-    {
-        if (!disk.DirectoryExists(directory))
-        {
-            return false;
-        }
-
-        foreach (var name in disk.List(directory))
-        {
-            if (name.EndsWith(SegmentName.Suffix, StringComparison.Ordinal))
-            {
-                return true;
-            }
-        }
-
-        return false;
-    }
+    public static bool Exists(IDisk disk, string directory) =>
+        disk.DirectoryExists(directory) && SegmentList.All(disk, directory).Count > 0;
 
     /// <summary>
-    /// Creates a log in a temporary directory next to its own, which is renamed after everything is synced. The parent
-    /// directory must exist.
+    /// Creates a log. Its first segment gets its name after everything is synced. The parent directory must exist.
     /// </summary>
     /// <param name="disk">The disk for the log.</param>
-    /// <param name="directory">The log's directory; a directory without segments is replaced.</param>
+    /// <param name="directory">
+    /// The log's directory. One that exists stays with all its files: it may be a link or a mount point.
+    /// </param>
     /// <param name="metadata">Bytes written at the beginning of every segment.</param>
     /// <param name="options">Sizes; <see cref="WalOptions.Default"/> if null.</param>
     public static WriteAheadLog Create(
@@ -54,16 +40,23 @@ public sealed partial class WriteAheadLog
     {
         options ??= WalOptions.Default;
         Invariant.Check(!Exists(disk, directory), $"{directory} already contains a log");
-        var temporary = directory + ".tmp";
-        if (disk.DirectoryExists(temporary))
+        if (!disk.DirectoryExists(directory))
         {
-            disk.DeleteDirectory(temporary);
+            disk.CreateDirectory(directory);
+            disk.SyncDirectory(Path.GetDirectoryName(directory) ?? "/");
         }
 
-        disk.CreateDirectory(temporary);
-        var name = new SegmentName(0, LogIndex.Zero);
-        using (var file = disk.Open($"{temporary}/{name}", DiskOpenMode.Create))
+        SegmentPipeline.CheckNamesAreFree(disk, directory);
+        var path = $"{directory}/{new SegmentName(0, LogIndex.Zero)}";
+        var temporary = path + ".tmp";
+        using (var file = disk.Open(temporary, DiskOpenMode.OpenOrCreate))
         {
+            // Two members that were given one directory must not replace each other's log.
+            if (!file.TryLock(DiskLock.OpenFileDescription) || Exists(disk, directory))
+            {
+                throw new IOException($"{path}: fileutil: file already locked");
+            }
+
             var head = new RecordBuffer(crc: 0);
             head.AddCrc();
             head.AddMetadata(metadata);
@@ -78,19 +71,14 @@ public sealed partial class WriteAheadLog
                 head.Add(state);
             }
 
+            file.SetLength(0);
             file.Allocate(options.SegmentSizeBytes);
             file.Write(0, head.Written);
             file.SyncData();
+            disk.Rename(temporary, path);
         }
 
-        disk.SyncDirectory(temporary);
-        if (disk.DirectoryExists(directory))
-        {
-            disk.DeleteDirectory(directory);
-        }
-
-        disk.Rename(temporary, directory);
-        disk.SyncDirectory(Path.GetDirectoryName(directory) ?? "/");
+        disk.SyncDirectory(directory);
         return Open(disk, directory, WalSnapshot.Start, out _, options);
     }
 

@@ -1,3 +1,6 @@
+using Netcd.Disk;
+using Netcd.Wal;
+
 namespace Netcd.Daemon.Serving;
 
 /// <summary>
@@ -79,8 +82,7 @@ internal static class DataDirectoryCheck
     }
 
     /// <summary>Whether a directory contains segments of a write-ahead log.</summary>
-    public static bool HasLog(string directory) =>
-        Directory.Exists(directory) && Directory.EnumerateFiles(directory, "*.wal").Any();
+    public static bool HasLog(string directory) => WriteAheadLog.Exists(RealDisk.Instance, directory);
 
     // Returns null if the path is relative and the working directory was deleted.
     private static string? Absolute(string path)
@@ -102,8 +104,10 @@ internal static class DataDirectoryCheck
         var file = Path.Combine(directory, ".touch");
         try
         {
-            File.Create(file).Dispose();
-            File.Delete(file);
+            // A file of that name that is already there may be somebody else's.
+            var probe = Path.Exists(file) ? $"{file}-{Guid.NewGuid():N}" : file;
+            File.Open(probe, FileMode.CreateNew).Dispose();
+            File.Delete(probe);
             return null;
         }
         catch (UnauthorizedAccessException)

@@ -150,7 +150,6 @@ public sealed class BackupRestore(OfflineTools tools, RestoreOptions options)
             throw new OfflineException($"wal-dir \"{own}\" exists");
         }
 
-        // The log is created under another name and then renamed, which would replace the data.
         var snapshots = Stage + "/snap";
         if (WalDirectory == snapshots || $"{WalDirectory}/".StartsWith(snapshots + "/db/", StringComparison.Ordinal))
         {
@@ -246,7 +245,6 @@ public sealed class BackupRestore(OfflineTools tools, RestoreOptions options)
             if (!walExisted)
             {
                 Delete(WalDirectory);
-                Delete(WalDirectory + ".tmp");
             }
 
             if (_disk.DirectoryExists(Stage))

@@ -43,13 +43,14 @@ public sealed class DirectoryBackup(OfflineTools tools, DirectoryBackupOptions o
         CheckTarget();
         DataDirectory.Require(Disk, _from.Snapshots);
         DataDirectory.Require(Disk, _from.Wal);
+        var existing = Array.FindAll([_to.Snapshots, _to.Wal], Disk.DirectoryExists);
         try
         {
             Copy();
         }
         catch (Exception problem)
         {
-            RemovePart();
+            RemovePart(existing);
             if (problem is CorruptionException)
             {
                 throw new OfflineException(problem.Message, problem);
@@ -60,14 +61,20 @@ public sealed class DirectoryBackup(OfflineTools tools, DirectoryBackupOptions o
     }
 
     // Deletes an incomplete backup, so that nobody takes it for a complete one. Both directories were empty or missing
-    // before.
-    private void RemovePart()
+    // before. One that existed stays, because it may be a link or a mount point.
+    private void RemovePart(string[] existing)
     {
-        foreach (var directory in new[] { _to.Snapshots, _to.Wal })
+        foreach (var directory in new[] { _to.Snapshots, _to.Wal }.Where(Disk.DirectoryExists))
         {
-            if (Disk.DirectoryExists(directory))
+            if (!existing.Contains(directory, StringComparer.Ordinal))
             {
                 Disk.DeleteDirectory(directory);
+                continue;
+            }
+
+            foreach (var path in Disk.List(directory).Select(name => $"{directory}/{name}").Where(Disk.FileExists))
+            {
+                Disk.DeleteFile(path);
             }
         }
     }
@@ -102,7 +109,7 @@ public sealed class DirectoryBackup(OfflineTools tools, DirectoryBackupOptions o
             throw new OfflineException("wal.Create failed: file already exists");
         }
 
-        // Creating the log replaces its directory, and so does the cleanup after a failure.
+        // The cleanup after a failure empties the directory.
         var wal = Path.TrimEndingDirectorySeparator(Path.GetFullPath(_to.Wal));
         if (Disk.DirectoryExists(wal) && Disk.List(wal).Count > 0)
         {

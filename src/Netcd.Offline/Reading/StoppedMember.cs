@@ -3,6 +3,7 @@ using Netcd.Base.Records;
 using Netcd.Disk;
 using Netcd.Server;
 using Netcd.Server.Boot;
+using Netcd.Server.Membership;
 using Netcd.Server.Versions;
 using Netcd.Store.Mvcc;
 using Netcd.Store.Schema;

@@ -27,7 +27,7 @@ internal sealed record BootResult(
     /// <inheritdoc cref="StartingPoint.LacksFile"/>
     public bool LacksSnapshotFile { get; init; }
 
-    /// <inheritdoc cref="MembershipHistory.Refused"/>
+    /// <inheritdoc cref="Membership.MembershipHistory.Refused"/>
     public IReadOnlySet<LogIndex> RefusedChanges { get; init; } = new HashSet<LogIndex>();
 
     /// <summary>

@@ -13,7 +13,9 @@ internal sealed class DataLayout(string dataDirectory, string? walDirectory)
 
     internal string Database => Snapshots + "/db";
 
-    internal string Wal { get; } = walDirectory?.TrimEnd('/') ?? dataDirectory.TrimEnd('/') + "/member/wal";
+    internal string DefaultWal => Member + "/wal";
+
+    internal string Wal => walDirectory is null ? DefaultWal : Path.TrimEndingDirectorySeparator(walDirectory);
 
     /// <summary>Creates the directories that are missing, and syncs what is there.</summary>
     internal void Prepare(IDisk disk)

@@ -38,20 +38,22 @@ public sealed class FormationPlanner
     /// <exception cref="MemberStartException">The flags contradict each other or the running members.</exception>
     public async Task<ClusterFormation?> DecideAsync(CancellationToken cancellation)
     {
-        var wal = new DataLayout(_options.DataDirectory, _options.WalDirectory).Wal;
-        if (WriteAheadLog.Exists(_options.Disk, wal))
+        var layout = new DataLayout(_options.DataDirectory, _options.WalDirectory);
+        if (WriteAheadLog.Exists(_options.Disk, layout.Wal))
         {
             if (_discovery is not null)
             {
                 Log(
                     RaftLogLevel.Warning,
                     "discovery token is ignored since cluster already initialized; valid logs are found",
-                    new KeyValuePair<string, object?>("wal-dir", wal));
+                    new KeyValuePair<string, object?>("wal-dir", layout.Wal));
             }
 
             return null;
         }
 
+        // Otherwise the operator would read "already bootstrapped", and might delete the data.
+        MissingLog.Check(_options.Disk, layout);
         return _options.IsNewCluster ? await NewAsync(cancellation) : await ExistingAsync(cancellation);
     }
 

@@ -34,13 +34,13 @@ internal sealed class MemberBoot(MemberOptions options, Action<Exception> onFata
 
     private BootResult Start()
     {
-        var formation = options.Formation ?? NewFormation();
-        var metadata = new WalMetadata(formation.Self, formation.ClusterId);
         using (_database.Lock())
         {
-            DataVersions.Check(string.Empty, DatabaseOutline.Read(options.Disk, _layout.Database)?.StorageVersion);
+            MissingLog.Check(options.Disk, _layout);
         }
 
+        var formation = options.Formation ?? NewFormation();
+        var metadata = new WalMetadata(formation.Self, formation.ClusterId);
         var backend = _database.Open();
         WriteAheadLog? log = null;
         try

@@ -15,11 +15,16 @@ internal readonly record struct SegmentName(ulong Sequence, LogIndex FirstIndex)
 
     public override string ToString() => $"{Sequence:x16}-{FirstIndex.Value:x16}{Suffix}";
 
-    internal static bool TryParse(string name, out SegmentName segment)
+    internal static bool TryParse(string name, out SegmentName segment) => TryParse(name, Suffix, out segment);
+
+    /// <summary>Whether a name has this form with a suffix. Snapshot files have it too, with term and index.</summary>
+    internal static bool HasForm(string name, string suffix) => TryParse(name, suffix, out _);
+
+    private static bool TryParse(string name, string suffix, out SegmentName segment)
     {
         segment = default;
-        if (name.Length != (2 * HexDigits) + 1 + Suffix.Length || name[HexDigits] != '-'
-            || !name.EndsWith(Suffix, StringComparison.Ordinal)
+        if (name.Length != (2 * HexDigits) + 1 + suffix.Length || name[HexDigits] != '-'
+            || !name.EndsWith(suffix, StringComparison.Ordinal)
             || !TryParseHex(name.AsSpan(0, HexDigits), out var sequence)
             || !TryParseHex(name.AsSpan(HexDigits + 1, HexDigits), out var index))
         {

@@ -33,6 +33,22 @@ internal sealed class SegmentPipeline(IDisk disk, string directory, WalOptions o
         }
     }
 
+    /// <summary>Refuses a directory in which somebody else's file has the name of a spare segment.</summary>
+    /// <exception cref="IOException">There is such a file.</exception>
+    internal static void CheckNamesAreFree(IDisk disk, string directory)
+    {
+        // A spare segment that an earlier log has left behind begins with zeros.
+        var head = new byte[4096];
+        foreach (var path in new[] { PathOf(directory, 0), PathOf(directory, 1) }.Where(disk.FileExists))
+        {
+            using var file = disk.Open(path, DiskOpenMode.Read);
+            if (head.AsSpan(0, file.Read(0, head)).ContainsAnyExcept((byte)0))
+            {
+                throw new IOException($"the log would overwrite {path}: move that file, or use another directory");
+            }
+        }
+    }
+
     /// <summary>Reserves the space of the next segment; false if there is nothing to do.</summary>
     internal bool ReserveStep()
     {
@@ -78,6 +94,8 @@ internal sealed class SegmentPipeline(IDisk disk, string directory, WalOptions o
         }
     }
 
+    private static string PathOf(string directory, int count) => $"{directory}/{count % 2}.tmp";
+
     private void Discard(Segment segment)
     {
         try
@@ -97,7 +115,7 @@ internal sealed class SegmentPipeline(IDisk disk, string directory, WalOptions o
     private Segment Create()
     {
         // After a crash, the old file may contain records of an unfinished cut.
-        var path = $"{directory}/{_count % 2}.tmp";
+        var path = PathOf(directory, _count);
         var file = disk.Open(path, DiskOpenMode.Create);
         try
         {

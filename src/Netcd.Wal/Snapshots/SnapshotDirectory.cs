@@ -4,6 +4,7 @@ using Netcd.Base.Metrics;
 using Netcd.Base.Records;
 using Netcd.Base.TestBuilds;
 using Netcd.Disk;
+using Netcd.Wal.Segments;
 
 namespace Netcd.Wal.Snapshots;
 
@@ -84,7 +85,7 @@ public sealed class SnapshotDirectory(IDisk disk, string directory, PhaseTimer? 
         var names = disk.List(directory);
         for (var i = names.Count - 1; i >= 0; i--)
         {
-            if (!names[i].EndsWith(Suffix, StringComparison.Ordinal))
+            if (!SegmentName.HasForm(names[i], Suffix))
             {
                 continue;
             }

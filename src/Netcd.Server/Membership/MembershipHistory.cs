@@ -3,12 +3,12 @@ using Netcd.Base.Protobuf;
 using Netcd.Base.Records;
 using Netcd.Raft.ConfChanges;
 using Netcd.Server.Apply;
-using Netcd.Server.Membership;
+using Netcd.Server.Boot;
 using Netcd.Server.Requests;
 using Netcd.Server.Versions;
 using Netcd.Store.Schema;
 
-namespace Netcd.Server.Boot;
+namespace Netcd.Server.Membership;
 
 /// <summary>
 /// The membership as of the last entry in the database, computed like in etcd 3.5 from the version 2 tree of the newest
