@@ -30,6 +30,16 @@ public sealed partial class SourceTests
             Checkout.Sources.Where(file => file != "tests/Netcd.Tidy/SourceTests.cs")
                 .Where(file => LeftForLater().IsMatch(Checkout.Text(file))));
 
+    // A frozen file system outlives a killed test. DiskGate stalls a member without one.
+    [Fact]
+    public void Nothing_freezes_a_file_system()
+    {
+        string[] freezers = ["fsfreeze", "xfs_freeze", "FIFREEZE"];
+        Assert.Empty(
+            Checkout.Files.Where(file => file != "tests/Netcd.Tidy/SourceTests.cs")
+                .Where(file => freezers.Any(Checkout.Text(file).Contains)));
+    }
+
     [Fact]
     public void No_test_is_skipped() =>
         Assert.Empty(

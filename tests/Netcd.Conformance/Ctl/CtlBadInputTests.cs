@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
+using Netcd.Conformance.Disks;
 using Netcd.Conformance.Infrastructure;
 using Netcd.TestKit;
 
@@ -87,24 +88,15 @@ public sealed class CtlBadInputTests
     {
         using var directory = new TemporaryDirectory();
         await using var server = await EtcdServer.StartAsync(ServerKind.Netcd, directory.File("data"));
-        var disk = directory.File("disk");
-        Directory.CreateDirectory(disk);
-        (await ProcessRunner.RunAsync("mount", ["-t", "tmpfs", "-o", "size=16k", "tmpfs", disk])).Success.ToString();
-        try
-        {
-            var file = Path.Combine(disk, "s.db");
-            await File.WriteAllTextAsync(file, Good);
-            var saved = await CtlTool.Netcd.RunAsync([$"--endpoints={server.ClientUrl}", "snapshot", "save", file]);
-            Assert.Equal(5, saved.ExitCode);
-            Assert.EndsWith(
-                $"Error: write {file}.part: no space left on device\n", saved.Error, StringComparison.Ordinal);
-            Assert.Equal(Good, await File.ReadAllTextAsync(file));
-            Assert.Equal([file], Directory.GetFiles(disk));
-        }
-        finally
-        {
-            await ProcessRunner.RunAsync("umount", [disk]);
-        }
+        await using var disk = await SmallDisk.InMemoryAsync(directory.File("disk"), sizeBytes: 16 * 1024);
+        var file = disk.File("s.db");
+        await File.WriteAllTextAsync(file, Good);
+        var saved = await CtlTool.Netcd.RunAsync([$"--endpoints={server.ClientUrl}", "snapshot", "save", file]);
+        Assert.Equal(5, saved.ExitCode);
+        Assert.EndsWith(
+            $"Error: write {file}.part: no space left on device\n", saved.Error, StringComparison.Ordinal);
+        Assert.Equal(Good, await File.ReadAllTextAsync(file));
+        Assert.Equal([file], Directory.GetFiles(directory.File("disk")));
     }
 
     [Fact]

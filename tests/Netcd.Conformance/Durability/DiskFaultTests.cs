@@ -1,4 +1,5 @@
 using Google.Protobuf;
+using Netcd.Conformance.Disks;
 using Netcd.Conformance.Infrastructure;
 using Netcd.Grpc.Client;
 using Netcd.Proto.EtcdServer;
@@ -25,7 +26,7 @@ public sealed class DiskFaultTests(ITestOutputHelper output)
     public async Task A_full_disk_loses_no_acknowledged_write(int megabytes)
     {
         using var directory = new TemporaryDirectory();
-        await using var disk = await SmallDisk.MountAsync(directory.File("disk"), megabytes);
+        await using var disk = await SmallDisk.InMemoryAsync(directory.File("disk"), megabytes * SmallDisk.Megabyte);
         var acknowledged = new List<(string Key, long Revision)>();
         await using (var server = await EtcdServer.StartAsync(ServerKind.Netcd, disk.File("data")))
         {
@@ -45,7 +46,7 @@ public sealed class DiskFaultTests(ITestOutputHelper output)
             }
         }
 
-        await disk.EnlargeAsync(megabytes + 400);
+        await disk.ResizeAsync((megabytes + 400) * SmallDisk.Megabyte);
         await CheckAsync(disk.File("data"), acknowledged);
     }
 

@@ -1,6 +1,7 @@
 using System.Globalization;
 using Netcd.Conformance.Cluster;
 using Netcd.Conformance.Cluster.Partitions;
+using Netcd.Conformance.Disks;
 using Netcd.Conformance.Infrastructure;
 using Netcd.TestKit;
 
@@ -13,7 +14,7 @@ internal sealed class DisturbedCluster : IAsyncDisposable
 {
     public const int Size = 3;
 
-    private readonly List<LoopDisk> _disks = [];
+    private readonly List<SmallDisk> _disks = [];
     private readonly List<ManagedMember> _killed = [];
     private readonly TemporaryDirectory _directory = new();
     private readonly CancellationTokenSource _workEnd = new();
@@ -21,15 +22,16 @@ internal sealed class DisturbedCluster : IAsyncDisposable
     private EtcdCluster? _cluster;
     private NamespaceNetwork? _network;
 
-    private DisturbedCluster()
-    {
-    }
+    private DisturbedCluster() => Gate = new DiskGate(_directory.File("gate"));
 
     public EtcdCluster Cluster => _cluster!; // Set before this object is returned.
 
     public NamespaceNetwork Network => _network!; // Set before this object is returned.
 
-    public IReadOnlyList<LoopDisk> Disks => _disks;
+    public IReadOnlyList<SmallDisk> Disks => _disks;
+
+    /// <summary>Has an effect only with <see cref="Fault.StallsDisks"/>.</summary>
+    public DiskGate Gate { get; }
 
     /// <summary>The leader before the disturbance.</summary>
     public ManagedMember Leader { get; private set; } = null!; // Set before this object is returned.
@@ -63,8 +65,6 @@ internal sealed class DisturbedCluster : IAsyncDisposable
 
     /// <summary>The number of a member in the network.</summary>
     public int NumberOf(ManagedMember member) => Cluster.Members.Index().Single(one => one.Item == member).Index + 1;
-
-    public LoopDisk DiskOf(ManagedMember member) => _disks[NumberOf(member) - 1];
 
     public async Task KillAsync(ManagedMember member)
     {
@@ -127,12 +127,7 @@ internal sealed class DisturbedCluster : IAsyncDisposable
         await _workEnd.CancelAsync();
         await Task.WhenAll(_work).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         _workEnd.Dispose();
-        foreach (var disk in _disks)
-        {
-            // A process that waits for its disk cannot exit, even after SIGKILL.
-            await disk.ThawAsync();
-        }
-
+        Gate.Dispose();
         if (_cluster is not null)
         {
             await _cluster.DisposeAsync();
@@ -156,14 +151,15 @@ internal sealed class DisturbedCluster : IAsyncDisposable
         _network = await NamespaceNetwork.CreateAsync(kinds.Count);
         for (var number = 1; fault.DiskMegabytes > 0 && number <= kinds.Count; number++)
         {
-            _disks.Add(await LoopDisk.MountAsync(_directory.File($"disk{number}"), fault.DiskMegabytes));
+            var sizeBytes = fault.DiskMegabytes * SmallDisk.Megabyte;
+            _disks.Add(await SmallDisk.Ext4Async(_directory.File($"disk{number}"), sizeBytes));
         }
 
         _cluster = await EtcdCluster.StartAsync(new ClusterOptions([.. kinds])
         {
             Network = _network,
             Flags = fault.Flags,
-            Runner = fault.Runner,
+            Runner = fault.StallsDisks ? [.. Gate.Runner, .. fault.Runner] : fault.Runner,
             DataDirectoryOf = _disks.Count > 0 ? number => _disks[number - 1].File("data") : null,
         });
         await FindLeaderAsync();

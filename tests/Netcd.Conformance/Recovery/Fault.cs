@@ -22,5 +22,8 @@ internal sealed record Fault(
     /// <summary>The size of each member's own disk; 0 for none.</summary>
     public int DiskMegabytes { get; init; }
 
+    /// <summary>Whether the members run behind <see cref="DisturbedCluster.Gate"/>.</summary>
+    public bool StallsDisks { get; init; }
+
     public override string ToString() => Name;
 }

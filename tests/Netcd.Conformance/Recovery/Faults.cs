@@ -115,31 +115,34 @@ internal static class Faults
     public static Fault SlowDisks { get; } = new(
         "slow disks: a second for each sync",
         cluster => Do(() => cluster.BeginTurns(
-            () => Task.WhenAll(cluster.Disks.Select(disk => disk.FreezeAsync())),
+            () => Do(() => cluster.Gate.Stall(cluster.Cluster.Members)),
             TimeSpan.FromSeconds(1),
-            () => Task.WhenAll(cluster.Disks.Select(disk => disk.ThawAsync())),
+            () => Do(cluster.Gate.ResumeAll),
             TimeSpan.FromMilliseconds(50))),
         cluster => cluster.EndWorkAsync())
     {
         DiskMegabytes = DiskMegabytes,
+        StallsDisks = true,
         Duration = TimeSpan.FromSeconds(20),
     };
 
     public static Fault HangingDiskOfLeader { get; } = new(
         "hanging disk of the leader",
-        cluster => cluster.DiskOf(cluster.Leader).FreezeAsync(),
-        cluster => cluster.DiskOf(cluster.Leader).ThawAsync())
+        cluster => Do(() => cluster.Gate.Stall(cluster.Leader)),
+        cluster => Do(cluster.Gate.ResumeAll))
     {
         DiskMegabytes = DiskMegabytes,
+        StallsDisks = true,
         Duration = TimeSpan.FromSeconds(20),
     };
 
     public static Fault HangingDiskOfFollower { get; } = new(
         "hanging disk of a follower",
-        cluster => cluster.DiskOf(cluster.Followers.First()).FreezeAsync(),
-        cluster => cluster.DiskOf(cluster.Followers.First()).ThawAsync())
+        cluster => Do(() => cluster.Gate.Stall(cluster.Followers.First())),
+        cluster => Do(cluster.Gate.ResumeAll))
     {
         DiskMegabytes = DiskMegabytes,
+        StallsDisks = true,
         Duration = TimeSpan.FromSeconds(20),
     };
 
@@ -147,7 +150,7 @@ internal static class Faults
         "full disks",
         async cluster =>
         {
-            await Task.WhenAll(cluster.Disks.Select(disk => disk.FillAsync()));
+            await Task.WhenAll(cluster.Disks.Select(disk => Task.Run(() => disk.Fill())));
             cluster.BeginWork(end => BulkWrites.WriteSteadilyAsync(
                 cluster.Leader, 50 * Kilobyte, TimeSpan.FromMilliseconds(100), end));
         },

@@ -22,6 +22,7 @@ public sealed class RecoveryTests(ITestOutputHelper output)
             data.Add(Faults.UnheardLeader.Name, kind);
         }
 
+        data.Add(Faults.HangingDiskOfLeader.Name, ServerKind.Netcd);
         return data;
     }
 

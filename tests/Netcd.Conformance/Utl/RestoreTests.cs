@@ -1,4 +1,4 @@
-using Netcd.Conformance.Durability;
+using Netcd.Conformance.Disks;
 using Netcd.Conformance.Infrastructure;
 using Netcd.Proto.EtcdServer;
 using Netcd.TestKit;
@@ -131,20 +131,18 @@ public sealed class RestoreTests
     }
 
     [Theory]
-    [InlineData(0)]
-    [InlineData(32)]
-    public async Task A_restore_that_fills_the_disk_frees_the_space_and_prevents_a_start(int megabytesTaken)
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_restore_that_fills_the_disk_frees_the_space_and_prevents_a_start(bool isNearlyFull)
     {
         using var pair = new UtlPair();
         GiveSnapshot(pair);
-        await using var disk = await SmallDisk.MountAsync(pair.Ours("disk"), megabytes: 32);
+        await using var disk = await SmallDisk.InMemoryAsync(pair.Ours("disk"), 32 * SmallDisk.Megabyte);
 
         // Either the database does not fit, or only the log, which has 64 MB.
-        if (megabytesTaken > 0)
+        if (isNearlyFull)
         {
-            var ballast = await ProcessRunner.RunAsync(
-                "fallocate", ["-l", $"{(megabytesTaken << 20) - 65536}", disk.File("ballast")]);
-            Assert.Empty(ballast.Success);
+            disk.Fill(leftBytes: 65536);
         }
 
         var result = await pair.RunOursAsync($"snapshot restore {Snapshot} --data-dir=disk/data");
@@ -153,18 +151,17 @@ public sealed class RestoreTests
         Assert.Equal(
             [disk.File("data/member"), disk.File("data/member.restoring")],
             Directory.GetFileSystemEntries(disk.File("data")).Order(StringComparer.Ordinal));
-        Assert.Equal(megabytesTaken > 0 ? 2 : 1, Directory.GetFileSystemEntries(pair.Ours("disk")).Length);
+        Assert.Equal(isNearlyFull ? 2 : 1, Directory.GetFileSystemEntries(pair.Ours("disk")).Length);
     }
 
     [Fact]
     public async Task Defragmentation_on_a_full_disk_keeps_the_database()
     {
         using var pair = new UtlPair();
-        await using var disk = await SmallDisk.MountAsync(pair.Ours("disk"), megabytes: 128);
+        await using var disk = await SmallDisk.InMemoryAsync(pair.Ours("disk"), 128 * SmallDisk.Megabyte);
         Fixtures.Unpack("etcd-3.5.30-datadir.tar.gz", pair.Ours("disk"));
         var before = await pair.RunOursAsync("snapshot status disk/data/member/snap/db");
-        var free = new DriveInfo(pair.Ours("disk")).AvailableFreeSpace;
-        await ProcessRunner.RunAsync("fallocate", ["-l", $"{free - 65536}", disk.File("ballast")]);
+        disk.Fill(leftBytes: 65536);
         var result = await pair.RunOursAsync("defrag --data-dir=disk/data");
         Assert.Equal(1, result.ExitCode);
         Assert.Contains("no space left on device", result.Error, StringComparison.Ordinal);

@@ -1,0 +1,33 @@
+using Netcd.Conformance.Cluster;
+using Netcd.TestKit;
+
+namespace Netcd.Conformance.Disks;
+
+/// <summary>Makes the disk hang for single members, which must run under <see cref="Runner"/>.</summary>
+/// <remarks>
+/// A frozen file system stays frozen when its test is killed, and its writers cannot be killed. This class holds back
+/// the member's system calls instead. The member can be killed meanwhile, and the stall is a file lock, which the
+/// kernel releases when this process exits.
+/// </remarks>
+internal sealed class DiskGate(string path) : IDisposable
+{
+    private readonly FileStream _file = new(path, FileMode.CreateNew, FileAccess.ReadWrite, FileShare.ReadWrite);
+
+    public string[] Runner { get; } =
+    [
+        "/usr/bin/python3", "-B",
+        Path.Combine(Fixtures.RepositoryRoot, "tests", "Netcd.Conformance", "Disks", "disk-gate.py"), path,
+    ];
+
+    public void Stall(params IEnumerable<ManagedMember> members)
+    {
+        foreach (var member in members)
+        {
+            _file.Lock(member.Server.ProcessId, 1);
+        }
+    }
+
+    public void ResumeAll() => _file.Unlock(0, int.MaxValue);
+
+    public void Dispose() => _file.Dispose();
+}
