@@ -181,6 +181,8 @@ public sealed class Member : IMember, IDisposable
     /// <inheritdoc cref="Core"/>
     internal Applier Applier => _applier;
 
+    internal RaftLoop RaftLoop => _raft;
+
     /// <summary>For the checks of tests, between two steps of the raft loop.</summary>
     internal MemoryLogStorage RaftLog => _boot.Storage;
 

@@ -92,6 +92,9 @@ internal sealed class RaftLoop : ILoop
 
     internal StallGuard Stall { get; }
 
+    /// <summary>For checks between two steps. Not thread safe.</summary>
+    internal RaftNode Node => _node;
+
     public NextStep Step()
     {
         switch (_phase)

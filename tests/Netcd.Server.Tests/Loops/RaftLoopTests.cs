@@ -11,6 +11,7 @@ using Netcd.Server.Changes;
 using Netcd.Server.Loops;
 using Netcd.Server.Peers;
 using Netcd.Server.Shared;
+using Netcd.Server.Tests.Peers;
 using Netcd.Server.Waiting;
 using Netcd.TestKit;
 using Netcd.TestKit.Disk;
@@ -78,7 +79,50 @@ public sealed class RaftLoopTests : IApplier, IRaftObserver, IChangeRules, IDisp
         Assert.Equal([new HardState(term, MemberId.None, new LogIndex(50))], states);
     }
 
-    private RaftLoop NewLoop(ConfState configuration)
+    [Theory]
+    [InlineData(1)] // Only the vote changes.
+    [InlineData(2)]
+    public void A_vote_is_synced_before_it_is_sent(ulong term)
+    {
+        var (answer, synced) = AnswerTo(new Message { Type = MessageType.Vote, Term = new Term(term) });
+
+        Assert.Equal((MessageType.VoteResp, false), (answer.Type, answer.Reject));
+        Assert.Equal((new Term(term), answer.To), (synced.State.Term, synced.State.Vote));
+    }
+
+    [Fact]
+    public void An_entry_is_synced_before_it_is_acknowledged()
+    {
+        Entry[] entries = [new(new Term(1), new LogIndex(6), EntryType.Normal, default)];
+
+        var (answer, synced) = AnswerTo(new Message { Type = MessageType.App, Term = new Term(1), Entries = entries });
+
+        Assert.Equal((MessageType.AppResp, false), (answer.Type, answer.Reject));
+        Assert.Equal(answer.Index, Assert.Single(synced.Entries).Index);
+    }
+
+    // Also returns the log that a power cut would leave at the moment of the answer.
+    private (Message Answer, WalContent Synced) AnswerTo(Message request)
+    {
+        var (self, peer) = (new MemberId(1), new MemberId(2));
+        var configuration = new ConfState { Voters = [self, peer] };
+        var start = new WalSnapshot(new LogIndex(5), new Term(1), configuration);
+        _log.SaveSnapshot(start);
+        _log.Append(new HardState(start.Term, MemberId.None, start.Index), []);
+        _log.Sync();
+        List<(Message, WalContent)> sent = [];
+        var transport = new FakePeerTransport
+        {
+            Sending = message => sent.Add((message, WriteAheadLog.Read(_disk.CrashKeepNothing(), "/wal", start))),
+        };
+        var loop = NewLoop(configuration, new PeerOutbox(transport, _ => false, _ => { }));
+        request = request with { From = peer, To = self, Index = start.Index, LogTerm = start.Term };
+        _inbox.Post(RaftInput.OfPeer(request, 0));
+        RunToEnd(loop);
+        return Assert.Single(sent);
+    }
+
+    private RaftLoop NewLoop(ConfState configuration, PeerOutbox? outbox = null)
     {
         var storage = new MemoryLogStorage();
         storage.ApplySnapshot(new Snapshot(new SnapshotMetadata(new LogIndex(5), new Term(1), configuration), default));
@@ -95,9 +139,10 @@ public sealed class RaftLoopTests : IApplier, IRaftObserver, IChangeRules, IDisp
         var retention = new LogRetention(storage, _log, loopOptions, _ => { });
         var status = new MemberStatus();
         var writer = new LogWriter(
-            _log, status, SaveSnapshot, outbox: null, () => { }, new ManualTime(), metrics.LogSyncSeconds);
+            _log, status, SaveSnapshot, outbox, () => { }, new ManualTime(), metrics.LogSyncSeconds);
         var links = new RaftLinks(
-            _inbox, status, pending, new PeerIntake(), null, this, this, this, () => _logBytesAtFlush.Add(_log.Offset));
+            _inbox, status, pending, new PeerIntake(), outbox, this, this, this,
+            () => _logBytesAtFlush.Add(_log.Offset));
         return new RaftLoop(node, storage, retention, loopOptions, reads, writer, links);
     }
 

@@ -9,6 +9,9 @@ internal sealed class FakePeerTransport : IPeerTransport
 {
     internal Dictionary<MemberId, long> Active { get; } = [];
 
+    /// <summary>Sees each message before it is lost.</summary>
+    internal Action<Message>? Sending { get; init; }
+
     public void Start(IPeerHost host)
     {
         // No messages are received.
@@ -16,7 +19,10 @@ internal sealed class FakePeerTransport : IPeerTransport
 
     public void Send(IReadOnlyList<Message> messages)
     {
-        // The messages are lost.
+        foreach (var message in messages)
+        {
+            Sending?.Invoke(message);
+        }
     }
 
     public void SendSnapshot(OutgoingSnapshot snapshot) => snapshot.Dispose();

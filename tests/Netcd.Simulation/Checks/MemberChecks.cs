@@ -21,6 +21,7 @@ internal sealed class MemberChecks(World world, Prng prng)
 
     public void Start()
     {
+        new RaftRules(world).Start();
         world.Cluster.Applying += _agreement.BeforeEntry;
         world.Cluster.Applying += _recovery.BeforeEntry;
         world.Landmarks.Reached += AuditSoon;

@@ -1,5 +1,6 @@
 using Netcd.Base;
 using Netcd.Server;
+using Netcd.Simulation.Checks;
 using Netcd.Simulation.Running;
 using Netcd.TestKit.Disk;
 
@@ -11,6 +12,7 @@ internal sealed class Machine(World world, int index, Prng prng)
     private Ending _plannedEnding;
     private bool _isStartPlanned;
     private long _starts;
+    private DurableLog? _log;
 
     public int Index => index;
 
@@ -20,6 +22,17 @@ internal sealed class Machine(World world, int index, Prng prng)
     public IReadOnlyList<string> PeerUrls { get; } = [$"http://10.0.0.{index + 1}:2380", $"http://10.0.0.{index + 1}:2381"];
 
     public SimDisk Disk { get; private set; } = new();
+
+    /// <summary>The log as far as it is synced now.</summary>
+    public DurableLog Log
+    {
+        get
+        {
+            _log = _log?.Disk == Disk ? _log : new DurableLog(Disk);
+            _log.CatchUp();
+            return _log;
+        }
+    }
 
     /// <summary>The process that is up; null if there is none.</summary>
     public MemberRun? Run { get; private set; }

@@ -1,6 +1,7 @@
 using Netcd.Base;
 using Netcd.Base.Records;
 using Netcd.Raft.ConfChanges;
+using Netcd.Raft.Messages;
 using Netcd.Server;
 using Netcd.Simulation.Running;
 using Netcd.TestKit;
@@ -23,6 +24,12 @@ internal sealed class SimCluster(World world, Prng prng)
 
     /// <summary>A member has opened its data, and is about to start.</summary>
     public event Action<MemberRun>? Opened;
+
+    /// <summary>A member hands a message to its transport, in the middle of a step.</summary>
+    public event Action<MemberRun, Message>? Sending;
+
+    /// <summary>A member has finished a step of any of its loops, or other work.</summary>
+    public event Action<MemberRun>? Stepped;
 
     /// <summary>A process is about to end between two of its steps. Its member may still be looked at.</summary>
     public event Action<MemberRun>? Interrupting;
@@ -68,12 +75,21 @@ internal sealed class SimCluster(World world, Prng prng)
     /// <summary>Whether a process is in the event in which it ends. What it does then has no effect.</summary>
     public bool IsDying(SimProcess? process) => process is not null && _runs.TryGetValue(process, out var run) && !run.IsUp;
 
-    /// <summary>Ends a process whose disk was switched off during the event.</summary>
+    /// <summary>Ends a process whose disk was switched off during the event, and lets the checks see any other.</summary>
     public void AfterEvent(SimEvent done)
     {
-        if (done.Process != world.Outside && _runs.TryGetValue(done.Process, out var run) && run.Disk.IsOff)
+        if (done.Process == world.Outside || !_runs.TryGetValue(done.Process, out var run))
+        {
+            return;
+        }
+
+        if (run.Disk.IsOff)
         {
             run.Machine.CrashAsPlanned(run);
+        }
+        else if (run.IsOpen)
+        {
+            Stepped?.Invoke(run);
         }
     }
 
@@ -102,6 +118,8 @@ internal sealed class SimCluster(World world, Prng prng)
     internal void OnCrashed(Machine machine) => Crashed?.Invoke(machine);
 
     internal void OnOpened(MemberRun run) => Opened?.Invoke(run);
+
+    internal void OnSending(MemberRun run, Message message) => Sending?.Invoke(run, message);
 
     internal void OnApplying(MemberRun run, Entry entry)
     {

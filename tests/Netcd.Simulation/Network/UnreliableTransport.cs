@@ -22,6 +22,11 @@ internal sealed class UnreliableTransport(SimNetwork network, MemberRun run) : I
 
     public void Send(IReadOnlyList<Message> messages)
     {
+        for (var i = 0; i < messages.Count && run.IsUp; i++)
+        {
+            network.World.Cluster.OnSending(run, messages[i]);
+        }
+
         run.Transport.Send(messages);
         _bounds?.CheckStreams(run);
     }

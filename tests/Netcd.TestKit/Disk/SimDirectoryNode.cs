@@ -22,6 +22,8 @@ internal sealed class SimDirectoryNode : SimNode
 
     internal SortedDictionary<string, SimNode> Names { get; }
 
+    internal IReadOnlyDictionary<string, SimNode> SyncedNames => _synced;
+
     /// <summary>
     /// Makes one atomic change of names, which is sure to survive a power cut only after <see cref="Sync"/>.
     /// </summary>

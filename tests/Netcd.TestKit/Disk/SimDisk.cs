@@ -102,6 +102,24 @@ public sealed class SimDisk : IDisk
     /// <summary>Returns the disk after the process was killed, with everything written and without locks.</summary>
     public SimDisk Kill() => AfterCut(CutChoice.Everything);
 
+    /// <summary>Lists the names that any power cut would leave, in order. It is not counted, and never fails.</summary>
+    public IReadOnlyList<string> ListSynced(string directory)
+    {
+        lock (Gate)
+        {
+            return [.. (FindSynced(directory) as SimDirectoryNode)?.SyncedNames.Keys ?? []];
+        }
+    }
+
+    /// <summary>Reads the synced content of a file. It is not counted, and never fails.</summary>
+    public int ReadSynced(string path, long offset, Span<byte> buffer)
+    {
+        lock (Gate)
+        {
+            return (FindSynced(path) as SimFileNode)?.Synced.Read(offset, buffer) ?? 0;
+        }
+    }
+
     /// <summary>
     /// Frees the locks of a process that was killed, and forgets the planned faults. Unlike <see cref="Kill"/>, it keeps
     /// unsynced data unsynced: the next process reads it, and a power cut can still lose it.
@@ -378,6 +396,9 @@ public sealed class SimDisk : IDisk
 
         return node;
     }
+
+    private SimNode? FindSynced(string path) => Names(path).Aggregate<string, SimNode?>(
+        _root, static (node, name) => (node as SimDirectoryNode)?.SyncedNames.GetValueOrDefault(name));
 
     private SimDirectoryNode Directory(string path) =>
         Find(path) as SimDirectoryNode ?? throw Missing("open", path);

@@ -29,6 +29,8 @@ internal sealed class SimFileNode : SimNode
 
     internal SparseBytes Content { get; }
 
+    internal SparseBytes Synced => _synced;
+
     internal void Write(long offset, ReadOnlySpan<byte> data)
     {
         if (data.IsEmpty)
