@@ -76,7 +76,7 @@ public sealed class SimulatorTests
         Plant[] plants =
         [
             Plant.AnswerBeforeSync, Plant.OldReadIndexAnswersNewRead, Plant.NegativeLeaseNotRestored, Plant.ProgressOvertakesEvents,
-            Plant.FilterSwallowsProposals, Plant.SnapshotBeforeCommit, Plant.OpenWatchChecksOneKey,
+            Plant.FilterSwallowsProposals, Plant.SnapshotBeforeCommit, Plant.OpenWatchChecksOneKey, Plant.WaitingCallEndsTheMember,
         ];
 
         var search = (await SimulatorOutput.RunAsync($"--find-plants={string.Join(',', plants)} --seeds=1..1000")).With(0);

@@ -3,6 +3,7 @@ using Netcd.Api.Calls;
 using Netcd.Api.Errors;
 using Netcd.Api.Inner;
 using Netcd.Api.Wire;
+using Netcd.Base.Protobuf;
 using Netcd.Base.TestBuilds;
 using Netcd.Grpc;
 using Netcd.Server;
@@ -21,9 +22,16 @@ internal sealed class AuthProposalMethod(ApiContext api, Rpc rpc, MessageShape s
     protected override CallStep Handle(
         in CallHead head, ReadOnlySpan<byte> message, ref ReplyWriter reply, CallTicket ticket)
     {
-        // The planted fault reads unknown fields as those of the longest request, in a call that has waited.
-        var isMisread = Plants.IsOn(Plant.WaitingCallEndsTheMember) && head.Metadata is CallerMetadata;
-        var request = AuthRequestView.Parse(isMisread ? InternalRequestKind.AuthUserAdd : Kind, message);
+        // The planted fault takes every field for bytes, even an unknown one, in a call that has waited.
+        if (Plants.IsOn(Plant.WaitingCallEndsTheMember) && head.Metadata is CallerMetadata)
+        {
+            for (var reader = new ProtoReader(message); reader.TryReadTag(out _, out var wireType);)
+            {
+                reader.ReadBytes(wireType);
+            }
+        }
+
+        var request = AuthRequestView.Parse(Kind, message);
 
         // Go etcd crashes if it has to store such a name.
         if (request.Name.Length > AuthStore.NameBytesMax)
