@@ -17,6 +17,9 @@ internal enum ClientAction
 
     Txn,
 
+    /// <summary>Sends a transaction that just fits into a member's quota, or just does not.</summary>
+    NearQuota,
+
     /// <summary>Reads a key, and changes it unless somebody else has.</summary>
     Swap,
 
@@ -42,6 +45,7 @@ internal enum ClientAction
     MoveLeader,
     ChangeMembers,
     ChangeUsers,
-    /// <summary>Logs in, or makes up a token.</summary>
+
+    /// <summary>Logs in, uses an old token, or makes up a token.</summary>
     Login,
 }

@@ -15,6 +15,7 @@ internal sealed class ClientPlan
         (ClientAction.Fill, 50, 3, 40),
         (ClientAction.Burst, 10, 2, 20),
         (ClientAction.Txn, 70, 30, 600),
+        (ClientAction.NearQuota, 60, 20, 150),
         (ClientAction.Swap, 50, 20, 300),
         (ClientAction.WriteThenRead, 60, 20, 400),
         (ClientAction.Get, 90, 200, 3000),
@@ -36,7 +37,7 @@ internal sealed class ClientPlan
         (ClientAction.MoveLeader, 20, 5, 60),
         (ClientAction.ChangeMembers, 12, 10, 150),
         (ClientAction.ChangeUsers, 6, 50, 500),
-        (ClientAction.Login, 30, 10, 50),
+        (ClientAction.Login, 60, 30, 300),
     ];
 
     private static readonly (Theme Theme, ClientAction[] Actions)[] Favored =
@@ -49,7 +50,7 @@ internal sealed class ClientPlan
         (Theme.Users, [ClientAction.ChangeUsers, ClientAction.Login]),
         (Theme.Load, [ClientAction.Burst]),
         (Theme.Upkeep, [ClientAction.Defragment]),
-        (Theme.Space, [ClientAction.Put, ClientAction.Backup, ClientAction.Compact, ClientAction.List]),
+        (Theme.Space, [ClientAction.Put, ClientAction.NearQuota, ClientAction.Backup, ClientAction.Compact, ClientAction.List]),
     ];
 
     private readonly (ClientAction Kind, int Weight)[] _weights;

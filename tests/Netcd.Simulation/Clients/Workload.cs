@@ -168,6 +168,7 @@ internal sealed class Workload
         ClientAction.Fill => _keys.FillAsync(client),
         ClientAction.Burst => _keys.BurstAsync(client),
         ClientAction.Txn => _keys.TxnAsync(client, writes: true),
+        ClientAction.NearQuota => _keys.NearQuotaAsync(client),
         ClientAction.Swap => _keys.SwapAsync(client),
         ClientAction.WriteThenRead => _keys.WriteThenReadAsync(client),
         ClientAction.Get => _keys.GetAsync(client),
@@ -189,6 +190,6 @@ internal sealed class Workload
         ClientAction.MoveLeader => _members.MoveLeaderAsync(client),
         ClientAction.ChangeMembers => _members.ChangeAsync(client),
         ClientAction.ChangeUsers => _users.ChangeAsync(client),
-        _ => Prng.Percent(30) ? _users.ForgeAsync(client) : _users.LoginAsync(client),
+        _ => Prng.Percent(20) ? _users.ForgeAsync(client) : Prng.Percent(50) ? _users.ReuseTokenAsync(client) : _users.LoginAsync(client),
     };
 }

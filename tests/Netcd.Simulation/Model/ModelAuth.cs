@@ -28,6 +28,10 @@ internal sealed record ModelAuth
 
     private ModelAuth Next => this with { Revision = Revision + 1 };
 
+    /// <summary>Whether the token of a login is still valid. It ends with its user, its password, and authentication itself.</summary>
+    public bool Accepts(string name, int loginIndex) =>
+        Users.TryGetValue(name, out var user) && user.PasswordSetAt < loginIndex && DisabledAt < loginIndex;
+
     /// <summary>Returns the state after a request, and the answer.</summary>
     /// <param name="request">The request.</param>
     /// <param name="index">Its entry.</param>

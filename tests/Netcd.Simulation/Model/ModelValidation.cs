@@ -25,6 +25,18 @@ internal static class ModelValidation
     public static bool NeedsSpace(IMessage? request) => request is PutRequest or LeaseGrantRequest
         || (request is TxnRequest txn && Both(txn).Any(static one => one.RequestPut is not null || NeedsSpace(one.RequestTxn)));
 
+    /// <summary>The bytes that a request counts against the quota. Source: server/storage/quota.go.</summary>
+    public static long CostOf(IMessage? request) => request switch
+    {
+        PutRequest put => 256 + put.Key.Length + put.Value.Length,
+        TxnRequest txn => Math.Max(txn.Success.Sum(CostOf), txn.Failure.Sum(CostOf)),
+        RequestOp operation => CostOf(operation.RequestPut) + CostOf(operation.RequestTxn),
+        LeaseGrantRequest => 64,
+        _ => 0,
+    };
+
+    public static bool Exceeds(IMessage request, long freeBytes) => NeedsSpace(request) && CostOf(request) >= freeBytes;
+
     public static IEnumerable<RequestOp> Both(TxnRequest txn) => txn.Success.Concat(txn.Failure);
 
     // Collects the puts and deletions of a branch. etcd overlooks deletions up to the end of the key space.

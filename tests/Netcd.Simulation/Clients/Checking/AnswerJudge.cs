@@ -218,7 +218,7 @@ internal sealed class AnswerJudge(World world, EtcdModel model)
             return null;
         }
 
-        if (caller.Token is not null && !(moment.Auth.Users.TryGetValue(caller.Name, out var user) && user.PasswordSetAt < caller.LoginIndex))
+        if (caller.Token is not null && !moment.Auth.Accepts(caller.Name, caller.LoginIndex))
         {
             return ModelErrors.InvalidToken;
         }

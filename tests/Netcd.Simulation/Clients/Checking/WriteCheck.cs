@@ -76,6 +76,11 @@ internal sealed class WriteCheck(EtcdModel model, AnswerJudge judge, Prng prng)
             judge.Fail("permissions", call, $"is in the log for \"{user}\" at auth revision {logged.Header.AuthRevision}");
         }
 
+        if (call.FreeBytes is { } free && ModelValidation.Exceeds(call.Request, free))
+        {
+            judge.Fail("quota", call, $"is in the log, but costs {ModelValidation.CostOf(call.Request)} bytes, and its member had {free}");
+        }
+
         write.Index = model.Index + 1;
         return write;
     }
@@ -85,6 +90,11 @@ internal sealed class WriteCheck(EtcdModel model, AnswerJudge judge, Prng prng)
     {
         var call = write.Call;
         var status = call.Status ?? ClientCall.Lost;
+        if (status == ModelErrors.NoSpace && !WasRaised(call, AlarmType.Nospace) && !judge.IsExcused(call))
+        {
+            judge.Fail("quota", call, "was refused for lack of space, but no alarm was raised");
+        }
+
         if (status == ClientCall.Lost || status == ClientCall.GaveUp || ModelErrors.LeavesOpen(status)
             || status.Message.StartsWith("netcd:", StringComparison.Ordinal))
         {
@@ -146,9 +156,9 @@ internal sealed class WriteCheck(EtcdModel model, AnswerJudge judge, Prng prng)
         judge.Require(ModelValidation.Check(call.Request) is null, call, "is invalid, but in the log");
 
         // A request that exceeds the quota is carried out, and refused afterwards.
-        if (answer.Status.IsOK && IsForSpace(call))
+        if (answer.Status.IsOK && call.Link.FreeBytesBefore.TryGetValue(write.Index, out var free) && ModelValidation.Exceeds(call.Request, free))
         {
-            judge.Count(call);
+            judge.Expect("quota", call, new ModelAnswer(ModelErrors.NoSpace));
             return;
         }
 
@@ -166,7 +176,8 @@ internal sealed class WriteCheck(EtcdModel model, AnswerJudge judge, Prng prng)
         }
     }
 
-    private bool IsForSpace(ClientCall call) => call.Status == ModelErrors.NoSpace && judge.IsQuotaSmall && ModelValidation.NeedsSpace(call.Request);
+    private bool IsForSpace(ClientCall call) => call.Status == ModelErrors.NoSpace && judge.IsQuotaSmall
+        && ModelValidation.Exceeds(call.Request, call.FreeBytes ?? 0);
 
     private bool WasRaised(ClientCall call, AlarmType alarm) => model.AnySince(call.LocalIndex, moment => moment.Has(alarm));
 }

@@ -16,6 +16,7 @@ internal sealed class KeyOperations(ClientSide side, KeyRequests requests)
     private static readonly ApiMethod RangeStream = ApiMethod.Named("RangeStream");
 
     private int _burstPutsLeft = 350;
+    private long _nearQuotaBytesLeft = 1_000_000;
 
     private Prng Prng => side.Prng;
 
@@ -72,6 +73,37 @@ internal sealed class KeyOperations(ClientSide side, KeyRequests requests)
         var length = Prng.Wild(60, 2000);
         return Task.WhenAll(Enumerable.Range(0, count).Select(_ =>
             side.WriteAsync(client.NewCall(new PutRequest { Key = requests.Key(), Value = requests.Value(length) }, link: link))));
+    }
+
+    /// <summary>The large put is mostly in a branch that does not run. It counts all the same, and leaves the room for the next try.</summary>
+    public Task NearQuotaAsync(SimClient client)
+    {
+        var link = client.NextLink();
+        if (!link.Run.IsServing || link.FreeBytes > _nearQuotaBytesLeft)
+        {
+            return Task.CompletedTask;
+        }
+
+        var large = new PutRequest { Key = requests.Key() };
+        var operation = new RequestOp { RequestPut = large };
+        for (var depth = Prng.Next(1, 3); depth > 0; depth--)
+        {
+            var txn = new TxnRequest();
+            var (branch, other) = Prng.Percent(20) ? (txn.Success, txn.Failure) : (txn.Failure, txn.Success);
+            branch.Add(operation);
+            if (requests.Key() is var key && key != large.Key)
+            {
+                (Prng.Percent(50) ? branch : other).Add(new RequestOp { RequestPut = new PutRequest { Key = key } });
+            }
+
+            operation = new RequestOp { RequestTxn = txn };
+        }
+
+        var spare = Prng.Percent(50) ? Prng.Next(0, 1) : Prng.Next(-200, 1000);
+        large.Value = ByteString.CopyFromUtf8(new string('q', (int)Math.Max(0, link.FreeBytes - spare - ModelValidation.CostOf(operation.RequestTxn))));
+        _nearQuotaBytesLeft -= large.Value.Length;
+        side.World.Tally.Add("transactions near the quota");
+        return side.WriteAsync(client.NewCall(operation.RequestTxn, link: link));
     }
 
     public async Task SwapAsync(SimClient client)

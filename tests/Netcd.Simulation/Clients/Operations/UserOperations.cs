@@ -17,9 +17,12 @@ internal sealed class UserOperations(ClientSide side, KeyRequests requests)
     private static readonly string[] Roles = ["r1", "r2", "r3"];
     private static readonly string[] Passwords = ["one", "two"];
 
+    private readonly List<SimCaller> _logins = [];
+
     // Each costs a millisecond.
-    private int _hashesLeft = side.Plan.Has(ClientAction.Login) ? 10 : 0;
+    private int _hashesLeft = side.Plan.Has(ClientAction.Login) ? 40 : 0;
     private int _forgeriesLeft = 4;
+    private int _reusesLeft = 20;
 
     private Prng Prng => side.Prng;
 
@@ -69,6 +72,27 @@ internal sealed class UserOperations(ClientSide side, KeyRequests requests)
         }));
     }
 
+    /// <summary>Uses the token of an earlier login at every member, often during and after a change that ends it or its rights.</summary>
+    public async Task ReuseTokenAsync(SimClient client)
+    {
+        if (_logins.Count == 0 || _reusesLeft-- <= 0)
+        {
+            return;
+        }
+
+        var caller = _logins[^Prng.Wild(1, _logins.Count)];
+        await Task.WhenAll(UseAsync(), OutdateAsync(client, caller.Name));
+        await UseAsync();
+
+        Task UseAsync() => Task.WhenAll(side.Serving.Select(link =>
+        {
+            side.World.Tally.Add(Auth.Accepts(caller.Name, caller.LoginIndex) ? "calls with an old token" : "calls with a revoked token");
+            return Prng.Percent(50)
+                ? side.WriteAsync(client.NewCall(requests.Put(requests.Key()), link: link, caller: caller))
+                : side.ReadAsync(client.NewCall(requests.Range(ModelRange.One(requests.Key())), link: link, caller: caller));
+        }));
+    }
+
     public async Task LoginAsync(SimClient client)
     {
         if (!Auth.IsEnabled && Prng.Percent(80) || _hashesLeft-- <= 0)
@@ -88,6 +112,7 @@ internal sealed class UserOperations(ClientSide side, KeyRequests requests)
             var token = call.Response<AuthenticateResponse>().Token;
             var index = int.Parse(token.AsSpan(token.IndexOf('.', StringComparison.Ordinal) + 1), CultureInfo.InvariantCulture) + 1;
             client.Caller = new SimCaller(name) { Token = Encoding.ASCII.GetBytes(token), LoginIndex = index };
+            _logins.Add(client.Caller);
         }
 
         bool MayEndWith(Grpc.Status status) => side.Model.AnySince(call.FirstIndex, moment => status == (
@@ -95,6 +120,23 @@ internal sealed class UserOperations(ClientSide side, KeyRequests requests)
             : !moment.Auth.Users.TryGetValue(name, out var user) ? ModelErrors.AuthFailed
             : user.Password is null ? ModelErrors.NoPasswordUser
             : user.Password == password ? Grpc.Status.OK : ModelErrors.AuthFailed));
+    }
+
+    private async Task OutdateAsync(SimClient client, string user)
+    {
+        var role = Roles[Array.IndexOf(Users, user)];
+        IMessage[] steps = Prng.Next(8) switch
+        {
+            0 when _hashesLeft-- > 0 => [new AuthUserChangePasswordRequest { Name = user, Password = Prng.Pick(Passwords) }],
+            1 => [new AuthUserDeleteRequest { Name = user }, NewUser(user), new AuthUserGrantRoleRequest { User = user, Role = role }],
+            2 => [new AuthDisableRequest(), new AuthEnableRequest()],
+            3 => [new AuthUserRevokeRoleRequest { Name = user, Role = role }],
+            _ => [],
+        };
+        foreach (var step in steps)
+        {
+            await side.WriteAsync(side.NewCall(side.Root, client.NextLink(), step));
+        }
     }
 
     private AuthUserAddRequest NewUser(string name) => name != ModelAuth.Root && _hashesLeft-- > 0

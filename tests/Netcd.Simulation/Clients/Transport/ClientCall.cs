@@ -51,6 +51,9 @@ internal sealed class ClientCall(int number, SimCaller caller, MemberLink link, 
     /// <summary>The last entry that the called member had applied when the call arrived.</summary>
     public int LocalIndex { get; set; }
 
+    /// <summary>The member's room below its quota when the call arrived; null if it may have waited for its token first.</summary>
+    public long? FreeBytes { get; set; }
+
     /// <summary>For a request on a stream, the <see cref="LocalIndex"/> of that stream. Learners refuse only new streams.</summary>
     public int? StreamIndex { get; set; }
 

@@ -33,6 +33,12 @@ internal sealed class MemberLink
 
     public int AppliedIndex => (int)Run.Member.AppliedIndex.Value;
 
+    /// <summary>The room below the quota. Changes that are not in the file yet count as used.</summary>
+    public long FreeBytes => Run.Member.Quota.LimitBytes - Run.Member.Store.Backend.SizeBytes - Run.Member.Store.Backend.DirtyBytes;
+
+    /// <summary>The <see cref="FreeBytes"/> just before each entry that this process has applied.</summary>
+    public Dictionary<int, long> FreeBytesBefore { get; } = [];
+
     private int SkippedThrough { get; set; }
 
     /// <summary>Whether the effects of an entry after this one came from a file or a snapshot, instead of being applied.</summary>
@@ -41,6 +47,7 @@ internal sealed class MemberLink
 
     public void OnApplying(int index)
     {
+        FreeBytesBefore[index] = FreeBytes;
         SkippedThrough = index > _lastApplied + 1 ? index - 1 : SkippedThrough;
         _lastApplied = Math.Max(_lastApplied, index);
     }

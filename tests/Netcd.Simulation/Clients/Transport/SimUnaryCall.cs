@@ -95,6 +95,7 @@ internal sealed class SimUnaryCall(ClientNetwork network, ClientCall call) : ICa
         }
 
         call.LocalIndex = call.Link.AppliedIndex;
+        call.FreeBytes = call.Caller.LoginIndex <= call.LocalIndex ? call.Link.FreeBytes : null;
         call.Link.Exchanges.Add(this);
         if (Run.Member.Leader.IsNone)
         {
