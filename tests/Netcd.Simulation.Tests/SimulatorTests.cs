@@ -41,7 +41,7 @@ public sealed class SimulatorTests
         var state = $"--state={folder.Path}/state";
         (await SimulatorOutput.RunAsync($"--seeds=1..2 --members=1 {state}")).With(0);
 
-        var planted = (await SimulatorOutput.RunAsync($"--seeds=1..2 --keep-going --plant={Plant.IndexCommittedBeforeEntry} {state}")).With(1);
+        var planted = (await SimulatorOutput.RunAsync($"--seeds=1..2 --members=1 --keep-going --plant={Plant.AnswerBeforeSync} {state}")).With(1);
 
         Assert.Contains("ran with other code or options", planted.Errors, StringComparison.Ordinal);
         Assert.Equal(2, planted.Count("seeds"));
