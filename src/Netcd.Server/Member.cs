@@ -357,7 +357,8 @@ public sealed class Member : IMember, IDisposable
             options.Time, options.ApplyWarning, Metrics, Store, ClusterId, Id, options.Log);
         var installer = new SnapshotInstaller(
             _core.Parts, options, _core.Layout, _housekeeper.SnapshotFiles, _core.Lifetime.Fail);
-        var unreadable = new UnreadableEntries(_housekeeper.Snapshots, _core.Status, _boot.Storage.LastIndex);
+        var unreadable = new UnreadableEntries(
+            _housekeeper.Snapshots, _core.Status, _boot.Snapshot, _boot.Storage.LastIndex);
         var effects = new EffectHandler(
             _core, _intake, _upkeep, _housekeeper, _storeWorker, Watchers, primacy, _roster, _leaving, unreadable,
             watch);

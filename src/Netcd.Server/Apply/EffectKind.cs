@@ -15,6 +15,9 @@ internal enum EffectKind
 
     VersionLowered,
 
+    /// <summary>It has set the cluster version before this member started.</summary>
+    VersionReplayed,
+
     /// <summary>It writes a key of the version 2 API, which this member does not store.</summary>
     V2KeyDropped,
 

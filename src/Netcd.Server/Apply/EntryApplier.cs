@@ -169,6 +169,10 @@ internal sealed class EntryApplier
                 ? EffectKind.VersionLowered
                 : EffectKind.VersionRaised;
         }
+        else
+        {
+            (_effects.Kind, _effects.Version) = (EffectKind.VersionReplayed, version);
+        }
     }
 
     private void SetAttributes(in Entry entry, MemberId id, string name, IReadOnlyList<string> clientUrls)

@@ -28,6 +28,9 @@ internal sealed class EntryEffects
     /// <summary>With <see cref="EffectKind.V2KeyDropped"/>: the key.</summary>
     internal string V2Path { get; set; } = "";
 
+    /// <summary>With <see cref="EffectKind.VersionReplayed"/>: the version.</summary>
+    internal string Version { get; set; } = "";
+
     /// <summary>With <see cref="EffectKind.Compaction"/>: set if the answer must wait until it has finished.</summary>
     internal (Task Finished, long Revision)? Physical { get; set; }
 

@@ -216,6 +216,9 @@ internal sealed class EffectHandler(
                 unreadable.Applied(entry.Index, isRare: true);
                 upkeep.VersionsMayChange();
                 break;
+            case EffectKind.VersionReplayed:
+                unreadable.VersionReplayed(entry.Index, effects.Version);
+                break;
             case EffectKind.V2KeyDropped:
                 V2KeyDropped(effects.V2Path);
                 break;

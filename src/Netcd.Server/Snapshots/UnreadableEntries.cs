@@ -1,4 +1,6 @@
 using Netcd.Base;
+using Netcd.Base.Records;
+using Netcd.Server.Membership;
 using Netcd.Server.Shared;
 
 namespace Netcd.Server.Snapshots;
@@ -10,10 +12,13 @@ namespace Netcd.Server.Snapshots;
 /// </summary>
 /// <param name="snapshots">Covers them in the data directory.</param>
 /// <param name="status">Tells the raft loop which entries followers must not get.</param>
+/// <param name="start">The snapshot from which this member started.</param>
 /// <param name="lastAtStart">The end of the log when this member started.</param>
-internal sealed class UnreadableEntries(SnapshotKeeper snapshots, MemberStatus status, LogIndex lastAtStart)
+internal sealed class UnreadableEntries(
+    SnapshotKeeper snapshots, MemberStatus status, Snapshot start, LogIndex lastAtStart)
 {
     private LogIndex _last;
+    private string? _replayedVersion;
 
     /// <param name="index">Such an entry, or a later one.</param>
     /// <param name="isRare">False if clients can cause any number of such entries.</param>
@@ -32,6 +37,21 @@ internal sealed class UnreadableEntries(SnapshotKeeper snapshots, MemberStatus s
         else
         {
             snapshots.Want();
+        }
+    }
+
+    /// <summary>
+    /// Finds a downgrade that reached the database, but whose snapshot a crash has prevented. The database has only
+    /// the last cluster version, so this follows the versions from the snapshot through the log.
+    /// </summary>
+    internal void VersionReplayed(LogIndex index, string version)
+    {
+        var previous = _replayedVersion
+            ?? (start.IsEmpty ? "" : V2Tree.Read(start.Data, $"snapshot {start.Metadata.Index}").Version);
+        _replayedVersion = version;
+        if (previous.Length > 0 && ServerVersion.IsLower(version, previous))
+        {
+            Applied(index, isRare: true);
         }
     }
 

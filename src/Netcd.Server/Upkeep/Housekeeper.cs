@@ -19,12 +19,14 @@ internal sealed class Housekeeper
 {
     private readonly MemberCore _core;
     private readonly WriteAheadLog _log;
+    private readonly LogIndex _storedAtStart;
 
     internal Housekeeper(MemberCore core, BootResult boot)
     {
         var (options, metrics) = (core.Options, core.Options.Metrics);
         _core = core;
         _log = boot.Log;
+        _storedAtStart = boot.Parts.Backend.ConsistentIndex;
         Loop = new ChoreLoop("housekeeping", options.Runtime, core.Lifetime.Fail, waitsForDisk: true);
         SnapshotFiles = new SnapshotDirectory(
             options.Disk,
@@ -76,10 +78,11 @@ internal sealed class Housekeeper
         var backend = _core.Parts.Backend;
         string target;
 
-        // The applier lowers the cluster's version and forces the snapshot within one section.
+        // The applier lowers the cluster's version and forces the snapshot within one section. After a start, the
+        // version is ahead of the applier, which may have yet to force that snapshot.
         using (backend.EnterWrite())
         {
-            if (Snapshots.IsSavePending
+            if (_core.Waiters.Applied < _storedAtStart || Snapshots.IsSavePending
                 || !StoredVersion.Settle(_core.Parts.Store, _core.ClusterVersion, _core.Options.Log))
             {
                 return;

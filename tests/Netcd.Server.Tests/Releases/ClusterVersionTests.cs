@@ -40,6 +40,38 @@ public sealed class ClusterVersionTests
         }
     }
 
+    [Theory]
+    [InlineData("3.6.0", "3.5.0", false)]
+    [InlineData("3.7.0", "3.6.0", false)]
+    [InlineData("3.7.0", "3.6.0", true)]
+    public void A_downgrade_gets_its_snapshot_wherever_the_member_is_killed(string from, string to, bool hasSnapshot)
+    {
+        for (var (changes, isKilled) = (0, true); isKilled; changes++)
+        {
+            using var cluster = TestCluster.Found(1, options => options with { MaxClusterVersion = from });
+            UntilAt(cluster, from);
+            if (hasSnapshot)
+            {
+                // Then only the snapshot has the higher version.
+                StoredLog.PublishAsEtcd35(cluster, 0);
+            }
+
+            var disk = cluster.DiskOf(0);
+            cluster.Until(cluster[0].Ask(InternalRequestKind.DowngradeInfoSet, Messages.Of((1, 1), (2, to))));
+            cluster.StepUntil(() => cluster[0].Member.ClusterVersion == to);
+            var lowering = cluster[0].Member.Store.Backend.ConsistentIndex;
+            disk.CutPowerAtChange(disk.Changes + changes);
+            cluster.StepUntil(() => disk.IsOff || cluster[0].Member.StorageVersion == to);
+            isKilled = disk.IsOff;
+
+            cluster.Restart(0, disk.Kill());
+            cluster.StepUntil(() => cluster[0].Member.StorageVersion == to);
+
+            var entries = StoredLog.AfterSnapshot(cluster.DiskOf(0).CrashKeepNothing());
+            Assert.DoesNotContain(entries, entry => entry.Index <= lowering);
+        }
+    }
+
     [Fact]
     public void A_follower_takes_its_members_from_the_database_of_a_snapshot_without_any()
     {

@@ -43,6 +43,7 @@ internal enum ClientAction
     Alarm,
     Backup,
     MoveLeader,
+    Downgrade,
     ChangeMembers,
     ChangeUsers,
 

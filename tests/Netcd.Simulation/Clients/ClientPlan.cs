@@ -35,6 +35,7 @@ internal sealed class ClientPlan
         (ClientAction.Alarm, 25, 5, 50),
         (ClientAction.Backup, 15, 5, 30),
         (ClientAction.MoveLeader, 20, 5, 60),
+        (ClientAction.Downgrade, 15, 20, 200),
         (ClientAction.ChangeMembers, 12, 10, 150),
         (ClientAction.ChangeUsers, 6, 50, 500),
         (ClientAction.Login, 60, 30, 300),
@@ -50,6 +51,7 @@ internal sealed class ClientPlan
         (Theme.Users, [ClientAction.ChangeUsers, ClientAction.Login]),
         (Theme.Load, [ClientAction.Burst]),
         (Theme.Upkeep, [ClientAction.Defragment]),
+        (Theme.Downgrade, [ClientAction.Downgrade]),
         (Theme.Space, [ClientAction.Put, ClientAction.NearQuota, ClientAction.Backup, ClientAction.Compact, ClientAction.List]),
     ];
 
@@ -66,6 +68,13 @@ internal sealed class ClientPlan
                 choice.Kind,
                 Weight: favored.Contains(choice.Kind) ? prng.Wild(choice.Most / 2, choice.Most * 3) : prng.Wild(choice.Least, choice.Most)))
             .ToList();
+
+        // As in etcd, no member can join during a downgrade. If the quorum needs it, nobody can cancel the downgrade either.
+        if (drawn.Exists(static choice => choice.Kind == ClientAction.ChangeMembers))
+        {
+            drawn.RemoveAll(static choice => choice.Kind == ClientAction.Downgrade);
+        }
+
         HasUsers = drawn.Exists(static choice => choice.Kind == ClientAction.ChangeUsers);
         _weights = [.. drawn.Where(choice => HasUsers || choice.Kind != ClientAction.Login)];
         _total = _weights.Sum(static choice => choice.Weight);

@@ -31,6 +31,7 @@ internal sealed class ClientSide
         NewClusters = new NewClusterCheck(world, Model, prng.Fork());
         Root = Plan.HasUsers ? new SimCaller(ModelAuth.Root) : SimCaller.Nobody;
         world.Cluster.Applying += (run, entry) => Log.OnApplying(Network.LinkOf(run), entry);
+        new DowngradeCheck(world, Model).Start();
     }
 
     public World World { get; }

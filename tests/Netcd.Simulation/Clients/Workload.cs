@@ -21,6 +21,7 @@ internal sealed class Workload
     private readonly MemberOperations _members;
     private readonly UpkeepOperations _upkeep;
     private readonly BackupOperations _backups;
+    private readonly DowngradeOperations _downgrades;
     private readonly List<WatchingClient> _watching = [];
     private readonly LastRound _last;
     private int _rushesLeft = 25;
@@ -37,6 +38,7 @@ internal sealed class Workload
         _members = new MemberOperations(_side);
         _upkeep = new UpkeepOperations(_side, _requests);
         _backups = new BackupOperations(_side);
+        _downgrades = new DowngradeOperations(_side);
         _last = new LastRound(_side, _requests, _upkeep, _watching);
     }
 
@@ -188,6 +190,7 @@ internal sealed class Workload
         ClientAction.Alarm => _upkeep.AlarmAsync(client),
         ClientAction.Backup => _backups.SaveAsync(client),
         ClientAction.MoveLeader => _members.MoveLeaderAsync(client),
+        ClientAction.Downgrade => _downgrades.RunAsync(client),
         ClientAction.ChangeMembers => _members.ChangeAsync(client),
         ClientAction.ChangeUsers => _users.ChangeAsync(client),
         _ => Prng.Percent(20) ? _users.ForgeAsync(client) : Prng.Percent(50) ? _users.ReuseTokenAsync(client) : _users.LoginAsync(client),

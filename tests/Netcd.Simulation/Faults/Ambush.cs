@@ -17,6 +17,7 @@ internal sealed class Ambush(string[] places, Prng prng)
         (["beforeSendWatchResponse"], 3, null),
         (["raftBeforeLeaderSend", "raftBeforeFollowerSend", "raftAfterSave"], 8, null),
         ([Landmarks.NewTerm], 10, null),
+        ([Landmarks.VersionLowered], 50, Theme.Downgrade),
     ];
 
     private readonly int _percent = prng.Pick([10, 40, 100]);
@@ -32,8 +33,8 @@ internal sealed class Ambush(string[] places, Prng prng)
     /// <summary>After a strike it rests, so that the cluster gets work done, and moves to another of its places.</summary>
     public bool Strikes(string place, TimeSpan now)
     {
-        // Snapshots are rare, so none is let pass.
-        if (place != _place || now < _restsUntil || !(places[0] == Landmarks.SnapshotArrives || prng.Percent(_percent)))
+        // Snapshots and downgrades are rare, so none is let pass.
+        if (place != _place || now < _restsUntil || !(places[0] is Landmarks.SnapshotArrives or Landmarks.VersionLowered || prng.Percent(_percent)))
         {
             return false;
         }

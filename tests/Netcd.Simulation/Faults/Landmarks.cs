@@ -15,6 +15,9 @@ internal sealed class Landmarks(World world)
     /// <summary>A member has been sent a snapshot, and Raft has not seen it yet.</summary>
     public const string SnapshotArrives = "snapshotArrives";
 
+    /// <summary>A member applies an entry that lowers the cluster version, and is about to save a snapshot.</summary>
+    public const string VersionLowered = "versionLowered";
+
     /// <summary>A fault begins.</summary>
     public const string Fault = "fault";
 

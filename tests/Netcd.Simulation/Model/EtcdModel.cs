@@ -97,6 +97,8 @@ internal sealed class EtcdModel
                 return Alarm(alarm);
             case ClusterVersionSetRequest version:
                 return (Now with { Members = Now.Members with { Version = version.Ver } }, Nothing);
+            case DowngradeInfoSetRequest downgrade:
+                return (Now with { DowngradeTarget = downgrade.Enabled ? downgrade.Ver : "" }, Nothing);
             case ClusterMemberAttrSetRequest published:
                 return (Now with { Members = Now.Members.Published(published.MemberID, published.MemberAttributes.Name) }, Nothing);
             case Request old:

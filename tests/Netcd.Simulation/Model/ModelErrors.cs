@@ -52,6 +52,9 @@ internal static class ModelErrors
     public static readonly Status NoPasswordUser =
         new(StatusCode.Unknown, "auth: authentication failed, password was given for no password user");
 
+    public static readonly Status InvalidDowngradeTarget = Of(StatusCode.InvalidArgument, "invalid downgrade target version");
+    public static readonly Status DowngradeInProgress = Of(StatusCode.FailedPrecondition, "cluster has a downgrade job in progress");
+
     public static readonly Status ApplierBehind = Of(StatusCode.Unavailable, "request timed out, waiting for the applied index took too long");
     public static readonly Status SessionExpired = new(StatusCode.Unknown, "mutex: session is expired");
     public static readonly Status ElectionNotLeader = new(StatusCode.Unknown, "election: not leader");

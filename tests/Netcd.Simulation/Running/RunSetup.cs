@@ -26,6 +26,7 @@ internal sealed class RunSetup
         (Theme.Load, 10, []),
         (Theme.Upkeep, 20, [FaultKind.Kill]),
         (Theme.Space, 6, []),
+        (Theme.Downgrade, 12, [FaultKind.Kill, FaultKind.PowerCut]),
     ];
 
     public RunSetup(Prng prng, int? members)
@@ -37,8 +38,9 @@ internal sealed class RunSetup
             : prng.Percent(3) ? prng.Next(6, 7) : prng.Pick(Sizes);
         Members = members ?? drawn;
         
-        // Members accept most changes only after five seconds, and leases last for two or more.
-        Duration = prng.WildTime(Has(Theme.Members) || Has(Theme.Leases) ? 9_000 : Has(Theme.CatchUp) ? 6_000 : 3_000, 20_000);
+        // Members accept most changes only after five seconds, leases last for two or more, and a leader is slow to lower the version.
+        Duration = prng.WildTime(
+            Has(Theme.Members) || Has(Theme.Leases) || Has(Theme.Downgrade) ? 9_000 : Has(Theme.CatchUp) ? 6_000 : 3_000, 20_000);
         var percent = prng.Percent(Has(Theme.Load) ? 75 : 10) ? 0 : prng.Wild(themes.Count > 0 ? 4 : 15, 70);
         var favored = themes.SelectMany(static choice => choice.Faults).Where(_ => percent > 0 && prng.Percent(80)).ToList();
         Faults = [.. Enum.GetValues<FaultKind>().Where(kind => prng.Percent(percent) || favored.Contains(kind))];
@@ -93,7 +95,7 @@ internal sealed class RunSetup
             WalFilesMax = prng.Next(1, 5),
             QuotaBytes = Has(Theme.Space) || prng.Percent(5) ? prng.Wild(64L * 1024, Has(Theme.Space) ? 512 * 1024 : 1 << 20) : FlagDefaults.QuotaBytes,
             LearnersMax = prng.Next(1, 3),
-            MaxClusterVersion = prng.Next(100) switch { < 50 => "3.5.0", < 70 => "3.6.0", _ => "3.7.0" },
+            MaxClusterVersion = prng.Next(100) switch { < 50 when !Has(Theme.Downgrade) => "3.5.0", < 70 => "3.6.0", _ => "3.7.0" },
             LeaseCheckpoints = checkpoints,
             LeaseCheckpointsPersist = checkpoints,
             FastLeaseRenewal = prng.Percent(75),

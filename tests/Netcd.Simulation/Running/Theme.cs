@@ -30,4 +30,7 @@ internal enum Theme
 
     /// <summary>Slow backups and lists keep pages while the database is close to its quota.</summary>
     Space,
+
+    /// <summary>The cluster version is lowered, and members crash while they save the snapshot for that.</summary>
+    Downgrade,
 }

@@ -130,6 +130,7 @@ internal sealed class LogCheck(World world, EtcdModel model, AnswerJudge judge, 
     {
         Request old => old.Val.EndsWith(' '),
         ClusterVersionSetRequest or ClusterMemberAttrSetRequest or LeaseRevokeRequest or InternalAuthenticateRequest => true,
+        DowngradeInfoSetRequest => true,
         LeaseCheckpointRequest => world.Setup.Options.LeaseCheckpoints,
         CompactionRequest => world.Setup.Options.AutoCompaction != new AutoCompactionOptions(),
         AlarmRequest { Action: AlarmRequest.Types.AlarmAction.Activate, Alarm: AlarmType.Nospace } => judge.IsQuotaSmall,
