@@ -181,6 +181,9 @@ public sealed class Member : IMember, IDisposable
     /// <inheritdoc cref="Core"/>
     internal Applier Applier => _applier;
 
+    /// <inheritdoc cref="Core"/>
+    internal RequestIntake Intake => _intake;
+
     internal RaftLoop RaftLoop => _raft;
 
     /// <summary>For the checks of tests, between two steps of the raft loop.</summary>

@@ -18,6 +18,7 @@ internal sealed class LogReplay(WalSnapshot start)
     private bool _foundSnapshot;
     private (Term Term, LogIndex Index) _lastEntry;
     private LogIndex _ambiguousIndex;
+    private LogIndex _lastIndexAtSnapshot;
 
     // Term of the last entry recorded at the index of the start; null if there is none.
     private Term? _termAtStart;
@@ -48,7 +49,10 @@ internal sealed class LogReplay(WalSnapshot start)
         _snapshots.FindAll(snapshot => snapshot.Index <= _state.Commit);
 
     internal WalContent Content(bool repaired) =>
-        new(_metadata, _state, _entries, _foundSnapshot, repaired, _ambiguousIndex);
+        new(_metadata, _state, _entries, _foundSnapshot, repaired, _ambiguousIndex)
+        {
+            LastIndexAtSnapshot = _lastIndexAtSnapshot,
+        };
 
     internal void Read(Segment segment, bool isLast)
     {
@@ -161,5 +165,6 @@ internal sealed class LogReplay(WalSnapshot start)
         }
 
         _foundSnapshot = true;
+        _lastIndexAtSnapshot = start.Index + (ulong)_entries.Count;
     }
 }

@@ -22,4 +22,8 @@ public sealed record WalContent(
     IReadOnlyList<Entry> Entries,
     bool FoundSnapshot,
     bool Repaired,
-    LogIndex AmbiguousIndex);
+    LogIndex AmbiguousIndex)
+{
+    /// <summary>The end of the log at the time when the snapshot was recorded.</summary>
+    public LogIndex LastIndexAtSnapshot { get; init; }
+}

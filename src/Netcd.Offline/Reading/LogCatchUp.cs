@@ -69,11 +69,7 @@ internal sealed class LogCatchUp(MemberParts parts, MemberId self)
         return entries.Count - next;
     }
 
-    private bool IsOnlyVoter()
-    {
-        var voters = parts.Cluster.Members.Where(member => !member.IsLearner).Select(member => member.Id);
-        return voters.SequenceEqual([self]);
-    }
+    private bool IsOnlyVoter() => parts.Cluster.Configuration.Voters.SequenceEqual([self]);
 
     private void Apply(in Entry entry)
     {
@@ -87,7 +83,7 @@ internal sealed class LogCatchUp(MemberParts parts, MemberId self)
         var change = MembershipChange.Read(entry);
         if (!parts.Cluster.Includes(entry.Index) && parts.Cluster.Validate(change) == Refusal.None)
         {
-            parts.Cluster.Apply(change);
+            parts.Cluster.Apply(change, parts.Checks.Followed);
         }
 
         _entries.Complete(entry);

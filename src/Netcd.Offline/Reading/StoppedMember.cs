@@ -85,7 +85,7 @@ internal static class StoppedMember
         var consistent = backend.ConsistentIndex;
         var content = WriteAheadLog.Read(
             options.Disk, layout.Wal, start.Record, entry => LogCatchUp.NeedsData(entry, consistent));
-        var history = MembershipHistory.Follow(start, content.Entries, database);
+        var history = MembershipHistory.Follow(start, content, database);
         DataVersions.Check(history.View.Version, database.StorageVersion);
         var parts = StateRecovery.Open(options, backend, history.View, history.Index);
         var self = WalMetadata.Decode(content.Metadata.Span, layout.Wal).MemberId;

@@ -65,6 +65,13 @@ internal sealed class PeerClient(PeerHttp http) : IPeerClient
         };
     }
 
+    public async Task<bool?> AcceptsCountedLearnersAsync(string peerUrl, CancellationToken cancellation)
+    {
+        var answer = await AskAsync(
+            HttpMethod.Get, peerUrl, "/members/counted-learners", null, PeerLimits.ErrorBytesMax, cancellation);
+        return answer is { Status: 200 or 404 } ? answer.Status == 200 : null;
+    }
+
     public async Task<bool?> IsDowngradeEnabledAsync(string peerUrl, CancellationToken cancellation)
     {
         var answer = await AskAsync(

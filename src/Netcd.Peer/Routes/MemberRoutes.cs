@@ -26,6 +26,7 @@ internal sealed class MemberRoutes(PeerContext context)
         "/downgrade/enabled" => DowngradeAsync(http, service),
         "/leases" => _leases.RenewAsync(http, service),
         "/leases/internal" => _leases.TimesAsync(http, service),
+        "/members/counted-learners" => Answers.WriteAsync(http, 200, "text/plain", "true"u8.ToArray()),
         "/members/hashkv" => HashAsync(http, service),
         _ when path.StartsWith(PromotePrefix, StringComparison.Ordinal) =>
             PromoteAsync(http, path[PromotePrefix.Length..], service),

@@ -35,7 +35,13 @@ public sealed class MemoryLogStorage : ILogStorage
     public HardState InitialHardState { get; private set; }
 
     /// <inheritdoc />
-    public ConfState InitialConfState => _snapshot.Metadata.ConfState;
+    public ConfState InitialConfState => AppliedConfState ?? _snapshot.Metadata.ConfState;
+
+    /// <summary>
+    /// The configuration to start with, if the application has applied entries after the snapshot. It must then not
+    /// put the changes among them into force again.
+    /// </summary>
+    public ConfState? AppliedConfState { get; set; }
 
     /// <summary>Number of entries in memory.</summary>
     public int Count => _entries.Count;

@@ -38,6 +38,7 @@ internal sealed class ApplyChecks
     // The checks that an etcd 3.5 member still makes; null if it makes all.
     private CheckSet? _remaining;
     private volatile uint _oldestEtcd;
+    private volatile uint _assumed;
 
     // The checks in force, which also depend on the cluster version.
     private CheckSet _checks;
@@ -63,6 +64,19 @@ internal sealed class ApplyChecks
 
     /// <summary>The release that the log named last.</summary>
     internal OldestEtcd OldestEtcd => new(_oldestEtcd);
+
+    /// <summary>
+    /// The oldest release that this member found when it joined, until the log names one. An etcd member that joined
+    /// would read the earlier entries by the rules of that release too.
+    /// </summary>
+    internal OldestEtcd Assumed
+    {
+        get => new(_assumed);
+        set => _assumed = value.Number;
+    }
+
+    /// <summary>The release whose rules for learners and transactions are in force.</summary>
+    internal OldestEtcd Followed => OldestEtcd.IsNone ? Assumed : OldestEtcd;
 
     private CheckSet All => new(Permissions: true, _alarms.Has(AlarmType.NoSpace), _alarms.Has(AlarmType.Corrupt));
 
@@ -120,7 +134,7 @@ internal sealed class ApplyChecks
     /// <summary>Handles an entry that names the oldest etcd release among the members.</summary>
     internal void EtcdAnnounced(OldestEtcd oldest, LogIndex index)
     {
-        _oldestEtcd = oldest.Number;
+        (_oldestEtcd, _assumed) = (oldest.Number, 0);
         MetaBucket.WriteOldestEtcd(_backend, oldest.Number, index);
         if (IsAlwaysComplete)
         {
@@ -151,6 +165,7 @@ internal sealed class ApplyChecks
         var isNews = MetaBucket.ReadOldestEtcdIndex(backend) is { } index
             ? index > seen && index <= backend.ConsistentIndex
             : stored is not null;
+        _assumed = isNews ? 0 : _assumed;
         if (!isNews && (stored ?? 0) != _oldestEtcd)
         {
             using (backend.EnterWrite())

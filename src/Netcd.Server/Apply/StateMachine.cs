@@ -1,6 +1,7 @@
 using Netcd.Base;
 using Netcd.Base.Records;
 using Netcd.Base.TestBuilds;
+using Netcd.Raft.ConfChanges;
 using Netcd.Server.Boot;
 using Netcd.Server.Loops;
 using Netcd.Server.Membership;
@@ -20,7 +21,7 @@ internal sealed class StateMachine
     private readonly MemberParts _parts;
     private readonly EntryApplier _entries;
     private readonly SnapshotInstaller _installer;
-    private readonly IReadOnlySet<LogIndex> _refusedChanges;
+    private readonly IReadOnlySet<LogIndex> _ambiguousChanges;
     private readonly ClusterLog? _log;
     private readonly int _learnersMax;
     private Term _appliedTerm;
@@ -37,7 +38,7 @@ internal sealed class StateMachine
         _parts = boot.Parts;
         _entries = new EntryApplier(_parts, watch);
         _installer = installer;
-        _refusedChanges = boot.RefusedChanges;
+        _ambiguousChanges = boot.AmbiguousChanges;
         _log = watch.ClusterLog;
         _learnersMax = learnersMax;
         Reach(boot.Snapshot.Metadata);
@@ -72,10 +73,19 @@ internal sealed class StateMachine
         CheckIsNext(entry);
         Failpoint.Hit("beforeApplyOneConfChange");
         var change = MembershipChange.Read(entry);
-        var isFresh = !_parts.Cluster.Includes(entry.Index);
-        var refusal = isFresh ? _parts.Cluster.Validate(change, _learnersMax)
-            : _refusedChanges.Contains(entry.Index) ? Refusal.MemberNotFound : Refusal.None;
-        return Change = new ConfChangeRequest(change, refusal, entry.Index, isFresh);
+        var view = _parts.Cluster.View;
+        if (!_parts.Cluster.Includes(entry.Index))
+        {
+            var refusal = _parts.Cluster.Validate(change, _learnersMax);
+            return Change = new(change, refusal, entry.Index, IsFresh: true) { IsAmbiguous = view.IsAmbiguous(change) };
+        }
+
+        // Raft has started with the result. A removal does no harm twice, and a removed member must hear of its own.
+        var isRemoval = change.Type == ConfChangeType.RemoveNode && view.IsRemoved(change.Id);
+        return Change = new(change, isRemoval ? Refusal.None : Refusal.MemberNotFound, entry.Index, IsFresh: false)
+        {
+            IsAmbiguous = _ambiguousChanges.Contains(entry.Index),
+        };
     }
 
     /// <param name="entry">The entry of the change.</param>
@@ -87,9 +97,9 @@ internal sealed class StateMachine
         var request = Change;
         using (_parts.Backend.EnterWrite())
         {
-            if (request.Refusal == Refusal.None)
+            if (request.IsFresh)
             {
-                ApplyChange(request, configuration);
+                ApplyChange(request);
             }
 
             if (entry.Index > _parts.Backend.ConsistentIndex)
@@ -99,6 +109,9 @@ internal sealed class StateMachine
         }
 
         _isOvertaken |= isOvertaken;
+        Invariant.Check(
+            _isOvertaken || configuration.Voters.SequenceEqual(_parts.Cluster.Configuration.Voters.Order()),
+            $"raft counts other voters than the membership after entry {entry.Index}");
         (Applied, _appliedTerm, Change, _snapshotData) = (entry.Index, entry.Term, null, null);
         return request;
     }
@@ -132,23 +145,24 @@ internal sealed class StateMachine
         entry.Index == Applied.Next && entry.Term >= _appliedTerm && Change is null,
         $"entry {entry.Index} of term {entry.Term} after applied {Applied} of term {_appliedTerm}");
 
-    private void Reach(SnapshotMetadata metadata)
-    {
+    private void Reach(SnapshotMetadata metadata) =>
         (Applied, _appliedTerm, _isOvertaken, _snapshotData) = (metadata.Index, metadata.Term, false, null);
-        _parts.Cluster.Configuration = metadata.ConfState;
-    }
 
-    private void ApplyChange(ConfChangeRequest request, ConfState configuration)
+    private void ApplyChange(ConfChangeRequest request)
     {
-        if (request.IsFresh)
+        var (cluster, change) = (_parts.Cluster, request.Change);
+        if (request.Refusal == Refusal.None)
         {
-            var before = _parts.Cluster.TryFind(request.Change.Id, out var found) ? found : null;
-            _parts.Cluster.Apply(request.Change);
-            _log?.MemberChanged(request.Change, before);
-            _parts.Backend.SetConfState(configuration);
+            var before = cluster.TryFind(change.Id, out var found) ? found : null;
+            cluster.Apply(change, _parts.Checks.Followed);
+            _log?.MemberChanged(change, before);
+            _parts.Backend.SetConfState(cluster.Configuration);
+        }
+        else
+        {
+            cluster.View.Refuse(change);
         }
 
-        // After the members, so that a change is never checked against members older than its basis.
-        _parts.Cluster.Configuration = configuration;
+        _log?.CheckVoters(cluster.View);
     }
 }

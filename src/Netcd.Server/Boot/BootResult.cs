@@ -24,11 +24,11 @@ internal sealed record BootResult(
     Snapshot Snapshot,
     MemberParts Parts)
 {
-    /// <inheritdoc cref="StartingPoint.LacksFile"/>
-    public bool LacksSnapshotFile { get; init; }
+    /// <summary>Whether etcd needs a new snapshot: the present one has no file, or the wrong voters.</summary>
+    public bool NeedsSnapshot { get; init; }
 
-    /// <inheritdoc cref="Membership.MembershipHistory.Refused"/>
-    public IReadOnlySet<LogIndex> RefusedChanges { get; init; } = new HashSet<LogIndex>();
+    /// <inheritdoc cref="Membership.MembershipHistory.Ambiguous"/>
+    public IReadOnlySet<LogIndex> AmbiguousChanges { get; init; } = new HashSet<LogIndex>();
 
     /// <summary>
     /// Members that get single messages from the start, including this one. They are the members of a running cluster

@@ -1,5 +1,6 @@
 using Netcd.Base;
 using Netcd.Server.Membership;
+using Netcd.Server.Versions;
 
 namespace Netcd.Server.Boot;
 
@@ -13,6 +14,9 @@ namespace Netcd.Server.Boot;
 public sealed record ClusterFormation(
     MemberId Self, ulong ClusterId, IReadOnlyList<ClusterMember> Members, bool IsNew)
 {
+    /// <summary>The oldest release of etcd among the members that answered a joining one.</summary>
+    internal OldestEtcd OldestEtcd { get; init; }
+
     /// <summary>The members of a new cluster, with the ids that all of them derive from the same flags.</summary>
     /// <exception cref="MemberStartException">The members contradict each other, or this one is missing.</exception>
     internal static ClusterFormation OfNew(string name, IReadOnlyList<InitialMember> initialCluster, string token)

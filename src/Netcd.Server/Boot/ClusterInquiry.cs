@@ -42,10 +42,10 @@ internal sealed class ClusterInquiry(IPeerClient client, TimeProvider time, IMem
 
     /// <summary>
     /// Checks that at least one of the members has a cluster version that this program supports, and none has one that
-    /// it does not support. Members that are down do not count.
+    /// it does not support. Members that are down do not count. Returns the oldest release of etcd among them.
     /// </summary>
     /// <exception cref="MemberStartException">This program cannot join.</exception>
-    internal async Task CheckVersionsAsync(
+    internal async Task<OldestEtcd> CheckVersionsAsync(
         IReadOnlyList<ClusterMember> others, TimeSpan limit, CancellationToken cancellation)
     {
         var questions = others
@@ -82,10 +82,10 @@ internal sealed class ClusterInquiry(IPeerClient client, TimeProvider time, IMem
             }
         }
 
-        if (!isCompatible)
-        {
-            throw new MemberStartException(Incompatible);
-        }
+        return isCompatible
+            ? versions.Select(static one => OldestEtcd.Of(one?.Server ?? string.Empty) ?? default)
+                .Aggregate(static (oldest, next) => oldest.OrOlder(next))
+            : throw new MemberStartException(Incompatible);
     }
 
     // While a cluster is being downgraded to our version, we can only join it if it has our version plus one.

@@ -21,7 +21,7 @@ internal static class ForcedCluster
     /// This member cannot be the only one: it is a learner, was removed, or lacks entries.
     /// </exception>
     internal static (HardState State, IReadOnlyList<Entry> Entries, Entry[] Added) Plan(
-        WalContent content, StartingPoint start, DatabaseOutline database, MemberId self)
+        WalContent content, StartingPoint start, DatabaseOutline database, MemberId self, int learnersMax)
     {
         // What is in the backend was committed, even if the log does not state that yet.
         var snapshot = start.Snapshot;
@@ -35,28 +35,22 @@ internal static class ForcedCluster
                 + "Restore the database with 'etcdutl snapshot restore --skip-hash-check' instead");
         }
 
-        var voters = new SortedSet<MemberId>(snapshot.Metadata.ConfState.Voters);
-        var learners = new SortedSet<MemberId>(snapshot.Metadata.ConfState.Learners);
-        var removed = MembershipHistory.Follow(start, content.Entries, database).View.Removed.ToHashSet();
-        var refused = MembershipHistory.Follow(start, content.Entries, database, upTo: last).Refused;
+        var history = MembershipHistory.Follow(start, content, database);
         var entries = new List<Entry>();
         foreach (var entry in content.Entries)
         {
             // Entries in the log of the only voter are committed, and were answered, before the log states that.
-            if (entry.Index > commit && !(voters.Count == 1 && voters.Contains(self)))
+            if (entry.Index > commit && !history.View.Configuration.Voters.SequenceEqual([self]))
             {
                 break;
             }
 
             entries.Add(entry);
             commit = LogIndex.Max(commit, entry.Index);
-            if (entry.Type == EntryType.ConfChange && !refused.Contains(entry.Index))
-            {
-                Follow(ConfChangeCodec.Read(entry.Data.Span), voters, learners, removed);
-            }
+            history.Predict(entry, learnersMax);
         }
 
-        var changes = Changes(self, voters, learners, removed);
+        var changes = Changes(self, history.View);
         var added = new List<Entry>();
         foreach (var change in changes)
         {
@@ -69,22 +63,21 @@ internal static class ForcedCluster
     }
 
     // Add this member first, because there must be a voter after each change.
-    private static List<ConfChange> Changes(
-        MemberId self, SortedSet<MemberId> voters, SortedSet<MemberId> learners, HashSet<MemberId> removed)
+    private static List<ConfChange> Changes(MemberId self, MembershipView view)
     {
         var changes = new List<ConfChange>();
-        if (removed.Contains(self))
+        if (view.IsRemoved(self))
         {
             throw new MemberStartException(
                 $"member {self} has been permanently removed from the cluster: it cannot form a new cluster");
         }
 
-        if (learners.Contains(self))
+        if (view.Learns(self))
         {
             throw new MemberStartException($"member {self} is a learner: it cannot form a new cluster");
         }
 
-        if (!voters.Contains(self))
+        if (!view.Votes(self))
         {
             var member = new ClusterMember(self, string.Empty, PeerUrls, [], IsLearner: false);
             changes.Add(new ConfChange
@@ -93,33 +86,11 @@ internal static class ForcedCluster
             });
         }
 
-        voters.UnionWith(learners);
-        voters.Remove(self);
-        foreach (var id in voters)
+        foreach (var id in view.Configuration.Voters.Concat(view.Configuration.Learners).Except([self]).Order())
         {
             changes.Add(new ConfChange { Type = ConfChangeType.RemoveNode, MemberId = id });
         }
 
         return changes;
-    }
-
-    private static void Follow(
-        ConfChange change, SortedSet<MemberId> voters, SortedSet<MemberId> learners, HashSet<MemberId> removed)
-    {
-        switch (change.Type)
-        {
-            case ConfChangeType.AddNode:
-                voters.Add(change.MemberId);
-                learners.Remove(change.MemberId);
-                break;
-            case ConfChangeType.AddLearnerNode:
-                learners.Add(change.MemberId);
-                break;
-            case ConfChangeType.RemoveNode:
-                voters.Remove(change.MemberId);
-                learners.Remove(change.MemberId);
-                removed.Add(change.MemberId);
-                break;
-        }
     }
 }

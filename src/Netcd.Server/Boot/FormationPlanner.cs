@@ -114,8 +114,8 @@ public sealed class FormationPlanner
         var self = members.Find(member => member.Name == _options.Name)
             ?? throw ClusterFormation.UnknownName(_options.Name);
         var others = members.FindAll(member => member.Id != self.Id);
-        await inquiry.CheckVersionsAsync(others, _options.RequestTimeout, cancellation);
-        return new ClusterFormation(self.Id, existing.ClusterId, members, IsNew: false);
+        var oldest = await inquiry.CheckVersionsAsync(others, _options.RequestTimeout, cancellation);
+        return new ClusterFormation(self.Id, existing.ClusterId, members, IsNew: false) { OldestEtcd = oldest };
     }
 
     // Gives the members from the flags the ids that the running cluster has for their peer URLs.

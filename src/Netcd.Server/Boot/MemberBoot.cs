@@ -46,6 +46,7 @@ internal sealed class MemberBoot(MemberOptions options, Action<Exception> onFata
         try
         {
             var parts = StateRecovery.Open(options, backend, new MembershipView(), LogIndex.Zero);
+            parts.Checks.Assumed = formation.OldestEtcd;
             _layout.DeleteDownloads(options.Disk);
 
             // A joining member has an empty log, which the leader fills.
@@ -110,11 +111,13 @@ internal sealed class MemberBoot(MemberOptions options, Action<Exception> onFata
         var content = locked.Content;
         var history = Check(start, content, database);
         var metadata = WalMetadata.Decode(content.Metadata.Span, _layout.Wal);
+        var self = metadata.MemberId;
         var first = snapshot.IsEmpty && content.State.IsEmpty ? FirstMembersOf(metadata) : null;
         var (state, entries, added) = first is not null ? Again(first)
-            : options.ForceNewCluster ? ForcedCluster.Plan(content, start, database, metadata.MemberId)
+            : options.ForceNewCluster ? ForcedCluster.Plan(content, start, database, self, options.LearnersMax)
             : (content.State, content.Entries, null);
         var storage = Storage(snapshot, state, entries);
+        storage.AppliedConfState = history.View.Configuration;
         if (first is null)
         {
             storage.AmbiguousIndex = options.ForceNewCluster ? storage.LastIndex : content.AmbiguousIndex;
@@ -129,10 +132,11 @@ internal sealed class MemberBoot(MemberOptions options, Action<Exception> onFata
             var parts = StateRecovery.Open(options, backend, history.View, history.Index);
             log = Open(locked, state, added);
             CleanUp(snapshots);
-            return new BootResult(_layout, metadata.MemberId, metadata.ClusterId, log, storage, snapshot, parts)
+            VoterCheck.Report(options.Log, history.View, history.Findings);
+            return new BootResult(_layout, self, metadata.ClusterId, log, storage, snapshot, parts)
             {
-                LacksSnapshotFile = start.LacksFile,
-                RefusedChanges = history.Refused,
+                NeedsSnapshot = start.LacksFile || history.Findings.Count > 0,
+                AmbiguousChanges = history.Ambiguous,
                 Peers = first ?? (options.ForceNewCluster ? [] : parts.Cluster.Members),
             };
         }
@@ -165,13 +169,18 @@ internal sealed class MemberBoot(MemberOptions options, Action<Exception> onFata
     private MembershipHistory Check(StartingPoint start, WalContent content, DatabaseOutline database)
     {
         CheckV2Writes(content.Entries);
-        var history = MembershipHistory.Follow(start, content.Entries, database);
+        var history = MembershipHistory.Follow(start, content, database);
         DataVersions.Check(history.View.Version, database.StorageVersion);
 
         // After a crash, only the log may have the entry that raised the version.
         if (content.State.Commit > database.ConsistentIndex)
         {
-            var committed = MembershipHistory.Follow(start, content.Entries, database, content.State.Commit);
+            var committed = MembershipHistory.Follow(start, content, database);
+            foreach (var entry in content.Entries.TakeWhile(entry => entry.Index <= content.State.Commit))
+            {
+                committed.Predict(entry, options.LearnersMax);
+            }
+
             DataVersions.Check(committed.View.Version, storageVersion: null);
         }
 

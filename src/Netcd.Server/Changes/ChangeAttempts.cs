@@ -38,8 +38,8 @@ internal sealed class ChangeAttempts(MemberCore core, RequestIntake intake)
     internal Task<MemberChange> UpdateAsync(
         MemberId id, IReadOnlyList<string> peerUrls, CancellationToken cancellation) => RunAsync(basis =>
     {
-        // The other members adopt what this says about learners. Without it, a learner could not be promoted any more.
-        var isLearner = basis.Learners.Contains(id);
+        // Older releases adopt what this says about learners, and newer ones ignore it. So it repeats what is listed.
+        var isLearner = basis.Learners.Contains(id) && core.Parts.Cluster.IsLearner(id);
         var member = new ClusterMember(id, string.Empty, ClusterIdentity.Sorted(peerUrls), [], isLearner);
         return ProposeAsync(ConfChangeType.UpdateNode, id, MemberJson.Write(member), basis, cancellation);
     });

@@ -22,6 +22,12 @@ internal sealed class LearnerChanges(
     // 1 while learners are being listed again.
     private int _isListing;
 
+    // The list of members that was compared with those of the others. There is a new list after each change.
+    private IReadOnlyList<ClusterMember>? _compared;
+
+    // Learners that were listed again for the sake of others. A member that is behind must not cause that twice.
+    private readonly HashSet<MemberId> _repeated = [];
+
     private bool IsBesideEtcd35 => core.Parts.Checks.OldestEtcd is { IsNone: false, Is36: false };
 
     // Below cluster version 3.6, netcd accepts a learner if none is listed. etcd 3.6 counts against --max-learners, and
@@ -43,8 +49,6 @@ internal sealed class LearnerChanges(
     public IReadOnlyList<string> PeerUrlsOf(MemberId id) =>
         core.Parts.Cluster.TryFind(id, out var member) ? member.PeerUrls : [];
 
-    // A second learner takes two entries, which netcd members accept whatever their build and their --max-learners are.
-    // The first adds a member that learns but is not listed as a learner. An update then lists it as one.
     internal async Task<MemberChange?> TryAddAsync(
         ClusterMember member, ConfState basis, CancellationToken cancellation)
     {
@@ -66,25 +70,18 @@ internal sealed class LearnerChanges(
                 : isTaken ? Refusal.PeerUrlExists : Refusal.TooManyLearners);
         }
 
-        var context = learners == 0 ? MemberJson.Write(member)
-            : hasNewRules ? MemberJson.WriteLearnerForEtcd(member)
-            : MemberJson.Write(member with { IsLearner = false });
-        var change = await _attempts.ProposeAsync(
-            ConfChangeType.AddLearnerNode, member.Id, context, basis, cancellation);
-        return learners > 0 && change?.Refusal == Refusal.None
-            ? await _attempts.UpdateAsync(member.Id, member.PeerUrls, CancellationToken.None)
-            : change;
+        var context = learners == 0 ? MemberJson.Write(member) : MemberJson.WriteCountedLearner(member);
+        return await _attempts.ProposeAsync(ConfChangeType.AddLearnerNode, member.Id, context, basis, cancellation);
     }
 
     // etcd 3.5 counts only those that it lists. etcd 3.6 may list a learner that this member does not list yet.
     private int CountLearners(IReadOnlyList<ClusterMember> members, ConfState configuration) =>
         members.Count(one => one.IsLearner || (!IsBesideEtcd35 && configuration.Learners.Contains(one.Id)));
 
-    // Below cluster version 3.6 the addition must not list the learner, or etcd 3.5 could not follow the log later.
-    // etcd 3.6 would then never list it, and refuse its promotion.
+    // Below cluster version 3.6, a member that does not answer may run etcd 3.5, which would refuse the entry.
     private async Task<bool> MayHaveSecondLearnerAsync(bool hasNewRules)
     {
-        if (!hasNewRules && !await programs.AreAllNetcdAsync())
+        if (hasNewRules ? await programs.HasOlderNetcdAsync() : !await programs.AllAcceptCountedLearnersAsync())
         {
             LogSecondLearnerRefused();
             return false;
@@ -95,19 +92,102 @@ internal sealed class LearnerChanges(
 
     private void LogSecondLearnerRefused() => core.Log(
         RaftLogLevel.Warning,
-        "rejecting member add request; below cluster version 3.6, a second learner needs netcd on all members",
+        "rejecting member add request; below cluster version 3.6, a second learner needs netcd on all members, "
+        + "and at any version the netcd members must run this release",
         ("cluster-version", core.ClusterVersion));
 
-    // An update through a Go member removes a learner from the list of learners, and from then on no member accepts its
-    // promotion. Another update lists it again.
-    internal Task<MemberChange> ListAsync(
-        MemberId id, CancellationToken cancellation) => _attempts.RunAsync(async basis =>
+    /// <summary>
+    /// Makes all members list a learner as one, because the others would refuse its promotion. An update through etcd
+    /// takes it off the list of older releases. Returns why that is not possible.
+    /// </summary>
+    internal async Task<Refusal> PreparePromotionAsync(MemberId id, CancellationToken cancellation)
+    {
+        var cluster = core.Parts.Cluster;
+        if (!cluster.Configuration.Learners.Contains(id))
+        {
+            return Refusal.None;
+        }
+
+        var listings = await programs.ListingsAsync(id).WaitAsync(cancellation);
+        if (listings.Exists(static one => one is { IsLearner: false, IsFixed: true }))
+        {
+            core.Log(
+                RaftLogLevel.Warning,
+                "an etcd member does not list this learner as one, and would refuse its promotion; "
+                + "remove the learner and add it again",
+                ("member-id", id));
+            return Refusal.MemberNotLearner;
+        }
+
+        return cluster.IsLearner(id) && listings.TrueForAll(static one => one.IsLearner)
+            ? Refusal.None
+            : (await ListAsync(id, static () => true, cancellation)).Refusal;
+    }
+
+    /// <summary>
+    /// Lists a learner again if members disagree on it. An etcd leader promotes it without asking anybody, so this
+    /// cannot wait until then.
+    /// </summary>
+    internal async Task ListAlikeAsync()
+    {
+        var (cluster, members) = (core.Parts.Cluster, core.Members);
+        if (core.Status.Leader.IsNone || Interlocked.Exchange(ref _isListing, 1) != 0)
+        {
+            return;
+        }
+
+        try
+        {
+            // Only older releases take a learner off their list that is on ours.
+            var mayDiffer = !ReferenceEquals(members, _compared) && core.Parts.Checks.Followed.UpdatesRole;
+            var isDone = true;
+            _repeated.IntersectWith(cluster.Configuration.Learners);
+            foreach (var id in cluster.Configuration.Learners.Where(id => mayDiffer || !cluster.IsLearner(id)))
+            {
+                isDone &= await ListAlikeAsync(id);
+            }
+
+            _compared = mayDiffer && isDone ? members : _compared;
+        }
+        finally
+        {
+            Volatile.Write(ref _isListing, 0);
+        }
+    }
+
+    // Returns false if it must be tried again.
+    private async Task<bool> ListAlikeAsync(MemberId id)
+    {
+        var listings = await programs.ListingsAsync(id);
+        bool Differs() => !listings.Exists(static one => one is { IsLearner: false, IsFixed: true })
+            && (core.Parts.Cluster.IsLearner(id)
+                ? listings.Exists(static one => !one.IsLearner) && !_repeated.Contains(id)
+                : listings.Exists(static one => one.IsFixed));
+        if (!Differs())
+        {
+            return listings.Count > 0;
+        }
+
+        var isListed = (await ListAsync(id, Differs, CancellationToken.None)).Refusal == Refusal.None;
+        if (isListed)
+        {
+            _repeated.Add(id);
+        }
+
+        return isListed;
+    }
+
+    private Task<MemberChange> ListAsync(
+        MemberId id, Func<bool> isNeeded, CancellationToken cancellation) => _attempts.RunAsync(async basis =>
     {
         // The update repeats the peer URLs, so they must be the newest. A netcd leader checks that again.
-        var refusal = basis.Learners.Contains(id) && !core.Parts.Cluster.IsLearner(id)
-            ? await intake.ReadIndexAsync().WaitAsync(cancellation)
-            : Refusal.MemberNotLearner;
-        if (refusal != Refusal.None || !core.Parts.Cluster.TryFind(id, out var member) || member.IsLearner)
+        var refusal = await intake.ReadIndexAsync().WaitAsync(cancellation);
+        if (refusal != Refusal.None || !core.Parts.Cluster.TryFind(id, out var member))
+        {
+            return MemberChange.Refused(refusal != Refusal.None ? refusal : Refusal.MemberNotFound);
+        }
+
+        if (!core.Parts.Cluster.Configuration.Learners.Contains(id) || !isNeeded())
         {
             return MemberChange.Refused(Refusal.MemberNotLearner);
         }
@@ -116,28 +196,4 @@ internal sealed class LearnerChanges(
         return await intake.ProposeChangeAsync(
             ConfChangeType.UpdateNode, id, listed, ChangeBasis.Of(basis, member.PeerUrls), cancellation);
     });
-
-    // A leader of etcd 3.6 promotes a learner that it lists without asking anybody, so this cannot wait until then.
-    internal async Task ListThoseOfEtcdAsync()
-    {
-        if (Interlocked.Exchange(ref _isListing, 1) != 0)
-        {
-            return;
-        }
-
-        try
-        {
-            foreach (var id in core.Parts.Cluster.Configuration.Learners)
-            {
-                if (!core.Parts.Cluster.IsLearner(id) && await programs.IsLearnerAtNewEtcdAsync(id))
-                {
-                    await ListAsync(id, CancellationToken.None);
-                }
-            }
-        }
-        finally
-        {
-            Volatile.Write(ref _isListing, 0);
-        }
-    }
 }

@@ -92,8 +92,10 @@ public sealed class MemberChanges
         var change = await PromoteHereAsync(id, cancellation);
         if (change.Refusal == Refusal.NotLeader)
         {
-            await _learners.ListAsync(id, cancellation);
-            return await PromoteAtLeaderAsync(id, token, cancellation);
+            // The leader may run etcd.
+            return await _learners.PreparePromotionAsync(id, cancellation) is not Refusal.None and var refusal
+                ? Reject("promote", refusal)
+                : await PromoteAtLeaderAsync(id, token, cancellation);
         }
 
         if (change.Refusal == Refusal.None)
@@ -136,7 +138,7 @@ public sealed class MemberChanges
         return await PromoteAsync(id, token, cancellation);
     }
 
-    // Raft decides who votes. A learner is not listed as one while it is being added, or after an update through etcd.
+    // Raft decides who votes. A learner may not be listed as one after an update through etcd.
     private List<ClusterMember> MembersOf(ConfState basis) =>
         [.. _core.Members.Select(member => member with { IsLearner = !basis.Voters.Contains(member.Id) })];
 
@@ -179,7 +181,11 @@ public sealed class MemberChanges
 
         if (refusal == Refusal.None)
         {
-            await _learners.ListAsync(id, cancellation);
+            refusal = await _learners.PreparePromotionAsync(id, cancellation);
+        }
+
+        if (refusal == Refusal.None)
+        {
             return await _attempts.ProposeAsync(
                 ConfChangeType.AddNode, id, MemberJson.WritePromotion(id), basis, cancellation);
         }

@@ -91,9 +91,15 @@ internal sealed class EffectHandler(
     {
         core.CheckApplier();
         upkeep.MembersChanged();
-        if (request.Change.Change is { Type: not ConfChangeType.RemoveNode, Context.IsEmpty: true })
+        if (request.IsAmbiguous
+            || request.Change.Change is { Type: not ConfChangeType.RemoveNode, Context.IsEmpty: true })
         {
             unreadable.Applied(request.Index, isRare: true);
+            if (request.IsAmbiguous)
+            {
+                // A learner that was added earlier may not have started yet.
+                unreadable.MemberAdded();
+            }
         }
 
         if (request.Refusal == Refusal.None)
@@ -246,10 +252,11 @@ internal sealed class EffectHandler(
         {
             roster?.Remove(change.Id);
         }
-        else if (!change.IsPromotion)
+        else if (core.Parts.Cluster.TryFind(change.Id, out var member))
         {
-            roster?.Set(change.Member);
-            if (change.Type != ConfChangeType.UpdateNode)
+            // A promotion may bring in a learner whose addition was refused here.
+            roster?.Set(member);
+            if (change.IsAddition)
             {
                 unreadable.MemberAdded();
             }

@@ -66,6 +66,8 @@ internal sealed class ClusterLog(ulong clusterId, MemberId localId, IMemberLog l
         }
     }
 
+    internal void CheckVoters(MembershipView view) => VoterCheck.Report(log, view);
+
     internal void VersionChanged(string previous, string version)
     {
         if (previous.Length == 0)

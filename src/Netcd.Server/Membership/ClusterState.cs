@@ -3,6 +3,7 @@ using Netcd.Base;
 using Netcd.Base.Records;
 using Netcd.Base.TestBuilds;
 using Netcd.Raft.ConfChanges;
+using Netcd.Server.Versions;
 
 namespace Netcd.Server.Membership;
 
@@ -43,12 +44,8 @@ internal sealed class ClusterState
 
     internal string DowngradeTarget => _downgradeTarget;
 
-    /// <summary>Raft's configuration as of the last applied entry, which determines who votes and who learns.</summary>
-    internal ConfState Configuration
-    {
-        get => _configuration;
-        set => _configuration = value;
-    }
+    /// <summary>Raft's configuration as of the same entry as the members: who votes and who learns.</summary>
+    internal ConfState Configuration => _configuration;
 
     /// <summary>Switches to another backend, with the membership as of an entry. Called by the applier.</summary>
     [MemberNotNull(
@@ -60,6 +57,7 @@ internal sealed class ClusterState
         View = view;
         _members = [.. View.Members];
         _removed = [.. View.Removed];
+        _configuration = View.Configuration;
         _version = View.Version;
         _isVersionRestored = View.IsVersionRestored;
         _downgradeTarget = store.ReadDowngradeTarget();
@@ -86,15 +84,13 @@ internal sealed class ClusterState
         return false;
     }
 
-    /// <summary>An update that crosses a promotion can list a voter as a learner, but it stays a voter.</summary>
-    internal bool IsLearner(MemberId id) =>
-        TryFind(id, out var member) && member.IsLearner && !_configuration.Voters.Contains(id);
+    internal bool IsLearner(MemberId id) => TryFind(id, out var member) && member.IsLearner;
 
     internal Refusal Validate(in MembershipChange change, int learnersMax = 1) => View.Validate(change, learnersMax);
 
-    internal void Apply(in MembershipChange change)
+    internal void Apply(in MembershipChange change, OldestEtcd oldest)
     {
-        View.Apply(change, _configuration.Voters.Contains(change.Id));
+        View.Apply(change, View.UpdatesUnlist(oldest));
         if (change.Type == ConfChangeType.RemoveNode)
         {
             if (!Plants.IsOn(Plant.RemovalNotStored))
@@ -110,7 +106,9 @@ internal sealed class ClusterState
             _store.Put(member);
         }
 
+        // In this order, so that a change is never checked against members older than its basis.
         _members = [.. View.Members];
+        _configuration = View.Configuration;
     }
 
     /// <summary>

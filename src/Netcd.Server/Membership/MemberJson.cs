@@ -10,6 +10,8 @@ namespace Netcd.Server.Membership;
 /// </summary>
 internal static class MemberJson
 {
+    private static ReadOnlySpan<byte> Counted => ",\"learnersCounted\":true}"u8;
+
     internal static byte[] Write(ClusterMember member)
     {
         var text = new StringBuilder();
@@ -40,11 +42,13 @@ internal static class MemberJson
         Encoding.UTF8.GetBytes($"{{\"id\":{id.Value},\"peerURLs\":null,\"isPromote\":true}}");
 
     /// <summary>
-    /// Returns the context of a new member that etcd lists as a learner, and netcd does not list yet. Go ignores the
-    /// case of a field's name. No build of netcd does, and <see cref="Read"/> must never do so.
+    /// Returns the context of a second or further learner. It is etcd's, with a field that etcd ignores. That tells
+    /// netcd members that the learners were counted before the entry was written.
     /// </summary>
-    internal static byte[] WriteLearnerForEtcd(ClusterMember learner) =>
-        [.. Write(learner with { IsLearner = false }).AsSpan(..^1), .. ",\"IsLearner\":true}"u8];
+    internal static byte[] WriteCountedLearner(ClusterMember learner) => [.. Write(learner).AsSpan(..^1), .. Counted];
+
+    /// <summary>Whether <see cref="WriteCountedLearner"/> has written a context.</summary>
+    internal static bool IsCountedLearner(ReadOnlySpan<byte> context) => context.EndsWith(Counted);
 
     /// <summary>Whether a context that a member has written lists its member as a learner. Never throws.</summary>
     internal static bool ListsLearner(ReadOnlySpan<byte> context) => context.IndexOf("\"isLearner\":true"u8) >= 0;

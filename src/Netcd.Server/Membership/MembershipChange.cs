@@ -14,6 +14,8 @@ internal readonly record struct MembershipChange(ConfChange Change, ClusterMembe
 
     internal ConfChangeType Type => Change.Type;
 
+    internal bool IsAddition => Type is ConfChangeType.AddNode or ConfChangeType.AddLearnerNode && !IsPromotion;
+
     /// <exception cref="CorruptionException">The entry is not a valid change.</exception>
     internal static MembershipChange Read(in Entry entry)
     {

@@ -1,35 +1,28 @@
 using Netcd.Base;
 using Netcd.Base.Protobuf;
 using Netcd.Base.Records;
-using Netcd.Raft.ConfChanges;
 using Netcd.Server.Apply;
 using Netcd.Server.Boot;
 using Netcd.Server.Requests;
 using Netcd.Server.Versions;
 using Netcd.Store.Schema;
+using Netcd.Wal;
 
 namespace Netcd.Server.Membership;
 
 /// <summary>
-/// The membership as of the last entry in the database, computed like in etcd 3.5 from the version 2 tree of the newest
-/// snapshot and the log after it. Only these are complete. etcd 3.5.1 to 3.5.19 write a member to the database when it
-/// is added, and never again. A restore by etcdctl 3.4 writes no member there, and leaves the removed members of the
-/// old cluster.
+/// The membership as of the last entry in the database, from the newest snapshot, the log after it and the decisions
+/// that the database records.
 /// </summary>
 internal sealed class MembershipHistory
 {
-    private readonly MembershipView _stored;
-    private readonly HashSet<LogIndex> _refused = [];
-    private readonly HashSet<MemberId> _voters = [];
+    private readonly HashSet<LogIndex> _ambiguous = [];
+    private OldestEtcd _oldest;
 
-    // For each id, the last entry that adds a member with it.
-    private readonly Dictionary<MemberId, LogIndex> _lastAdded = [];
-
-    private MembershipHistory(MembershipView start, LogIndex index, MembershipView stored)
+    private MembershipHistory(MembershipView start, LogIndex index)
     {
         View = start;
         Index = index;
-        _stored = stored;
     }
 
     internal MembershipView View { get; }
@@ -37,48 +30,64 @@ internal sealed class MembershipHistory
     /// <summary>The last entry that the view includes.</summary>
     internal LogIndex Index { get; private set; }
 
-    /// <summary>
-    /// The conf changes up to that entry that raft must ignore: they were refused, or the snapshot already has them.
-    /// </summary>
-    internal IReadOnlySet<LogIndex> Refused => _refused;
+    /// <summary>The changes up to that entry which another program may read differently.</summary>
+    internal IReadOnlySet<LogIndex> Ambiguous => _ambiguous;
+
+    /// <summary>Where the files contradict each other, and how that was settled.</summary>
+    internal IReadOnlyList<string> Findings { get; private set; } = [];
 
     /// <param name="start">The snapshot.</param>
-    /// <param name="entries">The log after it.</param>
+    /// <param name="log">The log after it.</param>
     /// <param name="database">The database.</param>
-    /// <param name="upTo">The last entry to follow; by default the last one that the database has.</param>
     /// <exception cref="CorruptionException">The snapshot or the database has no valid membership.</exception>
-    internal static MembershipHistory Follow(
-        StartingPoint start, IReadOnlyList<Entry> entries, DatabaseOutline database, LogIndex? upTo = null)
+    internal static MembershipHistory Follow(StartingPoint start, WalContent log, DatabaseOutline database)
     {
-        var (metadata, stored) = (start.Snapshot.Metadata, MembershipStore.Read(database));
-        var history = new MembershipHistory(ViewOf(start.Snapshot, stored, database), metadata.Index, stored);
-        history._voters.UnionWith(metadata.ConfState.Voters);
-        var last = upTo ?? database.ConsistentIndex;
-        var applied = entries.TakeWhile(entry => entry.Index <= last);
-        foreach (var entry in applied.Where(entry => entry.Type != EntryType.Normal))
-        {
-            if (MembershipChange.Read(entry) is
-                { Type: ConfChangeType.AddNode or ConfChangeType.AddLearnerNode, IsPromotion: false } addition)
-            {
-                history._lastAdded[addition.Id] = entry.Index;
-            }
-        }
-
+        var (stored, last) = (MembershipStore.Read(database), database.ConsistentIndex);
+        var history = new MembershipHistory(ViewOf(start.Snapshot, stored, database), start.Snapshot.Metadata.Index);
+        var applied = log.Entries.TakeWhile(entry => entry.Index <= last);
+        var changes = new DecidedChanges(history.View, stored, applied, log.LastIndexAtSnapshot);
         foreach (var entry in applied)
         {
-            if (entry.Index > start.MembersIndex)
+            if (entry.Type == EntryType.Normal)
             {
-                history.Follow(entry);
+                history.FollowNormal(entry.Index > start.MembersIndex ? entry.Data.Span : []);
             }
-            else if (entry.Type != EntryType.Normal)
+            else if (MembershipChange.Read(entry) is var change
+                && (entry.Index > start.MembersIndex || (change.IsPromotion && !history.View.ListsLearner(change.Id)))
+                && changes.Follow(change, entry.Index))
             {
-                history._refused.Add(entry.Index);
+                history._ambiguous.Add(entry.Index);
             }
 
             history.Index = entry.Index;
         }
 
+        history.Findings = changes.Finish();
+        history._oldest = new OldestEtcd(database.OldestEtcd ?? 0);
         return history;
+    }
+
+    /// <summary>Judges an entry as the applier is going to, unless the view includes it.</summary>
+    internal void Predict(in Entry entry, int learnersMax)
+    {
+        if (entry.Index <= Index)
+        {
+            return;
+        }
+
+        Index = entry.Index;
+        if (entry.Type == EntryType.Normal)
+        {
+            FollowNormal(entry.Data.Span);
+        }
+        else if (MembershipChange.Read(entry) is var change && View.Validate(change, learnersMax) == Refusal.None)
+        {
+            View.Apply(change, View.UpdatesUnlist(_oldest));
+        }
+        else
+        {
+            View.Refuse(change);
+        }
     }
 
     private static MembershipView ViewOf(Snapshot snapshot, MembershipView stored, DatabaseOutline database)
@@ -89,6 +98,7 @@ internal sealed class MembershipHistory
         }
 
         var view = V2Tree.Read(snapshot.Data, $"snapshot {snapshot.Metadata.Index}");
+        view.Configuration = snapshot.Metadata.ConfState;
         if (view.Version.Length == 0 && DataVersions.OfBackup(stored.Version, database.StorageVersion) is { } version)
         {
             view.Version = version.ToString();
@@ -98,48 +108,18 @@ internal sealed class MembershipHistory
         return view;
     }
 
-    private void Follow(in Entry entry)
+    private void FollowNormal(ReadOnlySpan<byte> data)
     {
-        if (entry.Type != EntryType.Normal)
+        try
         {
-            Follow(MembershipChange.Read(entry), entry.Index);
-        }
-        else if (!entry.Data.IsEmpty)
-        {
-            try
+            if (!data.IsEmpty)
             {
-                FollowRequest(entry.Data.Span);
-            }
-            catch (ProtoException)
-            {
-                // The applier reports malformed entries.
+                FollowRequest(data);
             }
         }
-    }
-
-    private void Follow(in MembershipChange change, LogIndex index)
-    {
-        var refusal = View.Validate(change);
-
-        // The limit was different on members with --max-learners. Members that were added are in the database. But
-        // if a refused learner is added again in the same second, it has the same id.
-        if (refusal == Refusal.TooManyLearners && _lastAdded[change.Id] == index
-            && (_stored.TryGet(change.Id, out _) || _stored.IsRemoved(change.Id)))
+        catch (ProtoException)
         {
-            refusal = Refusal.None;
-        }
-
-        if (refusal == Refusal.None)
-        {
-            View.Apply(change, _voters.Contains(change.Id));
-            if (change.Type == ConfChangeType.AddNode)
-            {
-                _voters.Add(change.Id);
-            }
-        }
-        else
-        {
-            _refused.Add(index);
+            // The applier reports malformed entries.
         }
     }
 
@@ -156,6 +136,7 @@ internal sealed class MembershipHistory
             return;
         }
 
+        _oldest = request.OldestEtcd is { } release ? new OldestEtcd(release) : _oldest;
         switch (request.Kind)
         {
             case InternalRequestKind.V2:

@@ -19,7 +19,13 @@ internal sealed class MembershipStore(Backend backend)
 
     private static ReadOnlySpan<byte> DowngradeKey => "downgrade"u8;
 
-    internal static MembershipView Read(DatabaseOutline database) => Read(database.Scan);
+    /// <summary>Returns the members and the configuration as stored. The two may contradict each other.</summary>
+    internal static MembershipView Read(DatabaseOutline database)
+    {
+        var view = Read(database.Scan);
+        view.Configuration = database.ConfState ?? view.Configuration;
+        return view;
+    }
 
     internal MembershipView Read() => Read(backend.Scan);
 

@@ -1,19 +1,29 @@
 using Netcd.Base;
+using Netcd.Base.Records;
 using Netcd.Raft.ConfChanges;
 using Netcd.Server.Versions;
 
 namespace Netcd.Server.Membership;
 
 /// <summary>
-/// The members of a cluster and the permanently removed ones, as of one entry of the log. It changes exactly like that
-/// of an etcd member, because all members must carry out the same changes. etcd 3.5 and 3.6 treat learners differently,
-/// so the cluster version selects the rules.
+/// The members of a cluster, their votes and the permanently removed ones, as of one entry of the log. It changes
+/// exactly like that of an etcd member, because all members must carry out the same changes. Releases of etcd treat
+/// learners differently: docs/adr/0018-decided-changes-of-members-are-facts.md.
 /// </summary>
 internal sealed class MembershipView
 {
+    // Far more than any cluster has learners.
+    private const int RefusedLearnersMax = 64;
+
     // Invariant: no id is in both.
     private readonly SortedDictionary<MemberId, ClusterMember> _members = [];
     private readonly SortedSet<MemberId> _removed = [];
+
+    // The newest learners whose addition was refused here. Members with other flags or releases may have them.
+    private readonly List<ClusterMember> _refusedLearners = [];
+
+    /// <summary>Who votes and who learns in raft. Empty in a view that was only read from a list of members.</summary>
+    internal ConfState Configuration { get; set; } = ConfState.Empty;
 
     internal IReadOnlyCollection<ClusterMember> Members => _members.Values;
 
@@ -29,8 +39,7 @@ internal sealed class MembershipView
     /// <summary>Whether the version is that of a restored backup, and no entry of this cluster has named one.</summary>
     internal bool IsVersionRestored { get; set; }
 
-    /// <summary>Whether learners are treated as in etcd 3.6.</summary>
-    private bool HasNewRules => Release.HasLearnersMax(Version);
+    private bool HasLearnersMax => Release.HasLearnersMax(Version);
 
     internal bool TryGet(MemberId id, out ClusterMember member)
     {
@@ -46,6 +55,24 @@ internal sealed class MembershipView
 
     internal bool IsRemoved(MemberId id) => _removed.Contains(id);
 
+    internal bool Lists(MemberId id) => _members.ContainsKey(id);
+
+    internal bool ListsLearner(MemberId id) => TryGet(id, out var member) && member.IsLearner;
+
+    internal bool Votes(MemberId id) => Configuration.Voters.Contains(id);
+
+    internal bool Learns(MemberId id) => Configuration.Learners.Contains(id);
+
+    /// <summary>Whether raft knows a member, as a voter or a learner.</summary>
+    internal bool Counts(MemberId id) => Votes(id) || Learns(id);
+
+    /// <summary>Makes a member a voter or a learner in raft; null takes it out.</summary>
+    internal void SetVote(MemberId id, bool? votes) => Configuration = new ConfState
+    {
+        Voters = [.. Configuration.Voters.Except([id]).Concat(votes == true ? [id] : []).Order()],
+        Learners = [.. Configuration.Learners.Except([id]).Concat(votes == false ? [id] : []).Order()],
+    };
+
     internal void Set(ClusterMember member)
     {
         _members[member.Id] = member;
@@ -56,6 +83,7 @@ internal sealed class MembershipView
     {
         _members.Remove(id);
         _removed.Add(id);
+        SetVote(id, votes: null);
     }
 
     /// <summary>Marks an id as removed, unless it belongs to a member.</summary>
@@ -72,6 +100,11 @@ internal sealed class MembershipView
     {
         if (!_members.TryGetValue(id, out var member))
         {
+            if (_refusedLearners.FindLastIndex(one => one.Id == id) is >= 0 and var place)
+            {
+                _refusedLearners[place] = _refusedLearners[place] with { Name = name, ClientUrls = clientUrls };
+            }
+
             return false;
         }
 
@@ -108,53 +141,98 @@ internal sealed class MembershipView
                     return Refusal.PeerUrlExists;
                 }
 
-                var allowed = HasNewRules ? Math.Max(1, learnersMax) : 1;
-                return change.Member.IsLearner && Learners() >= allowed ? Refusal.TooManyLearners : Refusal.None;
+                var allowed = HasLearnersMax ? Math.Max(1, learnersMax) : 1;
+                return change.Member.IsLearner && Learners() >= allowed
+                    && !MemberJson.IsCountedLearner(change.Change.Context.Span)
+                    ? Refusal.TooManyLearners
+                    : Refusal.None;
+            case ConfChangeType.AddNode or ConfChangeType.AddLearnerNode when present is null:
+                // A leader proposes this only for a member that it has, so this view has missed the addition. Early
+                // releases of 3.4 and 3.5 also propose it for a mistyped id.
+                return HasLearnersMax || RefusedLearner(change.Id) is not null ? Refusal.None : Refusal.MemberNotFound;
             case ConfChangeType.AddNode or ConfChangeType.AddLearnerNode:
-                return !isKnown ? Refusal.MemberNotFound
-                    : present!.IsLearner ? Refusal.None : Refusal.MemberNotLearner; // Known, so not null.
+                return present.IsLearner ? Refusal.None : Refusal.MemberNotLearner;
+            case ConfChangeType.RemoveNode when !isKnown:
+                return Counts(change.Id) && _members.Count > 0 ? Refusal.None : Refusal.MemberNotFound;
             case ConfChangeType.RemoveNode:
                 // etcd crashes when it applies the removal of the last member, so no member has carried one out.
-                return !isKnown ? Refusal.MemberNotFound
-                    : _members.Count == 1 ? Refusal.MemberNotEnoughStarted : Refusal.None;
+                return _members.Count == 1 ? Refusal.MemberNotEnoughStarted : Refusal.None;
             default:
                 return !isKnown ? Refusal.MemberNotFound
                     : SharesUrl(change.Member) ? Refusal.PeerUrlExists : Refusal.None;
         }
     }
 
+    /// <summary>Whether the effect of a change depends on the release or flags of the member that reads it.</summary>
+    internal bool IsAmbiguous(in MembershipChange change) => !IsRemoved(change.Id) && change.Type switch
+    {
+        ConfChangeType.UpdateNode => Lists(change.Id) && change.Member.IsLearner != ListsLearner(change.Id),
+        ConfChangeType.AddLearnerNode => Configuration.Learners.Count > 0,
+        _ => change.IsPromotion && !Votes(change.Id) && !ListsLearner(change.Id),
+    };
+
+    /// <summary>Whether updates take learners off the list of learners, beside a release of etcd.</summary>
+    internal bool UpdatesUnlist(OldestEtcd oldest) =>
+        oldest.UpdatesRole || Version.StartsWith("3.4.", StringComparison.Ordinal);
+
     /// <summary>Carries out a change that passed the check.</summary>
     /// <param name="change">The change.</param>
-    /// <param name="isVoter">Whether raft counts its member as a voter.</param>
-    internal void Apply(in MembershipChange change, bool isVoter = false)
+    /// <param name="updatesUnlist">
+    /// etcd's own updates state for every member that it is not a learner. Whether to believe that, as older releases
+    /// do. The learner then cannot be promoted, and does not count against the limit.
+    /// </param>
+    internal void Apply(in MembershipChange change, bool updatesUnlist)
     {
+        var id = change.Id;
         switch (change.Type)
         {
             case ConfChangeType.RemoveNode:
-                Remove(change.Id);
+                Remove(id);
                 break;
             case ConfChangeType.UpdateNode:
-                // etcd's own updates state for every member that it is not a learner. In etcd 3.5 it can then no longer
-                // be promoted, and does not count as a learner. etcd 3.6 ignores what an update says about
-                // that, so one that has crossed a promotion must not list the voter as a learner again.
-                var before = _members[change.Id];
-                _members[change.Id] = before with
+                // An update that has crossed a promotion must not list the voter as a learner again.
+                _members[id] = _members[id] with
                 {
                     PeerUrls = change.Member.PeerUrls,
-                    IsLearner = HasNewRules
-                        ? !isVoter && (change.Member.IsLearner || before.IsLearner)
-                        : change.Member.IsLearner,
+                    IsLearner = !Votes(id) && (change.Member.IsLearner || (ListsLearner(id) && !updatesUnlist)),
                 };
                 break;
             default:
-                _members[change.Id] = change.IsPromotion
-                    ? _members[change.Id] with { IsLearner = false }
-                    : change.Member;
+                SetVote(id, change.Type == ConfChangeType.AddNode);
+                if (!change.IsPromotion)
+                {
+                    Set(change.Member);
+                }
+                else if ((_members.GetValueOrDefault(id) ?? RefusedLearner(id)) is { } learner)
+                {
+                    Set(learner with { IsLearner = false });
+                }
+
                 break;
         }
     }
 
+    /// <summary>Notes a change that failed the check, in case a promotion shows that the leader took it.</summary>
+    internal void Refuse(MembershipChange change)
+    {
+        var known = RefusedLearner(change.Id);
+        var learner = change.Type switch
+        {
+            ConfChangeType.AddLearnerNode when change.IsAddition => change.Member,
+            ConfChangeType.UpdateNode when known is not null => known with { PeerUrls = change.Member.PeerUrls },
+            _ => null,
+        };
+        _refusedLearners.RemoveAll(one => one.Id == change.Id);
+        if (learner is not null)
+        {
+            _refusedLearners.Add(learner);
+            _refusedLearners.RemoveRange(0, Math.Max(0, _refusedLearners.Count - RefusedLearnersMax));
+        }
+    }
+
     private static readonly ClusterMember Unknown = new(MemberId.None, string.Empty, [], [], IsLearner: false);
+
+    private ClusterMember? RefusedLearner(MemberId id) => _refusedLearners.Find(one => one.Id == id);
 
     private int Learners()
     {

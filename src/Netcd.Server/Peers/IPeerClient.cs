@@ -18,6 +18,10 @@ public interface IPeerClient
     /// <summary>GET /members/promote: whether the member runs any build of netcd, and not etcd.</summary>
     Task<bool?> IsNetcdAsync(string peerUrl, CancellationToken cancellation);
 
+    /// <summary>GET /members/counted-learners: whether the member accepts learners that netcd has counted.</summary>
+    Task<bool?> AcceptsCountedLearnersAsync(string peerUrl, CancellationToken cancellation) =>
+        IsNetcdAsync(peerUrl, cancellation);
+
     /// <summary>GET /downgrade/enabled.</summary>
     Task<bool?> IsDowngradeEnabledAsync(string peerUrl, CancellationToken cancellation);
 

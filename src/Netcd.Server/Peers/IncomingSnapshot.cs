@@ -19,7 +19,7 @@ public abstract class IncomingSnapshot : IDisposable
 
     /// <summary>
     /// After <see cref="Complete"/>, returns the message for raft. etcd 3.8 sends no members in it, so they are added
-    /// from the database.
+    /// from the database. Its voters are those that it lists.
     /// </summary>
     public virtual Message WithMembers(Message message) => message;
 

@@ -1,3 +1,4 @@
+using System.Runtime.InteropServices;
 using Netcd.Base;
 using Netcd.Server.Versions;
 
@@ -10,42 +11,39 @@ namespace Netcd.Server.Peers;
 /// <param name="time">The clock.</param>
 internal sealed class PeerPrograms(ILeaderHost host, IPeerClient? peers, TimeSpan timeout, TimeProvider time)
 {
-    /// <summary>Whether every member answers, and runs netcd.</summary>
-    internal async Task<bool> AreAllNetcdAsync() =>
-        !await AnyAsync(static (client, url, limit) => client.IsNetcdAsync(url, limit), answer => answer != true);
+    /// <summary>Whether every member answers, and accepts a learner that this one has counted.</summary>
+    internal async Task<bool> AllAcceptCountedLearnersAsync() => Array.TrueForAll(
+        await AskAllAsync(static (client, url, limit) => client.AcceptsCountedLearnersAsync(url, limit)),
+        static answer => answer == true);
 
-    /// <summary>Whether a member that runs etcd 3.6 or later lists this member as a learner.</summary>
-    internal Task<bool> IsLearnerAtNewEtcdAsync(MemberId id) => AnyAsync(
-        async (client, url, limit) => await client.IsNetcdAsync(url, limit) switch
-        {
-            null => null,
-            true => false,
-            false => await client.VersionAsync(url, limit) is { } versions
-                && Release.HasLearnersMax(versions.Server)
-                && await client.MembersAsync(url, limit) is { } cluster
-                && cluster.Members.Any(member => member.Id == id && member.IsLearner),
-        },
-        answer => answer == true);
+    /// <summary>Whether a member runs a build of netcd that may refuse such a learner.</summary>
+    internal async Task<bool> HasOlderNetcdAsync() => Array.Exists(
+        await AskAllAsync<bool>(static async (client, url, limit) =>
+            await client.AcceptsCountedLearnersAsync(url, limit) is { } accepts
+                ? !accepts && await client.IsNetcdAsync(url, limit) == true
+                : null),
+        static answer => answer == true);
 
-    // Does not wait for the other members once one answer decides.
-    private async Task<bool> AnyAsync(
-        Func<IPeerClient, string, CancellationToken, Task<bool?>> question, Func<bool?, bool> decides)
+    /// <summary>How the members that answer, and know a member, list it.</summary>
+    internal async Task<List<Listing>> ListingsAsync(MemberId id)
     {
-        var asked = host.Members.Where(member => member.Id != host.Id && member.Name.Length > 0)
-            .Select(member => AskAsync(member, question));
-        await foreach (var answer in Task.WhenEach(asked))
-        {
-            if (decides(await answer))
-            {
-                return true;
-            }
-        }
-
-        return false;
+        var answers = await AskAllAsync<Listing>(async (client, url, limit) =>
+            (await client.MembersAsync(url, limit))?.Members.FirstOrDefault(one => one.Id == id) is { } member
+            && await client.IsNetcdAsync(url, limit) is { } isNetcd
+            && await client.VersionAsync(url, limit) is { } versions
+                ? new Listing(member.IsLearner, !isNetcd && OldestEtcd.Of(versions.Server) is { UpdatesRole: false })
+                : null);
+        return [.. answers.OfType<Listing>()];
     }
 
-    private async Task<bool?> AskAsync(
-        ClusterMember member, Func<IPeerClient, string, CancellationToken, Task<bool?>> question)
+    private Task<T?[]> AskAllAsync<T>(Func<IPeerClient, string, CancellationToken, Task<T?>> question)
+        where T : struct =>
+        Task.WhenAll(host.Members.Where(member => member.Id != host.Id && member.Name.Length > 0)
+            .Select(member => AskAsync(member, question)));
+
+    private async Task<T?> AskAsync<T>(
+        ClusterMember member, Func<IPeerClient, string, CancellationToken, Task<T?>> question)
+        where T : struct
     {
         foreach (var url in member.PeerUrls)
         {
@@ -65,4 +63,9 @@ internal sealed class PeerPrograms(ILeaderHost host, IPeerClient? peers, TimeSpa
 
         return null;
     }
+
+    /// <param name="IsLearner">Whether the member is listed as a learner.</param>
+    /// <param name="IsFixed">Whether the program ignores what an update says about that.</param>
+    [StructLayout(LayoutKind.Auto)]
+    internal readonly record struct Listing(bool IsLearner, bool IsFixed);
 }

@@ -53,7 +53,7 @@ internal sealed class ReceivedDatabases(
     {
         private readonly IDiskFile _file = owner.Create(temporary);
         private readonly long _opened = owner._time.GetTimestamp();
-        private byte[] _members = [];
+        private MembershipView _members = new();
         private long _length;
         private bool _isClosed;
         private bool _isDisposed;
@@ -76,10 +76,17 @@ internal sealed class ReceivedDatabases(
             owner._metrics.DatabaseSaveSeconds.ObserveSince(owner._time, _opened);
         }
 
-        public override Message WithMembers(Message message) =>
-            message.Snapshot is { Data.IsEmpty: true } snapshot
-                ? message with { Snapshot = new Snapshot(snapshot.Metadata, _members) }
-                : message;
+        public override Message WithMembers(Message message)
+        {
+            try
+            {
+                return message.Snapshot is { } one ? message with { Snapshot = owner.Settle(one, _members) } : message;
+            }
+            catch (CorruptionException damage)
+            {
+                throw new IOException($"the members of snapshot {index} are damaged: {damage.Message}", damage);
+            }
+        }
 
         protected override void Dispose(bool disposing)
         {
@@ -112,7 +119,7 @@ internal sealed class ReceivedDatabases(
     }
 
     // Raft relies on the snapshot once it has the message, so reject an unusable one before. Returns its members.
-    private byte[] Accept(string temporary, string path, LogIndex index)
+    private MembershipView Accept(string temporary, string path, LogIndex index)
     {
         MembershipView members;
         try
@@ -142,7 +149,20 @@ internal sealed class ReceivedDatabases(
             disk.SyncDirectory(directory);
         }
 
-        return V2Tree.Write(members);
+        return members;
+    }
+
+    // An etcd leader that has forgotten voters sends them in its list, but not in its configuration.
+    private Snapshot Settle(Snapshot snapshot, MembershipView stored)
+    {
+        var data = snapshot.Data.IsEmpty ? V2Tree.Write(stored) : snapshot.Data;
+        var view = V2Tree.Read(data, $"snapshot {snapshot.Metadata.Index}");
+        view.Configuration = snapshot.Metadata.ConfState;
+        var findings = VoterCheck.Settle(view, stored);
+        VoterCheck.Report(log, view, findings);
+        return findings.Count == 0
+            ? new Snapshot(snapshot.Metadata, data)
+            : new Snapshot(snapshot.Metadata with { ConfState = view.Configuration }, V2Tree.Write(view));
     }
 
     private void Log(LogIndex index, long bytes, TimeSpan sync, TimeSpan check) => log?.Log(

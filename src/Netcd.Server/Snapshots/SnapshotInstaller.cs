@@ -59,6 +59,7 @@ internal sealed class SnapshotInstaller(
 
         // The tree in the message is complete; the database of a Go leader may not be.
         var view = V2Tree.Read(snapshot.Data, $"snapshot {index}");
+        view.Configuration = snapshot.Metadata.ConfState;
         MembershipCorrection.Run(opened, view, options.Log);
         var wasOpened = options.Time.GetTimestamp();
         parts.Leases.Backend = opened;

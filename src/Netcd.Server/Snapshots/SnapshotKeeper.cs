@@ -21,7 +21,7 @@ internal sealed class SnapshotKeeper(
     private readonly WriteAheadLog _log = boot.Log;
     private LogIndex _onDisk = boot.Snapshot.Metadata.Index;
     private LogIndex _inMemory = boot.Snapshot.Metadata.Index;
-    private volatile bool _isForced = boot.LacksSnapshotFile;
+    private volatile bool _isForced = boot.NeedsSnapshot;
     private volatile bool _isWanted;
     private long? _takenAt;
 

@@ -49,10 +49,9 @@ internal sealed class MemberUpkeep : IDisposable
         _versions = new VersionMonitor(
             cluster, options.PeerClient, highest, options.RequestTimeout, options.Time, options.Log);
         _oldestEtcd = new OldestEtcdMonitor(
-            cluster, options.PeerClient, () => core.Parts.Checks.OldestEtcd, AnnounceAsync, options.RequestTimeout,
-            options.Time);
+            cluster, options.PeerClient, core.Parts.Checks, AnnounceAsync, options.RequestTimeout, options.Time);
         _corruption = new CorruptionChecker(cluster, options.RequestTimeout, options.Log);
-        var programs = new PeerPrograms(cluster, options.PeerClient, options.RequestTimeout, options.Time);
+        var programs = new PeerPrograms(cluster, options.PeerClient, options.ElectionTimeout, options.Time);
         Learners = new LearnerChanges(core, intake, programs, _versions);
     }
 
@@ -151,7 +150,7 @@ internal sealed class MemberUpkeep : IDisposable
         _housekeeper.SettleStorageVersion();
         _core.Lifetime.Run(_versions.SettleAsync);
         LookForOldestEtcd();
-        _core.Lifetime.Run(Learners.ListThoseOfEtcdAsync);
+        _core.Lifetime.Run(Learners.ListAlikeAsync);
     }
 
     private void AskOtherMembers()
@@ -164,11 +163,7 @@ internal sealed class MemberUpkeep : IDisposable
             _core.Lifetime.Run(_versions.SettleAsync);
         }
 
-        // From 3.6 on, only a learner that is being added is not listed, and its own update is about to follow.
-        if (!Release.HasLearnersMax(_core.ClusterVersion))
-        {
-            _core.Lifetime.Run(Learners.ListThoseOfEtcdAsync);
-        }
+        _core.Lifetime.Run(Learners.ListAlikeAsync);
     }
 
     // The entry repeats this member's attributes, so they must be those that all members have.

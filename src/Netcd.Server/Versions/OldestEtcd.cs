@@ -4,7 +4,7 @@ namespace Netcd.Server.Versions;
 
 /// <summary>
 /// The oldest release of etcd among the members, if it is older than 3.6.14. Earlier releases differ in what they
-/// check while an alarm is raised.
+/// check while an alarm is raised and in transactions, and in what an update does to a learner.
 /// </summary>
 /// <param name="Number">The release as a number, 3005030 for 3.5.30; 0 if there is no such member.</param>
 internal readonly record struct OldestEtcd(uint Number)
@@ -30,6 +30,9 @@ internal readonly record struct OldestEtcd(uint Number)
     /// <summary>Whether permissions are checked while an alarm is raised.</summary>
     internal bool KeepsPermissions => IsNone || Number >= FirstThatKeepsPermissions;
 
+    /// <summary>Whether an update decides if its member is listed as a learner. Later it only sets the URLs.</summary>
+    internal bool UpdatesRole => Lacks(First35, 3_005_031, 3_006_012);
+
     /// <summary>Reads a program's version, such as <c>3.5.30</c>. Null if it is not valid.</summary>
     internal static OldestEtcd? Of(string version)
     {
@@ -47,4 +50,8 @@ internal readonly record struct OldestEtcd(uint Number)
         IsNone || (!other.IsNone && other.Number < Number) ? other : this;
 
     public override string ToString() => Number.ToString(CultureInfo.InvariantCulture);
+
+    // Whether it is older than the release of its own line that got a fix.
+    private bool Lacks(uint fixedIn34, uint fixedIn35, uint fixedIn36) =>
+        !IsNone && Number < (Is34 ? fixedIn34 : Is36 ? fixedIn36 : fixedIn35);
 }

@@ -11,4 +11,8 @@ namespace Netcd.Server.Waiting;
 /// <param name="Refusal">Why it was refused. Raft then only learns that it is no longer pending.</param>
 /// <param name="Index">Its index in the log.</param>
 /// <param name="IsFresh">Whether the membership does not include it yet.</param>
-internal sealed record ConfChangeRequest(MembershipChange Change, Refusal Refusal, LogIndex Index, bool IsFresh);
+internal sealed record ConfChangeRequest(MembershipChange Change, Refusal Refusal, LogIndex Index, bool IsFresh)
+{
+    /// <inheritdoc cref="MembershipView.IsAmbiguous"/>
+    internal bool IsAmbiguous { get; init; }
+}

@@ -39,6 +39,9 @@ public sealed class DatabaseOutline
     /// <inheritdoc cref="MetaBucket.ReadConfState"/>
     public ConfState? ConfState => Meta(MetaBucket.ConfStateKey) is { } text ? ConfStateJson.Read(text) : null;
 
+    /// <inheritdoc cref="MetaBucket.ReadOldestEtcd"/>
+    public uint? OldestEtcd => MetaBucket.ParseOldestEtcd(Meta(MetaBucket.OldestEtcdKey));
+
     /// <summary>Returns null if there is no such file.</summary>
     /// <exception cref="CorruptionException">The file is damaged.</exception>
     public static DatabaseOutline? Read(IDisk disk, string path)

@@ -93,10 +93,10 @@ public static class MetaBucket
     /// <summary>
     /// The oldest etcd release among the members as a number; 0 if none is left, null if the log never named one.
     /// </summary>
-    public static uint? ReadOldestEtcd(Backend backend) =>
-        backend.Get(BucketId.Meta, OldestEtcdKey) is { Length: sizeof(uint) } bytes
-            ? BinaryPrimitives.ReadUInt32BigEndian(bytes)
-            : null;
+    public static uint? ReadOldestEtcd(Backend backend) => ParseOldestEtcd(backend.Get(BucketId.Meta, OldestEtcdKey));
+
+    internal static uint? ParseOldestEtcd(byte[]? value) =>
+        value is { Length: sizeof(uint) } ? BinaryPrimitives.ReadUInt32BigEndian(value) : null;
 
     /// <summary>The entry that named that release; null if it is not recorded.</summary>
     public static LogIndex? ReadOldestEtcdIndex(Backend backend) =>

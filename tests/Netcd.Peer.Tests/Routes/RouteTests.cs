@@ -260,6 +260,7 @@ public sealed class RouteTests
         Assert.Equal([false, true], members?.Members.Select(member => member.IsLearner));
         Assert.Equal(new PeerVersions("3.6.14", "3.6.0", "3.6.0"), await client.VersionAsync(peer.Url, cancellation));
         Assert.Equal(true, await client.IsNetcdAsync(peer.Url, cancellation));
+        Assert.Equal(true, await client.AcceptsCountedLearnersAsync(peer.Url, cancellation));
         Assert.Equal(false, await client.IsDowngradeEnabledAsync(peer.Url, cancellation));
         Assert.Equal(
             new PeerLeaseRenewal(Refusal.None, 600),

@@ -72,7 +72,7 @@ public sealed class ConcurrentChangeTests
     {
         using var cluster = StartHealthy(3);
         var (leader, follower) = (cluster[cluster.Leader], cluster[cluster.Follower]);
-        var learner = cluster.Wait(leader.Member.Changes.AddAsync(["http://127.0.0.1:9"], true, default)).Member!;
+        var learner = AddUnlistedLearner(cluster);
         UpdateThroughEtcd("http://127.0.0.1:10");
         cluster.UntilEqual();
         var held = new ConcurrentQueue<Message>();
@@ -110,10 +110,8 @@ public sealed class ConcurrentChangeTests
     public void A_follower_that_has_missed_a_promotion_does_not_list_the_learner_again()
     {
         using var cluster = StartHealthy(3);
-        var (leader, follower) = (cluster[cluster.Leader], cluster[cluster.Follower]);
-        var learner = cluster.Wait(leader.Member.Changes.AddAsync(["http://127.0.0.1:9"], true, default)).Member!;
-        cluster.ForwardChange(ConfChangeType.UpdateNode, learner.Id, MemberJson.Write(learner with { IsLearner = false }));
-        cluster.UntilEqual();
+        var follower = cluster[cluster.Follower];
+        var learner = AddUnlistedLearner(cluster);
         cluster.Network.Filter = message => message.To != follower.Member.Id;
         cluster.ForwardChange(ConfChangeType.UpdateNode, learner.Id, MemberJson.Write(learner));
         cluster.Settle();
@@ -131,14 +129,15 @@ public sealed class ConcurrentChangeTests
 
     // An etcd leader lets such an update through.
     [Fact]
-    public void A_voter_that_is_listed_as_a_learner_does_not_act_as_one()
+    public void A_voter_that_an_update_calls_a_learner_stays_a_voter()
     {
         using var cluster = StartHealthy(3);
         var voter = cluster[cluster.Follower].Member;
         var listed = voter.Members.Single(member => member.Id == voter.Id) with { IsLearner = true };
         cluster.ForwardChange(ConfChangeType.UpdateNode, voter.Id, MemberJson.Write(listed));
-        cluster.Until(() => voter.Members.Any(member => member.IsLearner));
+        cluster.UntilEqual();
 
+        Assert.DoesNotContain(voter.Members, member => member.IsLearner);
         Assert.False(voter.IsLearner);
     }
 
@@ -218,5 +217,13 @@ public sealed class ConcurrentChangeTests
 
         // The changes continue on the thread pool, so the clock must not run ahead of them.
         return cluster.Wait(Task.WhenAll(changes)).Select(one => one.Refusal);
+    }
+
+    private static ClusterMember AddUnlistedLearner(TestCluster cluster)
+    {
+        var learner = new ClusterMember(new MemberId(2), "", ["http://127.0.0.1:9"], [], IsLearner: false);
+        cluster.ForwardChange(ConfChangeType.AddLearnerNode, learner.Id, MemberJson.Write(learner));
+        cluster.UntilEqual();
+        return learner with { IsLearner = true };
     }
 }

@@ -3,6 +3,7 @@ using Netcd.Base;
 using Netcd.Base.Records;
 using Netcd.Raft.ConfChanges;
 using Netcd.Server.Membership;
+using Netcd.Wal;
 
 namespace Netcd.Server.Tests.Cluster;
 
@@ -10,6 +11,17 @@ namespace Netcd.Server.Tests.Cluster;
 public sealed class LearnerTests
 {
     private const string Url = "http://127.0.0.1:9";
+
+    [Fact]
+    public void A_learner_that_an_older_etcd_does_not_list_is_listed_again_once_by_each_member()
+    {
+        using var cluster = Start("3.5.0", _ => 1);
+        cluster.ProgramVersion = "3.5.30";
+        var changes = RecordChanges(cluster);
+        Add(cluster, 0, Url);
+        Pass(cluster, 20);
+        Assert.Equal(2, changes.Values.Count(change => change is { Type: ConfChangeType.UpdateNode, Member.IsLearner: true }));
+    }
 
     [Theory]
     [InlineData("3.5.0")]
@@ -42,12 +54,11 @@ public sealed class LearnerTests
         Assert.All(cluster.Running, one => Assert.DoesNotContain(one.Member.Members, member => member.IsLearner));
     }
 
-    // Older builds of netcd refuse an addition that lists a second learner. etcd 3.6 ignores what an update says about
-    // learners, and the case of names in JSON.
+    // etcd 3.5 would refuse the entry if it read it later, so a snapshot covers it, and new members get that.
     [Theory]
-    [InlineData("3.5.0", false)]
-    [InlineData("3.6.0", true)]
-    public void A_second_learner_is_added_by_entries_that_all_programs_accept(string version, bool isListedByGo)
+    [InlineData("3.5.0")]
+    [InlineData("3.6.0")]
+    public void A_second_learner_is_added_by_one_entry_that_lists_it(string version)
     {
         using var cluster = Start(version, _ => 2);
         Add(cluster, 0, "http://127.0.0.1:91");
@@ -55,17 +66,92 @@ public sealed class LearnerTests
         var changes = RecordChanges(cluster);
 
         var added = Add(cluster, 0, "http://127.0.0.1:92");
+        Pass(cluster, 1);
 
         Assert.Equal(2, added.Members.Count(member => member.IsLearner));
-        Assert.Equal(
-            [(ConfChangeType.AddLearnerNode, false), (ConfChangeType.UpdateNode, true)],
-            changes.Values.Select(change => (change.Type, change.Member.IsLearner)));
-        using var addition = JsonDocument.Parse(changes.Values.First().Change.Context);
-        Assert.Equal(
-            isListedByGo,
-            addition.RootElement.EnumerateObject().Any(
-                field => field.Name.Equals("isLearner", StringComparison.OrdinalIgnoreCase)
-                    && field.Value.GetBoolean()));
+        var (index, change) = Assert.Single(changes);
+        using var context = JsonDocument.Parse(change.Change.Context);
+        Assert.Equal(ConfChangeType.AddLearnerNode, change.Type);
+        Assert.True(context.RootElement.GetProperty("isLearner").GetBoolean());
+        Assert.All(cluster.Running, one =>
+        {
+            Assert.True(WriteAheadLog.ValidSnapshots(one.Disk.Kill(), "/data/member/wal")[^1].Index.Value >= index);
+            Assert.True(one.Member.RaftLog.FirstIndex.Value > index);
+        });
+    }
+
+    [Theory]
+    [InlineData("3.5.0")]
+    [InlineData("3.6.0")]
+    public void A_second_learner_is_refused_beside_a_build_that_would_not_accept_it(string version)
+    {
+        using var cluster = Start(version, _ => 2);
+        cluster.RunsOlderNetcd = true;
+        Assert.Equal(Refusal.None, Add(cluster, 0, "http://127.0.0.1:91").Refusal);
+        Assert.Equal(Refusal.TooManyLearners, Add(cluster, 0, "http://127.0.0.1:92").Refusal);
+    }
+
+    [Fact]
+    public void A_second_learner_that_an_older_build_added_with_two_entries_is_promoted()
+    {
+        using var cluster = Start("3.5.0", _ => 1);
+        Add(cluster, 0, "http://127.0.0.1:91");
+        var learner = new ClusterMember(new MemberId(2), "", [Url], [], IsLearner: true);
+        Forward(cluster, ConfChangeType.AddLearnerNode, learner with { IsLearner = false });
+        Forward(cluster, ConfChangeType.UpdateNode, learner);
+        AssertPromotion(cluster, learner.Id, succeeds: true);
+    }
+
+    [Theory]
+    [InlineData("3.5.0", "3.5.30", false)]
+    [InlineData("3.5.0", "3.5.31", true)]
+    [InlineData("3.6.0", "3.6.11", false)]
+    [InlineData("3.6.0", "3.6.12", true)]
+    [InlineData("3.5.0", "3.7.1",  true)]
+    public void An_updated_learner_is_promoted_if_the_etcd_members_promote_it(string version, string program, bool succeeds)
+    {
+        using var cluster = Start(version, _ => 1);
+        var learner = UpdateBeside(cluster, program, isListedThere: succeeds);
+        AssertPromotion(cluster, learner, succeeds);
+    }
+
+    [Fact]
+    public void A_learner_that_the_flag_refused_here_votes_once_the_leader_promotes_it()
+    {
+        using var cluster = Start("3.6.0", _ => 1);
+        Add(cluster, 0, "http://127.0.0.1:91");
+        var learner = new ClusterMember(new MemberId(2), "", [Url], [], IsLearner: true);
+        Forward(cluster, ConfChangeType.AddLearnerNode, learner);
+        Assert.Equal(3, cluster[0].Member.Members.Count);
+
+        AssertPromotion(cluster, learner.Id, succeeds: true);
+        Assert.Equal([Url], cluster[0].Member.Members.Single(one => one.Id == learner.Id && !one.IsLearner).PeerUrls);
+    }
+
+    [Theory]
+    [InlineData("3.5.0", false)]
+    [InlineData("3.6.0", true)]
+    public void The_promotion_of_an_unknown_member_counts_where_no_leader_proposes_that(string version, bool counts)
+    {
+        using var cluster = Start(version, _ => 1);
+        AssertPromotion(cluster, new MemberId(2), counts);
+        cluster.ForwardChange(ConfChangeType.RemoveNode, new MemberId(2), []);
+        cluster.UntilEqual();
+        Assert.Equal(2, cluster[0].Member.Core.Parts.Cluster.Configuration.Voters.Count);
+    }
+
+    [Fact]
+    public void A_promotion_that_an_etcd_member_would_refuse_stays_out_of_the_log()
+    {
+        using var cluster = Start("3.5.0", _ => 1);
+        var learner = UpdateBeside(cluster, "3.5.30", isListedThere: false);
+        cluster.ProgramVersion = "3.7.1";
+        var changes = RecordChanges(cluster);
+
+        var promotion = cluster.Wait(cluster[cluster.Follower].Member.Changes.PromoteAsync(learner, null, default));
+
+        Assert.Equal(Refusal.MemberNotLearner, promotion.Refusal);
+        Assert.Empty(changes);
     }
 
     [Theory]
@@ -102,7 +188,7 @@ public sealed class LearnerTests
     {
         using var cluster = Start(version, _ => flag);
         cluster.ProgramVersion = program;
-        Add(cluster, 0, "http://127.0.0.1:91");
+        cluster.LearnerAtPeers = Add(cluster, 0, "http://127.0.0.1:91").Member!.Id;
         Pass(cluster, 5);
         var changes = RecordChanges(cluster);
 
@@ -113,26 +199,24 @@ public sealed class LearnerTests
         Assert.Equal(isAppended ? learner.Id : MemberId.None, Assert.Single(changes.Values).Id);
     }
 
-    // Members that ran etcd 3.5 at the time of the update do not list the learner after their upgrade either.
+    // Members that ran etcd 3.5.30 at the time of the update do not list the learner after their upgrade either.
     [Theory]
     [InlineData("3.6.14", true,  true)]
+    [InlineData("3.5.31", true,  true)]
     [InlineData("3.6.14", false, false)]
     [InlineData("3.5.30", true,  false)]
     [InlineData(null,     true,  false)]
-    public void A_learner_updated_through_etcd_is_listed_again_if_etcd_3_6_lists_it(
+    public void A_learner_updated_through_etcd_is_listed_again_if_a_newer_etcd_lists_it(
         string? program, bool isListedThere, bool isListedAgain)
     {
         using var cluster = Start("3.5.0", _ => 1);
-        var learner = Add(cluster, 0, "http://127.0.0.1:91").Member! with { PeerUrls = [Url] };
-        (cluster.ProgramVersion, cluster.LearnerAtPeers) = (program, isListedThere ? learner.Id : MemberId.None);
-
-        cluster.ForwardChange(
-            ConfChangeType.UpdateNode, learner.Id, MemberJson.Write(learner with { IsLearner = false }));
+        var learner = UpdateBeside(cluster, "3.5.30", isListedThere);
+        cluster.ProgramVersion = program;
         Pass(cluster, 5);
 
         Assert.All(cluster.Running, one =>
         {
-            var listed = Assert.Single(one.Member.Members, member => member.Id == learner.Id);
+            var listed = Assert.Single(one.Member.Members, member => member.Id == learner);
             Assert.Equal((Url, isListedAgain), (Assert.Single(listed.PeerUrls), listed.IsLearner));
         });
     }
@@ -197,11 +281,9 @@ public sealed class LearnerTests
     {
         using var cluster = TestCluster.Found(2, Lenient);
         var leader = cluster[cluster.Leader].Member;
-        var learner = Add(cluster, cluster.Leader, Url).Member!;
-        var update = MemberJson.Write(learner with { IsLearner = false });
-        cluster.ForwardChange(ConfChangeType.UpdateNode, learner.Id, update);
+        var learner = UpdateBeside(cluster, "3.5.30", isListedThere: false);
         cluster.Until(() => leader.Members.All(member => !member.IsLearner));
-        Assert.Equal(Refusal.BadLeaderTransferee, cluster.Wait(leader.MoveLeaderAsync(learner.Id, default)));
+        Assert.Equal(Refusal.BadLeaderTransferee, cluster.Wait(leader.MoveLeaderAsync(learner, default)));
     }
 
     // No member has been healthy for long enough yet to pass the strict check.
@@ -214,6 +296,34 @@ public sealed class LearnerTests
             options => Lenient(options) with { MaxClusterVersion = version, LearnersMax = learnersMax(options.Name) });
         cluster.Until(() => cluster.Running.All(member => member.Member.ClusterVersion == version));
         return cluster;
+    }
+
+    // Adds and updates a learner as etcd does, while the other members claim to run a release of it.
+    private static MemberId UpdateBeside(TestCluster cluster, string program, bool isListedThere)
+    {
+        var learner = new ClusterMember(new MemberId(2), "", ["http://127.0.0.1:91"], [], IsLearner: true);
+        (cluster.ProgramVersion, cluster.LearnerAtPeers) = (program, learner.Id);
+        Forward(cluster, ConfChangeType.AddLearnerNode, learner);
+        Pass(cluster, 5);
+        cluster.LearnerAtPeers = isListedThere ? learner.Id : MemberId.None;
+        Forward(cluster, ConfChangeType.UpdateNode, learner with { PeerUrls = [Url], IsLearner = false });
+        return learner.Id;
+    }
+
+    private static void Forward(TestCluster cluster, ConfChangeType type, ClusterMember member)
+    {
+        cluster.ForwardChange(type, member.Id, MemberJson.Write(member));
+        cluster.UntilEqual();
+    }
+
+    private static void AssertPromotion(TestCluster cluster, MemberId id, bool succeeds)
+    {
+        cluster.ForwardChange(ConfChangeType.AddNode, id, MemberJson.WritePromotion(id));
+        cluster.UntilEqual();
+        cluster.Restart(0, cluster.DiskOf(0));
+        cluster.UntilEqual();
+        Assert.All(
+            cluster.Running, one => Assert.Equal(succeeds, one.Member.Core.Parts.Cluster.Configuration.Voters.Contains(id)));
     }
 
     private static SortedDictionary<ulong, MembershipChange> RecordChanges(TestCluster cluster)

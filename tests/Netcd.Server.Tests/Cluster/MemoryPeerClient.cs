@@ -9,9 +9,13 @@ namespace Netcd.Server.Tests.Cluster;
 /// <param name="find">The member at a URL.</param>
 /// <param name="program">The release of etcd that members claim to run, unless it is null.</param>
 /// <param name="learner">The only learner in the answers of members that claim to run etcd.</param>
-internal sealed class MemoryPeerClient(Func<string, IPeerService?> find, Func<string?> program, Func<MemberId> learner)
-    : IPeerClient
+/// <param name="isOlder">Whether members claim to run an older build of netcd.</param>
+internal sealed class MemoryPeerClient(
+    Func<string, IPeerService?> find, Func<string?> program, Func<MemberId> learner, Func<bool> isOlder) : IPeerClient
 {
+    public Task<bool?> AcceptsCountedLearnersAsync(string peerUrl, CancellationToken cancellation) =>
+        Task.FromResult<bool?>(find(peerUrl) is null ? null : program() is null && !isOlder());
+
     public Task<RemoteCluster?> MembersAsync(string peerUrl, CancellationToken cancellation) =>
         Task.FromResult(find(peerUrl) is { } peer
             ? new RemoteCluster(

@@ -52,6 +52,9 @@ internal sealed class TestCluster : IDisposable
     /// <summary>The only learner that members name while they claim to run etcd. Updates do not change it.</summary>
     internal MemberId LearnerAtPeers { get; set; }
 
+    /// <summary>Whether members answer as builds of netcd that know no counted learners.</summary>
+    internal bool RunsOlderNetcd { get; set; }
+
     internal IEnumerable<TestMember> Running => _members.OfType<TestMember>();
 
     internal TestMember this[int member] =>
@@ -126,7 +129,7 @@ internal sealed class TestCluster : IDisposable
             Runtime = _processes[index],
             Transport = _transports[index],
             PeerClient = new MemoryPeerClient(
-                url => FindService(index, url), () => ProgramVersion, () => LearnerAtPeers),
+                url => FindService(index, url), () => ProgramVersion, () => LearnerAtPeers, () => RunsOlderNetcd),
             Seed = (ulong)index + 1,
         }));
     }

@@ -38,10 +38,10 @@ public sealed class MembershipViewTests
         Assert.Equal(expected, TwoMembers().Validate(Promotion(id)));
 
     [Fact]
-    public void An_update_also_sets_whether_a_member_is_a_learner()
+    public void By_the_older_rule_an_update_also_sets_whether_a_member_is_a_learner()
     {
         var view = TwoMembers();
-        view.Apply(Change(ConfChangeType.UpdateNode, Member(2, "http://moved", isLearner: false)));
+        view.Apply(Change(ConfChangeType.UpdateNode, Member(2, "http://moved", isLearner: false)), updatesUnlist: true);
 
         Assert.True(view.TryGet(new MemberId(2), out var updated));
         Assert.Equal(("http://moved", false), (Assert.Single(updated.PeerUrls), updated.IsLearner));
@@ -52,11 +52,10 @@ public sealed class MembershipViewTests
     }
 
     [Fact]
-    public void From_cluster_version_3_6_on_an_updated_learner_can_still_be_promoted()
+    public void By_the_newer_rule_an_updated_learner_can_still_be_promoted()
     {
         var view = TwoMembers();
-        view.Version = "3.6.0";
-        view.Apply(Change(ConfChangeType.UpdateNode, Member(2, "http://moved", isLearner: false)));
+        view.Apply(Change(ConfChangeType.UpdateNode, Member(2, "http://moved", isLearner: false)), updatesUnlist: false);
 
         Assert.Equal(Refusal.None, view.Validate(Promotion(2)));
     }

@@ -1,18 +1,25 @@
 using Netcd.Base;
 using Netcd.Base.Records;
+using Netcd.Disk;
+using Netcd.Raft.ConfChanges;
 using Netcd.Raft.Messages;
+using Netcd.Server;
 using Netcd.Server.Apply;
+using Netcd.Server.Membership;
 using Netcd.Server.Waiting;
 using Netcd.Simulation.Cluster;
 using Netcd.Simulation.Running;
+using Netcd.Store.Schema;
 using Netcd.TestKit.Disk;
 using Netcd.Wal;
+using Netcd.Wal.Snapshots;
 
 namespace Netcd.Simulation.Faults;
 
 /// <summary>
-/// Makes members leave behind what other releases of etcd do: the version 2 requests of 3.5, and the snapshots of 3.8, which
-/// have no files and no members. Checks that etcd 3.7 would never meet such a request.
+/// Makes members leave behind what other releases of etcd do: the version 2 requests of 3.5, updates that call a learner a
+/// voter, the snapshots of 3.6 and 3.7 whose members are newer than their index, and those of 3.8, which have no files and no
+/// members. Checks that etcd 3.7 would never meet a version 2 request.
 /// </summary>
 internal sealed class OtherReleases(World world, Prng prng)
 {
@@ -21,6 +28,7 @@ internal sealed class OtherReleases(World world, Prng prng)
 
     private readonly bool _isBeside35 = prng.Percent(15);
     private readonly bool _isBeside38 = prng.Percent(15);
+    private readonly bool _hasEtcdHistory = prng.Percent(40);
 
     // For each process, the end of the log with which it started, and the last version 2 request that it has applied from there.
     private readonly Dictionary<MemberRun, (LogIndex AtStart, LogIndex Last)> _requests = [];
@@ -37,6 +45,11 @@ internal sealed class OtherReleases(World world, Prng prng)
 
     public void BeforeStart(SimDisk disk)
     {
+        if (_hasEtcdHistory && disk.DirectoryExists(SnapshotsPath))
+        {
+            ListNewerMembers(disk);
+        }
+
         if (_isBeside38 && prng.Percent(60) && disk.DirectoryExists(SnapshotsPath))
         {
             foreach (var name in disk.List(SnapshotsPath).Where(static name => name.EndsWith(".snap", StringComparison.Ordinal)))
@@ -69,6 +82,54 @@ internal sealed class OtherReleases(World world, Prng prng)
         {
             _requests[run] = known with { Last = entry.Index };
         }
+
+        if (_hasEtcdHistory && run.IsUp && run.Member.Leader == run.Member.Id && world.HealedAt is null
+            && entry.Type == EntryType.ConfChange && MembershipChange.Read(entry) is { Type: ConfChangeType.AddLearnerNode } added)
+        {
+            run.Process.Time.CreateTimer(_ => Update(run, added.Id), null, prng.WildTime(1, 300), Timeout.InfiniteTimeSpan);
+        }
+    }
+
+    // The basis makes sure that the update changes no URL.
+    private void Update(MemberRun run, MemberId id)
+    {
+        var cluster = run.Member.Core.Parts.Cluster;
+        if (run.IsServing && cluster.TryFind(id, out var member))
+        {
+            world.Tally.Add("updates as etcd writes them");
+            var context = MemberJson.Write(new ClusterMember(id, "", member.PeerUrls, [], IsLearner: false));
+            _ = run.Member.Intake.ProposeChangeAsync(
+                ConfChangeType.UpdateNode, id, context, ChangeBasis.Of(cluster.Configuration, member.PeerUrls), default);
+        }
+    }
+
+    // As if the snapshot was saved while the log was read again. 3.7 takes the voters from the database too.
+    private void ListNewerMembers(SimDisk disk)
+    {
+        var synced = disk.CrashKeepNothing();
+        if (!WriteAheadLog.Exists(synced, LogPath) || Checks.Recovery.NewestSnapshotOn(synced) == LogIndex.Zero
+            || new SnapshotDirectory(synced, SnapshotsPath).LoadNewest(WriteAheadLog.ValidSnapshots(synced, LogPath), []) is not { } snapshot
+            || DatabaseOutline.Read(synced, SnapshotsPath + "/db") is not { } database || database.ConsistentIndex <= snapshot.Metadata.Index
+            || MembershipStore.Read(database) is var view && view.Configuration.Equals(snapshot.Metadata.ConfState))
+        {
+            return;
+        }
+
+        world.Tally.Add("snapshots with newer members");
+        view.Version = V2Tree.Read(snapshot.Data, "snapshot").Version;
+        var metadata = prng.Percent(50) ? snapshot.Metadata : snapshot.Metadata with { ConfState = view.Configuration };
+        var name = $"{metadata.Term.Value:x16}-{metadata.Index.Value:x16}.snap";
+        new SnapshotDirectory(synced, SnapshotsPath).Save(new Snapshot(metadata, V2Tree.Write(view)));
+        using (var from = synced.Open($"{SnapshotsPath}/{name}", DiskOpenMode.Read))
+        using (var to = disk.Open($"{SnapshotsPath}/tmp0", DiskOpenMode.Create))
+        {
+            var bytes = new byte[from.Length];
+            from.Read(0, bytes);
+            to.Write(0, bytes);
+            to.SyncData();
+        }
+
+        disk.Rename($"{SnapshotsPath}/tmp0", $"{SnapshotsPath}/{name}");
     }
 
     private void PlanPublication() => world.Outside.After(prng.WildTime(50, 4000), "look", () =>

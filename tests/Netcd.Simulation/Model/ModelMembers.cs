@@ -76,9 +76,8 @@ internal sealed record ModelMembers
             return With(new ModelMember(id, url, name, type == AddNode, isListed));
         }
 
-        // From 3.6 on, an update cannot make a learner a voter, or the other way round.
-        var keepsRole = string.CompareOrdinal(Version, "3.6") >= 0;
-        return With(known with { PeerUrl = url, IsListedLearner = keepsRole ? !known.IsVoter && (isListed || known.IsListedLearner) : isListed });
+        // An update cannot make a learner a voter, or the other way round.
+        return With(known with { PeerUrl = url, IsListedLearner = !known.IsVoter && (isListed || known.IsListedLearner) });
     }
 
     public override string ToString() => string.Join(", ", All.Select(static member =>

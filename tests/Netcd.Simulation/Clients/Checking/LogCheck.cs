@@ -1,4 +1,5 @@
 using Google.Protobuf;
+using Netcd.Base;
 using Netcd.Base.Records;
 using Netcd.Proto.EtcdServer;
 using Netcd.Proto.Membership;
@@ -31,6 +32,7 @@ internal sealed class LogCheck(World world, EtcdModel model, AnswerJudge judge, 
 
         var index = (int)entry.Index.Value;
         link.OnApplying(index);
+        CheckVoters(link, index);
         if (index == _entries.Count + 1)
         {
             var data = entry.Data.ToArray();
@@ -49,6 +51,24 @@ internal sealed class LogCheck(World world, EtcdModel model, AnswerJudge judge, 
                 "log",
                 $"{link.Name} applies entry {index} of term {entry.Term} with {entry.Data.Length} bytes, "
                 + $"but another one of term {known.Term} with {known.Data.Length} bytes was applied before");
+        }
+    }
+
+    // After a start, a member is ahead of the entries that it reads again.
+    private void CheckVoters(MemberLink link, int next)
+    {
+        var member = link.Run.Member;
+        var index = Math.Max(next - 1, (int)member.Store.Backend.ConsistentIndex.Value);
+        if (index > model.Index || (index >= next && !member.Core.Parts.Cluster.Includes(new LogIndex((ulong)index))))
+        {
+            return;
+        }
+
+        var expected = model[index].Members.All.Where(static one => one.IsVoter).Select(static one => new MemberId(one.Id));
+        var counted = member.Core.Parts.Cluster.Configuration.Voters;
+        if (!counted.SequenceEqual(expected) || !counted.SequenceEqual(member.Members.Where(static one => !one.IsLearner).Select(static one => one.Id)))
+        {
+            world.Fail("voters", $"after entry {index}, {link.Name} counts {string.Join(' ', counted)}, or lists others, but the members are {model[index].Members}");
         }
     }
 
