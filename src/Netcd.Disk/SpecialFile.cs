@@ -24,6 +24,10 @@ public static class SpecialFile
         };
     }
 
+    /// <summary>Whether a path names a socket itself, and not a link to one.</summary>
+    public static bool IsSocket(string path) =>
+        FileStatus.TypeOf(path) == FileStatus.Socket && new FileInfo(path).LinkTarget is null;
+
     // Standard output may be a regular file that is already open.
     private static bool IsDescriptor(string path)
     {

@@ -31,6 +31,11 @@ internal sealed class BackupDownload(ProgramConsole console, IDisk disk, string 
             throw Failed($"{path} is a directory: name a file in it");
         }
 
+        if (IsOpenDatabase())
+        {
+            throw Failed($"{path} is the database of a running member: name another file");
+        }
+
         try
         {
             // Bypass the page cache: a member on this machine needs it, and a backup is rarely read soon.
@@ -90,10 +95,30 @@ internal sealed class BackupDownload(ProgramConsole console, IDisk disk, string 
         }
     }
 
+    // Scripts may lock their own backup, so the lock alone does not tell.
+    private bool IsOpenDatabase()
+    {
+        try
+        {
+            using var file = Path.GetFileName(path) == "db" ? disk.Open(path, DiskOpenMode.Read) : null;
+            return file?.TryLock(DiskLock.SharedFlock) == false;
+        }
+        catch (Exception problem) when (problem is IOException or UnauthorizedAccessException)
+        {
+            return false;
+        }
+    }
+
     private IDiskFile Create()
     {
         try
         {
+            // Truncating a link would destroy the file behind it.
+            if (disk.FileExists(_part))
+            {
+                disk.DeleteFile(_part);
+            }
+
             var file = disk.Open(_part, DiskOpenMode.CreateUncached);
             _isMade = true;
             return file;

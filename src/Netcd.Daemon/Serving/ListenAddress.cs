@@ -147,7 +147,7 @@ internal sealed record ListenAddress(EndPoint EndPoint, IReadOnlyList<EtcdUrl> U
     // A file that is not a socket does not belong to the member, and is not removed.
     private static void CheckSocketFile(EtcdUrl url)
     {
-        if (Directory.Exists(url.Address) || (File.Exists(url.Address) && !SpecialFile.Is(url.Address)))
+        if (Directory.Exists(url.Address) || (File.Exists(url.Address) && !SpecialFile.IsSocket(url.Address)))
         {
             throw Refusal(url, "address already in use: there is a file that is not a socket", problem: null);
         }

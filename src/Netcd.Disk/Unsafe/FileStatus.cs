@@ -6,6 +6,7 @@ internal static class FileStatus
     internal const int Missing = 0;
     internal const int Directory = 0x4000;
     internal const int Regular = 0x8000;
+    internal const int Socket = 0xC000;
 
     private const int TypeMask = 0xF000;
 

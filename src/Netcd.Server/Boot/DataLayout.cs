@@ -45,7 +45,7 @@ internal sealed class DataLayout(string dataDirectory, string? walDirectory)
     {
         foreach (var name in disk.List(Snapshots))
         {
-            if (name.StartsWith("tmp", StringComparison.Ordinal))
+            if (name.StartsWith("tmp", StringComparison.Ordinal) && name.Length > 3 && name[3..].All(char.IsAsciiDigit))
             {
                 disk.DeleteFile($"{Snapshots}/{name}");
             }

@@ -131,6 +131,15 @@ public sealed class ListenRefusalTests
         }
     }
 
+    [Fact]
+    public async Task A_named_pipe_is_not_replaced()
+    {
+        using var directory = new TemporaryDirectory();
+        await ProcessRunner.RunAsync("mkfifo", [directory.File("pipe")]);
+        var problem = await RefusalOfAsync(ServerKind.Netcd, "--listen-client-urls", $"unix://{directory.File("pipe")}");
+        Assert.EndsWith("there is a file that is not a socket", problem, StringComparison.Ordinal);
+    }
+
     /// <summary>Go etcd deletes such a file.</summary>
     [Fact]
     public async Task A_file_that_is_not_a_socket_is_not_replaced()

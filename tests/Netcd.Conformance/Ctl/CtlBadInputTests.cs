@@ -14,6 +14,21 @@ public sealed class CtlBadInputTests
 {
     private const string Good = "a snapshot of yesterday";
 
+    [Fact]
+    public async Task A_backup_overwrites_neither_the_database_of_a_member_nor_a_linked_file()
+    {
+        using var directory = new TemporaryDirectory();
+        await using var server = await EtcdServer.StartAsync(ServerKind.Netcd, directory.File("data"));
+        string[] save = [$"--endpoints={server.ClientUrl}", "snapshot", "save"];
+        var refused = await CtlTool.Netcd.RunAsync([.. save, directory.File("data/member/snap/db")]);
+        Assert.Contains("is the database of a running member", refused.Error, StringComparison.Ordinal);
+
+        await File.WriteAllTextAsync(directory.File("old.db"), Good);
+        File.CreateSymbolicLink(directory.File("db.part"), directory.File("old.db"));
+        Assert.Equal(0, (await CtlTool.Netcd.RunAsync([.. save, directory.File("db")])).ExitCode);
+        Assert.Equal(Good, await File.ReadAllTextAsync(directory.File("old.db")));
+    }
+
     [Theory]
     [InlineData("missing", "/nope", "Error: open /nope: no such file or directory\n")]
     [InlineData("directory", "/tmp", null)]

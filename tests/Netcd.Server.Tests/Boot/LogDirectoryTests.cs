@@ -21,7 +21,7 @@ public sealed class LogDirectoryTests : IDisposable
     public async Task A_new_log_leaves_all_other_files(string wal)
     {
         Directory.CreateSymbolicLink(_directory.File("link"), Directory.CreateDirectory(_directory.File("ssd")).FullName);
-        string[] others = [$"./{wal}/backups/monday.db", $"./{wal}/0.wal", $"./{wal}/0.snap", $"./{wal}.tmp/notes"];
+        string[] others = [$"./{wal}/backups/monday.db", $"./{wal}/0.wal", $"./{wal}/0.snap", $"./{wal}/tmp-copy.db", $"./{wal}.tmp/notes"];
         Array.ForEach(others, Write);
         await PutAsync(wal);
         FilePurger.Purge(RealDisk.Instance, _directory.File(wal), ".wal", 1, onlyUnlocked: true);
