@@ -89,10 +89,14 @@ internal sealed class ApplyChecks
     internal Refusal Check(in InternalRequestView request) =>
         Check(_checks, request.Kind, request.Message, _countsNestedPuts) is var refusal && refusal != Refusal.None
             ? refusal
-        : _checks.Permissions && _auth.State.IsEnabled
-            ? new Permissions(_auth.State, _lessor, request.UserName, request.AuthRevision)
-                .Request(request.Kind, request.Message)
+        : _checks.Permissions && _auth.State.IsEnabled ? CheckPermissions(request, Followed.Unchecked)
         : Refusal.None;
+
+    /// <summary>Whether an older etcd would carry out a request that <see cref="Check(in InternalRequestView)"/> has
+    /// denied.</summary>
+    internal bool IsAllowedByOlderEtcd(in InternalRequestView request) =>
+        request.Kind == InternalRequestKind.Txn
+        && CheckPermissions(request, UncheckedInTxn.PutOptions | UncheckedInTxn.Nested) == Refusal.None;
 
     /// <summary>
     /// Returns the verdict by all current permissions and raised alarms, whatever members check later.
@@ -176,6 +180,10 @@ internal sealed class ApplyChecks
 
         Read(backend);
     }
+
+    private Refusal CheckPermissions(in InternalRequestView request, UncheckedInTxn skipped) =>
+        new Permissions(_auth.State, _lessor, request.UserName, request.AuthRevision) { Unchecked = skipped }
+            .Request(request.Kind, request.Message);
 
     private void Read(Backend backend)
     {

@@ -192,6 +192,11 @@ internal sealed class EntryApplier
 
         if (_checks.Check(request) is var refusal && refusal != Refusal.None)
         {
+            if (refusal is not (Refusal.NoSpace or Refusal.Corrupt) && _checks.IsAllowedByOlderEtcd(request))
+            {
+                _log?.TransactionDenied(entry.Index);
+            }
+
             Answer(request.Id, refusal, 0);
             return;
         }

@@ -26,6 +26,9 @@ public readonly ref struct Permissions(AuthState state, Lessor lessor, ReadOnlyS
     {
     }
 
+    /// <summary>Set only for entries of the log, which an older etcd member has acknowledged all the same.</summary>
+    internal UncheckedInTxn Unchecked { get; init; }
+
     /// <summary>Checks any request that goes through the log.</summary>
     /// <exception cref="ProtoException">The request is malformed.</exception>
     public Refusal Request(InternalRequestKind kind, ReadOnlySpan<byte> message) => kind switch
@@ -142,11 +145,13 @@ public readonly ref struct Permissions(AuthState state, Lessor lessor, ReadOnlyS
             var refusal = operation.Kind switch
             {
                 RequestOpKind.Range => Range(RangeRequestView.Parse(operation.Message)),
-                RequestOpKind.Put when Plants.IsOn(Plant.PutOptionsNotChecked) =>
+                RequestOpKind.Put when Unchecked.HasFlag(UncheckedInTxn.PutOptions)
+                    || Plants.IsOn(Plant.PutOptionsNotChecked) =>
                     Write(PutRequestView.Parse(operation.Message).Key, []),
                 RequestOpKind.Put => Put(PutRequestView.Parse(operation.Message)),
                 RequestOpKind.DeleteRange => Delete(DeleteRangeRequestView.Parse(operation.Message)),
-                RequestOpKind.Txn when Plants.IsOn(Plant.NestedTransactionNotChecked) => Refusal.None,
+                RequestOpKind.Txn when Unchecked.HasFlag(UncheckedInTxn.Nested)
+                    || Plants.IsOn(Plant.NestedTransactionNotChecked) => Refusal.None,
                 RequestOpKind.Txn => Txn(TxnRequestView.Parse(operation.Message)),
                 _ => Refusal.None,
             };

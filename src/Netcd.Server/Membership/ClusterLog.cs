@@ -18,6 +18,22 @@ internal sealed class ClusterLog(ulong clusterId, MemberId localId, IMemberLog l
 
     private readonly KeyValuePair<string, object?> _local = new("local-member-id", localId);
 
+    private long _deniedTransactions;
+
+    /// <summary>Clients can cause any number of these, so the lines get rarer.</summary>
+    internal void TransactionDenied(LogIndex index)
+    {
+        if (long.IsPow2(++_deniedTransactions))
+        {
+            Write(
+                RaftLogLevel.Warning,
+                "denied a transaction that etcd before 3.5.30 and 3.6.11 may carry out; if a member ran such a "
+                + "release, compare the members with 'etcdctl endpoint hashkv --cluster'",
+                new("entry-index", index.Value),
+                new("count", _deniedTransactions));
+        }
+    }
+
     internal void AlarmChanged(Alarm alarm, bool isRaised) => log.Log(
         RaftLogLevel.Warning,
         isRaised ? "alarm raised" : "alarm disarmed",

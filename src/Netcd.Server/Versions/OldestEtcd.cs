@@ -1,4 +1,5 @@
 using System.Globalization;
+using Netcd.Server.Auth;
 
 namespace Netcd.Server.Versions;
 
@@ -32,6 +33,11 @@ internal readonly record struct OldestEtcd(uint Number)
 
     /// <summary>Whether an update decides if its member is listed as a learner. Later it only sets the URLs.</summary>
     internal bool UpdatesRole => Lacks(First35, 3_005_031, 3_006_012);
+
+    /// <summary>The permissions that it does not check in a transaction.</summary>
+    internal UncheckedInTxn Unchecked =>
+        (Lacks(3_004_044, 3_005_030, 3_006_011) ? UncheckedInTxn.PutOptions : UncheckedInTxn.None)
+        | (Lacks(3_004_042, 3_005_028, 3_006_009) ? UncheckedInTxn.Nested : UncheckedInTxn.None);
 
     /// <summary>Reads a program's version, such as <c>3.5.30</c>. Null if it is not valid.</summary>
     internal static OldestEtcd? Of(string version)
