@@ -65,6 +65,10 @@ internal static partial class DaemonLog
     [LoggerMessage(13, LogLevel.Information, "ready to serve client requests")]
     public static partial void Ready(ILogger logger);
 
+    /// <summary>Testcontainers waits for this line.</summary>
+    [LoggerMessage(92, LogLevel.Information, "grpc service status changed {Service} {Status}")]
+    public static partial void ServiceStatus(ILogger logger, string service, string status);
+
     [LoggerMessage(
         14,
         LogLevel.Information,

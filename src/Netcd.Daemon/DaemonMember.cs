@@ -245,6 +245,7 @@ internal sealed class DaemonMember : IAsyncDisposable
 
         // Scripts connect as soon as they read this line, so the ports must be open.
         DaemonLog.Ready(_logger);
+        DaemonLog.ServiceStatus(_logger, string.Empty, "SERVING");
         for (var i = 0; i < all.Length; i++)
         {
             var traffic = hasHttp ? i < addresses.Count ? "grpc" : "http" : "grpc+http";

@@ -96,8 +96,13 @@ internal sealed class WebEndpoints
     private Task HandleMetricsAsync(HttpContext context, string path) =>
         _metrics.TryGetValue(path, out var page) ? page(context) : WebErrors.NotFoundAsync(context);
 
-    private static JsonGatewayOptions GatewayOptions(ApiContext api) =>
-        new() { MaxRequestBytes = api.Options.MaxRequestBytes, Time = api.Time, Observer = api.Observer };
+    private static JsonGatewayOptions GatewayOptions(ApiContext api) => new()
+    {
+        MaxRequestBytes = api.Options.MaxRequestBytes,
+        Time = api.Time,
+        Observer = api.Observer,
+        HasErrorField = () => ServerVersion.IsLower(api.Member.ClusterVersion, "3.6.0"),
+    };
 
     // Whether there are endpoints below the path, but none at the path itself.
     private bool IsFolder(string path) =>

@@ -33,7 +33,7 @@ internal static class GatewayErrors
     };
 
     /// <summary>Sends the response if none has been started yet.</summary>
-    public static async Task AnswerAsync(HttpContext context, Status status)
+    public static async Task AnswerAsync(HttpContext context, Status status, JsonGatewayOptions? options = null)
     {
         var response = context.Response;
         response.StatusCode = HttpStatusOf(status.Code);
@@ -44,12 +44,12 @@ internal static class GatewayErrors
         }
 
         using var body = new PooledBuffer();
-        Write(new JsonOutput(body), status, escapesHtml: false);
+        Write(new JsonOutput(body), status, escapesHtml: false, options?.HasErrorField?.Invoke() == true);
         response.ContentLength = body.Length;
         await response.Body.WriteAsync(body.Memory, context.RequestAborted);
     }
 
-    public static void Write(JsonOutput output, Status status, bool escapesHtml)
+    public static void Write(JsonOutput output, Status status, bool escapesHtml, bool hasErrorField = false)
     {
         output.Raw("{"u8);
         if (status.Code != StatusCode.OK)
@@ -62,6 +62,12 @@ internal static class GatewayErrors
         {
             output.Raw(status.Code == StatusCode.OK ? "\"message\":\""u8 : ",\"message\":\""u8);
             output.Text(Encoding.UTF8.GetBytes(status.Message), escapesHtml);
+            if (hasErrorField)
+            {
+                output.Raw("\",\"error\":\""u8);
+                output.Text(Encoding.UTF8.GetBytes(status.Message), escapesHtml);
+            }
+
             output.Raw("\""u8);
         }
 

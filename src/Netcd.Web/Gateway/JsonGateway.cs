@@ -61,24 +61,24 @@ public sealed class JsonGateway(MethodTable methods, JsonGatewayOptions options)
         var timeoutText = context.Request.Headers["Grpc-Timeout"].ToString();
         if (!GatewayTimeout.TryParse(timeoutText, out var timeout))
         {
-            return GatewayErrors.AnswerAsync(context, Invalid($"invalid grpc-timeout: {timeoutText}"));
+            return GatewayErrors.AnswerAsync(context, Invalid($"invalid grpc-timeout: {timeoutText}"), options);
         }
 
         if (GatewayMetadata.FindProblem(context.Request.Headers) is { } problem)
         {
-            return GatewayErrors.AnswerAsync(context, Invalid(problem));
+            return GatewayErrors.AnswerAsync(context, Invalid(problem), options);
         }
 
         if (route.Method is not { } method)
         {
-            return GatewayErrors.AnswerAsync(context, methods.Unimplemented(route.MethodPath));
+            return GatewayErrors.AnswerAsync(context, methods.Unimplemented(route.MethodPath), options);
         }
 
         // For a streaming call, Go checks the time before it opens the stream; for other calls, after it has read the
         // request.
         if (method.IsClientStreaming && timeout <= TimeSpan.Zero)
         {
-            return GatewayErrors.AnswerAsync(context, GrpcErrors.DeadlineExceeded);
+            return GatewayErrors.AnswerAsync(context, GrpcErrors.DeadlineExceeded, options);
         }
 
         return method.IsServerStreaming

@@ -13,4 +13,9 @@ public sealed record JsonGatewayOptions
 
     /// <summary>Is told of the gateway's calls; null for nobody.</summary>
     public ICallObserver? Observer { get; init; }
+
+    /// <summary>
+    /// Whether errors repeat their message in the field <c>error</c>, as up to etcd 3.5. Patroni reads only that.
+    /// </summary>
+    public Func<bool>? HasErrorField { get; init; }
 }

@@ -70,7 +70,7 @@ internal sealed class StreamExchange(
             }
             else if (await ReadOneAsync() is { } refusal)
             {
-                await GatewayErrors.AnswerAsync(context, refusal);
+                await GatewayErrors.AnswerAsync(context, refusal, gateway.Options);
                 return;
             }
 

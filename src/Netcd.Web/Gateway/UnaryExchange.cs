@@ -34,7 +34,7 @@ internal static class UnaryExchange
 
         if (refusal is not null)
         {
-            await GatewayErrors.AnswerAsync(context, refusal);
+            await GatewayErrors.AnswerAsync(context, refusal, gateway.Options);
             return;
         }
 
@@ -47,7 +47,7 @@ internal static class UnaryExchange
                 context.Response.Headers["Grpc-Metadata-Content-Type"] = "application/grpc";
             }
 
-            await GatewayErrors.AnswerAsync(context, error);
+            await GatewayErrors.AnswerAsync(context, error, gateway.Options);
             return;
         }
 

@@ -6,6 +6,15 @@ namespace Netcd.Api.Tests.Gateway;
 public sealed class JsonGatewayTests
 {
     [Fact]
+    public async Task From_cluster_version_3_6_on_an_error_has_its_text_only_once()
+    {
+        using var api = await TestApi.StartAsync();
+        api.Member.ClusterVersionIs = "3.6.0";
+        var (_, _, body) = await api.PostAsync("/v3/kv/range", "{}");
+        Assert.Equal("""{"code":3,"message":"etcdserver: key is not provided"}""", body);
+    }
+
+    [Fact]
     public async Task Put_and_range_are_served()
     {
         using var api = await TestApi.StartAsync();
@@ -37,14 +46,14 @@ public sealed class JsonGatewayTests
     }
 
     [Theory]
-    [InlineData("/v3/kv/range",  "{}",   400, """{"code":3,"message":"etcdserver: key is not provided"}""")]
-    [InlineData("/v3/kv/range",  "",     400, """{"code":3,"message":"etcdserver: key is not provided"}""")]
+    [InlineData("/v3/kv/range",  "{}",   400, """{"code":3,"message":"etcdserver: key is not provided","error":"etcdserver: key is not provided"}""")]
+    [InlineData("/v3/kv/range",  "",     400, """{"code":3,"message":"etcdserver: key is not provided","error":"etcdserver: key is not provided"}""")]
     [InlineData("/v3/kv/range",  "{bad", 400,
-        """{"code":3,"message":"invalid character 'b' looking for beginning of object key string"}""")]
+        """{"code":3,"message":"invalid character 'b' looking for beginning of object key string","error":"invalid character 'b' looking for beginning of object key string"}""")]
     [InlineData("/v3/kv/range/", "{}",   404, """{"code":5,"message":"Not Found"}""")]
     [InlineData("/v3/nosuch",    "{}",   404, """{"code":5,"message":"Not Found"}""")]
     [InlineData("/v3/lease/revoke", """{"ID":5}""", 404,
-        """{"code":5,"message":"etcdserver: requested lease not found"}""")]
+        """{"code":5,"message":"etcdserver: requested lease not found","error":"etcdserver: requested lease not found"}""")]
     public async Task Errors_have_the_HTTP_status_for_their_code(string path, string request, int status, string answer)
     {
         using var api = await TestApi.StartAsync();
@@ -69,10 +78,10 @@ public sealed class JsonGatewayTests
     }
 
     [Theory]
-    [InlineData("Grpc-Timeout", "xx", 400, """{"code":3,"message":"invalid grpc-timeout: xx"}""")]
-    [InlineData("Grpc-Timeout", "1n", 504, """{"code":4,"message":"context deadline exceeded"}""")]
+    [InlineData("Grpc-Timeout", "xx", 400, """{"code":3,"message":"invalid grpc-timeout: xx","error":"invalid grpc-timeout: xx"}""")]
+    [InlineData("Grpc-Timeout", "1n", 504, """{"code":4,"message":"context deadline exceeded","error":"context deadline exceeded"}""")]
     [InlineData("Grpc-Metadata-X-Bin", "!!", 400,
-        """{"code":3,"message":"invalid binary header Grpc-Metadata-X-Bin: illegal base64 data at input byte 0"}""")]
+        """{"code":3,"message":"invalid binary header Grpc-Metadata-X-Bin: illegal base64 data at input byte 0","error":"invalid binary header Grpc-Metadata-X-Bin: illegal base64 data at input byte 0"}""")]
     public async Task Headers_are_validated(string name, string value, int status, string answer)
     {
         using var api = await TestApi.StartAsync();
@@ -102,7 +111,7 @@ public sealed class JsonGatewayTests
         var (status, _, body) = await api.PostAsync("/v3/kv/range", spaces + "{}");
         Assert.Equal(429, status);
         Assert.Equal(
-            """{"code":8,"message":"grpc: received message larger than max (8388610 vs. 525312)"}""", body);
+            """{"code":8,"message":"grpc: received message larger than max (8388610 vs. 525312)","error":"grpc: received message larger than max (8388610 vs. 525312)"}""", body);
     }
 
     [Fact]

@@ -40,6 +40,8 @@ internal static partial class AnswerForm
             body = Comma().Replace(body, static match => match.Groups["text"].Success ? match.Value : ",");
             body = body.Replace("proto:\u00a0", "proto: ", StringComparison.Ordinal);
 
+            body = WithoutRepeatedError(body);
+
             // Replace random values, times and the size of the database file.
             body = Random().Replace(body, "\"${name}\":\"*\"");
 
@@ -57,6 +59,12 @@ internal static partial class AnswerForm
 
         return form.Append(body).ToString();
     }
+
+    /// <summary>Debian builds etcd 3.5 with the gateway of 3.6, whose errors do not repeat their message.</summary>
+    public static string WithoutRepeatedError(string body) => RepeatedError().Replace(body, "\"message\":${text}");
+
+    [GeneratedRegex("""(?:"message"):(?<text>"(\\.|[^"\\])*"),"error":\k<text>""")]
+    private static partial Regex RepeatedError();
 
     [GeneratedRegex("""(?<text>"(\\.|[^"\\])*")|, """)]
     private static partial Regex Comma();

@@ -233,7 +233,7 @@ public sealed partial class SocketTests
                     .Replace(@"proto:\u00C2\u00A0", "proto: ", StringComparison.Ordinal);
             }
 
-            text.Append(Ids().Replace(shown, "$1N")).Append('\n');
+            text.Append(Ids().Replace(AnswerForm.WithoutRepeatedError(shown), "$1N")).Append('\n');
         }
     }
 
