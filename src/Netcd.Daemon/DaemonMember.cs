@@ -95,6 +95,7 @@ internal sealed class DaemonMember : IAsyncDisposable
         {
             await host.ServePeersAsync(peerTls);
             var member = await host.OpenAsync(tokens, peers.Tls, loggers, provider, cancellation);
+            await member.ResumeJoinAsync();
             if (!await member.IsSoundAtStartAsync())
             {
                 throw new StartException($"{member.Id} found data inconsistency with peers");

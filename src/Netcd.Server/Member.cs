@@ -217,6 +217,12 @@ public sealed class Member : IMember, IDisposable
     /// </remarks>
     public Task<bool> IsSoundAtStartAsync() => _upkeep.IsSoundAtStartAsync();
 
+    /// <summary>
+    /// If the member was stopped while it joined, asks the others again which releases they run. It reads their log by
+    /// those rules. Call it before <see cref="Start"/>.
+    /// </summary>
+    public Task ResumeJoinAsync() => _upkeep.ResumeJoinAsync();
+
     /// <summary>Describes for people what each loop is doing. Does not wait for any of them.</summary>
     public string DescribeLoops() =>
         $"""

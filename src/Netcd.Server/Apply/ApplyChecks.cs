@@ -69,10 +69,13 @@ internal sealed class ApplyChecks
     /// The oldest release that this member found when it joined, until the log names one. An etcd member that joined
     /// would read the earlier entries by the rules of that release too.
     /// </summary>
-    internal OldestEtcd Assumed
+    internal OldestEtcd Assumed => new(_assumed);
+
+    /// <summary>What a member that has yet to publish itself found among the others. Set before it starts.</summary>
+    internal OldestEtcd? FoundAtJoin
     {
-        get => new(_assumed);
-        set => _assumed = value.Number;
+        get;
+        set => (field, _assumed) = (value, value?.Number ?? 0);
     }
 
     /// <summary>The release whose rules for learners and transactions are in force.</summary>

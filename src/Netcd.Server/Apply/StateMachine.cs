@@ -7,6 +7,7 @@ using Netcd.Server.Loops;
 using Netcd.Server.Membership;
 using Netcd.Server.Shared;
 using Netcd.Server.Snapshots;
+using Netcd.Server.Versions;
 using Netcd.Server.Waiting;
 using Netcd.Store.Storage;
 
@@ -24,6 +25,7 @@ internal sealed class StateMachine
     private readonly IReadOnlySet<LogIndex> _ambiguousChanges;
     private readonly ClusterLog? _log;
     private readonly int _learnersMax;
+    private readonly MemberId _self;
     private Term _appliedTerm;
 
     // The membership in the form that snapshots have; null after it has changed.
@@ -41,6 +43,7 @@ internal sealed class StateMachine
         _ambiguousChanges = boot.AmbiguousChanges;
         _log = watch.ClusterLog;
         _learnersMax = learnersMax;
+        _self = boot.MemberId;
         Reach(boot.Snapshot.Metadata);
     }
 
@@ -148,13 +151,20 @@ internal sealed class StateMachine
     private void Reach(SnapshotMetadata metadata) =>
         (Applied, _appliedTerm, _isOvertaken, _snapshotData) = (metadata.Index, metadata.Term, false, null);
 
+    // The release that the log names may have been upgraded while no netcd member ran. If a joining member has found
+    // newer ones, it takes their rule, which gives the larger quorum.
+    private OldestEtcd LearnerRules() => _parts.Checks.FoundAtJoin is { UpdatesRole: false } found
+        && !(_parts.Cluster.TryFind(_self, out var self) && self.Name.Length > 0)
+            ? found
+            : _parts.Checks.Followed;
+
     private void ApplyChange(ConfChangeRequest request)
     {
         var (cluster, change) = (_parts.Cluster, request.Change);
         if (request.Refusal == Refusal.None)
         {
             var before = cluster.TryFind(change.Id, out var found) ? found : null;
-            cluster.Apply(change, _parts.Checks.Followed);
+            cluster.Apply(change, LearnerRules());
             _log?.MemberChanged(change, before);
             _parts.Backend.SetConfState(cluster.Configuration);
         }

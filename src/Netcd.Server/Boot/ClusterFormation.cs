@@ -15,7 +15,7 @@ public sealed record ClusterFormation(
     MemberId Self, ulong ClusterId, IReadOnlyList<ClusterMember> Members, bool IsNew)
 {
     /// <summary>The oldest release of etcd among the members that answered a joining one.</summary>
-    internal OldestEtcd OldestEtcd { get; init; }
+    internal OldestEtcd? OldestEtcd { get; init; }
 
     /// <summary>The members of a new cluster, with the ids that all of them derive from the same flags.</summary>
     /// <exception cref="MemberStartException">The members contradict each other, or this one is missing.</exception>

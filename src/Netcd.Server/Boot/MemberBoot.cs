@@ -46,7 +46,7 @@ internal sealed class MemberBoot(MemberOptions options, Action<Exception> onFata
         try
         {
             var parts = StateRecovery.Open(options, backend, new MembershipView(), LogIndex.Zero);
-            parts.Checks.Assumed = formation.OldestEtcd;
+            parts.Checks.FoundAtJoin = formation.OldestEtcd;
             _layout.DeleteDownloads(options.Disk);
 
             // A joining member has an empty log, which the leader fills.
@@ -135,7 +135,7 @@ internal sealed class MemberBoot(MemberOptions options, Action<Exception> onFata
             VoterCheck.Report(options.Log, history.View, history.Findings);
             return new BootResult(_layout, self, metadata.ClusterId, log, storage, snapshot, parts)
             {
-                NeedsSnapshot = start.LacksFile || history.Findings.Count > 0,
+                NeedsSnapshot = start.LacksFile || history.IsCorrected,
                 AmbiguousChanges = history.Ambiguous,
                 Peers = first ?? (options.ForceNewCluster ? [] : parts.Cluster.Members),
             };

@@ -24,6 +24,9 @@ internal sealed record StartingPoint(Snapshot Snapshot, LogIndex MembersIndex, L
     internal WalSnapshot Record =>
         Snapshot.IsEmpty ? WalSnapshot.Start : new WalSnapshot(Snapshot.Metadata.Index, Snapshot.Metadata.Term);
 
+    /// <summary>Reads all changes of members up to the snapshot; null if the log no longer has them all.</summary>
+    internal Func<List<MembershipChange>?>? ReadEarlierChanges { get; private init; }
+
     /// <param name="disk">The disk with the files.</param>
     /// <param name="wal">The log's directory.</param>
     /// <param name="database">The path of the database.</param>
@@ -49,7 +52,27 @@ internal sealed record StartingPoint(Snapshot Snapshot, LogIndex MembersIndex, L
             }
         }
 
-        return new StartingPoint(file, file.Metadata.Index, commit, LacksFile: false);
+        return new StartingPoint(file, file.Metadata.Index, commit, LacksFile: false)
+        {
+            ReadEarlierChanges = () => ChangesUpTo(disk, wal, file.Metadata),
+        };
+    }
+
+    private static List<MembershipChange>? ChangesUpTo(IDisk disk, string wal, SnapshotMetadata last)
+    {
+        try
+        {
+            var log = WriteAheadLog.Read(disk, wal, WalSnapshot.Start, static entry => entry.Type != EntryType.Normal);
+            var changes = log.Entries.Where(entry => entry.Type != EntryType.Normal && entry.Index <= last.Index);
+            return log.Entries.Any(entry => entry.Index == last.Index && entry.Term == last.Term)
+                ? [.. changes.Select(static entry => MembershipChange.Read(entry))]
+                : null;
+        }
+        catch (CorruptionException)
+        {
+            // Segments were purged, or a leader's snapshot has left a gap.
+            return null;
+        }
     }
 
     private static DatabaseOutline? Covering(IDisk disk, string path, WalSnapshot record) =>

@@ -79,8 +79,9 @@ internal sealed class DecidedChanges
     }
 
     /// <summary>Call it after the last entry. Returns what an operator should know.</summary>
-    internal List<string> Finish()
+    internal List<string> Finish(Func<List<MembershipChange>?>? readEarlier)
     {
+        DropLeftovers(readEarlier);
         foreach (var member in _view.Members.ToList())
         {
             if (!_stored.TryGet(member.Id, out var record))
@@ -97,6 +98,26 @@ internal sealed class DecidedChanges
         }
 
         return [.. _findings, .. VoterCheck.Settle(_view, _stored)];
+    }
+
+    // --force-new-cluster and etcdutl backup can leave members in the database. 3.6 copies them to snapshots.
+    private void DropLeftovers(Func<List<MembershipChange>?>? readEarlier)
+    {
+        var ids = _view.Members.Select(one => one.Id).Where(id => !_view.Counts(id) && !_stored.Counts(id)).ToList();
+        if (ids.Count == 0 || readEarlier?.Invoke() is not { } earlier)
+        {
+            return;
+        }
+
+        foreach (var id in ids.Where(id => !_lastAdded.ContainsKey(id)))
+        {
+            if (earlier.FindLastIndex(one => one.Id == id && one.IsAddition)
+                <= earlier.FindLastIndex(one => one.Id == id && one.Type == ConfChangeType.RemoveNode))
+            {
+                _view.Remove(id);
+                _findings.Add($"{id} is no longer listed, because the log has removed it or has never added it");
+            }
+        }
     }
 
     private void Apply(in MembershipChange change)

@@ -36,6 +36,9 @@ internal sealed class MembershipHistory
     /// <summary>Where the files contradict each other, and how that was settled.</summary>
     internal IReadOnlyList<string> Findings { get; private set; } = [];
 
+    /// <summary>Whether the snapshot is wrong, and the database confirms all voters.</summary>
+    internal bool IsCorrected { get; private set; }
+
     /// <param name="start">The snapshot.</param>
     /// <param name="log">The log after it.</param>
     /// <param name="database">The database.</param>
@@ -62,7 +65,8 @@ internal sealed class MembershipHistory
             history.Index = entry.Index;
         }
 
-        history.Findings = changes.Finish();
+        history.Findings = changes.Finish(history.Index == last ? start.ReadEarlierChanges : null);
+        history.IsCorrected = history.Findings.Count > 0 && history.View.Configuration.Voters.All(stored.Votes);
         history._oldest = new OldestEtcd(database.OldestEtcd ?? 0);
         return history;
     }

@@ -52,7 +52,8 @@ internal static class VoterCheck
             .. Unlisted(view).Select(static id =>
                 $"{id} counts, but is not listed here. If other members list it, replace this member"),
             .. view.Members.Where(one => view.Learns(one.Id) && !one.IsLearner).Select(static one =>
-                $"{one.Id} is a learner that is not listed as one. Promote it through netcd, or remove it"),
+                $"{one.Id} is a learner that is not listed as one. Promote it through netcd. "
+                + "If that fails, remove it and add it again"),
         ];
         if (all.Length > 0)
         {
@@ -89,6 +90,7 @@ internal static class VoterCheck
         view.SetVote(id, votes: !member.IsLearner);
         return member.IsLearner
             ? "learns, as it is listed"
-            : "is listed, but no file shows its vote. It counts as a voter: remove it if it does not exist";
+            : "is listed, but no file shows its vote. It counts as a voter. If it does not exist, remove it; "
+                + "without a quorum, start one member with --force-new-cluster";
     }
 }

@@ -72,6 +72,17 @@ internal sealed class MemberUpkeep : IDisposable
             : Task.FromResult(true);
     }
 
+    /// <inheritdoc cref="Member.ResumeJoinAsync"/>
+    internal async Task ResumeJoinAsync()
+    {
+        var options = _core.Options;
+        if (!options.IsNewCluster && !_core.Members.Any(one => one.Id == _core.Id && one.Name.Length > 0))
+        {
+            _core.Parts.Checks.FoundAtJoin ??= await _oldestEtcd.FindAsync(
+                options.InitialCluster.Where(one => one.Name != options.Name), options.ElectionTimeout);
+        }
+    }
+
     internal void Start(RequestExpiry expiry)
     {
         var (options, store) = (_core.Options, _core.Parts.Store);

@@ -49,10 +49,17 @@ internal sealed class OldestEtcdMonitor(
         }
     }
 
+    /// <summary>Returns the oldest release among the members that answer in time; null if none does.</summary>
+    internal async Task<OldestEtcd?> FindAsync(IEnumerable<InitialMember> others, TimeSpan wait)
+    {
+        var found = peers is null ? [] : await Task.WhenAll(others.Select(one => AskAsync(peers, one.PeerUrls, wait)));
+        return found.Aggregate((OldestEtcd?)null, static (oldest, next) => oldest?.OrOlder(next ?? default) ?? next);
+    }
+
     private async Task LookAsync(IPeerClient client, IReadOnlyList<ClusterMember> members)
     {
         var others = members.Where(member => member.Id != host.Id).ToList();
-        var releases = await Task.WhenAll(others.Select(member => AskAsync(client, member)));
+        var releases = await Task.WhenAll(others.Select(member => AskAsync(client, member.PeerUrls, timeout)));
         var oldest = releases.Aggregate(default(OldestEtcd), (oldest, next) => oldest.OrOlder(next ?? default));
 
         // A member that has a name was started. If it does not answer, it may be the oldest one.
@@ -64,11 +71,11 @@ internal sealed class OldestEtcdMonitor(
         }
     }
 
-    private async Task<OldestEtcd?> AskAsync(IPeerClient client, ClusterMember member)
+    private async Task<OldestEtcd?> AskAsync(IPeerClient client, IReadOnlyList<string> urls, TimeSpan wait)
     {
-        foreach (var url in member.PeerUrls)
+        foreach (var url in urls)
         {
-            using var limit = new CancellationTokenSource(timeout, time);
+            using var limit = new CancellationTokenSource(wait, time);
             try
             {
                 if (await client.VersionAsync(url, limit.Token) is { } versions)

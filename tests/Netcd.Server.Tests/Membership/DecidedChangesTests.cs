@@ -4,6 +4,9 @@ using Netcd.Disk;
 using Netcd.Raft.Messages;
 using Netcd.Server.Snapshots;
 using Netcd.Server.Tests.Cluster;
+using Netcd.Store.Schema;
+using Netcd.Store.Storage;
+using Netcd.TestKit;
 using Netcd.TestKit.Disk;
 
 namespace Netcd.Server.Tests.Membership;
@@ -88,6 +91,41 @@ public sealed class DecidedChangesTests
     {
         using var one = Open(new EtcdFiles("learner 2, learner 3, remove 3, voter 3", learnersMax: 2).Write());
         Assert.Equal([new MemberId(1)], one.Member.RaftLog.InitialConfState.Voters);
+    }
+
+    [Fact]
+    public void A_listed_member_that_the_log_has_removed_does_not_vote()
+    {
+        var files = new EtcdFiles("voter 2, remove 2") { SnapshotAt = 3, ListAt = 2 };
+        using var one = Open(files.Write());
+        Assert.Equal([Assert.Single(one.Member.Members).Id], one.Member.RaftLog.InitialConfState.Voters);
+    }
+
+    // The member has a log, but has not published itself. The first number is the release that the log has named.
+    [Theory]
+    [InlineData(0,         "3.5.30", 1)]
+    [InlineData(0,         "3.5.33", 2)]
+    [InlineData(3_005_016, "3.5.33", 2)]
+    [InlineData(3_005_016, null,     1)]
+    public async Task A_joining_member_reads_the_log_as_the_members_that_it_finds(uint named, string? found, int voters)
+    {
+        const string Database = "/data/member/snap/db";
+        var disk = new EtcdFiles("learner 2, update 2, promote 2").Write();
+        disk.DeleteFile(Database);
+        using (var backend = Backend.Open(disk, Database, new BackendOptions(), static failure => throw failure))
+        using (backend.EnterWrite())
+        {
+            MetaBucket.WriteOldestEtcd(backend, named, LogIndex.Zero);
+        }
+
+        using var other = await TestMember.StartAsync();
+        var peers = new MemoryPeerClient(_ => found is null ? null : other.Member.PeerService, () => found, () => default, () => false);
+        using var one = new TestMember(disk, options => options with { Name = "new", IsNewCluster = false, PeerClient = peers }, starts: false);
+        await one.Member.ResumeJoinAsync();
+        one.Member.Start();
+
+        await Eventually.TrueAsync(() => one.Member.AppliedIndex >= new LogIndex(4));
+        Assert.Equal(voters, one.Member.Core.Parts.Cluster.Configuration.Voters.Count);
     }
 
     [Fact]

@@ -109,7 +109,7 @@ internal sealed class EtcdFiles
         {
             log.Append(new HardState(entry.Term, MemberId.None, entry.Index), [entry]);
             log.Sync();
-            if ((int)entry.Index.Value == (ListAt ?? SnapshotAt))
+            if ((int)entry.Index.Value == Math.Max(ListAt ?? 0, SnapshotAt))
             {
                 new SnapshotDirectory(disk, "/data/member/snap").Save(Snapshot);
                 log.SaveSnapshot(new WalSnapshot(Snapshot.Metadata.Index, entry.Term, Snapshot.Metadata.ConfState));
