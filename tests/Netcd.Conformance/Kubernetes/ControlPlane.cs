@@ -82,10 +82,10 @@ internal sealed class ControlPlane : IAsyncDisposable
     public Component Member(int number) => _components[MemberName(number)];
 
     /// <summary>Starts an etcd member on its data directory, without waiting until it is ready.</summary>
-    public async Task StartMemberAsync(int number, ServerKind kind)
+    public async Task StartMemberAsync(int number, ServerKind kind, params string[] more)
     {
         var flags = await _kubeadm.MemberFlagsAsync(number, kind);
-        await StartAsync(MemberName(number), Programs.Server(kind), [.. flags, .. _memberFlags]);
+        await StartAsync(MemberName(number), Programs.Server(kind), [.. flags, .. _memberFlags, .. more]);
     }
 
     /// <summary>Waits until the API server is ready, which includes its connection to etcd.</summary>
@@ -135,7 +135,7 @@ internal sealed class ControlPlane : IAsyncDisposable
         await _kubeadm.CreateAsync(flags);
         foreach (var (index, kind) in options.Kinds.Index())
         {
-            await StartMemberAsync(index + 1, kind);
+            await (options.JoinsLearners ? JoinAsync(index + 1, kind) : StartMemberAsync(index + 1, kind));
         }
 
         foreach (var name in new[] { ApiServerName, "kube-controller-manager", "kube-scheduler" })
@@ -146,6 +146,32 @@ internal sealed class ControlPlane : IAsyncDisposable
                 await WaitReadyAsync();
             }
         }
+    }
+
+    private async Task JoinAsync(int number, ServerKind kind)
+    {
+        string PeerUrl(int one) => $"https://{_host.AddressOf(one)}:2380";
+        var cluster = "--initial-cluster=" + string.Join(',', Enumerable.Range(1, number).Select(one => $"cp{one}={PeerUrl(one)}"));
+        if (number == 1)
+        {
+            await StartMemberAsync(number, kind, cluster);
+            return;
+        }
+
+        var (first, urls) = (Etcdctl(1), $"--peer-urls={PeerUrl(number)}");
+        var added = await first.OkAsync("member", "add", $"cp{number}", "--learner", urls);
+        var id = added.Split(' ', StringSplitOptions.RemoveEmptyEntries)[1];
+
+        // Earlier releases cannot promote a learner that they have updated, so they update the voter.
+        var release = (await ProcessRunner.RunAsync(Programs.Server(kind), ["--version"])).Success.Split(' ', '\n')[2];
+        if (Version.Parse(release) >= new Version(3, 5, 31))
+        {
+            await first.OkAsync("member", "update", id, urls);
+        }
+
+        await StartMemberAsync(number, kind, cluster, "--initial-cluster-state=existing");
+        await UntilAsync("the learner is not promoted", async () => (await first.RunAsync("member", "promote", id)).ExitCode == 0);
+        await first.OkAsync("member", "update", id, urls);
     }
 
     private async Task StartAsync(string name, string program, string[] flags)

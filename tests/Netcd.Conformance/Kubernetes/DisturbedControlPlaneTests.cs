@@ -30,20 +30,42 @@ public sealed class DisturbedControlPlaneTests
     }
 
     [KubernetesFact]
-    public async Task Three_members_are_replaced_in_turn()
+    public async Task Three_members_are_replaced_in_turn_and_keep_their_quorum()
     {
         await using var plane = await ControlPlane.StartAsync(
-            new ControlPlaneOptions(ServerKind.Go, ServerKind.Go, ServerKind.Go));
+            new ControlPlaneOptions(ServerKind.Go, ServerKind.Go, ServerKind.Go)
+            {
+                JoinsLearners = true, MemberFlags = [Takeover.MemberSteps.AtOnce],
+            });
         await using var load = await ObjectLoad.StartAsync(plane, "replaced");
-        for (var number = 1; number <= 3; number++)
+        int[] members = [1, 2, 3];
+
+        // The first round swaps the program. In the second, two netcd members carry the load.
+        foreach (var number in members.Concat(members))
         {
             await load.WaitForMoreAsync();
             await plane.Member(number).StopAsync();
+            await load.WaitForMoreAsync();
             await plane.StartMemberAsync(number, ServerKind.Netcd);
             await plane.Etcdctl(number).OkAsync("endpoint", "health");
         }
 
         await load.WaitForMoreAsync();
         await load.StopAndCheckAsync();
+        await plane.ApiServer.KillAsync();
+        foreach (var number in members)
+        {
+            await plane.Etcdctl(number).OkAsync("put", "together", "v");
+            await Task.WhenAll(members.Except([number]).Select(other => plane.Member(other).KillAsync()));
+            var alone = await plane.Etcdctl(number).RunAsync("put", "alone", "v", "--command-timeout=3s");
+            Assert.NotEqual(0, alone.ExitCode);
+            foreach (var other in members.Except([number]))
+            {
+                await plane.StartMemberAsync(other, ServerKind.Netcd);
+            }
+
+            await ControlPlane.UntilAsync(
+                "the members do not return", async () => (await plane.Etcdctl(members).RunAsync("endpoint", "health")).ExitCode == 0);
+        }
     }
 }
