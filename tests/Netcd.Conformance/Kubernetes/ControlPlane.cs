@@ -39,6 +39,8 @@ internal sealed class ControlPlane : IAsyncDisposable
 
     public Component ApiServer => _components[ApiServerName];
 
+    public Component ControllerManager => _components["kube-controller-manager"];
+
     /// <summary>Starts a new control plane and waits until the API server is ready.</summary>
     public static async Task<ControlPlane> StartAsync(ControlPlaneOptions options)
     {
@@ -140,7 +142,8 @@ internal sealed class ControlPlane : IAsyncDisposable
 
         foreach (var name in new[] { ApiServerName, "kube-controller-manager", "kube-scheduler" })
         {
-            await StartAsync(name, KubernetesPrograms.PathOf(name), _kubeadm.FlagsOf(name));
+            var more = name == ApiServerName ? [] : options.ControllerFlags;
+            await StartAsync(name, KubernetesPrograms.PathOf(name), [.. _kubeadm.FlagsOf(name), .. more]);
             if (name == ApiServerName)
             {
                 await WaitReadyAsync();

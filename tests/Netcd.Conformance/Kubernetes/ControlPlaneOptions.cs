@@ -13,6 +13,9 @@ internal sealed record ControlPlaneOptions(params ServerKind[] Kinds)
     /// <summary>Flags of the etcd members in addition to kubeadm's own.</summary>
     public IReadOnlyList<string> MemberFlags { get; init; } = [];
 
+    /// <summary>Flags of the controller manager and the scheduler in addition to kubeadm's own.</summary>
+    public IReadOnlyList<string> ControllerFlags { get; init; } = [];
+
     /// <summary>Whether further members are added as learners, updated and promoted.</summary>
     public bool JoinsLearners { get; init; }
 

@@ -23,6 +23,9 @@ public sealed class NamespaceRecoveryTests
         await using var plane = await ControlPlane.StartAsync(new ControlPlaneOptions(ServerKind.Netcd)
         {
             EncryptsSecrets = true,
+
+            // They must outlive the restart of the only member, also on a busy machine.
+            ControllerFlags = ["--leader-elect-lease-duration=5m", "--leader-elect-renew-deadline=4m"],
             ApiServerFlags = new Dictionary<string, string>(StringComparer.Ordinal) { ["etcd-compaction-interval"] = "5s" },
         });
         var kubectl = plane.Kubectl;
@@ -149,9 +152,15 @@ public sealed class NamespaceRecoveryTests
         await ControlPlane.UntilAsync("the API server's cache is stale", async () =>
             (await plane.Kubectl.RunAsync("get", "--raw=/apis/apps/v1/namespaces/default/replicasets?resourceVersion=0"))
                 .Output.Contains("\"marker\"", StringComparison.Ordinal));
-        await plane.Kubectl.OkAsync("delete", "pods", "--all", "--wait=false");
+
+        // Only the old pods: if one that the controller has just made is gone before its informer sees it, the
+        // controller waits five minutes for it.
+        await plane.Kubectl.OkAsync(["delete", .. pods, "--wait=false", "--ignore-not-found"]);
         await ControlPlane.UntilAsync("the controller manager's cache is stale", async () =>
-            (await MarkerPodsAsync(plane.Kubectl)).Except(pods, StringComparer.Ordinal).Any());
+        {
+            Assert.False(plane.ControllerManager.HasExited, "the controller manager has exited");
+            return (await MarkerPodsAsync(plane.Kubectl)).Except(pods, StringComparer.Ordinal).Any();
+        });
     }
 
     private static async Task<string[]> MarkerPodsAsync(Kubectl kubectl) =>
