@@ -15,6 +15,7 @@ public sealed class RunScriptTests : IDisposable
         ["MSBUILDDISABLENODEREUSE"] = "1",
         ["DOTNET_CLI_USE_MSBUILD_SERVER"] = "0",
         ["UseSharedCompilation"] = "false",
+        ["NETCD_BIN"] = "",
     };
 
     private readonly TemporaryDirectory _repository = new();
@@ -30,30 +31,41 @@ public sealed class RunScriptTests : IDisposable
         ProgramFile.Install(Path.Combine(Fixtures.RepositoryRoot, "run"), _repository.File("run"));
         File.Copy(Path.Combine(Fixtures.RepositoryRoot, "global.json"), _repository.File("global.json"));
         Write("Directory.Build.props", "<Project />");
-        Write(Project, """
-            <Project Sdk="Microsoft.NET.Sdk">
-              <PropertyGroup>
-                <TargetFramework>net10.0</TargetFramework>
-                <OutputType>Exe</OutputType>
-                <AssemblyName>etcd</AssemblyName>
-              </PropertyGroup>
-            </Project>
-            """);
-        Write(Source, SourceThatPrints("first"));
+        Write("src/Programs.slnf", File.ReadAllText(Path.Combine(Fixtures.RepositoryRoot, "src/Programs.slnf")));
+        var projects = "";
+        foreach (var (name, program) in new[] { ("Daemon", "etcd"), ("Ctl", "etcdctl"), ("Utl", "etcdutl") })
+        {
+            var project = $"src/Netcd.{name}/Netcd.{name}.csproj";
+            projects += $"<Project Path=\"{project}\" />";
+            Write($"src/Netcd.{name}/Program.cs", SourceThatPrints(program));
+            Write(project, $"""
+                <Project Sdk="Microsoft.NET.Sdk">
+                  <PropertyGroup>
+                    <TargetFramework>net10.0</TargetFramework>
+                    <OutputType>Exe</OutputType>
+                    <AssemblyName>{program}</AssemblyName>
+                  </PropertyGroup>
+                </Project>
+                """);
+        }
 
-        Assert.Equal("first --name=a b", await RunAsync());
+        Write("Netcd.slnx", $"<Solution>{projects}</Solution>");
+
+        Assert.Equal("etcd --name=a b", await RunAsync(builds: true));
+        Assert.Equal("etcdctl --demo --name=a b", await RunAsync(builds: false, "etcdctl", "--demo"));
+        Assert.Equal("etcdutl --name=a b", await RunAsync(builds: false, "etcdutl"));
 
         Write("published", "#!/bin/sh\necho $$\necho published \"$@\"\n");
         ProgramFile.Install(_repository.File("published"), _repository.File(Published));
-        Assert.Equal("published --name=a b", await RunAsync());
+        Assert.Equal("published --name=a b", await RunAsync(builds: false));
 
         Write(Source, SourceThatPrints("second"));
-        Assert.Equal("second --name=a b", await RunAsync());
+        Assert.Equal("second --name=a b", await RunAsync(builds: true));
 
         // Without changes there is no build. This project could not be built.
         Write(Project, "<Project>");
         File.SetLastWriteTimeUtc(_repository.File(Project), DateTime.UnixEpoch);
-        Assert.Equal("second --name=a b", await RunAsync());
+        Assert.Equal("second --name=a b", await RunAsync(builds: false));
 
         File.SetLastWriteTimeUtc(_repository.File(Project), DateTime.UtcNow);
         var refused = await ProcessRunner.RunAsync(_repository.File("run"), [], environment: Environment);
@@ -71,16 +83,15 @@ public sealed class RunScriptTests : IDisposable
     /// Returns the output of the started program. The program must have replaced the script, so that it receives
     /// signals.
     /// </summary>
-    private async Task<string> RunAsync()
+    private async Task<string> RunAsync(bool builds, params string[] arguments)
     {
         var result = await ProcessRunner.RunAsync(
-            "sh", ["-c", "echo $$; exec \"$0\" \"$@\"", _repository.File("run"), "--name=a b"],
+            "sh", ["-c", "echo $$; exec \"$0\" \"$@\"", _repository.File("run"), .. arguments, "--name=a b"],
             environment: Environment);
         var lines = result.Success.Split('\n', StringSplitOptions.RemoveEmptyEntries);
         Assert.Equal(3, lines.Length);
         Assert.Equal(lines[0], lines[1]);
-        Assert.StartsWith("run: ", result.Error, StringComparison.Ordinal);
-        Assert.Single(result.Error.TrimEnd('\n').Split('\n'));
+        Assert.Matches(builds ? @"^run: building .* \.{3} \d+ s$" : "^$", result.Error);
         return lines[2];
     }
 

@@ -27,8 +27,8 @@ internal sealed partial class ShellSession : IAsyncDisposable
         mount --bind "$2" /mnt/tmp/netcd/artifacts/bin
         mount --rbind /mnt/tmp /tmp
         cd /tmp/netcd
-        unset TMPDIR NETCD_BIN NETCD_PEERS
-        export HOME=/tmp PATH="$PWD/artifacts/bin:$PATH"
+        unset TMPDIR NETCD_PEERS
+        export HOME=/tmp NETCD_BIN="$PWD/artifacts/bin" PATH="$PWD/artifacts/bin:$PATH"
         exec bash --noprofile --norc 2>&1
         """;
 
