@@ -1,0 +1,54 @@
+using Netcd.Conformance.Infrastructure;
+using Netcd.TestKit;
+
+namespace Netcd.Conformance.Trust;
+
+/// <summary>Tests renewals with <c>tools/make-certs</c>.</summary>
+public sealed class MakeCertsTests
+{
+    [Theory]
+    [InlineData("cp peer.key ca.key", "", "ca.key belongs to no certificate in ca.crt")]
+    [InlineData("rm ca.key", "", "ca.key is missing")]
+    [InlineData("rm ca.crt", "", "ca.crt is missing")]
+    [InlineData(": > peer.crt", "", "cannot read the hosts of peer.crt")]
+    [InlineData("", "10.0.0.256", "openssl x509 failed")]
+    public async Task A_failed_renewal_prints_the_reason_and_changes_no_file(string damage, string host, string reason)
+    {
+        var result = await RunAfterFirstIssueAsync($"""
+            {damage}
+            before=$(ls -A; cat *)
+            "$0" . {host} || echo status $?
+            [ "$before" = "$(ls -A; cat *)" ]
+            """);
+        Assert.Equal("status 1\n", result.Success);
+        Assert.Contains(reason, result.Error, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_renewal_keeps_the_CA_hosts_modes_and_links()
+    {
+        var result = await RunAfterFirstIssueAsync("""
+            kept() { cat ca.*; stat -c '%N %a' *; openssl x509 -noout -subject -ext subjectAltName -in server.crt; }
+            chmod 640 server.key
+            mv server.crt linked
+            ln -s linked server.crt
+            before=$(kept) old=$(cat server.crt)
+            "$0" . > /dev/null
+            diff <(echo "$before") <(kept)
+            [ "$old" != "$(cat server.crt)" ]
+            openssl verify -CAfile ca.crt -verify_hostname node-1.example server.crt peer.crt
+            """);
+        Assert.Equal("server.crt: OK\npeer.crt: OK\n", result.Success);
+    }
+
+    private static async Task<ProcessResult> RunAfterFirstIssueAsync(string script)
+    {
+        using var directory = new TemporaryDirectory();
+        return await ProcessRunner.RunAsync(
+            "bash",
+            [
+                "-ec", $"\"$0\" \"$1\" node-1.example 10.0.0.11 fd00::1 > /dev/null; cd \"$1\"\n{script}",
+                Path.Combine(Fixtures.RepositoryRoot, "tools/make-certs"), directory.File("pki"),
+            ]);
+    }
+}
