@@ -109,7 +109,7 @@ internal sealed class MemberBoot(MemberOptions options, Action<Exception> onFata
         var database = _database.Examine(snapshots, snapshot);
         using var locked = LockLog(start, LogIndex.Min(start.Commit, database.ConsistentIndex), out var outlined);
         var content = locked.Content;
-        var history = Check(start, content, database);
+        var (history, committed) = Check(start, content, database);
         var metadata = WalMetadata.Decode(content.Metadata.Span, _layout.Wal);
         var self = metadata.MemberId;
         var first = snapshot.IsEmpty && content.State.IsEmpty ? FirstMembersOf(metadata) : null;
@@ -133,6 +133,7 @@ internal sealed class MemberBoot(MemberOptions options, Action<Exception> onFata
             log = Open(locked, state, added);
             CleanUp(snapshots);
             VoterCheck.Report(options.Log, history.View, history.Findings);
+            CompareInitialCluster(self, committed, content);
             return new BootResult(_layout, self, metadata.ClusterId, log, storage, snapshot, parts)
             {
                 NeedsSnapshot = start.LacksFile || history.IsCorrected,
@@ -165,8 +166,9 @@ internal sealed class MemberBoot(MemberOptions options, Action<Exception> onFata
         return log;
     }
 
-    // Returns the membership as of the database's last entry.
-    private MembershipHistory Check(StartingPoint start, WalContent content, DatabaseOutline database)
+    // Returns the membership as of the database's last entry, and as of the last committed one.
+    private (MembershipHistory Stored, MembershipHistory Committed) Check(
+        StartingPoint start, WalContent content, DatabaseOutline database)
     {
         CheckV2Writes(content.Entries);
         var history = MembershipHistory.Follow(start, content, database);
@@ -182,9 +184,19 @@ internal sealed class MemberBoot(MemberOptions options, Action<Exception> onFata
             }
 
             DataVersions.Check(committed.View.Version, storageVersion: null);
+            return (history, committed);
         }
 
-        return history;
+        return (history, history);
+    }
+
+    // A crash may lose the commit index of a change of members that the flag already reflects.
+    private void CompareInitialCluster(MemberId self, MembershipHistory committed, WalContent content)
+    {
+        if (!content.Entries.Any(entry => entry.Index > committed.Index && entry.Type != EntryType.Normal))
+        {
+            SeparateClusterCheck.Report(options, self, committed.View);
+        }
     }
 
     private WriteAheadLog Open(LockedLog locked, HardState state, Entry[]? added)

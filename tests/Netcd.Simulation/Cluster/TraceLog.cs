@@ -1,10 +1,11 @@
 using Microsoft.Extensions.Logging;
 using Netcd.Raft;
 using Netcd.Server;
+using Netcd.Server.Membership;
 
 namespace Netcd.Simulation.Cluster;
 
-/// <summary>Puts the log lines of a member into the trace.</summary>
+/// <summary>Puts the log lines of a member into the trace, and fails the run at a false warning.</summary>
 internal sealed class TraceLog(World world) : IMemberLog, ILogger
 {
     private bool IsOn => world.Trace.IsRecording || world.Setup.IsLogging;
@@ -16,8 +17,16 @@ internal sealed class TraceLog(World world) : IMemberLog, ILogger
     public IDisposable? BeginScope<TState>(TState state)
         where TState : notnull => null;
 
-    public void Log(RaftLogLevel level, string message, params ReadOnlySpan<KeyValuePair<string, object?>> fields) =>
+    public void Log(RaftLogLevel level, string message, params ReadOnlySpan<KeyValuePair<string, object?>> fields)
+    {
         world.Trace.Note($"log: {message}{string.Concat(fields.ToArray().Select(static field => $" {field.Key}={TextOf(field.Value)}"))}");
+
+        // Every simulated member's flag lists its own cluster: the founders, or the members at its start.
+        if (message == SeparateClusterCheck.Message)
+        {
+            world.Fail("membership", $"a member warns falsely: {message}");
+        }
+    }
 
     public void Log<TState>(
         LogLevel logLevel, EventId eventId, TState state, Exception? exception, Func<TState, Exception?, string> formatter) =>
