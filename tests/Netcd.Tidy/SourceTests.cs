@@ -47,6 +47,7 @@ public sealed partial class SourceTests
                 .Where(file => file is not ("tests/Netcd.Tidy/SourceTests.cs"
                     or "tests/Netcd.Conformance/Infrastructure/ReleaseFactAttribute.cs"
                     or "tests/Netcd.Conformance/Infrastructure/ReleaseTheoryAttribute.cs"
+                    or "tests/Netcd.Conformance/Scripts/LinterTheoryAttribute.cs"
                     or "tests/Netcd.Conformance/Backups/S3FactAttribute.cs"
                     or "tests/Netcd.Conformance/Kubernetes/KubernetesFactAttribute.cs"
                     or "tests/Netcd.Kubernetes.Tests/Support/GoldenFactAttribute.cs"))

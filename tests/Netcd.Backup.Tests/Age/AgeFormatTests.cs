@@ -20,6 +20,7 @@ public sealed class AgeFormatTests
     [InlineData(3 * Chunk)]
     public async Task Real_age_reads_our_files_and_we_read_its(int length)
     {
+        Needs.Programs("age");
         using var directory = new TemporaryDirectory();
         var plain = new byte[length];
         new Prng((ulong)length).Fill(plain);

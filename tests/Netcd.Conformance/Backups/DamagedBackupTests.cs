@@ -93,6 +93,7 @@ public sealed class DamagedBackupTests(SmallBackup backup) : IClassFixture<Small
     [Fact]
     public async Task Age_zstd_and_etcd_restore_a_snapshot_without_netcd()
     {
+        Needs.Programs("zstd");
         using var directory = new TemporaryDirectory();
         var place = await backup.CopyAsync(directory);
         var run = await ProcessRunner.RunAsync(

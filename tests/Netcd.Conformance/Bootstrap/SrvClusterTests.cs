@@ -17,6 +17,7 @@ public sealed class SrvClusterTests
     [InlineData("https", "_etcd-server-ssl")]
     public async Task Members_of_both_programs_find_each_other_through_SRV_records(string scheme, string service)
     {
+        Needs.Root();
         using var directory = new TemporaryDirectory();
         await using var names = new FakeNameServer(NameServer);
         await File.WriteAllTextAsync(directory.File("resolv.conf"), $"nameserver {NameServer}\n");

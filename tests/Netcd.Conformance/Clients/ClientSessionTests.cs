@@ -14,6 +14,7 @@ public sealed class ClientSessionTests
     [InlineData(ServerKind.Netcd)]
     public async Task Python_etcd3_works(ServerKind kind)
     {
+        Needs.PythonModule("etcd3");
         using var directory = new TemporaryDirectory();
         await using var server = await EtcdServer.StartAsync(kind, directory.File("data"));
         var session = await ProcessRunner.RunAsync("/usr/bin/python3", [Script("session.py"), Port(server)]);
@@ -26,7 +27,7 @@ public sealed class ClientSessionTests
     public async Task Npm_etcd3_works(ServerKind kind)
     {
         var modules = Path.Combine(Fixtures.RepositoryRoot, ".peers", "node", "node_modules");
-        Assert.True(Directory.Exists(modules), "npm's etcd3 is missing: run tools/get-clients");
+        Needs.That(Directory.Exists(modules), "npm's etcd3 is missing");
         using var directory = new TemporaryDirectory();
         await using var server = await EtcdServer.StartAsync(kind, directory.File("data"));
         var session = await ProcessRunner.RunAsync(
@@ -41,6 +42,7 @@ public sealed class ClientSessionTests
     [InlineData(ServerKind.Netcd)]
     public async Task Python_etcd3gw_works(ServerKind kind)
     {
+        Needs.PythonModule("etcd3gw");
         using var directory = new TemporaryDirectory();
         await using var server = await EtcdServer.StartAsync(kind, directory.File("data"));
         var session = await ProcessRunner.RunAsync("/usr/bin/python3", [Script("gateway-session.py"), Port(server)]);
@@ -50,6 +52,8 @@ public sealed class ClientSessionTests
     [Fact]
     public async Task Patroni_elects_fails_over_and_survives_a_restart_like_with_etcd()
     {
+        Needs.Programs("patroni", "pg_ctlcluster");
+        _ = Programs.GoEtcd;
         var tool = Path.Combine(Fixtures.RepositoryRoot, "tools", "patroni");
         var shows = await Task.WhenAll(
             new[] { "go", "netcd" }.Select(kind => ProcessRunner.RunAsync(tool, [kind], timeLimit: PatroniLimit)));

@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using System.Globalization;
 using Netcd.Conformance.Infrastructure;
+using Netcd.TestKit;
 using Xunit.Abstractions;
 
 namespace Netcd.Conformance.Cluster;
@@ -19,6 +20,8 @@ public sealed class SlowDiskTests(ITestOutputHelper output)
     [Fact]
     public async Task The_remaining_members_elect_a_new_leader_after_one_dies()
     {
+        Needs.Root();
+        Needs.Programs("strace");
         await using var cluster = await EtcdCluster.StartAsync(ClusterOptions.Of(ServerKind.Netcd, 3));
         var leader = await cluster.LeaderAsync();
         var others = cluster.Members.Where(member => member != leader).ToList();

@@ -55,6 +55,8 @@ internal sealed partial class SmallImage : IDisposable
     /// <param name="isWithout">Omits the libraries whose name starts with this.</param>
     public static async Task<SmallImage> CreateAsync(string? isWithout = null)
     {
+        Needs.Root();
+        Programs.NeedNative();
         var image = new SmallImage();
         foreach (var folder in new[] { "bin", "proc", "dev", "data", "pki" })
         {

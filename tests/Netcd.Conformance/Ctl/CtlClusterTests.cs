@@ -40,6 +40,7 @@ public sealed partial class CtlClusterTests
     [Fact]
     public async Task Endpoints_are_read_from_DNS_like_by_real_etcdctl()
     {
+        Needs.Root();
         using var directory = new TemporaryDirectory();
         await using var names = new FakeNameServer(NameServer);
         await using var server = await EtcdServer.StartAsync(ServerKind.Netcd, directory.File("data"));

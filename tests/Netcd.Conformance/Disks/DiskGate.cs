@@ -13,11 +13,7 @@ internal sealed class DiskGate(string path) : IDisposable
 {
     private readonly FileStream _file = new(path, FileMode.CreateNew, FileAccess.ReadWrite, FileShare.ReadWrite);
 
-    public string[] Runner { get; } =
-    [
-        "/usr/bin/python3", "-B",
-        Path.Combine(Fixtures.RepositoryRoot, "tests", "Netcd.Conformance", "Disks", "disk-gate.py"), path,
-    ];
+    public string[] Runner { get; } = RunnerFor(path);
 
     public void Stall(params IEnumerable<ManagedMember> members)
     {
@@ -30,4 +26,11 @@ internal sealed class DiskGate(string path) : IDisposable
     public void ResumeAll() => _file.Unlock(0, int.MaxValue);
 
     public void Dispose() => _file.Dispose();
+
+    private static string[] RunnerFor(string path)
+    {
+        Needs.PythonModule("seccomp");
+        var script = Path.Combine(Fixtures.RepositoryRoot, "tests", "Netcd.Conformance", "Disks", "disk-gate.py");
+        return ["/usr/bin/python3", "-B", script, path];
+    }
 }

@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using Netcd.TestKit;
 
 namespace Netcd.Conformance.Disks;
 
@@ -124,6 +125,7 @@ internal sealed class SmallDisk : IAsyncDisposable
 
     private static async Task<SmallDisk> MountAsync(string mount, string path, long sizeBytes)
     {
+        Needs.Root();
         CheckSize(sizeBytes);
         var disk = new SmallDisk(mount, path, sizeBytes);
         try

@@ -40,6 +40,8 @@ internal sealed partial class ShellSession : IAsyncDisposable
 
     public static ShellSession Start()
     {
+        Needs.Root();
+        Needs.Programs("curl", "openssl", "pgrep");
         var start = new ProcessStartInfo("unshare")
         {
             RedirectStandardInput = true,

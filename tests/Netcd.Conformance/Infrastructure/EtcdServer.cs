@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using System.Text;
+using Netcd.TestKit;
 
 namespace Netcd.Conformance.Infrastructure;
 
@@ -113,6 +114,7 @@ internal sealed class EtcdServer : IAsyncDisposable
         IReadOnlyList<string> runner, ServerKind kind, string clientUrl, params string[] arguments)
     {
         string[] command = [.. runner, Programs.Server(kind), .. arguments];
+        Needs.ToStart(command[0]);
         var start = new ProcessStartInfo(command[0])
         {
             RedirectStandardOutput = true,

@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using Netcd.TestKit;
 
 namespace Netcd.Conformance.Infrastructure;
 
@@ -11,6 +12,7 @@ internal static class ProcessRunner
         string program, IEnumerable<string> arguments, string input = "",
         IReadOnlyDictionary<string, string>? environment = null, TimeSpan? timeLimit = null)
     {
+        Needs.ToStart(program);
         var start = new ProcessStartInfo(program)
         {
             RedirectStandardInput = true,

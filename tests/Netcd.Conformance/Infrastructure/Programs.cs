@@ -21,6 +21,9 @@ internal static class Programs
 
     public static string GoEtcdutl => Peer("etcdutl");
 
+    /// <summary>Leaves the test out unless the programs are native.</summary>
+    public static void NeedNative() => Needs.That(NetcdIsNative, "needs native programs, and so a C compiler");
+
     public static string Server(ServerKind kind) => kind switch
     {
         ServerKind.Netcd => Netcd,
@@ -44,7 +47,7 @@ internal static class Programs
 
     /// <summary>A program of an older release of real etcd: 3.4.23 (without etcdutl) or 3.5.16.</summary>
     public static string OfRelease(string version, string name) =>
-        Require(Path.Combine(Peers, version, name), "tools/get-peers");
+        Needs.Download(Path.Combine(Peers, version, name), "tools/get-peers");
 
     private static string Own(string name) => Require(
         Path.Combine(
@@ -58,9 +61,10 @@ internal static class Programs
     private static string Peer(string name)
     {
         var newest = Directory.Exists(Peers)
-            ? Directory.GetDirectories(Peers, "3.5.*").MaxBy(path => Version.Parse(Path.GetFileName(path)))
+            ? Directory.GetDirectories(Peers, "3.5.*").Where(path => Path.GetFileName(path) != "3.5.16")
+                .MaxBy(path => Version.Parse(Path.GetFileName(path)))
             : null;
-        return Require(Path.Combine(newest ?? Path.Combine(Peers, "3.5"), name), "tools/get-peers");
+        return Needs.Download(Path.Combine(newest ?? Path.Combine(Peers, "3.5"), name), "tools/get-peers");
     }
 
     private static string Optional(string release, string name) => Path.Combine(

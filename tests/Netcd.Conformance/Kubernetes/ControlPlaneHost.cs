@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using Netcd.Conformance.Infrastructure;
+using Netcd.TestKit;
 
 namespace Netcd.Conformance.Kubernetes;
 
@@ -30,6 +31,7 @@ internal sealed class ControlPlaneHost : IAsyncDisposable
     /// <param name="addresses">The number of IP addresses.</param>
     public static async Task<ControlPlaneHost> CreateAsync(string etc, int addresses)
     {
+        Needs.Root();
         var number = Interlocked.Increment(ref _made);
         await File.WriteAllTextAsync(Path.Combine(etc, "hosts"), "127.0.0.1 localhost\n");
         var start = new ProcessStartInfo(

@@ -34,7 +34,12 @@ public sealed class DebianPackages : IAsyncLifetime, IDisposable
 
     internal string Folder => _directory.File("debian");
 
-    public async Task InitializeAsync() => _ = (await BuildAsync(Bin, Folder)).Success;
+    public async Task InitializeAsync()
+    {
+        Programs.NeedNative();
+        Needs.Programs("dpkg-deb");
+        _ = (await BuildAsync(Bin, Folder)).Success;
+    }
 
     public Task DisposeAsync() => Task.CompletedTask;
 
@@ -56,8 +61,9 @@ public sealed class DebianPackages : IAsyncLifetime, IDisposable
     /// </summary>
     internal async Task<string[]> RunOnCopyOfSystemAsync(string script)
     {
-        var debian = Path.Combine(Programs.Peers, "debian", "etcd");
-        Assert.True(Directory.Exists(debian), $"{debian} is missing: run tools/get-clients");
+        var debian = Needs.Download(Path.Combine(Programs.Peers, "debian", "etcd"), "tools/get-peers");
+        Needs.Root();
+        Needs.Programs("adduser", "groff", "systemd-analyze");
         var result = await ProcessRunner.RunAsync(
             "unshare",
             [

@@ -9,6 +9,10 @@ public sealed class HardenedUnitTests
     [Fact]
     public async Task A_member_works_with_the_restrictions_of_a_hardened_unit()
     {
+        Needs.Root();
+        Programs.NeedNative();
+        Needs.PythonModule("seccomp");
+        Needs.Programs("systemd-analyze");
         using var directory = new TemporaryDirectory();
         var data = Directory.CreateDirectory(directory.File("data")).FullName;
         string[] unit =

@@ -110,6 +110,7 @@ public sealed class SignalTests
     [InlineData(ServerKind.Netcd)]
     public async Task Signals_end_a_member_that_is_still_starting(ServerKind kind)
     {
+        Needs.Root();
         foreach (var signal in new[] { "TERM", "INT", "HUP", "QUIT" })
         {
             using var directory = new TemporaryDirectory();

@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using Netcd.TestKit;
 
 namespace Netcd.Grpc.Server.Tests.Programs;
 
@@ -45,26 +46,16 @@ internal static class ClientProgram
     public static string Etcdctl()
     {
         var peers = Environment.GetEnvironmentVariable("NETCD_PEERS")
-            ?? Path.Combine(Netcd.TestKit.Fixtures.RepositoryRoot, ".peers");
+            ?? Path.Combine(Fixtures.RepositoryRoot, ".peers");
         var newest = Directory.Exists(peers)
             ? Directory.GetDirectories(peers, "3.5.*").MaxBy(path => Version.Parse(Path.GetFileName(path)))
             : null;
-        var program = Path.Combine(newest ?? peers, "etcdctl");
-        return File.Exists(program)
-            ? program
-            : throw new InvalidOperationException($"{program} is missing: run tools/get-peers");
+        return Needs.Download(Path.Combine(newest ?? peers, "etcdctl"), "tools/get-peers");
     }
 
     private static Process Start(ProcessStartInfo start)
     {
-        try
-        {
-            return Process.Start(start) ?? throw new InvalidOperationException($"{start.FileName} did not start");
-        }
-        catch (System.ComponentModel.Win32Exception error)
-        {
-            var package = start.FileName is "h2load" or "nghttp" ? "nghttp2-client" : start.FileName;
-            throw new InvalidOperationException($"{start.FileName} is missing: apt-get install {package}", error);
-        }
+        Needs.ToStart(start.FileName);
+        return Process.Start(start) ?? throw new InvalidOperationException($"{start.FileName} did not start");
     }
 }

@@ -23,6 +23,7 @@ public sealed class TlsRecordTests : IDisposable
     [InlineData(17, false)]
     public async Task A_connection_continues_after_at_most_16_updates_of_the_keys_in_a_row(int updates, bool isServed)
     {
+        Needs.Programs("openssl");
         await using var server = await TestServer.StartAsync(tls: Tls());
         var log = _pki.At("client.log");
         var (_, output) = await ClientProgram.RunAsync("bash", "-c", $$"""

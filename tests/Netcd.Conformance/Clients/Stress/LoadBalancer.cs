@@ -2,6 +2,7 @@ using System.Diagnostics;
 using System.Net.Sockets;
 using Netcd.Conformance.Cluster;
 using Netcd.Conformance.Infrastructure;
+using Netcd.TestKit;
 using Xunit.Sdk;
 
 namespace Netcd.Conformance.Clients.Stress;
@@ -33,7 +34,7 @@ internal sealed class LoadBalancer : IAsyncDisposable
 
     public static async Task<LoadBalancer> StartAsync(EtcdCluster cluster)
     {
-        Assert.True(File.Exists(Program), "haproxy is missing: run tools/get-clients");
+        Needs.That(File.Exists(Program), "haproxy is missing");
         var certificates = new TestCertificates(cluster.PathOf("balancer-pki"));
         certificates.Issue(CertificateName, "localhost", server: true, client: false);
         var both = cluster.PathOf("balancer.pem");

@@ -26,7 +26,7 @@ internal sealed class ScriptClient : IStressClient
     public static ScriptClient StartNode(IReadOnlyList<string> endpoints, string? caFile)
     {
         var modules = Path.Combine(Fixtures.RepositoryRoot, ".peers", "node", "node_modules");
-        Assert.True(Directory.Exists(modules), "npm's etcd3 is missing: run tools/get-clients");
+        Needs.That(Directory.Exists(modules), "npm's etcd3 is missing");
         return Start("node", "stress.js", endpoints, caFile, ("NODE_PATH", modules));
     }
 

@@ -1,4 +1,5 @@
 using Netcd.Conformance.Infrastructure;
+using Netcd.TestKit;
 
 namespace Netcd.Conformance.Clients.Stress;
 
@@ -12,6 +13,9 @@ public sealed class StressTests
     [Fact]
     public async Task Clients_lose_no_event_while_members_restart_freeze_and_cut_connections()
     {
+        Needs.Root();
+        Needs.Programs("haproxy", "node", "npm");
+        Needs.PythonModule("etcd3");
         var counts = await StressRun.RunAsync(ServerKind.Netcd, Duration, Pause);
         Assert.All(counts, one => Assert.True(one is { EventsLost: 0, WrongReads: 0 } && one.Calls > one.Failed, $"{one}"));
     }

@@ -1,4 +1,5 @@
 using Netcd.Conformance.Infrastructure;
+using Netcd.TestKit;
 
 namespace Netcd.Conformance.Cluster.Partitions;
 
@@ -29,6 +30,8 @@ internal sealed class NamespaceNetwork : IClusterNetwork, IAsyncDisposable
 
     public static async Task<NamespaceNetwork> CreateAsync(int size)
     {
+        Needs.Root();
+        Needs.Programs("nft");
         var network = new NamespaceNetwork(size);
         try
         {

@@ -29,11 +29,8 @@ public sealed class BuiltImages : IAsyncLifetime, IDisposable
                 Path.Combine(Fixtures.RepositoryRoot, "packaging", kind, "build"), bin, folder, version,
             ]);
 
-    internal static async Task<string> ToolAsync(string name, params string[] arguments)
-    {
-        Assert.True(File.Exists($"/usr/bin/{name}"), $"{name} is missing: run tools/get-clients");
-        return (await ProcessRunner.RunAsync(name, arguments)).Success;
-    }
+    internal static async Task<string> ToolAsync(string name, params string[] arguments) =>
+        (await ProcessRunner.RunAsync(name, arguments)).Success;
 
     internal string RootOf(string tag) => _directory.File($"{tag}/rootfs");
 
@@ -41,6 +38,9 @@ public sealed class BuiltImages : IAsyncLifetime, IDisposable
 
     public async Task InitializeAsync()
     {
+        Needs.Root();
+        Programs.NeedNative();
+        Needs.Download(Path.Combine(Programs.Peers, "images"), "packaging/images/get-base");
         var names = (await BuildAsync("images", Bin, _directory.Path)).Success;
         Archives = [.. names.TrimEnd().Split('\n').Select(_directory.File)];
         foreach (var (archive, tag) in Archives.Zip([Tag, ShellTag]))

@@ -1,7 +1,7 @@
 using Netcd.Conformance.Infrastructure;
 using Netcd.TestKit;
 
-namespace Netcd.Conformance;
+namespace Netcd.Conformance.Scripts;
 
 /// <summary>
 /// Tests which program <c>./run</c> starts. The repository here is small, and its server prints its process ID and
@@ -91,7 +91,7 @@ public sealed class RunScriptTests : IDisposable
         var lines = result.Success.Split('\n', StringSplitOptions.RemoveEmptyEntries);
         Assert.Equal(3, lines.Length);
         Assert.Equal(lines[0], lines[1]);
-        Assert.Matches(builds ? @"^run: building .* \.{3} \d+ s$" : "^$", result.Error);
+        Assert.Matches(builds ? @"^run: building .*\n\.{3} \d+ s$" : "^$", result.Error);
         return lines[2];
     }
 

@@ -1,7 +1,7 @@
 using Netcd.Conformance.Infrastructure;
 using Netcd.TestKit;
 
-namespace Netcd.Conformance;
+namespace Netcd.Conformance.Scripts;
 
 /// <summary>
 /// How <c>tools/run-tests</c> reports the results of two projects. A script replaces <c>dotnet test</c> and writes

@@ -1,7 +1,7 @@
 using Netcd.Conformance.Infrastructure;
 using Netcd.TestKit;
 
-namespace Netcd.Conformance;
+namespace Netcd.Conformance.Scripts;
 
 /// <summary>The arguments of <c>tools/mirror</c>. A script that prints its arguments replaces <c>dotnet</c>.</summary>
 public sealed class MirrorScriptTests

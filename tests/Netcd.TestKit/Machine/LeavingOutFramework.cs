@@ -1,0 +1,45 @@
+using System.Reflection;
+using Xunit.Abstractions;
+using Xunit.Sdk;
+
+namespace Netcd.TestKit;
+
+/// <summary>
+/// xunit, except that a test which ends with a <see cref="MissingNeedException"/> is skipped. With
+/// <c>./test --strict</c>, it fails. Each test project that references this one gets it, from Directory.Build.targets.
+/// </summary>
+public sealed class LeavingOutFramework(IMessageSink diagnostics) : XunitTestFramework(diagnostics)
+{
+    /// <summary>Returns the reason to skip a test that failed in this way, or null if the failure counts.</summary>
+    public static string? ReasonToSkip(IFailureInformation failure, bool isStrict)
+    {
+        var causes = failure.ExceptionTypes.Zip(failure.Messages)
+            .Where(cause => cause.First != typeof(AggregateException).FullName).ToList();
+        return !isStrict && causes.Count > 0
+            && causes.TrueForAll(cause => cause.First == typeof(MissingNeedException).FullName)
+            ? $"left out ({causes[0].Second})"
+            : null;
+    }
+
+    protected override ITestFrameworkExecutor CreateExecutor(AssemblyName assemblyName) =>
+        new Executor(assemblyName, SourceInformationProvider, DiagnosticMessageSink);
+
+    private sealed class Executor(AssemblyName assembly, ISourceInformationProvider sources, IMessageSink diagnostics)
+        : XunitTestFrameworkExecutor(assembly, sources, diagnostics)
+    {
+        protected override void RunTestCases(
+            IEnumerable<IXunitTestCase> testCases, IMessageSink executionMessageSink,
+            ITestFrameworkExecutionOptions executionOptions) =>
+            base.RunTestCases(testCases, new Sink(executionMessageSink), executionOptions);
+    }
+
+    private sealed class Sink(IMessageSink next) : Xunit.LongLivedMarshalByRefObject, IMessageSink
+    {
+        private static readonly bool IsStrict = Environment.GetEnvironmentVariable("NETCD_TEST_STRICT") == "yes";
+
+        public bool OnMessage(IMessageSinkMessage message) => next.OnMessage(
+            message is ITestFailed failed && ReasonToSkip(failed, IsStrict) is { } reason
+                ? new TestSkipped(failed.Test, reason)
+                : message);
+    }
+}

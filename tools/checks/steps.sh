@@ -1,0 +1,62 @@
+# shellcheck shell=bash
+# Runs the steps of ./test, each within a time limit, and keeps the list of those that were left out.
+# The caller sets `strict` to yes if no step may be left out because it failed.
+: "${strict:=no}"
+left_out=$(mktemp)
+
+# `timeout` gives a command its own process group, which a Ctrl-C does not reach. It passes this signal on to the group.
+end_jobs() {
+  local job
+  for job in $(jobs -p); do kill "$job" 2> /dev/null; done
+  wait
+}
+
+in_background() { # function
+  (trap end_jobs EXIT; "$1") &
+}
+
+attempt() { # time limit such as 5m, title, command...
+  local start=$SECONDS status
+  echo "== $2"
+  timeout --kill-after=20 "$1" "${@:3}" < /dev/null &
+  wait $!
+  status=$?
+  case $status in
+    0) echo "== $2: $((SECONDS - start)) s" ;;
+    124) echo "== $2 did not end within $1" ;;
+    *) echo "== $2 failed with status $status" ;;
+  esac
+  return $status
+}
+
+give_up() {
+  end_jobs
+  [ $BASHPID != $$ ] || echo "0 passed, 1 failed"
+  exit 1
+}
+
+step() { # as attempt; a failure ends the run
+  attempt "$@" || give_up
+}
+
+download() { # as attempt; after a failure, the tests that need the download are left out
+  attempt "$@" && return
+  [ "$strict" = no ] || give_up
+  leave_out "$2" "it could not be fetched; its error is above"
+}
+
+leave_out() { # title, reason
+  echo "   $1 ($2)" >> "$left_out"
+}
+
+summarize() { # log of tools/run-tests...: lists what was left out and what failed, and adds up the last lines
+  echo "== all tests, after $((SECONDS / 60)) min $((SECONDS % 60)) s"
+  if [ -s "$left_out" ]; then
+    echo "== steps left out:"
+    cat "$left_out"
+  fi
+  awk '/^[^ ]/ { listed = /^== [0-9]+ (left out |failed:)/ } listed' "$@"
+  awk -v logs=$# '/^[0-9]+ passed, [0-9]+ failed$/ { passed[FILENAME] = $1; failed[FILENAME] = $3 }
+    END { for (file in passed) { good += passed[file]; bad += failed[file]; logs-- }
+      print good + 0 " passed, " bad + logs " failed"; exit bad + logs > 0 }' "$@"
+}
