@@ -29,6 +29,7 @@ public sealed class ReleaseScriptTests
           mkdir packaging/$kind
           printf '#!/bin/sh\ncp "$1/etcd" "$2/${1##*/}-$3" && echo "${1##*/}-$3"\n' > packaging/$kind/build
           chmod +x packaging/$kind/build
+          echo sh install it > packaging/$kind/tools
         done
         git add .
         commit
@@ -86,6 +87,24 @@ public sealed class ReleaseScriptTests
         Assert.Contains(message, output, StringComparison.Ordinal);
         Assert.EndsWith("\nkept nuget/earlier\n", output, StringComparison.Ordinal);
     }
+
+    [Fact]
+    public async Task Package_names_all_missing_tools_before_it_publishes() =>
+        Assert.Equal(
+            """
+            package: nothing was made. Install these tools, or name the kinds that you want:
+              debian needs no-such-tool: buy one
+              nuget needs no-other-tool: borrow one
+              the packages need native programs: NETCD_NATIVE=no
+            status 2
+
+            """,
+            await RunAsync("""
+                echo no-such-tool buy one >> packaging/debian/tools
+                echo no-other-tool borrow one >> packaging/nuget/tools
+                ./package 2>&1 || echo status $?
+                test ! -e artifacts
+                """));
 
     private static async Task<string> RunAsync(string script)
     {
