@@ -5,6 +5,7 @@ namespace Netcd.Tidy;
 /// <summary>Checks that the files and commands named in documents exist.</summary>
 public sealed partial class NamedFileTests
 {
+    private const string Index = "docs/README.md";
     private const string Questions = "| I want to … | open |";
     private const int FilesPerQuestionMax = 3;
 
@@ -80,12 +81,16 @@ public sealed partial class NamedFileTests
     }
 
     [Fact]
-    public void Readme_lists_every_page()
+    public void The_index_lists_every_page()
     {
-        var readme = Checkout.Text("README.md");
-        var pages = Checkout.Documents.Where(file => Path.GetDirectoryName(file) == "docs");
-        Assert.All(pages, page => Assert.Contains($"]({page})", readme, StringComparison.Ordinal));
+        var index = Checkout.Text(Index);
+        var pages = Checkout.Documents.Where(file => Path.GetDirectoryName(file) == "docs" && file != Index);
+        Assert.All(pages, page => Assert.Contains($"]({Path.GetFileName(page)})", index, StringComparison.Ordinal));
     }
+
+    [Fact]
+    public void The_readme_links_to_the_index() =>
+        Assert.Contains($"]({Index})", Checkout.Text("README.md"), StringComparison.Ordinal);
 
     [GeneratedRegex(@"\b[A-Z][a-z]*(_[A-Za-z0-9]+){3,}", RegexOptions.ExplicitCapture, matchTimeoutMilliseconds: 5000)]
     private static partial Regex TestName();
