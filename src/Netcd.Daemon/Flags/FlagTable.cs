@@ -27,7 +27,7 @@ internal static class FlagTable
             "Write a snapshot file each time this many entries have been applied, but at most once a second."),
         new("snapshot-catchup-entries", FlagKind.UInt64,
             $"{FlagDefaults.SnapshotCatchUpEntries}", "snapshot-catchup-entries", "Member",
-            "Number of log entries to keep in memory after a snapshot, for followers that lag behind."),
+            "Number of log entries to keep after a snapshot, mostly on disk, for followers that lag behind."),
         new("heartbeat-interval", FlagKind.UInt,
             Milliseconds(FlagDefaults.HeartbeatInterval), "heartbeat-interval", "Member",
             "Time between two heartbeats of the leader, in milliseconds."),
