@@ -10,6 +10,8 @@ public sealed class MakeCertsTests
     [InlineData("cp peer.key ca.key", "", "ca.key belongs to no certificate in ca.crt")]
     [InlineData("rm ca.key", "", "ca.key is missing")]
     [InlineData("rm ca.crt", "", "ca.crt is missing")]
+    [InlineData("rm ca.*", "", "server.crt exists, but ca.crt and ca.key do not")]
+    [InlineData("ln -sf server.key peer.key", "", "two of the files are links")]
     [InlineData(": > peer.crt", "", "cannot read the hosts of peer.crt")]
     [InlineData("", "10.0.0.256", "openssl x509 failed")]
     public async Task A_failed_renewal_prints_the_reason_and_changes_no_file(string damage, string host, string reason)
@@ -43,6 +45,7 @@ public sealed class MakeCertsTests
 
     private static async Task<ProcessResult> RunAfterFirstIssueAsync(string script)
     {
+        Needs.Programs("openssl");
         using var directory = new TemporaryDirectory();
         return await ProcessRunner.RunAsync(
             "bash",
