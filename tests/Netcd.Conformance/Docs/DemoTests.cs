@@ -15,7 +15,8 @@ public sealed class DemoTests
         await RunAsync("rm -rf demo.etcd; ./run --demo 2> /tmp/hints &");
         var output = await RunAsync($"{Ready}; grep '^  ./run' /tmp/hints | bash -e; echo status $?");
         Assert.Contains("39: 38 Pending, 1 Running", output, StringComparison.Ordinal);
-        Assert.EndsWith("restored 1 of 1 key\nstatus 0\n", output, StringComparison.Ordinal);
+        Assert.Contains("2 keys can be restored. Nothing was written", output, StringComparison.Ordinal);
+        Assert.EndsWith("\nstatus 0\n", output, StringComparison.Ordinal);
 
         await RunAsync("./run etcdctl put mine kept; kill $!; wait");
         await RunAsync("./run --log-level=info --demo &");
