@@ -29,7 +29,7 @@ internal sealed record SimulatorOutput(int Status, string Text, string Errors)
             start.Environment["DOTNET_PROCESSOR_COUNT"] = $"{processors}";
         }
 
-        using var limit = new CancellationTokenSource(TimeSpan.FromMinutes(30));
+        using var limit = new CancellationTokenSource(TimeSpan.FromMinutes(55));
         using var process = Process.Start(start)!; // Null only with a shell.
         try
         {

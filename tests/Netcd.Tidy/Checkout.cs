@@ -22,6 +22,7 @@ internal static class Checkout
 
     private static List<string> List()
     {
+        Needs.That(Path.Exists(Path.Combine(Root, ".git")), "needs a git checkout");
         var start = new ProcessStartInfo("git", ["ls-files", "--cached", "--others", "--exclude-standard"])
         {
             WorkingDirectory = Root, RedirectStandardOutput = true,

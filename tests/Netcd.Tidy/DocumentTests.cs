@@ -19,6 +19,7 @@ public sealed partial class DocumentTests
             }
 
             Assert.True(titles == 1, $"{file} has {titles} titles");
+            Assert.False(inCode, $"{file} has a code block that does not end");
         }
     }
 

@@ -92,6 +92,7 @@ public sealed class ListenRefusalTests
     [InlineData("open/old,link/old",    "address already in use")]
     public async Task A_socket_that_cannot_be_bound_is_refused_before_any_file_is_written(string names, string reason)
     {
+        Needs.Root();
         using var directory = new TemporaryDirectory();
         Directory.CreateSymbolicLink(directory.File("link"), Directory.CreateDirectory(directory.File("open")).FullName);
         Directory.CreateDirectory(directory.File("closed"));

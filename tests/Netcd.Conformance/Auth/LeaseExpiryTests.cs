@@ -17,9 +17,10 @@ public sealed class LeaseExpiryTests
         var (client, peer) = (FreePorts.Take(), FreePorts.Take());
         await using (var before = await EtcdServer.StartAsync(ServerKind.Netcd, data, client, peer))
         {
+            // The lease comes last, so that it does not expire before the restart on a busy machine.
             string[] lines =
             [
-                "lease grant 5", "user add root:pw", "user grant-role root root", "auth enable",
+                "user add root:pw", "user grant-role root root", "auth enable", "--user=root:pw lease grant 5",
             ];
             foreach (var line in lines)
             {

@@ -26,7 +26,7 @@ public sealed class ClientSessionTests
     [InlineData(ServerKind.Netcd)]
     public async Task Npm_etcd3_works(ServerKind kind)
     {
-        var modules = Path.Combine(Fixtures.RepositoryRoot, ".peers", "node", "node_modules");
+        var modules = Path.Combine(Programs.Peers, "node", "node_modules");
         Needs.That(Directory.Exists(modules), "npm's etcd3 is missing");
         using var directory = new TemporaryDirectory();
         await using var server = await EtcdServer.StartAsync(kind, directory.File("data"));

@@ -57,6 +57,8 @@ public sealed class SlowDiskTests(ITestOutputHelper output)
     [Fact]
     public async Task A_stopping_member_answers_the_writes_in_progress()
     {
+        Needs.Root();
+        Needs.Programs("strace");
         await using var cluster = await EtcdCluster.StartAsync(ClusterOptions.Of(ServerKind.Netcd, 1));
         var member = cluster.Members[0];
         using var tracer = await SlowDownAsync(member, cluster.PathOf("trace"));

@@ -117,6 +117,7 @@ public sealed class CtlBadInputTests
     [Fact]
     public async Task The_file_size_limit_leaves_the_existing_backup_unchanged()
     {
+        Programs.NeedNative(); // The .NET runtime keeps its compiled code in a file, and so does not start.
         using var directory = new TemporaryDirectory();
         await using var server = await EtcdServer.StartAsync(ServerKind.Netcd, directory.File("data"));
         var file = directory.File("s.db");

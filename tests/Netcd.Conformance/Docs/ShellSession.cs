@@ -19,12 +19,14 @@ internal sealed partial class ShellSession : IAsyncDisposable
     private const string Enter = """
         set -e
         ip link set lo up
+        exec 3< "$1" 4< "$2" # These folders may be below /mnt.
         mount -t tmpfs tmpfs /mnt
         mkdir -p /mnt/changes /mnt/work /mnt/tmp/netcd
         chmod 1777 /mnt/tmp
-        mount -t overlay -o "lowerdir=$1,upperdir=/mnt/changes,workdir=/mnt/work" overlay /mnt/tmp/netcd
+        mount -t overlay -o "lowerdir=/proc/self/fd/3,upperdir=/mnt/changes,workdir=/mnt/work" overlay /mnt/tmp/netcd
         mkdir -p /mnt/tmp/netcd/artifacts/bin
-        mount --bind "$2" /mnt/tmp/netcd/artifacts/bin
+        mount --no-canonicalize --bind /proc/self/fd/4 /mnt/tmp/netcd/artifacts/bin
+        exec 3<&- 4<&-
         mount --rbind /mnt/tmp /tmp
         cd /tmp/netcd
         unset TMPDIR NETCD_PEERS

@@ -2,6 +2,7 @@ using System.Diagnostics;
 using Netcd.Base;
 using Netcd.Client;
 using Netcd.Conformance.Infrastructure;
+using Netcd.TestKit;
 
 namespace Netcd.Conformance.Histories;
 
@@ -50,7 +51,7 @@ internal static class History
             await MakeAsync(cluster, result);
             result.Void = await new Takeover(cluster, new Prng(~seed), keepsFailed).RunAsync();
         }
-        catch (Exception problem) when (problem is not OutOfMemoryException)
+        catch (Exception problem) when (problem is not (OutOfMemoryException or MissingNeedException))
         {
             result.Difference = problem is DifferenceException ? problem.Message : problem.ToString();
             result.Logs = [.. cluster.Members.Select(member => (member.ToString(), member.Log))];

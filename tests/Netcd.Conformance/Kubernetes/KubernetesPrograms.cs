@@ -1,4 +1,5 @@
 using Netcd.Conformance.Infrastructure;
+using Netcd.TestKit;
 
 namespace Netcd.Conformance.Kubernetes;
 
@@ -7,7 +8,7 @@ internal static class KubernetesPrograms
 {
     private static readonly string Folder = Path.Combine(Programs.Peers, "kubernetes", "bin");
 
-    public static bool AreInstalled => File.Exists(PathOf("kube-apiserver"));
+    public static bool AreInstalled => File.Exists(Path.Combine(Folder, "kube-apiserver"));
 
-    public static string PathOf(string name) => Path.Combine(Folder, name);
+    public static string PathOf(string name) => Needs.Download(Path.Combine(Folder, name), "tools/get-kubernetes");
 }

@@ -9,6 +9,7 @@ public sealed class DebianPackages : IAsyncLifetime, IDisposable
     // Changes go to an in-memory file system. No systemd runs there, and the policy lets no package start a service.
     private const string Enter = """
         ip link set lo up
+        exec 3< "$1" 4< "$2" # These folders may be below /mnt.
         mount -t tmpfs tmpfs /mnt
         mkdir /mnt/changes /mnt/work /mnt/root
         mount -t overlay -o lowerdir=/,upperdir=/mnt/changes,workdir=/mnt/work overlay /mnt/root
@@ -17,8 +18,9 @@ public sealed class DebianPackages : IAsyncLifetime, IDisposable
         mount -t proc proc proc
         mount -t tmpfs tmpfs run
         mkdir run/netcd run/debian
-        mount --bind -o ro "$1" run/netcd
-        mount --bind -o ro "$2" run/debian
+        mount --no-canonicalize --bind -o ro /proc/self/fd/3 run/netcd
+        mount --no-canonicalize --bind -o ro /proc/self/fd/4 run/debian
+        exec 3<&- 4<&-
         rm -rf usr/sbin/policy-rc.d etc/hosts etc/dpkg/dpkg.cfg.d
         printf '#!/bin/sh\nexit 101\n' > usr/sbin/policy-rc.d
         chmod +x usr/sbin/policy-rc.d

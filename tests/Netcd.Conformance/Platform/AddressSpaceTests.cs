@@ -21,6 +21,7 @@ public sealed class AddressSpaceTests : IDisposable
     [Fact]
     public async Task A_member_that_outgrows_its_address_space_exits_and_loses_no_data()
     {
+        Programs.NeedNative();
         const int ValueBytes = 1 << 20;
         const int PutsBefore = 64;
         const int PutsMax = 200;
@@ -68,6 +69,7 @@ public sealed class AddressSpaceTests : IDisposable
     [Fact]
     public async Task A_member_does_not_start_if_its_database_exceeds_the_address_space()
     {
+        Programs.NeedNative();
         await using (var member = await EtcdServer.StartAsync(ServerKind.Netcd, Data))
         {
             Assert.Equal(143, await member.StopAsync());

@@ -14,7 +14,7 @@ public sealed class LeavingOutTests
         var missing = Assert.Throws<MissingNeedException>(() => Needs.Programs("sh", "no-such-program"));
 
         Assert.Equal("left out (no-such-program is missing)", Reason(missing));
-        Assert.Equal("left out (no-such-program is missing)", Reason(new AggregateException(missing, missing)));
+        Assert.Equal("left out (no-such-program is missing)", Reason(new AggregateException(missing, new IOException("log", missing))));
         Assert.Null(Reason(missing, isStrict: true));
         Assert.Null(Reason(new AggregateException(missing, new IOException())));
         Assert.Null(Reason(new IOException("left out (a text is not enough)")));

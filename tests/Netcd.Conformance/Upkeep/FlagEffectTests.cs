@@ -260,6 +260,7 @@ public sealed class FlagEffectTests
     [InlineData("--experimental-memory-mlock")]
     public async Task The_backend_can_be_locked_in_memory(string flag)
     {
+        Needs.Root();
         using var directory = new TemporaryDirectory();
         await using var server = await EtcdServer.StartAsync(ServerKind.Netcd, directory.File("data"), flag);
         var locked = (await File.ReadAllLinesAsync($"/proc/{server.ProcessId}/status"))

@@ -13,8 +13,9 @@ public sealed class LeavingOutFramework(IMessageSink diagnostics) : XunitTestFra
     /// <summary>Returns the reason to skip a test that failed in this way, or null if the failure counts.</summary>
     public static string? ReasonToSkip(IFailureInformation failure, bool isStrict)
     {
+        // Only the innermost exceptions count, because helpers wrap them to add logs.
         var causes = failure.ExceptionTypes.Zip(failure.Messages)
-            .Where(cause => cause.First != typeof(AggregateException).FullName).ToList();
+            .Where((_, index) => !failure.ExceptionParentIndices.Contains(index)).ToList();
         return !isStrict && causes.Count > 0
             && causes.TrueForAll(cause => cause.First == typeof(MissingNeedException).FullName)
             ? $"left out ({causes[0].Second})"

@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using System.Diagnostics;
+using Netcd.Conformance.Infrastructure;
 using Netcd.TestKit;
 
 namespace Netcd.Conformance.Clients.Stress;
@@ -25,7 +26,7 @@ internal sealed class ScriptClient : IStressClient
     /// <summary>Starts a client with grpc-js, through npm's etcd3.</summary>
     public static ScriptClient StartNode(IReadOnlyList<string> endpoints, string? caFile)
     {
-        var modules = Path.Combine(Fixtures.RepositoryRoot, ".peers", "node", "node_modules");
+        var modules = Path.Combine(Programs.Peers, "node", "node_modules");
         Needs.That(Directory.Exists(modules), "npm's etcd3 is missing");
         return Start("node", "stress.js", endpoints, caFile, ("NODE_PATH", modules));
     }

@@ -73,6 +73,7 @@ public sealed class ImagePlane : IAsyncLifetime, IDisposable
 
     private async Task StartOnceAsync(BuiltImages images)
     {
+        _ = KubernetesPrograms.PathOf("helm");
         _ = (await BuiltImages.BuildAsync("kubernetes", BuiltImages.Bin, _directory.Path)).Success;
         _host = await ControlPlaneHost.CreateAsync(Directory.CreateDirectory(PathOf("etc")).FullName, 1);
         var kubeadm = new Kubeadm(Host, _directory.Path, 1);

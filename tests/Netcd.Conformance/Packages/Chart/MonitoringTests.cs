@@ -18,7 +18,7 @@ public sealed partial class MonitoringTests(BuiltImages images, ImagePlane plane
     public async Task Each_alert_fires_for_its_problem()
     {
         var file = Path.Combine(Fixtures.RepositoryRoot, "tests/Netcd.Conformance/Packages/Chart/alerts.yaml");
-        var result = await ProcessRunner.RunAsync(ProgramOf("promtool"), ["test", "rules", file]);
+        var result = await ProcessRunner.RunAsync(KubernetesPrograms.PathOf("promtool"), ["test", "rules", file]);
         Assert.Contains("SUCCESS", result.Success, StringComparison.Ordinal);
     }
 
@@ -60,12 +60,6 @@ public sealed partial class MonitoringTests(BuiltImages images, ImagePlane plane
         }
     }
 
-    private static string ProgramOf(string name)
-    {
-        Assert.True(File.Exists(KubernetesPrograms.PathOf(name)), $"{name} is missing: run tools/get-kubernetes");
-        return KubernetesPrograms.PathOf(name);
-    }
-
     private static Task<string> RaiseAlarmAsync(MemberPod pod)
     {
         var secret = pod.VolumeOf("client");
@@ -98,7 +92,7 @@ public sealed partial class MonitoringTests(BuiltImages images, ImagePlane plane
         return Component.Start(
             plane.Host,
             plane.PathOf("prometheus.log"),
-            ProgramOf("prometheus"),
+            KubernetesPrograms.PathOf("prometheus"),
             [$"--config.file={plane.PathOf("prometheus.yaml")}", $"--storage.tsdb.path={plane.PathOf("series")}", $"--web.listen-address={Address}"]);
     }
 
