@@ -5,6 +5,7 @@ usage, as root: hardened-unit.py DIRECTORY PROGRAM [ARGUMENT...]"""
 import ctypes
 import errno
 import os
+import re
 import subprocess
 import sys
 
@@ -33,7 +34,8 @@ def protect_system(directory):
 def call_names(group):
     command = ["systemd-analyze", "syscall-filter", group]
     for line in subprocess.run(command, capture_output=True, text=True, check=True).stdout.splitlines()[1:]:
-        name = line.strip()
+        # systemd 255 writes colour codes even into a pipe.
+        name = re.sub(r"\x1b\[[0-9;]*m", "", line).strip()
         if name.startswith("@"):
             yield from call_names(name)
         elif name and not name.startswith("#"):
