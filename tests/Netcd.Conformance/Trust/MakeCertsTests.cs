@@ -12,15 +12,16 @@ public sealed class MakeCertsTests
     [InlineData("rm ca.crt", "", "ca.crt is missing")]
     [InlineData("rm ca.*", "", "server.crt exists, but ca.crt and ca.key do not")]
     [InlineData("ln -sf server.key peer.key", "", "two of the files are links")]
+    [InlineData("ln -sf gone/key server.key", "", "cannot write beside")]
     [InlineData(": > peer.crt", "", "cannot read the hosts of peer.crt")]
     [InlineData("", "10.0.0.256", "openssl x509 failed")]
     public async Task A_failed_renewal_prints_the_reason_and_changes_no_file(string damage, string host, string reason)
     {
         var result = await RunAfterFirstIssueAsync($"""
             {damage}
-            before=$(ls -A; cat *)
+            before=$(ls -A; grep -r . | sort)
             "$0" . {host} || echo status $?
-            [ "$before" = "$(ls -A; cat *)" ]
+            [ "$before" = "$(ls -A; grep -r . | sort)" ]
             """);
         Assert.Equal("status 1\n", result.Success);
         Assert.Contains(reason, result.Error, StringComparison.Ordinal);
@@ -41,6 +42,25 @@ public sealed class MakeCertsTests
             openssl verify -CAfile ca.crt -verify_hostname node-1.example server.crt peer.crt
             """);
         Assert.Equal("server.crt: OK\npeer.crt: OK\n", result.Success);
+    }
+
+    [Theory]
+    [InlineData("HUP INT TERM", "")]
+    [InlineData("KILL", "|| (unset -f mv; \"$0\" . > /dev/null)")]
+    public async Task Each_key_has_its_certificate_after_a_signal_between_two_renames(string signals, string repair)
+    {
+        var result = await RunAfterFirstIssueAsync($$"""
+            mv() {
+              command mv "$@"
+              [[ ${*: -1} != */peer.key ]] || { echo signal >&3; for one in {{signals}}; do kill -$one $$; done; }
+            }
+            export -f mv
+            "$0" . 3>&1 > /dev/null {{repair}}
+            for key in *.key; do
+              diff <(openssl pkey -in $key -pubout) <(openssl x509 -in ${key%.key}.crt -noout -pubkey)
+            done
+            """);
+        Assert.Equal("signal\n", result.Success);
     }
 
     private static async Task<ProcessResult> RunAfterFirstIssueAsync(string script)
