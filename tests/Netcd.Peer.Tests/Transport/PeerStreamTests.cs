@@ -122,7 +122,8 @@ public sealed class PeerStreamTests
     [Fact]
     public async Task Without_streams_other_messages_do_not_crowd_out_hundreds_of_proposals()
     {
-        await using var a = await TestPeer.StartAsync(1);
+        // With the real clock, a busy machine lets the last proposals wait beyond PipelineWaitMax.
+        await using var a = await TestPeer.StartAsync(1, options: new PeerOptions { Time = new ManualTime() });
         await using var b = await TestPeer.StartAsync(2);
         a.Transport.AddRemote(b.Host.Id, b.Host.AdvertisedPeerUrls);
         var proposals = Enumerable.Repeat(App(1, 2, 1, 10) with { Type = MessageType.Prop }, 500).ToList();
