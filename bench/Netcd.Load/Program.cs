@@ -39,6 +39,15 @@ if (args.Length == 0 || args.Any(argument => argument is "-h" or "--help"))
     return args.Length == 0 ? 2 : 0;
 }
 
+// ETCD_CONFIG_FILE or ETCD_WAL_DIR would lead a member to the user's own data. A proxy would be measured too.
+foreach (string variable in Environment.GetEnvironmentVariables().Keys)
+{
+    if (variable.StartsWith("ETCD", StringComparison.Ordinal) || variable.EndsWith("_proxy", StringComparison.OrdinalIgnoreCase))
+    {
+        Environment.SetEnvironmentVariable(variable, null);
+    }
+}
+
 try
 {
     var options = new LoadOptions(args.Skip(1));

@@ -4,6 +4,7 @@ using Netcd.Conformance.Kubernetes;
 using Netcd.Conformance.Kubernetes.Load;
 using Netcd.Conformance.Recovery;
 using Netcd.Conformance.Trust;
+using Netcd.TestKit;
 
 namespace Netcd.Conformance;
 
@@ -13,8 +14,10 @@ namespace Netcd.Conformance;
 /// </summary>
 internal static class EntryPoint
 {
-    public static async Task<int> Main(string[] arguments) =>
-        arguments switch
+    public static async Task<int> Main(string[] arguments)
+    {
+        UserSettings.Drop();
+        return arguments switch
         {
             ["recovery", .. var rest] => await RecoveryProgram.RunAsync(rest),
             ["clients", .. var rest] => await StressProgram.RunAsync(rest),
@@ -23,4 +26,5 @@ internal static class EntryPoint
             ["trust", .. var rest] => await TrustProgram.RunAsync(rest),
             _ => await HistoryProgram.RunAsync(arguments),
         };
+    }
 }

@@ -7,7 +7,7 @@ internal static class CtlTools
 {
     public static string Path(this CtlTool tool) => tool == CtlTool.Netcd ? Programs.NetcdCtl : Programs.GoEtcdctl;
 
-    /// <summary>Runs the tool with only the given environment variables.</summary>
+    /// <summary>Runs the tool with these environment variables added.</summary>
     public static Task<ProcessResult> RunAsync(
         this CtlTool tool,
         IEnumerable<string> arguments,
