@@ -229,9 +229,10 @@ internal static class Launcher
             ReportRefusal(options, refused, logger);
             return ExitFailure;
         }
-        catch (OutOfMemoryException)
+        catch (Exception problem) when (problem.GetBaseException() is OutOfMemoryException)
         {
-            // The runtime throws the same exception if the system refuses to create a thread.
+            // The runtime throws the same exception if the system refuses to create a thread. It starts some threads
+            // in type initializers, which wrap the exception.
             DaemonLog.FailedToStart(
                 logger,
                 "the system provides no more memory or threads: raise the limit on address space (ulimit -v, LimitAS), "

@@ -10,7 +10,8 @@ public sealed class AddressSpaceTests : IDisposable
     private const string NoRoom = "do not fit into the address space that the process may use (ulimit -v)";
 
     // Only the soft limit, because a test sets the exact one later. With many threads, that is a little higher.
-    private static readonly string[] OneGigabyte = ["prlimit", "--as=1073741824:"];
+    // Each processor adds threads, whose stacks count.
+    private static readonly string[] OneGigabyte = ["env", "DOTNET_PROCESSOR_COUNT=2", "prlimit", "--as=1073741824:"];
 
     private readonly TemporaryDirectory _directory = new();
 
@@ -84,6 +85,15 @@ public sealed class AddressSpaceTests : IDisposable
         await using var refused = LocalMember.LaunchUnder(OneGigabyte, Data);
         Assert.Equal(1, await refused.WaitForExitAsync());
         Assert.Contains($"/db: {5L << 30} bytes {NoRoom}", refused.Log, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_member_says_so_if_the_threads_for_many_processors_do_not_fit()
+    {
+        Programs.NeedNative();
+        await using var refused = LocalMember.LaunchUnder([.. OneGigabyte, "env", "DOTNET_PROCESSOR_COUNT=256"], Data);
+        Assert.Equal(1, await refused.WaitForExitAsync());
+        Assert.Contains("the system provides no more memory or threads", refused.Log, StringComparison.Ordinal);
     }
 
     private static async Task<long> AddressSpaceAsync(int processId)
