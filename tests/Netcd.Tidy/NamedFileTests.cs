@@ -19,7 +19,7 @@ public sealed partial class NamedFileTests
         {
             var files = Quoted().Matches(row.Split('|')[2]).Select(match => match.Groups[1].Value).ToList();
             Assert.InRange(files.Count, 1, FilesPerQuestionMax);
-            Assert.All(files, file => Assert.Contains(file, Checkout.Files));
+            Assert.Empty(files.Except(Checkout.Files, StringComparer.Ordinal));
         }
     }
 

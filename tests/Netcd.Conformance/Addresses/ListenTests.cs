@@ -14,6 +14,7 @@ public sealed class ListenTests
     [InlineData(ServerKind.Netcd, "[::]")]
     public async Task A_wildcard_address_accepts_both_versions_of_IP(ServerKind kind, string host)
     {
+        Needs.IPv6();
         var (client, peer, metrics) = (FreePorts.Take(), FreePorts.Take(), FreePorts.Take());
         await using var member = new ListeningMember(
             kind, $"http://127.0.0.1:{peer}", $"--listen-client-urls=http://{host}:{client}",

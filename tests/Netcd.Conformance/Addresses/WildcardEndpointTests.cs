@@ -31,6 +31,7 @@ public sealed class WildcardEndpointTests
     [InlineData("grpc-proxy", "[::]")]
     public async Task A_proxy_finds_its_member_and_serves_both_versions_of_IP(string command, string host)
     {
+        Needs.IPv6();
         using var directory = new TemporaryDirectory();
         await using var server = await EtcdServer.StartAsync(ServerKind.Netcd, directory.File("data"));
         var port = FreePorts.Take();

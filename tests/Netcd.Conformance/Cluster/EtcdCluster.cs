@@ -45,6 +45,8 @@ internal sealed class EtcdCluster : IAsyncDisposable
         {
             foreach (var kind in options.Kinds)
             {
+                // If a program is missing, no other member may start and wait for it.
+                _ = Programs.Server(kind);
                 cluster.Add(kind);
             }
 

@@ -178,7 +178,7 @@ internal sealed partial class CtlRun
     // files.
     private static string Columns(string line) => FileFigure().Replace(ColumnsStart().Replace(line, "$1\t"), "FIGURE");
 
-    [GeneratedRegex(@"^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\dZ\t(\w+)\t\S+\t")]
+    [GeneratedRegex(@"^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(?:Z|[+-]\d\d:?\d\d)\t(\w+)\t\S+\t")]
     private static partial Regex ColumnsStart();
 
     [GeneratedRegex("""(?<="current-db-size[^"]*": |"took": )(?:-?\d+|"[^"]*")""")]

@@ -50,7 +50,7 @@ public sealed class EditTests : IAsyncLifetime, IDisposable
     public async Task Text_is_kept_if_the_key_was_changed_in_the_meantime()
     {
         await RunAsync("", "put", "k", "mine");
-        var put = $"{CtlTool.Netcd.Path()} --endpoints={Url} put k theirs";
+        var put = $"'{CtlTool.Netcd.Path()}' --endpoints={Url} put k theirs";
 
         var result = await RunAsync($"{put}; sed -i 's/mine/edited/'", "edit", "k");
 

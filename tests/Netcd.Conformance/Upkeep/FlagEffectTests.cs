@@ -86,7 +86,7 @@ public sealed class FlagEffectTests
         }
 
         Assert.Equal("", server.Log);
-        Assert.Matches(@"^\d{4}-\d\d-\d\dT[0-9:.]+Z\tinfo\t", await File.ReadAllTextAsync(log));
+        Assert.Matches(@"^\d{4}-\d\d-\d\dT[0-9:.]+(?:Z|[+-]\d\d:?\d\d)\tinfo\t", await File.ReadAllTextAsync(log));
 
         // At level debug, each request is logged with its key, which takes four characters per byte, so a megabyte is
         // soon full.

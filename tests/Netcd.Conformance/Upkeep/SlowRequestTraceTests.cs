@@ -126,7 +126,7 @@ public sealed partial class SlowRequestTraceTests
     [GeneratedRegex(@"^trace\[\d+\] '[^']+' (\{.*\})? \(duration: ([0-9.]+)(ns|µs|ms|s)\)$")]
     private static partial Regex StepForm();
 
-    [GeneratedRegex(@"^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d\.\d{1,6}Z$")]
+    [GeneratedRegex(@"^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d\.\d{1,6}(?:Z|[+-]\d\d:?\d\d)$")]
     private static partial Regex TimeForm();
 
     [GeneratedRegex("((?:revision|Index):)[0-9]+;")]

@@ -117,7 +117,7 @@ public sealed class StoredKeysTests : IDisposable
     {
         var output = _directory.File("output");
         var result = await ProcessRunner.RunAsync(
-            "sh", ["-c", $"exec {Programs.NetcdUtl} get '' --prefix --from={data} --rev={revision} -w protobuf > {output}"]);
+            "sh", ["-c", $"exec '{Programs.NetcdUtl}' get '' --prefix --from={data} --rev={revision} -w protobuf > {output}"]);
         if (result.ExitCode != 0 && revision > 0)
         {
             Assert.Equal($"Error: revision {revision} has been compacted\n", result.Error);

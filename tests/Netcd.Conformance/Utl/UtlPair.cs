@@ -56,7 +56,7 @@ internal sealed partial class UtlPair : IDisposable
     private static ProcessResult Normal(ProcessResult result) =>
         result with { Error = Took().Replace(Time().Replace(result.Error, "TIME\t"), "\"took\": \"TIME\"") };
 
-    [GeneratedRegex(@"^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\dZ\t", RegexOptions.Multiline)]
+    [GeneratedRegex(@"^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(?:Z|[+-]\d\d:?\d\d)\t", RegexOptions.Multiline)]
     private static partial Regex Time();
 
     [GeneratedRegex("\"took\": \"[^\"]*\"")]

@@ -2,6 +2,7 @@ using System.Net;
 using System.Net.Sockets;
 using System.Text;
 using Netcd.Grpc.Server.Accepting;
+using Netcd.TestKit;
 
 namespace Netcd.Grpc.Server.Tests.Accepting;
 
@@ -12,6 +13,11 @@ public sealed class ListenSocketTests
     [InlineData("::1")]
     public void Connections_from_the_same_machine_do_not_use_BBR(string address)
     {
+        if (address == "::1")
+        {
+            Needs.IPv6();
+        }
+
         using var listener = ListenSocket.Bind(new IPEndPoint(IPAddress.Parse(address), 0));
         listener.Listen();
         using var client = new Socket(SocketType.Stream, ProtocolType.Tcp);

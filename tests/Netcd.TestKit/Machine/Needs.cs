@@ -1,4 +1,6 @@
 using System.Diagnostics;
+using System.Net;
+using System.Net.Sockets;
 
 namespace Netcd.TestKit;
 
@@ -41,6 +43,20 @@ public static class Needs
         foreach (var name in names)
         {
             That(folders.Any(folder => File.Exists(Path.Combine(folder, name))), $"{name} is missing");
+        }
+    }
+
+    /// <summary>Needs the address ::1, which many containers lack.</summary>
+    public static void IPv6()
+    {
+        try
+        {
+            using var socket = new Socket(AddressFamily.InterNetworkV6, SocketType.Dgram, ProtocolType.Udp);
+            socket.Bind(new IPEndPoint(IPAddress.IPv6Loopback, 0));
+        }
+        catch (SocketException)
+        {
+            throw new MissingNeedException("needs IPv6 on loopback");
         }
     }
 
