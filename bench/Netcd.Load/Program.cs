@@ -42,7 +42,8 @@ if (args.Length == 0 || args.Any(argument => argument is "-h" or "--help"))
 // ETCD_CONFIG_FILE or ETCD_WAL_DIR would lead a member to the user's own data. A proxy would be measured too.
 foreach (string variable in Environment.GetEnvironmentVariables().Keys)
 {
-    if (variable.StartsWith("ETCD", StringComparison.Ordinal) || variable.EndsWith("_proxy", StringComparison.OrdinalIgnoreCase))
+    if (variable.StartsWith("ETCD", StringComparison.Ordinal)
+        || variable.EndsWith("_proxy", StringComparison.OrdinalIgnoreCase))
     {
         Environment.SetEnvironmentVariable(variable, null);
     }

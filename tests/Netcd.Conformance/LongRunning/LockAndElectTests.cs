@@ -50,7 +50,7 @@ public sealed class LockAndElectTests
     {
         using var directory = new TemporaryDirectory();
         var (text, program) = (directory.File("text"), directory.File("background"));
-        await File.WriteAllTextAsync(text, $"#!/bin/sh\ntrap '' INT\nexec {RunningTool.PathOf(tool)} \"$@\"\n");
+        await File.WriteAllTextAsync(text, $"#!/bin/sh\ntrap '' INT\nexec '{RunningTool.PathOf(tool)}' \"$@\"\n");
         ProgramFile.Install(text, program);
         await using var one = await OneMember.StartAsync(ServerKind.Netcd);
         string[] arguments = command == "elect" ? [command, "l", "value"] : [command, "l"];
