@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Text.RegularExpressions;
+using Netcd.Base.GoSyntax;
 
 namespace Netcd.Backup;
 
@@ -43,6 +44,11 @@ public static partial class TimeText
     /// <summary>A time in UTC, to the millisecond.</summary>
     public static string Of(DateTimeOffset time) =>
         time.UtcDateTime.ToString("yyyy-MM-dd HH:mm:ss.fff 'UTC'", CultureInfo.InvariantCulture);
+
+    /// <summary>A length of time, in days if it is a number of days.</summary>
+    public static string Of(TimeSpan length) => length.Days > 0 && length == TimeSpan.FromDays(length.Days)
+        ? string.Create(CultureInfo.InvariantCulture, $"{length.Days}d")
+        : GoDuration.Format(length);
 
     /// <summary>A time in UTC, and also in its own zone if that is another one.</summary>
     public static string WithZone(DateTimeOffset time) => time.Offset == TimeSpan.Zero

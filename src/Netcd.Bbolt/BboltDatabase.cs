@@ -191,7 +191,7 @@ public sealed class BboltDatabase : IDisposable
         }
 
         using var transaction = BeginRead();
-        return new Checker(transaction.Source).Run(_options.ReadOnly ? null : _free, _pending);
+        return new Checker(transaction.Source, _options.ReleasesPages).Run(_options.ReadOnly ? null : _free, _pending);
     }
 
     /// <summary>

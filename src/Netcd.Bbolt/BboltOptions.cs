@@ -22,7 +22,7 @@ public sealed record BboltOptions
     public bool LocksMemory { get; init; }
 
     /// <summary>
-    /// The search for free pages, which reads all of the file, does not keep it in the process's resident memory.
+    /// The search for free pages and the check, which read all of the file, do not keep it in resident memory.
     /// </summary>
     public bool ReleasesPages { get; init; }
 

@@ -31,9 +31,11 @@ public sealed class BackupCatalog
 
         Snapshots =
         [
-            .. _bytes.Keys.Select(SnapshotName.Parse).OfType<SnapshotName>()
-                .OrderBy(static one => (one.Timeline, one.Revision, one.Time)),
+            .. _bytes.Keys.Select(SnapshotName.Parse).OfType<SnapshotName>().OrderBy(static one => one.Order),
         ];
+        var cut = Snapshots.Where(IsCut).ToList();
+        _problems.AddRange(cut.Select(one => new BackupProblem(
+            $"{one}", FileOf(one).Bytes == 0 ? "is empty" : "is truncated or was changed: it has another length")));
         ChangesName[] sorted = [.. _segmentBytes.Keys];
         Array.Sort(sorted, static (one, other) =>
             (one.Timeline, one.Number, one.Writer).CompareTo((other.Timeline, other.Number, other.Writer)));
@@ -45,7 +47,8 @@ public sealed class BackupCatalog
         var timelines = snapshots.Select(static one => one.Key).Union(segments.Select(static one => one.Key));
         foreach (var timeline in timelines.Union(named).Order())
         {
-            AddTimeline(timeline, [.. snapshots[timeline]], new SegmentChain([.. segments[timeline]], _problems));
+            AddTimeline(
+                timeline, [.. snapshots[timeline].Except(cut)], new SegmentChain([.. segments[timeline]], _problems));
         }
 
         AddStrayFiles();
@@ -117,6 +120,14 @@ public sealed class BackupCatalog
     public bool Has(string name) =>
         ChangesName.Parse(name) is { } segment ? _segmentBytes.ContainsKey(segment) : _bytes.ContainsKey(name);
 
+    /// <summary>Whether the writer has checked the database in a snapshot. Early releases did not.</summary>
+    public bool WasChecked(SnapshotName name) => Head?.FirstChecked is { } first
+        && SnapshotName.Parse(first)?.Order.CompareTo(name.Order) <= 0;
+
+    /// <summary>Whether the length of a snapshot shows that it is damaged.</summary>
+    public bool IsCut(SnapshotName name) => FileOf(name) is var file
+        && (file.Bytes == 0 || (file.Name == Head?.Snapshot && Head.SnapshotBytes is { } bytes && bytes != file.Bytes));
+
     /// <summary>Returns the catalog as it would be without some files.</summary>
     public BackupCatalog Without(IEnumerable<string> names)
     {
@@ -182,6 +193,11 @@ public sealed class BackupCatalog
         if (Head?.Snapshot is { } name && SnapshotName.Parse(name) is not null && !Has(name))
         {
             _problems.Add(new BackupProblem(name, "is missing"));
+        }
+
+        if (Head?.SnapshotFailure is { } failure)
+        {
+            _problems.Add(new BackupProblem(BackupHead.FileName, $"reports that a full snapshot failed {failure}"));
         }
 
         _problems.AddRange(

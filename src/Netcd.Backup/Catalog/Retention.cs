@@ -5,6 +5,23 @@ namespace Netcd.Backup.Catalog;
 /// <summary>Chooses the files that are not needed to restore any moment from some time on.</summary>
 public sealed class Retention(BackupCatalog catalog)
 {
+    public static readonly TimeSpan UsualKeep = TimeSpan.FromDays(7);
+
+    // A daily run deletes a snapshot up to this much later than a continuous one.
+    private static readonly TimeSpan UsualLag = TimeSpan.FromDays(2);
+
+    /// <summary>How long the place keeps moments; zero for ever, and null if that is not known.</summary>
+    /// <remarks>
+    /// The head of an early release does not say, nor does a lost one. If the place then has more than the usual
+    /// retention leaves, its runs were given a longer one.
+    /// </remarks>
+    public TimeSpan? Remembered => catalog switch
+    {
+        { Head.Keep: { } keep } => keep,
+        { Spans: [.., var span] } when Before(span.Last.Time - UsualKeep - UsualLag).Skip(1).Any() => null,
+        _ => UsualKeep,
+    };
+
     /// <summary>Returns the snapshots before which no moment since a time lies, newest first.</summary>
     /// <remarks>After a step of the clock, a timeline can have earlier times than the one before it.</remarks>
     public IEnumerable<SnapshotName> Before(DateTimeOffset keepFrom) => catalog.Snapshots

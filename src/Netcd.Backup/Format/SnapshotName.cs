@@ -18,6 +18,9 @@ public sealed record SnapshotName(
     private const string Extension = ".db.zst";
     private const string Encrypted = ".age";
 
+    /// <summary>Sorts snapshots as they were taken.</summary>
+    public (int Timeline, long Revision, DateTimeOffset Time) Order => (Timeline, Revision, Time);
+
     /// <summary>Returns null if the text is not the name of a snapshot.</summary>
     public static SnapshotName? Parse(string name) =>
         name.IndexOf(Extension, StringComparison.Ordinal) is > 0 and var end

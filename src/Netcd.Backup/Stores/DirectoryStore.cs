@@ -23,8 +23,8 @@ public sealed class DirectoryStore(IDisk disk, string root, string location) : I
                 .Select(name => new StoredFile(name, LengthOf(name))).Where(static file => file.Bytes >= 0),
         ]);
 
-    public Task<bool> ExistsAsync(string name, CancellationToken cancellation) =>
-        RunAsync(() => disk.FileExists($"{root}/{name}"));
+    public Task<long?> LengthAsync(string name, CancellationToken cancellation) =>
+        RunAsync(() => disk.FileExists($"{root}/{name}") && LengthOf(name) is >= 0 and var bytes ? bytes : (long?)null);
 
     public Task<Stream> OpenAsync(string name, CancellationToken cancellation) => RunAsync(
         Stream () => disk.FileExists($"{root}/{name}")

@@ -12,7 +12,8 @@ public interface IBackupStore : IDisposable
     /// <summary>Returns all files in any order; none if the location does not exist yet.</summary>
     Task<IReadOnlyList<StoredFile>> ListAsync(CancellationToken cancellation);
 
-    Task<bool> ExistsAsync(string name, CancellationToken cancellation);
+    /// <summary>Returns the length of a file; null if there is no such file.</summary>
+    Task<long?> LengthAsync(string name, CancellationToken cancellation);
 
     /// <summary>Opens a file to read it from start to end. Reads may block.</summary>
     /// <exception cref="FileNotFoundException">There is no such file.</exception>

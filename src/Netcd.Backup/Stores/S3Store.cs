@@ -36,11 +36,11 @@ internal sealed class S3Store : IBackupStore
     }
 
     // A list tells a missing file from a missing bucket or permission, which the answer to HEAD does not.
-    public async Task<bool> ExistsAsync(string name, CancellationToken cancellation)
+    public async Task<long?> LengthAsync(string name, CancellationToken cancellation)
     {
         List<StoredFile> files = [];
         await ListAsync(name, files, cancellation);
-        return files.Exists(file => file.Name == name);
+        return files.Where(file => file.Name == name).Select(static file => (long?)file.Bytes).FirstOrDefault();
     }
 
     public async Task<Stream> OpenAsync(string name, CancellationToken cancellation) => new S3Download(

@@ -10,10 +10,13 @@ namespace Netcd.Bbolt.Checking;
 /// bbolt's consistency check (tx_check.go): every page is either reachable, exactly once, or free, and keys are in
 /// order within pages and against separators. Continues after a problem if possible.
 /// </summary>
-internal sealed class Checker(PageSource source)
+internal sealed class Checker(PageSource source, bool releasesPages = false)
 {
     // Without a limit, the messages about a badly damaged file would fill the memory.
     private const int ProblemsMax = 1000;
+
+    // The system maps the pages around each one that is read.
+    private const int PagesPerRelease = 512;
 
     private readonly PageSet _reachable = new((int)source.Meta.HighWaterMark);
     private readonly List<DatabaseProblem> _problems = [];
@@ -22,6 +25,7 @@ internal sealed class Checker(PageSource source)
     private readonly List<ulong> _stack = [];
     private string _bucket = string.Empty;
     private FreePages? _free;
+    private int _visited;
 
     /// <summary>
     /// Runs all checks. Without <paramref name="free"/> (reading only), unreachable pages count as free.
@@ -93,6 +97,11 @@ internal sealed class Checker(PageSource source)
         try
         {
             TreeSearch.CheckDepth(source, depth, pageId);
+            if (releasesPages && ++_visited % PagesPerRelease == 0)
+            {
+                source.ReleasePages();
+            }
+
             var page = source.Page(pageId);
             return Visit(page) ? CheckPage(page, range, depth) : [];
         }

@@ -1,8 +1,13 @@
 using System.Collections.Concurrent;
 using System.Security.Cryptography;
+using Netcd.Backup;
 using Netcd.Backup.Catalog;
 using Netcd.Backup.Format;
+using Netcd.Backup.Replay;
 using Netcd.Backup.Stores;
+using Netcd.Disk;
+using Netcd.Offline;
+using Netcd.Offline.Continuous;
 
 namespace Netcd.Ctl.Recording;
 
@@ -11,36 +16,41 @@ namespace Netcd.Ctl.Recording;
 /// </summary>
 /// <param name="store">The store.</param>
 /// <param name="writerLock">The right to change it.</param>
-/// <param name="options">The settings.</param>
+/// <param name="keep">How far back moments stay restorable; zero for ever.</param>
 /// <param name="report">Receives the messages.</param>
 /// <param name="time">The time.</param>
 /// <param name="end">The time at which the backup ended before this run.</param>
 internal sealed class BackupKeeper(
-    IBackupStore store, IWriterLock writerLock, RecorderOptions options, RecorderReport report, TimeProvider time,
+    IBackupStore store, IWriterLock writerLock, TimeSpan keep, RecorderReport report, TimeProvider time,
     DateTimeOffset end)
 {
     private readonly long _startedAt = time.GetTimestamp();
     private readonly ConcurrentDictionary<SnapshotName, bool> _lost = [];
     private SnapshotName? _sound;
+    private StoredFile _latest;
 
     /// <summary>How often to delete. A full store takes no new snapshot, so that cannot be the only occasion.</summary>
     public TimeSpan Interval { get; } =
-        TimeSpan.FromSeconds(Math.Clamp((options.Keep ?? TimeSpan.MaxValue).TotalSeconds / 10, 1, 600));
+        TimeSpan.FromSeconds(keep > TimeSpan.Zero ? Math.Clamp(keep.TotalSeconds / 10, 1, 600) : 600);
 
     /// <summary>Whether a snapshot was found missing, damaged or cut off from later changes. Thread safe.</summary>
     public bool IsLost(SnapshotName name) => _lost.ContainsKey(name);
 
-    /// <summary>Looks whether a snapshot is still there.</summary>
+    /// <summary>Notes the length of the latest snapshot. The caller of <see cref="LookAsync"/> calls it.</summary>
+    public void Expect(SnapshotName name, long bytes) => _latest = new StoredFile(name.ToString(), bytes);
+
+    /// <summary>Looks whether a snapshot is still there, with all its bytes.</summary>
     public async Task LookAsync(SnapshotName name, CancellationToken cancellation)
     {
         try
         {
             // A disk that is not mounted has lost nothing.
-            var exists = await store.ExistsAsync(name.ToString(), cancellation);
+            var latest = _latest;
+            var bytes = await store.LengthAsync(name.ToString(), cancellation);
             await writerLock.ConfirmAsync(cancellation);
-            if (!exists)
+            if (bytes is null || (latest.Name == name.ToString() && bytes != latest.Bytes))
             {
-                Lose(name, "is missing");
+                Lose(name, bytes is null ? "is missing" : "is truncated or was changed");
             }
         }
         catch (IOException)
@@ -64,7 +74,7 @@ internal sealed class BackupKeeper(
             }
 
             var retention = new Retention(catalog);
-            var expired = retention.Expired(await FindOldestAsync(retention, cancellation));
+            var expired = retention.Expired(await FindOldestAsync(catalog, retention, cancellation));
             foreach (var name in expired)
             {
                 await writerLock.ConfirmAsync(cancellation);
@@ -83,19 +93,20 @@ internal sealed class BackupKeeper(
     }
 
     // Returns the oldest snapshot that stays. The files before it are deleted, so it must be sound.
-    private async Task<SnapshotName?> FindOldestAsync(Retention retention, CancellationToken cancellation)
+    private async Task<SnapshotName?> FindOldestAsync(
+        BackupCatalog catalog, Retention retention, CancellationToken cancellation)
     {
         // A pause of the backup or a jump of the clock must not make all of it old at once.
         var (now, reach) = (time.GetUtcNow(), end + (2 * time.GetElapsedTime(_startedAt)));
         var present = now < reach ? now : reach;
-        if (options.Keep is not { } keep || keep > present - DateTimeOffset.UnixEpoch)
+        if (keep <= TimeSpan.Zero || keep > present - DateTimeOffset.UnixEpoch)
         {
             return null;
         }
 
         foreach (var name in retention.Before(present - keep).Where(name => !IsLost(name)))
         {
-            if (name == _sound || retention.Expired(name).Count == 0 || await CheckAsync(name, cancellation))
+            if (name == _sound || retention.Expired(name).Count == 0 || await CheckAsync(catalog, name, cancellation))
             {
                 return name;
             }
@@ -104,18 +115,39 @@ internal sealed class BackupKeeper(
         return null;
     }
 
-    private async Task<bool> CheckAsync(SnapshotName name, CancellationToken cancellation)
+    private async Task<bool> CheckAsync(BackupCatalog catalog, SnapshotName name, CancellationToken cancellation)
+    {
+        // The writer cannot decrypt a snapshot of an early release, so a later one must be known to be sound.
+        var isUnknown = !catalog.WasChecked(name);
+        if (isUnknown && name.IsEncrypted && !catalog.Snapshots.Any(one => catalog.WasChecked(one) && !IsLost(one)))
+        {
+            return false;
+        }
+
+        try
+        {
+            await (isUnknown && !name.IsEncrypted
+                ? SnapshotFile.CheckAsync(
+                    new OfflineTools(RealDisk.Instance), new BackupArchive(store, catalog, []), name, cancellation)
+                : CompareAsync(name, cancellation));
+            _sound = name;
+            return true;
+        }
+        catch (DamagedFileException damage)
+        {
+            Lose(name, $"{damage.Problem}, so the files before it are kept");
+            return false;
+        }
+    }
+
+    private async Task CompareAsync(SnapshotName name, CancellationToken cancellation)
     {
         await using var content = await store.OpenAsync(name.ToString(), cancellation);
         var checksum = Convert.ToHexStringLower(await SHA256.HashDataAsync(content, cancellation));
         if (!checksum.StartsWith(name.Checksum, StringComparison.Ordinal))
         {
-            Lose(name, "is truncated or was changed, so the files before it are kept");
-            return false;
+            throw new DamagedFileException(name.ToString(), "is truncated or was changed");
         }
-
-        _sound = name;
-        return true;
     }
 
     private void Lose(SnapshotName name, string problem)

@@ -45,15 +45,18 @@ internal sealed class BackupUploader(
     }
 
     /// <summary>Waits until all that was added is in the store.</summary>
-    public Task FlushAsync(CancellationToken cancellation) => FinishAsync(null, cancellation);
+    public Task FlushAsync(CancellationToken cancellation) => FinishAsync(new Job(null, null), cancellation);
 
     /// <summary>Stores a snapshot after the segments that were added, and beside later ones.</summary>
     public async Task PutAsync(SnapshotName name, Stream content, CancellationToken cancellation)
     {
         await FlushAsync(cancellation);
         await PutAsync(name.ToString(), content, cancellation);
-        await FinishAsync(name, cancellation);
+        await FinishAsync(new Job(null, null, name, SnapshotBytes: content.Length), cancellation);
     }
+
+    /// <summary>Notes in the head that snapshots fail, until one is stored.</summary>
+    public void NoteFailure(string text) => _jobs.Writer.TryWrite(new Job(null, null, Failure: text));
 
     /// <summary>Works until it is canceled.</summary>
     /// <exception cref="BackupException">Another writer has taken over, or a single run has given up.</exception>
@@ -71,7 +74,14 @@ internal sealed class BackupUploader(
             {
                 Segment = job.Segment?.Header.Name ?? _head.Segment,
                 Position = job.Position ?? _head.Position,
-                Snapshot = job.Snapshot?.ToString() ?? _head.Snapshot,
+                SnapshotFailure = job.Failure ?? _head.SnapshotFailure,
+            };
+            _head = job.Snapshot?.ToString() is not { } snapshot ? _head : _head with
+            {
+                Snapshot = snapshot,
+                SnapshotBytes = job.SnapshotBytes,
+                FirstChecked = _head.FirstChecked ?? snapshot,
+                SnapshotFailure = null,
             };
             if (job.Done is not null || _jobs.Reader.Count == 0)
             {
@@ -97,10 +107,10 @@ internal sealed class BackupUploader(
         job.Done?.SetResult();
     }
 
-    private async Task FinishAsync(SnapshotName? snapshot, CancellationToken cancellation)
+    private async Task FinishAsync(Job job, CancellationToken cancellation)
     {
         var done = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
-        await _jobs.Writer.WriteAsync(new Job(null, null, snapshot, done), cancellation);
+        await _jobs.Writer.WriteAsync(job with { Done = done }, cancellation);
         await done.Task.WaitAsync(cancellation);
     }
 
@@ -137,6 +147,6 @@ internal sealed class BackupUploader(
     }
 
     private sealed record Job(
-        SegmentFile? Segment, ClusterPosition? Position, SnapshotName? Snapshot = null,
-        TaskCompletionSource? Done = null);
+        SegmentFile? Segment, ClusterPosition? Position, SnapshotName? Snapshot = null, long SnapshotBytes = 0,
+        string? Failure = null, TaskCompletionSource? Done = null);
 }

@@ -26,6 +26,7 @@ internal sealed class ClusterFollower(
     private bool _hasBegun;
     private bool _needsFragments;
     private int _attempt;
+    private int _damaged;
     private long _workedAt = parts.Clock.Time.GetTimestamp();
 
     /// <summary>The timeline that is being written; null until the first member answers.</summary>
@@ -40,10 +41,21 @@ internal sealed class ClusterFollower(
             var endpoint = client.Endpoints[_attempt % client.Endpoints.Count];
             try
             {
-                await RecordAsync(endpoint, cancellation);
-                if (parts.Options.IsOnce)
+                var isDamaged = await RecordAsync(endpoint, cancellation);
+                if (parts.Options.IsOnce && !(isDamaged && ++_damaged < client.Endpoints.Count))
                 {
+                    if (parts.Snapshots.Failure is { } failure)
+                    {
+                        throw new BackupException(isDamaged ? $"{endpoint}: {failure}" : failure);
+                    }
+
                     return;
+                }
+
+                if (isDamaged)
+                {
+                    parts.Report.Warn($"{endpoint}: {parts.Snapshots.Failure}");
+                    _attempt++;
                 }
 
                 _needsFragments = false;
@@ -87,7 +99,8 @@ internal sealed class ClusterFollower(
         parts.Clock.Follow();
     }
 
-    private async Task RecordAsync(string endpoint, CancellationToken cancellation)
+    // Returns whether the member's database is damaged.
+    private async Task<bool> RecordAsync(string endpoint, CancellationToken cancellation)
     {
         // This call also renews the login, which a stream cannot do.
         var member = client.ForEndpoint(endpoint).WithRequireLeader().WithFailFast();
@@ -108,6 +121,7 @@ internal sealed class ClusterFollower(
                     parts.Report.Info($"Recording timeline {timeline.Number} after revision {start} from {endpoint}");
                 },
                 cancellation);
+            return recording.IsDamaged;
         }
         finally
         {

@@ -35,14 +35,17 @@ internal sealed class MemberRecording(RecorderParts parts, EtcdClient member, Ti
 
     // The revision that a single run must reach; null while a complete list of leases is on its way.
     private long? _goal;
-    private bool _hasSnapshot;
+    private bool _hasTriedSnapshot;
 
     /// <summary>Whether the member has answered, so that a failure is an interruption.</summary>
     public bool HasBegun { get; private set; }
 
+    /// <summary>Whether the member has sent a snapshot of a damaged database.</summary>
+    public bool IsDamaged { get; private set; }
+
     /// <summary>
     /// Records until it fails or is canceled. It returns from a single run that has caught up. A watch in fragments
-    /// also returns then, so that a plain one can follow.
+    /// also returns then, so that a plain one can follow, and so does one of a damaged member.
     /// </summary>
     /// <exception cref="EtcdException">The member failed or refused.</exception>
     /// <exception cref="BrokenHistoryException">The cluster does not continue the timeline.</exception>
@@ -185,7 +188,7 @@ internal sealed class MemberRecording(RecorderParts parts, EtcdClient member, Ti
         }
     }
 
-    // Returns whether a single run is complete.
+    // Returns whether this recording is complete.
     private async Task<bool> TickAsync(CancellationToken cancellation)
     {
         if (parts.Clock.HasGoneBack)
@@ -204,12 +207,18 @@ internal sealed class MemberRecording(RecorderParts parts, EtcdClient member, Ti
             await AdoptAsync(download, cancellation);
         }
 
+        if (IsDamaged && !parts.Options.IsOnce)
+        {
+            return true;
+        }
+
         if (_access is null || _goal is null || _download is not null || !IsAnchored())
         {
             return false;
         }
 
-        if (!(parts.Options.IsOnce && _hasSnapshot) && parts.Snapshots.Reason(timeline, _access) is { } reason)
+        if (!(parts.Options.IsOnce && _hasTriedSnapshot)
+            && parts.Snapshots.Reason(timeline, _access) is { } reason)
         {
             if (!parts.Snapshots.IsPaused)
             {
@@ -245,11 +254,11 @@ internal sealed class MemberRecording(RecorderParts parts, EtcdClient member, Ti
 
             // A lease in the snapshot may have begun and ended between two lists.
             _feeds.Leases.WantAll();
-            (_download, _goal, _hasSnapshot) = (null, null, true);
+            (_download, _goal, _hasTriedSnapshot) = (null, null, true);
         }
         catch (Exception problem) when (problem is IOException or EtcdException)
         {
-            _download = null;
+            (_download, _hasTriedSnapshot, IsDamaged) = (null, true, problem is DamagedDatabaseException);
             parts.Snapshots.Failed(problem);
         }
     }

@@ -14,14 +14,14 @@ internal sealed class MetricsListener : IAsyncDisposable
 
     private readonly TcpListener _listener;
     private readonly Func<string> _metrics;
-    private readonly Func<bool> _isHealthy;
+    private readonly Func<string?> _trouble;
     private readonly CancellationTokenSource _stop = new();
     private readonly Task _serving;
 
     /// <exception cref="SocketException">The address cannot be used.</exception>
-    public MetricsListener(IPEndPoint address, Func<string> metrics, Func<bool> isHealthy)
+    public MetricsListener(IPEndPoint address, Func<string> metrics, Func<string?> trouble)
     {
-        (_metrics, _isHealthy) = (metrics, isHealthy);
+        (_metrics, _trouble) = (metrics, trouble);
         var isWildcard = address.Address.Equals(IPAddress.Any) || address.Address.Equals(IPAddress.IPv6Any);
         _listener = isWildcard ? TcpListener.Create(address.Port) : new TcpListener(address);
         _listener.Start();
@@ -74,7 +74,9 @@ internal sealed class MetricsListener : IAsyncDisposable
         var (status, body) = Encoding.Latin1.GetString(request, 0, length).Split([' ', '?'], 3) switch
         {
             ["GET", "/metrics", _] => ("200 OK", _metrics()),
-            ["GET", "/health", _] => _isHealthy() ? ("200 OK", "ok\n") : ("503 Service Unavailable", "behind\n"),
+            ["GET", "/health", _] => _trouble() is { } text
+                ? ("503 Service Unavailable", $"{text}\n")
+                : ("200 OK", "ok\n"),
             ["GET", ..] => ("404 Not Found", "404 page not found\n"),
             _ => ("405 Method Not Allowed", ""),
         };

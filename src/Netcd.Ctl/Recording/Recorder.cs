@@ -34,8 +34,11 @@ internal sealed class Recorder(
         var uploader = new BackupUploader(store, writerLock, head, options, report, time);
         var clock = new SteadyClock(time, Earliest(resume));
         using var background = new CancellationTokenSource();
-        var keeper = KeeperOf(catalog, writerLock);
-        var snapshots = new SnapshotSchedule(options, uploader, keeper, clock, report, background.Token);
+        var keeper = KeeperOf(catalog, head, writerLock);
+        var snapshots = new SnapshotSchedule(options, uploader, keeper, clock, report, background.Token)
+        {
+            Failure = head.SnapshotFailure,
+        };
         var follower = new ClusterFollower(
             new RecorderParts(options, clock, report, snapshots), uploader, client, pages, catalog.LastTimeline);
         if (resume is not null)
@@ -52,6 +55,12 @@ internal sealed class Recorder(
         if ((resume?.Snapshot?.Name ?? earlier) is { } last)
         {
             report.Metrics.Stored(last);
+            keeper.Expect(last, catalog.FileOf(last).Bytes);
+        }
+
+        if (head.SnapshotFailure is not null)
+        {
+            report.Metrics.SnapshotsFail();
         }
 
         var uploading = uploader.RunAsync(background.Token);
@@ -127,11 +136,11 @@ internal sealed class Recorder(
         }
 
         // The number is stored before it is used, so no two runs have the same.
-        var head = new BackupHead
+        var head = (catalog.Head ?? new BackupHead { Format = 0, Writer = 0 }) with
         {
             Format = BackupHead.FormatVersion,
             Writer = 1 + catalog.Segments.Select(static one => one.Writer).Append(catalog.Head?.Writer ?? 0).Max(),
-            Snapshot = catalog.Head?.Snapshot,
+            Keep = ChooseKeep(catalog),
             Segment = resume?.Link.Name.ToString() ?? catalog.Head?.Segment,
             Position = resume?.Position ?? catalog.Head?.Position,
         };
@@ -144,15 +153,34 @@ internal sealed class Recorder(
         catch (IOException problem) when (problem is not StoreAwayException)
         {
             // The store may be full.
-            await KeeperOf(catalog, writerLock).DeleteExpiredAsync(cancellation);
+            await KeeperOf(catalog, head, writerLock).DeleteExpiredAsync(cancellation);
             await store.PutAsync(BackupHead.FileName, content, cancellation);
         }
 
         return (catalog, resume, head);
     }
 
-    private BackupKeeper KeeperOf(BackupCatalog catalog, IWriterLock writerLock) => new(
-        store, writerLock, options, report, time, catalog.Spans is [.., var span] ? span.Last.Time : time.GetUtcNow());
+    private TimeSpan? ChooseKeep(BackupCatalog catalog)
+    {
+        var remembered = new Retention(catalog).Remembered;
+        if (options.Keep is { } given && remembered is { } before && given != before
+            && catalog.Head?.Keep is not null)
+        {
+            report.Info($"This place now has --keep={TimeText.Of(given)}, instead of {TimeText.Of(before)}");
+        }
+        else if ((options.Keep ?? remembered) is null)
+        {
+            report.Warn(
+                $"{store.Location} has more than {TimeText.Of(Retention.UsualKeep)}, and does not say how much it "
+                + "should keep. Nothing is deleted until a run gives --keep");
+        }
+
+        return options.Keep ?? remembered;
+    }
+
+    private BackupKeeper KeeperOf(BackupCatalog catalog, BackupHead head, IWriterLock writerLock) => new(
+        store, writerLock, head.Keep ?? TimeSpan.Zero, report, time,
+        catalog.Spans is [.., var span] ? span.Last.Time : time.GetUtcNow());
 
     private async Task<T> WhenReachableAsync<T>(Func<Task<T>> call, CancellationToken cancellation)
     {

@@ -15,6 +15,7 @@ internal sealed class RecorderMetrics
     private long _writtenBytes;
     private long _queuedBytes;
     private long _gaps;
+    private bool _snapshotsFail;
 
     /// <summary>The latest moment that can be restored.</summary>
     public ClusterMoment Restorable
@@ -49,7 +50,7 @@ internal sealed class RecorderMetrics
     {
         lock (_lock)
         {
-            _snapshot = snapshot;
+            (_snapshot, _snapshotsFail) = (snapshot, false);
             Update();
         }
     }
@@ -61,6 +62,27 @@ internal sealed class RecorderMetrics
         lock (_lock)
         {
             _snapshot = _snapshot == snapshot ? null : _snapshot;
+        }
+    }
+
+    /// <summary>Notes that snapshots fail, until one is stored.</summary>
+    public void SnapshotsFail()
+    {
+        lock (_lock)
+        {
+            _snapshotsFail = true;
+        }
+    }
+
+    /// <summary>Returns why the backup is not healthy; null if it is.</summary>
+    public string? Trouble(DateTimeOffset now, TimeSpan lagMax)
+    {
+        lock (_lock)
+        {
+            return (now - _restorable.Time).Duration() >= lagMax ? "behind"
+                : _snapshot is null ? "the last full snapshot is lost"
+                : _snapshotsFail ? "full snapshots fail"
+                : null;
         }
     }
 

@@ -13,8 +13,8 @@ internal sealed record RecorderOptions
 
     public TimeSpan SnapshotInterval { get; init; } = TimeSpan.FromHours(6);
 
-    /// <summary>How far back moments stay restorable; null for ever.</summary>
-    public TimeSpan? Keep { get; init; } = TimeSpan.FromDays(7);
+    /// <summary>How far back moments stay restorable; zero for ever, and null for what the place remembers.</summary>
+    public TimeSpan? Keep { get; init; }
 
     public IReadOnlyList<AgeRecipient> Recipients { get; init; } = [];
 

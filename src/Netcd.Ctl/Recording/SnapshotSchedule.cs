@@ -10,17 +10,22 @@ internal sealed class SnapshotSchedule(
     RecorderOptions options, BackupUploader uploader, BackupKeeper keeper, SteadyClock clock, RecorderReport report,
     CancellationToken stop)
 {
+    private const int FailureCharsMax = 1000;
+
     private static readonly TimeSpan LookInterval = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan FirstPause = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan LongestPause = TimeSpan.FromMinutes(10);
 
-    private (TimelineWriter Timeline, long Bytes, Task<SnapshotName> Name)? _storing;
+    private (TimelineWriter Timeline, long Bytes, Task<(SnapshotName Name, long Bytes)> File)? _storing;
     private Task _deleting = Task.CompletedTask;
     private Task _looking = Task.CompletedTask;
     private long _lookedAt = clock.Time.GetTimestamp();
     private long _deletedAt;
     private TimeSpan _pause;
     private long _failedAt;
+
+    /// <summary>Why the last attempt failed; null if it did not.</summary>
+    public string? Failure { get; set; }
 
     /// <summary>Whether a snapshot is on its way to the store, or old files are being deleted.</summary>
     public bool IsBusy => _storing is not null || !_deleting.IsCompleted;
@@ -37,7 +42,7 @@ internal sealed class SnapshotSchedule(
         var (name, _) when clock.Now() - name.Time >= options.SnapshotInterval => "the last one is old",
         var (_, bytes) when timeline.Bytes - bytes > Math.Max(options.ChangeBytesMin, timeline.Position.DatabaseBytes)
             => "the changes since the last one exceed the database",
-        _ => null,
+        _ => Failure is null ? null : "the last attempt failed",
     };
 
     /// <summary>
@@ -73,7 +78,7 @@ internal sealed class SnapshotSchedule(
             }
         }
 
-        if (_storing is not var (timeline, bytes, name) || !name.IsCompleted)
+        if (_storing is not var (timeline, bytes, file) || !file.IsCompleted)
         {
             return;
         }
@@ -81,8 +86,10 @@ internal sealed class SnapshotSchedule(
         _storing = null;
         try
         {
-            timeline.Snapshot = (await name, bytes);
-            _pause = TimeSpan.Zero;
+            var stored = await file;
+            timeline.Snapshot = (stored.Name, bytes);
+            keeper.Expect(stored.Name, stored.Bytes);
+            (_pause, Failure) = (TimeSpan.Zero, null);
             DeleteExpired();
         }
         catch (IOException problem)
@@ -92,27 +99,34 @@ internal sealed class SnapshotSchedule(
     }
 
     /// <summary>Notes a failed attempt. Each costs the member, so the pauses grow.</summary>
-    /// <exception cref="BackupException">This is a single run.</exception>
     public void Failed(Exception problem)
     {
-        var text = "cannot take a full snapshot: " + (problem is IOException full && NamelessFile.IsFull(full)
+        var reason = problem is IOException full && NamelessFile.IsFull(full)
             ? $"no room in {NamelessFile.Directory}: set TMPDIR to a directory with more space"
-            : problem.Message);
-        if (options.IsOnce)
+            : problem.Message;
+
+        // One failure is usual when a member restarts.
+        if (Failure is not null || options.IsOnce || problem is DamagedDatabaseException)
         {
-            throw new BackupException(text, problem);
+            uploader.NoteFailure(
+                $"at {TimeText.Of(clock.Now())}: {reason[..Math.Min(reason.Length, FailureCharsMax)]}");
+            report.Metrics.SnapshotsFail();
         }
 
-        report.Failed(FailureSource.Snapshot, text);
-        _pause = new[] { FirstPause, _pause * 2, LongestPause }.Order().ElementAt(1);
-        _failedAt = clock.Time.GetTimestamp();
+        Failure = $"cannot take a full snapshot: {reason}";
+        if (!options.IsOnce)
+        {
+            report.Failed(FailureSource.Snapshot, Failure);
+            _pause = new[] { FirstPause, _pause * 2, LongestPause }.Order().ElementAt(1);
+            _failedAt = clock.Time.GetTimestamp();
+        }
     }
 
     /// <summary>Waits for the background work, which must have been canceled.</summary>
-    public async Task EndAsync() => await Task.WhenAll(_deleting, _looking, _storing?.Name ?? Task.CompletedTask)
+    public async Task EndAsync() => await Task.WhenAll(_deleting, _looking, _storing?.File ?? Task.CompletedTask)
         .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
 
-    private async Task<SnapshotName> StoreAsync(int timeline, TakenSnapshot taken)
+    private async Task<(SnapshotName, long)> StoreAsync(int timeline, TakenSnapshot taken)
     {
         var (name, content) = await Task.Factory.StartNew(
             () =>
@@ -129,8 +143,7 @@ internal sealed class SnapshotSchedule(
             report.Info(
                 $"Stored a full snapshot of revision {name.Revision}: {name}, "
                 + $"{HumanBytes.Format((ulong)content.Length)}");
+            return (name, content.Length);
         }
-
-        return name;
     }
 }

@@ -41,18 +41,22 @@ internal sealed class TakenSnapshot : IDisposable
         try
         {
             await taken.FetchAsync(member, clock, report, cancellation);
-            taken.Revision = SnapshotFile.RevisionOf(
-                new OfflineTools(RealDisk.Instance), NamelessFile.PathOf(taken._file));
+            await Task.Factory.StartNew(
+                () => taken.Check(report, cancellation), CancellationToken.None, TaskCreationOptions.LongRunning,
+                TaskScheduler.Default);
             return taken;
         }
         catch (Exception problem)
         {
             taken.Dispose();
-            if (problem is OfflineException
-                || (problem is OperationCanceledException && !cancellation.IsCancellationRequested))
+            if (problem is OfflineException)
             {
-                throw new IOException(
-                    problem is OfflineException ? problem.Message : "the member stopped sending", problem);
+                throw new DamagedDatabaseException($"the member's database is damaged: {problem.Message}", problem);
+            }
+
+            if (problem is OperationCanceledException && !cancellation.IsCancellationRequested)
+            {
+                throw new IOException("the member stopped sending", problem);
             }
 
             throw;
@@ -91,6 +95,15 @@ internal sealed class TakenSnapshot : IDisposable
     }
 
     public void Dispose() => _file.Dispose();
+
+    // The member's hash covers a damaged page like any other.
+    private void Check(RecorderReport report, CancellationToken cancellation)
+    {
+        using var progress = report.Progress();
+        var tools = new OfflineTools(RealDisk.Instance) { Progress = progress.Report };
+        SnapshotFile.Check(tools, NamelessFile.PathOf(_file), cancellation);
+        Revision = SnapshotFile.RevisionOf(tools, NamelessFile.PathOf(_file));
+    }
 
     private async Task FetchAsync(
         EtcdClient member, SteadyClock clock, RecorderReport report, CancellationToken cancellation)

@@ -23,7 +23,7 @@ public sealed class BackupVerifier(OfflineTools tools, BackupArchive archive)
     /// <exception cref="IOException">The store failed.</exception>
     public async Task<BackupVerdict> RunAsync(CancellationToken cancellation)
     {
-        foreach (var snapshot in _catalog.Snapshots)
+        foreach (var snapshot in _catalog.Snapshots.Where(one => !_catalog.IsCut(one)))
         {
             await TryAsync(() => CheckAsync(snapshot, cancellation));
         }
@@ -124,6 +124,11 @@ public sealed class BackupVerifier(OfflineTools tools, BackupArchive archive)
         {
             throw new DamagedFileException(
                 name.ToString(), "is truncated or was changed: it does not match the checksum in its name");
+        }
+
+        if (!_catalog.WasChecked(name) && (!name.IsEncrypted || archive.Identities.Count > 0))
+        {
+            await SnapshotFile.CheckAsync(tools, archive, name, cancellation);
         }
 
         int Read(Stream source)

@@ -5,6 +5,7 @@ using Netcd.Base;
 using Netcd.Bbolt;
 using Netcd.Disk;
 using Netcd.Offline.Backups;
+using Netcd.Store.Schema;
 
 namespace Netcd.Offline.Continuous;
 
@@ -26,7 +27,54 @@ public static class SnapshotFile
         }
     }
 
-    /// <summary>Writes a snapshot's database to a file, and checks its hash and its revision.</summary>
+    /// <summary>Checks the pages, the keys and the leases of a snapshot that is not packed.</summary>
+    /// <exception cref="OfflineException">The database is damaged.</exception>
+    public static void Check(OfflineTools tools, string path, CancellationToken cancellation)
+    {
+        using var database = DataFile.Open(
+            tools.Disk, path, new BboltOptions { ReadOnly = true, NoLock = true, ReleasesPages = true });
+        try
+        {
+            if (database.Check() is [var problem, ..])
+            {
+                throw new OfflineException($"{problem}");
+            }
+
+            KeyScan.Run(
+                tools,
+                database,
+                "checking the snapshot",
+                static (Revision revision, bool isDeletion, in StoredKeyValue record) =>
+                {
+                    // A restore with a bumped revision creates one empty record.
+                    if (!isDeletion && record.ModRevision != revision.Main
+                        && !(record.Key.IsEmpty && record.ModRevision == 0))
+                    {
+                        throw new OfflineException($"revision {revision} has a change of {record.ModRevision}");
+                    }
+                },
+                cancellation);
+            _ = new RestoredLeases(database);
+        }
+        catch (CorruptionException corruption)
+        {
+            throw new OfflineException(corruption.Problem, corruption);
+        }
+    }
+
+    /// <summary>Checks a stored snapshot, in a temporary file.</summary>
+    /// <exception cref="DamagedFileException">The snapshot cannot be used.</exception>
+    public static async Task CheckAsync(
+        OfflineTools tools, BackupArchive archive, SnapshotName name, CancellationToken cancellation)
+    {
+        using var file = NamelessFile.Create();
+        await Task.Run(() => UnpackAsync(tools, archive, name, NamelessFile.PathOf(file), cancellation), cancellation);
+    }
+
+    /// <summary>
+    /// Writes a snapshot's database to a file, and checks its hash and its revision. It also checks the database,
+    /// unless the writer did.
+    /// </summary>
     /// <exception cref="DamagedFileException">The snapshot cannot be used.</exception>
     internal static async Task UnpackAsync(
         OfflineTools tools, BackupArchive archive, SnapshotName name, string path, CancellationToken cancellation)
@@ -49,9 +97,21 @@ public static class SnapshotFile
             target.SetLength(writer.Length - BackupFileWriter.TrailerBytes);
         }
 
-        if (RevisionOf(tools, path) is var revision && revision != name.Revision)
+        try
         {
-            throw new DamagedFileException(name.ToString(), $"holds revision {revision}, not the one in its name");
+            if (!archive.Catalog.WasChecked(name))
+            {
+                Check(tools, path, cancellation);
+            }
+
+            if (RevisionOf(tools, path) is var revision && revision != name.Revision)
+            {
+                throw new DamagedFileException(name.ToString(), $"holds revision {revision}, not the one in its name");
+            }
+        }
+        catch (OfflineException problem)
+        {
+            throw new DamagedFileException(name.ToString(), $"holds a damaged database: {problem.Message}", problem);
         }
     }
 

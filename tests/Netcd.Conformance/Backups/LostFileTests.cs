@@ -66,7 +66,10 @@ public sealed class LostFileTests : IAsyncLifetime, IDisposable
         var sound = SmallBackup.Find(Place, "full-*");
         await new Etcdctl(_server.ClientUrl).OkAsync("role", "add", "leads-to-a-snapshot");
         await OnceAsync("2");
-        await File.WriteAllTextAsync(Directory.GetFiles(Path.GetDirectoryName(sound)!, "full-*").Single(one => one != sound), "cut");
+
+        // Another length would show at once, before any deletion.
+        var damaged = Directory.GetFiles(Path.GetDirectoryName(sound)!, "full-*").Single(one => one != sound);
+        await File.WriteAllBytesAsync(damaged, new byte[new FileInfo(damaged).Length]);
         await OnceAsync("3");
         var messages = await OnceAsync("4", "--keep=1ms");
         Assert.Contains("so the files before it are kept", messages, StringComparison.Ordinal);

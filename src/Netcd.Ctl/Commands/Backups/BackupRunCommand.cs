@@ -47,7 +47,9 @@ internal static class BackupRunCommand
         flags.Bool(Once, false, "Bring the backup up to date and exit");
         flags.String(Delay, "5s", "How long a change may take to reach the backup");
         flags.String(Interval, "6h", "Longest time between full snapshots");
-        flags.String(Keep, "7d", "How far back any moment stays restorable; 0 keeps everything");
+        flags.String(
+            Keep, "",
+            "How far back any moment stays restorable; 0 keeps everything. The place remembers it (at first: 7d)");
         flags.List(Recipient, [], "Encrypt for this public key of age (age1...)");
         flags.List(RecipientsFile, [], "Encrypt for the public keys in this file, one a line");
         flags.String(Metrics, "", "Serve /metrics and /health at this URL, such as http://127.0.0.1:2382");
@@ -78,8 +80,7 @@ internal static class BackupRunCommand
             var client = await session.ConnectReaderAsync(MemberFeeds.MessageBytesMax, static _ => true);
             await using var listener = metrics is null ? null : new MetricsListener(
                 metrics, report.Metrics.Page,
-                () => (TimeProvider.System.GetUtcNow() - report.Metrics.Restorable.Time).Duration()
-                    < HealthyLag + options.DelayMax);
+                () => report.Metrics.Trouble(TimeProvider.System.GetUtcNow(), HealthyLag + options.DelayMax));
             EndpointPages Pages(string endpoint) => new(session.Console, endpoint, client.Options.Tls);
             await new Recorder(store, client, Pages, options, report, TimeProvider.System).RunAsync(signals.Token);
             var last = report.Metrics.Restorable;
@@ -109,7 +110,9 @@ internal static class BackupRunCommand
         IsOnce = invocation.Bool(Once),
         DelayMax = Duration(invocation, Delay, ShortestDelay),
         SnapshotInterval = Duration(invocation, Interval, TimeSpan.FromSeconds(1)),
-        Keep = Duration(invocation, Keep, TimeSpan.Zero) is { Ticks: > 0 } keep ? keep : null,
+        Keep = invocation.Changed(Keep) || invocation.Text(Keep).Length > 0
+            ? Duration(invocation, Keep, TimeSpan.Zero)
+            : null,
         Recipients = Recipients(invocation),
     };
 
