@@ -7,6 +7,7 @@ namespace Netcd.Backup.Stores;
 public static class BackupStores
 {
     private const string S3Scheme = "s3://";
+    private const int ReadAttemptsMax = 3;
 
     /// <summary>Whether a location names a continuous backup, and not a data directory or a file.</summary>
     public static bool IsBackup(string location) =>
@@ -40,6 +41,22 @@ public static class BackupStores
     /// <exception cref="DamagedFileException">The file is longer than the limit.</exception>
     public static async Task<ReadOnlyMemory<byte>> ReadAsync(
         this IBackupStore store, StoredFile file, long bytesMax, CancellationToken cancellation)
+    {
+        for (var attempt = 1; ; attempt++)
+        {
+            try
+            {
+                return await ReadOnceAsync(store, file, bytesMax, cancellation);
+            }
+            catch (ReplacedFileException) when (attempt < ReadAttemptsMax)
+            {
+                // A running writer keeps replacing the head.
+            }
+        }
+    }
+
+    private static async Task<ReadOnlyMemory<byte>> ReadOnceAsync(
+        IBackupStore store, StoredFile file, long bytesMax, CancellationToken cancellation)
     {
         await using var source = await store.OpenAsync(file.Name, cancellation);
         var content = new byte[Math.Min(file.Bytes, bytesMax) + 1];

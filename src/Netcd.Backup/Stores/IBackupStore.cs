@@ -9,6 +9,9 @@ public interface IBackupStore : IDisposable
     /// <summary>The directory or URL, as the user gave it.</summary>
     string Location { get; }
 
+    /// <summary>Whether each write costs money or leaves a version, so an idle writer should write rarely.</summary>
+    bool HasCostlyWrites => false;
+
     /// <summary>Returns all files in any order; none if the location does not exist yet.</summary>
     Task<IReadOnlyList<StoredFile>> ListAsync(CancellationToken cancellation);
 

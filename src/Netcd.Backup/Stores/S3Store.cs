@@ -1,3 +1,4 @@
+using Amazon.S3;
 using Amazon.S3.Model;
 using Netcd.Backup.Format;
 
@@ -6,26 +7,30 @@ namespace Netcd.Backup.Stores;
 /// <summary>A backup under a prefix of an S3 bucket.</summary>
 internal sealed class S3Store : IBackupStore
 {
-    // S3 takes 10,000 parts, so this allows files of 640 GB.
-    private const long PartBytes = 64L << 20;
-
     private readonly S3Calls _calls;
     private readonly string _bucket;
     private readonly string _prefix;
+    private S3Lock? _lock;
 
-    private S3Store(string location, string bucket, string prefix)
+    internal S3Store(string location, string bucket, string prefix, Func<S3Settings> settings, TimeProvider time)
     {
         Location = location;
-        _calls = new S3Calls(location);
+        _calls = new S3Calls(location, settings, time);
         _bucket = bucket;
         _prefix = prefix.Length == 0 ? "" : prefix + "/";
     }
 
     public string Location { get; }
 
+    public bool HasCostlyWrites => true;
+
+    // S3 takes 10,000 parts, so this allows files of 640 GB.
+    internal long PartBytes { get; init; } = 64L << 20;
+
     /// <summary>Makes no call yet. The interface as its type keeps the SDK unloaded for other stores.</summary>
-    public static IBackupStore Open(string location, string bucket, string prefix) =>
-        new S3Store(location, bucket, prefix);
+    public static IBackupStore Open(string location, string bucket, string prefix) => new S3Store(
+        location, bucket, prefix, static () => S3Settings.Read(Environment.GetEnvironmentVariable),
+        TimeProvider.System);
 
     public async Task<IReadOnlyList<StoredFile>> ListAsync(CancellationToken cancellation)
     {
@@ -43,38 +48,89 @@ internal sealed class S3Store : IBackupStore
         return files.Where(file => file.Name == name).Select(static file => (long?)file.Bytes).FirstOrDefault();
     }
 
-    public async Task<Stream> OpenAsync(string name, CancellationToken cancellation) => new S3Download(
-        $"{Location}/{name}",
-        await _calls.RunAsync(name, 0, (s3, limit) => s3.GetObjectAsync(_bucket, _prefix + name, limit), cancellation),
-        cancellation);
-
-    public Task PutAsync(string name, Stream content, CancellationToken cancellation)
+    public async Task<Stream> OpenAsync(string name, CancellationToken cancellation)
     {
-        content.Position = 0;
-        var request = new PutObjectRequest
+        var first = await _calls.RetryAsync(() => GetAsync(null), cancellation);
+        return new S3Download(_calls, $"{Location}/{name}", first, GetAsync, cancellation)
         {
-            BucketName = _bucket,
-            Key = _prefix + name,
-            InputStream = content,
-            AutoCloseStream = false,
-            UseChunkEncoding = false,
+            IsConstant = name != BackupHead.FileName,
         };
-        return content.Length > PartBytes
-            ? PutPartsAsync(name, content, cancellation)
-            : _calls.RunAsync(name, content.Length, (s3, limit) => s3.PutObjectAsync(request, limit), cancellation);
+
+        Task<GetObjectResponse> GetAsync(ByteRange? range) => _calls.OnceAsync(
+            name,
+            0,
+            (s3, limit) => s3.GetObjectAsync(
+                new GetObjectRequest { BucketName = _bucket, Key = _prefix + name, ByteRange = range }, limit),
+            cancellation);
     }
 
-    public Task DeleteAsync(string name, CancellationToken cancellation) =>
-        _calls.RunAsync(name, 0, (s3, limit) => s3.DeleteObjectAsync(_bucket, _prefix + name, limit), cancellation);
+    public async Task PutAsync(string name, Stream content, CancellationToken cancellation)
+    {
+        if (content.Length > PartBytes)
+        {
+            await PutPartsAsync(name, content, cancellation);
+            return;
+        }
+
+        if (name == BackupHead.FileName && _lock is not null)
+        {
+            var head = new byte[content.Length];
+            content.Position = 0;
+            await content.ReadExactlyAsync(head, cancellation);
+            _lock.NoteHead(head);
+        }
+
+        var md5 = S3Calls.Md5Of(content, 0, content.Length);
+        await ChangeAsync(name, () => _calls.UploadAsync(name, content.Length, md5, Put, cancellation), cancellation);
+
+        Task<PutObjectResponse> Put(IAmazonS3 s3, string? digest, CancellationToken limit)
+        {
+            content.Position = 0;
+            return s3.PutObjectAsync(
+                new PutObjectRequest
+                {
+                    BucketName = _bucket,
+                    Key = _prefix + name,
+                    InputStream = content,
+                    MD5Digest = digest,
+                    AutoCloseStream = false,
+                    UseChunkEncoding = false,
+                },
+                limit);
+        }
+    }
+
+    // Without a version ID, a versioned bucket only hides the object. Object Lock allows that.
+    public Task DeleteAsync(string name, CancellationToken cancellation) => ChangeAsync(
+        name,
+        () => _calls.OnceAsync(
+            name, 0, (s3, limit) => s3.DeleteObjectAsync(_bucket, _prefix + name, limit), cancellation),
+        cancellation);
 
     public async Task<IWriterLock> LockAsync(string holder, CancellationToken cancellation)
     {
-        var taken = await S3Lock.TakeAsync(_calls, Location, _bucket, _prefix + FileNames.Lock, holder, cancellation);
+        _calls.IsWriter = true;
+        var files = new S3LockFiles(_calls, _bucket, _prefix);
+        _lock = await S3Lock.TakeAsync(_calls, files, Location, holder, cancellation);
         await AbortUploadsAsync(cancellation);
-        return taken;
+        return _lock;
     }
 
     public void Dispose() => _calls.Dispose();
+
+    // A late head does no harm: a restore works without it, and the next writer replaces it. So it needs no renewal.
+    private Task<T> ChangeAsync<T>(string name, Func<Task<T>> change, CancellationToken cancellation) =>
+        _calls.RetryAsync(
+            async () =>
+            {
+                if (_lock is { } held)
+                {
+                    await (name == BackupHead.FileName ? held.LookAsync(cancellation) : held.ExtendAsync(cancellation));
+                }
+
+                return await change();
+            },
+            cancellation);
 
     // The rest of the bucket may be large, so only names of the backup are requested.
     private async Task ListAsync(string start, List<StoredFile> files, CancellationToken cancellation)
@@ -107,29 +163,53 @@ internal sealed class S3Store : IBackupStore
         {
             for (var offset = 0L; offset < content.Length; offset += PartBytes)
             {
-                content.Position = offset;
-                var part = new UploadPartRequest
-                {
-                    BucketName = _bucket,
-                    Key = key,
-                    UploadId = upload.UploadId,
-                    PartNumber = whole.PartETags.Count + 1,
-                    PartSize = Math.Min(PartBytes, content.Length - offset),
-                    InputStream = content,
-                    UseChunkEncoding = false,
-                };
-                var sent = await _calls.RunAsync(
-                    name, PartBytes, (s3, limit) => s3.UploadPartAsync(part, limit), cancellation);
-                whole.PartETags.Add(new PartETag(whole.PartETags.Count + 1, sent.ETag));
+                var number = whole.PartETags.Count + 1;
+                var sent = await PutPartAsync(name, upload.UploadId, number, content, cancellation);
+                whole.PartETags.Add(new PartETag(number, sent.ETag));
             }
 
-            await _calls.RunAsync(
-                name, PartBytes, (s3, limit) => s3.CompleteMultipartUploadAsync(whole, limit), cancellation);
+            await ChangeAsync(
+                name,
+                () => _calls.OnceAsync(
+                    name, PartBytes, (s3, limit) => s3.CompleteMultipartUploadAsync(whole, limit), cancellation),
+                cancellation);
         }
         catch (IOException)
         {
+            // MinIO does not list uploads by a prefix, so this one is named.
+            Task aborting = _calls.OnceAsync(
+                name, 0, (s3, limit) => s3.AbortMultipartUploadAsync(_bucket, key, upload.UploadId, limit),
+                cancellation);
+            await aborting.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             await AbortUploadsAsync(cancellation);
             throw;
+        }
+    }
+
+    private Task<UploadPartResponse> PutPartAsync(
+        string name, string uploadId, int number, Stream content, CancellationToken cancellation)
+    {
+        var offset = (number - 1) * PartBytes;
+        var bytes = Math.Min(PartBytes, content.Length - offset);
+        var md5 = S3Calls.Md5Of(content, offset, bytes);
+        return _calls.RetryAsync(() => _calls.UploadAsync(name, bytes, md5, Put, cancellation), cancellation);
+
+        Task<UploadPartResponse> Put(IAmazonS3 s3, string? digest, CancellationToken limit)
+        {
+            content.Position = offset;
+            return s3.UploadPartAsync(
+                new UploadPartRequest
+                {
+                    BucketName = _bucket,
+                    Key = _prefix + name,
+                    UploadId = uploadId,
+                    PartNumber = number,
+                    PartSize = bytes,
+                    InputStream = content,
+                    MD5Digest = digest,
+                    UseChunkEncoding = false,
+                },
+                limit);
         }
     }
 
