@@ -17,12 +17,19 @@ internal sealed class BackupUploader(
     private static readonly TimeSpan OnceTimeout = TimeSpan.FromSeconds(30);
     private static readonly TimeSpan Pause = TimeSpan.FromSeconds(1);
 
+    // While the cluster is idle, the head in a costly store gets this old at most. The health check allows a minute.
+    private const int IdleDelaysMax = 6;
+    private static readonly TimeSpan IdleLagMax = TimeSpan.FromSeconds(30);
+
     // The bytes limit long segments, and this the short ones: days of an outage.
     private const int QueuedMax = 100_000;
 
     private readonly Channel<Job> _jobs = Channel.CreateBounded<Job>(QueuedMax);
     private long _queuedBytes;
     private BackupHead _head = first;
+    private BackupHead _stored = first;
+    private long _storedAt = time.GetTimestamp();
+    private long _changedAt = time.GetTimestamp();
 
     /// <summary>Whether enough is queued that the caller should wait for <see cref="FlushAsync"/>.</summary>
     public bool IsFull => Volatile.Read(ref _queuedBytes) > options.QueuedBytesMax;
@@ -83,13 +90,36 @@ internal sealed class BackupUploader(
                 FirstChecked = _head.FirstChecked ?? snapshot,
                 SnapshotFailure = null,
             };
-            if (job.Done is not null || _jobs.Reader.Count == 0)
+            var storesHead = job.Done is not null || (_jobs.Reader.Count == 0 && !CanHeadWait());
+            if (storesHead)
             {
-                await PutAsync(BackupHead.FileName, new MemoryStream(_head.Encode()), cancellation);
+                await PutHeadAsync(cancellation);
             }
 
-            Report(job);
+            if (storesHead || job.Segment is not null)
+            {
+                Report(job);
+            }
         }
+    }
+
+    // Only the time and the Raft index advance in an idle cluster.
+    private bool IsIdle() => _head.Position is { } now && _stored.Position is { } before
+        && _stored == _head with { Position = now with { Current = before.Current, IndexLead = before.IndexLead } };
+
+    // The pauses grow with the idle time. The next occasion to write is one cut later.
+    private bool CanHeadWait()
+    {
+        TimeSpan[] limits = [IdleLagMax, options.DelayMax * IdleDelaysMax, time.GetElapsedTime(_changedAt) / 4];
+        return store.HasCostlyWrites && IsIdle() && time.GetElapsedTime(_storedAt) + options.CutInterval < limits.Min();
+    }
+
+    private async Task PutHeadAsync(CancellationToken cancellation)
+    {
+        var start = time.GetTimestamp();
+        await PutAsync(BackupHead.FileName, new MemoryStream(_head.Encode()), cancellation);
+        _changedAt = IsIdle() ? _changedAt : start;
+        (_stored, _storedAt) = (_head, start);
     }
 
     private void Report(Job job)
