@@ -28,6 +28,10 @@ internal sealed class Kubectl(string kubeconfigFile, string folder)
     public async Task ApplyAsync(string manifest) =>
         _ = (await RunAsync(manifest, ["apply", "--filename=-"])).Success;
 
+    /// <summary>Applies a manifest on the server, which also takes objects above 256 KiB.</summary>
+    public async Task ApplyOnServerAsync(string manifest) =>
+        _ = (await RunAsync(manifest, ["apply", "--server-side", "--force-conflicts", "--filename=-"])).Success;
+
     /// <summary>Watches all objects of one kind in a namespace, including those that exist already.</summary>
     public KubectlWatch Watch(string space, string kind)
     {

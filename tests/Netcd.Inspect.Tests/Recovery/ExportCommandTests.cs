@@ -228,10 +228,42 @@ public sealed class ExportCommandTests
         Assert.Single(result.Error.Split('\n'), "2 of its objects had been deleted before, the first at revision 2008. --rev=2007 includes them.");
     }
 
-    private static string Names(ObjectPart[] documents) =>
+    // Go writes "<" as six bytes, a quote as two, and "+" and "é" as they are.
+    [Theory]
+    [InlineData("x", 261_900, false, false)]
+    [InlineData("x", 262_100, false, true)]
+    [InlineData("<", 44_000, false, true)]
+    [InlineData("+", 200_000, false, false)]
+    [InlineData("é", 130_000, false, false)]
+    [InlineData("\"", 132_000, false, true)]
+    [InlineData("x", 132_000, true, true)]
+    public async Task An_object_that_is_too_large_for_a_client_side_apply_is_named(
+        string character, int count, bool isAnnotation, bool isTooLarge)
+    {
+        var text = $"{{a: '{new string(character[0], count)}'}}";
+        var (_, result) = await ExportAsync(With(
+            isAnnotation ? Item("ConfigMap", "big", metadata: $"annotations: {text}") : Item("ConfigMap", "big", $"data: {text}")));
+        Assert.Equal(
+            isTooLarge, result.Error.Contains("configmaps/big. Use \"kubectl apply --server-side", StringComparison.Ordinal));
+    }
+
+    [Theory]
+    [InlineData("env: [{name: A}, {name: A}]", "variable A")]
+    [InlineData("ports: [{containerPort: 53}, {containerPort: 53, protocol: TCP}]", "port 53/TCP")]
+    [InlineData("ports: [{containerPort: 53}, {containerPort: 53, protocol: UDP}]", null)]
+    public async Task An_object_that_a_server_side_apply_refuses_is_named(string fields, string? duplicate)
+    {
+        var (_, result) = await ExportAsync(With(
+            Item("Deployment", "web", $"spec: {{template: {{spec: {{containers: [{{name: a, {fields}}}]}} }} }}")));
+        Assert.StartsWith(
+            duplicate is null ? "Exported" : $"deployments/web: a container has the {duplicate} twice", result.Error,
+            StringComparison.Ordinal);
+    }
+
+    internal static string Names(ObjectPart[] documents) =>
         string.Join(' ', documents.Select(one => one["metadata"]["name"].Text));
 
-    private static async Task<(ObjectPart[] Documents, CommandResult Result)> ExportAsync(
+    internal static async Task<(ObjectPart[] Documents, CommandResult Result)> ExportAsync(
         FakeStore store, params string[] flags)
     {
         var result = await store.RunAsync(["export", "-n", "shop", .. flags]);

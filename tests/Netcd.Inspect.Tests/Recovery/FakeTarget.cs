@@ -18,6 +18,9 @@ internal sealed class FakeTarget(FakeStore store) : IRestoreTarget
     /// <summary>The written keys without the prefix.</summary>
     public List<string> Written { get; } = [];
 
+    /// <summary>The names of the written objects in their order, with "|" for each flush.</summary>
+    public List<string> Batches { get; } = [];
+
     /// <summary>The number of keys after which writing fails.</summary>
     public int Capacity { get; set; } = int.MaxValue;
 
@@ -39,9 +42,14 @@ internal sealed class FakeTarget(FakeStore store) : IRestoreTarget
         var name = Written.Count < Capacity ? Encoding.UTF8.GetString(key.Key.Span) : throw new StoreReadException("full");
         store.Put(name, key.Value.ToArray());
         Written.Add(name["/registry/".Length..]);
+        Batches.Add(Written[^1].Split('/')[^1]);
     }
 
-    public Task FlushAsync(CancellationToken cancellation) => Task.CompletedTask;
+    public Task FlushAsync(CancellationToken cancellation)
+    {
+        Batches.Add("|");
+        return Task.CompletedTask;
+    }
 
     public Task<bool> TryReplaceAsync(StoredKey read, ReadOnlyMemory<byte> value, CancellationToken cancellation)
     {

@@ -47,5 +47,11 @@ internal static class Shop
         """;
 
     private static string VersionOf(string kind) =>
-        kind switch { "Deployment" or "ReplicaSet" or "StatefulSet" => "apps/v1", "Job" => "batch/v1", _ => "v1" };
+        kind switch
+        {
+            "Deployment" or "ReplicaSet" or "StatefulSet" or "DaemonSet" or "ControllerRevision" => "apps/v1",
+            "Job" or "CronJob" => "batch/v1",
+            "Cart" => "example.com/v1",
+            _ => "v1",
+        };
 }

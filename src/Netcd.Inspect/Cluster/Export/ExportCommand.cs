@@ -15,10 +15,12 @@ internal static class ExportCommand
     private const string SkipFlag = "skip-unreadable";
 
     private const string Description = """
-        Prints a namespace, its objects, and the definitions and volumes that they need, for kubectl apply -f -.
+        Prints a namespace, its objects, and the definitions and volumes that they need, for
+        kubectl apply --server-side --force-conflicts -f -. A client-side apply refuses objects above 256 KiB.
         If the namespace was deleted, it prints the state just before that. The output contains secrets.
 
         Fields that the cluster sets are left out, and so are objects that its controllers make again.
+        Unfinished jobs, and the replica sets and old pods of unfinished rollouts, are printed.
         Definitions and volumes are those of the source's newest state. Applying replaces the cluster's.
         If an object is encrypted or damaged, nothing is printed.
         """;
@@ -60,7 +62,10 @@ internal static class ExportCommand
         var moment = new NamespaceMoment(registry, space, console.WriteErrorLine);
         var all = await NamespaceContent.ReadAsync(registry, space, moment, cancellation);
         var isAll = invocation.Bool(RemadeObjects.AllFlag);
-        var remade = isAll ? [] : all.FindAll(new NamespaceExport(all, registry.Kinds).IsRemade);
+
+        // A controller that cannot be exported makes nothing again.
+        var relations = new RemadeObjects(all.FindAll(item => NamespaceExport.ProblemOf(item) is null));
+        var remade = isAll ? [] : all.FindAll(new NamespaceExport(all, registry.Kinds, relations).IsRemade);
         var objects = all.Except(remade).ToList();
         RemoveUnreadable(invocation, objects);
 
@@ -73,10 +78,10 @@ internal static class ExportCommand
         await shared.UpdateAsync(cancellation);
 
         // Definitions that are left out still decide the versions of their objects.
-        var export = new NamespaceExport([.. objects], registry.Kinds);
+        var export = new NamespaceExport([.. objects], registry.Kinds, relations);
         objects.RemoveAll(item =>
             item.Resource == ResourceWords.Definitions && invocation.Bool(SharedObjects.SkipDefinitionsFlag));
-        foreach (var item in objects.OrderBy(NamespaceExport.RankOf))
+        foreach (var item in objects.OrderBy(export.RankOf))
         {
             cancellation.ThrowIfCancellationRequested();
             foreach (var (comment, content) in export.DocumentsOf(item))
@@ -90,16 +95,40 @@ internal static class ExportCommand
 
         ended.ForEach(item => console.WriteErrorLine($"{item.Title} is left out: it had ended, and would run again"));
         shared.Warn(objects);
+        WarnOfOperators(console, remade);
+        if (export.TooLarge.Count > 0)
+        {
+            console.WriteErrorLine(
+                "Warning: these objects are too large for a client-side apply, which copies them into an annotation of "
+                + $"at most 256 KiB: {string.Join(", ", export.TooLarge.Select(item => item.Title))}. Use "
+                + $"\"{ApplyLimits.ServerSide} -f -\".");
+        }
+
         if (objects.Exists(item => item.Read()["metadata"]["annotations"][Manifest.LastApplied].Exists))
         {
             console.WriteErrorLine(
-                "Before you apply your own manifests again, run \"kubectl apply set-last-applied --create-annotation "
-                + "-f FILE\" on them. Otherwise kubectl removes each field that only the export has.");
+                "If you apply the export without --server-side, run \"kubectl apply set-last-applied "
+                + "--create-annotation -f FILE\" on your own manifests before you apply them again. Otherwise kubectl "
+                + "removes each field that only the export has.");
         }
 
         console.WriteErrorLine(
             (objects.Count == 1 ? "Exported 1 object." : $"Exported {objects.Count} objects.")
             + (remade.Count == 0 ? "" : $" {RemadeObjects.Describe(remade)}"));
+    }
+
+    // Nothing says whether an operator makes its pods again. One that runs a task once may not.
+    private static void WarnOfOperators(ProgramConsole console, List<SavedObject> remade)
+    {
+        var owners = remade
+            .Where(item => RemadeObjects.HasOperator(item) && RemadeObjects.HasMaker(item)
+                && item.Read()["status"]["phase"].Text is not ("Succeeded" or "Failed"))
+            .Select(item => $"{item.Controller?.Kind} {item.Controller?.Name}").Distinct(StringComparer.Ordinal);
+        if (VisibleText.Of(string.Join(", ", owners)) is { Length: > 0 } names)
+        {
+            console.WriteErrorLine(
+                $"Warning: the pods of these objects are left out. Check that their operators start them: {names}.");
+        }
     }
 
     // The reader of a pipe does not see the exit code. So nothing is printed unless all can be.

@@ -12,7 +12,7 @@ internal static class Manifest
 
     private static readonly string[] ServerAnnotations =
     [
-        LastApplied, "deployment.kubernetes.io/revision",
+        LastApplied,
         "deprecated.daemonset.template.generation", "batch.kubernetes.io/job-tracking", ResourceWords.BindCompleted,
         "pv.kubernetes.io/bound-by-controller", "volume.kubernetes.io/selected-node", ResourceWords.AccountUid,
         "autoscaling.alpha.kubernetes.io/conditions", "autoscaling.alpha.kubernetes.io/current-metrics",
@@ -38,6 +38,10 @@ internal static class Manifest
             "uid", "resourceVersion", "generation", "creationTimestamp", "selfLink", "managedFields", "generateName",
             "ownerReferences", "clusterName");
         metadata["annotations"].Remove(ServerAnnotations);
+
+        // The revisions of its replica sets tell a deployment which one is the newest, and which one an undo selects.
+        metadata["annotations"].Remove(
+            item.Resource == ResourceWords.ReplicaSets ? [] : ["deployment.kubernetes.io/revision"]);
         metadata.RemoveIfEmpty("annotations");
         metadata.RemoveIfEmpty("labels");
         metadata.RemoveItems("finalizers", finalizer => ServerFinalizers.Contains(finalizer.Text));
@@ -63,6 +67,12 @@ internal static class Manifest
                 break;
             case ResourceWords.Jobs:
                 CleanJob(item, content);
+                break;
+            case ResourceWords.StatefulSets when Rollouts.IsStaged(content):
+                item.Notes.Add(
+                    $"its partition held pods at the revision {content["status"]["currentRevision"].Text}, which a "
+                    + "manifest cannot express. Each pod that it creates from now on gets the new template, also "
+                    + "below the partition. k8s restore keeps the revision");
                 break;
             case ResourceWords.Pods:
                 content["spec"].Remove("ephemeralContainers");
@@ -125,11 +135,14 @@ internal static class Manifest
             }
         }
 
-        if (content["status"]["conditions"].Items.Any(
-            condition => condition["type"].Text is "Complete" or "Failed" && condition["status"].Text == "True"))
+        if (Rollouts.HasFinished(content))
         {
             spec.Set("suspend", JsonValue.Create(true));
             item.Notes.Add("it had finished, and is suspended so that it does not run again");
+        }
+        else if (content["status"]["active"].Number + content["status"]["succeeded"].Number > 0)
+        {
+            item.Notes.Add("it had not finished, and starts again from the beginning");
         }
     }
 }

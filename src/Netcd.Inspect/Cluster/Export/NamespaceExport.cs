@@ -1,4 +1,3 @@
-using System.Text;
 using System.Text.Json.Nodes;
 using Netcd.Inspect.Cluster.Objects;
 using Netcd.Inspect.Cluster.Recovery;
@@ -7,27 +6,33 @@ using Netcd.Kubernetes;
 namespace Netcd.Inspect.Cluster.Export;
 
 /// <summary>Turns the objects of a namespace into manifests.</summary>
-internal sealed class NamespaceExport(List<SavedObject> objects, KindTable kinds)
+/// <param name="objects">The objects.</param>
+/// <param name="kinds">The known kinds.</param>
+/// <param name="remade">The relations among all objects of the namespace, including those that are left out.</param>
+internal sealed class NamespaceExport(List<SavedObject> objects, KindTable kinds, RemadeObjects remade)
 {
-    // kubectl apply copies an object into an annotation, and annotations may have 256 KiB in all.
-    private const int ApplyBytesMax = 256 << 10;
-
-    private readonly RemadeObjects _remade = new(objects);
-
     private readonly Dictionary<string, ObjectPart> _definitions = objects
         .Where(item => item.Resource == ResourceWords.Definitions)
         .ToDictionary(item => item.Place.Name, item => item.Read()["spec"], StringComparer.Ordinal);
 
-    /// <summary>Volumes come before their claims, which then need not wait for the controller's next round.</summary>
-    public static int RankOf(SavedObject item) =>
-        (2 * ResourceWords.RankOf(item)) - (item.Resource == ResourceWords.Volumes ? 3 : 0);
+    /// <summary>The objects of <see cref="DocumentsOf"/> that are too large for a client-side apply.</summary>
+    public List<SavedObject> TooLarge { get; } = [];
 
     /// <summary>Says why no manifest can be made of an object; null if one can.</summary>
     public static string? ProblemOf(SavedObject item) => item.Problem
         ?? (item.IsKnownKind ? null : "its kind is unknown, so its fields have no names. --kinds describes more kinds");
 
+    /// <summary>
+    /// Volumes come before their claims, which then need not wait for the controller's next round. The replica sets of
+    /// a rollout come before their deployment, which would otherwise start a new one at full size.
+    /// </summary>
+    public int RankOf(SavedObject item) =>
+        item.Resource == ResourceWords.ReplicaSets && remade.Rollouts.IsIrreplaceable(item)
+            ? (2 * ResourceWords.RankOfWorkloads) - 1
+            : (2 * ResourceWords.RankOf(item)) - (item.Resource == ResourceWords.Volumes ? 3 : 0);
+
     public bool IsRemade(SavedObject item) =>
-        _remade.IsRuntimeState(item) || _remade.IsMadeByController(item) || item.Resource switch
+        remade.IsRuntimeState(item) || IsLeftToController(item) || item.Resource switch
         {
             ResourceWords.ConfigMaps => item.Place.Name is "kube-root-ca.crt" or "openshift-service-ca.crt",
             ResourceWords.Secrets => ResourceWords.IsToken(item) && Manifest.IsGeneratedToken(
@@ -54,24 +59,27 @@ internal sealed class NamespaceExport(List<SavedObject> objects, KindTable kinds
         Manifest.Clean(item, part, keepsStatus);
         if (item.Controller is { } owner)
         {
-            item.Notes.Add($"without the reference to its controller {owner.Kind} {owner.Name}");
+            item.Notes.Add(NoteOnController(item, $"{owner.Kind} {owner.Name}"));
         }
 
-        if (item.Stored.Value.Length > ApplyBytesMax / 2
-            && Encoding.UTF8.GetByteCount(content.ToJsonString()) > ApplyBytesMax)
+        TooLarge.AddRange(ApplyLimits.IsTooLarge(part) ? [item] : []);
+        if (item.Place.Group.Length == 0 && ApplyLimits.FindDuplicate(part["spec"]) is { } duplicate)
         {
             item.Notes.Add(
-                "kubectl apply refuses objects above 256 KiB. Run kubectl create on the same file afterwards");
+                $"a container has the {duplicate} twice, which a server-side apply refuses. Apply it without "
+                + "--server-side");
         }
 
         if (item.Resource == ResourceWords.Claims && isBound)
         {
             // Applying the volume removes the claim's ID from it. If the claim is bound at that time, the controller
             // calls it lost until this annotation is gone. kubectl only removes what it has applied before.
+            // The value differs from the controller's "yes", because a server-side apply would otherwise share the
+            // field with the controller, and leave it. Kubernetes only checks that the annotation exists.
             var first = new ObjectPart(content.DeepClone());
             first["metadata"].Set(
                 "annotations", first["metadata"]["annotations"].Node?.DeepClone() ?? new JsonObject());
-            first["metadata"]["annotations"].Set(ResourceWords.BindCompleted, "yes");
+            first["metadata"]["annotations"].Set(ResourceWords.BindCompleted, "export");
             yield return (
                 "# This claim comes twice. The second copy removes bind-completed, so that it is bound again.\n",
                 (JsonObject)first.Node!); // A clone of an object.
@@ -110,6 +118,17 @@ internal sealed class NamespaceExport(List<SavedObject> objects, KindTable kinds
         return content.Members.All(member => member.Key is "apiVersion" or "kind" or "metadata")
             && content["metadata"].Members.All(member => member.Key is "name" or "namespace");
     }
+
+    // Only a stateful set's status refers to an old revision, and a manifest has no status.
+    private bool IsLeftToController(SavedObject item) => remade.IsMadeByController(item)
+        && (item.Resource == ResourceWords.Revisions || !remade.Rollouts.IsIrreplaceable(item));
+
+    private string NoteOnController(SavedObject item, string name) => remade.Rollouts.OwnerOf(item) switch
+    {
+        null => $"without the reference to its controller {name}",
+        var owner when Rollouts.Adopts(owner) => $"{name} would not make it again, and adopts it",
+        _ => $"{name} would not make it again. Its concurrency policy and history limits no longer apply to this job",
+    };
 
     private bool IsListedByAccount(SavedObject secret) => objects.Exists(item => item.Resource == ResourceWords.Accounts
         && secret.Place.Name.StartsWith(item.Place.Name, StringComparison.Ordinal)

@@ -14,6 +14,8 @@ internal sealed class RemadeObjects(List<SavedObject> objects)
             .Select(item => item.Place.Name),
     ];
 
+    public Rollouts Rollouts { get; } = new(objects);
+
     /// <summary>Tells the user about objects that were left out.</summary>
     public static string Describe(List<SavedObject> remade) =>
         $"The cluster makes these again: {ResourceWords.Count(remade)}. --{AllFlag} includes them.";
@@ -38,9 +40,13 @@ internal sealed class RemadeObjects(List<SavedObject> objects)
 
         // An operator that owns pods runs them in place of a deployment. Copies would run beside its new ones.
         (ResourceWords.Pods or "replicasets" or "replicationcontrollers" or "controllerrevisions", _) =>
-            owner.ApiVersion.Split('/') is [var group, _] && group.Contains('.', StringComparison.Ordinal),
+            HasOperator(item),
         _ => false,
     };
+
+    /// <summary>Whether the object's controller is a custom resource.</summary>
+    public static bool HasOperator(SavedObject item) =>
+        item.Controller?.ApiVersion.Split('/') is [var group, _] && group.Contains('.', StringComparison.Ordinal);
 
     /// <summary>
     /// Whether an object only describes what was running: events, the pods of controllers, and their addresses.
@@ -50,14 +56,15 @@ internal sealed class RemadeObjects(List<SavedObject> objects)
         "events" => true,
         "endpoints" => _selectingServices.Contains(item.Place.Name),
         "endpointslices" => IsMadeByController(item),
-        ResourceWords.Pods => IsMadeByController(item) || item.Controller is { Kind: "Node" },
+        ResourceWords.Pods => (IsMadeByController(item) && !Rollouts.IsIrreplaceable(item))
+            || item.Controller is { Kind: "Node" },
 
         // A pod refuses an ephemeral volume that belongs to another pod.
         ResourceWords.Claims or "resourceclaims" => IsMadeByController(item),
         _ => false,
     };
 
-    /// <summary>Whether the object's controller is among the objects, and makes an equal one.</summary>
+    /// <summary>Whether the object's controller is among the objects, and makes objects of its kind.</summary>
     public bool IsMadeByController(SavedObject item) =>
         HasMaker(item) && item.Controller is { } owner && _uids.Contains(owner.Uid);
 }

@@ -15,6 +15,12 @@ internal static class ResourceWords
     public const string Services = "services";
     public const string Pods = "pods";
     public const string Jobs = "jobs";
+    public const string CronJobs = "cronjobs";
+    public const string Deployments = "deployments";
+    public const string StatefulSets = "statefulsets";
+    public const string DaemonSets = "daemonsets";
+    public const string ReplicaSets = "replicasets";
+    public const string Revisions = "controllerrevisions";
 
     /// <summary>The annotation of a claim that the volume controller has bound.</summary>
     public const string BindCompleted = "pv.kubernetes.io/bind-completed";
@@ -28,8 +34,8 @@ internal static class ResourceWords
     private static readonly string[] Order =
     [
         Namespaces, Definitions, ConfigMaps, Secrets, Claims, Volumes, "roles", "rolebindings", "networkpolicies",
-        Accounts, TokenType, Services, "", Pods, "limitranges", "deployments", "statefulsets", "daemonsets",
-        "replicationcontrollers", "replicasets", "cronjobs", Jobs, ".", "resourcequotas",
+        Accounts, TokenType, Services, "", Pods, "limitranges", Deployments, StatefulSets, DaemonSets,
+        "replicationcontrollers", ReplicaSets, CronJobs, Jobs, ".", "resourcequotas",
     ];
 
     /// <summary>The position of an object in the order of creation.</summary>
@@ -37,6 +43,9 @@ internal static class ResourceWords
         Array.IndexOf(Order, IsToken(item) ? TokenType : item.Resource) is >= 0 and var rank
             ? rank
             : Array.IndexOf(Order, item.Place.Group.Length == 0 ? "" : ".");
+
+    /// <summary>The position of the first controller of pods in the order of creation.</summary>
+    public static int RankOfWorkloads => Array.IndexOf(Order, Deployments);
 
     /// <summary>Whether an object is the token of a service account.</summary>
     public static bool IsToken(SavedObject item) => item.Resource == Secrets && item.Read()["type"].Text == TokenType;

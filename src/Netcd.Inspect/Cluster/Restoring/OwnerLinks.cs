@@ -11,7 +11,8 @@ namespace Netcd.Inspect.Cluster.Restoring;
 /// </summary>
 /// <param name="live">The cluster.</param>
 /// <param name="rules">They say which objects are not needed.</param>
-internal sealed class OwnerLinks(LiveCluster live, RestoreRules rules)
+/// <param name="rollouts">The rollouts among the restored objects.</param>
+internal sealed class OwnerLinks(LiveCluster live, RestoreRules rules, Rollouts rollouts)
 {
     private readonly HashSet<RestoreStep> _visited = [];
 
@@ -67,7 +68,11 @@ internal sealed class OwnerLinks(LiveCluster live, RestoreRules rules)
         }
         else if (planned is null && owner.IsController && !rules.WritesNeedless && IsLeftToOwner(item))
         {
-            step.Skip(RestoreOutcome.Needless, $"its controller {name} exists, and makes what it needs");
+            step.Skip(
+                RestoreOutcome.Needless,
+                rollouts.IsIrreplaceable(item)
+                    ? $"its controller {name} exists, but does not make it again. --{RemadeObjects.AllFlag} restores it"
+                    : $"its controller {name} exists, and makes what it needs");
         }
         else if (present.Uid.Length > 0 && present.Uid != owner.Uid)
         {

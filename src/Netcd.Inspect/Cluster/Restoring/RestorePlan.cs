@@ -18,7 +18,8 @@ internal sealed class RestorePlan
 {
     // The garbage collector remembers the IDs of deleted owners. If it sees an object before its owner, it checks that
     // owner's owners against this memory, and deletes it. So it gets time to see an owner that has owners.
-    private static readonly TimeSpan OwnerPause = TimeSpan.FromSeconds(1);
+    // RolloutOrder needs the same time for the controllers of workloads.
+    private static readonly TimeSpan WatchPause = TimeSpan.FromSeconds(1);
     private const int PausesMax = 5;
 
     private const string Denied = "Warning: the user lacks the permission for other keys of Kubernetes, so";
@@ -62,7 +63,8 @@ internal sealed class RestorePlan
             await _live.IfAllowedAsync(() => ServiceAddresses.CheckAsync(_live, [.. services], _rules));
         }
 
-        var owners = new OwnerLinks(_live, _rules);
+        var rollouts = new Rollouts([.. Steps.Select(step => step.Item)]);
+        var owners = new OwnerLinks(_live, _rules, rollouts);
         foreach (var step in Steps)
         {
             await owners.VisitAsync(step);
@@ -76,6 +78,7 @@ internal sealed class RestorePlan
         }
 
         Steps = [.. owners.Order.OrderBy(WaveOf)];
+        RolloutOrder.Apply(Steps, rollouts);
         Written.ToList().ForEach(_forms.Encode);
         await ForEachAsync(resource: null, step => _forms.CheckUnreadAsync(source, step));
         foreach (var alike in _forms.GroupByForm(Written))
@@ -108,11 +111,11 @@ internal sealed class RestorePlan
         var wave = 0;
         foreach (var step in Written)
         {
-            if (WaveOf(step) > wave && wave < PausesMax)
+            if (step.FollowsPause || (WaveOf(step) > wave && wave < PausesMax))
             {
                 await _target.FlushAsync(cancellation);
-                await Task.Delay(OwnerPause, cancellation);
-                wave = WaveOf(step);
+                await Task.Delay(WatchPause, cancellation);
+                wave = Math.Max(wave, WaveOf(step));
             }
 
             await _target.AddAsync(step.Item.Stored with { Value = step.Value }, cancellation);

@@ -15,6 +15,9 @@ internal sealed class RestoreStep(SavedObject item, RestoreRules rules)
     /// <summary>The number of owners above the object that the same restore writes.</summary>
     public int Depth { get; set; }
 
+    /// <summary>Whether the controllers get time to see the earlier objects before this one is written.</summary>
+    public bool FollowsPause { get; set; }
+
     /// <summary>The bytes to write.</summary>
     public ReadOnlyMemory<byte> Value { get; set; } = item.Stored.Value;
 

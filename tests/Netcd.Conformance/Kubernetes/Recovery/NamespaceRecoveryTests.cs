@@ -9,6 +9,7 @@ namespace Netcd.Conformance.Kubernetes.Recovery;
 public sealed class NamespaceRecoveryTests
 {
     private const string Applied = "applied";
+    private const string ServerSide = "server-side";
     private const string Restored = "restored";
 
     private const string Kinds = "pvc,cm,secret,sa,role,rolebinding,svc,endpoints,ingress,netpol,limits,quota,deploy,ds,"
@@ -32,39 +33,48 @@ public sealed class NamespaceRecoveryTests
         var place = new BackupPlace(Path.Combine(plane.Folder, "backup"));
         await using var backup = place.Start(plane.ClientUrl(1), plane.EtcdctlFlags);
         await backup.CatchUpAsync();
-        await CreateAsync(kubectl);
+        var rollouts = new UnfinishedRollouts(kubectl);
+        await Task.WhenAll(CreateAsync(kubectl), rollouts.StartAsync());
         var (applied, restored) = (await SettledAsync(kubectl, Applied), await SettledAsync(kubectl, Restored));
+        var serverSide = await SettledAsync(kubectl, ServerSide);
         await ControlPlane.UntilAsync("the marker has no pod", async () => (await MarkerPodsAsync(kubectl)).Length > 0);
         var (pods, whole) = (await MarkerPodsAsync(kubectl), await backup.CatchUpAsync());
         await kubectl.OkAsync("delete", "replicaset/marker");
-        await kubectl.OkAsync("delete", "namespace", Applied, Restored, "--wait=false");
+        await kubectl.OkAsync("delete", "namespace", Applied, ServerSide, Restored, "--wait=false");
+        await rollouts.DeleteAsync();
         await ControlPlane.UntilAsync(
             "the namespaces are not gone",
-            async () => await kubectl.OkAsync("get", "namespace", Applied, Restored, "--ignore-not-found") == "");
+            async () => await kubectl.OkAsync("get", "namespace", Applied, ServerSide, Restored, "--ignore-not-found") == "");
         await backup.CatchUpAsync();
 
         var keys = $"--encryption-config={plane.Folder}/etc/kubernetes/encryption.yaml";
         await kubectl.ApplyAsync((await place.UtlAsync("k8s", "export", "-n", Applied, keys)).Success);
+        var export = (await place.UtlAsync("k8s", "export", "-n", ServerSide, keys)).Success;
+        await kubectl.ApplyOnServerAsync(export);
+        await kubectl.ApplyOnServerAsync(export);
         string[] restore = ["k8s", "restore", "-n", Restored, $"--endpoints={plane.ClientUrl(1)}", .. plane.EtcdctlFlags];
         Assert.EndsWith("use --yes to restore.\n", (await place.CtlAsync(restore)).Success, StringComparison.Ordinal);
         Assert.Matches(@"\nrestored (\d+) of \1 objects\n$", (await place.CtlAsync([.. restore, "--yes"])).Success);
+        await rollouts.BringBackAsync(place, [$"--endpoints={plane.ClientUrl(1)}", .. plane.EtcdctlFlags]);
         await Task.Delay(Patience);
 
+        await rollouts.AssertSameAsync();
         AssertSame(applied, await ReadAsync(kubectl, Applied), keepsIdentity: false);
+        AssertSame(serverSide, await ReadAsync(kubectl, ServerSide), keepsIdentity: false);
         AssertSame(restored, await ReadAsync(kubectl, Restored), keepsIdentity: true);
         await AssertNodePortsAreTakenAsync(kubectl, restored["Service/door"]);
         await backup.StopAsync();
         await AssertInformersListAgainAsync(plane, place, whole, pods);
     }
 
-    private static string Manifest(string name) => File.ReadAllText(
+    internal static string Manifest(string name) => File.ReadAllText(
         Path.Combine(Fixtures.RepositoryRoot, "tests/Netcd.Conformance/Kubernetes/Recovery", name));
 
     private static async Task CreateAsync(Kubectl kubectl)
     {
         await kubectl.ApplyAsync(Manifest("cluster.yaml"));
         await kubectl.OkAsync("wait", "--for=condition=established", "crd/carts.example.com");
-        foreach (var (space, port) in new[] { (Applied, "30001"), (Restored, "30002") })
+        foreach (var (space, port) in new[] { (Applied, "30001"), (Restored, "30002"), (ServerSide, "30003") })
         {
             await kubectl.ApplyAsync(Manifest("shop.yaml")
                 .Replace("SPACE", space, StringComparison.Ordinal).Replace("PORT", port, StringComparison.Ordinal));
