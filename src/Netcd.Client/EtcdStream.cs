@@ -35,6 +35,12 @@ public sealed class EtcdStream<TResponse> : IDisposable
         _endpoint = endpoint;
     }
 
+    /// <summary>
+    /// The number of bytes that <see cref="ReadAllAsync"/> has received. It also grows while a long message arrives.
+    /// Any thread may read it.
+    /// </summary>
+    public long ReceivedBytes => _call.ReceivedBytes;
+
     /// <summary>Sends a message. Waits while too many messages are still being sent.</summary>
     public ValueTask WriteAsync(IMessage message, CancellationToken cancellationToken = default) =>
         _call.WriteAsync(message, cancellationToken);

@@ -13,6 +13,10 @@ internal sealed class BufferedFrames(Stream body, int bytesMax)
     private byte[] _buffer = new byte[SmallBytes];
     private int _start;
     private int _end;
+    private long _readBytes;
+
+    /// <summary>The number of bytes read from the body. Any thread may ask.</summary>
+    public long ReadBytes => Volatile.Read(ref _readBytes);
 
     /// <summary>
     /// Returns the next message, or null at the end of the body. The message is valid only until the next call.
@@ -48,6 +52,7 @@ internal sealed class BufferedFrames(Stream body, int bytesMax)
             }
 
             _end += read;
+            Volatile.Write(ref _readBytes, _readBytes + read);
         }
 
         return true;

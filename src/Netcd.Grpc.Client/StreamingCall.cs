@@ -16,6 +16,7 @@ public sealed class StreamingCall<TResponse> : IDisposable
     private readonly RequestStreamContent _content;
     private readonly MessageParser<TResponse> _parser;
     private readonly Task<HttpResponseMessage> _response;
+    private volatile BufferedFrames? _frames;
     private int _isDisposed;
 
     internal StreamingCall(
@@ -57,7 +58,7 @@ public sealed class StreamingCall<TResponse> : IDisposable
         var body = await response.Content.ReadAsStreamAsync(linked.Token).ConfigureAwait(false);
         await using (body.ConfigureAwait(false))
         {
-            var frames = new BufferedFrames(body, _channel.ReceiveBytesMax);
+            var frames = _frames = new BufferedFrames(body, _channel.ReceiveBytesMax);
             while (await NextAsync(frames, linked.Token).ConfigureAwait(false) is { } message)
             {
                 yield return message;
@@ -66,6 +67,9 @@ public sealed class StreamingCall<TResponse> : IDisposable
 
         AnswerStatus.ThrowIfFailed(response);
     }
+
+    /// <summary>The bytes that were read, with those of an incomplete message. Any thread may ask.</summary>
+    public long ReceivedBytes => _frames?.ReadBytes ?? 0;
 
     /// <summary>Cancels the call. May be called more than once, and while another thread reads.</summary>
     public void Dispose()

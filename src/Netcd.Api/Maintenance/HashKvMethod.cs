@@ -3,6 +3,7 @@ using Netcd.Api.Access;
 using Netcd.Api.Calls;
 using Netcd.Api.Errors;
 using Netcd.Api.Wire;
+using Netcd.Base;
 using Netcd.Grpc;
 using Netcd.Proto.EtcdServer;
 using Netcd.Server.KeyValues;
@@ -18,21 +19,36 @@ internal sealed class HashKvMethod(ApiContext api)
     protected override void Read(HashKVRequest request, CallTicket ticket)
     {
         var began = Api.Time.GetTimestamp();
-        var status = Api.Member.Store.HashKeyValues(request.Revision, out var hash, out var current);
-        if (status == StoreStatus.CompactionPending)
+        try
         {
-            _ = AnswerLaterAsync(request.Revision, began, ticket);
-            return;
-        }
+            var status = Api.Member.Store.HashKeyValues(request.Revision, out var hash, out var current);
+            if (status == StoreStatus.CompactionPending)
+            {
+                _ = AnswerLaterAsync(request.Revision, began, ticket);
+                return;
+            }
 
-        Answer(new HashResult(status, hash, current), began, ticket);
+            Answer(new HashResult(status, hash, current), began, ticket);
+        }
+        catch (CorruptionException damage)
+        {
+            Report(damage, ticket);
+        }
     }
+
+    // Backups ask for hashes. A check for damage must not stop a member that can still serve the changes to save.
+    private void Report(CorruptionException damage, CallTicket ticket) =>
+        Finish(ticket, new Status(StatusCode.DataLoss, damage.Message));
 
     private async Task AnswerLaterAsync(long revision, long began, CallTicket ticket)
     {
         try
         {
             Answer(await Api.Member.Store.HashKeyValuesAsync(revision), began, ticket);
+        }
+        catch (CorruptionException damage)
+        {
+            Report(damage, ticket);
         }
         catch (Exception problem)
         {

@@ -3,7 +3,7 @@ using Netcd.Backup.Stores;
 
 namespace Netcd.Backup.Catalog;
 
-/// <summary>What a backup holds, as far as the names of its files and its head tell.</summary>
+/// <summary>What a backup holds, as far as the names of its files, its head and some headers tell.</summary>
 public sealed class BackupCatalog
 {
     // A week of a busy cluster has 170,000 segments, so their names are not kept as text.
@@ -13,10 +13,14 @@ public sealed class BackupCatalog
     private readonly List<BackupProblem> _problems = [];
     private readonly List<ChangesName> _superseded = [];
     private readonly List<ChangesName> _chained = [];
+    private readonly BackupProblem? _headProblem;
 
-    public BackupCatalog(IEnumerable<StoredFile> files, BackupHead? head, BackupProblem? headProblem = null)
+    public BackupCatalog(
+        IEnumerable<StoredFile> files, BackupHead? head, BackupProblem? headProblem = null,
+        IReadOnlyDictionary<ChangesName, ClusterPosition>? positions = null)
     {
-        Head = head;
+        (Head, _headProblem) = (head, headProblem);
+        Positions = positions ?? new Dictionary<ChangesName, ClusterPosition>();
         foreach (var file in files)
         {
             if (ChangesName.Parse(file.Name) is { } segment)
@@ -52,6 +56,7 @@ public sealed class BackupCatalog
         }
 
         AddStrayFiles();
+        AddWarningSigns();
     }
 
     public BackupHead? Head { get; }
@@ -73,6 +78,8 @@ public sealed class BackupCatalog
 
     public IReadOnlyList<BackupProblem> Problems => _problems;
 
+    public RecordedClusters Clusters => new(_spans);
+
     /// <summary>The highest number of a timeline; 0 for an empty backup.</summary>
     public int LastTimeline { get; private set; }
 
@@ -86,7 +93,12 @@ public sealed class BackupCatalog
 
     public long TotalBytes => _bytes.Values.Sum() + _segmentBytes.Values.Sum();
 
+    /// <summary>The positions from the headers that were read.</summary>
+    internal IReadOnlyDictionary<ChangesName, ClusterPosition> Positions { get; }
+
     private ChangesName? HeadSegment { get; }
+
+    private IEnumerable<StoredFile> Files => _bytes.Keys.Select(FileOf).Concat(Segments.Select(FileOf));
 
     /// <exception cref="IOException">The store failed.</exception>
     /// <exception cref="BackupException">The backup has a later format.</exception>
@@ -124,7 +136,7 @@ public sealed class BackupCatalog
     public bool WasChecked(SnapshotName name) => Head?.FirstChecked is { } first
         && SnapshotName.Parse(first)?.Order.CompareTo(name.Order) <= 0;
 
-    /// <summary>Whether the length of a snapshot shows that it is damaged.</summary>
+    /// <summary>Whether a snapshot is missing, or its length shows that it is damaged.</summary>
     public bool IsCut(SnapshotName name) => FileOf(name) is var file
         && (file.Bytes == 0 || (file.Name == Head?.Snapshot && Head.SnapshotBytes is { } bytes && bytes != file.Bytes));
 
@@ -132,9 +144,18 @@ public sealed class BackupCatalog
     public BackupCatalog Without(IEnumerable<string> names)
     {
         var gone = names.ToHashSet(StringComparer.Ordinal);
-        var files = _bytes.Keys.Select(FileOf).Concat(Segments.Select(FileOf));
-        return new BackupCatalog(files.Where(file => !gone.Contains(file.Name)), Head);
+        return new BackupCatalog(Files.Where(file => !gone.Contains(file.Name)), Head, null, Positions);
     }
+
+    /// <summary>Returns the catalog with the positions from the headers of some segments.</summary>
+    public BackupCatalog With(IReadOnlyDictionary<ChangesName, ClusterPosition> positions) =>
+        new(Files, Head, _headProblem, positions);
+
+    /// <summary>Returns the latest position after a segment; null if it was not read.</summary>
+    public ClusterPosition? PositionAfter(ChangesName segment) =>
+        segment == HeadSegment && Head?.Position is { } position && position.Revision == segment.Last
+            ? position
+            : Positions.GetValueOrDefault(segment);
 
     private StoredFile FileOf(string name) => new(name, _bytes.GetValueOrDefault(name));
 
@@ -153,9 +174,7 @@ public sealed class BackupCatalog
             ];
             if (own.Count > 0)
             {
-                var current = run[^1] == HeadSegment ? Head?.Position?.Current ?? default : default;
-                var end = new[] { run[^1].End, own[^1].Time, current }.Max();
-                spans.Add(new RestorableSpan(own, run, new ClusterMoment(run[^1].Last, end)));
+                spans.Add(SpanOf(own, run));
                 alone.RemoveAll(own.Contains);
             }
 
@@ -164,13 +183,29 @@ public sealed class BackupCatalog
 
         spans.AddRange(
             alone.Select(static one => new RestorableSpan([one], [], new ClusterMoment(one.Revision, one.Time))));
-        _spans.AddRange(spans.OrderBy(static span => (span.First.Revision, span.First.Time)));
+        var cluster = chain.Runs.SelectMany(static run => run).Reverse().Select(PositionAfter)
+            .FirstOrDefault(static position => position is not null)?.ClusterId;
+        _spans.AddRange(spans.OrderBy(static span => (span.First.Revision, span.First.Time))
+            .Select(span => span with { ClusterId = cluster }));
         _superseded.AddRange(chain.Superseded);
         var named = HeadSegment?.Timeline == timeline ? HeadSegment : null;
         LastTimeline = timeline;
         LastRevision = new[] { chain.Last?.Last, named?.Last, snapshots.LastOrDefault()?.Revision }.Max() ?? 0;
         HighestRevision = Math.Max(HighestRevision, LastRevision);
         AddMissingEnds(timeline, snapshots.FirstOrDefault(), chain, named);
+    }
+
+    // The name of a segment says when its changes arrived. That is the state of that time only if they were the latest.
+    private RestorableSpan SpanOf(List<SnapshotName> snapshots, IReadOnlyList<ChangesName> run)
+    {
+        var (last, current) = (run[^1], PositionAfter(run[^1])?.Current);
+        var known = new[] { snapshots[^1].Time, current ?? last.End }.Max();
+        var timely = run.LastOrDefault(one => one.End - known <= RevisionStart.UsualWindow);
+        var end = new ClusterMoment(last.Last, timely?.End > known ? timely.End : known);
+        return new RestorableSpan(snapshots, run, end)
+        {
+            BehindUntil = timely == last ? null : last.End,
+        };
     }
 
     private void AddMissingEnds(int timeline, SnapshotName? oldest, SegmentChain chain, ChangesName? named)
@@ -195,14 +230,31 @@ public sealed class BackupCatalog
             _problems.Add(new BackupProblem(name, "is missing"));
         }
 
+        _problems.AddRange(
+            _bytes.Keys.Where(static one => one.Contains('/') && !FileNames.IsOurs(one)).Order(StringComparer.Ordinal)
+                .Select(static one =>
+                    new BackupProblem(one, "does not have the name of a backup's file, and is left out")));
+    }
+
+    // All files may be sound, and a restore still not give what the user expects.
+    private void AddWarningSigns()
+    {
         if (Head?.SnapshotFailure is { } failure)
         {
             _problems.Add(new BackupProblem(BackupHead.FileName, $"reports that a full snapshot failed {failure}"));
         }
 
-        _problems.AddRange(
-            _bytes.Keys.Where(static one => one.Contains('/') && !FileNames.IsOurs(one)).Order(StringComparer.Ordinal)
-                .Select(static one =>
-                    new BackupProblem(one, "does not have the name of a backup's file, and is left out")));
+        if (_spans is [.., { Segments: [.., var last] } span] && PositionAfter(last)?.Access is { } access
+            && access.IsNewerThan(span.Snapshots[^1]))
+        {
+            _problems.Add(new BackupProblem(
+                FileNames.FolderOf(span.Timeline),
+                $"has no full snapshot with the users and roles of {TimeText.Of(access.Seen.Time)}"));
+        }
+
+        if (Clusters.TakeTurns)
+        {
+            _problems.Add(new BackupProblem("This place", "has clusters that take turns: give each its own"));
+        }
     }
 }

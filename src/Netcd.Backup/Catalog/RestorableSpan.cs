@@ -11,6 +11,15 @@ public sealed record RestorableSpan(
 {
     public int Timeline => Snapshots[0].Timeline;
 
+    /// <summary>The cluster's ID in hex; null if no segment of the timeline was read.</summary>
+    public string? ClusterId { get; init; }
+
+    /// <summary>
+    /// If the span ends while the writer was catching up: the time at which its last revisions arrived. They were
+    /// written at some time between <see cref="Last"/> and this.
+    /// </summary>
+    public DateTimeOffset? BehindUntil { get; init; }
+
     public ClusterMoment First => new(Snapshots[0].Revision, Snapshots[0].Time);
 
     public bool Contains(long revision) => revision >= First.Revision && revision <= Last.Revision;

@@ -53,7 +53,8 @@ public sealed class Retention(BackupCatalog catalog)
         ];
     }
 
-    private static bool IsBefore(ChangesName segment, SnapshotName snapshot) => segment.Timeline < snapshot.Timeline
+    /// <summary>Whether a segment is deleted when a snapshot becomes the oldest.</summary>
+    public static bool IsBefore(ChangesName segment, SnapshotName snapshot) => segment.Timeline < snapshot.Timeline
         || (segment.Timeline == snapshot.Timeline && segment.Last <= snapshot.Revision && segment.End < snapshot.Time);
 
     private ChangesName? LastOf(int timeline) => catalog.Chained.LastOrDefault(one => one.Timeline == timeline);

@@ -28,4 +28,21 @@ public sealed record ClusterPosition
 
     /// <summary>The member's quota; 0 if it does not report one.</summary>
     public required long QuotaBytes { get; init; }
+
+    /// <summary>The name of the timeline's latest snapshot. Early releases lack this and the next fields.</summary>
+    public string? Snapshot { get; init; }
+
+    public AccessState? Access { get; init; }
+
+    /// <summary>The latest evidence from the cluster.</summary>
+    public HistoryProof? Proof { get; init; }
+
+    /// <summary>
+    /// The <see cref="ChecksumSeal"/> of the changes after that evidence; null if there are none, or too many to read
+    /// them again.
+    /// </summary>
+    public string? SinceProof { get; init; }
+
+    /// <summary>The latest seam of the timeline.</summary>
+    public TimelineSeam? Seam { get; init; }
 }

@@ -7,7 +7,7 @@ namespace Netcd.Backup.Format;
 public readonly record struct RevisionStart(long Revision, DateTimeOffset Time, DateTimeOffset NotBefore)
 {
     // The backup asks the cluster for its revision every second.
-    private static readonly TimeSpan UsualWindow = TimeSpan.FromSeconds(3);
+    internal static readonly TimeSpan UsualWindow = TimeSpan.FromSeconds(3);
 
     /// <summary>Whether the changes arrived late, so that their time is known only roughly.</summary>
     public bool IsLate => Time - NotBefore > UsualWindow;

@@ -31,7 +31,7 @@ public sealed class BackupArchive(IBackupStore store, BackupCatalog catalog, IRe
             var catalog = await BackupCatalog.ReadAsync(store, cancellation);
             return catalog is { IsEmpty: true, Head: null }
                 ? throw new BackupException($"there is no continuous backup in {location}")
-                : new BackupArchive(store, catalog, identities);
+                : await new BackupArchive(store, catalog, identities).WithEndsAsync(cancellation);
         }
         catch
         {
@@ -39,6 +39,10 @@ public sealed class BackupArchive(IBackupStore store, BackupCatalog catalog, IRe
             throw;
         }
     }
+
+    /// <summary>Returns the backup as it is without a damaged file. Only this object must be disposed.</summary>
+    public Task<BackupArchive> WithoutAsync(string file, CancellationToken cancellation) =>
+        new BackupArchive(store, catalog.Without([file]), identities).WithEndsAsync(cancellation);
 
     /// <summary>Lists the files again, which a running writer may have added to or deleted.</summary>
     public Task<BackupCatalog> ListAgainAsync(CancellationToken cancellation) =>
@@ -120,4 +124,31 @@ public sealed class BackupArchive(IBackupStore store, BackupCatalog catalog, IRe
     }
 
     public void Dispose() => store.Dispose();
+
+    // Names tell neither the cluster, nor whether the writer had caught up. A damaged segment is reported where it is
+    // needed, and the one before it still tells the cluster.
+    private async Task<BackupArchive> WithEndsAsync(CancellationToken cancellation)
+    {
+        var positions = catalog.Positions.ToDictionary();
+        var chained = catalog.Chained.ToLookup(static one => one.Timeline);
+        await ReadAllAsync(catalog.Spans.SelectMany(static span => span.Segments.TakeLast(1)));
+        var known = chained.Where(own => own.Any(one => positions.ContainsKey(one) || IsKnown(one))).ToHashSet();
+        await ReadAllAsync(chained.Except(known).SelectMany(static own => own.TakeLast(AheadMax)));
+        return new BackupArchive(store, catalog.With(positions), identities);
+
+        bool IsKnown(ChangesName name) => catalog.PositionAfter(name) is not null;
+
+        async Task ReadAllAsync(IEnumerable<ChangesName> names)
+        {
+            foreach (var fetching in FetchAll([.. names.Where(name => !IsKnown(name))], cancellation))
+            {
+                await ((Task)fetching).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+                if (fetching.Exception?.InnerException is not DamagedFileException)
+                {
+                    var file = await fetching;
+                    positions[file.Name] = file.Header.Position;
+                }
+            }
+        }
+    }
 }

@@ -5,7 +5,8 @@ namespace Netcd.Backup.Replay;
 /// <summary>Works out which leases existed at a moment, from those of a snapshot and the recorded changes.</summary>
 /// <remarks>
 /// A change of leases is only known to lie between two lists. If the moment lies between them too, the keys decide: a
-/// lease with keys exists. For a lease without keys, the nearer list decides.
+/// lease with keys exists. For a lease without keys, the nearer list decides: by time, or by revision if the
+/// revision was fetched late.
 /// </remarks>
 public sealed class LeaseLedger
 {
@@ -76,11 +77,17 @@ public sealed class LeaseLedger
     {
         foreach (var change in _open)
         {
-            var isNearer = _time >= change.Since.Time + ((change.Until.Time - change.Since.Time) / 2);
+            var isNearer = _time is null
+                ? _moment.Revision - change.Since.Revision > change.Until.Revision - _moment.Revision
+                : _time >= change.Since.Time + ((change.Until.Time - change.Since.Time) / 2);
 
-            // A lease that had keys and has none is most likely the reason why they are gone.
+            // A lease that had keys and has none is most likely the reason why they are gone. That takes a revision.
+            var hasRevision = _moment.Revision > change.Since.Revision;
             _held.ExceptWith(
-                [.. RevokedBy(change).Where(id => !_usedLater.ContainsKey(id) && (isNearer || used.Contains(id)))]);
+            [
+                .. RevokedBy(change)
+                    .Where(id => !_usedLater.ContainsKey(id) && (isNearer || (hasRevision && used.Contains(id)))),
+            ]);
 
             // A lease is most likely granted just before its first key.
             _held.UnionWith(change.Granted.Select(static lease => lease.Id).Where(id => used.Contains(id)

@@ -7,8 +7,8 @@ namespace Netcd.Backup.Replay;
 /// <summary>Finds the moment that a user asks for, or says what the backup has instead. It never guesses.</summary>
 public sealed class PointFinder(BackupArchive archive)
 {
-    // A running backup is some seconds behind, so "now" lies after its end.
-    private static readonly TimeSpan UsualLag = TimeSpan.FromSeconds(10);
+    // A running backup is some seconds behind, and an idle one in S3 half a minute. So "now" lies after its end.
+    private static readonly TimeSpan UsualLag = TimeSpan.FromSeconds(40);
 
     private readonly BackupCatalog _catalog = archive.Catalog;
 
@@ -16,20 +16,35 @@ public sealed class PointFinder(BackupArchive archive)
     public async Task<RestorePoint> FindAsync(PointRequest request, CancellationToken cancellation)
     {
         List<RestorableSpan> spans =
-            [.. _catalog.Spans.Where(span => request.Timeline is null || span.Timeline == request.Timeline)];
+        [
+            .. _catalog.Spans.Where(span => (request.Timeline ?? span.Timeline) == span.Timeline
+                && (request.ClusterId ?? span.ClusterId) == span.ClusterId),
+        ];
         if (spans.Count == 0)
         {
             throw _catalog.Spans.Count == 0
                 ? Refusal($"{archive.Location} has no full snapshot, so nothing can be restored", [])
+                : request.ClusterId is { } id ? ClusterRefusal($"nothing there is of cluster {id}")
                 : Refusal($"nothing in timeline {request.Timeline} can be restored", [_catalog.Spans[^1]]);
         }
 
-        return request switch
+        var clusters = new RecordedClusters(spans);
+        if (request.Revision is null && !clusters.AreOneLineage)
+        {
+            throw ClusterRefusal(
+                $"{archive.Location} has more than one cluster: choose one with --cluster-id or --timeline");
+        }
+
+        var point = request switch
         {
             { Revision: { } revision } => AtRevision(spans, revision),
             { Time: { } time } => await AtTimeAsync(spans, time, cancellation),
-            _ => Newest(spans[^1], isChosen: request.Timeline is not null),
+            _ => Newest(spans[^1], request),
         };
+        return clusters.All.Count < 2 ? point : Warned(
+            point,
+            $"{archive.Location} has more than one cluster, and this is {point.Span.ClusterId}. --cluster-id selects "
+            + "another");
     }
 
     /// <summary>Adds to the error of a file how far the backup can be restored without it.</summary>
@@ -48,8 +63,12 @@ public sealed class PointFinder(BackupArchive archive)
             damage);
     }
 
-    private RestorePoint Newest(RestorableSpan span, bool isChosen)
+    private static RestorePoint Warned(RestorePoint point, string warning) =>
+        point with { Warning = point.Warning is null ? warning : $"{point.Warning}. Also, {warning}" };
+
+    private RestorePoint Newest(RestorableSpan span, PointRequest request)
     {
+        var isChosen = request.Timeline is not null || request.ClusterId is not null;
         if (span.Timeline == _catalog.LastTimeline ? span.Last.Revision < _catalog.LastRevision : !isChosen)
         {
             throw Refusal(
@@ -60,12 +79,17 @@ public sealed class PointFinder(BackupArchive archive)
         }
 
         var earlier = _catalog.Spans.LastOrDefault(one => one.Timeline < span.Timeline);
-        return new RestorePoint(
-            span, span.Last.Revision, span.Last.Time,
+        var point = new RestorePoint(
+            span, span.Last.Revision, span.BehindUntil is null ? span.Last.Time : null,
             !isChosen && earlier?.Last.Revision > span.First.Revision
                 ? $"the cluster's revision fell from {earlier.Last.Revision} to {span.First.Revision} after "
                     + $"{TimeText.Of(earlier.Last.Time)}. --timeline={earlier.Timeline} selects the state before that"
                 : null);
+        return span.BehindUntil is not { } until ? point : Warned(
+            point,
+            $"the backup had not caught up with the cluster when it ended. Revision {point.Revision} is the state of "
+            + $"some time between {TimeText.Of(span.Last.Time)} and {TimeText.Of(until)}, and later changes may be "
+            + "missing");
     }
 
     private RestorePoint AtRevision(List<RestorableSpan> spans, long revision)
@@ -88,7 +112,7 @@ public sealed class PointFinder(BackupArchive archive)
     {
         var last = spans[^1];
         if (time > last.Last.Time && time - last.Last.Time <= UsualLag && last.Timeline == _catalog.LastTimeline
-            && last.Last.Revision == _catalog.LastRevision)
+            && last.Last.Revision == _catalog.LastRevision && last.BehindUntil is null)
         {
             return new RestorePoint(
                 last, last.Last.Revision, last.Last.Time,
@@ -111,7 +135,21 @@ public sealed class PointFinder(BackupArchive archive)
             return new RestorePoint(span, span.Last.Revision, time);
         }
 
-        var next = await FindNextAsync(span, segment, saved, time, cancellation);
+        RevisionStart? next;
+        try
+        {
+            next = await FindNextAsync(span, segment, saved, time, cancellation);
+        }
+        catch (DamagedFileException damage)
+        {
+            // The time may lie at the end of what is before the damage.
+            var rest = await archive.WithoutAsync(damage.File, cancellation);
+            return rest.Catalog.Spans.LastOrDefault(one => one.Timeline == span.Timeline && one.Contains(time))
+                is { } other && damage.InnerException is not AgeException { LacksKey: true }
+                ? await new PointFinder(rest).AtTimeAsync([other], time, cancellation)
+                : throw Explain(damage, span.Timeline, segment.First);
+        }
+
         return next is not { } start ? new RestorePoint(span, span.Last.Revision, time) : new RestorePoint(
             span, start.Revision - 1, time,
             start.IsLate && start.NotBefore < time
@@ -144,14 +182,13 @@ public sealed class PointFinder(BackupArchive archive)
                 // Its changes were recorded after the end of the segment before it.
                 return new RevisionStart(name.First, time, time);
             }
-            catch (DamagedFileException damage)
-            {
-                throw Explain(damage, span.Timeline, name.First);
-            }
         }
 
         return null;
     }
+
+    private BackupException ClusterRefusal(string problem) =>
+        new(string.Join('\n', _catalog.Clusters.Describe().Prepend(problem)));
 
     private BackupException Refusal(string problem, IEnumerable<RestorableSpan?> near) => new(
         problem

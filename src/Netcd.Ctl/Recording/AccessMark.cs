@@ -13,37 +13,69 @@ namespace Netcd.Ctl.Recording;
 /// </summary>
 internal sealed class AccessMark(EndpointPages pages, RecorderOptions options)
 {
-    private bool _isPast34;
+    // Each user and role takes a call, and each call an entry of the log.
+    private const int DescribedMax = 200;
 
+    private bool _isPast34;
+    private (ulong Revision, string Text)? _described;
+
+    /// <param name="member">The member.</param>
+    /// <param name="state">Its state just before.</param>
+    /// <param name="cancellation">Stops the wait.</param>
     /// <exception cref="EtcdException">The member did not answer.</exception>
-    public async Task<string> ReadAsync(EtcdClient member, string version, CancellationToken cancellation)
+    public async Task<AccessState> ReadAsync(EtcdClient member, MemberState state, CancellationToken cancellation)
     {
+        var (isEnabled, details) = (false, "");
         var text = new StringBuilder().AppendJoin(' ', options.Recipients.Select(static one => $"{one}").Order());
-        if (await CanAskForStatusAsync(version, cancellation))
+        if (await CanAskForStatusAsync(state.Version, cancellation))
         {
             var status = await member.Auth.StatusAsync(cancellation);
             text.Append($" {status.Enabled} {status.AuthRevision}");
+
+            // After a rollback, the same revision can stand for other users. Without any, it is 1.
+            if (status.AuthRevision > 1 && _described?.Revision != status.AuthRevision)
+            {
+                _described = (status.AuthRevision, await DescribeAsync(member.Auth, DescribedMax, cancellation));
+            }
+
+            (isEnabled, details) = (status.Enabled, _described?.Text ?? "");
         }
         else
         {
-            await DescribeAsync(member.Auth, text, cancellation);
+            text.Append(await DescribeAsync(member.Auth, int.MaxValue, cancellation));
         }
 
-        var hash = SHA256.HashData(Encoding.UTF8.GetBytes(text.ToString()));
-        return Convert.ToHexStringLower(hash)[..SnapshotName.AccessDigits];
+        return new AccessState
+        {
+            Mark = MarkOf($"{text}{details}"),
+            EarlyMark = MarkOf($"{text}"),
+            IsEnabled = isEnabled,
+            Seen = state.Latest,
+        };
     }
 
+    private static string MarkOf(string text) =>
+        Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(text)))[..SnapshotName.AccessDigits];
+
     // This cannot see a new password.
-    private static async Task DescribeAsync(AuthClient auth, StringBuilder text, CancellationToken cancellation)
+    private static async Task<string> DescribeAsync(AuthClient auth, int countMax, CancellationToken cancellation)
     {
+        var text = new StringBuilder();
         try
         {
-            foreach (var user in (await auth.UserListAsync(cancellation)).Users)
+            var users = (await auth.UserListAsync(cancellation)).Users;
+            var roles = (await auth.RoleListAsync(cancellation)).Roles;
+            if (users.Count + roles.Count > countMax)
+            {
+                return string.Join('\n', users.Concat(roles));
+            }
+
+            foreach (var user in users)
             {
                 text.Append($"\n{user} ").AppendJoin(' ', (await auth.UserGetAsync(user, cancellation)).Roles);
             }
 
-            foreach (var role in (await auth.RoleListAsync(cancellation)).Roles)
+            foreach (var role in roles)
             {
                 text.Append($"\n{role} ").AppendJoin(
                     ' ',
@@ -55,6 +87,8 @@ internal sealed class AccessMark(EndpointPages pages, RecorderOptions options)
         {
             // A user or a role was deleted meanwhile, which is a change too.
         }
+
+        return text.ToString();
     }
 
     // The request becomes an entry of the log, at which members of etcd 3.4 panic. Nothing in gRPC tells whether the

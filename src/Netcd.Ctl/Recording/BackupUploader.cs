@@ -103,9 +103,17 @@ internal sealed class BackupUploader(
         }
     }
 
-    // Only the time and the Raft index advance in an idle cluster.
+    // Only the times and the Raft index advance in an idle cluster.
     private bool IsIdle() => _head.Position is { } now && _stored.Position is { } before
-        && _stored == _head with { Position = now with { Current = before.Current, IndexLead = before.IndexLead } };
+        && _stored == _head with
+        {
+            Position = now with
+            {
+                Current = before.Current,
+                IndexLead = before.IndexLead,
+                Access = now.Access is { } access && before.Access is { } old ? access with { Seen = old.Seen } : null,
+            },
+        };
 
     // The pauses grow with the idle time. The next occasion to write is one cut later.
     private bool CanHeadWait()

@@ -1,5 +1,6 @@
 using Netcd.Backup;
 using Netcd.Client;
+using Netcd.Ctl.Recording.Proving;
 using Netcd.Ctl.Session;
 using Netcd.Grpc;
 
@@ -107,12 +108,15 @@ internal sealed class ClusterFollower(
         var state = await MemberState.ReadAsync(member, parts.Clock, cancellation);
         var timeline = Timeline ??= new TimelineWriter(
             ++_lastTimeline, null, state.ToPosition(), parts.Options, uploader);
-        await using var recording = new MemberRecording(parts, member, timeline);
+        var continuation = timeline.IsNew ? new Continuation.Unchecked()
+            : state.Contradicts(timeline.Position) is { } reason ? throw new BrokenHistoryException(reason)
+            : await parts.Hashes.CheckAsync(member, timeline.Position, cancellation);
+        await using var recording = new MemberRecording(parts, member, timeline, continuation);
         var start = timeline.Revision;
         try
         {
             await recording.RunAsync(
-                new AccessMark(pages(endpoint), parts.Options),
+                pages(endpoint),
                 _needsFragments,
                 () =>
                 {

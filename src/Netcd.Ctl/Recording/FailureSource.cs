@@ -7,4 +7,5 @@ internal enum FailureSource
     Store,
     Snapshot,
     Retention,
+    Hash,
 }

@@ -2,6 +2,7 @@ using System.Threading.Channels;
 using Google.Protobuf;
 using Netcd.Backup.Format;
 using Netcd.Client;
+using Netcd.Ctl.Session;
 using Netcd.Grpc;
 using Netcd.Proto.EtcdServer;
 
@@ -26,6 +27,7 @@ internal sealed class MemberFeeds : IAsyncDisposable
     private readonly List<Task> _feeds = [];
     private readonly EtcdClient _member;
     private readonly SteadyClock _clock;
+    private volatile EtcdStream<WatchResponse>? _watch;
 
     public MemberFeeds(EtcdClient member, SteadyClock clock, ClusterMoment known)
     {
@@ -34,6 +36,9 @@ internal sealed class MemberFeeds : IAsyncDisposable
     }
 
     public LeasePoller Leases { get; }
+
+    /// <summary>The bytes that the watch has received, including those of a message that is not complete.</summary>
+    public long WatchedBytes => _watch?.ReceivedBytes ?? 0;
 
     /// <summary>Canceled when the feeds end.</summary>
     public CancellationToken Ended => _stop.Token;
@@ -74,15 +79,19 @@ internal sealed class MemberFeeds : IAsyncDisposable
     }
 
     /// <summary>Starts the polls and the checks.</summary>
-    public void Poll(AccessMark access)
+    public void Poll(EndpointPages pages, RecorderOptions options)
     {
+        var access = new AccessMark(pages, options);
+        long? quota = null;
         Start(Leases.PollAsync(_stop.Token));
         Start(Leases.AnswerAsync(_stop.Token));
         Start(RepeatAsync(TickInterval, static _ => Task.FromResult<ClusterNews>(new ClusterNews.Tick())));
         Start(RepeatAsync(CheckInterval, async stop =>
         {
             var state = await MemberState.ReadAsync(_member, _clock, stop);
-            return new ClusterNews.Checked(state, await access.ReadAsync(_member, state.Version, stop));
+            quota ??= state.QuotaBytes > 0 ? state.QuotaBytes : await MemberQuota.ReadAsync(pages, stop);
+            return new ClusterNews.Checked(
+                state with { QuotaBytes = quota.Value }, await access.ReadAsync(_member, state, stop));
         }));
     }
 
@@ -113,6 +122,7 @@ internal sealed class MemberFeeds : IAsyncDisposable
     private async Task WatchAsync(WatchCreateRequest request, TaskCompletionSource created, CancellationToken stop)
     {
         using var stream = await _member.OpenStreamAsync("/etcdserverpb.Watch/Watch", WatchResponse.Parser, stop);
+        _watch = stream;
         await stream.WriteAsync(new WatchRequest { CreateRequest = request }, stop);
         await foreach (var response in stream.ReadAllAsync(stop))
         {

@@ -1,5 +1,7 @@
 using Netcd.Backup.Format;
 using Netcd.Client;
+using Netcd.Ctl.Recording.Proving;
+using Netcd.Ctl.Session;
 using Netcd.Grpc;
 using Netcd.Proto.Mvcc;
 
@@ -9,8 +11,8 @@ namespace Netcd.Ctl.Recording;
 /// Records a timeline from one member, for as long as one watch lasts. One loop handles all news, so only it touches
 /// the timeline. A snapshot counts only if that watch has lasted from before it until its revision.
 /// </summary>
-internal sealed class MemberRecording(RecorderParts parts, EtcdClient member, TimelineWriter timeline)
-    : IAsyncDisposable
+internal sealed class MemberRecording(
+    RecorderParts parts, EtcdClient member, TimelineWriter timeline, Continuation continuation) : IAsyncDisposable
 {
     private static readonly TimeSpan StallTimeout = TimeSpan.FromSeconds(30);
 
@@ -19,7 +21,7 @@ internal sealed class MemberRecording(RecorderParts parts, EtcdClient member, Ti
 
     private readonly MemberFeeds _feeds = new(
         member, parts.Clock, new ClusterMoment(timeline.Revision, timeline.Position.Current));
-    private readonly RevisionJoiner _joiner = new(timeline);
+    private readonly RevisionJoiner _joiner = new(timeline, continuation, parts);
     private readonly TimeProvider _time = parts.Clock.Time;
 
     // Polls whose revision the watch has not reached yet. A stall ends the recording, which limits them.
@@ -27,8 +29,15 @@ internal sealed class MemberRecording(RecorderParts parts, EtcdClient member, Ti
     private readonly HashSet<long> _askedLeases = [];
     private IReadOnlyDictionary<long, long> _leases = new Dictionary<long, long>();
     private Task<TakenSnapshot>? _download;
+    private Task<HistoryProof?>? _proof;
+    private bool _hasAskedForProof;
+
+    // The last check of the member, until the timeline takes it.
+    private ClusterNews.Checked? _check;
     private string? _access;
-    private long _openedAt;
+    private long _watchedBytes;
+    private long _watchedAt;
+    private bool _isAnchored;
     private long _cutAt;
     private long _progressAt;
     private long _polledRevision;
@@ -49,9 +58,9 @@ internal sealed class MemberRecording(RecorderParts parts, EtcdClient member, Ti
     /// </summary>
     /// <exception cref="EtcdException">The member failed or refused.</exception>
     /// <exception cref="BrokenHistoryException">The cluster does not continue the timeline.</exception>
-    public async Task RunAsync(AccessMark access, bool inFragments, Action begun, CancellationToken cancellation)
+    public async Task RunAsync(EndpointPages pages, bool inFragments, Action begun, CancellationToken cancellation)
     {
-        var state = await _feeds.OpenAsync(timeline.Revision, inFragments, cancellation);
+        var state = await _feeds.OpenAsync(_joiner.Start, inFragments, cancellation);
         if (state.Contradicts(timeline.Position) is { } reason)
         {
             throw new BrokenHistoryException(reason);
@@ -59,12 +68,24 @@ internal sealed class MemberRecording(RecorderParts parts, EtcdClient member, Ti
 
         _polledRevision = state.Latest.Revision;
         var fragmentsUntil = inFragments && !parts.Options.IsOnce ? state.Latest.Revision : long.MaxValue;
-        _openedAt = _cutAt = _progressAt = _time.GetTimestamp();
-        _feeds.Poll(access);
+        _watchedAt = _cutAt = _progressAt = _time.GetTimestamp();
+        _feeds.Poll(pages, parts.Options);
         await foreach (var news in _feeds.ReadAllAsync(cancellation))
         {
             Handle(news);
-            if (!HasBegun && _access is not null && IsAnchored())
+            if (_check is var (status, access) && IsAnchored())
+            {
+                timeline.Note(status);
+                (_check, _access) = (null, access.Mark);
+
+                // A header holds only the last seam and the last change of users.
+                if (timeline.Note(access, parts.Clock) || (!HasBegun && continuation is Continuation.Unproven))
+                {
+                    await CutAsync(cancellation);
+                }
+            }
+
+            if (!HasBegun && _access is not null)
             {
                 HasBegun = true;
                 begun();
@@ -86,12 +107,13 @@ internal sealed class MemberRecording(RecorderParts parts, EtcdClient member, Ti
 
     public async ValueTask DisposeAsync()
     {
-        if (!IsAnchored())
+        if (!_isAnchored)
         {
             timeline.DropLeases();
         }
 
         await _feeds.DisposeAsync();
+        await (_proof ?? Task.CompletedTask).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         if (_download is not null)
         {
             await ((Task)_download).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
@@ -100,9 +122,18 @@ internal sealed class MemberRecording(RecorderParts parts, EtcdClient member, Ti
     }
 
     // A revision may have no changes to compare: the first one, one that a restore made, or one that was compacted.
-    private bool IsAnchored() =>
-        _joiner.IsAnchored || timeline.Position.RevisionMark.Length == 0
-        || _time.GetElapsedTime(_openedAt) > AnchorWait;
+    private bool IsAnchored()
+    {
+        _isAnchored = _isAnchored || _joiner.IsAnchored || (!_joiner.IsRereading
+            && (continuation is Continuation.Proven || (!timeline.HasMark && continuation is Continuation.Unchecked)
+                || _time.GetElapsedTime(_watchedAt) > AnchorWait));
+        if (_isAnchored)
+        {
+            _joiner.Continue();
+        }
+
+        return _isAnchored;
+    }
 
     private void Handle(ClusterNews news)
     {
@@ -121,9 +152,13 @@ internal sealed class MemberRecording(RecorderParts parts, EtcdClient member, Ti
             case ClusterNews.Polled poll:
                 Handle(poll);
                 break;
-            case ClusterNews.Checked(var state, var access):
-                timeline.Note(state);
-                _access = access;
+            case ClusterNews.Checked check:
+                _check = check;
+                break;
+            case ClusterNews.Tick when _feeds.WatchedBytes is var bytes && bytes != _watchedBytes:
+                // On a slow link, one message can take minutes.
+                _watchedBytes = bytes;
+                _watchedAt = _progressAt = _time.GetTimestamp();
                 break;
             case ClusterNews.LeaseAnswered(var lease):
                 timeline.Add(lease);
@@ -177,8 +212,8 @@ internal sealed class MemberRecording(RecorderParts parts, EtcdClient member, Ti
 
     private async Task CutAsync(CancellationToken cancellation)
     {
-        // What was collected before the comparison may be from another history.
-        if (IsAnchored())
+        // What was collected before the comparison may be from another history, or from the time of other users.
+        if (_access is not null)
         {
             var start = _cutAt = _time.GetTimestamp();
             await timeline.CutAsync(isLast: false, cancellation);
@@ -196,7 +231,7 @@ internal sealed class MemberRecording(RecorderParts parts, EtcdClient member, Ti
             throw new BrokenHistoryException("the clock of this machine was set back");
         }
 
-        if (_ahead.Count > 0 && _time.GetElapsedTime(_progressAt) > StallTimeout)
+        if ((_ahead.Count > 0 || _joiner.IsRereading) && _time.GetElapsedTime(_progressAt) > StallTimeout)
         {
             throw new EtcdException(StatusCode.Unavailable, "the member has newer revisions, but its watch sends none");
         }
@@ -212,7 +247,17 @@ internal sealed class MemberRecording(RecorderParts parts, EtcdClient member, Ti
             return true;
         }
 
-        if (_access is null || _goal is null || _download is not null || !IsAnchored())
+        if (_proof is { IsCompleted: true })
+        {
+            if (await _proof is { } proof)
+            {
+                timeline.Add(proof);
+            }
+
+            _proof = null;
+        }
+
+        if (_access is null || _goal is null || _download is not null)
         {
             return false;
         }
@@ -229,7 +274,17 @@ internal sealed class MemberRecording(RecorderParts parts, EtcdClient member, Ti
             return false;
         }
 
-        return parts.Options.IsOnce && timeline.Revision >= _goal && !parts.Snapshots.IsBusy;
+        // A single run ends with a hash, which the next one compares.
+        var isDone = parts.Options.IsOnce && timeline.Revision >= _goal && !parts.Snapshots.IsBusy;
+        if (_proof is null && !IsDamaged && (parts.Options.IsOnce
+            ? isDone && !_hasAskedForProof && parts.Hashes.IsUseful(timeline)
+            : parts.Hashes.IsDue(timeline)))
+        {
+            timeline.AwaitProof();
+            (_proof, _hasAskedForProof) = (parts.Hashes.AskAsync(member, timeline.Position, _feeds.Ended), true);
+        }
+
+        return isDone && _proof is null;
     }
 
     private async Task AdoptAsync(Task<TakenSnapshot> download, CancellationToken cancellation)

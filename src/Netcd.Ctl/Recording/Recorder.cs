@@ -4,6 +4,7 @@ using Netcd.Backup.Format;
 using Netcd.Backup.Replay;
 using Netcd.Backup.Stores;
 using Netcd.Client;
+using Netcd.Ctl.Recording.Proving;
 using Netcd.Ctl.Session;
 
 namespace Netcd.Ctl.Recording;
@@ -37,10 +38,11 @@ internal sealed class Recorder(
         var keeper = KeeperOf(catalog, head, writerLock);
         var snapshots = new SnapshotSchedule(options, uploader, keeper, clock, report, background.Token)
         {
-            Failure = head.SnapshotFailure,
+            Failure = head.SnapshotFailure ?? (IsLost(catalog, head.Snapshot) ? "the last snapshot is lost" : null),
         };
         var follower = new ClusterFollower(
-            new RecorderParts(options, clock, report, snapshots), uploader, client, pages, catalog.LastTimeline);
+            new RecorderParts(options, clock, report, snapshots, new HashSchedule(options, clock, report)), uploader,
+            client, pages, catalog.LastTimeline);
         if (resume is not null)
         {
             var number = resume.Link.Name.Timeline;
@@ -113,8 +115,11 @@ internal sealed class Recorder(
     }
 
     // Times within a timeline never go back.
-    private static DateTimeOffset Earliest(ResumePoint? resume) =>
-        resume is null ? DateTimeOffset.UnixEpoch : new[] { resume.Link.Name.End, resume.Position.Current }.Max();
+    private static DateTimeOffset Earliest(ResumePoint? resume) => new[]
+    {
+        resume?.Link.Name.End, resume?.Position.Current, resume?.Snapshot?.Name.Time, resume?.Position.Proof?.Time,
+        resume?.Position.Seam?.Moment.Time, resume?.Position.Access?.Noticed,
+    }.Max() ?? DateTimeOffset.UnixEpoch;
 
     private async Task<(BackupCatalog, ResumePoint?, BackupHead)> BeginAsync(
         IWriterLock writerLock, CancellationToken cancellation)
@@ -159,6 +164,9 @@ internal sealed class Recorder(
 
         return (catalog, resume, head);
     }
+
+    private static bool IsLost(BackupCatalog catalog, string? snapshot) =>
+        SnapshotName.Parse(snapshot ?? "") is { } name && catalog.IsCut(name);
 
     private TimeSpan? ChooseKeep(BackupCatalog catalog)
     {

@@ -13,6 +13,12 @@ internal sealed record RecorderOptions
 
     public TimeSpan SnapshotInterval { get; init; } = TimeSpan.FromHours(6);
 
+    /// <summary>How often to ask the cluster for a hash of its keys; zero for never.</summary>
+    public TimeSpan HashInterval { get; init; } = TimeSpan.FromMinutes(10);
+
+    /// <summary>Up to this many bytes of changes after the last hash are read again, to compare them.</summary>
+    public long RereadBytesMax { get; init; } = 64 << 20;
+
     /// <summary>How far back moments stay restorable; zero for ever, and null for what the place remembers.</summary>
     public TimeSpan? Keep { get; init; }
 

@@ -1,3 +1,5 @@
+using Netcd.Backup.Format;
+
 namespace Netcd.Ctl.Recording;
 
 /// <summary>The time of day, which stands still instead of going back. Thread safe.</summary>
@@ -21,6 +23,15 @@ internal sealed class SteadyClock(TimeProvider time, DateTimeOffset earliest)
         {
             var now = time.GetUtcNow();
             return _last = now > _last ? now : _last;
+        }
+    }
+
+    /// <summary>Returns a time that is later than all before it, also when those are rounded up for a name.</summary>
+    public DateTimeOffset Next()
+    {
+        lock (_lock)
+        {
+            return _last = FileNames.RoundUp(Now()).AddMilliseconds(1);
         }
     }
 

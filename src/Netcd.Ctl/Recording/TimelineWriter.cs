@@ -1,6 +1,7 @@
 using Google.Protobuf;
 using Netcd.Backup.Format;
 using Netcd.Base;
+using Netcd.Ctl.Recording.Proving;
 using Netcd.Proto.Mvcc;
 
 namespace Netcd.Ctl.Recording;
@@ -23,7 +24,31 @@ internal sealed class TimelineWriter(
     // The changes of the last revision, until their mark is needed.
     private IReadOnlyList<Event>? _unmarked;
 
+    // The changes after the proof; null until a resumed timeline has read them again. And those after the revision of a
+    // proof that is on its way.
+    private ChangeChecksum? _sinceProof;
+    private ChangeChecksum? _sinceRequest;
+
+    // The position has news that only a segment keeps.
+    private bool _needsSegment;
+
     public int Number => number;
+
+    /// <summary>Whether nothing was recorded yet.</summary>
+    public bool IsNew => _link is null && _records.Written.IsEmpty;
+
+    public HistoryProof? Proof => _position.Proof;
+
+    public long BytesSinceProof => _sinceProof?.CostBytes ?? 0;
+
+    /// <summary>Whether users, roles or the history may have changed since the latest snapshot.</summary>
+    public (bool Access, bool History) Doubts => Snapshot is var (name, _)
+        ? (_position.Access?.IsNewerThan(name) == true, _position.Seam?.Moment.Time > name.Time)
+        : default;
+
+    public long DatabaseBytes => _position.DatabaseBytes;
+
+    public bool HasMark => _unmarked is not null || _position.RevisionMark.Length > 0;
 
     /// <summary>The revision at which this object began.</summary>
     public long Start { get; } = position.Revision;
@@ -45,7 +70,12 @@ internal sealed class TimelineWriter(
             if (_unmarked is not null)
             {
                 var mark = RevisionMark.Of(_unmarked, hidesValues: options.Recipients.Count > 0);
-                _position = _position with { Revision = Revision, RevisionMark = mark };
+                _position = _position with
+                {
+                    Revision = Revision,
+                    RevisionMark = mark,
+                    SinceProof = Revision == _position.Revision ? _position.SinceProof : SealChanges(),
+                };
                 _unmarked = null;
             }
 
@@ -68,7 +98,48 @@ internal sealed class TimelineWriter(
             stored.WriteTo(_records.Add(isDeletion ? RecordKind.Deletion : RecordKind.Put, stored.CalculateSize()));
         }
 
+        _sinceProof?.Add(changes);
+        _sinceRequest?.Add(changes);
         _unmarked = changes;
+    }
+
+    /// <summary>Notes that the cluster is asked for a hash of the last revision.</summary>
+    public void AwaitProof() => _sinceRequest = new ChangeChecksum(Revision);
+
+    /// <summary>Adds the answer to that request.</summary>
+    public void Add(HistoryProof proof)
+    {
+        Invariant.Check(_sinceRequest?.After == proof.Revision, $"nobody asked for a hash of {proof.Revision}");
+        (_sinceProof, _sinceRequest, _needsSegment) = (_sinceRequest, null, true);
+        _position = Position with { Proof = proof, SinceProof = SealChanges() };
+    }
+
+    /// <summary>Continues after the cluster has sent the same changes since the proof again.</summary>
+    public void Continue(ChangeChecksum sinceProof) => _sinceProof = sinceProof;
+
+    /// <summary>Continues without a proof that the cluster has the same history.</summary>
+    public void Continue(TimelineSeam seam)
+    {
+        (_sinceProof, _needsSegment) = (seam.Proof is null ? null : new ChangeChecksum(Revision), true);
+        _position = Position with { Seam = seam, Proof = seam.Proof, SinceProof = null };
+    }
+
+    /// <summary>Notes the users and roles. Returns whether they have changed; then a segment must be cut.</summary>
+    public bool Note(AccessState seen, SteadyClock clock)
+    {
+        // An early release has left only the checksum in the name of the snapshot.
+        var before = _position.Access ?? (Snapshot is var (name, _) && name.Access != seen.EarlyMark
+            ? seen with { Mark = name.Access, Seen = new ClusterMoment(name.Revision, name.Time) }
+            : seen);
+        var hasChanged = seen.Mark != before.Mark;
+        _position = _position with
+        {
+            Access = hasChanged
+                ? seen with { ChangedAfter = before.Seen, Noticed = clock.Next() }
+                : seen with { ChangedAfter = before.ChangedAfter, Noticed = before.Noticed },
+        };
+        _needsSegment |= hasChanged;
+        return hasChanged;
     }
 
     public void Add(LeaseChange change)
@@ -91,7 +162,7 @@ internal sealed class TimelineWriter(
     {
         IndexLead = Math.Max(_position.IndexLead, member.IndexLeadMin),
         DatabaseBytes = member.DatabaseBytes,
-        QuotaBytes = member.QuotaBytes,
+        QuotaBytes = member.QuotaBytes > 0 ? member.QuotaBytes : _position.QuotaBytes,
     };
 
     /// <summary>Drops records that have no revision. They may describe the leases of another cluster.</summary>
@@ -102,7 +173,9 @@ internal sealed class TimelineWriter(
     /// <param name="cancellation">Stops the wait.</param>
     public async Task CutAsync(bool isLast, CancellationToken cancellation)
     {
-        if (_records.Written.IsEmpty && (_link is null || !isLast || _link.Name.End >= _position.Current))
+        _position = _position with { Snapshot = Snapshot?.Name.ToString() };
+        if (_records.Written.IsEmpty && !_needsSegment
+            && (_link is null || !isLast || _link.Name.End >= _position.Current))
         {
             if (_link is not null)
             {
@@ -116,10 +189,15 @@ internal sealed class TimelineWriter(
         var name = new ChangesName(number, (_link?.Name.Number ?? 0) + 1, _first, Revision, _end, uploader.Writer);
         var segment = SegmentFile.Seal(name, _link, Position, _records.Written.Span, options.Recipients);
         await uploader.AddAsync(segment, cancellation);
-        (_link, _first, _records) = (segment.Link(), Revision + 1, new RecordWriter());
+        (_link, _first, _records, _needsSegment) = (segment.Link(), Revision + 1, new RecordWriter(), false);
         if (uploader.IsFull)
         {
             await uploader.FlushAsync(cancellation);
         }
     }
+
+    private string? SealChanges() =>
+        _sinceProof is { CostBytes: > 0 } since && since.CostBytes <= options.RereadBytesMax
+            ? ChecksumSeal.Of(since.Value, Revision, options.Recipients)
+            : null;
 }

@@ -10,7 +10,7 @@ namespace Netcd.Ctl.Session;
 /// <summary>Reads the web pages on a member's client port.</summary>
 internal sealed class EndpointPages(ProgramConsole console, string endpoint, EtcdTlsOptions? tls)
 {
-    private static readonly TimeSpan VersionTimeout = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan ShortTimeout = TimeSpan.FromSeconds(2);
 
     /// <exception cref="HttpRequestException">The page cannot be read.</exception>
     /// <exception cref="System.Net.Sockets.SocketException">The same.</exception>
@@ -25,16 +25,28 @@ internal sealed class EndpointPages(ProgramConsole console, string endpoint, Etc
     /// <summary>Returns the cluster version; null if the endpoint does not serve it.</summary>
     public async Task<string?> ReadClusterVersionAsync(CancellationToken cancellation)
     {
-        using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
-        limit.CancelAfter(VersionTimeout);
         try
         {
-            using var page = JsonDocument.Parse(await ReadAsync("/version", limit.Token));
+            using var page = JsonDocument.Parse(await TryReadAsync("/version", cancellation) ?? "");
             return page.RootElement.GetProperty("etcdcluster").GetString();
         }
+        catch (Exception problem) when (problem is JsonException or KeyNotFoundException or InvalidOperationException)
+        {
+            return null;
+        }
+    }
+
+    /// <summary>Returns a page; null if the endpoint does not serve it soon.</summary>
+    public async Task<string?> TryReadAsync(string path, CancellationToken cancellation)
+    {
+        using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
+        limit.CancelAfter(ShortTimeout);
+        try
+        {
+            return await ReadAsync(path, limit.Token);
+        }
         catch (Exception problem) when (problem is HttpRequestException or System.Net.Sockets.SocketException
-            or FormatException or JsonException or KeyNotFoundException or InvalidOperationException
-            or NotSupportedException or OperationCanceledException)
+            or FormatException or InvalidOperationException or NotSupportedException or OperationCanceledException)
         {
             cancellation.ThrowIfCancellationRequested();
             return null;

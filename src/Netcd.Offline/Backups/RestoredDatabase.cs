@@ -146,7 +146,7 @@ internal sealed class RestoredDatabase(OfflineTools tools, string path)
                 MetaRevision(transaction, MetaBucket.FinishedCompactKey)));
     }
 
-    private static long MetaRevision(BboltReadTransaction transaction, ReadOnlySpan<byte> key) =>
+    internal static long MetaRevision(BboltReadTransaction transaction, ReadOnlySpan<byte> key) =>
         transaction.TryGetBucket(Buckets.NameOf(BucketId.Meta), out var meta) && meta.TryGet(key, out var value)
             ? RevisionKey.Read(value, out _).Main
             : 0;

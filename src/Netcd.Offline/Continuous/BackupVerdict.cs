@@ -7,4 +7,8 @@ namespace Netcd.Offline.Continuous;
 /// <param name="Spans">What can be restored all the same.</param>
 /// <param name="Unopened">The number of encrypted files of which only the checksum was compared.</param>
 public sealed record BackupVerdict(
-    IReadOnlyList<BackupProblem> Problems, IReadOnlyList<RestorableSpan> Spans, int Unopened);
+    IReadOnlyList<BackupProblem> Problems, IReadOnlyList<RestorableSpan> Spans, int Unopened)
+{
+    /// <summary>Null unless the backup was also restored.</summary>
+    public TrialResult? Trial { get; init; }
+}

@@ -14,15 +14,31 @@ public sealed class BackupVerifier(OfflineTools tools, BackupArchive archive)
 {
     private const int BufferBytes = 1 << 20;
 
+    // A running writer counts the time to keep from a later moment than the last segment's.
+    private static readonly TimeSpan RetentionMargin = TimeSpan.FromHours(1);
+
     private readonly BackupCatalog _catalog = archive.Catalog;
     private readonly List<BackupProblem> _damaged = [];
+    private readonly Dictionary<ChangesName, ClusterPosition> _positions = [];
     private readonly long _totalBytes = archive.Catalog.TotalBytes;
     private long _doneBytes;
     private int _unopened;
 
+    /// <summary>
+    /// Whether to restore all snapshots and changes, and compare them with the cluster's hashes. Otherwise that happens
+    /// only around seams.
+    /// </summary>
+    public bool Restores { get; init; }
+
     /// <exception cref="IOException">The store failed.</exception>
+    /// <exception cref="BackupException">A restore needs a key, and there is none.</exception>
     public async Task<BackupVerdict> RunAsync(CancellationToken cancellation)
     {
+        if (Restores && archive.Identities.Count == 0 && _catalog.Snapshots.Any(static one => one.IsEncrypted))
+        {
+            throw new BackupException("the backup is encrypted: --restore needs --identity");
+        }
+
         foreach (var snapshot in _catalog.Snapshots.Where(one => !_catalog.IsCut(one)))
         {
             await TryAsync(() => CheckAsync(snapshot, cancellation));
@@ -37,10 +53,12 @@ public sealed class BackupVerifier(OfflineTools tools, BackupArchive archive)
                 var (before, file) = (previous, await fetching);
                 previous = file.Link();
                 Check(before, file, ref buffer);
+                _positions[file.Name] = file.Header.Position;
                 tools.Progress?.Invoke("verifying", _doneBytes += file.Content.Length, _totalBytes);
             });
         }
 
+        var unusable = _damaged.Select(static problem => problem.File).ToList();
         if (_damaged.Count > 0)
         {
             // A running writer deletes the oldest files.
@@ -49,10 +67,31 @@ public sealed class BackupVerifier(OfflineTools tools, BackupArchive archive)
             _damaged.RemoveAll(problem => hasMovedOn && !now.Has(problem.File));
         }
 
-        return new BackupVerdict(
-            [.. _damaged, .. _catalog.Problems],
-            _catalog.Without(_damaged.Select(static problem => problem.File)).Spans,
+        var verdict = new BackupVerdict(
+            [.. _damaged, .. _catalog.Problems, .. FindMissingSnapshots()],
+            _catalog.With(_positions).Without(unusable).Spans,
             _unopened);
+        return await new TrialRestore(tools, archive, _positions) { IsForSeams = !Restores }
+            .RunAsync(verdict, cancellation);
+    }
+
+    // Segments name the snapshot before them. Retention deletes only the oldest, and only after the time to keep.
+    private IEnumerable<BackupProblem> FindMissingSnapshots()
+    {
+        if (_catalog is not { Snapshots: [var oldest, ..], Chained: [.., var last] })
+        {
+            return [];
+        }
+
+        var wasKept = _catalog.Head?.Keep is { } keep
+            && (keep == TimeSpan.Zero || last.End - oldest.Time + RetentionMargin < keep);
+        return _positions
+            .Where(one => SnapshotName.Parse(one.Value.Snapshot ?? "") is { } name
+                && (name.Order.CompareTo(oldest.Order) > 0
+                    || (wasKept && one.Key != last && Retention.IsBefore(one.Key, oldest))))
+            .Select(static one => one.Value.Snapshot ?? "").Distinct()
+            .Where(name => !_catalog.Has(name) && name != _catalog.Head?.Snapshot)
+            .Select(static name => new BackupProblem(name, "is missing"));
     }
 
     private async Task TryAsync(Func<Task> check)

@@ -5,6 +5,7 @@ using Netcd.Backup.Replay;
 using Netcd.Base;
 using Netcd.Bbolt;
 using Netcd.Disk;
+using Netcd.Store.Schema;
 
 namespace Netcd.Offline.Continuous;
 
@@ -13,9 +14,14 @@ internal sealed class PointDatabase(OfflineTools tools, BackupArchive archive, R
 {
     // The list of leases after a moment comes within a second, so it may be in a later segment.
     private const int LaterSegments = 2;
+    private const string OlderSnapshot = "An older snapshot is used instead, with its users and roles";
 
     private readonly List<string> _warnings = [];
+    private readonly HashSet<TimelineSeam> _seams = [];
     private ClusterPosition? _position;
+
+    /// <summary>Whether to refuse a result that differs from the cluster's hash at a seam.</summary>
+    internal bool ChecksSeams { get; init; } = true;
 
     /// <summary>Writes the database to a file. It is not synced.</summary>
     /// <exception cref="BackupException">A file that the moment needs cannot be used.</exception>
@@ -29,11 +35,15 @@ internal sealed class PointDatabase(OfflineTools tools, BackupArchive archive, R
             var leases = new RestoredLeases(database);
             var ledger = new LeaseLedger(point, snapshot, leases.Saved);
             using var appender = new ChangeAppender(database, snapshot.Revision, point.Revision, ledger);
+            var doubts = new AccessDoubts(archive, point, snapshot);
             if (point.Revision > snapshot.Revision || point.Time > snapshot.Time)
             {
-                await AppendAsync(snapshot, appender, path, cancellation);
+                await AppendAsync(snapshot, appender, doubts, path, cancellation);
+                CheckSeams(database, snapshot, cancellation);
             }
 
+            await doubts.CompleteAsync(cancellation);
+            WarnAboutUsers(database, snapshot, doubts);
             var restored = leases.Write(tools, ledger, appender.HasLeasedKeys, cancellation);
             if (restored.Count(lease => !ledger.KnowsTtl(lease.Id)) is var unknown and > 0)
             {
@@ -46,8 +56,84 @@ internal sealed class PointDatabase(OfflineTools tools, BackupArchive archive, R
         }
         catch (DamagedFileException damage)
         {
-            throw new PointFinder(archive).Explain(damage, point.Span.Timeline, point.Revision);
+            return await BuildWithoutAsync(damage, path, cancellation)
+                ?? throw new PointFinder(archive).Explain(damage, point.Span.Timeline, point.Revision);
         }
+    }
+
+    // A damaged segment may hold only leases of the moment's revision, which a snapshot has too.
+    private async Task<BuiltPoint?> BuildWithoutAsync(
+        DamagedFileException damage, string path, CancellationToken cancellation)
+    {
+        if (ChangesName.Parse(damage.File) is null || damage.InnerException is AgeException { LacksKey: true }
+            || !archive.Catalog.Has(damage.File))
+        {
+            return null;
+        }
+
+        var rest = await archive.WithoutAsync(damage.File, cancellation);
+        var other = rest.Catalog.Spans.LastOrDefault(span => span.Timeline == point.Span.Timeline
+            && span.Contains(point.Revision) && (point.Time is not { } time || span.Contains(time)));
+        if (other is null)
+        {
+            return null;
+        }
+
+        var built = await new PointDatabase(tools, rest, point with { Span = other }) { ChecksSeams = ChecksSeams }
+            .BuildAsync(path, cancellation);
+        return built with { Warnings = [$"{damage.Message}, and is left out", .. built.Warnings] };
+    }
+
+    private void CheckSeams(BboltDatabase database, SnapshotName snapshot, CancellationToken cancellation)
+    {
+        List<HistoryProof> proofs =
+        [
+            .. _seams.Where(seam => seam.Separates(snapshot, point.Moment)).Select(static seam => seam.Proof)
+                .OfType<HistoryProof>().OrderBy(static proof => proof.Time),
+        ];
+        var hashes = new HistoryHashes(tools, database, archive.Identities);
+        if (proofs.Count == 0 || Array.IndexOf(hashes.Compare(proofs, cancellation), false) is not (>= 0 and var wrong))
+        {
+            return;
+        }
+
+        var problem = $"when the backup continued at {TimeText.Of(proofs[wrong].Time)}, the cluster had another "
+            + $"history up to revision {proofs[wrong].Revision}, as after a rollback. This moment mixes the two";
+        var next = point.Span.Snapshots.FirstOrDefault(one => one.Time >= proofs[wrong].Time);
+        _warnings.Add(!ChecksSeams ? problem : throw new BackupException(
+            $"{problem}. Choose a moment before that"
+            + (next is null ? "" : $" or from {TimeText.Of(next.Time)} on") + ", or give --skip-hash-check"));
+    }
+
+    private void WarnAboutUsers(BboltDatabase database, SnapshotName snapshot, AccessDoubts doubts)
+    {
+        var catalog = archive.Catalog;
+        var lost = catalog.Snapshots.Where(catalog.IsCut)
+            .Append(catalog.Head?.Snapshot is { } name && !catalog.Has(name) ? SnapshotName.Parse(name) : null)
+            .Where(one => one?.Timeline == snapshot.Timeline && one.Order.CompareTo(snapshot.Order) > 0
+                && one.Revision <= point.Revision && !(one.Time > point.Time));
+        _warnings.AddRange(lost.Select(static one => $"{one} is missing or truncated. {OlderSnapshot}"));
+        var result = $"The result has the users and roles of {TimeText.Of(snapshot.Time)}";
+        if (doubts.Change is { ChangedAfter: { } after, Noticed: { } noticed } change)
+        {
+            _warnings.Add(
+                $"users, roles or recipients changed between {TimeText.Of(after.Time)} and {TimeText.Of(noticed)}, and "
+                + $"no snapshot up to this moment has that change. {result}"
+                + (change.IsEnabled && !HasAuthentication(database)
+                    ? ", with AUTHENTICATION OFF, although the cluster had it on after the change"
+                    : ""));
+        }
+        else if (doubts.UnseenSince is { } seen)
+        {
+            _warnings.Add($"the backup could not look at users and roles after {TimeText.Of(seen)}. {result}");
+        }
+    }
+
+    private static bool HasAuthentication(BboltDatabase database)
+    {
+        using var transaction = database.BeginRead();
+        return transaction.TryGetBucket(Buckets.NameOf(BucketId.Auth), out var auth)
+            && auth.TryGet("authEnabled"u8, out var value) && value is [1];
     }
 
     // The changes reach back to the older snapshots of the span, so these can stand in for a damaged one.
@@ -59,8 +145,7 @@ internal sealed class PointDatabase(OfflineTools tools, BackupArchive archive, R
             try
             {
                 await SnapshotFile.UnpackAsync(tools, archive, snapshot, path, cancellation);
-                _warnings.AddRange(damaged.Select(static damage =>
-                    $"{damage.Message}. An older snapshot is used instead, with its users and roles"));
+                _warnings.AddRange(damaged.Select(static damage => $"{damage.Message}. {OlderSnapshot}"));
                 return snapshot;
             }
             catch (DamagedFileException damage) when (damage.InnerException is not AgeException { LacksKey: true })
@@ -74,7 +159,8 @@ internal sealed class PointDatabase(OfflineTools tools, BackupArchive archive, R
     }
 
     private async Task AppendAsync(
-        SnapshotName snapshot, ChangeAppender appender, string path, CancellationToken cancellation)
+        SnapshotName snapshot, ChangeAppender appender, AccessDoubts doubts, string path,
+        CancellationToken cancellation)
     {
         List<ChangesName> rest =
             [.. point.Span.Segments.SkipWhile(one => one.Last <= snapshot.Revision && one.End < snapshot.Time)];
@@ -92,6 +178,8 @@ internal sealed class PointDatabase(OfflineTools tools, BackupArchive archive, R
             {
                 appender.Add(segment.Name, records.Span);
                 _position = segment.Header.Position;
+                _seams.UnionWith(_position.Seam is { } seam ? [seam] : []);
+                doubts.Add(segment);
                 count++;
                 file.BeginSync(0, file.Length);
                 tools.Progress?.Invoke("adding the changes", done += segment.Content.Length, total);

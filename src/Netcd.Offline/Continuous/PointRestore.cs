@@ -11,8 +11,10 @@ namespace Netcd.Offline.Continuous;
 /// <summary>Creates the data directory for a member of a new cluster from a moment of a continuous backup.</summary>
 public sealed class PointRestore(OfflineTools tools, BackupArchive archive, RestorePoint point, RestoreOptions options)
 {
-    public const long BumpStep = 1_000_000_000;
-    private const long DefaultQuotaBytes = 2L << 30;
+    public const long BumpStep = RecordedClusters.BumpStep;
+
+    // No cluster works with a smaller quota.
+    private const long QuotaBytesMin = 8 << 20;
 
     /// <summary>
     /// Returns a bump that leads to a round revision, far above any that a client can have seen. It is the same on
@@ -33,7 +35,8 @@ public sealed class PointRestore(OfflineTools tools, BackupArchive archive, Rest
         await new BackupRestore(tools, options with { ClearsAlarms = true }).RunAsync(
             async path =>
             {
-                built = await new PointDatabase(tools, archive, point).BuildAsync(path, cancellation);
+                built = await new PointDatabase(tools, archive, point) { ChecksSeams = !options.SkipHashCheck }
+                    .BuildAsync(path, cancellation);
                 built = FitQuota(built, path, cancellation);
                 using var file = tools.Disk.Open(path, DiskOpenMode.ReadWrite);
                 file.SyncData();
@@ -62,11 +65,16 @@ public sealed class PointRestore(OfflineTools tools, BackupArchive archive, Rest
         HistoryTrim.Run(tools, path, point.Revision, cancellation);
         var note = $"with all changes, the database had {HumanBytes.Format((ulong)size)}, which may be too much for "
             + "the quota. Its old revisions were compacted";
+        if (DataFile.RequireWhole(tools.Disk, path) is var left && cluster.QuotaBytes > 0 && left > cluster.QuotaBytes)
+        {
+            note += $". It still has {HumanBytes.Format((ulong)left)}, so raise --quota-backend-bytes above that";
+        }
+
         return built with { Warnings = [.. built.Warnings, note] };
     }
 
-    // A database that the cluster could hold is never too large. Before 3.6, etcd does not report its quota.
+    // A database that the cluster could hold is never too large. Some members do not report their quota.
     private static long RoomOf(ClusterPosition cluster) => cluster.QuotaBytes > 0
         ? cluster.QuotaBytes / 10 * 9
-        : Math.Max(DefaultQuotaBytes / 10 * 9, cluster.DatabaseBytes + (cluster.DatabaseBytes / 10));
+        : Math.Max(QuotaBytesMin, cluster.DatabaseBytes);
 }

@@ -19,6 +19,7 @@ public static class BackupFlags
     public const string Time = "to-time";
     public const string Timeline = "timeline";
 
+    private const string Cluster = "cluster-id";
     private const string Identity = "identity";
     private const int KeyFileBytesMax = 1 << 20;
 
@@ -30,11 +31,12 @@ public static class BackupFlags
         flags.Int64(Revision, 0, "Revision to take from a continuous backup (default: the newest)");
         flags.String(Time, "", "Time to take from a continuous backup, such as \"2026-12-26 14:05\" or \"10m ago\"");
         flags.Int64(Timeline, 0, "Timeline of a continuous backup, if several have the revision");
+        flags.String(Cluster, "", "Cluster in a continuous backup, if it has several: its ID in hex");
     }
 
     /// <summary>The first flag of <see cref="AddMoment"/> that is set; null if none is.</summary>
     public static string? MomentFlag(Invocation invocation) =>
-        Array.Find([Revision, Time, Timeline], invocation.Changed);
+        Array.Find([Revision, Time, Timeline, Cluster], invocation.Changed);
 
     /// <summary>Reads the moment from the flags, and prints how it has read a time.</summary>
     public static PointRequest Request(Invocation invocation, TimeProvider clock)
@@ -47,7 +49,8 @@ public static class BackupFlags
         return new PointRequest(
             Positive(invocation, Revision, long.MaxValue),
             invocation.Changed(Time) ? ReadTime(invocation, clock) : null,
-            (int?)Positive(invocation, Timeline, int.MaxValue));
+            (int?)Positive(invocation, Timeline, int.MaxValue),
+            invocation.Changed(Cluster) ? ReadCluster(invocation.Text(Cluster)) : null);
     }
 
     /// <exception cref="BackupException">There is no backup, or a key file is not valid.</exception>
@@ -112,6 +115,12 @@ public static class BackupFlags
         !invocation.Changed(flag) ? null
         : invocation.Number(flag) is > 0 and var number && number <= highest ? number
         : throw new ExitException(ExitCodes.BadArguments, $"--{flag} must be from 1 to {highest}");
+
+    private static string ReadCluster(string text) =>
+        ulong.TryParse(text, NumberStyles.HexNumber, CultureInfo.InvariantCulture, out var id)
+            ? id.ToString("x", CultureInfo.InvariantCulture)
+            : throw new ExitException(
+                ExitCodes.BadArguments, $"--{Cluster} takes an ID in hex, as \"etcdctl backup list\" shows it");
 
     private static DateTimeOffset ReadTime(Invocation invocation, TimeProvider clock)
     {

@@ -14,6 +14,7 @@ internal static class RestoreCommand
 {
     private const string Bump = "bump-revision";
     private const string Mark = "mark-compacted";
+    private const string SkipHash = "skip-hash-check";
 
     private const string Description = """
         Creates a data directory with the keys, values, versions, revisions and leases of one moment of a continuous
@@ -40,6 +41,7 @@ internal static class RestoreCommand
         flags.String("data-dir", "", "Path to the output data directory").IsRequired = true;
         flags.UInt64(Bump, 0, "How much to raise the revision (default: to the next free billion)");
         flags.Bool(Mark, true, "Mark the old revisions as compacted, which a raised revision requires");
+        flags.Bool(SkipHash, false, "Restore a moment of a continuous backup that differs from the cluster's hash");
         BackupWork.AddClusterFlags(flags);
         BackupFlags.AddMoment(flags);
         BackupFlags.AddIdentity(flags);
@@ -82,6 +84,7 @@ internal static class RestoreCommand
             BumpRevision = invocation.Changed(Bump) || !invocation.Bool(Mark)
                 ? invocation.Unsigned(Bump)
                 : PointRestore.UsualBump(archive.Catalog, point.Revision),
+            SkipHashCheck = invocation.Bool(SkipHash),
         };
 
         // The other members get the flags that were given, and a revision in place of "the newest".

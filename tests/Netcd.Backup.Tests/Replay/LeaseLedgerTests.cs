@@ -37,6 +37,20 @@ public sealed class LeaseLedgerTests
         }
     }
 
+    [Theory]
+    [InlineData(10, 10.001, "1", "1")]
+    [InlineData(12, null,   "",  "1")]
+    [InlineData(20, null,   "",  "2")]
+    public void Between_two_runs_the_revision_decides(long revision, double? second, string used, string expected)
+    {
+        var snapshot = new SnapshotName(1, At(0), 1, "", "", IsEncrypted: false);
+        var span = new RestorableSpan([snapshot], [], new ClusterMoment(99, At(9999)));
+        var ledger = new LeaseLedger(new RestorePoint(span, revision, second is { } time ? At(time) : null), snapshot, [new(1, 100)]);
+        ledger.Reached(new RevisionStart(revision, At(3600), At(10)));
+        ledger.Add(new LeaseChange(new(10, At(10)), new(20, At(3600)), IsComplete: true, [new(2, 200)], []));
+        Assert.Equal(Ids(expected), ledger.Resolve(Ids(used), Ids("")).Select(static lease => lease.Id).ToHashSet());
+    }
+
     private static DateTimeOffset At(double second) => DateTimeOffset.UnixEpoch.AddSeconds(second);
 
     private static HashSet<long> Ids(string digits) => [.. digits.Select(static digit => (long)(digit - '0'))];

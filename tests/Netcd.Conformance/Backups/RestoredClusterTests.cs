@@ -126,13 +126,15 @@ public sealed class RestoredClusterTests(SmallBackup backup) : IClassFixture<Sma
         Assert.Contains("is encrypted: give --recipient", run.Error, StringComparison.Ordinal);
     }
 
-    [Fact]
-    public async Task A_result_above_the_quota_is_compacted()
+    [Theory]
+    [InlineData(ServerKind.Netcd)]
+    [InlineData(ServerKind.Go)]
+    public async Task A_result_above_the_quota_is_compacted(ServerKind kind)
     {
         using var directory = new TemporaryDirectory();
         var place = new BackupPlace(directory.File("backup"));
         const string Quota = "--quota-backend-bytes=4000000";
-        await using var server = await EtcdServer.StartAsync(ServerKind.Netcd, directory.File("data"), Quota);
+        await using var server = await EtcdServer.StartAsync(kind, directory.File("data"), Quota);
         using var client = new V3Client(server.ClientUrl);
         await using var running = place.Start(server.ClientUrl);
         await running.CatchUpAsync();

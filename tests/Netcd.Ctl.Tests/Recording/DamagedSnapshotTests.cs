@@ -125,7 +125,7 @@ public sealed class DamagedSnapshotTests
         File.Delete(place.PathOf(name));
         name = name with { Checksum = Convert.ToHexStringLower(SHA256.HashData(packed.ToArray()))[..SnapshotName.ChecksumDigits] };
         await File.WriteAllBytesAsync(place.PathOf(name), packed.ToArray());
-        place.AgeHead();
+        place.AgeHead(name);
         return name;
     }
 }

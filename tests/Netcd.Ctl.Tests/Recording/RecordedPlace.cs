@@ -31,7 +31,7 @@ internal sealed class RecordedPlace : IDisposable
         Report = new RecorderReport(_console, Clock);
     }
 
-    public ShiftedClock Clock { get; } = new();
+    public ShiftedClock Clock { get; init; } = new();
 
     public string Location => _directory.File("backup");
 
@@ -52,6 +52,7 @@ internal sealed class RecordedPlace : IDisposable
         EtcdClient client, RecorderOptions options, CancellationToken stop, Func<IBackupStore, IBackupStore>? wrap = null)
     {
         Report = new RecorderReport(_console, Clock);
+        options = options with { Recipients = [.. Identities.Select(static one => one.Recipient)] };
         using var store = BackupStores.Open(Location);
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(stop);
         limit.CancelAfter(TimeSpan.FromMinutes(2));
@@ -67,30 +68,36 @@ internal sealed class RecordedPlace : IDisposable
         return archive.Catalog;
     }
 
-    public async Task<BackupVerdict> VerifyAsync()
+    public async Task<BackupVerdict> VerifyAsync(bool restores = false)
     {
         using var archive = await OpenAsync();
-        return await new BackupVerifier(Tools, archive).RunAsync(CancellationToken.None);
+        return await new BackupVerifier(Tools, archive) { Restores = restores }.RunAsync(CancellationToken.None);
     }
 
-    public async Task<RestoredMoment> RestoreAsync(PointRequest? request = null)
+    public async Task<RestoredMoment> RestoreAsync(PointRequest? request = null, bool skipsHashes = false)
     {
         using var archive = await OpenAsync();
         using var target = new TemporaryDirectory();
         var point = await new PointFinder(archive).FindAsync(request ?? new(), CancellationToken.None);
-        var options = new RestoreOptions { BackupPath = Location, DataDirectory = target.File("data") };
+        var options = new RestoreOptions { BackupPath = Location, DataDirectory = target.File("data"), SkipHashCheck = skipsHashes };
         var built = await new PointRestore(Tools, archive, point, options).RunAsync(CancellationToken.None);
         return RestoredMoment.Read(target.File("data/member/snap/db"), point, built);
     }
 
     /// <summary>Leaves only the fields in the head that early releases write.</summary>
-    public void AgeHead()
+    public void AgeHead(SnapshotName? snapshot = null)
     {
         var head = BackupHead.Parse(File.ReadAllBytes(PathOf(BackupHead.FileName)));
         File.WriteAllBytes(
             PathOf(BackupHead.FileName),
-            new BackupHead { Format = 1, Writer = head.Writer, Snapshot = head.Snapshot, Segment = head.Segment, Position = head.Position }
-                .Encode());
+            new BackupHead
+            {
+                Format = 1,
+                Writer = head.Writer,
+                Snapshot = snapshot?.ToString() ?? head.Snapshot,
+                Segment = head.Segment,
+                Position = head.Position,
+            }.Encode());
     }
 
     /// <summary>Waits until a condition holds.</summary>

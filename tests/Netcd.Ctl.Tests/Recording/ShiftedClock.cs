@@ -11,6 +11,11 @@ internal sealed class ShiftedClock : TimeProvider
         set => Volatile.Write(ref _shiftTicks, value.Ticks);
     }
 
+    /// <summary>Measured durations are this many times as long as the real ones.</summary>
+    public int Stretch { get; init; } = 1;
+
+    public override long TimestampFrequency => base.TimestampFrequency / Stretch;
+
     public override DateTimeOffset GetUtcNow() => base.GetUtcNow() + Shift;
 
     public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period) =>

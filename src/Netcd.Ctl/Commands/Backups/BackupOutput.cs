@@ -32,7 +32,14 @@ internal sealed class BackupOutput(Report report)
         if (!report.IsText)
         {
             report.Record(record =>
-                Write(record, catalog, verdict.Spans, verdict.Problems).Name("notDecrypted").Number(verdict.Unopened));
+            {
+                Write(record, catalog, verdict.Spans, verdict.Problems).Name("notDecrypted").Number(verdict.Unopened);
+                if (verdict.Trial is var (restored, matched, unproven))
+                {
+                    record.Name("restoredSnapshots").Number(restored).Name("matchedHashes").Number(matched);
+                    record.Name("unprovenSnapshots").Number(unproven);
+                }
+            });
             return;
         }
 
@@ -41,6 +48,14 @@ internal sealed class BackupOutput(Report report)
         {
             report.Text(
                 $"{verdict.Unopened} encrypted files match their checksums. With --identity they are also decrypted\n");
+        }
+
+        if (verdict.Trial is { } trial)
+        {
+            report.Text(
+                $"Restored {Counted(trial.Restored, "full snapshot")} with the later changes. The results match the "
+                + $"cluster's own hash at {Counted(trial.Matched, "moment")}\n"
+                + (trial.Unproven > 0 ? $"For {trial.Unproven} of the snapshots, the backup has no such hash\n" : ""));
         }
 
         report.Text((verdict.Problems.Count, verdict.Spans.Count) switch
@@ -55,7 +70,13 @@ internal sealed class BackupOutput(Report report)
     private static string Totals(BackupCatalog catalog) =>
         $"\n{Counted(catalog.Snapshots.Count, "full snapshot")} and {Counted(catalog.Segments.Count, "segment")} "
         + $"of changes, {HumanBytes.Format((ulong)catalog.TotalBytes)}"
-        + (catalog.Snapshots is [.., { IsEncrypted: true }] ? ", encrypted\n" : "\n");
+        + (catalog.Snapshots is [.., { IsEncrypted: true }] ? ", encrypted" : "")
+        + (catalog.Clusters.All is [var only]
+            ? $", of cluster {VisibleText.Of(only.Key)}\n"
+            : string.Concat(catalog.Clusters.Describe().Prepend("").Select(static line => $"{VisibleText.Of(line)}\n")))
+        + (catalog.Spans is [.., { BehindUntil: not null }]
+            ? "The backup has not caught up with the cluster, so the times of its last revisions are not known\n"
+            : "");
 
     private static string Counted(int count, string noun) => $"{count} {noun}{(count == 1 ? "" : "s")}";
 
@@ -110,7 +131,7 @@ internal sealed class BackupOutput(Report report)
             json.Name("until").String(GoTime.Precise(span.Last.Time));
             json.Name("snapshots").BeginArray();
             span.Snapshots.ToList().ForEach(snapshot => json.String(snapshot.ToString()));
-            json.EndArray().EndObject();
+            json.EndArray().Name("clusterId").String(span.ClusterId ?? "").EndObject();
         }
 
         json.EndArray().Name("gaps").BeginArray();

@@ -11,6 +11,8 @@ namespace Netcd.Ctl.Commands.Backups;
 /// <summary>The commands that look at a continuous backup. They need no cluster.</summary>
 internal static class BackupReadCommands
 {
+    private const string Restore = "restore";
+
     public static Command List() => WithSource(
         new Command(
             "list --from {directory or URL}", "Shows the times and revisions that can be restored, and the gaps")
@@ -29,10 +31,13 @@ internal static class BackupReadCommands
             new Command("verify --from {directory or URL}", "Reads all of a backup, and says what is damaged")
             {
                 Description = "Reads every file, and exits with 1 if one is damaged or missing.\n"
-                    + "Without --identity, encrypted files are only compared with their checksums.",
+                    + "Without --identity, encrypted files are only compared with their checksums.\n"
+                    + "--restore also rebuilds the database from each snapshot and its changes, in TMPDIR, and\n"
+                    + "compares it with the hashes that the cluster gave at the time.",
                 Run = invocation => RunAsync(invocation, async (output, tools, archive, cancellation) =>
                 {
-                    var verdict = await new BackupVerifier(tools, archive).RunAsync(cancellation);
+                    var verdict = await new BackupVerifier(tools, archive) { Restores = invocation.Bool(Restore) }
+                        .RunAsync(cancellation);
                     output.Verdict(archive.Catalog, verdict);
                     if (verdict.Problems.Count > 0 || verdict.Spans.Count == 0)
                     {
@@ -40,6 +45,7 @@ internal static class BackupReadCommands
                     }
                 }),
             });
+        command.Flags.Bool(Restore, false, "Restore everything on trial, and compare it with the cluster's hashes");
         BackupFlags.AddIdentity(command.Flags);
         return command;
     }

@@ -19,6 +19,7 @@ internal static class BackupRunCommand
     private const string Once = "once";
     private const string Delay = "max-delay";
     private const string Interval = "snapshot-interval";
+    private const string Hashes = "hash-interval";
     private const string Keep = "keep";
     private const string Recipient = "recipient";
     private const string RecipientsFile = "recipients-file";
@@ -47,6 +48,7 @@ internal static class BackupRunCommand
         flags.Bool(Once, false, "Bring the backup up to date and exit");
         flags.String(Delay, "5s", "How long a change may take to reach the backup");
         flags.String(Interval, "6h", "Longest time between full snapshots");
+        flags.String(Hashes, "10m", "Time between the hashes of the cluster that prove the backup; 0 asks for none");
         flags.String(
             Keep, "",
             "How far back any moment stays restorable; 0 keeps everything. The place remembers it (at first: 7d)");
@@ -110,6 +112,7 @@ internal static class BackupRunCommand
         IsOnce = invocation.Bool(Once),
         DelayMax = Duration(invocation, Delay, ShortestDelay),
         SnapshotInterval = Duration(invocation, Interval, TimeSpan.FromSeconds(1)),
+        HashInterval = Duration(invocation, Hashes, TimeSpan.Zero),
         Keep = invocation.Changed(Keep) || invocation.Text(Keep).Length > 0
             ? Duration(invocation, Keep, TimeSpan.Zero)
             : null,

@@ -2,7 +2,7 @@ using System.Buffers.Binary;
 using System.Security.Cryptography;
 using Netcd.Proto.Mvcc;
 
-namespace Netcd.Ctl.Recording;
+namespace Netcd.Ctl.Recording.Proving;
 
 /// <summary>A checksum of one revision's changes, which shows whether a cluster still has the same history.</summary>
 internal static class RevisionMark

@@ -4,7 +4,7 @@ using Netcd.CommandLine;
 using Netcd.Ctl.Recording;
 using Netcd.TestKit;
 
-namespace Netcd.Ctl.Tests;
+namespace Netcd.Ctl.Tests.Recording;
 
 public sealed class BackupUploaderTests
 {

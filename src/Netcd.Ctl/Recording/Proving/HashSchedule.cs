@@ -1,0 +1,121 @@
+using Netcd.Backup.Format;
+using Netcd.Client;
+using Netcd.Grpc;
+using Netcd.Proto.EtcdServer;
+
+namespace Netcd.Ctl.Recording.Proving;
+
+/// <summary>
+/// Asks members for hashes of their keys: from time to time as evidence, and after each lost connection to see whether
+/// the cluster still has the timeline's history. One call runs at a time.
+/// </summary>
+internal sealed class HashSchedule(RecorderOptions options, SteadyClock clock, RecorderReport report)
+{
+    // A member reads all of its keys for a hash, and Go etcd applies no writes in the meantime. So the pause after a
+    // hash is this many times as long as the hash took.
+    private const int RegularPauses = 1000;
+    private const int ReconnectPauses = 10;
+    private const long SlowestBytesPerSecond = 10 << 20;
+
+    private static readonly TimeSpan ShortestTimeout = TimeSpan.FromSeconds(20);
+    private static readonly TimeSpan FailurePause = TimeSpan.FromMinutes(1);
+
+    private long _endedAt = clock.Time.GetTimestamp();
+    private TimeSpan _took;
+    private bool _hasFailed;
+
+    private bool IsOn => options.HashInterval > TimeSpan.Zero;
+
+    private TimeSpan Rested => clock.Time.GetElapsedTime(_endedAt);
+
+    /// <summary>Whether a timeline has revisions or a snapshot that no hash covers.</summary>
+    public bool IsUseful(TimelineWriter timeline) =>
+        IsOn && timeline.Snapshot is not null
+        && !(timeline.Proof?.Revision >= timeline.Revision && CoversSnapshot(timeline));
+
+    /// <summary>Whether a running backup should ask now. Each snapshot gets a hash.</summary>
+    public bool IsDue(TimelineWriter timeline) => IsUseful(timeline) && !(_hasFailed && Rested < FailurePause)
+        && (!CoversSnapshot(timeline)
+            || (Rested >= _took * RegularPauses
+                && (Rested >= options.HashInterval || timeline.BytesSinceProof > options.RereadBytesMax / 2)));
+
+    /// <summary>Returns the member's hash of the timeline's last revision; null if it gives none.</summary>
+    public async Task<HistoryProof?> AskAsync(
+        EtcdClient member, ClusterPosition position, CancellationToken cancellation)
+    {
+        var time = clock.Now();
+        return await HashAsync(member, position, position.Revision, cancellation) is { } answer
+            ? new HistoryProof(
+                position.Revision, CompactionOf(answer), time,
+                ChecksumSeal.Of(answer.Hash, position.Revision, options.Recipients))
+            : null;
+    }
+
+    /// <summary>Compares a member with the last hash of a timeline.</summary>
+    /// <exception cref="BrokenHistoryException">The cluster has another history.</exception>
+    public async Task<Continuation> CheckAsync(
+        EtcdClient member, ClusterPosition position, CancellationToken cancellation)
+    {
+        if (!IsOn)
+        {
+            return new Continuation.Unchecked();
+        }
+
+        await Task.Delay(new[] { (_took * ReconnectPauses) - Rested, TimeSpan.Zero }.Max(), clock.Time, cancellation);
+        if (position.Proof is { } proof && (proof.Revision == position.Revision || position.SinceProof is not null)
+            && await HashAsync(member, position, proof.Revision, cancellation) is { } answer)
+        {
+            switch (CompactionOf(answer) == proof.CompactRevision
+                ? ChecksumSeal.Matches(proof.Seal, answer.Hash, proof.Revision, options.Recipients)
+                : null)
+            {
+                case true:
+                    return new Continuation.Proven(proof.Revision);
+                case false:
+                    throw new BrokenHistoryException(
+                        $"the cluster's hash of revision {proof.Revision} has changed, as after a rollback");
+            }
+        }
+
+        var present = await AskAsync(member, position, cancellation);
+        return present is null && position.Proof is null
+            ? new Continuation.Unchecked()
+            : new Continuation.Unproven(present);
+    }
+
+    // An old hash of the same revision may be from before a compaction.
+    private bool CoversSnapshot(TimelineWriter timeline) => timeline is { Proof: { } proof, Snapshot: var (name, _) }
+        && proof.Revision >= name.Revision && name.Time - proof.Time < options.HashInterval;
+
+    private static long CompactionOf(HashKVResponse answer) => Math.Max(0, answer.CompactRevision);
+
+    // The changes matter more than their proof, so no failure ends the recording.
+    private async Task<HashKVResponse?> HashAsync(
+        EtcdClient member, ClusterPosition position, long revision, CancellationToken cancellation)
+    {
+        var start = clock.Time.GetTimestamp();
+        var patient = member.WithTimeout(
+            ShortestTimeout + TimeSpan.FromSeconds(position.DatabaseBytes / SlowestBytesPerSecond));
+        try
+        {
+            var answer = await patient.Maintenance.HashKvAsync(null, revision, cancellation);
+            (_took, _hasFailed) = (clock.Time.GetElapsedTime(start), false);
+            report.Succeeded(FailureSource.Hash, "The cluster gives hashes again");
+            return answer;
+        }
+        catch (EtcdException problem)
+        {
+            _hasFailed = true;
+            if (problem.Code != StatusCode.OutOfRange)
+            {
+                report.Failed(FailureSource.Hash, $"cannot get a hash to prove the backup: {problem.Message}");
+            }
+
+            return null;
+        }
+        finally
+        {
+            _endedAt = clock.Time.GetTimestamp();
+        }
+    }
+}
