@@ -36,6 +36,9 @@ public sealed record BackupHead
     /// <summary>How far back moments stay restorable; zero for ever, and null if no run has decided it.</summary>
     public TimeSpan? Keep { get; init; }
 
+    /// <summary>When that was last changed.</summary>
+    public DateTimeOffset? KeepSince { get; init; }
+
     /// <summary>The name of the last segment; null before the first.</summary>
     public string? Segment { get; init; }
 

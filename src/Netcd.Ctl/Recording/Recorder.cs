@@ -140,12 +140,17 @@ internal sealed class Recorder(
             resume = null;
         }
 
+        var keep = ChooseKeep(catalog);
+
         // The number is stored before it is used, so no two runs have the same.
         var head = (catalog.Head ?? new BackupHead { Format = 0, Writer = 0 }) with
         {
             Format = BackupHead.FormatVersion,
             Writer = 1 + catalog.Segments.Select(static one => one.Writer).Append(catalog.Head?.Writer ?? 0).Max(),
-            Keep = ChooseKeep(catalog),
+            Keep = keep,
+            KeepSince = keep == catalog.Head?.Keep
+                ? catalog.Head?.KeepSince
+                : catalog.Snapshots.Select(static one => one.Time).Append(time.GetUtcNow()).Max(),
             Segment = resume?.Link.Name.ToString() ?? catalog.Head?.Segment,
             Position = resume?.Position ?? catalog.Head?.Position,
         };

@@ -83,8 +83,9 @@ public sealed class BackupVerifier(OfflineTools tools, BackupArchive archive)
             return [];
         }
 
-        var wasKept = _catalog.Head?.Keep is { } keep
-            && (keep == TimeSpan.Zero || last.End - oldest.Time + RetentionMargin < keep);
+        var end = _catalog.Chained.Max(static one => one.End);
+        var wasKept = _catalog.Head is { Keep: { } keep } head && head.KeepSince < oldest.Time
+            && (keep == TimeSpan.Zero || end - oldest.Time + RetentionMargin < keep);
         return _positions
             .Where(one => SnapshotName.Parse(one.Value.Snapshot ?? "") is { } name
                 && (name.Order.CompareTo(oldest.Order) > 0

@@ -86,14 +86,21 @@ internal sealed class PointDatabase(OfflineTools tools, BackupArchive archive, R
 
     private void CheckSeams(BboltDatabase database, SnapshotName snapshot, CancellationToken cancellation)
     {
-        List<HistoryProof> proofs =
-        [
-            .. _seams.Where(seam => seam.Separates(snapshot, point.Moment)).Select(static seam => seam.Proof)
-                .OfType<HistoryProof>().OrderBy(static proof => proof.Time),
-        ];
-        var hashes = new HistoryHashes(tools, database, archive.Identities);
-        if (proofs.Count == 0 || Array.IndexOf(hashes.Compare(proofs, cancellation), false) is not (>= 0 and var wrong))
+        List<TimelineSeam> seams =
+            [.. _seams.Where(seam => seam.Separates(snapshot, point.Moment)).OrderBy(static seam => seam.Moment.Time)];
+        List<HistoryProof> proofs = [.. seams.Select(static seam => seam.Proof).OfType<HistoryProof>()];
+        var results = proofs.Count == 0
+            ? []
+            : new HistoryHashes(tools, database, archive.Identities).Compare(proofs, cancellation);
+        if (Array.IndexOf(results, false) is not (>= 0 and var wrong))
         {
+            if (results.Count(static matches => matches == true) < seams.Count)
+            {
+                _warnings.Add(
+                    $"the backup continued after {TimeText.Of(seams[0].Moment.Time)} without a hash from the cluster. "
+                    + "If the cluster was rolled back before that, this moment may mix two histories");
+            }
+
             return;
         }
 

@@ -47,7 +47,8 @@ internal sealed class TrialRestore(
 
                 if (failure is not null && sound.Count > 0)
                 {
-                    spans.Add(Until(span with { Snapshots = sound }, failure.Proven ?? sound[^1].Revision));
+                    var last = failure.Proven ?? Math.Max(sound[^1].Revision, snapshot.Revision - 1);
+                    spans.Add(Until(span with { Snapshots = sound }, last));
                     sound = [];
                 }
             }
@@ -76,15 +77,18 @@ internal sealed class TrialRestore(
         return span with { Last = new ClusterMoment(revision, times.Max()), BehindUntil = null };
     }
 
-    // The first proof after the next snapshot covers the last changes before it.
+    // The first proof after the next snapshot covers the last changes before it. Proofs beyond other seams may be of
+    // another history.
     private List<HistoryProof> ProofsOf(RestorableSpan span, SnapshotName snapshot, SnapshotName? next)
     {
         var own = span.Segments.Select(one => positions[one]).ToList();
-        var since = own.Select(static one => one.Seam?.Moment.Time).Where(time => time <= snapshot.Time).Max();
+        var seams = own.Select(static one => one.Seam?.Moment.Time).ToList();
+        var since = seams.Where(time => time <= snapshot.Time).Max();
+        var until = seams.Where(time => time > next?.Time).Min();
         List<HistoryProof> proofs =
         [
             .. own.SelectMany(static one => new[] { one.Seam?.Proof, one.Proof }).OfType<HistoryProof>().Distinct()
-                .Where(proof => proof.Revision >= snapshot.Revision && !(proof.Time < since))
+                .Where(proof => proof.Revision >= snapshot.Revision && !(proof.Time < since || proof.Time >= until))
                 .OrderBy(static proof => (proof.Revision, proof.Time)),
         ];
         var last = proofs.FindIndex(proof => proof.Revision >= next?.Revision);

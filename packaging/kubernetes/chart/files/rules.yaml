@@ -80,6 +80,12 @@ groups:
     for: 10m
     labels: {severity: critical}
     annotations: {summary: "The backup {{ $labels.job }} is more than 5 minutes behind."}
+  # The pauses between attempts grow to 10 minutes. One failure is usual when a member restarts.
+  - alert: NetcdBackupSnapshotsFail
+    expr: increase(netcd_backup_failures_total{job=~".*etcd.*-backup",source="snapshot"}[12m]) > 0
+    for: 15m
+    labels: {severity: warning}
+    annotations: {summary: "The backup {{ $labels.job }} cannot take full snapshots, which alone have users and roles."}
   - alert: NetcdBackupDown
     expr: max by (job) (up{job=~".*etcd.*-backup"}) == 0
     for: 10m

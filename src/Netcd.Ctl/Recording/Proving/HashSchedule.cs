@@ -15,6 +15,7 @@ internal sealed class HashSchedule(RecorderOptions options, SteadyClock clock, R
     // hash is this many times as long as the hash took.
     private const int RegularPauses = 1000;
     private const int ReconnectPauses = 10;
+    private const int LostCallsMax = 3;
     private const long SlowestBytesPerSecond = 10 << 20;
 
     private static readonly TimeSpan ShortestTimeout = TimeSpan.FromSeconds(20);
@@ -22,7 +23,8 @@ internal sealed class HashSchedule(RecorderOptions options, SteadyClock clock, R
 
     private long _endedAt = clock.Time.GetTimestamp();
     private TimeSpan _took;
-    private bool _hasFailed;
+    private StatusCode? _failure;
+    private int _lostCalls;
 
     private bool IsOn => options.HashInterval > TimeSpan.Zero;
 
@@ -34,7 +36,7 @@ internal sealed class HashSchedule(RecorderOptions options, SteadyClock clock, R
         && !(timeline.Proof?.Revision >= timeline.Revision && CoversSnapshot(timeline));
 
     /// <summary>Whether a running backup should ask now. Each snapshot gets a hash.</summary>
-    public bool IsDue(TimelineWriter timeline) => IsUseful(timeline) && !(_hasFailed && Rested < FailurePause)
+    public bool IsDue(TimelineWriter timeline) => IsUseful(timeline) && !(_failure is not null && Rested < FailurePause)
         && (!CoversSnapshot(timeline)
             || (Rested >= _took * RegularPauses
                 && (Rested >= options.HashInterval || timeline.BytesSinceProof > options.RereadBytesMax / 2)));
@@ -53,6 +55,7 @@ internal sealed class HashSchedule(RecorderOptions options, SteadyClock clock, R
 
     /// <summary>Compares a member with the last hash of a timeline.</summary>
     /// <exception cref="BrokenHistoryException">The cluster has another history.</exception>
+    /// <exception cref="EtcdException">The connection was lost, so the next one must be checked.</exception>
     public async Task<Continuation> CheckAsync(
         EtcdClient member, ClusterPosition position, CancellationToken cancellation)
     {
@@ -61,6 +64,7 @@ internal sealed class HashSchedule(RecorderOptions options, SteadyClock clock, R
             return new Continuation.Unchecked();
         }
 
+        _failure = null;
         await Task.Delay(new[] { (_took * ReconnectPauses) - Rested, TimeSpan.Zero }.Max(), clock.Time, cancellation);
         if (position.Proof is { } proof && (proof.Revision == position.Revision || position.SinceProof is not null)
             && await HashAsync(member, position, proof.Revision, cancellation) is { } answer)
@@ -77,7 +81,9 @@ internal sealed class HashSchedule(RecorderOptions options, SteadyClock clock, R
             }
         }
 
+        RequireConnection();
         var present = await AskAsync(member, position, cancellation);
+        RequireConnection();
         return present is null && position.Proof is null
             ? new Continuation.Unchecked()
             : new Continuation.Unproven(present);
@@ -86,6 +92,15 @@ internal sealed class HashSchedule(RecorderOptions options, SteadyClock clock, R
     // An old hash of the same revision may be from before a compaction.
     private bool CoversSnapshot(TimelineWriter timeline) => timeline is { Proof: { } proof, Snapshot: var (name, _) }
         && proof.Revision >= name.Revision && name.Time - proof.Time < options.HashInterval;
+
+    // A proxy may drop every long call, so this gives up in the end.
+    private void RequireConnection()
+    {
+        if (_failure == StatusCode.Unavailable && ++_lostCalls <= LostCallsMax)
+        {
+            throw new EtcdException(StatusCode.Unavailable, "the connection was lost during a hash");
+        }
+    }
 
     private static long CompactionOf(HashKVResponse answer) => Math.Max(0, answer.CompactRevision);
 
@@ -99,13 +114,13 @@ internal sealed class HashSchedule(RecorderOptions options, SteadyClock clock, R
         try
         {
             var answer = await patient.Maintenance.HashKvAsync(null, revision, cancellation);
-            (_took, _hasFailed) = (clock.Time.GetElapsedTime(start), false);
+            (_took, _failure, _lostCalls) = (clock.Time.GetElapsedTime(start), null, 0);
             report.Succeeded(FailureSource.Hash, "The cluster gives hashes again");
             return answer;
         }
         catch (EtcdException problem)
         {
-            _hasFailed = true;
+            _failure = problem.Code;
             if (problem.Code != StatusCode.OutOfRange)
             {
                 report.Failed(FailureSource.Hash, $"cannot get a hash to prove the backup: {problem.Message}");

@@ -43,6 +43,8 @@ tests:
   - {series: 'up{job="etcd-good-backup"}', values: "1+0x30"}
   - {series: 'netcd_backup_restorable_timestamp_seconds{job="etcd-good-backup"}', values: "0+60x30"}
   - {series: 'netcd_backup_restorable_timestamp_seconds{job="etcd-slow-backup"}', values: "0+60x10 600+0x19"}
+  - {series: 'netcd_backup_failures_total{job="etcd-good-backup",source="snapshot"}', values: "0+0x9 1+0x20"}
+  - {series: 'netcd_backup_failures_total{job="etcd-full-backup",source="snapshot"}', values: "0 5+0x9 6+0x9 7+0x9"}
   - {series: 'up{job="etcd-dead-backup"}', values: "0+0x30"}
   - {series: 'up{job="etcd-gone-backup"}', values: "1+0x10"}
   promql_expr_test:
@@ -65,6 +67,7 @@ tests:
     - {labels: '{job="etcd-year-ends",alertname="NetcdCertificateExpires"}', value: 1}
     - {labels: '{job="etcd-week-ends",alertname="NetcdCertificateExpires"}', value: 1}
     - {labels: '{job="etcd-slow-backup",alertname="NetcdBackupBehind"}', value: 1}
+    - {labels: '{job="etcd-full-backup",alertname="NetcdBackupSnapshotsFail"}', value: 1}
     - {labels: '{job="etcd-dead-backup",alertname="NetcdBackupDown"}', value: 1}
     - {labels: '{job="etcd-gone-backup",alertname="NetcdBackupAbsent"}', value: 1}
   # All series have ended by then.
