@@ -17,13 +17,15 @@ public static partial class TimeText
     // Abbreviations with only one common meaning. CST, IST and BST have several.
     private static readonly (string Name, int Hours)[] Abbreviations =
     [
-        ("Z", 0), ("UTC", 0), ("GMT", 0), ("WET", 0), ("WEST", 1), ("CET", 1), ("CEST", 2), ("EET", 2), ("EEST", 3),
+        ("Z", 0), ("WET", 0), ("WEST", 1), ("CET", 1), ("CEST", 2), ("EET", 2), ("EEST", 3),
         ("JST", 9), ("KST", 9), ("AEST", 10), ("AEDT", 11), ("EST", -5), ("EDT", -4), ("MST", -7), ("MDT", -6),
         ("PST", -8), ("PDT", -7),
     ];
 
+    // A dash right after the day never begins an offset. A date without a year is written --12-26, as in ISO 8601.
     [GeneratedRegex(
-        @"^((?<date>[0-9]{4}[-/][0-9]{1,2}[-/][0-9]{1,2})|(?<day>today|yesterday))?[T_, ]*"
+        @"^(((?<date>(?>([0-9]{4}|-)[-/][0-9]{1,2}[-/][0-9]{1,2}))|(?<day>today|yesterday))"
+        + @"(-(?=[0-9]{1,2}:[0-9]{2})|(?!-)))?[T_, ]*"
         + @"((?<hour>[0-9]{1,2}):(?<minute>[0-9]{2})(:(?<second>[0-9]{2})([.,](?<fraction>[0-9]+))?)?"
         + @" ?(?<half>[ap]m\b)?)? *(?<zone>.*)$",
         Options,
@@ -32,7 +34,7 @@ public static partial class TimeText
 
     // Go prints the zone's name after the offset.
     [GeneratedRegex(
-        "^(UTC|GMT)?(?<sign>[-+])(?<hours>[0-9]{1,2})(:?(?<minutes>[0-5][0-9]))?( [A-Z]+)?$", Options,
+        "^(UTC|GMT)?(?<sign>[-+])(?<hours>[0-9]{1,2})(:?(?<minutes>00|15|30|45))?( [A-Z]+| [-+][0-9]+)?$", Options,
         matchTimeoutMilliseconds: 1000)]
     private static partial Regex Offset { get; }
 
@@ -55,20 +57,34 @@ public static partial class TimeText
         ? Of(time)
         : $"{time.ToString("yyyy-MM-dd HH:mm:ss.fff zzz", CultureInfo.InvariantCulture)}, which is {Of(time)}";
 
-    /// <summary>Reads a time. Without a zone it is local, and without a date it is today.</summary>
+    /// <summary>
+    /// Reads a time. Without a zone it is local, and without a date it is today. Without a year it is the latest such
+    /// time that is not in the future.
+    /// </summary>
     /// <exception cref="FormatException">The text is no time, or could be two.</exception>
-    public static DateTimeOffset Parse(string text, TimeProvider clock)
+    public static DateTimeOffset Parse(string text, TimeProvider clock) =>
+        Parse(text, clock.GetUtcNow(), LocalZone.Of(clock));
+
+    internal static DateTimeOffset Parse(string text, DateTimeOffset now, LocalZone local)
     {
         var tidy = string.Join(' ', text.Split((char[]?)null, StringSplitOptions.RemoveEmptyEntries)).Trim('"', '\'');
-        tidy = tidy.Length > CharsMax ? throw Unknown() : TimeSpellings.Plain(tidy);
-        var now = clock.GetLocalNow();
+        (tidy, var weekday) = tidy.Length > CharsMax ? throw Unknown() : TimeSpellings.Plain(tidy);
+        now = TimeZoneInfo.ConvertTime(now, local.Zone ?? TimeZoneInfo.Utc);
         try
         {
+            if (weekday is not null)
+            {
+                var time = FromParts(Absolute.Match(tidy), now, local);
+                return time.DayOfWeek == weekday
+                    ? time
+                    : throw new FormatException($"{time:yyyy-MM-dd} is a {time.DayOfWeek}, not a {weekday}");
+            }
+
             return tidy.Equals("now", StringComparison.OrdinalIgnoreCase) ? now
                 : tidy is ['@', .. var seconds]
                     ? DateTimeOffset.UnixEpoch.AddTicks(Ticks(seconds, TimeSpan.TicksPerSecond))
                 : Relative.Match(tidy) is { Success: true } ago ? now - Duration(ago)
-                : FromParts(Absolute.Match(tidy), now, clock.LocalTimeZone);
+                : FromParts(Absolute.Match(tidy), now, local);
         }
         catch (Exception problem) when (problem is ArgumentException or OverflowException)
         {
@@ -105,7 +121,8 @@ public static partial class TimeText
             part.First.Value,
             part.Second.Value.ToLowerInvariant() switch
             {
-                "ms" => TimeSpan.TicksPerMillisecond,
+                "us" or "usec" => TimeSpan.TicksPerMicrosecond,
+                "ms" or "msec" => TimeSpan.TicksPerMillisecond,
                 "s" or "sec" or "secs" or "second" or "seconds" => TimeSpan.TicksPerSecond,
                 "m" when part.Second.Value == "M" =>
                     throw new FormatException("M can mean minutes or months: write m for minutes, or d for days"),
@@ -116,7 +133,7 @@ public static partial class TimeText
                 _ => throw new FormatException("the units are s, m, h, d and w"),
             })));
 
-    private static DateTimeOffset FromParts(Match parts, DateTimeOffset now, TimeZoneInfo local)
+    private static DateTimeOffset FromParts(Match parts, DateTimeOffset now, LocalZone local)
     {
         var groups = parts.Groups;
         if (!groups["date"].Success && !groups["hour"].Success)
@@ -125,10 +142,6 @@ public static partial class TimeText
         }
 
         var zone = Zone(groups["zone"].Value, local);
-        var date = groups["date"].Value.Split('-', '/') is [var year, var month, var day]
-            ? new DateOnly(Number(year), Number(month), Number(day))
-            : DateOnly.FromDateTime(TimeZoneInfo.ConvertTime(now, zone).DateTime)
-                .AddDays(groups["day"].Value.Equals("yesterday", StringComparison.OrdinalIgnoreCase) ? -1 : 0);
         var hour = Number(groups["hour"].Value);
         if (groups["half"].Success)
         {
@@ -137,18 +150,38 @@ public static partial class TimeText
                 : (hour % 12) + (groups["half"].Value[0] is 'p' or 'P' ? 12 : 0);
         }
 
-        var wall = date.ToDateTime(new TimeOnly(hour, Number(groups["minute"].Value), Number(groups["second"].Value)))
-            .AddTicks(Number(groups["fraction"].Value.PadRight(7, '0')[..7]));
+        var time = new TimeOnly(hour, Number(groups["minute"].Value), Number(groups["second"].Value))
+            .Add(TimeSpan.FromTicks(Number(groups["fraction"].Value.PadRight(7, '0')[..7])));
+        var present = TimeZoneInfo.ConvertTime(now, zone).DateTime;
+        var wall = groups["date"].Value.Split('-', '/') switch
+        {
+            [var year, var month, var day] => new DateOnly(Number(year), Number(month), Number(day)).ToDateTime(time),
+            [_, _, var month, var day] => Latest(Number(month), Number(day), time, present),
+            _ => DateOnly.FromDateTime(present).ToDateTime(time)
+                .AddDays(groups["day"].Value.Equals("yesterday", StringComparison.OrdinalIgnoreCase) ? -1 : 0),
+        };
         return zone.IsInvalidTime(wall) || zone.IsAmbiguousTime(wall)
             ? throw new FormatException("the clocks were changed in that hour: add the offset, such as +01:00")
             : new DateTimeOffset(wall, zone.GetUtcOffset(wall));
     }
 
-    private static TimeZoneInfo Zone(string text, TimeZoneInfo local)
+    private static DateTime Latest(int month, int day, TimeOnly time, DateTime present)
+    {
+        for (var year = present.Year; ; year--)
+        {
+            if (((month, day) != (2, 29) || DateTime.IsLeapYear(year))
+                && new DateOnly(year, month, day).ToDateTime(time) is var wall && wall <= present)
+            {
+                return wall;
+            }
+        }
+    }
+
+    private static TimeZoneInfo Zone(string text, LocalZone localZone)
     {
         if (text.Length == 0)
         {
-            return local;
+            return localZone.Require();
         }
 
         if (Offset.Match(text) is { Success: true, Groups: var parts })
@@ -157,14 +190,23 @@ public static partial class TimeText
             return Fixed(parts["sign"].Value == "-" ? -size : size);
         }
 
+        // TZ=UTC-8 calls its zone UTC too, but the times that we print must keep their meaning.
+        if (text.ToUpperInvariant() is "UTC" or "GMT")
+        {
+            return TimeZoneInfo.Utc;
+        }
+
         // date prints the local abbreviation, and PST is also that of Manila.
+        var local = localZone.Zone ?? TimeZoneInfo.Utc;
         var known = Array.FindIndex(Abbreviations, one => one.Name.Equals(text, StringComparison.OrdinalIgnoreCase));
         var isLocal = new[] { local.StandardName, local.DaylightName }.Contains(text, StringComparer.OrdinalIgnoreCase);
         return known >= 0 && (!isLocal || Math.Abs(Abbreviations[known].Hours - local.BaseUtcOffset.TotalHours) <= 1)
             ? Fixed(TimeSpan.FromHours(Abbreviations[known].Hours))
             : isLocal ? local
-            : text.Contains('/') && TimeZoneInfo.TryFindSystemTimeZoneById(text, out var named) ? named
-            : throw new FormatException($"its zone is not known here: write it like {Examples}");
+            : !text.Contains('/') ? throw new FormatException($"its zone is not known here: write it like {Examples}")
+            : TimeZoneInfo.TryFindSystemTimeZoneById(text, out var named) ? named
+            : throw new FormatException(
+                "its zone is not known here: check the name, install tzdata, or give an offset such as +01:00");
     }
 
     private static TimeZoneInfo Fixed(TimeSpan offset) => TimeZoneInfo.CreateCustomTimeZone("fixed", offset, "", "");

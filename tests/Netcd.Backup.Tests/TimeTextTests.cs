@@ -36,6 +36,30 @@ public sealed class TimeTextTests
     [InlineData("-90s",                                    "2026-12-26T23:28:30Z")]
     [InlineData("-1h30m",                                  "2026-12-26T22:00:00Z")]
     [InlineData("@1798293900.5",                           "2026-12-26T14:05:00.5Z")]
+    [InlineData("2026-12-26-10:05",                        "2026-12-26T09:05:00Z")]
+    [InlineData("2026-12-26-10:05:30-02:00",               "2026-12-26T12:05:30Z")]
+    [InlineData("yesterday-10:05",                         "2026-12-26T09:05:00Z")]
+    [InlineData("2026-12-26 -05:00",                       "2026-12-26T05:00:00Z")]
+    [InlineData("2026-12-26 14:05:30 +0800 +08",           "2026-12-26T06:05:30Z")]
+    [InlineData("Sat 2026-12-26 14:05:00 UTC",             "2026-12-26T14:05:00Z")]
+    [InlineData("Sat 2026-12-26 14:05:00.123456 CET",      "2026-12-26T13:05:00.123456Z")]
+    [InlineData("Sat 2026-12-26 14:05:00 UTC; 9h ago",     "2026-12-26T14:05:00Z")]
+    [InlineData("Sunday 2026-12-27 00:10",                 "2026-12-26T23:10:00Z")]
+    [InlineData("Dec 26 14:05:00",                         "2026-12-26T13:05:00Z")]
+    [InlineData("Jul 01 14:05:00.123456",                  "2026-07-01T12:05:00.123456Z")]
+    [InlineData("26 Dec 2pm",                              "2026-12-26T13:00:00Z")]
+    [InlineData("Dec 27 00:30:00",                         "2026-12-26T23:30:00Z")]
+    [InlineData("Dec 27 00:30:01",                         "2025-12-26T23:30:01Z")]
+    [InlineData("Dec 27 00:10:00 UTC",                     "2025-12-27T00:10:00Z")]
+    [InlineData("Feb 29 14:05:00",                         "2024-02-29T13:05:00Z")]
+    [InlineData("1798293900.123456",                       "2026-12-26T14:05:00.123456Z")]
+    [InlineData("1798293900123456",                        "2026-12-26T14:05:00.123456Z")]
+    [InlineData("E1226 14:05:00.123456",                   "2026-12-26T13:05:00.123456Z")]
+    [InlineData("I1231 14:05:00.123456 UTC",               "2025-12-31T14:05:00.123456Z")]
+    [InlineData("2026-12-26T14:05:00.123456+0100",         "2026-12-26T13:05:00.123456Z")]
+    [InlineData("-5min",                                   "2026-12-26T23:25:00Z")]
+    [InlineData("2h 30min ago",                            "2026-12-26T21:00:00Z")]
+    [InlineData("1s 500msec ago",                          "2026-12-26T23:29:58.5Z")]
     public void Times_are_read_as_people_type_them(string text, string expected) => Assert.Equal(
         DateTimeOffset.Parse(expected, CultureInfo.InvariantCulture), TimeText.Parse(text, new BerlinClock()));
 
@@ -63,8 +87,65 @@ public sealed class TimeTextTests
     [InlineData("99999999999999w ago",    "no such date")]
     [InlineData("2026-10-25 02:30",       "clocks were changed")]
     [InlineData("2026-03-29 02:30",       "clocks were changed")]
+    [InlineData("2026-12-26-10",          "write it like")]
+    [InlineData("2026-12-26-1005",        "write it like")]
+    [InlineData("10:05-10:10",            "zone is not known")]
+    [InlineData("Fri 2026-12-26 14:05",   "is a Saturday, not a Friday")]
+    [InlineData("Fri Dec 26 14:05 2026",  "is a Saturday, not a Friday")]
+    [InlineData("Fri Dec 26 14:05:00",    "is a Saturday, not a Friday")]
+    [InlineData("Sat 10m ago",            "write it like")]
+    [InlineData("Feb 30 14:05:00",        "no such date")]
+    [InlineData("I1326 14:05:00.1",       "no such date")]
+    [InlineData("1000000042",             "write it like")]
+    [InlineData("[  812.345678]",         "machine's start")]
     public void A_time_is_never_guessed(string text, string problem) => Assert.Contains(
         problem, Assert.Throws<FormatException>(() => TimeText.Parse(text, new BerlinClock())).Message, StringComparison.Ordinal);
+
+    [Theory]
+    [InlineData("CST-8",                        "2026-12-26 14:05",        "2026-12-26T06:05:00Z")]
+    [InlineData("CST-8",                        "2026-12-26 14:05 CST",    "2026-12-26T06:05:00Z")]
+    [InlineData("CST-8",                        "07:00",                   "2026-12-26T23:00:00Z")]
+    [InlineData("<+08>-8",                      "2026-12-26 14:05",        "2026-12-26T06:05:00Z")]
+    [InlineData("NST3:30",                      "2026-12-26 14:05",        "2026-12-26T17:35:00Z")]
+    [InlineData("UTC-8",                        "2026-12-26 14:05 UTC",    "2026-12-26T14:05:00Z")]
+    [InlineData("CET-1CEST,M3.5.0,M10.5.0/3",   "2026-03-29 01:59",        "2026-03-29T00:59:00Z")]
+    [InlineData("CET-1CEST,M3.5.0,M10.5.0/3",   "2026-03-29 03:00",        "2026-03-29T01:00:00Z")]
+    [InlineData("CET-1CEST,M3.5.0,M10.5.0/3",   "2026-10-25 01:59",        "2026-10-24T23:59:00Z")]
+    [InlineData("CET-1CEST,M3.5.0,M10.5.0/3",   "2026-10-25 03:00",        "2026-10-25T02:00:00Z")]
+    [InlineData("AEST-10AEDT,M10.1.0,M4.1.0/3", "2026-12-26 14:05",        "2026-12-26T03:05:00Z")]
+    [InlineData("AEST-10AEDT,M10.1.0,M4.1.0/3", "2026-07-01 14:05",        "2026-07-01T04:05:00Z")]
+    [InlineData("IST-1GMT0,M10.5.0,M3.5.0/1",   "2026-12-26 14:05",        "2026-12-26T14:05:00Z")]
+    [InlineData("IST-1GMT0,M10.5.0,M3.5.0/1",   "2026-07-01 14:05",        "2026-07-01T13:05:00Z")]
+    [InlineData("",                             "2026-12-26 14:05",        "2026-12-26T14:05:00Z")]
+    [InlineData(":Etc/UTC",                     "2026-12-26 14:05",        "2026-12-26T14:05:00Z")]
+    [InlineData("Europe/Berlin",                "2026-12-26 14:05 +01:00", "2026-12-26T13:05:00Z")]
+    [InlineData("Europe/Berlin",                "14:05 CET",               "2026-12-27T13:05:00Z")]
+    [InlineData("Europe/Berlin",                "10m ago",                 "2026-12-26T23:20:00Z")]
+    public void Times_are_read_without_tzdata(string variable, string text, string expected) =>
+        Assert.Equal(DateTimeOffset.Parse(expected, CultureInfo.InvariantCulture), WithoutTzdata(variable, text));
+
+    [Theory]
+    [InlineData("Europe/Berlin",              "14:05",            "local time zone is unknown")]
+    [InlineData(":/missing/Berlin",           "14:05",            "local time zone is unknown")]
+    [InlineData("CET-1CEST",                  "14:05",            "local time zone is unknown")]
+    [InlineData("CET-1CEST,J60,J300",         "14:05",            "local time zone is unknown")]
+    [InlineData("IST-2IDT,M3.4.4/26,M10.5.0", "14:05",            "local time zone is unknown")]
+    [InlineData("ABC-20",                     "14:05",            "local time zone is unknown")]
+    [InlineData("CET-1CEST,M3.5.0,M10.5.0/3", "2026-10-25 02:30", "clocks were changed")]
+    [InlineData("CET-1CEST,M3.5.0,M10.5.0/3", "2026-03-29 02:30", "clocks were changed")]
+    public void A_local_time_is_refused_if_its_offset_is_unknown(string variable, string text, string problem) =>
+        Assert.Contains(
+            problem, Assert.Throws<FormatException>(() => WithoutTzdata(variable, text)).Message, StringComparison.Ordinal);
+
+    [Theory]
+    [InlineData("Europe/Berlin")]
+    [InlineData(":Europe/Berlin")]
+    [InlineData(":/usr/share/zoneinfo/Europe/Berlin")]
+    public void An_installed_zone_is_used(string variable)
+    {
+        var loaded = new BerlinClock().LocalTimeZone;
+        Assert.Same(loaded, LocalZone.Read(variable, directory: null, loaded).Zone);
+    }
 
     [Theory]
     [InlineData("0", 0)]
@@ -80,6 +161,9 @@ public sealed class TimeTextTests
     [InlineData("")]
     public void A_duration_needs_a_unit_and_no_sign(string text) =>
         Assert.Throws<FormatException>(() => TimeText.ParseDuration(text));
+
+    private static DateTimeOffset WithoutTzdata(string variable, string text) =>
+        TimeText.Parse(text, new BerlinClock().GetUtcNow(), LocalZone.Read(variable, "/missing", TimeZoneInfo.Utc));
 
     private sealed class ZoneClock(string zone) : TimeProvider
     {
