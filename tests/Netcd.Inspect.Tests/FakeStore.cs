@@ -15,6 +15,8 @@ internal sealed class FakeStore : IStoreReader
     /// <summary>The size that the store reports.</summary>
     public long DatabaseBytes { get; init; } = 10_000;
 
+    public IReadOnlyList<string> EarlierParts { get; init; } = [];
+
     public bool IsDisposed { get; private set; }
 
     private long Revision => _changes.Count == 0 ? 1 : _changes[^1].Revision;

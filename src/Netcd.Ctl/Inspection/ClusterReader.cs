@@ -13,9 +13,13 @@ namespace Netcd.Ctl.Inspection;
 /// <summary>Reads the keys and changes of a running cluster through etcd's usual API.</summary>
 internal sealed class ClusterReader : IStoreReader
 {
+    // A busy server can take much longer for a history than for one request.
+    private static readonly TimeSpan StallTimeoutMin = TimeSpan.FromMinutes(1);
+
     private readonly CommandSession _session;
     private readonly string[] _arguments;
     private EtcdClient? _pageClient;
+    private bool _hasWarned;
 
     private ClusterReader(CommandSession session, EtcdClient client, IReadOnlyList<string> arguments)
     {
@@ -28,6 +32,13 @@ internal sealed class ClusterReader : IStoreReader
 
     /// <summary>The client, for commands that also write.</summary>
     public EtcdClient Client { get; }
+
+    /// <summary>The compact revision that <see cref="GetStateAsync"/> returned last; null before that.</summary>
+    public long? CompactRevision { get; private set; }
+
+    /// <summary>How long to wait for the next changes of a history.</summary>
+    public TimeSpan StallTimeout =>
+        _session.CommandTimeout > StallTimeoutMin ? _session.CommandTimeout : StallTimeoutMin;
 
     /// <summary>A <see cref="StoreOpener"/> for the cluster that the global flags name.</summary>
     public static async ValueTask<IStoreReader> OpenAsync(Invocation invocation) => await ConnectAsync(invocation);
@@ -50,6 +61,7 @@ internal sealed class ClusterReader : IStoreReader
     {
         var (probe, revision) = await FindProbeAsync(cancellation);
         var compacted = await FindCompactRevisionAsync(probe, revision, cancellation);
+        CompactRevision = compacted;
         return new StoreSummary(revision, compacted, await FindDatabaseBytesAsync(cancellation));
     }
 
@@ -96,11 +108,12 @@ internal sealed class ClusterReader : IStoreReader
     {
         first = Math.Max(first, 1);
         var end = last;
+        bool? exists = null;
         if (span.IsSingle && first <= last)
         {
             // The last write of a key that still exists is its last change.
             var key = await this.FindAsync(span.Start, last, cancellation);
-            end = key?.ModRevision ?? last;
+            (end, exists) = (key?.ModRevision ?? last, key is not null);
         }
 
         if (first > end)
@@ -108,11 +121,21 @@ internal sealed class ClusterReader : IStoreReader
             yield break;
         }
 
-        await using var history = new HistoryWatch(Client, span, first, end);
+        await using var history = new HistoryWatch(this, span, first, end) { KeyExists = exists };
         await foreach (var change in history.ReadAsync(cancellation))
         {
             yield return new KeyChange(
                 change.Kv.ModRevision, change.Type == Event.Types.EventType.Delete, Stored(change.Kv));
+        }
+    }
+
+    /// <summary>Prints a warning, unless this reader has printed one.</summary>
+    public void WarnOnce(string text)
+    {
+        if (!_hasWarned)
+        {
+            _hasWarned = true;
+            _session.Console.WriteErrorLine($"Warning: {text}");
         }
     }
 

@@ -1,5 +1,6 @@
 using System.Runtime.CompilerServices;
 using Google.Protobuf;
+using Netcd.Base.GoSyntax;
 using Netcd.Client;
 using Netcd.Inspect.Reading;
 using Netcd.Proto.EtcdServer;
@@ -8,19 +9,36 @@ using Netcd.Proto.Mvcc;
 namespace Netcd.Ctl.Inspection;
 
 /// <summary>Reads past changes through a watch, and detects when it has received all of them.</summary>
-/// <param name="client">The cluster.</param>
+/// <remarks>
+/// No event is marked as the last one, and a busy server can be silent for long. The proof of the end is an event of
+/// the last revision or a later one, or a reliable progress notification. If the server has no such notifications, we
+/// watch all keys, because every revision has an event. Only if that fails too, silence ends the history, with a
+/// warning.
+/// </remarks>
+/// <param name="reader">The cluster.</param>
 /// <param name="span">The keys.</param>
 /// <param name="first">The first revision; if it has been compacted, reading begins after the compaction.</param>
 /// <param name="last">The last revision to read.</param>
-internal sealed class HistoryWatch(EtcdClient client, KeySpan span, long first, long last) : IAsyncDisposable
+internal sealed class HistoryWatch(ClusterReader reader, KeySpan span, long first, long last) : IAsyncDisposable
 {
+    // Go's servers send 1,000 revisions at a time, and block writes while they read all later ones for each batch.
+    private const long AllKeysRevisionsMax = 10_000;
+
     // Go's servers bring a watch up to date within 100 ms unless they are busy.
-    private static readonly TimeSpan Silence = TimeSpan.FromMilliseconds(250);
+    private static readonly TimeSpan Silence = TimeSpan.FromMilliseconds(100);
 
-    // Go's grpc-proxy does not answer progress requests. A watch that is silent this many times in a row is complete.
-    private const int SilencesMax = 12;
+    // The silence that ends a history if no proof is to be expected, and if one is.
+    private const int SilencesMax = 30;
+    private const int SilencesBeforeProofMax = 300;
 
-    private long _first = first;
+    private readonly ProgressProbe _probe = new(reader.Client, UnsafeByteOperations.UnsafeWrap(span.Start));
+    private readonly CancellationTokenSource _stop = new();
+
+    // Revision 1 is that of the empty store.
+    private long _first = Math.Max(first, 2);
+    private ProgressSupport _progress;
+    private bool _hasAllKeys;
+    private bool _isLastChangePut;
     private EtcdWatcher? _watcher;
     private IAsyncEnumerator<WatchResponse>? _batches;
     private Task<bool> _next = Task.FromResult(false);
@@ -28,30 +46,50 @@ internal sealed class HistoryWatch(EtcdClient client, KeySpan span, long first, 
     /// <summary>Whether to leave out writes.</summary>
     public bool OnlyDeletions { get; init; }
 
+    /// <summary>
+    /// True if the span is one key that was written at the last revision, false if it is one key that does not exist
+    /// then, and otherwise null.
+    /// </summary>
+    public bool? KeyExists { get; init; }
+
+    private bool IsChangeMissing => KeyExists is { } exists && (exists || _isLastChangePut);
+
     public async IAsyncEnumerable<Event> ReadAsync([EnumeratorCancellation] CancellationToken cancellation)
     {
+        await using var link = cancellation.Register(_stop.Cancel);
         var hasBegun = false;
-        while (await NextAsync(hasBegun, cancellation) is { } batch)
+        while (_first <= last && await NextAsync(hasBegun, cancellation) is { } batch)
         {
             hasBegun = true;
-            foreach (var change in batch.Events)
+            foreach (var change in batch.Events.TakeWhile(change => change.Kv.ModRevision <= last))
             {
-                if (change.Kv.ModRevision > last)
+                var isPut = change.Type == Event.Types.EventType.Put;
+                if (span.Contains(change.Kv.Key.Span) && !(isPut && OnlyDeletions))
                 {
-                    yield break;
+                    _isLastChangePut = isPut;
+                    yield return change;
                 }
-
-                yield return change;
             }
 
-            if (batch.Events.Count > 0 ? batch.Events[^1].Kv.ModRevision >= last : batch.Header.Revision >= last)
+            if (batch.Events.Count > 0)
             {
-                yield break;
+                _first = batch.Events[^1].Kv.ModRevision + 1;
+            }
+            else if (_progress == ProgressSupport.Reliable && !IsChangeMissing)
+            {
+                _first = Math.Max(_first, batch.Header.Revision + 1);
             }
         }
     }
 
     public async ValueTask DisposeAsync()
+    {
+        await CloseAsync();
+        await _probe.DisposeAsync();
+        _stop.Dispose();
+    }
+
+    private async Task CloseAsync()
     {
         if (_watcher is not null)
         {
@@ -68,20 +106,23 @@ internal sealed class HistoryWatch(EtcdClient client, KeySpan span, long first, 
     // Returns null if no change is left.
     private async Task<WatchResponse?> NextAsync(bool hasBegun, CancellationToken cancellation)
     {
+        _stop.CancelAfter(reader.StallTimeout);
         try
         {
-            if (_batches is null)
+            if (_watcher is null && KeyExists != true)
             {
-                await OpenAsync(cancellation);
+                _progress = await _probe.RunAsync(_stop.Token);
             }
 
-            return await HasNextAsync(cancellation) ? _batches!.Current : null; // Not null: opened above.
+            _batches ??= await OpenAsync(_stop.Token);
+            return await HasNextAsync(_batches, _stop.Token) ? _batches.Current : null;
         }
-        catch (CompactedException problem) when (!hasBegun && problem.CompactRevision >= _first)
+        catch (CompactedException problem) when (
+            !hasBegun && problem.CompactRevision >= _first && !(problem.CompactRevision > reader.CompactRevision))
         {
             // The server cancels a watch of compacted revisions, and reports the oldest revision that is left.
             _first = problem.CompactRevision + 1;
-            await DisposeAsync();
+            await CloseAsync();
             _batches = null;
             return _first > last ? null : await NextAsync(hasBegun, cancellation);
         }
@@ -95,50 +136,82 @@ internal sealed class HistoryWatch(EtcdClient client, KeySpan span, long first, 
         {
             throw new StoreReadException(problem.Message, problem);
         }
+        catch (OperationCanceledException problem) when (!cancellation.IsCancellationRequested)
+        {
+            throw new StoreReadException(
+                $"the history is incomplete: the server has not sent revisions {_first} to {last} within "
+                + $"{GoDuration.Format(reader.StallTimeout)}. A longer --command-timeout waits longer",
+                problem);
+        }
+        finally
+        {
+            // The time that the caller takes for a batch does not count.
+            _stop.CancelAfter(Timeout.InfiniteTimeSpan);
+        }
     }
 
-    private async Task OpenAsync(CancellationToken cancellation)
+    private async Task<IAsyncEnumerator<WatchResponse>> OpenAsync(CancellationToken cancellation)
     {
+        _hasAllKeys = _progress != ProgressSupport.Reliable && KeyExists != true && last - _first < AllKeysRevisionsMax;
+        try
+        {
+            _watcher = await WatchAsync(cancellation);
+        }
+        catch (EtcdException problem) when (_hasAllKeys && problem is not CompactedException)
+        {
+            // The user may not read all keys.
+            _hasAllKeys = false;
+            _watcher = await WatchAsync(cancellation);
+        }
+
+        return _watcher.ReadAllAsync(cancellation).GetAsyncEnumerator(cancellation);
+    }
+
+    private Task<EtcdWatcher> WatchAsync(CancellationToken cancellation)
+    {
+        var keys = _hasAllKeys ? KeySpan.All : span;
         var request = new WatchCreateRequest
         {
-            Key = UnsafeByteOperations.UnsafeWrap(span.Start),
-            RangeEnd = UnsafeByteOperations.UnsafeWrap(span.End),
+            Key = UnsafeByteOperations.UnsafeWrap(keys.Start),
+            RangeEnd = UnsafeByteOperations.UnsafeWrap(keys.End),
             StartRevision = _first,
             Fragment = true,
         };
-        if (OnlyDeletions)
+        if (OnlyDeletions && !_hasAllKeys)
         {
             request.Filters.Add(WatchCreateRequest.Types.FilterType.Noput);
         }
 
-        _watcher = await client.Watch.OpenAsync(request, cancellation);
-        _batches = _watcher.ReadAllAsync(cancellation).GetAsyncEnumerator(cancellation);
+        return reader.Client.Watch.OpenAsync(request, cancellation);
     }
 
-    // No event is marked as the last one, so we request the progress of a silent watch. Older servers answer with the
-    // latest revision even if they have not searched for past changes yet. They search under a lock that creating a
-    // watch needs too. So once another watch has been created, and after one more silence, the answer is reliable.
-    private async Task<bool> HasNextAsync(CancellationToken cancellation)
+    private async Task<bool> HasNextAsync(IAsyncEnumerator<WatchResponse> batches, CancellationToken cancellation)
     {
-        _next = _batches!.MoveNextAsync().AsTask(); // Not null: the watch is open.
-        for (var silences = 0; silences < SilencesMax; silences++)
+        // A proxy with a namespace hides the revisions of other keys, so its proof may never come.
+        var limit = _hasAllKeys && _progress == ProgressSupport.Premature ? SilencesBeforeProofMax : SilencesMax;
+        _next = batches.MoveNextAsync().AsTask();
+        for (var silences = 0; silences < limit || _next.IsCompleted;)
         {
             try
             {
                 return await _next.WaitAsync(Silence, cancellation);
             }
+            catch (TimeoutException) when (_progress == ProgressSupport.Reliable)
+            {
+                await reader.Client.Watch.RequestProgressAsync(cancellation);
+            }
             catch (TimeoutException)
             {
-                if (silences > 0)
-                {
-                    await client.Watch.RequestProgressAsync(cancellation);
-                }
-
-                await using var other = await client.Watch.OpenAsync(
-                    new WatchCreateRequest { Key = UnsafeByteOperations.UnsafeWrap(span.Start) }, cancellation);
+                // Silence counts only while the server answers. Go's servers search for past changes under a lock that
+                // creating a watch needs too.
+                await _probe.RoundTripAsync(cancellation);
+                silences += IsChangeMissing ? 0 : 1;
             }
         }
 
+        reader.WarnOnce(
+            $"changes from revision {_first} on may be missing: this server or proxy cannot confirm that it has sent "
+            + "the whole history");
         return false;
     }
 }

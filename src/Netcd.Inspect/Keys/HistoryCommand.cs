@@ -11,6 +11,7 @@ public static class HistoryCommand
         Shows every revision of a key that has not been compacted, oldest first, with its change.
 
         Objects of Kubernetes and other JSON objects are compared by field, texts by line.
+        In a continuous backup, it reads one timeline and names the flags that select earlier ones.
         Like get, it prints the values of secrets. k8s diff hides them.
         """;
 
@@ -41,13 +42,21 @@ public static class HistoryCommand
                 output.Add(change);
             }
 
+            var parts = reader.UnreadParts();
             if (output.IsEmpty)
             {
                 throw new StoreReadException(
-                    state.CompactRevision == 0
-                        ? "the key never existed"
-                        : $"the key has not existed since revision {state.CompactRevision}; "
-                            + "older revisions have been compacted");
+                    parts.Length > 0
+                        ? $"the key did not exist in revisions {Math.Max(state.CompactRevision, 1)} to "
+                            + $"{state.Revision}{parts}"
+                    : state.CompactRevision == 0 ? "the key never existed"
+                    : $"the key has not existed since revision {state.CompactRevision}; "
+                        + "older revisions have been compacted");
+            }
+
+            if (parts.Length > 0)
+            {
+                invocation.Console.WriteErrorLine(parts.TrimStart());
             }
         });
     }

@@ -2,6 +2,7 @@ using Netcd.Client;
 using Netcd.Conformance.Ctl;
 using Netcd.Conformance.Infrastructure;
 using Netcd.Conformance.Proxy;
+using Netcd.Proto.EtcdServer;
 using Netcd.TestKit;
 
 namespace Netcd.Conformance.Inspection;
@@ -36,6 +37,7 @@ public sealed class InspectionTests
     [Theory]
     [InlineData(ServerKind.Netcd)]
     [InlineData(ServerKind.Go)]
+    [InlineData(ServerKind.Go3423)]
     public async Task User_who_may_read_some_keys_sees_their_history(ServerKind kind)
     {
         using var directory = new TemporaryDirectory();
@@ -61,6 +63,64 @@ public sealed class InspectionTests
         var refused = await RunAsync(server.ClientUrl, "--user=bob:b du /b/");
         Assert.Equal(1, refused.ExitCode);
         Assert.EndsWith("\nError: etcdserver: permission denied\n", refused.Error, StringComparison.Ordinal);
+
+        // Only a watch of all keys could prove the end on etcd 3.4.23.
+        Assert.Equal(0, (await RunAsync(server.ClientUrl, "--user=root:r del /a/1")).ExitCode);
+        Assert.Equal(0, (await RunAsync(server.ClientUrl, "--user=root:r put /b/2 x")).ExitCode);
+        var deleted = await RunAsync(server.ClientUrl, "--user=bob:b history /a/1");
+        Assert.Equal((0, true), (deleted.ExitCode, deleted.Output.EndsWith("revision 5: deleted\n", StringComparison.Ordinal)));
+        Assert.Equal(kind == ServerKind.Go3423, deleted.Error.Contains("from revision 6 on may be missing", StringComparison.Ordinal));
+    }
+
+    [Theory]
+    [InlineData(ServerKind.Netcd)]
+    [InlineData(ServerKind.Go)]
+    [InlineData(ServerKind.Go3516)]
+    [InlineData(ServerKind.Go3423)]
+    public async Task History_is_complete_while_other_watches_keep_the_server_busy(ServerKind kind)
+    {
+        const int Writes = 4000;
+        using var directory = new TemporaryDirectory();
+        await using var server = await EtcdServer.StartAsync(kind, directory.File("data"));
+        await using var client = new EtcdClient(server.ClientUrl);
+        await WriteAsync(client, "k", Writes);
+        await client.Kv.DeleteAsync("k");
+        await client.Kv.PutAsync("other", "");
+
+        // In each round, Go's servers send 1,000 revisions to 512 of the watches that are behind.
+        var crowd = new WatchCreateRequest
+        {
+            Key = Google.Protobuf.ByteString.CopyFromUtf8("k"),
+            StartRevision = 1,
+            Filters = { WatchCreateRequest.Types.FilterType.Noput },
+        };
+        await Task.WhenAll(Enumerable.Range(0, 3000).Select(_ => client.Watch.OpenAsync(crowd)));
+        var results = await Task.WhenAll(
+            RunAsync(server.ClientUrl, "history k -w json"), RunAsync(server.ClientUrl, "undelete k"));
+
+        Assert.Equal((Writes + 1, ""), (results[0].Success.Count(letter => letter == '\n'), results[0].Error));
+        Assert.StartsWith($"k (1 B, deleted at revision {Writes + 2})", results[1].Success, StringComparison.Ordinal);
+        Assert.Equal("", results[1].Error);
+    }
+
+    [Theory]
+    [InlineData(ServerKind.Netcd, "")]
+    [InlineData(ServerKind.Go, "Warning: changes from revision 4 on may be missing")]
+    public async Task History_warns_if_a_proxy_cannot_confirm_its_end(ServerKind kind, string warning)
+    {
+        using var directory = new TemporaryDirectory();
+        await using var server = await EtcdServer.StartAsync(kind, directory.File("data"));
+        await using var proxy = await GrpcProxy.StartAsync(
+            kind, server.ClientUrl["http://".Length..], $"--data-dir={directory.File("proxy")}", "--namespace=in/");
+        await using var client = new EtcdClient(server.ClientUrl);
+        await client.Kv.PutAsync("in/k", "v");
+        await client.Kv.DeleteAsync("in/k");
+        await client.Kv.PutAsync("out", "");
+
+        var result = await RunAsync(proxy.ClientUrl, "history k");
+
+        Assert.Equal((0, "revision 2: created, 1 B\n  + v\nrevision 3: deleted\n"), (result.ExitCode, result.Output));
+        Assert.Equal(warning, result.Error.Split(": this")[0]);
     }
 
     [Fact]
@@ -77,6 +137,10 @@ public sealed class InspectionTests
         var sizes = (await RunAsync(server.ClientUrl, "du /k/ -w json")).Success;
         Assert.Contains("\"total\":{\"keys\":300,\"bytes\":5002690,", sizes, StringComparison.Ordinal);
     }
+
+    private static Task WriteAsync(EtcdClient client, string key, int times) => Parallel.ForAsync(
+        0, times, new ParallelOptions { MaxDegreeOfParallelism = 100 },
+        async (_, cancellation) => await client.Kv.PutAsync(key, "v", cancellationToken: cancellation));
 
     private static async Task CheckAsync(string url)
     {

@@ -81,6 +81,18 @@ public sealed class HistoryCommandTests
     }
 
     [Theory]
+    [InlineData("key", 0, "revision 2: created, 1 B\n  + 1\n", "")]
+    [InlineData("missing", 1, "", "Error: the key did not exist in revisions 1 to 2\n")]
+    public async Task Earlier_parts_of_a_backup_are_named(string key, int code, string output, string error)
+    {
+        var store = new FakeStore { EarlierParts = ["--timeline=1 selects it"] }.Put("key", "1");
+        var result = await CommandResult.RunAsync(HistoryCommand.Create, store, "history", key);
+        Assert.Equal(
+            (code, output, $"{error}The backup has earlier parts, which were not searched:\n  --timeline=1 selects it\n"),
+            (result.Code, result.Output, result.Error));
+    }
+
+    [Theory]
     [InlineData(0, "the key never existed")]
     [InlineData(3, "the key has not existed since revision 3; older revisions have been compacted")]
     public async Task Key_without_a_history_is_an_error(long compacted, string error)

@@ -1,5 +1,4 @@
 using System.Runtime.CompilerServices;
-using Netcd.Client;
 using Netcd.Ctl.Inspection;
 using Netcd.Inspect.Reading;
 using Netcd.Proto.Mvcc;
@@ -21,9 +20,9 @@ internal sealed class DeletedKeys(IStoreReader source, IStoreReader live, KeySpa
 
     /// <summary>Returns the keys in the cluster's own history, oldest deletion first.</summary>
     public async IAsyncEnumerable<(long DeletedAt, StoredKey Key)> ReadOwnAsync(
-        EtcdClient client, [EnumeratorCancellation] CancellationToken cancellation)
+        ClusterReader cluster, [EnumeratorCancellation] CancellationToken cancellation)
     {
-        await using (var history = new HistoryWatch(client, span, state.CompactRevision + 1, state.Revision)
+        await using (var history = new HistoryWatch(cluster, span, state.CompactRevision + 1, state.Revision)
         {
             OnlyDeletions = true,
         })

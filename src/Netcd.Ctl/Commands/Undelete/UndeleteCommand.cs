@@ -71,7 +71,7 @@ internal sealed class UndeleteCommand(Invocation invocation, IStoreReader source
         var hasMoment = invocation.Changed(BackupFlags.Revision) || invocation.Changed(BackupFlags.Time);
         await foreach (var (deletedAt, key) in RestoreRun.HasSource(invocation)
             ? keys.ReadBackupAsync(withHistory: !hasMoment, cancellation)
-            : keys.ReadOwnAsync(((ClusterReader)target.Reader).Client, cancellation))
+            : keys.ReadOwnAsync((ClusterReader)target.Reader, cancellation))
         {
             if (await objects.TryAddAsync(key, deletedAt == 0 ? state.Revision : deletedAt - 1, cancellation))
             {
