@@ -22,7 +22,8 @@ public sealed class BackupReader(OfflineTools tools, BackupArchive archive, Rest
 
     public string Name => archive.Location;
 
-    public IStoreReader Newest => archive.Catalog.Spans[^1] is var span
+    /// <summary>The newest state of this cluster, or of one that was restored from it.</summary>
+    public IStoreReader Newest => archive.Catalog.Spans.Last(IsRelated) is var span
         && (span != point.Span || span.Last.Revision != point.Revision)
             ? new BackupReader(tools, archive, new RestorePoint(span, span.Last.Revision, span.Last.Time))
             {
@@ -33,7 +34,8 @@ public sealed class BackupReader(OfflineTools tools, BackupArchive archive, Rest
     public IReadOnlyList<string> EarlierParts =>
     [
         .. archive.Catalog.Spans.TakeWhile(span => span != point.Span).Reverse()
-            .Select(span => $"{FlagsOf(span)} selects {span}"),
+            .Select(span => $"{FlagsOf(span)} selects {span}"
+                + (IsRelated(span) ? "" : $", of another cluster ({span.ClusterId})")),
     ];
 
     /// <summary>Receives what the user should know about a database that was built.</summary>
@@ -136,6 +138,10 @@ public sealed class BackupReader(OfflineTools tools, BackupArchive archive, Rest
                 problem);
         }
     }
+
+    private bool IsRelated(RestorableSpan span) =>
+        span.ClusterId is null || point.Span.ClusterId is null || span.ClusterId == point.Span.ClusterId
+        || archive.Catalog.Clusters.AreOneLineage;
 
     // A timeline alone selects its last span, with the keys that were deleted in it.
     private string FlagsOf(RestorableSpan span) => $"--timeline={span.Timeline}"

@@ -239,6 +239,33 @@ public sealed class UndeleteCommandTests : IAsyncLifetime
         }
     }
 
+    [Fact]
+    public async Task Another_cluster_in_a_backup_is_named_and_is_not_the_newest_state()
+    {
+        using var directory = new TemporaryDirectory();
+        var backup = directory.File("backup");
+        await using var other = await EtcdTestCluster.StartAsync();
+        await Kv.PutAsync("k", "ours");
+        await other.Client.Kv.PutAsync("k", "theirs");
+        foreach (var cluster in new[] { _cluster, other })
+        {
+            var run = await CtlProcess.RunAsync(
+                "", "backup", "run", "--once", $"--to={backup}", $"--endpoints={cluster.Endpoints[0]}", "--command-timeout=60s");
+            Assert.True(run.Code == 0, run.Error);
+        }
+
+        Assert.EndsWith(")", (await ReadAsync(^1)).Parts.Single(part => part.Contains("of another cluster (")), StringComparison.Ordinal);
+        Assert.Equal("ours"u8.ToArray(), (await ReadAsync(0)).Newest);
+
+        async Task<(IReadOnlyList<string> Parts, byte[] Newest)> ReadAsync(Index index)
+        {
+            var archive = await BackupArchive.OpenAsync(backup, [], default);
+            await using var reader = new BackupReader(
+                new OfflineTools(RealDisk.Instance), archive, new RestorePoint(archive.Catalog.Spans[index], 2, Time: null));
+            return (reader.EarlierParts, (await reader.Newest.FindAsync("k"u8.ToArray(), 0, default))!.Value.ToArray());
+        }
+    }
+
     private Task<long> PutVolumeAsync(string space) => PutAsync(
         "/registry/persistentvolumes/v",
         $"{{apiVersion: v1, kind: PersistentVolume, metadata: {{name: v}}, spec: {{claimRef: {{namespace: {space}, name: a}}}}}}");
