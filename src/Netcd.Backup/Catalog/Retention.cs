@@ -12,12 +12,13 @@ public sealed class Retention(BackupCatalog catalog)
 
     /// <summary>How long the place keeps moments; zero for ever, and null if that is not known.</summary>
     /// <remarks>
-    /// The head of an early release does not say, nor does a lost one. If the place then has more than the usual
-    /// retention leaves, its runs were given a longer one.
+    /// A lost head makes it unknown. The head of an early release does not say either. If that place has more than the
+    /// usual retention leaves, its runs were given a longer one.
     /// </remarks>
     public TimeSpan? Remembered => catalog switch
     {
         { Head.Keep: { } keep } => keep,
+        { Head.KeepSince: not null } or { Head: null, IsEmpty: false } => null,
         { Spans: [.., var span] } when Before(span.Last.Time - UsualKeep - UsualLag).Skip(1).Any() => null,
         _ => UsualKeep,
     };

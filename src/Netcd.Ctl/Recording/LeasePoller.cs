@@ -12,9 +12,10 @@ namespace Netcd.Ctl.Recording;
 /// <param name="member">The member.</param>
 /// <param name="clock">The time.</param>
 /// <param name="since">The moment up to which the backup knows the leases.</param>
+/// <param name="gate">Lets the calls pass.</param>
 /// <param name="news">Receives the answers.</param>
 internal sealed class LeasePoller(
-    EtcdClient member, SteadyClock clock, ClusterMoment since, ChannelWriter<ClusterNews> news)
+    EtcdClient member, SteadyClock clock, ClusterMoment since, PollGate gate, ChannelWriter<ClusterNews> news)
 {
     // After a quiet time, this many polls may follow changes at once. Under steady writes there are four a second.
     private const int BurstPolls = 40;
@@ -53,7 +54,7 @@ internal sealed class LeasePoller(
     {
         await foreach (var id in _unknown.Reader.ReadAllAsync(cancellation))
         {
-            if (await TtlAsync(id, cancellation) is > 0 and var ttl)
+            if (await gate.SharedAsync(() => TtlAsync(id, cancellation), cancellation) is > 0 and var ttl)
             {
                 await news.WriteAsync(new ClusterNews.LeaseAnswered(new GrantedLease(id, ttl)), cancellation);
             }
@@ -65,7 +66,7 @@ internal sealed class LeasePoller(
         var (time, start, spent) = (clock.Time, clock.Time.GetTimestamp(), TimeSpan.Zero);
         while (true)
         {
-            await news.WriteAsync(await ReadAsync(cancellation), cancellation);
+            await news.WriteAsync(await gate.SharedAsync(() => ReadAsync(cancellation), cancellation), cancellation);
 
             // Each poll spends a pause, and waits only if the time so far has not paid for it.
             var elapsed = time.GetElapsedTime(start);

@@ -24,15 +24,17 @@ internal sealed class MemberFeeds : IAsyncDisposable
 
     private readonly Channel<ClusterNews> _news = Channel.CreateBounded<ClusterNews>(QueuedMax);
     private readonly CancellationTokenSource _stop = new();
+    private readonly PollGate _gate = new();
     private readonly List<Task> _feeds = [];
     private readonly EtcdClient _member;
     private readonly SteadyClock _clock;
+    private Task _alone = Task.CompletedTask;
     private volatile EtcdStream<WatchResponse>? _watch;
 
     public MemberFeeds(EtcdClient member, SteadyClock clock, ClusterMoment known)
     {
         (_member, _clock) = (member, clock);
-        Leases = new LeasePoller(member, clock, known, _news.Writer);
+        Leases = new LeasePoller(member, clock, known, _gate, _news.Writer);
     }
 
     public LeasePoller Leases { get; }
@@ -86,13 +88,23 @@ internal sealed class MemberFeeds : IAsyncDisposable
         Start(Leases.PollAsync(_stop.Token));
         Start(Leases.AnswerAsync(_stop.Token));
         Start(RepeatAsync(TickInterval, static _ => Task.FromResult<ClusterNews>(new ClusterNews.Tick())));
-        Start(RepeatAsync(CheckInterval, async stop =>
+        Start(RepeatAsync(CheckInterval, stop => _gate.SharedAsync(() => CheckAsync(stop), stop)));
+
+        async Task<ClusterNews> CheckAsync(CancellationToken stop)
         {
             var state = await MemberState.ReadAsync(_member, _clock, stop);
             quota ??= state.QuotaBytes > 0 ? state.QuotaBytes : await MemberQuota.ReadAsync(pages, stop);
             return new ClusterNews.Checked(
                 state with { QuotaBytes = quota.Value }, await access.ReadAsync(_member, state, stop));
-        }));
+        }
+    }
+
+    /// <summary>Makes a call while the polls and the checks wait. It ends with the feeds.</summary>
+    public Task<T> CallAloneAsync<T>(Func<CancellationToken, Task<T>> call)
+    {
+        var calling = _gate.AloneAsync(() => call(_stop.Token), _stop.Token);
+        _alone = calling;
+        return calling;
     }
 
     /// <exception cref="EtcdException">A feed has failed, and all news before that were read.</exception>
@@ -103,7 +115,9 @@ internal sealed class MemberFeeds : IAsyncDisposable
     {
         await _stop.CancelAsync();
         await Task.WhenAll(_feeds);
+        await _alone.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         _stop.Dispose();
+        _gate.Dispose();
     }
 
     private void Start(Task feed) => _feeds.Add(feed.ContinueWith(

@@ -30,7 +30,6 @@ internal sealed class MemberRecording(
     private IReadOnlyDictionary<long, long> _leases = new Dictionary<long, long>();
     private Task<TakenSnapshot>? _download;
     private Task<HistoryProof?>? _proof;
-    private bool _hasAskedForProof;
 
     // The last check of the member, until the timeline takes it.
     private ClusterNews.Checked? _check;
@@ -113,7 +112,6 @@ internal sealed class MemberRecording(
         }
 
         await _feeds.DisposeAsync();
-        await (_proof ?? Task.CompletedTask).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         if (_download is not null)
         {
             await ((Task)_download).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
@@ -276,12 +274,12 @@ internal sealed class MemberRecording(
 
         // A single run ends with a hash, which the next one compares.
         var isDone = parts.Options.IsOnce && timeline.Revision >= _goal && !parts.Snapshots.IsBusy;
-        if (_proof is null && !IsDamaged && (parts.Options.IsOnce
-            ? isDone && !_hasAskedForProof && parts.Hashes.IsUseful(timeline)
-            : parts.Hashes.IsDue(timeline)))
+        if (_proof is null && !IsDamaged
+            && (parts.Options.IsOnce ? isDone && parts.Hashes.TakeLastTurn(timeline) : parts.Hashes.IsDue(timeline)))
         {
             timeline.AwaitProof();
-            (_proof, _hasAskedForProof) = (parts.Hashes.AskAsync(member, timeline.Position, _feeds.Ended), true);
+            var position = timeline.Position;
+            _proof = _feeds.CallAloneAsync(stop => parts.Hashes.AskAsync(member, position, stop));
         }
 
         return isDone && _proof is null;

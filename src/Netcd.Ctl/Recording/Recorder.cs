@@ -148,7 +148,7 @@ internal sealed class Recorder(
             Format = BackupHead.FormatVersion,
             Writer = 1 + catalog.Segments.Select(static one => one.Writer).Append(catalog.Head?.Writer ?? 0).Max(),
             Keep = keep,
-            KeepSince = keep == catalog.Head?.Keep
+            KeepSince = keep is not null && keep == catalog.Head?.Keep
                 ? catalog.Head?.KeepSince
                 : catalog.Snapshots.Select(static one => one.Time).Append(time.GetUtcNow()).Max(),
             Segment = resume?.Link.Name.ToString() ?? catalog.Head?.Segment,
@@ -181,11 +181,11 @@ internal sealed class Recorder(
         {
             report.Info($"This place now has --keep={TimeText.Of(given)}, instead of {TimeText.Of(before)}");
         }
-        else if ((options.Keep ?? remembered) is null)
+        else if (options.Keep is null && catalog.Head?.Keep is null && (!catalog.IsEmpty || remembered is null))
         {
-            report.Warn(
-                $"{store.Location} has more than {TimeText.Of(Retention.UsualKeep)}, and does not say how much it "
-                + "should keep. Nothing is deleted until a run gives --keep");
+            report.Warn($"{store.Location} does not say how much it should keep. " + (remembered is { } usual
+                ? $"It now keeps {TimeText.Of(usual)}, until a run gives --keep"
+                : "Nothing is deleted until a run gives --keep"));
         }
 
         return options.Keep ?? remembered;

@@ -38,9 +38,9 @@ internal sealed class SnapshotSchedule(
     {
         null => "the timeline has none",
         var (name, _) when keeper.IsLost(name) => "the last one is lost",
+        _ when timeline.Doubts.History => "no hash shows that the cluster has kept its history in the meantime",
         var (name, _) when name.Access != access || timeline.Doubts.Access
             => "users, roles or recipients have changed",
-        _ when timeline.Doubts.History => "no hash shows that the cluster has kept its history in the meantime",
         var (name, _) when clock.Now() - name.Time >= options.SnapshotInterval => "the last one is old",
         var (_, bytes) when timeline.Bytes - bytes > Math.Max(options.ChangeBytesMin, timeline.DatabaseBytes)
             => "the changes since the last one exceed the database",

@@ -109,7 +109,8 @@ internal sealed class PointDatabase(OfflineTools tools, BackupArchive archive, R
         var next = point.Span.Snapshots.FirstOrDefault(one => one.Time >= proofs[wrong].Time);
         _warnings.Add(!ChecksSeams ? problem : throw new BackupException(
             $"{problem}. Choose a moment before that"
-            + (next is null ? "" : $" or from {TimeText.Of(next.Time)} on") + ", or give --skip-hash-check"));
+            + (next is null ? "" : $" or from {TimeText.Of(next.Time)} on")
+            + ". \"etcdutl restore --skip-hash-check\" restores it anyway"));
     }
 
     private void WarnAboutUsers(BboltDatabase database, SnapshotName snapshot, AccessDoubts doubts)

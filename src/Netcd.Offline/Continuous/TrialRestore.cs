@@ -66,8 +66,7 @@ internal sealed class TrialRestore(
 
     private bool HasSeam(RestorableSpan span, SnapshotName snapshot, SnapshotName? next) =>
         (!snapshot.IsEncrypted || archive.Identities.Count > 0) && span.Segments.Any(one =>
-            positions[one].Seam is { Proof: not null, Moment.Time: var time } && time > snapshot.Time
-            && !(time > next?.Time));
+            positions[one].Seam?.Moment.Time is { } time && time > snapshot.Time && !(time > next?.Time));
 
     private RestorableSpan Until(RestorableSpan span, long revision)
     {

@@ -51,4 +51,23 @@ public sealed class ProofTests
             }
         }
     }
+
+    /// <summary>etcd 3.4 gives no hash of the revision at which it has compacted.</summary>
+    [Fact]
+    public async Task A_restore_across_a_seam_without_a_hash_warns()
+    {
+        using var directory = new TemporaryDirectory();
+        var place = new BackupPlace(directory.File("backup"));
+        await using var server = await EtcdServer.StartAsync(ServerKind.Go3423, directory.File("data"));
+        using var client = new V3Client(server.ClientUrl);
+        await client.PutAsync("k", "2");
+        Assert.NotEmpty((await place.OnceAsync(server.ClientUrl)).Success);
+        await client.CompactAsync(2, physical: true);
+        await client.PutAsync("k", "3");
+        await client.PutAsync("k", "4");
+        Assert.NotEmpty((await place.OnceAsync(server.ClientUrl)).Success);
+        Assert.Contains("is sound", (await place.CtlAsync("backup", "verify")).Success, StringComparison.Ordinal);
+        Assert.Contains("without a hash", (await place.UtlAsync("get", "k", "--to-revision=3")).Error, StringComparison.Ordinal);
+        Assert.Equal("", (await place.UtlAsync("get", "k")).Error);
+    }
 }

@@ -51,6 +51,18 @@ public sealed class RetentionTests
         await RecordAsync(cluster, place, keep: null, 0);
         var catalog = await place.ListAsync();
         Assert.Equal((3, TimeSpan.FromDays(7)), (catalog.Spans[0].First.Revision, catalog.Head?.Keep));
+        Assert.Contains("It now keeps 7d", place.Log, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_young_place_that_has_lost_its_head_deletes_nothing()
+    {
+        await using var cluster = await EtcdTestCluster.StartAsync();
+        using var place = new RecordedPlace();
+        await RecordAsync(cluster, place, TimeSpan.FromDays(90), 40);
+        File.Delete(place.PathOf(BackupHead.FileName));
+        await RecordAsync(cluster, place, keep: null, 39, 20, 0, 0);
+        Assert.Equal("40", (await place.RestoreAsync(new(Revision: 2)))["k"]);
     }
 
     private static async Task RecordAsync(EtcdTestCluster cluster, RecordedPlace place, TimeSpan? keep, params int[] daysAgo)

@@ -84,6 +84,45 @@ public sealed class RollbackTests
     }
 
     [Fact]
+    public async Task A_rollback_to_before_a_compaction_begins_a_timeline()
+    {
+        await using var cluster = await RevertibleCluster.StartAsync();
+        using var place = new RecordedPlace();
+        await RollOutAsync(cluster, "first");
+        await cluster.SaveAsync();
+        await RollOutAsync(cluster, "wrong");
+        await cluster.Client.Kv.CompactAsync(3);
+        await place.OnceAsync(cluster.Client);
+        await cluster.RollBackAsync();
+        await RollOutAsync(cluster, "right");
+        await place.OnceAsync(cluster.Client);
+        Assert.Contains("no longer has its compaction at revision 3", place.Log, StringComparison.Ordinal);
+        Assert.Equal([1, 2], (await place.ListAsync()).Spans.Select(static span => span.Timeline));
+    }
+
+    [Fact]
+    public async Task A_cached_hash_of_changes_that_are_compacted_leads_to_a_seam()
+    {
+        await using var cluster = await RevertibleCluster.StartAsync();
+        using var place = new RecordedPlace();
+        await RollOutAsync(cluster, "first");
+        await place.OnceAsync(cluster.Client);
+        await RollOutAsync(cluster, "second");
+        await RollOutAsync(cluster, "third");
+        await RunUntilAsync(place, cluster, 7, Quick);
+        foreach (var revision in new[] { 3, 6 })
+        {
+            await cluster.Client.Kv.CompactAsync(revision, new() { IsPhysical = true });
+        }
+
+        await RollOutAsync(cluster, "fourth");
+        await place.OnceAsync(cluster.Client);
+        Assert.Contains("compacted the changes to compare", place.Log, StringComparison.Ordinal);
+        var verdict = await place.VerifyAsync(restores: true);
+        Assert.Equal((0, 9), (verdict.Problems.Count, Assert.Single(verdict.Spans).Last.Revision));
+    }
+
+    [Fact]
     public async Task Other_users_under_the_same_revision_lead_to_a_snapshot()
     {
         await using var cluster = await RevertibleCluster.StartAsync();

@@ -11,20 +11,23 @@ namespace Netcd.Ctl.Recording.Proving;
 /// </summary>
 internal sealed class HashSchedule(RecorderOptions options, SteadyClock clock, RecorderReport report)
 {
-    // A member reads all of its keys for a hash, and Go etcd applies no writes in the meantime. So the pause after a
-    // hash is this many times as long as the hash took.
+    // A member reads all of its keys for a hash, and Go etcd holds up writes and reads in the meantime. So the pause
+    // after a hash is this many times as long as the hash took.
     private const int RegularPauses = 1000;
     private const int ReconnectPauses = 10;
     private const int LostCallsMax = 3;
     private const long SlowestBytesPerSecond = 10 << 20;
 
     private static readonly TimeSpan ShortestTimeout = TimeSpan.FromSeconds(20);
+    private static readonly TimeSpan LongestPause = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan FailurePause = TimeSpan.FromMinutes(1);
 
     private long _endedAt = clock.Time.GetTimestamp();
     private TimeSpan _took;
     private StatusCode? _failure;
     private int _lostCalls;
+    private bool _isOver;
+    private HistoryProof? _outdated;
 
     private bool IsOn => options.HashInterval > TimeSpan.Zero;
 
@@ -36,10 +39,16 @@ internal sealed class HashSchedule(RecorderOptions options, SteadyClock clock, R
         && !(timeline.Proof?.Revision >= timeline.Revision && CoversSnapshot(timeline));
 
     /// <summary>Whether a running backup should ask now. Each snapshot gets a hash.</summary>
-    public bool IsDue(TimelineWriter timeline) => IsUseful(timeline) && !(_failure is not null && Rested < FailurePause)
-        && (!CoversSnapshot(timeline)
-            || (Rested >= _took * RegularPauses
-                && (Rested >= options.HashInterval || timeline.BytesSinceProof > options.RereadBytesMax / 2)));
+    public bool IsDue(TimelineWriter timeline) =>
+        IsUseful(timeline) && Rested >= _took * RegularPauses && !(_failure is not null && Rested < FailurePause)
+        && (!CoversSnapshot(timeline) || Rested >= options.HashInterval
+            || timeline.BytesSinceProof > options.RereadBytesMax / 2);
+
+    /// <summary>Whether a single run should ask now. It does so once, whatever the result.</summary>
+    public bool TakeLastTurn(TimelineWriter timeline) => IsUseful(timeline) && !Interlocked.Exchange(ref _isOver, true);
+
+    /// <summary>Notes that the changes after a proof are compacted. A member may still have cached its hash.</summary>
+    public void Outdate(HistoryProof? proof) => _outdated = proof;
 
     /// <summary>Returns the member's hash of the timeline's last revision; null if it gives none.</summary>
     public async Task<HistoryProof?> AskAsync(
@@ -64,26 +73,27 @@ internal sealed class HashSchedule(RecorderOptions options, SteadyClock clock, R
             return new Continuation.Unchecked();
         }
 
-        _failure = null;
-        await Task.Delay(new[] { (_took * ReconnectPauses) - Rested, TimeSpan.Zero }.Max(), clock.Time, cancellation);
-        if (position.Proof is { } proof && (proof.Revision == position.Revision || position.SinceProof is not null)
-            && await HashAsync(member, position, proof.Revision, cancellation) is { } answer)
+        // Connections that keep failing must neither keep a member busy nor delay the changes.
+        var pause = (_took * ReconnectPauses) - Rested;
+        if (pause > LongestPause)
         {
-            switch (CompactionOf(answer) == proof.CompactRevision
-                ? ChecksumSeal.Matches(proof.Seal, answer.Hash, proof.Revision, options.Recipients)
-                : null)
-            {
-                case true:
-                    return new Continuation.Proven(proof.Revision);
-                case false:
-                    throw new BrokenHistoryException(
-                        $"the cluster's hash of revision {proof.Revision} has changed, as after a rollback");
-            }
+            return new Continuation.Unproven(null);
+        }
+
+        _failure = null;
+        await Task.Delay(pause > TimeSpan.Zero ? pause : TimeSpan.Zero, clock.Time, cancellation);
+        if (position.Proof is { } proof && proof != _outdated
+            && (proof.Revision == position.Revision || position.SinceProof is not null)
+            && await HashAsync(member, position, proof.Revision, cancellation) is { } answer
+            && Matches(proof, answer))
+        {
+            return new Continuation.Proven(proof.Revision);
         }
 
         RequireConnection();
-        var present = await AskAsync(member, position, cancellation);
+        var present = _failure is null or StatusCode.OutOfRange ? await AskAsync(member, position, cancellation) : null;
         RequireConnection();
+        RequireCompaction(position.Proof, present?.CompactRevision);
         return present is null && position.Proof is null
             ? new Continuation.Unchecked()
             : new Continuation.Unproven(present);
@@ -92,6 +102,26 @@ internal sealed class HashSchedule(RecorderOptions options, SteadyClock clock, R
     // An old hash of the same revision may be from before a compaction.
     private bool CoversSnapshot(TimelineWriter timeline) => timeline is { Proof: { } proof, Snapshot: var (name, _) }
         && proof.Revision >= name.Revision && name.Time - proof.Time < options.HashInterval;
+
+    // The cached hash of a compaction names the compaction before it.
+    private static void RequireCompaction(HistoryProof? proof, long? compacted)
+    {
+        if (compacted < proof?.CompactRevision && proof.CompactRevision < proof.Revision)
+        {
+            throw new BrokenHistoryException(
+                $"the cluster no longer has its compaction at revision {proof.CompactRevision}, as after a rollback");
+        }
+    }
+
+    // Returns false if the two cannot be compared.
+    private bool Matches(HistoryProof proof, HashKVResponse answer)
+    {
+        RequireCompaction(proof, CompactionOf(answer));
+        return CompactionOf(answer) == proof.CompactRevision
+            && ChecksumSeal.Matches(proof.Seal, answer.Hash, proof.Revision, options.Recipients) is { } matches
+            && (matches ? true : throw new BrokenHistoryException(
+                $"the cluster's hash of revision {proof.Revision} has changed, as after a rollback"));
+    }
 
     // A proxy may drop every long call, so this gives up in the end.
     private void RequireConnection()
@@ -114,7 +144,7 @@ internal sealed class HashSchedule(RecorderOptions options, SteadyClock clock, R
         try
         {
             var answer = await patient.Maintenance.HashKvAsync(null, revision, cancellation);
-            (_took, _failure, _lostCalls) = (clock.Time.GetElapsedTime(start), null, 0);
+            (_took, _failure, _lostCalls) = (TimeSpan.Zero, null, 0);
             report.Succeeded(FailureSource.Hash, "The cluster gives hashes again");
             return answer;
         }
@@ -130,6 +160,8 @@ internal sealed class HashSchedule(RecorderOptions options, SteadyClock clock, R
         }
         finally
         {
+            // A call that fails or is canceled may have cost the member as much.
+            _took = new[] { _took, clock.Time.GetElapsedTime(start) }.Max();
             _endedAt = clock.Time.GetTimestamp();
         }
     }

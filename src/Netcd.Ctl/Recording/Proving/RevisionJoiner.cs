@@ -52,6 +52,7 @@ internal sealed class RevisionJoiner(TimelineWriter timeline, Continuation conti
     {
         if (response.CompactRevision > 0 && response.CompactRevision <= timeline.Revision && IsRereading)
         {
+            parts.Hashes.Outdate(timeline.Proof);
             throw new EtcdException(StatusCode.Aborted, "the cluster has compacted the changes to compare");
         }
 
