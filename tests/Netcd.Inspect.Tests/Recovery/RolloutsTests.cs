@@ -36,6 +36,22 @@ public sealed class RolloutsTests
         Assert.Equal("key web-2 | web web-1 |", string.Join(' ', target.Batches));
     }
 
+    [Theory]
+    [InlineData("matchLabels: {app: web}", true)]
+    [InlineData("matchExpressions: [{key: app, operator: In, values: [web, shop]}]", true)]
+    [InlineData("matchLabels: {app: web}, matchExpressions: [{key: track, operator: DoesNotExist}]", false)]
+    [InlineData("matchLabels: {app: shop}", false)]
+    public async Task A_replica_set_that_another_deployment_selects_keeps_its_owner(string selector, bool isShared)
+    {
+        var source = With(
+            Deployment("paused: true"), Item("Deployment", "stable", $"spec: {{selector: {{{selector}}}}}"),
+            Item("ReplicaSet", "web-2", "spec: {replicas: 3}", $"labels: {{app: web, track: canary}}, {OwnedBy("Deployment", "web")}"));
+        var target = new FakeTarget(With());
+        await target.RestoreAsync(source, "--yes");
+        Assert.Equal(isShared, (await target.ReadAsync("replicasets/shop/web-2"))["metadata"]["ownerReferences"].Exists);
+        Assert.Equal(isShared, (await ExportAsync(source)).Result.Error.Contains("stable selects it too", StringComparison.Ordinal));
+    }
+
     [Fact]
     public async Task A_restore_names_what_an_existing_controller_does_not_make_again()
     {
@@ -53,6 +69,7 @@ public sealed class RolloutsTests
             Revision(kind, "db", 2), Pod("old", 1), Pod("new", 2), Pod("ended", 1, "Failed"), Pod("going", 1, mark: Mark));
         var (documents, result) = await ExportAsync(source);
         Assert.Equal("shop old db", Names(documents));
+        Assert.Equal("controller-revision-hash", Assert.Single(documents[1]["metadata"]["labels"].Members).Key);
         Assert.Contains($"pods/old: {kind} db would not make it again, and adopts it", result.Error, StringComparison.Ordinal);
         var target = new FakeTarget(With());
         await target.RestoreAsync(source, "--yes");
@@ -60,7 +77,7 @@ public sealed class RolloutsTests
 
         string Pod(string name, int revision, string phase = "Running", string mark = "") => Item(
             "Pod", name, $"status: {{phase: {phase}}}",
-            $"labels: {{controller-revision-hash: '{prefix}{revision}'}}, {OwnedBy(kind, "db")}, {mark}");
+            $"labels: {{controller-revision-hash: '{prefix}{revision}', pod-template-generation: '{revision}'}}, {OwnedBy(kind, "db")}, {mark}");
     }
 
     [Theory]

@@ -75,6 +75,8 @@ internal static class Manifest
                     + "below the partition. k8s restore keeps the revision");
                 break;
             case ResourceWords.Pods:
+                // A new daemon set counts its generations from 1, and takes a pod with its number for up to date.
+                content["metadata"]["labels"].Remove("pod-template-generation");
                 content["spec"].Remove("ephemeralContainers");
                 content["spec"].Remove(content.IsSetByClient("nodeName") == true ? [] : ["nodeName"]);
                 break;

@@ -126,6 +126,9 @@ internal sealed class NamespaceExport(List<SavedObject> objects, KindTable kinds
     private string NoteOnController(SavedObject item, string name) => remade.Rollouts.OwnerOf(item) switch
     {
         null => $"without the reference to its controller {name}",
+        _ when remade.Rollouts.RivalFor(item) is { } rival =>
+            $"{name} would not make it again, but {rival.Place.Name} selects it too, and may adopt it. Apply "
+            + $"{rival.Place.Name} last, or use k8s restore",
         var owner when Rollouts.Adopts(owner) => $"{name} would not make it again, and adopts it",
         _ => $"{name} would not make it again. Its concurrency policy and history limits no longer apply to this job",
     };

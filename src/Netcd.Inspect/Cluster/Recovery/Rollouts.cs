@@ -12,9 +12,11 @@ internal sealed class Rollouts
     private const string RevisionLabel = "controller-revision-hash";
 
     private readonly Dictionary<SavedObject, SavedObject> _ownerOf = [];
+    private readonly List<SavedObject> _adopters;
 
     public Rollouts(IReadOnlyCollection<SavedObject> objects)
     {
+        _adopters = [.. objects.Where(Adopts)];
         var owned = objects.ToLookup(item => item.Controller?.Uid ?? "", StringComparer.Ordinal);
         foreach (var owner in objects.Where(item => item.Uid.Length > 0 && owned.Contains(item.Uid)))
         {
@@ -43,6 +45,34 @@ internal sealed class Rollouts
     public SavedObject? OwnerOf(SavedObject item) => _ownerOf.GetValueOrDefault(item);
 
     public bool IsIrreplaceable(SavedObject item) => _ownerOf.ContainsKey(item);
+
+    /// <summary>Returns another controller that may adopt an object without its owner; null if there is none.</summary>
+    public SavedObject? RivalFor(SavedObject item) => _adopters.Find(other =>
+        other != OwnerOf(item) && other.Place.Namespace == item.Place.Namespace && item.Resource switch
+        {
+            ResourceWords.ReplicaSets => other.Resource == ResourceWords.Deployments,
+            ResourceWords.Revisions => other.Resource != ResourceWords.Deployments,
+
+            // A stateful set adopts only pods that have its name.
+            ResourceWords.Pods => other.Resource == ResourceWords.DaemonSets,
+            _ => false,
+        }
+        && Selects(other.Read()["spec"]["selector"], item.Read()["metadata"]["labels"]));
+
+    private static bool Selects(ObjectPart selector, ObjectPart labels) =>
+        selector["matchLabels"].Count + selector["matchExpressions"].Count > 0
+        && selector["matchLabels"].Members.All(one => labels[one.Key].Exists && labels[one.Key].Text == one.Value.Text)
+        && selector["matchExpressions"].Items.All(one => new LabelRequirement(
+            one["key"].Text,
+            one["operator"].Text switch
+            {
+                "In" => SelectorOperator.In,
+                "NotIn" => SelectorOperator.NotIn,
+                "Exists" => SelectorOperator.Exists,
+                _ => SelectorOperator.Missing,
+            },
+            [.. one["values"].Items.Select(value => value.Text)])
+            .Matches(labels[one["key"].Text] is { Exists: true } label ? label.Text : null));
 
     private static IEnumerable<SavedObject> IrreplaceableOf(SavedObject owner, List<SavedObject> owned) =>
         owner.Resource switch

@@ -10,7 +10,8 @@ namespace Netcd.Inspect.Cluster.Restoring;
 /// for good. If it sees a paused deployment with only an idle replica set, it scales that one up.
 /// <para>
 /// So these objects are written first. The garbage collector would delete them for their missing owner, which is why
-/// they lose the reference. The controller sets it again when it adopts them.
+/// they lose the reference. The controller sets it again when it adopts them. An object that another controller
+/// selects too keeps its reference and its place.
 /// </para>
 /// </remarks>
 internal static class RolloutOrder
@@ -23,6 +24,17 @@ internal static class RolloutOrder
         var adopters = written.Select(step => step.Item).Where(Rollouts.Adopts).ToHashSet();
         var early = written.FindAll(step => step.Item.Owners.Count == 1
             && rollouts.OwnerOf(step.Item) is { } owner && adopters.Contains(owner));
+        foreach (var step in early.ToList())
+        {
+            if (rollouts.RivalFor(step.Item) is { } rival)
+            {
+                early.Remove(step);
+                step.Item.Notes.Add(
+                    $"{rival.Place.Name} selects it too, so it follows its controller. Check that its rollout is "
+                    + "where it was");
+            }
+        }
+
         if (early.Count > 0)
         {
             foreach (var step in early)
