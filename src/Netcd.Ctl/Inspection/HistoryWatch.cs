@@ -175,7 +175,9 @@ internal sealed class HistoryWatch(ClusterReader reader, KeySpan span, long firs
             Key = UnsafeByteOperations.UnsafeWrap(keys.Start),
             RangeEnd = UnsafeByteOperations.UnsafeWrap(keys.End),
             StartRevision = _first,
-            Fragment = true,
+
+            // Go etcd takes minutes to divide the deletion of 100,000 keys, which may be none of ours.
+            Fragment = !_hasAllKeys || reader.Client.Options.ReceiveBytesMax < int.MaxValue,
         };
         if (OnlyDeletions && !_hasAllKeys)
         {
