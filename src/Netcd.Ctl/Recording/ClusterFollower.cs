@@ -1,4 +1,5 @@
 using Netcd.Backup;
+using Netcd.Backup.Format;
 using Netcd.Client;
 using Netcd.Ctl.Recording.Proving;
 using Netcd.Ctl.Session;
@@ -110,7 +111,7 @@ internal sealed class ClusterFollower(
             ++_lastTimeline, null, state.ToPosition(), parts.Options, uploader);
         var continuation = timeline.IsNew ? new Continuation.Unchecked()
             : state.Contradicts(timeline.Position) is { } reason ? throw new BrokenHistoryException(reason)
-            : await parts.Hashes.CheckAsync(member, timeline.Position, cancellation);
+            : await CheckAsync(member, timeline.Position, cancellation);
         await using var recording = new MemberRecording(parts, member, timeline, continuation);
         var start = timeline.Revision;
         try
@@ -130,6 +131,25 @@ internal sealed class ClusterFollower(
         finally
         {
             _workedAt = recording.HasBegun ? parts.Clock.Time.GetTimestamp() : _workedAt;
+        }
+    }
+
+    private async Task<Continuation> CheckAsync(
+        EtcdClient member, ClusterPosition position, CancellationToken cancellation)
+    {
+        var start = parts.Clock.Time.GetTimestamp();
+        try
+        {
+            var continuation = await parts.Hashes.CheckAsync(member, position, cancellation);
+
+            // The login may have expired during the hash.
+            await MemberState.ReadRevisionAsync(member, parts.Clock, cancellation);
+            return continuation;
+        }
+        finally
+        {
+            // A hash that fails after a long time must leave a single run the time to go on without one.
+            _workedAt += parts.Clock.Time.GetTimestamp() - start;
         }
     }
 

@@ -37,4 +37,21 @@ public sealed class ReleasedBackupTests
             Assert.Equal(revision < 5 ? [First] : revision < 7 ? [First, Second] : [Second], state.Leases);
         }
     }
+
+    [Theory]
+    [InlineData("plain")]
+    [InlineData("encrypted")]
+    public async Task The_stored_hashes_of_format_1_are_matched(string name)
+    {
+        using var directory = new TemporaryDirectory();
+        Fixtures.Unpack("netcd-backup-1-proofs.tar.gz", directory.Path);
+        var (place, key) = (new BackupPlace(directory.File(name)), $"--identity={directory.File("key")}");
+        Assert.Contains("own hash at 4 moments", (await place.CtlAsync("backup", "verify", "--restore", key)).Success, StringComparison.Ordinal);
+        for (var revision = 4; revision <= 7; revision++)
+        {
+            var get = await place.UtlAsync("get", "k", key, $"--to-revision={revision}");
+            Assert.Equal($"k\n{revision}\n", get.Success);
+            Assert.Equal(revision is 5 or 6, get.Error.Contains("users, roles or recipients changed", StringComparison.Ordinal));
+        }
+    }
 }
