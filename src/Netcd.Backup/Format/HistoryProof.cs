@@ -5,4 +5,11 @@ namespace Netcd.Backup.Format;
 /// <param name="CompactRevision">The compaction on which the hash depends; 0 if there was none.</param>
 /// <param name="Time">When the writer asked.</param>
 /// <param name="Seal">The hash, as a <see cref="ChecksumSeal"/>.</param>
-public sealed record HistoryProof(long Revision, long CompactRevision, DateTimeOffset Time, string Seal);
+public sealed record HistoryProof(long Revision, long CompactRevision, DateTimeOffset Time, string Seal)
+{
+    /// <summary>
+    /// Whether the compaction is known to have been the cluster's latest. If the cluster has compacted exactly at the
+    /// revision, it may answer from a cache, with the compaction before that.
+    /// </summary>
+    public bool IsLatestCompaction { get; init; }
+}

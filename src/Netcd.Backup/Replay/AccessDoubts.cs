@@ -18,7 +18,7 @@ public sealed class AccessDoubts(BackupArchive archive, RestorePoint point, Snap
     /// <summary>The first change that the snapshot lacks, and that may lie before the moment.</summary>
     public AccessState? Change { get; private set; }
 
-    /// <summary>If the writer could not look at the users around the moment: the last time that it did.</summary>
+    /// <summary>If nothing tells about the users around the moment: the last time at which they are known.</summary>
     public DateTimeOffset? UnseenSince { get; private set; }
 
     private bool IsDecided => Change is not null || point.Time == snapshot.Time
@@ -35,6 +35,7 @@ public sealed class AccessDoubts(BackupArchive archive, RestorePoint point, Snap
     /// <exception cref="IOException">The store failed.</exception>
     public async Task CompleteAsync(CancellationToken cancellation)
     {
+        var isDamaged = false;
         var later = point.Span.Segments
             .Where(one => _read is null ? one.End >= snapshot.Time : one.Number > _read.Number).Take(LaterSegmentsMax);
         foreach (var name in later.TakeWhile(_ => !IsDecided && (_last is not null || _read is null)))
@@ -46,20 +47,21 @@ public sealed class AccessDoubts(BackupArchive archive, RestorePoint point, Snap
             catch (DamagedFileException)
             {
                 // The next segment repeats the last change.
+                isDamaged = true;
             }
         }
 
-        if (point.Span.Segments is [.., var last] && archive.Catalog.PositionAfter(last) is { } end)
+        if (point.Span.Segments is [.., var last])
         {
-            Add(end);
+            Add(archive.Catalog.PositionAfter(last));
             var time = point.Time ?? last.End;
-            UnseenSince = !IsDecided && time - _last?.Seen.Time > UsualLag ? _last?.Seen.Time : null;
+            UnseenSince = !IsDecided && (isDamaged || time - _last?.Seen.Time > UsualLag) ? _last?.Seen.Time : null;
         }
     }
 
-    private void Add(ClusterPosition position)
+    private void Add(ClusterPosition? position)
     {
-        if (!IsDecided && position.Access is { } access)
+        if (!IsDecided && position?.Access is { } access)
         {
             _last = access;
             Change = access.IsNewerThan(snapshot) && access.ChangedAfter is { } after && !_moment.IsAtOrBefore(after)

@@ -16,7 +16,8 @@ internal sealed record MemberState(
     string ClusterId, ClusterMoment Latest, long IndexLeadMin, long IndexLeadMax, long DatabaseBytes, long QuotaBytes,
     string Version)
 {
-    private static readonly RangeRequest Probe = new()
+    /// <summary>A read that costs nothing. Do not change it.</summary>
+    public static readonly RangeRequest Probe = new()
     {
         Key = Google.Protobuf.ByteString.CopyFromUtf8("netcd-backup"),
         CountOnly = true,

@@ -154,6 +154,14 @@ internal sealed class Recorder(
             Segment = resume?.Link.Name.ToString() ?? catalog.Head?.Segment,
             Position = resume?.Position ?? catalog.Head?.Position,
         };
+
+        // A run may have been killed between a snapshot and the head. Retention would delete the one that is named.
+        if (catalog.Snapshots is [.., var latest]
+            && !(SnapshotName.Parse(head.Snapshot ?? "")?.Order.CompareTo(latest.Order) >= 0))
+        {
+            head = head with { Snapshot = latest.ToString(), SnapshotBytes = catalog.FileOf(latest).Bytes };
+        }
+
         await writerLock.ConfirmAsync(cancellation);
         using var content = new MemoryStream(head.Encode());
         try

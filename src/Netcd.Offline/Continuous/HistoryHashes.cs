@@ -12,7 +12,8 @@ namespace Netcd.Offline.Continuous;
 /// cluster's did, so each hash leaves out what the cluster had compacted then. Two passes serve all hashes.
 /// </summary>
 /// <remarks>Source of the hash: etcd's server/storage/mvcc/hash.go.</remarks>
-internal sealed class HistoryHashes(OfflineTools tools, BboltDatabase database, IReadOnlyList<AgeIdentity> identities)
+internal sealed class HistoryHashes(
+    OfflineTools tools, BboltDatabase database, SnapshotName snapshot, IReadOnlyList<AgeIdentity> identities)
 {
     private const int BytesPerRelease = 8 << 20;
     private const int RecordBytesMin = 1024;
@@ -52,16 +53,20 @@ internal sealed class HistoryHashes(OfflineTools tools, BboltDatabase database, 
             }
         }
 
-        // Without a live key, etcd hashes whatever its compaction has not deleted yet.
         var compacted = CompactionOf(transaction);
         var recipients = identities.Select(static one => one.Recipient).ToList();
-        return
-        [
-            .. proofs.Select((proof, i) =>
-                proof.CompactRevision < compacted || (proof.CompactRevision > 0 && !hasKeys[i])
-                    ? null
-                    : ChecksumSeal.Matches(proof.Seal, hashes[i], proof.Revision, recipients)),
-        ];
+        return [.. proofs.Select(Judge)];
+
+        bool? Judge(HistoryProof proof, int i) => proof switch
+        {
+            // Only a rollback undoes a compaction.
+            _ when proof.CompactRevision < compacted =>
+                proof.IsLatestCompaction && proof.Time > snapshot.Time ? false : null,
+
+            // Without a live key, etcd hashes whatever its compaction has not deleted yet.
+            { CompactRevision: > 0 } when !hasKeys[i] => null,
+            _ => ChecksumSeal.Matches(proof.Seal, hashes[i], proof.Revision, recipients),
+        };
     }
 
     private static long CompactionOf(BboltReadTransaction transaction) => Math.Max(

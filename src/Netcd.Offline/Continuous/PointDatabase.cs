@@ -91,7 +91,7 @@ internal sealed class PointDatabase(OfflineTools tools, BackupArchive archive, R
         List<HistoryProof> proofs = [.. seams.Select(static seam => seam.Proof).OfType<HistoryProof>()];
         var results = proofs.Count == 0
             ? []
-            : new HistoryHashes(tools, database, archive.Identities).Compare(proofs, cancellation);
+            : new HistoryHashes(tools, database, snapshot, archive.Identities).Compare(proofs, cancellation);
         if (Array.IndexOf(results, false) is not (>= 0 and var wrong))
         {
             if (results.Count(static matches => matches == true) < seams.Count)
@@ -133,7 +133,8 @@ internal sealed class PointDatabase(OfflineTools tools, BackupArchive archive, R
         }
         else if (doubts.UnseenSince is { } seen)
         {
-            _warnings.Add($"the backup could not look at users and roles after {TimeText.Of(seen)}. {result}");
+            _warnings.Add(
+                $"the backup does not show whether users and roles changed after {TimeText.Of(seen)}. {result}");
         }
     }
 

@@ -120,7 +120,7 @@ internal sealed class TrialRestore(
 
         using var database = DataFile.Open(tools.Disk, path, new BboltOptions { ReadOnly = true, NoLock = true });
         _restored++;
-        var hashes = new HistoryHashes(tools, database, archive.Identities);
+        var hashes = new HistoryHashes(tools, database, snapshot, archive.Identities);
         return Judge(snapshot, proofs, hashes.Compare(proofs, cancellation));
     }
 

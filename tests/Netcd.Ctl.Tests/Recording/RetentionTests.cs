@@ -65,6 +65,20 @@ public sealed class RetentionTests
         Assert.Equal("40", (await place.RestoreAsync(new(Revision: 2)))["k"]);
     }
 
+    [Fact]
+    public async Task A_kill_between_a_snapshot_and_the_head_leaves_no_false_alarm()
+    {
+        await using var cluster = await EtcdTestCluster.StartAsync();
+        using var place = new RecordedPlace();
+        await RecordAsync(cluster, place, TimeSpan.FromDays(7), 1);
+        var first = (await place.ListAsync()).Snapshots[0];
+        await RecordAsync(cluster, place, keep: null, 0);
+        place.AgeHead(first);
+        await RecordAsync(cluster, place, TimeSpan.FromMilliseconds(1), 0, 0);
+        Assert.DoesNotContain(first, (await place.ListAsync()).Snapshots);
+        Assert.Empty((await place.VerifyAsync()).Problems);
+    }
+
     private static async Task RecordAsync(EtcdTestCluster cluster, RecordedPlace place, TimeSpan? keep, params int[] daysAgo)
     {
         foreach (var days in daysAgo)

@@ -100,6 +100,31 @@ public sealed class RollbackTests
         Assert.Equal([1, 2], (await place.ListAsync()).Spans.Select(static span => span.Timeline));
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task Without_an_earlier_hash_the_compaction_in_the_snapshot_shows_a_rollback(bool rollsBack)
+    {
+        await using var cluster = await RevertibleCluster.StartAsync();
+        using var place = new RecordedPlace();
+        await RollOutAsync(cluster, "first");
+        await cluster.SaveAsync();
+        await RollOutAsync(cluster, "wrong");
+        await cluster.Client.Kv.CompactAsync(5, new() { IsPhysical = true });
+        await place.OnceAsync(cluster.Client, new() { HashInterval = TimeSpan.Zero });
+        if (rollsBack)
+        {
+            await cluster.RollBackAsync();
+            await RollOutAsync(cluster, "right");
+        }
+
+        await cluster.Client.Kv.PutAsync("later", "6");
+        await cluster.Client.Kv.PutAsync("later", "7");
+        await place.OnceAsync(cluster.Client);
+        Assert.Equal(rollsBack, await Record.ExceptionAsync(() => place.RestoreAsync(new(Revision: 6))) is BackupException);
+        Assert.Equal(rollsBack, (await place.VerifyAsync()).Problems.Count > 0);
+    }
+
     [Fact]
     public async Task A_cached_hash_of_changes_that_are_compacted_leads_to_a_seam()
     {

@@ -94,6 +94,11 @@ internal sealed class HashSchedule(RecorderOptions options, SteadyClock clock, R
         var present = _failure is null or StatusCode.OutOfRange ? await AskAsync(member, position, cancellation) : null;
         RequireConnection();
         RequireCompaction(position.Proof, present?.CompactRevision);
+        if (present is not null)
+        {
+            present = present with { IsLatestCompaction = await HasRevisionBeforeAsync(member, present, cancellation) };
+        }
+
         return present is null && position.Proof is null
             ? new Continuation.Unchecked()
             : new Continuation.Unproven(present);
@@ -102,6 +107,20 @@ internal sealed class HashSchedule(RecorderOptions options, SteadyClock clock, R
     // An old hash of the same revision may be from before a compaction.
     private bool CoversSnapshot(TimelineWriter timeline) => timeline is { Proof: { } proof, Snapshot: var (name, _) }
         && proof.Revision >= name.Revision && name.Time - proof.Time < options.HashInterval;
+
+    private static async Task<bool> HasRevisionBeforeAsync(
+        EtcdClient member, HistoryProof proof, CancellationToken cancellation)
+    {
+        try
+        {
+            var request = new RangeRequest(MemberState.Probe) { Revision = proof.Revision - 1 };
+            return proof.Revision > 1 && await member.Kv.RangeAsync(request, cancellation) is not null;
+        }
+        catch (EtcdException)
+        {
+            return false;
+        }
+    }
 
     // The cached hash of a compaction names the compaction before it.
     private static void RequireCompaction(HistoryProof? proof, long? compacted)
