@@ -473,7 +473,7 @@ public sealed partial class Http2Connection
         CloseReason = reason;
         _assembly.Clear();
 
-        // Sort by ID, so that the order of the handler calls does not depend on the table's layout.
+        // Ending a stream moves the others in the table.
         var open = new List<Http2Stream>(_streams.Count);
         for (var slot = 0; slot < _streams.Slots; slot++)
         {
@@ -483,7 +483,6 @@ public sealed partial class Http2Connection
             }
         }
 
-        open.Sort(static (left, right) => left.Id.CompareTo(right.Id));
         foreach (var stream in open)
         {
             EndStream(stream, StreamEnd.ConnectionLost, code, ClosedBy.Us);

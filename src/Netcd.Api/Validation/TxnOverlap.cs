@@ -1,4 +1,3 @@
-using System.Text;
 using Netcd.Api.Errors;
 using Netcd.Grpc;
 using Netcd.Server.Requests;
@@ -7,91 +6,64 @@ namespace Netcd.Api.Validation;
 
 /// <summary>
 /// Rejects a transaction if one of its branches puts a key twice, or puts a key that a delete in the same branch
-/// covers, in any order (checkIntervals in server/etcdserver/api/v3rpc/key.go). Overlapping deletes are allowed. So are
-/// puts of the same key in both branches of a nested transaction, because only one of them runs.
+/// covers (checkIntervals in server/etcdserver/api/v3rpc/key.go). Overlapping deletes are allowed. So are puts of the
+/// same key in both branches of a nested transaction, because only one of them runs.
 /// </summary>
 /// <remarks>
-/// A branch without nested transactions, which is the usual case, is checked without allocating. Only for nested
-/// transactions are keys converted to strings, with one char per byte.
+/// Like etcd, it visits a list's deletes, then its nested transactions, then its puts. Each operation claims its keys,
+/// and a put fails if its key is claimed. While the second branch of a nested transaction is visited, the claims of
+/// the first are lifted. The shorter branch is the first, so a claim is lifted at most once for each bit of the length.
 /// </remarks>
-internal static class TxnOverlap
+internal sealed class TxnOverlap
 {
-    public static Status? Check(in TxnRequestView request) =>
-        CheckBranch(request, succeeded: true) && CheckBranch(request, succeeded: false)
-            ? null
-            : ErrorTable.DuplicateKey;
+    private readonly PutKeys _keys;
+    private readonly List<(int From, int To)> _claims = [];
 
-    private static bool CheckBranch(in TxnRequestView request, bool succeeded)
+    private TxnOverlap(PutKeys keys) => _keys = keys;
+
+    public static Status? Check(in TxnRequestView request) => Check(request, out _);
+
+    /// <param name="request">The transaction.</param>
+    /// <param name="steps">The work that the check took, as in <see cref="PutKeys.Steps"/>.</param>
+    public static Status? Check(in TxnRequestView request, out long steps)
     {
-        var count = succeeded ? request.SuccessCount : request.FailureCount;
-        if (count == 0)
+        steps = 0;
+        return IsFine(request.Success, request.SuccessCount, ref steps)
+            && IsFine(request.Failure, request.FailureCount, ref steps)
+                ? null
+                : ErrorTable.DuplicateKey;
+    }
+
+    private static bool IsFine(RepeatedMessages branch, int count, ref long steps)
+    {
+        // The usual case.
+        var first = branch;
+        if (!first.MoveNext() || (count == 1 && RequestOpView.Parse(first.Current).Kind != RequestOpKind.Txn))
         {
             return true;
         }
 
-        foreach (var message in request.Branch(succeeded))
-        {
-            if (RequestOpView.Parse(message).Kind == RequestOpKind.Txn)
-            {
-                return TryCollect(request.Branch(succeeded), out _, out _);
-            }
-        }
-
-        return count == 1 || IsFlatBranchFine(request.Branch(succeeded), count);
+        using var keys = new PutKeys(branch);
+        var isFine = new TxnOverlap(keys).Visit(branch);
+        steps += keys.Steps;
+        return isFine;
     }
 
-    private static bool IsFlatBranchFine(RepeatedMessages operations, int count)
+    private bool Visit(RepeatedMessages operations)
     {
-        using var puts = new KeySet(count);
-        foreach (var message in operations)
-        {
-            var operation = RequestOpView.Parse(message);
-            if (operation.Kind == RequestOpKind.Put
-                && !puts.TryAdd(PutRequestView.Parse(operation.Message).Key, operations.Message))
-            {
-                return false;
-            }
-        }
-
         foreach (var message in operations)
         {
             var operation = RequestOpView.Parse(message);
             if (operation.Kind == RequestOpKind.DeleteRange)
             {
-                var delete = DeleteRangeRequestView.Parse(operation.Message);
-                if (puts.AnyIn(delete.Key, delete.RangeEnd, operations.Message))
-                {
-                    return false;
-                }
-            }
-        }
-
-        return true;
-    }
-
-    /// <summary>
-    /// Collects the keys that a list of operations puts, and the ranges that it deletes. Returns false if they overlap.
-    /// </summary>
-    private static bool TryCollect(
-        RepeatedMessages operations, out HashSet<string> puts, out List<DeletedRange> deletes)
-    {
-        puts = new HashSet<string>(StringComparer.Ordinal);
-        deletes = [];
-        foreach (var message in operations)
-        {
-            var operation = RequestOpView.Parse(message);
-            if (operation.Kind == RequestOpKind.DeleteRange)
-            {
-                var delete = DeleteRangeRequestView.Parse(operation.Message);
-                deletes.Add(new DeletedRange(Text(delete.Key), Text(delete.RangeEnd)));
+                Claim(DeleteRangeRequestView.Parse(operation.Message));
             }
         }
 
         foreach (var message in operations)
         {
             var operation = RequestOpView.Parse(message);
-            if (operation.Kind == RequestOpKind.Txn
-                && !TryAddNested(TxnRequestView.Parse(operation.Message), puts, deletes))
+            if (operation.Kind == RequestOpKind.Txn && !Visit(TxnRequestView.Parse(operation.Message)))
             {
                 return false;
             }
@@ -102,74 +74,59 @@ internal static class TxnOverlap
             var operation = RequestOpView.Parse(message);
             if (operation.Kind == RequestOpKind.Put)
             {
-                var key = Text(PutRequestView.Parse(operation.Message).Key);
-                if (IsDeleted(key, deletes) || !puts.Add(key))
+                var rank = _keys.RankOf(PutRequestView.Parse(operation.Message).Key);
+                if (_keys.IsClaimed(rank))
                 {
                     return false;
                 }
+
+                Claim(rank, rank + 1);
             }
         }
 
         return true;
     }
 
-    /// <summary>
-    /// Adds a nested transaction. Its deletes apply to the following operations, but not to the puts of the same nested
-    /// transaction.
-    /// </summary>
-    private static bool TryAddNested(in TxnRequestView nested, HashSet<string> puts, List<DeletedRange> deletes)
+    private bool Visit(in TxnRequestView nested)
     {
-        if (!TryCollect(nested.Success, out var putsThen, out var deletesThen)
-            || !TryCollect(nested.Failure, out var putsElse, out var deletesElse))
+        var isThenFirst = nested.Success.Message.Length <= nested.Failure.Message.Length;
+        var begin = _claims.Count;
+        if (!Visit(nested.Branch(isThenFirst)))
         {
             return false;
         }
 
-        foreach (var key in putsThen)
-        {
-            if (IsDeleted(key, deletes) || !puts.Add(key))
-            {
-                return false;
-            }
-        }
-
-        foreach (var key in putsElse)
-        {
-            if (IsDeleted(key, deletes) || (!puts.Add(key) && !putsThen.Contains(key)))
-            {
-                return false;
-            }
-        }
-
-        deletes.AddRange(deletesThen);
-        deletes.AddRange(deletesElse);
-        return true;
+        var end = _claims.Count;
+        Change(begin, end, -1);
+        var isFine = Visit(nested.Branch(!isThenFirst));
+        Change(begin, end, 1);
+        return isFine;
     }
 
-    private static bool IsDeleted(string key, List<DeletedRange> deletes)
+    // As in etcd's interval tree, an end of one zero byte is before the beginning, so that range is empty.
+    private void Claim(in DeleteRangeRequestView delete)
     {
-        foreach (var delete in deletes)
-        {
-            if (delete.Covers(key))
-            {
-                return true;
-            }
-        }
-
-        return false;
+        var from = _keys.RankOf(delete.Key);
+        var to = !delete.RangeEnd.IsEmpty ? _keys.RankOf(delete.RangeEnd)
+            : _keys.IsAt(from, delete.Key) ? from + 1
+            : from;
+        Claim(from, to);
     }
 
-    private static string Text(ReadOnlySpan<byte> key) => Encoding.Latin1.GetString(key);
-
-    /// <summary>
-    /// A deleted range as in etcd's interval tree. There, an end of one zero byte does not mean "no end". It is before
-    /// the beginning, so the range is empty.
-    /// </summary>
-    private readonly record struct DeletedRange(string Begin, string End)
+    private void Claim(int from, int to)
     {
-        public bool Covers(string key) =>
-            End.Length == 0
-                ? string.Equals(key, Begin, StringComparison.Ordinal)
-                : string.CompareOrdinal(key, Begin) >= 0 && string.CompareOrdinal(key, End) < 0;
+        if (from < to)
+        {
+            _claims.Add((from, to));
+            _keys.Claim(from, to, 1);
+        }
+    }
+
+    private void Change(int begin, int end, int change)
+    {
+        for (var i = begin; i < end; i++)
+        {
+            _keys.Claim(_claims[i].From, _claims[i].To, change);
+        }
     }
 }

@@ -1,96 +1,90 @@
+using Netcd.Base;
+
 namespace Netcd.Http2.Streams;
 
 /// <summary>
-/// The open streams by ID, in a hash table with linear probing. The order depends only on the IDs. They are odd and
-/// rise by two, so half an ID serves as the hash, and probing is short.
+/// The open streams in the order of their IDs, which is the order in which they begin. A stream that ends leaves a gap
+/// until most slots are gaps. Nothing is hashed, so no choice of IDs makes a search slow.
 /// </summary>
 internal sealed class StreamTable
 {
     private const int SlotsMin = 8;
 
-    private Http2Stream?[] _slots = new Http2Stream?[SlotsMin];
+    private int[] _ids = new int[SlotsMin];
+    private Http2Stream?[] _streams = new Http2Stream?[SlotsMin];
 
     public int Count { get; private set; }
 
     /// <summary>Number of slots to visit with <see cref="At"/>.</summary>
-    public int Slots => _slots.Length;
+    public int Slots { get; private set; }
 
-    public Http2Stream? At(int slot) => _slots[slot];
+    /// <summary>Number of slots for which there is memory.</summary>
+    public int Capacity => _ids.Length;
 
-    public Http2Stream? Find(int id)
-    {
-        var mask = _slots.Length - 1;
-        for (var slot = (id >> 1) & mask; ; slot = (slot + 1) & mask)
-        {
-            var stream = _slots[slot];
-            if (stream is null || stream.Id == id)
-            {
-                return stream;
-            }
-        }
-    }
+    /// <summary>Number of slots that were looked at or moved so far.</summary>
+    public long Steps { get; private set; }
 
+    public Http2Stream? At(int slot) => _streams[slot];
+
+    public Http2Stream? Find(int id) => SlotOf(id) is >= 0 and var slot ? _streams[slot] : null;
+
+    /// <summary>Adds a stream whose ID is higher than all before.</summary>
     public void Add(Http2Stream stream)
     {
-        if ((Count + 1) * 2 > _slots.Length)
+        Invariant.Check(Slots == 0 || stream.Id > _ids[Slots - 1]);
+        if (Slots == Capacity)
         {
-            Resize(_slots.Length * 2);
+            CloseGaps(Count * 2 > Capacity ? Capacity * 2 : Capacity);
         }
 
-        Put(stream);
+        _ids[Slots] = stream.Id;
+        _streams[Slots++] = stream;
         Count++;
     }
 
     public void Remove(int id)
     {
-        var mask = _slots.Length - 1;
-        var hole = (id >> 1) & mask;
-        while (_slots[hole]!.Id != id)
-        {
-            hole = (hole + 1) & mask;
-        }
-
-        // Close the gap: move a later stream into it, unless its home slot lies between the gap and the stream.
-        for (var slot = (hole + 1) & mask; _slots[slot] is { } stream; slot = (slot + 1) & mask)
-        {
-            var home = (stream.Id >> 1) & mask;
-            if (((slot - home) & mask) >= ((slot - hole) & mask))
-            {
-                _slots[hole] = stream;
-                hole = slot;
-            }
-        }
-
-        _slots[hole] = null;
+        _streams[SlotOf(id)] = null;
         Count--;
-        if (_slots.Length > SlotsMin * 8 && Count * 16 < _slots.Length)
+        if (Capacity > SlotsMin * 8 && Count * 16 < Capacity)
         {
-            Resize(_slots.Length / 4);
+            CloseGaps(Capacity / 4);
+        }
+        else if (Count == 0)
+        {
+            Slots = 0;
         }
     }
 
-    private void Put(Http2Stream stream)
+    private int SlotOf(int id)
     {
-        var mask = _slots.Length - 1;
-        var slot = (stream.Id >> 1) & mask;
-        while (_slots[slot] is not null)
+        // IDs are odd and usually rise by two, so the newest streams are found at once.
+        Steps++;
+        var guess = Slots == 0 ? 0 : Slots - 1 - ((_ids[Slots - 1] - id) >> 1);
+        if ((uint)guess < (uint)Slots && _ids[guess] == id)
         {
-            slot = (slot + 1) & mask;
+            return guess;
         }
 
-        _slots[slot] = stream;
+        Steps += int.Log2(Slots);
+        return _ids.AsSpan(0, Slots).BinarySearch(id);
     }
 
-    private void Resize(int slots)
+    private void CloseGaps(int capacity)
     {
-        var old = _slots;
-        _slots = new Http2Stream?[slots];
-        foreach (var stream in old)
+        var (ids, streams) = capacity == Capacity ? (_ids, _streams) : (new int[capacity], new Http2Stream?[capacity]);
+        var kept = 0;
+        for (var slot = 0; slot < Slots; slot++)
         {
-            if (stream is not null)
+            if (_streams[slot] is { } stream)
             {
-                Put(stream);
+                _streams[slot] = null;
+                (ids[kept], streams[kept]) = (stream.Id, stream);
+                kept++;
             }
         }
+
+        Steps += Slots;
+        (_ids, _streams, Slots) = (ids, streams, kept);
     }
 }

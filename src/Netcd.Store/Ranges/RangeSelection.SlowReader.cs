@@ -39,7 +39,12 @@ public sealed partial class RangeSelection : ISlowReader
     {
         lock (_lock)
         {
-            _isHeld = _view is not null && RemainingBytes > 0;
+            if (RemainingBytes == 0)
+            {
+                ReleaseState();
+            }
+
+            _isHeld = _view is not null;
             return _isHeld;
         }
     }

@@ -22,7 +22,8 @@ internal interface ISlowReader
 
     /// <summary>
     /// Keeps the reader's state until <see cref="MoveTo"/>, <see cref="End"/> or <see cref="LetGo"/>, even if the
-    /// client disconnects. False if there is nothing left to read from it.
+    /// client disconnects. False if there is nothing left to read from it. The state is then released, because the
+    /// rest of the answer may still wait for the client.
     /// </summary>
     bool TryHold();
 

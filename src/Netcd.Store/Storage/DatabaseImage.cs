@@ -84,7 +84,7 @@ public sealed class DatabaseImage : IDisposable, ISlowReader
             {
                 _copy.Read(offset - _copyOffset, destination[..count]);
             }
-            else
+            else if (count > 0)
             {
                 throw new ReaderEndedException();
             }
@@ -112,7 +112,12 @@ public sealed class DatabaseImage : IDisposable, ISlowReader
     {
         lock (_lock)
         {
-            _isHeld = _view is not null && _position < LengthBytes;
+            if (_position == LengthBytes)
+            {
+                ReleaseView();
+            }
+
+            _isHeld = _view is not null;
             return _isHeld;
         }
     }

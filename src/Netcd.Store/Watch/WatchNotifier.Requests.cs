@@ -138,7 +138,7 @@ internal sealed partial class WatchNotifier
         if (watcher.ProgressNotify)
         {
             stream.ProgressWatchers++;
-            if (!stream.IsTickScheduled)
+            if (stream.NextTick is null)
             {
                 ScheduleTick(stream, Now);
             }
@@ -219,6 +219,7 @@ internal sealed partial class WatchNotifier
     private void CloseStream(WatchStream stream)
     {
         stream.IsClosed = true;
+        CancelTick(stream);
         foreach (var watcher in stream.Watchers.Values)
         {
             Forget(watcher);

@@ -33,7 +33,11 @@ internal sealed partial class WatchNotifier
 
     private readonly HashSet<WatchStream> _streams = [];
     private readonly List<Watcher> _unsynced = [];
-    private readonly PriorityQueue<WatchStream, TimeSpan> _ticks = new();
+
+    // A set, from which a stream that closes is removed: it would keep its connection's buffers for a whole interval.
+    private readonly SortedSet<WatchStream> _ticks = new(
+        Comparer<WatchStream>.Create(static (left, right) => Nullable.Compare(left.NextTick, right.NextTick)));
+
     private readonly List<WatchStream> _owedProgress = [];
 
     // For the current revision or piece of history.
@@ -52,6 +56,7 @@ internal sealed partial class WatchNotifier
     private int _watcherCount;
     private int _slowCount;
     private long _eventsSent;
+    private long _ticksScheduled;
 
     public WatchNotifier(
         IWatchHistory history, WatchHubOptions options, RecentChanges changes, TimeProvider time, Lock owner)
@@ -91,7 +96,7 @@ internal sealed partial class WatchNotifier
 
     /// <summary>Time until the next progress tick is due; null if there is none.</summary>
     public TimeSpan? UntilTick =>
-        _ticks.TryPeek(out _, out var due) ? TimeSpan.FromTicks(Math.Max(0, (due - Now).Ticks)) : null;
+        _ticks.Min?.NextTick is { } tick ? TimeSpan.FromTicks(Math.Max(0, (tick.Due - Now).Ticks)) : null;
 
     private TimeSpan Now => _time.GetElapsedTime(_origin);
 
@@ -158,12 +163,11 @@ internal sealed partial class WatchNotifier
         CheckOwner();
         var now = Now;
         var worked = false;
-        while (_ticks.TryPeek(out var stream, out var due) && due <= now)
+        while (_ticks.Min is { } stream && stream.NextTick?.Due <= now)
         {
-            _ticks.Dequeue();
-            stream.IsTickScheduled = false;
+            CancelTick(stream);
             worked = true;
-            if (stream.IsClosed || stream.ProgressWatchers == 0)
+            if (stream.ProgressWatchers == 0)
             {
                 continue;
             }
@@ -403,8 +407,18 @@ internal sealed partial class WatchNotifier
     private void ScheduleTick(WatchStream stream, TimeSpan now)
     {
         var tenth = Math.Max(1, (int)Math.Min(_options.ProgressInterval.TotalMilliseconds / 10, int.MaxValue));
-        stream.IsTickScheduled = true;
-        _ticks.Enqueue(stream, now + _options.ProgressInterval + TimeSpan.FromMilliseconds(_random.Next(tenth)));
+        var due = now + _options.ProgressInterval + TimeSpan.FromMilliseconds(_random.Next(tenth));
+        stream.NextTick = (due, _ticksScheduled++);
+        _ticks.Add(stream);
+    }
+
+    private void CancelTick(WatchStream stream)
+    {
+        if (stream.NextTick is not null)
+        {
+            _ticks.Remove(stream);
+            stream.NextTick = null;
+        }
     }
 
     /// <summary>Makes a synced watcher unsynced, because it may lack events from a revision on.</summary>

@@ -55,8 +55,8 @@ public sealed class WatchStream
     /// <summary>Number of watchers that want progress notifications.</summary>
     internal int ProgressWatchers { get; set; }
 
-    /// <summary>Whether the next progress tick is scheduled.</summary>
-    internal bool IsTickScheduled { get; set; }
+    /// <summary>When the next progress tick is due, and its unique number; null if there is none.</summary>
+    internal (TimeSpan Due, long Number)? NextTick { get; set; }
 
     /// <summary>
     /// Creates a watcher. The answer (created, or created and canceled with a reason) goes to the sink before any of

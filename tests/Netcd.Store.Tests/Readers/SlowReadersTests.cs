@@ -79,6 +79,31 @@ public sealed class SlowReadersTests
     }
 
     [Fact]
+    public void A_list_that_was_read_to_its_end_holds_no_pages_while_the_rest_of_its_answer_waits()
+    {
+        using var opened = Open(new SimDisk(), valueBytes: 100_000);
+        var reader = Begin(opened);
+        reader.Fill(new byte[reader.KvsLengthBytes]);
+        Rewrite(opened, 100_000);
+
+        Assert.Null(((ISlowReader)reader).View);
+        Assert.Equal(0, reader.Fill(new byte[10]));
+        reader.Release();
+    }
+
+    [Fact]
+    public void A_backup_that_was_read_to_its_end_holds_no_pages_while_its_hash_waits()
+    {
+        using var opened = Open(new SimDisk(), valueBytes: 300_000);
+        using var image = opened.Store.OpenImage(mayEnd: true);
+        image.Read(0, new byte[image.LengthBytes]);
+        Rewrite(opened, 300_000);
+
+        Assert.Null(((ISlowReader)image).View);
+        Assert.Equal(0, image.Read(image.LengthBytes, new byte[10]));
+    }
+
+    [Fact]
     public void The_list_that_holds_most_pages_is_copied_however_many_older_ones_there_are()
     {
         using var opened = Open(new SimDisk(), valueBytes: 1000, memoryBytes: 0);
