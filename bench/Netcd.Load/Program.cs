@@ -2,6 +2,7 @@ using System.ComponentModel;
 using Netcd.Load;
 using Netcd.Load.Comparison;
 using Netcd.Load.Echo;
+using Netcd.Load.Neighbours;
 using Netcd.Load.Workloads;
 
 const string Usage =
@@ -10,6 +11,7 @@ const string Usage =
            netcd-load compare [--option=value ...]      loads netcd and Go etcd in turn and prints a table
            netcd-load lease-flood [--option=value ...]  lets many leases expire together while writes continue
            netcd-load failover [--option=value ...]     measures the write outage after kill -9 of the leader
+           netcd-load neighbours [--option=value ...]   measures what one greedy client costs another
 
     workloads: put, range, list, txn-put, fill, watch, kubernetes, handshake, keep-alive, idle-watch,
                compact, defragment, steady, etcdctl
@@ -31,6 +33,7 @@ const string Usage =
                  --bare adds a server that only moves the same bytes, as a lower bound
                lease-flood: --netcd=PATH --go=PATH --leases=100000 --put-rate=1000 --only=etcd|netcd
                failover: --netcd=PATH --go=PATH --rounds=5 --tls
+               neighbours: --netcd=PATH --go=PATH --no-go --rounds=1 --only='TEXT|TEXT' --list
     """;
 
 if (args.Length == 0 || args.Any(argument => argument is "-h" or "--help"))
@@ -62,6 +65,11 @@ try
             return 0;
         case "failover":
             await new FailoverMeter(options).RunAsync();
+            return 0;
+        case "neighbours":
+            return new NeighbourMeter(options).Run() ? 0 : 1;
+        case "bystander":
+            Bystander.Serve();
             return 0;
         case "echo-server":
             BareEchoServer.Run(options);

@@ -24,8 +24,12 @@ internal sealed class ServerUnderLoad : IDisposable
     private string _lastLine = "";
     private bool _disposed;
 
-    private ServerUnderLoad(ProcessStartInfo start, string endpoint)
+    private ServerUnderLoad(string program, string[] arguments, string endpoint)
     {
+        var start = new ProcessStartInfo(program, arguments)
+        {
+            UseShellExecute = false, RedirectStandardError = true, RedirectStandardOutput = true,
+        };
         Endpoint = endpoint;
         _process = new Process { StartInfo = start, EnableRaisingEvents = true };
         _process.OutputDataReceived += (_, line) => OnLine(line.Data);
@@ -46,6 +50,8 @@ internal sealed class ServerUnderLoad : IDisposable
     /// <summary>Time from the start of the process to its ready line.</summary>
     public TimeSpan StartTime { get; private set; }
 
+    public bool IsRunning => !_disposed && !_process.HasExited;
+
     public ServerUsage Usage => ServerUsage.Read(_process.Id);
 
     /// <summary>Starts a member without waiting.</summary>
@@ -61,11 +67,19 @@ internal sealed class ServerUnderLoad : IDisposable
             $"--initial-cluster={cluster}", "--snapshot-count=10000", "--quota-backend-bytes=8589934592",
             .. tls?.ServerFlags ?? [], .. flags,
         ];
-        var start = new ProcessStartInfo(program, arguments)
-        {
-            UseShellExecute = false, RedirectStandardError = true, RedirectStandardOutput = true,
-        };
-        return new ServerUnderLoad(start, client);
+        return new ServerUnderLoad(program, arguments, client);
+    }
+
+    /// <summary>Starts a gRPC proxy in front of a member, without waiting. It has no ready line.</summary>
+    public static ServerUnderLoad LaunchProxy(string program, string dataDirectory, Uri member)
+    {
+        var client = new Uri(NewUrl(null));
+        string[] arguments =
+        [
+            "grpc-proxy", "start", $"--endpoints={member.Authority}", $"--listen-addr={client.Authority}",
+            $"--advertise-client-url={client.Authority}", $"--data-dir={dataDirectory}",
+        ];
+        return new ServerUnderLoad(program, arguments, client.OriginalString);
     }
 
     /// <summary>Returns a loopback URL with a free port.</summary>

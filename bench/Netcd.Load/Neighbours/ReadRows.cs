@@ -1,0 +1,130 @@
+using System.Diagnostics;
+using Google.Protobuf;
+using Netcd.Proto.EtcdServer;
+using static Netcd.Load.Neighbours.Requests;
+
+namespace Netcd.Load.Neighbours;
+
+/// <summary>Rows that read or remove much of the store, or read slowly.</summary>
+internal static class ReadRows
+{
+    private const int Keys = 200_000;
+    private const int ValueBytes = 100;
+    private const int LargeValueBytes = 20_000;
+
+    // The 3,000 large values fit, but not beside their old versions.
+    private static readonly string[] SmallQuota = [$"--quota-backend-bytes={100 << 20}"];
+
+    public static NeighbourRow[] All =>
+    [
+        .. OnKeys("lists {0} keys 4 times at once", scene => ListAll(scene, List())).AndProxied(),
+        OnKeys("lists {0} keys sorted by value 4 times at once", scene => ListAll(scene, new(List())
+        {
+            SortTarget = RangeRequest.Types.SortTarget.Value, SortOrder = RangeRequest.Types.SortOrder.Descend,
+        })),
+        OnKeys("lists {0} keys with gzip", scene =>
+        {
+            var connection = scene.Connect(("grpc-encoding", "gzip"), ("grpc-accept-encoding", "gzip"));
+            var call = connection.CallMany(1, 1, _ => connection.Start("KV/Range", RequestRows.Gzip(List()), true));
+            LoadException.ThrowUnless(call.LastIsCompressed, "the answer is not compressed");
+        }),
+        OnKeys("counts {0} keys 50 times at once", scene =>
+        {
+            var last = scene.Connect().CallMany("KV/Range", 50, 50, _ => new RangeRequest(List()) { CountOnly = true });
+            Expect(RangeResponse.Parser.ParseFrom(last.Last).Count, scene.Size, "keys");
+        }),
+        OnKeys("deletes {0} keys", scene => Expect(Delete(scene.Connect(), Stored), scene.Size, "keys"))
+            with { ConsumesState = true },
+        OnKeys("hashes {0} keys 16 times at once", scene =>
+            scene.Connect().CallMany("Maintenance/HashKV", 16, 16, _ => new HashKVRequest())),
+        new("compacts {0} revisions", Keys, scene => Compact(scene.Connect()))
+        {
+            Prepare = scene =>
+            {
+                Fill(scene.Connect(), scene.Size / 2, ValueBytes);
+                Delete(scene.Connect(), Stored);
+            },
+            ConsumesState = true,
+        },
+        OnKeys("reads 128 ranges of {0} keys in a transaction", scene =>
+            scene.Connect().Call("KV/Txn", Txn(128, _ => List())).ExpectBytes(128L * scene.Size * ValueBytes))
+            with { SizeMax = 5000 },
+        .. new NeighbourRow("reads 64 values of {0} bytes in a transaction", 1 << 20, scene =>
+            scene.Connect().Call("KV/Txn", Txn(64, number => Get(Key(number)))).ExpectBytes(64L * scene.Size))
+        {
+            Prepare = scene => Fill(scene.ConnectToMember(), 64, scene.Size),
+        }.AndProxied(),
+        Stalled("a list", "KV/Range", List()),
+        // The first range fits into the client's window, and the second does not.
+        Stalled("a transaction with two ranges", "KV/Txn",
+            Txn(2, number => number == 0 ? Between(0, 5) : Between(100, 200))),
+        Stalled("a snapshot", "Maintenance/Snapshot", new SnapshotRequest()),
+        new("reads {0} values of 20 kB slowly while it renews its own lease", 2500, ReadSlowly) { Prepare = FillLarge },
+    ];
+
+    public static NeighbourRow OnKeys(string name, Action<Scene> act) =>
+        new(name, Keys, act) { Prepare = scene => Fill(scene.ConnectToMember(), scene.Size, ValueBytes) };
+
+    private static void FillLarge(Scene scene) => Fill(scene.ConnectToMember(), scene.Size, LargeValueBytes);
+
+    private static void ListAll(Scene scene, RangeRequest request) =>
+        scene.Connect().CallMany("KV/Range", 4, 4, _ => request).ExpectBytes((long)scene.Size * ValueBytes);
+
+    private static NeighbourRow Stalled(string what, string method, IMessage request) =>
+        new($"stalls {what} while {{0}} values of 20 kB are rewritten", 3000, scene =>
+        {
+            const int WindowBytes = 256 * 1024;
+            var (reader, writer) = (scene.ConnectStalled(WindowBytes), scene.Connect());
+            var call = reader.Start(method, request);
+            reader.WaitUntil(call, () => call.ReceivedBytes > WindowBytes / 2);
+            Rewrite(scene, writer);
+        })
+        {
+            Flags = SmallQuota,
+            Prepare = scene =>
+            {
+                FillLarge(scene);
+                scene.Connect().Call("Maintenance/Hash", new HashRequest());
+            },
+        };
+
+    // A full quota is no error of the row: the second client's writes then fail too, and that is the result.
+    private static void Rewrite(Scene scene, RawConnection writer)
+    {
+        try
+        {
+            foreach (var part in Enumerable.Range(0, scene.Size).Chunk(100))
+            {
+                writer.CallMany("KV/Put", part.Length, 8, number => Put(Key(part[number]), LargeValueBytes));
+                Compact(writer);
+                Thread.Sleep(100);
+            }
+        }
+        catch (LoadException problem) when (problem.Message.Contains("database space exceeded"))
+        {
+            Thread.Sleep(100);
+        }
+    }
+
+    // At 64 KiB in 10 ms, the largest list takes longer than the lease lasts. Answers to renewals queue behind it.
+    private static void ReadSlowly(Scene scene)
+    {
+        var connection = scene.Connect();
+        var renewal = new LeaseKeepAliveRequest { ID = Grant(connection, 3) };
+        var stream = connection.Open("Lease/LeaseKeepAlive");
+        connection.ReadPauseMilliseconds = 10;
+        var list = connection.Start("KV/Range", List());
+        while (!list.HasEnded)
+        {
+            connection.Send(stream, renewal);
+            var clock = Stopwatch.StartNew();
+            connection.WaitUntil(() => list.HasEnded || clock.ElapsedMilliseconds > 300);
+        }
+
+        list.ExpectSuccess();
+        list.ExpectBytes((long)scene.Size * LargeValueBytes);
+        var other = scene.Connect();
+        LoadException.ThrowUnless(
+            Renew(other, other.Open("Lease/LeaseKeepAlive"), renewal.ID), "the slow reader has lost its own lease");
+    }
+}

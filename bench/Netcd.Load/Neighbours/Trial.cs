@@ -1,0 +1,178 @@
+using System.Diagnostics;
+
+namespace Netcd.Load.Neighbours;
+
+/// <summary>Measures one program in one row at one size.</summary>
+internal sealed class Trial(NeighbourRow row, Scene scene, BystanderProcess bystander)
+{
+    // A heap varies by about this much under the second client's load alone.
+    private const long MemoryNoiseBytes = 24L << 20;
+
+    // The server is quiet if it uses less than this share of a processor beyond the second client's load.
+    private const double QuietShare = 0.15;
+
+    private static readonly TimeSpan PrepareLimit = TimeSpan.FromSeconds(90);
+    private static readonly TimeSpan ActLimit = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan WarmUp = TimeSpan.FromMilliseconds(50);
+    private static readonly TimeSpan Baseline = TimeSpan.FromMilliseconds(250);
+    private static readonly TimeSpan Look = TimeSpan.FromMilliseconds(100);
+    private static readonly TimeSpan QuietLimit = TimeSpan.FromSeconds(15);
+    private static readonly TimeSpan FirstReturnLimit = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan LastReturnLimit = TimeSpan.FromSeconds(20);
+
+    private TrialFigures _result = new();
+    private double _cpuSecondsPerOperation;
+
+    /// <param name="judgesMemory">Whether to wait for the memory, and to repeat the act if it stays.</param>
+    public static TrialFigures Run(
+        NeighbourRow row, int size, string program, BystanderProcess bystander, bool judgesMemory)
+    {
+        using var scene = new Scene(row, size);
+        var trial = new Trial(row, scene, bystander);
+        try
+        {
+            scene.Start(program);
+            trial.Measure(judgesMemory);
+            return trial._result;
+        }
+        catch (TimeoutException problem)
+        {
+            return trial._result with { Exceeded = problem.Message };
+        }
+        catch (Exception problem) when (Scene.IsClientFailure(problem))
+        {
+            return trial._result with { Error = problem.GetBaseException().Message };
+        }
+        finally
+        {
+            bystander.Stop();
+        }
+    }
+
+    private void Measure(bool judgesMemory)
+    {
+        Prepare();
+        StartBystander();
+        var before = scene.Usage;
+        try
+        {
+            scene.Run(row.Act, ActLimit);
+            WaitUntilQuiet();
+        }
+        finally
+        {
+            Collect();
+            RecordCpu(before.CpuSeconds);
+        }
+
+        bystander.Stop();
+        DeleteWrittenKeys();
+        _result = _result with { LeftBytes = scene.Usage.AnonymousBytes - before.AnonymousBytes };
+        if (judgesMemory)
+        {
+            JudgeMemory(before.AnonymousBytes);
+        }
+    }
+
+    private void Prepare()
+    {
+        if (row.Prepare is not null)
+        {
+            scene.Run(row.Prepare, PrepareLimit);
+            WaitUntilQuiet();
+        }
+    }
+
+    // Also finds what an operation of the second client costs the server.
+    private void StartBystander()
+    {
+        bystander.Start(scene.Endpoint.Port, scene.Health, row.IsProxied, scene.Token);
+        Thread.Sleep(WarmUp);
+        var (warmUp, cpuSeconds) = (bystander.Report(), scene.Usage.CpuSeconds);
+        Thread.Sleep(Baseline);
+        var alone = bystander.Report();
+        _cpuSecondsPerOperation = (scene.Usage.CpuSeconds - cpuSeconds) / Math.Max(alone.Operations, 100);
+        var error = warmUp.Add(alone).Error;
+        LoadException.ThrowUnless(error is null, $"the second client fails even alone: {error}");
+        _result = new TrialFigures();
+    }
+
+    private BystanderReport Collect()
+    {
+        var report = bystander.Report();
+        _result = _result with { Seen = _result.Seen.Add(report) };
+        return report;
+    }
+
+    private void RecordCpu(double beforeSeconds)
+    {
+        if (scene.IsRunning)
+        {
+            var seconds = scene.Usage.CpuSeconds - beforeSeconds - (_result.Seen.Operations * _cpuSecondsPerOperation);
+            _result = _result with { CpuMilliseconds = Math.Max(0, seconds * 1000) };
+        }
+    }
+
+    // What the server does after the client has left counts too, and so does an operation that still waits.
+    private void WaitUntilQuiet()
+    {
+        Collect();
+        for (var (clock, quietLooks) = (Stopwatch.StartNew(), 0); quietLooks < 2 && clock.Elapsed < QuietLimit;)
+        {
+            var cpuSeconds = scene.Usage.CpuSeconds;
+            Thread.Sleep(Look);
+            var report = Collect();
+            var busySeconds = scene.Usage.CpuSeconds - cpuSeconds - (report.Operations * _cpuSecondsPerOperation);
+            var isQuiet = busySeconds < QuietShare * Look.TotalSeconds
+                && report.WaitMilliseconds < Look.TotalMilliseconds;
+            quietLooks = isQuiet ? quietLooks + 1 : 0;
+        }
+    }
+
+    private void DeleteWrittenKeys() => scene.Run(
+        _ =>
+        {
+            var connection = scene.ConnectToMember();
+            if (Requests.Delete(connection, Requests.Written) > 0)
+            {
+                Requests.Compact(connection);
+            }
+        },
+        PrepareLimit);
+
+    private void JudgeMemory(long beforeBytes)
+    {
+        var first = WaitForMemory(beforeBytes, MemoryNoiseBytes, FirstReturnLimit);
+        _result = _result with { LeftBytes = first, Memory = MemoryFate.Returned };
+        if (first <= MemoryNoiseBytes)
+        {
+            return;
+        }
+
+        if (row.ConsumesState)
+        {
+            Prepare();
+        }
+
+        scene.Run(row.Act, ActLimit);
+        WaitUntilQuiet();
+        DeleteWrittenKeys();
+        var reusedBytesMax = first + (first / 2);
+        var second = WaitForMemory(beforeBytes, reusedBytesMax, LastReturnLimit);
+        var fate = second <= MemoryNoiseBytes ? MemoryFate.Returned
+            : second <= reusedBytesMax ? MemoryFate.Reused : MemoryFate.Grows;
+        _result = _result with { LeftBytes = second, Memory = fate };
+    }
+
+    private long WaitForMemory(long beforeBytes, long leftBytesMax, TimeSpan limit)
+    {
+        for (var clock = Stopwatch.StartNew(); ; Thread.Sleep(Look))
+        {
+            var left = scene.Usage.AnonymousBytes - beforeBytes;
+            if (left <= leftBytesMax || clock.Elapsed > limit)
+            {
+                return left;
+            }
+        }
+    }
+}
