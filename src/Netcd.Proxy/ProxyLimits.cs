@@ -15,6 +15,17 @@ internal static class ProxyLimits
     public const int CacheAnswerBytesMax = 1024 * 1024;
 
     /// <summary>
+    /// Responses to longer requests are not cached, because each write compares its keys with those of all entries.
+    /// </summary>
+    public const int CacheRequestBytesMax = 2048;
+
+    /// <summary>
+    /// A transaction with more comparisons and operations clears the cache instead of searching it for each of them.
+    /// This is enough for 128 comparisons and two branches of 128 operations, a member's default limits.
+    /// </summary>
+    public const int CacheTxnPartsMax = 3 * 128;
+
+    /// <summary>
     /// Number of writes to remember. Before a response is cached, it is compared with those that happened while it was
     /// read.
     /// </summary>
@@ -24,6 +35,9 @@ internal static class ProxyLimits
     /// Maximum length of a message from a client. This is grpc-go's default, which etcd's proxy does not change.
     /// </summary>
     public const int ReceiveBytesMax = 4 * 1024 * 1024;
+
+    /// <summary>Longer requests are parsed in the thread pool, because a socket thread serves many clients.</summary>
+    public const int InlineRequestBytesMax = 4 * 1024;
 
     /// <summary>
     /// Maximum size of a call's headers. It is below a member's limit, so that every token can be passed on.
@@ -48,11 +62,19 @@ internal static class ProxyLimits
     /// </summary>
     public const int WatchRequestsMax = 64 * 1024;
 
+    /// <summary>Maximum size of the waiting requests in a watch stream: 512 bytes for each of them.</summary>
+    public const int WatchRequestBytesMax = 32 * 1024 * 1024;
+
     /// <summary>Maximum number of answers to create requests that wait for a slow reader of a watch stream.</summary>
     public const int WatchAnswersMax = 64 * 1024;
 
     /// <summary>A broadcast with this many watchers is not merged into another one (maxCoalesceReceivers).</summary>
     public const int MergedReceiversMax = 5;
+
+    /// <summary>
+    /// Number of a range's broadcasts that are tried for joining or merging. A client can make any number of them.
+    /// </summary>
+    public const int BroadcastsTriedMax = 16;
 
     /// <summary>Maximum number of leases that one stream keeps alive.</summary>
     public const int LeasesPerStreamMax = 256 * 1024;
@@ -62,6 +84,12 @@ internal static class ProxyLimits
 
     /// <summary>Maximum number of keys that a proxy owns at once. Each needs a watch at the members.</summary>
     public const int LeasedKeysMax = 4096;
+
+    /// <summary>
+    /// Maximum number of comparisons, and of operations in a branch, of a transaction that is answered from the owned
+    /// keys, under their lock. This is the default of a member's --max-txn-ops.
+    /// </summary>
+    public const int LeasedTxnOperationsMax = 128;
 
     /// <summary>Maximum size of a member's metrics page that is passed on.</summary>
     public const int MetricsPageBytesMax = 64 * 1024 * 1024;

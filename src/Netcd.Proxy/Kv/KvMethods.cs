@@ -24,7 +24,7 @@ internal sealed class KvMethods(IKeyValues members, RangeCache cache, ProxyMetri
         methods.Answer(Service, "Compact", CompactionRequest.Parser, CompactAsync);
     }
 
-    private ValueTask<byte[]> RangeAsync(RangeRequest request, ForwardedCaller caller, CancellationToken cancellation)
+    public ValueTask<byte[]> RangeAsync(RangeRequest request, ForwardedCaller caller, CancellationToken cancellation)
     {
         if (request.Serializable && caller.Token.Length == 0)
         {
@@ -48,10 +48,25 @@ internal sealed class KvMethods(IKeyValues members, RangeCache cache, ProxyMetri
     private async Task<byte[]> ReadAsync(RangeRequest request, ForwardedCaller caller, CancellationToken cancellation)
     {
         var time = cache.Time;
-        var answer = (await members.RangeAsync(request, caller, cancellation)).ToByteArray();
+        byte[] answer;
+        try
+        {
+            answer = (await members.RangeAsync(request, caller, cancellation)).ToByteArray();
+        }
+        catch (EtcdException problem) when (problem.Code is not (StatusCode.Unavailable or StatusCode.DeadlineExceeded))
+        {
+            // The refusal is the newer response, for example if the list has outgrown --max-recv-bytes.
+            cache.Forget(request);
+            throw;
+        }
+
         if (caller.Token.Length == 0)
         {
             cache.Add(request, answer, time);
+        }
+        else
+        {
+            cache.Forget(request);
         }
 
         return answer;
@@ -84,9 +99,21 @@ internal sealed class KvMethods(IKeyValues members, RangeCache cache, ProxyMetri
         }
     }
 
-    private async Task<TxnResponse> TxnAsync(TxnRequest request, ForwardedCaller caller, CancellationToken cancellation)
+    public async Task<TxnResponse> TxnAsync(TxnRequest request, ForwardedCaller caller, CancellationToken cancellation)
     {
         var time = cache.Time;
+        if (PartsOf(request) > ProxyLimits.CacheTxnPartsMax)
+        {
+            try
+            {
+                return await members.TxnAsync(request, caller, cancellation);
+            }
+            finally
+            {
+                cache.Clear();
+            }
+        }
+
         TxnResponse response;
         try
         {
@@ -105,7 +132,8 @@ internal sealed class KvMethods(IKeyValues members, RangeCache cache, ProxyMetri
             cache.Invalidate(compare.Key, compare.RangeEnd);
         }
 
-        Keep(request, response, caller, time);
+        InvalidateWrites(response.Succeeded ? request.Success : request.Failure);
+        Keep(request, response, caller.Token.Length == 0 ? response.Header : null, time);
         return response;
     }
 
@@ -117,16 +145,42 @@ internal sealed class KvMethods(IKeyValues members, RangeCache cache, ProxyMetri
         return response;
     }
 
-    private void Keep(TxnRequest request, TxnResponse response, ForwardedCaller caller, long time)
+    private static int PartsOf(TxnRequest request)
     {
-        InvalidateWrites(response.Succeeded ? request.Success : request.Failure);
-        var operations = response.Succeeded ? request.Success : request.Failure;
-        var count = Math.Min(operations.Count, response.Responses.Count);
-        for (var i = 0; i < count && caller.Token.Length == 0; i++)
+        var parts = request.Compare.Count;
+        foreach (var operation in request.Success.Concat(request.Failure))
         {
-            if (operations[i].RequestRange is { } range && response.Responses[i].ResponseRange is { } answer)
+            parts += 1 + (operation.RequestTxn is { } inner ? PartsOf(inner) : 0);
+        }
+
+        return parts;
+    }
+
+    // Replaces the cached responses to the transaction's reads. Without a header, it only removes them.
+    private void Keep(TxnRequest request, TxnResponse response, ResponseHeader? header, long time)
+    {
+        foreach (var (operation, result) in (response.Succeeded ? request.Success : request.Failure)
+            .Zip(response.Responses))
+        {
+            if (operation.RequestTxn is { } inner && result.ResponseTxn is { } innerResult)
             {
-                cache.Add(range, answer.ToByteArray(), time);
+                Keep(inner, innerResult, null, time);
+            }
+            else if (operation.RequestRange is { } range && result.ResponseRange is { } answer)
+            {
+                if (header is null)
+                {
+                    cache.Forget(range);
+                    continue;
+                }
+
+                // Inside a transaction, a header has only the revision.
+                var whole = new RangeResponse
+                {
+                    Header = header.Clone(), Kvs = { answer.Kvs }, More = answer.More, Count = answer.Count,
+                };
+                whole.Header.Revision = answer.Header?.Revision ?? header.Revision;
+                cache.Add(range, whole.ToByteArray(), time);
             }
         }
     }

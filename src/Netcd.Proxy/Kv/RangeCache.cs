@@ -54,10 +54,14 @@ internal sealed class RangeCache
 
     public CacheVerdict Look(RangeRequest request, out byte[] answer)
     {
-        var key = KeyOf(request);
+        answer = [];
+        if (KeyOf(request) is not { } key)
+        {
+            return CacheVerdict.Miss;
+        }
+
         lock (_lock)
         {
-            answer = [];
             if (request.Revision > 0 && request.Revision < _compactedRevision)
             {
                 if (_byRequest.TryGetValue(key, out var old))
@@ -80,28 +84,29 @@ internal sealed class RangeCache
         }
     }
 
+    /// <summary>Replaces the response to a request. The old one is removed even if the new one is not cached.</summary>
     /// <param name="request">The request.</param>
     /// <param name="answer">The member's answer.</param>
     /// <param name="time">The value of <see cref="Time"/> before the request was sent.</param>
     public void Add(RangeRequest request, byte[] answer, long time)
     {
-        if (answer.Length > ProxyLimits.CacheAnswerBytesMax)
+        if (KeyOf(request) is not { } key)
         {
             return;
         }
 
-        var key = KeyOf(request);
         var interval = new KeyInterval(request.Key, request.RangeEnd);
         lock (_lock)
         {
-            if (request.Revision == 0 ? WasWritten(interval, time) : request.Revision <= _compactedRevision)
-            {
-                return;
-            }
-
             if (_byRequest.TryGetValue(key, out var before))
             {
                 Remove(before);
+            }
+
+            if (answer.Length > ProxyLimits.CacheAnswerBytesMax
+                || (request.Revision == 0 ? WasWritten(interval, time) : request.Revision <= _compactedRevision))
+            {
+                return;
             }
 
             var isPresent = request.Revision == 0;
@@ -119,16 +124,33 @@ internal sealed class RangeCache
         }
     }
 
+    /// <summary>Removes the response to a request, because a member has given a newer one that is not cached.</summary>
+    public void Forget(RangeRequest request)
+    {
+        if (Count == 0 || KeyOf(request) is not { } key)
+        {
+            return;
+        }
+
+        lock (_lock)
+        {
+            if (_byRequest.TryGetValue(key, out var before))
+            {
+                Remove(before);
+            }
+        }
+    }
+
     /// <summary>Removes the responses for keys that were written or are about to be written.</summary>
     public void Invalidate(ByteString key, ByteString end)
     {
-        var written = new KeyInterval(key, end);
+        var written = new KeyInterval(Shortened(key), Shortened(end));
         lock (_lock)
         {
             _writes[_writeCount++ % _writes.Length] = written;
             if (written.IsPoint)
             {
-                RemoveAll(_points.GetValueOrDefault(key));
+                RemoveAll(_points.GetValueOrDefault(written.Key));
             }
             else
             {
@@ -153,10 +175,12 @@ internal sealed class RangeCache
         }
     }
 
+    /// <summary>Removes all responses. Those that members are still reading will not be cached either.</summary>
     public void Clear()
     {
         lock (_lock)
         {
+            _writeCount += _writes.Length + 1;
             while (_entries.First is { } first)
             {
                 Remove(first);
@@ -164,9 +188,20 @@ internal sealed class RangeCache
         }
     }
 
-    // A linearizable response also serves serializable reads.
-    private static ByteString KeyOf(RangeRequest request)
+    // Cached keys are shorter than the result, so it compares with each of them as the whole key does.
+    private static ByteString Shortened(ByteString key) => key.Length > ProxyLimits.CacheRequestBytesMax
+        ? ByteString.CopyFrom(key.Span[..ProxyLimits.CacheRequestBytesMax])
+        : key;
+
+    // A linearizable response also serves serializable reads. Returns null if the request is too long for the cache.
+    private static ByteString? KeyOf(RangeRequest request)
     {
+        const int SerializableBytes = 2;
+        if (request.CalculateSize() + (request.Serializable ? 0 : SerializableBytes) > ProxyLimits.CacheRequestBytesMax)
+        {
+            return null;
+        }
+
         if (request.Serializable)
         {
             return request.ToByteString();

@@ -123,6 +123,52 @@ public sealed class RangeCacheTests
         Assert.InRange(_cache.Count, 1, ProxyLimits.CacheBytesMax / ProxyLimits.CacheAnswerBytesMax);
     }
 
+    [Fact]
+    public void A_response_that_is_too_long_removes_the_older_one()
+    {
+        Add(Of("a", "b"), "old");
+        _cache.Add(Of("a", "b"), new byte[ProxyLimits.CacheAnswerBytesMax + 1], _cache.Time);
+        Assert.Null(Look(Of("a", "b", serializable: true)));
+    }
+
+    [Fact]
+    public void A_response_that_too_many_writes_have_overtaken_removes_the_older_one()
+    {
+        Add(Of("a"), "old");
+        var time = _cache.Time;
+        for (var i = 0; i <= ProxyLimits.CacheWritesRemembered; i++)
+        {
+            _cache.Invalidate(Bytes("other"), ByteString.Empty);
+        }
+
+        _cache.Add(Of("a"), [1], time);
+        Assert.Equal(0, _cache.Count);
+    }
+
+    [Fact]
+    public void A_response_read_before_the_cache_was_cleared_is_not_cached()
+    {
+        var time = _cache.Time;
+        _cache.Clear();
+        _cache.Add(Of("a"), [1], time);
+        Assert.Equal(0, _cache.Count);
+    }
+
+    [Fact]
+    public void Long_requests_are_not_cached_and_long_written_keys_still_remove_their_ranges()
+    {
+        var tail = new string('x', ProxyLimits.CacheRequestBytesMax);
+        Add(Of(tail), "1");
+        Assert.Equal(0, _cache.Count);
+        Add(Of("a", "b"), "1");
+        Add(Of("b", "c"), "1");
+        Add(Of("d"), "1");
+        _cache.Invalidate(Bytes("a" + tail), ByteString.Empty);
+        Assert.Equal(2, _cache.Count);
+        _cache.Invalidate(Bytes("c" + tail), Bytes("d" + tail));
+        Assert.Equal((1, "1"), (_cache.Count, Look(Of("b", "c"))));
+    }
+
     private static RangeRequest Of(string key, string end = "", long revision = 0, bool serializable = false) => new()
     {
         Key = Bytes(key), RangeEnd = Bytes(end), Revision = revision, Serializable = serializable,
