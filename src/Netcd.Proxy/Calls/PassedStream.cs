@@ -52,14 +52,8 @@ internal sealed class PassedStream<TRequest, TResponse> : IStreamHandler
         public void OnMessage(ReadOnlySpan<byte> message)
         {
             output.Received();
-            try
-            {
-                _ = RunAsync(method._requests.ParseFrom(message));
-            }
-            catch (InvalidProtocolBufferException problem)
-            {
-                output.Finish(GrpcErrors.StreamUnmarshal(new ProtoException(problem.Message)));
-            }
+            var request = message.ToArray();
+            _ = Task.Run(() => RunAsync(request), CancellationToken.None);
         }
 
         public void OnHalfClose()
@@ -82,8 +76,19 @@ internal sealed class PassedStream<TRequest, TResponse> : IStreamHandler
             over.Cancel();
         }
 
-        private async Task RunAsync(TRequest request)
+        private async Task RunAsync(byte[] message)
         {
+            TRequest request;
+            try
+            {
+                request = method._requests.ParseFrom(message);
+            }
+            catch (InvalidProtocolBufferException problem)
+            {
+                output.Finish(GrpcErrors.StreamUnmarshal(new ProtoException(problem.Message)));
+                return;
+            }
+
             try
             {
                 using var stream = await caller.View(method._client).OpenStreamAsync(

@@ -42,7 +42,10 @@ internal sealed class ProxyUnaryMethod : IStreamHandler
         public void OnMessage(ReadOnlySpan<byte> message)
         {
             output.Received();
-            _ = RunAsync(message.ToArray());
+            var request = message.ToArray();
+            _ = request.Length > ProxyLimits.InlineRequestBytesMax
+                ? Task.Run(() => RunAsync(request), CancellationToken.None)
+                : RunAsync(request);
         }
 
         public void OnHalfClose()
@@ -58,7 +61,9 @@ internal sealed class ProxyUnaryMethod : IStreamHandler
         public void OnClosed(StreamCloseReason reason)
         {
             output.Closed(reason);
-            over.Cancel();
+
+            // The cleanup after a long request must not run on the socket thread either.
+            _ = over.CancelAsync();
         }
 
         private async Task RunAsync(byte[] request)

@@ -10,8 +10,8 @@ internal readonly record struct KeyInterval(ByteString Key, ByteString End)
 {
     public bool IsPoint => End.IsEmpty;
 
-    // The end "\0" means that there is no upper limit.
-    private bool IsOpen => End.Length == 1 && End[0] == 0;
+    /// <summary>Whether there is no upper limit, which the end "\0" stands for.</summary>
+    public bool IsOpen => End.Length == 1 && End[0] == 0;
 
     /// <summary>Whether the interval can be watched: it is a single key, or its end is after its key.</summary>
     public bool IsValid => IsPoint || IsOpen || End.Span.SequenceCompareTo(Key.Span) > 0;
@@ -30,5 +30,5 @@ internal readonly record struct KeyInterval(ByteString Key, ByteString End)
         return IsPoint ? other.Contains(Key) : IsBeforeEnd(other.Key) && other.IsBeforeEnd(Key);
     }
 
-    private bool IsBeforeEnd(ByteString key) => IsOpen || key.Span.SequenceCompareTo(End.Span) < 0;
+    public bool IsBeforeEnd(ByteString key) => IsOpen || key.Span.SequenceCompareTo(End.Span) < 0;
 }

@@ -22,6 +22,9 @@ internal sealed class KeepAliveCall(
     // Timers refuse to wait for more than 49 days. To stop renewing sooner than that does a longer lease no harm.
     private const long UnaskedSecondsMax = 24 * 60 * 60;
 
+    private static readonly MessageParser<LeaseKeepAliveRequest> Requests =
+        LeaseKeepAliveRequest.Parser.WithDiscardUnknownFields(true);
+
     private readonly Lock _lock = new();
 
     // The leases of the call. Guarded by _lock.
@@ -33,7 +36,7 @@ internal sealed class KeepAliveCall(
         LeaseKeepAliveRequest request;
         try
         {
-            request = LeaseKeepAliveRequest.Parser.ParseFrom(message);
+            request = Requests.ParseFrom(message);
         }
         catch (InvalidProtocolBufferException problem)
         {
@@ -70,7 +73,9 @@ internal sealed class KeepAliveCall(
     public void OnClosed(StreamCloseReason reason)
     {
         output.Closed(reason);
-        over.Cancel();
+
+        // Each lease has a callback, so they must not run on the socket thread.
+        _ = over.CancelAsync();
     }
 
     private async Task KeepAsync(long id, Asked asked)
@@ -167,21 +172,26 @@ internal sealed class KeepAliveCall(
     // Returns false if there was no request to answer.
     private bool Answer(Asked asked, LeaseKeepAliveResponse answer)
     {
-        var message = answer.ToByteArray();
+        int waiting;
         lock (_lock)
         {
-            if (asked.Count == 0)
-            {
-                return false;
-            }
-
-            while (asked.Count > 0 && output.TryWrite(message))
-            {
-                asked.Count--;
-            }
-
-            return true;
+            waiting = asked.Count;
         }
+
+        // Write without the lock, because the socket thread needs it, and the client decides how many requests wait.
+        var message = answer.ToByteArray();
+        var sent = 0;
+        while (sent < waiting && output.TryWrite(message))
+        {
+            sent++;
+        }
+
+        lock (_lock)
+        {
+            asked.Count -= sent;
+        }
+
+        return waiting > 0;
     }
 
     // The lease has expired, or no member has answered for too long. Sends the client the members' answer for the

@@ -142,22 +142,13 @@ internal sealed class LeasedKeys(TimeProvider time)
     /// <summary>Makes readers of the written keys wait until the result is disposed.</summary>
     public WriteHold Hold(IReadOnlyList<KeyInterval> written)
     {
+        var set = new KeyIntervalSet(written);
         lock (_lock)
         {
-            var hold = new WriteHold(_lock, _holds, written);
-            foreach (var interval in written)
+            var hold = new WriteHold(_lock, _holds, set);
+            foreach (var key in set.KeysIn(_keys))
             {
-                if (!interval.IsPoint)
-                {
-                    foreach (var (_, owned) in _keys.Where(pair => interval.Contains(pair.Key)))
-                    {
-                        hold.Add(owned);
-                    }
-                }
-                else if (_keys.TryGetValue(interval.Key, out var owned))
-                {
-                    hold.Add(owned);
-                }
+                hold.Add(_keys[key]);
             }
 
             _holds.Add(hold);
@@ -178,11 +169,12 @@ internal sealed class LeasedKeys(TimeProvider time)
 
     public void Delete(KeyInterval deleted, ResponseHeader header)
     {
+        var set = new KeyIntervalSet([deleted]);
         lock (_lock)
         {
-            foreach (var (key, owned) in _keys)
+            foreach (var key in set.KeysIn(_keys))
             {
-                if (deleted.Contains(key) && !owned.TryDelete(header))
+                if (!_keys[key].TryDelete(header))
                 {
                     Remove(key);
                 }
@@ -207,9 +199,10 @@ internal sealed class LeasedKeys(TimeProvider time)
     /// </summary>
     public IReadOnlyList<ByteString> Evict(IEnumerable<KeyInterval> written)
     {
+        var set = new KeyIntervalSet(written);
         lock (_lock)
         {
-            ByteString[] evicted = [.. _keys.Keys.Where(key => written.Any(interval => interval.Contains(key)))];
+            var evicted = set.KeysIn(_keys);
             foreach (var key in evicted)
             {
                 Remove(key);

@@ -20,8 +20,8 @@ internal sealed class LeasingTxn(
     public async Task<TxnResponse> CommitAsync(
         TxnRequest request, ForwardedCaller caller, CancellationToken cancellation)
     {
-        if (caller.Token.Length == 0 && session.Lease != 0 && keys.With(owned => Evaluate(request, owned)) is { } known
-            && session.Lease != 0)
+        if (caller.Token.Length == 0 && session.Lease != 0 && IsShort(request)
+            && keys.With(owned => Evaluate(request, owned)) is { } known && session.Lease != 0)
         {
             return known;
         }
@@ -64,6 +64,10 @@ internal sealed class LeasingTxn(
             }
         }
     }
+
+    private static bool IsShort(TxnRequest request) =>
+        Math.Max(request.Compare.Count, Math.Max(request.Success.Count, request.Failure.Count))
+        <= ProxyLimits.LeasedTxnOperationsMax;
 
     // Returns null if the transaction writes, or involves a key that this proxy does not own.
     private static TxnResponse? Evaluate(TxnRequest request, IReadOnlyDictionary<ByteString, LeasedKey> owned)

@@ -7,11 +7,11 @@ namespace Netcd.Proxy.Leasing;
 /// <param name="gate">The lock that guards the keys.</param>
 /// <param name="all">All holds that are not disposed.</param>
 /// <param name="written">The written keys.</param>
-internal sealed class WriteHold(Lock gate, HashSet<WriteHold> all, IReadOnlyList<KeyInterval> written) : IDisposable
+internal sealed class WriteHold(Lock gate, HashSet<WriteHold> all, KeyIntervalSet written) : IDisposable
 {
     private readonly List<LeasedKey> _held = [];
 
-    public bool Covers(ByteString key) => written.Any(interval => interval.Contains(key));
+    public bool Covers(ByteString key) => written.Contains(key);
 
     /// <summary>Adds a written key that this proxy owns. The caller holds the lock.</summary>
     public void Add(LeasedKey owned)

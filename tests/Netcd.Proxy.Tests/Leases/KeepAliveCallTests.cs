@@ -5,6 +5,7 @@ using Netcd.Grpc;
 using Netcd.Proto.EtcdServer;
 using Netcd.Proxy.Calls;
 using Netcd.Proxy.Leases;
+using Netcd.Proxy.Tests.Support;
 using Netcd.Testing;
 using Netcd.TestKit;
 
@@ -40,6 +41,38 @@ public sealed class KeepAliveCallTests
     }
 
     [Fact]
+    public async Task Answers_for_living_and_missing_leases_have_the_cluster_ID()
+    {
+        await using var cluster = await EtcdTestCluster.StartAsync();
+        var lease = await cluster.Client.Leases.GrantAsync(60);
+
+        // The header is field 1 of every response.
+        var output = new RecordedOutput();
+        using var over = new CancellationTokenSource();
+        var call = new KeepAliveCall(cluster.Client, output.Call(), TimeProvider.System, over);
+        call.OnMessage(new LeaseKeepAliveRequest { ID = lease.ID }.ToByteArray());
+        call.OnMessage(new LeaseKeepAliveRequest { ID = 5 }.ToByteArray());
+        await Eventually.TrueAsync(() => output.Taken.Count == 2);
+        Assert.All(output.Taken, answer => Assert.Equal(lease.Header.ClusterId, answer.Header.ClusterId));
+        call.OnClosed(StreamCloseReason.Canceled);
+    }
+
+    [Fact]
+    public async Task Closing_the_call_does_not_end_its_leases_on_the_socket_thread()
+    {
+        await using var cluster = await EtcdTestCluster.StartAsync();
+        using var over = new CancellationTokenSource();
+        using var isClosing = new ThreadLocal<bool>();
+        var wasInline = new TaskCompletionSource<bool>(TaskCreationOptions.RunContinuationsAsynchronously);
+        over.Token.Register(() => wasInline.SetResult(isClosing.Value));
+        var call = new KeepAliveCall(cluster.Client, new Output().Call(), TimeProvider.System, over);
+        isClosing.Value = true;
+        call.OnClosed(StreamCloseReason.Canceled);
+        isClosing.Value = false;
+        Assert.False(await wasInline.Task);
+    }
+
+    [Fact]
     public async Task Streams_that_need_a_leader_are_served_again_after_an_election_while_auth_is_on()
     {
         await using var cluster = await EtcdTestCluster.StartAsync(
@@ -59,20 +92,6 @@ public sealed class KeepAliveCallTests
             var output = new Output();
             probe.EndWhenLost(output.Call(), new CancellationToken(true));
             return output.IsEnded;
-        }
-    }
-
-    private sealed class CountingTime : TimeProvider
-    {
-        private int _timers;
-
-        public int Timers => Volatile.Read(ref _timers);
-
-        public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period)
-        {
-            var timer = base.CreateTimer(callback, state, dueTime, period);
-            Interlocked.Increment(ref _timers);
-            return timer;
         }
     }
 

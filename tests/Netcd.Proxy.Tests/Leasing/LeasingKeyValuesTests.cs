@@ -67,6 +67,25 @@ public sealed class LeasingKeyValuesTests
     }
 
     [Fact]
+    public async Task Short_transactions_are_answered_from_memory_with_the_cluster_ID_and_long_ones_by_a_member()
+    {
+        await using var cluster = await EtcdTestCluster.StartAsync();
+        var members = new Members(cluster.Client);
+        await using var proxy = new LeasingKeyValues(cluster.Client, members, "owners/", TimeProvider.System);
+        await PutAsync(proxy, "1");
+        await ValueAsync(proxy);
+        var id = (await cluster.Client.Kv.GetAsync("k")).Header.ClusterId;
+        members.Next = static (_, _) => throw new EtcdException(StatusCode.Unavailable, "asked");
+        var request = new TxnRequest();
+        request.Success.AddRange(Enumerable.Repeat(new RequestOp { RequestRange = Get }, ProxyLimits.LeasedTxnOperationsMax));
+        Assert.Equal(id, (await proxy.RangeAsync(Get, Nobody, CancellationToken.None)).Header.ClusterId);
+        Assert.Equal(id, (await proxy.TxnAsync(request, Nobody, CancellationToken.None)).Header.ClusterId);
+
+        request.Success.Add(new RequestOp { RequestRange = Get });
+        await Assert.ThrowsAsync<EtcdException>(() => proxy.TxnAsync(request, Nobody, CancellationToken.None));
+    }
+
+    [Fact]
     public async Task Without_space_and_a_session_puts_fail_and_range_deletions_work()
     {
         await using var cluster = await EtcdTestCluster.StartAsync(
