@@ -6,12 +6,19 @@ namespace Netcd.Proxy;
 /// <summary>
 /// Finds out whether the members have a leader, for streams that should end instead of waiting for one. It watches a
 /// key that nobody writes; without a leader, the members cancel this watch. Source: server/proxy/grpcproxy/leader.go.
+/// Unlike there, one member's refusal is not enough, because that member may be cut off from a working cluster.
 /// </summary>
 internal sealed class LeaderProbe(EtcdClient client, TimeProvider time) : IAsyncDisposable
 {
     private const string Key = "__lostleader";
 
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(100);
+
+    // After one member has reported no leader, all members have this long to report one.
+    private static readonly TimeSpan SearchLimit = TimeSpan.FromSeconds(2);
+
+    // The watch starts now. One in the future would block the progress requests of the clients that share its stream.
+    private static readonly WatchOptions Options = new() { CreatedNotify = true };
 
     private readonly CancellationTokenSource _stop = new();
     private readonly Lock _lock = new();
@@ -65,25 +72,28 @@ internal sealed class LeaderProbe(EtcdClient client, TimeProvider time) : IAsync
 
     private async Task RunAsync()
     {
-        var options = new WatchOptions { StartRevision = long.MaxValue - 2, CreatedNotify = true };
         while (!_stop.IsCancellationRequested)
         {
             try
             {
-                await foreach (var _ in client.WithRequireLeader().Watch.WatchAsync(Key, options, _stop.Token))
+                await foreach (var _ in client.WithRequireLeader().Watch.WatchAsync(Key, Options, _stop.Token))
                 {
                     Found();
                 }
             }
             catch (EtcdException problem) when (problem.Is(EtcdErrors.NoLeader))
             {
-                Lose();
+                if (await HasAnyMemberALeaderAsync())
+                {
+                    Found();
+                }
+                else if (!_stop.IsCancellationRequested)
+                {
+                    Lose();
+                }
             }
-            catch (EtcdException problem)
-                when (problem.Is(EtcdErrors.UserEmpty) || problem.Is(EtcdErrors.PermissionDenied))
+            catch (EtcdException problem) when (ImpliesLeader(problem))
             {
-                // A cluster with authentication rejects the proxy's own watch, but only after it has checked that there
-                // is a leader.
                 Found();
             }
             catch (EtcdException)
@@ -97,6 +107,55 @@ internal sealed class LeaderProbe(EtcdClient client, TimeProvider time) : IAsync
 
             await Task.Delay(Pause, time, _stop.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
+    }
+
+    // A cluster with authentication rejects the proxy's own watch, but only after it has checked that there is a
+    // leader.
+    private static bool ImpliesLeader(EtcdException problem) =>
+        problem.Is(EtcdErrors.UserEmpty) || problem.Is(EtcdErrors.PermissionDenied);
+
+    private async Task<bool> HasAnyMemberALeaderAsync()
+    {
+        var endpoints = client.Endpoints;
+        if (endpoints.Count == 1)
+        {
+            return false;
+        }
+
+        using var limit = new CancellationTokenSource(SearchLimit, time);
+        using var search = CancellationTokenSource.CreateLinkedTokenSource(limit.Token, _stop.Token);
+        var asked = endpoints.Select(endpoint => WaitForLeaderAsync(endpoint, search.Token)).ToArray();
+        await Task.WhenAny(asked);
+        await search.CancelAsync();
+        return (await Task.WhenAll(asked)).Contains(true);
+    }
+
+    // Asks one member until it has a leader. Returns false if the search or the proxy ends first.
+    private async Task<bool> WaitForLeaderAsync(string endpoint, CancellationToken search)
+    {
+        while (!search.IsCancellationRequested)
+        {
+            try
+            {
+                var member = client.ForEndpoint(endpoint).WithRequireLeader();
+                await using var watcher = await member.Watch.OpenAsync(Key, Options, search);
+                return true;
+            }
+            catch (EtcdException problem) when (ImpliesLeader(problem))
+            {
+                return true;
+            }
+            catch (EtcdException)
+            {
+                await Task.Delay(Pause, time, search).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            }
+            catch (Exception problem) when (problem is OperationCanceledException or ObjectDisposedException)
+            {
+                break;
+            }
+        }
+
+        return false;
     }
 
     private void Lose()

@@ -127,9 +127,11 @@ internal sealed class ProxyService : IAsyncDisposable
     {
         var methods = new MethodList(client, Metrics.Calls);
         new KvMethods(KeyValues, _cache, Metrics).AddTo(methods);
-        new ProxyWatchMethod(new ProxyWatchHub(_spaced, Metrics), KeyValues, _leader, _log, _time).AddTo(methods);
+        var headers = new MemberHeaders(client, _time);
+        var hub = new ProxyWatchHub(_spaced, Metrics, _time);
+        new ProxyWatchMethod(hub, KeyValues, headers, _leader, _log, _time).AddTo(methods);
         new LeaseMethods(_spaced, _leader, _time).AddTo(methods);
-        new ClusterMethods(client, _options.AdvertisedUrl, _proxies).AddTo(methods);
+        new ClusterMethods(client, _options.AdvertisedUrl, _proxies, headers).AddTo(methods);
 
         // When authentication is turned on, clear the cache, because from then on a member must check who may read
         // what.

@@ -13,7 +13,8 @@ namespace Netcd.Proxy.Cluster;
 /// <param name="client">The client of the members.</param>
 /// <param name="advertised">The proxy's own address; empty to list the real members.</param>
 /// <param name="proxies">The proxies registered under the prefix; null if there is no prefix.</param>
-internal sealed class ClusterMethods(EtcdClient client, string advertised, ProxyMembers? proxies)
+/// <param name="headers">Provides the header of the proxy's own list.</param>
+internal sealed class ClusterMethods(EtcdClient client, string advertised, ProxyMembers? proxies, MemberHeaders headers)
 {
     private const string Service = "etcdserverpb.Cluster";
 
@@ -41,24 +42,26 @@ internal sealed class ClusterMethods(EtcdClient client, string advertised, Proxy
         parser.ParseFrom(await caller.View(client).CallAsync(
             $"/{Service}/{method}", request.ToByteArray(), isRepeatable: false, cancellation));
 
-    private Task<MemberListResponse> ListAsync(
+    private async Task<MemberListResponse> ListAsync(
         MemberListRequest request, ForwardedCaller caller, CancellationToken cancellation)
     {
         if (advertised.Length == 0)
         {
             // Like etcd's client, always request the leader's list.
-            return AskAsync(
+            return await AskAsync(
                 new MemberListRequest { Linearizable = true }, caller, "MemberList", MemberListResponse.Parser,
                 cancellation);
         }
 
-        var response = new MemberListResponse();
+        // A member's list has no revision either.
+        var response = new MemberListResponse { Header = await headers.GetAsync(cancellation) };
+        response.Header.Revision = 0;
         response.Members.AddRange(proxies?.List() ?? []);
         if (response.Members.Count == 0)
         {
             response.Members.Add(new Member { Name = ProxyName.OfThisHost, ClientURLs = { advertised } });
         }
 
-        return Task.FromResult(response);
+        return response;
     }
 }

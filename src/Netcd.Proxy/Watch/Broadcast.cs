@@ -1,5 +1,7 @@
 using Netcd.Client;
+using Netcd.Proto.EtcdServer;
 using Netcd.Proxy.Calls;
+using Netcd.Proxy.Kv;
 
 namespace Netcd.Proxy.Watch;
 
@@ -11,8 +13,14 @@ namespace Netcd.Proxy.Watch;
 /// <param name="stop">Cancels the watch.</param>
 internal sealed class Broadcast(ProxyWatcher first, CancellationTokenSource stop)
 {
+    private static readonly TimeSpan LeaderlessPause = TimeSpan.FromMilliseconds(100);
+
+    // Copies, because a reference to the first watcher would keep its whole stream in memory after the client has left.
+    private readonly KeyInterval _interval = first.Interval;
+    private long _knownRevision = first.KnownRevision;
+
     /// <summary>The metadata with which the watch was created at the members.</summary>
-    public ForwardedCaller Caller { get; } = first.Caller with { RequiresLeader = false };
+    public ForwardedCaller Caller { get; } = first.Caller;
 
     public HashSet<ProxyWatcher> Receivers { get; } = [];
 
@@ -21,6 +29,12 @@ internal sealed class Broadcast(ProxyWatcher first, CancellationTokenSource stop
     /// this is 0 until the members have created it.
     /// </summary>
     public long NextRevision { get; private set; } = first.NextRevision;
+
+    /// <summary>The broadcast's node in the list of its range.</summary>
+    public LinkedListNode<Broadcast> Node => field ??= new LinkedListNode<Broadcast>(this);
+
+    /// <summary>The header of the members' last response.</summary>
+    public ResponseHeader? Header { get; private set; }
 
     public bool IsCreated { get; private set; }
 
@@ -59,6 +73,7 @@ internal sealed class Broadcast(ProxyWatcher first, CancellationTokenSource stop
         }
 
         IsCurrent = NextRevision > batch.Revision;
+        Header = batch.Response.Header;
         IsCreated = true;
     }
 
@@ -71,16 +86,16 @@ internal sealed class Broadcast(ProxyWatcher first, CancellationTokenSource stop
     /// <summary>Runs the watch until it is stopped or the members cancel it.</summary>
     /// <param name="client">The members' client, within the proxy's namespace.</param>
     /// <param name="range">Handles the responses.</param>
-    public async Task RunAsync(EtcdClient client, RangeWatch range)
+    /// <param name="time">The clock.</param>
+    public async Task RunAsync(EtcdClient client, RangeWatch range, TimeProvider time)
     {
         try
         {
-            // The members answer no progress request of a stream while one of its watches starts in the future, and
-            // the stream serves many clients. So such a watch starts now, and the receivers skip the earlier events.
-            var start = NextRevision;
-            if (start <= first.KnownRevision || !await TryWatchAsync(client, range, 0, start))
+            // A member without a leader may be cut off from the others, so the watch continues at the next endpoint.
+            // If no member has a leader, LeaderProbe ends the receivers' streams, which stops the broadcast.
+            while (!await TryFollowAsync(client, range))
             {
-                await TryWatchAsync(client, range, start, 0);
+                await Task.Delay(LeaderlessPause, time, stop.Token);
             }
         }
         catch (CompactedException problem)
@@ -103,21 +118,44 @@ internal sealed class Broadcast(ProxyWatcher first, CancellationTokenSource stop
         }
     }
 
+    // Returns false if the member has no leader, and the watch requires one.
+    private async Task<bool> TryFollowAsync(EtcdClient client, RangeWatch range)
+    {
+        try
+        {
+            // The members answer no progress request of a stream while one of its watches starts in the future, and
+            // the stream serves many clients. So such a watch starts now, and the receivers skip the earlier events.
+            var start = NextRevision;
+            if (start <= _knownRevision || !await TryWatchAsync(client, range, 0, start))
+            {
+                await TryWatchAsync(client, range, start, 0);
+            }
+
+            return true;
+        }
+        catch (EtcdException problem) when (problem.Is(EtcdErrors.NoLeader))
+        {
+            return false;
+        }
+    }
+
     // Returns false, and delivers nothing, if a watch from now on turns out to start after a revision that is needed.
     private async Task<bool> TryWatchAsync(EtcdClient client, RangeWatch range, long start, long needed)
     {
         var options = new WatchOptions
         {
-            RangeEnd = first.Interval.End,
+            RangeEnd = _interval.End,
             StartRevision = start,
             PreviousKv = true,
             ProgressNotify = true,
             CreatedNotify = true,
         };
-        await foreach (var answer in Caller.View(client).Watch.WatchAsync(first.Interval.Key, options, stop.Token))
+        await foreach (var answer in Caller.View(client).Watch.WatchAsync(_interval.Key, options, stop.Token))
         {
             if (needed > 0 && answer.Created && answer.Header.Revision >= needed)
             {
+                // Otherwise the two attempts could alternate forever between this member and one without a leader.
+                _knownRevision = answer.Header.Revision;
                 return false;
             }
 

@@ -35,10 +35,11 @@ internal sealed class EventBatch(WatchResponse response) : IDisposable
     public SharedBytes? Encoded(long fromRevision, EventFilter filter)
     {
         var events = Response.Events;
-        var first = 0;
-        while (first < events.Count && events[first].Kv.ModRevision < fromRevision)
+        var (first, end) = (0, events.Count);
+        while (first < end)
         {
-            first++;
+            var middle = (first + end) / 2;
+            (first, end) = events[middle].Kv.ModRevision < fromRevision ? (middle + 1, end) : (first, middle);
         }
 
         if (!_encoded.TryGetValue((first, filter), out var bytes))

@@ -5,6 +5,7 @@ using Netcd.Client;
 using Netcd.Grpc;
 using Netcd.Proto.EtcdServer;
 using Netcd.Proxy.Calls;
+using Netcd.Proxy.Kv;
 
 namespace Netcd.Proxy.Watch;
 
@@ -14,9 +15,7 @@ namespace Netcd.Proxy.Watch;
 internal sealed class ProxyWatchCall : IStreamCall
 {
     private const long InvalidWatchId = -1;
-
-    // Number of new watchers after which the watchers that the members have canceled are removed.
-    private const int WatchersBetweenSweeps = 256;
+    private const string DuplicateIdReason = "mvcc: duplicate watch ID provided on the WatchStream";
 
     // The members drop a progress request while any watch on the proxy's stream reads history, even another client's.
     // It is repeated after these pauses.
@@ -29,9 +28,18 @@ internal sealed class ProxyWatchCall : IStreamCall
     private readonly ForwardedCaller _caller;
     private readonly CancellationTokenSource _over;
 
-    // The requests of the client. Null only wakes the loop. OnMessage limits their number.
-    private readonly Channel<WatchRequest?> _requests = Channel.CreateUnbounded<WatchRequest?>();
+    // The requests of the client, which the loop parses. Null only wakes the loop. OnMessage limits them.
+    private readonly Channel<byte[]?> _requests = Channel.CreateUnbounded<byte[]?>();
+
+    // As at a member, a watcher that has ended keeps its ID until the client cancels it.
     private readonly Dictionary<long, ProxyWatcher> _watchers = [];
+
+    // The watchers whose progress the current progress request may still need.
+    private readonly Queue<ProxyWatcher> _unconfirmed = [];
+
+    // The watcher of the last create request, which may not be answered yet.
+    private ProxyWatcher? _newest;
+    private long _requestBytes;
     private long _nextId;
     private volatile int _watchersMost;
     private int _isRoom;
@@ -59,20 +67,17 @@ internal sealed class ProxyWatchCall : IStreamCall
     /// <summary>Number of requests that may wait, beside one for each watcher.</summary>
     public int RequestsMax { get; init; } = ProxyLimits.WatchRequestsMax;
 
+    /// <summary>How many times the loop has checked a watcher for an answer to a progress request.</summary>
+    public long ProgressChecks { get; private set; }
+
     public void OnMessage(ReadOnlySpan<byte> message)
     {
         _call.Received();
-        try
+        if (_requests.Reader.Count - _watchersMost >= RequestsMax
+            || Interlocked.Add(ref _requestBytes, message.Length) > ProxyLimits.WatchRequestBytesMax
+            || !_requests.Writer.TryWrite(message.ToArray()))
         {
-            if (_requests.Reader.Count - _watchersMost >= RequestsMax
-                || !_requests.Writer.TryWrite(WatchRequest.Parser.ParseFrom(message)))
-            {
-                _call.Finish(CallStatus.TooManyRequests);
-            }
-        }
-        catch (InvalidProtocolBufferException problem)
-        {
-            _call.Finish(GrpcErrors.StreamUnmarshal(new ProtoException(problem.Message)));
+            _call.Finish(CallStatus.TooManyRequests);
         }
     }
 
@@ -90,7 +95,9 @@ internal sealed class ProxyWatchCall : IStreamCall
     public void OnClosed(StreamCloseReason reason)
     {
         _call.Closed(reason);
-        _over.Cancel();
+
+        // Otherwise the loop could continue on the socket thread, and remove all watchers there.
+        _ = _over.CancelAsync();
         _requests.Writer.TryComplete();
     }
 
@@ -108,10 +115,13 @@ internal sealed class ProxyWatchCall : IStreamCall
 
                 if (request is not null)
                 {
-                    await TakeAsync(request);
+                    // The reader checks for cancellation only when the queue is empty.
+                    _over.Token.ThrowIfCancellationRequested();
+                    Interlocked.Add(ref _requestBytes, -request.Length);
+                    await TakeAsync(WatchRequest.Parser.ParseFrom(request));
                 }
 
-                if (_isProgressAsked && _output.TryAnswerProgress(_watchers.Values))
+                if (_isProgressAsked && TryAnswerProgress())
                 {
                     _isProgressAsked = false;
                 }
@@ -125,6 +135,10 @@ internal sealed class ProxyWatchCall : IStreamCall
         catch (OperationCanceledException)
         {
             // The client has canceled the call.
+        }
+        catch (InvalidProtocolBufferException problem)
+        {
+            _call.Finish(GrpcErrors.StreamUnmarshal(new ProtoException(problem.Message)));
         }
         catch (Exception problem)
         {
@@ -164,6 +178,7 @@ internal sealed class ProxyWatchCall : IStreamCall
                 await CreateAsync(request.CreateRequest);
                 break;
             case WatchRequest.RequestUnionOneofCase.CancelRequest:
+                await SettleNewestAsync();
                 Cancel(request.CancelRequest.WatchId);
                 break;
             case WatchRequest.RequestUnionOneofCase.ProgressRequest:
@@ -177,14 +192,33 @@ internal sealed class ProxyWatchCall : IStreamCall
 
     private async Task AskProgressAsync()
     {
+        _unconfirmed.Clear();
         foreach (var watcher in _watchers.Values)
         {
             watcher.Progress = null;
+            _unconfirmed.Enqueue(watcher);
         }
 
         _isProgressAsked = true;
         _askPause = FirstAskPause;
         await AskMembersAsync();
+    }
+
+    // The progress of each watcher wakes the loop, so this continues at the watcher that it waited for last time.
+    private bool TryAnswerProgress()
+    {
+        while (_unconfirmed.TryPeek(out var watcher))
+        {
+            ProgressChecks++;
+            if (watcher.Progress is null && !_output.IsEnded(watcher))
+            {
+                return false;
+            }
+
+            _unconfirmed.Dequeue();
+        }
+
+        return _output.TryAnswerProgress(_watchers.Values);
     }
 
     private async Task AskMembersAsync()
@@ -223,42 +257,98 @@ internal sealed class ProxyWatchCall : IStreamCall
 
     private async Task CreateAsync(WatchCreateRequest request)
     {
+        var (header, refusal) = await CheckAsync(request);
+        await SettleNewestAsync();
+        if (refusal is not null)
+        {
+            Refuse(refusal, header);
+        }
+        else if (!new KeyInterval(request.Key, request.RangeEnd).IsValid)
+        {
+            Refuse("", header);
+        }
+        else if (request.WatchId != 0 && _watchers.ContainsKey(request.WatchId))
+        {
+            Refuse(DuplicateIdReason, header);
+        }
+        else
+        {
+            Add(new ProxyWatcher(_output, PickId(request.WatchId), request, _caller) { KnownHeader = header });
+        }
+    }
+
+    // Returns a member's header, and the reason if the watch is not allowed.
+    private async Task<(ResponseHeader Header, string? Refusal)> CheckAsync(WatchCreateRequest request)
+    {
         if (request.StartRevision < 0)
         {
-            Refuse(EtcdErrors.Compacted, new ResponseHeader());
-            return;
+            return (await _method.Headers.GetAsync(_over.Token), EtcdErrors.Compacted);
         }
 
-        RangeResponse allowed;
         try
         {
-            allowed = await _method.CheckAsync(request, _caller, _over.Token);
+            return ((await _method.CheckAsync(request, _caller, _over.Token)).Header ?? new ResponseHeader(), null);
         }
         catch (EtcdException problem)
         {
-            Refuse(problem.Message, new ResponseHeader());
-            return;
+            return (await _method.Headers.GetAsync(_over.Token), problem.Message);
+        }
+    }
+
+    // Requests are answered in order, because a refusal has no ID by which the client could find its request.
+    private async Task SettleNewestAsync()
+    {
+        if (_newest is { } newest)
+        {
+            await newest.Answered.WaitAsync(_over.Token);
+            _newest = null;
+            if (newest.IsRefused)
+            {
+                _watchers.Remove(newest.Id);
+            }
+        }
+    }
+
+    private long PickId(long requested)
+    {
+        if (requested != 0)
+        {
+            return requested;
         }
 
-        var watcher = new ProxyWatcher(_output, _nextId, request, _caller)
+        while (_watchers.ContainsKey(_nextId))
         {
-            KnownRevision = allowed.Header?.Revision ?? 0,
-        };
-        if (!watcher.Interval.IsValid)
-        {
-            Refuse("", null);
-            return;
+            _nextId++;
         }
 
-        if (_nextId++ % WatchersBetweenSweeps == 0)
-        {
-            Sweep();
-        }
+        return _nextId++;
+    }
 
-        _watchers[watcher.Id] = watcher;
+    private void Add(ProxyWatcher watcher)
+    {
+        _watchers[watcher.Id] = _newest = watcher;
         _watchersMost = Math.Max(_watchersMost, _watchers.Count);
+        if (_isProgressAsked)
+        {
+            _unconfirmed.Enqueue(watcher);
+            DropCanceledUnconfirmed();
+        }
+
         _method.Hub.Add(watcher);
         _method.Log.Debug("create watcher", ("watcherId", watcher.Id));
+    }
+
+    // A request can wait for a watcher in the future without end, while the client creates and cancels others.
+    private void DropCanceledUnconfirmed()
+    {
+        if (_unconfirmed.Count > 2 * _watchers.Count)
+        {
+            _unconfirmed.Clear();
+            foreach (var watcher in _watchers.Values)
+            {
+                _unconfirmed.Enqueue(watcher);
+            }
+        }
     }
 
     private void Cancel(long id)
@@ -272,15 +362,7 @@ internal sealed class ProxyWatchCall : IStreamCall
         _method.Log.Debug("cancel watcher", ("watcherId", id));
     }
 
-    private void Sweep()
-    {
-        foreach (var watcher in _watchers.Values.Where(static watcher => watcher.IsOver).ToArray())
-        {
-            _watchers.Remove(watcher.Id);
-        }
-    }
-
-    private void Refuse(string reason, ResponseHeader? header) => _output.Post(new WatchResponse
+    private void Refuse(string reason, ResponseHeader header) => _output.Post(new WatchResponse
     {
         Header = header, WatchId = InvalidWatchId, Created = true, Canceled = true, CancelReason = reason,
     }.ToByteArray());

@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using Netcd.Client;
 using Netcd.Proxy.Calls;
 using Netcd.Proxy.Kv;
@@ -9,47 +10,36 @@ namespace Netcd.Proxy.Watch;
 /// </summary>
 /// <param name="client">The members' client, within the proxy's namespace.</param>
 /// <param name="metrics">The proxy's metrics.</param>
-internal sealed class ProxyWatchHub(EtcdClient client, ProxyMetrics metrics)
+/// <param name="time">The clock.</param>
+internal sealed class ProxyWatchHub(EtcdClient client, ProxyMetrics metrics, TimeProvider time)
 {
-    // Always taken before a range's own lock.
-    private readonly Lock _lock = new();
+    // A range removes itself with its last watcher. No lock covers all ranges, because a range with many watchers holds
+    // its own lock for long. Watchers that require a leader have their own watches, which leave a member without one.
+    private readonly ConcurrentDictionary<(KeyInterval Interval, bool RequiresLeader), RangeWatch> _ranges = [];
 
-    // The watched ranges. Guarded by _lock.
-    private readonly Dictionary<KeyInterval, RangeWatch> _ranges = [];
-
-    // Empty ranges are removed when there are this many ranges: twice the number after the last time.
-    private int _sweepAt = 64;
+    /// <summary>The number of ranges that have watchers.</summary>
+    public int Count => _ranges.Count;
 
     public void Add(ProxyWatcher watcher)
     {
-        lock (_lock)
+        // The loop repeats if the range loses its last watcher in between.
+        RangeWatch range;
+        do
         {
-            if (!_ranges.TryGetValue(watcher.Interval, out var range))
-            {
-                Sweep();
-                _ranges[watcher.Interval] = range = new RangeWatch(client, metrics);
-            }
-
-            range.Add(watcher);
+            range = _ranges.GetOrAdd(KeyOf(watcher), static (key, hub) => hub.NewRange(key), this);
         }
+        while (!range.TryAdd(watcher));
     }
 
     public void Remove(ProxyWatcher watcher)
     {
-        lock (_lock)
+        if (RangeOf(watcher) is { } range)
         {
-            if (!_ranges.TryGetValue(watcher.Interval, out var range))
-            {
-                watcher.IsOver = true;
-            }
-            else
-            {
-                range.Remove(watcher);
-                if (range.IsEmpty)
-                {
-                    _ranges.Remove(watcher.Interval);
-                }
-            }
+            range.Remove(watcher);
+        }
+        else
+        {
+            watcher.IsOver = true;
         }
     }
 
@@ -76,27 +66,10 @@ internal sealed class ProxyWatchHub(EtcdClient client, ProxyMetrics metrics)
         }
     }
 
-    private RangeWatch? RangeOf(ProxyWatcher watcher)
-    {
-        lock (_lock)
-        {
-            return _ranges.GetValueOrDefault(watcher.Interval);
-        }
-    }
+    private static (KeyInterval, bool) KeyOf(ProxyWatcher watcher) => (watcher.Interval, watcher.Caller.RequiresLeader);
 
-    // Removes ranges without watchers, because the members have canceled them or they were set aside.
-    private void Sweep()
-    {
-        if (_ranges.Count < _sweepAt)
-        {
-            return;
-        }
+    private RangeWatch? RangeOf(ProxyWatcher watcher) => _ranges.GetValueOrDefault(KeyOf(watcher));
 
-        foreach (var (interval, range) in _ranges.Where(static pair => pair.Value.IsEmpty).ToArray())
-        {
-            _ranges.Remove(interval);
-        }
-
-        _sweepAt = Math.Max(64, _ranges.Count * 2);
-    }
+    private RangeWatch NewRange((KeyInterval, bool) key) =>
+        new(client, metrics, time, range => _ranges.TryRemove(KeyValuePair.Create(key, range)));
 }

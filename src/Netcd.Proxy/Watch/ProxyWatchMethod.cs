@@ -9,15 +9,18 @@ namespace Netcd.Proxy.Watch;
 /// <summary>The Watch service.</summary>
 /// <param name="hub">All watched ranges.</param>
 /// <param name="members">Checks who may read what.</param>
+/// <param name="headers">Provides the headers of refusals.</param>
 /// <param name="leader">Reports whether the members have a leader.</param>
 /// <param name="log">The proxy's log.</param>
 /// <param name="time">The clock.</param>
 internal sealed class ProxyWatchMethod(
-    ProxyWatchHub hub, IKeyValues members, LeaderProbe leader, ProxyLog log, TimeProvider time)
+    ProxyWatchHub hub, IKeyValues members, MemberHeaders headers, LeaderProbe leader, ProxyLog log, TimeProvider time)
 {
     private static readonly ByteString Zero = ByteString.CopyFrom(0);
 
     public ProxyWatchHub Hub { get; } = hub;
+
+    public MemberHeaders Headers { get; } = headers;
 
     public ProxyLog Log { get; } = log;
 

@@ -9,7 +9,9 @@ namespace Netcd.Proxy.Watch;
 internal sealed class ProxyWatcher(WatchOutput output, long id, WatchCreateRequest request, ForwardedCaller caller)
 {
     private readonly EventFilter _filter = EventFilter.Of(request);
+    private readonly TaskCompletionSource _answered = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private volatile ResponseHeader? _progress;
+    private ResponseHeader? _lastHeader;
 
     public KeyInterval Interval { get; } = new(request.Key, request.RangeEnd);
 
@@ -17,8 +19,17 @@ internal sealed class ProxyWatcher(WatchOutput output, long id, WatchCreateReque
 
     public long Id { get; } = id;
 
+    /// <summary>A member's header from just before the watcher was created.</summary>
+    public ResponseHeader KnownHeader { get; init; } = new();
+
     /// <summary>A revision that the members had reached before the watcher was created.</summary>
-    public long KnownRevision { get; init; }
+    public long KnownRevision => KnownHeader.Revision;
+
+    /// <summary>Completes when the answer to the create request is queued for the client.</summary>
+    public Task Answered => _answered.Task;
+
+    /// <summary>Whether the members refused the watch. Valid once <see cref="Answered"/> has completed.</summary>
+    public bool IsRefused { get; private set; }
 
     /// <summary>
     /// The client knows that the watcher has everything up to this revision. Guarded by the lock of its output, once
@@ -46,7 +57,11 @@ internal sealed class ProxyWatcher(WatchOutput output, long id, WatchCreateReque
     /// <summary>Whether the client has been notified that the watch was created.</summary>
     public bool IsCreated { get; private set; }
 
-    public ResponseHeader LastHeader { get; private set; } = new();
+    public ResponseHeader LastHeader
+    {
+        get => _lastHeader ?? KnownHeader;
+        private set => _lastHeader = value;
+    }
 
     /// <summary>
     /// Header of the last progress notification since this was set to null: the watcher has received everything up to
@@ -94,15 +109,15 @@ internal sealed class ProxyWatcher(WatchOutput output, long id, WatchCreateReque
     }
 
     /// <summary>Notifies the client that the watch was created, when the watcher joins an existing one.</summary>
-    public void SendCreated()
+    /// <param name="header">The last header of the existing watch.</param>
+    public void SendCreated(ResponseHeader? header = null)
     {
         if (!IsCreated)
         {
             IsCreated = true;
-            output.Post(new WatchResponse
-            {
-                Header = new ResponseHeader { Revision = NextRevision }, WatchId = Id, Created = true,
-            }.ToByteArray());
+            LastHeader = header?.Revision > LastHeader.Revision ? header : LastHeader;
+            output.Post(new WatchResponse { Header = LastHeader, WatchId = Id, Created = true }.ToByteArray());
+            _answered.SetResult();
         }
     }
 
@@ -113,12 +128,13 @@ internal sealed class ProxyWatcher(WatchOutput output, long id, WatchCreateReque
         if (!IsCreated && compactRevision == 0 && reason.Length > 0)
         {
             // A refusal is one response, as at a member. A client would continue from the revision of a creation.
-            IsCreated = true;
+            IsCreated = IsRefused = true;
             var refusal = new WatchResponse
             {
                 Header = LastHeader, WatchId = -1, Created = true, Canceled = true, CancelReason = reason,
             };
             output.PostEnd(this, refusal.ToByteArray(), isRefusal: true);
+            _answered.SetResult();
             return;
         }
 
@@ -147,6 +163,7 @@ internal sealed class ProxyWatcher(WatchOutput output, long id, WatchCreateReque
         IsCreated = true;
         LastHeader = batch.Response.Header ?? LastHeader;
         output.Post(HeadOf(batch.Response));
+        _answered.SetResult();
     }
 
     private void TakeProgress(EventBatch batch)

@@ -5,33 +5,39 @@ using Netcd.Proxy.Calls;
 namespace Netcd.Proxy.Watch;
 
 /// <summary>
-/// All watchers of one range, with the broadcasts that serve them. There are only a few broadcasts, because those that
+/// All watchers of one range, with the broadcasts that serve them. There are usually few broadcasts, because those that
 /// have caught up are merged. Source: server/proxy/grpcproxy/watch_broadcasts.go. Thread safe.
 /// </summary>
-internal sealed class RangeWatch(EtcdClient client, ProxyMetrics metrics)
+/// <param name="client">The members' client, within the proxy's namespace.</param>
+/// <param name="metrics">The proxy's metrics.</param>
+/// <param name="time">The clock.</param>
+/// <param name="closed">Called once, under the range's lock, when the last watcher has left.</param>
+internal sealed class RangeWatch(EtcdClient client, ProxyMetrics metrics, TimeProvider time, Action<RangeWatch> closed)
 {
     private readonly Lock _lock = new();
 
-    // Guarded by _lock, like the state of the broadcasts and of the watchers that have one.
-    private readonly List<Broadcast> _broadcasts = [];
+    // The broadcast that last received a response or a watcher comes first. Guarded by _lock, like _isClosed and the
+    // state of the broadcasts and of the watchers that have one.
+    private readonly LinkedList<Broadcast> _broadcasts = [];
+    private bool _isClosed;
 
-    public bool IsEmpty
-    {
-        get
-        {
-            lock (_lock)
-            {
-                return _broadcasts.Count == 0;
-            }
-        }
-    }
+    /// <summary>How many broadcasts were tried for joining or merging.</summary>
+    public long BroadcastsTried { get; private set; }
 
-    /// <summary>Assigns a watcher to a broadcast: an existing one that is not ahead of it, or a new one.</summary>
-    public void Add(ProxyWatcher watcher)
+    /// <summary>
+    /// Assigns a watcher to a broadcast: an existing one that is not ahead of it, or a new one. Returns false if the
+    /// range is closed.
+    /// </summary>
+    public bool TryAdd(ProxyWatcher watcher)
     {
         lock (_lock)
         {
-            Place(watcher);
+            if (!_isClosed)
+            {
+                Place(watcher);
+            }
+
+            return !_isClosed;
         }
     }
 
@@ -54,6 +60,7 @@ internal sealed class RangeWatch(EtcdClient client, ProxyMetrics metrics)
             {
                 Leave(broadcast, watcher);
                 StopIfUnheard(broadcast);
+                CloseIfEmpty();
             }
         }
     }
@@ -83,6 +90,7 @@ internal sealed class RangeWatch(EtcdClient client, ProxyMetrics metrics)
             }
 
             broadcast.Advance(batch);
+            MoveToFront(broadcast);
             foreach (var watcher in slow ?? [])
             {
                 Leave(broadcast, watcher);
@@ -90,6 +98,7 @@ internal sealed class RangeWatch(EtcdClient client, ProxyMetrics metrics)
 
             StopIfUnheard(broadcast);
             Merge(broadcast);
+            CloseIfEmpty();
         }
     }
 
@@ -103,7 +112,12 @@ internal sealed class RangeWatch(EtcdClient client, ProxyMetrics metrics)
     {
         lock (_lock)
         {
-            _broadcasts.Remove(broadcast);
+            if (broadcast.IsOver)
+            {
+                return;
+            }
+
+            _broadcasts.Remove(broadcast.Node);
             broadcast.Stop();
             foreach (var watcher in broadcast.Receivers.ToArray())
             {
@@ -119,18 +133,44 @@ internal sealed class RangeWatch(EtcdClient client, ProxyMetrics metrics)
                 watcher.SendCanceled(reason, compactRevision, header);
                 watcher.IsOver = true;
             }
+
+            CloseIfEmpty();
         }
+    }
+
+    private void CloseIfEmpty()
+    {
+        if (_broadcasts.Count == 0)
+        {
+            _isClosed = true;
+            closed(this);
+        }
+    }
+
+    private IEnumerable<Broadcast> Candidates()
+    {
+        foreach (var broadcast in _broadcasts.Take(ProxyLimits.BroadcastsTriedMax))
+        {
+            BroadcastsTried++;
+            yield return broadcast;
+        }
+    }
+
+    private void MoveToFront(Broadcast broadcast)
+    {
+        _broadcasts.Remove(broadcast.Node);
+        _broadcasts.AddFirst(broadcast.Node);
     }
 
     private void Place(ProxyWatcher watcher)
     {
-        foreach (var broadcast in _broadcasts)
+        foreach (var broadcast in Candidates())
         {
             if (broadcast.MayJoin(watcher))
             {
                 if (broadcast.IsCreated)
                 {
-                    watcher.SendCreated();
+                    watcher.SendCreated(broadcast.Header);
                 }
 
                 Receive(broadcast, watcher);
@@ -139,15 +179,16 @@ internal sealed class RangeWatch(EtcdClient client, ProxyMetrics metrics)
         }
 
         var made = new Broadcast(watcher, new CancellationTokenSource());
-        _broadcasts.Add(made);
+        _broadcasts.AddFirst(made.Node);
         Receive(made, watcher);
-        _ = Task.Run(() => made.RunAsync(client, this));
+        _ = Task.Run(() => made.RunAsync(client, this, time));
     }
 
     private void Receive(Broadcast broadcast, ProxyWatcher watcher)
     {
         broadcast.Receivers.Add(watcher);
         watcher.Source = broadcast;
+        MoveToFront(broadcast);
         if (broadcast.Receivers.Count > 1)
         {
             metrics.AddWatchersCoalescing(1);
@@ -168,7 +209,7 @@ internal sealed class RangeWatch(EtcdClient client, ProxyMetrics metrics)
         if (broadcast.Receivers.Count == 0 && !broadcast.IsOver)
         {
             broadcast.Stop();
-            _broadcasts.Remove(broadcast);
+            _broadcasts.Remove(broadcast.Node);
         }
     }
 
@@ -180,7 +221,7 @@ internal sealed class RangeWatch(EtcdClient client, ProxyMetrics metrics)
             return;
         }
 
-        foreach (var other in _broadcasts)
+        foreach (var other in Candidates())
         {
             if (other != broadcast && broadcast.MayMergeInto(other))
             {

@@ -91,6 +91,15 @@ internal sealed class WatchOutput(CallOutput output)
         }
     }
 
+    /// <summary>Whether the response that cancels a watcher is sent or queued.</summary>
+    public bool IsEnded(ProxyWatcher watcher)
+    {
+        lock (_lock)
+        {
+            return watcher.IsEndTold;
+        }
+    }
+
     /// <summary>Sends a periodic progress notification, unless too many responses wait.</summary>
     public void PostProgress(ProxyWatcher watcher, byte[] notification, long revision)
     {

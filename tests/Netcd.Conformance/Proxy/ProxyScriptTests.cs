@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using System.Text.RegularExpressions;
 using Netcd.Conformance.Ctl;
 using Netcd.Conformance.Infrastructure;
 
@@ -8,7 +9,7 @@ namespace Netcd.Conformance.Proxy;
 /// Runs the same commands of real etcdctl through Go's grpc-proxy with Go's etcd, through netcd's with netcd, and in
 /// mixed combinations. Output, exit codes and errors must be the same.
 /// </summary>
-public sealed class ProxyScriptTests
+public sealed partial class ProxyScriptTests
 {
     // The results with only real programs. Each script runs only once.
     private static readonly ConcurrentDictionary<string, Lazy<Task<List<string>>>> Expected =
@@ -40,13 +41,36 @@ public sealed class ProxyScriptTests
         var expected = await Expected.GetOrAdd(
             name, _ => new Lazy<Task<List<string>>>(() => RunAsync(script, ServerKind.Go, ServerKind.Go))).Value;
         var results = await RunAsync(script, proxy, server);
-        var differences = expected.Zip(results).Where(pair => Calm(pair.First) != Calm(pair.Second))
+        var differences = expected.Zip(results).Where(pair => !IsRight(pair.First, pair.Second, proxy))
             .Select(pair => $"{pair.First}-- but here:\n{pair.Second}").ToList();
         Assert.True(differences.Count == 0, string.Join('\n', differences));
     }
 
-    // Real etcdctl 3.5 panics on a member list without a header, which is what a proxy returns. Removes the addresses
-    // from the panic.
+    // Only netcd's proxy sends a header with its member list. The formats that print it must show a cluster ID.
+    private static bool IsRight(string expected, string result, ServerKind proxy)
+    {
+        var command = expected.Split('\n')[0];
+        if (proxy != ServerKind.Netcd || !command.Contains("member list", StringComparison.Ordinal)
+            || !command.Split(' ', ':').Intersect(["json", "fields", "protobuf"], StringComparer.Ordinal).Any())
+        {
+            return Calm(expected) == Calm(result);
+        }
+
+        var rest = ListHeader().Replace(result, "");
+        return rest != result && (expected.Contains("stderr: panic:", StringComparison.Ordinal)
+            ? rest.Contains("\"ENDPOINT\"", StringComparison.Ordinal)
+                && rest.EndsWith("exit code 0\nstderr: \n", StringComparison.Ordinal)
+            : rest == expected);
+    }
+
+    // As JSON, as fields, or as protobuf, where it ends with the term and the tag of the members.
+    [GeneratedRegex("""
+        "header":\{"cluster_id":"?[1-9a-f][^}]*\},|"ClusterID" : [1-9]\d*\n|(?<=list.*\n)\n[\s\S]\x08[\s\S]+\x20.(?=\x12)
+        """, RegexOptions.None, matchTimeoutMilliseconds: 10_000)]
+    private static partial Regex ListHeader();
+
+    // Real etcdctl 3.5 panics on a member list without a header, which is what Go's proxy returns. Removes the
+    // addresses from the panic.
     private static string Calm(string result) =>
         result.Contains("stderr: panic:", StringComparison.Ordinal) ? result.Split("goroutine")[0] : result;
 

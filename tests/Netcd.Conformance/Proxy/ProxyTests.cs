@@ -49,6 +49,13 @@ public sealed class ProxyTests
             Assert.Equal("v", answers.Current.Events[0].Kv.Value.ToStringUtf8());
         }
 
+        // Go's proxy lists itself without a header.
+        var list = await client.CallAsync(
+            "/etcdserverpb.Cluster/MemberList", new MemberListRequest(), MemberListResponse.Parser);
+        var header = (await client.PutAsync("header", "")).Header;
+        header.Revision = 0;
+        Assert.Equal(header, list.Header);
+
         // If the holder of a lock exits, the next one gets the lock, through the proxy too. A shorter TTL could run out
         // on a busy machine, because client and proxy renew independently.
         using var first = new RecipeProcess(address, "lock", "--ttl=10", "turn");

@@ -133,9 +133,10 @@ public sealed class ProxyWatchTests
         using var stream = client.Watch();
         await using var answers = stream.ReadAllAsync().GetAsyncEnumerator();
 
-        // The proxy assigns the IDs, whatever the client requests.
+        // Go's proxy assigns the IDs, whatever the client requests. netcd's uses the requested one, as a member does.
+        var (first, second) = proxyKind == ServerKind.Go ? (0L, 1L) : (77L, 0L);
         var created = await AskAsync(new WatchCreateRequest { Key = V3Client.Bytes("a"), WatchId = 77 });
-        Assert.Equal((0, true, false), (created.WatchId, created.Created, created.Canceled));
+        Assert.Equal((first, true, false), (created.WatchId, created.Created, created.Canceled));
         Assert.Equal(revision, created.Header.Revision);
 
         // The range end must not precede the key, and the revision must not be negative.
@@ -149,16 +150,16 @@ public sealed class ProxyWatchTests
         // Only watchers that request previous values receive them.
         await AskAsync(new WatchCreateRequest { Key = V3Client.Bytes("a"), PrevKv = true });
         await client.PutAsync("a", "3");
-        var both = new[] { await NextAsync(), await NextAsync() }.OrderBy(answer => answer.WatchId).ToArray();
-        Assert.Equal([0L, 1L], both.Select(answer => answer.WatchId));
+        var both = new[] { await NextAsync(), await NextAsync() }.OrderBy(answer => answer.WatchId == second).ToArray();
+        Assert.Equal([first, second], both.Select(answer => answer.WatchId));
         Assert.Null(both[0].Events[0].PrevKv);
         Assert.Equal("2", both[1].Events[0].PrevKv.Value.ToStringUtf8());
 
-        await stream.WriteAsync(new WatchRequest { CancelRequest = new WatchCancelRequest { WatchId = 1 } });
+        await stream.WriteAsync(new WatchRequest { CancelRequest = new WatchCancelRequest { WatchId = second } });
         var canceled = await NextAsync();
-        Assert.Equal((1, false, true, ""), Shape(canceled));
+        Assert.Equal((second, false, true, ""), Shape(canceled));
         await client.PutAsync("a", "4");
-        Assert.Equal(0, (await NextAsync()).WatchId);
+        Assert.Equal(first, (await NextAsync()).WatchId);
 
         async Task<WatchResponse> AskAsync(WatchCreateRequest request)
         {

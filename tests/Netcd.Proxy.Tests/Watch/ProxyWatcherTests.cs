@@ -85,12 +85,27 @@ public sealed class ProxyWatcherTests
     public void A_watcher_that_joins_a_broadcast_receives_one_created_response()
     {
         var watcher = Watcher(new WatchCreateRequest { StartRevision = 7 });
-        watcher.SendCreated();
+        var header = new ResponseHeader { ClusterId = 1, MemberId = 2, RaftTerm = 3, Revision = 6 };
+        watcher.SendCreated(header);
         watcher.SendCreated();
         Send(watcher, Created(9));
         var answer = Assert.Single(_output.Taken);
         Assert.True(answer.Created);
-        Assert.Equal(7, answer.Header.Revision);
+        Assert.Equal(header, answer.Header);
+    }
+
+    [Theory]
+    [InlineData("", 0)]
+    [InlineData("", 5)]
+    [InlineData("refused", 0)]
+    public void A_watcher_that_ends_before_its_creation_gets_a_members_header(string reason, long compacted)
+    {
+        var header = new ResponseHeader { ClusterId = 1, MemberId = 2, RaftTerm = 3, Revision = 6 };
+        var watcher = new ProxyWatcher(_stream, 0, new WatchCreateRequest(), ForwardedCaller.Nobody) { KnownHeader = header };
+        watcher.SendCanceled(reason, compacted, null);
+        Assert.Equal([header], _output.Taken.Select(static answer => answer.Header).Distinct());
+        Assert.True(watcher.Answered.IsCompleted);
+        Assert.Equal(reason.Length > 0, watcher.IsRefused);
     }
 
     [Fact]

@@ -1,15 +1,9 @@
 using Google.Protobuf;
 using Netcd.Base;
-using Netcd.Client;
-using Netcd.CommandLine;
-using Netcd.Grpc;
 using Netcd.Proto.EtcdServer;
 using Netcd.Proxy.Calls;
-using Netcd.Proxy.Kv;
-using Netcd.Proxy.Logging;
 using Netcd.Proxy.Tests.Support;
 using Netcd.Proxy.Watch;
-using Netcd.Testing;
 using Netcd.TestKit;
 
 namespace Netcd.Proxy.Tests.Watch;
@@ -20,7 +14,7 @@ public sealed class SharedWatchTests
     [Fact]
     public async Task Future_and_compacted_watches_of_one_client_do_not_block_the_progress_of_another()
     {
-        await using var proxy = await Proxy.StartAsync();
+        await using var proxy = await WatchedProxy.StartAsync();
         await proxy.PutAsync("x");
         var revision = await proxy.PutAsync("x");
         await proxy.Client.Kv.CompactAsync(revision);
@@ -40,7 +34,7 @@ public sealed class SharedWatchTests
     [Fact]
     public async Task A_progress_request_right_behind_the_first_create_request_is_answered()
     {
-        await using var proxy = await Proxy.StartAsync();
+        await using var proxy = await WatchedProxy.StartAsync();
         var stream = proxy.Open();
         var created = stream.CreateAsync("a");
         stream.RequestProgress();
@@ -54,7 +48,7 @@ public sealed class SharedWatchTests
     [InlineData(30, true)]
     public async Task A_cancel_request_for_each_watcher_may_wait_beyond_the_limit(int cancels, bool isEnded)
     {
-        await using var proxy = await Proxy.StartAsync();
+        await using var proxy = await WatchedProxy.StartAsync();
         var stream = proxy.Open(requestsMax: 4);
         for (var id = 0; id < 21; id++)
         {
@@ -76,7 +70,7 @@ public sealed class SharedWatchTests
     [Fact]
     public async Task Events_that_wait_for_a_client_survive_a_compaction()
     {
-        await using var proxy = await Proxy.StartAsync();
+        await using var proxy = await WatchedProxy.StartAsync();
         var (slow, quick) = (proxy.Open(), proxy.Open());
         await slow.CreateAsync("a");
         await quick.CreateAsync("a");
@@ -92,7 +86,7 @@ public sealed class SharedWatchTests
     [Fact]
     public async Task A_compacted_watch_does_not_take_along_a_watcher_that_joined_it()
     {
-        await using var proxy = await Proxy.StartAsync();
+        await using var proxy = await WatchedProxy.StartAsync();
         await proxy.PutAsync("x");
         var revision = await proxy.PutAsync("x");
         await proxy.Client.Kv.CompactAsync(revision);
@@ -115,9 +109,9 @@ public sealed class SharedWatchTests
     [InlineData(4UL)]
     public async Task Random_watchers_get_every_event_once_and_progress_that_is_neither_early_nor_lower(ulong seed)
     {
-        await using var proxy = await Proxy.StartAsync();
+        await using var proxy = await WatchedProxy.StartAsync();
         var random = new Prng(seed);
-        Stream[] streams = [proxy.Open(), proxy.Open(), proxy.Open()];
+        ClientStream[] streams = [proxy.Open(), proxy.Open(), proxy.Open()];
         var written = new List<(string Key, long Revision)>();
         var revision = 1L;
         for (var step = 0; step < 400; step++)
@@ -157,99 +151,6 @@ public sealed class SharedWatchTests
                 return stream.Seen[^1] is { WatchId: -1 } last && last.Header.Revision == revision;
             });
             stream.Check(written);
-        }
-    }
-
-    private sealed class Proxy(EtcdTestCluster cluster) : IAsyncDisposable
-    {
-        private readonly ProgramConsole _console = new(
-            System.IO.Stream.Null, System.IO.Stream.Null, System.IO.Stream.Null, new Dictionary<string, string>(StringComparer.Ordinal));
-
-        private readonly List<Stream> _streams = [];
-
-        public EtcdClient Client => cluster.Client;
-
-        public ProxyWatchHub Hub { get; } = new(cluster.Client, new ProxyMetrics(static () => 0, TimeProvider.System));
-
-        public static async Task<Proxy> StartAsync() => new(await EtcdTestCluster.StartAsync());
-
-        public async Task<long> PutAsync(string key, int bytes = 1) =>
-            (await Client.Kv.PutAsync(key, new string('v', bytes))).Header.Revision;
-
-        public Stream Open(int requestsMax = ProxyLimits.WatchRequestsMax)
-        {
-            var time = TimeProvider.System;
-            var method = new ProxyWatchMethod(
-                Hub, new MemberKeyValues(Client), new LeaderProbe(Client, time), new ProxyLog(_console, time, ""), time);
-            _streams.Add(new Stream(method, requestsMax));
-            return _streams[^1];
-        }
-
-        public async ValueTask DisposeAsync()
-        {
-            _streams.ForEach(static stream => stream.Close());
-            await cluster.DisposeAsync();
-            _console.Dispose();
-        }
-    }
-
-    private sealed class Stream
-    {
-        private readonly ProxyWatchCall _call;
-        private readonly List<(string Key, long Start)> _watchers = [];
-
-        public Stream(ProxyWatchMethod method, int requestsMax) =>
-            _call = new ProxyWatchCall(method, Output.Call(), ForwardedCaller.Nobody, new CancellationTokenSource())
-            {
-                RequestsMax = requestsMax,
-            };
-
-        public RecordedOutput Output { get; } = new();
-
-        public List<WatchResponse> Seen => Output.Taken;
-
-        public Task CreateAsync(string key, long start = 0)
-        {
-            _watchers.Add((key, start));
-            var request = new WatchCreateRequest { Key = ByteString.CopyFromUtf8(key), StartRevision = start };
-            _call.OnMessage(new WatchRequest { CreateRequest = request }.ToByteArray());
-            return Eventually.TrueAsync(() => Seen.Count(static answer => answer.Created) == _watchers.Count);
-        }
-
-        public void Cancel(int id) =>
-            _call.OnMessage(new WatchRequest { CancelRequest = new WatchCancelRequest { WatchId = id } }.ToByteArray());
-
-        public void RequestProgress() =>
-            _call.OnMessage(new WatchRequest { ProgressRequest = new WatchProgressRequest() }.ToByteArray());
-
-        public void MakeRoom(int messages)
-        {
-            Output.Room = messages;
-            _call.OnWritable();
-        }
-
-        public void Close() => _call.OnClosed(StreamCloseReason.Canceled);
-
-        public List<long> Revisions(long id) =>
-            [.. Seen.Where(one => one.WatchId == id).SelectMany(static one => one.Events).Select(static one => one.Kv.ModRevision)];
-
-        public void Check(List<(string Key, long Revision)> written)
-        {
-            foreach (var (id, (key, start)) in _watchers.Index())
-            {
-                var answers = Seen.SkipWhile(one => one.WatchId != id).Where(one => one.WatchId == id || one.WatchId == -1).ToList();
-                var from = start > 0 ? start : answers[0].Header.Revision + 1;
-                var told = from - 1;
-                foreach (var answer in answers.Skip(1))
-                {
-                    Assert.False(answer.Canceled);
-                    Assert.True(answer.Events.Count > 0 || answer.Header.Revision >= told, "progress goes backwards");
-                    Assert.All(answer.Events, change => Assert.True(change.Kv.ModRevision > told, "progress was early"));
-                    told = answer.Events.Count > 0 ? answer.Events[^1].Kv.ModRevision : answer.Header.Revision;
-                }
-
-                Assert.Equal(written.Where(one => one.Key == key && one.Revision >= from).Select(static one => one.Revision), Revisions(id));
-            }
         }
     }
 }
