@@ -96,6 +96,17 @@ internal static class ApiLimits
     /// </summary>
     public static int LongReadThreads => Knob.Of(Math.Max(16, 2 * Environment.ProcessorCount), least: 1);
 
+    /// <summary>Maximum number of threads for short work.</summary>
+    public static int ShortWorkThreads => Knob.Of(Math.Max(2, Environment.ProcessorCount), least: 1);
+
+    /// <summary>
+    /// How long the raft loop or the applier answers brief reads in one step. It leaves the remaining ones to workers.
+    /// </summary>
+    public static int LoopReadMilliseconds => Knob.Of(5, least: 0);
+
+    /// <summary>Maximum length of a request that those loops carry out.</summary>
+    public const int LoopReadBytesMax = 32 * 1024;
+
     /// <summary>
     /// A hash deliberately takes tens of milliseconds of CPU time. Half of the processors remain free for other
     /// requests.

@@ -455,34 +455,41 @@ public sealed partial class Http2Connection
             return;
         }
 
-        for (; !payload.IsEmpty && !IsClosed; payload = payload[6..])
-        {
-            var id = (SettingId)BinaryPrimitives.ReadUInt16BigEndian(payload);
-            ApplySetting(id, FramePayload.ReadUInt32(payload[2..]));
-        }
-
+        ApplySettings(payload);
         if (!IsClosed)
         {
             _output.WriteSettingsAck();
         }
     }
 
-    private void ApplySetting(SettingId id, uint value)
+    // We send no larger frames and never push, and the header list size is only advisory. Unknown settings are ignored.
+    private void ApplySettings(ReadOnlySpan<byte> payload)
     {
-        // We send no larger frames and never push, and the header list size is only advisory. Unknown settings are
-        // ignored.
-        if (!FrameForm.IsRight(id, value, out var code, out var reason))
+        var (largestWindow, lastWindow) = (_initialSendWindow, _initialSendWindow);
+        for (; !payload.IsEmpty; payload = payload[6..])
         {
-            Close(code, reason);
+            var id = (SettingId)BinaryPrimitives.ReadUInt16BigEndian(payload);
+            var value = FramePayload.ReadUInt32(payload[2..]);
+            if (!FrameForm.IsRight(id, value, out var code, out var reason))
+            {
+                Close(code, reason);
+                return;
+            }
+
+            if (id == SettingId.HeaderTableSize)
+            {
+                OnPeerTableSize(value);
+            }
+            else if (id == SettingId.InitialWindowSize)
+            {
+                (largestWindow, lastWindow) = (Math.Max(largestWindow, (int)value), (int)value);
+            }
         }
-        else if (id == SettingId.HeaderTableSize)
-        {
-            OnPeerTableSize(value);
-        }
-        else if (id == SettingId.InitialWindowSize)
-        {
-            ChangeInitialSendWindow((int)value);
-        }
+
+        // A frame may change the window thousands of times, and each change visits all streams. Only the largest value
+        // can overflow one, and only the last remains.
+        ChangeInitialSendWindow(largestWindow);
+        ChangeInitialSendWindow(lastWindow);
     }
 
     private void OnWindowUpdate(in FrameHeader header, ReadOnlySpan<byte> payload)

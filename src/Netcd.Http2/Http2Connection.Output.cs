@@ -193,12 +193,12 @@ public sealed partial class Http2Connection
         // only if the window also has room for a frame of those bodies.
         var needed = _ready.First is null ? length : length + Http2Limits.FrameBytesMax;
         return length <= Http2Limits.FrameBytesMax && length <= stream.SendWindow
-            && needed <= _sendWindow && !IsOutputFull;
+            && needed <= _sendWindow && !(IsOutputStuck ? IsOutputFullForBodies : IsOutputFull);
     }
 
     private void PumpBodies()
     {
-        while (_ready.First is { } stream && !IsOutputFullForBodies && !IsClosed)
+        while (_ready.First is { } stream && !IsOutputFullForBodies && !IsOutputStuck && !IsClosed)
         {
             var room = Math.Min(Math.Min(_sendWindow, stream.SendWindow), Http2Limits.BodyFrameBytesMax);
             if (room <= 0 && !stream.MayEnd)
@@ -349,7 +349,7 @@ public sealed partial class Http2Connection
     {
         var change = value - _initialSendWindow;
         _initialSendWindow = value;
-        for (var slot = 0; slot < _streams.Slots; slot++)
+        for (var slot = 0; change != 0 && slot < _streams.Slots; slot++)
         {
             if (_streams.At(slot) is { } stream && !TryOpen(stream, change))
             {

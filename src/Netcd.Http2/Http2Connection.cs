@@ -22,8 +22,9 @@ public sealed partial class Http2Connection
 {
     private const int InitialWindowBytes = 65535;
 
-    // Number of frames after which IsTimeUp is called again.
-    private const int FramesBetweenChecks = 16;
+    // IsTimeUp is called again after 16 frames, or fewer long ones.
+    private const int BytesBetweenChecks = 16 * 1024;
+    private const int CountedFrameBytesMin = 1024;
 
     private readonly Http2Settings _settings;
     private readonly IHttp2Handler _handler;
@@ -47,7 +48,7 @@ public sealed partial class Http2Connection
     // The timestamp of the current turn.
     private long _now;
     private long _started;
-    private int _framesUnchecked;
+    private int _bytesUnchecked;
     private bool _isStarted;
     private bool _isReportingEnds;
     private long _drainPingDue;
@@ -95,13 +96,19 @@ public sealed partial class Http2Connection
     public int UnflushedBytes => _output.UnflushedBytes;
 
     /// <summary>
-    /// Whether input was left unprocessed because the output is full or the time is up. Flush, then process it again
-    /// without waiting for more.
+    /// Whether input was left unprocessed because the output is full, the time is up or the handler wants it so.
+    /// Flush, then process it again without waiting for more.
     /// </summary>
     public bool IsInputPaused { get; private set; }
 
     /// <summary>Called after every few frames. If it returns true, the input pauses.</summary>
     public Func<bool>? IsTimeUp { get; init; }
+
+    /// <summary>
+    /// Set while the client has not accepted what was flushed. Bodies then wait, and short replies leave room, so that
+    /// requests can still be processed.
+    /// </summary>
+    public bool IsOutputStuck { get; set; }
 
     /// <summary>
     /// Whether the responses that wait for the client's window have reached the limit. Hold back new calls until <see
@@ -125,7 +132,8 @@ public sealed partial class Http2Connection
         return false;
     }
 
-    private bool IsOutputFull => _output.UnflushedBytes >= _settings.OutputBytesMax;
+    /// <summary>Whether no input is processed until the output is flushed.</summary>
+    public bool IsOutputFull => _output.UnflushedBytes >= _settings.OutputBytesMax;
 
     // Bodies use only half of the output. Otherwise a long body would fill it after every flush, and no input would be
     // processed until the body ends.
@@ -233,6 +241,9 @@ public sealed partial class Http2Connection
     /// <summary>Returns an open stream by ID and generation; null if it has ended.</summary>
     public Http2Stream? Find(int streamId, int generation) =>
         _streams.Find(streamId) is { } stream && stream.Generation == generation ? stream : null;
+
+    /// <summary>Returns an open stream by ID; null if there is none.</summary>
+    public Http2Stream? Find(int streamId) => _streams.Find(streamId);
 
     /// <summary>
     /// Starts a graceful shutdown. It sends a GOAWAY, then a PING to find out when the GOAWAY has arrived, and then a
@@ -402,6 +413,13 @@ public sealed partial class Http2Connection
                 break;
             }
 
+            if (!_handler.MayProcess(header.Type == FrameType.Data ? header.StreamId : 0, header.Length))
+            {
+                IsInputPaused = true;
+                break;
+            }
+
+            _bytesUnchecked += Math.Max(header.Length, CountedFrameBytesMin);
             OnFrame(header, input[(taken + FrameHeader.SizeBytes)..end]);
             taken = end;
             ReportEnds();
@@ -412,8 +430,13 @@ public sealed partial class Http2Connection
 
     private bool MustYield()
     {
-        _framesUnchecked = (_framesUnchecked + 1) % FramesBetweenChecks;
-        return _framesUnchecked == 0 && IsTimeUp?.Invoke() == true;
+        if (_bytesUnchecked < BytesBetweenChecks)
+        {
+            return false;
+        }
+
+        _bytesUnchecked = 0;
+        return IsTimeUp?.Invoke() == true;
     }
 
     private int TakePreface(ReadOnlySpan<byte> input)

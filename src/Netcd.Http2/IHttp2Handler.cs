@@ -13,6 +13,11 @@ public interface IHttp2Handler
     /// </summary>
     object? ResolvePath(ReadOnlySpan<byte> path);
 
+    /// <summary>Called before each frame. If it returns false, the input pauses in front of the frame.</summary>
+    /// <param name="dataStreamId">The stream of a DATA frame; 0 for other frames.</param>
+    /// <param name="length">The length of the frame's payload.</param>
+    bool MayProcess(int dataStreamId, int length) => true;
+
     /// <summary>
     /// Called when a request begins. Its pseudo-headers are complete and valid. If <paramref name="endStream"/> is
     /// true, it has no body. The handler may use <see cref="Http2Stream.State"/> for its own object.

@@ -44,10 +44,16 @@ internal sealed class LoopThread(string name, ILoop loop, Action<Exception> fail
     private void Run()
     {
         Volatile.Write(ref _threadId, Environment.CurrentManagedThreadId);
+        using var work = new StepTimer(name, waitsForDisk: false, TimeProvider.System);
+        using var disk = new StepTimer(name, waitsForDisk: true, TimeProvider.System);
         try
         {
-            for (var next = loop.Step(); next.Kind != NextStepKind.Ended; next = loop.Step())
+            for (var next = NextStep.Again; next.Kind != NextStepKind.Ended;)
             {
+                var timer = next.Kind == NextStepKind.Disk ? disk : work;
+                timer.Begin();
+                next = loop.Step();
+                timer.End();
                 if (next.Kind == NextStepKind.Idle)
                 {
                     _wake.Wait(Milliseconds(next.Time));

@@ -9,10 +9,16 @@ public static class WorkLanes
     public const int BoundedByCallers = int.MaxValue;
 
     /// <summary>Runs work in a lane that is <see cref="BoundedByCallers"/>.</summary>
-    public static Task<T> RunAsync<T>(this IWorkLane lane, Func<T> work)
+    public static Task<T> RunAsync<T>(this IWorkLane lane, Func<T> work) => RunAsync(lane.TryRun, work);
+
+    /// <summary>Does the same in a client's turn.</summary>
+    public static Task<T> RunAsync<T>(this FairLane lane, object sender, Func<T> work) =>
+        RunAsync(item => lane.TryRun(sender, item), work);
+
+    private static Task<T> RunAsync<T>(Func<Action, bool> tryRun, Func<T> work)
     {
         var done = new Completion<T>();
-        var isQueued = lane.TryRun(() =>
+        var isQueued = tryRun(() =>
         {
             try
             {

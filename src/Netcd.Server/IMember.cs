@@ -89,7 +89,8 @@ public interface IMember
     /// <summary>
     /// Returns the verdict on a client's request, by the permissions and raised alarms as applied here.
     /// </summary>
-    Refusal Judge(InternalRequestKind kind, ReadOnlySpan<byte> message, in AuthCaller caller);
+    /// <remarks>A brief check may return <see cref="Permissions.Undecided"/>.</remarks>
+    Refusal Judge(InternalRequestKind kind, ReadOnlySpan<byte> message, in AuthCaller caller, bool isBrief = false);
 
     /// <summary>Whether every member is known to read entries with strings that are not UTF-8.</summary>
     Task<bool> MayLogAnyNameAsync();

@@ -274,8 +274,9 @@ public sealed class Member : IMember, IDisposable
     public ulong NextRequestId() => _core.Ids.Next();
 
     /// <inheritdoc/>
-    public Refusal Judge(InternalRequestKind kind, ReadOnlySpan<byte> message, in AuthCaller caller) =>
-        _core.Parts.Checks.Judge(kind, message, caller);
+    public Refusal Judge(
+        InternalRequestKind kind, ReadOnlySpan<byte> message, in AuthCaller caller, bool isBrief = false) =>
+        _core.Parts.Checks.Judge(kind, message, caller, isBrief);
 
     /// <inheritdoc/>
     public Task<bool> MayLogAnyNameAsync() => _strictMembers.AreAbsentAsync();

@@ -45,6 +45,12 @@ internal static class MemberLimits
     internal static long PendingBytesMax => Knob.Of(256L * 1024 * 1024, least: 1024 * 1024);
 
     /// <summary>
+    /// Maximum size of the proposals that a leader writes in one round. Heartbeats and reads wait for that write. A
+    /// single proposal always fits.
+    /// </summary>
+    internal static long RoundBytesMax => Knob.Of(8L * 1024 * 1024, least: 4096);
+
+    /// <summary>
     /// Stack of the applier's thread. Only the part in use takes memory, but all of it takes address space. An etcd
     /// member with a large --max-txn-ops accepts transactions that are nested about 10,000 deep, and every member has
     /// to apply them.

@@ -28,8 +28,8 @@ public sealed class Quota
     public long LimitBytes => _bytes;
 
     /// <summary>
-    /// Whether the quota allows a request. Counts the file and the changes in memory that have yet to be written to it,
-    /// because commits are lazy.
+    /// Whether the quota allows a request. Commits are lazy, so it counts the file, and the changes in memory for which
+    /// the file has no free pages.
     /// </summary>
     public bool Allows(InternalRequestKind kind, ReadOnlySpan<byte> message)
     {
@@ -40,7 +40,7 @@ public sealed class Quota
 
         // Far from the quota, the request need not be read.
         var backend = _store.Backend;
-        var free = _bytes - backend.SizeBytes - backend.DirtyBytes;
+        var free = _bytes - Math.Max(backend.SizeBytes, backend.SizeInUseBytes + backend.DirtyBytes);
         return (message.Length + 1L) * CostOfByteMax < free || CostOf(kind, message) < Math.Max(free, 1);
     }
 

@@ -250,6 +250,33 @@ public sealed class MemberTests
     }
 
     [Fact]
+    public async Task Writes_that_fit_into_the_free_pages_of_a_nearly_full_file_raise_no_alarm()
+    {
+        using var one = await TestMember.StartAsync(change: options => options with { QuotaBytes = 3_000_000 });
+        var (backend, value) = (one.Member.Store.Backend, new string('x', 10_000));
+        while (backend.SizeBytes < 2_700_000)
+        {
+            Assert.Equal(Refusal.None, (await one.PutAsync("k", value)).Refusal);
+            backend.Commit();
+        }
+
+        await one.AskAsync(InternalRequestKind.Compaction, Messages.Of((1, one.Member.Store.CurrentRevision), (2, 1)));
+        for (var i = 0; i < 3; i++)
+        {
+            await one.PutAsync("k", "v");
+            backend.Commit();
+        }
+
+        for (var i = 0; i < 100; i++)
+        {
+            Assert.Equal(Refusal.None, (await one.PutAsync("k", value)).Refusal);
+        }
+
+        backend.Commit();
+        Assert.InRange(backend.SizeBytes, 2_700_000, 3_000_000);
+    }
+
+    [Fact]
     public async Task The_quota_counts_every_put_of_a_short_transaction()
     {
         const long QuotaBytes = 200_000;

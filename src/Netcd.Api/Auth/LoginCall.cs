@@ -37,7 +37,7 @@ internal sealed class LoginCall(
         }
     }
 
-    void IReadWaiter.Ready() => Check();
+    void IReadWaiter.Ready() => method.ContinueIn(api.ShortWork, ticket, Check);
 
     void IReadWaiter.Refused(Refusal refusal) => Finish(ErrorTable.For(refusal));
 
@@ -52,7 +52,7 @@ internal sealed class LoginCall(
         else if (api.Member.Auth.Revision != _checkedRevision)
         {
             // The token has not been sent to anybody.
-            Check();
+            method.ContinueIn(api.ShortWork, ticket, Check);
         }
         else
         {
@@ -96,7 +96,7 @@ internal sealed class LoginCall(
         {
             Propose(auth);
         }
-        else if (!api.Access.Passwords.TryVerify(user, password, Fail, isRight => Verified(auth, isRight)))
+        else if (!api.Access.Passwords.TryVerify(ticket.Owner, user, password, Fail, isOk => Verified(auth, isOk)))
         {
             Finish(ErrorTable.For(Refusal.TooManyRequests));
         }
@@ -137,14 +137,7 @@ internal sealed class LoginCall(
             return;
         }
 
-        ThreadPool.UnsafeQueueUserWorkItem(
-            _ => method.Continue(ticket, () =>
-            {
-                IssueNow(applied);
-                AnswerBatch.Flush();
-            }),
-            state: 0,
-            preferLocal: false);
+        method.ContinueIn(api.ShortWork, ticket, () => IssueNow(applied));
     }
 
     private void IssueNow(byte[] applied)

@@ -11,6 +11,21 @@ internal static class AnswerBatch
     [ThreadStatic]
     private static CompletionBatch? _batch;
 
+    // When this thread began to read for the batch, and for which member. Simulated members share a thread.
+    [ThreadStatic]
+    private static (object? Reader, long Since) _reading;
+
+    /// <summary>Whether a loop of the member has time for one more brief read before it flushes.</summary>
+    public static bool MayRead(ApiContext api, long now)
+    {
+        if (_reading.Reader != api.Member)
+        {
+            _reading = (api.Member, now);
+        }
+
+        return api.Time.GetElapsedTime(_reading.Since, now).TotalMilliseconds < ApiLimits.LoopReadMilliseconds;
+    }
+
     public static void Complete(CallTicket ticket, in Reply reply) =>
         (_batch ??= new CompletionBatch()).Complete(ticket, reply);
 
@@ -18,5 +33,9 @@ internal static class AnswerBatch
     public static void Flush() => _batch?.Flush();
 
     /// <summary>Does the same for the member's loops, which send a few replies themselves.</summary>
-    public static void FlushHere() => _batch?.FlushHere();
+    public static void FlushHere()
+    {
+        _reading = default;
+        _batch?.FlushHere();
+    }
 }

@@ -33,12 +33,24 @@ internal sealed class ApiContext(
     public required CallFaults Faults { get; init; }
 
     /// <summary>Runs calls that wait for a backend commit. On the thread pool they would block all others.</summary>
-    public IWorkLane DiskWork { get; } =
-        member.Runtime.NewLane("disk calls", ApiLimits.DiskThreads, ApiLimits.DiskCallsWaiting);
+    public FairLane DiskWork { get; } =
+        new(member.Runtime, "disk calls", ApiLimits.DiskThreads, ApiLimits.DiskCallsWaiting);
 
     /// <summary>Runs reads that may take long. On the thread pool they would hold up ticks and renewals.</summary>
-    public IWorkLane LongReads { get; } =
-        member.Runtime.NewLane("long reads", ApiLimits.LongReadThreads, ApiLimits.LongReadsWaiting);
+    public FairLane LongReads { get; } =
+        new(member.Runtime, "long reads", ApiLimits.LongReadThreads, ApiLimits.LongReadsWaiting);
+
+    /// <summary>Runs short work of which a client may ask for any amount. It does not wait behind long reads.</summary>
+    public FairLane ShortWork { get; } =
+        new(member.Runtime, "short work", ApiLimits.ShortWorkThreads, ApiLimits.LongReadsWaiting);
+
+    /// <summary>Makes the messages of backups and streamed lists. Each stream has one item at most.</summary>
+    public FairLane Pumps { get; } =
+        new(member.Runtime, "pumps", ApiLimits.LongReadThreads, WorkLanes.BoundedByCallers);
+
+    /// <summary>Checks the keys of large leases for renewals. Each stream has a few items at most.</summary>
+    public FairLane LeaseChecks { get; } =
+        new(member.Runtime, "lease checks", ApiLimits.ShortWorkThreads, WorkLanes.BoundedByCallers);
 
     public HeaderEncoder Header { get; } = new(member.ClusterId, member.Id);
 

@@ -29,6 +29,7 @@ internal abstract class ApiStreamCall : IStreamCall, ILeaderDependent
         _output = output;
         _shape = shape;
         Api = method.Api;
+        Sender = head.Peer;
         _credentials = method.Rule == AccessRule.Open ? Credentials.None : Api.Callers.CredentialsOf(head);
         _demandsLeader = CallGate.DemandsLeader(head);
         if (_demandsLeader)
@@ -38,6 +39,9 @@ internal abstract class ApiStreamCall : IStreamCall, ILeaderDependent
     }
 
     protected ApiContext Api { get; }
+
+    /// <summary>Stands for the call's connection in the turns of workers.</summary>
+    protected object Sender { get; }
 
     public void OnMessage(ReadOnlySpan<byte> message)
     {

@@ -8,6 +8,8 @@ using Netcd.Base.Buffers;
 using Netcd.Base.Protobuf;
 using Netcd.Base.TestBuilds;
 using Netcd.Grpc;
+using Netcd.Scheduling;
+using Netcd.Server;
 using Netcd.Server.KeyValues;
 
 namespace Netcd.Api.Calls;
@@ -150,6 +152,40 @@ internal abstract class ApiUnaryMethod : IUnaryHandler
         {
             Fail(ticket, error);
         }
+    }
+
+    /// <summary>
+    /// Runs a later part of a pending call in its client's turn, unless that has given up by then. Replies that the
+    /// part gives are sent. The caller flushes, because the lane may be full.
+    /// </summary>
+    public void ContinueIn(FairLane lane, CallTicket ticket, Action part)
+    {
+        if (!lane.TryRun(ticket.Owner, Run))
+        {
+            Complete(ticket, ErrorTable.For(Refusal.TooManyRequests));
+        }
+
+        void Run()
+        {
+            if (ticket.IsAbandoned)
+            {
+                Complete(ticket, GrpcErrors.DeadlineExceeded);
+            }
+            else
+            {
+                Continue(ticket, part);
+            }
+
+            AnswerBatch.Flush();
+        }
+    }
+
+    /// <summary>Leaves the rest of a call to a worker, because its time depends on the state.</summary>
+    protected CallStep OnWorker(CallTicket ticket, Action part)
+    {
+        ContinueIn(Api.LongReads, ticket, part);
+        AnswerBatch.Flush();
+        return CallStep.Pending;
     }
 
     /// <inheritdoc cref="Continue"/>

@@ -72,17 +72,15 @@ internal abstract class ProposalMethod(
     protected CallStep ProposeIfAllowed(byte[] message, CallerIdentity caller, CallTicket ticket)
     {
         // Judging may read all keys of a lease, which takes too long for the member's loops.
-        Api.Member.ReadIndex(new ReadIndexCall(result => ThreadPool.UnsafeQueueUserWorkItem(
-            read => Continue(ticket, () => ProposeIfAllowed(read, message, caller, ticket)),
-            result,
-            preferLocal: false)));
+        Api.Member.ReadIndex(new ReadIndexCall(result =>
+            ContinueIn(Api.LongReads, ticket, () => ProposeIfAllowed(result, message, caller, ticket))));
         AnswerBatch.Flush();
         return CallStep.Pending;
     }
 
     /// <summary>Checks a request against the state that this member has applied.</summary>
-    protected Refusal Judge(ReadOnlySpan<byte> message, in CallerIdentity caller) =>
-        Api.Member.Judge(Kind, message, caller.At(Api.Member.Auth));
+    protected Refusal Judge(ReadOnlySpan<byte> message, in CallerIdentity caller, bool isBrief = false) =>
+        Api.Member.Judge(Kind, message, caller.At(Api.Member.Auth), isBrief);
 
     private void ProposeIfAllowed(Refusal read, byte[] message, CallerIdentity caller, CallTicket ticket)
     {
@@ -96,7 +94,5 @@ internal abstract class ProposalMethod(
         {
             Complete(ticket, ErrorTable.For(refusal));
         }
-
-        AnswerBatch.Flush();
     }
 }

@@ -1,6 +1,7 @@
 using Netcd.Api.Wire;
 using Netcd.Base;
 using Netcd.Base.Buffers;
+using Netcd.Base.TestBuilds;
 using Netcd.Grpc;
 
 namespace Netcd.Api.Calls;
@@ -10,7 +11,7 @@ namespace Netcd.Api.Calls;
 /// pump runs until the output is full, and is started again when there is room.
 /// </summary>
 internal abstract class PumpedCall(ApiStreamMethod method, StreamOut output, MessageShape shape, in CallHead head)
-    : ApiStreamCall(method, output, shape, head), IThreadPoolWorkItem
+    : ApiStreamCall(method, output, shape, head)
 {
     private readonly Lock _lock = new();
 
@@ -26,32 +27,9 @@ internal abstract class PumpedCall(ApiStreamMethod method, StreamOut output, Mes
     private SharedBytes? _body;
     private bool _isDone;
 
+    private static int PumpTurnBytes => Knob.Of(4 * 1024 * 1024, least: 1);
+
     public sealed override void OnWritable() => Start();
-
-    void IThreadPoolWorkItem.Execute()
-    {
-        while (true)
-        {
-            Pump();
-            lock (_lock)
-            {
-                if (_isClosed)
-                {
-                    break;
-                }
-
-                if (!_isWanted)
-                {
-                    _isPumping = false;
-                    return;
-                }
-
-                _isWanted = false;
-            }
-        }
-
-        LetGo();
-    }
 
     /// <summary>Starts the pump, or makes it check for room again.</summary>
     protected void Start()
@@ -72,12 +50,12 @@ internal abstract class PumpedCall(ApiStreamMethod method, StreamOut output, Mes
             _isPumping = true;
         }
 
-        Run(this);
+        Run(TakeTurn);
     }
 
     /// <summary>Runs the pump, which creates messages until there is no more room.</summary>
-    protected virtual void Run(IThreadPoolWorkItem pump) =>
-        ThreadPool.UnsafeQueueUserWorkItem(pump, preferLocal: false);
+    protected virtual void Run(Action pump) =>
+        Invariant.Check(Api.Pumps.TryRun(Sender, pump), $"a lane without a limit is full");
 
     /// <summary>
     /// Creates the next message and passes it to <see cref="Offer"/>. Returns false if the call was finished instead.
@@ -112,14 +90,42 @@ internal abstract class PumpedCall(ApiStreamMethod method, StreamOut output, Mes
         LetGo();
     }
 
-    private void Pump()
+    private void TakeTurn()
     {
-        while (!_isDone && !Volatile.Read(ref _isClosed))
+        var hasMore = Pump();
+        bool isClosed;
+        lock (_lock)
         {
+            isClosed = _isClosed;
+            hasMore |= _isWanted;
+            _isWanted = false;
+            _isPumping = isClosed || hasMore;
+        }
+
+        if (isClosed)
+        {
+            LetGo();
+        }
+        else if (hasMore)
+        {
+            Run(TakeTurn);
+        }
+    }
+
+    // Returns true if it stops only to let other clients have their turn.
+    private bool Pump()
+    {
+        for (var bytes = 0L; !_isDone && !Volatile.Read(ref _isClosed);)
+        {
+            if (bytes >= PumpTurnBytes)
+            {
+                return true;
+            }
+
             if (_body is null && !TryMakeNextOrFail())
             {
                 _isDone = true;
-                return;
+                return false;
             }
 
             Invariant.Check(_body is not null);
@@ -127,12 +133,15 @@ internal abstract class PumpedCall(ApiStreamMethod method, StreamOut output, Mes
             // TryWrite releases a reference to the body even if it returns false, but then the message is needed again.
             if (!TryWrite(_head.AsSpan(0, _headLength), _body.AddReference()))
             {
-                return;
+                return false;
             }
 
+            bytes += _body.Length;
             _body.Release();
             _body = null;
         }
+
+        return false;
     }
 
     private bool TryMakeNextOrFail()

@@ -1,5 +1,4 @@
 using Netcd.Api.Access;
-using Netcd.Api.Calls;
 using Netcd.Api.Errors;
 using Netcd.Grpc;
 using Netcd.Server;
@@ -39,18 +38,17 @@ internal sealed class RangeCall : IReadWaiter
     public RangeCall(RangeMethod method, CallTicket ticket, ReadOnlySpan<byte> message, in CallerIdentity caller)
         : this(method, ticket, message, Credentials.None) => _caller = caller;
 
-    /// <summary>Called on the member's thread, which a long read must not block.</summary>
+    /// <summary>Called by a loop of the member, which neither a long read nor many brief ones may hold up.</summary>
     public void Ready()
     {
         _times.Agreed = _method.Now;
-        if (_method.AdmitLater(_credentials, out _caller) is { } refusal)
+        if (_request.Length <= ApiLimits.LoopReadBytesMax && _method.MayReadOnLoop(_times.Agreed))
         {
-            _method.NoteRefused(_request, _times, ErrorTable.OwnText(refusal));
-            _method.Complete(_ticket, refusal);
+            ReadBriefly();
         }
-        else if (!TryRead(isBrief: true))
+        else
         {
-            ReadOnWorker();
+            _method.ContinueIn(_method.ShortWork, _ticket, ReadBriefly);
         }
     }
 
@@ -61,33 +59,19 @@ internal sealed class RangeCall : IReadWaiter
     }
 
     /// <summary>Passes the call to a thread for long reads. The caller flushes.</summary>
-    public void ReadOnWorker()
-    {
-        if (!_method.LongReads.TryRun(Read))
-        {
-            _method.Complete(_ticket, ErrorTable.For(Refusal.TooManyRequests));
-        }
-    }
+    public void ReadOnWorker() => _method.ContinueIn(_method.LongReads, _ticket, () => TryRead(isBrief: false));
 
-    private void Read()
+    private void ReadBriefly()
     {
-        try
+        if (_method.AdmitLater(_credentials, out _caller) is { } refusal)
         {
-            if (_ticket.IsAbandoned)
-            {
-                _method.Complete(_ticket, GrpcErrors.DeadlineExceeded);
-            }
-            else
-            {
-                TryRead(isBrief: false);
-            }
+            _method.NoteRefused(_request, _times, ErrorTable.OwnText(refusal));
+            _method.Complete(_ticket, refusal);
         }
-        catch (Exception error)
+        else if (!TryRead(isBrief: true))
         {
-            _method.Fail(_ticket, error);
+            ReadOnWorker();
         }
-
-        AnswerBatch.Flush();
     }
 
     private bool TryRead(bool isBrief) => _method.TryRead(_request, _caller, _ticket, _times, isBrief);

@@ -30,7 +30,12 @@ internal sealed class RangeMethod(ApiContext api)
     /// <summary>The current timestamp for <see cref="ReadTimes"/>.</summary>
     public long Now => Api.Time.GetTimestamp();
 
-    public IWorkLane LongReads => Api.LongReads;
+    public FairLane LongReads => Api.LongReads;
+
+    public FairLane ShortWork => Api.ShortWork;
+
+    /// <inheritdoc cref="AnswerBatch.MayRead"/>
+    public bool MayReadOnLoop(long now) => AnswerBatch.MayRead(Api, now);
 
     /// <summary>Notes a read that was refused after it had waited, and logs it if it was slow.</summary>
     public void NoteRefused(ReadOnlySpan<byte> message, in ReadTimes times, string error)

@@ -38,6 +38,7 @@ internal sealed class RangeStreamCall : PumpedCall, IReadWaiter
     private long _headerRevision;
     private long _chunkKeys = FirstChunkKeys;
     private long _sent;
+    private bool _isAdmitted;
     private bool _isEnded;
 
     public RangeStreamCall(RangeStreamMethod method, StreamOut output, in CallHead head)
@@ -45,7 +46,7 @@ internal sealed class RangeStreamCall : PumpedCall, IReadWaiter
     {
     }
 
-    void IReadWaiter.Ready() => Begin();
+    void IReadWaiter.Ready() => Start();
 
     void IReadWaiter.Refused(Refusal refusal) => Finish(ErrorTable.For(refusal));
 
@@ -77,7 +78,7 @@ internal sealed class RangeStreamCall : PumpedCall, IReadWaiter
         _revision = request.Revision;
         if (request.IsSerializable || Api.Member.TryReadIndexNow())
         {
-            Begin();
+            Start();
         }
         else
         {
@@ -92,6 +93,14 @@ internal sealed class RangeStreamCall : PumpedCall, IReadWaiter
             Finish(Status.OK);
             return false;
         }
+
+        if (!_isAdmitted && Admit(out _caller) is { } stranger)
+        {
+            Finish(stranger);
+            return false;
+        }
+
+        _isAdmitted = true;
 
         // Check the permissions for each chunk, so that revoking one ends the stream.
         var request = RangeRequestView.Parse(_request);
@@ -143,18 +152,6 @@ internal sealed class RangeStreamCall : PumpedCall, IReadWaiter
     protected override void Release()
     {
         // Nothing is held between chunks.
-    }
-
-    private void Begin()
-    {
-        if (Admit(out _caller) is { } refusal)
-        {
-            Finish(refusal);
-        }
-        else
-        {
-            Start();
-        }
     }
 
     private void OfferChunk(RangeSelection selection, long limit)

@@ -1,5 +1,4 @@
 using Netcd.Api.Access;
-using Netcd.Api.Calls;
 using Netcd.Api.Errors;
 using Netcd.Grpc;
 using Netcd.Server;
@@ -40,13 +39,24 @@ internal sealed class TxnCall : IReadWaiter
     public void Ready()
     {
         _times.Agreed = _method.Now;
+        _method.ContinueIn(_method.ShortWork, _ticket, Admit);
+    }
+
+    public void Refused(Refusal refusal) =>
+        _method.Complete(_ticket, ErrorTable.For(refusal));
+
+    /// <summary>Passes the call to a thread for long reads. The caller flushes.</summary>
+    public void ReadOnWorker() => _method.ContinueIn(_method.LongReads, _ticket, Read);
+
+    private void Admit()
+    {
         if (_method.AdmitLater(_credentials, out _caller) is { } refusal)
         {
             _method.Complete(_ticket, refusal);
         }
         else if (IsSmall)
         {
-            ThreadPool.UnsafeQueueUserWorkItem(static call => call.Read(), this, preferLocal: false);
+            Read();
         }
         else
         {
@@ -54,36 +64,5 @@ internal sealed class TxnCall : IReadWaiter
         }
     }
 
-    public void Refused(Refusal refusal) =>
-        _method.Complete(_ticket, ErrorTable.For(refusal));
-
-    /// <summary>Passes the call to a thread for long reads. The caller flushes.</summary>
-    public void ReadOnWorker()
-    {
-        if (!_method.LongReads.TryRun(Read))
-        {
-            _method.Complete(_ticket, ErrorTable.For(Refusal.TooManyRequests));
-        }
-    }
-
-    private void Read()
-    {
-        try
-        {
-            if (_ticket.IsAbandoned)
-            {
-                _method.Complete(_ticket, GrpcErrors.DeadlineExceeded);
-            }
-            else
-            {
-                _method.Read(_request, _caller, _ticket, _times);
-            }
-        }
-        catch (Exception error)
-        {
-            _method.Fail(_ticket, error);
-        }
-
-        AnswerBatch.Flush();
-    }
+    private void Read() => _method.Read(_request, _caller, _ticket, _times);
 }

@@ -27,7 +27,9 @@ internal sealed class TxnMethod(ApiContext api)
     /// <inheritdoc cref="RangeMethod.Now"/>
     public long Now => Api.Time.GetTimestamp();
 
-    public IWorkLane LongReads => Api.LongReads;
+    public FairLane LongReads => Api.LongReads;
+
+    public FairLane ShortWork => Api.ShortWork;
 
     /// <summary>Reads the keys and answers a pending call.</summary>
     public void Read(ReadOnlySpan<byte> message, in CallerIdentity caller, CallTicket ticket, in ReadTimes times)
@@ -118,24 +120,41 @@ internal sealed class TxnMethod(ApiContext api)
         var auth = Api.Member.Auth;
         if (!auth.IsEnabled && caller.IsPresent)
         {
-            // Authentication may be on when the entry is applied. Every member then refuses one without a user.
-            caller = WouldBeAllowed(auth, caller, message) ? caller.PinnedTo(auth) : default;
+            if (IfEnabled(auth, caller, message, isBrief: true) is not { } named)
+            {
+                return NameOnWorker(auth, caller, message.ToArray(), ticket);
+            }
+
+            caller = named;
         }
 
         var pinned = caller.PinnedTo(auth);
 
         // A token may be newer than what this member has applied.
         var isInDoubt = Api.Member.MustJudge || caller.TokenRevision > auth.Revision
-            || ((auth.IsEnabled || Api.Member.Alarms.Count > 0) && Judge(message, pinned) != Refusal.None);
+            || ((auth.IsEnabled || Api.Member.Alarms.Count > 0)
+                && Judge(message, pinned, isBrief: true) != Refusal.None);
         return isInDoubt
             ? ProposeIfAllowed(message.ToArray(), caller, ticket)
             : Propose(message, pinned, ticket, ref reply);
     }
 
-    private bool WouldBeAllowed(AuthState auth, in CallerIdentity caller, ReadOnlySpan<byte> message) =>
-        auth.FindUser(caller.Name) is not null
-        && new Permissions(auth.AsEnabled(), Api.Member.Lessor, caller.At(auth)).Txn(TxnRequestView.Parse(message))
-            == Refusal.None;
+    private CallStep NameOnWorker(AuthState auth, CallerIdentity caller, byte[] message, CallTicket ticket) => OnWorker(
+        ticket, () => ProposeIfAllowed(message, IfEnabled(auth, caller, message, isBrief: false) ?? default, ticket));
+
+    // Authentication may be on when the entry is applied. Every member then refuses one without a user, so the entry
+    // names its caller only if that would be allowed. Returns null if a brief check gives up.
+    private CallerIdentity? IfEnabled(
+        AuthState auth, in CallerIdentity caller, ReadOnlySpan<byte> message, bool isBrief)
+    {
+        var verdict = auth.FindUser(caller.Name) is null
+            ? Refusal.PermissionDenied
+            : new Permissions(auth.AsEnabled(), Api.Member.Lessor, caller.At(auth)) { IsBrief = isBrief }
+                .Txn(TxnRequestView.Parse(message));
+        return verdict == Permissions.Undecided ? null
+            : verdict == Refusal.None ? caller.PinnedTo(auth)
+            : default(CallerIdentity);
+    }
 
     private CallStep Read(ReadOnlySpan<byte> message, AuthState judged, ref ReplyWriter reply)
     {

@@ -1,9 +1,11 @@
+using Netcd.Api.Access;
 using Netcd.Api.Calls;
 using Netcd.Api.Errors;
 using Netcd.Api.Wire;
 using Netcd.Base;
 using Netcd.Base.Protobuf;
 using Netcd.Grpc;
+using Netcd.Scheduling;
 using Netcd.Server;
 using Netcd.Server.Auth;
 using Netcd.Server.Peers;
@@ -29,6 +31,9 @@ internal sealed class LeaseKeepAliveCall : ApiStreamCall
     private bool _isCalledAgain;
     private bool _isHalfClosed;
     private bool _isOver;
+
+    // Set once a lease had too many keys for a brief check. Each renewal is then checked when it begins.
+    private CallerIdentity? _unchecked;
 
     // Renewals that have been started, in order. Used only by the thread that works.
     private readonly Queue<LeaseRenewal> _begun = new();
@@ -86,8 +91,7 @@ internal sealed class LeaseKeepAliveCall : ApiStreamCall
     // Keeping a lease alive keeps its keys, so the user must be allowed to write them.
     private Status? CheckUser(LeaseId lease)
     {
-        var auth = Api.Member.Auth;
-        if (!auth.IsEnabled)
+        if (!Api.Member.Auth.IsEnabled)
         {
             return null;
         }
@@ -97,8 +101,37 @@ internal sealed class LeaseKeepAliveCall : ApiStreamCall
             return status;
         }
 
-        var refusal = new Permissions(auth, Api.Member.Lessor, caller.At(auth)).WriteLease(lease);
-        return refusal == Refusal.None ? null : ErrorTable.For(refusal);
+        var refusal = Check(caller, lease, isBrief: true);
+        if (refusal != Permissions.Undecided)
+        {
+            return refusal == Refusal.None ? null : ErrorTable.For(refusal);
+        }
+
+        lock (_lock)
+        {
+            _unchecked = caller;
+        }
+
+        return null;
+    }
+
+    private Refusal Check(in CallerIdentity caller, LeaseId lease, bool isBrief)
+    {
+        var auth = Api.Member.Auth;
+        return new Permissions(auth, Api.Member.Lessor, caller.At(auth)) { IsBrief = isBrief }.WriteLease(lease);
+    }
+
+    private async ValueTask<PeerLeaseRenewal> CheckAndRenewAsync(CallerIdentity caller, LeaseId lease)
+    {
+        var refusal = Check(caller, lease, isBrief: true);
+        if (refusal == Permissions.Undecided)
+        {
+            refusal = await Api.LeaseChecks.RunAsync(Sender, () => Check(caller, lease, isBrief: false));
+        }
+
+        return refusal == Refusal.None
+            ? await Api.Member.RenewLeaseAsync(lease, CancellationToken.None)
+            : new PeerLeaseRenewal(refusal, 0);
     }
 
     /// <summary>Starts as many renewals, and answers as many completed ones, as possible at the moment.</summary>
@@ -143,8 +176,10 @@ internal sealed class LeaseKeepAliveCall : ApiStreamCall
 
         LeaseId lease;
         int requests;
+        CallerIdentity? caller;
         lock (_lock)
         {
+            caller = _unchecked;
             if (!_waiting.TryTake(out lease, out requests))
             {
                 if (_isHalfClosed && _begun.Count == 0)
@@ -162,7 +197,9 @@ internal sealed class LeaseKeepAliveCall : ApiStreamCall
         _begun.Enqueue(renewal);
 
         // The renewal is not canceled with the call, because it rarely waits long, and then nobody needs the answer.
-        var renewing = Api.Member.RenewLeaseAsync(lease, CancellationToken.None);
+        var renewing = caller is { } user
+            ? CheckAndRenewAsync(user, lease)
+            : Api.Member.RenewLeaseAsync(lease, CancellationToken.None);
         if (renewing.IsCompletedSuccessfully)
         {
             renewal.End(renewing.Result);

@@ -24,10 +24,7 @@ internal sealed class LeaseLeasesMethod(ApiContext api)
             return Refuse(ref reply, stranger);
         }
 
-        // This may sort thousands of leases, so do not run it on the connection's thread.
-        ThreadPool.UnsafeQueueUserWorkItem(
-            pending => Continue(pending, () => List(caller, pending)), ticket, preferLocal: false);
-        return CallStep.Pending;
+        return OnWorker(ticket, () => List(caller, ticket));
     }
 
     private void List(CallerIdentity caller, CallTicket ticket)

@@ -8,6 +8,7 @@ using Netcd.Grpc;
 using Netcd.Proto.EtcdServer;
 using Netcd.Server;
 using Netcd.Server.Auth;
+using Netcd.Server.Peers;
 using Netcd.Store.Auth;
 
 namespace Netcd.Api.Leases;
@@ -28,22 +29,31 @@ internal sealed class LeaseTimeToLiveMethod(ApiContext api)
             return Refuse(ref reply, stranger);
         }
 
-        // Only users who may read all keys of a lease receive the keys. Its times are visible to every user.
-        var auth = Api.Member.Auth;
-        if (request.Keys && auth.IsEnabled)
+        if (request.Keys)
         {
-            var permissions = new Permissions(auth, Api.Member.Lessor, caller.At(auth));
-            if (permissions.ReadLease(new LeaseId(request.ID)) is var refusal && refusal != Refusal.None)
-            {
-                return Refuse(ref reply, ErrorTable.For(refusal));
-            }
+            return OnWorker(ticket, () => Ask(request, caller, ticket));
         }
 
-        _ = ContinueAsync(ticket, AnswerAsync(request, caller, auth, ticket));
+        Ask(request, caller, ticket);
         return CallStep.Pending;
     }
 
-    private async Task AnswerAsync(
+    private void Ask(LeaseTimeToLiveRequest request, CallerIdentity caller, CallTicket ticket)
+    {
+        // Only users who may read all keys of a lease receive the keys. Its times are visible to every user.
+        var auth = Api.Member.Auth;
+        var refusal = request.Keys ? PermissionsOf(caller, auth).ReadLease(new LeaseId(request.ID)) : Refusal.None;
+        if (refusal == Refusal.None)
+        {
+            _ = ContinueAsync(ticket, AskAsync(request, caller, auth, ticket));
+        }
+        else
+        {
+            Finish(ticket, ErrorTable.For(refusal));
+        }
+    }
+
+    private async Task AskAsync(
         LeaseTimeToLiveRequest request, CallerIdentity caller, AuthState judged, CallTicket ticket)
     {
         var times = await Api.Member.LeaseTimesAsync(
@@ -51,16 +61,35 @@ internal sealed class LeaseTimeToLiveMethod(ApiContext api)
         if (times.Refusal is not (Refusal.None or Refusal.LeaseNotFound))
         {
             Finish(ticket, ErrorTable.For(times.Refusal));
-            return;
         }
-
-        if (request.Keys && (Api.Reads.CheckAgain(judged) ?? CheckKeys(times.Keys, caller, judged)) is { } forbidden)
+        else if (request.Keys)
         {
-            Finish(ticket, forbidden);
-            return;
+            OnWorker(ticket, () => AnswerWithKeys(request.ID, times, caller, judged, ticket));
         }
+        else
+        {
+            Finish(ticket, ResponseOf(request.ID, times));
+        }
+    }
 
-        var response = new LeaseTimeToLiveResponse { Header = FullHeader(), ID = request.ID, TTL = -1 };
+    // The leader may know keys that this member has not applied yet.
+    private void AnswerWithKeys(
+        long id, PeerLeaseTimes times, CallerIdentity caller, AuthState judged, CallTicket ticket)
+    {
+        var refusal = PermissionsOf(caller, judged).ReadLeaseKeys(times.Keys);
+        if ((Api.Reads.CheckAgain(judged) ?? (refusal == Refusal.None ? null : ErrorTable.For(refusal))) is { } status)
+        {
+            Finish(ticket, status);
+        }
+        else
+        {
+            Finish(ticket, ResponseOf(id, times));
+        }
+    }
+
+    private LeaseTimeToLiveResponse ResponseOf(long id, PeerLeaseTimes times)
+    {
+        var response = new LeaseTimeToLiveResponse { Header = FullHeader(), ID = id, TTL = -1 };
         if (times.Refusal == Refusal.None)
         {
             response.TTL = times.TtlSeconds;
@@ -68,26 +97,12 @@ internal sealed class LeaseTimeToLiveMethod(ApiContext api)
             response.Keys.AddRange(times.Keys.Select(UnsafeByteOperations.UnsafeWrap));
         }
 
-        Finish(ticket, response);
+        return response;
     }
 
-    // The leader may know keys that this member has not applied yet.
-    private Status? CheckKeys(IReadOnlyList<ReadOnlyMemory<byte>> keys, in CallerIdentity caller, AuthState auth)
+    private Permissions PermissionsOf(CallerIdentity caller, AuthState auth)
     {
-        if (!auth.IsEnabled)
-        {
-            return null;
-        }
-
-        var permissions = new Permissions(auth, Api.Member.Lessor, caller.At(auth));
-        foreach (var key in keys)
-        {
-            if (permissions.Read(key.Span, []) is var refusal && refusal != Refusal.None)
-            {
-                return ErrorTable.For(refusal);
-            }
-        }
-
-        return null;
+        var named = caller.At(auth);
+        return new Permissions(auth, Api.Member.Lessor, named.Name, named.Revision);
     }
 }

@@ -1,10 +1,8 @@
 using Google.Protobuf;
 using Netcd.Api.Access;
 using Netcd.Api.Calls;
-using Netcd.Api.Errors;
 using Netcd.Api.Wire;
 using Netcd.Grpc;
-using Netcd.Server;
 
 namespace Netcd.Api.Maintenance;
 
@@ -22,9 +20,9 @@ internal abstract class DiskMethod<TRequest>(
             return Refuse(ref reply, refusal);
         }
 
-        return Api.DiskWork.TryRun(() => Continue(ticket, () => Read(request, ticket)))
-            ? CallStep.Pending
-            : Refuse(ref reply, ErrorTable.For(Refusal.TooManyRequests));
+        ContinueIn(Api.DiskWork, ticket, () => Read(request, ticket));
+        AnswerBatch.Flush();
+        return CallStep.Pending;
     }
 
     /// <summary>Reads the response and finishes the call.</summary>

@@ -48,13 +48,13 @@ internal sealed class SnapshotCall : PumpedCall
     }
 
     // The first message waits for a backend commit.
-    protected override void Run(IThreadPoolWorkItem pump)
+    protected override void Run(Action pump)
     {
         if (_snapshot is not null)
         {
             base.Run(pump);
         }
-        else if (!Api.DiskWork.TryRun(pump.Execute))
+        else if (!Api.DiskWork.TryRun(Sender, pump))
         {
             Finish(ErrorTable.For(Refusal.TooManyRequests));
         }

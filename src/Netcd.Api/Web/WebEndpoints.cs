@@ -2,6 +2,7 @@ using Microsoft.AspNetCore.Http;
 using Netcd.Api.Calls;
 using Netcd.Base;
 using Netcd.Grpc;
+using Netcd.Grpc.Server;
 using Netcd.Web;
 using Netcd.Web.Gateway;
 using Netcd.Web.Metrics;
@@ -136,6 +137,9 @@ internal sealed class WebEndpoints
         var asOpenMetrics = ScrapeFormat.IsOpenMetrics(context.Request);
         var asGzip = AcceptsGzip(context.Request);
         var page = await _scrapes.WriteAsync(asOpenMetrics, asGzip).WaitAsync(context.RequestAborted);
+
+        // Thousands of scrapes may get this page at once, and probes must not wait until it is sent to all of them.
+        await Workers.Web;
         context.Response.ContentType = asOpenMetrics ? OpenMetricsText.ContentType : MetricsPage.ContentType;
         if (asGzip)
         {

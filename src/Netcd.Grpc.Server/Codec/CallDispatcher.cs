@@ -13,6 +13,15 @@ namespace Netcd.Grpc.Server.Codec;
 /// </summary>
 internal sealed class CallDispatcher : IHttp2Handler
 {
+    // Closing a connection, changing its window and taking its replies all take time for each stream.
+    private const int BriefStreamsMax = 2048;
+
+    // So long a transaction has thousands of operations, whose checks take a few milliseconds.
+    private const int BriefMessageBytesMax = 32 * 1024;
+
+    // Such a frame may have 200 messages.
+    private const int BriefStreamFrameBytesMax = 1024;
+
     private readonly CodecServer _server;
     private readonly ConnectionDriver _driver;
     private readonly ConnectionContext _transport;
@@ -25,6 +34,7 @@ internal sealed class CallDispatcher : IHttp2Handler
     // What the codec's current headers mean, if they have started a unary call. Otherwise the method is null.
     private Method? _knownMethod;
     private RequestHead _knownHead;
+    private bool _compresses;
 
     public CallDispatcher(CodecServer server, ConnectionDriver driver, ConnectionContext transport)
     {
@@ -37,8 +47,11 @@ internal sealed class CallDispatcher : IHttp2Handler
         _peer = transport.Features.Get<PeerIdentity>() ?? new PeerIdentity(transport.RemoteEndPoint, null, "");
     }
 
-    /// <summary>Whether sending may start the handlers of calls that wait until the client has read enough.</summary>
-    public bool HoldsCalls => Unary.HoldsCalls;
+    /// <summary>
+    /// Whether no constant limits the work of a turn: there are many streams, messages are compressed, or sending may
+    /// start the calls that wait until the client has read enough.
+    /// </summary>
+    public bool NeedsWorker => Connection.OpenStreams > BriefStreamsMax || _compresses || Unary.HoldsCalls;
 
     private Http2Connection Connection
     {
@@ -80,6 +93,10 @@ internal sealed class CallDispatcher : IHttp2Handler
     }
 
     public object? ResolvePath(ReadOnlySpan<byte> path) => _server.Methods.TryGet(path, out var method) ? method : null;
+
+    public bool MayProcess(int dataStreamId, int length) =>
+        !(Streams.TakeCrowded() && _driver.IsSliceOver())
+        && (!(NeedsWorker || (dataStreamId != 0 && IsLong(dataStreamId, length))) || _driver.TryWorkLong());
 
     public void OnRequest(Http2Stream stream, Http2Headers headers, bool endStream)
     {
@@ -207,9 +224,18 @@ internal sealed class CallDispatcher : IHttp2Handler
         return head;
     }
 
+    private bool IsLong(int streamId, int length) => Connection.Find(streamId)?.State switch
+    {
+        GrpcUnaryCall call => call.Reader.CompletesLonger(BriefMessageBytesMax, length),
+        GrpcStreamCall call => length > BriefStreamFrameBytesMax
+            || call.Reader.CompletesLonger(BriefMessageBytesMax, length),
+        _ => false,
+    };
+
     private void Dispatch(Http2Stream stream, Http2Headers headers, bool endStream)
     {
         var head = Parse(headers, out var isGrpc);
+        _compresses |= head.Encoding == MessageEncoding.Gzip;
         if (!_listener.ServesGrpc || (!isGrpc && _server.Application.ServesWeb(_listener)))
         {
             var exchange = new WebExchange(_server, _driver, _transport, _listener, stream);

@@ -14,6 +14,10 @@ namespace Netcd.Grpc.Server.Codec;
 /// left; all others continue at once. So only one thread uses the codec at a time, no thread waits for another, and a
 /// batch of replies leaves in one write.
 /// </summary>
+/// <remarks>
+/// A socket's thread, the pool and the member's loops do only a short piece of the work. A connection that has more, or
+/// work of unknown length, continues on <see cref="Workers.Connections"/>, in turns with others.
+/// </remarks>
 internal sealed class ConnectionDriver : ICallOwner, ICallState, IDeadlineOwner, IThreadPoolWorkItem
 {
     private const int Owned = 1;
@@ -27,7 +31,10 @@ internal sealed class ConnectionDriver : ICallOwner, ICallState, IDeadlineOwner,
     private const int TurnsMax = 16;
     private const int FlushesMax = 8;
 
-    // The same for a guest: a thread with work of its own, which only sends its replies and processes no input.
+    // Number of replies after which the owner looks at the time.
+    private const int ItemsBetweenChecks = 16;
+
+    // The limits for a guest: a thread with work of its own, which only sends its replies and processes no input.
     private const int GuestTurnsMax = 3;
     private const int GuestFlushesMax = 1;
 
@@ -53,6 +60,7 @@ internal sealed class ConnectionDriver : ICallOwner, ICallState, IDeadlineOwner,
     private readonly TaskCompletionSource _finished = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly CancellationToken _drainToken;
     private readonly Action _onFlushed;
+    private readonly Action _takeTurns;
     private CancellationTokenRegistration _drainRegistration;
 
     // The bits above. Any thread changes them with Interlocked; all fields below belong to the owner.
@@ -64,8 +72,13 @@ internal sealed class ConnectionDriver : ICallOwner, ICallState, IDeadlineOwner,
     private bool _isInputDue;
     private bool _isFinished;
     private bool _handsOver;
+    private bool _isTickDue;
     private bool _lingers;
     private int _deferred;
+
+    // Items that were taken from the inbox, and how many of them are handled.
+    private List<InboxItem>? _items;
+    private int _handled;
 
     // When the owner's first turn on this thread began.
     private long _sliceBegan;
@@ -88,6 +101,7 @@ internal sealed class ConnectionDriver : ICallOwner, ICallState, IDeadlineOwner,
         _clock = new WheelTimer(this);
         _farewell = new WheelTimer(this);
         _onFlushed = () => Raise(FlushDone, inline: true);
+        _takeTurns = () => TakeTurns(isGuest: false);
         _drainToken = connection.Features.Get<IConnectionLifetimeNotificationFeature>()?.ConnectionClosedRequested
             ?? CancellationToken.None;
     }
@@ -142,6 +156,22 @@ internal sealed class ConnectionDriver : ICallOwner, ICallState, IDeadlineOwner,
         }
     }
 
+    /// <summary>Whether the owner may begin work of any length. If not, it hands over to a thread that may.</summary>
+    public bool TryWorkLong()
+    {
+        var isWorker = Workers.Connections.IsCurrent;
+        _handsOver |= !isWorker;
+        return isWorker;
+    }
+
+    /// <summary>Whether the owner has used up its time. If so, it hands over after this turn.</summary>
+    public bool IsSliceOver()
+    {
+        var isOver = _server.Time.GetElapsedTime(_sliceBegan) >= Slice;
+        _handsOver |= isOver;
+        return isOver;
+    }
+
     void IThreadPoolWorkItem.Execute() => TakeTurns(isGuest: false);
 
     private bool TryOwn(int bits) => (Interlocked.Or(ref _state, bits | Owned) & Owned) == 0;
@@ -172,7 +202,7 @@ internal sealed class ConnectionDriver : ICallOwner, ICallState, IDeadlineOwner,
         {
             if (turns == TurnsMax || _handsOver)
             {
-                HandOver(Continued);
+                HandOver(Continued, isBusy: _handsOver && !isGuest);
                 return;
             }
 
@@ -187,9 +217,10 @@ internal sealed class ConnectionDriver : ICallOwner, ICallState, IDeadlineOwner,
                 continue;
             }
 
-            if (isGuest && (turns >= GuestTurnsMax || (bits & ~(InboxReady | Continued)) != 0 || _calls.HoldsCalls))
+            var needsWorker = _calls.NeedsWorker && (isGuest || !Workers.Connections.IsCurrent);
+            if (needsWorker || (isGuest && (turns >= GuestTurnsMax || (bits & ~(InboxReady | Continued)) != 0)))
             {
-                HandOver(bits);
+                HandOver(bits, needsWorker);
                 return;
             }
 
@@ -214,18 +245,18 @@ internal sealed class ConnectionDriver : ICallOwner, ICallState, IDeadlineOwner,
         }
     }
 
-    private bool IsSliceOver()
-    {
-        var isOver = _server.Time.GetElapsedTime(_sliceBegan) >= Slice;
-        _handsOver |= isOver;
-        return isOver;
-    }
-
-    private void HandOver(int bits)
+    private void HandOver(int bits, bool isBusy)
     {
         _handsOver = false;
         Interlocked.Or(ref _state, bits);
-        ThreadPool.UnsafeQueueUserWorkItem(this, preferLocal: false);
+        if (isBusy || Workers.Connections.IsCurrent)
+        {
+            Workers.Connections.Run(_takeTurns);
+        }
+        else
+        {
+            ThreadPool.UnsafeQueueUserWorkItem(this, preferLocal: false);
+        }
     }
 
     private void Turn(int bits, bool isGuest)
@@ -236,21 +267,22 @@ internal sealed class ConnectionDriver : ICallOwner, ICallState, IDeadlineOwner,
             EndFlush();
         }
 
-        if (_isFlushing)
+        if (_isFlushing && (_http2.IsOutputFull || _http2.IsClosed))
         {
-            // Nothing can be written during a flush, so received input and replies must wait.
+            // There is no room behind the waiting flush, so received input and replies must wait too.
             _deferred |= (bits & InputReady) != 0 && TryLeaveInput(now) ? bits & ~InputReady : bits;
             CheckStuck(now);
             return;
         }
 
         bits |= _deferred;
-        _deferred = 0;
+        _deferred = _isFlushing ? bits & DrainAsked : 0;
+        bits &= ~_deferred;
         if (_isInputDue && (bits & InputReady) == 0 && !_http2.IsClosed)
         {
             // The read is about to complete with the bytes that were left. Anything that is sent before them may make
             // the next flush wait too, and so keep a slow reader's requests waiting for as long as its answers last.
-            _deferred = bits & ~FlushDone;
+            _deferred |= bits & ~FlushDone;
             if (!_input.IsReading)
             {
                 BeginRead();
@@ -259,9 +291,37 @@ internal sealed class ConnectionDriver : ICallOwner, ICallState, IDeadlineOwner,
             return;
         }
 
+        Handle(bits, now, isGuest);
+        if (_isFlushing)
+        {
+            CheckStuck(now);
+        }
+        else
+        {
+            FlushOutput(now, isGuest ? GuestFlushesMax : FlushesMax);
+        }
+
+        if (_http2.IsClosed)
+        {
+            CloseAfterFlush(now);
+        }
+        else if (!_input.IsReading)
+        {
+            BeginRead();
+        }
+    }
+
+    private void Handle(int bits, long now, bool isGuest)
+    {
         if ((bits & InboxReady) != 0)
         {
-            TakeInbox(now, isGuest ? GuestReplyBytesMax : long.MaxValue);
+            TakeInbox(isGuest ? GuestReplyBytesMax : long.MaxValue);
+        }
+
+        // A ping would only wait behind the flush, so the connection's own timer does too.
+        if (_isTickDue && !_isFlushing)
+        {
+            Tick(now);
         }
 
         if ((bits & DrainAsked) != 0)
@@ -274,6 +334,7 @@ internal sealed class ConnectionDriver : ICallOwner, ICallState, IDeadlineOwner,
         // Process input before the bodies of long responses, because those would fill the output again each time.
         if ((bits & InputReady) != 0)
         {
+            _stuckSince = now;
             TakeInput(now);
         }
         else
@@ -286,50 +347,51 @@ internal sealed class ConnectionDriver : ICallOwner, ICallState, IDeadlineOwner,
         {
             _http2.Close(Http2ErrorCode.NoError, "server stopped");
         }
+    }
 
-        FlushOutput(now, isGuest ? GuestFlushesMax : FlushesMax);
-        if (_http2.IsClosed)
+    private void TakeInbox(long replyBytesMax)
+    {
+        var (hasRest, isTooMuch) = (_items is not null, false);
+        _items ??= _inbox.Take(replyBytesMax, out isTooMuch);
+        while (_items is not null && _handled < _items.Count)
         {
-            CloseAfterFlush(now);
+            var item = _items[_handled++];
+            if (item.StreamId == 0)
+            {
+                _isTickDue = true;
+            }
+            else
+            {
+                _calls.Apply(item);
+            }
+
+            if (_handled % ItemsBetweenChecks == 0 && IsSliceOver())
+            {
+                Interlocked.Or(ref _state, InboxReady);
+                return;
+            }
         }
-        else if (!_input.IsReading)
+
+        (_items, _handled) = (null, 0);
+        _handsOver |= isTooMuch;
+        if (hasRest || isTooMuch)
         {
-            BeginRead();
+            Interlocked.Or(ref _state, InboxReady);
         }
     }
 
-    private void TakeInbox(long now, long replyBytesMax)
+    private void Tick(long now)
     {
-        if (_inbox.Take(replyBytesMax, out var isTooMuch) is not { } items)
+        _isTickDue = false;
+        if (_progress.HasTakenMore())
         {
-            if (isTooMuch)
-            {
-                Interlocked.Or(ref _state, InboxReady);
-                _handsOver = true;
-            }
-
-            return;
+            _http2.OnSignOfLife(now);
         }
 
-        foreach (var item in items)
+        var next = _http2.Tick(now);
+        if (next != long.MaxValue && !_lingers)
         {
-            if (item.StreamId != 0)
-            {
-                _calls.Apply(item);
-                continue;
-            }
-
-            // The connection's own timer.
-            if (_progress.HasTakenMore())
-            {
-                _http2.OnSignOfLife(now);
-            }
-
-            var next = _http2.Tick(now);
-            if (next != long.MaxValue && !_lingers)
-            {
-                _server.Deadlines.Schedule(_clock, 0, 0, next);
-            }
+            _server.Deadlines.Schedule(_clock, 0, 0, next);
         }
     }
 
@@ -404,9 +466,11 @@ internal sealed class ConnectionDriver : ICallOwner, ICallState, IDeadlineOwner,
 #pragma warning disable CA2012 // Awaited by hand, once: its result is taken in EndFlush.
             _flush = _output.FlushAsync().GetAwaiter();
 #pragma warning restore CA2012
+            _http2.MarkFlushed();
             if (!_flush.IsCompleted)
             {
                 _isFlushing = true;
+                _http2.IsOutputStuck = true;
                 _stuckSince = now;
                 _flush.UnsafeOnCompleted(_onFlushed);
                 return;
@@ -428,6 +492,7 @@ internal sealed class ConnectionDriver : ICallOwner, ICallState, IDeadlineOwner,
     private void EndFlush()
     {
         _isFlushing = false;
+        _http2.IsOutputStuck = false;
         _input.StopLeaving();
         try
         {
@@ -440,8 +505,6 @@ internal sealed class ConnectionDriver : ICallOwner, ICallState, IDeadlineOwner,
         {
             _http2.Abandon();
         }
-
-        _http2.MarkFlushed();
     }
 
     private void CloseAfterFlush(long now)
@@ -450,7 +513,7 @@ internal sealed class ConnectionDriver : ICallOwner, ICallState, IDeadlineOwner,
         {
             Finish();
         }
-        else if (!_lingers)
+        else if (!_lingers && !_isFinished)
         {
             _lingers = true;
             _server.Deadlines.Schedule(_clock, 0, 0, now + Ticks(Linger));
@@ -492,9 +555,9 @@ internal sealed class ConnectionDriver : ICallOwner, ICallState, IDeadlineOwner,
         _server.Deadlines.Cancel(_farewell);
         _drainRegistration.Unregister();
         _inbox.Close();
-        while (_inbox.Take() is { } late)
+        for (_items ??= _inbox.Take(); _items is not null; (_items, _handled) = (_inbox.Take(), 0))
         {
-            foreach (var item in late)
+            foreach (var item in _items.Skip(_handled))
             {
                 item.Reply.Release();
             }

@@ -11,6 +11,15 @@ internal sealed class StreamCalls(
 {
     private readonly ViewMetadata _view = new();
     private readonly List<GrpcStreamCall> _writable = [];
+    private bool _wasCrowded;
+
+    /// <summary>Whether a frame has had several messages since the last call of this.</summary>
+    public bool TakeCrowded()
+    {
+        var wasCrowded = _wasCrowded;
+        _wasCrowded = false;
+        return wasCrowded;
+    }
 
     public void Begin(Http2Stream stream, Method method, in RequestHead head, Http2Headers headers, bool endStream)
     {
@@ -50,9 +59,10 @@ internal sealed class StreamCalls(
     public void OnData(GrpcStreamCall call, ReadOnlySpan<byte> data, bool endStream)
     {
         Status? error = null;
-        while (!call.IsEnding && call.Reader.TryRead(ref data, out var message, out error))
+        for (var count = 0; !call.IsEnding && call.Reader.TryRead(ref data, out var message, out error); count++)
         {
             OnMessage(call, message);
+            _wasCrowded |= count > 0;
         }
 
         if (error is not null)

@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using Netcd.Native.Sockets;
+using Netcd.Scheduling;
 
 namespace Netcd.Grpc.Server.Sockets;
 
@@ -58,7 +59,8 @@ internal sealed class SocketPoller : IDisposable
 
     private void Run()
     {
-        while (HandleEvents())
+        using var timer = new StepTimer("sockets", waitsForDisk: false, TimeProvider.System);
+        while (HandleEvents(timer))
         {
         }
 
@@ -73,9 +75,12 @@ internal sealed class SocketPoller : IDisposable
         }
     }
 
-    private bool HandleEvents()
+    // A step is all that the thread does before it looks for new events.
+    private bool HandleEvents(StepTimer timer)
     {
-        foreach (var change in _epoll.Wait())
+        var changes = _epoll.Wait();
+        timer.Begin();
+        foreach (var change in changes)
         {
             if (change.Token == Epoll.Interrupted)
             {
@@ -88,6 +93,7 @@ internal sealed class SocketPoller : IDisposable
             }
         }
 
+        timer.End();
         return true;
     }
 }

@@ -34,6 +34,11 @@ public struct MessageReader(int messageBytesMax, MessageEncoding encoding, strin
     /// <summary>Whether the prefix of an incomplete message has arrived. The body must not end here.</summary>
     public readonly bool IsInsideMessage => _filled >= PrefixBytes;
 
+    /// <summary>Whether so many more bytes complete a message that is longer than a limit.</summary>
+    public readonly bool CompletesLonger(int limit, int moreBytes) =>
+        (long)_filled + moreBytes > limit && IsInsideMessage
+        && BinaryPrimitives.ReadUInt32BigEndian(_buffer.AsSpan(1)) <= (long)_filled - PrefixBytes + moreBytes;
+
     /// <summary>
     /// Reads bytes from the start of <paramref name="data"/>. If it returns true, there is a message, which is valid
     /// until the next call. If it returns false without an error, all bytes were read and more are needed. If there is

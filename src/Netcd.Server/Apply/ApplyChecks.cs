@@ -104,10 +104,10 @@ internal sealed class ApplyChecks
     /// <summary>
     /// Returns the verdict by all current permissions and raised alarms, whatever members check later.
     /// </summary>
-    internal Refusal Judge(InternalRequestKind kind, ReadOnlySpan<byte> message, in AuthCaller caller) =>
+    internal Refusal Judge(InternalRequestKind kind, ReadOnlySpan<byte> message, in AuthCaller caller, bool isBrief) =>
         Check(All, kind, message, countsNested: true) is var refusal && refusal != Refusal.None
             ? refusal
-            : new Permissions(_auth.State, _lessor, caller).Request(kind, message);
+            : new Permissions(_auth.State, _lessor, caller) { IsBrief = isBrief }.Request(kind, message);
 
     /// <summary>Updates the checks after an alarm request was carried out.</summary>
     /// <param name="type">The request's alarm.</param>

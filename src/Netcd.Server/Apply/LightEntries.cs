@@ -16,7 +16,9 @@ internal static class LightEntries
     // Comparisons and operations of both branches of a transaction.
     private const int StepsMax = 8;
 
-    internal static bool Are(ReadOnlySpan<Entry> entries)
+    /// <param name="entries">The batch.</param>
+    /// <param name="checksLeases">Whether auth is on, so that a put may have to look at all keys of its lease.</param>
+    internal static bool Are(ReadOnlySpan<Entry> entries, bool checksLeases)
     {
         if (entries.Length > EntriesMax)
         {
@@ -29,7 +31,7 @@ internal static class LightEntries
             foreach (ref readonly var entry in entries)
             {
                 bytes += entry.Data.Length;
-                if (entry.Type != EntryType.Normal || bytes > BytesMax || !IsLight(entry.Data.Span))
+                if (entry.Type != EntryType.Normal || bytes > BytesMax || !IsLight(entry.Data.Span, checksLeases))
                 {
                     return false;
                 }
@@ -44,24 +46,25 @@ internal static class LightEntries
         }
     }
 
-    private static bool IsLight(ReadOnlySpan<byte> data)
+    private static bool IsLight(ReadOnlySpan<byte> data, bool checksLeases)
     {
         var request = InternalRequestView.Parse(data);
         return request.Kind switch
         {
             InternalRequestKind.LeaseGrant => true,
-            InternalRequestKind.Put => IsLight(PutRequestView.Parse(request.Message)),
+            InternalRequestKind.Put => IsLight(PutRequestView.Parse(request.Message), checksLeases),
             InternalRequestKind.DeleteRange => IsLight(DeleteRangeRequestView.Parse(request.Message)),
-            InternalRequestKind.Txn => IsLight(TxnRequestView.Parse(request.Message)),
+            InternalRequestKind.Txn => IsLight(TxnRequestView.Parse(request.Message), checksLeases),
             _ => false,
         };
     }
 
-    private static bool IsLight(in PutRequestView put) => !put.IgnoreValue && !put.PreviousWanted;
+    private static bool IsLight(in PutRequestView put, bool checksLeases) =>
+        !put.IgnoreValue && !put.PreviousWanted && (!checksLeases || put.Lease.IsNone);
 
     private static bool IsLight(in DeleteRangeRequestView delete) => delete.RangeEnd.IsEmpty && !delete.PreviousWanted;
 
-    private static bool IsLight(TxnRequestView transaction)
+    private static bool IsLight(TxnRequestView transaction, bool checksLeases)
     {
         if (transaction.CompareCount + transaction.SuccessCount + transaction.FailureCount > StepsMax)
         {
@@ -76,17 +79,17 @@ internal static class LightEntries
             }
         }
 
-        return AreLight(transaction.Success) && AreLight(transaction.Failure);
+        return AreLight(transaction.Success, checksLeases) && AreLight(transaction.Failure, checksLeases);
     }
 
-    private static bool AreLight(RepeatedMessages operations)
+    private static bool AreLight(RepeatedMessages operations, bool checksLeases)
     {
         foreach (var message in operations)
         {
             var operation = RequestOpView.Parse(message);
             var isLight = operation.Kind switch
             {
-                RequestOpKind.Put => IsLight(PutRequestView.Parse(operation.Message)),
+                RequestOpKind.Put => IsLight(PutRequestView.Parse(operation.Message), checksLeases),
 
                 // A long value is not copied, but read while the answer is sent.
                 RequestOpKind.Range => RangeRequestView.Parse(operation.Message).RangeEnd.IsEmpty,

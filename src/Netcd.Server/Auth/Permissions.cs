@@ -19,12 +19,18 @@ namespace Netcd.Server.Auth;
 [StructLayout(LayoutKind.Auto)]
 public readonly ref struct Permissions(AuthState state, Lessor lessor, ReadOnlySpan<byte> name, ulong revision)
 {
+    /// <summary>The result of a brief check that has given up.</summary>
+    public const Refusal Undecided = Refusal.TooManyRequests;
+
     private readonly ReadOnlySpan<byte> _name = name;
 
     public Permissions(AuthState state, Lessor lessor, in AuthCaller caller)
         : this(state, lessor, caller.Name, caller.Revision)
     {
     }
+
+    /// <summary>Whether to give up instead of looking at all keys of a large lease.</summary>
+    public bool IsBrief { get; init; }
 
     /// <summary>Set only for entries of the log, which an older etcd member has acknowledged all the same.</summary>
     internal UncheckedInTxn Unchecked { get; init; }
@@ -84,41 +90,37 @@ public readonly ref struct Permissions(AuthState state, Lessor lessor, ReadOnlyS
     }
 
     /// <summary>A lease may be revoked, or attached to keys, by a user who may write all of its keys.</summary>
-    public Refusal WriteLease(LeaseId lease)
-    {
-        if (lease.IsNone || state.CheckRoot(_name) == AuthStatus.Ok)
-        {
-            return Refusal.None;
-        }
-
-        foreach (var key in lessor.Keys(lease))
-        {
-            if (Write(key, []) is var refusal && refusal != Refusal.None)
-            {
-                return refusal;
-            }
-        }
-
-        return Refusal.None;
-    }
+    public Refusal WriteLease(LeaseId lease) => UseLease(lease, isWrite: true);
 
     /// <summary>The keys of a lease may be returned to a user who may read all of them.</summary>
-    public Refusal ReadLease(LeaseId lease)
+    public Refusal ReadLease(LeaseId lease) => UseLease(lease, isWrite: false);
+
+    /// <summary>Does the same for keys that the caller already has.</summary>
+    public Refusal ReadLeaseKeys(IEnumerable<ReadOnlyMemory<byte>> keys)
     {
         if (state.CheckRoot(_name) == AuthStatus.Ok)
         {
             return Refusal.None;
         }
 
-        foreach (var key in lessor.Keys(lease))
+        var allowed = state.AllowedKeys(_name, revision, isWrite: false, out var otherwise);
+        return keys.All(key => allowed.Covers(key.Span, [])) ? Refusal.None : AuthRefusals.Of(otherwise);
+    }
+
+    // As in etcd, root needs no current token for this.
+    private Refusal UseLease(LeaseId lease, bool isWrite)
+    {
+        if (lease.IsNone || state.CheckRoot(_name) == AuthStatus.Ok)
         {
-            if (Read(key, []) is var refusal && refusal != Refusal.None)
-            {
-                return refusal;
-            }
+            return Refusal.None;
         }
 
-        return Refusal.None;
+        return lessor.AreKeysIn(lease, state.AllowedKeys(_name, revision, isWrite, out var otherwise), IsBrief) switch
+        {
+            true => Refusal.None,
+            false => AuthRefusals.Of(otherwise),
+            null => Undecided,
+        };
     }
 
     // Role root is required, except that users may read their own record and their own roles.

@@ -111,7 +111,8 @@ internal sealed class Applier : ILoop, IApplier
     public bool TryApplyHere(StorageApply batch)
     {
         _core.CheckRaftLoop();
-        if (!LightEntries.Are(batch.Entries.Span) || !_core.Options.Runtime.TriesShortcut() || !_turn.TryEnter())
+        var isLight = LightEntries.Are(batch.Entries.Span, _core.Parts.Auth.State.IsEnabled);
+        if (!isLight || !_core.Options.Runtime.TriesShortcut() || !_turn.TryEnter())
         {
             return false;
         }

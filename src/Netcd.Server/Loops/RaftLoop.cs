@@ -178,7 +178,7 @@ internal sealed class RaftLoop : ILoop
             return NextStep.Disk;
         }
 
-        (_phase, _turn) = (Phase.Waiting, _reads.NextTurn());
+        (_phase, _turn) = (Phase.Waiting, _proposals.HasMore ? (0, 0) : _reads.NextTurn());
         return NextStep.Again;
     }
 

@@ -25,6 +25,9 @@ internal sealed class Proposer(RaftNode node, PendingTable pending, ForwardedPro
 
     internal bool IsWaiting => _waiting.Count > 0;
 
+    /// <summary>Whether requests wait only because a round takes no more.</summary>
+    internal bool HasMore { get; private set; }
+
     internal void Add(in RaftInput input)
     {
         if (input.Kind == RaftInputKind.LeaderProposal)
@@ -45,9 +48,11 @@ internal sealed class Proposer(RaftNode node, PendingTable pending, ForwardedPro
     {
         var isLeader = node.Role == RaftRole.Leader;
         var first = 0;
-        while (first < _waiting.Count && (isLeader || (!node.Leader.IsNone && forwarded.HasRoom(node.Term, ticks))))
+        HasMore = false;
+        while (first < _waiting.Count && !HasMore
+            && (isLeader || (!node.Leader.IsNone && forwarded.HasRoom(node.Term, ticks))))
         {
-            var end = Collect(first, isLeader ? long.MaxValue : MemberLimits.ForwardedBytesMax);
+            var end = Collect(first, isLeader ? MemberLimits.RoundBytesMax : MemberLimits.ForwardedBytesMax);
             if (!TryProposeBatch())
             {
                 break;
@@ -59,6 +64,7 @@ internal sealed class Proposer(RaftNode node, PendingTable pending, ForwardedPro
             }
 
             first = end;
+            HasMore = isLeader && end < _waiting.Count;
         }
 
         _batchInputs.Clear();

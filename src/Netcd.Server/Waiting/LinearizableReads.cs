@@ -191,15 +191,15 @@ internal sealed class LinearizableReads(
 
     private void Expire(List<(IReadWaiter Waiter, ulong Started)> reads)
     {
-        for (var i = reads.Count - 1; i >= 0; i--)
+        // The oldest are first.
+        var count = 0;
+        for (; count < reads.Count && _ticks - reads[count].Started >= timeoutTicks; count++)
         {
-            if (_ticks - reads[i].Started >= timeoutTicks)
-            {
-                reads[i].Waiter.Refused(Refusal.Timeout);
-                reads.RemoveAt(i);
-                _answered = true;
-            }
+            reads[count].Waiter.Refused(Refusal.Timeout);
+            _answered = true;
         }
+
+        reads.RemoveRange(0, count);
     }
 
     private void Send(RaftNode node)

@@ -76,6 +76,16 @@ public sealed class AuthState
         ReadOnlySpan<byte> name, ulong revision, ReadOnlySpan<byte> key, ReadOnlySpan<byte> rangeEnd) =>
         IsEnabled ? Check(name, revision, key, rangeEnd, isWrite: true) : AuthStatus.Ok;
 
+    /// <summary>Returns the keys that a user who is not root may read or write while auth is on.</summary>
+    /// <param name="name">The user's name.</param>
+    /// <param name="revision">The revision at which the user was found; 0 for an anonymous request.</param>
+    /// <param name="isWrite">Whether the keys are for writing instead of reading.</param>
+    /// <param name="otherwise">The answer for any other key.</param>
+    public KeyRangeSet AllowedKeys(ReadOnlySpan<byte> name, ulong revision, bool isWrite, out AuthStatus otherwise) =>
+        FindPermissions(name, revision, out otherwise) is not { } permissions ? KeyRangeSet.None
+        : isWrite ? permissions.Write
+        : permissions.Read;
+
     /// <summary>Checks whether a user may read or write a range of keys.</summary>
     /// <param name="name">The user's name.</param>
     /// <param name="revision">The revision at which the user was found; 0 for an anonymous request.</param>
@@ -85,24 +95,19 @@ public sealed class AuthState
     private AuthStatus Check(
         ReadOnlySpan<byte> name, ulong revision, ReadOnlySpan<byte> key, ReadOnlySpan<byte> rangeEnd, bool isWrite)
     {
-        if (revision == 0)
-        {
-            return AuthStatus.UserEmpty;
-        }
+        return FindPermissions(name, revision, out var refusal) is { } permissions
+            && (permissions.IsRoot || (isWrite ? permissions.Write : permissions.Read).Covers(key, rangeEnd))
+                ? AuthStatus.Ok
+                : refusal;
+    }
 
-        if (revision < Revision)
-        {
-            return AuthStatus.OldRevision;
-        }
-
-        if (!_usersBySpan.TryGetValue(name, out var known))
-        {
-            return AuthStatus.PermissionDenied;
-        }
-
-        var permissions = known.PermissionsIn(Roles);
-        return permissions.IsRoot || (isWrite ? permissions.Write : permissions.Read).Covers(key, rangeEnd)
-            ? AuthStatus.Ok
+    private UserPermissions? FindPermissions(ReadOnlySpan<byte> name, ulong revision, out AuthStatus refusal)
+    {
+        refusal = revision == 0 ? AuthStatus.UserEmpty
+            : revision < Revision ? AuthStatus.OldRevision
             : AuthStatus.PermissionDenied;
+        return refusal == AuthStatus.PermissionDenied && _usersBySpan.TryGetValue(name, out var known)
+            ? known.PermissionsIn(Roles)
+            : null;
     }
 }

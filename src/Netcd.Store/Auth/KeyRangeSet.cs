@@ -65,6 +65,9 @@ public sealed class KeyRangeSet
         _ends = [.. ends];
     }
 
+    /// <summary>Covers no key.</summary>
+    public static KeyRangeSet None { get; } = new([]);
+
     /// <summary>Whether all keys of a request are covered.</summary>
     /// <param name="key">The first key.</param>
     /// <param name="rangeEnd">As in requests: empty for that key alone, one zero byte for all keys from it on.</param>

@@ -1,5 +1,6 @@
 using Netcd.Base;
 using Netcd.Scheduling;
+using Netcd.Store.Auth;
 
 namespace Netcd.Store.Leases;
 
@@ -34,6 +35,12 @@ internal sealed class Lease(LeaseId id, long ttlSeconds)
 
     /// <summary>Attached keys, in the arrays of the lessor's key map. Null until the first key is attached.</summary>
     public HashSet<byte[]>? Keys { get; set; }
+
+    /// <summary>Counts the keys that were ever attached. It may wrap around.</summary>
+    public int Attachments { get; set; }
+
+    /// <summary>Permissions that are known to cover all keys; null if none are known.</summary>
+    public KeyRangeSet? CoveredBy { get; set; }
 
     /// <summary>Set while a renewal waits for the decision about the expired lease.</summary>
     public Completion<LeaseStatus>? Decision { get; set; }

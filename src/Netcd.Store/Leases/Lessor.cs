@@ -1,4 +1,5 @@
 using Netcd.Base;
+using Netcd.Base.Buffers;
 using Netcd.Base.Metrics;
 
 namespace Netcd.Store.Leases;
@@ -137,6 +138,7 @@ public sealed partial class Lessor
     /// </summary>
     public LeaseStatus BeginRevoke(LeaseId id, out IReadOnlyList<byte[]> keys)
     {
+        byte[][] sorted;
         lock (_lock)
         {
             if (!_leases.TryGetValue(id, out var lease))
@@ -145,13 +147,14 @@ public sealed partial class Lessor
                 return LeaseStatus.NotFound;
             }
 
-            // Every member must delete in the same order; otherwise their revisions differ.
             lease.IsRevoking = true;
-            var sorted = KeysOf(lease);
-            sorted.AsSpan().Sort(static (left, right) => left.AsSpan().SequenceCompareTo(right));
-            keys = sorted;
-            return LeaseStatus.Ok;
+            sorted = KeysOf(lease);
         }
+
+        // Every member must delete in the same order; otherwise their revisions differ. Renewals do not wait for this.
+        sorted.AsSpan().Sort(static (left, right) => left.AsSpan().SequenceCompareTo(right));
+        keys = sorted;
+        return LeaseStatus.Ok;
     }
 
     /// <summary>Applies the second half, before the same transaction ends: deletes the record and the lease.</summary>
@@ -166,6 +169,7 @@ public sealed partial class Lessor
                 Detach(lease, key);
             }
 
+            _leases.ShrinkIfSparse();
             _expiries.Remove(lease);
             RevokedTotal++;
             Decide(lease, LeaseStatus.NotFound);
@@ -230,10 +234,12 @@ public sealed partial class Lessor
             else
             {
                 Invariant.Check(before.Keys is not null && before.Keys.Remove(owned));
+                before.Keys.ShrinkIfSparse();
             }
 
             _keys[owned] = lease;
             Invariant.Check((lease.Keys ??= []).Add(owned));
+            NoteAttached(lease, key);
             return LeaseStatus.Ok;
         }
     }
@@ -293,6 +299,8 @@ public sealed partial class Lessor
     {
         Invariant.Check(_keys.Remove(key));
         Invariant.Check(lease.Keys is not null && lease.Keys.Remove(key));
+        _keys.ShrinkIfSparse();
+        lease.Keys.ShrinkIfSparse();
     }
 
     private void Persist(Lease lease)

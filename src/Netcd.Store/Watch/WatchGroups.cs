@@ -1,3 +1,4 @@
+using Netcd.Base.Buffers;
 using Netcd.Store.Indexing;
 using Netcd.Store.Leases;
 
@@ -15,6 +16,9 @@ internal sealed class WatchGroups
         _keysBySpan = _keys.GetAlternateLookup<ReadOnlySpan<byte>>();
         _ranges = new WatchRangeTree(seed);
     }
+
+    /// <summary>Number of groups with a range. One key can match all of them.</summary>
+    public int RangeCount { get; private set; }
 
     /// <summary>Returns the group of a range, creating it if necessary.</summary>
     public WatchGroup GetOrAdd(in RequestedRange range)
@@ -36,6 +40,7 @@ internal sealed class WatchGroups
         {
             group = new WatchGroup(range.Key.ToArray(), range.IsOpen ? null : range.End.ToArray());
             _ranges.Add(group);
+            RangeCount++;
         }
 
         return group;
@@ -52,10 +57,12 @@ internal sealed class WatchGroups
         if (group.IsSingle)
         {
             _keys.Remove(group.Key);
+            _keys.ShrinkIfSparse();
         }
         else
         {
             _ranges.Remove(group);
+            RangeCount--;
         }
     }
 

@@ -98,6 +98,9 @@ internal sealed partial class WatchNotifier
     public TimeSpan? UntilTick =>
         _ticks.Min?.NextTick is { } tick ? TimeSpan.FromTicks(Math.Max(0, (tick.Due - Now).Ticks)) : null;
 
+    // With more watched ranges, finding those of a key may take too long for the thread that applies.
+    private static int WatchRangesHereMax => Knob.Of(2048, least: 1);
+
     private TimeSpan Now => _time.GetElapsedTime(_origin);
 
     /// <summary>
@@ -130,7 +133,7 @@ internal sealed partial class WatchNotifier
     public bool TryNotifyFew(long announced, long bytesMax)
     {
         CheckOwner();
-        if (_collected != 0 || _changes.SkippedThrough > _notified)
+        if (_collected != 0 || _changes.SkippedThrough > _notified || _groups.RangeCount > WatchRangesHereMax)
         {
             return false;
         }

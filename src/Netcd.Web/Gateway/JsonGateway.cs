@@ -2,6 +2,7 @@ using System.Net;
 using Microsoft.AspNetCore.Http;
 using Netcd.Base;
 using Netcd.Grpc;
+using Netcd.Grpc.Server;
 using Netcd.Web.Gateway.Sockets;
 
 namespace Netcd.Web.Gateway;
@@ -16,7 +17,7 @@ public sealed class JsonGateway(MethodTable methods, JsonGatewayOptions options)
     internal static readonly Status TooManyRequests =
         new(StatusCode.ResourceExhausted, "etcdserver: too many requests");
 
-    // Shorter bodies need no share of the budget.
+    // Shorter bodies need no share of the budget, and no worker.
     private const int LongBodyBytes = 64 * 1024;
 
     private readonly BodyBudget _budget = new(WebLimits.LongBodiesBytes, options.Time);
@@ -87,6 +88,9 @@ public sealed class JsonGateway(MethodTable methods, JsonGatewayOptions options)
     }
 
     internal static Status Invalid(string problem) => new(StatusCode.InvalidArgument, problem);
+
+    /// <summary>Await this before converting a message. A long one is converted by a worker.</summary>
+    internal static Workers ThreadFor(int bytes) => bytes > LongBodyBytes ? Workers.Web : Workers.None;
 
     /// <summary>Reads a body to its end. Returns null, or the reason why it is rejected.</summary>
     internal async ValueTask<Status?> ReadBodyAsync(HttpContext context, PooledBuffer body)

@@ -121,8 +121,9 @@ internal sealed class StreamExchange(
     {
         using var body = new PooledBuffer();
         using var request = new WireBuilder(gateway.MessageBytesMax);
-        var refusal = await gateway.ReadBodyAsync(context, body)
-            ?? JsonRequest.Read(route.Request, body.Span, request, gateway.MessageBytesMax);
+        var refusal = await gateway.ReadBodyAsync(context, body);
+        await JsonGateway.ThreadFor(body.Length);
+        refusal ??= JsonRequest.Read(route.Request, body.Span, request, gateway.MessageBytesMax);
         if (refusal is not null)
         {
             return refusal;
@@ -176,6 +177,7 @@ internal sealed class StreamExchange(
         {
             if (scanner.TryEnd(body.Span[scanned..], out var used))
             {
+                await JsonGateway.ThreadFor(scanned + used);
                 if (!TryPass(body.Span[..(scanned + used)]))
                 {
                     return;
@@ -252,6 +254,7 @@ internal sealed class StreamExchange(
         {
             if (_output.TryTake(out var end) is { } message)
             {
+                await JsonGateway.ThreadFor(message.Length);
                 WriteLine(message);
                 message.Release();
 

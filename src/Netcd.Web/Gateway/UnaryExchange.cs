@@ -1,5 +1,6 @@
 using Microsoft.AspNetCore.Http;
 using Netcd.Grpc;
+using Netcd.Grpc.Server;
 using Netcd.Grpc.Server.Accepting;
 using Netcd.Web.Gateway.Json;
 
@@ -24,7 +25,13 @@ internal static class UnaryExchange
         JsonGateway gateway, HttpContext context, Route route, Method method, TimeSpan? timeout)
     {
         using var request = new WireBuilder(gateway.MessageBytesMax);
-        var refusal = await ReadAsync(gateway, context, route, request);
+        Status? refusal;
+        using (var body = new PooledBuffer())
+        {
+            refusal = await gateway.ReadBodyAsync(context, body);
+            await JsonGateway.ThreadFor(body.Length);
+            refusal ??= JsonRequest.Read(route.Request, body.Span, request, gateway.MessageBytesMax);
+        }
 
         // Go's gateway first reads the request, and only then checks whether its time is over.
         if (refusal is null && timeout <= TimeSpan.Zero)
@@ -59,16 +66,9 @@ internal static class UnaryExchange
         }
         else
         {
+            await JsonGateway.ThreadFor(reply.Message.Length);
             await WriteAsync(context, route.Response, reply);
         }
-    }
-
-    private static async ValueTask<Status?> ReadAsync(
-        JsonGateway gateway, HttpContext context, Route route, WireBuilder request)
-    {
-        using var body = new PooledBuffer();
-        return await gateway.ReadBodyAsync(context, body)
-            ?? JsonRequest.Read(route.Request, body.Span, request, gateway.MessageBytesMax);
     }
 
     private static async ValueTask<UnaryReply> CallAsync(
@@ -126,6 +126,7 @@ internal static class UnaryExchange
         bool isComplete;
         do
         {
+            await Workers.Web;
             isComplete = writer.TryComplete(new JsonOutput(piece), PieceBytes);
             await context.Response.Body.WriteAsync(piece.Memory, context.RequestAborted);
             piece.Drop(piece.Length);

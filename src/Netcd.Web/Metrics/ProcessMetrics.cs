@@ -30,6 +30,7 @@ public static class ProcessMetrics
         page.AddGauge("process_open_fds", "Open file descriptors.", FileDescriptors.CountOpen);
         page.AddGauge("process_max_fds", "Limit of file descriptors.", static () => FileDescriptors.Limit);
         RuntimeMetrics.Add(page);
+        StepMetrics.Add(page);
         page.AddGauge("os_fd_used", "Open file descriptors.", FileDescriptors.CountOpen);
         page.AddGauge("os_fd_limit", "Limit of file descriptors.", static () => FileDescriptors.Limit);
     }

@@ -1,4 +1,5 @@
 using Google.Protobuf;
+using Netcd.Api.Calls;
 using Netcd.Api.Errors;
 using Netcd.Api.Tests.Support;
 using Netcd.Grpc;
@@ -45,6 +46,37 @@ public sealed class LongReadsTests
         call.Run(method, request.ToByteArray(), new TestMetadata([]));
 
         Assert.Equal(StatusCode.DeadlineExceeded, (await call.Result).Status.Code);
+    }
+
+    [Fact]
+    public async Task A_loop_that_has_read_for_a_while_leaves_further_reads_to_workers_until_its_next_step()
+    {
+        using var api = await TestApi.StartAsync();
+        await api.PutAsync("k", "v");
+        List<IReadWaiter> waiters = [];
+        (api.Member.MustWaitForReads, api.Member.Reading) = (true, waiters.Add);
+        Assert.True(api.Methods.TryGet("/etcdserverpb.KV/Range", out var method));
+        var calls = Enumerable.Range(0, 40).Select(_ => new TestCall()).ToList();
+        calls.ForEach(call => call.Run(method, new RangeRequest { Key = TestApi.Bytes("k") }.ToByteArray(), new TestMetadata([])));
+
+        var loop = new Thread(() =>
+        {
+            foreach (var step in waiters.Chunk(20))
+            {
+                foreach (var waiter in step)
+                {
+                    waiter.Ready();
+                    api.Time.Advance(TimeSpan.FromMilliseconds(1));
+                }
+
+                AnswerBatch.FlushHere();
+            }
+        });
+        loop.Start();
+
+        Assert.All(await Task.WhenAll(calls.Select(call => call.Result)), result => Assert.Single(result.As(RangeResponse.Parser).Kvs));
+        Assert.Equal(Enumerable.Range(0, 40).Select(i => i % 20 < 5), calls.Select(call => call.AnsweredBy == loop));
+        loop.Join();
     }
 
     private static RangeRequest Sorted() => new()

@@ -24,7 +24,7 @@ public sealed class TxnMethodTests
         };
         var isOnWorker = false;
         api.Member.Judges = true;
-        api.Member.Proposing = _ => isOnWorker = Thread.CurrentThread.IsThreadPoolThread;
+        api.Member.Proposing = _ => isOnWorker = Thread.CurrentThread.Name == "blocking work";
 
         // The call begins on a thread of its own, like that of a connection.
         var result = await await Task.Factory.StartNew(

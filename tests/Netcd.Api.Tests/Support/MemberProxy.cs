@@ -105,9 +105,9 @@ internal sealed class MemberProxy(IMember member) : IMember
 
     public bool MustJudge => Judges || member.MustJudge;
 
-    public Refusal Judge(InternalRequestKind kind, ReadOnlySpan<byte> message, in AuthCaller caller) =>
+    public Refusal Judge(InternalRequestKind kind, ReadOnlySpan<byte> message, in AuthCaller caller, bool isBrief = false) =>
         OldAuth is null
-            ? member.Judge(kind, message, caller)
+            ? member.Judge(kind, message, caller, isBrief)
             : new Permissions(OldAuth, Lessor, caller).Request(kind, message);
 
     /// <summary>Whether another member runs etcd 3.7.</summary>

@@ -15,6 +15,9 @@ internal sealed class TestCall : ICallOwner, ICallState, IReplySink
     /// <summary>Whether the reply to the pending call was read while it was sent.</summary>
     public bool WasStreamed { get; private set; }
 
+    /// <summary>The thread that replied to the pending call.</summary>
+    public Thread? AnsweredBy { get; private set; }
+
     /// <summary>Whether the client has given up.</summary>
     public bool IsOver { get; init; }
 
@@ -53,6 +56,7 @@ internal sealed class TestCall : ICallOwner, ICallState, IReplySink
     public void Complete(int streamId, int generation, in Reply reply)
     {
         Assert.Null(_queued);
+        AnsweredBy = Thread.CurrentThread;
         WasStreamed = reply.Source is not null;
         var message = reply.Source is { } source ? Drain(source) : reply.Message?.Span.ToArray() ?? [];
         reply.Message?.Release();

@@ -6,6 +6,8 @@ namespace Netcd.Grpc.Server.Tests.Codec;
 /// <summary>The ticket of a pending call shows whether its client has given up.</summary>
 public sealed class CallTicketTests
 {
+    private static readonly GrpcLimits SmallOutput = new() { ConnectionOutputBytesMax = 64 * 1024 };
+
     [Fact]
     public async Task A_call_that_was_reset_stays_abandoned_when_the_next_call_reuses_its_state()
     {
@@ -46,7 +48,7 @@ public sealed class CallTicketTests
     public async Task A_deadline_counts_from_the_arrival_of_a_call_that_waits_behind_stuck_answers(int calls, long bytes)
     {
         const ushort InitialWindowSize = 4;
-        await using var server = await TestServer.StartAsync();
+        await using var server = await TestServer.StartAsync(SmallOutput);
         await using var client = await RawHttp2.OpenAsync(server, (InitialWindowSize, int.MaxValue));
         await client.OpenWindowAsync(0, int.MaxValue - 65_535);
         var last = (2 * calls) - 1;
@@ -60,7 +62,8 @@ public sealed class CallTicketTests
         await client.WriteAsync(batch.ToArray());
         await client.ReadUntilAsync(RawHttp2.Data);
         await Task.Delay(300);
-        foreach (var (stream, timeout) in new[] { (last + 2, "500m"), (last + 4, "1H") })
+        var next = await FillOutputAsync(client, last + 2);
+        foreach (var (stream, timeout) in new[] { (next, "500m"), (next + 2, "1H") })
         {
             await client.WriteHeadersAsync(stream, $"/{TestMethods.Service}/Never", timeout: timeout);
             await client.WriteMessageAsync(stream, [], ends: true);
@@ -78,7 +81,7 @@ public sealed class CallTicketTests
     public async Task Calls_that_are_canceled_behind_a_stuck_answer_are_abandoned_or_do_not_begin()
     {
         const ushort InitialWindowSize = 4;
-        await using var server = await TestServer.StartAsync();
+        await using var server = await TestServer.StartAsync(SmallOutput);
         await using var client = await RawHttp2.OpenAsync(server, (InitialWindowSize, int.MaxValue));
         await client.OpenWindowAsync(0, int.MaxValue - 65_535);
         await client.CallAsync(1, "Never", []);
@@ -86,16 +89,17 @@ public sealed class CallTicketTests
         await client.CallAsync(3, "Large", BitConverter.GetBytes(50_000_000L));
         await client.ReadUntilAsync(RawHttp2.Data);
         await Task.Delay(1000);
-        await client.CallAsync(5, "Never", []);
+        var next = await FillOutputAsync(client, 5);
+        await client.CallAsync(next, "Never", []);
         await Task.Delay(100);
-        await client.WriteFrameAsync(RawHttp2.Reset, 0, 5, [0, 0, 0, 8]);
-        await client.CallAsync(7, "Never", []);
+        await client.WriteFrameAsync(RawHttp2.Reset, 0, next, [0, 0, 0, 8]);
+        await client.CallAsync(next + 2, "Never", []);
         Assert.False(pending.IsAbandoned);
         await client.WriteFrameAsync(RawHttp2.Reset, 0, 1, [0, 0, 0, 8]);
 
         await Eventually.TrueAsync(() => pending.IsAbandoned);
         var reading = client.ReadStreamAsync(3);
-        Assert.Equal(7, (await server.Methods.Never.NextAsync()).StreamId);
+        Assert.Equal(next + 2, (await server.Methods.Never.NextAsync()).StreamId);
         await reading;
     }
 
@@ -103,8 +107,8 @@ public sealed class CallTicketTests
     public async Task Many_calls_that_are_canceled_behind_a_stuck_answer_do_not_end_their_connection()
     {
         const ushort InitialWindowSize = 4;
-        const int Last = 24_001;
-        await using var server = await TestServer.StartAsync();
+        const int Last = 28_001;
+        await using var server = await TestServer.StartAsync(SmallOutput);
         await using var client = await RawHttp2.OpenAsync(server, (InitialWindowSize, int.MaxValue));
         await client.OpenWindowAsync(0, int.MaxValue - 65_535);
         await client.CallAsync(1, "Large", BitConverter.GetBytes(50_000_000L));
@@ -112,7 +116,7 @@ public sealed class CallTicketTests
         await Task.Delay(1000);
         using var batch = new MemoryStream();
         await using var recorder = RawHttp2.Recording(batch);
-        for (var stream = 3; stream < Last; stream += 2)
+        for (var stream = await FillOutputAsync(client, 3); stream < Last; stream += 2)
         {
             await recorder.CallAsync(stream, "Never", []);
             await recorder.WriteFrameAsync(RawHttp2.Reset, 0, stream, [0, 0, 0, 8]);
@@ -137,5 +141,16 @@ public sealed class CallTicketTests
         time.Advance(TimeSpan.FromSeconds(1));
 
         Assert.True(call.IsAbandoned(1));
+    }
+
+    // Input waits only when the room behind a stuck answer is used up too. Returns the next free stream ID.
+    private static async Task<int> FillOutputAsync(RawHttp2 client, int stream)
+    {
+        for (var i = 0; i < 2000; i++, stream += 2)
+        {
+            await client.WriteHeadersAsync(stream, "/unknown/method", ends: true);
+        }
+
+        return stream;
     }
 }

@@ -38,17 +38,28 @@ public sealed class LightEntriesTests
     [Theory]
     [MemberData(nameof(Requests))]
     public void Only_short_requests_for_named_keys_are_light(string name, bool isLight, InternalRequestKind kind, byte[] request) =>
-        Assert.True(isLight == LightEntries.Are([EntryOf(kind, request)]), name);
+        Assert.True(isLight == LightEntries.Are([EntryOf(kind, request)], checksLeases: false), name);
 
     [Fact]
     public void A_batch_is_light_only_if_it_is_short_and_all_its_entries_are()
     {
         var put = EntryOf(InternalRequestKind.Put, Put);
 
-        Assert.True(LightEntries.Are([.. Enumerable.Repeat(put, 8)]));
-        Assert.False(LightEntries.Are([.. Enumerable.Repeat(put, 9)]));
-        Assert.False(LightEntries.Are([put, put with { Type = EntryType.ConfChange }]));
-        Assert.False(LightEntries.Are([put, put with { Data = default }]));
+        Assert.True(LightEntries.Are([.. Enumerable.Repeat(put, 8)], checksLeases: false));
+        Assert.False(LightEntries.Are([.. Enumerable.Repeat(put, 9)], checksLeases: false));
+        Assert.False(LightEntries.Are([put, put with { Type = EntryType.ConfChange }], checksLeases: false));
+        Assert.False(LightEntries.Are([put, put with { Data = default }], checksLeases: false));
+    }
+
+    [Fact]
+    public void A_put_with_a_lease_is_not_light_while_the_leases_keys_are_checked()
+    {
+        var leased = Messages.Of((1, "a"), (3, 7));
+
+        Assert.True(LightEntries.Are([EntryOf(InternalRequestKind.Put, leased)], checksLeases: false));
+        Assert.True(LightEntries.Are([EntryOf(InternalRequestKind.Put, Put)], checksLeases: true));
+        Assert.False(LightEntries.Are([EntryOf(InternalRequestKind.Put, leased)], checksLeases: true));
+        Assert.False(LightEntries.Are([EntryOf(InternalRequestKind.Txn, Txn(Guard, (1, OneKey), (2, leased)))], checksLeases: true));
     }
 
     private static byte[] Txn(byte[] compare, (int Kind, byte[] Request) then, (int Kind, byte[] Request) otherwise) =>

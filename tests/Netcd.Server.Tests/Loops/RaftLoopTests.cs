@@ -45,6 +45,27 @@ public sealed class RaftLoopTests : IApplier, IRaftObserver, IChangeRules, IDisp
     }
 
     [Fact]
+    public void A_leader_writes_many_long_proposals_in_several_rounds_without_being_woken()
+    {
+        const int Megabyte = 1 << 20;
+        var pending = new PendingTable(100, 100 * Megabyte);
+        var loop = NewLoop(new ConfState { Voters = [new MemberId(1)] }, pending: pending);
+        for (var id = 1UL; id <= 20; id++)
+        {
+            Assert.Equal(Refusal.None, pending.TryAdd(id, new PendingRequest(new ReplyWaiter(), 0, Megabyte)));
+            _inbox.Post(RaftInput.Proposal(id, new byte[Megabyte]));
+        }
+
+        List<long> writes = [];
+        for (var before = _log.Offset; loop.Step().Kind != NextStepKind.Idle; before = _log.Offset)
+        {
+            writes.Add((_log.Offset - before) / Megabyte);
+        }
+
+        Assert.Equal([8, 8, 4], writes.Where(megabytes => megabytes > 0));
+    }
+
+    [Fact]
     public void A_log_opens_wherever_the_write_after_a_snapshot_of_the_leader_is_torn()
     {
         const int SectorBytes = 512;
@@ -122,7 +143,7 @@ public sealed class RaftLoopTests : IApplier, IRaftObserver, IChangeRules, IDisp
         return Assert.Single(sent);
     }
 
-    private RaftLoop NewLoop(ConfState configuration, PeerOutbox? outbox = null)
+    private RaftLoop NewLoop(ConfState configuration, PeerOutbox? outbox = null, PendingTable? pending = null)
     {
         var storage = new MemoryLogStorage();
         storage.ApplySnapshot(new Snapshot(new SnapshotMetadata(new LogIndex(5), new Term(1), configuration), default));
@@ -131,7 +152,7 @@ public sealed class RaftLoopTests : IApplier, IRaftObserver, IChangeRules, IDisp
         var node = new RaftNode(options, storage, new Prng(1), logger: null);
         var applied = new AppliedWaiters();
         applied.Advance(new LogIndex(1000), []);
-        var pending = new PendingTable(10, 1000);
+        pending ??= new PendingTable(10, 1000);
         var ids = new RequestIds(new MemberId(1), DateTimeOffset.UnixEpoch);
         var metrics = new MemberMetrics();
         var reads = new LinearizableReads(ids, applied, 5, 70, metrics, new ManualTime());

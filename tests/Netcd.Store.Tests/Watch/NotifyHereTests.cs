@@ -28,6 +28,27 @@ public sealed class NotifyHereTests : IDisposable
     }
 
     [Fact]
+    public void The_applier_does_not_search_among_thousands_of_ranges()
+    {
+        var sink = Watch(1);
+        var crowd = _fixture.Open(out var unused);
+        for (var i = 0; i < 3000; i++)
+        {
+            crowd.Create(new WatchRequest { Key = WatchFixture.Bytes($"x{i}"), RangeEnd = "y"u8 });
+        }
+
+        _fixture.Run(unused);
+        Write(("k1", "v"));
+        Assert.Empty(sink.Take());
+        Assert.Single(_fixture.Run(sink));
+
+        crowd.Close();
+        _fixture.Run(unused);
+        Write(("k2", "v"));
+        Assert.Single(sink.Take());
+    }
+
+    [Fact]
     public void A_cheap_event_does_not_overtake_one_that_waits_for_the_notifier()
     {
         var sink = Watch(1);

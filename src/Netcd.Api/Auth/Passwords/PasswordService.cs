@@ -12,7 +12,7 @@ internal sealed class PasswordService
 {
     private const int LoggedNameMax = 64;
 
-    private readonly IWorkLane _workers;
+    private readonly FairLane _workers;
     private readonly LoginCache _logins = new();
     private readonly int _cost;
     private readonly byte[] _nobody;
@@ -23,34 +23,38 @@ internal sealed class PasswordService
     /// <param name="runtime">Runs the hashing.</param>
     public PasswordService(int cost, ILogger logger, IRuntime runtime)
     {
-        _workers = runtime.NewLane("passwords", ApiLimits.PasswordThreads, ApiLimits.PasswordsPending);
+        _workers = new FairLane(runtime, "passwords", ApiLimits.PasswordThreads, ApiLimits.PasswordsPending);
         _cost = cost is >= Bcrypt.CostMin and <= Bcrypt.CostMax ? cost : Bcrypt.DefaultCost;
         _nobody = Encoding.ASCII.GetBytes($"$2a${_cost:00}${new string('.', 53)}");
         _logger = logger;
     }
 
     /// <summary>Hashes a password. Returns false if too many passwords are waiting.</summary>
+    /// <param name="sender">Stands for the client, which takes turns with others.</param>
     /// <param name="password">The password, at most <see cref="Bcrypt.PasswordBytesMax"/> bytes long.</param>
     /// <param name="failed">Receives an exception.</param>
     /// <param name="then">Receives the hash to store, on a worker thread.</param>
-    public bool TryHash(byte[] password, Action<Exception> failed, Action<byte[]> then) => TryRun(failed, () =>
-    {
-        var hash = Bcrypt.Hash(password, _cost);
-        Array.Clear(password);
-        then(hash);
-    });
+    public bool TryHash(object sender, byte[] password, Action<Exception> failed, Action<byte[]> then) =>
+        TryRun(sender, failed, () =>
+        {
+            var hash = Bcrypt.Hash(password, _cost);
+            Array.Clear(password);
+            then(hash);
+        });
 
     /// <summary>Whether this password is already known to be the user's. Does not compute a bcrypt hash.</summary>
     public bool Remembers(AuthUser user, ReadOnlySpan<byte> password) =>
         _logins.Contains(_logins.DigestOf(user, password));
 
     /// <summary>Checks a password. Returns false if too many passwords are waiting.</summary>
+    /// <param name="sender">Stands for the client, which takes turns with others.</param>
     /// <param name="user">The user; null for an unknown name, for which the check takes just as long.</param>
     /// <param name="password">The given password.</param>
     /// <param name="failed">Receives an exception.</param>
     /// <param name="then">Receives the result, on a worker thread.</param>
-    public bool TryVerify(AuthUser? user, byte[] password, Action<Exception> failed, Action<bool> then) =>
-        TryRun(failed, () => then(Verify(user, password)));
+    public bool TryVerify(
+        object sender, AuthUser? user, byte[] password, Action<Exception> failed, Action<bool> then) =>
+        TryRun(sender, failed, () => then(Verify(user, password)));
 
     /// <summary>Logs a rejected login.</summary>
     public void Refused(ReadOnlySpan<byte> name, string error) => StructuredLog.Write(
@@ -60,7 +64,7 @@ internal sealed class PasswordService
         new("user", Shown(name)),
         new("error", error));
 
-    private bool TryRun(Action<Exception> failed, Action work) => _workers.TryRun(() =>
+    private bool TryRun(object sender, Action<Exception> failed, Action work) => _workers.TryRun(sender, () =>
     {
         try
         {

@@ -33,8 +33,8 @@ internal sealed class MemberLink
 
     public int AppliedIndex => (int)Run.Member.AppliedIndex.Value;
 
-    /// <summary>The room below the quota. Changes that are not in the file yet count as used.</summary>
-    public long FreeBytes => Run.Member.Quota.LimitBytes - Run.Member.Store.Backend.SizeBytes - Run.Member.Store.Backend.DirtyBytes;
+    /// <summary>The room below the quota. Changes that are not in the file yet fill its free pages first.</summary>
+    public long FreeBytes => Run.Member.Quota.LimitBytes - Run.Member.Store.Backend.SizeBytes - Growth(Run.Member.Store.Backend);
 
     /// <summary>The <see cref="FreeBytes"/> just before each entry that this process has applied.</summary>
     public Dictionary<int, long> FreeBytesBefore { get; } = [];
@@ -44,6 +44,9 @@ internal sealed class MemberLink
     /// <summary>Whether the effects of an entry after this one came from a file or a snapshot, instead of being applied.</summary>
     public bool HasSkippedAfter(int index) =>
         SkippedThrough > index || (int)Run.Member.Store.Backend.ConsistentIndex.Value > _lastApplied;
+
+    public static long Growth(Store.Storage.Backend backend) =>
+        Math.Max(0, backend.DirtyBytes - (backend.SizeBytes - backend.SizeInUseBytes));
 
     public void OnApplying(int index)
     {

@@ -1,0 +1,88 @@
+using Netcd.Base;
+using Netcd.Base.TestBuilds;
+using Netcd.Store.Auth;
+
+namespace Netcd.Store.Leases;
+
+/// <content>
+/// Whether permissions cover all keys of a lease. Each put and each renewal asks that, so a large lease remembers the
+/// permissions that did, until it gets a key that they do not cover.
+/// </content>
+public sealed partial class Lessor
+{
+    private static int BriefLeaseKeysMax => Knob.Of(16, least: 0);
+
+    /// <summary>Number of keys that were compared with permissions so far.</summary>
+    public long KeysChecked { get; private set; }
+
+    /// <summary>Whether permissions cover all keys of a lease; true for an unknown one. Thread safe.</summary>
+    /// <param name="id">The lease.</param>
+    /// <param name="allowed">The permissions.</param>
+    /// <param name="isBrief">Whether to return null instead of looking at more than a few keys.</param>
+    public bool? AreKeysIn(LeaseId id, KeyRangeSet allowed, bool isBrief)
+    {
+        ArgumentNullException.ThrowIfNull(allowed);
+        Lease? lease;
+        byte[][] keys;
+        int attachments;
+        lock (_lock)
+        {
+            if (!_leases.TryGetValue(id, out lease) || lease.Keys is null || lease.CoveredBy == allowed)
+            {
+                return true;
+            }
+
+            var byFirstKeys = AreFirstKeysIn(lease.Keys, allowed);
+            if (byFirstKeys is not null || isBrief)
+            {
+                return byFirstKeys;
+            }
+
+            (keys, attachments) = (KeysOf(lease), lease.Attachments);
+            KeysChecked += keys.Length;
+        }
+
+        // Renewals need the lock meanwhile.
+        if (!Array.TrueForAll(keys, key => allowed.Covers(key, [])))
+        {
+            return false;
+        }
+
+        lock (_lock)
+        {
+            lease.CoveredBy = lease.Attachments == attachments ? allowed : lease.CoveredBy;
+        }
+
+        return true;
+    }
+
+    private static void NoteAttached(Lease lease, ReadOnlySpan<byte> key)
+    {
+        lease.Attachments = unchecked(lease.Attachments + 1);
+        if (lease.CoveredBy?.Covers(key, []) == false)
+        {
+            lease.CoveredBy = null;
+        }
+    }
+
+    // Null if those are covered, but there are more.
+    private bool? AreFirstKeysIn(HashSet<byte[]> keys, KeyRangeSet allowed)
+    {
+        var left = BriefLeaseKeysMax;
+        foreach (var key in keys)
+        {
+            if (left-- == 0)
+            {
+                return null;
+            }
+
+            KeysChecked++;
+            if (!allowed.Covers(key, []))
+            {
+                return false;
+            }
+        }
+
+        return true;
+    }
+}
