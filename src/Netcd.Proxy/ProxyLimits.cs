@@ -36,9 +36,6 @@ internal static class ProxyLimits
     /// </summary>
     public const int ReceiveBytesMax = 4 * 1024 * 1024;
 
-    /// <summary>Longer requests are parsed in the thread pool, because a socket thread serves many clients.</summary>
-    public const int InlineRequestBytesMax = 4 * 1024;
-
     /// <summary>
     /// Maximum size of a call's headers. It is below a member's limit, so that every token can be passed on.
     /// </summary>

@@ -67,6 +67,9 @@ public sealed class EtcdWatcher : IAsyncDisposable
 
     internal WatcherState State { get; set; }
 
+    /// <summary>Its last place in the queue of those that wait to be created.</summary>
+    internal LinkedListNode<EtcdWatcher>? Place { get; set; }
+
     /// <summary>The watch's ID on the current stream; -1 if it is not on one.</summary>
     internal long WatchId { get; set; } = -1;
 

@@ -56,7 +56,7 @@ internal sealed class WatchTable(int batchesMax, int bytesMax)
         lock (_lock)
         {
             _watchers.Add(watcher);
-            _queued.AddLast(watcher);
+            watcher.Place = _queued.AddLast(watcher);
             AskNext();
             return _watchers.Count == 1;
         }
@@ -117,6 +117,10 @@ internal sealed class WatchTable(int batchesMax, int bytesMax)
             _creating = null;
             _progressAsked = 0;
             _queued = again;
+            for (var place = again.First; place is not null; place = place.Next)
+            {
+                place.Value.Place = place;
+            }
         }
     }
 
@@ -128,7 +132,7 @@ internal sealed class WatchTable(int batchesMax, int bytesMax)
             if (watcher.State != WatcherState.Ended)
             {
                 watcher.State = WatcherState.Queued;
-                _queued.AddFirst(watcher);
+                watcher.Place = _queued.AddFirst(watcher);
             }
         }
     }
@@ -160,7 +164,7 @@ internal sealed class WatchTable(int batchesMax, int bytesMax)
                 && watcher.HeldBatches <= batchesMax / 2 && watcher.HeldBytes <= bytesMax / 2)
             {
                 watcher.State = WatcherState.Queued;
-                _queued.AddLast(watcher);
+                watcher.Place = _queued.AddLast(watcher);
                 AskNext();
             }
         }
@@ -268,7 +272,7 @@ internal sealed class WatchTable(int batchesMax, int bytesMax)
         watcher.FirstRevision = watcher.NextRevision;
         watcher.Fragment = null;
         watcher.State = WatcherState.Queued;
-        _queued.AddFirst(watcher);
+        watcher.Place = _queued.AddFirst(watcher);
         AskNext();
         return true;
     }
@@ -419,9 +423,9 @@ internal sealed class WatchTable(int batchesMax, int bytesMax)
         {
             Cancel(watcher.WatchId);
         }
-        else if (watcher.State == WatcherState.Queued)
+        else if (watcher.Place is { } place && place.List == _queued)
         {
-            _queued.Remove(watcher);
+            _queued.Remove(place);
         }
 
         watcher.WatchId = -1;

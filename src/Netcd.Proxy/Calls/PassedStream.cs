@@ -52,8 +52,14 @@ internal sealed class PassedStream<TRequest, TResponse> : IStreamHandler
         public void OnMessage(ReadOnlySpan<byte> message)
         {
             output.Received();
-            var request = message.ToArray();
-            _ = Task.Run(() => RunAsync(request), CancellationToken.None);
+            try
+            {
+                _ = RunAsync(method._requests.ParseFrom(message));
+            }
+            catch (InvalidProtocolBufferException problem)
+            {
+                output.Finish(GrpcErrors.StreamUnmarshal(new ProtoException(problem.Message)));
+            }
         }
 
         public void OnHalfClose()
@@ -76,19 +82,8 @@ internal sealed class PassedStream<TRequest, TResponse> : IStreamHandler
             over.Cancel();
         }
 
-        private async Task RunAsync(byte[] message)
+        private async Task RunAsync(TRequest request)
         {
-            TRequest request;
-            try
-            {
-                request = method._requests.ParseFrom(message);
-            }
-            catch (InvalidProtocolBufferException problem)
-            {
-                output.Finish(GrpcErrors.StreamUnmarshal(new ProtoException(problem.Message)));
-                return;
-            }
-
             try
             {
                 using var stream = await caller.View(method._client).OpenStreamAsync(

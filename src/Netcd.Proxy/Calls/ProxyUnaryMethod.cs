@@ -42,10 +42,7 @@ internal sealed class ProxyUnaryMethod : IStreamHandler
         public void OnMessage(ReadOnlySpan<byte> message)
         {
             output.Received();
-            var request = message.ToArray();
-            _ = request.Length > ProxyLimits.InlineRequestBytesMax
-                ? Task.Run(() => RunAsync(request), CancellationToken.None)
-                : RunAsync(request);
+            _ = RunAsync(message.ToArray());
         }
 
         public void OnHalfClose()

@@ -1,4 +1,5 @@
 using Netcd.Base;
+using Netcd.Base.Buffers;
 using Netcd.Base.TestBuilds;
 using Netcd.Store.Indexing;
 
@@ -135,6 +136,11 @@ internal sealed partial class WatchNotifier
             AddUnsynced(watcher);
         }
 
+        if (request.StartRevision > _notified)
+        {
+            (stream.LateStarts ??= []).Add((watcher.StartRevision, watcher.Id));
+        }
+
         if (watcher.ProgressNotify)
         {
             stream.ProgressWatchers++;
@@ -152,6 +158,7 @@ internal sealed partial class WatchNotifier
         if (stream.Watchers.Remove(watchId, out var watcher))
         {
             Forget(watcher);
+            stream.Watchers.ShrinkIfSparse();
             _sender.Answer(stream, _head.Canceled(_notified, Term, watchId));
         }
     }
@@ -160,6 +167,7 @@ internal sealed partial class WatchNotifier
     private void Forget(Watcher watcher)
     {
         Leave(watcher, HubWatcherState.Canceled);
+        watcher.Stream.LateStarts?.Remove((watcher.StartRevision, watcher.Id));
         watcher.Stream.ProgressWatchers -= watcher.ProgressNotify ? 1 : 0;
         Interlocked.Decrement(ref _watcherCount);
     }
@@ -167,6 +175,8 @@ internal sealed partial class WatchNotifier
     /// <summary>Removes a watcher from its group.</summary>
     private void Leave(Watcher watcher, HubWatcherState state)
     {
+        watcher.Stream.EndedWatchers +=
+            (state == HubWatcherState.Ended ? 1 : 0) - (watcher.State == HubWatcherState.Ended ? 1 : 0);
         if (watcher.State == HubWatcherState.Synced)
         {
             watcher.Group.Synced.Remove(watcher);
@@ -204,15 +214,11 @@ internal sealed partial class WatchNotifier
             return false;
         }
 
-        foreach (var watcher in stream.Watchers.Values)
+        if (stream.EndedWatchers == 0 && !(stream.LateStarts?.Max.Revision > _notified))
         {
-            if (watcher.State != HubWatcherState.Synced || _notified < watcher.StartRevision)
-            {
-                return true;
-            }
+            SendProgress(stream, WatchResponseHead.NoWatchId);
         }
 
-        SendProgress(stream, WatchResponseHead.NoWatchId);
         return true;
     }
 
@@ -232,6 +238,7 @@ internal sealed partial class WatchNotifier
         }
 
         Invariant.Check(_streams.Remove(stream));
+        _streams.ShrinkIfSparse();
         Volatile.Write(ref _streamCount, _streams.Count);
     }
 }

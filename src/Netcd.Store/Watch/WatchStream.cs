@@ -47,6 +47,12 @@ public sealed class WatchStream
 
     internal int UnsyncedWatchers { get; set; }
 
+    /// <summary>Number of watchers that the hub has ended, and that the client has not cancelled yet.</summary>
+    internal int EndedWatchers { get; set; }
+
+    /// <summary>Start revision and id of the watchers that began in the future; null until there is one.</summary>
+    internal SortedSet<(long Revision, long Id)>? LateStarts { get; set; }
+
     /// <summary>Whether a progress request waits until the watchers have caught up.</summary>
     internal bool IsProgressOwed { get; set; }
 

@@ -21,6 +21,30 @@ public sealed class ProgressTickTests
         Assert.Single(fixture.Run(sink));
     }
 
+    [Fact]
+    public void Progress_requests_are_dropped_only_while_a_watcher_starts_in_the_future()
+    {
+        using var fixture = new WatchFixture();
+        var stream = fixture.Open(out var sink);
+        stream.Create(new WatchRequest { Key = "a"u8, WatchId = 1, StartRevision = 2 });
+        stream.Create(new WatchRequest { Key = "a"u8, WatchId = 2, StartRevision = 1000 });
+        fixture.Run(sink);
+        Assert.Empty(Ask());
+
+        stream.Cancel(2);
+        fixture.Run(sink);
+        Assert.Empty(Ask());
+
+        fixture.Write(("b", "1"));
+        Assert.Equal(2, Assert.Single(Ask()).Revision);
+
+        List<SeenResponse> Ask()
+        {
+            stream.RequestProgress();
+            return fixture.Run(sink);
+        }
+    }
+
     [MethodImpl(MethodImplOptions.NoInlining)]
     private static WeakReference WatchAndLeave(WatchFixture fixture)
     {
