@@ -33,7 +33,7 @@ const string Usage =
                  --bare adds a server that only moves the same bytes, as a lower bound
                lease-flood: --netcd=PATH --go=PATH --leases=100000 --put-rate=1000 --only=etcd|netcd
                failover: --netcd=PATH --go=PATH --rounds=5 --tls
-               neighbours: --netcd=PATH --go=PATH --no-go --rounds=1 --only='TEXT|TEXT' --list
+               neighbours: --netcd=PATH --go=PATH --no-go --rounds=1 --only='TEXT|TEXT' --list --scale=PERCENT
     """;
 
 if (args.Length == 0 || args.Any(argument => argument is "-h" or "--help"))

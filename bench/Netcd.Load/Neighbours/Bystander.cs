@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using System.Text.Json;
+using Google.Protobuf;
 using Netcd.Proto.EtcdServer;
 
 namespace Netcd.Load.Neighbours;
@@ -34,8 +35,8 @@ internal sealed class Bystander : IDisposable
         var renewals = Array.ConvertAll(_connections, connection => connection.Open("Lease/LeaseKeepAlive"));
         var read = Requests.Get(LeasedKey);
         Repeat("read", turn =>
-            RangeResponse.Parser.ParseFrom(_connections[turn].Call("KV/Range", read).Last).Count > 0);
-        Repeat("write", turn => _connections[turn].Call("KV/Put", Requests.Put("bystander/put", 16)).HasEnded);
+            RangeResponse.Parser.ParseFrom(Call(turn, "KV/Range", read).Last).Count > 0);
+        Repeat("write", turn => Call(turn, "KV/Put", Requests.Put("bystander/put", 16)).HasEnded);
 
         // A proxy answers a renewal only when it next renews the lease itself, which takes up to 2 s even when idle.
         Repeat("renewal", turn => Requests.Renew(_connections[turn], renewals[turn], lease), isTimed: !isProxied);
@@ -73,6 +74,20 @@ internal sealed class Bystander : IDisposable
 
     private static BystanderReport Waited(string operation, long since) =>
         new(0, Stopwatch.GetElapsedTime(since).TotalMilliseconds, operation, IsLeaseLost: false, null);
+
+    // Like etcd's client, this repeats a call that a change of permissions has overtaken.
+    private RawCall Call(int turn, string method, IMessage request)
+    {
+        while (true)
+        {
+            var call = _connections[turn].Finish(_connections[turn].Start(method, request));
+            if (call.Error?.Contains("revision of auth store is old") != true)
+            {
+                call.ExpectSuccess();
+                return call;
+            }
+        }
+    }
 
     private BystanderReport Report()
     {

@@ -10,7 +10,7 @@ internal static class ConnectionRows
     public static NeighbourRow[] All =>
     [
         .. new NeighbourRow("opens {0} streams and closes the connection", 40_000, scene => OpenStreams(scene))
-            .AndProxied(),
+            .AndProxied(WatchRows.ProxiedWatchers),
         new("changes the window 200 times with {0} streams open", 40_000, scene =>
         {
             var connection = OpenStreams(scene);

@@ -1,4 +1,5 @@
 using Netcd.Proto.EtcdServer;
+using Netcd.Proto.Lock;
 using static Netcd.Load.Neighbours.Requests;
 
 namespace Netcd.Load.Neighbours;
@@ -34,11 +35,31 @@ internal static class LeaseRows
         new("lists {0} leases 10 times", 100_000, scene => scene.Connect()
             .CallMany("Lease/LeaseLeases", 10, 10, _ => new LeaseLeasesRequest()).ExpectBytes(scene.Size))
         {
-            Prepare = scene => scene.Connect().CallMany(
-                "Lease/LeaseGrant", scene.Size, 1000, _ => new LeaseGrantRequest { TTL = LongSeconds }),
+            Prepare = GrantMany,
         },
         .. new NeighbourRow("sends {0} renewals on one stream", 262_144, FloodRenewals).AndProxied(),
+        new("queues {0} waiters on one lock and leaves", 2000, QueueOnLock) { Prepare = GrantMany },
     ];
+
+    private static void GrantMany(Scene scene) => scene.Connect().CallMany(
+        "Lease/LeaseGrant", scene.Size, 1000, number => new LeaseGrantRequest { ID = number + 1, TTL = LongSeconds });
+
+    // Each waiter has a lease of its own, and adds a key.
+    private static void QueueOnLock(Scene scene)
+    {
+        var (waiters, observer) = (scene.Connect(), scene.Connect());
+        for (var lease = 1; lease <= scene.Size; lease++)
+        {
+            waiters.Start("/v3lockpb.Lock/Lock", new LockRequest { Name = Bytes($"{Written}lock"), Lease = lease });
+        }
+
+        waiters.Flush();
+        var count = new RangeRequest(List(Written)) { CountOnly = true };
+        while (RangeResponse.Parser.ParseFrom(observer.Call("KV/Range", count).Last).Count < scene.Size)
+        {
+            Thread.Sleep(50);
+        }
+    }
 
     private static void AttachKeys(Scene scene)
     {
@@ -60,7 +81,9 @@ internal static class LeaseRows
     private static void FloodRenewals(Scene scene)
     {
         var connection = scene.Connect();
-        var request = new LeaseKeepAliveRequest { ID = Grant(connection, LongSeconds) };
+
+        // A proxy answers only when it renews the lease itself, after a third of this time.
+        var request = new LeaseKeepAliveRequest { ID = Grant(connection, 6) };
         var stream = connection.Open("Lease/LeaseKeepAlive");
         for (var number = 0; number < scene.Size; number++)
         {

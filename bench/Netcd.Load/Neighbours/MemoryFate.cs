@@ -12,6 +12,6 @@ internal enum MemoryFate
     /// <summary>The server kept it, but the same act again added less than half as much.</summary>
     Reused,
 
-    /// <summary>The same act again added at least half as much, and it stayed.</summary>
+    /// <summary>Each repetition added at least half as much, and it stayed.</summary>
     Grows,
 }

@@ -4,7 +4,15 @@ namespace Netcd.Load.Neighbours;
 internal sealed class NeighbourMeter(LoadOptions options)
 {
     private static readonly NeighbourRow[] Table =
-        [.. RequestRows.All, .. ConnectionRows.All, .. WatchRows.All, .. LeaseRows.All, .. ReadRows.All];
+    [
+        .. RequestRows.All, .. ConnectionRows.All, .. WatchRows.All, .. LeaseRows.All, .. ReadRows.All, .. AuthRows.All,
+        .. WebRows.All,
+    ];
+
+    private static readonly TimeSpan NetcdLimit = TimeSpan.FromSeconds(30);
+
+    // Go needs minutes for several rows. Stopping it early can only shorten the wait that netcd is compared with.
+    private static readonly TimeSpan GoLimit = TimeSpan.FromSeconds(12);
 
     private readonly int _rounds = options.Positive("rounds", 1);
 
@@ -13,6 +21,8 @@ internal sealed class NeighbourMeter(LoadOptions options)
     {
         var rows = Array.FindAll(Table, row => options.Only.Length == 0 || options.Only.Any(row.Title.Contains));
         LoadException.ThrowUnless(rows.Length > 0, "no row matches --only; --list shows them");
+        var percent = options.Positive("scale", 100);
+        rows = Array.ConvertAll(rows, row => row with { SizeMax = (int)((long)row.SizeMax * percent / 100) });
         if (options.Has("list"))
         {
             Array.ForEach(rows, row => Console.Out.WriteLine(row.Title));
@@ -29,8 +39,8 @@ internal sealed class NeighbourMeter(LoadOptions options)
         foreach (var (number, row) in rows.Index())
         {
             Console.Error.WriteLine($"{number + 1} of {rows.Length}: {row.Title}");
-            var netcd = Measure(row, netcdProgram, bystander, judgesMemory: true);
-            var go = goProgram is null ? null : Measure(row, goProgram, bystander, judgesMemory: false);
+            var netcd = Measure(row, netcdProgram, bystander, NetcdLimit, judgesMemory: true);
+            var go = goProgram is null ? null : Measure(row, goProgram, bystander, GoLimit, judgesMemory: false);
             var failures = string.Join("; ", netcd.Failures(go));
             failed += failures == "" ? 0 : 1;
             Console.Out.WriteLine(
@@ -42,13 +52,14 @@ internal sealed class NeighbourMeter(LoadOptions options)
         return failed == 0;
     }
 
-    private RowOutcome Measure(NeighbourRow row, string program, BystanderProcess bystander, bool judgesMemory)
+    private RowOutcome Measure(
+        NeighbourRow row, string program, BystanderProcess bystander, TimeSpan limit, bool judgesMemory)
     {
         // A program that cannot do a tenth would only use up the time limit again.
         var tenth = Rounds(row.SizeMax / 10, false);
         return new RowOutcome(tenth, tenth.Exceeded is null ? Rounds(row.SizeMax, judgesMemory) : new TrialFigures());
 
         TrialFigures Rounds(int size, bool memory) => TrialFigures.Of(
-            [.. Enumerable.Range(0, _rounds).Select(_ => Trial.Run(row, size, program, bystander, memory))]);
+            [.. Enumerable.Range(0, _rounds).Select(_ => Trial.Run(row, size, program, bystander, limit, memory))]);
     }
 }

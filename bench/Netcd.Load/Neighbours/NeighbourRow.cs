@@ -25,5 +25,6 @@ internal sealed record NeighbourRow(string Name, int SizeMax, Action<Scene> Act)
     public bool ConsumesState { get; init; }
 
     /// <summary>Returns the row, and the same through a proxy.</summary>
-    public NeighbourRow[] AndProxied() => [this, this with { IsProxied = true }];
+    public NeighbourRow[] AndProxied(int? sizeMax = null) =>
+        [this, this with { IsProxied = true, SizeMax = sizeMax ?? SizeMax }];
 }

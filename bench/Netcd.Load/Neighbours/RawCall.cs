@@ -26,8 +26,6 @@ internal sealed class RawCall(int streamId, Action<RawCall>? onMessage)
     /// <summary>The last complete message; empty if it was long.</summary>
     public byte[] Last { get; private set; } = [];
 
-    public bool LastIsCompressed => _prefix[0] == 1;
-
     public bool HasEnded { get; private set; }
 
     public string? Error { get; private set; }

@@ -22,11 +22,11 @@ internal static class ReadRows
         {
             SortTarget = RangeRequest.Types.SortTarget.Value, SortOrder = RangeRequest.Types.SortOrder.Descend,
         })),
-        OnKeys("lists {0} keys with gzip", scene =>
+        OnKeys("lists {0} keys and offers gzip", scene =>
         {
             var connection = scene.Connect(("grpc-encoding", "gzip"), ("grpc-accept-encoding", "gzip"));
-            var call = connection.CallMany(1, 1, _ => connection.Start("KV/Range", RequestRows.Gzip(List()), true));
-            LoadException.ThrowUnless(call.LastIsCompressed, "the answer is not compressed");
+            connection.CallMany(1, 1, _ => connection.Start("KV/Range", RequestRows.Gzip(List()), isCompressed: true))
+                .ExpectBytes(scene.Size);
         }),
         OnKeys("counts {0} keys 50 times at once", scene =>
         {
@@ -57,7 +57,7 @@ internal static class ReadRows
         Stalled("a list", "KV/Range", List()),
         // The first range fits into the client's window, and the second does not.
         Stalled("a transaction with two ranges", "KV/Txn",
-            Txn(2, number => number == 0 ? Between(0, 5) : Between(100, 200))),
+            Txn(2, number => number == 0 ? Between(0, 5) : Between(10, 110))),
         Stalled("a snapshot", "Maintenance/Snapshot", new SnapshotRequest()),
         new("reads {0} values of 20 kB slowly while it renews its own lease", 2500, ReadSlowly) { Prepare = FillLarge },
     ];
@@ -93,11 +93,13 @@ internal static class ReadRows
     {
         try
         {
-            foreach (var part in Enumerable.Range(0, scene.Size).Chunk(100))
+            foreach (var part in Enumerable.Range(0, scene.Size).Chunk(Math.Max(1, scene.Size / 30)))
             {
                 writer.CallMany("KV/Put", part.Length, 8, number => Put(Key(part[number]), LargeValueBytes));
                 Compact(writer);
-                Thread.Sleep(100);
+
+                // Freed pages can be used again only after a backend commit, which is due every 100 ms.
+                Thread.Sleep(part.Length);
             }
         }
         catch (LoadException problem) when (problem.Message.Contains("database space exceeded"))
@@ -106,21 +108,23 @@ internal static class ReadRows
         }
     }
 
-    // At 64 KiB in 10 ms, the largest list takes longer than the lease lasts. Answers to renewals queue behind it.
+    // At the maximum, the slow part takes 5 s, which is longer than the lease lasts.
     private static void ReadSlowly(Scene scene)
     {
         var connection = scene.Connect();
         var renewal = new LeaseKeepAliveRequest { ID = Grant(connection, 3) };
         var stream = connection.Open("Lease/LeaseKeepAlive");
-        connection.ReadPauseMilliseconds = 10;
+        connection.ReadPauseMilliseconds = 500;
         var list = connection.Start("KV/Range", List());
-        while (!list.HasEnded)
+        for (var clock = Stopwatch.StartNew(); clock.ElapsedMilliseconds < 2 * scene.Size; Thread.Sleep(250))
         {
+            // The answers queue behind the list, so the client does not wait for them.
             connection.Send(stream, renewal);
-            var clock = Stopwatch.StartNew();
-            connection.WaitUntil(() => list.HasEnded || clock.ElapsedMilliseconds > 300);
+            connection.Flush();
         }
 
+        connection.ReadPauseMilliseconds = 0;
+        connection.Finish(list);
         list.ExpectSuccess();
         list.ExpectBytes((long)scene.Size * LargeValueBytes);
         var other = scene.Connect();

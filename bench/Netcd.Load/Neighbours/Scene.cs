@@ -90,6 +90,14 @@ internal sealed class Scene(NeighbourRow row, int size) : IDisposable
         }
     }
 
+    public void EnableAuth()
+    {
+        var connection = Connect();
+        Requests.AddUser(connection, "root");
+        connection.Call("Auth/AuthEnable", new AuthEnableRequest());
+        Token = Requests.LogIn(connection, "root");
+    }
+
     /// <summary>Connects as root, with further headers for each call.</summary>
     public RawConnection Connect(params (string, string)[] metadata) =>
         Own(new RawConnection(Endpoint.Port, int.MaxValue, [.. RootLogin, .. metadata]));
@@ -135,14 +143,6 @@ internal sealed class Scene(NeighbourRow row, int size) : IDisposable
                 Thread.Sleep(20);
             }
         }
-    }
-
-    private void EnableAuth()
-    {
-        var connection = Connect();
-        Requests.AddUser(connection, "root");
-        connection.Call("Auth/AuthEnable", new AuthEnableRequest());
-        Token = Requests.LogIn(connection, "root");
     }
 
     private void Guard(ManualResetEventSlim done, TimeSpan limit)

@@ -3,32 +3,34 @@ using System.Diagnostics;
 namespace Netcd.Load.Neighbours;
 
 /// <summary>Measures one program in one row at one size.</summary>
-internal sealed class Trial(NeighbourRow row, Scene scene, BystanderProcess bystander)
+internal sealed class Trial(NeighbourRow row, Scene scene, BystanderProcess bystander, TimeSpan actLimit)
 {
     // A heap varies by about this much under the second client's load alone.
     private const long MemoryNoiseBytes = 24L << 20;
+    private const int RepetitionsMax = 2;
 
     // The server is quiet if it uses less than this share of a processor beyond the second client's load.
     private const double QuietShare = 0.15;
 
     private static readonly TimeSpan PrepareLimit = TimeSpan.FromSeconds(90);
-    private static readonly TimeSpan ActLimit = TimeSpan.FromSeconds(30);
     private static readonly TimeSpan WarmUp = TimeSpan.FromMilliseconds(50);
     private static readonly TimeSpan Baseline = TimeSpan.FromMilliseconds(250);
     private static readonly TimeSpan Look = TimeSpan.FromMilliseconds(100);
     private static readonly TimeSpan QuietLimit = TimeSpan.FromSeconds(15);
     private static readonly TimeSpan FirstReturnLimit = TimeSpan.FromSeconds(2);
-    private static readonly TimeSpan LastReturnLimit = TimeSpan.FromSeconds(20);
+
+    // An idle netcd collects garbage once a minute.
+    private static readonly TimeSpan LastReturnLimit = TimeSpan.FromSeconds(70);
 
     private TrialFigures _result = new();
     private double _cpuSecondsPerOperation;
 
     /// <param name="judgesMemory">Whether to wait for the memory, and to repeat the act if it stays.</param>
     public static TrialFigures Run(
-        NeighbourRow row, int size, string program, BystanderProcess bystander, bool judgesMemory)
+        NeighbourRow row, int size, string program, BystanderProcess bystander, TimeSpan actLimit, bool judgesMemory)
     {
         using var scene = new Scene(row, size);
-        var trial = new Trial(row, scene, bystander);
+        var trial = new Trial(row, scene, bystander, actLimit);
         try
         {
             scene.Start(program);
@@ -56,7 +58,7 @@ internal sealed class Trial(NeighbourRow row, Scene scene, BystanderProcess byst
         var before = scene.Usage;
         try
         {
-            scene.Run(row.Act, ActLimit);
+            scene.Run(row.Act, actLimit);
             WaitUntilQuiet();
         }
         finally
@@ -133,35 +135,41 @@ internal sealed class Trial(NeighbourRow row, Scene scene, BystanderProcess byst
         _ =>
         {
             var connection = scene.ConnectToMember();
-            if (Requests.Delete(connection, Requests.Written) > 0)
+            if (Requests.Delete(connection, Requests.Written) > 0 || row.ConsumesState)
             {
                 Requests.Compact(connection);
             }
         },
         PrepareLimit);
 
+    // A heap may grow over a few acts before it is collected. A leak grows with each, and no collection frees it.
     private void JudgeMemory(long beforeBytes)
     {
         var first = WaitForMemory(beforeBytes, MemoryNoiseBytes, FirstReturnLimit);
-        _result = _result with { LeftBytes = first, Memory = MemoryFate.Returned };
-        if (first <= MemoryNoiseBytes)
+        var (left, leftMax) = (first, MemoryNoiseBytes);
+        for (var repetition = 0; repetition < RepetitionsMax && left > leftMax; repetition++)
         {
-            return;
+            if (row.ConsumesState)
+            {
+                Prepare();
+            }
+
+            scene.Run(row.Act, actLimit);
+            WaitUntilQuiet();
+            DeleteWrittenKeys();
+            leftMax = left + (first / 2);
+            left = scene.Usage.AnonymousBytes - beforeBytes;
         }
 
-        if (row.ConsumesState)
+        if (left > leftMax)
         {
-            Prepare();
+            leftMax = first + (first / 2);
+            left = WaitForMemory(beforeBytes, leftMax, LastReturnLimit);
         }
 
-        scene.Run(row.Act, ActLimit);
-        WaitUntilQuiet();
-        DeleteWrittenKeys();
-        var reusedBytesMax = first + (first / 2);
-        var second = WaitForMemory(beforeBytes, reusedBytesMax, LastReturnLimit);
-        var fate = second <= MemoryNoiseBytes ? MemoryFate.Returned
-            : second <= reusedBytesMax ? MemoryFate.Reused : MemoryFate.Grows;
-        _result = _result with { LeftBytes = second, Memory = fate };
+        var fate = left <= MemoryNoiseBytes ? MemoryFate.Returned
+            : left <= leftMax ? MemoryFate.Reused : MemoryFate.Grows;
+        _result = _result with { LeftBytes = left, Memory = fate };
     }
 
     private long WaitForMemory(long beforeBytes, long leftBytesMax, TimeSpan limit)

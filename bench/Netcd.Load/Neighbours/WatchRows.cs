@@ -8,11 +8,15 @@ internal static class WatchRows
 {
     private const int Watchers = 100_000;
 
+    // A proxy makes a watch at the member for each distinct range, which takes much longer.
+    public const int ProxiedWatchers = 10_000;
+
     public static NeighbourRow[] All =>
     [
-        .. new NeighbourRow("creates {0} watchers of keys and leaves", Watchers, scene => OfKeys(scene)).AndProxied(),
+        .. new NeighbourRow("creates {0} watchers of keys and leaves", Watchers, scene => OfKeys(scene))
+            .AndProxied(ProxiedWatchers),
         .. new NeighbourRow("creates {0} watchers of overlapping ranges and leaves", Watchers, scene => OfRanges(scene))
-            .AndProxied(),
+            .AndProxied(ProxiedWatchers),
         new("cancels {0} watchers of keys", Watchers, scene => OfKeys(scene).CancelAll()),
         new("cancels {0} watchers of overlapping ranges", Watchers, scene => OfRanges(scene).CancelAll()),
         .. new NeighbourRow("hits {0} watchers of one key with 5 puts", Watchers, scene =>
@@ -20,7 +24,7 @@ internal static class WatchRows
             .AndProxied(),
         new("hits {0} watchers of overlapping ranges with 5 puts", Watchers, scene => Hit(scene, OfRanges(scene))),
         new("asks {0} watchers for progress 100 times", Watchers, scene => OfKeys(scene).RequestProgress(100)),
-        .. new NeighbourRow("reconnects {0} times with progress_notify", 20_000, Reconnect).AndProxied(),
+        .. new NeighbourRow("reconnects {0} times with progress_notify", 20_000, Reconnect).AndProxied(1000),
         .. new NeighbourRow("starts 10 watchers {0} events in the past", 100_000, scene =>
             new WatchFlood(scene.Connect(), 10, _ => Create(Stored, "k0", scene.Revision)).Receive(10 * scene.Size))
         {
