@@ -8,7 +8,7 @@ internal static class WatchRows
 {
     private const int Watchers = 100_000;
 
-    // A proxy makes a watch at the member for each distinct range, which takes much longer.
+    // A proxy takes much longer to create a watcher, above all for a range that it does not watch yet.
     public const int ProxiedWatchers = 10_000;
 
     public static NeighbourRow[] All =>
@@ -21,7 +21,7 @@ internal static class WatchRows
         new("cancels {0} watchers of overlapping ranges", Watchers, scene => OfRanges(scene).CancelAll()),
         .. new NeighbourRow("hits {0} watchers of one key with 5 puts", Watchers, scene =>
             Hit(scene, new WatchFlood(scene.Connect(), scene.Size, _ => Create(Key(scene.Size, Written)))))
-            .AndProxied(),
+            .AndProxied(ProxiedWatchers),
         new("hits {0} watchers of overlapping ranges with 5 puts", Watchers, scene => Hit(scene, OfRanges(scene))),
         new("asks {0} watchers for progress 100 times", Watchers, scene => OfKeys(scene).RequestProgress(100)),
         .. new NeighbourRow("reconnects {0} times with progress_notify", 20_000, Reconnect).AndProxied(1000),
