@@ -3,6 +3,9 @@ namespace Netcd.Grpc;
 /// <summary>The connection that owns pending calls. All methods are thread safe and return at once.</summary>
 public interface ICallOwner
 {
+    /// <inheritdoc cref="PeerIdentity.Connection"/>
+    object Sender => this;
+
     /// <summary>Queues the reply to a call. It is not sent before <see cref="Flush"/>.</summary>
     void Complete(int streamId, int generation, in Reply reply);
 

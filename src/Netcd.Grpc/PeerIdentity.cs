@@ -10,4 +10,7 @@ namespace Netcd.Grpc;
 public sealed record PeerIdentity(EndPoint? RemoteEndPoint, X509Certificate2? Certificate, string CommonName)
 {
     public static readonly PeerIdentity Unknown = new(null, null, "");
+
+    /// <summary>Stands for the connection where clients take turns. Copies of this record share it.</summary>
+    public object Connection { get; } = new();
 }

@@ -96,7 +96,8 @@ internal sealed class LoginCall(
         {
             Propose(auth);
         }
-        else if (!api.Access.Passwords.TryVerify(ticket.Owner, user, password, Fail, isOk => Verified(auth, isOk)))
+        else if (!api.Access.Passwords.TryVerify(
+            ticket.Owner.Sender, user, password, Fail, isOk => Verified(auth, isOk)))
         {
             Finish(ErrorTable.For(Refusal.TooManyRequests));
         }

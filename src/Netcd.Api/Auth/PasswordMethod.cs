@@ -93,7 +93,8 @@ internal sealed class PasswordMethod(ApiContext api, Rpc rpc, MessageShape shape
     private void HashNow(byte[] message, CallerIdentity caller, CallTicket ticket)
     {
         var password = AuthRequestView.Parse(Kind, message).Second.ToArray();
-        var isTaken = Api.Access.Passwords.TryHash(ticket.Owner, password, error => Fail(ticket, error), hash =>
+        var sender = ticket.Owner.Sender;
+        var isTaken = Api.Access.Passwords.TryHash(sender, password, error => Fail(ticket, error), hash =>
         {
             var encoded = new byte[Base64.GetMaxEncodedToUtf8Length(hash.Length)];
             Base64.EncodeToUtf8(hash, encoded, out _, out var length);

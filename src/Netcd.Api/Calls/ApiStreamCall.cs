@@ -29,7 +29,7 @@ internal abstract class ApiStreamCall : IStreamCall, ILeaderDependent
         _output = output;
         _shape = shape;
         Api = method.Api;
-        Sender = head.Peer;
+        Sender = head.Peer.Connection;
         _credentials = method.Rule == AccessRule.Open ? Credentials.None : Api.Callers.CredentialsOf(head);
         _demandsLeader = CallGate.DemandsLeader(head);
         if (_demandsLeader)

@@ -160,7 +160,7 @@ internal abstract class ApiUnaryMethod : IUnaryHandler
     /// </summary>
     public void ContinueIn(FairLane lane, CallTicket ticket, Action part)
     {
-        if (!lane.TryRun(ticket.Owner, Run))
+        if (!lane.TryRun(ticket.Owner.Sender, Run))
         {
             Complete(ticket, ErrorTable.For(Refusal.TooManyRequests));
         }

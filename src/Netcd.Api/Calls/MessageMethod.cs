@@ -4,6 +4,7 @@ using Netcd.Api.Errors;
 using Netcd.Api.Responses;
 using Netcd.Api.Wire;
 using Netcd.Base.Buffers;
+using Netcd.Base.Protobuf;
 using Netcd.Grpc;
 using Netcd.Proto.EtcdServer;
 
@@ -54,6 +55,19 @@ internal abstract class MessageMethod<TRequest>(
         response.WriteTo(reply.Message(length));
         CountSent(length);
         return CallStep.Done;
+    }
+
+    /// <summary>
+    /// Begins a response whose last field has very many items, which the caller writes. An object for each would cause
+    /// long garbage collections, and those stop all threads.
+    /// </summary>
+    protected static SharedBytes Begin(IMessage start, int restBytes, out ProtoWriter rest)
+    {
+        var length = start.CalculateSize();
+        var bytes = SharedBytes.Rent(length + restBytes);
+        start.WriteTo(bytes.Span[..length]);
+        rest = new ProtoWriter(bytes.Span[length..]);
+        return bytes;
     }
 
     /// <summary>Returns a header with all four fields.</summary>

@@ -3,6 +3,7 @@ using Netcd.Api.Errors;
 using Netcd.Api.Wire;
 using Netcd.Grpc;
 using Netcd.Server;
+using Netcd.Server.Auth;
 using Netcd.Server.Requests;
 
 namespace Netcd.Api.Calls;
@@ -71,9 +72,9 @@ internal abstract class ProposalMethod(
     /// </summary>
     protected CallStep ProposeIfAllowed(byte[] message, CallerIdentity caller, CallTicket ticket)
     {
-        // Judging may read all keys of a lease, which takes too long for the member's loops.
+        // Judging a long request takes too long for the member's loops.
         Api.Member.ReadIndex(new ReadIndexCall(result =>
-            ContinueIn(Api.LongReads, ticket, () => ProposeIfAllowed(result, message, caller, ticket))));
+            ContinueIn(Api.ShortWork, ticket, () => JudgeAndPropose(result, message, caller, ticket, isBrief: true))));
         AnswerBatch.Flush();
         return CallStep.Pending;
     }
@@ -82,11 +83,15 @@ internal abstract class ProposalMethod(
     protected Refusal Judge(ReadOnlySpan<byte> message, in CallerIdentity caller, bool isBrief = false) =>
         Api.Member.Judge(Kind, message, caller.At(Api.Member.Auth), isBrief);
 
-    private void ProposeIfAllowed(Refusal read, byte[] message, CallerIdentity caller, CallTicket ticket)
+    private void JudgeAndPropose(Refusal read, byte[] message, CallerIdentity caller, CallTicket ticket, bool isBrief)
     {
         var judged = caller.PinnedTo(Api.Member.Auth);
-        var refusal = read == Refusal.None ? Judge(message, judged) : read;
-        if (refusal == Refusal.None)
+        var refusal = read == Refusal.None ? Judge(message, judged, isBrief) : read;
+        if (read == Refusal.None && refusal == Permissions.Undecided)
+        {
+            ContinueIn(Api.LongReads, ticket, () => JudgeAndPropose(read, message, caller, ticket, isBrief: false));
+        }
+        else if (refusal == Refusal.None)
         {
             Api.Propose(Kind, message, judged, new ProposalCall(this, ticket));
         }

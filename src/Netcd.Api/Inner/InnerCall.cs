@@ -13,9 +13,12 @@ internal sealed class InnerCall(CancellationToken abandoned) : ICallOwner, ICall
 
     public Task<byte[]> Answer => _answer.Task;
 
+    public object Sender { get; private set; } = PeerIdentity.Unknown.Connection;
+
     public void Invoke(Method method, in CallHead head, ReadOnlySpan<byte> message)
     {
         Invariant.Check(method.Unary is not null);
+        Sender = head.Peer.Connection;
         var reply = new ReplyWriter(this);
         var ticket = new CallTicket(this, StreamId: 0, Generation: 0) { State = this };
         var step = method.Unary.Invoke(head, message, ref reply, ticket);

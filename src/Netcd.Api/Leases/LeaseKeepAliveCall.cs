@@ -126,7 +126,8 @@ internal sealed class LeaseKeepAliveCall : ApiStreamCall
         var refusal = Check(caller, lease, isBrief: true);
         if (refusal == Permissions.Undecided)
         {
-            refusal = await Api.LeaseChecks.RunAsync(Sender, () => Check(caller, lease, isBrief: false));
+            refusal = await Api.LeaseChecks.RunAsync(
+                Sender, () => Volatile.Read(ref _isOver) ? Refusal.Canceled : Check(caller, lease, isBrief: false));
         }
 
         return refusal == Refusal.None

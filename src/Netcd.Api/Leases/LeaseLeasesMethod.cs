@@ -3,6 +3,7 @@ using Netcd.Api.Calls;
 using Netcd.Api.Errors;
 using Netcd.Api.Wire;
 using Netcd.Base;
+using Netcd.Base.Protobuf;
 using Netcd.Grpc;
 using Netcd.Proto.EtcdServer;
 using Netcd.Server;
@@ -29,17 +30,16 @@ internal sealed class LeaseLeasesMethod(ApiContext api)
 
     private void List(CallerIdentity caller, CallTicket ticket)
     {
-        var response = new LeaseLeasesResponse { Header = FullHeader() };
+        var start = new LeaseLeasesResponse { Header = FullHeader() };
         var auth = Api.Member.Auth;
-        foreach (var id in Api.Member.Lessor.Leases())
+        var leases = Api.Member.Lessor.Leases();
+        foreach (var id in leases)
         {
             if (Check(auth, caller, id) is { } refusal)
             {
                 Finish(ticket, refusal);
                 return;
             }
-
-            response.Leases.Add(new Proto.EtcdServer.LeaseStatus { ID = id.Value });
         }
 
         if (Api.Reads.CheckAgain(auth) is { } changed)
@@ -48,7 +48,17 @@ internal sealed class LeaseLeasesMethod(ApiContext api)
             return;
         }
 
-        Finish(ticket, response);
+        const int Field = LeaseLeasesResponse.LeasesFieldNumber;
+        var message = Begin(start, leases.Sum(static id => ProtoSize.Delimited(Field, SizeOf(id))), out var rest);
+        foreach (var id in leases)
+        {
+            rest.DelimitedHeader(Field, SizeOf(id));
+            rest.Int64(LeaseStatus.IDFieldNumber, id.Value);
+        }
+
+        Complete(ticket, message);
+
+        static int SizeOf(LeaseId id) => ProtoSize.Int64(LeaseStatus.IDFieldNumber, id.Value);
     }
 
     // Only users who may read all keys of a lease see it in the list.

@@ -1,9 +1,9 @@
-using Google.Protobuf;
 using Netcd.Api.Access;
 using Netcd.Api.Calls;
 using Netcd.Api.Errors;
 using Netcd.Api.Wire;
 using Netcd.Base;
+using Netcd.Base.Protobuf;
 using Netcd.Grpc;
 using Netcd.Proto.EtcdServer;
 using Netcd.Server;
@@ -56,19 +56,24 @@ internal sealed class LeaseTimeToLiveMethod(ApiContext api)
     private async Task AskAsync(
         LeaseTimeToLiveRequest request, CallerIdentity caller, AuthState judged, CallTicket ticket)
     {
-        var times = await Api.Member.LeaseTimesAsync(
-            new LeaseId(request.ID), request.Keys, CancellationToken.None);
+        var asking = Api.Member.LeaseTimesAsync(new LeaseId(request.ID), request.Keys, CancellationToken.None);
+        var hasWaited = !asking.IsCompleted;
+        var times = await asking;
         if (times.Refusal is not (Refusal.None or Refusal.LeaseNotFound))
         {
             Finish(ticket, ErrorTable.For(times.Refusal));
         }
-        else if (request.Keys)
+        else if (!request.Keys)
+        {
+            Finish(ticket, request.ID, times);
+        }
+        else if (hasWaited)
         {
             OnWorker(ticket, () => AnswerWithKeys(request.ID, times, caller, judged, ticket));
         }
         else
         {
-            Finish(ticket, ResponseOf(request.ID, times));
+            AnswerWithKeys(request.ID, times, caller, judged, ticket);
         }
     }
 
@@ -83,21 +88,28 @@ internal sealed class LeaseTimeToLiveMethod(ApiContext api)
         }
         else
         {
-            Finish(ticket, ResponseOf(id, times));
+            Finish(ticket, id, times);
         }
     }
 
-    private LeaseTimeToLiveResponse ResponseOf(long id, PeerLeaseTimes times)
+    private void Finish(CallTicket ticket, long id, PeerLeaseTimes times)
     {
-        var response = new LeaseTimeToLiveResponse { Header = FullHeader(), ID = id, TTL = -1 };
+        var start = new LeaseTimeToLiveResponse { Header = FullHeader(), ID = id, TTL = -1 };
         if (times.Refusal == Refusal.None)
         {
-            response.TTL = times.TtlSeconds;
-            response.GrantedTTL = times.GrantedTtlSeconds;
-            response.Keys.AddRange(times.Keys.Select(UnsafeByteOperations.UnsafeWrap));
+            start.TTL = times.TtlSeconds;
+            start.GrantedTTL = times.GrantedTtlSeconds;
         }
 
-        return response;
+        const int Field = LeaseTimeToLiveResponse.KeysFieldNumber;
+        var message = Begin(start, times.Keys.Sum(static key => ProtoSize.Delimited(Field, key.Length)), out var rest);
+        foreach (var key in times.Keys)
+        {
+            rest.Delimited(Field, key.Span);
+        }
+
+        Complete(ticket, message);
+        AnswerBatch.Flush();
     }
 
     private Permissions PermissionsOf(CallerIdentity caller, AuthState auth)

@@ -45,7 +45,10 @@ internal sealed class CallDispatcher : IHttp2Handler
         _transport = transport;
         _listener = listener;
         _peer = transport.Features.Get<PeerIdentity>() ?? new PeerIdentity(transport.RemoteEndPoint, null, "");
+        transport.Features.Set(_peer);
     }
+
+    public PeerIdentity Peer => _peer;
 
     /// <summary>
     /// Whether no constant limits the work of a turn: there are many streams, messages are compressed, or sending may

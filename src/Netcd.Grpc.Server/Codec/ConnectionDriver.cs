@@ -112,6 +112,8 @@ internal sealed class ConnectionDriver : ICallOwner, ICallState, IDeadlineOwner,
     /// <summary>The timestamp at which the input arrived that is being processed. Deadlines count from it.</summary>
     public long ArrivedAt { get; private set; }
 
+    public object Sender => _calls.Peer.Connection;
+
     /// <summary>Returns a task that completes when the connection is to be closed.</summary>
     public Task RunAsync()
     {

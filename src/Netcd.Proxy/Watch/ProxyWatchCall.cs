@@ -3,6 +3,7 @@ using Google.Protobuf;
 using Netcd.Base.Protobuf;
 using Netcd.Client;
 using Netcd.Grpc;
+using Netcd.Grpc.Server;
 using Netcd.Proto.EtcdServer;
 using Netcd.Proxy.Calls;
 using Netcd.Proxy.Kv;
@@ -16,6 +17,8 @@ internal sealed class ProxyWatchCall : IStreamCall
 {
     private const long InvalidWatchId = -1;
     private const string DuplicateIdReason = "mvcc: duplicate watch ID provided on the WatchStream";
+
+    private const int BriefWatchersMax = 256;
 
     // The members drop a progress request while any watch on the proxy's stream reads history, even another client's.
     // It is repeated after these pauses.
@@ -44,6 +47,7 @@ internal sealed class ProxyWatchCall : IStreamCall
     private volatile int _watchersMost;
     private int _isRoom;
     private volatile bool _isProgressAsked;
+    private bool _isProgressWanted;
     private int _isAskDue;
     private int _isWoken;
     private TimeSpan _askPause;
@@ -121,6 +125,15 @@ internal sealed class ProxyWatchCall : IStreamCall
                     await TakeAsync(WatchRequest.Parser.ParseFrom(request));
                 }
 
+                await ThreadForWatchers();
+
+                // Asking visits every watcher, so the requests that wait share one round.
+                if (_isProgressWanted && _requests.Reader.Count == 0)
+                {
+                    _isProgressWanted = false;
+                    await AskProgressAsync();
+                }
+
                 if (_isProgressAsked && TryAnswerProgress())
                 {
                     _isProgressAsked = false;
@@ -151,12 +164,17 @@ internal sealed class ProxyWatchCall : IStreamCall
                 await _askTimer.DisposeAsync();
             }
 
+            await ThreadForWatchers();
             foreach (var watcher in _watchers.Values)
             {
                 _method.Hub.Remove(watcher);
             }
         }
     }
+
+    // Work for many watchers or requests must not keep a thread of the pool.
+    private Workers ThreadForWatchers() =>
+        _watchers.Count + _requests.Reader.Count > BriefWatchersMax ? Workers.Connections : Workers.None;
 
     // Lets watchers that were set aside continue where they stopped.
     private void GoOn()
@@ -182,7 +200,7 @@ internal sealed class ProxyWatchCall : IStreamCall
                 Cancel(request.CancelRequest.WatchId);
                 break;
             case WatchRequest.RequestUnionOneofCase.ProgressRequest:
-                await AskProgressAsync();
+                _isProgressWanted = true;
                 break;
             default:
                 _method.Log.Error("not supported request type by gRPC proxy");

@@ -39,8 +39,8 @@ internal sealed class Lease(LeaseId id, long ttlSeconds)
     /// <summary>Counts the keys that were ever attached. It may wrap around.</summary>
     public int Attachments { get; set; }
 
-    /// <summary>Permissions that are known to cover all keys; null if none are known.</summary>
-    public KeyRangeSet? CoveredBy { get; set; }
+    /// <summary>A few sets of permissions that are known to cover all keys, the oldest first.</summary>
+    public KeyRangeSet[] CoveredBy { get; set; } = [];
 
     /// <summary>Set while a renewal waits for the decision about the expired lease.</summary>
     public Completion<LeaseStatus>? Decision { get; set; }

@@ -10,6 +10,9 @@ namespace Netcd.Store.Leases;
 /// </content>
 public sealed partial class Lessor
 {
+    // Two users may share a lease, and each has one set for reading and one for writing.
+    private const int CoveringSetsMax = 4;
+
     private static int BriefLeaseKeysMax => Knob.Of(16, least: 0);
 
     /// <summary>Number of keys that were compared with permissions so far.</summary>
@@ -23,11 +26,10 @@ public sealed partial class Lessor
     {
         ArgumentNullException.ThrowIfNull(allowed);
         Lease? lease;
-        byte[][] keys;
         int attachments;
         lock (_lock)
         {
-            if (!_leases.TryGetValue(id, out lease) || lease.Keys is null || lease.CoveredBy == allowed)
+            if (!_leases.TryGetValue(id, out lease) || lease.Keys is null || lease.CoveredBy.Contains(allowed))
             {
                 return true;
             }
@@ -38,19 +40,22 @@ public sealed partial class Lessor
                 return byFirstKeys;
             }
 
-            (keys, attachments) = (KeysOf(lease), lease.Attachments);
-            KeysChecked += keys.Length;
+            attachments = lease.Attachments;
+            KeysChecked += lease.Keys.Count;
         }
 
         // Renewals need the lock meanwhile.
-        if (!Array.TrueForAll(keys, key => allowed.Covers(key, [])))
+        if (!Keys(id).All(key => allowed.Covers(key, [])))
         {
             return false;
         }
 
         lock (_lock)
         {
-            lease.CoveredBy = lease.Attachments == attachments ? allowed : lease.CoveredBy;
+            if (lease.Attachments == attachments && !lease.CoveredBy.Contains(allowed))
+            {
+                lease.CoveredBy = [.. lease.CoveredBy.TakeLast(CoveringSetsMax - 1), allowed];
+            }
         }
 
         return true;
@@ -59,10 +64,15 @@ public sealed partial class Lessor
     private static void NoteAttached(Lease lease, ReadOnlySpan<byte> key)
     {
         lease.Attachments = unchecked(lease.Attachments + 1);
-        if (lease.CoveredBy?.Covers(key, []) == false)
+        foreach (var allowed in lease.CoveredBy)
         {
-            lease.CoveredBy = null;
+            if (!allowed.Covers(key, []))
+            {
+                lease.CoveredBy = Without(lease.CoveredBy, allowed);
+            }
         }
+
+        static KeyRangeSet[] Without(KeyRangeSet[] sets, KeyRangeSet one) => Array.FindAll(sets, set => set != one);
     }
 
     // Null if those are covered, but there are more.

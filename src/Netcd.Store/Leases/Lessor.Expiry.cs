@@ -105,24 +105,31 @@ public sealed partial class Lessor
     /// </summary>
     public IReadOnlyList<byte[]> Keys(LeaseId id)
     {
-        lock (_lock)
+        lock (_copying)
         {
-            return _leases.TryGetValue(id, out var lease) ? KeysOf(lease) : [];
+            lock (_lock)
+            {
+                return _leases.TryGetValue(id, out var lease) ? KeysOf(lease) : [];
+            }
         }
     }
 
     /// <summary>Returns all leases in the order of their expiry.</summary>
     public IReadOnlyList<LeaseId> Leases()
     {
-        // Sort a copy: with half a million leases that takes long, and writes need the lock.
-        (TimeSpan Expiry, LeaseId Id)[] leases;
-        lock (_lock)
+        Lease[] all;
+        lock (_copying)
         {
-            leases = [.. _leases.Values.Select(static lease => (lease.Expiry, lease.Id))];
+            lock (_lock)
+            {
+                all = new Lease[_leases.Count];
+                _leases.Values.CopyTo(all, 0);
+            }
         }
 
-        leases.AsSpan().Sort(static (left, right) =>
-            left.Expiry != right.Expiry ? left.Expiry.CompareTo(right.Expiry) : left.Id.CompareTo(right.Id));
+        // Renewals need the lock, so only references are copied under it. An expiry is read as one word.
+        var leases = Array.ConvertAll(all, static lease => (lease.Expiry, lease.Id));
+        leases.AsSpan().Sort();
         return Array.ConvertAll(leases, static lease => lease.Id);
     }
 

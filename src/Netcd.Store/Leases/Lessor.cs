@@ -22,6 +22,9 @@ public sealed partial class Lessor
     public const long ForeverSeconds = 9_223_372_036;
 
     private readonly Lock _lock = new();
+
+    // Taken first by readers that copy all leases or keys, so that a renewal waits for one such copy at most.
+    private readonly Lock _copying = new();
     private readonly ILeaseStore _store;
     private readonly LessorOptions _options;
     private readonly TimeProvider _time;

@@ -21,10 +21,13 @@ internal sealed class GatewayCall(Method method) : IPendingCall, IReplySink, ICa
 
     public Task<UnaryReply> Reply => _reply.Task;
 
+    public object Sender { get; private set; } = PeerIdentity.Unknown.Connection;
+
     public void Invoke(ReadOnlySpan<byte> message, long deadline, IMetadata metadata, PeerIdentity peer)
     {
         var handler = method.Unary;
         Invariant.Check(handler is not null);
+        Sender = peer.Connection;
         var head = new CallHead(method, deadline, metadata, peer);
         var writer = new ReplyWriter(this);
         var ticket = new CallTicket(this, StreamId, Generation) { State = this };

@@ -193,7 +193,7 @@ public sealed class JsonGateway(MethodTable methods, JsonGatewayOptions options)
     // In Go, the gateway is itself a client of the server, so the name in the real client's certificate is not used.
     internal static PeerIdentity PeerOf(HttpContext context)
     {
-        var peer = context.Features.Get<PeerIdentity>() ?? PeerIdentity.Unknown;
+        var peer = context.Features.Get<PeerIdentity>() ?? new PeerIdentity(null, null, "");
         if (peer.RemoteEndPoint is null && context.Connection.RemoteIpAddress is { } address)
         {
             peer = peer with { RemoteEndPoint = new IPEndPoint(address, context.Connection.RemotePort) };

@@ -19,11 +19,11 @@ public sealed class LargeLeaseTests
     {
         const int Keys = 2000;
         using var api = await StartAsync();
-        var alice = await api.LoginAsync("alice");
+        var (alice, bob) = (await api.LoginAsync("alice"), await api.LoginAsync("bob"));
         var renewals = api.Open("/etcdserverpb.Lease/LeaseKeepAlive", ("token", alice));
         for (var i = 0; i < Keys; i++)
         {
-            Assert.Equal(Status.OK, await PutAsync(api, $"a{i}", alice, inTransaction: i % 2 == 0));
+            Assert.Equal(Status.OK, await PutAsync(api, $"a{i}", i % 3 == 0 ? bob : alice, inTransaction: i % 2 == 0));
             renewals.Send(new LeaseKeepAliveRequest { ID = Lease });
             Assert.Equal(600, (await renewals.NextAsync(LeaseKeepAliveResponse.Parser)).TTL);
         }
@@ -103,6 +103,7 @@ public sealed class LargeLeaseTests
             "alice",
             new Permission { PermType = Both, Key = TestApi.Bytes("a"), RangeEnd = TestApi.Bytes("b") },
             new Permission { PermType = Both, Key = TestApi.Bytes("x") });
+        await api.AddUserAsync("bob", new Permission { PermType = Both, Key = TestApi.Bytes("a"), RangeEnd = TestApi.Bytes("c") });
         await api.EnableAuthAsync();
         return api;
     }
