@@ -18,6 +18,15 @@ public sealed record GrpcLimits
     public uint StreamsPerConnectionMax { get; init; } = uint.MaxValue;
 
     /// <summary>
+    /// Number of unanswered unary calls at which a connection's further ones wait. One client thus cannot fill the
+    /// queues that all share, such as the 5,000 entries that may wait for the applier.
+    /// </summary>
+    public int RunningCallsMax { get; init; } = 2048;
+
+    /// <summary>The same for the length of their requests.</summary>
+    public int RunningRequestBytesMax { get; init; } = 8 * 1024 * 1024;
+
+    /// <summary>
     /// Number of bytes queued for a slow reader of one stream at which <see cref="StreamOut.TryWrite"/> returns false.
     /// </summary>
     public int StreamQueueBytesMax { get; init; } = 256 * 1024;

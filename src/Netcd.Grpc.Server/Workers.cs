@@ -26,6 +26,9 @@ public sealed class Workers : INotifyCompletion
     /// <summary>For HTTP/2 connections that have much to do.</summary>
     public static Workers Connections { get; } = new("busy connections");
 
+    /// <summary>For the ends of connections. A client that leaves may end thousands at once.</summary>
+    public static Workers Endings { get; } = new("ends of connections");
+
     /// <summary>Awaiting this stays on the thread.</summary>
     public static Workers None { get; } = new("none");
 

@@ -486,7 +486,7 @@ public sealed partial class Http2Connection
             }
         }
 
-        // A frame may change the window thousands of times, and each change visits all streams. Only the largest value
+        // A frame may change the window thousands of times, and a change may visit all streams. Only the largest value
         // can overflow one, and only the last remains.
         ChangeInitialSendWindow(largestWindow);
         ChangeInitialSendWindow(lastWindow);

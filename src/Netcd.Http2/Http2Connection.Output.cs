@@ -11,6 +11,10 @@ public sealed partial class Http2Connection
     private int _sendWindow = InitialWindowBytes;
     private int _initialSendWindow = InitialWindowBytes;
 
+    // No open stream has more credit than this, and none waits for its window unless the flag is set.
+    private long _sendCreditMax;
+    private bool _hasBlockedStreams;
+
     // Number of ready streams whose body may be able to end without any window.
     private int _mayEndCount;
 
@@ -23,6 +27,8 @@ public sealed partial class Http2Connection
     private HeaderBlock? _replyHead;
     private int _replyBytes;
     private int _replyDataBytes;
+
+    internal int InitialSendWindow => _initialSendWindow;
 
     /// <summary>
     /// Begins a complete response of known length: headers, body and trailers. Returns the span for the body, which may
@@ -217,6 +223,7 @@ public sealed partial class Http2Connection
                 }
 
                 _ready.Remove(stream);
+                _hasBlockedStreams = true;
                 continue;
             }
 
@@ -347,11 +354,17 @@ public sealed partial class Http2Connection
 
     private void ChangeInitialSendWindow(int value)
     {
-        var change = value - _initialSendWindow;
+        var isLarger = value > _initialSendWindow;
         _initialSendWindow = value;
-        for (var slot = 0; change != 0 && slot < _streams.Slots; slot++)
+        if (!isLarger || (!_hasBlockedStreams && _sendCreditMax + value <= int.MaxValue))
         {
-            if (_streams.At(slot) is { } stream && !TryOpen(stream, change))
+            return;
+        }
+
+        (_hasBlockedStreams, _sendCreditMax) = (false, 0);
+        for (var slot = 0; slot < _streams.Slots; slot++)
+        {
+            if (_streams.At(slot) is { } stream && !TryOpen(stream, 0))
             {
                 Close(Http2ErrorCode.FlowControlError, "stream window overflow");
                 return;
@@ -359,10 +372,10 @@ public sealed partial class Http2Connection
         }
     }
 
-    /// <summary>Changes a stream's window in either direction. Returns false if it would overflow.</summary>
+    /// <summary>Enlarges a stream's window, and lets its body continue. Returns false if it would overflow.</summary>
     private bool TryOpen(Http2Stream stream, int change)
     {
-        var window = (long)stream.SendWindow + change;
+        var window = stream.SendCredit + _initialSendWindow + change;
         if (window > int.MaxValue)
         {
             return false;
@@ -371,7 +384,14 @@ public sealed partial class Http2Connection
         // The lower bound needs no error. The window gets negative only if the client lowers the initial size, and that
         // is bounded.
         stream.SendWindow = (int)Math.Max(window, int.MinValue);
-        if (stream.SendWindow > 0 && stream.Body is not null && !stream.IsBodyWaiting)
+        _sendCreditMax = Math.Max(_sendCreditMax, stream.SendCredit);
+        if (stream.Body is null || stream.IsBodyWaiting)
+        {
+            return true;
+        }
+
+        _hasBlockedStreams |= stream.SendWindow <= 0;
+        if (stream.SendWindow > 0)
         {
             _ready.AddLast(stream);
         }

@@ -32,7 +32,14 @@ public sealed class Http2Stream
     public bool IsRequestComplete { get; internal set; }
 
     /// <summary>Number of bytes that we may send. Negative if the client has reduced the window.</summary>
-    internal int SendWindow { get; set; }
+    internal int SendWindow
+    {
+        get => (int)Math.Max(SendCredit + Connection.InitialSendWindow, int.MinValue);
+        set => SendCredit = (long)value - Connection.InitialSendWindow;
+    }
+
+    /// <summary>The send window apart from its initial size, which the client may change for all streams.</summary>
+    internal long SendCredit { get; private set; }
 
     /// <summary>Number of bytes that the client may send.</summary>
     internal int ReceiveWindow { get; set; }

@@ -36,6 +36,12 @@ internal static class ProxyLimits
     /// </summary>
     public const int ReceiveBytesMax = 4 * 1024 * 1024;
 
+    /// <summary>Time limit for a member's metrics page. Further scrapes wait for it.</summary>
+    public static readonly TimeSpan MetricsPageTime = TimeSpan.FromSeconds(30);
+
+    /// <summary>A list with more keys is encoded by a worker.</summary>
+    public const int BriefKeysMax = 1000;
+
     /// <summary>
     /// Maximum size of a call's headers. It is below a member's limit, so that every token can be passed on.
     /// </summary>

@@ -41,7 +41,7 @@ internal sealed class ProxyService : IAsyncDisposable
         _spaced = options.Namespace.Length > 0 ? client.InNamespace(options.Namespace) : client;
         _leader = new LeaderProbe(_spaced, time);
         Metrics = new ProxyMetrics(() => _cache.Count, time);
-        KeyValues = new MemberKeyValues(_spaced);
+        KeyValues = _spaced == client ? new PlainKeyValues(client) : new MemberKeyValues(_spaced);
         if (options.IsOrdered)
         {
             KeyValues = new OrderedKeyValues(KeyValues, () => client.Endpoints.Count);

@@ -15,6 +15,7 @@ internal sealed class NeighbourMeter(LoadOptions options)
     private static readonly TimeSpan GoLimit = TimeSpan.FromSeconds(12);
 
     private readonly int _rounds = options.Positive("rounds", 1);
+    private readonly TimeSpan _memoryLimit = TimeSpan.FromSeconds(options.Positive("memory-seconds", 2));
 
     /// <summary>Prints the table, and returns whether all rows pass.</summary>
     public bool Run()
@@ -39,8 +40,8 @@ internal sealed class NeighbourMeter(LoadOptions options)
         foreach (var (number, row) in rows.Index())
         {
             Console.Error.WriteLine($"{number + 1} of {rows.Length}: {row.Title}");
-            var netcd = Measure(row, netcdProgram, bystander, NetcdLimit, judgesMemory: true);
-            var go = goProgram is null ? null : Measure(row, goProgram, bystander, GoLimit, judgesMemory: false);
+            var netcd = Measure(row, netcdProgram, bystander, NetcdLimit, _memoryLimit);
+            var go = goProgram is null ? null : Measure(row, goProgram, bystander, GoLimit, memoryLimit: null);
             var failures = string.Join("; ", netcd.Failures(go));
             failed += failures == "" ? 0 : 1;
             Console.Out.WriteLine(
@@ -53,13 +54,13 @@ internal sealed class NeighbourMeter(LoadOptions options)
     }
 
     private RowOutcome Measure(
-        NeighbourRow row, string program, BystanderProcess bystander, TimeSpan limit, bool judgesMemory)
+        NeighbourRow row, string program, BystanderProcess bystander, TimeSpan limit, TimeSpan? memoryLimit)
     {
         // A program that cannot do a tenth would only use up the time limit again.
-        var tenth = Rounds(row.SizeMax / 10, false);
-        return new RowOutcome(tenth, tenth.Exceeded is null ? Rounds(row.SizeMax, judgesMemory) : new TrialFigures());
+        var tenth = Rounds(row.SizeMax / 10, null);
+        return new RowOutcome(tenth, tenth.Exceeded is null ? Rounds(row.SizeMax, memoryLimit) : new TrialFigures());
 
-        TrialFigures Rounds(int size, bool memory) => TrialFigures.Of(
+        TrialFigures Rounds(int size, TimeSpan? memory) => TrialFigures.Of(
             [.. Enumerable.Range(0, _rounds).Select(_ => Trial.Run(row, size, program, bystander, limit, memory))]);
     }
 }

@@ -17,7 +17,6 @@ internal sealed class Trial(NeighbourRow row, Scene scene, BystanderProcess byst
     private static readonly TimeSpan Baseline = TimeSpan.FromMilliseconds(250);
     private static readonly TimeSpan Look = TimeSpan.FromMilliseconds(100);
     private static readonly TimeSpan QuietLimit = TimeSpan.FromSeconds(15);
-    private static readonly TimeSpan FirstReturnLimit = TimeSpan.FromSeconds(2);
 
     // An idle netcd collects garbage once a minute.
     private static readonly TimeSpan LastReturnLimit = TimeSpan.FromSeconds(70);
@@ -25,16 +24,17 @@ internal sealed class Trial(NeighbourRow row, Scene scene, BystanderProcess byst
     private TrialFigures _result = new();
     private double _cpuSecondsPerOperation;
 
-    /// <param name="judgesMemory">Whether to wait for the memory, and to repeat the act if it stays.</param>
+    /// <param name="memoryLimit">How long to wait for the memory before the act is repeated; null to do neither.</param>
     public static TrialFigures Run(
-        NeighbourRow row, int size, string program, BystanderProcess bystander, TimeSpan actLimit, bool judgesMemory)
+        NeighbourRow row, int size, string program, BystanderProcess bystander, TimeSpan actLimit,
+        TimeSpan? memoryLimit)
     {
         using var scene = new Scene(row, size);
         var trial = new Trial(row, scene, bystander, actLimit);
         try
         {
             scene.Start(program);
-            trial.Measure(judgesMemory);
+            trial.Measure(memoryLimit);
             return trial._result;
         }
         catch (TimeoutException problem)
@@ -51,7 +51,7 @@ internal sealed class Trial(NeighbourRow row, Scene scene, BystanderProcess byst
         }
     }
 
-    private void Measure(bool judgesMemory)
+    private void Measure(TimeSpan? memoryLimit)
     {
         Prepare();
         StartBystander();
@@ -70,9 +70,9 @@ internal sealed class Trial(NeighbourRow row, Scene scene, BystanderProcess byst
         bystander.Stop();
         DeleteWrittenKeys();
         _result = _result with { LeftBytes = scene.Usage.AnonymousBytes - before.AnonymousBytes };
-        if (judgesMemory)
+        if (memoryLimit is { } limit)
         {
-            JudgeMemory(before.AnonymousBytes);
+            JudgeMemory(before.AnonymousBytes, limit);
         }
     }
 
@@ -143,9 +143,9 @@ internal sealed class Trial(NeighbourRow row, Scene scene, BystanderProcess byst
         PrepareLimit);
 
     // A heap may grow over a few acts before it is collected. A leak grows with each, and no collection frees it.
-    private void JudgeMemory(long beforeBytes)
+    private void JudgeMemory(long beforeBytes, TimeSpan limit)
     {
-        var first = WaitForMemory(beforeBytes, MemoryNoiseBytes, FirstReturnLimit);
+        var first = WaitForMemory(beforeBytes, MemoryNoiseBytes, limit);
         var (left, leftMax) = (first, MemoryNoiseBytes);
         for (var repetition = 0; repetition < RepetitionsMax && left > leftMax; repetition++)
         {

@@ -48,6 +48,13 @@ internal sealed class ApiContext(
     public FairLane Pumps { get; } =
         new(member.Runtime, "pumps", ApiLimits.LongReadThreads, WorkLanes.BoundedByCallers);
 
+    /// <summary>
+    /// Lists leases, or lists or checks their keys. That work makes large arrays, so more of it at once would only
+    /// cause one garbage collection after the other.
+    /// </summary>
+    public FairLane LeaseWork { get; } =
+        new(member.Runtime, "lease work", ApiLimits.ShortWorkThreads, ApiLimits.LongReadsWaiting);
+
     /// <summary>Checks the keys of large leases for renewals. Each stream has a few items at most.</summary>
     public FairLane LeaseChecks { get; } =
         new(member.Runtime, "lease checks", ApiLimits.ShortWorkThreads, WorkLanes.BoundedByCallers);

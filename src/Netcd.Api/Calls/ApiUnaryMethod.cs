@@ -180,10 +180,10 @@ internal abstract class ApiUnaryMethod : IUnaryHandler
         }
     }
 
-    /// <summary>Leaves the rest of a call to a worker, because its time depends on the state.</summary>
+    /// <summary>Leaves the rest of a call to a worker, because its time depends on the leases.</summary>
     protected CallStep OnWorker(CallTicket ticket, Action part)
     {
-        ContinueIn(Api.LongReads, ticket, part);
+        ContinueIn(Api.LeaseWork, ticket, part);
         AnswerBatch.Flush();
         return CallStep.Pending;
     }

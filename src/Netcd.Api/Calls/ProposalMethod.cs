@@ -89,7 +89,7 @@ internal abstract class ProposalMethod(
         var refusal = read == Refusal.None ? Judge(message, judged, isBrief) : read;
         if (read == Refusal.None && refusal == Permissions.Undecided)
         {
-            ContinueIn(Api.LongReads, ticket, () => JudgeAndPropose(read, message, caller, ticket, isBrief: false));
+            ContinueIn(Api.LeaseWork, ticket, () => JudgeAndPropose(read, message, caller, ticket, isBrief: false));
         }
         else if (refusal == Refusal.None)
         {

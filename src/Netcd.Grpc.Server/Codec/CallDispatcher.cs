@@ -52,7 +52,7 @@ internal sealed class CallDispatcher : IHttp2Handler
 
     /// <summary>
     /// Whether no constant limits the work of a turn: there are many streams, messages are compressed, or sending may
-    /// start the calls that wait until the client has read enough.
+    /// start calls that were held back.
     /// </summary>
     public bool NeedsWorker => Connection.OpenStreams > BriefStreamsMax || _compresses || Unary.HoldsCalls;
 

@@ -55,6 +55,7 @@ internal sealed class CodecServer : IDisposable
     public async Task ServeAsync(ConnectionContext connection)
     {
         await new ConnectionDriver(this, connection).RunAsync();
+        await Workers.Endings;
         if (connection.Features.Get<IConnectionLifetimeNotificationFeature>()
             is { ConnectionClosedRequested.IsCancellationRequested: true })
         {

@@ -48,6 +48,9 @@ internal sealed class GrpcUnaryCall(IDeadlineOwner owner, TimeProvider time) : I
     /// <summary>The request message of a pending call, in the memory where the handler keeps it.</summary>
     public ReadOnlyMemory<byte> Request { get; set; }
 
+    /// <summary>The length of a pending call's request.</summary>
+    public int RequestBytes { get; set; }
+
     public ref MessageReader Reader => ref _reader;
 
     public void Begin(Method method, in RequestHead head, int receiveBytesMax, long due)

@@ -113,7 +113,7 @@ internal sealed class UnaryCalls(
     public void AfterTurn() => _waiting.AfterTurn();
 
     /// <summary>
-    /// Called when the client has read enough. Starts calls that were held back, until too many bytes wait again.
+    /// Called when the client has read enough or a call is over. Starts calls that were held back, while there is room.
     /// </summary>
     public void Resume()
     {
@@ -145,6 +145,7 @@ internal sealed class UnaryCalls(
     public void Answer(Http2Stream stream, GrpcUnaryCall call, in Reply reply)
     {
         call.IsPending = false;
+        _waiting.CountRunning(call, -1);
         if (call.Due > 0)
         {
             server.Deadlines.Cancel(call.Deadline);
@@ -169,14 +170,18 @@ internal sealed class UnaryCalls(
         {
             Send(stream, call, message, isCompressed: false);
         }
+
+        Resume();
     }
 
     public void OnClosed(GrpcUnaryCall call)
     {
         _waiting.Forget(call);
         TakeView(call);
-        if (call.IsPending)
+        var wasPending = call.IsPending;
+        if (wasPending)
         {
+            _waiting.CountRunning(call, -1);
             server.Deadlines.Cancel(call.Deadline);
             Observe(call, StatusCode.Canceled, call.Request.Span);
         }
@@ -185,6 +190,11 @@ internal sealed class UnaryCalls(
         if (_pool.Count < PooledCallsMax)
         {
             _pool.Push(call);
+        }
+
+        if (wasPending && !connection.IsClosed)
+        {
+            Resume();
         }
     }
 
@@ -277,6 +287,7 @@ internal sealed class UnaryCalls(
             Invariant.Check(HasReply == (step == CallStep.Done));
             if (step == CallStep.Pending)
             {
+                call.RequestBytes = message.Length;
                 Await(stream, call);
             }
         }
@@ -340,6 +351,7 @@ internal sealed class UnaryCalls(
     private void Await(Http2Stream stream, GrpcUnaryCall call)
     {
         call.IsPending = true;
+        _waiting.CountRunning(call, 1);
         if (server.Observer is not null && call.StartedAt == 0)
         {
             call.StartedAt = driver.Now;

@@ -3,10 +3,10 @@ using Netcd.Http2;
 namespace Netcd.Grpc.Server.Codec;
 
 /// <summary>
-/// Unary calls whose handler has not been called yet, because their message is incomplete or the client has not read
-/// earlier responses. A call is never started after its deadline, because the client already counts it as failed. While
-/// responses wait, the client gets no credit for what it sends, so that little can accumulate. Used only by the
-/// connection's owner.
+/// Unary calls whose handler has not been called yet, because their message is incomplete, the client has not read
+/// earlier responses, or too many of its calls are running. A call is never started after its deadline, because the
+/// client already counts it as failed. While calls must wait, the client gets no credit for what it sends, so that
+/// little can accumulate. Used only by the connection's owner.
 /// </summary>
 internal sealed class WaitingCalls(CodecServer server, Http2Connection connection)
 {
@@ -18,8 +18,21 @@ internal sealed class WaitingCalls(CodecServer server, Http2Connection connectio
     // Calls of this turn that have a deadline and whose message did not arrive together with the headers.
     private readonly List<(int StreamId, int Generation)> _unfinished = [];
 
+    private int _running;
+    private long _runningBytes;
+
     /// <summary>Whether a new call must wait. Calls that already wait go first.</summary>
-    public bool MustHold => _held.Count > 0 || connection.IsSendQueueFull;
+    public bool MustHold => _held.Count > 0 || IsFull;
+
+    private bool IsFull => connection.IsSendQueueFull
+        || _running >= server.Limits.RunningCallsMax || _runningBytes >= server.Limits.RunningRequestBytesMax;
+
+    /// <summary>Counts a call that has become pending (1), or has stopped being so (-1).</summary>
+    public void CountRunning(GrpcUnaryCall call, int change)
+    {
+        _running += change;
+        _runningBytes += change * (long)call.RequestBytes;
+    }
 
     /// <summary>Called when the headers of a call have arrived without its message.</summary>
     public void OnBegun(Http2Stream stream, GrpcUnaryCall call)
@@ -54,7 +67,7 @@ internal sealed class WaitingCalls(CodecServer server, Http2Connection connectio
         Watch(stream, call);
     }
 
-    /// <summary>Returns the flow-control credit for a part of a message: none while responses wait.</summary>
+    /// <summary>Returns the flow-control credit for a part of a message: none while calls must wait.</summary>
     public int Credit(Http2Stream stream, int count)
     {
         if (!MustHold)
@@ -67,7 +80,7 @@ internal sealed class WaitingCalls(CodecServer server, Http2Connection connectio
     }
 
     /// <summary>
-    /// Returns the next request to start. Returns false if none waits, or if too much waits for the client again.
+    /// Returns the next request to start. Returns false if none waits, or if calls must wait again.
     /// </summary>
     /// <param name="stream">The stream of the request; null if the call ended during the wait.</param>
     /// <param name="message">The request message.</param>
@@ -75,7 +88,7 @@ internal sealed class WaitingCalls(CodecServer server, Http2Connection connectio
     {
         stream = null;
         message = [];
-        if (connection.IsSendQueueFull || !_held.TryDequeue(out var call))
+        if (IsFull || !_held.TryDequeue(out var call))
         {
             PayOwed();
             return false;

@@ -109,6 +109,20 @@ internal sealed class PolledConnection : ConnectionContext, IConnectionSocketFea
     /// <summary>Called by the poller.</summary>
     public void OnEvent(SocketEvent change)
     {
+        if (change.IsEnding)
+        {
+            HandleOnWorker(change);
+        }
+        else
+        {
+            Handle(change);
+        }
+    }
+
+    private void HandleOnWorker(SocketEvent change) => Workers.Endings.Run(() => Handle(change));
+
+    private void Handle(SocketEvent change)
+    {
         if (change.IsWritable)
         {
             _writer.OnWritable();
@@ -121,8 +135,7 @@ internal sealed class PolledConnection : ConnectionContext, IConnectionSocketFea
 
         if (change.IsEnding && Interlocked.Exchange(ref _isEndReported, 1) == 0)
         {
-            // The callbacks may block.
-            ThreadPool.UnsafeQueueUserWorkItem(static closed => closed.Cancel(), _closed, preferLocal: false);
+            _closed.Cancel();
         }
     }
 
@@ -172,7 +185,7 @@ internal sealed class PolledConnection : ConnectionContext, IConnectionSocketFea
         }
 
         // The caller may hold locks that the waiting code needs.
-        ThreadPool.UnsafeQueueUserWorkItem(static connection => connection.ReportClosed(), this, preferLocal: false);
+        Workers.Endings.Run(ReportClosed);
     }
 
     private void ShutDown()

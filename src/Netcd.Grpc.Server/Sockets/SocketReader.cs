@@ -192,6 +192,12 @@ internal sealed class SocketReader : PipeReader
             return false;
         }
 
+        // The ends of thousands of connections may wait for a worker.
+        if (_buffer.Length == 0)
+        {
+            _buffer.Shrink();
+        }
+
         // The closing alert of TLS may arrive with the last bytes. Kestrel rejects a body in a read that shows the end,
         // even a complete one, so the end gets a read of its own, as without TLS.
         _isEndShown |= _isEnded && _buffer.Length <= _examined;

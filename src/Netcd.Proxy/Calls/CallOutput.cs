@@ -19,6 +19,9 @@ internal sealed class CallOutput
         counters.Started();
     }
 
+    /// <inheritdoc cref="PeerIdentity.Connection"/>
+    public object Connection { get; init; } = PeerIdentity.Unknown.Connection;
+
     /// <inheritdoc cref="StreamOut.TryWrite(ReadOnlySpan{byte}, SharedBytes?)"/>
     public bool TryWrite(ReadOnlySpan<byte> head, SharedBytes? body = null)
     {

@@ -52,13 +52,17 @@ internal sealed class MethodList(EtcdClient client, CallCounters counters)
         string name,
         MessageParser<TRequest> parser,
         Func<TRequest, ForwardedCaller, CancellationToken, ValueTask<byte[]>> answer)
-        where TRequest : IMessage<TRequest> =>
+        where TRequest : IMessage<TRequest>
+    {
+        // As in etcd's proxy, unknown fields do not reach the members.
+        var known = parser.WithDiscardUnknownFields(true);
         Add(new ProxyUnaryMethod(
             counters,
             service,
             name,
-            (request, caller, cancellation) => answer(Parse(parser, request), caller, cancellation),
+            (request, caller, cancellation) => answer(Parse(known, request), caller, cancellation),
             CallStatus.OfMade).Method);
+    }
 
     /// <summary>Adds a method that the proxy answers itself with a message.</summary>
     public void Answer<TRequest, TResponse>(

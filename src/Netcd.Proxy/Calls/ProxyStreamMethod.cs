@@ -19,5 +19,5 @@ internal sealed class ProxyStreamMethod : IStreamHandler
     public Method Method { get; }
 
     public IStreamCall Open(in CallHead head, StreamOut output) =>
-        _open(new CallOutput(output, _counters), ForwardedCaller.Of(head));
+        _open(new CallOutput(output, _counters) { Connection = head.Peer.Connection }, ForwardedCaller.Of(head));
 }

@@ -1,3 +1,5 @@
+using Google.Protobuf;
+using Netcd.Grpc.Server;
 using Netcd.Proto.EtcdServer;
 using Netcd.Proxy.Calls;
 
@@ -9,6 +11,14 @@ namespace Netcd.Proxy.Kv;
 internal interface IKeyValues
 {
     Task<RangeResponse> RangeAsync(RangeRequest request, ForwardedCaller caller, CancellationToken cancellation);
+
+    /// <summary>Returns the response as its client gets it.</summary>
+    async Task<byte[]> RangeBytesAsync(RangeRequest request, ForwardedCaller caller, CancellationToken cancellation)
+    {
+        var response = await RangeAsync(request, caller, cancellation);
+        await (response.Kvs.Count > ProxyLimits.BriefKeysMax ? Workers.Web : Workers.None);
+        return response.ToByteArray();
+    }
 
     Task<PutResponse> PutAsync(PutRequest request, ForwardedCaller caller, CancellationToken cancellation);
 

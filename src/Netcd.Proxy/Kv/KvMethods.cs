@@ -51,7 +51,7 @@ internal sealed class KvMethods(IKeyValues members, RangeCache cache, ProxyMetri
         byte[] answer;
         try
         {
-            answer = (await members.RangeAsync(request, caller, cancellation)).ToByteArray();
+            answer = await members.RangeBytesAsync(request, caller, cancellation);
         }
         catch (EtcdException problem) when (problem.Code is not (StatusCode.Unavailable or StatusCode.DeadlineExceeded))
         {

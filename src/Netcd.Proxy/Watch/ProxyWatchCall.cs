@@ -30,6 +30,8 @@ internal sealed class ProxyWatchCall : IStreamCall
     private readonly WatchOutput _output;
     private readonly ForwardedCaller _caller;
     private readonly CancellationTokenSource _over;
+    private readonly WatchTurns _turns;
+    private readonly Task _running;
 
     // The requests of the client, which the loop parses. Null only wakes the loop. OnMessage limits them.
     private readonly Channel<byte[]?> _requests = Channel.CreateUnbounded<byte[]?>();
@@ -65,7 +67,8 @@ internal sealed class ProxyWatchCall : IStreamCall
         _call = output;
         _output = new WatchOutput(output) { Progressed = OnProgress };
         _caller = caller;
-        _ = RunAsync();
+        _turns = method.TurnsOf(output);
+        _running = RunAsync();
     }
 
     /// <summary>Number of requests that may wait, beside one for each watcher.</summary>
@@ -99,10 +102,23 @@ internal sealed class ProxyWatchCall : IStreamCall
     public void OnClosed(StreamCloseReason reason)
     {
         _call.Closed(reason);
+        _ = CloseAsync();
+    }
 
-        // Otherwise the loop could continue on the socket thread, and remove all watchers there.
-        _ = _over.CancelAsync();
-        _requests.Writer.TryComplete();
+    private async Task CloseAsync()
+    {
+        await _turns.Closing.WaitAsync(CancellationToken.None);
+        try
+        {
+            // Otherwise the loop could continue on the socket thread, and remove all watchers there.
+            await _over.CancelAsync();
+            _requests.Writer.TryComplete();
+            await _running;
+        }
+        finally
+        {
+            _turns.Closing.Release();
+        }
     }
 
     private async Task RunAsync()
@@ -164,10 +180,14 @@ internal sealed class ProxyWatchCall : IStreamCall
                 await _askTimer.DisposeAsync();
             }
 
-            await ThreadForWatchers();
-            foreach (var watcher in _watchers.Values)
+            // Each removal may queue the end of a watch on the pool. Yielding waits until that work is done.
+            foreach (var (number, watcher) in _watchers.Values.Index())
             {
                 _method.Hub.Remove(watcher);
+                if (number % WatchTurns.AtOnce == 0)
+                {
+                    await Task.Yield();
+                }
             }
         }
     }
@@ -303,6 +323,7 @@ internal sealed class ProxyWatchCall : IStreamCall
             return (await _method.Headers.GetAsync(_over.Token), EtcdErrors.Compacted);
         }
 
+        await _turns.Creating.WaitAsync(_over.Token);
         try
         {
             return ((await _method.CheckAsync(request, _caller, _over.Token)).Header ?? new ResponseHeader(), null);
@@ -310,6 +331,10 @@ internal sealed class ProxyWatchCall : IStreamCall
         catch (EtcdException problem)
         {
             return (await _method.Headers.GetAsync(_over.Token), problem.Message);
+        }
+        finally
+        {
+            _turns.Creating.Release();
         }
     }
 

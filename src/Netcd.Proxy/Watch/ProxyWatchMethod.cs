@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using Google.Protobuf;
 using Netcd.Proto.EtcdServer;
 using Netcd.Proxy.Calls;
@@ -18,6 +19,8 @@ internal sealed class ProxyWatchMethod(
 {
     private static readonly ByteString Zero = ByteString.CopyFrom(0);
 
+    private readonly ConditionalWeakTable<object, WatchTurns> _turns = [];
+
     public ProxyWatchHub Hub { get; } = hub;
 
     public MemberHeaders Headers { get; } = headers;
@@ -25,6 +28,8 @@ internal sealed class ProxyWatchMethod(
     public ProxyLog Log { get; } = log;
 
     public TimeProvider Time { get; } = time;
+
+    public WatchTurns TurnsOf(CallOutput call) => _turns.GetOrAdd(call.Connection, static _ => new WatchTurns());
 
     public void AddTo(MethodList methods) => methods.Stream("etcdserverpb.Watch", "Watch", Open);
 

@@ -1,7 +1,7 @@
-using System.Buffers;
 using Microsoft.AspNetCore.Http;
 using Netcd.Client;
 using Netcd.CommandLine.Output;
+using Netcd.Grpc.Server;
 using Netcd.Proxy.Logging;
 using Netcd.Web;
 using Netcd.Web.Metrics;
@@ -15,6 +15,7 @@ namespace Netcd.Proxy.Web;
 internal sealed class ProxyPages : IAsyncDisposable
 {
     private readonly ProxyMetrics _metrics;
+    private readonly ScrapeQueue _scrapes;
     private readonly MemberPages _members;
     private readonly HealthChecks _health;
     private readonly ProxyLog _log;
@@ -29,6 +30,7 @@ internal sealed class ProxyPages : IAsyncDisposable
         ProxyService service, MemberPages members, EtcdClient? self, ProxyLog log, bool hasProfiles)
     {
         _metrics = service.Metrics;
+        _scrapes = new ScrapeQueue(_metrics.Page);
         _members = members;
         _health = new HealthChecks(service.KeyValues, self);
         _log = log;
@@ -74,19 +76,20 @@ internal sealed class ProxyPages : IAsyncDisposable
             return;
         }
 
+        await Workers.Web;
         context.Response.ContentType = "text/plain; version=0.0.4";
         context.Response.ContentLength = page.Length;
         await context.Response.Body.WriteAsync(page, context.RequestAborted);
     }
 
-    private Task MetricsAsync(HttpContext context)
+    private async Task MetricsAsync(HttpContext context)
     {
-        var page = new ArrayBufferWriter<byte>(16 * 1024);
         var asOpenMetrics = ScrapeFormat.IsOpenMetrics(context.Request);
-        _metrics.Page.Write(page, asOpenMetrics);
+        var page = await _scrapes.WriteAsync(asOpenMetrics, asGzip: false).WaitAsync(context.RequestAborted);
+        await Workers.Web;
         context.Response.ContentType = asOpenMetrics ? OpenMetricsText.ContentType : MetricsPage.ContentType;
-        context.Response.ContentLength = page.WrittenCount;
-        return context.Response.Body.WriteAsync(page.WrittenMemory, context.RequestAborted).AsTask();
+        context.Response.ContentLength = page.Length;
+        await context.Response.Body.WriteAsync(page, context.RequestAborted);
     }
 
     private async Task HealthAsync(HttpContext context, Func<CancellationToken, Task<string?>> findProblem)

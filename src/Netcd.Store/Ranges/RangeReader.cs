@@ -1,3 +1,4 @@
+using Netcd.Base;
 using Netcd.Base.TestBuilds;
 using Netcd.Store.Indexing;
 using Netcd.Store.Mvcc;
@@ -112,10 +113,53 @@ internal static class RangeReader
             return index.CountWithin(query.Key, query.RangeEnd, revision, stepsMax);
         }
 
+        if (query is { Limit: 1, SortTarget: RangeSortTarget.Create or RangeSortTarget.Mod }
+            && query.SortOrder != RangeSortOrder.None
+            && TrySearchExtreme(index, query, revision, stepsMax, selection, out var total))
+        {
+            return total;
+        }
+
         // Comparing two values takes time in proportion to their length.
         return query.IsBrief && query.SortTarget == RangeSortTarget.Value
             ? null
             : SearchMany(index, query, revision, stepsMax, selection);
+    }
+
+    // Each waiter for a lock asks for the oldest key and for the one before its own. Selects that key, and another one
+    // if there are more. Returns false if two keys share the extreme.
+    private static bool TrySearchExtreme(
+        KeyIndex index, in RangeQuery query, long revision, long stepsMax, RangeSelection selection, out long? total)
+    {
+        var isByCreation = query.SortTarget == RangeSortTarget.Create;
+        var sign = query.SortOrder == RangeSortOrder.Descend ? -1 : 1;
+        var (keys, admitted, bestRank, isShared) = (0L, 0L, long.MaxValue, false);
+        Revision best = default, other = default;
+        using var cursor = index.OpenCursor(query.Key, query.RangeEnd, revision, stepsMax);
+        for (; cursor.MoveNext(); keys++)
+        {
+            var entry = cursor.Current;
+            if (query.Admits(entry.CreateRevision, entry.Modified.Main))
+            {
+                var rank = sign * (isByCreation ? entry.CreateRevision : entry.Modified.Main);
+                var isBest = admitted++ == 0 || rank < bestRank;
+                isShared = !isBest && (isShared || rank == bestRank);
+                (best, other, bestRank) = isBest ? (entry.Modified, best, rank) : (best, entry.Modified, bestRank);
+            }
+        }
+
+        total = cursor.HasGivenUp ? null : keys;
+        if (admitted > 0 && !isShared)
+        {
+            selection.AddRevision(best);
+        }
+
+        if (admitted > 1 && !isShared)
+        {
+            selection.AddRevision(other);
+        }
+
+        return !isShared;
     }
 
     private static long? SearchMany(

@@ -100,10 +100,12 @@ internal sealed class SlowReaders(int commitsMax, long memoryBytesMax)
         return backend.HeldBytes > Math.Max(HeldBytesMin, most);
     }
 
-    // Copying a whole database is so much work for the disk that it is postponed until it is necessary.
+    // Copying a whole database is so much work for the disk that it is postponed until it is necessary. It needs time,
+    // in which the writes continue, so it begins when readers keep as much as is left.
     private static bool IsQuotaNear(Backend backend) =>
         backend.Options.QuotaBytes >= 0
-        && backend.Options.QuotaBytes - backend.SizeBytes < backend.Options.QuotaBytes / LastShare;
+        && backend.Options.QuotaBytes - backend.SizeBytes
+            < Math.Max(backend.Options.QuotaBytes / LastShare, backend.HeldBytes);
 
     // Readers of a replaced file come first.
     private static List<ISlowReader> OldestFirst(List<ISlowReader> readers) =>

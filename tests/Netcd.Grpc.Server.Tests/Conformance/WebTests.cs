@@ -37,6 +37,26 @@ public sealed class WebTests
         }
     }
 
+    // Otherwise each would get a turn of its own with the workers.
+    [Fact]
+    public async Task The_requests_of_one_HTTP2_connection_count_as_one_client()
+    {
+        System.Collections.Concurrent.ConcurrentQueue<object?> seen = [];
+        await using var server = await TestServer.StartAsync(web: context =>
+        {
+            seen.Enqueue(context.Features.Get<PeerIdentity>() is { } peer ? (peer with { CommonName = "copy" }).Connection : null);
+            return Task.CompletedTask;
+        });
+        using HttpClient one = new(), other = new();
+
+        foreach (var client in new[] { one, other, one, one })
+        {
+            (await SendAsync(client, server, HttpVersion.Version20, HttpMethod.Get, "/")).Dispose();
+        }
+
+        Assert.Equal([3, 1], seen.OfType<object>().CountBy(connection => connection).Select(pair => pair.Value));
+    }
+
     [Fact]
     public async Task A_client_that_closes_its_side_after_the_request_gets_the_answer()
     {
