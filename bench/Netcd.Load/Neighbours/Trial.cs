@@ -24,7 +24,7 @@ internal sealed class Trial(NeighbourRow row, Scene scene, BystanderProcess byst
     private TrialFigures _result = new();
     private double _cpuSecondsPerOperation;
 
-    /// <param name="memoryLimit">How long to wait for the memory before the act is repeated; null to do neither.</param>
+    /// <param name="memoryLimit">How long to wait for memory before the act is repeated; null for neither.</param>
     public static TrialFigures Run(
         NeighbourRow row, int size, string program, BystanderProcess bystander, TimeSpan actLimit,
         TimeSpan? memoryLimit)

@@ -26,12 +26,42 @@ public sealed class KvMethodsTests
         Assert.Equal(await cluster.Client.Kv.RangeAsync(Get), RangeResponse.Parser.ParseFrom(answer));
     }
 
-    [Fact]
-    public async Task A_response_that_the_proxy_cannot_receive_removes_the_older_one()
+    [Theory]
+    [InlineData(0)]
+    [InlineData(1000)]
+    public async Task A_list_that_is_passed_on_as_bytes_equals_a_decoded_one_and_so_does_its_refusal(long revision)
+    {
+        await using var cluster = await EtcdTestCluster.StartAsync();
+        await cluster.Client.Kv.PutAsync("a", "1");
+        await cluster.Client.Kv.PutAsync("b", new string('v', 100_000));
+        var list = new RangeRequest { Key = Get.Key, RangeEnd = ByteString.CopyFromUtf8("z"), Revision = revision };
+
+        var passed = await ReadAsync(new PlainKeyValues(cluster.Client));
+
+        Assert.Equal(await ReadAsync(new MemberKeyValues(cluster.Client)), passed);
+        Assert.Equal(revision > 0, passed.StartsWith("OutOfRange", StringComparison.Ordinal));
+
+        async Task<string> ReadAsync(IKeyValues members)
+        {
+            try
+            {
+                return Convert.ToHexString(await members.RangeBytesAsync(list, ForwardedCaller.Nobody, CancellationToken.None));
+            }
+            catch (EtcdException problem)
+            {
+                return $"{problem.Code} {problem.Message}";
+            }
+        }
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_response_that_the_proxy_cannot_receive_removes_the_older_one(bool isPlain)
     {
         await using var cluster = await EtcdTestCluster.StartAsync();
         await using var client = new EtcdClient(new EtcdClientOptions { Endpoints = cluster.Endpoints, ReceiveBytesMax = 1000 });
-        var methods = Methods(new MemberKeyValues(client));
+        var methods = Methods(isPlain ? new PlainKeyValues(client) : new MemberKeyValues(client));
         await methods.RangeAsync(Get, ForwardedCaller.Nobody, CancellationToken.None);
         Assert.Equal(1, _cache.Count);
         await cluster.Client.Kv.PutAsync("a", new string('v', 2000));

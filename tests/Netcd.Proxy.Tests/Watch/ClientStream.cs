@@ -14,11 +14,14 @@ internal sealed class ClientStream
     private readonly ProxyWatchCall _call;
     private readonly List<(string Key, long Start)> _watchers = [];
 
-    public ClientStream(ProxyWatchMethod method, int requestsMax, ForwardedCaller caller) =>
-        _call = new ProxyWatchCall(method, Output.Call(), caller, new CancellationTokenSource())
-        {
-            RequestsMax = requestsMax,
-        };
+    public ClientStream(ProxyWatchMethod method, int requestsMax, ForwardedCaller caller)
+    {
+        var output = Output.Call();
+        Turns = method.TurnsOf(output);
+        _call = new ProxyWatchCall(method, output, caller, new CancellationTokenSource()) { RequestsMax = requestsMax };
+    }
+
+    public WatchTurns Turns { get; }
 
     public RecordedOutput Output { get; } = new();
 

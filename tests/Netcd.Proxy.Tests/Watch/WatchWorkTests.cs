@@ -39,6 +39,32 @@ public sealed class WatchWorkTests
     }
 
     [Fact]
+    public async Task Progress_requests_that_wait_share_one_round()
+    {
+        await using var proxy = await WatchedProxy.StartAsync();
+        var stream = proxy.Open();
+        var turns = stream.Turns.Creating;
+        for (var i = 0; i < WatchTurns.AtOnce; i++)
+        {
+            await turns.WaitAsync();
+        }
+
+        // All requests wait, because the connection has no turn to create a watcher.
+        for (var i = 0; i < Watchers; i++)
+        {
+            stream.Create($"k{i}");
+            stream.RequestProgress();
+        }
+
+        Assert.Empty(stream.Seen);
+        turns.Release(WatchTurns.AtOnce);
+
+        await stream.SeesAsync(Watchers + 1);
+        Assert.InRange(stream.ProgressChecks, Watchers, 10 * Watchers);
+        Assert.Equal(WatchTurns.AtOnce, turns.CurrentCount);
+    }
+
+    [Fact]
     public async Task Watchers_that_cannot_share_a_watch_try_only_a_few_broadcasts()
     {
         await using var proxy = await WatchedProxy.StartAsync();
