@@ -18,13 +18,16 @@ public sealed record GrpcLimits
     public uint StreamsPerConnectionMax { get; init; } = uint.MaxValue;
 
     /// <summary>
-    /// Number of unanswered unary calls at which a connection's further ones wait. One client thus cannot fill the
+    /// Number of unanswered writes at which a connection's further ones wait. One client thus cannot fill the
     /// queues that all share, such as the 5,000 entries that may wait for the applier.
     /// </summary>
-    public int RunningCallsMax { get; init; } = 2048;
+    public int RunningWritesMax { get; init; } = 2048;
 
     /// <summary>The same for the length of their requests.</summary>
-    public int RunningRequestBytesMax { get; init; } = 8 * 1024 * 1024;
+    public int RunningWriteBytesMax { get; init; } = 8 * 1024 * 1024;
+
+    /// <summary>Size of the writes that may wait like that in the whole host. Further ones are refused.</summary>
+    public long HeldWriteBytesMax { get; init; } = 256 * 1024 * 1024;
 
     /// <summary>
     /// Number of bytes queued for a slow reader of one stream at which <see cref="StreamOut.TryWrite"/> returns false.

@@ -7,6 +7,9 @@ namespace Netcd.Grpc;
 /// </summary>
 public interface IUnaryHandler
 {
+    /// <summary>Whether its pending calls wait in a queue of which each connection gets only a share.</summary>
+    bool IsWrite => false;
+
     /// <param name="head">The request headers. Valid only until the method returns.</param>
     /// <param name="message">The request message without its gRPC prefix. Valid only until the method returns.</param>
     /// <param name="reply">Receives the response if the result is <see cref="CallStep.Done"/>.</param>

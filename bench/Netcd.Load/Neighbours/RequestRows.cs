@@ -27,7 +27,7 @@ internal static class RequestRows
         },
         .. new NeighbourRow("64 puts of {0} bytes at once", ValueBytesMax, scene =>
             scene.Connect().CallMany("KV/Put", 64, 64, number => Put(Key(number, Written), scene.Size))).AndProxied(),
-        new("sends {0} puts of 1 MiB at once", 400, scene =>
+        new("sends {0} puts of 1 MiB at once", 256, scene =>
             scene.Connect().CallMany("KV/Put", scene.Size, scene.Size, _ => Put(Written, 1 << 20))),
         new("sends {0} short puts at once", 100_000, scene =>
             scene.Connect().CallMany("KV/Put", scene.Size, scene.Size, _ => Put(Written, 1))),

@@ -35,6 +35,9 @@ internal abstract class ApiUnaryMethod : IUnaryHandler
 
     public Method Method { get; }
 
+    /// <inheritdoc/>
+    public virtual bool IsWrite => false;
+
     protected ApiContext Api { get; }
 
     protected MethodCounters Counters { get; }

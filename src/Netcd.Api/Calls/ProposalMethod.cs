@@ -13,6 +13,8 @@ internal abstract class ProposalMethod(
     ApiContext api, Rpc rpc, MessageShape shape, InternalRequestKind kind)
     : ApiUnaryMethod(api, rpc, shape)
 {
+    public override bool IsWrite => true;
+
     protected InternalRequestKind Kind { get; } = kind;
 
     /// <summary>As in etcd, they go into the log, and count towards the size of the request.</summary>

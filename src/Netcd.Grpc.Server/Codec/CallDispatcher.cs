@@ -186,6 +186,11 @@ internal sealed class CallDispatcher : IHttp2Handler
                 item.Reply.Release();
                 break;
         }
+
+        if (item.Kind == InboxKind.Reply)
+        {
+            Unary.OnReplied(item.StreamId);
+        }
     }
 
     /// <summary>

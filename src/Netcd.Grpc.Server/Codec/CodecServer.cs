@@ -15,6 +15,7 @@ internal sealed class CodecServer : IDisposable
 
     private readonly Http2Settings _settings;
     private readonly Http2Settings _settingsBehindTls;
+    private long _heldWriteBytes;
 
     public CodecServer(GrpcHostOptions options, WebApplication application, HandlerFault fault)
     {
@@ -41,6 +42,11 @@ internal sealed class CodecServer : IDisposable
     public HandlerFault Fault { get; }
 
     public Deadlines Deadlines { get; }
+
+    /// <summary>The memory of the writes that wait for their connection's share. Thread safe.</summary>
+    public long HeldWriteBytes => Volatile.Read(ref _heldWriteBytes);
+
+    public void AddHeldWriteBytes(long change) => Interlocked.Add(ref _heldWriteBytes, change);
 
     /// <summary>
     /// Returns the settings for a connection. Behind TLS, etcd lets Go's web server handle HTTP/2, which answers every

@@ -48,8 +48,8 @@ internal sealed class GrpcUnaryCall(IDeadlineOwner owner, TimeProvider time) : I
     /// <summary>The request message of a pending call, in the memory where the handler keeps it.</summary>
     public ReadOnlyMemory<byte> Request { get; set; }
 
-    /// <summary>The length of a pending call's request.</summary>
-    public int RequestBytes { get; set; }
+    /// <summary>The call's place in a queue of held calls; null if it is in none.</summary>
+    public LinkedListNode<HeldCall>? Place { get; set; }
 
     public ref MessageReader Reader => ref _reader;
 

@@ -24,6 +24,7 @@ internal sealed class UnaryCalls(
 
     private readonly Stack<GrpcUnaryCall> _pool = new();
     private readonly WaitingCalls _waiting = new(server, connection);
+    private readonly WriteShare _writes = new(server);
 
     // The last call, until its handler starts. Its metadata is still in the codec, and is copied only if other headers
     // arrive before its message.
@@ -42,7 +43,7 @@ internal sealed class UnaryCalls(
     // output afterwards.
     private byte[]? _shown;
 
-    public bool HoldsCalls => _waiting.MustHold;
+    public bool HoldsCalls => _waiting.MustHold || _writes.HoldsCalls;
 
     private bool HasReply => _hasBegun || _error is not null || _source is not null;
 
@@ -94,7 +95,7 @@ internal sealed class UnaryCalls(
                 return 0;
             }
 
-            Start(stream, call, message);
+            Admit(stream, call, message);
         }
         else if (error is not null)
         {
@@ -113,16 +114,27 @@ internal sealed class UnaryCalls(
     public void AfterTurn() => _waiting.AfterTurn();
 
     /// <summary>
-    /// Called when the client has read enough or a call is over. Starts calls that were held back, while there is room.
+    /// Called when the client has read enough. Starts calls that were held back, until too many bytes wait again.
     /// </summary>
     public void Resume()
     {
-        while (_waiting.TryTake(out var stream, out var message))
+        while (!connection.IsSendQueueFull && _writes.Take() is { } write)
         {
-            if (stream is { State: GrpcUnaryCall call })
-            {
-                Start(stream, call, message);
-            }
+            Start(write.Stream, write.Call, write.Message);
+        }
+
+        while (_waiting.Take() is { } held)
+        {
+            Admit(held.Stream, held.Call, held.Message);
+        }
+    }
+
+    /// <summary>Called after each reply of a handler, also if its call has ended.</summary>
+    public void OnReplied(int streamId)
+    {
+        if (_writes.OnReplied(streamId))
+        {
+            Resume();
         }
     }
 
@@ -136,6 +148,7 @@ internal sealed class UnaryCalls(
         else if (call.IsWatched)
         {
             _waiting.Forget(call);
+            _writes.Forget(call);
             call.HasMessage = true;
             Refuse(stream, call, GrpcErrors.DeadlineExceeded);
         }
@@ -145,7 +158,6 @@ internal sealed class UnaryCalls(
     public void Answer(Http2Stream stream, GrpcUnaryCall call, in Reply reply)
     {
         call.IsPending = false;
-        _waiting.CountRunning(call, -1);
         if (call.Due > 0)
         {
             server.Deadlines.Cancel(call.Deadline);
@@ -170,18 +182,15 @@ internal sealed class UnaryCalls(
         {
             Send(stream, call, message, isCompressed: false);
         }
-
-        Resume();
     }
 
     public void OnClosed(GrpcUnaryCall call)
     {
         _waiting.Forget(call);
+        _writes.Forget(call);
         TakeView(call);
-        var wasPending = call.IsPending;
-        if (wasPending)
+        if (call.IsPending)
         {
-            _waiting.CountRunning(call, -1);
             server.Deadlines.Cancel(call.Deadline);
             Observe(call, StatusCode.Canceled, call.Request.Span);
         }
@@ -190,11 +199,6 @@ internal sealed class UnaryCalls(
         if (_pool.Count < PooledCallsMax)
         {
             _pool.Push(call);
-        }
-
-        if (wasPending && !connection.IsClosed)
-        {
-            Resume();
         }
     }
 
@@ -253,8 +257,31 @@ internal sealed class UnaryCalls(
         }
     }
 
+    private void Admit(Http2Stream stream, GrpcUnaryCall call, ReadOnlySpan<byte> message)
+    {
+        if (!_writes.MustHold || call.Method?.Unary is not { IsWrite: true })
+        {
+            Start(stream, call, message);
+        }
+        else if (_writes.TryHold(stream, call, message))
+        {
+            _waiting.Watch(stream, call);
+        }
+        else
+        {
+            _waiting.Forget(call);
+            Refuse(stream, call, WriteShare.TooMany);
+        }
+    }
+
     private void Start(Http2Stream stream, GrpcUnaryCall call, ReadOnlySpan<byte> message)
     {
+        // The end of a stream is reported a little later.
+        if (stream.IsEnded)
+        {
+            return;
+        }
+
         if (_waiting.TryBegin(call) && !driver.IsAbandoned(stream.Id))
         {
             Invoke(stream, call, message);
@@ -287,8 +314,11 @@ internal sealed class UnaryCalls(
             Invariant.Check(HasReply == (step == CallStep.Done));
             if (step == CallStep.Pending)
             {
-                call.RequestBytes = message.Length;
                 Await(stream, call);
+                if (method.Unary.IsWrite)
+                {
+                    _writes.OnRunning(stream.Id, message.Length);
+                }
             }
         }
         catch (Exception error)
@@ -351,7 +381,6 @@ internal sealed class UnaryCalls(
     private void Await(Http2Stream stream, GrpcUnaryCall call)
     {
         call.IsPending = true;
-        _waiting.CountRunning(call, 1);
         if (server.Observer is not null && call.StartedAt == 0)
         {
             call.StartedAt = driver.Now;

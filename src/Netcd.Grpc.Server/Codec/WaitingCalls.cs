@@ -3,14 +3,14 @@ using Netcd.Http2;
 namespace Netcd.Grpc.Server.Codec;
 
 /// <summary>
-/// Unary calls whose handler has not been called yet, because their message is incomplete, the client has not read
-/// earlier responses, or too many of its calls are running. A call is never started after its deadline, because the
-/// client already counts it as failed. While calls must wait, the client gets no credit for what it sends, so that
-/// little can accumulate. Used only by the connection's owner.
+/// Unary calls whose handler has not been called yet, because their message is incomplete or the client has not read
+/// earlier responses. A call is never started after its deadline, because the client already counts it as failed. While
+/// responses wait, the client gets no credit for what it sends, so that little can accumulate. Used only by the
+/// connection's owner.
 /// </summary>
 internal sealed class WaitingCalls(CodecServer server, Http2Connection connection)
 {
-    private readonly Queue<(int StreamId, int Generation, byte[] Message)> _held = new();
+    private readonly HeldCalls _held = new();
 
     // Streams with a part of a message for which the client has not been credited.
     private readonly List<(int StreamId, int Generation)> _owed = [];
@@ -18,21 +18,8 @@ internal sealed class WaitingCalls(CodecServer server, Http2Connection connectio
     // Calls of this turn that have a deadline and whose message did not arrive together with the headers.
     private readonly List<(int StreamId, int Generation)> _unfinished = [];
 
-    private int _running;
-    private long _runningBytes;
-
     /// <summary>Whether a new call must wait. Calls that already wait go first.</summary>
-    public bool MustHold => _held.Count > 0 || IsFull;
-
-    private bool IsFull => connection.IsSendQueueFull
-        || _running >= server.Limits.RunningCallsMax || _runningBytes >= server.Limits.RunningRequestBytesMax;
-
-    /// <summary>Counts a call that has become pending (1), or has stopped being so (-1).</summary>
-    public void CountRunning(GrpcUnaryCall call, int change)
-    {
-        _running += change;
-        _runningBytes += change * (long)call.RequestBytes;
-    }
+    public bool MustHold => _held.Count > 0 || connection.IsSendQueueFull;
 
     /// <summary>Called when the headers of a call have arrived without its message.</summary>
     public void OnBegun(Http2Stream stream, GrpcUnaryCall call)
@@ -60,14 +47,14 @@ internal sealed class WaitingCalls(CodecServer server, Http2Connection connectio
         _unfinished.Clear();
     }
 
-    /// <summary>Stores a complete request until <see cref="TryTake"/> returns it.</summary>
+    /// <summary>Stores a complete request until <see cref="Take"/> returns it.</summary>
     public void Hold(Http2Stream stream, GrpcUnaryCall call, ReadOnlySpan<byte> message)
     {
-        _held.Enqueue((stream.Id, stream.Generation, message.ToArray()));
+        _held.Add(stream, call, message);
         Watch(stream, call);
     }
 
-    /// <summary>Returns the flow-control credit for a part of a message: none while calls must wait.</summary>
+    /// <summary>Returns the flow-control credit for a part of a message: none while responses wait.</summary>
     public int Credit(Http2Stream stream, int count)
     {
         if (!MustHold)
@@ -79,24 +66,17 @@ internal sealed class WaitingCalls(CodecServer server, Http2Connection connectio
         return 0;
     }
 
-    /// <summary>
-    /// Returns the next request to start. Returns false if none waits, or if calls must wait again.
-    /// </summary>
-    /// <param name="stream">The stream of the request; null if the call ended during the wait.</param>
-    /// <param name="message">The request message.</param>
-    public bool TryTake(out Http2Stream? stream, out byte[] message)
+    /// <summary>Returns the next request to start; null if none waits, or the client must read first.</summary>
+    public HeldCall? Take()
     {
-        stream = null;
-        message = [];
-        if (IsFull || !_held.TryDequeue(out var call))
+        if (connection.IsSendQueueFull || _held.Take() is not { } held)
         {
             PayOwed();
-            return false;
+            return null;
         }
 
-        message = call.Message;
-        stream = Pay(call.StreamId, call.Generation);
-        return true;
+        Pay(held.Stream.Id, held.Stream.Generation);
+        return held;
     }
 
     /// <summary>Called before the handler starts. Returns false if the deadline has passed.</summary>
@@ -111,9 +91,10 @@ internal sealed class WaitingCalls(CodecServer server, Http2Connection connectio
         return server.Time.GetTimestamp() < call.Due;
     }
 
-    /// <summary>Stops the timer of a call that waits here.</summary>
+    /// <summary>Drops a call that waits here, and stops its timer.</summary>
     public void Forget(GrpcUnaryCall call)
     {
+        _held.Remove(call);
         if (call.IsWatched)
         {
             call.IsWatched = false;
@@ -121,7 +102,8 @@ internal sealed class WaitingCalls(CodecServer server, Http2Connection connectio
         }
     }
 
-    private void Watch(Http2Stream stream, GrpcUnaryCall call)
+    /// <summary>Starts the timer of a call whose handler is not called at once.</summary>
+    public void Watch(Http2Stream stream, GrpcUnaryCall call)
     {
         if (call.Due > 0 && !call.IsWatched)
         {
@@ -145,14 +127,11 @@ internal sealed class WaitingCalls(CodecServer server, Http2Connection connectio
         _owed.Clear();
     }
 
-    private Http2Stream? Pay(int streamId, int generation)
+    private void Pay(int streamId, int generation)
     {
-        var stream = connection.Find(streamId, generation);
-        if (stream is not null)
+        if (connection.Find(streamId, generation) is { } stream)
         {
             connection.ReturnCredit(stream, int.MaxValue);
         }
-
-        return stream;
     }
 }

@@ -125,6 +125,7 @@ internal sealed class ProxyWatchCall : IStreamCall
     {
         try
         {
+            var taken = 0L;
             await foreach (var request in _requests.Reader.ReadAllAsync(_over.Token))
             {
                 Interlocked.Exchange(ref _isWoken, 0);
@@ -139,6 +140,11 @@ internal sealed class ProxyWatchCall : IStreamCall
                     _over.Token.ThrowIfCancellationRequested();
                     Interlocked.Add(ref _requestBytes, -request.Length);
                     await TakeAsync(WatchRequest.Parser.ParseFrom(request));
+                }
+
+                if (++taken % WatchTurns.AtOnce == 0)
+                {
+                    await Task.Yield();
                 }
 
                 await ThreadForWatchers();

@@ -31,38 +31,6 @@ public sealed class WaitingCallsTests
         Assert.Equal((Calls, Calls), (ended, server.Methods.Pages));
     }
 
-    [Theory]
-    [InlineData(3, 1 << 20)]
-    [InlineData(1000, 300)]
-    public async Task Calls_beyond_a_connections_share_begin_when_others_are_answered_or_canceled(int calls, int bytes)
-    {
-        await using var server = await TestServer.StartAsync(new GrpcLimits { RunningCallsMax = calls, RunningRequestBytesMax = bytes });
-        await using var client = await RawHttp2.OpenAsync(server);
-        for (var id = 1; id <= 11; id += 2)
-        {
-            await client.CallAsync(id, "Never", new byte[100]);
-        }
-
-        await client.WriteFrameAsync(RawHttp2.Ping, 0, 0, new byte[8]);
-        await client.ReadUntilAsync(RawHttp2.Ping);
-        CallTicket[] first = [await server.Methods.Never.NextAsync(), await server.Methods.Never.NextAsync(), await server.Methods.Never.NextAsync()];
-
-        // Another connection has its own share, so its call is the next to begin.
-        await using var other = await RawHttp2.OpenAsync(server);
-        await other.CallAsync(101, "Never", []);
-        Assert.Equal(101, (await server.Methods.Never.NextAsync()).StreamId);
-
-        first[1].Complete(Reply.Error(GrpcErrors.DeadlineExceeded));
-        first[1].Owner.Flush();
-        Assert.Equal(7, (await server.Methods.Never.NextAsync()).StreamId);
-
-        await client.WriteFrameAsync(RawHttp2.Reset, 0, 1, [0, 0, 0, 8]);
-        Assert.Equal(9, (await server.Methods.Never.NextAsync()).StreamId);
-
-        await other.CallAsync(103, "Never", []);
-        Assert.Equal(103, (await server.Methods.Never.NextAsync()).StreamId);
-    }
-
     [Fact]
     public async Task A_waiting_call_does_not_run_after_its_deadline()
     {

@@ -1,0 +1,106 @@
+using System.Threading.Channels;
+using Netcd.Grpc.Server.Tests.Support;
+using Netcd.TestKit;
+
+namespace Netcd.Grpc.Server.Tests.Codec;
+
+/// <summary>A connection's writes beyond its share wait, but nothing else of it does.</summary>
+public sealed class WriteShareTests : IUnaryHandler
+{
+    private readonly Channel<CallTicket> _begun = Channel.CreateUnbounded<CallTicket>();
+    private readonly PendingHandler _reads = new();
+
+    public bool IsWrite => true;
+
+    [Theory]
+    [InlineData(3, 1 << 20)]
+    [InlineData(1000, 300)]
+    public async Task Writes_beyond_the_share_begin_in_order_when_handlers_reply(int writes, int bytes)
+    {
+        await using var server = await StartAsync(new GrpcLimits { RunningWritesMax = writes, RunningWriteBytesMax = bytes });
+        await using var client = await RawHttp2.OpenAsync(server);
+        for (var id = 1; id <= 13; id += 2)
+        {
+            await client.CallAsync(id, "Write", new byte[100]);
+        }
+
+        // A canceled write is still in the member's queue, and one that waits never gets there.
+        await client.WriteFrameAsync(RawHttp2.Reset, 0, 1, [0, 0, 0, 8]);
+        await client.WriteFrameAsync(RawHttp2.Reset, 0, 9, [0, 0, 0, 8]);
+        await client.CallAsync(15, "Read", []);
+        await _reads.NextAsync();
+        CallTicket[] running = [await NextAsync(), await NextAsync(), await NextAsync()];
+
+        // Another connection has its own share.
+        await using var other = await RawHttp2.OpenAsync(server);
+        await other.CallAsync(101, "Write", []);
+        Assert.Equal(101, (await NextAsync()).StreamId);
+
+        Answer(running[1]);
+        Assert.Equal(7, (await NextAsync()).StreamId);
+        Answer(running[0]);
+        Assert.Equal(11, (await NextAsync()).StreamId);
+        await other.CallAsync(103, "Write", []);
+        Assert.Equal(103, (await NextAsync()).StreamId);
+    }
+
+    // Renewals need the connection's window, which has 1 MiB.
+    [Fact]
+    public async Task Writes_that_wait_do_not_use_up_the_connections_window()
+    {
+        await using var server = await StartAsync(new GrpcLimits { RunningWritesMax = 1 });
+        await using var client = await RawHttp2.OpenAsync(server);
+        for (var id = 1; id < 600; id += 2)
+        {
+            await client.CallAsync(id, "Write", new byte[16_000]);
+        }
+
+        // The server ends a connection that exceeds its window.
+        await client.CallAsync(601, "Read", []);
+
+        Assert.Equal(601, (await _reads.NextAsync()).StreamId);
+        Assert.Equal(1, _begun.Reader.Count);
+    }
+
+    [Fact]
+    public async Task Too_many_writes_that_wait_are_refused_until_some_are_canceled_or_expire()
+    {
+        await using var server = await StartAsync(new GrpcLimits { RunningWriteBytesMax = 10_000, HeldWriteBytesMax = 20_000 });
+        await using var client = await RawHttp2.OpenAsync(server);
+        for (var id = 1; id <= 7; id += 2)
+        {
+            await client.CallAsync(id, "Write", new byte[10_000]);
+        }
+
+        Assert.Equal(RawHttp2.Headers, (await client.ReadStreamAsync(7))[^1].Type);
+        await client.WriteFrameAsync(RawHttp2.Reset, 0, 3, [0, 0, 0, 8]);
+        await client.WriteHeadersAsync(9, $"/{TestMethods.Service}/Write", timeout: "100m");
+        await client.WriteMessageAsync(9, new byte[10_000], ends: true);
+        await client.ReadStreamAsync(9);
+        await client.CallAsync(11, "Write", new byte[10_000]);
+        await client.CallAsync(13, "Read", []);
+        await _reads.NextAsync();
+
+        Answer(await NextAsync());
+        var next = await NextAsync();
+        Answer(next);
+        Assert.Equal((5, 11), (next.StreamId, (await NextAsync()).StreamId));
+    }
+
+    public CallStep Invoke(in CallHead head, ReadOnlySpan<byte> message, ref ReplyWriter reply, CallTicket ticket)
+    {
+        _begun.Writer.TryWrite(ticket);
+        return CallStep.Pending;
+    }
+
+    private static void Answer(CallTicket ticket)
+    {
+        ticket.Complete(Reply.Error(GrpcErrors.DeadlineExceeded));
+        ticket.Owner.Flush();
+    }
+
+    private ValueTask<CallTicket> NextAsync() => _begun.Reader.ReadAsync(TestTimeout.Token());
+
+    private Task<TestServer> StartAsync(GrpcLimits limits) => TestServer.StartAsync(
+        limits, table: new MethodTable([new Method(TestMethods.Service, "Write", this), new Method(TestMethods.Service, "Read", _reads)]));
+}
