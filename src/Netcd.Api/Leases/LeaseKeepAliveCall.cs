@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using Netcd.Api.Access;
 using Netcd.Api.Calls;
 using Netcd.Api.Errors;
@@ -32,8 +33,9 @@ internal sealed class LeaseKeepAliveCall : ApiStreamCall
     private bool _isHalfClosed;
     private bool _isOver;
 
-    // Set once a lease had too many keys for a brief check. Each renewal is then checked when it begins.
-    private CallerIdentity? _unchecked;
+    // Set before a lease is queued that has too many keys for a brief check. From then on, each renewal is checked
+    // when it begins.
+    private volatile StrongBox<CallerIdentity>? _unchecked;
 
     // Renewals that have been started, in order. Used only by the thread that works.
     private readonly Queue<LeaseRenewal> _begun = new();
@@ -107,11 +109,7 @@ internal sealed class LeaseKeepAliveCall : ApiStreamCall
             return refusal == Refusal.None ? null : ErrorTable.For(refusal);
         }
 
-        lock (_lock)
-        {
-            _unchecked = caller;
-        }
-
+        _unchecked = new(caller);
         return null;
     }
 
@@ -177,10 +175,8 @@ internal sealed class LeaseKeepAliveCall : ApiStreamCall
 
         LeaseId lease;
         int requests;
-        CallerIdentity? caller;
         lock (_lock)
         {
-            caller = _unchecked;
             if (!_waiting.TryTake(out lease, out requests))
             {
                 if (_isHalfClosed && _begun.Count == 0)
@@ -192,14 +188,20 @@ internal sealed class LeaseKeepAliveCall : ApiStreamCall
             }
         }
 
+        Begin(lease, requests);
+        return true;
+    }
+
+    private void Begin(LeaseId lease, int requests)
+    {
         // Read the revision for the header before the renewal. A client must never see a keep-alive succeed at a
         // revision at which the lease was already revoked.
         var renewal = new LeaseRenewal(lease, requests, Api.Member.Store.CurrentRevision, Api.Member.Term);
         _begun.Enqueue(renewal);
 
         // The renewal is not canceled with the call, because it rarely waits long, and then nobody needs the answer.
-        var renewing = caller is { } user
-            ? CheckAndRenewAsync(user, lease)
+        var renewing = _unchecked is { } caller
+            ? CheckAndRenewAsync(caller.Value, lease)
             : Api.Member.RenewLeaseAsync(lease, CancellationToken.None);
         if (renewing.IsCompletedSuccessfully)
         {
@@ -209,8 +211,6 @@ internal sealed class LeaseKeepAliveCall : ApiStreamCall
         {
             _ = ContinueAsync(EndLaterAsync(renewal, renewing));
         }
-
-        return true;
     }
 
     private async Task EndLaterAsync(LeaseRenewal renewal, ValueTask<PeerLeaseRenewal> renewing)

@@ -35,6 +35,7 @@ internal sealed class CallDispatcher : IHttp2Handler
     private Method? _knownMethod;
     private RequestHead _knownHead;
     private bool _compresses;
+    private bool _splitsMessages;
 
     public CallDispatcher(CodecServer server, ConnectionDriver driver, ConnectionContext transport)
     {
@@ -126,9 +127,12 @@ internal sealed class CallDispatcher : IHttp2Handler
         switch (stream.State is GrpcUnaryCall || !_driver.IsAbandoned(stream.Id) ? stream.State : null)
         {
             case GrpcUnaryCall unary:
-                return Unary.OnData(stream, unary, data, endStream);
+                var credit = Unary.OnData(stream, unary, data, endStream);
+                _splitsMessages |= unary.Reader.IsInsideMessage;
+                return credit;
             case GrpcStreamCall call:
                 Streams.OnData(call, data, endStream);
+                _splitsMessages |= call.Reader.IsInsideMessage;
                 return data.Length;
             case WebExchange exchange:
                 return exchange.OnData(data, endStream);
@@ -232,7 +236,11 @@ internal sealed class CallDispatcher : IHttp2Handler
         return head;
     }
 
-    private bool IsLong(int streamId, int length) => Connection.Find(streamId)?.State switch
+    // Most frames are short and hold a whole message, so their stream need not be looked up.
+    private bool IsLong(int streamId, int length) =>
+        (length > BriefStreamFrameBytesMax || _splitsMessages) && IsLong(Connection.Find(streamId)?.State, length);
+
+    private static bool IsLong(object? state, int length) => state switch
     {
         GrpcUnaryCall call => call.Reader.CompletesLonger(BriefMessageBytesMax, length),
         GrpcStreamCall call => length > BriefStreamFrameBytesMax
