@@ -19,7 +19,8 @@ internal sealed record RowOutcome(TrialFigures Tenth, TrialFigures Full)
         + (Seen.IsLeaseLost ? ", lease lost" : "") + (Seen.Error is null ? "" : ", calls failed");
 
     public string CpuCell =>
-        $"{Tenth.CpuMilliseconds:f0} / {Full.CpuMilliseconds:f0}" + (Exceeded is null ? "" : $", stopped: {Exceeded}");
+        $"{Tenth.CpuMilliseconds:f0} / {Full.CpuMilliseconds:f0}" + (Exceeded is null ? "" : $", stopped: {Exceeded}")
+        + (Error is null ? "" : $", error: {Error}");
 
     public string MemoryCell => (Exceeded ?? Error) is not null ? "-"
         : $"{Full.LeftBytes / (1 << 20)}"
@@ -33,7 +34,6 @@ internal sealed record RowOutcome(TrialFigures Tenth, TrialFigures Full)
         (bool Fails, string Reason)[] rules =
         [
             (Error is not null, $"error: {Error}"),
-            (go?.Error is not null, $"error with Go: {go?.Error}"),
             (Exceeded is not null, $"{Exceeded}"),
             (Seen.IsLeaseLost, "lease lost"),
             (Seen.Error is not null, $"second client's {Seen.Error}"),

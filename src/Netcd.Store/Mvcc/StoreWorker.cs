@@ -161,6 +161,14 @@ public sealed class StoreWorker : ILoop, IDisposable
     private NextStep EndCommit(RunningCommit commit)
     {
         _commit = null;
+
+        // Also after a compaction's commit, because there is hardly another while compactions follow each other.
+        if (_relief is not { IsEnded: false } && _store.SlowReaders.FindRelief(commit.Backend, _onFatal) is { } relief)
+        {
+            _relief = relief;
+            Invariant.Check(_copyLane.TryRun(relief), $"a lane without a limit is full");
+        }
+
         if (commit.Compaction is { } compaction)
         {
             FinishCompaction(compaction);
@@ -168,11 +176,6 @@ public sealed class StoreWorker : ILoop, IDisposable
         }
 
         CommitSeconds?.ObserveSince(_time, _lastCommit);
-        if (_relief is not { IsEnded: false } && _store.SlowReaders.FindRelief(commit.Backend, _onFatal) is { } relief)
-        {
-            _relief = relief;
-            Invariant.Check(_copyLane.TryRun(relief), $"a lane without a limit is full");
-        }
 
         // Whoever wanted another commit in the meantime has woken the loop.
         return _store.IsCompacting ? NextStep.Again : NextStep.Idle;

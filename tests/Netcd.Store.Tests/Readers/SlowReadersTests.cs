@@ -104,6 +104,25 @@ public sealed class SlowReadersTests
     }
 
     [Fact]
+    public void A_reader_is_copied_also_if_compactions_make_the_only_commits()
+    {
+        using var store = new SteppedStore();
+        store.Opened.Put("k1", "v");
+        store.Backend.Commit();
+        var reader = Begin(store.Opened);
+        for (var i = 0; i < 20; i++)
+        {
+            store.PutAndCompact(2);
+            store.FinishCompaction();
+        }
+
+        store.Step(10);
+
+        Assert.Null(((ISlowReader)reader).View);
+        reader.Release();
+    }
+
+    [Fact]
     public void The_list_that_holds_most_pages_is_copied_however_many_older_ones_there_are()
     {
         using var opened = Open(new SimDisk(), valueBytes: 1000, memoryBytes: 0);
