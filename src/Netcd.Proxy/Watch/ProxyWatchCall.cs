@@ -181,19 +181,24 @@ internal sealed class ProxyWatchCall : IStreamCall
         }
         finally
         {
-            if (_askTimer is not null)
-            {
-                await _askTimer.DisposeAsync();
-            }
+            await RemoveWatchersAsync();
+        }
+    }
 
-            // Each removal may queue the end of a watch on the pool. Yielding waits until that work is done.
-            foreach (var (number, watcher) in _watchers.Values.Index())
+    private async Task RemoveWatchersAsync()
+    {
+        if (_askTimer is not null)
+        {
+            await _askTimer.DisposeAsync();
+        }
+
+        // Each removal may queue the end of a watch on the pool. Yielding waits until that work is done.
+        foreach (var (number, watcher) in _watchers.Values.Index())
+        {
+            _method.Hub.Remove(watcher);
+            if (number % WatchTurns.AtOnce == 0)
             {
-                _method.Hub.Remove(watcher);
-                if (number % WatchTurns.AtOnce == 0)
-                {
-                    await Task.Yield();
-                }
+                await Task.Yield();
             }
         }
     }
