@@ -8,7 +8,8 @@ namespace Netcd.Grpc.Server.Codec;
 /// </summary>
 internal sealed class WriteShare(CodecServer server)
 {
-    public static readonly Status TooMany = new(StatusCode.ResourceExhausted, "etcdserver: too many requests");
+    /// <summary>The same status as from a member whose queue is full.</summary>
+    public static readonly Status TooMany = new(StatusCode.Unknown, "etcdserver: too many requests");
 
     // About what a call takes besides its message.
     private const int CallBytes = 1024;

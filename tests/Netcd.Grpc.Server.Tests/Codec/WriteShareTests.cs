@@ -87,6 +87,17 @@ public sealed class WriteShareTests : IUnaryHandler
         Assert.Equal((5, 11), (next.StreamId, (await NextAsync()).StreamId));
     }
 
+    [Fact]
+    public async Task A_refused_write_gets_the_status_of_a_member_whose_queue_is_full()
+    {
+        await using var server = await StartAsync(new GrpcLimits { RunningWriteBytesMax = 0, HeldWriteBytesMax = 0 });
+        using var client = new GrpcCaller(server.Address);
+
+        var answer = await client.CallAsync("Write", "x");
+
+        Assert.Equal("200 2 etcdserver: too many requests", answer.StatusLine);
+    }
+
     public CallStep Invoke(in CallHead head, ReadOnlySpan<byte> message, ref ReplyWriter reply, CallTicket ticket)
     {
         _begun.Writer.TryWrite(ticket);
