@@ -15,6 +15,9 @@ namespace Netcd.Conformance.Metrics;
 /// </summary>
 public sealed class MetricsTests
 {
+    // The only metric that a member without TLS adds to etcd's.
+    private const string LongestStep = "netcd_loop_longest_step_seconds";
+
     private static readonly TimeSpan Patience = TimeSpan.FromMinutes(2);
 
     /// <summary>
@@ -55,9 +58,10 @@ public sealed class MetricsTests
             Compare(known.Name, known.Type, known.Labels, null, given, problems);
         }
 
+        Compare(LongestStep, "gauge", "loop,step", null, given, problems);
         problems.AddRange(Watched.Where(name => !given.Families.ContainsKey(name)).Select(name => $"{name} is watched"));
         problems.AddRange(given.Families.Keys
-            .Where(name => !KnownMetric.All.Any(known => known.Name == name))
+            .Where(name => name != LongestStep && !KnownMetric.All.Any(known => known.Name == name))
             .Select(name => $"{name} is not etcd's"));
         Assert.True(problems.Count == 0, string.Join('\n', problems.Distinct(StringComparer.Ordinal)));
     }

@@ -58,6 +58,9 @@ static async Task MeasureAsync(EtcdTestClusterOptions options, int count)
         first = i == 0 ? Usage() : first;
     }
 
+    // When Kestrel aborts connections, it starts a timer of one second that nobody can cancel. A fast machine stops
+    // dozens of clusters in that time.
+    await Task.Delay(TimeSpan.FromSeconds(1.5));
     var last = Usage();
     Console.WriteLine(
         $"{options.Members} {(options.OnDisk ? "on disk" : "in memory")}, {count} starts with a put: first {times[0]:F0} ms, "
