@@ -24,7 +24,7 @@ internal sealed class CampaignMethod(ApiContext api, InnerMethods inner)
         var line = KeyLine.Of(caller, request.Name);
         var lease = await line.SessionAsync(request.Lease);
         var key = line.KeyOf(lease);
-        await caller.Claims.EnterAsync(key, cancellation);
+        await line.EnterAsync(key, cancellation);
         var waitsSince = 0L;
         long createRevision;
         TxnResponse entered;

@@ -17,6 +17,8 @@ internal sealed class InnerCaller(InnerMethods methods, in CallHead head)
     /// <inheritdoc cref="InnerMethods.Claims"/>
     public KeyClaims<ByteString> Claims => methods.Claims;
 
+    public QueueTails Tails => methods.Tails;
+
     public Task<RangeResponse> RangeAsync(RangeRequest request) =>
         CallAsync(methods.Range, request, RangeResponse.Parser);
 

@@ -27,6 +27,8 @@ internal sealed class InnerMethods
     /// <summary>The keys with which calls of this member wait for locks and elections.</summary>
     public KeyClaims<ByteString> Claims { get; } = new(remembersOwners: false);
 
+    public QueueTails Tails { get; } = new();
+
     public Method Range { get; }
 
     public Method DeleteRange { get; }

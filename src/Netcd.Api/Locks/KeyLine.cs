@@ -16,6 +16,12 @@ internal sealed class KeyLine(InnerCaller caller, ByteString prefix)
 {
     private const long SessionSeconds = 60;
 
+    // The key of a call that entered at this member before. It may be gone, or younger than the own one.
+    private ByteString? _ahead;
+
+    /// <summary>Whether another call of this member was waiting when this one entered.</summary>
+    public bool IsContended => _ahead is not null;
+
     /// <summary>Returns the keys under the name in a client's request.</summary>
     public static KeyLine Of(InnerCaller caller, ByteString name) =>
         new(caller, ByteString.CopyFrom([.. name.Span, (byte)'/']));
@@ -33,6 +39,13 @@ internal sealed class KeyLine(InnerCaller caller, ByteString prefix)
     /// <summary>Returns the given lease, or grants a new one that nobody keeps alive.</summary>
     public async Task<long> SessionAsync(long lease) =>
         lease != 0 ? lease : (await caller.GrantAsync(new LeaseGrantRequest { TTL = SessionSeconds })).ID;
+
+    /// <summary>Begins a wait, which must end with <see cref="WinAsync"/> or <see cref="LeaveAsync"/>.</summary>
+    public async Task EnterAsync(ByteString key, CancellationToken cancellation)
+    {
+        await caller.Claims.EnterAsync(key, cancellation);
+        _ahead = caller.Tails.Join(prefix, key);
+    }
 
     /// <summary>Returns a request that reads the oldest key.</summary>
     public RangeRequest Oldest() => Read(RangeRequest.Types.SortOrder.Ascend);
@@ -55,6 +68,14 @@ internal sealed class KeyLine(InnerCaller caller, ByteString prefix)
     public async Task<ResponseHeader?> UntilOldestAsync(
         ByteString key, long createRevision, CancellationToken cancellation)
     {
+        // Any older key must go first. Finding the next older one takes a walk over all keys, so try the guess.
+        if (_ahead is not null
+            && await caller.RangeAsync(new RangeRequest { Key = _ahead, KeysOnly = true }) is { Kvs: [var ahead] } found
+            && ahead.CreateRevision < createRevision)
+        {
+            await WaitForDeletionAsync(_ahead, found.Header.Revision, cancellation);
+        }
+
         while (await NextOlderAsync(createRevision) is { Kvs.Count: > 0 } older)
         {
             // Watch only the next older key, so that a release wakes one waiter and not all.
@@ -72,17 +93,21 @@ internal sealed class KeyLine(InnerCaller caller, ByteString prefix)
     /// </summary>
     /// <param name="key">The key.</param>
     /// <param name="createRevision">When it was created; 0 if it may belong to an owner from before this call.</param>
-    public Task LeaveAsync(ByteString key, long createRevision) =>
-        caller.Claims.GiveUpAsync(
+    public Task LeaveAsync(ByteString key, long createRevision)
+    {
+        caller.Tails.Leave(prefix, key);
+        return caller.Claims.GiveUpAsync(
             key,
             createRevision == 0
                 ? null
                 : owned => createRevision > owned ? TryDeleteAsync(key, createRevision) : Task.CompletedTask,
             createRevision);
+    }
 
     /// <summary>Ends a wait with success. A newer key of a call that has given up is still deleted.</summary>
     public Task WinAsync(ByteString key, long createRevision)
     {
+        caller.Tails.Leave(prefix, key);
         caller.Claims.Adopt(key, createRevision);
         return caller.Claims.GiveUpAsync(key, null);
     }

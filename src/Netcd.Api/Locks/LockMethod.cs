@@ -23,7 +23,7 @@ internal sealed class LockMethod(ApiContext api, InnerMethods inner)
         var line = KeyLine.Of(caller, request.Name);
         var lease = await line.SessionAsync(request.Lease);
         var key = line.KeyOf(lease);
-        await caller.Claims.EnterAsync(key, cancellation);
+        await line.EnterAsync(key, cancellation);
         var waitsSince = 0L;
         long createRevision;
         ResponseHeader header;
@@ -33,8 +33,8 @@ internal sealed class LockMethod(ApiContext api, InnerMethods inner)
             createRevision = entered.Succeeded
                 ? entered.Header.Revision
                 : entered.Responses[0].ResponseRange.Kvs[0].CreateRevision;
-            var oldest = entered.Responses[1].ResponseRange.Kvs;
-            var isOwner = oldest.Count == 0 || oldest[0].CreateRevision == createRevision;
+            var isOwner = entered.Responses is [_, { ResponseRange.Kvs: var oldest }]
+                && (oldest.Count == 0 || oldest[0].CreateRevision == createRevision);
             waitsSince = entered.Succeeded || !isOwner ? createRevision : 0;
             cancellation.ThrowIfCancellationRequested();
             header = isOwner
@@ -55,11 +55,19 @@ internal sealed class LockMethod(ApiContext api, InnerMethods inner)
     private static TxnRequest Enter(KeyLine line, ByteString key, long lease)
     {
         var oldest = new RequestOp { RequestRange = line.Oldest() };
-        return new TxnRequest
+        var enter = new TxnRequest
         {
             Compare = { KeyCompare.CreatedAt(key, 0) },
-            Success = { new RequestOp { RequestPut = new PutRequest { Key = key, Lease = lease } }, oldest },
+            Success = { new RequestOp { RequestPut = new PutRequest { Key = key, Lease = lease } } },
             Failure = { new RequestOp { RequestRange = new RangeRequest { Key = key } }, oldest },
         };
+
+        // Reading the oldest key saves a round for a free lock. In a long queue, it would hold up all writes.
+        if (!line.IsContended)
+        {
+            enter.Success.Add(oldest);
+        }
+
+        return enter;
     }
 }

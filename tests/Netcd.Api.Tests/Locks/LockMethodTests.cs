@@ -192,14 +192,14 @@ public sealed class LockMethodTests
         }
     }
 
-    private static TestStream Lock(TestApi api, string name, long lease)
+    internal static TestStream Lock(TestApi api, string name, long lease)
     {
         var call = api.Open("/v3lockpb.Lock/Lock");
         call.Send(new LockRequest { Name = TestApi.Bytes(name), Lease = lease });
         return call;
     }
 
-    private static TestStream Unlock(TestApi api, ByteString key)
+    internal static TestStream Unlock(TestApi api, ByteString key)
     {
         var call = api.Open("/v3lockpb.Lock/Unlock");
         call.Send(new UnlockRequest { Key = key });
