@@ -8,15 +8,18 @@ namespace Netcd.Store.Watch;
 /// <param name="end">Exclusive end; empty for a single key; null if there is no upper bound.</param>
 internal sealed class WatchGroup(byte[] key, byte[]? end)
 {
+    private WatcherList _synced = new();
+    private WatcherList _unsynced = new();
+
     public byte[] Key { get; } = key;
 
     public byte[]? End { get; } = end;
 
     public bool IsSingle => End is { Length: 0 };
 
-    public WatcherList Synced { get; } = new();
+    public ref WatcherList Synced => ref _synced;
 
-    public WatcherList Unsynced { get; } = new();
+    public ref WatcherList Unsynced => ref _unsynced;
 
     /// <summary>Indexes of this group's events in the current set.</summary>
     public List<int> Events { get; } = [];

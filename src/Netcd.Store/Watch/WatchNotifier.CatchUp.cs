@@ -100,9 +100,11 @@ internal sealed partial class WatchNotifier : IRevisionVisitor
 
     // A stream gets the next piece when the last one has left its backlog. Other messages may wait there, because busy
     // synced watchers of the same stream may never let it become empty.
+    private static bool WantsPiece(WatchStream stream) =>
+        stream.UnsyncedWatchers > 0 && (stream.Backlog is not { } backlog || backlog.Taken >= stream.CatchUpPosition);
+
     private static bool MayCatchUp(Watcher watcher) =>
-        watcher.Stream.Backlog is not { } backlog
-        || (backlog.Taken >= watcher.Stream.CatchUpPosition && backlog.HasRoomFor(watcher));
+        WantsPiece(watcher.Stream) && watcher.Stream.Backlog?.HasRoomFor(watcher) != false;
 
     // Collects events from a revision on, up to _readThrough. Cohort 0 is the synced watchers.
     private void ReadPiece(long from, long to, long cohort)
@@ -186,6 +188,13 @@ internal sealed partial class WatchNotifier : IRevisionVisitor
     {
         from = 0;
         to = 0;
+
+        // Every round asks, also while one stream with very many watchers sends its last piece.
+        if (_streams.Count < _unsynced.Count && !_streams.Any(WantsPiece))
+        {
+            return false;
+        }
+
         Watcher? lead = null;
         for (var i = 0; i < _unsynced.Count && lead is null; i++)
         {
@@ -217,7 +226,7 @@ internal sealed partial class WatchNotifier : IRevisionVisitor
     private void DeliverPiece(WatchGroup group, long compacted)
     {
         _bodies.Begin(group);
-        var unsynced = group.Unsynced;
+        ref var unsynced = ref group.Unsynced;
         for (var i = 0; i < unsynced.Count; i++)
         {
             var watcher = unsynced[i];

@@ -246,7 +246,7 @@ internal sealed partial class WatchNotifier
         foreach (var group in _touched)
         {
             _bodies.Begin(group);
-            var synced = group.Synced;
+            ref var synced = ref group.Synced;
             for (var i = synced.Count - 1; i >= 0; i--)
             {
                 var watcher = synced[i];
@@ -285,6 +285,11 @@ internal sealed partial class WatchNotifier
     /// </summary>
     private void Collect(long main, bool isTombstone, ReadOnlySpan<byte> stored, long cohort)
     {
+        if (cohort == 0 && _watcherCount == _unsynced.Count)
+        {
+            return;
+        }
+
         var record = StoredKeyValue.Parse(stored);
         _groups.Match(record.Key, _matches);
         var index = -1;

@@ -44,18 +44,39 @@ internal sealed class WatchRangeTree(ulong seed)
     {
         while (node is not null && IsBelow(key, node.MaxEnd))
         {
-            Match(node.Left, key, matches);
             if (key.SequenceCompareTo(node.Key) < 0)
             {
-                return;
+                node = node.Left;
+                continue;
             }
 
+            MatchBegun(node.Left, key, matches);
             if (IsBelow(key, node.End))
             {
                 matches.Add(node);
             }
 
             node = node.Right;
+        }
+    }
+
+    // For a subtree whose ranges all begin at or before the key. In a large tree each comparison misses the cache, so a
+    // matching range gets only one.
+    private static void MatchBegun(WatchGroup? node, ReadOnlySpan<byte> key, List<WatchGroup> matches)
+    {
+        for (; node is not null; node = node.Right)
+        {
+            var isMatch = IsBelow(key, node.End);
+            if (!isMatch && !IsBelow(key, node.MaxEnd))
+            {
+                return;
+            }
+
+            MatchBegun(node.Left, key, matches);
+            if (isMatch)
+            {
+                matches.Add(node);
+            }
         }
     }
 

@@ -1,13 +1,16 @@
 namespace Netcd.Store.Watch;
 
-/// <summary>Watchers of one group in one state, in no particular order. Each stores its index.</summary>
-internal sealed class WatcherList
+/// <summary>
+/// Watchers of one group in one state, in no particular order. Each stores its index. The list lies inside its group,
+/// because most groups have one watcher and there can be very many. Use it by reference.
+/// </summary>
+internal struct WatcherList()
 {
     private Watcher[] _items = [];
 
     public int Count { get; private set; }
 
-    public Watcher this[int index] => _items[index];
+    public readonly Watcher this[int index] => _items[index];
 
     public void Add(Watcher watcher)
     {

@@ -1,4 +1,5 @@
 using System.Numerics;
+using System.Runtime.InteropServices;
 using Netcd.Base.Buffers;
 using Netcd.Base.TestBuilds;
 
@@ -6,7 +7,7 @@ namespace Netcd.Store.Watch.Events;
 
 /// <summary>
 /// Builds the event data for the watchers of one group, once for all watchers with the same filters, the same choices
-/// about previous values and fragments, and the same first event.
+/// about previous values and fragments, and the same first event. The next group shares it if it has the same events.
 /// </summary>
 /// <remarks>
 /// A body with several revisions ends with the one that fills it to <see cref="FullBytes"/>, because previous values
@@ -39,7 +40,14 @@ internal sealed class EventBodies(EventSet events)
     /// <summary>Starts with another group, whose events are in the set.</summary>
     public void Begin(WatchGroup group)
     {
-        Clear();
+        // Overlapping ranges often do. With a copy for each, a slow stream's backlog would take few of their responses
+        // at a time, and all ranges would be matched again for the next few.
+        if (_group is null
+            || !CollectionsMarshal.AsSpan(_group.Events).SequenceEqual(CollectionsMarshal.AsSpan(group.Events)))
+        {
+            Clear();
+        }
+
         _group = group;
     }
 
