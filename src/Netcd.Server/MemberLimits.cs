@@ -164,7 +164,7 @@ internal static class MemberLimits
     internal static readonly TimeSpan TickAdvanceWait = TimeSpan.FromSeconds(5);
 
     /// <summary>
-    /// Maximum number of valid simple tokens, which take about 50 MiB. etcd has no limit, but because of bcrypt it
+    /// Maximum number of simple tokens, which take about 20 MiB. etcd has no limit, but because of bcrypt it
     /// cannot issue more than some tens of thousands in the five minutes for which an unused token is valid.
     /// </summary>
     internal const int SimpleTokensMax = 256 * 1024;

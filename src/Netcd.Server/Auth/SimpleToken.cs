@@ -1,16 +1,10 @@
 namespace Netcd.Server.Auth;
 
-/// <summary>An issued token: its user and its expiry.</summary>
-internal sealed class SimpleToken(byte[] user, long expiry)
+/// <summary>An issued token. It is no object, because a collection of very many would stop the member.</summary>
+/// <param name="Secret">The characters before the dot.</param>
+/// <param name="Owner">The user.</param>
+/// <param name="Expiry">A timestamp.</param>
+internal record struct SimpleToken(UInt128 Secret, TokenOwner Owner, long Expiry)
 {
-    private long _expiry = expiry;
-
-    public byte[] User { get; } = user;
-
-    /// <summary>Timestamp of the expiry. Thread safe.</summary>
-    public long Expiry
-    {
-        get => Volatile.Read(ref _expiry);
-        set => Volatile.Write(ref _expiry, value);
-    }
+    public readonly bool IsValid(long now) => now <= Expiry && !Owner.IsRevoked;
 }

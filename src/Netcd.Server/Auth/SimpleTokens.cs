@@ -1,6 +1,8 @@
-using System.Collections.Concurrent;
 using System.Diagnostics.CodeAnalysis;
 using System.Globalization;
+using System.Runtime.CompilerServices;
+using System.Runtime.InteropServices;
+using System.Security.Cryptography;
 using System.Text;
 using Netcd.Base;
 using Netcd.Store.Auth;
@@ -9,38 +11,61 @@ namespace Netcd.Server.Auth;
 
 /// <summary>
 /// The valid simple tokens. Every member issues the same ones when it applies the logins; none is on disk. Each use
-/// extends a token's lifetime. Upstream: server/auth/simple_token.go.
+/// extends a token's lifetime. Thread safe. Upstream: server/auth/simple_token.go.
 /// </summary>
 /// <remarks>
 /// A token has 16 characters chosen by the member that proposed the login, a dot, and the index of the entry before the
-/// login's. A member that has not applied that entry yet therefore knows that it must wait.
+/// login's. A member that has not applied that entry yet therefore knows that it must wait. The applier does not walk
+/// the tokens, of which there can be very many: each login looks at a few random ones.
 /// </remarks>
 /// <param name="lifetime">--auth-token-ttl.</param>
 /// <param name="time">The clock for expiry.</param>
-public sealed class SimpleTokens(TimeSpan lifetime, TimeProvider time)
+/// <param name="tokensMax">How many are kept.</param>
+public sealed class SimpleTokens(TimeSpan lifetime, TimeProvider time, int tokensMax = MemberLimits.SimpleTokensMax)
 {
-    private readonly ConcurrentDictionary<byte[], SimpleToken> _tokens = new(TokenComparer.Instance);
-    private long _nextSweep;
+    private const int SecretBytes = 16;
+
+    // A login removes invalid tokens until it has met this many valid ones, so about a fifth of all are invalid.
+    private const int ValidLooks = 4;
+    private const int LooksMax = 256;
+    private const int Candidates = 32;
+
+    // By the number after the dot. Also the lock that guards all fields.
+    private readonly Dictionary<ulong, SimpleToken> _tokens = [];
+    private readonly List<ulong> _numbers = [];
+    private readonly Dictionary<byte[], TokenOwner> _owners = new(TokenComparer.Instance);
+    private readonly Prng _random = new(seed: 1);
+
+    /// <summary>Number of tokens that are kept, including invalid ones.</summary>
+    internal int Count => _numbers.Count;
 
     /// <summary>Returns the name of a token's user, and extends the token's lifetime.</summary>
     public bool TryUse(ReadOnlySpan<byte> token, [NotNullWhen(true)] out byte[]? user)
     {
-        var now = time.GetTimestamp();
-        if (_tokens.GetAlternateLookup<ReadOnlySpan<byte>>().TryGetValue(token, out var found) && now <= found.Expiry)
-        {
-            // Do not update the expiry at every use, because a fraction of a second does not matter.
-            var expiry = ExpiryFrom(now);
-            if (expiry - found.Expiry > time.TimestampFrequency / 4)
-            {
-                found.Expiry = expiry;
-            }
+        user = null;
 
-            user = found.User;
-            return true;
+        // The parser also accepts leading zeros and trailing NULs.
+        var dot = token.LastIndexOf((byte)'.');
+        if (dot < 0 || token[(dot + 1)..] is [(byte)'0', _, ..] or [.., 0]
+            || !ulong.TryParse(token[(dot + 1)..], NumberStyles.None, CultureInfo.InvariantCulture, out var number))
+        {
+            return false;
         }
 
-        user = null;
-        return false;
+        var (secret, now) = (SecretOf(token[..dot]), time.GetTimestamp());
+        lock (_tokens)
+        {
+            // The time that the comparison takes must not reveal where the secrets differ.
+            ref var found = ref CollectionsMarshal.GetValueRefOrNullRef(_tokens, number);
+            if (Unsafe.IsNullRef(ref found) || (found.Secret ^ secret) != 0 || !found.IsValid(now))
+            {
+                return false;
+            }
+
+            found.Expiry = ExpiryFrom(now);
+            user = found.Owner.Name;
+            return true;
+        }
     }
 
     /// <summary>
@@ -66,26 +91,27 @@ public sealed class SimpleTokens(TimeSpan lifetime, TimeProvider time)
     /// <param name="entry">The log entry of the login.</param>
     internal byte[] Assign(ReadOnlySpan<byte> user, ReadOnlySpan<byte> prefix, LogIndex entry)
     {
-        var number = Encoding.ASCII.GetBytes((entry.Value - 1).ToString(CultureInfo.InvariantCulture));
-        byte[] token = [.. prefix, (byte)'.', .. number];
-        var now = time.GetTimestamp();
-        Sweep(now);
-        if (!prefix.IsEmpty)
+        var (number, now) = (entry.Value - 1, time.GetTimestamp());
+        lock (_tokens)
         {
-            _tokens[token] = new SimpleToken(user.ToArray(), ExpiryFrom(now));
+            Sweep(now);
+            if (!prefix.IsEmpty)
+            {
+                Add(number, user, SecretOf(prefix), now);
+            }
         }
 
-        return token;
+        return [.. prefix, (byte)'.', .. Encoding.ASCII.GetBytes(number.ToString(CultureInfo.InvariantCulture))];
     }
 
     /// <summary>Revokes the tokens of a user.</summary>
     internal void RemoveUser(ReadOnlySpan<byte> user)
     {
-        foreach (var (token, given) in _tokens)
+        lock (_tokens)
         {
-            if (user.SequenceEqual(given.User))
+            if (_owners.GetAlternateLookup<ReadOnlySpan<byte>>().Remove(user, out _, out var owner))
             {
-                _tokens.TryRemove(token, out _);
+                owner.IsRevoked = true;
             }
         }
     }
@@ -93,44 +119,97 @@ public sealed class SimpleTokens(TimeSpan lifetime, TimeProvider time)
     /// <summary>Revokes the tokens of users who were deleted or have a new password.</summary>
     internal void RemoveUnlessKept(AuthState before, AuthState now)
     {
-        foreach (var (token, given) in _tokens)
+        lock (_tokens)
         {
-            if (before.FindUser(given.User) is not { } old || now.FindUser(given.User) is not { } user
-                || !old.Password.AsSpan().SequenceEqual(user.Password))
+            foreach (var name in _owners.Keys.ToArray())
             {
-                _tokens.TryRemove(token, out _);
+                if (before.FindUser(name) is not { } old || now.FindUser(name) is not { } user
+                    || !old.Password.AsSpan().SequenceEqual(user.Password))
+                {
+                    RemoveUser(name);
+                }
             }
         }
     }
 
-    internal void Clear() => _tokens.Clear();
+    internal void Clear()
+    {
+        lock (_tokens)
+        {
+            _tokens.Clear();
+            _numbers.Clear();
+            _owners.Clear();
+        }
+    }
+
+    // The log allows any length.
+    private static UInt128 SecretOf(ReadOnlySpan<byte> prefix) =>
+        MemoryMarshal.Read<UInt128>(prefix.Length == SecretBytes ? prefix : SHA256.HashData(prefix));
 
     private long ExpiryFrom(long now) => now + (long)(lifetime.TotalSeconds * time.TimestampFrequency);
 
-    // Runs at most once a second. If there are too many tokens, those that would expire first are removed.
-    private void Sweep(long now)
+    private void Add(ulong number, ReadOnlySpan<byte> user, UInt128 secret, long now)
     {
-        if (_tokens.Count >= MemberLimits.SimpleTokensMax)
+        if (_numbers.Count >= tokensMax)
         {
-            var expiries = _tokens.Values.Select(static token => token.Expiry).ToArray();
-            Array.Sort(expiries);
-            Remove(expiries[expiries.Length / 4]);
+            RemoveAt(LeastNeeded(now));
         }
-        else if (now >= _nextSweep)
+
+        if (!_owners.GetAlternateLookup<ReadOnlySpan<byte>>().TryGetValue(user, out var owner))
         {
-            _nextSweep = now + time.TimestampFrequency;
-            Remove(now);
+            owner = new TokenOwner(user.ToArray());
+            _owners.Add(owner.Name, owner);
+        }
+
+        if (_tokens.TryAdd(number, new SimpleToken(secret, owner, ExpiryFrom(now))))
+        {
+            _numbers.Add(number);
+            owner.Tokens++;
         }
     }
 
-    private void Remove(long until)
+    private void Sweep(long now)
     {
-        foreach (var (token, given) in _tokens)
+        for (int looks = 0, valid = 0; looks < LooksMax && valid < ValidLooks && _numbers.Count > 0; looks++)
         {
-            if (given.Expiry <= until)
+            var at = _random.Next(_numbers.Count);
+            if (_tokens[_numbers[at]].IsValid(now))
             {
-                _tokens.TryRemove(token, out _);
+                valid++;
             }
+            else
+            {
+                RemoveAt(at);
+            }
+        }
+    }
+
+    // The user with the most tokens loses a long unused one, so that one client's logins do not end the others' tokens.
+    private int LeastNeeded(long now)
+    {
+        var (least, leastNeed) = (0, (true, int.MaxValue, 0L));
+        for (var candidate = 0; candidate < Candidates; candidate++)
+        {
+            var at = _random.Next(_numbers.Count);
+            var token = _tokens[_numbers[at]];
+            var need = (token.IsValid(now), -token.Owner.Tokens, token.Expiry);
+            if (need.CompareTo(leastNeed) < 0)
+            {
+                (least, leastNeed) = (at, need);
+            }
+        }
+
+        return least;
+    }
+
+    private void RemoveAt(int at)
+    {
+        _tokens.Remove(_numbers[at], out var token);
+        _numbers[at] = _numbers[^1];
+        _numbers.RemoveAt(_numbers.Count - 1);
+        if (--token.Owner.Tokens == 0 && !token.Owner.IsRevoked)
+        {
+            _owners.Remove(token.Owner.Name);
         }
     }
 }
