@@ -12,6 +12,11 @@ internal static class AuthRows
     [
         Logins("logs in {0} times at once", User, call => call.ExpectSuccess()),
         Logins("tries {0} wrong passwords at once", "wrong", call => call.ExpectRefusal("authentication failed")),
+        new("collects {0} tokens", 262_144, scene => scene.ConnectAs(null).CallMany(
+            "Auth/Authenticate", scene.Size, 256, _ => new AuthenticateRequest { Name = User, Password = User }))
+        {
+            HasAuth = true, Prepare = scene => AddUser(scene.Connect(), User),
+        },
         new("reads, writes and changes a user with {0} roles", 1000, UseAndChange) { Prepare = AddRoles },
         new("reads, writes and changes a role with {0} permissions", 10_000, UseAndChange) { Prepare = AddPermissions },
     ];

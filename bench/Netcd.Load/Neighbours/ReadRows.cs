@@ -54,6 +54,11 @@ internal static class ReadRows
         {
             Prepare = scene => Fill(scene.ConnectToMember(), 64, scene.Size),
         }.AndProxied(),
+        new("reads an answer of {0} MiB", 2032, scene =>
+            scene.Connect().Call("KV/Txn", Txn(127, _ => List())).ExpectBytes((long)scene.Size * 1_000_000))
+        {
+            Prepare = scene => Fill(scene.ConnectToMember(), 16, (int)(((long)scene.Size << 20) / (127 * 16))),
+        },
         Stalled("a list", "KV/Range", List()),
         // The first range fits into the client's window, and the second does not.
         Stalled("a transaction with two ranges", "KV/Txn",

@@ -30,6 +30,9 @@ internal static class WebRows
         ReadRows.OnKeys("JSON: lists {0} keys twice at once", scene => Post(
             scene, "kv/range", $$"""{"key":"{{Base64(Stored)}}","range_end":"{{End(Stored).ToBase64()}}"}""", 2,
             $"\"count\":\"{scene.Size}\"")),
+        new("JSON: creates {0} watchers on one stream, hits them and leaves", 65_000, scene =>
+            Watch(scene, 1, scene.Size)),
+        new("JSON: opens {0} watch streams, hits them and leaves", 2000, scene => Watch(scene, scene.Size, 1)),
     ];
 
     private static string Base64(string text) => Bytes(text).ToBase64();
@@ -57,6 +60,32 @@ internal static class WebRows
                 answer.AsSpan().IndexOf(Encoding.UTF8.GetBytes(expected)) >= 0,
                 $"unexpected answer: {Encoding.UTF8.GetString(answer, 0, Math.Min(answer.Length, 200))}");
         }));
+    }
+
+    // Each answer is one line. A stream's requests are all sent before its first answer is read.
+    private static void Watch(Scene scene, int streams, int watchers)
+    {
+        var client = scene.Own(new HttpClient());
+        var create = $$$"""{"create_request":{"key":"{{{Base64(Written)}}}"}}""";
+        var readers = Enumerable.Range(0, streams).Select(_ =>
+        {
+            using var request = new HttpRequestMessage(HttpMethod.Post, new Uri(scene.Endpoint, "/v3/watch"));
+            request.Content = new StringContent(string.Concat(Enumerable.Repeat(create, watchers)));
+            var response = scene.Own(client.Send(request, HttpCompletionOption.ResponseHeadersRead));
+            return scene.Own(new StreamReader(response.Content.ReadAsStream()));
+        }).ToList();
+        ExpectLines("created");
+        scene.Connect().Call("KV/Put", Put(Written, 16));
+        ExpectLines("events");
+
+        void ExpectLines(string text)
+        {
+            foreach (var reader in readers.SelectMany(reader => Enumerable.Repeat(reader, watchers)))
+            {
+                var line = reader.ReadLine();
+                LoadException.ThrowUnless(line?.Contains(text) == true, $"expected {text}, got: {line}");
+            }
+        }
     }
 
     // All requests are sent before the first answer is read.
