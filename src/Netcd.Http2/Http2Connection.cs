@@ -1,6 +1,7 @@
 using System.Buffers;
 using System.Text;
 using Netcd.Base;
+using Netcd.Base.Buffers;
 using Netcd.Http2.Frames;
 using Netcd.Http2.Hpack;
 using Netcd.Http2.Policy;
@@ -339,7 +340,7 @@ public sealed partial class Http2Connection
             }
 
             // The rest of the first segment is the beginning of a frame that continues in the next one.
-            straddling ??= ArrayPool<byte>.Shared.Rent(FrameHeader.SizeBytes + FrameHeader.PayloadBytesMax);
+            straddling ??= Pool.Rent<byte>(FrameHeader.SizeBytes + FrameHeader.PayloadBytesMax);
             var length = (int)Math.Min(rest.Length, NextUnitBytes(rest));
             rest.Slice(0, length).CopyTo(straddling);
             taken = TakeFrames(straddling.AsSpan(0, length));
@@ -353,7 +354,7 @@ public sealed partial class Http2Connection
 
         if (straddling is not null)
         {
-            ArrayPool<byte>.Shared.Return(straddling);
+            Pool.Return(straddling);
         }
 
         return input.Length - rest.Length;

@@ -1,5 +1,5 @@
-using System.Buffers;
 using System.Runtime.InteropServices;
+using Netcd.Base.Buffers;
 using Netcd.Server.Requests;
 
 namespace Netcd.Api.Validation;
@@ -21,9 +21,9 @@ internal sealed class PutKeys : IComparer<PutKeys.Slice>, IDisposable
     public PutKeys(RepeatedMessages branch)
     {
         Collect(branch, bytes: [], keys: []);
-        _bytes = ArrayPool<byte>.Shared.Rent(_length);
-        _keys = ArrayPool<Slice>.Shared.Rent(_count);
-        _claims = ArrayPool<int>.Shared.Rent(_count + 1);
+        _bytes = Pool.Rent<byte>(_length);
+        _keys = Pool.Rent<Slice>(_count);
+        _claims = Pool.Rent<int>(_count + 1);
         _claims.AsSpan(0, _count + 1).Clear();
         (_count, _length) = (0, 0);
         Collect(branch, _bytes, _keys);
@@ -70,9 +70,9 @@ internal sealed class PutKeys : IComparer<PutKeys.Slice>, IDisposable
 
     public void Dispose()
     {
-        ArrayPool<byte>.Shared.Return(_bytes);
-        ArrayPool<Slice>.Shared.Return(_keys);
-        ArrayPool<int>.Shared.Return(_claims);
+        Pool.Return(_bytes);
+        Pool.Return(_keys);
+        Pool.Return(_claims);
     }
 
     int IComparer<Slice>.Compare(Slice x, Slice y)

@@ -1,5 +1,3 @@
-using System.Buffers;
-
 namespace Netcd.Base.Buffers;
 
 /// <summary>A queue of bytes that lie in one pooled array. An empty queue holds none. Not thread safe.</summary>
@@ -25,7 +23,7 @@ public sealed class ByteQueue
         if (_array.Length - _end < bytes)
         {
             // The spare room keeps a queue that is never empty from moving at every call.
-            MoveTo(ArrayPool<byte>.Shared.Rent(Math.Max(ArrayBytesMin, Length + (Length / 4) + bytes)));
+            MoveTo(Pool.Rent<byte>(Math.Max(ArrayBytesMin, Length + (Length / 4) + bytes)));
         }
 
         return _array.AsSpan(_end);
@@ -54,7 +52,7 @@ public sealed class ByteQueue
     {
         if (Length == 0 || (Length <= ShortContentBytes && _array.Length > ShortContentBytes))
         {
-            MoveTo(ArrayPool<byte>.Shared.Rent(Length));
+            MoveTo(Pool.Rent<byte>(Length));
         }
     }
 
@@ -63,7 +61,7 @@ public sealed class ByteQueue
         _array.AsSpan(_start, Length).CopyTo(array);
         if (_array.Length > 0)
         {
-            ArrayPool<byte>.Shared.Return(_array);
+            Pool.Return(_array);
         }
 
         (_array, _start, _end) = (array, 0, Length);

@@ -1,5 +1,3 @@
-using System.Buffers;
-
 namespace Netcd.Base.Buffers;
 
 /// <summary>
@@ -32,7 +30,7 @@ public sealed class SharedBytes
 
     /// <summary>Rents a buffer of <paramref name="length"/> bytes, which may contain old data.</summary>
     public static SharedBytes Rent(int length) =>
-        new(length < PooledBytesMin ? new byte[length] : ArrayPool<byte>.Shared.Rent(length), length);
+        new(length < PooledBytesMin ? new byte[length] : Pool.Rent<byte>(length), length);
 
     public static SharedBytes CopyOf(ReadOnlySpan<byte> bytes)
     {
@@ -54,7 +52,7 @@ public sealed class SharedBytes
         Invariant.Check(left >= 0);
         if (left == 0 && Length >= PooledBytesMin)
         {
-            ArrayPool<byte>.Shared.Return(_buffer);
+            Pool.Return(_buffer);
         }
     }
 }

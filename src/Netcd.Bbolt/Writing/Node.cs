@@ -1,5 +1,5 @@
-using System.Buffers;
 using Netcd.Base;
+using Netcd.Base.Buffers;
 using Netcd.Bbolt.Free;
 using Netcd.Bbolt.Pages;
 
@@ -15,7 +15,7 @@ internal sealed class Node
     public Node(bool isLeaf, int capacity)
     {
         IsLeaf = isLeaf;
-        _slots = ArrayPool<Slot>.Shared.Rent(Math.Max(capacity, SlotsInitial));
+        _slots = Pool.Rent<Slot>(Math.Max(capacity, SlotsInitial));
     }
 
     public bool IsLeaf { get; private set; }
@@ -141,14 +141,14 @@ internal sealed class Node
         var slots = _slots;
         _slots = [];
         Count = 0;
-        ArrayPool<Slot>.Shared.Return(slots);
+        Pool.Return(slots);
     }
 
     private void Grow(int capacity)
     {
-        var larger = ArrayPool<Slot>.Shared.Rent(Math.Max(capacity, _slots.Length * 2));
+        var larger = Pool.Rent<Slot>(Math.Max(capacity, _slots.Length * 2));
         Slots.CopyTo(larger);
-        ArrayPool<Slot>.Shared.Return(_slots);
+        Pool.Return(_slots);
         _slots = larger;
     }
 }

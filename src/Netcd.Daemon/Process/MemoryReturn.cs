@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using Netcd.Base.Buffers;
 using Netcd.Native.Processes;
 
 namespace Netcd.Daemon.Process;
@@ -34,6 +35,7 @@ internal sealed class MemoryReturn : IDisposable
     public MemoryReturn(TimeProvider time, TimeSpan longPause)
     {
         _longPause = longPause;
+        Pool.DropLong();
         _timer = time.CreateTimer(
             static state => ((MemoryReturn)state!).Collect(), // Not null: passed below.
             this,
@@ -57,6 +59,7 @@ internal sealed class MemoryReturn : IDisposable
         }
         else if (_wait < LongestWait || allocated - _allocatedBytes > QuietBytes)
         {
+            Pool.DropLong();
             var before = Environment.WorkingSet;
             var began = Stopwatch.GetTimestamp();
             GC.Collect(GC.MaxGeneration, GCCollectionMode.Aggressive, blocking: true, compacting: true);
@@ -64,7 +67,7 @@ internal sealed class MemoryReturn : IDisposable
             Collections++;
             AddressSpace.ReturnFreeMemory();
 
-            // Memory in pools is freed only after several collections.
+            // Memory in the framework's pools is freed only after several collections.
             var isWorthIt = before - Environment.WorkingSet > before / 20;
             _wait = isWorthIt ? ShortestWait : TimeSpan.FromTicks(Math.Min(_wait.Ticks * 2, LongestWait.Ticks));
             _allocatedBytes = allocated;

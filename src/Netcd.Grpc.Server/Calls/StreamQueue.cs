@@ -1,4 +1,3 @@
-using System.Buffers;
 using System.Numerics;
 using Netcd.Base;
 using Netcd.Base.Buffers;
@@ -225,7 +224,7 @@ internal sealed class StreamQueue(int bytesMax)
 
         if (_count == _items.Length)
         {
-            var grown = ArrayPool<Item>.Shared.Rent(Math.Max(ItemsMin, _count * 2));
+            var grown = Pool.Rent<Item>(Math.Max(ItemsMin, _count * 2));
             for (var i = 0; i < _count; i++)
             {
                 grown[i] = _items[(_first + i) & (_items.Length - 1)];
@@ -256,7 +255,7 @@ internal sealed class StreamQueue(int bytesMax)
     private void ReplaceItems(Item[] items)
     {
         Invariant.Check(items.Length == 0 || BitOperations.IsPow2(items.Length));
-        ArrayPool<Item>.Shared.Return(_items);
+        Pool.Return(_items);
         (_items, _first) = (items, 0);
     }
 

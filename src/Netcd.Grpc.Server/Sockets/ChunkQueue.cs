@@ -1,5 +1,6 @@
 using System.Buffers;
 using Netcd.Base;
+using Netcd.Base.Buffers;
 
 namespace Netcd.Grpc.Server.Sockets;
 
@@ -60,7 +61,7 @@ internal sealed class ChunkQueue : IBufferWriter<byte>
         {
             _taken -= first.Count;
             _full.RemoveAt(0);
-            ArrayPool<byte>.Shared.Return(first.Array!); // The segment was made from an array.
+            Pool.Return(first.Array!); // The segment was made from an array.
         }
 
         if (Length == 0)
@@ -77,7 +78,7 @@ internal sealed class ChunkQueue : IBufferWriter<byte>
             return;
         }
 
-        var next = ArrayPool<byte>.Shared.Rent(Math.Max(bytes, Length == 0 ? FirstChunkBytes : ChunkBytes));
+        var next = Pool.Rent<byte>(Math.Max(bytes, Length == 0 ? FirstChunkBytes : ChunkBytes));
         if (_lastBytes == 0)
         {
             ReturnLast();
@@ -94,7 +95,7 @@ internal sealed class ChunkQueue : IBufferWriter<byte>
     {
         if (_last.Length > 0)
         {
-            ArrayPool<byte>.Shared.Return(_last);
+            Pool.Return(_last);
             (_last, _lastBytes) = ([], 0);
         }
     }

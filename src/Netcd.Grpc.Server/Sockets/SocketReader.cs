@@ -128,7 +128,7 @@ internal sealed class SocketReader : PipeReader
     /// </summary>
     public void Discard()
     {
-        var scratch = ArrayPool<byte>.Shared.Rent(ReceiveBytes);
+        var scratch = Pool.Rent<byte>(ReceiveBytes);
         lock (_gate)
         {
             for (var (left, count) = (DiscardedBytesMax, 1); left > 0 && count > 0; left -= count)
@@ -137,7 +137,7 @@ internal sealed class SocketReader : PipeReader
             }
         }
 
-        ArrayPool<byte>.Shared.Return(scratch);
+        Pool.Return(scratch);
     }
 
     /// <summary>Stops using the socket. A waiting read fails at the next <see cref="OnReadable"/>.</summary>
@@ -218,9 +218,9 @@ internal sealed class SocketReader : PipeReader
                 return;
             }
 
-            var records = ArrayPool<byte>.Shared.Rent(ReceiveBytes);
+            var records = Pool.Rent<byte>(ReceiveBytes);
             Decrypt(_tls, records.AsSpan(0, Receive(records)));
-            ArrayPool<byte>.Shared.Return(records);
+            Pool.Return(records);
         }
         catch (OutOfMemoryException shortage)
         {

@@ -1,4 +1,3 @@
-using System.Buffers;
 using System.Buffers.Binary;
 using System.IO.Compression;
 using Netcd.Base.Buffers;
@@ -49,7 +48,7 @@ public static class Gzip
         var size = BinaryPrimitives.ReadUInt32LittleEndian(compressed[^4..]);
         using var source = new MemoryStream(compressed.ToArray(), writable: false);
         using var gzip = new GZipStream(source, CompressionMode.Decompress);
-        var buffer = ArrayPool<byte>.Shared.Rent(ChunkBytes);
+        var buffer = Pool.Rent<byte>(ChunkBytes);
         Status? error = null;
         try
         {
@@ -65,9 +64,9 @@ public static class Gzip
 
                 if (length == buffer.Length)
                 {
-                    var grown = ArrayPool<byte>.Shared.Rent((int)Math.Min(Array.MaxLength, length * 2L));
+                    var grown = Pool.Rent<byte>((int)Math.Min(Array.MaxLength, length * 2L));
                     buffer.AsSpan(0, length).CopyTo(grown);
-                    ArrayPool<byte>.Shared.Return(buffer);
+                    Pool.Return(buffer);
                     buffer = grown;
                 }
             }
@@ -88,7 +87,7 @@ public static class Gzip
             return null;
         }
 
-        ArrayPool<byte>.Shared.Return(buffer);
+        Pool.Return(buffer);
         length = 0;
         return error;
     }

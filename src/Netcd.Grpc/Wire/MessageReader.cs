@@ -1,6 +1,6 @@
-using System.Buffers;
 using System.Buffers.Binary;
 using Netcd.Base;
+using Netcd.Base.Buffers;
 
 namespace Netcd.Grpc.Wire;
 
@@ -79,7 +79,7 @@ public struct MessageReader(int messageBytesMax, MessageEncoding encoding, strin
         ReturnLent();
         if (_buffer is not null)
         {
-            ArrayPool<byte>.Shared.Return(_buffer);
+            Pool.Return(_buffer);
             _buffer = null;
             _filled = 0;
         }
@@ -145,14 +145,14 @@ public struct MessageReader(int messageBytesMax, MessageEncoding encoding, strin
         var needed = _filled + count;
         if (_buffer is null)
         {
-            _buffer = ArrayPool<byte>.Shared.Rent(Math.Max(FirstBufferBytes, needed));
+            _buffer = Pool.Rent<byte>(Math.Max(FirstBufferBytes, needed));
         }
         else if (_buffer.Length < needed)
         {
-            var grown = ArrayPool<byte>.Shared.Rent(
+            var grown = Pool.Rent<byte>(
                 (int)Math.Min(Array.MaxLength, Math.Max(needed, _buffer.Length * 2L)));
             _buffer.AsSpan(0, _filled).CopyTo(grown);
-            ArrayPool<byte>.Shared.Return(_buffer);
+            Pool.Return(_buffer);
             _buffer = grown;
         }
 
@@ -174,7 +174,7 @@ public struct MessageReader(int messageBytesMax, MessageEncoding encoding, strin
     {
         if (_lent is not null)
         {
-            ArrayPool<byte>.Shared.Return(_lent);
+            Pool.Return(_lent);
             _lent = null;
         }
     }

@@ -1,5 +1,6 @@
 using System.Buffers;
 using System.Buffers.Binary;
+using Netcd.Base.Buffers;
 using Netcd.Http2.Frames;
 using Netcd.Http2.Hpack;
 
@@ -67,7 +68,7 @@ public sealed class Http2ClientConnection
             sizeMax += HpackEncoder.FieldBytesMax(name, value);
         }
 
-        var block = ArrayPool<byte>.Shared.Rent(sizeMax);
+        var block = Pool.Rent<byte>(sizeMax);
         var length = 0;
         foreach (var (name, value) in fields)
         {
@@ -75,7 +76,7 @@ public sealed class Http2ClientConnection
         }
 
         _output.WriteHeaders(streamId, block.AsSpan(0, length), endStream && body.IsEmpty);
-        ArrayPool<byte>.Shared.Return(block);
+        Pool.Return(block);
         if (!body.IsEmpty)
         {
             SendData(streamId, body, endStream);

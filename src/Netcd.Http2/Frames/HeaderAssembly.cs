@@ -1,4 +1,4 @@
-using System.Buffers;
+using Netcd.Base.Buffers;
 
 namespace Netcd.Http2.Frames;
 
@@ -46,7 +46,7 @@ internal struct HeaderAssembly
     {
         if (_buffer is not null)
         {
-            ArrayPool<byte>.Shared.Return(_buffer);
+            Pool.Return(_buffer);
         }
 
         this = default;
@@ -56,11 +56,11 @@ internal struct HeaderAssembly
     {
         if (_buffer is null || _buffer.Length < _bytes + part.Length)
         {
-            var larger = ArrayPool<byte>.Shared.Rent((_bytes + part.Length) * 2);
+            var larger = Pool.Rent<byte>((_bytes + part.Length) * 2);
             Block.CopyTo(larger);
             if (_buffer is not null)
             {
-                ArrayPool<byte>.Shared.Return(_buffer);
+                Pool.Return(_buffer);
             }
 
             _buffer = larger;

@@ -1,4 +1,4 @@
-using System.Buffers;
+using Netcd.Base.Buffers;
 
 namespace Netcd.Http2.Streams;
 
@@ -13,7 +13,7 @@ internal sealed class BufferedBody : IHttp2Body
     public BufferedBody(SendQueue queue, int length, HeaderBlock? trailers)
     {
         _queue = queue;
-        _buffer = ArrayPool<byte>.Shared.Rent(length);
+        _buffer = Pool.Rent<byte>(length);
         _length = length;
         Trailers = trailers;
         queue.Add(length);
@@ -37,7 +37,7 @@ internal sealed class BufferedBody : IHttp2Body
     public void Release()
     {
         _queue.Remove(_length);
-        ArrayPool<byte>.Shared.Return(_buffer);
+        Pool.Return(_buffer);
         _buffer = [];
     }
 }

@@ -1,6 +1,7 @@
 using System.Buffers;
 using System.Net;
 using System.Net.Http.Headers;
+using Netcd.Base.Buffers;
 using Netcd.Peer.Streams;
 using Netcd.Server.Peers;
 
@@ -34,7 +35,7 @@ internal sealed class SnapshotContent : HttpContent
         MessageFrame.Write(head, [], _snapshot.Message);
         await stream.WriteAsync(head.WrittenMemory, cancellationToken);
         var pace = new Pace(_time);
-        var piece = ArrayPool<byte>.Shared.Rent(PeerLimits.SnapshotPieceBytes);
+        var piece = Pool.Rent<byte>(PeerLimits.SnapshotPieceBytes);
         try
         {
             var offset = 0L;
@@ -49,7 +50,7 @@ internal sealed class SnapshotContent : HttpContent
         }
         finally
         {
-            ArrayPool<byte>.Shared.Return(piece);
+            Pool.Return(piece);
         }
 
         _watch.OnProgress(PeerLimits.SnapshotAnswerTimeout);

@@ -1,5 +1,5 @@
-using System.Buffers;
 using System.Buffers.Binary;
+using Netcd.Base.Buffers;
 using Netcd.Base.Protobuf;
 using Netcd.Peer.Routes;
 using Netcd.Peer.Streams;
@@ -84,8 +84,8 @@ internal sealed class SnapshotReceiver(PeerContext context)
     private async Task<long> WriteAsync(
         BodyReader body, IncomingSnapshot file, CancellationToken cancellation)
     {
-        var filling = ArrayPool<byte>.Shared.Rent(PeerLimits.ReceivedPieceBytes);
-        var writing = ArrayPool<byte>.Shared.Rent(PeerLimits.ReceivedPieceBytes);
+        var filling = Pool.Rent<byte>(PeerLimits.ReceivedPieceBytes);
+        var writing = Pool.Rent<byte>(PeerLimits.ReceivedPieceBytes);
         var written = Task.CompletedTask;
         try
         {
@@ -115,8 +115,8 @@ internal sealed class SnapshotReceiver(PeerContext context)
         {
             // The buffers must not be returned before the disk has finished with them.
             await written.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-            ArrayPool<byte>.Shared.Return(filling);
-            ArrayPool<byte>.Shared.Return(writing);
+            Pool.Return(filling);
+            Pool.Return(writing);
         }
     }
 

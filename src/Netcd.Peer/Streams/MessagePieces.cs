@@ -1,4 +1,5 @@
 using System.Buffers;
+using Netcd.Base.Buffers;
 
 namespace Netcd.Peer.Streams;
 
@@ -37,7 +38,7 @@ internal sealed class MessagePieces : IBufferWriter<byte>, IDisposable
                 _pieces.Add((_current, _length));
             }
 
-            _current = ArrayPool<byte>.Shared.Rent(Math.Max(PeerLimits.StreamFlushBytes, sizeHint));
+            _current = Pool.Rent<byte>(Math.Max(PeerLimits.StreamFlushBytes, sizeHint));
             _length = 0;
         }
 
@@ -53,7 +54,7 @@ internal sealed class MessagePieces : IBufferWriter<byte>, IDisposable
         {
             if (array.Length > 0)
             {
-                ArrayPool<byte>.Shared.Return(array);
+                Pool.Return(array);
             }
         }
 

@@ -1,5 +1,5 @@
-using System.Buffers;
 using Netcd.Base;
+using Netcd.Base.Buffers;
 using Netcd.Peer.Connections;
 
 namespace Netcd.Peer.Streams;
@@ -81,13 +81,13 @@ internal sealed class ReadBuffer(int messageBytesMax) : IDisposable
 
     // Long buffers are not kept in the pool, because they are only needed once, when a member catches up.
     private static byte[] Rent(int length) =>
-        length > PooledBytesMax ? new byte[length] : ArrayPool<byte>.Shared.Rent(length);
+        length > PooledBytesMax ? new byte[length] : Pool.Rent<byte>(length);
 
     private static void Return(byte[] bytes)
     {
         if (bytes.Length <= PooledBytesMax)
         {
-            ArrayPool<byte>.Shared.Return(bytes);
+            Pool.Return(bytes);
         }
     }
 

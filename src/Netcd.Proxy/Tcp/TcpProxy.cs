@@ -1,6 +1,6 @@
-using System.Buffers;
 using System.Net;
 using System.Net.Sockets;
+using Netcd.Base.Buffers;
 using Netcd.Grpc.Dialing;
 using Netcd.Grpc.Server;
 
@@ -101,7 +101,7 @@ public sealed class TcpProxy : IAsyncDisposable
     private static async Task CopyAsync(Stream input, Stream output, CancellationToken cancellation)
     {
         var limit = new InlineLimit();
-        var buffer = ArrayPool<byte>.Shared.Rent(CopyBytes);
+        var buffer = Pool.Rent<byte>(CopyBytes);
         try
         {
             while (await limit.After(input.ReadAsync(buffer, cancellation)) is > 0 and var count)
@@ -111,7 +111,7 @@ public sealed class TcpProxy : IAsyncDisposable
         }
         finally
         {
-            ArrayPool<byte>.Shared.Return(buffer);
+            Pool.Return(buffer);
         }
     }
 

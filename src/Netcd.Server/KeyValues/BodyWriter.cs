@@ -1,5 +1,5 @@
-using System.Buffers;
 using Netcd.Base;
+using Netcd.Base.Buffers;
 using Netcd.Base.Protobuf;
 using Netcd.Base.TestBuilds;
 using Netcd.Store.Ranges;
@@ -29,7 +29,7 @@ public sealed class BodyWriter
 
     private readonly List<BodyPart> _parts = [];
     private readonly List<int> _counts = [];
-    private byte[] _buffer = ArrayPool<byte>.Shared.Rent(4096);
+    private byte[] _buffer = Pool.Rent<byte>(4096);
     private int _length;
     private long _partBytes;
 
@@ -72,8 +72,8 @@ public sealed class BodyWriter
 
         if (_buffer.Length > KeptBodyBytesMax)
         {
-            ArrayPool<byte>.Shared.Return(_buffer);
-            _buffer = ArrayPool<byte>.Shared.Rent(4096);
+            Pool.Return(_buffer);
+            _buffer = Pool.Rent<byte>(4096);
         }
     }
 
@@ -82,7 +82,7 @@ public sealed class BodyWriter
     {
         Invariant.Check(IsLong, $"a short body is read from the writer");
         var body = new LongBody(_buffer, _length, [.. _parts], Length);
-        _buffer = ArrayPool<byte>.Shared.Rent(4096);
+        _buffer = Pool.Rent<byte>(4096);
         _parts.Clear();
         _partBytes = 0;
         Clear();
@@ -201,9 +201,9 @@ public sealed class BodyWriter
 
     private void Grow(int length)
     {
-        var larger = ArrayPool<byte>.Shared.Rent(Math.Max(checked(_length + length), _buffer.Length * 2));
+        var larger = Pool.Rent<byte>(Math.Max(checked(_length + length), _buffer.Length * 2));
         _buffer.AsSpan(0, _length).CopyTo(larger);
-        ArrayPool<byte>.Shared.Return(_buffer);
+        Pool.Return(_buffer);
         _buffer = larger;
     }
 }

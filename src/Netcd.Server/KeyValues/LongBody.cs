@@ -1,4 +1,4 @@
-using System.Buffers;
+using Netcd.Base.Buffers;
 
 namespace Netcd.Server.KeyValues;
 
@@ -73,6 +73,6 @@ public sealed class LongBody
             part.Records.Release();
         }
 
-        ArrayPool<byte>.Shared.Return(_buffer);
+        Pool.Return(_buffer);
     }
 }

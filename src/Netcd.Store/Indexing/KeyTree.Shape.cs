@@ -1,5 +1,6 @@
 using System.Buffers;
 using Netcd.Base;
+using Netcd.Base.Buffers;
 
 namespace Netcd.Store.Indexing;
 
@@ -45,7 +46,7 @@ internal sealed partial class KeyTree
             PackBehind();
         }
 
-        ArrayPool<byte>.Shared.Return(separator.Array!); // Rented by Split, so there is one.
+        Pool.Return(separator.Array!); // Rented by Split, so there is one.
         page = _pages[_path[0]];
         Invariant.Check(page.HasRoom(key.Length));
     }
@@ -213,7 +214,7 @@ internal sealed partial class KeyTree
             length = before.CommonPrefixLength(first) + 1;
         }
 
-        var rented = ArrayPool<byte>.Shared.Rent(length);
+        var rented = Pool.Rent<byte>(length);
         first[..length].CopyTo(rented);
         return new ArraySegment<byte>(rented, 0, length);
     }
@@ -229,7 +230,7 @@ internal sealed partial class KeyTree
         else if (!page.HasRoom(separator.Length))
         {
             var upper = Split(level);
-            ArrayPool<byte>.Shared.Return(upper.Array!); // Rented by Split, so there is one.
+            Pool.Return(upper.Array!); // Rented by Split, so there is one.
             var leftCount = _pages[_path[level]].Count;
             if (_slots[level] >= leftCount)
             {

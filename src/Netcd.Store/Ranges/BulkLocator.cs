@@ -1,5 +1,5 @@
-using System.Buffers;
 using Netcd.Base;
+using Netcd.Base.Buffers;
 using Netcd.Base.TestBuilds;
 using Netcd.Store.Storage;
 
@@ -56,8 +56,8 @@ internal static class BulkLocator
 
     private static void LocateSorted(BackendView view, Span<RecordLocation> records)
     {
-        var mains = ArrayPool<long>.Shared.Rent(records.Length);
-        var positions = ArrayPool<int>.Shared.Rent(records.Length);
+        var mains = Pool.Rent<long>(records.Length);
+        var positions = Pool.Rent<int>(records.Length);
         try
         {
             for (var i = 0; i < records.Length; i++)
@@ -76,8 +76,8 @@ internal static class BulkLocator
         }
         finally
         {
-            ArrayPool<long>.Shared.Return(mains);
-            ArrayPool<int>.Shared.Return(positions);
+            Pool.Return(mains);
+            Pool.Return(positions);
         }
     }
 }

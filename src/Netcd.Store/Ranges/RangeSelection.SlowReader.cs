@@ -1,5 +1,5 @@
-using System.Buffers;
 using Netcd.Base;
+using Netcd.Base.Buffers;
 using Netcd.Base.TestBuilds;
 using Netcd.Store.Readers;
 using Netcd.Store.Storage;
@@ -64,7 +64,7 @@ public sealed partial class RangeSelection : ISlowReader
     {
         // The selection is held, so the view stays even if the client disconnects.
         Invariant.Check(_isHeld && _view is not null);
-        var buffer = ArrayPool<byte>.Shared.Rent(RangeCopyPieceBytes);
+        var buffer = Pool.Rent<byte>(RangeCopyPieceBytes);
         try
         {
             var count = _uncopiedBytes > 0 ? Fill(_view, ref _uncopied, buffer) : 0;
@@ -74,7 +74,7 @@ public sealed partial class RangeSelection : ISlowReader
         }
         finally
         {
-            ArrayPool<byte>.Shared.Return(buffer);
+            Pool.Return(buffer);
         }
     }
 

@@ -1,6 +1,6 @@
-using System.Buffers;
 using System.Runtime.InteropServices;
 using Netcd.Base;
+using Netcd.Base.Buffers;
 using Netcd.Base.Protobuf;
 using Netcd.Store.Mvcc;
 using Netcd.Store.Readers;
@@ -261,7 +261,7 @@ public sealed partial class RangeSelection
         _view = null;
         if (_records.Length > PooledRecordsMax)
         {
-            ArrayPool<RecordLocation>.Shared.Return(_records);
+            Pool.Return(_records);
             _records = new RecordLocation[1];
         }
     }
@@ -274,11 +274,11 @@ public sealed partial class RangeSelection
             return;
         }
 
-        var larger = ArrayPool<RecordLocation>.Shared.Rent(_records.Length * 2);
+        var larger = Pool.Rent<RecordLocation>(_records.Length * 2);
         _records.CopyTo(larger, 0);
         if (_records.Length > PooledRecordsMax)
         {
-            ArrayPool<RecordLocation>.Shared.Return(_records);
+            Pool.Return(_records);
         }
 
         _records = larger;

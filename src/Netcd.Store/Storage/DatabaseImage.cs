@@ -1,5 +1,5 @@
-using System.Buffers;
 using Netcd.Base;
+using Netcd.Base.Buffers;
 using Netcd.Base.TestBuilds;
 using Netcd.Store.Readers;
 using Netcd.Store.Schema;
@@ -130,7 +130,7 @@ public sealed class DatabaseImage : IDisposable, ISlowReader
     {
         // The image is held, so the view stays even if the receiver goes away.
         Invariant.Check(_isHeld && _view is not null);
-        var buffer = ArrayPool<byte>.Shared.Rent(ImageCopyPieceBytes);
+        var buffer = Pool.Rent<byte>(ImageCopyPieceBytes);
         try
         {
             var count = _view.Pages.Transaction.CopyImage(_copiedTo, buffer);
@@ -140,7 +140,7 @@ public sealed class DatabaseImage : IDisposable, ISlowReader
         }
         finally
         {
-            ArrayPool<byte>.Shared.Return(buffer);
+            Pool.Return(buffer);
         }
     }
 

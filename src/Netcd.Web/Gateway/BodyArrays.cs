@@ -1,4 +1,4 @@
-using System.Buffers;
+using Netcd.Base.Buffers;
 
 namespace Netcd.Web.Gateway;
 
@@ -12,7 +12,7 @@ internal static class BodyArrays
     /// <summary>Returns an array of at least this length. It may contain old bytes.</summary>
     public static byte[] Take(int length) =>
         length <= PooledBytesMax
-            ? ArrayPool<byte>.Shared.Rent(length)
+            ? Pool.Rent<byte>(length)
             : GC.AllocateUninitializedArray<byte>(length);
 
     /// <summary>Returns an array that is no longer used.</summary>
@@ -20,7 +20,7 @@ internal static class BodyArrays
     {
         if (bytes.Length <= PooledBytesMax)
         {
-            ArrayPool<byte>.Shared.Return(bytes);
+            Pool.Return(bytes);
         }
     }
 }

@@ -1,5 +1,5 @@
-using System.Buffers;
 using Netcd.Base;
+using Netcd.Base.Buffers;
 using Netcd.Base.TestBuilds;
 
 namespace Netcd.Store.Watch.Events;
@@ -100,7 +100,7 @@ internal sealed class RecentChanges
         public static int RecentSegmentBytes => Knob.Of(256 * 1024, least: 64);
         private static int RecentSegmentChanges => Knob.Of(1024, least: 1);
 
-        private readonly byte[] _bytes = length == 0 ? [] : ArrayPool<byte>.Shared.Rent(length);
+        private readonly byte[] _bytes = length == 0 ? [] : Pool.Rent<byte>(length);
         private readonly Change[] _changes = length == 0 ? [] : new Change[RecentSegmentChanges];
         private int _used;
 
@@ -142,7 +142,7 @@ internal sealed class RecentChanges
         {
             if (_bytes.Length > 0)
             {
-                ArrayPool<byte>.Shared.Return(_bytes);
+                Pool.Return(_bytes);
             }
         }
     }

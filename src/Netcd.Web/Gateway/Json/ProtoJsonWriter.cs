@@ -2,6 +2,7 @@ using System.Buffers;
 using System.Buffers.Text;
 using System.Runtime.InteropServices;
 using Netcd.Base;
+using Netcd.Base.Buffers;
 using Netcd.Base.Protobuf;
 using Netcd.Grpc;
 
@@ -62,7 +63,7 @@ internal sealed class ProtoJsonWriter(bool escapesHtml) : IDisposable
     /// <summary>Starts with a message that is read from its source. The caller keeps the source.</summary>
     public void Begin(GatewayMessageShape shape, IReplySource source)
     {
-        _window ??= ArrayPool<byte>.Shared.Rent(WindowBytes);
+        _window ??= Pool.Rent<byte>(WindowBytes);
         _bytes = _window;
         _position = 0;
         _end = 0;
@@ -108,7 +109,7 @@ internal sealed class ProtoJsonWriter(bool escapesHtml) : IDisposable
     {
         if (_window is not null)
         {
-            ArrayPool<byte>.Shared.Return(_window);
+            Pool.Return(_window);
             _window = null;
         }
     }
@@ -351,9 +352,9 @@ internal sealed class ProtoJsonWriter(bool escapesHtml) : IDisposable
 
         if (count > _bytes.Length)
         {
-            var grown = ArrayPool<byte>.Shared.Rent(count);
+            var grown = Pool.Rent<byte>(count);
             _bytes.AsSpan(_position, kept).CopyTo(grown);
-            ArrayPool<byte>.Shared.Return(_bytes);
+            Pool.Return(_bytes);
             _bytes = grown;
             _window = grown;
         }
