@@ -34,9 +34,4 @@ public static class BboltLimits
     /// The count field of a page header has 16 bits, and 0xFFFF has a special meaning in freelist pages.
     /// </summary>
     internal const int ElementsPerPageMax = 0xFFFE;
-
-    /// <summary>
-    /// Memory for copies of keys and values that is kept for the next write transaction; the rest is freed.
-    /// </summary>
-    internal const int ArenaBytesKeptMax = 32 << 20;
 }

@@ -1,11 +1,12 @@
 using Netcd.Base;
+using Netcd.Base.Buffers;
 using Netcd.Base.TestBuilds;
 
 namespace Netcd.Bbolt.Writing;
 
 /// <summary>
-/// Copies of the keys and values passed to a write transaction, in large chunks that the next transaction reuses. A
-/// location has the top bit set, then 31 bits for the chunk and 32 bits for the offset. Not thread safe.
+/// Copies of the keys and values passed to a write transaction, in large pooled chunks. A location has the top bit
+/// set, then 31 bits for the chunk and 32 bits for the offset. Not thread safe.
 /// </summary>
 internal sealed class Arena
 {
@@ -17,8 +18,7 @@ internal sealed class Arena
 
     private readonly List<byte[]> _chunks = [];
 
-    // The last chunk in use, and the number of bytes used in it.
-    private int _current = -1;
+    // The number of bytes used in the last chunk.
     private int _used;
 
     public static bool IsArena(long location) => location < 0;
@@ -26,13 +26,15 @@ internal sealed class Arena
     /// <summary>Reserves consecutive bytes, which may contain old data.</summary>
     public Span<byte> Allocate(int length, out long location)
     {
-        if (_current < 0 || _chunks[_current].Length - _used < length)
+        if (_chunks.Count == 0 || _chunks[^1].Length - _used < length)
         {
-            NextChunk(length);
+            var usual = _chunks.Count == 0 ? Math.Min(FirstChunkBytes, ArenaChunkBytes) : ArenaChunkBytes;
+            _chunks.Add(Pool.Rent<byte>(Math.Max(length, usual)));
+            _used = 0;
         }
 
-        location = ArenaBit | ((long)_current << 32) | (uint)_used;
-        var span = _chunks[_current].AsSpan(_used, length);
+        location = ArenaBit | ((long)(_chunks.Count - 1) << 32) | (uint)_used;
+        var span = _chunks[^1].AsSpan(_used, length);
         _used += length;
         return span;
     }
@@ -43,36 +45,11 @@ internal sealed class Arena
         return _chunks[(int)((location & ~ArenaBit) >> 32)].AsSpan((int)(uint)location, length);
     }
 
-    /// <summary>Discards the content; chunks are kept up to the limit.</summary>
+    /// <summary>Discards the content, and returns the chunks to the pool.</summary>
     public void Reset()
     {
-        _current = -1;
+        _chunks.ForEach(static chunk => Pool.Return(chunk));
+        _chunks.Clear();
         _used = 0;
-        var kept = 0;
-        for (long bytes = 0; kept < _chunks.Count; kept++)
-        {
-            bytes += _chunks[kept].Length;
-            if (bytes > BboltLimits.ArenaBytesKeptMax)
-            {
-                break;
-            }
-        }
-
-        _chunks.RemoveRange(kept, _chunks.Count - kept);
-    }
-
-    private void NextChunk(int length)
-    {
-        _current++;
-        _used = 0;
-        if (_current == _chunks.Count)
-        {
-            var usual = _current == 0 ? Math.Min(FirstChunkBytes, ArenaChunkBytes) : ArenaChunkBytes;
-            _chunks.Add(GC.AllocateUninitializedArray<byte>(Math.Max(length, usual)));
-        }
-        else if (_chunks[_current].Length < length)
-        {
-            _chunks[_current] = GC.AllocateUninitializedArray<byte>(length);
-        }
     }
 }
