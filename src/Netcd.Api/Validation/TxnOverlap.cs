@@ -16,6 +16,9 @@ namespace Netcd.Api.Validation;
 /// </remarks>
 internal sealed class TxnOverlap
 {
+    // The default of --max-txn-ops.
+    private const int HashedOperationsMax = 128;
+
     private readonly PutKeys _keys;
     private readonly List<(int From, int To)> _claims = [];
 
@@ -43,10 +46,45 @@ internal sealed class TxnOverlap
             return true;
         }
 
+        if (count <= HashedOperationsMax && OnlyPutsDistinctKeys(branch))
+        {
+            return true;
+        }
+
         using var keys = new PutKeys(branch);
         var isFine = new TxnOverlap(keys).Visit(branch);
         steps += keys.Steps;
         return isFine;
+    }
+
+    // Spares a plain batch of puts the sorting of its keys. Equal hashes prove nothing, so the full check follows.
+    private static bool OnlyPutsDistinctKeys(RepeatedMessages branch)
+    {
+        Span<int> hashes = stackalloc int[HashedOperationsMax];
+        var count = 0;
+        foreach (var message in branch)
+        {
+            var operation = RequestOpView.Parse(message);
+            if (operation.Kind is RequestOpKind.Txn or RequestOpKind.DeleteRange)
+            {
+                return false;
+            }
+
+            if (operation.Kind == RequestOpKind.Put)
+            {
+                var hash = default(HashCode);
+                hash.AddBytes(PutRequestView.Parse(operation.Message).Key);
+                hashes[count] = hash.ToHashCode();
+                if (hashes[..count].Contains(hashes[count]))
+                {
+                    return false;
+                }
+
+                count++;
+            }
+        }
+
+        return true;
     }
 
     private bool Visit(RepeatedMessages operations)

@@ -23,6 +23,20 @@ public sealed class TxnOverlapTests
     }
 
     [Theory]
+    [InlineData(2)]
+    [InlineData(128)]
+    [InlineData(129)]
+    public void A_batch_of_puts_is_sorted_only_if_it_is_long_and_refused_only_if_a_key_repeats(int count)
+    {
+        var request = new TxnRequest { Success = { Enumerable.Range(0, count).Select(number => Put($"k{number}")) } };
+        Assert.Null(TxnOverlap.Check(TxnRequestView.Parse(request.ToByteArray()), out var steps));
+        Assert.Equal(count > 128, steps > 0);
+
+        request.Success[count - 1] = Put("k0");
+        Assert.NotNull(TxnOverlap.Check(TxnRequestView.Parse(request.ToByteArray())));
+    }
+
+    [Theory]
     [InlineData("flat")]
     [InlineData("wide")]
     [InlineData("deep on the left")]
