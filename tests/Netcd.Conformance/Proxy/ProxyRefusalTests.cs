@@ -41,7 +41,15 @@ public sealed class ProxyRefusalTests
         Assert.Equal(Words(expected.Error), Words(result.Error));
     }
 
-    // Removes the log lines.
+    [Fact]
+    public void A_log_line_is_no_part_of_the_error_before_it() =>
+        Assert.Equal("cannot parse", Words("{\"level\":\"info\"}\ncannot parse{\"level\":\"info\"}\n"));
+
+    // Removes the log lines. Some errors of etcd lack a line end, and another goroutine may log after them.
     private static string Words(string error) => string.Join(
-        '\n', error.Split('\n').Where(line => !line.StartsWith('{')));
+        '\n',
+        error.Split('\n')
+            .Where(line => !line.StartsWith('{'))
+            .Select(line => line.Split("{\"level\":")[0]))
+        .TrimEnd('\n');
 }
