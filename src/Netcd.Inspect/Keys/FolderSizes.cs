@@ -1,3 +1,4 @@
+using Netcd.Base;
 using Netcd.Inspect.Reading;
 
 namespace Netcd.Inspect.Keys;
@@ -55,7 +56,7 @@ internal sealed class FolderSizes(ReadOnlyMemory<byte> prefix, int depth, int ro
         }
 
         return [.. _largest.UnorderedItems.Select(item => item.Element)
-            .OrderByDescending(row => row.Bytes).ThenBy(row => row.Path, PathOrder.Instance)];
+            .OrderByDescending(row => row.Bytes).ThenBy(row => row.Path, KeyComparer.Instance)];
     }
 
     /// <summary>
@@ -91,12 +92,5 @@ internal sealed class FolderSizes(ReadOnlyMemory<byte> prefix, int depth, int ro
             Others.Add(_largest.Dequeue());
             OtherFolders++;
         }
-    }
-
-    private sealed class PathOrder : IComparer<ReadOnlyMemory<byte>>
-    {
-        public static readonly PathOrder Instance = new();
-
-        public int Compare(ReadOnlyMemory<byte> x, ReadOnlyMemory<byte> y) => x.Span.SequenceCompareTo(y.Span);
     }
 }

@@ -77,7 +77,7 @@ internal sealed class HistoryHashes(
     private List<long> FindEnds(CancellationToken cancellation)
     {
         List<long> ends = [];
-        var live = new Dictionary<byte[], int>(KeyScan.Comparer).GetAlternateLookup<ReadOnlySpan<byte>>();
+        var live = new Dictionary<byte[], int>(KeyComparer.Instance).GetAlternateLookup<ReadOnlySpan<byte>>();
         KeyScan.Run(
             tools,
             database,

@@ -40,7 +40,7 @@ internal static class HistoryTrim
         OfflineTools tools, BboltDatabase database, long latest, CancellationToken cancellation)
     {
         List<RemovedRevision> old = [];
-        var live = new Dictionary<byte[], Revision>(KeyScan.Comparer).GetAlternateLookup<ReadOnlySpan<byte>>();
+        var live = new Dictionary<byte[], Revision>(KeyComparer.Instance).GetAlternateLookup<ReadOnlySpan<byte>>();
         KeyScan.Run(
             tools,
             database,

@@ -14,9 +14,6 @@ internal static class KeyScan
 
     internal delegate void Visitor(Revision revision, bool isDeletion, in StoredKeyValue record);
 
-    /// <summary>Compares keys, and looks them up by span.</summary>
-    internal static KeyComparer Comparer { get; } = new();
-
     internal static void Run(
         OfflineTools tools, BboltDatabase database, string work, Visitor visit, CancellationToken cancellation)
     {
@@ -41,24 +38,5 @@ internal static class KeyScan
                 tools.Progress?.Invoke(work, done, transaction.SizeBytes);
             }
         }
-    }
-
-    internal sealed class KeyComparer
-        : IEqualityComparer<byte[]>, IAlternateEqualityComparer<ReadOnlySpan<byte>, byte[]>
-    {
-        public bool Equals(byte[]? x, byte[]? y) => x.AsSpan().SequenceEqual(y);
-
-        public bool Equals(ReadOnlySpan<byte> alternate, byte[] other) => alternate.SequenceEqual(other);
-
-        public int GetHashCode(byte[] obj) => GetHashCode((ReadOnlySpan<byte>)obj);
-
-        public int GetHashCode(ReadOnlySpan<byte> alternate)
-        {
-            var hash = default(HashCode);
-            hash.AddBytes(alternate);
-            return hash.ToHashCode();
-        }
-
-        public byte[] Create(ReadOnlySpan<byte> alternate) => alternate.ToArray();
     }
 }

@@ -40,7 +40,7 @@ internal sealed class RestoredLeases
     {
         var certain = ledger.Certain();
         HashSet<long> used = [];
-        var holders = new Dictionary<byte[], long>(KeyScan.Comparer);
+        var holders = new Dictionary<byte[], long>(KeyComparer.Instance);
         if (hasNewLeasedKeys || !_saved.Keys.All(certain.Contains))
         {
             var byKey = holders.GetAlternateLookup<ReadOnlySpan<byte>>();

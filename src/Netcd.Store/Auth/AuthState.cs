@@ -1,4 +1,4 @@
-using Netcd.Store.Storage;
+using Netcd.Base;
 
 namespace Netcd.Store.Auth;
 
@@ -39,14 +39,14 @@ public sealed class AuthState
     public AuthRole? FindRole(ReadOnlySpan<byte> name) => _rolesBySpan.TryGetValue(name, out var role) ? role : null;
 
     /// <summary>Names of all users, ascending.</summary>
-    public IReadOnlyList<byte[]> UserNames() => [.. Users.Keys.Order(ByteArrayComparer.Instance)];
+    public IReadOnlyList<byte[]> UserNames() => [.. Users.Keys.Order(KeyComparer.Instance)];
 
     /// <summary>
     /// Names of all roles, ascending. Like etcd's list, it ends before names that begin with 0xFF
     /// (server/auth/store.go, getAllRoles).
     /// </summary>
     public IReadOnlyList<byte[]> RoleNames() =>
-        [.. Roles.Keys.Where(static name => name[0] != 0xFF).Order(ByteArrayComparer.Instance)];
+        [.. Roles.Keys.Where(static name => name[0] != 0xFF).Order(KeyComparer.Instance)];
 
     /// <summary>Checks whether a user has role root. Always succeeds while auth is off.</summary>
     public AuthStatus CheckRoot(ReadOnlySpan<byte> name)

@@ -166,7 +166,7 @@ public sealed class AuthStore
         if (!user.HasRole(role))
         {
             byte[][] roles = [.. user.Roles, role.ToArray()];
-            Array.Sort(roles, ByteArrayComparer.Instance);
+            Array.Sort(roles, KeyComparer.Instance);
             Put(user with { Roles = roles });
         }
 
@@ -311,13 +311,13 @@ public sealed class AuthStore
     /// <summary>Returns the state that a backend has.</summary>
     internal static AuthState Read(Backend backend)
     {
-        var users = new Dictionary<byte[], KnownUser>(ByteArrayComparer.Instance);
+        var users = new Dictionary<byte[], KnownUser>(KeyComparer.Instance);
         foreach (var (name, record) in backend.Scan(BucketId.AuthUsers))
         {
             users[name] = new KnownUser(AuthRecord.DecodeUser(record));
         }
 
-        var roles = new Dictionary<byte[], AuthRole>(ByteArrayComparer.Instance);
+        var roles = new Dictionary<byte[], AuthRole>(KeyComparer.Instance);
         foreach (var (name, record) in backend.Scan(BucketId.AuthRoles))
         {
             roles[name] = AuthRecord.DecodeRole(record);
@@ -333,7 +333,7 @@ public sealed class AuthStore
         name.IsEmpty ? empty : name.Length > NameBytesMax ? AuthStatus.InvalidManagement : AuthStatus.Ok;
 
     private static Dictionary<byte[], T> CopyOf<T>(Dictionary<byte[], T> source) =>
-        new(source, ByteArrayComparer.Instance);
+        new(source, KeyComparer.Instance);
 
     private static byte[][] Without(IReadOnlyList<byte[]> roles, ReadOnlySpan<byte> role)
     {

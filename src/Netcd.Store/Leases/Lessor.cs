@@ -30,7 +30,7 @@ public sealed partial class Lessor
     private readonly TimeProvider _time;
     private readonly long _origin;
 
-    private readonly Dictionary<byte[], Lease> _keys = new(KeyBytesComparer.Instance);
+    private readonly Dictionary<byte[], Lease> _keys = new(KeyComparer.Instance);
     private readonly LeaseHeap _expiries = new();
     private readonly PriorityQueue<LeaseId, TimeSpan> _checkpoints = new();
     private readonly HashSet<Lease> _undecided = [];

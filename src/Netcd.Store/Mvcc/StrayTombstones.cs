@@ -1,3 +1,4 @@
+using Netcd.Base;
 using Netcd.Bbolt;
 using Netcd.Store.Indexing;
 using Netcd.Store.Schema;
@@ -27,7 +28,7 @@ internal static class StrayTombstones
         List<RemovedRevision> stray = [];
 
         // For each key, the tombstones since its last put.
-        var deleted = new Dictionary<byte[], List<RemovedRevision>>(ByteArrayComparer.Instance)
+        var deleted = new Dictionary<byte[], List<RemovedRevision>>(KeyComparer.Instance)
             .GetAlternateLookup<ReadOnlySpan<byte>>();
         var cursor = keys.Cursor();
         for (var found = cursor.First(); found; found = cursor.NextInScan())

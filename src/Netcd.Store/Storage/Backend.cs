@@ -256,7 +256,7 @@ public sealed partial class Backend : IDisposable
         var view = AcquireView();
         try
         {
-            var records = new SortedDictionary<byte[], byte[]>(ByteArrayComparer.Instance);
+            var records = new SortedDictionary<byte[], byte[]>(KeyComparer.Instance);
             view.Pages.CopyTo(bucket, records);
             Overlay(records, view.Frozen?.OverlayOf(bucket));
             Overlay(records, view.Active.OverlayOf(bucket));

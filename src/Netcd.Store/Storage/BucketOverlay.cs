@@ -1,3 +1,5 @@
+using Netcd.Base;
+
 namespace Netcd.Store.Storage;
 
 /// <summary>
@@ -7,7 +9,7 @@ namespace Netcd.Store.Storage;
 internal sealed class BucketOverlay
 {
     private readonly Lock _lock = new();
-    private readonly Dictionary<byte[], byte[]?> _changes = new(ByteArrayComparer.Instance);
+    private readonly Dictionary<byte[], byte[]?> _changes = new(KeyComparer.Instance);
 
     /// <summary>
     /// Records a value, or a deletion if it is null. Returns the number of bytes by which memory has grown at most.
@@ -40,7 +42,7 @@ internal sealed class BucketOverlay
             copy = [.. _changes];
         }
 
-        Array.Sort(copy, static (left, right) => ByteArrayComparer.Instance.Compare(left.Key, right.Key));
+        Array.Sort(copy, static (left, right) => KeyComparer.Instance.Compare(left.Key, right.Key));
         return copy;
     }
 }

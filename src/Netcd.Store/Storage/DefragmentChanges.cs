@@ -1,3 +1,4 @@
+using Netcd.Base;
 using Netcd.Store.Indexing;
 using Netcd.Store.Schema;
 
@@ -9,7 +10,7 @@ namespace Netcd.Store.Storage;
 /// </summary>
 internal sealed class DefragmentChanges
 {
-    private readonly HashSet<(BucketId Bucket, byte[] Key)> _changedKeys = new(KeyComparer.Instance);
+    private readonly HashSet<(BucketId Bucket, byte[] Key)> _changedKeys = new(BucketKeyComparer.Instance);
     private readonly List<RemovedRevision> _deletes = [];
 
     public IReadOnlyCollection<(BucketId Bucket, byte[] Key)> Keys => _changedKeys;
@@ -33,14 +34,14 @@ internal sealed class DefragmentChanges
         _changedKeys.Add((BucketId.Meta, MetaBucket.ConfStateKey.ToArray()));
     }
 
-    private sealed class KeyComparer : IEqualityComparer<(BucketId Bucket, byte[] Key)>
+    private sealed class BucketKeyComparer : IEqualityComparer<(BucketId Bucket, byte[] Key)>
     {
-        public static readonly KeyComparer Instance = new();
+        public static readonly BucketKeyComparer Instance = new();
 
         public bool Equals((BucketId Bucket, byte[] Key) x, (BucketId Bucket, byte[] Key) y) =>
-            x.Bucket == y.Bucket && ByteArrayComparer.Instance.Equals(x.Key, y.Key);
+            x.Bucket == y.Bucket && KeyComparer.Instance.Equals(x.Key, y.Key);
 
         public int GetHashCode((BucketId Bucket, byte[] Key) obj) =>
-            HashCode.Combine(obj.Bucket, ByteArrayComparer.Instance.GetHashCode(obj.Key));
+            HashCode.Combine(obj.Bucket, KeyComparer.Instance.GetHashCode(obj.Key));
     }
 }

@@ -1,13 +1,13 @@
+using Netcd.Base;
 using Netcd.Base.Buffers;
 using Netcd.Store.Indexing;
-using Netcd.Store.Leases;
 
 namespace Netcd.Store.Watch;
 
 /// <summary>All groups: single keys in a hash table, ranges in a tree.</summary>
 internal sealed class WatchGroups
 {
-    private readonly Dictionary<byte[], WatchGroup> _keys = new(KeyBytesComparer.Instance);
+    private readonly Dictionary<byte[], WatchGroup> _keys = new(KeyComparer.Instance);
     private readonly Dictionary<byte[], WatchGroup>.AlternateLookup<ReadOnlySpan<byte>> _keysBySpan;
     private readonly WatchRangeTree _ranges;
 

@@ -1,4 +1,5 @@
 using System.Net;
+using Netcd.Base;
 using Netcd.Tls.Certificates;
 
 namespace Netcd.Tls.Trust;
@@ -9,8 +10,7 @@ namespace Netcd.Tls.Trust;
 /// </summary>
 internal sealed class NetworkSet
 {
-    private static readonly Comparer<byte[]> Order =
-        Comparer<byte[]>.Create(static (left, right) => left.AsSpan().SequenceCompareTo(right));
+    private static readonly KeyComparer Order = KeyComparer.Instance;
 
     private static readonly Comparer<(byte[] Address, byte[] Mask)> ByAddress = Comparer<(byte[], byte[])>.Create(
         static (left, right) => Order.Compare(left.Item1, right.Item1));

@@ -7,7 +7,6 @@ using Netcd.Store.Indexing;
 using Netcd.Store.Leases;
 using Netcd.Store.Mvcc;
 using Netcd.Store.Schema;
-using Netcd.Store.Storage;
 using Netcd.Store.Watch.Events;
 
 namespace Netcd.Simulation.Checks;
@@ -24,7 +23,7 @@ internal sealed class StoreAudit : IRevisionVisitor
     private readonly HashSet<Revision> _deleted = [];
 
     // The records of each key in ascending order, and the main revisions that have any.
-    private readonly SortedDictionary<byte[], List<Record>> _keys = new(ByteArrayComparer.Instance);
+    private readonly SortedDictionary<byte[], List<Record>> _keys = new(KeyComparer.Instance);
     private readonly HashSet<long> _revisions = [];
 
     private StoreAudit(StoreState state)
@@ -180,7 +179,7 @@ internal sealed class StoreAudit : IRevisionVisitor
             }
 
             var count = _state.Index.Count([], [0], revision);
-            if (!listed.SequenceEqual(stored, ByteArrayComparer.Instance) || count != stored.Count
+            if (!listed.SequenceEqual(stored, KeyComparer.Instance) || count != stored.Count
                 || (revision == current && _state.Index.LiveCount != count))
             {
                 return $"at revision {revision}, the index lists {listed.Count} keys and counts {count}, "

@@ -1,4 +1,5 @@
 using System.Runtime.CompilerServices;
+using Netcd.Base;
 using Netcd.Ctl.Inspection;
 using Netcd.Inspect.Reading;
 using Netcd.Proto.Mvcc;

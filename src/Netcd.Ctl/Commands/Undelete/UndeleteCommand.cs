@@ -1,3 +1,4 @@
+using Netcd.Base;
 using Netcd.Base.GoSyntax;
 using Netcd.CommandLine;
 using Netcd.CommandLine.Output;

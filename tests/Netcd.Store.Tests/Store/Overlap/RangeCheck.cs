@@ -112,7 +112,7 @@ internal sealed class RangeCheck(HistoryModel model, MvccStore store, Prng rando
     {
         var (target, sign) = (query.SortTarget, query.SortOrder == RangeSortOrder.Descend ? -1 : 1);
         candidates.Sort((left, right) => sign * Compare(target, left, right));
-        var unseen = candidates.ToDictionary(put => model.Keys[put.Key], Storage.ByteArrayComparer.Instance);
+        var unseen = candidates.ToDictionary(put => model.Keys[put.Key], KeyComparer.Instance);
         for (var i = 0; i < records.Count; i++)
         {
             var key = StoredKeyValue.Parse(records[i]).Key.ToArray();
