@@ -1,5 +1,5 @@
-using System.Globalization;
 using System.Text;
+using Netcd.Base.GoSyntax;
 
 namespace Netcd.CommandLine.Output;
 
@@ -36,13 +36,7 @@ public sealed class GoJsonWriter
     public GoJsonWriter String(string value)
     {
         Separate();
-        _text.Append('"');
-        foreach (var rune in value.EnumerateRunes())
-        {
-            Append(rune);
-        }
-
-        _text.Append('"');
+        GoJson.AppendString(_text, value);
         return this;
     }
 
@@ -56,7 +50,7 @@ public sealed class GoJsonWriter
             var status = Rune.DecodeFromUtf8(value, out var rune, out var length);
             if (status == System.Buffers.OperationStatus.Done)
             {
-                Append(rune);
+                GoJson.Append(_text, rune);
                 value = value[length..];
             }
             else
@@ -142,36 +136,5 @@ public sealed class GoJsonWriter
         }
 
         _needsComma = true;
-    }
-
-    private void Append(Rune rune)
-    {
-        switch (rune.Value)
-        {
-            case '"' or '\\':
-                _text.Append('\\').Append((char)rune.Value);
-                break;
-            case '\n':
-                _text.Append("\\n");
-                break;
-            case '\r':
-                _text.Append("\\r");
-                break;
-            case '\t':
-                _text.Append("\\t");
-                break;
-            case '\b':
-                _text.Append("\\b");
-                break;
-            case '\f':
-                _text.Append("\\f");
-                break;
-            case < 0x20 or '<' or '>' or '&' or 0x2028 or 0x2029:
-                _text.Append(CultureInfo.InvariantCulture, $"\\u{rune.Value:x4}");
-                break;
-            default:
-                _text.Append(rune.ToString());
-                break;
-        }
     }
 }

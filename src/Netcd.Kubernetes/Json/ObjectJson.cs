@@ -1,6 +1,6 @@
-using System.Globalization;
 using System.Text;
 using System.Text.Json.Nodes;
+using Netcd.Base.GoSyntax;
 
 namespace Netcd.Kubernetes.Json;
 
@@ -24,7 +24,7 @@ internal sealed class ObjectJson(StringBuilder output, string indentation)
             case JsonObject members:
                 WriteList('{', '}', members.OrderBy(static one => one.Key, StringComparer.Ordinal), depth, member =>
                 {
-                    WriteText(member.Key);
+                    GoJson.AppendString(output, member.Key);
                     output.Append(indentation.Length > 0 ? ": " : ":");
                     WriteValue(member.Value, depth + 1);
                 });
@@ -33,7 +33,7 @@ internal sealed class ObjectJson(StringBuilder output, string indentation)
                 WriteList('[', ']', items, depth, item => WriteValue(item, depth + 1));
                 break;
             case JsonValue text when text.TryGetValue(out string? characters):
-                WriteText(characters);
+                GoJson.AppendString(output, characters);
                 break;
             default:
                 output.Append(GoFloat.InJson(value));
@@ -67,27 +67,5 @@ internal sealed class ObjectJson(StringBuilder output, string indentation)
         {
             output.Append('\n').Insert(output.Length, indentation, depth);
         }
-    }
-
-    private void WriteText(string text)
-    {
-        output.Append('"');
-        foreach (var rune in text.EnumerateRunes())
-        {
-            _ = rune.Value switch
-            {
-                '"' or '\\' => output.Append('\\').Append((char)rune.Value),
-                '\b' => output.Append("\\b"),
-                '\f' => output.Append("\\f"),
-                '\n' => output.Append("\\n"),
-                '\r' => output.Append("\\r"),
-                '\t' => output.Append("\\t"),
-                < ' ' or '<' or '>' or '&' or 0x2028 or 0x2029 =>
-                    output.Append(CultureInfo.InvariantCulture, $"\\u{rune.Value:x4}"),
-                _ => output.Append(rune),
-            };
-        }
-
-        output.Append('"');
     }
 }

@@ -1,6 +1,7 @@
 using System.Text;
 using System.Text.Json;
 using Netcd.Base;
+using Netcd.Base.GoSyntax;
 
 namespace Netcd.Server.Membership;
 

@@ -2,6 +2,7 @@ using System.Globalization;
 using System.Text;
 using System.Text.Json;
 using Netcd.Base;
+using Netcd.Base.GoSyntax;
 using Netcd.Store.Schema;
 using Netcd.Store.Storage;
 

@@ -2,6 +2,7 @@ using System.Globalization;
 using System.Text;
 using System.Text.Json;
 using Netcd.Base;
+using Netcd.Base.GoSyntax;
 
 namespace Netcd.Server.Membership;
 

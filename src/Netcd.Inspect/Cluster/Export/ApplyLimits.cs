@@ -1,6 +1,7 @@
 using System.Text;
 using System.Text.Json;
 using System.Text.Json.Nodes;
+using Netcd.Base.GoSyntax;
 using Netcd.Inspect.Cluster.Objects;
 
 namespace Netcd.Inspect.Cluster.Export;
@@ -37,7 +38,7 @@ internal static class ApplyLimits
                 port => $"port {port["containerPort"].Text}/{port["protocol"].TextOr("TCP")}"))
             .CountBy(name => name, StringComparer.Ordinal).FirstOrDefault(name => name.Value > 1).Key;
 
-    // The length of Go's encoding, whose escapes differ from those of every encoder of .NET.
+    // The length of Go's encoding.
     private static long JsonBytes(ObjectPart part) => part.Node switch
     {
         null => "null".Length,
@@ -48,10 +49,6 @@ internal static class ApplyLimits
 
     private static int Punctuation(ObjectPart collection) => 2 + Math.Max(0, collection.Count - 1);
 
-    private static long JsonBytes(string text) => 2 + text.EnumerateRunes().Sum(rune => rune.Value switch
-    {
-        '"' or '\\' or '\n' or '\r' or '\t' or '\b' or '\f' => 2L,
-        < ' ' or '<' or '>' or '&' or '\u2028' or '\u2029' => @"\u0000".Length,
-        _ => rune.Utf8SequenceLength,
-    });
+    private static long JsonBytes(string text) =>
+        2 + text.EnumerateRunes().Sum(rune => (long)(GoJson.EscapeOf(rune.Value)?.Length ?? rune.Utf8SequenceLength));
 }

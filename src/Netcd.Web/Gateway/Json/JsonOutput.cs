@@ -1,7 +1,8 @@
 using System.Buffers;
 using System.Buffers.Text;
-using System.Globalization;
+using System.Text;
 using Netcd.Base;
+using Netcd.Base.GoSyntax;
 
 namespace Netcd.Web.Gateway.Json;
 
@@ -78,41 +79,15 @@ internal sealed class JsonOutput(IBufferWriter<byte> output)
     // Returns the number of bytes that it has handled.
     private int Escape(ReadOnlySpan<byte> text)
     {
-        var c = text[0];
-        switch (c)
+        Rune.DecodeFromUtf8(text, out var rune, out var length);
+        if (GoJson.EscapeOf(rune.Value) is { } escape)
         {
-            case (byte)'"':
-                Raw("\\\""u8);
-                break;
-            case (byte)'\\':
-                Raw("\\\\"u8);
-                break;
-            case (byte)'\b':
-                Raw("\\b"u8);
-                break;
-            case (byte)'\f':
-                Raw("\\f"u8);
-                break;
-            case (byte)'\n':
-                Raw("\\n"u8);
-                break;
-            case (byte)'\r':
-                Raw("\\r"u8);
-                break;
-            case (byte)'\t':
-                Raw("\\t"u8);
-                break;
-            case 0xE2 when text.StartsWith("\u2028"u8) || text.StartsWith("\u2029"u8):
-                Raw(text[2] == 0xA8 ? "\\u2028"u8 : "\\u2029"u8);
-                return 3;
-            case 0xE2:
-                Raw(text[..1]);
-                break;
-            default:
-                Raw(System.Text.Encoding.ASCII.GetBytes(string.Create(CultureInfo.InvariantCulture, $"\\u{c:x4}")));
-                break;
+            Advance(Encoding.ASCII.GetBytes(escape, Reserve(escape.Length)));
+            return length;
         }
 
+        // Other characters begin with the same byte as U+2028.
+        Raw(text[..1]);
         return 1;
     }
 }
