@@ -1,5 +1,4 @@
 using Netcd.Base.Records;
-using Netcd.Base.TestBuilds;
 using Netcd.Raft.ConfChanges;
 using Netcd.Raft.Messages;
 using Netcd.Raft.Tracker;
@@ -518,7 +517,7 @@ internal sealed partial class RaftCore
         // Before its first commit a new leader does not know what is committed (thesis, section 6.4). This is true even
         // for a single voter: its commit index is written lazily, so after a crash it may be lower than one that it
         // answered with.
-        if (!HasCommittedInTerm() && !Plants.IsOn(Plant.ReadIndexBeforeFirstCommit))
+        if (!HasCommittedInTerm())
         {
             if (_postponedReads.Count < RaftLimits.PostponedReadsMax)
             {

@@ -1,5 +1,6 @@
 using Netcd.Base;
 using Netcd.Base.TestBuilds;
+using Netcd.Simulation.Planted;
 using Netcd.TestKit;
 
 namespace Netcd.Simulation.Tests;
@@ -39,9 +40,9 @@ public sealed class SimulatorTests
     {
         using var folder = new TemporaryDirectory();
         var state = $"--state={folder.Path}/state";
-        (await SimulatorOutput.RunAsync($"--seeds=1..2 --members=1 {state}")).With(0);
+        (await SimulatorOutput.RunPlantedAsync($"--seeds=1..2 --members=1 {state}")).With(0);
 
-        var planted = (await SimulatorOutput.RunAsync($"--seeds=1..2 --members=1 --keep-going --plant={Plant.AnswerBeforeSync} {state}")).With(1);
+        var planted = (await SimulatorOutput.RunPlantedAsync($"--seeds=1..2 --members=1 --keep-going --plant={Plant.AnswerBeforeSync} {state}")).With(1);
 
         Assert.Contains("ran with other code or options", planted.Errors, StringComparison.Ordinal);
         Assert.Equal(2, planted.Count("seeds"));
@@ -59,11 +60,11 @@ public sealed class SimulatorTests
     [Fact]
     public async Task A_failure_prints_a_trace_and_the_command_that_repeats_it()
     {
-        var failed = (await SimulatorOutput.RunAsync($"--seeds=1..1000 --plant={Plant.IndexCommittedBeforeEntry}")).With(1);
+        var failed = (await SimulatorOutput.RunPlantedAsync($"--seeds=1..1000 --plant={Plant.IndexCommittedBeforeEntry}")).With(1);
         var lines = failed.Text.Split('\n');
         var command = lines.Single(line => line.StartsWith("repeat it with: tools/simulate ", StringComparison.Ordinal));
 
-        var again = (await SimulatorOutput.RunAsync(command.Split("tools/simulate ")[1])).With(1);
+        var again = (await SimulatorOutput.RunPlantedAsync(command.Split("tools/simulate ")[1])).With(1);
 
         Assert.Contains(lines.Single(line => line.Contains(" FAILED ", StringComparison.Ordinal)), again.Text, StringComparison.Ordinal);
         Assert.DoesNotContain("not deterministic", failed.Text, StringComparison.Ordinal);
@@ -79,10 +80,25 @@ public sealed class SimulatorTests
             Plant.FilterSwallowsProposals, Plant.SnapshotBeforeCommit, Plant.OpenWatchChecksOneKey, Plant.WaitingCallEndsTheMember,
         ];
 
-        var search = (await SimulatorOutput.RunAsync($"--find-plants={string.Join(',', plants)} --seeds=1..1000")).With(0);
+        var search = (await SimulatorOutput.RunPlantedAsync($"--find-plants={string.Join(',', plants)} --seeds=1..1000")).With(0);
 
         Assert.Equal($"{plants.Length} of {plants.Length} planted faults found", search.LastLine);
     }
+
+    [Fact]
+    public async Task The_patches_change_no_run_unless_a_fault_is_planted()
+    {
+        var released = (await SimulatorOutput.RunAsync("--seeds=1..12")).With(0);
+        var patched = (await SimulatorOutput.RunPlantedAsync("--seeds=1..12")).With(0);
+
+        Assert.Equal(released.Hash, patched.Hash);
+    }
+
+    [Theory]
+    [InlineData("--seed=1 --plant=AnswerBeforeSync")]
+    [InlineData("--seed=1 --find-plants")]
+    public async Task A_simulator_without_the_patches_refuses_to_plant(string arguments) =>
+        Assert.Contains("has no planted faults", (await SimulatorOutput.RunAsync(arguments)).With(2).Errors, StringComparison.Ordinal);
 
     [Fact]
     public void Only_a_test_build_has_planted_faults_small_limits_and_seeded_secrets()

@@ -1,4 +1,5 @@
 using Netcd.Base.TestBuilds;
+using Netcd.Simulation.Planted;
 using Netcd.Simulation.Running;
 
 namespace Netcd.Simulation;
@@ -16,6 +17,12 @@ internal static class Program
         try
         {
             var command = SimCommand.Parse(arguments);
+            if (command.NeedsPlants && !Plants.AreBuiltIn)
+            {
+                Console.Error.WriteLine("simulate: this build has no planted faults; tools/simulate makes one that has them");
+                return 2;
+            }
+
             return command.IsWorker ? CampaignWorker.Serve(command)
                 : command.Sought.Count > 0 ? new PlantSearch(command).Run()
                 : command.Jobs > 1 || command.StateFile is not null ? new Campaign(command).Run()

@@ -1,7 +1,6 @@
 using System.Text;
 using Netcd.Api.Auth.Tokens;
 using Netcd.Api.Errors;
-using Netcd.Base.TestBuilds;
 using Netcd.Grpc;
 using Netcd.Server;
 using Netcd.Server.Auth;
@@ -140,7 +139,6 @@ internal sealed class CallerGate(IMember member, ITokenProvider tokens, bool tru
 
     private Status? Check(AccessRule rule, in CallerIdentity caller) => rule switch
     {
-        AccessRule.User when Plants.IsOn(Plant.MethodsServeAnybody) => null,
         AccessRule.User when !caller.IsPresent => ErrorTable.For(Refusal.UserEmpty),
         AccessRule.Root => RequireRoot(caller),
         _ => null,

@@ -1,10 +1,7 @@
 using Netcd.Api.Access;
 using Netcd.Api.Calls;
 using Netcd.Api.Errors;
-using Netcd.Api.Inner;
 using Netcd.Api.Wire;
-using Netcd.Base.Protobuf;
-using Netcd.Base.TestBuilds;
 using Netcd.Grpc;
 using Netcd.Server;
 using Netcd.Server.Requests;
@@ -22,15 +19,6 @@ internal sealed class AuthProposalMethod(ApiContext api, Rpc rpc, MessageShape s
     protected override CallStep Handle(
         in CallHead head, ReadOnlySpan<byte> message, ref ReplyWriter reply, CallTicket ticket)
     {
-        // The planted fault takes every field for bytes, even an unknown one, in a call that has waited.
-        if (Plants.IsOn(Plant.WaitingCallEndsTheMember) && head.Metadata is CallerMetadata)
-        {
-            for (var reader = new ProtoReader(message); reader.TryReadTag(out _, out var wireType);)
-            {
-                reader.ReadBytes(wireType);
-            }
-        }
-
         var request = AuthRequestView.Parse(Kind, message);
 
         // Go etcd crashes if it has to store such a name.

@@ -6,7 +6,6 @@ using Netcd.Api.Responses;
 using Netcd.Api.Wire;
 using Netcd.Base.Buffers;
 using Netcd.Base.Protobuf;
-using Netcd.Base.TestBuilds;
 using Netcd.Grpc;
 using Netcd.Scheduling;
 using Netcd.Server;
@@ -76,7 +75,7 @@ internal abstract class ApiUnaryMethod : IUnaryHandler
             return Refuse(ref reply, ErrorTable.TooManyOperations);
         }
 
-        if (!verdict.IsCanonical && !Plants.IsOn(Plant.NonCanonicalRequestLogged))
+        if (!verdict.IsCanonical)
         {
             message = CanonicalForm.Of(_shape, message, KeepsUnknownFields);
         }
@@ -291,8 +290,7 @@ internal abstract class ApiUnaryMethod : IUnaryHandler
         var metadata = new CallerMetadata(head.Metadata);
         var request = message.ToArray();
         var (deadline, peer) = (head.Deadline, head.Peer);
-        Action resume = Plants.IsOn(Plant.WaitingCallEndsTheMember) ? Resume : () => Continue(ticket, Resume);
-        return Api.TokenWaits.TryPark(token.ToArray(), request.Length, resume);
+        return Api.TokenWaits.TryPark(token.ToArray(), request.Length, () => Continue(ticket, Resume));
 
         void Resume()
         {

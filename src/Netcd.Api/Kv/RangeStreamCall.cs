@@ -6,7 +6,6 @@ using Netcd.Api.Wire;
 using Netcd.Base;
 using Netcd.Base.Buffers;
 using Netcd.Base.Protobuf;
-using Netcd.Base.TestBuilds;
 using Netcd.Grpc;
 using Netcd.Server;
 using Netcd.Server.KeyValues;
@@ -56,8 +55,7 @@ internal sealed class RangeStreamCall : PumpedCall, IReadWaiter
         var refusal = RequestRules.Check(request);
 
         // Each chunk continues after the last key. A target without an order means ascending, as in Range.
-        if (refusal is null && (request.SortTarget != SortTarget.Key || request.SortOrder == SortOrder.Descend)
-            && !(Plants.IsOn(Plant.RangeStreamSortsChunks) && request.SortOrder == SortOrder.None))
+        if (refusal is null && (request.SortTarget != SortTarget.Key || request.SortOrder == SortOrder.Descend))
         {
             refusal = ErrorTable.StreamSortUnsupported;
         }

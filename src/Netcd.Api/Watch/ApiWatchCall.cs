@@ -3,7 +3,6 @@ using Netcd.Api.Errors;
 using Netcd.Api.Requests;
 using Netcd.Api.Wire;
 using Netcd.Base.Buffers;
-using Netcd.Base.TestBuilds;
 using Netcd.Grpc;
 using Netcd.Server;
 using Netcd.Server.Auth;
@@ -75,8 +74,7 @@ internal sealed class ApiWatchCall : ApiStreamCall, IWatchSink
         }
 
         var key = create.Key.IsEmpty ? "\0"u8 : create.Key;
-        var end = Plants.IsOn(Plant.OpenWatchChecksOneKey) && create.RangeEnd is [0] ? [] : create.RangeEnd;
-        var refusal = new Permissions(auth, Api.Member.Lessor, caller.At(auth)).Read(key, end);
+        var refusal = new Permissions(auth, Api.Member.Lessor, caller.At(auth)).Read(key, create.RangeEnd);
         return refusal == Refusal.None ? null : ErrorTable.For(refusal);
     }
 

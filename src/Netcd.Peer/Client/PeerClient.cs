@@ -1,9 +1,7 @@
 using System.Globalization;
-using System.Net.Sockets;
 using System.Text;
 using System.Text.Json;
 using Netcd.Base;
-using Netcd.Base.TestBuilds;
 using Netcd.Peer.Connections;
 using Netcd.Server;
 using Netcd.Server.Peers;
@@ -194,8 +192,7 @@ internal sealed class PeerClient(PeerHttp http) : IPeerClient
                 : new PeerAnswer(
                     (int)response.StatusCode, PeerAnswers.First(response, PeerHeaders.ClusterId), body);
         }
-        catch (Exception error) when (!(error is OperationCanceledException && cancellation.IsCancellationRequested)
-            && !(Plants.IsOn(Plant.ResetEndsTheMember) && error is SocketException))
+        catch (Exception error) when (!(error is OperationCanceledException && cancellation.IsCancellationRequested))
         {
             // Neither a peer nor its URL may cause an exception in the caller, which would stop the member.
             return null;

@@ -1,5 +1,4 @@
 using System.Net.Http.Headers;
-using Netcd.Base.TestBuilds;
 
 namespace Netcd.Peer.Connections;
 
@@ -51,8 +50,7 @@ internal sealed class PeerHttp : IDisposable
         {
             return await (UrlOf(request).IsTls ? _tls : _plain).SendAsync(request, cancellation);
         }
-        catch (Exception error) when (error is not (HttpRequestException or OperationCanceledException)
-            && !Plants.IsOn(Plant.ResetEndsTheMember))
+        catch (Exception error) when (error is not (HttpRequestException or OperationCanceledException))
         {
             // For example, the handler throws a bare SocketException if a new connection is reset at once.
             throw new HttpRequestException(error.Message, error);

@@ -1,6 +1,4 @@
-using System.Net.Sockets;
 using System.Threading.Channels;
-using Netcd.Base.TestBuilds;
 using Netcd.Peer.Connections;
 using Netcd.Peer.Streams;
 using Netcd.Raft.Messages;
@@ -112,7 +110,7 @@ internal sealed class MessagePipeline : IAsyncDisposable
 
             return (PeerAnswers.Explain(_context, _peer, response, text), false);
         }
-        catch (Exception error) when (!(Plants.IsOn(Plant.ResetEndsTheMember) && error is SocketException))
+        catch (Exception error)
         {
             // Catch every exception, because nobody would replace this worker.
             return (

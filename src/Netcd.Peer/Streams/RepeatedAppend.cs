@@ -1,5 +1,4 @@
 using Netcd.Base;
-using Netcd.Base.TestBuilds;
 using Netcd.Raft.Messages;
 
 namespace Netcd.Peer.Streams;
@@ -19,7 +18,7 @@ internal sealed class RepeatedAppend(TimeProvider time)
     public bool IsOnItsWay(Message append)
     {
         // Term and index identify only appends. All proposals have the same, and nobody repeats a proposal.
-        if (append.Type != MessageType.App && !Plants.IsOn(Plant.FilterSwallowsProposals))
+        if (append.Type != MessageType.App)
         {
             return false;
         }

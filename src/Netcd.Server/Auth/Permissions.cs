@@ -1,7 +1,6 @@
 using System.Runtime.InteropServices;
 using Netcd.Base;
 using Netcd.Base.Protobuf;
-using Netcd.Base.TestBuilds;
 using Netcd.Server.Requests;
 using Netcd.Store.Auth;
 using Netcd.Store.Leases;
@@ -147,13 +146,11 @@ public readonly ref struct Permissions(AuthState state, Lessor lessor, ReadOnlyS
             var refusal = operation.Kind switch
             {
                 RequestOpKind.Range => Range(RangeRequestView.Parse(operation.Message)),
-                RequestOpKind.Put when Unchecked.HasFlag(UncheckedInTxn.PutOptions)
-                    || Plants.IsOn(Plant.PutOptionsNotChecked) =>
+                RequestOpKind.Put when Unchecked.HasFlag(UncheckedInTxn.PutOptions) =>
                     Write(PutRequestView.Parse(operation.Message).Key, []),
                 RequestOpKind.Put => Put(PutRequestView.Parse(operation.Message)),
                 RequestOpKind.DeleteRange => Delete(DeleteRangeRequestView.Parse(operation.Message)),
-                RequestOpKind.Txn when Unchecked.HasFlag(UncheckedInTxn.Nested)
-                    || Plants.IsOn(Plant.NestedTransactionNotChecked) => Refusal.None,
+                RequestOpKind.Txn when Unchecked.HasFlag(UncheckedInTxn.Nested) => Refusal.None,
                 RequestOpKind.Txn => Txn(TxnRequestView.Parse(operation.Message)),
                 _ => Refusal.None,
             };

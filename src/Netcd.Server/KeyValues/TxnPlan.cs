@@ -1,4 +1,3 @@
-using Netcd.Base.TestBuilds;
 using Netcd.Server.Requests;
 using Netcd.Store.Leases;
 using Netcd.Store.Mvcc;
@@ -69,8 +68,6 @@ internal static class TxnPlan
             {
                 RequestOpKind.Txn => Check(
                     view, lessor, TxnRequestView.Parse(operation.Message), path, ref position, ref deletedFrom, kind),
-                RequestOpKind.Range when Plants.IsOn(Plant.MembersJudgeTransactionApart) && !lessor.IsPrimary =>
-                    Refusal.None,
                 RequestOpKind.Range when kind == RequestOpKind.Range => RangeAnswer.RefusalOf(
                     view.CheckRevision(RangeRequestView.Parse(operation.Message).Revision)),
                 RequestOpKind.Put when kind == RequestOpKind.Put => CheckPut(

@@ -65,7 +65,7 @@ internal sealed class LogWriter(
 
         if (append.HardState is { } state && state.Commit > _commit)
         {
-            CommitsChange |= _commit < _lastChange && !Plants.IsOn(Plant.CommitOfChangeNotSynced);
+            CommitsChange |= _commit < _lastChange;
             _commit = state.Commit;
         }
     }
@@ -102,8 +102,7 @@ internal sealed class LogWriter(
     // A new commit index alone stays in the buffer. It is written with the next entries, or when the log is flushed.
     private void WriteBatch()
     {
-        if ((!_mustSync && !CommitsChange)
-            || (Plants.IsOn(Plant.AnswerBeforeSync) && status.SoleLeaderTerm != Term.Zero))
+        if (!_mustSync && !CommitsChange)
         {
             return;
         }
@@ -181,11 +180,8 @@ internal sealed class LogWriter(
         Failpoint.Hit("raftBeforeSaveSnap");
         saveSnapshot(snapshot);
         Failpoint.Hit("raftAfterSaveSnap");
-        if (!Plants.IsOn(Plant.SnapshotWithoutItsState))
-        {
-            log.Append(state.Value with { Commit = snapshot.Metadata.Index }, []);
-            log.Sync();
-        }
+        log.Append(state.Value with { Commit = snapshot.Metadata.Index }, []);
+        log.Sync();
     }
 
     private void Prepare()

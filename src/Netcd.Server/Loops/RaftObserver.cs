@@ -1,5 +1,4 @@
 using Netcd.Base;
-using Netcd.Base.TestBuilds;
 using Netcd.Raft;
 using Netcd.Server.Leasing;
 using Netcd.Server.Peers;
@@ -27,7 +26,7 @@ internal sealed class RaftObserver(
     {
         core.CheckRaftLoop();
         watchers.RaftTerm = term;
-        if (!isLeader && !Plants.IsOn(Plant.OldLeaderRevokes))
+        if (!isLeader)
         {
             primacy.Demote();
         }

@@ -2,7 +2,6 @@ using System.Buffers.Binary;
 using System.Text;
 using Netcd.Base;
 using Netcd.Base.Records;
-using Netcd.Base.TestBuilds;
 using Netcd.Raft.ConfChanges;
 
 namespace Netcd.Server.Membership;
@@ -43,8 +42,7 @@ internal static class ChangeBasis
     /// <param name="configuration">The present configuration.</param>
     /// <param name="peerUrls">The present peer URLs of the member that it changes.</param>
     internal static bool Holds(ReadOnlySpan<byte> basis, ConfState configuration, IEnumerable<string> peerUrls) =>
-        basis.SequenceEqual(Of(configuration)) || basis.SequenceEqual(Of(configuration, peerUrls))
-        || Plants.IsOn(Plant.ChangesEscapeTheCheck);
+        basis.SequenceEqual(Of(configuration)) || basis.SequenceEqual(Of(configuration, peerUrls));
 
     /// <summary>
     /// What the leader appends instead of a follower's change whose basis no longer holds. It updates a member that

@@ -1,7 +1,6 @@
 using System.Diagnostics.CodeAnalysis;
 using Netcd.Base;
 using Netcd.Base.Records;
-using Netcd.Base.TestBuilds;
 using Netcd.Raft.ConfChanges;
 using Netcd.Server.Versions;
 
@@ -93,15 +92,10 @@ internal sealed class ClusterState
         View.Apply(change, View.UpdatesUnlist(oldest));
         if (change.Type == ConfChangeType.RemoveNode)
         {
-            if (!Plants.IsOn(Plant.RemovalNotStored))
-            {
-                _store.Remove(change.Id);
-            }
-
+            _store.Remove(change.Id);
             _removed = [.. View.Removed];
         }
-        else if (View.TryGet(change.Id, out var member)
-            && !(Plants.IsOn(Plant.PromotionNotStored) && change.IsPromotion))
+        else if (View.TryGet(change.Id, out var member))
         {
             _store.Put(member);
         }

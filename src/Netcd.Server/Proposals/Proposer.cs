@@ -1,6 +1,5 @@
 using System.Runtime.InteropServices;
 using Netcd.Base.Metrics;
-using Netcd.Base.TestBuilds;
 using Netcd.Raft;
 using Netcd.Server.Loops;
 using Netcd.Server.Waiting;
@@ -113,7 +112,7 @@ internal sealed class Proposer(RaftNode node, PendingTable pending, ForwardedPro
 
     private bool IsOver(in RaftInput input, bool hasWaited)
     {
-        if (input.Waiter is not { IsAbandoned: true } || Plants.IsOn(Plant.AbandonedWriteProposed))
+        if (input.Waiter is not { IsAbandoned: true })
         {
             return hasWaited && !pending.Contains(input.RequestId);
         }

@@ -1,6 +1,5 @@
 using Netcd.Base;
 using Netcd.Base.Protobuf;
-using Netcd.Base.TestBuilds;
 using Netcd.Raft;
 using Netcd.Raft.ConfChanges;
 using Netcd.Scheduling;
@@ -62,9 +61,7 @@ internal sealed class RequestIntake(MemberCore core)
             return false;
         }
 
-        Post(Plants.IsOn(Plant.OldLeaderRevokes)
-            ? RaftInput.Proposal(id, data)
-            : RaftInput.LeaderProposal(id, data, term));
+        Post(RaftInput.LeaderProposal(id, data, term));
         return true;
     }
 

@@ -1,5 +1,4 @@
 using Netcd.Base;
-using Netcd.Base.TestBuilds;
 using Netcd.Server.Leasing;
 
 namespace Netcd.Server.Shared;
@@ -105,6 +104,5 @@ internal sealed class MemberStatus
     /// leaders and removed members can have shown those that the log had when this member became the only voter. A
     /// learner can show any committed entry, and may even have been promoted by one of them.
     /// </summary>
-    internal bool CanReadNow(LogIndex applied) => applied.Value >= Volatile.Read(ref _readFloor)
-        || (Plants.IsOn(Plant.SoleVoterReadsEarly) && SoleLeaderTerm != Term.Zero && applied > LogIndex.Zero);
+    internal bool CanReadNow(LogIndex applied) => applied.Value >= Volatile.Read(ref _readFloor);
 }

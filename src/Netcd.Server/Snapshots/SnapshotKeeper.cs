@@ -121,10 +121,6 @@ internal sealed class SnapshotKeeper(
         snapshots.Save(snapshot);
         var metadata = snapshot.Metadata;
         _log.SaveSnapshot(new WalSnapshot(metadata.Index, metadata.Term, metadata.ConfState));
-        if (Plants.IsOn(Plant.SecondSnapshotDeletesFirst))
-        {
-            snapshots.ReleaseDatabases(metadata.Index);
-        }
     }
 
     /// <summary>
@@ -178,11 +174,7 @@ internal sealed class SnapshotKeeper(
     private void Save(SnapshotSource source)
     {
         var backend = boot.Parts.Store.Backend;
-        if (!Plants.IsOn(Plant.SnapshotBeforeCommit))
-        {
-            backend.Commit();
-        }
-
+        backend.Commit();
         Invariant.Check(backend.ConsistentIndex >= source.Index);
         housekeeper.Continue(() => WriteFile(source));
     }

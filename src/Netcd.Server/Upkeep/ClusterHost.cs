@@ -1,6 +1,5 @@
 using Netcd.Base;
 using Netcd.Base.Protobuf;
-using Netcd.Base.TestBuilds;
 using Netcd.Server.Apply;
 using Netcd.Server.Corruption;
 using Netcd.Server.Leasing;
@@ -41,8 +40,7 @@ internal sealed class ClusterHost(MemberCore core, RequestIntake intake) : ILeas
 
     public Task<Refusal> ConfirmLeaderAsync() => intake.ReadIndexAsync(waitsForApplier: false);
 
-    public bool MayBeRevoked(LeaseId lease) =>
-        core.Status.Revocations.LastFor(lease) > core.Waiters.Applied && !Plants.IsOn(Plant.RenewalOvertakesRevocation);
+    public bool MayBeRevoked(LeaseId lease) => core.Status.Revocations.LastFor(lease) > core.Waiters.Applied;
 
     public Task<Refusal> WaitAppliedAsync() => intake.WaitAppliedAsync();
 

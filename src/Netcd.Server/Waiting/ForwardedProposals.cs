@@ -1,5 +1,4 @@
 using Netcd.Base;
-using Netcd.Base.TestBuilds;
 using Netcd.Server.Loops;
 
 namespace Netcd.Server.Waiting;
@@ -31,7 +30,7 @@ internal sealed class ForwardedProposals(PendingTable pending, ulong lostAfterTi
     /// </summary>
     internal bool HasRoom(Term term, ulong ticks)
     {
-        if (IsBelowLimits || Plants.IsOn(Plant.FollowerOverfillsItsStream))
+        if (IsBelowLimits)
         {
             return true;
         }

@@ -1,6 +1,5 @@
 using System.Buffers.Binary;
 using Netcd.Base;
-using Netcd.Base.TestBuilds;
 using Netcd.Raft;
 using Netcd.Server.Loops;
 using Netcd.Server.SlowRequests;
@@ -89,7 +88,7 @@ internal sealed class LinearizableReads(
     /// <summary>Handles the confirmation of a round: its reads now wait until the index is applied.</summary>
     internal void Answer(ulong round, LogIndex index)
     {
-        if (!_rounds.Contains(round) && !Plants.IsOn(Plant.OldReadIndexAnswersNewRead))
+        if (!_rounds.Contains(round))
         {
             return;
         }

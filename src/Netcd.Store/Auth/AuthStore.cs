@@ -1,7 +1,6 @@
 using System.Buffers.Binary;
 using System.Runtime.InteropServices;
 using Netcd.Base;
-using Netcd.Base.TestBuilds;
 using Netcd.Store.Ranges;
 using Netcd.Store.Schema;
 using Netcd.Store.Storage;
@@ -49,16 +48,7 @@ public sealed class AuthStore
     /// <exception cref="CorruptionException">A record is damaged.</exception>
     public void Replace(Backend backend)
     {
-        var state = Read(backend);
-        if (Plants.IsOn(Plant.PermissionsStaleAfterSnapshot))
-        {
-            foreach (var known in state.Users.Values.Where(static known => !known.User.IsRoot))
-            {
-                known.PermissionsIn(_state.Roles);
-            }
-        }
-
-        _state = state;
+        _state = Read(backend);
         _backend = backend;
     }
 

@@ -174,7 +174,7 @@ public sealed class KeyCursor : IDisposable
     {
         // Note the position at every leaf: the next one may be empty, and the search may be needed after that one.
         var mustSearch = _owner.BetweenLeaves?.Invoke() == true || (TestBuild.IsOn && IsSearchDue());
-        if (_endSlot > _firstSlot && (mustSearch || !Plants.IsOn(Plant.ListRepeatsKeys)))
+        if (_endSlot > _firstSlot)
         {
             _resumeLength = ReadKey(_leaf.Page, _endSlot - 1, ref _resume);
             _resumeIsExclusive = true;

@@ -191,9 +191,7 @@ public sealed class KeyIndex
         var history = Volatile.Read(ref _history);
         var count = 0;
         var isDone = false;
-        var dropsLastTombstone = Plants.IsOn(Plant.CompactionDropsItsTombstone)
-            || Plants.IsOn(Plant.RevisionDecreasesAfterRestart);
-        var tombstonesEnd = new Revision(dropsLastTombstone ? compactRevision + 1 : compactRevision, 0);
+        var tombstonesEnd = new Revision(compactRevision, 0);
         while (count < removed.Length && !isDone)
         {
             var slice = removed[count..Math.Min(removed.Length, count + IndexCompactStepMax)];
@@ -327,11 +325,7 @@ public sealed class KeyIndex
     {
         var revision = record.Entry.Modified;
         Invariant.Check(before.Entry.Modified < revision);
-        if (Plants.IsOn(Plant.VersionsWrongAfterRestart) && !record.IsTombstone)
-        {
-            Supersede(history, key, revision, before);
-        }
-        else if (!record.IsTombstone)
+        if (!record.IsTombstone)
         {
             history.Tree.Update(key, before, record with { Older = history.Old.Append(before, record.Main) });
         }
@@ -381,7 +375,7 @@ public sealed class KeyIndex
         out int dropped)
     {
         dropped = 0;
-        var end = new Revision(Plants.IsOn(Plant.VersionsWrongAfterRestart) ? 0 : compactRevision, 0);
+        var end = new Revision(compactRevision, 0);
         while (history.Old.TryPeek(out var entry) && entry.SupersededBy <= compactRevision)
         {
             // The puts that those tombstones have deleted were superseded before this entry, so they are gone.

@@ -1,5 +1,4 @@
 using Netcd.Base;
-using Netcd.Base.TestBuilds;
 
 namespace Netcd.Store.Leases;
 
@@ -27,8 +26,7 @@ public sealed partial class Lessor
             }
 
             var now = Now;
-            var missesRevocation = Plants.IsOn(Plant.RenewalDuringRevocation) && lease.WakeAt > lease.Expiry;
-            if ((lease.IsRevoking || lease.Expiry <= now) && !missesRevocation)
+            if (lease.IsRevoking || lease.Expiry <= now)
             {
                 return LeaseStatus.Expired;
             }

@@ -99,11 +99,6 @@ internal sealed class CompactionJob
             return false;
         }
 
-        if (Plants.IsOn(Plant.RevisionDecreasesAfterRestart))
-        {
-            _state.Backend.Commit();
-        }
-
         using (_state.Backend.EnterWrite())
         {
             Failpoint.Hit("compactBeforeSetFinishedCompact");

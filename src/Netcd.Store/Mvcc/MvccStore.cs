@@ -1,6 +1,5 @@
 using System.Buffers;
 using Netcd.Base;
-using Netcd.Base.TestBuilds;
 using Netcd.Scheduling;
 using Netcd.Store.Leases;
 using Netcd.Store.Ranges;
@@ -430,11 +429,7 @@ public sealed class MvccStore : IWatchHistory
             var previous = state.CompactRevision;
             state.CompactRevision = revision;
             state.RemovedRevision = revision;
-            if (!Plants.IsOn(Plant.VersionsWrongAfterRestart))
-            {
-                StrayTombstones.Delete(state.Backend, revision);
-            }
-
+            StrayTombstones.Delete(state.Backend, revision);
             _ = _compactions.Add(new CompactionJob(state, revision, previous, keepsHash: false));
         }
     }

@@ -1,5 +1,4 @@
 using Netcd.Base;
-using Netcd.Base.TestBuilds;
 using Netcd.Store.Indexing;
 using Netcd.Store.Leases;
 using Netcd.Store.Schema;
@@ -34,11 +33,6 @@ internal static class StoreRestorer
 
         // The newest records may all have been tombstones that compaction removed. The revision must not decrease.
         last = Math.Max(last, finished ?? 1);
-        if (Plants.IsOn(Plant.RevisionDecreasesAfterRestart) && scheduled > last)
-        {
-            (scheduled, state.RemovedRevision) = (null, finished ?? -1);
-        }
-
         state.CurrentRevision = Math.Max(last, scheduled ?? 1);
         return (state, scheduled > (finished ?? -1) ? scheduled : null);
     }

@@ -241,11 +241,6 @@ public sealed class WriteTransaction
     {
         Invariant.Check(_state is null, $"a write transaction is already open");
         _section = state.Backend.EnterWrite();
-        if (Plants.IsOn(Plant.IndexCommittedBeforeEntry) && state.Backend.ConsistentIndex.Value % 4 == 0)
-        {
-            state.Backend.CommitNextIndex();
-        }
-
         _state = state;
         _beginRevision = state.CurrentRevision;
         _changes = 0;

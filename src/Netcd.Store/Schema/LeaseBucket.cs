@@ -1,6 +1,5 @@
 using System.Buffers.Binary;
 using Netcd.Base;
-using Netcd.Base.TestBuilds;
 using Netcd.Store.Leases;
 using Netcd.Store.Storage;
 
@@ -34,7 +33,6 @@ public sealed class LeaseBucket(Backend backend) : ILeaseStore
     /// Replaces the lessor's leases with the stored ones, before the store restores the keys attached to them.
     /// </summary>
     /// <exception cref="CorruptionException">A record is not a lease.</exception>
-    public void RestoreInto(Lessor lessor) => lessor.Restore(Backend.Scan(BucketId.Lease)
-        .Where(static record => !(Plants.IsOn(Plant.NegativeLeaseNotRestored) && record.Key[0] >= 0x80))
-        .Select(static record => record.Value));
+    public void RestoreInto(Lessor lessor) =>
+        lessor.Restore(Backend.Scan(BucketId.Lease).Select(static record => record.Value));
 }

@@ -91,8 +91,7 @@ public sealed partial class Backend
             FinishPending();
             if (!_retired)
             {
-                Freeze(omitsIndex: Plants.IsOn(Plant.AuthCommittedWithoutIndex)
-                    && _active.OverlayOf(BucketId.Auth) is not null && _active.Revisions.Count == 0);
+                Freeze();
             }
 
             return _pending;
@@ -118,11 +117,6 @@ public sealed partial class Backend
     public void Retire()
     {
         Invariant.Check(!_writeGate.IsHeldByCurrentThread, $"retired inside a write section");
-        if (Plants.IsOn(Plant.DefragmentationOverwritesSnapshot) && _defragmentation is not null)
-        {
-            return;
-        }
-
         lock (_commitGate)
         {
             if (!_retired)
@@ -180,11 +174,6 @@ public sealed partial class Backend
     /// </summary>
     public void Dispose()
     {
-        while (Plants.IsOn(Plant.DefragmentationOverwritesSnapshot) && _defragmentation is { } job)
-        {
-            job.Step();
-        }
-
         try
         {
             Close();
@@ -200,23 +189,7 @@ public sealed partial class Backend
     /// Prevents any further commit, because an entry may have been applied only in part, and half of its effects must
     /// not reach the disk. The member must stop. May be called inside a write section.
     /// </summary>
-    public void Poison(Exception problem)
-    {
-        if (!Plants.IsOn(Plant.HalfTransactionCommitted))
-        {
-            Interlocked.CompareExchange(ref _failure, problem, null);
-        }
-    }
-
-    /// <summary>For a planted fault: commits as if the entry that begins had set its index first.</summary>
-    internal void CommitNextIndex()
-    {
-        lock (_commitGate)
-        {
-            _active.SetConsistent(ConsistentIndex.Next, ConsistentTerm);
-            CommitHeld();
-        }
-    }
+    public void Poison(Exception problem) => Interlocked.CompareExchange(ref _failure, problem, null);
 
     /// <summary>Closes without a last commit, like a killed process. For tests.</summary>
     internal void Abandon()
@@ -291,8 +264,7 @@ public sealed partial class Backend
         var directory = DirectoryOf(path);
         foreach (var name in disk.List(directory))
         {
-            if (name.StartsWith(TemporaryPrefix, StringComparison.Ordinal)
-                && !Plants.IsOn(Plant.DefragmentationOverwritesSnapshot))
+            if (name.StartsWith(TemporaryPrefix, StringComparison.Ordinal))
             {
                 DeleteTemporary(disk, directory + "/" + name);
             }
@@ -365,12 +337,12 @@ public sealed partial class Backend
         transaction.Commit();
     }
 
-    private void CommitHeld(bool omitsIndex = false)
+    private void CommitHeld()
     {
         ThrowIfFailed();
         ObjectDisposedException.ThrowIf(_retired, this);
         FinishPending();
-        Freeze(omitsIndex);
+        Freeze();
         FinishPending();
     }
 
@@ -410,24 +382,19 @@ public sealed partial class Backend
         return NextStep.Ended;
     }
 
-    // Runs between two entries: the write gate is free, so the buffer contains only complete entries. Only
-    // planted faults omit the index.
-    private void Freeze(bool omitsIndex)
+    // Runs between two entries: the write gate is free, so the buffer contains only complete entries.
+    private void Freeze()
     {
         Invariant.Check(_commitGate.IsHeldByCurrentThread && _pending is null);
         lock (_writeGate)
         {
             ThrowIfFailed();
-            Invariant.Check(_sectionDepth == 0 || Plants.IsOn(Plant.IndexCommittedBeforeEntry));
+            Invariant.Check(_sectionDepth == 0);
             if (!_active.IsEmpty)
             {
                 _pending = new BackendCommit(_database, _active);
                 Volatile.Write(ref _active, new WriteBuffer(_pool));
                 ReplaceView(_view.Pages.AddReference(), _pending.Buffer);
-                if (TestBuild.IsOn && omitsIndex)
-                {
-                    _pending.Buffer.MoveConsistentTo(_active);
-                }
             }
         }
     }

@@ -66,7 +66,7 @@ public sealed partial class Backend
         lock (_commitGate)
         {
             ThrowIfRetired();
-            CommitHeld(omitsIndex: Plants.IsOn(Plant.DefragmentationOmitsIndex));
+            CommitHeld();
             changes = _defragmentChanges;
             _defragmentChanges = new DefragmentChanges();
             return AcquireView();
@@ -80,7 +80,7 @@ public sealed partial class Backend
         lock (_commitGate)
         {
             ThrowIfRetired();
-            CommitHeld(omitsIndex: Plants.IsOn(Plant.DefragmentationOmitsIndex));
+            CommitHeld();
             Invariant.Check(_defragmentChanges is not null && _pending is null);
             copier.Begin(_view.Pages, _defragmentChanges);
             while (copier.CopyPiece())

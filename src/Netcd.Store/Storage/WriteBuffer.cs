@@ -112,13 +112,6 @@ internal sealed class WriteBuffer
         Term = term;
     }
 
-    /// <summary>For planted faults: leaves the index to the next buffer.</summary>
-    public void MoveConsistentTo(WriteBuffer next)
-    {
-        next.SetConsistent(ConsistentIndex, Term);
-        ConsistentIndex = LogIndex.Zero;
-    }
-
     public void AddReference() => Invariant.Check(Interlocked.Increment(ref _references) > 1);
 
     public void ReleaseReference()

@@ -1,4 +1,3 @@
-using Netcd.Base.TestBuilds;
 using Netcd.Store.Watch.Events;
 
 namespace Netcd.Store.Watch;
@@ -42,7 +41,7 @@ internal sealed class WatchBacklog(HeldBodies all, WatchHubOptions options)
     /// </summary>
     public bool HasRoomFor(Watcher watcher)
     {
-        if ((IsLong && watcher.BacklogPosition > Taken) || (Plants.IsOn(Plant.WatcherSetAsideEarly) && Count > 0))
+        if (IsLong && watcher.BacklogPosition > Taken)
         {
             return false;
         }

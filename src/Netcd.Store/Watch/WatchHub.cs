@@ -193,14 +193,6 @@ public sealed class WatchHub : ILoop, IDisposable
     /// </summary>
     public void Reset(long revision)
     {
-        if (Plants.IsOn(Plant.WatchGoesBackAfterSnapshot) || Plants.IsOn(Plant.FutureWatchGetsOldEvents))
-        {
-            lock (_turn)
-            {
-                _notifier.RewindWatchers();
-            }
-        }
-
         _changes.Skip(revision);
         NotifyUpTo(revision);
     }

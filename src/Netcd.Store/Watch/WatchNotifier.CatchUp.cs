@@ -60,22 +60,6 @@ internal sealed partial class WatchNotifier : IRevisionVisitor
         return true;
     }
 
-    /// <summary>For planted faults: moves watchers back in history after a snapshot.</summary>
-    public void RewindWatchers()
-    {
-        foreach (var watcher in _streams.SelectMany(static stream => stream.Watchers.Values))
-        {
-            if (watcher.State == HubWatcherState.Synced && Plants.IsOn(Plant.WatchGoesBackAfterSnapshot))
-            {
-                Demote(watcher, watcher.Next);
-            }
-            else if (watcher.StartRevision > _notified && Plants.IsOn(Plant.FutureWatchGetsOldEvents))
-            {
-                watcher.Next = _notified + 1;
-            }
-        }
-    }
-
     bool IRevisionVisitor.Visit(Revision revision, bool isTombstone, ReadOnlySpan<byte> storedKeyValue)
     {
         // A piece ends between two revisions.
@@ -143,7 +127,7 @@ internal sealed partial class WatchNotifier : IRevisionVisitor
             ReadPiece(_notified + 1, to, cohort: 0);
 
             // Read this after the records, because a snapshot may replace the store at any time.
-            if (_notified + 1 < _history.RemovedRevision || Plants.IsOn(Plant.WatcherSetAsideEarly))
+            if (_notified + 1 < _history.RemovedRevision)
             {
                 ForgetEvents();
                 DemoteAll(to);
@@ -285,8 +269,7 @@ internal sealed partial class WatchNotifier : IRevisionVisitor
             return;
         }
 
-        var isSilent = Plants.IsOn(Plant.SlowWatcherLosesEvents) && watcher.Stream.Backlog is not null;
-        if (watcher.Next < compacted && !isSilent)
+        if (watcher.Next < compacted)
         {
             Leave(watcher, HubWatcherState.Ended);
             _sender.Answer(watcher.Stream, _head.Compacted(compacted, Term, watcher.Id));

@@ -1,6 +1,5 @@
 using Netcd.Base;
 using Netcd.Base.Buffers;
-using Netcd.Base.TestBuilds;
 using Netcd.Store.Indexing;
 
 namespace Netcd.Store.Watch;
@@ -198,14 +197,8 @@ internal sealed partial class WatchNotifier
     // Returns false if the request must wait until the watchers have caught up, or until the backlog has room.
     private bool TryAnswerProgress(WatchStream stream)
     {
-        if (stream.Watchers.Count == 0 || (Plants.IsOn(Plant.ProgressRequestDropped) && stream.Backlog?.Count > 0))
+        if (stream.Watchers.Count == 0)
         {
-            return true;
-        }
-
-        if (Plants.IsOn(Plant.ProgressOvertakesEvents) && stream.UnsyncedWatchers > 0)
-        {
-            SendProgress(stream, WatchResponseHead.NoWatchId);
             return true;
         }
 

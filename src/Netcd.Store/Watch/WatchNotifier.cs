@@ -274,10 +274,7 @@ internal sealed partial class WatchNotifier
             }
         }
 
-        if (!Plants.IsOn(Plant.WatchGoesBackAfterSnapshot))
-        {
-            watcher.Next = Math.Max(watcher.Next, through + 1);
-        }
+        watcher.Next = Math.Max(watcher.Next, through + 1);
     }
 
     /// <summary>

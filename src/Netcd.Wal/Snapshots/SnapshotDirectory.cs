@@ -2,7 +2,6 @@ using System.Globalization;
 using Netcd.Base;
 using Netcd.Base.Metrics;
 using Netcd.Base.Records;
-using Netcd.Base.TestBuilds;
 using Netcd.Disk;
 using Netcd.Wal.Segments;
 
@@ -140,7 +139,7 @@ public sealed class SnapshotDirectory(IDisk disk, string directory, PhaseTimer? 
     /// </summary>
     public void DeleteUnconfirmed()
     {
-        if (_unconfirmed.Count > 0 && !Plants.IsOn(Plant.UnconfirmedSnapshotFileKept))
+        if (_unconfirmed.Count > 0)
         {
             _unconfirmed.ForEach(disk.DeleteFile);
             _unconfirmed.Clear();

@@ -1,4 +1,4 @@
-using Netcd.Base.TestBuilds;
+using Netcd.Simulation.Planted;
 
 namespace Netcd.Simulation.Running;
 

@@ -1,5 +1,5 @@
 using System.Security.Cryptography;
-using Netcd.Base.TestBuilds;
+using Netcd.Simulation.Planted;
 
 namespace Netcd.Simulation.Running;
 
@@ -33,6 +33,8 @@ internal sealed record SimCommand
 
     /// <summary>The faults to plant in turn, each until a seed fails.</summary>
     public IReadOnlyList<Plant> Sought { get; init; } = [];
+
+    public bool NeedsPlants => Plant != Plant.None || Sought.Count > 0;
 
     public bool KeepsGoing { get; init; }
 

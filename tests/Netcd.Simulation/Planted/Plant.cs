@@ -1,7 +1,7 @@
-namespace Netcd.Base.TestBuilds;
+namespace Netcd.Simulation.Planted;
 
 /// <summary>
-/// The faults that a test build can put back: see <see cref="Plants"/>. Each summary says what goes wrong, and names
+/// The faults that the patches can put back: see <see cref="Plants"/>. Each summary says what goes wrong, and names
 /// etcd's report if etcd had the fault. <c>tools/simulate --plants</c> prints the summaries.
 /// </summary>
 public enum Plant
