@@ -5,7 +5,6 @@ using Netcd.Api.Validation;
 using Netcd.Api.Wire;
 using Netcd.Base.Buffers;
 using Netcd.Grpc;
-using Netcd.Scheduling;
 using Netcd.Server;
 using Netcd.Server.KeyValues;
 using Netcd.Server.Requests;
@@ -21,20 +20,12 @@ namespace Netcd.Api.Kv;
 /// while the client receives them.
 /// </summary>
 internal sealed class RangeMethod(ApiContext api)
-    : ApiUnaryMethod(api, Rpc.KvRange, RequestShapes.RangeRequest)
+    : ApiUnaryMethod(api, Rpc.KvRange, RequestShapes.RangeRequest), IReadMethod
 {
     // After a wait, answers up to this length are copied at once, which takes about as much memory as streaming them.
     // Nothing else limits it, because any number of a slow client's calls may be waiting already.
     private const int CopiedBytesMax = 512;
 
-    /// <summary>The current timestamp for <see cref="ReadTimes"/>.</summary>
-    public long Now => Api.Time.GetTimestamp();
-
-    public FairLane LongReads => Api.LongReads;
-
-    public FairLane ShortWork => Api.ShortWork;
-
-    /// <inheritdoc cref="AnswerBatch.MayRead"/>
     public bool MayReadOnLoop(long now) => AnswerBatch.MayRead(Api, now);
 
     /// <summary>Notes a read that was refused after it had waited, and logs it if it was slow.</summary>
@@ -44,7 +35,6 @@ internal sealed class RangeMethod(ApiContext api)
         Api.SlowReads.Refused(message, times, error);
     }
 
-    /// <summary>Reads the keys and answers a pending call. False if the read must be brief, and is not.</summary>
     public bool TryRead(
         ReadOnlySpan<byte> message, in CallerIdentity caller, CallTicket ticket, in ReadTimes times, bool isBrief)
     {
@@ -102,11 +92,7 @@ internal sealed class RangeMethod(ApiContext api)
 
         if (!request.IsSerializable && !Api.Member.TryReadIndexNow())
         {
-            var waiting = new RangeCall(this, ticket, message, Api.Callers.WaitingCredentialsOf(head));
-            reply.Keep(waiting.Request);
-            Api.Member.ReadIndex(waiting);
-            AnswerBatch.Flush();
-            return CallStep.Pending;
+            return new ReadCall<RangeMethod>(Api, this, ticket, message).WaitForReadIndex(head, ref reply);
         }
 
         // Check the caller before looking at keys, because the time that this takes must not reveal their number
@@ -128,11 +114,7 @@ internal sealed class RangeMethod(ApiContext api)
 
         if (selection is null)
         {
-            var large = new RangeCall(this, ticket, message, caller);
-            reply.Keep(large.Request);
-            large.ReadOnWorker();
-            AnswerBatch.Flush();
-            return CallStep.Pending;
+            return new ReadCall<RangeMethod>(Api, this, ticket, message).WaitForWorker(caller, ref reply);
         }
 
         return AnswerWith(selection, ref reply);

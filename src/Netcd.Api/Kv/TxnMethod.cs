@@ -5,7 +5,6 @@ using Netcd.Api.Responses;
 using Netcd.Api.Validation;
 using Netcd.Api.Wire;
 using Netcd.Grpc;
-using Netcd.Scheduling;
 using Netcd.Server;
 using Netcd.Server.Auth;
 using Netcd.Server.KeyValues;
@@ -19,25 +18,19 @@ namespace Netcd.Api.Kv;
 /// range is serializable. Any other transaction, including those with nested ones, goes through Raft.
 /// </summary>
 internal sealed class TxnMethod(ApiContext api)
-    : ProposalMethod(api, Rpc.KvTxn, RequestShapes.TxnRequest, InternalRequestKind.Txn)
+    : ProposalMethod(api, Rpc.KvTxn, RequestShapes.TxnRequest, InternalRequestKind.Txn), IReadMethod
 {
     [ThreadStatic]
     private static BodyWriter? _body;
 
-    /// <inheritdoc cref="RangeMethod.Now"/>
-    public long Now => Api.Time.GetTimestamp();
-
-    public FairLane LongReads => Api.LongReads;
-
-    public FairLane ShortWork => Api.ShortWork;
-
-    /// <summary>Reads the keys and answers a pending call.</summary>
-    public void Read(ReadOnlySpan<byte> message, in CallerIdentity caller, CallTicket ticket, in ReadTimes times)
+    /// <summary>Never gives up, because only small transactions are tried briefly.</summary>
+    public bool TryRead(
+        ReadOnlySpan<byte> message, in CallerIdentity caller, CallTicket ticket, in ReadTimes times, bool isBrief)
     {
         if (Api.Reads.Check(caller, TxnRequestView.Parse(message), out var judged) is { } refusal)
         {
             Complete(ticket, refusal);
-            return;
+            return true;
         }
 
         var body = Run(message, judged, times, out var problem, out var revision);
@@ -55,6 +48,7 @@ internal sealed class TxnMethod(ApiContext api)
         }
 
         body.Clear();
+        return true;
     }
 
     protected override CallStep Handle(
@@ -83,14 +77,8 @@ internal sealed class TxnMethod(ApiContext api)
 
         if (!isSerializable && !Api.Member.TryReadIndexNow())
         {
-            var waiting = new TxnCall(this, ticket, message, Api.Callers.WaitingCredentialsOf(head))
-            {
-                IsSmall = isSmall,
-            };
-            reply.Keep(waiting.Request);
-            Api.Member.ReadIndex(waiting);
-            AnswerBatch.Flush();
-            return CallStep.Pending;
+            return new ReadCall<TxnMethod>(Api, this, ticket, message) { IsLong = !isSmall }
+                .WaitForReadIndex(head, ref reply);
         }
 
         if (Admit(head, out var caller) is { } stranger)
@@ -100,11 +88,7 @@ internal sealed class TxnMethod(ApiContext api)
 
         if (!isSmall)
         {
-            var large = new TxnCall(this, ticket, message, caller);
-            reply.Keep(large.Request);
-            large.ReadOnWorker();
-            AnswerBatch.Flush();
-            return CallStep.Pending;
+            return new ReadCall<TxnMethod>(Api, this, ticket, message).WaitForWorker(caller, ref reply);
         }
 
         return Api.Reads.Check(caller, request, out var judged) is { } userStatus
