@@ -1,6 +1,6 @@
 using System.Runtime.CompilerServices;
 using Netcd.Base.Buffers;
-using Netcd.Grpc.Tls;
+using Netcd.Tls;
 
 namespace Netcd.Grpc.Client;
 
@@ -70,7 +70,7 @@ internal sealed class GreetedStream(Stream inner, Action greeted, Action closed)
         }
         catch (IOException problem)
         {
-            throw new NoGreetingException(TlsAlert.Find(problem) ?? problem.Message, problem);
+            throw new NoGreetingException(TlsErrorText.FindAlert(problem) ?? problem.Message, problem);
         }
         finally
         {

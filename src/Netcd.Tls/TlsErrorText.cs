@@ -30,6 +30,25 @@ public static class TlsErrorText
         _ => Array.Find(Reasons, known => reason.Contains(known.OpenSsl, StringComparison.Ordinal)).Go ?? reason,
     };
 
+    /// <summary>
+    /// Returns the alert in an error or its causes, with the text of Go's client; null if there is none.
+    /// </summary>
+    /// <remarks>
+    /// With TLS 1.3, a server rejects a client's certificate only after the client has finished its handshake.
+    /// </remarks>
+    public static string? FindAlert(Exception error)
+    {
+        for (var cause = error; cause is not null; cause = cause.InnerException)
+        {
+            if (cause.Message.Contains("SSL", StringComparison.Ordinal) && AlertIn(cause.Message) is { } alert)
+            {
+                return alert;
+            }
+        }
+
+        return null;
+    }
+
     /// <summary>Returns Go's text if OpenSSL's reason is an alert of the other side; otherwise null.</summary>
     internal static string? AlertIn(string reason) =>
         reason.IndexOf(AlertMark, StringComparison.Ordinal) is >= 0 and var start

@@ -32,6 +32,25 @@ public sealed partial class NameTests
         where line != $"namespace {(folder == "Netcd.Tls.Released" ? "Netcd.Grpc.Tls" : folder)};"
         select $"{file}: {line}");
 
+    // They exist only for programs that were compiled against a released client library (ADR 15).
+    [Fact]
+    public void The_released_TLS_types_are_hidden_and_the_product_does_not_use_them()
+    {
+        var isReleased = Checkout.Sources
+            .Where(file => file.StartsWith("src/", StringComparison.Ordinal))
+            .ToLookup(file => file.StartsWith("src/Netcd.Tls/Released/", StringComparison.Ordinal));
+        Assert.NotEmpty(isReleased[true]);
+        Assert.Empty(
+            from file in isReleased[true]
+            let text = Checkout.Text(file)
+            from type in TypeName().Matches(text)
+            where !text[..type.Index].EndsWith("[EditorBrowsable(EditorBrowsableState.Never)]\n", StringComparison.Ordinal)
+            select $"{file}: {type.Groups["name"].Value}");
+        Assert.Equal(
+            ["src/Netcd.Grpc/ForwardedTypes.cs"],
+            isReleased[false].Where(file => ReleasedNamespace().IsMatch(Checkout.Text(file))));
+    }
+
     [Theory]
     [InlineData("Snapshot", "Bbolt", "Store")]
     [InlineData("Publish",  "Bbolt", "Store", "Offline", "Raft", "Wal")]
@@ -51,6 +70,10 @@ public sealed partial class NameTests
 
     [GeneratedRegex(@"^ +(?:public|internal|private) [^=(\n]* (?<name>\w+)\(", RegexOptions.Multiline)]
     private static partial Regex MethodName();
+
+    // Code in Netcd.Grpc and below could also write Tls.PemFile.
+    [GeneratedRegex(@"\bGrpc\.Tls\b|\bTls\.(?:CertificateTrust|ClientTls|OwnCertificate|Pem(?:Certificates|File|Text)|Subject|TlsAlert|WatchedFile)\b")]
+    private static partial Regex ReleasedNamespace();
 
     // Nested types are ignored, because code names them together with the outer type.
     [GeneratedRegex(

@@ -2,7 +2,6 @@ using System.Security.Cryptography;
 using Netcd.Client;
 using Netcd.CommandLine;
 using Netcd.CommandLine.Output;
-using Netcd.Grpc.Tls;
 using Netcd.Tls.Files;
 
 namespace Netcd.Ctl.Session;
@@ -44,7 +43,7 @@ internal sealed class AttemptLog(ProgramConsole console, EtcdTlsOptions? tls)
 
         try
         {
-            var certificate = CertificateFile.ReadFirst(PemFile.Read(file));
+            var certificate = CertificateFile.ReadFirst(LoadedFile.Read(file));
             if (CertificateFile.FaultOf(certificate, DateTimeOffset.UtcNow) is { } fault)
             {
                 console.WriteErrorLine($"The certificate in {file} {fault}.");

@@ -1,7 +1,6 @@
 using System.Security.Cryptography;
 using Netcd.Client;
 using Netcd.CommandLine;
-using Netcd.Grpc.Tls;
 using Netcd.Tls.Files;
 
 namespace Netcd.Ctl.Session;
@@ -46,12 +45,12 @@ internal static class CertificateFiles
         {
             if (certificate.Length > 0)
             {
-                _ = new CertifiedKey(PemFile.Read(certificate), PemFile.Read(key));
+                _ = new CertifiedKey(LoadedFile.Read(certificate), LoadedFile.Read(key));
             }
 
             if (tls.CaFile is { Length: > 0 } authorities)
             {
-                PemFile.Read(authorities);
+                LoadedFile.Read(authorities);
             }
         }
         catch (Exception problem) when (problem is IOException or CryptographicException)

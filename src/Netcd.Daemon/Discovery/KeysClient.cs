@@ -2,7 +2,7 @@ using System.Globalization;
 using System.Net;
 using System.Net.Sockets;
 using System.Text.Json;
-using Netcd.Grpc.Tls;
+using Netcd.Tls.Dialing;
 
 namespace Netcd.Daemon.Discovery;
 
@@ -31,7 +31,7 @@ internal sealed class KeysClient : IDisposable
         };
 
         // This client has no certificate, and follows redirects, so it uses the framework's TLS with our verifier.
-        handler.SslOptions.Trust(authorities: null);
+        FrameworkTrust.Apply(handler.SslOptions, authorities: null);
         if (proxy.Length > 0)
         {
             var isUrl = proxy.StartsWith("http", StringComparison.Ordinal) && proxy.Contains("://");

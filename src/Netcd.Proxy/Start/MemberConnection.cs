@@ -2,7 +2,6 @@ using System.Security.Cryptography;
 using Netcd.Client;
 using Netcd.CommandLine;
 using Netcd.Grpc.Dialing;
-using Netcd.Grpc.Tls;
 using Netcd.Proxy.Logging;
 using Netcd.Tls.Dialing;
 using Netcd.Tls.Files;
@@ -86,7 +85,7 @@ internal static class MemberConnection
         {
             foreach (var file in new[] { certificate, key, trusted }.Where(static file => file.Length > 0))
             {
-                PemFile.Read(file);
+                LoadedFile.Read(file);
             }
         }
         catch (IOException problem)
@@ -121,7 +120,7 @@ internal static class MemberConnection
         string name;
         try
         {
-            var certificate = CertificateFile.ReadFirst(PemFile.Read(file));
+            var certificate = CertificateFile.ReadFirst(LoadedFile.Read(file));
             name = certificate.CommonName;
             if (CertificateFile.FaultOf(certificate, TimeProvider.System.GetUtcNow()) is { } fault)
             {

@@ -1,6 +1,5 @@
 using System.Security.Cryptography;
 using Netcd.Base.GoSyntax;
-using Netcd.Grpc.Tls;
 using Netcd.Tls.Certificates;
 using Netcd.Tls.Trust;
 
@@ -11,7 +10,7 @@ public static class CertificateFile
 {
     /// <summary>Reads the first certificate of a file.</summary>
     /// <exception cref="CryptographicException">It is missing or damaged. The message names the file.</exception>
-    public static Certificate ReadFirst(PemFile file) =>
+    public static Certificate ReadFirst(LoadedFile file) =>
         file.Parse(static contents => new Certificate(ReadChain(contents)[0]));
 
     /// <summary>Returns why others will reject our certificate, or null. The text follows "the certificate".</summary>
@@ -26,7 +25,7 @@ public static class CertificateFile
 
     /// <summary>Reads a CA file. As in etcd, a block with any label may be a certificate.</summary>
     /// <exception cref="CryptographicException">There is no certificate, or a damaged one.</exception>
-    internal static CertificatePool ReadAuthorities(PemFile file) => file.Parse(static contents =>
+    internal static CertificatePool ReadAuthorities(LoadedFile file) => file.Parse(static contents =>
     {
         var pool = new CertificatePool(PemBlock.ReadAll(contents)
             .Select(static block => EncodingOf(block) is { } raw ? new Certificate(raw) : TryParse(block.Content))

@@ -1,6 +1,5 @@
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
-using Netcd.Grpc.Tls;
 using Netcd.Tls.Certificates;
 
 namespace Netcd.Tls.Files;
@@ -13,7 +12,7 @@ public sealed class CertifiedKey
     /// <exception cref="CryptographicException">
     /// A file is invalid, or the key is not the certificate's. The message is Go's, and names the files.
     /// </exception>
-    public CertifiedKey(PemFile certificate, PemFile key)
+    public CertifiedKey(LoadedFile certificate, LoadedFile key)
     {
         _files = $"certificate {certificate.Path}, key {key.Path}";
         try

@@ -1,5 +1,3 @@
-using Netcd.Grpc.Tls;
-
 namespace Netcd.Tls.Files;
 
 /// <summary>A block of a PEM file (RFC 7468).</summary>
@@ -16,7 +14,7 @@ internal sealed record PemBlock(string Label, string Headers, byte[] Content)
     public static List<PemBlock> ReadAll(ReadOnlySpan<byte> file)
     {
         var blocks = new List<PemBlock>();
-        var rest = PemText.Decode(file).AsSpan();
+        var rest = LoadedFile.DecodePem(file).AsSpan();
         while (rest.IndexOf(End, StringComparison.Ordinal) is >= 0 and var end)
         {
             var before = rest[..end];

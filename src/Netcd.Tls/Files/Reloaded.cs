@@ -1,5 +1,4 @@
 using System.Security.Cryptography;
-using Netcd.Grpc.Tls;
 
 namespace Netcd.Tls.Files;
 
@@ -8,10 +7,12 @@ namespace Netcd.Tls.Files;
 /// value stays. Not thread safe.
 /// </summary>
 /// <param name="load">Makes the value from the files, or throws a <see cref="CryptographicException"/>.</param>
-/// <param name="files">The files.</param>
-internal sealed class Reloaded<T>(Func<WatchedFile[], T> load, params WatchedFile[] files)
+/// <param name="paths">The files.</param>
+internal sealed class Reloaded<T>(Func<PolledFile[], T> load, params string[] paths)
     where T : class
 {
+    private readonly PolledFile[] _files = [.. paths.Select(static path => new PolledFile(path))];
+
     // A change is remembered until all files could be read.
     private bool _isStale;
     private CryptographicException? _invalid;
@@ -24,14 +25,14 @@ internal sealed class Reloaded<T>(Func<WatchedFile[], T> load, params WatchedFil
     {
         try
         {
-            foreach (var file in files)
+            foreach (var file in _files)
             {
                 _isStale |= file.Refresh();
             }
 
             if (_isStale)
             {
-                (Value, _invalid, _isStale) = (load(files), null, false);
+                (Value, _invalid, _isStale) = (load(_files), null, false);
             }
         }
         catch (IOException unreadable)

@@ -1,6 +1,5 @@
 using System.Security.Cryptography;
 using Microsoft.Extensions.Logging;
-using Netcd.Grpc.Tls;
 using Netcd.Tls.Certificates;
 using Netcd.Tls.Dialing;
 using Netcd.Tls.Serving;
@@ -33,12 +32,12 @@ public sealed class TlsFiles
     internal TlsFiles(TlsOptions options, TimeProvider time, ILogger logger)
     {
         (_options, _time, _logger) = (options, time, logger);
-        _pair = options.CertFile.Length > 0 ? new(LoadPair, Watch(options.CertFile), Watch(options.KeyFile)) : null;
+        _pair = options.CertFile.Length > 0 ? new(LoadPair, options.CertFile, options.KeyFile) : null;
         _authorities = options.TrustedCAFile.Length > 0
-            ? new(static files => CertificateFile.ReadAuthorities(files[0].Pem), Watch(options.TrustedCAFile))
+            ? new(static files => CertificateFile.ReadAuthorities(files[0].Loaded), options.TrustedCAFile)
             : null;
         _revoked = options is TlsServerOptions { CrlFile: { Length: > 0 } crl }
-            ? new(static files => files[0].Pem.Parse(RevocationList.Parse), Watch(crl))
+            ? new(static files => files[0].Loaded.Parse(RevocationList.Parse), crl)
             : null;
         if ((_pair?.Refresh() ?? _authorities?.Refresh()) is { } problem)
         {
@@ -103,11 +102,9 @@ public sealed class TlsFiles
         }
     }
 
-    private WatchedFile Watch(string path) => new(path, _time);
-
-    private CertifiedKey LoadPair(WatchedFile[] files)
+    private CertifiedKey LoadPair(PolledFile[] files)
     {
-        var pair = new CertifiedKey(files[0].Pem, files[1].Pem);
+        var pair = new CertifiedKey(files[0].Loaded, files[1].Loaded);
         var isUntried = _pair?.Value is null && _options is TlsClientOptions { TriesFirstPair: false };
         if (!isUntried && UsesOpenSsl)
         {

@@ -1,11 +1,13 @@
+using System.ComponentModel;
 using System.Net.Security;
-using System.Security.Authentication;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
+using Netcd.Tls.Dialing;
 
 namespace Netcd.Grpc.Tls;
 
 /// <summary>TLS options for connections to a server, with the checks and error texts of Go's client.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class ClientTls
 {
     /// <summary>Reads the certificates of a CA file.</summary>
@@ -29,17 +31,9 @@ public static class ClientTls
         return SslStreamCertificateContext.Create(leaf, issuers, offline: true);
     }
 
-    /// <summary>
-    /// Accepts servers whose certificate is valid for the host name and signed by one of these CAs, or by one of the
-    /// system's if <paramref name="authorities"/> is null.
-    /// </summary>
-    public static void Trust(this SslClientAuthenticationOptions options, X509Certificate2Collection? authorities)
-    {
-        options.CertificateRevocationCheckMode = X509RevocationMode.NoCheck;
-        options.CertificateChainPolicy = CertificateTrust.Policy(authorities, CertificateTrust.ServerUsage);
-        options.RemoteCertificateValidationCallback = static (sender, certificate, chain, _) =>
-            Check((sender as SslStream)?.TargetHostName ?? "", certificate as X509Certificate2, chain);
-    }
+    /// <inheritdoc cref="FrameworkTrust.Apply"/>
+    public static void Trust(this SslClientAuthenticationOptions options, X509Certificate2Collection? authorities) =>
+        FrameworkTrust.Apply(options, authorities);
 
     /// <summary>Accepts any server certificate.</summary>
     public static void TrustAnybody(this SslClientAuthenticationOptions options)
@@ -52,25 +46,7 @@ public static class ClientTls
 #pragma warning restore CA5359, MA0039
     }
 
-    /// <summary>
-    /// Checks a server's certificate. Throws if it is rejected, so that the caller who connects learns the reason.
-    /// </summary>
-    /// <exception cref="AuthenticationException">The certificate is not trusted, or is for another host.</exception>
-    public static bool Check(string host, X509Certificate2? certificate, X509Chain? chain)
-    {
-        if (certificate is null || chain is null)
-        {
-            throw new AuthenticationException("tls: server didn't provide a certificate");
-        }
-
-        if (CertificateTrust.Refuse(certificate, chain) is { } error)
-        {
-            throw new AuthenticationException($"tls: failed to verify certificate: x509: {error}");
-        }
-
-        return CertificateTrust.HasHostname(certificate, host)
-            ? true
-            : throw new AuthenticationException(
-                $"tls: failed to verify certificate: x509: certificate is not valid for {host}");
-    }
+    /// <inheritdoc cref="FrameworkTrust.Check"/>
+    public static bool Check(string host, X509Certificate2? certificate, X509Chain? chain) =>
+        FrameworkTrust.Check(host, certificate, chain);
 }

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Security.Cryptography.X509Certificates;
 using Netcd.Tls.Certificates;
 using Netcd.Tls.Files;
@@ -8,6 +9,7 @@ namespace Netcd.Grpc.Tls;
 /// Finds problems in our own certificate. The other side rejects such a certificate without giving a reason, so we log
 /// it.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class OwnCertificate
 {
     /// <summary>

@@ -1,15 +1,14 @@
-using System.Text;
-using Netcd.Base;
+using System.ComponentModel;
+using Netcd.Tls.Files;
 
 namespace Netcd.Grpc.Tls;
 
 /// <summary>
 /// Decodes PEM files as people save them: with a byte-order mark, as UTF-16, or with no line break between two blocks.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class PemText
 {
     /// <summary>Returns text in which each block begins on a line of its own.</summary>
-    public static string Decode(ReadOnlySpan<byte> file) =>
-        SavedText.Decode(file, Encoding.Latin1)
-            .Replace("----------BEGIN ", "-----\n-----BEGIN ", StringComparison.Ordinal);
+    public static string Decode(ReadOnlySpan<byte> file) => LoadedFile.DecodePem(file);
 }

@@ -1,9 +1,11 @@
+using System.ComponentModel;
 using System.Security.Cryptography.X509Certificates;
 using Netcd.Tls.Certificates;
 
 namespace Netcd.Grpc.Tls;
 
 /// <summary>Reads the subject of a certificate.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class Subject
 {
     /// <summary>

@@ -1,35 +1,27 @@
+using System.ComponentModel;
+using Netcd.Tls.Files;
+
 namespace Netcd.Grpc.Tls;
 
-/// <summary>
-/// A small configuration file that is read again and compared. Its time and length prove nothing: copies keep the
-/// time, and a new revocation list can have the old length. The path is resolved each time, so that a file replaced by
-/// a rename or a symbolic link is noticed, as when Kubernetes updates a mounted secret. A pipe is read only once. Not
-/// thread safe.
-/// </summary>
+/// <inheritdoc cref="PolledFile"/>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class WatchedFile(string path)
 {
-    private byte[]? _contents;
-    private bool _isPipe;
+    private readonly PolledFile _file = new(path);
 
     /// <param name="path">The file.</param>
     /// <param name="time">Not used.</param>
     public WatchedFile(string path, TimeProvider time)
         : this(path) => ArgumentNullException.ThrowIfNull(time);
 
-    public string Path { get; } = path;
+    public string Path => _file.Path;
 
     /// <summary>The bytes that were read last.</summary>
-    public byte[] Contents => _contents ?? [];
+    public byte[] Contents => _file.Contents;
 
     /// <summary>The same bytes, for reading certificates and keys.</summary>
     public PemFile Pem => new(Path, Contents);
 
-    /// <summary>Reads the file. Returns true if its contents differ from the previous ones.</summary>
-    /// <exception cref="IOException">The file cannot be read. The message is Go's in the common cases.</exception>
-    public bool Refresh()
-    {
-        var before = _contents;
-        _contents = _isPipe ? before : PemFile.Read(Path, before, out _isPipe);
-        return _contents != before;
-    }
+    /// <inheritdoc cref="PolledFile.Refresh"/>
+    public bool Refresh() => _file.Refresh();
 }

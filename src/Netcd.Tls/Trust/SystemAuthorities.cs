@@ -1,4 +1,3 @@
-using Netcd.Grpc.Tls;
 using Netcd.Tls.Certificates;
 using Netcd.Tls.Files;
 
@@ -52,7 +51,7 @@ internal static class SystemAuthorities
     {
         try
         {
-            return PemBlock.ReadAll(PemFile.Read(file).Contents);
+            return PemBlock.ReadAll(LoadedFile.Read(file).Contents);
         }
         catch (IOException)
         {

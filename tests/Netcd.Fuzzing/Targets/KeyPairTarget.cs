@@ -1,7 +1,6 @@
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using System.Text;
-using Netcd.Grpc.Tls;
 using Netcd.Tls.Files;
 
 namespace Netcd.Fuzzing.Targets;
@@ -26,7 +25,7 @@ internal sealed class KeyPairTarget() : FuzzTarget("key-pair", inputBytesMax: 20
     {
         try
         {
-            var file = new PemFile("pair.pem", input);
+            var file = new LoadedFile("pair.pem", input);
             using var key = new CertifiedKey(file, file).Key.Open();
             Expect(!key.IsInvalid);
             return true;

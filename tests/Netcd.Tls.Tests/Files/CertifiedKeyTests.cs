@@ -1,6 +1,5 @@
 using System.Security.Cryptography;
 using System.Text;
-using Netcd.Grpc.Tls;
 using Netcd.Tls.Files;
 using Netcd.Tls.Tests.Support;
 
@@ -48,15 +47,15 @@ public sealed class CertifiedKeyTests
         var (off, cut, on) = (new Party("off"), new Party("cut"), new Party("on"));
         var file = $"# {off.Pem}{off.Pem.TrimEnd()} off\n{off.Pem.Insert(27, " note: off")}{cut.Pem[..200]}\n{on.Pem.Replace("CERTIFICATE", "CA")}{on.KeyPem}";
 
-        var pool = CertificateFile.ReadAuthorities(new PemFile("ca", Encoding.ASCII.GetBytes(file)));
+        var pool = CertificateFile.ReadAuthorities(new LoadedFile("ca", Encoding.ASCII.GetBytes(file)));
 
         Assert.Equal("on", Assert.Single(pool.All).CommonName);
     }
 
     [Fact]
     public void A_file_without_an_end_is_refused() =>
-        Assert.Contains("file too large", Assert.Throws<IOException>(() => PemFile.Read("/dev/zero")).Message);
+        Assert.Contains("file too large", Assert.Throws<IOException>(() => LoadedFile.Read("/dev/zero")).Message);
 
     private static CertifiedKey Read(string certificate, string key) =>
-        new(new PemFile("a", Encoding.ASCII.GetBytes(certificate)), new PemFile("b", Encoding.ASCII.GetBytes(key)));
+        new(new LoadedFile("a", Encoding.ASCII.GetBytes(certificate)), new LoadedFile("b", Encoding.ASCII.GetBytes(key)));
 }

@@ -1,5 +1,4 @@
 using System.Security.Authentication;
-using Netcd.Grpc.Tls;
 using Netcd.Tls.Files;
 using Netcd.Tls.Tests.Support;
 
@@ -57,7 +56,7 @@ public sealed class TlsFilesTests : IDisposable
     public void A_change_is_noticed_exactly_if_the_contents_differ()
     {
         var random = new Random(31);
-        var file = new WatchedFile(_files.At("file"));
+        var file = new PolledFile(_files.At("file"));
         int[] sizes = [0, 1, 65_535, 65_536, 65_537, 131_072, 140_000];
         byte[]? known = null;
         for (var step = 0; step < 200; step++)

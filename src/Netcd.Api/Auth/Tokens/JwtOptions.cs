@@ -2,7 +2,7 @@ using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using Netcd.Base;
 using Netcd.Disk;
-using Netcd.Grpc.Tls;
+using Netcd.Tls.Files;
 
 namespace Netcd.Api.Auth.Tokens;
 
@@ -185,7 +185,7 @@ internal sealed record JwtOptions(string Algorithm, JwtKey Key, TimeSpan Lifetim
     private static byte[] Required(byte[] publicKey) =>
         publicKey.Length > 0 ? publicKey : throw new TokenException(MissingKey);
 
-    private static string Text(byte[] file) => PemText.Decode(file);
+    private static string Text(byte[] file) => LoadedFile.DecodePem(file);
 
     // etcd rejects a public key only if its exponent or curve differs as well. Tokens are checked with the private key,
     // so a wrong public key does no harm on this member.
