@@ -35,6 +35,7 @@ public sealed class EntryReader(IDisk disk, string directory)
     /// <exception cref="IOException">The disk failed.</exception>
     public IReadOnlyList<Entry> Read(LogIndex low, LogIndex high, Term term, long bytesMax)
     {
+        Invariant.Check(low < high, $"no entries lie between {low} and {high}");
         var place = Find(low);
         var entries = new List<Entry>();
         var bytes = 0L;

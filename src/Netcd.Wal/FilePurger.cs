@@ -1,3 +1,4 @@
+using Netcd.Base;
 using Netcd.Disk;
 using Netcd.Wal.Segments;
 
@@ -36,6 +37,7 @@ public static class FilePurger
 
         for (var i = 0; i < names.Count - max; i++)
         {
+            Invariant.Check(string.CompareOrdinal(names[i], names[i + 1]) <= 0, $"{names[i]} is not the oldest file");
             var path = $"{directory}/{names[i]}";
             if (!onlyUnlocked)
             {

@@ -48,14 +48,19 @@ internal sealed class LogReplay(WalSnapshot start)
     internal List<WalSnapshot> ValidSnapshots() =>
         _snapshots.FindAll(snapshot => snapshot.Index <= _state.Commit);
 
-    internal WalContent Content(bool repaired) =>
-        new(_metadata, _state, _entries, _foundSnapshot, repaired, _ambiguousIndex)
+    internal WalContent Content(bool repaired)
+    {
+        Invariant.Check(!SkipsEntries);
+        Invariant.Check(_entries.Count == 0 || _entries[^1].Index <= LastIndex);
+        return new(_metadata, _state, _entries, _foundSnapshot, repaired, _ambiguousIndex)
         {
             LastIndexAtSnapshot = _lastIndexAtSnapshot,
         };
+    }
 
     internal void Read(Segment segment, bool isLast)
     {
+        Invariant.Check(!IsTorn, $"{segment.Path} is read after a torn write");
         var reader = new SegmentReader(segment.File, isLast, Crc);
         while (true)
         {
@@ -140,6 +145,7 @@ internal sealed class LogReplay(WalSnapshot start)
 
         // If there was an entry with this index, a new leader has overridden it and all that followed.
         _entries.RemoveRange((int)position, _entries.Count - (int)position);
+        Invariant.Check(entry.Index == (_entries.Count == 0 ? start.Index : _entries[^1].Index).Next);
         _entries.Add(
             entry.Data.IsEmpty ? entry : entry with { Data = Substitute?.Invoke(entry) ?? entry.Data.ToArray() });
     }

@@ -40,6 +40,9 @@ public sealed partial class WriteAheadLog
     {
         options ??= WalOptions.Default;
         Invariant.Check(!Exists(disk, directory), $"{directory} already contains a log");
+        Invariant.Check(entries.IsEmpty || entries[0].Index.Value == 1, $"a new log begins with {entries[0].Index}");
+        Invariant.Check(state.Commit.Value <= (ulong)entries.Length, $"a new log lacks committed entry {state.Commit}");
+        CheckConsecutive(entries);
         if (!disk.DirectoryExists(directory))
         {
             disk.CreateDirectory(directory);

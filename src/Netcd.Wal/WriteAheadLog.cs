@@ -21,6 +21,9 @@ public sealed partial class WriteAheadLog : IDisposable
     private readonly SegmentPipeline _pipeline;
     private readonly RecordBuffer _buffer;
 
+    // The snapshot from which the log was read.
+    private readonly LogIndex _start;
+
     // Lock order: _gate before the pipeline's and the segment's own locks.
     private readonly Lock _gate = new();
 
@@ -46,6 +49,7 @@ public sealed partial class WriteAheadLog : IDisposable
     private WriteAheadLog(
         IDisk disk, string directory, WalOptions options, List<Segment> segments, LogReplay replay, byte[] metadata)
     {
+        Invariant.Check(!replay.IsTorn, $"{segments[^1].Path} is continued after a torn write");
         _disk = disk;
         _directory = directory;
         _options = options;
@@ -56,6 +60,7 @@ public sealed partial class WriteAheadLog : IDisposable
         _names = NamesOf(segments);
         _buffer = new RecordBuffer(replay.Crc);
         _offset = replay.Offset;
+        _start = replay.Start.Index;
         _lastIndex = replay.LastIndex;
         _state = replay.State;
     }
@@ -66,12 +71,14 @@ public sealed partial class WriteAheadLog : IDisposable
     /// <summary>Whether the disk had no room for the next segment.</summary>
     public bool IsShortOfSpace => _pipeline.HasFailed;
 
+    private bool IsWritten => _buffer.Length == 0 && !_statePending;
+
     /// <summary>
     /// Adds entries and, if it is not empty, a hard state to the batch. Nothing is written before
     /// <see cref="Persist"/>. The data is copied, without an allocation for each entry.
     /// </summary>
     /// <param name="state">Written after the entries.</param>
-    /// <param name="entries">Entries with consecutive indexes.</param>
+    /// <param name="entries">Entries with consecutive indexes, which leave no gap after the log.</param>
     /// <param name="areCommitted">
     /// Whether the entries are committed as soon as they are on disk, because this member is the only voter. The log
     /// then records that in the same write.
@@ -81,6 +88,9 @@ public sealed partial class WriteAheadLog : IDisposable
         lock (_gate)
         {
             ThrowIfUnusable();
+            CheckFollows(state);
+            CheckFollows(entries);
+            Invariant.Check(!areCommitted || !entries.IsEmpty);
             foreach (ref readonly var entry in entries)
             {
                 _buffer.Add(entry);
@@ -129,6 +139,7 @@ public sealed partial class WriteAheadLog : IDisposable
                     SyncTail();
                 }
 
+                Invariant.Check(!_mustSync || _tail.IsSynced);
                 _mustSync = false;
             }
             catch (Exception failure)
@@ -202,6 +213,7 @@ public sealed partial class WriteAheadLog : IDisposable
     /// </summary>
     public LogIndex StartOfLast(int segments)
     {
+        Invariant.Check(segments > 0);
         var names = _names;
         var first = names[Math.Max(0, names.Length - segments)].FirstIndex;
         return first > LogIndex.Zero ? first.Previous : first;
@@ -219,12 +231,14 @@ public sealed partial class WriteAheadLog : IDisposable
             var keepFrom = (covering < 0 ? _segments.Count : covering) - 1;
             for (var i = 0; i < keepFrom; i++)
             {
+                Invariant.Check(_segments[i].IsClosed, $"{_segments[i].Path} is released while it is written");
                 _segments[i].Dispose();
             }
 
             if (keepFrom > 0)
             {
                 _segments.RemoveRange(0, keepFrom);
+                Invariant.Check(_segments[0].Name.FirstIndex < index, $"the segment with entry {index} is released");
                 _names = NamesOf(_segments);
             }
         }
@@ -278,7 +292,48 @@ public sealed partial class WriteAheadLog : IDisposable
         }
     }
 
-    private static SegmentName[] NamesOf(List<Segment> segments) => [.. segments.Select(segment => segment.Name)];
+    private static SegmentName[] NamesOf(List<Segment> segments)
+    {
+        SegmentName[] names = [.. segments.Select(segment => segment.Name)];
+        for (var i = 1; i < names.Length; i++)
+        {
+            Invariant.Check(names[i].Sequence == names[i - 1].Sequence + 1, $"{names[i]} follows {names[i - 1]}");
+        }
+
+        return names;
+    }
+
+    // Terms are not checked, because a backup copies them from the files of any program.
+    private static void CheckConsecutive(ReadOnlySpan<Entry> entries)
+    {
+        for (var i = 1; i < entries.Length; i++)
+        {
+            var (before, index) = (entries[i - 1].Index, entries[i].Index);
+            Invariant.Check(index == before.Next, $"entry {index} follows entry {before} in one batch");
+        }
+    }
+
+    // An empty log may begin anywhere, because a backup records its snapshot after the entries.
+    private void CheckFollows(ReadOnlySpan<Entry> entries)
+    {
+        CheckConsecutive(entries);
+        var end = LogIndex.Max(_lastIndex, LogIndex.Max(_start, _lastSnapshot));
+        if (!entries.IsEmpty && end > LogIndex.Zero)
+        {
+            Invariant.Check(entries[0].Index.Previous <= end, $"entry {entries[0].Index} leaves a gap after {end}");
+        }
+    }
+
+    private void CheckFollows(in HardState state)
+    {
+        if (!state.IsEmpty)
+        {
+            Invariant.Check(state.Term >= _state.Term, $"the term falls from {_state.Term} to {state.Term}");
+            Invariant.Check(
+                state.Term > _state.Term || _state.Vote == MemberId.None || state.Vote == _state.Vote,
+                $"the vote of term {state.Term} changes from {_state.Vote} to {state.Vote}");
+        }
+    }
 
     private void FlushState()
     {
@@ -289,10 +344,12 @@ public sealed partial class WriteAheadLog : IDisposable
         }
     }
 
-    // The caller holds the gate. A write always ends with a complete record. Whichever version of a sector survives a
-    // power failure, the missing part is therefore zero, starting with a record's length.
+    // A write always ends with a complete record. Whichever version of a sector survives a power failure, the missing
+    // part is therefore zero, starting with a record's length.
     private void WriteBatch()
     {
+        Invariant.Check(_gate.IsHeldByCurrentThread);
+        Invariant.Check(_failure is null, $"the log is written after a failure");
         FlushState();
         if (_buffer.Length == 0)
         {
@@ -308,6 +365,7 @@ public sealed partial class WriteAheadLog : IDisposable
 
     private void SyncTail()
     {
+        Invariant.Check(IsWritten, $"the log is synced before its batch is written");
         var start = _options.Time.GetTimestamp();
         Failpoint.Hit("walBeforeSync");
         _tail.Sync();
@@ -319,6 +377,7 @@ public sealed partial class WriteAheadLog : IDisposable
     // its first records are synced. Whenever a crash happens, the log ends in one of the two.
     private void Cut()
     {
+        Invariant.Check(IsWritten, $"the log is cut before its batch is written");
         var full = _tail;
         full.Close(_offset);
         var prepared = _pipeline.Take();
@@ -333,6 +392,8 @@ public sealed partial class WriteAheadLog : IDisposable
         prepared.Sync();
         var name = new SegmentName(full.Name.Sequence + 1, _lastIndex.Next);
         var path = $"{_directory}/{name}";
+        Invariant.Check(full.IsSynced, $"{path} would follow a segment that may be torn");
+        Invariant.Check(prepared.IsSynced, $"{path} is named before its first records are synced");
         _disk.Rename(prepared.Path, path);
         _disk.SyncDirectory(_directory);
         var next = prepared.Renamed(name, path);

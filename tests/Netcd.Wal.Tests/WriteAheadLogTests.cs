@@ -1,6 +1,7 @@
 using Netcd.Base;
 using Netcd.Disk;
 using Netcd.TestKit.Disk;
+using Netcd.Wal.Records;
 using static Netcd.Wal.Tests.WalTestLog;
 
 namespace Netcd.Wal.Tests;
@@ -345,9 +346,14 @@ public sealed class WriteAheadLogTests
     public void A_gap_in_the_entries_is_refused()
     {
         var disk = NewDisk();
-        using (var log = WriteAheadLog.Create(disk, WalPath, "m"u8))
+        var records = new RecordBuffer(crc: 0);
+        records.AddCrc();
+        records.Add(NewEntry(1));
+        records.Add(NewEntry(ulong.MaxValue / 2));
+        disk.CreateDirectory(WalPath);
+        using (var file = disk.Open($"{WalPath}/0000000000000000-0000000000000000.wal", DiskOpenMode.Create))
         {
-            AppendAndPersist(log, NewState(0), NewEntry(1), NewEntry(ulong.MaxValue / 2));
+            file.Write(0, records.Written);
         }
 
         var error = Assert.Throws<CorruptionException>(
@@ -355,14 +361,35 @@ public sealed class WriteAheadLogTests
         Assert.StartsWith("wal: slice bounds out of range", error.Problem);
     }
 
+    [Theory]
+    [InlineData(2, 7, 2, 4, "entry 4 follows entry 2 in one batch")]
+    [InlineData(2, 7, 3, 4, "entry 3 leaves a gap after 1")]
+    [InlineData(1, 7, 2, 3, "the term falls from 2 to 1")]
+    [InlineData(2, 8, 2, 3, "the vote of term 2 changes from 7 to 8")]
+    public void A_wrong_batch_is_a_bug_and_never_reaches_the_disk(
+        ulong term, ulong vote, ulong first, ulong second, string problem)
+    {
+        var disk = NewDisk();
+        using (var log = WriteAheadLog.Create(disk, WalPath, "m"u8))
+        {
+            AppendAndPersist(log, NewState(0, term: 2), NewEntry(1));
+            var error = Assert.Throws<InvariantException>(
+                () => log.Append(NewState(1, term, vote), [NewEntry(first), NewEntry(second)]));
+            Assert.Equal(problem, error.Message);
+        }
+
+        var content = WriteAheadLog.Read(disk, WalPath, WalSnapshot.Start);
+        Assert.Equal((NewState(0, term: 2), "1/1"), (content.State, Text(content.Entries)));
+    }
+
     [Fact]
     public void Only_a_batch_with_entries_a_new_term_or_a_new_vote_is_synced()
     {
         var disk = NewDisk();
         using var log = WriteAheadLog.Create(disk, WalPath, "m"u8);
-        AppendAndPersist(log, NewState(0), NewEntry(1));
+        AppendAndPersist(log, NewState(0, vote: 0), NewEntry(1));
         var syncs = disk.Calls(SimCall.SyncData);
-        AppendAndPersist(log, NewState(1));
+        AppendAndPersist(log, NewState(1, vote: 0));
         Assert.Equal(syncs, disk.Calls(SimCall.SyncData));
         AppendAndPersist(log, NewState(1, vote: 8));
         Assert.Equal(syncs + 1, disk.Calls(SimCall.SyncData));

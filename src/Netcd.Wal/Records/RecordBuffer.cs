@@ -40,6 +40,7 @@ internal sealed class RecordBuffer(uint crc)
     /// <summary>Adds the first record of a segment, which holds the checksum so far.</summary>
     internal void AddCrc()
     {
+        Invariant.Check(Length == 0, $"records of the previous segment are still in the buffer");
         var record = Reserve(16);
         var writer = new ProtoWriter(record);
         writer.RequiredUInt64(1, (ulong)RecordType.Crc);
@@ -58,6 +59,7 @@ internal sealed class RecordBuffer(uint crc)
         var length = RecordCodec.Size(entry);
         var writer = new ProtoWriter(ReserveData(length));
         RecordCodec.Write(ref writer, entry);
+        Invariant.Check(writer.Position == length);
         FinishData(RecordType.Entry, length);
     }
 
@@ -66,6 +68,7 @@ internal sealed class RecordBuffer(uint crc)
         var length = RecordCodec.Size(state);
         var writer = new ProtoWriter(ReserveData(length));
         RecordCodec.Write(ref writer, state);
+        Invariant.Check(writer.Position == length);
         FinishData(RecordType.State, length);
     }
 
@@ -74,6 +77,7 @@ internal sealed class RecordBuffer(uint crc)
         var length = WalSnapshotCodec.Size(snapshot);
         var writer = new ProtoWriter(ReserveData(length));
         WalSnapshotCodec.Write(ref writer, snapshot);
+        Invariant.Check(writer.Position == length);
         FinishData(RecordType.Snapshot, length);
     }
 
@@ -116,9 +120,14 @@ internal sealed class RecordBuffer(uint crc)
 
     private void Finish(int recordBytes)
     {
-        BinaryPrimitives.WriteUInt64LittleEndian(_bytes.AsSpan(Length), Frame.LengthField(recordBytes));
-        var padding = Frame.Padding(recordBytes);
+        var (lengthField, padding) = (Frame.LengthField(recordBytes), Frame.Padding(recordBytes));
+        Invariant.Check(lengthField != 0, $"an empty record would end the segment for a reader");
+        Invariant.Check(Frame.Parse(lengthField) == (recordBytes, padding));
+        BinaryPrimitives.WriteUInt64LittleEndian(_bytes.AsSpan(Length), lengthField);
         _bytes.AsSpan(Length + Frame.HeaderBytes + recordBytes, padding).Clear();
         Length += Frame.HeaderBytes + recordBytes + padding;
+
+        // The offset in the file may still be unaligned, because the reader accepts any padding.
+        Invariant.Check(Length % Frame.HeaderBytes == 0);
     }
 }

@@ -59,7 +59,11 @@ internal sealed class SegmentReader
     internal ReadOnlySpan<byte> Data => _buffer.AsSpan(_dataStart, _dataLength);
 
     /// <summary>Decodes the record as an entry, whose data is valid until the next step.</summary>
-    internal Entry BorrowEntry() => RecordCodec.ReadOwnedEntry(_buffer.AsMemory(_dataStart, _dataLength));
+    internal Entry BorrowEntry()
+    {
+        Invariant.Check(Type == RecordType.Entry);
+        return RecordCodec.ReadOwnedEntry(_buffer.AsMemory(_dataStart, _dataLength));
+    }
 
     /// <exception cref="CorruptionException">The record is damaged in a way no torn write explains.</exception>
     internal RecordStep Next()
@@ -103,6 +107,7 @@ internal sealed class SegmentReader
         _dataStart += _position + Frame.HeaderBytes;
         _position += frameBytes;
         Offset += frameBytes;
+        Invariant.Check(Offset == _filledTo - (_filled - _position), $"the window has lost offset {Offset}");
         return RecordStep.Record;
     }
 

@@ -1,3 +1,4 @@
+using Netcd.Base;
 using Netcd.Base.TestBuilds;
 using Netcd.Disk;
 
@@ -22,6 +23,10 @@ internal sealed class Segment(SegmentName name, string path, IDiskFile file, lon
     // _zeroing, read by the appender without it.
     private long _zeroedTo = zeroedTo;
 
+    // The end of the records, for assertions. Only the appender writes it. Invariant: _end <= _zeroedTo.
+    private long _end;
+    private volatile bool _isDirty;
+
     // Held during a sync. It guards the failure of the first one that failed.
     private readonly Lock _syncing = new();
     private Exception? _syncFailure;
@@ -32,6 +37,12 @@ internal sealed class Segment(SegmentName name, string path, IDiskFile file, lon
 
     internal IDiskFile File { get; } = file;
 
+    /// <summary>Whether a sync has ended since records were last written. Only for assertions.</summary>
+    internal bool IsSynced => !_isDirty;
+
+    /// <summary>Whether it takes no records: it is full, or was opened and not continued.</summary>
+    internal bool IsClosed => Volatile.Read(ref _zeroedTo) == long.MaxValue;
+
     private static int WalZeroStepBytes => Knob.Of(ZeroStepBytesMax, least: 512);
 
     public void Dispose() => File.Dispose();
@@ -39,6 +50,8 @@ internal sealed class Segment(SegmentName name, string path, IDiskFile file, lon
     /// <summary>Writes records. If they reach beyond the zeroed part, later zeros skip their bytes.</summary>
     internal void Write(long offset, ReadOnlySpan<byte> records)
     {
+        Invariant.Check(!IsClosed, $"{Path} is written although it is closed");
+        Invariant.Check(offset == _end, $"{Path} is written at {offset}, but its records end at {_end}");
         var end = offset + records.Length;
         if (end > Volatile.Read(ref _zeroedTo))
         {
@@ -48,6 +61,8 @@ internal sealed class Segment(SegmentName name, string path, IDiskFile file, lon
             }
         }
 
+        Volatile.Write(ref _end, end);
+        _isDirty = true;
         File.Write(offset, records);
     }
 
@@ -67,6 +82,7 @@ internal sealed class Segment(SegmentName name, string path, IDiskFile file, lon
             try
             {
                 File.SyncData();
+                _isDirty = false;
             }
             catch (Exception failure)
             {
@@ -91,6 +107,7 @@ internal sealed class Segment(SegmentName name, string path, IDiskFile file, lon
                 return false;
             }
 
+            Invariant.Check(_zeroedTo >= Volatile.Read(ref _end), $"zeros at {_zeroedTo} would erase records");
             var length = (int)Math.Min(WalZeroStepBytes, missing);
             File.Write(_zeroedTo, Zeros.AsSpan(0, length));
             _zeroedTo += length;
@@ -108,6 +125,7 @@ internal sealed class Segment(SegmentName name, string path, IDiskFile file, lon
     /// <summary>Truncates a full segment at its write position and ends the zeroing.</summary>
     internal void Close(long length)
     {
+        Invariant.Check(length == _end, $"{Path} is cut at {length}, but its records end at {_end}");
         lock (_zeroing)
         {
             _zeroedTo = long.MaxValue;
@@ -121,7 +139,7 @@ internal sealed class Segment(SegmentName name, string path, IDiskFile file, lon
     {
         lock (_zeroing)
         {
-            return new Segment(name, path, File, _zeroedTo);
+            return new Segment(name, path, File, _zeroedTo) { _end = _end, _isDirty = _isDirty };
         }
     }
 
@@ -136,7 +154,7 @@ internal sealed class Segment(SegmentName name, string path, IDiskFile file, lon
             var length = Math.Max(File.Length, lengthMin);
             File.SetLength(offset);
             File.Allocate(length);
-            _zeroedTo = offset;
+            _zeroedTo = _end = offset;
         }
 
         Sync();

@@ -14,11 +14,13 @@ internal static class SnapshotFileCodec
         var data = new byte[RecordCodec.Size(snapshot)];
         var dataWriter = new ProtoWriter(data);
         RecordCodec.Write(ref dataWriter, snapshot);
+        Invariant.Check(dataWriter.Position == data.Length);
         var crc = Crc32C.Update(0, data);
         var file = new byte[1 + ProtoSize.Varint(crc) + ProtoSize.Delimited(2, data.Length)];
         var writer = new ProtoWriter(file);
         writer.RequiredUInt64(1, crc);
         writer.Delimited(2, data);
+        Invariant.Check(writer.Position == file.Length);
         return file;
     }
 
