@@ -10,18 +10,9 @@ public static class OrphanFile
     public const long StepBytes = 4 << 20;
 
     /// <summary>
-    /// Shrinks the file to at most one step, unless somebody else can still read it
+    /// Shrinks the file by one step. False if it has at most one step left, or somebody else can still read it
     /// (<see cref="IDiskFile.IsOrphan"/>). The loss of its name must be durable, and its maps must no longer be read.
     /// </summary>
-    public static void Shrink(IDiskFile file, CancellationToken cancellation = default)
-    {
-        while (!cancellation.IsCancellationRequested && TryShrink(file))
-        {
-            // Each step has its own sync.
-        }
-    }
-
-    /// <summary>Does one step of <see cref="Shrink"/>; false if there is none to do.</summary>
     public static bool TryShrink(IDiskFile file)
     {
         try

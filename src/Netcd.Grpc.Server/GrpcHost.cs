@@ -39,10 +39,6 @@ public sealed class GrpcHost : IAsyncDisposable
         _server = new KestrelServer(Options.Create(kestrel), _transport, NullLoggerFactory.Instance);
     }
 
-    /// <summary>Throws if it is not possible to listen on the address now.</summary>
-    /// <exception cref="ListenException">The address is in use or does not belong to this machine.</exception>
-    public static void CheckFree(EndPoint endPoint) => ListenSocket.Bind(endPoint).Dispose();
-
     /// <summary>
     /// Holds an address until the result is disposed. Holding several at once shows whether they overlap.
     /// </summary>

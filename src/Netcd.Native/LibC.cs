@@ -49,9 +49,6 @@ internal static partial class LibC
     [LibraryImport("libc", EntryPoint = "signal", SetLastError = true)]
     internal static partial nint SetSignal(int number, nint handler);
 
-    [LibraryImport("libc", EntryPoint = "setenv", SetLastError = true, StringMarshalling = StringMarshalling.Utf8)]
-    internal static partial int SetVariable(string name, string value, int overwrite);
-
     // The next seven functions return the error itself instead of setting errno.
     [LibraryImport("libc", EntryPoint = "posix_spawnp")]
     internal static partial int Spawn(

@@ -181,17 +181,6 @@ internal sealed partial class RaftCore
     /// <summary>For test scenarios that fix the order of elections.</summary>
     public void SetRandomizedElectionTicks(int ticks) => _randomizedElectionTicks = ticks;
 
-    /// <summary>Initializes a new member of a new cluster: term 1, and committed changes that add each voter.</summary>
-    public void Bootstrap(ReadOnlySpan<Entry> entries)
-    {
-        BecomeFollower(new Term(1), MemberId.None);
-        Log.Bootstrap(entries);
-        foreach (ref readonly var entry in entries)
-        {
-            ApplyConfChange(ConfChangeCodec.ReadEntry(entry));
-        }
-    }
-
     /// <summary>Handles a message that passed its checks, or one from this member to itself.</summary>
     public StepResult Step(Message message)
     {

@@ -96,30 +96,6 @@ public sealed class RaftNode
 
     private bool HasNewHardState => _core.HardState != _hardState && !_core.HardState.IsEmpty;
 
-    /// <summary>
-    /// Initializes one of the first members of a new cluster, with one committed conf change entry per voter. The log
-    /// must be empty, and every first member must be given the same voters in the same order.
-    /// </summary>
-    /// <param name="voters">Ids, and the contexts of the conf changes, which belong to the application.</param>
-    public void Bootstrap(IReadOnlyList<(MemberId Id, ReadOnlyMemory<byte> Context)> voters)
-    {
-        Invariant.Check(voters.Count > 0, $"must provide at least one peer to Bootstrap");
-        Invariant.Check(_core.Log.LastIndex == LogIndex.Zero, $"can't bootstrap a nonempty Storage");
-        var entries = new Entry[voters.Count];
-        for (var i = 0; i < entries.Length; i++)
-        {
-            var data = ConfChangeCodec.Encode(new ConfChange
-            {
-                Type = ConfChangeType.AddNode, MemberId = voters[i].Id, Context = voters[i].Context,
-            });
-            entries[i] = new Entry(new Term(1), new LogIndex((ulong)i + 1), EntryType.ConfChange, data);
-        }
-
-        // Nothing of this is durable yet, so the first bundle must include the hard state, too.
-        _hardState = default;
-        _core.Bootstrap(entries);
-    }
-
     /// <summary>Advances logical time by one tick, the unit of heartbeats, elections and leases.</summary>
     public void Tick() => _core.Tick();
 

@@ -28,7 +28,7 @@ public sealed class OrphanFileTests : IDisposable
     {
         using var map = _disk.Map(_file, LengthBytes);
         Replace();
-        OrphanFile.Shrink(_file);
+        Shrink();
         Assert.Equal(100, _file.Length);
     }
 
@@ -73,7 +73,15 @@ public sealed class OrphanFileTests : IDisposable
 
     private void AssertKept()
     {
-        OrphanFile.Shrink(_file);
+        Shrink();
         Assert.Equal(LengthBytes, _file.Length);
+    }
+
+    private void Shrink()
+    {
+        while (OrphanFile.TryShrink(_file))
+        {
+            // Each step has its own sync.
+        }
     }
 }

@@ -102,20 +102,6 @@ public sealed class RaftNodeTests
     }
 
     [Fact]
-    public void Bootstrap_writes_one_change_for_each_voter_and_can_campaign_at_once()
-    {
-        var lone = new LoneNode(voters: 0);
-        lone.Node.Bootstrap([(new MemberId(1), "{}"u8.ToArray()), (new MemberId(2), default)]);
-        var append = lone.Node.TakeReady().Append!;
-        Assert.Equal(new HardState(new Term(1), default, new LogIndex(2)), append.HardState);
-        Assert.True(append.MustSync);
-        Assert.Equal(2, append.Entries.Length);
-        var change = ConfChangeCodec.Read(append.Entries.Span[0].Data.Span);
-        Assert.Equal((0UL, new MemberId(1)), (change.Id, change.MemberId));
-        Assert.Equal([new MemberId(1), new MemberId(2)], lone.Node.ConfState.Voters);
-    }
-
-    [Fact]
     public void Member_does_not_campaign_before_it_has_applied_a_committed_change()
     {
         var lone = new LoneNode();

@@ -1,7 +1,6 @@
 using System.Buffers;
 using System.Buffers.Binary;
 using Netcd.Http2;
-using Netcd.Http2.Client;
 
 namespace Netcd.Load.Connections;
 

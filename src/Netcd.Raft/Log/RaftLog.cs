@@ -63,13 +63,6 @@ internal sealed class RaftLog
         Committed = commit;
     }
 
-    /// <summary>Starts a new log with entries that count as committed.</summary>
-    public void Bootstrap(ReadOnlySpan<Entry> entries)
-    {
-        Append(entries);
-        Committed = LastIndex;
-    }
-
     /// <summary>
     /// Appends the entries after <paramref name="previous"/> and commits up to <paramref name="commit"/>; false if the
     /// log does not contain <paramref name="previous"/>.

@@ -29,9 +29,6 @@ internal struct DerReader(ReadOnlyMemory<byte> bytes, string error)
 
     public readonly bool HasData => !_rest.IsEmpty;
 
-    /// <summary>The bytes that have not been read.</summary>
-    public readonly ReadOnlyMemory<byte> Rest => _rest;
-
     public readonly CryptographicException Malformed() => new(error);
 
     public readonly bool IsAt(int tag) => HasData && _rest.Span[0] == tag;
@@ -81,8 +78,6 @@ internal struct DerReader(ReadOnlyMemory<byte> bytes, string error)
         ReadAny(out _);
         return before[..^_rest.Length];
     }
-
-    public ReadOnlyMemory<byte> ReadWhole(int tag) => IsAt(tag) ? ReadWhole() : throw Malformed();
 
     /// <summary>Returns a reader for the content of the next element.</summary>
     public DerReader Enter(int tag = Sequence) => new(Read(tag), error);

@@ -1,6 +1,7 @@
 using Netcd.Base;
 using Netcd.Http2;
 using Netcd.Http2.Hpack;
+using Netcd.Load.Connections;
 
 namespace Netcd.Fuzzing.Targets;
 

@@ -1,6 +1,6 @@
 using System.Buffers;
 using System.Text;
-using Netcd.Http2.Client;
+using Netcd.Load.Connections;
 
 namespace Netcd.Http2.Tests.Client;
 

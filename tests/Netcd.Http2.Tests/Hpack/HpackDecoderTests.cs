@@ -1,5 +1,6 @@
 using System.Text;
 using Netcd.Http2.Hpack;
+using Netcd.Load.Connections;
 
 namespace Netcd.Http2.Tests.Hpack;
 

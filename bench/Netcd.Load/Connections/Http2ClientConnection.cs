@@ -1,17 +1,18 @@
 using System.Buffers;
 using System.Buffers.Binary;
 using Netcd.Base.Buffers;
+using Netcd.Http2;
 using Netcd.Http2.Frames;
 using Netcd.Http2.Hpack;
 
-namespace Netcd.Http2.Client;
+namespace Netcd.Load.Connections;
 
 /// <summary>
 /// The client side of a connection, for tests and load generators. It sends requests with small bodies, receives
 /// responses, returns flow-control credit at once, and answers PING and SETTINGS. It counts the send windows but does
 /// not enforce them: check <see cref="SendWindow"/>. Not thread safe. It does no I/O; the owner flushes the output.
 /// </summary>
-public sealed class Http2ClientConnection
+internal sealed class Http2ClientConnection
 {
     private const int InitialWindowBytes = 65535;
 
@@ -101,12 +102,6 @@ public sealed class Http2ClientConnection
         }
         while (!data.IsEmpty);
     }
-
-    public void SendReset(int streamId, Http2ErrorCode code) => _output.WriteReset(streamId, code);
-
-    public void SendPing(ReadOnlySpan<byte> payload) => _output.WritePing(payload, acknowledge: false);
-
-    public void SendGoAway(Http2ErrorCode code) => _output.WriteGoAway(0, code, []);
 
     /// <summary>
     /// Processes the complete frames at the start of the input. Returns the number of bytes processed, or -1 if the

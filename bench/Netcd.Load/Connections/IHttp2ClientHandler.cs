@@ -1,9 +1,11 @@
-namespace Netcd.Http2.Client;
+using Netcd.Http2;
+
+namespace Netcd.Load.Connections;
 
 /// <summary>
 /// Receives the responses of a client connection. Spans and headers are valid only until the method returns.
 /// </summary>
-public interface IHttp2ClientHandler
+internal interface IHttp2ClientHandler
 {
     /// <summary>
     /// Called for response headers, and for trailers if <paramref name="endStream"/> is true. A trailers-only response

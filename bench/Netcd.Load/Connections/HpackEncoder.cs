@@ -1,6 +1,7 @@
 using System.Text;
+using Netcd.Http2.Hpack;
 
-namespace Netcd.Http2.Hpack;
+namespace Netcd.Load.Connections;
 
 /// <summary>
 /// Encodes request headers with the dynamic table, as grpc-go does, so that a repeated field takes one or two bytes.
