@@ -1,4 +1,7 @@
 using Netcd.CommandLine;
+using Netcd.Commands.Files;
+using Netcd.Commands.Keys;
+using Netcd.Commands.Objects;
 using Netcd.Ctl.Commands.Auth;
 using Netcd.Ctl.Commands.Backups;
 using Netcd.Ctl.Commands.Checks;
@@ -10,12 +13,7 @@ using Netcd.Ctl.Commands.Maintenance;
 using Netcd.Ctl.Commands.Members;
 using Netcd.Ctl.Commands.Mirror;
 using Netcd.Ctl.Commands.Undelete;
-using Netcd.Ctl.Inspection;
 using Netcd.Ctl.Session;
-using Netcd.Inspect.Cluster;
-using Netcd.Inspect.Cluster.Restoring;
-using Netcd.Inspect.Keys;
-using Netcd.Offline.Terminal;
 
 namespace Netcd.Ctl;
 
@@ -51,15 +49,15 @@ internal static class CommandTree
             .Add("downgrade", DowngradeCommands.Create)
             .Add(OptionsCommand.Name, OptionsCommand.Create)
             .Add("backup", Backup)
-            .Add("du", () => DuCommand.Create(ClusterReader.OpenAsync))
-            .Add("history", () => HistoryCommand.Create(ClusterReader.OpenAsync))
-            .Add("diff", () => DiffCommand.Create(ClusterReader.OpenAsync))
+            .Add("du", () => DuCommand.Create(CommandSession.OpenStoreAsync))
+            .Add("history", () => HistoryCommand.Create(CommandSession.OpenStoreAsync))
+            .Add("diff", () => DiffCommand.Create(CommandSession.OpenStoreAsync))
             .Add("undelete", UndeleteCommand.Create)
             .Add("edit", EditCommand.Create)
             .Add("k8s", Kubernetes);
     }
 
-    private static Command Kubernetes() => KubernetesCommands.Create(ClusterReader.OpenAsync).Add(
+    private static Command Kubernetes() => KubernetesCommands.Create(CommandSession.OpenStoreAsync).Add(
         StoreFlags.AddTo(NamespaceRestoreCommand.Create(RestoreRun.RunAsync)));
 
     private static Command Alarm() => new Command("alarm <subcommand>", "Alarm related commands").Add(

@@ -89,7 +89,7 @@ internal static class DataFile
             () => Open(tools.Disk, path, new BboltOptions()),
             () => tools.Warn(
                 $"waiting for etcd to close and release its lock on {GoText.Quote(path)}. To defrag a running etcd "
-                + $"instance, {(tools.Release.HasNewMessages ? "use `etcdctl defrag` instead" : "omit --data-dir")}."),
+                + $"instance, {(tools.HasNewMessages ? "use `etcdctl defrag` instead" : "omit --data-dir")}."),
             cancellation);
 
     /// <summary>The error for a file that another process uses.</summary>

@@ -1,4 +1,3 @@
-using Netcd.CommandLine;
 using Netcd.Disk;
 using Netcd.Raft;
 using Netcd.Server;
@@ -22,8 +21,11 @@ public sealed record OfflineTools(IDisk Disk)
     /// </summary>
     public TimeSpan? LockTimeout { get; init; }
 
-    /// <summary>The release of etcd whose messages and counts the operations reproduce.</summary>
-    public ToolsRelease Release { get; init; } = ToolsRelease.Default;
+    /// <summary>Whether the status of a backup counts live keys instead of all records, as since etcd 3.6.</summary>
+    public bool CountsLiveKeys { get; init; }
+
+    /// <summary>Whether messages have the wording of etcd 3.6.</summary>
+    public bool HasNewMessages { get; init; }
 
     internal void Info(string message, params ReadOnlySpan<KeyValuePair<string, object?>> fields) =>
         Log?.Log(RaftLogLevel.Information, message, fields);

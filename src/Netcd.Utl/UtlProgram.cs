@@ -1,9 +1,9 @@
 using Netcd.Base;
 using Netcd.CommandLine;
 using Netcd.CommandLine.Help;
-using Netcd.Inspect.Cluster;
-using Netcd.Inspect.Keys;
-using Netcd.Offline.Terminal;
+using Netcd.Commands.Files;
+using Netcd.Commands.Keys;
+using Netcd.Commands.Objects;
 using Netcd.Utl.Commands;
 using Netcd.Utl.Output;
 

@@ -30,6 +30,24 @@ public sealed partial class ArchitectureTests
         Assert.Empty(Allowed.Keys.Where(project => !new[] { "src", "tests" }.Any(folder =>
             File.Exists(Path.Combine(Checkout.Root, folder, project, project + ".csproj")))));
 
+    // A project also gets what the projects that it refers to have, so this follows the table to its end.
+    [Fact]
+    public void Only_commands_and_programs_know_the_command_line()
+    {
+        string[] commands = ["Netcd.CommandLine", "Netcd.Commands", "Netcd.Ctl", "Netcd.Daemon", "Netcd.Failpoints", "Netcd.Proxy", "Netcd.Testing", "Netcd.Utl"];
+
+        Assert.Equal(commands, Allowed.Keys.Where(Reaches).Order(StringComparer.Ordinal));
+
+        static bool Reaches(string project) => project == "Netcd.CommandLine" || Allowed[project]?.Any(Reaches) != false;
+    }
+
+    [Fact]
+    public void Sources_and_queries_do_not_use_the_terminal() => Assert.Empty(
+        from file in Checkout.Sources
+        where file.Split('/') is ["src", "Netcd.Inspect" or "Netcd.Live" or "Netcd.Offline" or "Netcd.Backup" or "Netcd.Recording", ..]
+        where Terminal().IsMatch(Checkout.Text(file))
+        select file);
+
     [Fact]
     public void No_part_of_a_member_refers_back_to_it() => Assert.Empty(
         from file in Checkout.Sources
@@ -64,6 +82,9 @@ public sealed partial class ArchitectureTests
 
         return table;
     }
+
+    [GeneratedRegex(@"\b(?:Console\.|Environment\.Exit|PosixSignalRegistration)")]
+    private static partial Regex Terminal();
 
     [GeneratedRegex(@"^(?! *//).*\bI?Member\?? _?[a-z]\w*[;,)]", RegexOptions.Multiline)]
     private static partial Regex MemberAsType();

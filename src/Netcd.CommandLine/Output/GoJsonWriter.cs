@@ -1,4 +1,5 @@
 using System.Text;
+using Netcd.Base;
 using Netcd.Base.GoSyntax;
 
 namespace Netcd.CommandLine.Output;

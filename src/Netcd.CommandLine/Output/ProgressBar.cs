@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Text;
+using Netcd.Base;
 using Netcd.Base.GoSyntax;
 
 namespace Netcd.CommandLine.Output;
@@ -8,7 +9,7 @@ namespace Netcd.CommandLine.Output;
 /// Shows the progress of a long operation in one line of standard error. The line is updated several times a second and
 /// erased at the end. Nothing is shown unless standard error is a terminal. Any thread may report progress.
 /// </summary>
-public sealed class ProgressBar : IDisposable
+public sealed class ProgressBar : IWorkProgress
 {
     private const int Cells = 30;
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(100);
@@ -34,9 +35,6 @@ public sealed class ProgressBar : IDisposable
         _start = time.GetTimestamp();
     }
 
-    /// <param name="work">The operation as shown to the user, for example "copying".</param>
-    /// <param name="done">Number of bytes processed.</param>
-    /// <param name="total">Total number of bytes.</param>
     public void Report(string work, long done, long total)
     {
         if (IsDue(done >= total))
@@ -62,10 +60,6 @@ public sealed class ProgressBar : IDisposable
         }
     }
 
-    /// <summary>The same for work whose end is unknown.</summary>
-    /// <param name="work">The work in one word, such as "reading".</param>
-    /// <param name="done">How much is done.</param>
-    /// <param name="unit">What is counted, in the plural.</param>
     public void Report(string work, long done, string unit)
     {
         if (IsDue(isLast: false))

@@ -1,7 +1,7 @@
 using System.Globalization;
 using Netcd.Base.Protobuf;
 using Netcd.CommandLine.Output;
-using Netcd.Inspect.Output;
+using Netcd.Commands.Output;
 
 namespace Netcd.Ctl.Printing;
 

@@ -1,7 +1,8 @@
 using System.Text.Json.Nodes;
+using Netcd.Base;
 using Netcd.CommandLine;
 using Netcd.CommandLine.Output;
-using Netcd.Inspect.Output;
+using Netcd.Commands.Output;
 using Netcd.Proto.EtcdServer;
 
 namespace Netcd.Ctl.Printing;

@@ -2,8 +2,11 @@ using System.Security.Cryptography;
 using Netcd.Client;
 using Netcd.CommandLine;
 using Netcd.CommandLine.Start;
+using Netcd.Commands;
 using Netcd.Ctl.Printing;
-using Netcd.Grpc;
+using Netcd.Inspect.Reading;
+using Netcd.Live;
+using Netcd.Recording;
 
 namespace Netcd.Ctl.Session;
 
@@ -71,6 +74,30 @@ internal sealed class CommandSession : IAsyncDisposable
         return new CommandSession(invocation, options, log, printer);
     }
 
+    /// <summary>A <see cref="StoreOpener"/> for the cluster that the global flags name.</summary>
+    public static async ValueTask<IStoreReader> OpenStoreAsync(Invocation invocation) =>
+        await OpenReaderAsync(invocation);
+
+    public static async Task<ClusterReader> OpenReaderAsync(Invocation invocation)
+    {
+        var session = await OpenAsync(invocation);
+        try
+        {
+            return await ClusterReader.ConnectAsync(session._options, new ClusterReaderOptions
+            {
+                Timeout = session.CommandTimeout,
+                ReadableKeys = [.. invocation.Arguments.Select(static argument => ArgumentBytes.Bytes(argument))],
+                Warn = text => invocation.Console.WriteErrorLine($"Warning: {text}"),
+                Connect = options => session.ConnectAsync(options),
+            });
+        }
+        catch
+        {
+            await session.DisposeAsync();
+            throw;
+        }
+    }
+
     /// <summary>Returns a client for all endpoints whose calls have no time limit.</summary>
     public Task<EtcdClient> ConnectAsync() => ConnectAsync(_options);
 
@@ -90,36 +117,10 @@ internal sealed class CommandSession : IAsyncDisposable
     /// <summary>Returns a client for all endpoints whose calls have the time limit of --command-timeout.</summary>
     public async Task<EtcdClient> ConnectTimedAsync() => (await ConnectAsync()).WithTimeout(CommandTimeout);
 
-    /// <summary>
-    /// Returns a client for reading many keys and changes. If a watch gets ahead of its reader, it waits instead of
-    /// filling the memory. Calls have the time limit of --command-timeout.
-    /// </summary>
-    /// <param name="receiveBytesMax">The size of the largest answer that the client accepts.</param>
-    /// <param name="isHandled">Selects errors that the caller recovers from. They are not logged.</param>
-    public async Task<EtcdClient> ConnectReaderAsync(
-        int receiveBytesMax = int.MaxValue, Func<StatusCode, bool>? isHandled = null)
-    {
-        var defaults = new EtcdClientOptions { Endpoints = [] };
-        var client = await ConnectAsync(
-            _options with
-            {
-                WatchBatchesMax = defaults.WatchBatchesMax,
-                WatchBytesMax = defaults.WatchBytesMax,
-                ReceiveBytesMax = Math.Min(_options.ReceiveBytesMax, receiveBytesMax),
-
-                // Readers find out which revisions have been compacted by trying to read them, so do not log this
-                // error. Compare its text, because Go's grpc-proxy does not pass on its gRPC code.
-                AttemptFailed = attempt =>
-                {
-                    if (!attempt.Error.EndsWith(EtcdErrors.Compacted, StringComparison.Ordinal)
-                        && isHandled?.Invoke(attempt.Code) != true)
-                    {
-                        _options.AttemptFailed?.Invoke(attempt);
-                    }
-                },
-            });
-        return client.WithTimeout(CommandTimeout);
-    }
+    /// <summary>Returns a client for the recorder, which handles all errors itself, so none is logged.</summary>
+    public async Task<EtcdClient> ConnectRecorderAsync() =>
+        (await ConnectAsync(ClusterReader.ForReading(_options, Recorder.ReceiveBytesMax, static _ => true)))
+            .WithTimeout(CommandTimeout);
 
     /// <summary>Returns a client for one endpoint.</summary>
     public Task<EtcdClient> ConnectToAsync(string endpoint) => ConnectAsync(_options with { Endpoints = [endpoint] });

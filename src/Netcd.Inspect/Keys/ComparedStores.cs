@@ -1,6 +1,5 @@
 using System.Runtime.CompilerServices;
-using Netcd.CommandLine;
-using Netcd.CommandLine.Output;
+using Netcd.Base;
 using Netcd.Inspect.Reading;
 
 namespace Netcd.Inspect.Keys;
@@ -8,14 +7,6 @@ namespace Netcd.Inspect.Keys;
 /// <summary>The two sides of a comparison: two revisions of one store, or a revision each of two stores.</summary>
 public sealed class ComparedStores : IAsyncDisposable
 {
-    /// <summary>The flag that names the second store.</summary>
-    public const string ToFlag = "to";
-
-    /// <summary>The flag that chooses the second store in an archive.</summary>
-    public const string ToEntryFlag = "to-entry";
-
-    private const string RevisionsFlag = "rev";
-
     private readonly IStoreReader _first;
     private readonly IStoreReader? _second;
     private readonly RevisionRange _range;
@@ -35,35 +26,25 @@ public sealed class ComparedStores : IAsyncDisposable
 
     internal IStoreReader Second => _second ?? _first;
 
-    public static void AddFlags(Command command, bool takesSecond)
-    {
-        command.Flags.String(RevisionsFlag, "..", "the revisions to compare, as FIRST..SECOND");
-        if (takesSecond)
-        {
-            command.Flags.String(ToFlag, "", "compare with this file, directory or backup, at its latest revision");
-            command.Flags.String(ToEntryFlag, "", "the same as --entry, for --to");
-        }
-    }
-
-    /// <param name="invocation">The command, with the flags of <see cref="AddFlags"/>.</param>
     /// <param name="first">The first store, which stays open.</param>
-    /// <param name="openSecond">Opens the store that <see cref="ToFlag"/> names; null if there is no such flag.</param>
+    /// <param name="revisions">The text of a <see cref="RevisionRange"/>.</param>
+    /// <param name="openSecond">Opens the second store; null to compare two revisions of the first.</param>
     /// <param name="cancellation">Stops reading.</param>
+    /// <exception cref="FormatException">The revisions are not valid.</exception>
     public static async Task<ComparedStores> OpenAsync(
-        Invocation invocation, IStoreReader first, StoreOpener? openSecond, CancellationToken cancellation)
+        IStoreReader first, string revisions, Func<ValueTask<IStoreReader>>? openSecond, CancellationToken cancellation)
     {
-        var text = invocation.Text(RevisionsFlag);
         var state = await first.GetStateAsync(cancellation);
-        if (openSecond is null || !(invocation.Changed(ToFlag) || invocation.Changed(ToEntryFlag)))
+        if (openSecond is null)
         {
-            return new ComparedStores(first, second: null, RevisionRange.Parse(text, state));
+            return new ComparedStores(first, second: null, RevisionRange.Parse(revisions, state));
         }
 
-        var second = await openSecond(invocation);
+        var second = await openSecond();
         try
         {
             return new ComparedStores(
-                first, second, RevisionRange.Parse(text, state, await second.GetStateAsync(cancellation)));
+                first, second, RevisionRange.Parse(revisions, state, await second.GetStateAsync(cancellation)));
         }
         catch
         {

@@ -4,7 +4,7 @@ namespace Netcd.Inspect.Keys;
 
 /// <summary>Totals of the keys in a folder.</summary>
 /// <param name="path">The common prefix of the keys.</param>
-internal sealed class FolderRow(ReadOnlyMemory<byte> path)
+public sealed class FolderRow(ReadOnlyMemory<byte> path)
 {
     public ReadOnlyMemory<byte> Path { get; } = path;
 
@@ -20,7 +20,7 @@ internal sealed class FolderRow(ReadOnlyMemory<byte> path)
 
     public long LargestBytes { get; private set; }
 
-    public void Add(StoredKey key)
+    internal void Add(StoredKey key)
     {
         var bytes = key.Key.Length + key.Value.Length;
         Keys++;
@@ -29,7 +29,7 @@ internal sealed class FolderRow(ReadOnlyMemory<byte> path)
         Consider(key.Key, bytes);
     }
 
-    public void Add(FolderRow other)
+    internal void Add(FolderRow other)
     {
         Keys += other.Keys;
         Bytes += other.Bytes;

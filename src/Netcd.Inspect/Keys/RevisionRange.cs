@@ -1,5 +1,4 @@
 using System.Globalization;
-using Netcd.CommandLine;
 using Netcd.Inspect.Reading;
 
 namespace Netcd.Inspect.Keys;
@@ -12,13 +11,13 @@ public readonly record struct RevisionRange(long First, long Last)
 {
     private const string Dots = "..";
 
-    /// <exception cref="ExitException">The text is not such a range, or the store lacks these revisions.</exception>
+    /// <exception cref="FormatException">The text is not such a range, or the store lacks these revisions.</exception>
     public static RevisionRange Parse(string text, StoreSummary state)
     {
         var range = Read(text, Oldest(state), state.Revision);
         if (range.First > range.Last)
         {
-            throw Bad($"revision {range.First} is later than {range.Last}");
+            throw new FormatException($"revision {range.First} is later than {range.Last}");
         }
 
         Require(range.First, state, "store");
@@ -27,7 +26,7 @@ public readonly record struct RevisionRange(long First, long Last)
     }
 
     /// <summary>Reads a revision for each of two stores. A missing one is the latest.</summary>
-    /// <exception cref="ExitException">The text is not such a range, or a store lacks its revision.</exception>
+    /// <exception cref="FormatException">The text is not such a range, or a store lacks its revision.</exception>
     public static RevisionRange Parse(string text, StoreSummary first, StoreSummary second)
     {
         var range = Read(text, first.Revision, second.Revision);
@@ -45,18 +44,16 @@ public readonly record struct RevisionRange(long First, long Last)
         long Number(string word, long otherwise) =>
             word.Length == 0 ? otherwise
                 : long.TryParse(word, NumberStyles.None, CultureInfo.InvariantCulture, out var number) ? number
-                    : throw Bad($"'{text}' is not a range of revisions such as 100..200");
+                    : throw new FormatException($"'{text}' is not a range of revisions such as 100..200");
     }
 
     private static void Require(long revision, StoreSummary state, string name)
     {
         if (revision < Oldest(state) || revision > state.Revision)
         {
-            throw Bad($"the {name} has the revisions {Oldest(state)} to {state.Revision}");
+            throw new FormatException($"the {name} has the revisions {Oldest(state)} to {state.Revision}");
         }
     }
 
     private static long Oldest(StoreSummary state) => Math.Max(state.CompactRevision, 1);
-
-    private static ExitException Bad(string message) => new(ExitCodes.BadArguments, message);
 }

@@ -4,7 +4,7 @@ using Netcd.Inspect.Reading;
 namespace Netcd.Inspect.Past;
 
 /// <summary>Totals of a group of keys: what they hold now, and what the store still keeps of their past.</summary>
-internal sealed class PastRow(string name)
+public sealed class PastRow(string name)
 {
     private const int WritersMax = 100;
 
@@ -35,14 +35,14 @@ internal sealed class PastRow(string name)
     /// <summary>Those who wrote since the last compaction, with their writes, most frequent first.</summary>
     public IEnumerable<KeyValuePair<string, long>> Writers => _writers?.Sorted ?? [];
 
-    public void AddCurrent(StoredKey key)
+    internal void AddCurrent(StoredKey key)
     {
         Keys++;
         Bytes += key.Key.Length + key.Value.Length;
         Writes += key.Version;
     }
 
-    public void AddStored(StoredKey key, bool isDeletion, string? writer)
+    internal void AddStored(StoredKey key, bool isDeletion, string? writer)
     {
         Deleted += isDeletion ? 1 : 0;
         _storedRevisions += isDeletion ? 0 : 1;
@@ -53,7 +53,7 @@ internal sealed class PastRow(string name)
         }
     }
 
-    public void Add(PastRow other)
+    internal void Add(PastRow other)
     {
         Keys += other.Keys;
         Bytes += other.Bytes;

@@ -57,7 +57,7 @@ public static class BackupStatusReader
             }
         }
 
-        keys = tools.Release.CountsLiveKeys ? CountLiveKeys(transaction, path) : keys;
+        keys = tools.CountsLiveKeys ? CountLiveKeys(transaction, path) : keys;
         return new BackupStatus(crc, revision, keys, transaction.SizeBytes, StoredVersions.Read(database).Storage);
     }
 

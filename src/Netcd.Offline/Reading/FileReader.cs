@@ -87,11 +87,11 @@ public sealed class FileReader : IStoreReader, IRawStore
     /// Selects records as a member does for a request. On <see cref="StoreStatus.Ok"/> the caller must release the
     /// selection.
     /// </summary>
-    internal StoreStatus Select(in RangeQuery query, out RangeSelection? selection) =>
+    public StoreStatus Select(in RangeQuery query, out RangeSelection? selection) =>
         _store.Range(query, out selection);
 
     /// <exception cref="StoreReadException">The revision cannot be read.</exception>
-    internal void Require(StoreStatus status, long revision)
+    public void Require(StoreStatus status, long revision)
     {
         if (status != StoreStatus.Ok)
         {
@@ -193,7 +193,7 @@ public sealed class FileReader : IStoreReader, IRawStore
     /// <summary>
     /// Calls <paramref name="read"/>, and turns errors of the files into a <see cref="StoreReadException"/>.
     /// </summary>
-    internal static void Reading(Action read)
+    public static void Reading(Action read)
     {
         try
         {
@@ -205,7 +205,8 @@ public sealed class FileReader : IStoreReader, IRawStore
         }
     }
 
-    internal static bool IsExpected(Exception problem) => problem is OfflineException or CorruptionException
+    /// <summary>Whether an error comes from the files, and has a message for the user.</summary>
+    public static bool IsExpected(Exception problem) => problem is OfflineException or CorruptionException
         or IOException or UnauthorizedAccessException or MemberStartException or UnsupportedEntryException
         or BackupException;
 }

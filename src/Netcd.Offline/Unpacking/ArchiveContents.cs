@@ -1,5 +1,5 @@
 using System.Text.RegularExpressions;
-using Netcd.CommandLine.Output;
+using Netcd.Base;
 using Netcd.Disk;
 
 namespace Netcd.Offline.Unpacking;

@@ -3,7 +3,6 @@ using Netcd.Backup.Age;
 using Netcd.Backup.Format;
 using Netcd.Base;
 using Netcd.Bbolt;
-using Netcd.CommandLine.Output;
 using Netcd.Disk;
 using Netcd.Offline.Reading;
 using Netcd.Store.Schema;

@@ -2,8 +2,8 @@ using System.Globalization;
 using Netcd.Base.GoSyntax;
 using Netcd.CommandLine;
 using Netcd.CommandLine.Output;
+using Netcd.Commands.Files;
 using Netcd.Offline.Checking;
-using Netcd.Offline.Terminal;
 using Netcd.Utl.Output;
 
 namespace Netcd.Utl.Commands;

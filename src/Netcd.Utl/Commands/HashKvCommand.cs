@@ -1,8 +1,8 @@
 using System.Globalization;
 using Netcd.CommandLine;
 using Netcd.CommandLine.Output;
+using Netcd.Commands.Files;
 using Netcd.Offline.Maintenance;
-using Netcd.Offline.Terminal;
 using Netcd.Store.Mvcc;
 using Netcd.Utl.Output;
 

@@ -1,7 +1,7 @@
 using Netcd.CommandLine;
+using Netcd.Commands.Files;
 using Netcd.Offline;
 using Netcd.Offline.Maintenance;
-using Netcd.Offline.Terminal;
 
 namespace Netcd.Utl.Commands;
 

@@ -1,6 +1,6 @@
 using Netcd.CommandLine;
+using Netcd.Commands.Files;
 using Netcd.Offline.Maintenance;
-using Netcd.Offline.Terminal;
 
 namespace Netcd.Utl.Commands;
 

@@ -2,10 +2,10 @@ using Netcd.Backup;
 using Netcd.Backup.Replay;
 using Netcd.Backup.Stores;
 using Netcd.CommandLine;
+using Netcd.Commands.Files;
 using Netcd.Offline;
 using Netcd.Offline.Backups;
 using Netcd.Offline.Continuous;
-using Netcd.Offline.Terminal;
 
 namespace Netcd.Utl.Commands;
 

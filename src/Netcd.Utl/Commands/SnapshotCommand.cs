@@ -1,6 +1,6 @@
 using Netcd.CommandLine;
+using Netcd.Commands.Files;
 using Netcd.Offline.Backups;
-using Netcd.Offline.Terminal;
 using Netcd.Utl.Output;
 
 namespace Netcd.Utl.Commands;

@@ -1,4 +1,5 @@
 using Netcd.Inspect.Cluster.Objects;
+using Netcd.Kubernetes;
 
 namespace Netcd.Inspect.Tests.Cluster;
 
@@ -26,5 +27,5 @@ public sealed class JsonPathTests
     [InlineData("{.spec.replicas}", "")]
     [InlineData("..replicas", "")]
     public void Path_returns_the_first_matching_value(string path, string value) =>
-        Assert.Equal(value, JsonPath.Find(new ObjectPart(RegistryStore.Parse(Object)), path).Text);
+        Assert.Equal(value, JsonPath.Find(new ObjectPart(YamlText.Read(Object)), path).Text);
 }

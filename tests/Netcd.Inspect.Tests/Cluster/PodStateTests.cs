@@ -1,4 +1,5 @@
 using Netcd.Inspect.Cluster.Objects;
+using Netcd.Kubernetes;
 
 namespace Netcd.Inspect.Tests.Cluster;
 
@@ -68,7 +69,7 @@ public sealed class PodStateTests
     [InlineData("Succeeded 0/0 0", "phase: Succeeded")]
     public void Deleted_pod_is_terminating_until_its_containers_have_ended(string expected, string status)
     {
-        var state = PodState.Of(new ObjectPart(RegistryStore.Parse(
+        var state = PodState.Of(new ObjectPart(YamlText.Read(
             "{metadata: {deletionTimestamp: '2026-01-10T11:00:00Z'}, spec: {}, status: {" + status + "}}")));
         Assert.Equal(expected, Text(state));
     }
@@ -76,7 +77,7 @@ public sealed class PodStateTests
     [Fact]
     public void Last_restart_is_the_latest_of_the_containers_that_count()
     {
-        var state = PodState.Of(new ObjectPart(RegistryStore.Parse(
+        var state = PodState.Of(new ObjectPart(YamlText.Read(
             """
             spec: {initContainers: [{name: once}], containers: [{name: a}, {name: b}]}
             status:
@@ -93,7 +94,7 @@ public sealed class PodStateTests
     }
 
     private static string State(string spec, string status) =>
-        Text(PodState.Of(new ObjectPart(RegistryStore.Parse($"{{spec: {{{spec}}}, status: {{{status}}}}}"))));
+        Text(PodState.Of(new ObjectPart(YamlText.Read($"{{spec: {{{spec}}}, status: {{{status}}}}}"))));
 
     private static string Text(PodState state) => $"{state.Reason} {state.Ready}/{state.Total} {state.Restarts}";
 }

@@ -2,9 +2,10 @@ using System.Globalization;
 using Netcd.Backup;
 using Netcd.Backup.Catalog;
 using Netcd.Backup.Format;
+using Netcd.Base;
 using Netcd.Base.GoSyntax;
 using Netcd.CommandLine.Output;
-using Netcd.Inspect.Output;
+using Netcd.Commands.Output;
 using Netcd.Offline.Continuous;
 
 namespace Netcd.Ctl.Commands.Backups;

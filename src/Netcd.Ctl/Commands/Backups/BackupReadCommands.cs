@@ -1,10 +1,10 @@
 using Netcd.Backup.Replay;
 using Netcd.CommandLine;
+using Netcd.Commands.Files;
+using Netcd.Commands.Output;
 using Netcd.Ctl.Session;
-using Netcd.Inspect.Output;
 using Netcd.Offline;
 using Netcd.Offline.Continuous;
-using Netcd.Offline.Terminal;
 
 namespace Netcd.Ctl.Commands.Backups;
 

@@ -5,10 +5,12 @@ using Netcd.Backup.Age;
 using Netcd.Backup.Stores;
 using Netcd.Base.GoSyntax;
 using Netcd.CommandLine;
+using Netcd.CommandLine.Output;
 using Netcd.CommandLine.Start;
-using Netcd.Ctl.Recording;
+using Netcd.Commands.Files;
 using Netcd.Ctl.Session;
-using Netcd.Offline.Terminal;
+using Netcd.Live;
+using Netcd.Recording;
 
 namespace Netcd.Ctl.Commands.Backups;
 
@@ -75,15 +77,19 @@ internal static class BackupRunCommand
         Invocation invocation, CommandSession session, RecorderOptions options, IPEndPoint? metrics)
     {
         using var signals = new SignalScope(invocation.Cancellation, endsAtSecond: true);
-        var report = new RecorderReport(session.Console, TimeProvider.System);
+        var report = new RecorderReport(session.Console.WriteErrorLine, TimeProvider.System)
+        {
+            Progress = () => new ProgressBar(session.Console, TimeProvider.System, TimeSpan.FromSeconds(1)),
+        };
         try
         {
             using var store = BackupStores.Open(invocation.Text(To));
-            var client = await session.ConnectReaderAsync(MemberFeeds.MessageBytesMax, static _ => true);
+            var client = await session.ConnectRecorderAsync();
             await using var listener = metrics is null ? null : new MetricsListener(
                 metrics, report.Metrics.Page,
                 () => report.Metrics.Trouble(TimeProvider.System.GetUtcNow(), HealthyLag + options.DelayMax));
-            EndpointPages Pages(string endpoint) => new(session.Console, endpoint, client.Options.Tls);
+            EndpointPages Pages(string endpoint) =>
+                new(endpoint, client.Options.Tls, session.Console.Environment.GetValueOrDefault);
             await new Recorder(store, client, Pages, options, report, TimeProvider.System).RunAsync(signals.Token);
             var last = report.Metrics.Restorable;
             session.Console.WriteLine(

@@ -1,7 +1,7 @@
 using System.Globalization;
 using Netcd.Client;
 using Netcd.CommandLine;
-using Netcd.Ctl.Session;
+using Netcd.Live;
 
 namespace Netcd.Ctl.Commands.Checks;
 
@@ -15,7 +15,8 @@ internal sealed class MemoryMetric(ProgramConsole console, string endpoint, Etcd
     {
         try
         {
-            var page = await new EndpointPages(console, endpoint, tls).ReadAsync("/metrics", CancellationToken.None);
+            var page = await new EndpointPages(endpoint, tls, console.Environment.GetValueOrDefault)
+                .ReadAsync("/metrics", CancellationToken.None);
             var line = page.Split('\n').FirstOrDefault(one => one.StartsWith(Name, StringComparison.Ordinal));
             if (line is null)
             {

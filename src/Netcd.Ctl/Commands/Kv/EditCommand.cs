@@ -1,8 +1,8 @@
+using Netcd.Base;
 using Netcd.Client;
 using Netcd.CommandLine;
-using Netcd.CommandLine.Output;
+using Netcd.Commands.Objects;
 using Netcd.Ctl.Session;
-using Netcd.Inspect.Cluster;
 using Netcd.Kubernetes;
 using Netcd.Proto.Mvcc;
 

@@ -2,9 +2,10 @@ using System.Text;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using System.Text.Unicode;
+using Netcd.Base;
 using Netcd.CommandLine;
-using Netcd.CommandLine.Output;
-using Netcd.Inspect.Output;
+using Netcd.Commands.Output;
+using Netcd.Inspect.Values;
 using Netcd.Kubernetes;
 
 namespace Netcd.Ctl.Commands.Kv;

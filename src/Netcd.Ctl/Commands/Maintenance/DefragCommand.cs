@@ -2,9 +2,9 @@ using System.Diagnostics;
 using Netcd.Base.GoSyntax;
 using Netcd.Client;
 using Netcd.CommandLine;
+using Netcd.Commands.Files;
 using Netcd.Ctl.Session;
 using Netcd.Offline.Maintenance;
-using Netcd.Offline.Terminal;
 
 namespace Netcd.Ctl.Commands.Maintenance;
 

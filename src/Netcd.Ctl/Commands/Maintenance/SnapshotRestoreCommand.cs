@@ -1,5 +1,5 @@
 using Netcd.CommandLine;
-using Netcd.Offline.Terminal;
+using Netcd.Commands.Files;
 
 namespace Netcd.Ctl.Commands.Maintenance;
 

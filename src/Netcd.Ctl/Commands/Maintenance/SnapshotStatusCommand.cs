@@ -1,6 +1,6 @@
 using Netcd.CommandLine;
+using Netcd.Commands.Files;
 using Netcd.Ctl.Session;
-using Netcd.Offline.Terminal;
 
 namespace Netcd.Ctl.Commands.Maintenance;
 

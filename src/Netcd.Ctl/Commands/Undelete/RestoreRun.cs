@@ -1,8 +1,11 @@
 using Netcd.CommandLine;
-using Netcd.Ctl.Inspection;
+using Netcd.Commands;
+using Netcd.Commands.Files;
+using Netcd.Commands.Objects;
+using Netcd.Ctl.Session;
 using Netcd.Inspect.Cluster.Restoring;
 using Netcd.Inspect.Reading;
-using Netcd.Offline.Terminal;
+using Netcd.Live;
 
 namespace Netcd.Ctl.Commands.Undelete;
 
@@ -23,7 +26,7 @@ internal static class RestoreRun
             throw new ExitException(ExitCodes.BadArguments, $"--{lone.Name} needs --{StoreFlags.From}");
         }
 
-        await using var cluster = await ClusterReader.ConnectAsync(invocation);
+        await using var cluster = await CommandSession.OpenReaderAsync(invocation);
         await InspectionRun.RunAsync(
             invocation,
             HasSource(invocation) ? StoreFlags.OpenStoreAsync : _ => ValueTask.FromResult<IStoreReader>(cluster),

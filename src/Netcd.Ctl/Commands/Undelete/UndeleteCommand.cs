@@ -2,11 +2,13 @@ using Netcd.Base;
 using Netcd.Base.GoSyntax;
 using Netcd.CommandLine;
 using Netcd.CommandLine.Output;
-using Netcd.Ctl.Inspection;
+using Netcd.Commands.Files;
+using Netcd.Commands.Objects;
 using Netcd.Ctl.Session;
+using Netcd.Inspect.Cluster.Recovery;
 using Netcd.Inspect.Cluster.Restoring;
 using Netcd.Inspect.Reading;
-using Netcd.Offline.Terminal;
+using Netcd.Live;
 
 namespace Netcd.Ctl.Commands.Undelete;
 
@@ -41,7 +43,10 @@ internal sealed class UndeleteCommand(Invocation invocation, IStoreReader source
         };
         command.Flags.Bool("prefix", false, "restore all deleted keys that start with the given key");
         command.Flags.Bool("yes", false, "write the keys; without it, they are only shown");
-        DeletedObjects.AddFlags(command.Flags);
+        KindsFlag.AddTo(command.Flags);
+        EncryptionFlag.AddTo(command.Flags);
+        command.Flags.Bool(
+            RemadeObjects.AllFlag, false, "also restore objects that Kubernetes does not need, or that may harm it");
         return StoreFlags.AddTo(command);
     }
 
@@ -66,7 +71,9 @@ internal sealed class UndeleteCommand(Invocation invocation, IStoreReader source
     private async Task RestoreAsync(CancellationToken cancellation)
     {
         var state = await source.GetStateAsync(cancellation);
-        var objects = new DeletedObjects(invocation, source, target);
+        var objects = new DeletedObjects(
+            source, target, () => KindsFlag.Read(invocation), EncryptionFlag.Read(invocation),
+            invocation.Console.WriteErrorLine);
         var deletions = new Dictionary<ReadOnlyMemory<byte>, long>(KeyComparer.Instance);
         var keys = new DeletedKeys(source, target.Reader, span, state);
         var hasMoment = invocation.Changed(BackupFlags.Revision) || invocation.Changed(BackupFlags.Time);
@@ -85,7 +92,8 @@ internal sealed class UndeleteCommand(Invocation invocation, IStoreReader source
         }
 
         await target.FlushAsync(cancellation);
-        foreach (var (key, notes) in await objects.PlanAsync(span.IsSingle, cancellation))
+        var isAll = invocation.Bool(RemadeObjects.AllFlag);
+        foreach (var (key, notes) in await objects.PlanAsync(span.IsSingle, isAll, cancellation))
         {
             Show(key, deletions[key.Key], notes);
         }
@@ -96,7 +104,12 @@ internal sealed class UndeleteCommand(Invocation invocation, IStoreReader source
                 deletions.Count > 0 ? "no key can be restored" : await ReasonAsync(state, cancellation));
         }
 
-        await (_writes ? objects.WriteAsync(cancellation) : Task.CompletedTask);
+        if (_writes)
+        {
+            using var progress = new ProgressBar(invocation.Console, TimeProvider.System, TimeSpan.FromSeconds(1));
+            await objects.WriteAsync(progress, cancellation);
+        }
+
         Summarize();
         if (!span.IsSingle && !hasMoment && source.UnreadParts() is { Length: > 0 } parts)
         {

@@ -1,7 +1,7 @@
 namespace Netcd.Inspect.Cluster.Audit;
 
 /// <summary>A secret or a config map of which earlier values can be read.</summary>
-internal sealed record CopiedObject(bool IsSecret, string Namespace, string Name)
+public sealed record CopiedObject(bool IsSecret, string Namespace, string Name)
 {
     private static readonly (CopyPlaces Place, string Text)[] Texts =
     [

@@ -2,7 +2,7 @@ namespace Netcd.Inspect.Cluster.Audit;
 
 /// <summary>Where earlier values of an object can still be read.</summary>
 [Flags]
-internal enum CopyPlaces
+public enum CopyPlaces
 {
     None = 0,
     OlderRevisions = 1,

@@ -1,5 +1,5 @@
 using System.Text;
-using Netcd.CommandLine.Output;
+using Netcd.Base;
 using Netcd.Inspect.Cluster.Objects;
 using Netcd.Inspect.Cluster.Registry;
 using Netcd.Inspect.Reading;
@@ -14,7 +14,7 @@ namespace Netcd.Inspect.Cluster.Audit;
 /// <param name="registry">The objects.</param>
 /// <param name="space">The namespace; empty for all.</param>
 /// <param name="entriesOf">Returns the entries to show for an object's content.</param>
-internal sealed class OlderCopies(
+public sealed class OlderCopies(
     ClusterRegistry registry, string space, Func<ObjectPart, IEnumerable<string>> entriesOf)
 {
     private const int BufferBytes = 4 * PlainCopy.BytesMax;
@@ -31,7 +31,7 @@ internal sealed class OlderCopies(
     private readonly Dictionary<(bool IsSecret, string Namespace, string Name), CopiedObject> _objects = [];
 
     /// <summary>Whether config maps count. Their old values matter only where they are meant to be encrypted.</summary>
-    public bool WithConfigMaps { get; set; }
+    public bool WithConfigMaps { get; internal set; }
 
     /// <summary>The kinds of files that were searched.</summary>
     public HashSet<RawFileRole> Searched { get; } = [];
@@ -43,7 +43,7 @@ internal sealed class OlderCopies(
         .ThenBy(static one => one.Namespace, StringComparer.Ordinal)
         .ThenBy(static one => one.Name, StringComparer.Ordinal);
 
-    public void AddCurrent(StoredKey key) => _current.Add(CopyOf(key, isSecret: true).Hash);
+    internal void AddCurrent(StoredKey key) => _current.Add(CopyOf(key, isSecret: true).Hash);
 
     /// <summary>Searches all revisions that the store has. Call it after <see cref="AddCurrent"/>.</summary>
     public async Task SearchHistoryAsync(CancellationToken cancellation)
@@ -76,7 +76,7 @@ internal sealed class OlderCopies(
     }
 
     /// <summary>Searches the bytes of all files. Call it last.</summary>
-    public async Task SearchFilesAsync(IRawStore store, ProgressBar progress, CancellationToken cancellation)
+    public async Task SearchFilesAsync(IRawStore store, IWorkProgress? progress, CancellationToken cancellation)
     {
         var (buffer, done) = (new byte[BufferBytes], 0L);
         foreach (var file in store.RawFiles(cancellation))
@@ -99,7 +99,7 @@ internal sealed class OlderCopies(
         void Report(int count)
         {
             cancellation.ThrowIfCancellationRequested();
-            progress.Report("searching the files", (done += count) >> 20, "MiB");
+            progress?.Report("searching the files", (done += count) >> 20, "MiB");
         }
     }
 

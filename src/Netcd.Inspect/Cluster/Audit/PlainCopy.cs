@@ -8,7 +8,7 @@ namespace Netcd.Inspect.Cluster.Audit;
 /// <summary>The bytes of a secret or a config map in plain text, found by the way in which they begin.</summary>
 /// <param name="IsSecret">Whether it is a secret, and not a config map.</param>
 /// <param name="Bytes">The object. It is incomplete if its end was overwritten.</param>
-internal sealed record PlainCopy(bool IsSecret, ReadOnlyMemory<byte> Bytes)
+public sealed record PlainCopy(bool IsSecret, ReadOnlyMemory<byte> Bytes)
 {
     /// <summary>The most bytes that are taken for one object. Kubernetes allows 1 MiB of data.</summary>
     public const int BytesMax = 2 << 20;

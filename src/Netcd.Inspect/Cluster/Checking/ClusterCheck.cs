@@ -1,4 +1,6 @@
 using System.Text;
+using Netcd.Base.GoSyntax;
+using Netcd.Inspect.Cluster.Encryption;
 using Netcd.Inspect.Cluster.Objects;
 using Netcd.Inspect.Cluster.Registry;
 using Netcd.Inspect.Reading;
@@ -10,7 +12,7 @@ namespace Netcd.Inspect.Cluster.Checking;
 /// <param name="main">The API server's own prefix, at a fixed revision.</param>
 /// <param name="now">The present time.</param>
 /// <param name="report">Receives the problems.</param>
-internal sealed class ClusterCheck(ClusterRegistry main, DateTimeOffset now, Action<ObjectProblem> report)
+public sealed class ClusterCheck(ClusterRegistry main, DateTimeOffset now, Action<ObjectProblem> report)
 {
     /// <summary>How long a deletion may take by default.</summary>
     public static readonly TimeSpan UsualPatience = TimeSpan.FromMinutes(5);
@@ -33,13 +35,41 @@ internal sealed class ClusterCheck(ClusterRegistry main, DateTimeOffset now, Act
     public string Summary =>
         string.Join(", ", ObjectProblem.Kinds.Where(_counts.ContainsKey).Select(kind => $"{_counts[kind]} {kind}"));
 
+    /// <summary>Checks all objects of a namespace, or of the cluster if it is empty.</summary>
+    public static async Task<ClusterCheck> RunAsync(
+        ClusterRegistry registry, string space, (DateTimeOffset Now, bool IsLive) time, TimeSpan patience,
+        Action<ObjectProblem> report, CancellationToken cancellation)
+    {
+        var parts = await registry.FixedPartsAsync(cancellation);
+        var check = new ClusterCheck(parts[0], time.Now, report);
+        foreach (var part in parts)
+        {
+            await foreach (var key in part.ReadAllAsync(withValues: true, cancellation))
+            {
+                await check.AddAsync(part, key, space, cancellation);
+            }
+        }
+
+        if (check.Objects == 0)
+        {
+            throw new StoreReadException(
+                $"no Kubernetes objects found in {registry.Reader.Name} below {registry.Prefix}/"
+                + (space.Length > 0 ? $" in the namespace {GoText.Quote(space)}" : ""));
+        }
+
+        // Each checked value that cannot be decrypted has been reported. Those of other namespaces do not matter.
+        (registry.Reader as DecryptingReader)?.ForgetFailures();
+        check.End(time.IsLive && registry.Revision == 0, patience);
+        return check;
+    }
+
     public long CountOf(string kind) => _counts.GetValueOrDefault(kind);
 
     /// <param name="part">The prefix that the key is in.</param>
     /// <param name="key">The key, with its value.</param>
     /// <param name="space">The namespace to check; empty for all. Other objects only tell the time.</param>
     /// <param name="cancellation">Stops reading.</param>
-    public async Task AddAsync(ClusterRegistry part, StoredKey key, string space, CancellationToken cancellation)
+    internal async Task AddAsync(ClusterRegistry part, StoredKey key, string space, CancellationToken cancellation)
     {
         var text = Encoding.UTF8.GetString(key.Key.Span);
         if (!RegistryKey.TryParse(text, part.Prefix, out var place))
@@ -88,7 +118,7 @@ internal sealed class ClusterCheck(ClusterRegistry main, DateTimeOffset now, Act
     /// <summary>Reports the stuck deletions, which depend on the times in all objects.</summary>
     /// <param name="isPresent">Whether the objects are those of a running cluster, and not of a past moment.</param>
     /// <param name="patience">How long a deletion may take.</param>
-    public void End(bool isPresent, TimeSpan patience)
+    internal void End(bool isPresent, TimeSpan patience)
     {
         foreach (var problem in _deletions.Stuck(isPresent ? now : null, patience))
         {

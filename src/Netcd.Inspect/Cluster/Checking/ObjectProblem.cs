@@ -6,7 +6,7 @@ namespace Netcd.Inspect.Cluster.Checking;
 /// <param name="Namespace">Its namespace; empty if it has none.</param>
 /// <param name="Name">Its resource and name, such as <c>pods/web</c>.</param>
 /// <param name="Detail">What is wrong.</param>
-internal sealed record ObjectProblem(string Kind, string Key, string Namespace, string Name, string Detail)
+public sealed record ObjectProblem(string Kind, string Key, string Namespace, string Name, string Detail)
 {
     public const string Undecodable = "undecodable";
     public const string Undecryptable = "undecryptable";

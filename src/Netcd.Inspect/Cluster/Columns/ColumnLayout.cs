@@ -3,7 +3,7 @@ using Netcd.Inspect.Cluster.Objects;
 namespace Netcd.Inspect.Cluster.Columns;
 
 /// <summary>The columns that kubectl shows for a kind.</summary>
-internal sealed class ColumnLayout
+public sealed class ColumnLayout
 {
     private const char WideMark = '+';
 

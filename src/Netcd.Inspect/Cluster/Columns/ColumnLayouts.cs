@@ -4,7 +4,7 @@ using Netcd.Inspect.Cluster.Registry;
 namespace Netcd.Inspect.Cluster.Columns;
 
 /// <summary>Finds the columns of a resource.</summary>
-internal static class ColumnLayouts
+public static class ColumnLayouts
 {
     public static ColumnLayout Of(ApiResource resource) => resource.Columns is null
         ? WorkloadColumns.Find(resource.Kind)

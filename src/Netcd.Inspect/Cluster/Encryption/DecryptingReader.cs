@@ -1,4 +1,4 @@
-using Netcd.CommandLine.Output;
+using Netcd.Base;
 using Netcd.Inspect.Reading;
 
 namespace Netcd.Inspect.Cluster.Encryption;
@@ -6,7 +6,7 @@ namespace Netcd.Inspect.Cluster.Encryption;
 /// <summary>Reads from another reader, and adds the plain bytes to values that an API server encrypted.</summary>
 /// <param name="store">The reader. The caller disposes it.</param>
 /// <param name="config">The keys; null to decrypt nothing.</param>
-internal sealed class DecryptingReader(IStoreReader store, EncryptionConfig? config) : IStoreReader
+public sealed class DecryptingReader(IStoreReader store, EncryptionConfig? config) : IStoreReader
 {
     private string? _firstFailure;
 

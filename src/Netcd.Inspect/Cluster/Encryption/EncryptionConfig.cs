@@ -1,4 +1,4 @@
-using Netcd.CommandLine.Output;
+using Netcd.Base;
 using Netcd.Inspect.Cluster.Objects;
 using Netcd.Inspect.Reading;
 using Netcd.Kubernetes;
@@ -6,7 +6,7 @@ using Netcd.Kubernetes;
 namespace Netcd.Inspect.Cluster.Encryption;
 
 /// <summary>The keys in an API server's EncryptionConfiguration. No message contains a secret.</summary>
-internal sealed class EncryptionConfig
+public sealed class EncryptionConfig
 {
     private const string Kms = "kms";
 

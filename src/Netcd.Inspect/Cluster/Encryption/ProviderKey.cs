@@ -5,7 +5,7 @@ namespace Netcd.Inspect.Cluster.Encryption;
 
 /// <summary>One key of an API server's provider aescbc, aesgcm or secretbox.</summary>
 /// <remarks>docs/formats/kubernetes-values.md has the layout of the values.</remarks>
-internal sealed class ProviderKey(string provider, string name, byte[] secret)
+public sealed class ProviderKey(string provider, string name, byte[] secret)
 {
     public const string Cbc = "aescbc";
     public const string Gcm = "aesgcm";

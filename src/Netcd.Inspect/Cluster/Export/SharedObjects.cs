@@ -1,5 +1,5 @@
 using System.Text.Json.Nodes;
-using Netcd.CommandLine.Output;
+using Netcd.Base;
 using Netcd.Inspect.Cluster.Objects;
 using Netcd.Inspect.Cluster.Recovery;
 using Netcd.Inspect.Reading;
@@ -13,7 +13,7 @@ namespace Netcd.Inspect.Cluster.Export;
 /// <param name="newest">The newest state of the source.</param>
 /// <param name="objects">The objects of the export, which are changed.</param>
 /// <param name="tell">Receives what the user should know.</param>
-internal sealed class SharedObjects(IStoreReader newest, List<SavedObject> objects, Action<string> tell)
+public sealed class SharedObjects(IStoreReader newest, List<SavedObject> objects, Action<string> tell)
 {
     public const string SkipDefinitionsFlag = "skip-definitions";
 

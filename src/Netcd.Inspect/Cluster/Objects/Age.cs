@@ -6,7 +6,7 @@ namespace Netcd.Inspect.Cluster.Objects;
 /// Formats times and durations like kubectl: 45s, 2m5s, 3h, 5d20h, 2y35d.
 /// Source: k8s.io/apimachinery/pkg/util/duration.
 /// </summary>
-internal static class Age
+public static class Age
 {
     public const string Unknown = "<unknown>";
 

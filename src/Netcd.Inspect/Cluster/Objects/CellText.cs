@@ -1,7 +1,7 @@
 namespace Netcd.Inspect.Cluster.Objects;
 
 /// <summary>Formats parts of objects for table cells, like kubectl.</summary>
-internal static class CellText
+public static class CellText
 {
     public const string None = "<none>";
     public const string Unset = "<unset>";

@@ -1,11 +1,12 @@
 using System.Text.RegularExpressions;
+using Netcd.Inspect.Cluster.Registry;
 
 namespace Netcd.Inspect.Cluster.Objects;
 
 /// <summary>
 /// A label selector, as for kubectl's -l: <c>app=web,tier!=db,env in (a,b),zone notin (c),canary,!old,weight>3</c>.
 /// </summary>
-internal sealed partial class LabelSelector
+public sealed partial class LabelSelector
 {
     private readonly List<LabelRequirement> _requirements = [];
 
@@ -35,6 +36,9 @@ internal sealed partial class LabelSelector
     /// <param name="labels">Returns the value of a label, or null.</param>
     public bool Matches(Func<string, string?> labels) =>
         _requirements.TrueForAll(requirement => requirement.Matches(labels(requirement.Label)));
+
+    public bool Matches(RegistryObject item) =>
+        Matches(name => item.Part["metadata"]["labels"][name] is { Exists: true } label ? label.Text : null);
 
     private static LabelRequirement Read(GroupCollection parts)
     {

@@ -8,7 +8,7 @@ namespace Netcd.Inspect.Cluster.Objects;
 /// A node of an object's content that may be missing. Reading below a missing node, or one of another type, gives a
 /// missing node again, so a path can be followed without a check at each step.
 /// </summary>
-internal readonly struct ObjectPart(JsonNode? node)
+public readonly struct ObjectPart(JsonNode? node)
 {
     public JsonNode? Node => node;
 

@@ -1,6 +1,4 @@
 using System.Text;
-using Netcd.CommandLine;
-using Netcd.CommandLine.Flags;
 using Netcd.Inspect.Cluster.Registry;
 using Netcd.Inspect.Reading;
 using Netcd.Kubernetes;
@@ -10,15 +8,6 @@ namespace Netcd.Inspect.Cluster.Recovery;
 /// <summary>Reads a namespace with its objects, and the definitions and volumes that they need.</summary>
 internal static class NamespaceContent
 {
-    private const string Flag = "namespace";
-
-    public static void AddFlag(FlagSet flags) => flags.String(Flag, "", "the namespace (required)", 'n');
-
-    public static string ReadFlag(Invocation invocation) =>
-        invocation.Text(Flag) is { Length: > 0 } space && !space.Contains('/', StringComparison.Ordinal)
-            ? space
-            : throw new ExitException(ExitCodes.BadArguments, "name one namespace with -n");
-
     /// <summary>Returns the objects at the revision that <see cref="NamespaceMoment"/> finds, in key order.</summary>
     public static async Task<List<SavedObject>> ReadAsync(
         ClusterRegistry registry, string space, NamespaceMoment moment, CancellationToken cancellation)

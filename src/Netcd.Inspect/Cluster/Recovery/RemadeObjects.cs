@@ -1,7 +1,7 @@
 namespace Netcd.Inspect.Cluster.Recovery;
 
 /// <summary>Decides which objects of a namespace need not come back, because the cluster makes them again.</summary>
-internal sealed class RemadeObjects(List<SavedObject> objects)
+public sealed class RemadeObjects(List<SavedObject> objects)
 {
     /// <summary>The flag that brings back such objects too.</summary>
     public const string AllFlag = "all";

@@ -1,4 +1,4 @@
-using Netcd.CommandLine.Output;
+using Netcd.Base;
 
 namespace Netcd.Inspect.Cluster.Recovery;
 

@@ -7,7 +7,7 @@ namespace Netcd.Inspect.Cluster.Recovery;
 /// Finds the objects that their controller would not make again. A controller makes only its current template, so an
 /// unfinished rollout exists nowhere but in its replica sets, controller revisions and pods.
 /// </summary>
-internal sealed class Rollouts
+public sealed class Rollouts
 {
     private const string RevisionLabel = "controller-revision-hash";
 

@@ -1,6 +1,6 @@
 using System.Text;
 using System.Text.Json.Nodes;
-using Netcd.CommandLine.Output;
+using Netcd.Base;
 using Netcd.Inspect.Cluster.Objects;
 using Netcd.Inspect.Cluster.Registry;
 using Netcd.Inspect.Reading;
@@ -12,7 +12,7 @@ namespace Netcd.Inspect.Cluster.Recovery;
 /// An object that is to be brought back. It keeps its bytes, and decodes them for each use until it is edited, because
 /// decoded objects take ten times the memory.
 /// </summary>
-internal sealed class SavedObject
+public sealed class SavedObject
 {
     private readonly KindTable _kinds;
     private JsonObject? _edited;

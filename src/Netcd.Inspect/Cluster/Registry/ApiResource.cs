@@ -4,7 +4,7 @@ using Netcd.Kubernetes;
 namespace Netcd.Inspect.Cluster.Registry;
 
 /// <summary>A resource of the Kubernetes API: a built-in one, or one that a custom resource definition adds.</summary>
-internal sealed record ApiResource
+public sealed record ApiResource
 {
     public required string Kind { get; init; }
 

@@ -1,6 +1,6 @@
 using System.Runtime.CompilerServices;
 using System.Text;
-using Netcd.CommandLine.Output;
+using Netcd.Base;
 using Netcd.Inspect.Cluster.Encryption;
 using Netcd.Inspect.Cluster.Objects;
 using Netcd.Inspect.Reading;
@@ -8,8 +8,8 @@ using Netcd.Kubernetes;
 
 namespace Netcd.Inspect.Cluster.Registry;
 
-/// <summary>The objects that an API server keeps in a store, at one revision.</summary>
-internal sealed class ClusterRegistry(IStoreReader reader, string prefix, KindTable kinds, long revision)
+/// <summary>The objects that an API server keeps in a store, at one revision. Not thread safe.</summary>
+public sealed class ClusterRegistry(IStoreReader reader, string prefix, KindTable kinds, long revision)
 {
     public const string DefinitionPlace = "apiextensions.k8s.io/customresourcedefinitions";
 
@@ -38,8 +38,34 @@ internal sealed class ClusterRegistry(IStoreReader reader, string prefix, KindTa
     /// <summary>The span of all keys below the prefix.</summary>
     public KeySpan Everything => KeySpan.Prefix(Encoding.UTF8.GetBytes($"{prefix}/"));
 
+    /// <summary>Whether the user named the prefix. No other prefix is read then.</summary>
+    internal bool IsPrefixGiven { get; init; }
+
+    /// <summary>Returns the registry below a prefix; if that is null, the prefix is searched.</summary>
+    public static async Task<ClusterRegistry> OpenAsync(
+        IStoreReader reader, string? prefix, KindTable kinds, long revision, CancellationToken cancellation)
+    {
+        var found = prefix is null
+            ? await RegistryPrefix.FindAsync(reader, revision, cancellation)
+            : RegistryPrefix.Normalize(prefix);
+        return new ClusterRegistry(reader, found, kinds, revision) { IsPrefixGiven = prefix is not null };
+    }
+
     /// <summary>Returns the registry at another revision.</summary>
-    public ClusterRegistry At(long other) => new(reader, prefix, kinds, other);
+    public ClusterRegistry At(long other) => new(reader, prefix, kinds, other) { IsPrefixGiven = IsPrefixGiven };
+
+    /// <summary>Returns this registry, and then OpenShift's second one unless the user has named a prefix.</summary>
+    public IReadOnlyList<ClusterRegistry> Parts() => prefix == RegistryPrefix.FirstOfOpenShift && !IsPrefixGiven
+        ? [this, new ClusterRegistry(reader, RegistryPrefix.SecondOfOpenShift, kinds, revision)]
+        : [this];
+
+    /// <summary>Returns the <see cref="Parts"/> at one fixed revision.</summary>
+    public async Task<IReadOnlyList<ClusterRegistry>> FixedPartsAsync(CancellationToken cancellation) =>
+        At(revision > 0 ? revision : (await reader.GetStateAsync(cancellation)).Revision).Parts();
+
+    /// <summary>Reads all keys below the prefix.</summary>
+    internal IAsyncEnumerable<StoredKey> ReadAllAsync(bool withValues, CancellationToken cancellation) =>
+        reader.ReadKeysAsync(Everything, revision, withValues, cancellation);
 
     /// <summary>Decrypts a key of another store, if keys for that were given.</summary>
     public StoredKey Decrypt(StoredKey key) => reader is DecryptingReader keys ? keys.Decrypt(key) : key;

@@ -5,4 +5,4 @@ namespace Netcd.Inspect.Cluster.Registry;
 /// <param name="Type">The type; dates are shown as ages.</param>
 /// <param name="Path">The JSON path of the value in the object.</param>
 /// <param name="IsWide">Whether only wide tables have the column.</param>
-internal sealed record CustomColumn(string Head, string Type, string Path, bool IsWide);
+public sealed record CustomColumn(string Head, string Type, string Path, bool IsWide);

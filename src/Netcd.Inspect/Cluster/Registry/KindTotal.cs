@@ -1,7 +1,7 @@
 namespace Netcd.Inspect.Cluster.Registry;
 
 /// <summary>Totals of the objects of one resource.</summary>
-internal sealed class KindTotal(string name)
+public sealed class KindTotal(string name)
 {
     /// <summary>The resource's name, with its group if the key contains the group.</summary>
     public string Name { get; } = name;

@@ -5,7 +5,7 @@ using Netcd.Kubernetes;
 namespace Netcd.Inspect.Cluster.Registry;
 
 /// <summary>Sums up objects by resource. Keys that do not belong to an object are counted by folder.</summary>
-internal sealed class KindTotals(string prefix)
+public sealed class KindTotals(string prefix)
 {
     private const int KindsMax = 10_000;
 

@@ -1,5 +1,5 @@
 using System.Text.Json.Nodes;
-using Netcd.CommandLine.Output;
+using Netcd.Base;
 using Netcd.Inspect.Cluster.Objects;
 using Netcd.Inspect.Reading;
 using Netcd.Kubernetes;
@@ -7,7 +7,7 @@ using Netcd.Kubernetes;
 namespace Netcd.Inspect.Cluster.Registry;
 
 /// <summary>An object as the registry stores it. Its namespace and name come from the key.</summary>
-internal sealed record RegistryObject(ApiResource Resource, string Namespace, string Name, StoredKey Stored)
+public sealed record RegistryObject(ApiResource Resource, string Namespace, string Name, StoredKey Stored)
 {
     public const string Damaged = "<damaged>";
 

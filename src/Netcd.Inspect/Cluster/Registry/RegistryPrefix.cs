@@ -1,6 +1,4 @@
 using System.Text;
-using Netcd.CommandLine;
-using Netcd.Inspect.Cluster.Commands;
 using Netcd.Inspect.Reading;
 
 namespace Netcd.Inspect.Cluster.Registry;
@@ -60,24 +58,6 @@ internal static class RegistryPrefix
 
         return null;
     }
-
-    /// <summary>
-    /// Returns the registry, and then OpenShift's second one unless the user has named a prefix. All are at the same
-    /// fixed revision.
-    /// </summary>
-    public static async Task<IReadOnlyList<ClusterRegistry>> AllAsync(
-        Invocation invocation, ClusterRegistry registry, CancellationToken cancellation)
-    {
-        var reader = registry.Reader;
-        var revision = registry.Revision > 0 ? registry.Revision : (await reader.GetStateAsync(cancellation)).Revision;
-        return All(invocation, registry.At(revision));
-    }
-
-    /// <summary>Returns the same as <see cref="AllAsync"/>, without fixing the revision.</summary>
-    public static IReadOnlyList<ClusterRegistry> All(Invocation invocation, ClusterRegistry registry) =>
-        registry.Prefix == FirstOfOpenShift && !invocation.Changed(KubernetesFlags.Prefix)
-            ? [registry, new ClusterRegistry(registry.Reader, SecondOfOpenShift, registry.Kinds, registry.Revision)]
-            : [registry];
 
     // Returns the outermost folder of a key that contains namespaces.
     private static async Task<string?> AboveAsync(

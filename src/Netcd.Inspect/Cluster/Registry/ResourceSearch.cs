@@ -7,7 +7,7 @@ namespace Netcd.Inspect.Cluster.Registry;
 /// <summary>
 /// Finds the resource that a word means, in the table of kinds, the definitions, and the store's keys.
 /// </summary>
-internal sealed class ResourceSearch(ClusterRegistry registry)
+public sealed class ResourceSearch(ClusterRegistry registry)
 {
     // A cluster has a few hundred resources at most.
     private const int FoldersMax = 2000;

@@ -5,7 +5,7 @@ using Netcd.Inspect.Cluster.Objects;
 namespace Netcd.Inspect.Cluster.Registry;
 
 /// <summary>A version in which the API server serves a custom resource.</summary>
-internal sealed partial record ServedVersion(string Name, IReadOnlyList<CustomColumn> Columns)
+public sealed partial record ServedVersion(string Name, IReadOnlyList<CustomColumn> Columns)
 {
     /// <summary>
     /// Returns the versions of a definition in the API server's order: stable before beta before alpha, each with the

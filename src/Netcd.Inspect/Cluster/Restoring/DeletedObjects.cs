@@ -1,8 +1,6 @@
 using System.Text;
 using System.Text.Unicode;
-using Netcd.CommandLine;
-using Netcd.CommandLine.Flags;
-using Netcd.CommandLine.Output;
+using Netcd.Base;
 using Netcd.Inspect.Cluster.Encryption;
 using Netcd.Inspect.Cluster.Recovery;
 using Netcd.Inspect.Cluster.Registry;
@@ -15,14 +13,16 @@ namespace Netcd.Inspect.Cluster.Restoring;
 /// The objects of Kubernetes among the keys of <c>undelete</c>. They are collected in memory, because they must be
 /// written in order, and without their deletion marks.
 /// </summary>
-/// <param name="invocation">The command, with the flags of <see cref="AddFlags"/>.</param>
 /// <param name="source">The store that had the keys.</param>
 /// <param name="target">The store that gets them back.</param>
-public sealed class DeletedObjects(Invocation invocation, IStoreReader source, IRestoreTarget target)
+/// <param name="kinds">Loads the table of kinds.</param>
+/// <param name="config">The API server's keys; null to decrypt nothing.</param>
+/// <param name="note">Receives what the user should know, line by line.</param>
+public sealed class DeletedObjects(
+    IStoreReader source, IRestoreTarget target, Func<KindTable> kinds, EncryptionConfig? config, Action<string> note)
 {
     private const int PrefixDepthMax = 3;
 
-    private readonly EncryptionConfig? _config = EncryptionFlag.Read(invocation);
     private readonly List<SavedObject> _objects = [];
     private readonly Dictionary<string, long> _revisions = new(StringComparer.Ordinal);
     private readonly Dictionary<string, bool> _isRegistry = new(StringComparer.Ordinal);
@@ -34,15 +34,7 @@ public sealed class DeletedObjects(Invocation invocation, IStoreReader source, I
     public int Refused => _plan?.Steps.Count(step => step.Outcome == RestoreOutcome.Refused) ?? 0;
 
     // Loading the table takes a while, and other values do not need it.
-    private KindTable Kinds => _kinds ??= KindsFlag.Read(invocation);
-
-    public static void AddFlags(FlagSet flags)
-    {
-        KindsFlag.AddTo(flags);
-        EncryptionFlag.AddTo(flags);
-        flags.Bool(
-            RemadeObjects.AllFlag, false, "also restore objects that Kubernetes does not need, or that may harm it");
-    }
+    private KindTable Kinds => _kinds ??= kinds();
 
     /// <summary>Takes a key if an API server wrote it.</summary>
     /// <param name="key">The key with its value.</param>
@@ -60,7 +52,7 @@ public sealed class DeletedObjects(Invocation invocation, IStoreReader source, I
 
         // A page of values would stay in memory with this one.
         key = key with { Key = key.Key.ToArray(), Value = key.Value.ToArray() };
-        key = _config?.Decrypt(key) ?? key;
+        key = config?.Decrypt(key) ?? key;
         var header = ObjectReader.ReadHeader(key.Readable, Kinds);
         var text = Encoding.UTF8.GetString(key.Key.Span);
         var names = text.Split('/');
@@ -85,12 +77,13 @@ public sealed class DeletedObjects(Invocation invocation, IStoreReader source, I
     }
 
     /// <summary>
-    /// Returns the keys to write with what the user should know about each, and prints why others are left out.
+    /// Returns the keys to write with what the user should know about each, and notes why others are left out.
     /// </summary>
     /// <param name="isSingle">Whether the user named one key.</param>
+    /// <param name="isAll">Whether to write also objects that are needless or may do harm.</param>
     /// <param name="cancellation">Stops reading.</param>
     public async Task<List<(StoredKey Key, IReadOnlyList<string> Notes)>> PlanAsync(
-        bool isSingle, CancellationToken cancellation)
+        bool isSingle, bool isAll, CancellationToken cancellation)
     {
         if (_objects.Count == 0)
         {
@@ -98,46 +91,45 @@ public sealed class DeletedObjects(Invocation invocation, IStoreReader source, I
         }
 
         // Without their leases, events would stay for ever, and so would the address of an API server that has gone.
-        var isAll = invocation.Bool(RemadeObjects.AllFlag);
         var expiring = _objects.FindAll(item => item.Stored.Lease != 0 && !isSingle && !isAll);
         var replaced = isSingle || isAll ? [] : FindReplaced([.. _objects.Except(expiring)]);
         var objects = _objects.Except(expiring).Except(replaced).ToList();
-        await using var decrypting = new DecryptingReader(source, _config);
+        await using var decrypting = new DecryptingReader(source, config);
         await DeletionMark.UndoAsync(decrypting, objects, cancellation);
         var rules = new RestoreRules(item => !isSingle && RemadeObjects.HasMaker(item), item => _revisions[item.Key])
         {
             WritesNeedless = isAll,
             WritesRefused = isAll,
         };
-        _plan = new RestorePlan(target, objects, Kinds, _config, rules, cancellation);
+        _plan = new RestorePlan(target, objects, Kinds, config, rules, cancellation);
         await _plan.PrepareAsync(decrypting);
         foreach (var step in _plan.Steps)
         {
             if (!step.IsWritten)
             {
-                Tell($"{VisibleText.Of(step.Item.Key)} is left out: {step.Reason}");
+                note($"{VisibleText.Of(step.Item.Key)} is left out: {step.Reason}");
             }
             else if (step.Item is { Problem: { } problem, Stored.Version: > 1 })
             {
-                Tell($"Warning: if {VisibleText.Of(step.Item.Key)} has a deletionTimestamp, Kubernetes will delete it "
+                note($"Warning: if {VisibleText.Of(step.Item.Key)} has a deletionTimestamp, Kubernetes will delete it "
                     + $"again. That cannot be checked: {problem}");
             }
         }
 
-        _plan.Warnings.ForEach(Tell);
+        _plan.Warnings.ForEach(note);
         if (expiring.Count > 0)
         {
-            Tell($"Left out, because Kubernetes lets them expire: {ResourceWords.Count(expiring)}");
+            note($"Left out, because Kubernetes lets them expire: {ResourceWords.Count(expiring)}");
         }
 
         if (replaced.Count > 0)
         {
-            Tell($"Left out, because their controllers make new ones: {ResourceWords.Count(replaced)}");
+            note($"Left out, because their controllers make new ones: {ResourceWords.Count(replaced)}");
         }
 
         if (_objects.Count > _plan.Steps.Count(step => step.IsWritten || step.IsTaken))
         {
-            Tell($"--{RemadeObjects.AllFlag} also restores the objects that are left out.");
+            note($"--{RemadeObjects.AllFlag} also restores the objects that are left out.");
         }
 
         return
@@ -148,11 +140,8 @@ public sealed class DeletedObjects(Invocation invocation, IStoreReader source, I
     }
 
     /// <summary>Writes the keys of <see cref="PlanAsync"/>.</summary>
-    public async Task WriteAsync(CancellationToken cancellation)
-    {
-        using var progress = new ProgressBar(invocation.Console, TimeProvider.System, TimeSpan.FromSeconds(1));
-        await (_plan?.WriteAsync(progress, Tell, cancellation) ?? Task.CompletedTask);
-    }
+    public Task WriteAsync(IWorkProgress? progress, CancellationToken cancellation) =>
+        _plan?.WriteAsync(progress, note, cancellation) ?? Task.CompletedTask;
 
     // A controller that finds too many pods deletes the newest. Ephemeral claims belong to one pod.
     private static List<SavedObject> FindReplaced(List<SavedObject> objects)
@@ -216,6 +205,4 @@ public sealed class DeletedObjects(Invocation invocation, IStoreReader source, I
 
         return isRegistry;
     }
-
-    private void Tell(string line) => invocation.Console.WriteErrorLine(line);
 }

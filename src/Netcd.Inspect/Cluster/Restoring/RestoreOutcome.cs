@@ -1,7 +1,7 @@
 namespace Netcd.Inspect.Cluster.Restoring;
 
 /// <summary>Whether a restore writes an object.</summary>
-internal enum RestoreOutcome
+public enum RestoreOutcome
 {
     Written,
 

@@ -1,5 +1,5 @@
 using System.Text.Json.Nodes;
-using Netcd.CommandLine.Output;
+using Netcd.Base;
 using Netcd.Inspect.Cluster.Encryption;
 using Netcd.Inspect.Cluster.Objects;
 using Netcd.Inspect.Cluster.Recovery;
@@ -14,7 +14,7 @@ namespace Netcd.Inspect.Cluster.Restoring;
 /// it, so no controller fills a gap with a new object. And an interrupted restore still looks like a deleted
 /// namespace, so the next run finds the same revision.
 /// </remarks>
-internal sealed class RestorePlan
+public sealed class RestorePlan
 {
     // The garbage collector remembers the IDs of deleted owners. If it sees an object before its owner, it checks that
     // owner's owners against this memory, and deletes it. So it gets time to see an owner that has owners.
@@ -92,7 +92,7 @@ internal sealed class RestorePlan
             : []);
     }
 
-    public async Task WriteAsync(ProgressBar progress, Action<string> warn, CancellationToken cancellation)
+    public async Task WriteAsync(IWorkProgress? progress, Action<string> warn, CancellationToken cancellation)
     {
         foreach (var services in Of(ResourceWords.Services).GroupBy(step => step.Item.Prefix, StringComparer.Ordinal))
         {
@@ -119,7 +119,7 @@ internal sealed class RestorePlan
             }
 
             await _target.AddAsync(step.Item.Stored with { Value = step.Value }, cancellation);
-            progress.Report("writing", _target.Restored, "keys");
+            progress?.Report("writing", _target.Restored, "keys");
         }
 
         await _target.FlushAsync(cancellation);

@@ -5,7 +5,7 @@ namespace Netcd.Inspect.Cluster.Restoring;
 /// <summary>The differences between the commands that restore objects.</summary>
 /// <param name="IsLeftToOwner">Whether an object is not needed if its controller is running.</param>
 /// <param name="RevisionOf">Returns the revision at which <c>k8s export</c> finds an object.</param>
-internal sealed record RestoreRules(Func<SavedObject, bool> IsLeftToOwner, Func<SavedObject, long> RevisionOf)
+public sealed record RestoreRules(Func<SavedObject, bool> IsLeftToOwner, Func<SavedObject, long> RevisionOf)
 {
     /// <summary>Whether objects are written that the cluster does not need.</summary>
     public bool WritesNeedless { get; init; }

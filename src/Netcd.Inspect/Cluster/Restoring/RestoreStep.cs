@@ -3,7 +3,7 @@ using Netcd.Inspect.Cluster.Recovery;
 namespace Netcd.Inspect.Cluster.Restoring;
 
 /// <summary>What happens to one object in a restore.</summary>
-internal sealed class RestoreStep(SavedObject item, RestoreRules rules)
+public sealed class RestoreStep(SavedObject item, RestoreRules rules)
 {
     public SavedObject Item => item;
 

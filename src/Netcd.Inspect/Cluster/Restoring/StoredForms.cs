@@ -1,4 +1,4 @@
-using Netcd.CommandLine.Output;
+using Netcd.Base;
 using Netcd.Inspect.Cluster.Encryption;
 using Netcd.Inspect.Cluster.Recovery;
 using Netcd.Inspect.Cluster.Registry;

@@ -1,4 +1,4 @@
-using Netcd.CommandLine.Output;
+using Netcd.Base;
 using Netcd.Inspect.Cluster.Objects;
 using Netcd.Inspect.Cluster.Recovery;
 

@@ -9,7 +9,7 @@ namespace Netcd.Inspect.Cluster.Tour;
 /// A range of node ports or service addresses. The API server marks each allocated one with a bit. The bits form one
 /// big-endian number, whose bit 0 stands for the lowest port or the first usable address.
 /// </summary>
-internal sealed record AllocatedRange(string Range, long Taken, IReadOnlyList<string> First)
+public sealed record AllocatedRange(string Range, long Taken, IReadOnlyList<string> First)
 {
     private const int FirstMax = 8;
 

@@ -1,7 +1,7 @@
 namespace Netcd.Inspect.Cluster.Tour;
 
 /// <summary>The first few rows about many objects, and the number of all objects.</summary>
-internal sealed class LineList(int shownMax = 5)
+public sealed class LineList(int shownMax = 5)
 {
     private readonly List<string[]> _rows = [];
 

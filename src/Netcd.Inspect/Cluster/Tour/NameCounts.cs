@@ -3,7 +3,7 @@ namespace Netcd.Inspect.Cluster.Tour;
 /// <summary>
 /// Counts how often names occur. It stores a limited number of names, and counts the others together.
 /// </summary>
-internal sealed class NameCounts(int namesMax = 10_000)
+public sealed class NameCounts(int namesMax = 10_000)
 {
     private const string Others = "others";
 

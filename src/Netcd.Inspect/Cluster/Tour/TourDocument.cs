@@ -1,13 +1,13 @@
+using System.Globalization;
 using System.Text.Json.Nodes;
 using Netcd.Inspect.Cluster.Checking;
-using Netcd.Inspect.Cluster.Output;
 using Netcd.Inspect.Cluster.Registry;
 using Netcd.Inspect.Reading;
 
 namespace Netcd.Inspect.Cluster.Tour;
 
 /// <summary>The tour as data for programs.</summary>
-internal static class TourDocument
+public static class TourDocument
 {
     public static JsonObject Of(string store, string prefix, StoreSummary state, TourSummary summary) => new()
     {
@@ -34,9 +34,12 @@ internal static class TourDocument
             ["encrypted"] = summary.EncryptedSecrets,
         },
         ["oldest"] = summary.Oldest is { } oldest
-            ? new JsonObject { ["name"] = oldest.Name, ["created"] = DocumentOutput.Time(oldest.Created) }
+            ? new JsonObject { ["name"] = oldest.Name, ["created"] = Time(oldest.Created) }
             : null,
     };
+
+    public static string? Time(DateTimeOffset? time) =>
+        time?.UtcDateTime.ToString("yyyy-MM-dd'T'HH:mm:ss'Z'", CultureInfo.InvariantCulture);
 
     private static KeyValuePair<string, JsonNode?> Member(string name, JsonNode? value) => new(name, value);
 

@@ -10,11 +10,14 @@ namespace Netcd.Inspect.Cluster.Tour;
 /// <summary>
 /// Collects the data for the tour in one pass over all objects. Its memory does not grow with the cluster.
 /// </summary>
-internal sealed class TourSummary(string prefix, KindTable kinds)
+public sealed class TourSummary(string prefix, KindTable kinds)
 {
     private long _oldestRevision = long.MaxValue;
 
     public KindTotals Totals { get; } = new(prefix);
+
+    /// <summary>The store, at the revision that was read.</summary>
+    public required StoreSummary State { get; init; }
 
     /// <summary>The check of the same objects.</summary>
     public required ClusterCheck Check { get; init; }
@@ -47,7 +50,39 @@ internal sealed class TourSummary(string prefix, KindTable kinds)
     /// <summary>The type, name and time of the object that was created first; null if no object has a time.</summary>
     public (string Name, DateTimeOffset Created)? Oldest { get; private set; }
 
-    public void Add(StoredKey key)
+    /// <summary>Reads all objects. A store is live if it is a running cluster.</summary>
+    public static async Task<TourSummary> ReadAsync(
+        ClusterRegistry registry, bool isLive, DateTimeOffset now, CancellationToken cancellation)
+    {
+        var state = await registry.Reader.GetStateAsync(cancellation);
+        var parts = await registry.FixedPartsAsync(cancellation);
+        var summary = new TourSummary(registry.Prefix, registry.Kinds)
+        {
+            State = state with { Revision = parts[0].Revision },
+            Check = new ClusterCheck(parts[0], now, static _ => { }),
+            Second = parts is [_, var second] ? (second.Prefix, new KindTotals(second.Prefix)) : null,
+        };
+        foreach (var part in parts)
+        {
+            await foreach (var key in part.ReadAllAsync(withValues: true, cancellation))
+            {
+                await summary.Check.AddAsync(part, key, space: "", cancellation);
+                if (part == parts[0])
+                {
+                    summary.Add(key);
+                }
+                else
+                {
+                    summary.Second?.Totals.Add(key);
+                }
+            }
+        }
+
+        summary.Check.End(isLive && registry.Revision == 0, ClusterCheck.UsualPatience);
+        return summary;
+    }
+
+    private void Add(StoredKey key)
     {
         if (Totals.Add(key) is not { } place)
         {

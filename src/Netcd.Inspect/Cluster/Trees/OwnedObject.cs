@@ -1,7 +1,7 @@
 namespace Netcd.Inspect.Cluster.Trees;
 
 /// <summary>An object in a tree of owners.</summary>
-internal sealed class OwnedObject(string kind, string name, string space, DateTimeOffset? created)
+public sealed class OwnedObject(string kind, string name, string space, DateTimeOffset? created)
 {
     public string Kind { get; } = kind;
 
@@ -15,7 +15,7 @@ internal sealed class OwnedObject(string kind, string name, string space, DateTi
     /// <summary>Whether another object names this one as its owner, although it is not in the registry.</summary>
     public bool IsMissing { get; init; }
 
-    public bool HasOwner { get; set; }
+    internal bool HasOwner { get; set; }
 
     public List<OwnedObject> Owned { get; } = [];
 }

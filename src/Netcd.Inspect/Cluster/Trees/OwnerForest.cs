@@ -1,3 +1,5 @@
+using Netcd.Inspect.Cluster.Registry;
+using Netcd.Inspect.Reading;
 using Netcd.Kubernetes;
 
 namespace Netcd.Inspect.Cluster.Trees;
@@ -6,12 +8,57 @@ namespace Netcd.Inspect.Cluster.Trees;
 /// Connects objects with their owners. It keeps a few strings of each object, because an owner's key may come before or
 /// after the keys of its objects.
 /// </summary>
-internal sealed class OwnerForest
+public sealed class OwnerForest
 {
     private readonly Dictionary<string, OwnedObject> _objects = new(StringComparer.Ordinal);
     private readonly List<(OwnedObject Object, ObjectOwner Owner)> _references = [];
+    private IReadOnlyList<OwnedObject> _roots = [];
 
-    public void Add(ObjectHeader header)
+    /// <summary>The number of encrypted or damaged objects, whose owners are unknown.</summary>
+    public long Unreadable { get; private set; }
+
+    /// <summary>Reads the objects of a namespace, or of all if it is empty, and reports damaged ones.</summary>
+    public static async Task<OwnerForest> ReadAsync(
+        IReadOnlyList<ClusterRegistry> parts, string space, Action<StoredKey, string> damaged,
+        CancellationToken cancellation)
+    {
+        var forest = new OwnerForest();
+        foreach (var registry in parts)
+        {
+            await foreach (var key in registry.ReadAllAsync(withValues: true, cancellation))
+            {
+                if (ObjectReader.ReadHeader(key.Readable, registry.Kinds) is not { Encryption: null } header)
+                {
+                    forest.Unreadable++;
+                }
+                // Events have no owner, and are the most numerous objects.
+                else if (header.Kind != "Event" && (space is "" || header.Namespace is "" || header.Namespace == space))
+                {
+                    forest.Add(header);
+                    if (await registry.FindDamageAsync(key, cancellation) is { } damage)
+                    {
+                        damaged(key, damage);
+                    }
+                }
+            }
+        }
+
+        forest._roots = forest.Connect();
+        return forest;
+    }
+
+    /// <summary>Returns the objects that the requests name, or else the roots of their kinds, or all roots.</summary>
+    public IReadOnlyList<OwnedObject> Select(IReadOnlyList<ResourceRequest> requests)
+    {
+        var names = requests.SelectMany(request => request.Names.Select(name => (request.Resource.Kind, name)))
+            .ToHashSet();
+        return names.Count > 0
+            ? [.. _objects.Values.Where(item => names.Contains((item.Kind, item.Name)))
+                .OrderBy(item => item.Name, StringComparer.Ordinal)]
+            : [.. _roots.Where(root => requests.Count == 0 || requests.Any(one => root.Kind == one.Resource.Kind))];
+    }
+
+    private void Add(ObjectHeader header)
     {
         var item = new OwnedObject(header.Kind, header.Name, header.Namespace, header.Created);
         _objects[header.Uid.Length > 0 ? header.Uid : $"{header.Namespace}/{header.Kind}/{header.Name}"] = item;
@@ -25,7 +72,7 @@ internal sealed class OwnerForest
     /// Returns the objects that own others and have no owner, in the order of namespace and name. Owners that do not
     /// exist are among them, marked as missing.
     /// </summary>
-    public IReadOnlyList<OwnedObject> Connect()
+    private IReadOnlyList<OwnedObject> Connect()
     {
         foreach (var (item, reference) in _references)
         {
@@ -51,9 +98,4 @@ internal sealed class OwnerForest
                 .ThenBy(item => item.Name, StringComparer.Ordinal),
         ];
     }
-
-    /// <summary>Finds objects by kind and name. Call <see cref="Connect"/> first.</summary>
-    public IEnumerable<OwnedObject> Find(IReadOnlySet<(string Kind, string Name)> names) =>
-        _objects.Values.Where(item => names.Contains((item.Kind, item.Name)))
-            .OrderBy(item => item.Name, StringComparer.Ordinal);
 }

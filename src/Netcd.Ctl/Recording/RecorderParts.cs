@@ -1,8 +1,0 @@
-using Netcd.Ctl.Recording.Proving;
-
-namespace Netcd.Ctl.Recording;
-
-/// <summary>What lasts for a whole run of the recorder, whichever member it is connected to.</summary>
-internal sealed record RecorderParts(
-    RecorderOptions Options, SteadyClock Clock, RecorderReport Report, SnapshotSchedule Snapshots,
-    HashSchedule Hashes);

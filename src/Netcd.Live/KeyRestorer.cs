@@ -1,0 +1,112 @@
+using Netcd.Base;
+using Netcd.Client;
+using Netcd.Grpc;
+using Netcd.Inspect.Cluster.Restoring;
+using Netcd.Inspect.Reading;
+using Netcd.Proto.EtcdServer;
+
+namespace Netcd.Live;
+
+/// <summary>Writes deleted keys again, several per transaction, but skips keys that exist again by then.</summary>
+public sealed class KeyRestorer(ClusterReader cluster) : IRestoreTarget
+{
+    // By default, a server accepts 128 operations and 1.5 MiB in one transaction.
+    private const int KeysMax = 100;
+    private const int BytesMax = 1 << 20;
+
+    private readonly List<StoredKey> _batch = [];
+    private readonly List<ReadOnlyMemory<byte>> _skipped = [];
+    private long _bytes;
+
+    public IStoreReader Reader => cluster;
+
+    public long Restored { get; private set; }
+
+    public IReadOnlyList<ReadOnlyMemory<byte>> Skipped => _skipped;
+
+    public async Task AddAsync(StoredKey key, CancellationToken cancellation)
+    {
+        var bytes = key.Key.Length + key.Value.Length;
+        if (_batch.Count == KeysMax || (_batch.Count > 0 && _bytes + bytes > BytesMax))
+        {
+            await FlushAsync(cancellation);
+        }
+
+        _batch.Add(key);
+        _bytes += bytes;
+    }
+
+    public async Task FlushAsync(CancellationToken cancellation)
+    {
+        if (_batch.Count > 0 && !await WriteAsync(_batch, cancellation))
+        {
+            foreach (var key in _batch)
+            {
+                if (!await WriteAsync([key], cancellation))
+                {
+                    _skipped.Add(key.Key.ToArray());
+                }
+            }
+        }
+
+        _batch.Clear();
+        _bytes = 0;
+    }
+
+    public async Task<bool> TryReplaceAsync(StoredKey read, ReadOnlyMemory<byte> value, CancellationToken cancellation)
+    {
+        try
+        {
+            var request = new TxnRequest();
+            request.Compare.Add(Cmp.ModRevision(read.Key).EqualTo(read.ModRevision));
+            request.Success.Add(Op.Put(read.Key, value));
+            return (await cluster.Client.Kv.TxnAsync(request, cancellation)).Succeeded;
+        }
+        catch (EtcdException problem) when (problem.Code == StatusCode.PermissionDenied)
+        {
+            throw new StoreReadException(problem.Message, problem) { IsDenied = true };
+        }
+        catch (EtcdException problem)
+        {
+            throw Failure(problem);
+        }
+    }
+
+    private async Task<bool> WriteAsync(List<StoredKey> keys, CancellationToken cancellation)
+    {
+        try
+        {
+            var request = new TxnRequest();
+            foreach (var key in keys)
+            {
+                request.Compare.Add(Cmp.CreateRevision(key.Key).EqualTo(0));
+                request.Success.Add(Op.Put(key.Key, key.Value));
+            }
+
+            var answer = await cluster.Client.Kv.TxnAsync(request, cancellation);
+            Restored += answer.Succeeded ? keys.Count : 0;
+            return answer.Succeeded;
+        }
+        catch (EtcdException problem) when (keys.Count > 1 && (problem.Is(EtcdErrors.TooManyOperations)
+            || problem.Is(EtcdErrors.RequestTooLarge) || problem.Code == StatusCode.ResourceExhausted))
+        {
+            // This server has lower limits, so the keys are written one by one.
+            return false;
+        }
+        catch (EtcdException problem) when (problem.Is(EtcdErrors.RequestTooLarge)
+            || problem.Message.Contains("message larger than max", StringComparison.Ordinal))
+        {
+            throw new StoreReadException(
+                $"{VisibleText.Of(keys[0].Key.Span)} is too large: {problem.Message}; restored {Restored} keys before "
+                + "it. Raise --max-request-bytes of both etcdctl and the server above its "
+                + $"{keys[0].Value.Length} bytes, and run the command again");
+        }
+        catch (EtcdException problem)
+        {
+            throw Failure(problem);
+        }
+    }
+
+    private StoreReadException Failure(EtcdException problem) => new(
+        $"{problem.Message}; restored {Restored} keys before the error. Run the command again for the others");
+}
