@@ -30,6 +30,25 @@ public sealed partial class ArchitectureTests
         Assert.Empty(Allowed.Keys.Where(project => !new[] { "src", "tests" }.Any(folder =>
             File.Exists(Path.Combine(Checkout.Root, folder, project, project + ".csproj")))));
 
+    [Fact]
+    public void The_picture_of_layers_has_every_project_above_those_that_it_refers_to()
+    {
+        var text = Checkout.Text("ARCHITECTURE.md");
+        var layers = text[text.IndexOf('┌', text.IndexOf("## Projects", StringComparison.Ordinal))..].Split('└')[0].Split('├');
+        var layerOf = layers.SelectMany((layer, depth) => Capitalized().Matches(layer).Select(name => (Name: $"Netcd.{name}", Depth: depth)))
+            .ToDictionary(project => project.Name, project => project.Depth, StringComparer.Ordinal);
+
+        Assert.Equal(
+            Directory.GetFiles(Path.Combine(Checkout.Root, "src"), "*.csproj", new EnumerationOptions { RecurseSubdirectories = true, MaxRecursionDepth = 1 })
+                .Select(Path.GetFileNameWithoutExtension).Order(StringComparer.Ordinal),
+            layerOf.Keys.Order(StringComparer.Ordinal));
+        Assert.Empty(
+            from project in layerOf
+            from target in Allowed[project.Key] ?? []
+            where layerOf[target] < project.Value
+            select $"{project.Key} refers to {target}");
+    }
+
     // A project also gets what the projects that it refers to have, so this follows the table to its end.
     [Fact]
     public void Only_commands_and_programs_know_the_command_line()
@@ -82,6 +101,9 @@ public sealed partial class ArchitectureTests
 
         return table;
     }
+
+    [GeneratedRegex(@"\b[A-Z][\w.]+")]
+    private static partial Regex Capitalized();
 
     [GeneratedRegex(@"\b(?:Console\.|Environment\.Exit|PosixSignalRegistration)")]
     private static partial Regex Terminal();
