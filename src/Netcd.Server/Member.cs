@@ -56,9 +56,9 @@ public sealed class Member : IMember, IDisposable
     private Member(MemberOptions options, BootResult boot, MemberLifetime lifetime)
     {
         var store = boot.Parts.Store;
-        _boot = boot;
+        (_boot, Parts) = (boot, boot.Parts);
         _core = new MemberCore(options, boot, lifetime);
-        _intake = new RequestIntake(_core);
+        _intake = new RequestIntake(_core, () => Auth, Parts.Alarms.Has);
         _leaving = new Leaving(_core);
         _roster = options.Transport is { } transport ? new PeerRoster(transport, Id) : null;
         _storeWorker = new StoreWorker(store, options.Time, lifetime.Fail)
@@ -69,12 +69,12 @@ public sealed class Member : IMember, IDisposable
         Watchers = new WatchHub(store, options.Watch with { ClusterId = ClusterId, MemberId = Id }, options.Time);
         store.Watchers = Watchers;
 
-        var cluster = new ClusterHost(_core, _intake);
+        var cluster = new ClusterHost(_core, _intake, store.HashKeyValuesAsync, store.ComparableHashes);
         var leaders = new LeaderLookup(cluster, options.Time, options.ElectionTimeout, options.RequestTimeout);
-        var primacy = new LeasePrimacy(_core);
+        var primacy = new LeasePrimacy(_core, Lessor);
         _housekeeper = new Housekeeper(_core, boot);
         _logReader = new ChoreLoop("log reader", options.Runtime, lifetime.Fail, waitsForDisk: true);
-        _upkeep = new MemberUpkeep(_core, _intake, cluster, _housekeeper);
+        _upkeep = new MemberUpkeep(_core, _intake, cluster, _housekeeper, Lessor);
         (_state, _applier) = NewApplier(primacy);
         _housekeeper.Snapshots.Remind = _applier.RemindOfSnapshot;
         _housekeeper.Snapshots.ForcedSaved = _upkeep.VersionsMayChange;
@@ -87,8 +87,8 @@ public sealed class Member : IMember, IDisposable
             RenewsFast = options.FastLeaseRenewal,
         };
         _strictMembers = new StrictMembers(cluster, options.PeerClient, options.ElectionTimeout, options.Time);
-        Changes = new MemberChanges(_core, _intake, _upkeep.Learners, leaders);
-        PeerService = new PeerService(_core, cluster, _leases, Changes);
+        Changes = new MemberChanges(_core, _intake, _upkeep.Learners, leaders, () => Auth);
+        PeerService = new PeerService(_core, cluster, _leases, Changes, () => StorageVersion);
     }
 
     /// <summary>Answers the requests that arrive on the peer routes.</summary>
@@ -122,43 +122,43 @@ public sealed class Member : IMember, IDisposable
     public LogIndex AppliedIndex => _core.Waiters.Applied;
 
     /// <inheritdoc/>
-    public bool IsLearner => _core.Parts.Cluster.IsLearner(Id);
+    public bool IsLearner => Parts.Cluster.IsLearner(Id);
 
     /// <inheritdoc/>
-    public bool IsCapable => _core.Parts.Cluster.Version.Length > 0;
+    public bool IsCapable => Parts.Cluster.Version.Length > 0;
 
     /// <inheritdoc/>
-    public string ClusterVersion => _core.Parts.Cluster.Version;
+    public string ClusterVersion => Parts.Cluster.Version;
 
     /// <inheritdoc/>
-    public string StorageVersion => StoredVersion.Detect(_core.Parts.Store);
+    public string StorageVersion => StoredVersion.Detect(Parts.Store);
 
     /// <inheritdoc/>
-    public IReadOnlyList<ClusterMember> Members => _core.Parts.Cluster.Members;
+    public IReadOnlyList<ClusterMember> Members => Parts.Cluster.Members;
 
     /// <inheritdoc/>
-    public IReadOnlyCollection<MemberId> RemovedMembers => _core.Parts.Cluster.Removed;
+    public IReadOnlyCollection<MemberId> RemovedMembers => Parts.Cluster.Removed;
 
     /// <inheritdoc/>
-    public IReadOnlyList<Alarm> Alarms => _core.Parts.Alarms.All;
+    public IReadOnlyList<Alarm> Alarms => Parts.Alarms.All;
 
     /// <inheritdoc/>
-    public AuthState Auth => _core.Parts.Auth.State;
+    public AuthState Auth => Parts.Auth.State;
 
     /// <inheritdoc/>
-    public SimpleTokens Tokens => _core.Parts.Tokens;
+    public SimpleTokens Tokens => Parts.Tokens;
 
     /// <inheritdoc/>
-    public string DowngradeTarget => _core.Parts.Cluster.DowngradeTarget;
+    public string DowngradeTarget => Parts.Cluster.DowngradeTarget;
 
     /// <inheritdoc/>
-    public Lessor Lessor => _core.Parts.Lessor;
+    public Lessor Lessor => Parts.Lessor;
 
     /// <inheritdoc/>
     public WatchHub Watchers { get; }
 
     /// <summary>The store, for reads, hashes and history. Writes go through <see cref="Propose"/> only.</summary>
-    public MvccStore Store => _core.Parts.Store;
+    public MvccStore Store => Parts.Store;
 
     /// <inheritdoc/>
     public IRuntime Runtime => _core.Options.Runtime;
@@ -170,13 +170,15 @@ public sealed class Member : IMember, IDisposable
     public int ProposalsPending => _core.Pending.Count;
 
     /// <inheritdoc/>
-    public Quota Quota => _core.Parts.Quota;
+    public Quota Quota => Parts.Quota;
 
     /// <inheritdoc/>
-    public bool MustJudge => _core.Parts.Checks.AreReduced;
+    public bool MustJudge => Parts.Checks.AreReduced;
 
     /// <summary>For the checks of tests.</summary>
     internal MemberCore Core => _core;
+
+    internal MemberParts Parts { get; }
 
     /// <inheritdoc cref="Core"/>
     internal Applier Applier => _applier;
@@ -215,13 +217,23 @@ public sealed class Member : IMember, IDisposable
     /// <remarks>
     /// The hash of a store without keys waits for the end of a compaction, which continues only after the start.
     /// </remarks>
-    public Task<bool> IsSoundAtStartAsync() => _upkeep.IsSoundAtStartAsync();
+    public Task<bool> IsSoundAtStartAsync() =>
+        _core.Options.Corruption.ChecksAtStart && Store.Backend.ConsistentIndex != LogIndex.Zero
+            && !(Store.KeyCount == 0 && Store.IsCompacting)
+            ? _upkeep.IsSoundAtStartAsync()
+            : Task.FromResult(true);
 
     /// <summary>
     /// If the member was stopped while it joined, asks the others again which releases they run. It reads their log by
     /// those rules. Call it before <see cref="Start"/>.
     /// </summary>
-    public Task ResumeJoinAsync() => _upkeep.ResumeJoinAsync();
+    public async Task ResumeJoinAsync()
+    {
+        if (!_core.Options.IsNewCluster && !Members.Any(one => one.Id == Id && one.Name.Length > 0))
+        {
+            Parts.Checks.FoundAtJoin ??= await _upkeep.FindOldestEtcdAsync();
+        }
+    }
 
     /// <summary>Describes for people what each loop is doing. Does not wait for any of them.</summary>
     public string DescribeLoops() =>
@@ -242,7 +254,8 @@ public sealed class Member : IMember, IDisposable
         var options = _core.Options;
         if (options.Transport is { } transport)
         {
-            new PeerEntrance(_core, _peerIntake, _leaving).Start(transport, _boot, _roster);
+            new PeerEntrance(_core, _peerIntake, _leaving).Start(transport, _boot.Remotes);
+            _roster?.Become(_boot.Peers);
         }
 
         _core.Log(
@@ -259,7 +272,7 @@ public sealed class Member : IMember, IDisposable
         _applier.Driver.Start();
         _housekeeper.Loop.Start();
         _logReader.Start();
-        _upkeep.Start(_expiry);
+        _upkeep.Start(_expiry, () => Store.CurrentRevision);
         _ticks = options.Time.CreateTimer(
             _ => _core.Raft.Post(RaftInput.Tick), null, options.TickInterval, options.TickInterval);
     }
@@ -276,7 +289,7 @@ public sealed class Member : IMember, IDisposable
     /// <inheritdoc/>
     public Refusal Judge(
         InternalRequestKind kind, ReadOnlySpan<byte> message, in AuthCaller caller, bool isBrief = false) =>
-        _core.Parts.Checks.Judge(kind, message, caller, isBrief);
+        Parts.Checks.Judge(kind, message, caller, isBrief);
 
     /// <inheritdoc/>
     public Task<bool> MayLogAnyNameAsync() => _strictMembers.AreAbsentAsync();
@@ -318,7 +331,8 @@ public sealed class Member : IMember, IDisposable
     public Task HandOverAsync(CancellationToken cancellation) => new LeaderTransfer(_core).HandOverAsync(cancellation);
 
     /// <inheritdoc/>
-    public Task DefragmentAsync(CancellationToken cancellation) => Defragmentation.RunAsync(_core, cancellation);
+    public Task DefragmentAsync(CancellationToken cancellation) =>
+        Defragmentation.RunAsync(_core, Store, cancellation);
 
     /// <inheritdoc/>
     public async Task<string?> DescribeRaftAsync() =>
@@ -351,7 +365,7 @@ public sealed class Member : IMember, IDisposable
         _storeWorker.Dispose();
         Watchers.Dispose();
         using (_boot.Log)
-        using (_core.Parts.Backend)
+        using (Parts.Backend)
         {
             if (Failure is null && _ticks is not null)
             {
@@ -364,16 +378,16 @@ public sealed class Member : IMember, IDisposable
     {
         var options = _core.Options;
         var watch = new SlowApplyMonitor(
-            options.Time, options.ApplyWarning, Metrics, Store, ClusterId, Id, options.Log);
+            options.Time, options.ApplyWarning, Metrics, () => Store.CurrentRevision, ClusterId, Id, options.Log);
         var installer = new SnapshotInstaller(
-            _core.Parts, options, _core.Layout, _housekeeper.SnapshotFiles, _core.Lifetime.Fail);
+            Parts, options, _core.Layout, _housekeeper.SnapshotFiles, _core.Lifetime.Fail);
         var unreadable = new UnreadableEntries(
             _housekeeper.Snapshots, _core.Status, _boot.Snapshot, _boot.Storage.LastIndex);
         var effects = new EffectHandler(
-            _core, _intake, _upkeep, _housekeeper, _storeWorker, Watchers, primacy, _roster, _leaving, unreadable,
-            watch);
+            _core, Store, _intake, _upkeep, _housekeeper, _storeWorker, Watchers, primacy, _roster, _leaving,
+            unreadable, watch);
         var state = new StateMachine(_boot, installer, options.LearnersMax, watch);
-        return (state, new Applier(_core, state, effects, watch));
+        return (state, new Applier(_core, Parts, state, effects, watch));
     }
 
     private RaftLoop NewRaftLoop(RaftObserver observer)
@@ -384,7 +398,7 @@ public sealed class Member : IMember, IDisposable
             _core.Ids, _core.Waiters, MemberLimits.UpkeepRoundTicks, loopOptions.RequestTimeoutTicks, Metrics,
             options.Time, options.TickInterval, options.Log);
         var outbox = options.Transport is { } transport
-            ? new PeerOutbox(transport, _core.Parts.Cluster.IsRemoved, _applier.RequestSnapshot)
+            ? new PeerOutbox(transport, Parts.Cluster.IsRemoved, _applier.RequestSnapshot)
             : null;
         var logWriter = new LogWriter(
             _boot.Log, _core.Status, snapshots.SaveLeaders, outbox, _housekeeper.PrepareLog, options.Time,
@@ -405,7 +419,7 @@ public sealed class Member : IMember, IDisposable
     // The loops end, and the requests that they hold are not answered as done. The process is told to end.
     private void OnFailed(Exception failure)
     {
-        _core.Parts.Backend.Poison(failure);
+        Parts.Backend.Poison(failure);
         _core.Log(RaftLogLevel.Error, "fatal error; stopping the member", ("error", failure));
         CloseInboxes();
         _upkeep.Failed(failure);

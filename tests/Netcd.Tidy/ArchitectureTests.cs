@@ -74,6 +74,40 @@ public sealed partial class ArchitectureTests
         where MemberAsType().IsMatch(Checkout.Text(file))
         select file);
 
+    // Whoever has one of these types can change the applied state. Other parts get a view, or the call that they need.
+    [Fact]
+    public void Only_the_listed_parts_of_a_member_get_the_writable_store()
+    {
+        const string Server = "src/Netcd.Server/";
+        string[] allowed =
+        [
+            // They create it, and hand it out.
+            "Boot/", "Member.cs", "IMember.cs", "Shared/MemberParts.cs",
+
+            // The applier's side.
+            "Apply/", "Auth/AuthApplier.cs", "KeyValues/", "Loops/Applier.cs", "Loops/EffectHandler.cs",
+            "Membership/ClusterState.cs", "Membership/MembershipCorrection.cs", "Membership/MembershipStore.cs",
+            "Snapshots/SnapshotInstaller.cs", "Snapshots/SnapshotRequests.cs",
+
+            // They defragment, commit, or write the storage version.
+            "Compaction/Defragmentation.cs", "Compaction/StoreLog.cs", "Snapshots/SnapshotKeeper.cs",
+            "Upkeep/Housekeeper.cs", "Versions/StoredVersion.cs",
+
+            // It only reads the size of the file.
+            "Quota.cs",
+
+            // Its constructor takes the views from the result of the start. The last assertion checks the rest.
+            "Shared/MemberCore.cs",
+        ];
+
+        Assert.Empty(
+            from file in Checkout.Sources
+            where file.StartsWith(Server, StringComparison.Ordinal) && WritableStore().IsMatch(Checkout.Text(file))
+            where !allowed.Any(path => file.StartsWith(Server + path, StringComparison.Ordinal))
+            select file);
+        Assert.DoesNotMatch(WritableStore(), Checkout.Text(Server + "Shared/MemberCore.cs").Replace("BootResult boot,", "", StringComparison.Ordinal));
+    }
+
     [Fact]
     public void Every_loop_is_in_the_table_of_loops()
     {
@@ -110,6 +144,11 @@ public sealed partial class ArchitectureTests
 
     [GeneratedRegex(@"^(?! *//).*\bI?Member\?? _?[a-z]\w*[;,)]", RegexOptions.Multiline)]
     private static partial Regex MemberAsType();
+
+    [GeneratedRegex(
+        @"^(?! *//).*\b(?:BootResult|MemberParts|MvccStore|Backend|ClusterState|AuthStore|AlarmStore|ApplyChecks|LeaseBucket)[?>]* (?!with\b)\w",
+        RegexOptions.Multiline)]
+    private static partial Regex WritableStore();
 
     [GeneratedRegex("""(?:NewLoop|new ChoreLoop)\("([^"]+)""")]
     private static partial Regex LoopName();

@@ -81,7 +81,7 @@ internal sealed class LogCatchUp(MemberParts parts, MemberId self)
         }
 
         var change = MembershipChange.Read(entry);
-        if (!parts.Cluster.Includes(entry.Index) && parts.Cluster.Validate(change) == Refusal.None)
+        if (!parts.Cluster.Includes(entry.Index) && parts.Cluster.View.Validate(change) == Refusal.None)
         {
             parts.Cluster.Apply(change, parts.Checks.Followed);
         }

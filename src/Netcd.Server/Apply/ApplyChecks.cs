@@ -25,7 +25,7 @@ namespace Netcd.Server.Apply;
 /// <para>Changed by the applier inside a write section. <see cref="AreReduced"/> and <see cref="Judge"/> may be called
 /// by any thread.</para>
 /// </remarks>
-internal sealed class ApplyChecks
+internal sealed class ApplyChecks : IOldestEtcdView
 {
     private const string FirstCompleteVersion = "3.6.0";
 
@@ -62,14 +62,9 @@ internal sealed class ApplyChecks
     /// </summary>
     internal bool AreReduced => _ignoresAlarm || (_ignoresPermissions && _auth.State.IsEnabled);
 
-    /// <summary>The release that the log named last.</summary>
-    internal OldestEtcd OldestEtcd => new(_oldestEtcd);
+    public OldestEtcd OldestEtcd => new(_oldestEtcd);
 
-    /// <summary>
-    /// The oldest release that this member found when it joined, until the log names one. An etcd member that joined
-    /// would read the earlier entries by the rules of that release too.
-    /// </summary>
-    internal OldestEtcd Assumed => new(_assumed);
+    public OldestEtcd Assumed => new(_assumed);
 
     /// <summary>What a member that has yet to publish itself found among the others. Set before it starts.</summary>
     internal OldestEtcd? FoundAtJoin
@@ -78,8 +73,7 @@ internal sealed class ApplyChecks
         set => (field, _assumed) = (value, value?.Number ?? 0);
     }
 
-    /// <summary>The release whose rules for learners and transactions are in force.</summary>
-    internal OldestEtcd Followed => OldestEtcd.IsNone ? Assumed : OldestEtcd;
+    public OldestEtcd Followed => OldestEtcd.IsNone ? Assumed : OldestEtcd;
 
     private CheckSet All => new(Permissions: true, _alarms.Has(AlarmType.NoSpace), _alarms.Has(AlarmType.Corrupt));
 

@@ -79,7 +79,7 @@ internal sealed class StateMachine
         var view = _parts.Cluster.View;
         if (!_parts.Cluster.Includes(entry.Index))
         {
-            var refusal = _parts.Cluster.Validate(change, _learnersMax);
+            var refusal = view.Validate(change, _learnersMax);
             return Change = new(change, refusal, entry.Index, IsFresh: true) { IsAmbiguous = view.IsAmbiguous(change) };
         }
 

@@ -19,7 +19,7 @@ internal sealed class ChangeAttempts(MemberCore core, RequestIntake intake)
         var started = core.Options.Time.GetTimestamp();
         while (core.Options.Time.GetElapsedTime(started) < core.Options.RequestTimeout)
         {
-            if (await attempt(core.Parts.Cluster.Configuration) is { } change)
+            if (await attempt(core.Cluster.Configuration) is { } change)
             {
                 return change;
             }
@@ -39,7 +39,7 @@ internal sealed class ChangeAttempts(MemberCore core, RequestIntake intake)
         MemberId id, IReadOnlyList<string> peerUrls, CancellationToken cancellation) => RunAsync(basis =>
     {
         // Older releases adopt what this says about learners, and newer ones ignore it. So it repeats what is listed.
-        var isLearner = basis.Learners.Contains(id) && core.Parts.Cluster.IsLearner(id);
+        var isLearner = basis.Learners.Contains(id) && core.Cluster.IsLearner(id);
         var member = new ClusterMember(id, string.Empty, ClusterIdentity.Sorted(peerUrls), [], isLearner);
         return ProposeAsync(ConfChangeType.UpdateNode, id, MemberJson.Write(member), basis, cancellation);
     });

@@ -16,7 +16,7 @@ internal sealed class LeaderTransfer(MemberCore core)
             return Task.FromResult(Refusal.NotLeader);
         }
 
-        if (!core.Parts.Cluster.Configuration.Voters.Contains(target))
+        if (!core.Cluster.Configuration.Voters.Contains(target))
         {
             return Task.FromResult(Refusal.BadLeaderTransferee);
         }
@@ -41,7 +41,7 @@ internal sealed class LeaderTransfer(MemberCore core)
             return;
         }
 
-        if (!core.Parts.Cluster.Configuration.Voters.Any(voter => voter != core.Id))
+        if (!core.Cluster.Configuration.Voters.Any(voter => voter != core.Id))
         {
             core.Log(
                 RaftLogLevel.Information,
@@ -64,7 +64,7 @@ internal sealed class LeaderTransfer(MemberCore core)
     {
         MemberId? longest = null;
         var since = long.MaxValue;
-        foreach (var voter in core.Parts.Cluster.Configuration.Voters)
+        foreach (var voter in core.Cluster.Configuration.Voters)
         {
             if (voter != core.Id && core.Options.Transport?.ActiveSince(voter) is { } active && active < since)
             {

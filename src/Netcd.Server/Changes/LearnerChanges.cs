@@ -28,16 +28,16 @@ internal sealed class LearnerChanges(
     // Learners that were listed again for the sake of others. A member that is behind must not cause that twice.
     private readonly HashSet<MemberId> _repeated = [];
 
-    private bool IsBesideEtcd35 => core.Parts.Checks.OldestEtcd is { IsNone: false, Is36: false };
+    private bool IsBesideEtcd35 => core.Releases.OldestEtcd is { IsNone: false, Is36: false };
 
     // Below cluster version 3.6, netcd accepts a learner if none is listed. etcd 3.6 counts against --max-learners, and
     // includes a learner that an update has taken off netcd's list.
     public bool MayAppendUnchecked(ConfChange change)
     {
         if (change.Type != ConfChangeType.AddLearnerNode || !MemberJson.ListsLearner(change.Context.Span)
-            || Release.HasLearnersMax(core.ClusterVersion) || IsBesideEtcd35
-            || core.Parts.Cluster.Configuration.Learners.Count == 0
-            || (core.Options.LearnersMax <= 1 && core.Members.Any(one => one.IsLearner)))
+            || Release.HasLearnersMax(core.Cluster.Version) || IsBesideEtcd35
+            || core.Cluster.Configuration.Learners.Count == 0
+            || (core.Options.LearnersMax <= 1 && core.Cluster.Members.Any(one => one.IsLearner)))
         {
             return true;
         }
@@ -47,20 +47,20 @@ internal sealed class LearnerChanges(
     }
 
     public IReadOnlyList<string> PeerUrlsOf(MemberId id) =>
-        core.Parts.Cluster.TryFind(id, out var member) ? member.PeerUrls : [];
+        core.Cluster.TryFind(id, out var member) ? member.PeerUrls : [];
 
     internal async Task<MemberChange?> TryAddAsync(
         ClusterMember member, ConfState basis, CancellationToken cancellation)
     {
-        if (CountLearners(core.Members, basis) > 0)
+        if (CountLearners(core.Cluster.Members, basis) > 0)
         {
             // That learner may be gone already. If no quorum can tell, the local list decides.
             await intake.ReadIndexAsync().WaitAsync(cancellation);
         }
 
-        var present = core.Members;
+        var present = core.Cluster.Members;
         var learners = CountLearners(present, basis);
-        var hasNewRules = Release.HasLearnersMax(core.ClusterVersion);
+        var hasNewRules = Release.HasLearnersMax(core.Cluster.Version);
         if (learners >= core.Options.LearnersMax
             || (learners > 0 && !await MayHaveSecondLearnerAsync(hasNewRules)))
         {
@@ -94,7 +94,7 @@ internal sealed class LearnerChanges(
         RaftLogLevel.Warning,
         "rejecting member add request; below cluster version 3.6, a second learner needs netcd on all members, "
         + "and at any version the netcd members must run this release",
-        ("cluster-version", core.ClusterVersion));
+        ("cluster-version", core.Cluster.Version));
 
     /// <summary>
     /// Makes all members list a learner as one, because the others would refuse its promotion. An update through etcd
@@ -102,7 +102,7 @@ internal sealed class LearnerChanges(
     /// </summary>
     internal async Task<Refusal> PreparePromotionAsync(MemberId id, CancellationToken cancellation)
     {
-        var cluster = core.Parts.Cluster;
+        var cluster = core.Cluster;
         if (!cluster.Configuration.Learners.Contains(id))
         {
             return Refusal.None;
@@ -130,7 +130,7 @@ internal sealed class LearnerChanges(
     /// </summary>
     internal async Task ListAlikeAsync()
     {
-        var (cluster, members) = (core.Parts.Cluster, core.Members);
+        var (cluster, members) = (core.Cluster, core.Cluster.Members);
         if (core.Status.Leader.IsNone || Interlocked.Exchange(ref _isListing, 1) != 0)
         {
             return;
@@ -139,7 +139,7 @@ internal sealed class LearnerChanges(
         try
         {
             // Only older releases take a learner off their list that is on ours.
-            var mayDiffer = !ReferenceEquals(members, _compared) && core.Parts.Checks.Followed.UpdatesRole;
+            var mayDiffer = !ReferenceEquals(members, _compared) && core.Releases.Followed.UpdatesRole;
             var isDone = true;
             _repeated.IntersectWith(cluster.Configuration.Learners);
             foreach (var id in cluster.Configuration.Learners.Where(id => mayDiffer || !cluster.IsLearner(id)))
@@ -160,7 +160,7 @@ internal sealed class LearnerChanges(
     {
         var listings = await programs.ListingsAsync(id);
         bool Differs() => !listings.Exists(static one => one is { IsLearner: false, IsFixed: true })
-            && (core.Parts.Cluster.IsLearner(id)
+            && (core.Cluster.IsLearner(id)
                 ? listings.Exists(static one => !one.IsLearner) && !_repeated.Contains(id)
                 : listings.Exists(static one => one.IsFixed));
         if (!Differs())
@@ -182,12 +182,12 @@ internal sealed class LearnerChanges(
     {
         // The update repeats the peer URLs, so they must be the newest. A netcd leader checks that again.
         var refusal = await intake.ReadIndexAsync().WaitAsync(cancellation);
-        if (refusal != Refusal.None || !core.Parts.Cluster.TryFind(id, out var member))
+        if (refusal != Refusal.None || !core.Cluster.TryFind(id, out var member))
         {
             return MemberChange.Refused(refusal != Refusal.None ? refusal : Refusal.MemberNotFound);
         }
 
-        if (!core.Parts.Cluster.Configuration.Learners.Contains(id) || !isNeeded())
+        if (!core.Cluster.Configuration.Learners.Contains(id) || !isNeeded())
         {
             return MemberChange.Refused(Refusal.MemberNotLearner);
         }

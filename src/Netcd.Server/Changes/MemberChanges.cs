@@ -6,6 +6,7 @@ using Netcd.Server.Membership;
 using Netcd.Server.Peers;
 using Netcd.Server.Proposals;
 using Netcd.Server.Shared;
+using Netcd.Store.Auth;
 
 namespace Netcd.Server.Changes;
 
@@ -17,16 +18,19 @@ public sealed class MemberChanges
     private readonly ChangeAttempts _attempts;
     private readonly LearnerChanges _learners;
     private readonly LeaderLookup _leaders;
+    private readonly Func<AuthState> _auth;
     private readonly ReconfigurationCheck _reconfiguration;
     private Func<string?, CancellationToken, Task<Refusal>>? _promotionJudge;
 
-    internal MemberChanges(MemberCore core, RequestIntake intake, LearnerChanges learners, LeaderLookup leaders)
+    internal MemberChanges(
+        MemberCore core, RequestIntake intake, LearnerChanges learners, LeaderLookup leaders, Func<AuthState> auth)
     {
         _core = core;
         _intake = intake;
         _attempts = new ChangeAttempts(core, intake);
         _learners = learners;
         _leaders = leaders;
+        _auth = auth;
         _reconfiguration = new ReconfigurationCheck(new PeerHealth(core.Id, core.Options.Transport), core.Options.Time);
     }
 
@@ -55,7 +59,7 @@ public sealed class MemberChanges
             { Refusal: Refusal.None } change => change with { Member = member },
 
             // If this member was behind, it has only now learned that the id was removed.
-            { Refusal: Refusal.MemberNotFound } when _core.Parts.Cluster.IsRemoved(member.Id) => null,
+            { Refusal: Refusal.MemberNotFound } when _core.Cluster.IsRemoved(member.Id) => null,
             var other => other,
         };
     });
@@ -124,7 +128,7 @@ public sealed class MemberChanges
     internal async Task<MemberChange> PromoteForPeerAsync(
         MemberId id, string? token, CancellationToken cancellation)
     {
-        if (_core.Parts.Auth.State.IsEnabled)
+        if (_auth().IsEnabled)
         {
             var refusal = Volatile.Read(ref _promotionJudge) is { } judge
                 ? await judge(token, cancellation)
@@ -140,7 +144,7 @@ public sealed class MemberChanges
 
     // Raft decides who votes. A learner may not be listed as one after an update through etcd.
     private List<ClusterMember> MembersOf(ConfState basis) =>
-        [.. _core.Members.Select(member => member with { IsLearner = !basis.Voters.Contains(member.Id) })];
+        [.. _core.Cluster.Members.Select(member => member with { IsLearner = !basis.Voters.Contains(member.Id) })];
 
     // An id depends on the second, and is never used again. A script can add, remove and add a member in one second.
     private MemberId NewMemberId(IReadOnlyList<string> urls)
@@ -148,7 +152,7 @@ public sealed class MemberChanges
         for (var time = _core.Options.Time.GetUtcNow(); ; time = time.AddSeconds(1))
         {
             var id = ClusterIdentity.MemberIdOf(urls, string.Empty, time);
-            if (!_core.Parts.Cluster.IsRemoved(id))
+            if (!_core.Cluster.IsRemoved(id))
             {
                 return id;
             }

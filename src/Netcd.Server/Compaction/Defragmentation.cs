@@ -1,43 +1,42 @@
 using Netcd.Raft;
 using Netcd.Server.Shared;
+using Netcd.Store.Mvcc;
 
 namespace Netcd.Server.Compaction;
 
 /// <summary>A defragmentation that a client asks for.</summary>
 internal static class Defragmentation
 {
-    internal static async Task RunAsync(MemberCore core, CancellationToken cancellation)
+    internal static async Task RunAsync(MemberCore core, MvccStore store, CancellationToken cancellation)
     {
         // Operators compact, then defragment at once, and expect the file to shrink. A compaction works in the
         // background, and whatever it has yet to remove would be copied. The wait is limited, because a long compaction
         // has freed most of the space by then.
         try
         {
-            await core.Parts.Store.WhenCompactedAsync()
-                .WaitAsync(core.Options.RequestTimeout, core.Options.Time, cancellation);
+            await store.WhenCompactedAsync().WaitAsync(core.Options.RequestTimeout, core.Options.Time, cancellation);
         }
         catch (TimeoutException)
         {
             core.Log(
                 RaftLogLevel.Information,
                 "defragmenting during a compaction",
-                ("compact-revision", core.Parts.Store.CompactRevision));
+                ("compact-revision", store.CompactRevision));
         }
 
         while (true)
         {
             cancellation.ThrowIfCancellationRequested();
-            var backend = core.Parts.Backend;
+            var backend = store.Backend;
             try
             {
-                var log = new StoreLog(core.Options.Log, core.Parts.Store);
-                await log.DefragmentAsync(core.Layout.Database, core.Options.Time);
+                await new StoreLog(core.Options.Log, store).DefragmentAsync(core.Layout.Database, core.Options.Time);
                 return;
             }
             catch (ObjectDisposedException) when (backend.IsRetired && !core.Lifetime.IsStopping)
             {
                 // A leader's snapshot is replacing the database, and brings its own free pages.
-                while (core.Parts.Backend == backend && !core.Lifetime.IsStopping)
+                while (store.Backend == backend && !core.Lifetime.IsStopping)
                 {
                     await Task.Delay(core.Options.TickInterval, core.Options.Time, cancellation);
                 }

@@ -1,10 +1,11 @@
 using Netcd.Base;
 using Netcd.Server.Shared;
+using Netcd.Store.Leases;
 
 namespace Netcd.Server.Leasing;
 
 /// <summary>Makes the lessor the primary while this member leads and has applied all earlier terms.</summary>
-internal sealed class LeasePrimacy(MemberCore core)
+internal sealed class LeasePrimacy(MemberCore core, Lessor lessor)
 {
     // Without it, the applier could promote the lessor just after the raft loop has demoted it.
     private readonly Lock _gate = new();
@@ -15,7 +16,7 @@ internal sealed class LeasePrimacy(MemberCore core)
         core.CheckRaftLoop();
         lock (_gate)
         {
-            core.Parts.Lessor.Demote();
+            lessor.Demote();
         }
     }
 
@@ -34,7 +35,7 @@ internal sealed class LeasePrimacy(MemberCore core)
             // A leader that runs Go etcd and was cut off renews leases for up to two election timeouts after it last
             // heard from a quorum, and another one can be elected at once: ADR 4. The only voter knows that there is
             // no other leader.
-            core.Parts.Lessor.Promote(status.SoleLeaderTerm == term ? timeout : 2 * timeout);
+            lessor.Promote(status.SoleLeaderTerm == term ? timeout : 2 * timeout);
             return true;
         }
     }

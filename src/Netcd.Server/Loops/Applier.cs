@@ -22,6 +22,7 @@ internal sealed class Applier : ILoop, IApplier
     // Guards the state machine, the effect handler and the fields below.
     private readonly Lock _turn;
     private readonly MemberCore _core;
+    private readonly MemberParts _parts;
     private readonly StateMachine _state;
     private readonly EffectHandler _effects;
     private readonly SlowApplyMonitor _watch;
@@ -35,14 +36,15 @@ internal sealed class Applier : ILoop, IApplier
     // How far the first piece of work is done: the number of applied entries, or the steps of an installation.
     private int _position;
 
-    internal Applier(MemberCore core, StateMachine state, EffectHandler effects, SlowApplyMonitor watch)
+    internal Applier(
+        MemberCore core, MemberParts parts, StateMachine state, EffectHandler effects, SlowApplyMonitor watch)
     {
-        _core = core;
+        (_core, _parts) = (core, parts);
         _turn = core.ApplierTurn;
         _state = state;
         _effects = effects;
         _watch = watch;
-        _snapshots = new SnapshotRequests(core);
+        _snapshots = new SnapshotRequests(core, parts.Store);
         _inbox.Owner = core.Options.Runtime.NewLoop("apply", this, core.Lifetime.Fail, MemberLimits.ApplierStackBytes);
         effects.Advance(state.Applied);
     }
@@ -111,7 +113,7 @@ internal sealed class Applier : ILoop, IApplier
     public bool TryApplyHere(StorageApply batch)
     {
         _core.CheckRaftLoop();
-        var isLight = LightEntries.Are(batch.Entries.Span, _core.Parts.Auth.State.IsEnabled);
+        var isLight = LightEntries.Are(batch.Entries.Span, _parts.Auth.State.IsEnabled);
         if (!isLight || !_core.Options.Runtime.TriesShortcut() || !_turn.TryEnter())
         {
             return false;
@@ -137,15 +139,14 @@ internal sealed class Applier : ILoop, IApplier
 
     private bool TryApplyWithoutWaiting(StorageApply batch)
     {
-        var parts = _core.Parts;
-        if (!parts.Backend.TryEnterWrite(out var section))
+        if (!_parts.Backend.TryEnterWrite(out var section))
         {
             return false;
         }
 
         using (section)
         {
-            if (!parts.Lessor.TryHold())
+            if (!_parts.Lessor.TryHold())
             {
                 return false;
             }
@@ -157,7 +158,7 @@ internal sealed class Applier : ILoop, IApplier
             }
             finally
             {
-                parts.Lessor.EndHold();
+                _parts.Lessor.EndHold();
             }
         }
     }
@@ -236,7 +237,7 @@ internal sealed class Applier : ILoop, IApplier
     private void ApplyEntries(ReadOnlySpan<Entry> entries)
     {
         _core.CheckApplier();
-        var backend = _core.Parts.Backend;
+        var backend = _parts.Backend;
         var applying = _core.Options.OnApplying;
         using var section = backend.EnterWrite();
         try
@@ -282,7 +283,7 @@ internal sealed class Applier : ILoop, IApplier
     private void CheckIndexes()
     {
         var (shown, applied) = (_core.Waiters.Applied, _state.Applied);
-        var (stored, committed) = (_core.Parts.Backend.ConsistentIndex, _core.Status.Committed);
+        var (stored, committed) = (_parts.Backend.ConsistentIndex, _core.Status.Committed);
         Invariant.Check(
             shown <= applied && applied <= stored && applied <= committed,
             $"shown {shown}, applied {applied}, stored {stored}, committed {committed}");

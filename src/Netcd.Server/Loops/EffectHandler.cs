@@ -24,6 +24,7 @@ namespace Netcd.Server.Loops;
 /// </summary>
 internal sealed class EffectHandler(
     MemberCore core,
+    MvccStore store,
     RequestIntake intake,
     MemberUpkeep upkeep,
     Housekeeper housekeeper,
@@ -130,7 +131,7 @@ internal sealed class EffectHandler(
         core.CheckApplier();
         var applied = state.Applied;
         Advance(applied);
-        watchers.NotifyHere(core.Parts.Store.CurrentRevision);
+        watchers.NotifyHere(store.CurrentRevision);
         Flush();
         var source = TakeSnapshotIfDue(state);
 
@@ -168,8 +169,8 @@ internal sealed class EffectHandler(
 
         Advance(index);
         housekeeper.Snapshots.Installed(index);
-        watchers.Reset(core.Parts.Store.CurrentRevision);
-        roster?.Become(core.Members);
+        watchers.Reset(store.CurrentRevision);
+        roster?.Become(core.Cluster.Members);
         storeWorker.Wake();
         core.Log(RaftLogLevel.Information, "applied snapshot", ("snapshot-index", index.Value));
         housekeeper.Loop.Post(old.Dispose);
@@ -252,7 +253,7 @@ internal sealed class EffectHandler(
         {
             roster?.Remove(change.Id);
         }
-        else if (core.Parts.Cluster.TryFind(change.Id, out var member))
+        else if (core.Cluster.TryFind(change.Id, out var member))
         {
             // A promotion may bring in a learner whose addition was refused here.
             roster?.Set(member);

@@ -64,7 +64,7 @@ internal sealed class RaftObserver(
     private void AdvanceTicksIfConnected(ulong ticks)
     {
         var active = 0;
-        foreach (var member in core.Members)
+        foreach (var member in core.Cluster.Members)
         {
             active += member.Id != core.Id && core.Options.Transport?.ActiveSince(member.Id) is not null ? 1 : 0;
         }
@@ -92,7 +92,7 @@ internal sealed class RaftObserver(
         var last = core.Status.LastTick;
         var now = core.Options.Time.GetTimestamp();
         core.Status.LastTick = now;
-        var others = core.Members.Count - 1;
+        var others = core.Cluster.Members.Count - 1;
         if (last != 0 && others > 0 && core.Status.Leader == core.Id
             && core.Options.Time.GetElapsedTime(last, now) is var passed && passed > 2 * core.Options.TickInterval)
         {

@@ -8,7 +8,6 @@ using Netcd.Server.Auth;
 using Netcd.Server.Membership;
 using Netcd.Server.Requests;
 using Netcd.Server.SlowRequests;
-using Netcd.Store.Mvcc;
 
 namespace Netcd.Server.Loops;
 
@@ -21,7 +20,7 @@ internal sealed class SlowApplyMonitor(
     TimeProvider time,
     TimeSpan tooLong,
     MemberMetrics metrics,
-    MvccStore store,
+    Func<long> currentRevision,
     ulong clusterId,
     MemberId memberId,
     IMemberLog? log)
@@ -140,7 +139,7 @@ internal sealed class SlowApplyMonitor(
     // Size of etcd's answer at this point, where headers are only complete if the request itself sets no revision.
     private long? SizeOfAnswer(InternalRequestKind kind, in Entry entry, in Outcome outcome)
     {
-        var revision = outcome.Revision != 0 ? outcome.Revision : store.CurrentRevision;
+        var revision = outcome.Revision != 0 ? outcome.Revision : currentRevision();
         var small = ProtoSize.Int64(3, revision);
         var whole = ProtoSize.UInt64(1, clusterId) + ProtoSize.UInt64(2, memberId.Value) + small
             + ProtoSize.UInt64(4, entry.Term.Value);

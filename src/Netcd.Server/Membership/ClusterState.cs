@@ -10,7 +10,7 @@ namespace Netcd.Server.Membership;
 /// Membership, cluster version and downgrade as applied, both in memory and in the backend. The applier changes them
 /// inside a write section; any thread may read the values in memory.
 /// </summary>
-internal sealed class ClusterState
+internal sealed class ClusterState : IClusterView
 {
     private MembershipStore _store;
     private LogIndex _start;
@@ -26,25 +26,20 @@ internal sealed class ClusterState
     /// <summary>Not thread safe, unlike the other properties.</summary>
     internal MembershipView View { get; private set; }
 
-    /// <summary>The members in ascending order of ids; a new list after each change.</summary>
-    internal IReadOnlyList<ClusterMember> Members => _members;
+    public IReadOnlyList<ClusterMember> Members => _members;
 
     /// <summary>The permanently removed members; a new set after each change.</summary>
     internal IReadOnlyCollection<MemberId> Removed => _removed;
 
-    /// <summary>Whether a member was permanently removed.</summary>
-    internal bool IsRemoved(MemberId id) => _removed.Contains(id);
+    public bool IsRemoved(MemberId id) => _removed.Contains(id);
 
-    /// <summary>The cluster version; empty until it is determined.</summary>
-    internal string Version => _version;
+    public string Version => _version;
 
-    /// <inheritdoc cref="MembershipView.IsVersionRestored"/>
-    internal bool IsVersionRestored => _isVersionRestored;
+    public bool IsVersionRestored => _isVersionRestored;
 
-    internal string DowngradeTarget => _downgradeTarget;
+    public string DowngradeTarget => _downgradeTarget;
 
-    /// <summary>Raft's configuration as of the same entry as the members: who votes and who learns.</summary>
-    internal ConfState Configuration => _configuration;
+    public ConfState Configuration => _configuration;
 
     /// <summary>Switches to another backend, with the membership as of an entry. Called by the applier.</summary>
     [MemberNotNull(
@@ -68,7 +63,7 @@ internal sealed class ClusterState
     /// </summary>
     internal bool Includes(LogIndex entry) => entry <= _start;
 
-    internal bool TryFind(MemberId id, out ClusterMember found)
+    public bool TryFind(MemberId id, out ClusterMember found)
     {
         foreach (var member in _members)
         {
@@ -83,9 +78,7 @@ internal sealed class ClusterState
         return false;
     }
 
-    internal bool IsLearner(MemberId id) => TryFind(id, out var member) && member.IsLearner;
-
-    internal Refusal Validate(in MembershipChange change, int learnersMax = 1) => View.Validate(change, learnersMax);
+    public bool IsLearner(MemberId id) => TryFind(id, out var member) && member.IsLearner;
 
     internal void Apply(in MembershipChange change, OldestEtcd oldest)
     {

@@ -1,7 +1,6 @@
 using Netcd.Base;
 using Netcd.Raft;
 using Netcd.Raft.Messages;
-using Netcd.Server.Boot;
 using Netcd.Server.Changes;
 using Netcd.Server.Loops;
 using Netcd.Server.Shared;
@@ -21,22 +20,20 @@ internal sealed class PeerEntrance(MemberCore core, PeerIntake intake, Leaving l
 
     public IReadOnlyList<string> AdvertisedPeerUrls => core.Options.AdvertisePeerUrls;
 
-    /// <summary>Starts with the peers of the stored membership. Later changes come from the applier.</summary>
-    internal void Start(IPeerTransport transport, BootResult boot, PeerRoster? roster)
+    /// <summary>Starts the transport, with members that only get single messages for now.</summary>
+    internal void Start(IPeerTransport transport, IReadOnlyList<ClusterMember> remotes)
     {
         transport.Start(this);
-        foreach (var remote in boot.Remotes)
+        foreach (var remote in remotes)
         {
             if (remote.Id != Id)
             {
                 transport.AddRemote(remote.Id, remote.PeerUrls);
             }
         }
-
-        roster?.Become(boot.Peers);
     }
 
-    public bool IsRemoved(MemberId id) => core.Parts.Cluster.IsRemoved(id);
+    public bool IsRemoved(MemberId id) => core.Cluster.IsRemoved(id);
 
     public PeerMessageResult Receive(Message message)
     {

@@ -4,23 +4,23 @@ using Netcd.Server.KeyValues;
 using Netcd.Server.Leasing;
 using Netcd.Server.Shared;
 using Netcd.Server.Upkeep;
-using Netcd.Server.Versions;
 using Netcd.Store.Mvcc;
 
 namespace Netcd.Server.Peers;
 
 /// <summary>Answers the requests of other members while this member runs.</summary>
-internal sealed class PeerService(MemberCore core, ClusterHost host, LeaseService leases, MemberChanges changes)
+internal sealed class PeerService(
+    MemberCore core, ClusterHost host, LeaseService leases, MemberChanges changes, Func<string> storageVersion)
     : IPeerService
 {
     public ulong ClusterId => core.ClusterId;
 
-    public IReadOnlyList<ClusterMember> Members => core.Members;
+    public IReadOnlyList<ClusterMember> Members => core.Cluster.Members;
 
     public PeerVersions Versions => new(
         ServerVersion.Text,
-        core.ClusterVersion is { Length: > 0 } cluster ? cluster : PeerVersions.UndecidedCluster,
-        StoredVersion.Detect(core.Parts.Store) is { Length: > 0 } storage ? storage : PeerVersions.UnknownStorage);
+        core.Cluster.Version is { Length: > 0 } cluster ? cluster : PeerVersions.UndecidedCluster,
+        storageVersion() is { Length: > 0 } storage ? storage : PeerVersions.UnknownStorage);
 
     public async Task<PeerDowngrade> IsDowngradeEnabledAsync(CancellationToken cancellation)
     {

@@ -16,7 +16,7 @@ namespace Netcd.Server.Proposals;
 /// <summary>
 /// The way into the raft loop for proposals and reads, from clients and from the member itself. Thread safe.
 /// </summary>
-internal sealed class RequestIntake(MemberCore core)
+internal sealed class RequestIntake(MemberCore core, Func<AuthState> currentAuth, Func<AlarmType, bool> hasAlarm)
 {
     // Upstream: applyTimeout of server/etcdserver/v3_server.go.
     private static readonly TimeSpan ApplyTimeout = TimeSpan.FromSeconds(1);
@@ -52,7 +52,7 @@ internal sealed class RequestIntake(MemberCore core)
     {
         // A lease may have keys of any user, so the leader revokes it with the rights of root.
         var id = core.Ids.Next();
-        var auth = core.Parts.Auth.State;
+        var auth = currentAuth();
         var data = auth.IsEnabled
             ? InternalRequestEncoder.Encode(kind, request, id, AuthUser.Root, auth.Revision)
             : InternalRequestEncoder.Encode(kind, request, id, [], 0);
@@ -89,7 +89,7 @@ internal sealed class RequestIntake(MemberCore core)
         }
 
         return result is not { } refusal ? null
-            : refusal == Refusal.None ? new MemberChange(Refusal.None, null, core.Members)
+            : refusal == Refusal.None ? new MemberChange(Refusal.None, null, core.Cluster.Members)
             : MemberChange.Refused(refusal);
     }
 
@@ -111,7 +111,7 @@ internal sealed class RequestIntake(MemberCore core)
     /// <summary>Raises the alarm for lack of space through the log, and then refuses the request.</summary>
     internal void RefuseForSpace(IProposalWaiter? waiter)
     {
-        if (waiter is not null && core.Parts.Alarms.Has(AlarmType.NoSpace))
+        if (waiter is not null && hasAlarm(AlarmType.NoSpace))
         {
             waiter.Applied(ApplyAnswer.Refused(Refusal.NoSpace));
             return;
@@ -120,7 +120,7 @@ internal sealed class RequestIntake(MemberCore core)
         core.Log(
             RaftLogLevel.Warning,
             "message exceeded backend quota; raising alarm",
-            ("quota-size-bytes", core.Parts.Quota.LimitBytes));
+            ("quota-size-bytes", core.Options.QuotaBytes));
         RaiseAlarm(core.Id, AlarmType.NoSpace, _ => waiter?.Applied(ApplyAnswer.Refused(Refusal.NoSpace)));
     }
 

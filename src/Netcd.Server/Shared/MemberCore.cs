@@ -1,15 +1,16 @@
 using Netcd.Base;
 using Netcd.Raft;
-using Netcd.Server.Apply;
 using Netcd.Server.Boot;
 using Netcd.Server.Loops;
+using Netcd.Server.Membership;
+using Netcd.Server.Versions;
 using Netcd.Server.Waiting;
 
 namespace Netcd.Server.Shared;
 
 /// <summary>
-/// What all parts of one member share. Everything here is thread safe, and nothing here refers to those parts: they
-/// reach the raft loop through its inbox.
+/// What all parts of one member share. Everything here is thread safe, and nothing here can write to the store or
+/// refers to those parts: they reach the raft loop through its inbox.
 /// </summary>
 internal sealed class MemberCore(MemberOptions options, BootResult boot, MemberLifetime lifetime)
 {
@@ -25,8 +26,9 @@ internal sealed class MemberCore(MemberOptions options, BootResult boot, MemberL
 
     internal DataLayout Layout { get; } = boot.Layout;
 
-    /// <summary>The applied state. Only <see cref="StateMachine"/> changes it.</summary>
-    internal MemberParts Parts { get; } = boot.Parts;
+    internal IClusterView Cluster { get; } = boot.Parts.Cluster;
+
+    internal IOldestEtcdView Releases { get; } = boot.Parts.Checks;
 
     internal MemberStatus Status { get; } = new();
 
@@ -44,16 +46,11 @@ internal sealed class MemberCore(MemberOptions options, BootResult boot, MemberL
     /// <summary>The applied index, and the reads that wait for it.</summary>
     internal AppliedWaiters Waiters { get; } = new();
 
-    internal IReadOnlyList<ClusterMember> Members => Parts.Cluster.Members;
-
-    internal string ClusterVersion => Parts.Cluster.Version;
-
     /// <summary>This member with the attributes that it publishes.</summary>
     internal ClusterMember Self => new(Id, options.Name, [], options.AdvertiseClientUrls, IsLearner: false);
 
     /// <summary>Whether a member is known to run etcd 3.4, or the operator keeps the way back to it open.</summary>
-    internal bool NeedsEtcd34 =>
-        Parts.Checks.OldestEtcd.Is34 || ServerVersion.IsLower(options.MaxClusterVersion, "3.5.0");
+    internal bool NeedsEtcd34 => Releases.OldestEtcd.Is34 || ServerVersion.IsLower(options.MaxClusterVersion, "3.5.0");
 
     /// <summary>Held by the loop that acts as the applier: see <see cref="Applier.TryApplyHere"/>.</summary>
     internal Lock ApplierTurn { get; } = new();

@@ -6,13 +6,14 @@ using Netcd.Server.Loops;
 using Netcd.Server.Peers;
 using Netcd.Server.Shared;
 using Netcd.Server.Waiting;
+using Netcd.Store.Mvcc;
 
 namespace Netcd.Server.Snapshots;
 
 /// <summary>
 /// Raft's requests for snapshots on their way to the applier, which answers them with the state that it has by then.
 /// </summary>
-internal sealed class SnapshotRequests(MemberCore core)
+internal sealed class SnapshotRequests(MemberCore core, MvccStore store)
 {
     private readonly Budget _waiting = new(MemberLimits.SnapshotRequestsMax, long.MaxValue);
 
@@ -32,7 +33,7 @@ internal sealed class SnapshotRequests(MemberCore core)
     internal void Answer(Message request, Snapshot snapshot)
     {
         core.CheckApplier();
-        var database = core.Parts.Store.OpenImage(mayEnd: false);
+        var database = store.OpenImage(mayEnd: false);
         var index = snapshot.Metadata.Index;
         Invariant.Check(database.ConsistentIndex == index, $"snapshot {index} of entry {database.ConsistentIndex}");
         _waiting.Return(0);

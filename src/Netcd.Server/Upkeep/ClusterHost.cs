@@ -13,7 +13,9 @@ using Netcd.Store.Mvcc;
 namespace Netcd.Server.Upkeep;
 
 /// <summary>The member as seen by the services above raft: leases, versions, corruption checks.</summary>
-internal sealed class ClusterHost(MemberCore core, RequestIntake intake) : ILeaseHost, IVersionHost, ICorruptionHost
+internal sealed class ClusterHost(
+    MemberCore core, RequestIntake intake, Func<long, Task<HashResult>> hashAt,
+    Func<IReadOnlyList<KeyValueHash>> compactionHashes) : ILeaseHost, IVersionHost, ICorruptionHost
 {
     public MemberId Id => core.Id;
 
@@ -21,20 +23,20 @@ internal sealed class ClusterHost(MemberCore core, RequestIntake intake) : ILeas
 
     public Term Term => core.Status.Term;
 
-    public IReadOnlyList<ClusterMember> Members => core.Members;
+    public IReadOnlyList<ClusterMember> Members => core.Cluster.Members;
 
-    public string ClusterVersion => core.ClusterVersion;
+    public string ClusterVersion => core.Cluster.Version;
 
-    public bool IsVersionRestored => core.Parts.Cluster.IsVersionRestored;
+    public bool IsVersionRestored => core.Cluster.IsVersionRestored;
 
-    public string DowngradeTarget => core.Parts.Cluster.DowngradeTarget;
+    public string DowngradeTarget => core.Cluster.DowngradeTarget;
 
     public bool IsSoleLeader => core.Status.SoleLeaderTerm != Term.Zero;
 
     // In this order: the applied index only grows, so it may already include a commit that is recorded a moment later.
     public bool IsCaughtUp => core.Waiters.Applied is var applied && applied >= core.Status.Committed;
 
-    public IReadOnlyList<KeyValueHash> CompactionHashes => core.Parts.Store.ComparableHashes();
+    public IReadOnlyList<KeyValueHash> CompactionHashes => compactionHashes();
 
     public Task<Refusal> ReadIndexAsync() => intake.ReadIndexAsync();
 
@@ -60,7 +62,7 @@ internal sealed class ClusterHost(MemberCore core, RequestIntake intake) : ILeas
     public Task<Refusal> ProposeDowngradeEndAsync() =>
         intake.ProposeAsync(InternalRequestKind.DowngradeInfoSet, []);
 
-    public Task<HashResult> HashAsync(long revision) => core.Parts.Store.HashKeyValuesAsync(revision);
+    public Task<HashResult> HashAsync(long revision) => hashAt(revision);
 
     public void RaiseCorrupt(MemberId corrupt) => intake.RaiseAlarm(corrupt, AlarmType.Corrupt, static _ => { });
 

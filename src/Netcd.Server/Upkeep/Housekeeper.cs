@@ -6,6 +6,7 @@ using Netcd.Server.Loops;
 using Netcd.Server.Shared;
 using Netcd.Server.Snapshots;
 using Netcd.Server.Versions;
+using Netcd.Store.Mvcc;
 using Netcd.Wal;
 using Netcd.Wal.Snapshots;
 
@@ -18,15 +19,15 @@ namespace Netcd.Server.Upkeep;
 internal sealed class Housekeeper
 {
     private readonly MemberCore _core;
+    private readonly MvccStore _store;
     private readonly WriteAheadLog _log;
     private readonly LogIndex _storedAtStart;
 
     internal Housekeeper(MemberCore core, BootResult boot)
     {
         var (options, metrics) = (core.Options, core.Options.Metrics);
-        _core = core;
-        _log = boot.Log;
-        _storedAtStart = boot.Parts.Backend.ConsistentIndex;
+        (_core, _store, _log) = (core, boot.Parts.Store, boot.Log);
+        _storedAtStart = _store.Backend.ConsistentIndex;
         Loop = new ChoreLoop("housekeeping", options.Runtime, core.Lifetime.Fail, waitsForDisk: true);
         SnapshotFiles = new SnapshotDirectory(
             options.Disk,
@@ -75,7 +76,7 @@ internal sealed class Housekeeper
     // If the data has an older version, its log must be readable by an older program.
     private void SettleStorageVersionNow()
     {
-        var backend = _core.Parts.Backend;
+        var backend = _store.Backend;
         string target;
 
         // The applier lowers the cluster's version and forces the snapshot within one section. After a start, the
@@ -83,12 +84,12 @@ internal sealed class Housekeeper
         using (backend.EnterWrite())
         {
             if (_core.Waiters.Applied < _storedAtStart || Snapshots.IsSavePending
-                || !StoredVersion.Settle(_core.Parts.Store, _core.ClusterVersion, _core.Options.Log))
+                || !StoredVersion.Settle(_store, _core.Cluster.Version, _core.Options.Log))
             {
                 return;
             }
 
-            target = _core.Parts.Cluster.DowngradeTarget;
+            target = _core.Cluster.DowngradeTarget;
         }
 
         if (target.Length > 0)

@@ -13,6 +13,7 @@ using Netcd.Server.Requests;
 using Netcd.Server.Shared;
 using Netcd.Server.Versions;
 using Netcd.Server.Waiting;
+using Netcd.Store.Leases;
 
 namespace Netcd.Server.Upkeep;
 
@@ -33,7 +34,8 @@ internal sealed class MemberUpkeep : IDisposable
     private readonly List<RepeatedWork> _repeated = [];
     private readonly Completion<bool> _ready = new();
 
-    internal MemberUpkeep(MemberCore core, RequestIntake intake, ClusterHost cluster, Housekeeper housekeeper)
+    internal MemberUpkeep(
+        MemberCore core, RequestIntake intake, ClusterHost cluster, Housekeeper housekeeper, Lessor lessor)
     {
         var options = core.Options;
         _core = core;
@@ -42,14 +44,13 @@ internal sealed class MemberUpkeep : IDisposable
         Loop = new ChoreLoop("upkeep", options.Runtime, core.Lifetime.Fail, waitsForDisk: false);
         _publisher = new Publisher(core, intake, Loop, SettleVersions);
         _leases = new LeaseExpirer(
-            core.Parts.Lessor, core.Status, options.LeaseCheckpoints, intake.ProposeAsLeader,
-            options.Metrics.LeasesExpired);
+            lessor, core.Status, options.LeaseCheckpoints, intake.ProposeAsLeader, options.Metrics.LeasesExpired);
         var isKnown = Release.TryParse(options.MaxClusterVersion, out var highest);
         Invariant.Check(isKnown, $"'{options.MaxClusterVersion}' is not a cluster version");
         _versions = new VersionMonitor(
             cluster, options.PeerClient, highest, options.RequestTimeout, options.Time, options.Log);
         _oldestEtcd = new OldestEtcdMonitor(
-            cluster, options.PeerClient, core.Parts.Checks, AnnounceAsync, options.RequestTimeout, options.Time);
+            cluster, options.PeerClient, core.Releases, AnnounceAsync, options.RequestTimeout, options.Time);
         _corruption = new CorruptionChecker(cluster, options.RequestTimeout, options.Log);
         var programs = new PeerPrograms(cluster, options.PeerClient, options.ElectionTimeout, options.Time);
         Learners = new LearnerChanges(core, intake, programs, _versions);
@@ -62,30 +63,15 @@ internal sealed class MemberUpkeep : IDisposable
     /// <inheritdoc cref="Member.Ready"/>
     internal Task Ready => _ready.Task;
 
-    /// <inheritdoc cref="Member.IsSoundAtStartAsync"/>
-    internal Task<bool> IsSoundAtStartAsync()
-    {
-        var store = _core.Parts.Store;
-        return _core.Options.Corruption.ChecksAtStart && store.Backend.ConsistentIndex != LogIndex.Zero
-            && !(store.KeyCount == 0 && store.IsCompacting)
-            ? _corruption.IsSoundAtStartAsync()
-            : Task.FromResult(true);
-    }
+    internal Task<bool> IsSoundAtStartAsync() => _corruption.IsSoundAtStartAsync();
 
-    /// <inheritdoc cref="Member.ResumeJoinAsync"/>
-    internal async Task ResumeJoinAsync()
+    /// <summary>Asks the other members of --initial-cluster which releases they run.</summary>
+    internal Task<OldestEtcd?> FindOldestEtcdAsync() => _oldestEtcd.FindAsync(
+        _core.Options.InitialCluster.Where(one => one.Name != _core.Options.Name), _core.Options.ElectionTimeout);
+
+    internal void Start(RequestExpiry expiry, Func<long> revision)
     {
         var options = _core.Options;
-        if (!options.IsNewCluster && !_core.Members.Any(one => one.Id == _core.Id && one.Name.Length > 0))
-        {
-            _core.Parts.Checks.FoundAtJoin ??= await _oldestEtcd.FindAsync(
-                options.InitialCluster.Where(one => one.Name != options.Name), options.ElectionTimeout);
-        }
-    }
-
-    internal void Start(RequestExpiry expiry)
-    {
-        var (options, store) = (_core.Options, _core.Parts.Store);
         Loop.Start();
         Repeat(expiry.Interval, () =>
         {
@@ -94,10 +80,9 @@ internal sealed class MemberUpkeep : IDisposable
         });
         Repeat(options.DowngradeCheckInterval, _versions.EndDowngradeAsync);
         Repeat(options.Corruption.CheckInterval, () => WhileLeading(_corruption.CheckAsync));
-        if (AutoCompactor.Kind(options.AutoCompaction, store.CurrentRevision) is { } kind)
+        if (AutoCompactor.Kind(options.AutoCompaction, revision()) is { } kind)
         {
-            var compactor = new AutoCompactor(
-                kind, () => store.CurrentRevision, IsLedByAnother, CompactAsync, options.Time, options.Log);
+            var compactor = new AutoCompactor(kind, revision, IsLedByAnother, CompactAsync, options.Time, options.Log);
             Repeat(compactor.Interval, compactor.LookAsync);
         }
 
@@ -153,7 +138,7 @@ internal sealed class MemberUpkeep : IDisposable
         _publisher.PublishForEtcd34();
 
         // The operator may swap the program as soon as the member serves. etcd must find the snapshot that it needs.
-        if (_publisher.IsPublished && _core.ClusterVersion.Length > 0 && !_housekeeper.Snapshots.IsForced)
+        if (_publisher.IsPublished && _core.Cluster.Version.Length > 0 && !_housekeeper.Snapshots.IsForced)
         {
             _ready.TrySetResult(true);
         }
@@ -169,7 +154,7 @@ internal sealed class MemberUpkeep : IDisposable
         LookForOldestEtcd();
 
         // A new cluster has this version until its last member starts, and refuses passwords meanwhile.
-        if (Release.TryParse(_core.ClusterVersion, out var version) && version == Release.Lowest)
+        if (Release.TryParse(_core.Cluster.Version, out var version) && version == Release.Lowest)
         {
             _core.Lifetime.Run(_versions.SettleAsync);
         }

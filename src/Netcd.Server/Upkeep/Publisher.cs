@@ -28,7 +28,7 @@ internal sealed class Publisher(MemberCore core, RequestIntake intake, ChoreLoop
 
     // The version of a restored backup says nothing about the programs that run on it.
     private EntryForm Form => MembershipRequests.FormFor(
-        core.Parts.Cluster.IsVersionRestored ? string.Empty : core.ClusterVersion, core.NeedsEtcd34);
+        core.Cluster.IsVersionRestored ? string.Empty : core.Cluster.Version, core.NeedsEtcd34);
 
     private bool LacksV2 => Form == EntryForm.WithV2 && !_hasV2;
 
@@ -70,7 +70,7 @@ internal sealed class Publisher(MemberCore core, RequestIntake intake, ChoreLoop
     /// </summary>
     internal void SnapshotInstalled()
     {
-        if (core.Parts.Cluster.TryFind(core.Id, out var self) && self.Name == core.Options.Name
+        if (core.Cluster.TryFind(core.Id, out var self) && self.Name == core.Options.Name
             && self.ClientUrls.SequenceEqual(core.Options.AdvertiseClientUrls))
         {
             Published();

@@ -1,4 +1,3 @@
-using Netcd.Server.Apply;
 using Netcd.Server.Peers;
 
 namespace Netcd.Server.Versions;
@@ -9,14 +8,14 @@ namespace Netcd.Server.Versions;
 /// </summary>
 /// <param name="host">This member.</param>
 /// <param name="peers">Asks the others; null without peers.</param>
-/// <param name="checks">Has the release that the log named last.</param>
+/// <param name="applied">Has the release that the log named last.</param>
 /// <param name="propose">Writes a release to the log.</param>
 /// <param name="timeout">How long a member may take to answer.</param>
 /// <param name="time">The clock.</param>
 internal sealed class OldestEtcdMonitor(
     IVersionHost host,
     IPeerClient? peers,
-    ApplyChecks checks,
+    IOldestEtcdView applied,
     Func<OldestEtcd, Task<Refusal>> propose,
     TimeSpan timeout,
     TimeProvider time)
@@ -64,8 +63,8 @@ internal sealed class OldestEtcdMonitor(
 
         // A member that has a name was started. If it does not answer, it may be the oldest one.
         var isComplete = !others.Where((member, i) => member.Name.Length > 0 && releases[i] is null).Any();
-        oldest = isComplete ? oldest : oldest.OrOlder(checks.Followed);
-        if ((oldest == checks.OldestEtcd && checks.Assumed.IsNone) || await propose(oldest) == Refusal.None)
+        oldest = isComplete ? oldest : oldest.OrOlder(applied.Followed);
+        if ((oldest == applied.OldestEtcd && applied.Assumed.IsNone) || await propose(oldest) == Refusal.None)
         {
             Volatile.Write(ref _settled, isComplete ? members : null);
         }

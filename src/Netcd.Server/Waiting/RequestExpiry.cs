@@ -29,7 +29,7 @@ internal sealed class RequestExpiry(MemberCore core, StallGuard stall)
         foreach (var request in _requests)
         {
             core.Options.Metrics.ProposalsFailed.Increment();
-            core.Pending.Refuse(request, _reason.Of(request, core.Members));
+            core.Pending.Refuse(request, _reason.Of(request, core.Cluster.Members));
         }
 
         _requests.Clear();

@@ -137,7 +137,7 @@ public sealed class LearnerTests
         AssertPromotion(cluster, new MemberId(2), counts);
         cluster.ForwardChange(ConfChangeType.RemoveNode, new MemberId(2), []);
         cluster.UntilEqual();
-        Assert.Equal(2, cluster[0].Member.Core.Parts.Cluster.Configuration.Voters.Count);
+        Assert.Equal(2, cluster[0].Member.Core.Cluster.Configuration.Voters.Count);
     }
 
     [Fact]
@@ -323,7 +323,7 @@ public sealed class LearnerTests
         cluster.Restart(0, cluster.DiskOf(0));
         cluster.UntilEqual();
         Assert.All(
-            cluster.Running, one => Assert.Equal(succeeds, one.Member.Core.Parts.Cluster.Configuration.Voters.Contains(id)));
+            cluster.Running, one => Assert.Equal(succeeds, one.Member.Core.Cluster.Configuration.Voters.Contains(id)));
     }
 
     private static SortedDictionary<ulong, MembershipChange> RecordChanges(TestCluster cluster)

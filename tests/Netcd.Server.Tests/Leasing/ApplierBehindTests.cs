@@ -1,6 +1,5 @@
 using Netcd.Base;
 using Netcd.Server.Peers;
-using Netcd.Server.Proposals;
 using Netcd.Server.Requests;
 
 namespace Netcd.Server.Tests.Leasing;
@@ -26,7 +25,7 @@ public sealed class ApplierBehindTests
             renewals = [.. Enumerable.Range(1, 3).Select(id => one.Member.RenewLeaseAsync(new LeaseId(id), default).AsTask())];
 
             Assert.Equal([isFast, false, false], renewals.Select(renewal => renewal.IsCompleted));
-            var confirmed = new RequestIntake(one.Member.Core).ReadIndexAsync(waitsForApplier: false);
+            var confirmed = one.Member.Intake.ReadIndexAsync(waitsForApplier: false);
             Assert.Equal(Refusal.None, await confirmed.WaitAsync(Patience));
         }
 

@@ -75,7 +75,7 @@ public sealed class DecidedChangesTests
         {
             cluster.Pass(TimeSpan.FromSeconds(5));
             var member = cluster[0].Member;
-            Assert.Equal(expected, string.Join(' ', member.Core.Parts.Cluster.Configuration.Voters));
+            Assert.Equal(expected, string.Join(' ', member.Core.Cluster.Configuration.Voters));
             Assert.Equal(expected, string.Join(' ', member.Members.Where(one => !one.IsLearner).Select(one => one.Id)));
             Assert.Equal(expected == "1", member.Leader == member.Id);
             cluster.Restart(0, cluster.DiskOf(0));
@@ -125,7 +125,7 @@ public sealed class DecidedChangesTests
         one.Member.Start();
 
         await Eventually.TrueAsync(() => one.Member.AppliedIndex >= new LogIndex(4));
-        Assert.Equal(voters, one.Member.Core.Parts.Cluster.Configuration.Voters.Count);
+        Assert.Equal(voters, one.Member.Core.Cluster.Configuration.Voters.Count);
     }
 
     [Fact]

@@ -59,7 +59,7 @@ public sealed class EntryFormTests
     public void The_oldest_release_travels_with_the_published_attributes()
     {
         using var cluster = new TestCluster(3) { ProgramVersion = "3.5.30" };
-        cluster.Until(() => cluster.Running.All(member => !member.Member.Core.Parts.Checks.OldestEtcd.IsNone));
+        cluster.Until(() => cluster.Running.All(member => !member.Member.Core.Releases.OldestEtcd.IsNone));
         var entry = StoredLog.AfterSnapshot(cluster.DiskOf(0)).First(one => StoredLog.Fields(one) == Announcement);
         Assert.Contains(
             cluster.Running,

@@ -93,7 +93,7 @@ internal sealed class OtherReleases(World world, Prng prng)
     // The basis makes sure that the update changes no URL.
     private void Update(MemberRun run, MemberId id)
     {
-        var cluster = run.Member.Core.Parts.Cluster;
+        var cluster = run.Member.Core.Cluster;
         if (run.IsServing && cluster.TryFind(id, out var member))
         {
             world.Tally.Add("updates as etcd writes them");

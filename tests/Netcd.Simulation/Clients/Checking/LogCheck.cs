@@ -59,13 +59,13 @@ internal sealed class LogCheck(World world, EtcdModel model, AnswerJudge judge, 
     {
         var member = link.Run.Member;
         var index = Math.Max(next - 1, (int)member.Store.Backend.ConsistentIndex.Value);
-        if (index > model.Index || (index >= next && !member.Core.Parts.Cluster.Includes(new LogIndex((ulong)index))))
+        if (index > model.Index || (index >= next && !member.Parts.Cluster.Includes(new LogIndex((ulong)index))))
         {
             return;
         }
 
         var expected = model[index].Members.All.Where(static one => one.IsVoter).Select(static one => new MemberId(one.Id));
-        var counted = member.Core.Parts.Cluster.Configuration.Voters;
+        var counted = member.Core.Cluster.Configuration.Voters;
         if (!counted.SequenceEqual(expected) || !counted.SequenceEqual(member.Members.Where(static one => !one.IsLearner).Select(static one => one.Id)))
         {
             world.Fail("voters", $"after entry {index}, {link.Name} counts {string.Join(' ', counted)}, or lists others, but the members are {model[index].Members}");
