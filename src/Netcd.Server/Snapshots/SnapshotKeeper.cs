@@ -5,7 +5,7 @@ using Netcd.Raft;
 using Netcd.Server.Apply;
 using Netcd.Server.Boot;
 using Netcd.Server.Loops;
-using Netcd.Server.Waiting;
+using Netcd.Server.Shared;
 using Netcd.Wal;
 using Netcd.Wal.Snapshots;
 
@@ -16,24 +16,38 @@ namespace Netcd.Server.Snapshots;
 /// deleted. The applier decides, and the housekeeping loop saves and purges.
 /// </summary>
 internal sealed class SnapshotKeeper(
-    MemberOptions options, BootResult boot, SnapshotDirectory snapshots, ChoreLoop housekeeper, AppliedWaiters state)
+    MemberCore core, BootResult boot, SnapshotDirectory snapshots, ChoreLoop housekeeper)
 {
     private readonly WriteAheadLog _log = boot.Log;
     private LogIndex _onDisk = boot.Snapshot.Metadata.Index;
     private LogIndex _inMemory = boot.Snapshot.Metadata.Index;
-    private volatile bool _isForced = boot.NeedsSnapshot;
-    private volatile bool _isWanted;
     private long? _takenAt;
 
-    // Set by the applier, cleared by the housekeeper.
-    private volatile bool _isSaving;
-    private volatile bool _isSavingForced;
+    // Two values, because the applier may ask for the next snapshot while the housekeeper ends a save.
+    private volatile Need _need = boot.NeedsSnapshot ? Need.Forced : Need.None;
+    private volatile Saving _saving;
 
     // No follower needs the log up to here any more. Written by the raft loop, read by the housekeeper.
     private ulong _unneeded;
 
     // The newest snapshot on disk.
     private LogIndex _saved;
+
+    // The next snapshot. Only the applier writes it: up in Raise, and back to None in Made and Installed.
+    private enum Need
+    {
+        None,
+        Wanted,
+        Forced,
+    }
+
+    // The snapshot on its way to disk. Only the applier leaves Idle, in Made; only the housekeeper returns, in Confirm.
+    private enum Saving
+    {
+        Idle,
+        Ordinary,
+        Forced,
+    }
 
     /// <summary>Makes the applier check whether a snapshot is due, although no entry has come. Set once.</summary>
     internal Action? Remind { get; set; }
@@ -42,31 +56,29 @@ internal sealed class SnapshotKeeper(
     internal Action? ForcedSaved { get; set; }
 
     /// <summary>Whether a forced snapshot is not on disk yet. Thread safe.</summary>
-    internal bool IsForced => _isForced || _isSavingForced;
+    internal bool IsForced => _need == Need.Forced || _saving == Saving.Forced;
 
     /// <summary>Notes that the database of a leader's snapshot is in use now.</summary>
     internal void Installed(LogIndex index)
     {
+        core.CheckApplier();
         Invariant.Check(index > _inMemory, $"snapshot {index} is installed after snapshot {_inMemory}");
-        _onDisk = index;
-        _inMemory = index;
-        _isForced = false;
-        _isWanted = false;
+        (_onDisk, _inMemory, _need) = (index, index, Need.None);
     }
 
     /// <summary>Makes sure that a snapshot is saved after the next batch.</summary>
-    internal void Force() => _isForced = true;
+    internal void Force() => Raise(Need.Forced);
 
     /// <summary>Whether a forced snapshot has yet to be saved, or another one is being saved. Thread safe.</summary>
-    internal bool IsSavePending => _isForced || _isSaving;
+    internal bool IsSavePending => _need == Need.Forced || _saving != Saving.Idle;
 
     /// <summary>Saves a snapshot soon, but not before the minimum time between two has passed.</summary>
-    internal void Want() => _isWanted = true;
+    internal void Want() => Raise(Need.Wanted);
 
     /// <summary>Called from time to time, because a snapshot that had to wait is due without another entry.</summary>
     internal void RemindIfWaiting()
     {
-        if (_isForced || _isWanted)
+        if (_need != Need.None)
         {
             Remind?.Invoke();
         }
@@ -74,13 +86,14 @@ internal sealed class SnapshotKeeper(
 
     internal bool IsDue(LogIndex applied) =>
         applied > _inMemory + MemberLimits.MemorySnapshotEntries || IsDiskSnapshotDue(applied)
-        || (Failpoint.KeepsLogAsEtcd && applied > _inMemory + options.SnapshotCount);
+        || (Failpoint.KeepsLogAsEtcd && applied > _inMemory + core.Options.SnapshotCount);
 
     /// <summary>
     /// Notes a new snapshot in memory. Some of them are also saved to disk; returns whether this one is.
     /// </summary>
     internal bool Made(SnapshotSource source)
     {
+        core.CheckApplier();
         Invariant.Check(source.Index >= _inMemory, $"snapshot {source.Index} is made after snapshot {_inMemory}");
         _inMemory = source.Index;
         if (!IsDiskSnapshotDue(source.Index))
@@ -89,11 +102,12 @@ internal sealed class SnapshotKeeper(
         }
 
         _onDisk = source.Index;
-        _takenAt = options.Time.GetTimestamp();
-        _isSaving = true;
-        _isSavingForced = _isForced;
-        _isForced = false;
-        _isWanted = false;
+        _takenAt = core.Options.Time.GetTimestamp();
+
+        // In this order, and read in the other, so that no thread misses a forced snapshot between the two.
+        var before = Interlocked.Exchange(ref _saving, _need == Need.Forced ? Saving.Forced : Saving.Ordinary);
+        Invariant.Check(before == Saving.Idle, $"snapshot {source.Index} is saved during another save");
+        _need = Need.None;
         housekeeper.Post(() => Save(source));
         return true;
     }
@@ -103,7 +117,7 @@ internal sealed class SnapshotKeeper(
     /// </summary>
     internal void SaveAtStop(StateMachine state)
     {
-        if ((_isForced || _isWanted) && state.IsWhole && state.Applied > _onDisk)
+        if (_need != Need.None && state.IsWhole && state.Applied > _onDisk)
         {
             var source = state.Describe();
             boot.Parts.Backend.Commit();
@@ -137,14 +151,19 @@ internal sealed class SnapshotKeeper(
     internal void Purge()
     {
         housekeeper.CheckOwner();
-        var disk = options.Disk;
-        var layout = boot.Layout;
+        var (options, disk, layout) = (core.Options, core.Options.Disk, core.Layout);
         ReleaseLog();
 
         // Not by their number: a database that is newer than the applied state may be waiting for the applier.
-        snapshots.ReleaseDatabases(state.Applied.Next);
+        snapshots.ReleaseDatabases(core.Waiters.Applied.Next);
         FilePurger.Purge(disk, layout.Snapshots, ".snap", options.SnapshotFilesMax, onlyUnlocked: false);
         FilePurger.Purge(disk, layout.Wal, ".wal", options.WalFilesMax, onlyUnlocked: true);
+    }
+
+    private void Raise(Need need)
+    {
+        core.CheckApplier();
+        _need = need > _need ? need : _need;
     }
 
     private void PurgeIfShortOfSpace()
@@ -158,16 +177,16 @@ internal sealed class SnapshotKeeper(
     private void ReleaseLog() => _log.ReleaseTo(LogIndex.Min(_saved, new LogIndex(Volatile.Read(ref _unneeded))));
 
     private bool IsDiskSnapshotDue(LogIndex applied) =>
-        !_isSaving
-        && applied > _onDisk
-        && (_isForced
-            || ((_isWanted || applied > _onDisk + options.SnapshotCount || IsLogLong()) && HasIntervalPassed()));
+        _saving == Saving.Idle && applied > _onDisk
+        && (_need == Need.Forced
+            || ((_need == Need.Wanted || applied > _onDisk + core.Options.SnapshotCount || IsLogLong())
+                && HasIntervalPassed()));
 
     // A start reads and checks the log after the snapshot, and a few thousand large values make that gigabytes.
     private bool IsLogLong() => _log.StartOfLast(MemberLimits.SegmentsReplayedMax) > _onDisk;
 
     private bool HasIntervalPassed() =>
-        _takenAt is not { } last || options.Time.GetElapsedTime(last) >= options.SnapshotIntervalMin;
+        _takenAt is not { } last || core.Options.Time.GetElapsedTime(last) >= core.Options.SnapshotIntervalMin;
 
     // In this order: the backend has everything that the snapshot covers, then the file is written, then the log's
     // record of it, which makes it valid. Only then may older segments be deleted.
@@ -181,35 +200,35 @@ internal sealed class SnapshotKeeper(
 
     private void WriteFile(SnapshotSource source)
     {
-        var began = options.Time.GetTimestamp();
+        var began = core.Options.Time.GetTimestamp();
         snapshots.Save(source.ToSnapshot());
-        options.Metrics.SnapshotSaveSeconds.ObserveSince(options.Time, began);
+        core.Options.Metrics.SnapshotSaveSeconds.ObserveSince(core.Options.Time, began);
         housekeeper.Continue(() => Confirm(source));
     }
 
     private void Confirm(SnapshotSource source)
     {
-        Invariant.Check(_isSaving && source.Index > _saved, $"snapshot {source.Index} is saved after {_saved}");
+        housekeeper.CheckOwner();
+        Invariant.Check(source.Index > _saved, $"snapshot {source.Index} is saved after {_saved}");
         if (_log.SaveSnapshot(new WalSnapshot(source.Index, source.Term, source.ConfState)))
         {
             _saved = source.Index;
             ReleaseLog();
             snapshots.ReleaseDatabases(source.Index);
-            options.Log?.Log(
+            core.Options.Log?.Log(
                 RaftLogLevel.Information,
                 "saved snapshot to disk",
                 new KeyValuePair<string, object?>("snapshot-index", source.Index.Value));
         }
 
-        // In this order, because the applier begins the next one as soon as none is being saved.
-        var wasForced = _isSavingForced;
-        _isSavingForced = false;
-        _isSaving = false;
-        if (_isForced)
+        // From here on, the applier may begin the next one.
+        var saved = Interlocked.Exchange(ref _saving, Saving.Idle);
+        Invariant.Check(saved != Saving.Idle, $"the save of snapshot {source.Index} ends, but has not begun");
+        if (_need == Need.Forced)
         {
             Remind?.Invoke();
         }
-        else if (wasForced)
+        else if (saved == Saving.Forced)
         {
             ForcedSaved?.Invoke();
         }

@@ -33,7 +33,7 @@ internal sealed class Housekeeper
             options.Disk,
             boot.Layout.Snapshots,
             new PhaseTimer(options.Time, metrics.SnapshotEncodeSeconds, null, metrics.SnapshotSyncSeconds));
-        Snapshots = new SnapshotKeeper(options, boot, SnapshotFiles, Loop, core.Waiters);
+        Snapshots = new SnapshotKeeper(core, boot, SnapshotFiles, Loop);
     }
 
     internal ChoreLoop Loop { get; }
