@@ -45,6 +45,7 @@ internal sealed class StateMachine
         _learnersMax = learnersMax;
         _self = boot.MemberId;
         Reach(boot.Snapshot.Metadata);
+        Invariant.Check(_parts.Cluster.Includes(Applied), $"the members are older than snapshot {Applied}");
     }
 
     /// <summary>The last applied entry. While the log is replayed after a start, the backend is ahead of it.</summary>
@@ -98,6 +99,7 @@ internal sealed class StateMachine
     {
         Invariant.Check(Change?.Index == entry.Index, $"entry {entry.Index} is not the change in progress");
         var request = Change;
+        Invariant.Check(request.IsFresh != _parts.Cluster.Includes(entry.Index), $"a change is skipped or repeated");
         using (_parts.Backend.EnterWrite())
         {
             if (request.IsFresh)
@@ -115,6 +117,7 @@ internal sealed class StateMachine
         Invariant.Check(
             _isOvertaken || configuration.Voters.SequenceEqual(_parts.Cluster.Configuration.Voters.Order()),
             $"raft counts other voters than the membership after entry {entry.Index}");
+        Invariant.Check(_parts.Backend.ConsistentIndex >= entry.Index, $"change {entry.Index} is not stored");
         (Applied, _appliedTerm, Change, _snapshotData) = (entry.Index, entry.Term, null, null);
         return request;
     }
@@ -133,6 +136,7 @@ internal sealed class StateMachine
         var old = _installer.Restore(snapshot);
         Reach(snapshot.Metadata);
         Invariant.Check(IsWhole, $"the database is at {_parts.Backend.ConsistentIndex} after snapshot {Applied}");
+        Invariant.Check(_parts.Cluster.Includes(Applied) && !_parts.Cluster.Includes(Applied.Next));
         return old;
     }
 

@@ -17,6 +17,7 @@ internal static class FirstEntries
         var entries = new Entry[members.Count];
         for (var i = 0; i < entries.Length; i++)
         {
+            Invariant.Check(i == 0 || members[i - 1].Id.Value < members[i].Id.Value, $"the members are not sorted");
             var change = ConfChangeCodec.Encode(new ConfChange
             {
                 Type = ConfChangeType.AddNode,

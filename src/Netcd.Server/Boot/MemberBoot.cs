@@ -40,6 +40,7 @@ internal sealed class MemberBoot(MemberOptions options, Action<Exception> onFata
         }
 
         var formation = options.Formation ?? NewFormation();
+        Invariant.Check(formation.Members.Any(one => one.Id == formation.Self), $"the cluster lacks this member");
         var metadata = new WalMetadata(formation.Self, formation.ClusterId);
         var backend = _database.Open();
         WriteAheadLog? log = null;
@@ -107,9 +108,12 @@ internal sealed class MemberBoot(MemberOptions options, Action<Exception> onFata
         var snapshot = start.Snapshot;
         CheckV2Keys(snapshot);
         var database = _database.Examine(snapshots, snapshot);
+        Invariant.Check(database.ConsistentIndex >= snapshot.Metadata.Index, $"the database is behind the snapshot");
         using var locked = LockLog(start, LogIndex.Min(start.Commit, database.ConsistentIndex), out var outlined);
         var content = locked.Content;
+        Invariant.Check(outlined <= database.ConsistentIndex, $"entry {outlined} is to be applied without its data");
         var (history, committed) = Check(start, content, database);
+        Invariant.Check(history.Index <= database.ConsistentIndex, $"the members are ahead of the database");
         var metadata = WalMetadata.Decode(content.Metadata.Span, _layout.Wal);
         var self = metadata.MemberId;
         var first = snapshot.IsEmpty && content.State.IsEmpty ? FirstMembersOf(metadata) : null;
@@ -117,6 +121,7 @@ internal sealed class MemberBoot(MemberOptions options, Action<Exception> onFata
             : options.ForceNewCluster ? ForcedCluster.Plan(content, start, database, self, options.LearnersMax)
             : (content.State, content.Entries, null);
         var storage = Storage(snapshot, state, entries);
+        Invariant.Check(added is null || state.Commit == storage.LastIndex, $"the start adds uncommitted entries");
         storage.AppliedConfState = history.View.Configuration;
         if (first is null)
         {
@@ -124,6 +129,7 @@ internal sealed class MemberBoot(MemberOptions options, Action<Exception> onFata
             storage.KeepAsOutline(outlined);
         }
 
+        Invariant.Check(storage.FirstIndex == snapshot.Metadata.Index.Next, $"the log does not follow the snapshot");
         held?.Dispose();
         var backend = _database.Open(snapshots, snapshot);
         WriteAheadLog? log = null;

@@ -139,6 +139,7 @@ internal sealed class Applier : ILoop, IApplier
 
     private bool TryApplyWithoutWaiting(StorageApply batch)
     {
+        Invariant.Check(_position == 0 && _state.Change is null, $"the raft loop applies inside another batch");
         if (!_parts.Backend.TryEnterWrite(out var section))
         {
             return false;
@@ -218,6 +219,7 @@ internal sealed class Applier : ILoop, IApplier
         switch (_position++)
         {
             case 0:
+                Invariant.Check(snapshot.Metadata.Index <= _core.Status.Committed, $"a snapshot is not committed");
                 _watch.Installing(isUnderWay: true);
                 return NextStep.Disk;
             case 1:
@@ -267,6 +269,7 @@ internal sealed class Applier : ILoop, IApplier
     private void FinishBatch(StorageApply batch)
     {
         Invariant.Check(_position == batch.Entries.Length, $"a batch ends after {_position} of its entries");
+        Invariant.Check(_state.Applied == batch.Entries.Span[^1].Index, $"a batch ends at entry {_state.Applied}");
         _position = 0;
         _effects.BatchApplied(batch.Id, _state);
     }

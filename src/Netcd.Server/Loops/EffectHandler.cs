@@ -167,6 +167,7 @@ internal sealed class EffectHandler(
             V2KeyDropped("/");
         }
 
+        Invariant.Check(old.IsRetired && old != store.Backend, $"the old database is in use after snapshot {index}");
         Advance(index);
         housekeeper.Snapshots.Installed(index);
         watchers.Reset(store.CurrentRevision);
@@ -238,6 +239,7 @@ internal sealed class EffectHandler(
     private void FollowChange(ConfChangeRequest request)
     {
         var change = request.Change;
+        Invariant.Check(change.Type != ConfChangeType.RemoveNode || core.Cluster.IsRemoved(change.Id));
         if (change.Id == core.Id)
         {
             if (change.Type == ConfChangeType.RemoveNode)

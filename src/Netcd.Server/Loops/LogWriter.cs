@@ -54,6 +54,11 @@ internal sealed class LogWriter(
 
     internal void Add(StorageAppend append)
     {
+        Invariant.Check(_appends.Count == 0 || append.Id == _appends[^1].Id + 1, $"append {append.Id} is out of order");
+        Invariant.Check(append.MustSync || (append.Entries.IsEmpty && append.Snapshot is null));
+        Invariant.Check(append.Entries.IsEmpty || append.Entries.Span[0].Index > _commit, $"overwrites {_commit}");
+        Invariant.Check(append.Snapshot is null || append.Snapshot.Metadata.Index > _commit);
+        Invariant.Check((append.HardState?.Commit ?? _commit) >= _commit, $"the commit index falls below {_commit}");
         _appends.Add(append);
         foreach (ref readonly var entry in append.Entries.Span)
         {
@@ -70,16 +75,11 @@ internal sealed class LogWriter(
         }
     }
 
-    /// <summary>Writes the queued appends and returns the last one's id; false if the queue was empty.</summary>
-    internal bool TryPersist(out ulong lastId)
+    /// <summary>Writes the queued appends and returns the last one's id.</summary>
+    internal ulong Persist()
     {
-        lastId = 0;
-        if (_appends.Count == 0)
-        {
-            return false;
-        }
-
-        lastId = _appends[^1].Id;
+        Invariant.Check(_appends.Count > 0, $"a write has no appends");
+        var lastId = _appends[^1].Id;
         for (var first = 0; first < _appends.Count;)
         {
             var end = Append(first);
@@ -93,7 +93,7 @@ internal sealed class LogWriter(
         _appends.Clear();
         CommitsChange = false;
         Prepare();
-        return true;
+        return lastId;
     }
 
     /// <summary>Writes what may be written lazily: a commit index that nothing followed.</summary>
@@ -155,6 +155,7 @@ internal sealed class LogWriter(
             if (append.Snapshot is { } snapshot)
             {
                 Save(snapshot, append.HardState);
+                Invariant.Check(append.Entries.IsEmpty || append.Entries.Span[0].Index == snapshot.Metadata.Index.Next);
             }
 
             _mustSync |= append.MustSync;
@@ -177,6 +178,7 @@ internal sealed class LogWriter(
     private void Save(Snapshot snapshot, HardState? state)
     {
         Invariant.Check(state is not null, $"snapshot {snapshot.Metadata.Index} has not changed the commit index");
+        Invariant.Check(state.Value.Commit >= snapshot.Metadata.Index, $"a snapshot is not committed");
         Failpoint.Hit("raftBeforeSaveSnap");
         saveSnapshot(snapshot);
         Failpoint.Hit("raftAfterSaveSnap");

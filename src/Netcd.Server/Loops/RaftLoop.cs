@@ -73,6 +73,7 @@ internal sealed class RaftLoop : ILoop
         _proposals = new Proposer(node, pending, _forwarded, options.ProposalsFailed);
         _changes = new ChangeProposer(node, pending, _forwarded, rules);
         _peerProposals = new PeerProposer(node, _intake, rules, options.Time, options.PeerProposalWaitMax);
+        Invariant.Check(storage.LastIndex == node.LastIndex, $"raft starts with entries that are not durable");
         logWriter.Begin(node.CommitIndex, node.LastIndex);
         Stall = new StallGuard(_inbox, reads, pending);
         _snapshotIndex = storage.FirstIndex.Previous;
@@ -127,6 +128,7 @@ internal sealed class RaftLoop : ILoop
 
     private void HandleInputs(bool hasWaited)
     {
+        Invariant.Check(_appends.Count == 0 && _held is null, $"inputs are taken before the round is written");
         if (hasWaited)
         {
             _reads.EndGathering();
@@ -184,7 +186,7 @@ internal sealed class RaftLoop : ILoop
 
     private void Write()
     {
-        Invariant.Check(_logWriter.TryPersist(out var written));
+        var written = _logWriter.Persist();
         Stall.EndWrite();
         if (_held is { } ready)
         {
@@ -308,6 +310,7 @@ internal sealed class RaftLoop : ILoop
             _appends.Dequeue();
             if (append.Snapshot is { } snapshot)
             {
+                Invariant.Check(snapshot.Metadata.Index > _node.AppliedIndex, $"a snapshot undoes applied entries");
                 Failpoint.Hit("raftBeforeApplySnap");
                 Invariant.Check(_storage.ApplySnapshot(snapshot), $"snapshot {snapshot.Metadata.Index} is not newer");
                 Failpoint.Hit("raftAfterApplySnap");
@@ -319,12 +322,14 @@ internal sealed class RaftLoop : ILoop
             _storage.Append(append.Entries);
         }
 
+        Invariant.Check(_appends.Count == 0, $"{_appends.Count} appends are left after write {id}");
         _node.AppendCompleted(id);
     }
 
     private void CompleteApply(ulong id, SnapshotSource? source)
     {
         _node.ApplyCompleted(id);
+        Invariant.Check(source is null || source.Index <= _node.AppliedIndex, $"a snapshot is ahead of its batch");
         if (source is not null && _storage.CreateSnapshot(source.Index, source.ConfState, source.Data))
         {
             _snapshotIndex = source.Index;
@@ -382,6 +387,8 @@ internal sealed class RaftLoop : ILoop
 
     private void Apply(ConfChangeRequest request)
     {
+        Invariant.Check(request.Index <= _node.CommitIndex, $"change {request.Index} is not committed");
+        Invariant.Check(request.Index > _node.AppliedIndex || _node.IsOvertaken(request.Index));
         var change = request.Refusal == Refusal.None
             ? request.Change.Change
             : request.Change.Change with { MemberId = MemberId.None };
@@ -397,6 +404,7 @@ internal sealed class RaftLoop : ILoop
 
     private void Process(Ready ready)
     {
+        Invariant.Check(_node.Term >= _status.Term, $"term {_node.Term} follows term {_status.Term}");
         _status.Term = _node.Term;
         _status.Committed = _node.CommitIndex;
         if (ready.SoftState is { } state)
@@ -432,6 +440,8 @@ internal sealed class RaftLoop : ILoop
 
     private void PassOn(Ready ready)
     {
+        Invariant.Check(!_logWriter.CommitsChange, $"a change of members is passed on before its commit is synced");
+        Invariant.Check(ready.Apply is null || ready.Apply.Entries.Span[^1].Index <= _storage.LastIndex);
         Failpoint.Hit("raftBeforeLeaderSend", when: _node.Role == RaftRole.Leader);
         if (ready.Messages.Count > 0)
         {

@@ -82,7 +82,11 @@ internal sealed class ClusterState : IClusterView
 
     internal void Apply(in MembershipChange change, OldestEtcd oldest)
     {
+        Invariant.Check(!View.IsRemoved(change.Id), $"removed member {change.Id} is changed");
+        Invariant.Check(ReferenceEquals(_configuration, View.Configuration), $"the voters changed outside the log");
         View.Apply(change, View.UpdatesUnlist(oldest));
+        Invariant.Check(change.Type != ConfChangeType.RemoveNode || View.Members.Count > 0, $"no member is left");
+        Invariant.Check(!change.IsAddition || (View.Lists(change.Id) && View.Counts(change.Id)));
         if (change.Type == ConfChangeType.RemoveNode)
         {
             _store.Remove(change.Id);

@@ -60,12 +60,14 @@ internal sealed class ReceivedDatabases(
 
         public override void Write(ReadOnlySpan<byte> bytes)
         {
+            Invariant.Check(!_isClosed, $"the database of snapshot {index} is written after its end");
             _file.Write(_length, bytes);
             _length += bytes.Length;
         }
 
         public override void Complete()
         {
+            Invariant.Check(!_isClosed, $"the database of snapshot {index} ends twice");
             var began = owner._time.GetTimestamp();
             _file.SyncData();
             owner._metrics.DatabaseSyncSeconds.ObserveSince(owner._time, began);
@@ -78,6 +80,8 @@ internal sealed class ReceivedDatabases(
 
         public override Message WithMembers(Message message)
         {
+            Invariant.Check(_isClosed && !_isDisposed, $"raft gets snapshot {index} without its database");
+            Invariant.Check(message.Snapshot?.Metadata.Index == index, $"the message is not of snapshot {index}");
             try
             {
                 return message.Snapshot is { } one ? message with { Snapshot = owner.Settle(one, _members) } : message;

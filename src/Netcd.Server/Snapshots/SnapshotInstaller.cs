@@ -39,6 +39,7 @@ internal sealed class SnapshotInstaller(
             throw new CorruptionException(path, $"the database of snapshot {index} is missing");
         }
 
+        Invariant.Check(!parts.Backend.IsRetired, $"snapshot {index} is installed during another one");
         parts.Backend.Retire();
         disk.Rename(path, layout.Database);
         disk.SyncDirectory(layout.Snapshots);
@@ -49,6 +50,7 @@ internal sealed class SnapshotInstaller(
     internal Backend Restore(Snapshot snapshot)
     {
         var (old, index) = (parts.Backend, snapshot.Metadata.Index);
+        Invariant.Check(old.IsRetired, $"snapshot {index} is opened while the old database can still commit");
         var opened = Backend.Open(options.Disk, layout.Database, old.Options, failed);
         Failpoint.Hit("applyAfterOpenSnapshot");
         if (opened.ConsistentIndex != index)

@@ -63,6 +63,7 @@ internal sealed class SnapshotKeeper(
     {
         core.CheckApplier();
         Invariant.Check(index > _inMemory, $"snapshot {index} is installed after snapshot {_inMemory}");
+        Invariant.Check(index == core.Waiters.Applied, $"snapshot {index} is installed, but not applied");
         (_onDisk, _inMemory, _need) = (index, index, Need.None);
     }
 
@@ -95,6 +96,7 @@ internal sealed class SnapshotKeeper(
     {
         core.CheckApplier();
         Invariant.Check(source.Index >= _inMemory, $"snapshot {source.Index} is made after snapshot {_inMemory}");
+        Invariant.Check(source.Index == core.Waiters.Applied, $"snapshot {source.Index} is not of the applied entry");
         _inMemory = source.Index;
         if (!IsDiskSnapshotDue(source.Index))
         {
@@ -132,6 +134,8 @@ internal sealed class SnapshotKeeper(
     /// </summary>
     internal void SaveLeaders(Snapshot snapshot)
     {
+        core.CheckRaftLoop();
+        Invariant.Check(snapshot.Metadata.Index > core.Waiters.Applied, $"a leader's snapshot is applied already");
         snapshots.Save(snapshot);
         var metadata = snapshot.Metadata;
         _log.SaveSnapshot(new WalSnapshot(metadata.Index, metadata.Term, metadata.ConfState));
@@ -143,6 +147,8 @@ internal sealed class SnapshotKeeper(
     /// </summary>
     internal void Release(LogIndex unneeded)
     {
+        core.CheckRaftLoop();
+        Invariant.Check(unneeded.Value > _unneeded, $"the log is released to {unneeded} after {_unneeded}");
         Volatile.Write(ref _unneeded, unneeded.Value);
         housekeeper.PostOnce(PurgeIfShortOfSpace);
     }
@@ -192,6 +198,7 @@ internal sealed class SnapshotKeeper(
     // record of it, which makes it valid. Only then may older segments be deleted.
     private void Save(SnapshotSource source)
     {
+        Invariant.Check(_saving != Saving.Idle, $"snapshot {source.Index} is saved without the applier");
         var backend = boot.Parts.Store.Backend;
         backend.Commit();
         Invariant.Check(backend.ConsistentIndex >= source.Index);

@@ -36,6 +36,7 @@ internal sealed class AppliedWaiters
     {
         lock (_gate)
         {
+            Invariant.Check(applied.Value >= _applied, $"applied {applied} after {_applied}");
             Volatile.Write(ref _applied, applied.Value);
             while (_waiting.TryPeek(out var next, out var index) && index <= applied.Value)
             {
