@@ -48,8 +48,11 @@ public sealed partial class NameTests
             select $"{file}: {type.Groups["name"].Value}");
         Assert.Equal(
             ["src/Netcd.Grpc/ForwardedTypes.cs"],
-            isReleased[false].Where(file => ReleasedNamespace().IsMatch(Checkout.Text(file))));
+            isReleased[false].Where(file => ReleasedNamespace().IsMatch(HiddenMember().Replace(Checkout.Text(file), ""))));
     }
+
+    [GeneratedRegex(@"\[EditorBrowsable\(EditorBrowsableState\.Never\)\]\n.*")]
+    private static partial Regex HiddenMember();
 
     [Theory]
     [InlineData("Snapshot", "Bbolt", "Store")]

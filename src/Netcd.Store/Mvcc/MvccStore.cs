@@ -90,8 +90,6 @@ public sealed class MvccStore : IWatchHistory
 
     internal SlowReaders SlowReaders => _slowReaders;
 
-    internal StoreOptions Options => _options;
-
     /// <summary>For readers that walk through a store that nobody writes to.</summary>
     internal StoreState State => _state;
 

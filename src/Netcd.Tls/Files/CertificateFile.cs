@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Security.Cryptography;
 using Netcd.Base.GoSyntax;
 using Netcd.Tls.Certificates;
@@ -12,6 +13,10 @@ public static class CertificateFile
     /// <exception cref="CryptographicException">It is missing or damaged. The message names the file.</exception>
     public static Certificate ReadFirst(LoadedFile file) =>
         file.Parse(static contents => new Certificate(ReadChain(contents)[0]));
+
+    /// <summary>The released form of the method (ADR 15).</summary>
+    [EditorBrowsable(EditorBrowsableState.Never)]
+    public static Certificate ReadFirst(Grpc.Tls.PemFile file) => ReadFirst(file.Loaded);
 
     /// <summary>Returns why others will reject our certificate, or null. The text follows "the certificate".</summary>
     public static string? FaultOf(Certificate certificate, DateTimeOffset now) => certificate switch

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using Netcd.Tls.Certificates;
@@ -26,6 +27,13 @@ public sealed class CertifiedKey
         {
             throw Refusal(problem.Message, problem);
         }
+    }
+
+    /// <summary>The released form of the constructor (ADR 15).</summary>
+    [EditorBrowsable(EditorBrowsableState.Never)]
+    public CertifiedKey(Grpc.Tls.PemFile certificate, Grpc.Tls.PemFile key)
+        : this(certificate.Loaded, key.Loaded)
+    {
     }
 
     public Certificate Leaf { get; }

@@ -1,6 +1,8 @@
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
+using System.Text;
 using Netcd.Grpc.Tls;
+using Netcd.Tls.Files;
 
 namespace Netcd.Tls.Tests.Released;
 
@@ -18,6 +20,17 @@ public sealed class OwnCertificateTests
         Assert.Equal(
             "is not valid before 2026-01-01T00:00:00Z", OwnCertificate.FaultOf(certificate, First.AddSeconds(-1)));
         Assert.Equal("expired at 2026-01-02T00:00:00Z", OwnCertificate.FaultOf(certificate, Last.AddSeconds(1)));
+    }
+
+    [Fact]
+    public void Members_that_were_released_with_a_PemFile_still_take_it()
+    {
+        using var certificate = Make();
+        using var key = certificate.GetECDsaPrivateKey()!;
+        var file = new PemFile("a.crt", Encoding.ASCII.GetBytes(certificate.ExportCertificatePem()));
+
+        Assert.Equal(Last, CertificateFile.ReadFirst(file).NotAfter);
+        Assert.Equal(Last, new CertifiedKey(file, new PemFile("a.key", Encoding.ASCII.GetBytes(key.ExportPkcs8PrivateKeyPem()))).Leaf.NotAfter);
     }
 
     private static X509Certificate2 Make()

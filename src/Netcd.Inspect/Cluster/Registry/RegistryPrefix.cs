@@ -1,12 +1,13 @@
 using System.Text;
 using Netcd.Inspect.Reading;
+using Netcd.Kubernetes;
 
 namespace Netcd.Inspect.Cluster.Registry;
 
 /// <summary>Finds the API server's --etcd-prefix.</summary>
 internal static class RegistryPrefix
 {
-    public const string Usual = "/registry";
+    public const string Usual = RegistryKey.DefaultPrefix;
 
     // OpenShift keeps the objects of Kubernetes below the first prefix, and those of its own API servers below the
     // second.

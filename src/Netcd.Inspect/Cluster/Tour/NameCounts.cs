@@ -13,8 +13,6 @@ public sealed class NameCounts(int namesMax = 10_000)
 
     public long Total => _counts.Values.Sum();
 
-    public long this[string name] => _counts.GetValueOrDefault(name);
-
     public void Add(string name, long count = 1)
     {
         var counted = _counts.Count < namesMax || _counts.ContainsKey(name) ? name : Others;
