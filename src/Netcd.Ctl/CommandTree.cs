@@ -6,6 +6,7 @@ using Netcd.Ctl.Commands.Auth;
 using Netcd.Ctl.Commands.Backups;
 using Netcd.Ctl.Commands.Checks;
 using Netcd.Ctl.Commands.Concurrency;
+using Netcd.Ctl.Commands.Doctor;
 using Netcd.Ctl.Commands.Endpoints;
 using Netcd.Ctl.Commands.Kv;
 using Netcd.Ctl.Commands.Leases;
@@ -49,6 +50,7 @@ internal static class CommandTree
             .Add("downgrade", DowngradeCommands.Create)
             .Add(OptionsCommand.Name, OptionsCommand.Create)
             .Add("backup", Backup)
+            .Add("doctor", DoctorCommand.Create)
             .Add("du", () => DuCommand.Create(CommandSession.OpenStoreAsync))
             .Add("history", () => HistoryCommand.Create(CommandSession.OpenStoreAsync))
             .Add("diff", () => DiffCommand.Create(CommandSession.OpenStoreAsync))

@@ -98,6 +98,17 @@ internal sealed class CommandSession : IAsyncDisposable
         }
     }
 
+    /// <summary>
+    /// Returns the options for a library that makes its own clients, after checking the files in them.
+    /// </summary>
+    public async Task<EtcdClientOptions> CheckedOptionsAsync()
+    {
+        // A client connects only for a call. The endpoint stands in for the given ones, which may be malformed.
+        var endpoint = _options.Endpoints.Any(IsTls) ? "https://localhost:2379" : "localhost:2379";
+        await ConnectAsync(_options with { Endpoints = Endpoints.Count > 0 ? [endpoint] : [], Username = null });
+        return _options;
+    }
+
     /// <summary>Returns a client for all endpoints whose calls have no time limit.</summary>
     public Task<EtcdClient> ConnectAsync() => ConnectAsync(_options);
 

@@ -1,0 +1,139 @@
+using System.Text;
+using Netcd.Base;
+using Netcd.CommandLine;
+using Netcd.CommandLine.Output;
+using Netcd.Doctor.Results;
+
+namespace Netcd.Commands.Output;
+
+/// <summary>Prints a diagnosis, and ends the command with its exit code.</summary>
+public static class DiagnosisOutput
+{
+    private const int Width = 100;
+    private const string Indent = "               ";
+
+    /// <exception cref="ExitException">
+    /// There are findings: the code is 1 for warnings, and 2 for critical ones.
+    /// </exception>
+    public static void Print(Report report, Diagnosis diagnosis)
+    {
+        if (report.IsText)
+        {
+            report.Text(Text(diagnosis));
+        }
+        else
+        {
+            report.Record(json => Write(json, diagnosis));
+        }
+
+        if (diagnosis.Severity != Severity.Note)
+        {
+            throw new ExitException((int)diagnosis.Severity);
+        }
+    }
+
+    private static string StatusOf(Diagnosis diagnosis) =>
+        diagnosis.Findings.Count == 0 ? "healthy" : NameOf(diagnosis.Severity);
+
+    private static string NameOf(Severity severity) => severity switch
+    {
+        Severity.Critical => "critical",
+        Severity.Warning => "warning",
+        _ => "note",
+    };
+
+    private static string Text(Diagnosis diagnosis)
+    {
+        var text = new StringBuilder();
+        Line(text, $"{StatusOf(diagnosis).ToUpperInvariant()}: ", diagnosis.Verdict);
+        text.Append(diagnosis.Facts.Count > 0 ? "\n" : "");
+        foreach (var fact in diagnosis.Facts)
+        {
+            Line(text, "  ", fact);
+        }
+
+        foreach (var finding in diagnosis.Findings.Concat(diagnosis.Notes))
+        {
+            Line(text.Append('\n'), $"{NameOf(finding.Severity)} [{finding.Rule}] ", finding.Summary);
+            foreach (var (index, evidence) in finding.Evidence.Index())
+            {
+                Wrap(text, index == 0 ? "  evidence" : "", evidence);
+            }
+
+            Wrap(text, "  consequence", finding.Consequence);
+            foreach (var (index, step) in finding.Next.Index())
+            {
+                Wrap(text, index == 0 ? "  next" : "", step.Text);
+                if (step.Command is { } command)
+                {
+                    Line(text, Indent + "  $ ", command);
+                }
+            }
+        }
+
+        text.Append(diagnosis.Skipped.Count > 0 ? "\nNot checked:\n" : "");
+        foreach (var skipped in diagnosis.Skipped)
+        {
+            Line(text, "  ", $"{skipped.Subject}: {skipped.Reason}");
+        }
+
+        return text.ToString();
+    }
+
+    // Names come from servers and from files of other people, so they must not control the terminal.
+    private static void Line(StringBuilder text, string start, string rest) =>
+        text.Append(start).Append(VisibleText.Of(rest)).Append('\n');
+
+    private static void Wrap(StringBuilder text, string label, string sentences)
+    {
+        var lineStart = text.Length;
+        text.Append(label.PadRight(Indent.Length - 1));
+        foreach (var (index, word) in VisibleText.Of(sentences).Split(' ').Index())
+        {
+            if (index > 0 && text.Length - lineStart + 1 + word.Length > Width)
+            {
+                lineStart = text.Append('\n').Length;
+                text.Append(Indent.AsSpan(1));
+            }
+
+            text.Append(' ').Append(word);
+        }
+
+        text.Append('\n');
+    }
+
+    private static void Write(GoJsonWriter json, Diagnosis diagnosis)
+    {
+        json.Name("status").String(StatusOf(diagnosis)).Name("verdict").String(diagnosis.Verdict);
+        List(json, "findings", diagnosis.Findings, finding => Write(json, finding));
+        List(json, "notes", diagnosis.Notes, note => Write(json, note));
+        List(json, "notChecked", diagnosis.Skipped, one =>
+            json.BeginObject().Name("subject").String(one.Subject).Name("reason").String(one.Reason).EndObject());
+        List(json, "facts", diagnosis.Facts, fact => json.String(fact));
+    }
+
+    private static void Write(GoJsonWriter json, Finding finding)
+    {
+        json.BeginObject().Name("rule").String(finding.Rule).Name("severity").String(NameOf(finding.Severity))
+            .Name("summary").String(finding.Summary);
+        List(json, "evidence", finding.Evidence, line => json.String(line));
+        json.Name("consequence").String(finding.Consequence);
+        List(json, "next", finding.Next, step =>
+        {
+            json.BeginObject().Name("text").String(step.Text);
+            (step.Command is { } command ? json.Name("command").String(command) : json).EndObject();
+        });
+        json.EndObject();
+    }
+
+    private static void List<T>(GoJsonWriter json, string name, IEnumerable<T> items, Action<T> write)
+    {
+        json.Name(name).BeginArray();
+        foreach (var item in items)
+        {
+            write(item);
+        }
+
+        json.EndArray();
+    }
+}

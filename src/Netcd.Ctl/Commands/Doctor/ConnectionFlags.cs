@@ -1,0 +1,32 @@
+using Netcd.CommandLine;
+using Netcd.Ctl.Session;
+using Netcd.Doctor.Observed;
+using Netcd.Doctor.Results;
+
+namespace Netcd.Ctl.Commands.Doctor;
+
+/// <summary>Finds the flags that a recommended command must repeat to reach the same cluster.</summary>
+internal static class ConnectionFlags
+{
+    private static readonly string[] Repeated =
+    [
+        GlobalFlags.CaCert, GlobalFlags.Cert, GlobalFlags.Key, GlobalFlags.InsecureSkipVerify,
+        GlobalFlags.InsecureTransport, GlobalFlags.User,
+    ];
+
+    /// <summary>Flags from the environment are left out, and so is the password, for which the command asks.</summary>
+    public static CommandText Read(Invocation invocation)
+    {
+        bool IsVariable(string flag) =>
+            invocation.Console.Environment.GetValueOrDefault(InheritedFlags.Variable(flag)) is { Length: > 0 };
+        bool IsFlag(string flag) => invocation.Changed(flag) && !IsVariable(flag);
+        string ValueOf(string flag) =>
+            flag == GlobalFlags.User ? invocation.Text(flag).Split(':')[0] : invocation.Text(flag);
+        return new CommandText(
+            [.. Repeated.Where(IsFlag).Select(flag => $"--{flag}={ValueOf(flag)}")],
+            IsFlag(GlobalFlags.Endpoints)
+                ? string.Join(',', invocation.List(GlobalFlags.Endpoints).Select(EndpointText.WithoutCredentials))
+                : null,
+            IsVariable(GlobalFlags.Endpoints));
+    }
+}

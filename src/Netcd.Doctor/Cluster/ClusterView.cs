@@ -1,0 +1,97 @@
+using Netcd.Doctor.Observed;
+using Netcd.Doctor.Results;
+
+namespace Netcd.Doctor.Cluster;
+
+/// <summary>The observations, sorted by member. It is the input of every rule.</summary>
+/// <remarks>
+/// If endpoints belong to several clusters, the view shows the cluster with the most answers. Its members are those
+/// that its most advanced member lists.
+/// </remarks>
+internal sealed class ClusterView
+{
+    public ClusterView(Observations observations, CommandText commands)
+    {
+        Observations = observations;
+        Commands = commands;
+        var answers = observations.Endpoints.Where(static one => one.Statuses.Count > 0).ToList();
+        ClusterId = answers.Select(static one => (one.Statuses[^1].ClusterId, one.Statuses[^1].MemberId))
+            .Where(static one => one.ClusterId.Length > 0).Distinct()
+            .GroupBy(static one => one.ClusterId, StringComparer.Ordinal).MaxBy(static one => one.Count())?.Key ?? "";
+        var own = answers.Where(one => one.Statuses[^1].ClusterId is var id && (id == "" || id == ClusterId)).ToList();
+        var list = own.Where(static one => one.MemberLists.Count > 0)
+            .OrderByDescending(static one => one.QuorumReads is { Seconds.Count: > 0 })
+            .ThenByDescending(static one => one.MemberLists[^1].Count)
+            .ThenByDescending(static one => one.Statuses[^1].AppliedIndex)
+            .FirstOrDefault()?.MemberLists[^1];
+        HasMemberList = list is not null;
+        list ??= [.. own.DistinctBy(static one => one.Statuses[^1].MemberId, StringComparer.Ordinal).Select(Unlisted)];
+        Members =
+        [
+            .. list.OrderBy(static member => member.Name, StringComparer.Ordinal)
+                .Select(member => new MemberView(member, SeenOf(member, own, observations))),
+        ];
+        Answering = [.. Members.SelectMany(IfAnswering)];
+        Voters = [.. Members.Where(static member => member.IsVoter)];
+        Leader = Answering.Where(static one => one.Status.IsLeader).MaxBy(static one => one.Status.Term);
+    }
+
+    public Observations Observations { get; }
+
+    public CommandText Commands { get; }
+
+    /// <summary>Empty if no member told it.</summary>
+    public string ClusterId { get; }
+
+    /// <summary>If false, <see cref="Members"/> has only those that answered.</summary>
+    public bool HasMemberList { get; }
+
+    public IReadOnlyList<MemberView> Members { get; }
+
+    public IReadOnlyList<MemberView> Voters { get; }
+
+    public IReadOnlyList<AnsweringMember> Answering { get; }
+
+    /// <summary>Null if there is no leader, or it does not answer.</summary>
+    public AnsweringMember? Leader { get; }
+
+    public int Quorum => (Voters.Count / 2) + 1;
+
+    /// <summary>Whether a linearizable read succeeded at some member.</summary>
+    public bool HasQuorum => Members.Any(static member => member.HasQuorum);
+
+    /// <summary>Whether every member that was tried has no leader, or could not confirm a read.</summary>
+    public bool HasLostQuorum => !HasQuorum && Answering.Count > 0
+        && (Answering.Any(static one => one.Seen.QuorumReads?.Failure is { Kind: not FailureKind.Denied })
+            || Answering.All(static one => !one.Status.HasLeader));
+
+    /// <summary>The endpoints of the members that work; null if there are none.</summary>
+    public string? WorkingEndpoints => HasQuorum
+        ? string.Join(',', Members.Where(static one => one.HasQuorum).Select(static one => one.Endpoint))
+        : null;
+
+    public string NameOf(string id) => Members.FirstOrDefault(member => member.Id == id)?.ToString() ?? $"member {id}";
+
+    /// <summary>Returns a command for the whole cluster. It avoids the given endpoints if one of them fails.</summary>
+    public string Etcdctl(string arguments) => Commands.Etcdctl(
+        arguments,
+        Observations.Endpoints.All(static one => !one.IsGiven || one.QuorumReads is { Seconds.Count: > 0 })
+            ? null
+            : WorkingEndpoints);
+
+    private static IEnumerable<AnsweringMember> IfAnswering(MemberView member) =>
+        member is { Seen: { } seen, Status: { } status } ? [new AnsweringMember(member, seen, status)] : [];
+
+    private static ListedMember Unlisted(EndpointObservation seen) =>
+        new(seen.Statuses[^1].MemberId, seen.Endpoint, [], [seen.Endpoint], seen.Statuses[^1].IsLearner);
+
+    // A proxy answers in a member's name, so the member's own address is preferred.
+    private static EndpointObservation? SeenOf(ListedMember member, List<EndpointObservation> own, Observations all)
+    {
+        var addresses = member.ClientUrls.Select(EndpointText.Address).ToList();
+        bool IsOwn(EndpointObservation one) => addresses.Contains(EndpointText.Address(one.Endpoint));
+        return own.Where(one => one.Statuses[^1].MemberId == member.Id)
+            .OrderByDescending(static one => one.Failure is null).ThenByDescending(IsOwn).FirstOrDefault()
+            ?? all.Endpoints.FirstOrDefault(IsOwn);
+    }
+}

@@ -1,0 +1,27 @@
+namespace Netcd.Doctor.Observed;
+
+/// <summary>Compares and cleans endpoints as text.</summary>
+public static class EndpointText
+{
+    /// <summary>Returns the host and the port, so that spellings of one endpoint are equal.</summary>
+    public static string Address(string endpoint)
+    {
+        if (endpoint.StartsWith("unix", StringComparison.Ordinal) && endpoint.Contains(":/", StringComparison.Ordinal))
+        {
+            return endpoint;
+        }
+
+        var address = Authority(WithoutCredentials(endpoint)).ToLowerInvariant();
+        return address.StartsWith("localhost:", StringComparison.Ordinal) ? "127.0.0.1" + address[9..] : address;
+    }
+
+    /// <summary>Removes a user and a password from a URL.</summary>
+    public static string WithoutCredentials(string url) => Authority(url).LastIndexOf('@') is >= 0 and var at
+        ? url.Remove(AuthorityStart(url), at + 1)
+        : url;
+
+    private static int AuthorityStart(string url) =>
+        url.IndexOf("://", StringComparison.Ordinal) is >= 0 and var scheme ? scheme + 3 : 0;
+
+    private static string Authority(string url) => url[AuthorityStart(url)..].Split('/')[0];
+}

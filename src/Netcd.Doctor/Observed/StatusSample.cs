@@ -1,0 +1,38 @@
+namespace Netcd.Doctor.Observed;
+
+/// <summary>A member's status at one moment. IDs are hexadecimal, as <c>etcdctl member list</c> prints them.</summary>
+public sealed record StatusSample
+{
+    /// <summary>Seconds since the examination began.</summary>
+    public double At { get; set; }
+
+    /// <summary>Empty if it is unknown.</summary>
+    public string ClusterId { get; set; } = "";
+
+    public required string MemberId { get; set; }
+
+    public string Version { get; set; } = "";
+
+    public bool HasLeader { get; set; }
+
+    public bool IsLeader { get; set; }
+
+    public bool IsLearner { get; set; }
+
+    public long Term { get; set; }
+
+    public long CommittedIndex { get; set; }
+
+    public long AppliedIndex { get; set; }
+
+    public long Revision { get; set; }
+
+    public long SizeBytes { get; set; }
+
+    public long InUseBytes { get; set; }
+
+    /// <summary>Zero if it is unknown, and negative if there is no quota.</summary>
+    public long QuotaBytes { get; set; }
+
+    public IReadOnlyList<RaisedAlarm> Alarms { get; set; } = [];
+}

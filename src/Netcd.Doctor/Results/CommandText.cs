@@ -1,0 +1,29 @@
+namespace Netcd.Doctor.Results;
+
+/// <summary>Writes the commands that findings recommend, so that they can be pasted into the user's shell.</summary>
+/// <param name="Flags">The flags that every <c>etcdctl</c> command needs to connect, except the endpoints.</param>
+/// <param name="Endpoints">The value of <c>--endpoints</c>; null if the flag was not used.</param>
+/// <param name="HasEndpointsVariable">Whether <c>ETCDCTL_ENDPOINTS</c> is set, so that the flag is refused.</param>
+public sealed record CommandText(IReadOnlyList<string> Flags, string? Endpoints, bool HasEndpointsVariable)
+{
+    public static CommandText Plain { get; } = new([], null, false);
+
+    /// <summary>Quotes a word for a POSIX shell, if it needs that.</summary>
+    public static string Quote(string word) =>
+        word.Length > 0 && word.All(static c => char.IsAsciiLetterOrDigit(c) || "_-+=:,./@%".Contains(c))
+            ? word
+            : $"'{word.Replace("'", "'\\''", StringComparison.Ordinal)}'";
+
+    /// <param name="arguments">The command and its arguments, quoted already.</param>
+    /// <param name="endpoints">Where to send it; null for the endpoints that the user gave.</param>
+    public string Etcdctl(string arguments, string? endpoints = null)
+    {
+        var start = (endpoints ?? Endpoints) switch
+        {
+            null => "etcdctl",
+            var some when HasEndpointsVariable => $"ETCDCTL_ENDPOINTS={Quote(some)} etcdctl",
+            var some => $"etcdctl --endpoints={Quote(some)}",
+        };
+        return string.Join(' ', [start, .. Flags.Select(Quote), arguments]);
+    }
+}

@@ -1,0 +1,4 @@
+namespace Netcd.Doctor.Results;
+
+/// <summary>Something that could not be checked, and so may be wrong.</summary>
+public sealed record SkippedCheck(string Subject, string Reason) : RuleResult;

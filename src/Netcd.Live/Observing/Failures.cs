@@ -1,0 +1,69 @@
+using System.Net.Sockets;
+using System.Security.Authentication;
+using System.Security.Cryptography;
+using Google.Protobuf;
+using Netcd.Client;
+using Netcd.Doctor.Observed;
+using Netcd.Grpc;
+using Netcd.Tls;
+
+namespace Netcd.Live.Observing;
+
+/// <summary>Sorts the errors of connections and calls into kinds.</summary>
+internal static class Failures
+{
+    private const int TextLengthMax = 500;
+
+    public static bool IsExpected(Exception problem) => problem is EtcdException or OperationCanceledException
+        or IOException or SocketException or HttpRequestException or AuthenticationException or FormatException
+        or CryptographicException or InvalidProtocolBufferException;
+
+    public static ProbeFailure Of(Exception problem)
+    {
+        if (TlsErrorText.FindAlert(problem) is { } alert)
+        {
+            return Make(FailureKind.ClientCertificate, alert);
+        }
+
+        for (var cause = problem; cause is not null; cause = cause.InnerException)
+        {
+            if (OfCause(cause) is { } failure)
+            {
+                return failure;
+            }
+        }
+
+        return Make(FailureKind.Other, (problem as EtcdException)?.Description ?? problem.GetBaseException().Message);
+    }
+
+    public static ProbeFailure Make(FailureKind kind, string text) =>
+        new(kind, text.Length > TextLengthMax ? text[..TextLengthMax] + "..." : text);
+
+    private static ProbeFailure? OfCause(Exception cause) => cause switch
+    {
+        OperationCanceledException or EtcdException { Code: StatusCode.DeadlineExceeded } =>
+            Make(FailureKind.Silent, "no answer in time"),
+        EtcdException problem when IsDenial(problem) => Make(FailureKind.Denied, problem.Description),
+        UriFormatException => Make(FailureKind.Malformed, "it needs a host and a port"),
+        SocketException { SocketErrorCode: SocketError.ConnectionRefused or SocketError.AddressNotAvailable } =>
+            Make(FailureKind.Refused, "connection refused"),
+        SocketException { SocketErrorCode: SocketError.HostNotFound or SocketError.NoData or SocketError.TryAgain } =>
+            Make(FailureKind.NoRoute, "no such host"),
+        SocketException { SocketErrorCode: SocketError.HostUnreachable or SocketError.NetworkUnreachable } =>
+            Make(FailureKind.NoRoute, "no route to host"),
+        AuthenticationException when cause.GetBaseException().Message is var text => text switch
+        {
+            TlsErrorText.NotTls => Make(FailureKind.HasNoTls, text),
+            _ when text.Contains("x509:", StringComparison.Ordinal) => Make(FailureKind.ServerCertificate, text),
+            _ when text.StartsWith("remote error", StringComparison.Ordinal) =>
+                Make(FailureKind.ClientCertificate, text),
+            _ => null,
+        },
+        _ => null,
+    };
+
+    private static bool IsDenial(EtcdException problem) =>
+        problem.Code is StatusCode.PermissionDenied or StatusCode.Unauthenticated
+        || problem.Description.StartsWith("auth: ", StringComparison.Ordinal)
+        || problem.Is(EtcdErrors.UserEmpty) || problem.Is(EtcdErrors.AuthFailed) || problem.Is(EtcdErrors.UserNotFound);
+}

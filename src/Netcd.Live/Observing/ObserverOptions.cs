@@ -1,0 +1,14 @@
+namespace Netcd.Live.Observing;
+
+/// <summary>The settings of a <see cref="ClusterObserver"/>.</summary>
+public sealed record ObserverOptions
+{
+    /// <summary>How long the members are watched, to see rates and progress.</summary>
+    public TimeSpan Sample { get; init; } = TimeSpan.FromSeconds(2);
+
+    /// <summary>The one deadline for all questions. It must be longer than <see cref="Sample"/>.</summary>
+    public TimeSpan Timeout { get; init; } = TimeSpan.FromSeconds(4);
+
+    /// <summary>Returns the value of a variable, for the settings of a proxy.</summary>
+    public Func<string, string?> Environment { get; init; } = static _ => null;
+}
