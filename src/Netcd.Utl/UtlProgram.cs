@@ -29,6 +29,7 @@ internal static class UtlProgram
             CheckCommand.Create(),
             DatabaseCommand.Create(),
             OfflineDefragCommand.Create(),
+            DirectoryDoctorCommand.Create(),
             HashKvCommand.Create(),
             MigrateCommand.Create(),
             RestoreCommand.Create(),

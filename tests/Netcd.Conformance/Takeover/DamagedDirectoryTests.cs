@@ -1,3 +1,4 @@
+using System.Text.Json.Nodes;
 using Netcd.Conformance.Infrastructure;
 using Netcd.TestKit;
 
@@ -44,6 +45,8 @@ public sealed class DamagedDirectoryTests(DamagedDirectoryTests.SoundDirectory s
         },
     };
 
+    public static TheoryData<string> AllDirectories => new(Damages.Keys.Prepend("healthy"));
+
     [Theory]
     [InlineData("log: a byte in the middle",         false)]
     [InlineData("log: a byte of the last record",    false)]
@@ -71,6 +74,23 @@ public sealed class DamagedDirectoryTests(DamagedDirectoryTests.SoundDirectory s
             Damages[damage](data, sound.EarlyDatabase);
             Assert.Equal((kind, starts ? SoundDirectory.Keys : null), (kind, await CountKeysAsync(kind, data)));
         }
+    }
+
+    [Theory]
+    [MemberData(nameof(AllDirectories))]
+    public async Task Etcdutl_doctor_predicts_whether_netcd_starts(string damage)
+    {
+        using var directory = new TemporaryDirectory();
+        var data = directory.File("data");
+        await ProcessRunner.RunAsync("cp", ["-r", "--sparse=always", sound.Data, data]);
+        Damages.GetValueOrDefault(damage)?.Invoke(data, sound.EarlyDatabase);
+
+        var doctor = await ProcessRunner.RunAsync(Programs.NetcdUtl, ["doctor", "--data-dir", data, "-w", "json"]);
+        var answer = JsonNode.Parse(doctor.Output)?["notes"]?.AsArray()[^1]?["rule"]?.GetValue<string>();
+
+        var starts = await CountKeysAsync(ServerKind.Netcd, data) is not null;
+        Assert.Equal(starts ? "takeover-yes" : "takeover-no", answer);
+        Assert.Equal(starts, doctor.ExitCode < 2);
     }
 
     // Returns null if the member does not start.

@@ -1,0 +1,57 @@
+using Netcd.Doctor.Results;
+
+namespace Netcd.Doctor.Stopped;
+
+/// <summary>Commands and steps that several rules about a data directory recommend.</summary>
+internal static class DirectoryAdvice
+{
+    public static string DatabasePath(DirectoryObservations seen) =>
+        CommandText.Quote($"{seen.DataDirectory}/member/snap/db");
+
+    /// <summary>Returns a command of <c>etcdutl</c> with the flags that name the files.</summary>
+    public static string Etcdutl(string command, DirectoryObservations seen) =>
+        $"etcdutl {command} --data-dir={CommandText.Quote(seen.DataDirectory)}"
+        + (seen.WalDirectory is { } wal ? $" --wal-dir={CommandText.Quote(wal)}" : "");
+
+    /// <summary>The steps after a member's files have become useless.</summary>
+    public static Remedy[] Recover(DirectoryObservations seen)
+    {
+        var restore = Restore("BACKUP", seen);
+        return seen.Members is [var only] && only.Id == (seen.Log?.MemberId ?? only.Id)
+            ? [new("This is the only member, so restore a backup into a new directory.", restore)]
+            : [.. Replace(seen, "If the other members accept writes"), new("Otherwise restore a backup.", restore)];
+    }
+
+    /// <param name="seen">The member to replace.</param>
+    /// <param name="lead">The start of the first sentence, which says when to do it.</param>
+    public static Remedy[] Replace(DirectoryObservations seen, string lead) =>
+    [
+        new($"{lead}, remove this one through them.", $"etcdctl member remove {seen.Log?.MemberId ?? "MEMBER_ID"}"),
+        Add(seen),
+    ];
+
+    public static Remedy Add(DirectoryObservations seen)
+    {
+        var self = seen.Members.FirstOrDefault(member => member.Id == seen.Log?.MemberId);
+        var urls = self is null ? "PEER_URL" : CommandText.Quote(string.Join(',', self.PeerUrls));
+        var name = self is { Name.Length: > 0 } ? CommandText.Quote(self.Name) : "NAME";
+        return new(
+            "Add it again, and start it on an empty data directory with the printed settings.",
+            $"etcdctl member add --peer-urls={urls} -- {name}");
+    }
+
+    /// <param name="source">The file to restore and its flags, quoted already.</param>
+    /// <param name="seen">The member, whose name and peer URLs are kept if they are known.</param>
+    public static string Restore(string source, DirectoryObservations seen)
+    {
+        var command = $"etcdutl snapshot restore {source} --data-dir=NEW_DIRECTORY";
+        if (seen.Members.FirstOrDefault(member => member.Id == seen.Log?.MemberId) is not { Name.Length: > 0 } self)
+        {
+            return command;
+        }
+
+        var cluster = string.Join(',', self.PeerUrls.Select(url => $"{self.Name}={url}"));
+        return $"{command} --name={CommandText.Quote(self.Name)} --initial-cluster={CommandText.Quote(cluster)} "
+            + $"--initial-advertise-peer-urls={CommandText.Quote(string.Join(',', self.PeerUrls))}";
+    }
+}

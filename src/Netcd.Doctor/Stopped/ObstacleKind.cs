@@ -1,0 +1,37 @@
+namespace Netcd.Doctor.Stopped;
+
+/// <summary>Why netcd does not start on a directory, or why that could not be tried.</summary>
+public enum ObstacleKind
+{
+    /// <summary>The path is missing, or is a directory without a member's data.</summary>
+    NoData,
+
+    /// <summary>The path is a file, such as a backup.</summary>
+    File,
+
+    UnfinishedRestore,
+
+    /// <summary>Another process has locked the files.</summary>
+    InUse,
+
+    /// <summary>Reading failed, so the data may be intact.</summary>
+    Unreadable,
+
+    MissingLog,
+
+    DamagedLog,
+
+    /// <summary>The database is missing, or older than the newest snapshot.</summary>
+    MissingDatabase,
+
+    DamagedDatabase,
+
+    V2Keys,
+
+    V2Proxy,
+
+    TooNew,
+
+    /// <summary>Any other refusal.</summary>
+    Other,
+}

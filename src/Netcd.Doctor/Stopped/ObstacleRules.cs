@@ -1,0 +1,129 @@
+using Netcd.Doctor.Results;
+
+namespace Netcd.Doctor.Stopped;
+
+/// <summary>Explains what prevents a start. Whether something does was decided by the start itself.</summary>
+internal static class ObstacleRules
+{
+    private const int EvidenceMax = 5;
+    private const string NoStart = "The member does not start.";
+    private const string NotExamined = "No member's data was examined.";
+
+    public static IEnumerable<RuleResult> Obstacles(DirectoryObservations seen) =>
+        seen.Obstacles.Select(obstacle => Explain(seen, obstacle));
+
+    /// <summary>Damage that the start does not come across.</summary>
+    public static IEnumerable<RuleResult> DamagedPages(DirectoryObservations seen)
+    {
+        if (seen.DatabaseProblems is { Count: > 0 } problems
+            && !seen.Obstacles.Any(static one => one.Kind == ObstacleKind.DamagedDatabase))
+        {
+            yield return DamagedDatabase(
+                seen, problems, "Reads may return wrong results, and the member exits when it reads a damaged page.");
+        }
+    }
+
+    private static Finding Explain(DirectoryObservations seen, StartObstacle obstacle)
+    {
+        Finding Critical(string rule, string summary, string consequence, params Remedy[] next) =>
+            new(rule, Severity.Critical, summary)
+            {
+                Evidence = [obstacle.Message], Consequence = consequence, Next = next,
+            };
+
+        var again = DirectoryAdvice.Etcdutl("doctor", seen);
+        return obstacle.Kind switch
+        {
+            ObstacleKind.NoData or ObstacleKind.File => Critical(
+                "not-a-data-directory", "This is not a data directory.", NotExamined, Elsewhere(seen, obstacle.Kind)),
+            ObstacleKind.UnfinishedRestore => Critical(
+                "unfinished-restore", "A restore into this directory was not finished.", NoStart,
+                new Remedy(
+                    "Unless the restore still runs, delete its folder. Then restore again.",
+                    $"rm -r {CommandText.Quote($"{seen.DataDirectory}/member.restoring")}")),
+            ObstacleKind.InUse => Critical(
+                "in-use", "A running member or another program uses this directory.", NotExamined,
+                new("Ask the running cluster instead.", "etcdctl doctor"),
+                new("Or stop the member, and try again.", again)),
+            ObstacleKind.Unreadable => Critical(
+                "unreadable", "A file or folder cannot be read.", "The data may be intact, so do not delete it.",
+                new("Check the owners, the modes and the disk.", $"ls -lR {CommandText.Quote(seen.DataDirectory)}"),
+                new("Try again as the user that the member runs as.", again)),
+            ObstacleKind.MissingLog => Critical(
+                "missing-log", "The write-ahead log is missing.", NoStart,
+                [
+                    new("If the log is elsewhere, mount its disk and name its directory.",
+                        DirectoryAdvice.Etcdutl("doctor", seen with { WalDirectory = "WAL_DIRECTORY" })),
+                    .. DirectoryAdvice.Replace(seen, "If it is lost and the other members accept writes"),
+                    .. Salvage(seen),
+                ]),
+            ObstacleKind.DamagedLog => Critical(
+                "damaged-log", "The write-ahead log is damaged or incomplete.", NoStart,
+                [.. DirectoryAdvice.Recover(seen), .. Salvage(seen)]),
+            ObstacleKind.MissingDatabase => Critical(
+                "missing-database", "The database is missing, empty or outdated.", NoStart,
+                DirectoryAdvice.Recover(seen)),
+            ObstacleKind.DamagedDatabase => DamagedDatabase(
+                seen, seen.DatabaseProblems is { Count: > 0 } problems ? problems : [obstacle.Message], NoStart),
+            ObstacleKind.V2Keys => Critical(
+                "v2-keys", "Clients wrote keys with the version 2 API, which netcd does not serve.",
+                "netcd refuses to start, so that these keys are not lost unnoticed.",
+                new("If you need them, start etcd again, and copy them.", "ETCDCTL_API=2 etcdctl ls --recursive /"),
+                new("To discard them for good, start netcd with --v2-deprecation=write-only-skip-check.")),
+            ObstacleKind.V2Proxy => Critical(
+                "v2-proxy", "This directory belongs to a version 2 proxy.", "netcd has no such proxy.",
+                new Remedy("Replace the proxy with a gateway.", "etcd gateway start --endpoints=ENDPOINTS")),
+            ObstacleKind.TooNew => Critical(
+                "too-new", "A newer release wrote this data.", "netcd refuses to start. The data is not damaged.",
+                new Remedy(
+                    "Start that release again, and lower the cluster version one release at a time.",
+                    "etcdctl downgrade enable VERSION")),
+            _ => Critical("refused", "The start refuses these files.", NoStart, DirectoryAdvice.Recover(seen)),
+        };
+    }
+
+    private static Finding DamagedDatabase(
+        DirectoryObservations seen, IReadOnlyList<string> problems, string consequence) =>
+        new("damaged-database", Severity.Critical, "The database is damaged.")
+        {
+            Evidence = problems.Count <= EvidenceMax
+                ? problems
+                : [.. problems.Take(EvidenceMax), $"The check found {Phrases.Number(problems.Count)} problems in all."],
+            Consequence = consequence,
+            Next = DirectoryAdvice.Recover(seen),
+        };
+
+    private static Remedy[] Salvage(DirectoryObservations seen) => seen.DatabaseProblems is []
+        ?
+        [
+            new(
+                "Without other members or a backup, make a new cluster of the database. It may lack the last writes.",
+                DirectoryAdvice.Restore($"--skip-hash-check {DirectoryAdvice.DatabasePath(seen)}", seen)),
+        ]
+        : [];
+
+    private static Remedy[] Elsewhere(DirectoryObservations seen, ObstacleKind kind)
+    {
+        var path = CommandText.Quote(seen.DataDirectory);
+        return seen.NearbyDirectories switch
+        {
+            [] when kind == ObstacleKind.File =>
+            [
+                new("If this is a backup, check it.", $"etcdutl check db {path}"),
+                new("To make a data directory of it, restore it.", DirectoryAdvice.Restore(path, seen)),
+            ],
+            [] =>
+            [
+                new(
+                    "Give the value of the member's --data-dir, and check that its disk is mounted.",
+                    "etcdutl doctor --data-dir=DIRECTORY"),
+            ],
+            var nearby =>
+            [
+                .. nearby.Select(directory => new Remedy(
+                    "Give the directory that contains the folder \"member\".",
+                    DirectoryAdvice.Etcdutl("doctor", seen with { DataDirectory = directory }))),
+            ],
+        };
+    }
+}

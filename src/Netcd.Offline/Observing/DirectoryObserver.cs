@@ -1,0 +1,82 @@
+using Netcd.Base;
+using Netcd.Disk;
+using Netcd.Doctor.Stopped;
+using Netcd.Offline.Checking;
+using Netcd.Server.Boot;
+using Netcd.Store.Schema;
+
+namespace Netcd.Offline.Observing;
+
+/// <summary>Observes the files of a stopped member for <see cref="DirectoryDoctor"/>. It changes no file.</summary>
+public static class DirectoryObserver
+{
+    /// <summary>Problems with the files are observations, and do not throw.</summary>
+    /// <param name="tools">The progress callback, and how long to wait for a member's lock.</param>
+    /// <param name="dataDirectory">The value of the member's --data-dir.</param>
+    /// <param name="walDirectory">The value of its --wal-dir; empty for none.</param>
+    public static DirectoryObservations Observe(OfflineTools tools, string dataDirectory, string walDirectory)
+    {
+        var seen = new DirectoryObservations(
+            Absolute(dataDirectory), walDirectory.Length > 0 ? Absolute(walDirectory) : null);
+        var layout = new DataLayout(seen.DataDirectory, seen.WalDirectory);
+        try
+        {
+            using var disk = new TrialDisk(progress: null);
+            if (WrongPlace.Find(disk, seen, layout) is { } elsewhere)
+            {
+                return elsewhere;
+            }
+
+            // A member that starts in the meantime waits for this lock, so all steps see the same files.
+            using var held = LockWait.Run(tools.LockTimeout, () => Lock(disk, layout.Database));
+            seen = TrialStart.Run(seen, tools.Progress, out var database);
+            seen = StoredFacts.Add(disk, seen, layout, database);
+            return seen with { DatabaseProblems = CheckPages(tools, database) };
+        }
+        catch (Exception problem) when (StartErrors.Classify(problem, layout) is { } obstacle)
+        {
+            return seen.Obstacles.Any(known => known.Kind == obstacle.Kind)
+                ? seen
+                : seen with { Obstacles = [.. seen.Obstacles, obstacle] };
+        }
+    }
+
+    private static string Absolute(string path) =>
+        Path.TrimEndingDirectorySeparator(Path.GetFullPath(SystemPath.Of(path)));
+
+    private static IDiskFile? Lock(TrialDisk disk, string database)
+    {
+        var file = disk.FileExists(database) ? disk.Open(database, DiskOpenMode.Read) : null;
+        if (file?.TryLock(DiskLock.SharedFlock) == false)
+        {
+            file.Dispose();
+            throw new OfflineException($"another process has locked {database}") { IsLocked = true };
+        }
+
+        return file;
+    }
+
+    private static List<string>? CheckPages(OfflineTools tools, string database)
+    {
+        using var disk = new TrialDisk(Named(tools.Progress));
+        return IsWritten(disk, database)
+            ? [.. DatabaseCheck.Run(new OfflineTools(disk), database).Problems.Select(static problem =>
+                problem.Place.Length > 0 ? $"{problem} ({problem.Place})" : $"{problem}")]
+            : null;
+    }
+
+    private static Action<long, long>? Named(OfflineProgress? progress) =>
+        progress is null ? null : (done, total) => progress("checking the pages", done, total);
+
+    private static bool IsWritten(IDisk disk, string database)
+    {
+        try
+        {
+            return DatabaseOutline.Read(disk, database) is { } outline && outline != DatabaseOutline.Empty;
+        }
+        catch (CorruptionException)
+        {
+            return true;
+        }
+    }
+}

@@ -1,0 +1,130 @@
+using Netcd.Base;
+using Netcd.Doctor.Observed;
+using Netcd.Doctor.Stopped;
+using Netcd.Offline.Reading;
+using Netcd.Server;
+using Netcd.Server.Boot;
+using Netcd.Server.Requests;
+using Netcd.Store.Storage;
+using Netcd.Wal;
+
+namespace Netcd.Offline.Observing;
+
+/// <summary>
+/// Runs <see cref="MemberBoot"/> itself on a disk that keeps all changes in memory, and applies the committed entries.
+/// So whatever a real start with default flags refuses in the files is refused here too.
+/// </summary>
+internal static class TrialStart
+{
+    /// <param name="seen">Names the directories.</param>
+    /// <param name="progress">Receives the progress of loading the database.</param>
+    /// <param name="database">The file that the start uses: <c>db</c>, or one that it has received.</param>
+    internal static DirectoryObservations Run(
+        DirectoryObservations seen, OfflineProgress? progress, out string database)
+    {
+        seen = Run(seen, dropsV2Keys: false, progress, out database);
+
+        // A flag overcomes this refusal, so the operator must also know what comes after it.
+        return seen.Obstacles is [{ Kind: ObstacleKind.V2Keys }]
+            ? Run(seen, dropsV2Keys: true, progress, out database)
+            : seen;
+    }
+
+    private static DirectoryObservations Run(
+        DirectoryObservations seen, bool dropsV2Keys, OfflineProgress? progress, out string database)
+    {
+        var layout = new DataLayout(seen.DataDirectory, seen.WalDirectory);
+        var log = new TrialLog();
+        using var disk = new TrialDisk((done, total) => progress?.Invoke("loading the database", done, total));
+        var options = new MemberOptions
+        {
+            Name = string.Empty,
+            DataDirectory = seen.DataDirectory,
+            WalDirectory = seen.WalDirectory,
+            IsNewCluster = false,
+            DropsV2Keys = dropsV2Keys,
+            Disk = disk,
+            Log = log,
+            QuotaBytes = -1,
+            Backend = new BackendOptions { NoSync = true },
+        };
+        try
+        {
+            seen = Start(seen, options, layout);
+        }
+        catch (Exception problem) when (StartErrors.Classify(problem, layout) is { } obstacle)
+        {
+            seen = seen with { Obstacles = [.. seen.Obstacles, obstacle] };
+        }
+
+        database = log.ReceivedDatabase ?? layout.Database;
+        return seen with
+        {
+            SkippedSnapshots = log.SkippedSnapshots,
+            VoterDifferences = log.VoterDifferences,
+            HasTornWrite = log.HasRepairedLog,
+        };
+    }
+
+    private static DirectoryObservations Start(DirectoryObservations seen, MemberOptions options, DataLayout layout)
+    {
+        layout.Prepare(options.Disk);
+        if (!WriteAheadLog.Exists(options.Disk, layout.Wal))
+        {
+            // If this passes, a start would create a new member from its flags.
+            MissingLog.Check(options.Disk, layout);
+            var message = $"{layout.Wal} has no log, and the database has applied no entry.";
+            return seen with { Obstacles = [new StartObstacle(ObstacleKind.MissingLog, message)] };
+        }
+
+        // The callback does nothing, because a failed commit also throws, and there is no server to stop.
+        var boot = new MemberBoot(options, static _ => { }).Run();
+        using var log = boot.Log;
+        using var backend = boot.Parts.Backend;
+        try
+        {
+            return CatchUp(seen, boot);
+        }
+        catch (Exception problem)
+        {
+            // Prevent further commits, because an entry may have been applied only in part.
+            backend.Poison(problem);
+            throw;
+        }
+    }
+
+    private static DirectoryObservations CatchUp(DirectoryObservations seen, BootResult boot)
+    {
+        var (parts, storage) = (boot.Parts, boot.Storage);
+        var (size, inUse) = (parts.Backend.SizeBytes, parts.Backend.SizeInUseBytes);
+        var next = parts.Backend.ConsistentIndex.Next;
+        if (next <= storage.LastIndex)
+        {
+            Invariant.Check(storage.TryGetEntries(next, storage.LastIndex.Next, ulong.MaxValue, out var entries));
+            new LogCatchUp(parts, boot.MemberId).Run(entries.ToArray(), storage.InitialHardState.Commit);
+        }
+
+        return seen with
+        {
+            Members = StoredFacts.Listed(parts.Cluster.Members),
+            ClusterVersion = parts.Cluster.Version,
+            Started = new StartedState
+            {
+                Revision = parts.Store.CurrentRevision,
+                SizeBytes = size,
+                InUseBytes = inUse,
+                Alarms = [.. parts.Alarms.All.Select(static one => new RaisedAlarm(NameOf(one.Type), $"{one.Member}"))],
+                IsRemoved = parts.Cluster.IsRemoved(boot.MemberId),
+                IsOnlyVoter = parts.Cluster.Configuration.Voters.SequenceEqual([boot.MemberId]),
+                DowngradeTarget = parts.Cluster.DowngradeTarget,
+            },
+        };
+    }
+
+    private static string NameOf(AlarmType type) => type switch
+    {
+        AlarmType.NoSpace => RaisedAlarm.NoSpace,
+        AlarmType.Corrupt => RaisedAlarm.Corrupt,
+        _ => $"{type}",
+    };
+}
