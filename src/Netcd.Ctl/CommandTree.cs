@@ -13,6 +13,7 @@ using Netcd.Ctl.Commands.Leases;
 using Netcd.Ctl.Commands.Maintenance;
 using Netcd.Ctl.Commands.Members;
 using Netcd.Ctl.Commands.Mirror;
+using Netcd.Ctl.Commands.Reclaim;
 using Netcd.Ctl.Commands.Undelete;
 using Netcd.Ctl.Session;
 
@@ -51,6 +52,7 @@ internal static class CommandTree
             .Add(OptionsCommand.Name, OptionsCommand.Create)
             .Add("backup", Backup)
             .Add("doctor", DoctorCommand.Create)
+            .Add("reclaim", ReclaimCommand.Create)
             .Add("du", () => DuCommand.Create(CommandSession.OpenStoreAsync))
             .Add("history", () => HistoryCommand.Create(CommandSession.OpenStoreAsync))
             .Add("diff", () => DiffCommand.Create(CommandSession.OpenStoreAsync))
