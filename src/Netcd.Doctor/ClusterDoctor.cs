@@ -1,6 +1,7 @@
 using Netcd.Doctor.Cluster;
 using Netcd.Doctor.Observed;
 using Netcd.Doctor.Results;
+using Netcd.Doctor.Rules;
 
 namespace Netcd.Doctor;
 
@@ -10,20 +11,38 @@ public static class ClusterDoctor
     // A cause comes before its effects, because the first finding of the highest severity is the verdict.
     private static readonly Func<ClusterView, IEnumerable<RuleResult>>[] Rules =
     [
+        CertificateRules.Refused,
+        CertificateRules.OfPeers,
         IdentityRules.DifferentClusters,
         IdentityRules.DifferentVoters,
-        DataRules.CorruptAlarm,
         QuorumRules.LostQuorum,
-        SpaceRules.NoSpaceAlarm,
+        DataRules.Equality,
+        SpaceRules.Quota,
+        QuorumRules.StalledWrites,
         ReachRules.Endpoints,
         ReachRules.Members,
-        QuorumRules.CutOff,
         MembershipRules.NeverStarted,
+        DiskRules.SlowSyncs,
+        TimingRules.RoundTrips,
+        QuorumRules.CutOff,
         MembershipRules.Behind,
+        TimingRules.LeaderChanges,
+        TimingRules.SlowWrites,
+        LoadRules.OpenFiles,
+        LoadRules.SlowWatchers,
+        LoadRules.HotKeys,
+        CertificateRules.Expiry,
+        TimingRules.Clocks,
+        SpaceRules.NoCompaction,
+        SpaceRules.Fragmentation,
         MembershipRules.Learners,
         MembershipRules.EvenVoters,
         MembershipRules.Versions,
-        SpaceRules.Fragmentation,
+        PeerPortRules.Open,
+        CoverageRules.Essentials,
+        CoverageRules.Logins,
+        CoverageRules.Metrics,
+        BackupRules.Recent,
     ];
 
     public static Diagnosis Judge(Observations observations, CommandText commands)
@@ -41,7 +60,7 @@ public static class ClusterDoctor
 
     private static string Describe(MemberView member) => $"{member} ({member.Id}): " + member.Status switch
     {
-        null => member.HasNeverStarted ? "never started" : $"no answer at {member.Endpoint}",
+        null => member.Seen is null ? "has not joined" : $"no answer at {member.Endpoint}",
         var status => $"{RoleOf(status)} at {member.Endpoint}, version {status.Version}, "
             + $"{Phrases.Bytes(status.SizeBytes)}, entry {status.AppliedIndex}",
     };

@@ -2,6 +2,7 @@ using System.Text.Json;
 using Netcd.Client;
 using Netcd.Client.Endpoints;
 using Netcd.Grpc.Dialing;
+using Netcd.Live.Observing;
 using Netcd.Tls.Dialing;
 
 namespace Netcd.Live;
@@ -56,14 +57,6 @@ public sealed class EndpointPages(string endpoint, EtcdTlsOptions? tls, Func<str
     }
 
     private SecureWebHandler Handler(Uri url) => new(
-        () => new TlsClient(
-            new TlsClientOptions
-            {
-                CertFile = tls?.CertificateFile ?? "",
-                KeyFile = tls?.KeyFile ?? "",
-                TrustedCAFile = tls?.CaFile ?? "",
-                SkipsVerification = tls is { InsecureSkipVerify: true },
-            },
-            TimeProvider.System),
+        () => new TlsClient(CertificateReader.OptionsOf(tls), TimeProvider.System),
         EnvironmentProxy.ForPages(environment, url.Scheme == "https"));
 }

@@ -1,5 +1,7 @@
+using System.Globalization;
 using Netcd.Doctor.Observed;
 using Netcd.Doctor.Results;
+using Netcd.TestKit;
 
 namespace Netcd.Doctor.Tests;
 
@@ -29,12 +31,59 @@ internal sealed class ObservedCluster
         };
     }
 
+    private ObservedCluster(Observations observations) => Observations = observations;
+
+    public static byte[] SavedFile => File.ReadAllBytes(Fixtures.Path("doctor-observations-1.json"));
+
     public Observations Observations { get; }
 
     public EndpointObservation this[int member] => Observations.Endpoints[member - 1];
 
     public static ListedMember Listed(int n) =>
         new($"a{n}", $"m{n}", [$"https://10.0.0.{n}:2380"], [$"https://10.0.0.{n}:2379"], IsLearner: false);
+
+    /// <summary>Returns what was saved of three real members, in the order of their names.</summary>
+    public static ObservedCluster Saved()
+    {
+        var observations = ObservationFile.Read(SavedFile);
+        observations.Endpoints = [.. observations.Endpoints.OrderBy(one => one.Endpoint[^5..], StringComparer.Ordinal)];
+        observations.PeerPorts = [.. observations.PeerPorts.OrderBy(one => one.Url, StringComparer.Ordinal)];
+        return new ObservedCluster(observations);
+    }
+
+    /// <summary>Sets a series on the first page and on the last.</summary>
+    public void SetMetric(int member, string series, double first, double? last = null) => this[member].Metrics =
+    [
+        .. this[member].Metrics.Select((page, index) => page with
+        {
+            Values = new Dictionary<string, double>(page.Values, StringComparer.Ordinal)
+            {
+                [series] = index == 0 ? first : last ?? first,
+            },
+        }),
+    ];
+
+    /// <summary>Replaces the histogram of syncs: those before the sample, and those in it.</summary>
+    public void SetSyncs(int member, (int Count, double Seconds) before, (int Count, double Seconds) during)
+    {
+        SetMetric(member, MetricNames.Syncs + "_count", before.Count, before.Count + during.Count);
+        var sum = before.Count * before.Seconds;
+        SetMetric(member, MetricNames.Syncs + "_sum", sum, sum + (during.Count * during.Seconds));
+        foreach (var bound in Enumerable.Range(0, 14).Select(step => 0.001 * (1 << step)))
+        {
+            var old = before.Seconds <= bound ? before.Count : 0;
+            var series = string.Create(CultureInfo.InvariantCulture, $"{MetricNames.Syncs}_bucket{{le=\"{bound}\"}}");
+            Assert.Contains(series, this[member].Metrics[0].Values.Keys);
+            SetMetric(member, series, old, old + (during.Seconds <= bound ? during.Count : 0));
+        }
+    }
+
+    public void SetUptime(double seconds) => Array.ForEach(
+        [1, 2, 3], member => SetMetric(member, MetricNames.ProcessStart, Observations.Time.ToUnixTimeSeconds() - seconds));
+
+    /// <summary>Returns the rules that were broken; a note is written in parentheses.</summary>
+    public string Broken() =>
+        string.Join(' ', Judge().Findings.Select(one => one.Rule).Concat(Judge().Notes.Select(one => $"({one.Rule})")));
 
     public void Fail(int member, ProbeFailure? failure = null) => Observations.Endpoints =
     [
@@ -68,7 +117,9 @@ internal sealed class ObservedCluster
         }
     }
 
-    public Diagnosis Judge() => ClusterDoctor.Judge(Observations, CommandText.Plain);
+    /// <summary>Judges the observations after saving and reading them.</summary>
+    public Diagnosis Judge() =>
+        ClusterDoctor.Judge(ObservationFile.Read(ObservationFile.Write(Observations)), CommandText.Plain);
 
     /// <summary>Asserts the rules that were broken, in their order, and returns the first finding.</summary>
     public Finding Expect(Severity severity, params string[] rules)

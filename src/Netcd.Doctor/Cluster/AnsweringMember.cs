@@ -5,11 +5,37 @@ namespace Netcd.Doctor.Cluster;
 /// <summary>A member that gave its status.</summary>
 internal sealed record AnsweringMember(MemberView Member, EndpointObservation Seen, StatusSample Status)
 {
+    // With fewer local reads the sample was too short, or the observer too slow, to blame the member.
+    private const int LocalReadsMin = 4;
+
     public string Id => Member.Id;
 
     public StatusSample FirstStatus => Seen.Statuses[0];
 
-    public long QuotaBytes => Status.QuotaBytes;
+    /// <summary>The pages of this member, oldest first. A load balancer may have sent those of others.</summary>
+    public IReadOnlyList<MetricsSample> Pages { get; } =
+        [.. Seen.Metrics.Where(page => page.Info(MetricNames.ServerId, "server_id") == Member.Id)];
+
+    /// <summary>Zero if it is unknown, and negative if there is none.</summary>
+    public long QuotaBytes => (long?)Metric(MetricNames.Quota) ?? Status.QuotaBytes;
+
+    /// <summary>Whether it answered, but confirmed no linearizable read.</summary>
+    public bool FailsReads => Seen is
+    {
+        QuorumReads.Failure.Kind: not FailureKind.Denied, LocalReads: null or { Seconds.Count: >= LocalReadsMin },
+    };
+
+    /// <summary>Returns the last value of a metric; null if it is unknown.</summary>
+    public double? Metric(string name) => Pages is [.., var last] ? last.Value(name) : null;
+
+    /// <summary>Returns by how much a series grew during the sample; null without two pages.</summary>
+    public double? Growth(string series) =>
+        Pages is [var first, .., var last] ? (last.Value(series) ?? 0) - (first.Value(series) ?? 0) : null;
+
+    /// <summary>Returns the seconds since the time in a metric; null if that is unknown or zero.</summary>
+    public double? SecondsSince(string name, DateTimeOffset start) => Metric(name) is > 0 and var then
+        ? Math.Max(0, start.ToUnixTimeSeconds() + Status.At + (Seen.Clock?.SecondsMin ?? 0) - then)
+        : null;
 
     public override string ToString() => Member.ToString();
 }

@@ -23,13 +23,14 @@ internal sealed class ClusterView
             .OrderByDescending(static one => one.QuorumReads is { Seconds.Count: > 0 })
             .ThenByDescending(static one => one.MemberLists[^1].Count)
             .ThenByDescending(static one => one.Statuses[^1].AppliedIndex)
-            .FirstOrDefault()?.MemberLists[^1];
+            .FirstOrDefault()?.MemberLists[^1]
+            ?? observations.PeerPorts.FirstOrDefault(port => port.Members.Count > 0 && IsOwn(port))?.Members;
         HasMemberList = list is not null;
         list ??= [.. own.DistinctBy(static one => one.Statuses[^1].MemberId, StringComparer.Ordinal).Select(Unlisted)];
         Members =
         [
             .. list.OrderBy(static member => member.Name, StringComparer.Ordinal)
-                .Select(member => new MemberView(member, SeenOf(member, own, observations))),
+                .Select(member => new MemberView(member, SeenOf(member, own, observations), PeerPortOf(member))),
         ];
         Answering = [.. Members.SelectMany(IfAnswering)];
         Voters = [.. Members.Where(static member => member.IsVoter)];
@@ -57,13 +58,28 @@ internal sealed class ClusterView
 
     public int Quorum => (Voters.Count / 2) + 1;
 
+    /// <summary>
+    /// The number of voters that confirm reads, or that the leader hears although they do not answer.
+    /// </summary>
+    public int Working => Voters.Count(voter => voter.HasQuorum || (voter.Status is null && LeaderHears(voter)));
+
     /// <summary>Whether a linearizable read succeeded at some member.</summary>
     public bool HasQuorum => Members.Any(static member => member.HasQuorum);
 
-    /// <summary>Whether every member that was tried has no leader, or could not confirm a read.</summary>
-    public bool HasLostQuorum => !HasQuorum && Answering.Count > 0
-        && (Answering.Any(static one => one.Seen.QuorumReads?.Failure is { Kind: not FailureKind.Denied })
-            || Answering.All(static one => !one.Status.HasLeader));
+    /// <summary>
+    /// Whether no member confirmed a read although one was tried. If no client port answers, the sign is a member
+    /// that runs and serves no clients, while too many others are gone.
+    /// </summary>
+    public bool HasLostQuorum => Answering.Count > 0
+        ? !HasQuorum
+            && (Answering.Any(static one => one.FailsReads) || Answering.All(static one => !one.Status.HasLeader))
+        : Voters.Count(static one => one.Runs) is var running && running > 0 && running < Quorum
+            && Observations.Endpoints.All(static one => one.Failure?.Kind
+                is FailureKind.Silent or FailureKind.Refused or FailureKind.NoRoute or FailureKind.WrongPort);
+
+    /// <summary>Whether the leader received something from the member during the sample.</summary>
+    public bool LeaderHears(MemberView member) =>
+        !member.HasJustFailed && Leader?.Growth($"{MetricNames.PeerBytes}{{From=\"{member.Id}\"}}") > 0;
 
     /// <summary>The endpoints of the members that work; null if there are none.</summary>
     public string? WorkingEndpoints => HasQuorum
@@ -89,9 +105,18 @@ internal sealed class ClusterView
     private static EndpointObservation? SeenOf(ListedMember member, List<EndpointObservation> own, Observations all)
     {
         var addresses = member.ClientUrls.Select(EndpointText.Address).ToList();
-        bool IsOwn(EndpointObservation one) => addresses.Contains(EndpointText.Address(one.Endpoint));
+        bool IsAdvertised(EndpointObservation one) => addresses.Contains(EndpointText.Address(one.Endpoint));
         return own.Where(one => one.Statuses[^1].MemberId == member.Id)
-            .OrderByDescending(static one => one.Failure is null).ThenByDescending(IsOwn).FirstOrDefault()
-            ?? all.Endpoints.FirstOrDefault(IsOwn);
+            .OrderByDescending(static one => one.Failure is null)
+            .ThenByDescending(static one => one.Metrics.Count > 0).ThenByDescending(IsAdvertised).FirstOrDefault()
+            ?? all.Endpoints.FirstOrDefault(IsAdvertised);
     }
+
+    private bool IsOwn(PeerPortObservation port) => port.ClusterId == "" || ClusterId == ""
+        || port.ClusterId == ClusterId;
+
+    private PeerPortObservation? PeerPortOf(ListedMember member) => Observations.PeerPorts
+        .Where(port => IsOwn(port)
+            && member.PeerUrls.Any(url => EndpointText.Address(url) == EndpointText.Address(port.Url)))
+        .OrderByDescending(static port => port.Failure is null).FirstOrDefault();
 }

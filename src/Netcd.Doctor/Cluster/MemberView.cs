@@ -2,8 +2,8 @@ using Netcd.Doctor.Observed;
 
 namespace Netcd.Doctor.Cluster;
 
-/// <summary>One member, with the answers of the endpoint that reached it.</summary>
-internal sealed class MemberView(ListedMember listed, EndpointObservation? seen)
+/// <summary>One member, with the answers of the ports that reached it.</summary>
+internal sealed class MemberView(ListedMember listed, EndpointObservation? seen, PeerPortObservation? peerPort)
 {
     public ListedMember Listed => listed;
 
@@ -12,16 +12,27 @@ internal sealed class MemberView(ListedMember listed, EndpointObservation? seen)
     /// <summary>Null if no endpoint of the member is known.</summary>
     public EndpointObservation? Seen => seen;
 
+    public PeerPortObservation? PeerPort => peerPort;
+
     /// <summary>The last status; null if the member does not answer.</summary>
     public StatusSample? Status { get; } =
         seen is { Statuses: [.., var last], Failure: null or { Kind: FailureKind.Denied } }
-            && last.MemberId == listed.Id
+        && last.MemberId == listed.Id
             ? last
             : null;
 
     public bool IsVoter => !listed.IsLearner;
 
-    public bool HasNeverStarted => Status is null && listed is { Name: "", ClientUrls: [] };
+    /// <summary>Whether it answered at the start of the sample, but not at its end.</summary>
+    public bool HasJustFailed => Status is null && seen is { Statuses.Count: > 0, Failure: not null };
+
+    /// <summary>Whether its process answers in some way, if only by refusing the observer.</summary>
+    public bool Runs => Status is not null || (!HasJustFailed
+        && (peerPort is { Failure: null } or { Certificate: not null }
+            || seen is { Certificate: not null } or { Metrics.Count: > 0, Statuses: [] }
+                or { Failure.Kind: FailureKind.Denied }));
+
+    public bool HasNeverStarted => !Runs && listed is { Name: "", ClientUrls: [] };
 
     public string Endpoint => seen?.Endpoint ?? "";
 

@@ -18,4 +18,26 @@ public sealed record EndpointObservation
 
     /// <summary>Linearizable reads. One that succeeds proves a quorum.</summary>
     public TimedCalls? QuorumReads { get; set; }
+
+    /// <summary>Serializable reads, which take only the way between the observer and the member.</summary>
+    public TimedCalls? LocalReads { get; set; }
+
+    /// <summary>Requests that go through the log like a write, but change nothing. Only a leader gets them.</summary>
+    public TimedCalls? Proposals { get; set; }
+
+    public IReadOnlyList<MetricsSample> Metrics { get; set; } = [];
+
+    public ProbeFailure? MetricsFailure { get; set; }
+
+    public HashSample? Hash { get; set; }
+
+    public ProbeFailure? HashFailure { get; set; }
+
+    public ClockOffset? Clock { get; set; }
+
+    /// <summary>The server's certificate, even if the observer did not trust it.</summary>
+    public SeenCertificate? Certificate { get; set; }
+
+    /// <summary>Whether the member refused a read without a login, which shows that it has users.</summary>
+    public bool NeedsLogin { get; set; }
 }

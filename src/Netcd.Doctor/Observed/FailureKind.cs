@@ -37,4 +37,7 @@ public enum FailureKind
 
     /// <summary>etcd answers, but on its port for peers or for metrics.</summary>
     WrongPort,
+
+    /// <summary>The question was not asked, because it would burden the cluster.</summary>
+    TooCostly,
 }

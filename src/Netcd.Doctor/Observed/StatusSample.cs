@@ -6,7 +6,7 @@ public sealed record StatusSample
     /// <summary>Seconds since the examination began.</summary>
     public double At { get; set; }
 
-    /// <summary>Empty if it is unknown.</summary>
+    /// <summary>Empty if the member refused its status, so that this was read from its metrics.</summary>
     public string ClusterId { get; set; } = "";
 
     public required string MemberId { get; set; }

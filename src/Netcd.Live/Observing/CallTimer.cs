@@ -1,43 +1,57 @@
+using System.Collections.Concurrent;
 using Netcd.Doctor.Observed;
 
 namespace Netcd.Live.Observing;
 
-/// <summary>Repeats a call during the sample, and goes on after it until one has succeeded.</summary>
-internal static class CallTimer
+/// <summary>Repeats a call during the sample, and goes on after it until the call works.</summary>
+internal sealed class CallTimer(ExaminationClock clock, Func<CancellationToken, Task<ProbeFailure?>> call)
 {
     private const int CallsPerSample = 8;
     private const double PauseSecondsMin = 0.05;
+    private const double PauseSecondsMax = 1;
+
+    private readonly ConcurrentQueue<(double Began, double Ended)> _successes = [];
+    private volatile ProbeFailure? _failure;
+
+    // The calls that waited for an election say nothing about speed, so one must have begun after another succeeded.
+    private bool IsDecided => _failure?.Kind == FailureKind.Denied
+        || (_successes.TryPeek(out var first) && _successes.Any(one => one.Began >= first.Ended));
 
     /// <param name="clock">The examination.</param>
     /// <param name="call">Returns null if it succeeded.</param>
-    public static async Task<TimedCalls> RunAsync(
-        ExaminationClock clock, Func<CancellationToken, Task<ProbeFailure?>> call)
+    public static Task<TimedCalls> RunAsync(
+        ExaminationClock clock, Func<CancellationToken, Task<ProbeFailure?>> call) =>
+        new CallTimer(clock, call).RunAsync();
+
+    private async Task<TimedCalls> RunAsync()
     {
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(clock.LastRound);
-        var calls = new List<Task<(double Seconds, ProbeFailure? Failure)>>();
-        async Task<(double, ProbeFailure?)> TimeAsync()
-        {
-            var began = clock.Seconds;
-            var failure = await call(stop.Token);
-            return (Math.Round(clock.Seconds - began, 4), failure);
-        }
+        var calls = new List<Task>();
+        var end = clock.EndOfSample();
 
         // An election drops the calls that wait, and a slow link delays all. So a new call does not wait for the last.
-        do
+        while (!stop.IsCancellationRequested && (clock.Seconds < end || !IsDecided))
         {
-            calls.Add(TimeAsync());
-            await clock.PauseAsync(Math.Max(PauseSecondsMin, clock.SampleSeconds / CallsPerSample));
+            calls.Add(_failure?.Kind == FailureKind.Denied ? Task.CompletedTask : TimeAsync(stop.Token));
+            await clock.PauseAsync(Math.Clamp(clock.SampleSeconds / CallsPerSample, PauseSecondsMin, PauseSecondsMax));
         }
-        while (!stop.IsCancellationRequested && (clock.Seconds < clock.SampleSeconds || !await IsDecidedAsync(calls)));
 
         await stop.CancelAsync();
-        var results = await Task.WhenAll(calls);
-        double[] seconds = [.. results.Where(static one => one.Failure is null).Select(static one => one.Seconds)];
-        return new TimedCalls(seconds, seconds.Length > 0 ? null : results[0].Failure);
+        await Task.WhenAll(calls);
+        double[] seconds = [.. _successes.Select(static one => Math.Round(one.Ended - one.Began, 4))];
+        return new TimedCalls(seconds, seconds.Length > 0 ? null : _failure);
     }
 
-    private static async Task<bool> IsDecidedAsync(List<Task<(double Seconds, ProbeFailure? Failure)>> calls) =>
-        Array.Exists(
-            await Task.WhenAll(calls.Where(static one => one.IsCompleted)),
-            static one => one.Failure is null or { Kind: FailureKind.Denied });
+    private async Task TimeAsync(CancellationToken stop)
+    {
+        var began = clock.Seconds;
+        if (await call(stop) is { } failure)
+        {
+            _failure ??= failure;
+        }
+        else
+        {
+            _successes.Enqueue((began, clock.Seconds));
+        }
+    }
 }

@@ -11,77 +11,169 @@ namespace Netcd.Live.Observing;
 public sealed class ClusterObserver
 {
     // Far above any cluster. It bounds the connections that a wrong list of members can cause.
-    private const int AdvertisedEndpointsMax = 128;
+    private const int AdvertisedUrlsMax = 128;
 
-    private readonly EtcdClientOptions _client;
-    private readonly ExaminationClock _clock;
-
-    // Guards _observers.
-    private readonly Lock _gate = new();
-    private readonly List<EndpointObserver> _observers = [];
+    private readonly Examination _examination;
     private readonly ConcurrentQueue<Task> _tasks = [];
 
-    private ClusterObserver(EtcdClientOptions client, ExaminationClock clock)
-    {
-        _client = client;
-        _clock = clock;
-    }
+    // Guards the two collections.
+    private readonly Lock _gate = new();
+    private readonly List<EndpointObserver> _observers = [];
+    private readonly Dictionary<string, Task<PeerPortObservation>> _peerPorts = new(StringComparer.Ordinal);
+
+    private ClusterObserver(Examination examination) => _examination = examination;
+
+    private ExaminationClock Clock => _examination.Clock;
 
     /// <exception cref="OperationCanceledException">The caller canceled. The deadline is not an error.</exception>
     public static async Task<Observations> ObserveAsync(
         EtcdClientOptions client, ObserverOptions options, CancellationToken cancellation)
     {
         using var clock = new ExaminationClock(options, client.Time, cancellation);
-        var observations = await new ClusterObserver(client, clock).RunAsync();
+        var observations = await new ClusterObserver(new Examination(client, options, clock)).RunAsync();
         cancellation.ThrowIfCancellationRequested();
         return observations;
     }
 
-    private async Task<Observations> RunAsync()
+    /// <summary>Asks the members of a list, unless they are asked already.</summary>
+    /// <param name="members">The list.</param>
+    /// <param name="reached">The ID of a member whose client port needs no second connection.</param>
+    internal void Discover(IReadOnlyList<ListedMember> members, string? reached)
     {
-        try
+        lock (_gate)
         {
-            lock (_gate)
+            foreach (var url in members.Where(one => one.Id != reached).SelectMany(static one => one.ClientUrls))
             {
-                foreach (var endpoint in _client.Endpoints.Distinct(StringComparer.Ordinal))
+                var address = EndpointText.Address(url);
+                if (_observers.Count < _examination.Client.Endpoints.Count + AdvertisedUrlsMax
+                    && !_observers.Exists(one => EndpointText.Address(one.Seen.Endpoint) == address))
                 {
-                    Start(endpoint, isGiven: true);
+                    Start(url, isGiven: false);
                 }
             }
+        }
 
-            // An observer starts those of the other members before it ends.
+        foreach (var url in members.SelectMany(static one => one.PeerUrls))
+        {
+            AskPeerPort(url);
+        }
+    }
+
+    internal void AskPeerPort(string url)
+    {
+        lock (_gate)
+        {
+            var address = EndpointText.Address(url);
+            if (_peerPorts.Count < AdvertisedUrlsMax && !_peerPorts.ContainsKey(address))
+            {
+                _tasks.Enqueue(_peerPorts[address] = Task.Run(() => ProbeAsync(url), CancellationToken.None));
+            }
+        }
+    }
+
+    private async Task<Observations> RunAsync()
+    {
+        var observations = new Observations { Time = Clock.Start, Endpoints = [] };
+        CertificateReader.AddOwn(observations, _examination.Client);
+        lock (_gate)
+        {
+            foreach (var endpoint in _examination.Client.Endpoints.Distinct(StringComparer.Ordinal))
+            {
+                Start(endpoint, isGiven: true);
+            }
+        }
+
+        try
+        {
+            _tasks.Enqueue(ProbeHashesAsync());
+            _tasks.Enqueue(ProbeWritesAsync(observations));
+
+            // A task starts those for the members that it finds before it ends.
             while (_tasks.TryDequeue(out var task))
             {
                 await task;
             }
 
-            return new Observations { Time = _clock.Start, Endpoints = [.. _observers.Select(static one => one.Seen)] };
+            observations.Endpoints = [.. _observers.Select(static one => one.Seen)];
+            observations.PeerPorts = await Task.WhenAll(_peerPorts.Values);
+            return observations;
         }
         finally
         {
-            await Task.WhenAll(_observers.Select(static one => one.DisposeAsync().AsTask()));
+            await Task.WhenAll(Observers().Select(static one => one.DisposeAsync().AsTask()));
+        }
+    }
+
+    private EndpointObserver[] Observers()
+    {
+        lock (_gate)
+        {
+            return [.. _observers];
         }
     }
 
     private void Start(string endpoint, bool isGiven)
     {
-        var observer = new EndpointObserver(endpoint, isGiven, _client, _clock, Discover);
+        // A member may advertise a URL without TLS. A user who chose TLS does not want the password sent there.
+        var client = _examination.Client;
+        var examination = !isGiven && !_examination.UsesTls(endpoint) && client.Endpoints.All(_examination.UsesTls)
+            ? _examination with { Client = client with { Username = null, Password = null, Token = null } }
+            : _examination;
+        var observer = new EndpointObserver(endpoint, isGiven, examination, this);
         _observers.Add(observer);
         _tasks.Enqueue(Task.Run(observer.RunAsync, CancellationToken.None));
     }
 
-    private void Discover(IEnumerable<ListedMember> members)
+    private async Task<PeerPortObservation> ProbeAsync(string url)
     {
-        lock (_gate)
+        var seen = await PeerPortProbe.RunAsync(url, _examination);
+
+        // The peer port is the source of the list only while no client port has given one.
+        await WaitForFirstRoundsAsync(Clock.FirstRoundEnd);
+        if (Array.TrueForAll(Observers(), static one => one.Seen.MemberLists.Count == 0))
         {
-            foreach (var url in members.SelectMany(static member => member.ClientUrls))
+            Discover(seen.Members, reached: null);
+        }
+
+        return seen;
+    }
+
+    private async Task WaitForFirstRoundsAsync(CancellationToken end)
+    {
+        while (!end.IsCancellationRequested
+            && Array.Find(Observers(), static one => !one.FirstRound.IsCompleted) is { } waiting)
+        {
+            await waiting.FirstRound.WaitAsync(end).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+    }
+
+    // One entry for each member that has answered, in the cluster with the most answers.
+    private List<(EndpointObserver Observer, StatusSample Status)> Answering() => Observers()
+        .Where(static one => one.Seen.Statuses is [{ ClusterId.Length: > 0 }, ..])
+        .Select(static one => (Observer: one, Status: one.Seen.Statuses[0]))
+        .OrderByDescending(static one => one.Observer.Seen.Metrics.Count > 0)
+        .DistinctBy(static one => (one.Status.ClusterId, one.Status.MemberId))
+        .GroupBy(static one => one.Status.ClusterId, StringComparer.Ordinal)
+        .MaxBy(static cluster => cluster.Count())?.ToList() ?? [];
+
+    private async Task ProbeHashesAsync()
+    {
+        await WaitForFirstRoundsAsync(Clock.SampleEnd);
+        await HashProbe.RunAsync(Answering(), _examination);
+    }
+
+    private async Task ProbeWritesAsync(Observations observations)
+    {
+        foreach (var end in new[] { Clock.FirstRoundEnd, Clock.SampleEnd })
+        {
+            await WaitForFirstRoundsAsync(end);
+
+            // The leader is never behind, and an old stream of events would make the rates too high.
+            if (Answering().Where(static one => one.Status is { IsLearner: false, HasLeader: true })
+                .OrderByDescending(static one => one.Status.IsLeader).ToList() is [var (watched, _), ..])
             {
-                var address = EndpointText.Address(url);
-                if (_observers.Count < _client.Endpoints.Count + AdvertisedEndpointsMax
-                    && !_observers.Exists(one => EndpointText.Address(one.Seen.Endpoint) == address))
-                {
-                    Start(url, isGiven: false);
-                }
+                observations.Writes = await WriteProbe.RunAsync(watched.Line, Clock);
+                return;
             }
         }
     }

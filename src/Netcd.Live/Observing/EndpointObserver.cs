@@ -3,71 +3,172 @@ using Netcd.Doctor.Observed;
 
 namespace Netcd.Live.Observing;
 
-/// <summary>Asks one endpoint for its state at the start and the end of the sample, and times reads between.</summary>
-internal sealed class EndpointObserver(
-    string endpoint,
-    bool isGiven,
-    EtcdClientOptions options,
-    ExaminationClock clock,
-    Action<IEnumerable<ListedMember>> discover) : IAsyncDisposable
+/// <summary>Asks one endpoint for its state at the start and the end of the sample, and times calls between.</summary>
+internal sealed class EndpointObserver(string endpoint, bool isGiven, Examination examination, ClusterObserver cluster)
+    : IAsyncDisposable
 {
-    private readonly MemberLine _line = new(endpoint, options);
+    // The header Date has whole seconds, and a server may reuse it for one more.
+    private const double DateStaleSeconds = 2;
 
+    private const string UsualClientPort = ":2379";
+    private const string UsualPeerPort = ":2380";
+
+    private readonly WebLine _web = new(endpoint, examination, trustsAll: false);
+    private readonly ExaminationClock _clock = examination.Clock;
+    private readonly TaskCompletionSource _firstRound = new(TaskCreationOptions.RunContinuationsAsynchronously);
+
+    public MemberLine Line { get; } = new(endpoint, examination.Client);
+
+    /// <summary>Its lists are replaced, never changed, so that others can read them at any time.</summary>
     public EndpointObservation Seen { get; } = new()
     {
         Endpoint = EndpointText.WithoutCredentials(endpoint),
         IsGiven = isGiven,
     };
 
+    /// <summary>Ends when the first status is known, and the members that the endpoint lists are being asked.</summary>
+    public Task FirstRound => _firstRound.Task;
+
+    private string Scheme => examination.UsesTls(endpoint) ? "https://" : "http://";
+
     public async Task RunAsync()
     {
+        var guessing = GuessPeerPortAsync();
         await AskAsync();
-        if (Seen.Statuses is not [var status])
+        _firstRound.SetResult();
+        if (Seen.Failure?.Kind == FailureKind.WrongPort)
         {
-            return;
+            cluster.AskPeerPort(Scheme + EndpointText.Address(endpoint));
         }
 
-        if (!status.IsLearner)
+        if (Seen.Statuses is [var status])
         {
-            Seen.QuorumReads = await CallTimer.RunAsync(clock, ReadAsync);
+            var end = _clock.EndOfSample();
+            await (status.IsLearner ? Task.CompletedTask : TimeCallsAsync(status));
+            await _clock.PauseAsync(end - _clock.Seconds);
+            await AskAsync();
         }
 
-        await clock.PauseAsync(clock.SampleSeconds - clock.Seconds);
-        await AskAsync();
+        Seen.Certificate = _web.Certificate;
+        await guessing;
     }
 
-    public ValueTask DisposeAsync() => _line.DisposeAsync();
+    public async ValueTask DisposeAsync()
+    {
+        _web.Dispose();
+        await Line.DisposeAsync();
+    }
+
+    // A member that waits for a quorum serves no clients. Its peer port still tells who the members are.
+    private async Task GuessPeerPortAsync()
+    {
+        await FirstRound.WaitAsync(_clock.FirstRoundEnd).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        var address = EndpointText.Address(endpoint);
+        if (isGiven && Seen.MemberLists.Count == 0 && address.EndsWith(UsualClientPort, StringComparison.Ordinal))
+        {
+            cluster.AskPeerPort(Scheme + address[..^UsualClientPort.Length] + UsualPeerPort);
+        }
+    }
 
     private async Task AskAsync()
     {
-        var listing = _line.AskAsync(
-            (client, token) => client.Cluster.MemberListAsync(isLinearizable: false, token), clock.Deadline);
-        var (status, failure) = await _line.AskAsync(
-            (client, token) => client.Maintenance.StatusAsync(null, token), clock.Deadline);
-        Seen.Failure = failure;
-        if (status is not null)
+        var isFirst = Seen.Statuses.Count == 0;
+
+        // A login without a quorum, or a page that hangs, must leave time for the later questions.
+        var soon = isFirst ? _clock.SampleEnd : _clock.Deadline;
+        var listing = Line.AskAsync(
+            static (client, token) => client.Cluster.MemberListAsync(isLinearizable: false, token),
+            _clock.Deadline,
+            soon);
+        var scraping = ScrapeAsync(identifies: isFirst, soon);
+        var (status, failure) = await Line.AskAsync(
+            static (client, token) => client.Maintenance.StatusAsync(null, token), _clock.Deadline, soon);
+        var sample = status is null ? null : StatusReader.Read(status, _clock.Seconds);
+        if (await listing is ({ } list, _))
         {
-            Seen.Statuses = [.. Seen.Statuses, StatusReader.Read(status, clock.Seconds)];
+            Seen.MemberLists = [.. Seen.MemberLists, [.. list.Members.Select(StatusReader.Read)]];
         }
 
-        if (await listing is ({ } answer, _))
+        IReadOnlyList<ListedMember> members = isFirst && Seen.MemberLists is [var first] ? first : [];
+        cluster.Discover(members, reached: sample?.MemberId);
+        var (metrics, identity) = await scraping;
+
+        // A proxy or a load balancer shows other metrics, so the member is asked at its own URL too.
+        cluster.Discover(members, reached: metrics?.Info(MetricNames.ServerId, "server_id"));
+        if (failure?.Kind == FailureKind.Denied && metrics is not null)
         {
-            var members = answer.Members.Select(StatusReader.Read).ToList();
-            Seen.MemberLists = [.. Seen.MemberLists, members];
-            if (Seen.MemberLists.Count == 1)
-            {
-                discover(members.Where(member => member.Id != Seen.Statuses.ElementAtOrDefault(0)?.MemberId));
-            }
+            var (health, _) = await _web.GetAsync("/health?serializable=true", _clock.Deadline);
+            sample = StatusReader.Read(metrics, health);
         }
+
+        Seen.Failure = isFirst ? Explain(failure, identity) : Excuse(failure);
+        Seen.Statuses = sample is null ? Seen.Statuses : [.. Seen.Statuses, sample];
+    }
+
+    // A member that hangs may still serve its metrics, which does not make the port a wrong one.
+    private static ProbeFailure? Explain(ProbeFailure? failure, ProbeFailure? identity) =>
+        (failure?.Kind, identity?.Kind) switch
+        {
+            (FailureKind.Other, not (null or FailureKind.Silent)) => identity,
+            (FailureKind.Silent, not (null or FailureKind.WrongPort)) => identity,
+            _ => failure,
+        };
+
+    // If the first answer was slow, the second may have had too little time.
+    private ProbeFailure? Excuse(ProbeFailure? failure) =>
+        failure?.Kind == FailureKind.Silent && Seen.Statuses[0].At > _clock.LastRoundSeconds ? null : failure;
+
+    private async Task<(MetricsSample? Metrics, ProbeFailure? Identity)> ScrapeAsync(
+        bool identifies, CancellationToken deadline)
+    {
+        var (page, failure) = await _web.GetAsync("/metrics", deadline);
+        var metrics = page is { Status: 200 } ? MetricsSample.Parse(page.Body, _clock.Seconds) : null;
+        if (page is not null && metrics?.Info(MetricNames.ServerId, "server_id") is { Length: > 0 })
+        {
+            Seen.Metrics = [.. Seen.Metrics, metrics];
+            Seen.Clock =
+                page.Headers.Date is { } date ? Narrow(Seen.Clock, page.OffsetOf(date, DateStaleSeconds)) : null;
+            return (metrics, PortIdentity.OnlyMetrics);
+        }
+
+        Seen.MetricsFailure = failure switch
+        {
+            null => new ProbeFailure(FailureKind.Other, $"/metrics has none of a member (HTTP status {page?.Status})"),
+            { Kind: FailureKind.Malformed } => new ProbeFailure(FailureKind.Other, "the endpoint has no web address"),
+            _ => failure,
+        };
+        return (null, identifies ? await PortIdentity.FindAsync(endpoint, _web, (page, failure), examination) : null);
+    }
+
+    private static ClockOffset Narrow(ClockOffset? known, ClockOffset next) =>
+        known is null || known.SecondsMax < next.SecondsMin || next.SecondsMax < known.SecondsMin
+            ? next
+            : new(Math.Max(known.SecondsMin, next.SecondsMin), Math.Min(known.SecondsMax, next.SecondsMax));
+
+    private async Task TimeCallsAsync(StatusSample status)
+    {
+        var local = CallTimer.RunAsync(_clock, token => ReadAsync(isSerializable: true, token));
+        var quorum = CallTimer.RunAsync(_clock, token => ReadAsync(isSerializable: false, token));
+
+        // Listing the alarms goes through the log, so every member syncs its disk even if the cluster is idle.
+        if (status.IsLeader)
+        {
+            Seen.Proposals = await CallTimer.RunAsync(_clock, async deadline => (await Line.AskAsync(
+                static (client, token) => client.Maintenance.AlarmListAsync(token), deadline)).Failure);
+        }
+
+        (Seen.LocalReads, Seen.QuorumReads) = (await local, await quorum);
+
+        // AuthStatus would tell more, but it goes through the log, and a member of etcd 3.4 crashes when it applies it.
+        Seen.NeedsLogin = Line.WasDenied;
     }
 
     // A member confirms the quorum before it checks permissions, so a refusal proves the quorum too.
-    private async Task<ProbeFailure?> ReadAsync(CancellationToken cancellation)
+    private async Task<ProbeFailure?> ReadAsync(bool isSerializable, CancellationToken cancellation)
     {
-        var (_, failure) = await _line.AskAsync(
-            static (client, token) => client.Kv.GetAsync("health", new GetOptions { CountOnly = true }, token),
-            cancellation,
-            mayLogIn: false);
+        var options = new GetOptions { CountOnly = true, IsSerializable = isSerializable };
+        var failure = await Line.TryAnonymouslyAsync(
+            (client, token) => client.Kv.GetAsync("health", options, token), cancellation);
         return failure?.Kind == FailureKind.Denied ? null : failure;
     }
 }

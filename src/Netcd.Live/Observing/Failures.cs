@@ -22,7 +22,7 @@ internal static class Failures
     {
         if (TlsErrorText.FindAlert(problem) is { } alert)
         {
-            return Make(FailureKind.ClientCertificate, alert);
+            return OfAlert(alert);
         }
 
         for (var cause = problem; cause is not null; cause = cause.InnerException)
@@ -44,6 +44,11 @@ internal static class Failures
         OperationCanceledException or EtcdException { Code: StatusCode.DeadlineExceeded } =>
             Make(FailureKind.Silent, "no answer in time"),
         EtcdException problem when IsDenial(problem) => Make(FailureKind.Denied, problem.Description),
+        EtcdException { Code: StatusCode.Unimplemented } problem
+            when problem.Description.Contains("service", StringComparison.Ordinal) =>
+            Make(FailureKind.NotEtcd, $"a gRPC server answers: {problem.Description}"),
+        HttpRequestException { HttpRequestError: HttpRequestError.InvalidResponse } =>
+            Make(FailureKind.NotEtcd, "the answer is neither gRPC nor HTTP"),
         UriFormatException => Make(FailureKind.Malformed, "it needs a host and a port"),
         SocketException { SocketErrorCode: SocketError.ConnectionRefused or SocketError.AddressNotAvailable } =>
             Make(FailureKind.Refused, "connection refused"),
@@ -51,16 +56,21 @@ internal static class Failures
             Make(FailureKind.NoRoute, "no such host"),
         SocketException { SocketErrorCode: SocketError.HostUnreachable or SocketError.NetworkUnreachable } =>
             Make(FailureKind.NoRoute, "no route to host"),
+        _ when cause.Message.StartsWith("remote error: tls:", StringComparison.Ordinal) => OfAlert(cause.Message),
         AuthenticationException when cause.GetBaseException().Message is var text => text switch
         {
             TlsErrorText.NotTls => Make(FailureKind.HasNoTls, text),
             _ when text.Contains("x509:", StringComparison.Ordinal) => Make(FailureKind.ServerCertificate, text),
-            _ when text.StartsWith("remote error", StringComparison.Ordinal) =>
-                Make(FailureKind.ClientCertificate, text),
             _ => null,
         },
         _ => null,
     };
+
+    // Other alerts are about versions and ciphers.
+    private static ProbeFailure OfAlert(string alert) => Make(
+        alert.Contains("certificate", StringComparison.Ordinal)
+            ? FailureKind.ClientCertificate
+            : FailureKind.Other, alert);
 
     private static bool IsDenial(EtcdException problem) =>
         problem.Code is StatusCode.PermissionDenied or StatusCode.Unauthenticated

@@ -9,6 +9,11 @@ public sealed record ObserverOptions
     /// <summary>The one deadline for all questions. It must be longer than <see cref="Sample"/>.</summary>
     public TimeSpan Timeout { get; init; } = TimeSpan.FromSeconds(4);
 
+    /// <summary>
+    /// Whether to compare the hashes of a large store too. Go's etcd applies no writes while it hashes.
+    /// </summary>
+    public bool HashesLargeStores { get; init; }
+
     /// <summary>Returns the value of a variable, for the settings of a proxy.</summary>
     public Func<string, string?> Environment { get; init; } = static _ => null;
 }

@@ -30,6 +30,27 @@ internal static class StatusReader
         };
     }
 
+    /// <summary>Reads a status from the pages that need no login.</summary>
+    public static StatusSample Read(MetricsSample metrics, WebPage? health)
+    {
+        long Number(string name) => (long)(metrics.Value(name) ?? 0);
+        return new StatusSample
+        {
+            At = metrics.At,
+            MemberId = metrics.Info(MetricNames.ServerId, "server_id"),
+            Version = metrics.Info(MetricNames.Version, "server_version"),
+            HasLeader = Number(MetricNames.HasLeader) == 1,
+            IsLeader = Number(MetricNames.IsLeader) == 1,
+            IsLearner = Number(MetricNames.IsLearner) == 1,
+            CommittedIndex = Number(MetricNames.Committed),
+            AppliedIndex = Number(MetricNames.Applied),
+            Revision = Number(MetricNames.Revision),
+            SizeBytes = Number(MetricNames.Size),
+            InUseBytes = Number(MetricNames.InUse),
+            Alarms = health?.Field("reason")?.Split(' ') is ["ALARM", var kind, ..] ? [new RaisedAlarm(kind, "0")] : [],
+        };
+    }
+
     public static ListedMember Read(Member member) => new(
         Hex(member.ID),
         member.Name,

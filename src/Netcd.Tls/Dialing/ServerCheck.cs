@@ -1,3 +1,4 @@
+using Netcd.Tls.Certificates;
 using Netcd.Tls.Trust;
 
 namespace Netcd.Tls.Dialing;
@@ -13,6 +14,8 @@ internal sealed class ServerCheck(
     /// <summary>The host without the brackets and the zone of an IPv6 address.</summary>
     public string Host { get; } = host.Contains(':') ? host.Trim('[', ']').Split('%')[0] : host;
 
+    public Action<Certificate>? Received { get; init; }
+
     /// <summary>Whether the system decides, as in Go, because its CAs are not in files.</summary>
     public bool IsUpToSystem => authorities is null && !options.SkipsVerification && !OperatingSystem.IsLinux();
 
@@ -25,6 +28,7 @@ internal sealed class ServerCheck(
             return refusal;
         }
 
+        Received?.Invoke(sent[0]);
         if (options.SkipsVerification)
         {
             return AllowList.Refuse(options, verified: null);

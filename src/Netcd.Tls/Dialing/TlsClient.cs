@@ -47,6 +47,9 @@ public sealed class TlsClient
     /// <summary>If set, every server's certificate must be valid for this name instead of its host.</summary>
     public string? ServerName { get; set; }
 
+    /// <summary>Receives each server's own certificate before it is verified, for a diagnosis.</summary>
+    public Action<Certificate>? CertificateReceived { get; init; }
+
     /// <summary>
     /// Performs the handshake, and returns the stream of plain data. It owns the connection, and closes it on failure.
     /// </summary>
@@ -62,7 +65,10 @@ public sealed class TlsClient
         try
         {
             var material = await ReadFilesAsync().WaitAsync(cancellation).ConfigureAwait(false);
-            var check = new ServerCheck(_options, material.Authorities, ServerName ?? host, _time);
+            var check = new ServerCheck(_options, material.Authorities, ServerName ?? host, _time)
+            {
+                Received = CertificateReceived,
+            };
             var name = NameSyntax.AddressOf(check.Host) is null ? check.Host.TrimEnd('.') : "";
             var (stream, protocol) = material.Context is { } context
                 ? await TlsStream.OpenAsync(connection, context, name, isHttp2, check, cancellation)

@@ -1,6 +1,8 @@
+using Netcd.Doctor.Cluster;
+using Netcd.Doctor.Observed;
 using Netcd.Doctor.Results;
 
-namespace Netcd.Doctor.Cluster;
+namespace Netcd.Doctor.Rules;
 
 /// <summary>The number, roles, versions and progress of the members.</summary>
 internal static class MembershipRules
@@ -17,8 +19,7 @@ internal static class MembershipRules
         {
             Evidence = [ReachRules.Why(member)],
             Consequence = member.IsVoter
-                ? "It counts as a failed voter. "
-                    + Advice.Margin(cluster, cluster.Voters.Count(static voter => voter.Status is not null))
+                ? "It counts as a failed voter. " + Advice.Margin(cluster, cluster.Working)
                 : "It blocks adding another learner.",
             Next =
             [
@@ -42,6 +43,9 @@ internal static class MembershipRules
                 $"{member} has applied entry {member.Status.AppliedIndex}. {ahead} had committed entry "
                 + $"{ahead.FirstStatus.CommittedIndex} {Phrases.Duration(member.Status.At - ahead.FirstStatus.At)} "
                 + "before.",
+                .. member.Metric(MetricNames.Defragmenting) > 0
+                    ? [$"{member} is defragmenting."]
+                    : Array.Empty<string>(),
                 $"While it was watched, it applied "
                 + $"{Phrases.Number(member.Status.AppliedIndex - member.FirstStatus.AppliedIndex)} and the cluster "
                 + $"committed {Phrases.Number(ahead.Status.CommittedIndex - ahead.FirstStatus.CommittedIndex)} "
@@ -51,9 +55,7 @@ internal static class MembershipRules
             Next =
             [
                 new("Look again in a minute. A member that has just started catches up.", cluster.Etcdctl("doctor")),
-                new(
-                    $"If it stays behind, look for a slow disk or link in the log of {member}.",
-                    "journalctl -u etcd -n 500 | grep -E 'slow fdatasync|took too long|snapshot'"),
+                Advice.SlowLog(member),
             ],
         });
     }
@@ -76,11 +78,7 @@ internal static class MembershipRules
     public static IEnumerable<RuleResult> EvenVoters(ClusterView cluster)
     {
         var count = cluster.Voters.Count;
-        if (!cluster.HasMemberList && cluster.Answering.Count > 0)
-        {
-            yield return new SkippedCheck("the list of members", "no member gave it, so there may be more members");
-        }
-        else if (count > 0 && count % 2 == 0)
+        if (cluster.HasMemberList && count > 0 && count % 2 == 0)
         {
             yield return new Finding(
                 "even-voters", Severity.Warning, $"The cluster has an even number of voters: {count}.")
@@ -119,6 +117,9 @@ internal static class MembershipRules
             };
         }
     }
+
+    /// <summary>Whether the member has not applied the entries that it knew to be committed at the start.</summary>
+    public static bool IsStuck(AnsweringMember member) => member.Status.HasLeader && IsBehind(member, member);
 
     private static bool IsBehind(AnsweringMember member, AnsweringMember ahead) =>
         member.Status.At - ahead.FirstStatus.At >= BehindSeconds

@@ -1,7 +1,8 @@
+using Netcd.Doctor.Cluster;
 using Netcd.Doctor.Observed;
 using Netcd.Doctor.Results;
 
-namespace Netcd.Doctor.Cluster;
+namespace Netcd.Doctor.Rules;
 
 /// <summary>Whether the cluster and each member can serve writes and linearizable reads.</summary>
 internal static class QuorumRules
@@ -12,18 +13,13 @@ internal static class QuorumRules
     {
         if (!cluster.HasLostQuorum)
         {
-            if (!cluster.HasQuorum && cluster.Answering.Count > 0)
-            {
-                yield return new SkippedCheck("quorum", "no voter could be asked for a linearizable read");
-            }
-
             yield break;
         }
 
-        var missing = cluster.Voters.Where(static voter => voter.Status is null).ToList();
+        var missing = cluster.Voters.Where(static voter => !voter.Runs).ToList();
         string[] evidence =
         [
-            .. missing.Select(ReachRules.Why),
+            .. cluster.Voters.Where(static voter => voter.Status is null).Select(ReachRules.Why),
             .. cluster.Answering.Select(static one => one.Status.HasLeader
                 ? $"{one} names a leader, but could not confirm a read."
                 : $"{one} has no leader."),
@@ -33,15 +29,30 @@ internal static class QuorumRules
             : NoLeader(cluster, evidence);
     }
 
+    public static IEnumerable<RuleResult> StalledWrites(ClusterView cluster)
+    {
+        if (cluster.Leader is { Seen.Proposals.Failure.Kind: not FailureKind.Denied, Member.HasQuorum: true } leader
+            && leader.Seen.LocalReads is { Seconds.Count: > 3 })
+        {
+            yield return new Finding("writes-stall", Severity.Critical, "Writes do not finish, although reads do.")
+            {
+                Evidence =
+                    [$"The leader {leader} applied no request of this check: {leader.Seen.Proposals.Failure.Text}."],
+                Consequence = "Writes time out. Kubernetes cannot change anything.",
+                Next = [Advice.SlowLog(leader), .. Advice.MoveLeader(cluster, [leader])],
+            };
+        }
+    }
+
     public static IEnumerable<RuleResult> CutOff(ClusterView cluster)
     {
-        var cutOff = cluster.Answering.Where(IsCutOff).ToList();
+        // A member that hears its leader, but applies nothing, is behind.
+        var cutOff = cluster.Answering.Where(IsCutOff).Where(static one => !MembershipRules.IsStuck(one)).ToList();
         if (!cluster.HasQuorum || cutOff.Count == 0)
         {
             yield break;
         }
 
-        var working = cluster.Voters.Count(static voter => voter.HasQuorum);
         yield return new Finding(
             "cut-off", Severity.Warning, $"{Phrases.Subject(cutOff, "is", "are")} cut off from the leader.")
         {
@@ -51,18 +62,16 @@ internal static class QuorumRules
                     ? $"{one} answers, but could not confirm a read, while other members could."
                     : $"{one} answers, but has no leader, while other members have one."),
             ],
-            Consequence = "Its clients time out, or read old data. " + Advice.Margin(cluster, working),
+            Consequence = "Its clients time out, or read old data. " + Advice.Margin(cluster, cluster.Working),
             Next = [PeerLog(cutOff[0]), CheckPeers(cutOff.Select(static one => one.Member))],
         };
     }
 
-    public static bool IsCutOff(AnsweringMember member) => !member.Member.HasQuorum
-        && (!member.Status.HasLeader || member.Seen.QuorumReads?.Failure is { Kind: not FailureKind.Denied });
+    private static bool IsCutOff(AnsweringMember member) =>
+        !member.Member.HasQuorum && (!member.Status.HasLeader || member.FailsReads);
 
     private static Finding TooFew(ClusterView cluster, List<MemberView> missing, string[] evidence)
     {
-        var best = cluster.Answering.OrderByDescending(static one => one.Member.IsVoter)
-            .ThenByDescending(static one => one.Status.CommittedIndex).First();
         var needed = cluster.Quorum - (cluster.Voters.Count - missing.Count);
         return new Finding(
             "no-quorum",
@@ -79,14 +88,37 @@ internal static class QuorumRules
                         ? $"Start at least {needed} of {Phrases.List(missing)}. Then nothing is lost."
                         : $"Start {Phrases.List(missing)}. Then nothing is lost.",
                     "systemctl restart etcd"),
-                new(
-                    $"Only if their data is gone for good: save the data of {best}, which has the newest of the rest.",
-                    Advice.SaveSnapshot(cluster, best).Command),
-                new(
-                    $"Then stop all members, and start {best} once with --force-new-cluster added to its flags. "
-                    + "This loses the writes that only the others had. Add the others again, on empty directories."),
+                .. Force(cluster),
             ],
         };
+    }
+
+    private static Remedy[] Force(ClusterView cluster)
+    {
+        const string Loss =
+            "This loses the writes that only the others had. Add the others again, on empty directories.";
+        var best = cluster.Answering.Where(static one => one.Member.IsVoter)
+            .MaxBy(static one => one.Status.CommittedIndex);
+        if (best is null or { Status.ClusterId: "" }
+            || cluster.Voters.Any(static voter => voter is { Runs: true, Status: null }))
+        {
+            return
+            [
+                new(
+                    "Only if their data is gone for good: stop all members, copy their data directories, and find the "
+                    + "one with the highest index.",
+                    "etcdutl doctor --data-dir=DIR"),
+                new($"Start that member once with --force-new-cluster added to its flags. {Loss}"),
+            ];
+        }
+
+        return
+        [
+            new(
+                $"Only if their data is gone for good: save the data of {best}, which is the newest that is left.",
+                Advice.Snapshot(cluster, best.Seen)),
+            new($"Then stop all members, and start {best} once with --force-new-cluster added to its flags. {Loss}"),
+        ];
     }
 
     private static Finding NoLeader(ClusterView cluster, string[] evidence) => new(
@@ -100,7 +132,7 @@ internal static class QuorumRules
         Consequence = Stopped,
         Next = cluster.HasMemberList
             ? [PeerLog(cluster.Answering[0]), CheckPeers(cluster.Voters)]
-            : [new("Start the members that do not run.", "systemctl restart etcd"), PeerLog(cluster.Answering[0])],
+            : [new("Start the members that do not run.", "systemctl restart etcd"), .. Force(cluster)],
     };
 
     private static Remedy PeerLog(AnsweringMember member) => new(

@@ -1,16 +1,38 @@
+using Netcd.Doctor.Cluster;
+using Netcd.Doctor.Observed;
 using Netcd.Doctor.Results;
 
-namespace Netcd.Doctor.Cluster;
+namespace Netcd.Doctor.Rules;
 
 /// <summary>Steps that several rules recommend.</summary>
 internal static class Advice
 {
     public static Remedy ReadLog(object member) =>
-        new($"Read the last log lines of {member}, on its machine.", "journalctl -u etcd -n 50");
+        new(
+            $"Read the last log lines of {member}, on its machine. With kubeadm, crictl logs shows them.",
+            "journalctl -u etcd -n 50");
 
-    public static Remedy SaveSnapshot(ClusterView cluster, AnsweringMember member) => new(
-        $"Save the data of {member} first.",
-        cluster.Commands.Etcdctl($"snapshot save {CommandText.Quote($"{member.Id}.db")}", member.Seen.Endpoint));
+    public static Remedy SlowLog(object member) => new(
+        $"On the machine of {member}, look for a slow disk or expensive requests in its log.",
+        "journalctl -u etcd -n 500 | grep -E 'slow fdatasync|took too long|snapshot'");
+
+    /// <summary>Returns the command that saves the data of an endpoint that has given its status.</summary>
+    public static string Snapshot(ClusterView cluster, EndpointObservation seen) => cluster.Commands.Etcdctl(
+        $"snapshot save {CommandText.Quote(seen.Statuses[^1].MemberId + ".db")}", seen.Endpoint);
+
+    /// <summary>
+    /// Returns the step that moves the leadership away from slow members, if it is there and can move.
+    /// </summary>
+    public static Remedy[] MoveLeader(ClusterView cluster, IReadOnlyCollection<AnsweringMember> slow) =>
+        cluster.Leader is { } leader && slow.Contains(leader)
+        && cluster.Answering.Except(slow).FirstOrDefault(static one => one.Member.HasQuorum) is { } target
+            ?
+            [
+                new(
+                    $"Let {target} lead instead of {leader}.",
+                    cluster.Commands.Etcdctl($"move-leader {CommandText.Quote(target.Id)}", leader.Seen.Endpoint)),
+            ]
+            : [];
 
     /// <param name="cluster">The cluster.</param>
     /// <param name="member">The member to replace.</param>

@@ -1,7 +1,7 @@
 using Netcd.Doctor.Observed;
 using Netcd.Doctor.Results;
 
-namespace Netcd.Doctor.Cluster;
+namespace Netcd.Doctor.Rules;
 
 /// <summary>What a kind of failure means for endpoints, and what to do about it.</summary>
 internal sealed record FailureAdvice(string Rule, string Summary, IReadOnlyList<Remedy> Next)

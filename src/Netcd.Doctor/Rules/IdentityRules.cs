@@ -1,7 +1,8 @@
+using Netcd.Doctor.Cluster;
 using Netcd.Doctor.Observed;
 using Netcd.Doctor.Results;
 
-namespace Netcd.Doctor.Cluster;
+namespace Netcd.Doctor.Rules;
 
 /// <summary>Whether the members agree on which cluster they form.</summary>
 internal static class IdentityRules
@@ -30,7 +31,7 @@ internal static class IdentityRules
             [
                 new("If an endpoint is wrong, correct it here and in every client."),
                 .. clusters.Select(group => new Remedy(
-                    $"Otherwise save cluster {group.Key}.",
+                    $"If the members should be one cluster, first save cluster {group.Key}.",
                     cluster.Commands.Etcdctl(
                         $"snapshot save {CommandText.Quote(group.Key + ".db")}", group.First().Endpoint))),
                 new("Keep the cluster with the right keys. Add the other members to it, on empty data directories."),
@@ -75,16 +76,15 @@ internal static class IdentityRules
             [
                 .. lists.Select(list => new Remedy(
                     $"Save the data of {list.First().Endpoint}.",
-                    cluster.Commands.Etcdctl(
-                        $"snapshot save {CommandText.Quote(list.First().Statuses[^1].MemberId + ".db")}",
-                        list.First().Endpoint))),
+                    Advice.Snapshot(cluster, list.First()))),
                 new("Stop the members whose list is wrong. Add them again to the others, on empty data directories."),
             ],
         };
     }
 
     private static string Names(IReadOnlyList<ListedMember> list) => Phrases.List(
-        list.Where(static one => !one.IsLearner).Select(static one => one.Name.Length > 0 ? one.Name : one.Id));
+        list.Where(static one => !one.IsLearner).Select(static one => one.Name.Length > 0 ? one.Name : one.Id)
+            .Order(StringComparer.Ordinal));
 
     private static string VotersOf(IReadOnlyList<ListedMember> list) => string.Join(
         ',', list.Where(static one => !one.IsLearner).Select(static one => one.Id).Order(StringComparer.Ordinal));

@@ -1,0 +1,72 @@
+using Netcd.Doctor.Cluster;
+using Netcd.Doctor.Observed;
+using Netcd.Doctor.Results;
+
+namespace Netcd.Doctor.Rules;
+
+/// <summary>Lists the checks for which a member gave no data.</summary>
+internal static class CoverageRules
+{
+    /// <summary>Without the list of members or a proof of the quorum, a cluster must not be called healthy.</summary>
+    public static IEnumerable<RuleResult> Essentials(ClusterView cluster)
+    {
+        if (cluster.Answering.Count == 0)
+        {
+            yield break;
+        }
+
+        if (!cluster.HasMemberList)
+        {
+            yield return new SkippedCheck("the list of members", "no member gave it, so there may be more members");
+        }
+
+        if (!cluster.HasQuorum && !cluster.HasLostQuorum)
+        {
+            yield return new SkippedCheck("quorum", "no voter could be asked for a linearizable read");
+        }
+
+        if (cluster.HasLostQuorum || (cluster.HasMemberList && cluster.HasQuorum))
+        {
+            yield break;
+        }
+
+        var denial = cluster.Answering.Select(static one => one.Seen.Failure).OfType<ProbeFailure>().FirstOrDefault();
+        yield return new Finding(
+            "incomplete",
+            Severity.Warning,
+            cluster.HasMemberList
+                ? "The check is incomplete: the quorum could not be confirmed."
+                : "The check is incomplete: no member gave the list of members.")
+        {
+            Evidence =
+                [denial is null ? $"Only {Phrases.List(cluster.Answering)} answered, or too late." : $"{denial.Text}."],
+            Consequence = "Members may be down without a finding.",
+            Next =
+            [
+                denial is null
+                    ? new("Name a voter in --endpoints, and allow more time.", cluster.Etcdctl(
+                        "doctor --command-timeout=30s"))
+                    : new("Run the command again with --user, as a user with the role root."),
+            ],
+        };
+    }
+
+    public static IEnumerable<RuleResult> Metrics(ClusterView cluster) => Skipped(
+        cluster.Answering.Where(static one => one.Pages.Count < 2),
+        "disk, leader changes, watchers, quota and compaction",
+        static one => one.Seen.MetricsFailure?.Text ?? "it gave its metrics less than twice");
+
+    public static IEnumerable<RuleResult> Logins(ClusterView cluster) => Skipped(
+        cluster.Answering.Where(static one => one.Status.ClusterId.Length == 0),
+        "cluster ID, member list and hash",
+        static one => $"{one.Seen.Failure?.Text ?? "it needs a login"}. Its metrics were used instead of its status");
+
+    /// <summary>Returns one line for each reason, with the members to which it applies.</summary>
+    public static IEnumerable<SkippedCheck> Skipped(
+        IEnumerable<AnsweringMember> members, string subject, Func<AnsweringMember, string> reason) =>
+        members.GroupBy(reason, StringComparer.Ordinal)
+            .Select(same => new SkippedCheck($"{subject} of {Phrases.List(same)}", same.Key));
+
+    public static string Reason(ProbeFailure failure) =>
+        failure.Kind == FailureKind.Denied ? $"{failure.Text}; use --user with the role root" : failure.Text;
+}

@@ -1,0 +1,93 @@
+using Netcd.Backup;
+using Netcd.Backup.Catalog;
+using Netcd.Backup.Replay;
+using Netcd.Backup.Stores;
+using Netcd.Doctor.Observed;
+
+namespace Netcd.Recording.Observing;
+
+/// <summary>Finds the newest moment in a continuous backup, or in a directory of snapshots.</summary>
+public static class BackupObserver
+{
+    private const int ProblemsKept = 3;
+
+    // Jobs that save snapshots often make a folder for each day or member.
+    private const int FolderDepthMax = 2;
+
+    private static readonly string[] PackedEndings = [".gz", ".tgz", ".zip", ".zst", ".xz", ".bz2", ".age", ".gpg"];
+
+    /// <summary>Reads only names, sizes and a few headers. Cancellation is reported as a silent place.</summary>
+    public static async Task<BackupObservation> ObserveAsync(string place, CancellationToken deadline)
+    {
+        var seen = new BackupObservation { Place = EndpointText.WithoutCredentials(place) };
+        try
+        {
+            // A network file system may hang in a call that cannot be canceled.
+            return await Task.Run(() => ReadAsync(place, seen, deadline), deadline).WaitAsync(deadline);
+        }
+        catch (OperationCanceledException)
+        {
+            return seen with { Failure = new ProbeFailure(FailureKind.Silent, "no answer in time") };
+        }
+        catch (Exception problem) when (problem is BackupException or IOException or UnauthorizedAccessException)
+        {
+            var text = problem.Message.Replace(place, seen.Place, StringComparison.Ordinal);
+            return seen with { Failure = new ProbeFailure(FailureKind.Other, text) };
+        }
+    }
+
+    private static async Task<BackupObservation> ReadAsync(
+        string place, BackupObservation seen, CancellationToken deadline)
+    {
+        if (File.Exists(place))
+        {
+            return seen with { Newest = NewestSnapshot([new FileInfo(place)]) };
+        }
+
+        if (Directory.Exists(place) && !await IsContinuousAsync(place, deadline))
+        {
+            var search = new EnumerationOptions { RecurseSubdirectories = true, MaxRecursionDepth = FolderDepthMax };
+            return seen with { Newest = NewestSnapshot(new DirectoryInfo(place).EnumerateFiles("*", search)) };
+        }
+
+        using var archive = await BackupArchive.OpenAsync(place, [], deadline);
+        var last = archive.Catalog.Spans.MaxBy(static span => span.Last.Time);
+        return seen with
+        {
+            IsContinuous = true,
+            Newest = last?.Last.Time,
+            ClusterId = last?.ClusterId ?? "",
+            Problems = [.. archive.Catalog.Problems.Take(ProblemsKept).Select(static problem => problem.ToString())],
+        };
+    }
+
+    private static async Task<bool> IsContinuousAsync(string directory, CancellationToken deadline)
+    {
+        using var store = BackupStores.Open(directory);
+        return await BackupCatalog.ReadAsync(store, deadline) is not { IsEmpty: true, Head: null };
+    }
+
+    private static DateTimeOffset? NewestSnapshot(IEnumerable<FileInfo> files) =>
+        files.OrderByDescending(static file => file.LastWriteTimeUtc).FirstOrDefault(IsSnapshot)?.LastWriteTimeUtc;
+
+    // etcdctl writes to a file with the ending .part until the snapshot is complete.
+    private static bool IsSnapshot(FileInfo file)
+    {
+        ReadOnlySpan<byte> databaseMagic = [0xED, 0xDA, 0x0C, 0xED];
+        const int MagicOffset = 16;
+        Span<byte> start = stackalloc byte[MagicOffset + databaseMagic.Length];
+        if (file.Length < start.Length || file.Extension == ".part")
+        {
+            return false;
+        }
+
+        if (PackedEndings.Contains(file.Extension, StringComparer.Ordinal))
+        {
+            return true;
+        }
+
+        using var stream = file.OpenRead();
+        return stream.ReadAtLeast(start, start.Length, throwOnEndOfStream: false) == start.Length
+            && start.EndsWith(databaseMagic);
+    }
+}
