@@ -38,6 +38,7 @@ public sealed class DirectoryRuleTests
         {
             Database = new(new LogPosition(20, 0), null), Started = State with { IsOnlyVoter = true },
         },
+        ["emptied log"] = Healthy with { Log = new("a1", "c0", new(0, 0), new(0, 0)), Members = [] },
         ["no database"] = Healthy with { Database = null, DatabaseProblems = null },
         ["snap file"] = Healthy with { SkippedSnapshots = ["crc mismatch"] },
         ["voters"] = Healthy with { VoterDifferences = ["b2 votes"] },
@@ -57,8 +58,9 @@ public sealed class DirectoryRuleTests
     [InlineData("full",                 Severity.Critical, "no-space takeover-unsafe")]
     [InlineData("free pages",           Severity.Warning,  "fragmentation takeover-yes")]
     [InlineData("half in use",          Severity.Note,     "takeover-yes")]
-    [InlineData("follower's old log",   Severity.Note,     "takeover-yes")]
+    [InlineData("follower's old log",   Severity.Warning,  "log-behind takeover-yes")]
     [InlineData("only voter's old log", Severity.Critical, "log-behind takeover-unsafe")]
+    [InlineData("emptied log",          Severity.Critical, "log-behind takeover-unsafe")]
     [InlineData("no database",          Severity.Warning,  "rebuilt-database takeover-yes")]
     [InlineData("snap file",            Severity.Warning,  "damaged-snapshot takeover-yes")]
     [InlineData("voters",               Severity.Warning,  "voters-differ takeover-yes")]
@@ -111,6 +113,16 @@ public sealed class DirectoryRuleTests
     {
         var next = DirectoryDoctor.Judge(Refused(ObstacleKind.MissingDatabase) with { Members = [Self] }).Findings[0].Next;
         Assert.StartsWith("etcdutl snapshot restore BACKUP ", Assert.Single(next).Command, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData(ObstacleKind.DamagedLog)]
+    [InlineData(ObstacleKind.MissingLog)]
+    public void The_sound_database_of_the_only_member_is_preferred_to_a_backup(ObstacleKind kind)
+    {
+        var next = DirectoryDoctor.Judge(Refused(kind) with { Members = [Self], Log = null }).Findings[0].Next;
+        Assert.Matches("--skip-hash-check .* --initial-advertise-peer-urls=http://a:2380$", next[^1].Command);
+        Assert.DoesNotMatch("BACKUP|member remove", string.Join('\n', next.Select(static step => step.Command)));
     }
 
     private static DirectoryObservations Refused(ObstacleKind kind) =>

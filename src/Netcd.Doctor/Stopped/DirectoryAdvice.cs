@@ -1,3 +1,4 @@
+using Netcd.Doctor.Observed;
 using Netcd.Doctor.Results;
 
 namespace Netcd.Doctor.Stopped;
@@ -17,22 +18,34 @@ internal static class DirectoryAdvice
     public static Remedy[] Recover(DirectoryObservations seen)
     {
         var restore = Restore("BACKUP", seen);
-        return seen.Members is [var only] && only.Id == (seen.Log?.MemberId ?? only.Id)
+        return IsOnlyMember(seen)
             ? [new("This is the only member, so restore a backup into a new directory.", restore)]
             : [.. Replace(seen, "If the other members accept writes"), new("Otherwise restore a backup.", restore)];
     }
 
-    /// <param name="seen">The member to replace.</param>
-    /// <param name="lead">The start of the first sentence, which says when to do it.</param>
-    public static Remedy[] Replace(DirectoryObservations seen, string lead) =>
-    [
-        new($"{lead}, remove this one through them.", $"etcdctl member remove {seen.Log?.MemberId ?? "MEMBER_ID"}"),
-        Add(seen),
-    ];
+    /// <summary>The steps after the log has become useless, beginning with the one that loses least.</summary>
+    /// <param name="seen">The member.</param>
+    /// <param name="lead">The start of the first sentence, which says when the log counts as lost.</param>
+    public static Remedy[] RecoverFromLog(DirectoryObservations seen, string lead)
+    {
+        var isAlone = IsOnlyMember(seen);
+        var last = isAlone ? $"{lead}," : "Otherwise";
+        var replace = isAlone ? [] : Replace(seen, $"{lead}, and the other members accept writes");
+        return seen.DatabaseProblems is not []
+            ? [.. replace, new($"{last} restore a backup.", Restore("BACKUP", seen))]
+            :
+            [
+                .. replace,
+                new(
+                    $"{last} make a new cluster of {(isAlone ? "the" : "the members' newest")} database. It may lack "
+                    + "the last writes, but a backup usually lacks more.",
+                    Restore($"--skip-hash-check {DatabasePath(seen)}", seen)),
+            ];
+    }
 
     public static Remedy Add(DirectoryObservations seen)
     {
-        var self = seen.Members.FirstOrDefault(member => member.Id == seen.Log?.MemberId);
+        var self = Self(seen);
         var urls = self is null ? "PEER_URL" : CommandText.Quote(string.Join(',', self.PeerUrls));
         var name = self is { Name.Length: > 0 } ? CommandText.Quote(self.Name) : "NAME";
         return new(
@@ -45,7 +58,7 @@ internal static class DirectoryAdvice
     public static string Restore(string source, DirectoryObservations seen)
     {
         var command = $"etcdutl snapshot restore {source} --data-dir=NEW_DIRECTORY";
-        if (seen.Members.FirstOrDefault(member => member.Id == seen.Log?.MemberId) is not { Name.Length: > 0 } self)
+        if (Self(seen) is not { Name.Length: > 0 } self)
         {
             return command;
         }
@@ -54,4 +67,17 @@ internal static class DirectoryAdvice
         return $"{command} --name={CommandText.Quote(self.Name)} --initial-cluster={CommandText.Quote(cluster)} "
             + $"--initial-advertise-peer-urls={CommandText.Quote(string.Join(',', self.PeerUrls))}";
     }
+
+    private static Remedy[] Replace(DirectoryObservations seen, string lead) =>
+    [
+        new($"{lead}, remove this one through them.", $"etcdctl member remove {seen.Log?.MemberId ?? "MEMBER_ID"}"),
+        Add(seen),
+    ];
+
+    private static bool IsOnlyMember(DirectoryObservations seen) => seen.Members.Count == 1 && Self(seen) is not null;
+
+    // Only the log has the member's id.
+    private static ListedMember? Self(DirectoryObservations seen) => seen is { Log: null, Members: [var only] }
+        ? only
+        : seen.Members.FirstOrDefault(member => member.Id == seen.Log?.MemberId);
 }

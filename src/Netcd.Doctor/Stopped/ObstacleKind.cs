@@ -19,6 +19,9 @@ public enum ObstacleKind
 
     MissingLog,
 
+    /// <summary>The given log directory has no log, but the data directory has one.</summary>
+    MisplacedLog,
+
     DamagedLog,
 
     /// <summary>The database is missing, or older than the newest snapshot.</summary>

@@ -54,12 +54,15 @@ internal static class ObstacleRules
                 [
                     new("If the log is elsewhere, mount its disk and name its directory.",
                         DirectoryAdvice.Etcdutl("doctor", seen with { WalDirectory = "WAL_DIRECTORY" })),
-                    .. DirectoryAdvice.Replace(seen, "If it is lost and the other members accept writes"),
-                    .. Salvage(seen),
+                    .. DirectoryAdvice.RecoverFromLog(seen, "If it is lost"),
                 ]),
+            ObstacleKind.MisplacedLog => Critical(
+                "misplaced-log", "The write-ahead log is not in --wal-dir, but in the data directory.", NoStart,
+                new("If the member has this --wal-dir, check that its disk is mounted.", again),
+                new("Otherwise omit the flag.", DirectoryAdvice.Etcdutl("doctor", seen with { WalDirectory = null }))),
             ObstacleKind.DamagedLog => Critical(
                 "damaged-log", "The write-ahead log is damaged or incomplete.", NoStart,
-                [.. DirectoryAdvice.Recover(seen), .. Salvage(seen)]),
+                DirectoryAdvice.RecoverFromLog(seen, "If you have no sound copy of it")),
             ObstacleKind.MissingDatabase => Critical(
                 "missing-database", "The database is missing, empty or outdated.", NoStart,
                 DirectoryAdvice.Recover(seen)),
@@ -92,15 +95,6 @@ internal static class ObstacleRules
             Consequence = consequence,
             Next = DirectoryAdvice.Recover(seen),
         };
-
-    private static Remedy[] Salvage(DirectoryObservations seen) => seen.DatabaseProblems is []
-        ?
-        [
-            new(
-                "Without other members or a backup, make a new cluster of the database. It may lack the last writes.",
-                DirectoryAdvice.Restore($"--skip-hash-check {DirectoryAdvice.DatabasePath(seen)}", seen)),
-        ]
-        : [];
 
     private static Remedy[] Elsewhere(DirectoryObservations seen, ObstacleKind kind)
     {

@@ -23,24 +23,38 @@ internal static class StateRules
         }
     }
 
-    // With other voters, the leader sends the missing entries again.
     public static IEnumerable<RuleResult> LogBehind(DirectoryObservations seen)
     {
-        if (seen is { Started.IsOnlyVoter: true, Log.Last.Index: var last, Database.Applied.Index: var applied }
-            && applied > last)
+        if (seen is not { Started: { } state, Log.Last.Index: var last, Database.Applied.Index: var applied }
+            || applied <= last)
         {
-            yield return new Finding("log-behind", Severity.Critical, "The log is older than the database.")
+            yield break;
+        }
+
+        Finding Behind(Severity severity, string consequence, params Remedy[] next) =>
+            new("log-behind", severity, "The log is older than the database.")
             {
                 Evidence = [$"The log ends at entry {last}, but the database has applied entry {applied}."],
-                Consequence = "The member starts, but it skips new entries up to that index, so writes time out.",
-                Next =
-                [
-                    new(
-                        "Make a new data directory from the database.",
-                        DirectoryAdvice.Restore($"--skip-hash-check {DirectoryAdvice.DatabasePath(seen)}", seen)),
-                ],
+                Consequence = consequence,
+                Next = next,
             };
-        }
+
+        yield return state.IsOnlyVoter
+            ? Behind(
+                Severity.Critical,
+                "The member starts, but it skips new entries up to that index, so writes time out.",
+                new Remedy(
+                    "Make a new data directory from the database.",
+                    DirectoryAdvice.Restore($"--skip-hash-check {DirectoryAdvice.DatabasePath(seen)}", seen)))
+            : seen.Members.Count == 0
+            ? Behind(
+                Severity.Critical,
+                "The log lists no members, so this one starts without knowing its cluster.",
+                DirectoryAdvice.RecoverFromLog(seen, "If you have no complete copy of the log"))
+            : Behind(
+                Severity.Warning,
+                "The member depends on the others to send the missing entries again.",
+                new Remedy("Before you start it, check that the others accept writes.", "etcdctl doctor"));
     }
 
     public static IEnumerable<RuleResult> CorruptAlarm(DirectoryObservations seen)
@@ -73,14 +87,7 @@ internal static class StateRules
                 Evidence = [.. evidence, Sizes(state)],
                 Consequence = "The cluster refuses writes. While an alarm is raised, members that run different "
                     + "programs can drift apart, so disarm it before you change the program.",
-                Next =
-                [
-                    new(
-                        "Start the program that ran before, and remove old revisions.",
-                        $"etcdctl compact {state.Revision}"),
-                    new("Shrink the files.", "etcdctl defrag --cluster"),
-                    new("Allow writes again.", "etcdctl alarm disarm"),
-                ],
+                Next = [new("Start the program that ran before, and free space.", "etcdctl reclaim")],
             };
         }
     }

@@ -59,10 +59,18 @@ public static class DirectoryObserver
     private static List<string>? CheckPages(OfflineTools tools, string database)
     {
         using var disk = new TrialDisk(Named(tools.Progress));
-        return IsWritten(disk, database)
-            ? [.. DatabaseCheck.Run(new OfflineTools(disk), database).Problems.Select(static problem =>
-                problem.Place.Length > 0 ? $"{problem} ({problem.Place})" : $"{problem}")]
-            : null;
+        try
+        {
+            return IsWritten(disk, database)
+                ? [.. DatabaseCheck.Run(new OfflineTools(disk), database).Problems.Select(static problem =>
+                    problem.Place.Length > 0 ? $"{problem} ({problem.Place})" : $"{problem}")]
+                : null;
+        }
+        catch (Exception problem) when (problem is InvariantException or CorruptionException)
+        {
+            // Only the trial decides whether the member starts.
+            return [$"Damage has stopped the check of the pages: {problem.Message}"];
+        }
     }
 
     private static Action<long, long>? Named(OfflineProgress? progress) =>

@@ -54,7 +54,12 @@ internal static class TrialStart
         }
         catch (Exception problem) when (StartErrors.Classify(problem, layout) is { } obstacle)
         {
-            seen = seen with { Obstacles = [.. seen.Obstacles, obstacle] };
+            var isMisplaced = obstacle.Kind == ObstacleKind.MissingLog && WriteAheadLog.Exists(disk, layout.DefaultWal);
+            seen = seen with
+            {
+                Obstacles =
+                    [.. seen.Obstacles, isMisplaced ? obstacle with { Kind = ObstacleKind.MisplacedLog } : obstacle],
+            };
         }
 
         database = log.ReceivedDatabase ?? layout.Database;

@@ -50,6 +50,11 @@ internal static class WrongPlace
             return wrong.NearbyDirectories.Count == 0 && disk.DirectoryExists($"{path}/proxy") ? null : wrong;
         }
 
+        if (OddFiles.Find(disk, layout) is { } odd)
+        {
+            return seen with { Obstacles = [new StartObstacle(ObstacleKind.Unreadable, odd)] };
+        }
+
         return disk.FileExists(layout.Database) || WriteAheadLog.Exists(disk, layout.Wal)
             || WriteAheadLog.Exists(disk, layout.DefaultWal)
             ? null

@@ -25,7 +25,6 @@ internal static class DirectoryDoctorCommand
         {
             IsAddition = true,
             Description = Description,
-            Arguments = ArgumentRule.None,
             Run = RunAsync,
         };
         command.Flags.String("data-dir", "", "Required. The data directory of a stopped member.");
@@ -35,6 +34,13 @@ internal static class DirectoryDoctorCommand
 
     private static async Task RunAsync(Invocation invocation)
     {
+        // The usual error for an argument has exit code 1, which here means warnings.
+        if (invocation.Arguments.Count > 0)
+        {
+            throw new ExitException(
+                ExitCodes.BadArguments, "doctor takes no arguments: name the directory with --data-dir");
+        }
+
         if (invocation.Text("data-dir") is not { Length: > 0 } directory)
         {
             throw new ExitException(ExitCodes.BadArguments, "doctor requires --data-dir");

@@ -18,11 +18,16 @@ public sealed class DirectoryDoctorCommandTests : IDisposable
         ["none"] = _ => { },
         ["torn log"] = data => Cut(Log(data), LogEnd - 10),
         ["damaged log"] = data => WorkFiles.Damage(Log(data), LogEnd / 2, 64),
+        ["bucket order"] = data => Replace(Database(data), "members_removed"u8, "aembers_removed"u8),
         ["no log"] = data => Directory.Delete($"{data}/member/wal", recursive: true),
         ["no database"] = data => File.Delete(Database(data)),
         ["short database"] = data => Cut(Database(data), 3 * 4096),
         ["damaged page"] = data => WorkFiles.Damage(Database(data), 6 * 4096, 16),
         ["empty snap file"] = data => Cut(Directory.GetFiles($"{data}/member/snap", "*.snap").Order().Last(), 0),
+        ["broken database link"] = data => Link(Database(data), $"{data}/unmounted/db"),
+        ["broken log link"] = data => Link(Log(data), $"{data}/unmounted/log"),
+        ["device as database"] = data => Link(Database(data), "/dev/null"),
+        ["device as snap file"] = data => Link($"{data}/member/snap/0000000000000009-0000000000000999.snap", "/dev/null"),
         ["proxy"] = data => Directory.CreateDirectory($"{data}/proxy"),
         ["restore"] = data => Directory.Move($"{data}/member", $"{data}/member.restoring"),
         ["too new"] = data => Replace(Database(data), "storageVersion3.6.0"u8, "storageVersion3.9.0"u8),
@@ -42,6 +47,7 @@ public sealed class DirectoryDoctorCommandTests : IDisposable
     [InlineData(Stopped,               "no database",     2, "missing-database takeover-no")]
     [InlineData(Stopped,               "short database",  2, "damaged-database takeover-no")]
     [InlineData(Stopped,               "damaged page",    2, "damaged-database takeover-no")]
+    [InlineData(Stopped,               "bucket order",    2, "damaged-database takeover-unsafe")]
     [InlineData(Stopped,               "damaged log",     2, "damaged-log takeover-no")]
     [InlineData(Stopped,               "no log",          2, "missing-log takeover-no")]
     [InlineData(Stopped,               "proxy",           2, "v2-proxy takeover-no")]
@@ -55,6 +61,31 @@ public sealed class DirectoryDoctorCommandTests : IDisposable
         Assert.Equal((code, rules), await JudgeAsync(data));
         Assert.Equal(before, Contents(data));
     }
+
+    [Theory]
+    [InlineData("broken database link")]
+    [InlineData("broken log link")]
+    [InlineData("device as database")]
+    [InlineData("device as snap file")]
+    public async Task A_name_that_leads_to_no_regular_file_leaves_the_answer_open(string damage)
+    {
+        var data = _files.DataDirectory(Killed);
+        Damages[damage](data);
+        Assert.Equal((2, "unreadable takeover-unknown"), await JudgeAsync(data));
+    }
+
+    [Fact]
+    public async Task A_wrong_log_directory_is_no_reason_to_replace_the_member()
+    {
+        var data = _files.DataDirectory(Stopped);
+        var (_, output, _) = await Tool.RunAsync("doctor", "--data-dir", data, "--wal-dir", _files.Path("typo"));
+        Assert.Contains($"$ etcdutl doctor --data-dir={data}\n", output, StringComparison.Ordinal);
+        Assert.DoesNotMatch("member remove|snapshot restore", output);
+    }
+
+    [Fact]
+    public async Task The_exit_code_of_a_directory_without_its_flag_is_no_verdict() =>
+        Assert.Equal(128, (await Tool.RunAsync("doctor", "data")).Item1);
 
     [Fact]
     public async Task The_facts_include_the_entries_that_only_the_log_has()
@@ -147,6 +178,12 @@ public sealed class DirectoryDoctorCommandTests : IDisposable
     private static string Log(string data) => Directory.GetFiles($"{data}/member/wal", "*.wal").Single();
 
     private static string Database(string data) => $"{data}/member/snap/db";
+
+    private static void Link(string path, string target)
+    {
+        File.Delete(path);
+        File.CreateSymbolicLink(path, target);
+    }
 
     private static void Cut(string path, long length)
     {
