@@ -7,6 +7,9 @@ public enum ReclaimObstacleKind
     NoMemberList,
     DifferentClusters,
     NoQuorum,
+
+    /// <summary>The cluster has a quorum, but too few of its voters answer this client.</summary>
+    Unreachable,
     Corrupt,
 
     /// <summary>The user lacks the role root.</summary>

@@ -1,3 +1,4 @@
+using Netcd.Doctor.Observed;
 using Netcd.Doctor.Results;
 
 namespace Netcd.Live.Reclaiming;
@@ -10,10 +11,15 @@ internal static class ReclaimObstacles
         "The CORRUPT alarm is raised: the members' data differ. A compaction would remove the history that shows "
         + "which member is damaged.");
 
-    public static ReclaimObstacle NoQuorum(ClusterSpace cluster) => new(
-        ReclaimObstacleKind.NoQuorum,
-        $"The cluster has no quorum, which needs {Phrases.Count(cluster.Quorum, "healthy voter")}. "
-        + Failures(cluster.Members));
+    /// <summary>One healthy voter proves a quorum, because it has served a linearizable read.</summary>
+    public static ReclaimObstacle OfTooFewVoters(ClusterSpace cluster) => cluster.Voters.Count == 0
+        ? new(
+            ReclaimObstacleKind.NoQuorum,
+            $"The cluster has no quorum, which needs {Phrases.Count(cluster.Quorum, "healthy voter")}. "
+            + Failures(cluster.Members))
+        : new(
+            ReclaimObstacleKind.Unreachable,
+            $"The cluster has a quorum, but too few members answer this command. {Failures(cluster.Members)}");
 
     /// <summary>A cluster of one or two members pauses in any case, so only a failed voter is a reason.</summary>
     public static ReclaimObstacle? OfPause(ClusterSpace cluster) =>
@@ -85,5 +91,7 @@ internal static class ReclaimObstacles
 
     public static string Failures(IEnumerable<MemberSpace> members) => string.Join(
         ' ',
-        members.Where(static one => one.Failure is not null).Select(one => $"{one} is not healthy: {one.Failure}."));
+        members.Where(static one => one.Failure is not null).Select(static one => one.Endpoint.Length == 0
+            ? $"{one} is not healthy: {one.Failure}."
+            : $"{one} fails at {EndpointText.WithoutCredentials(one.Endpoint)}: {one.Failure}."));
 }

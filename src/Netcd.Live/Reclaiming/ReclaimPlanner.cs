@@ -13,6 +13,7 @@ public static class ReclaimPlanner
 
     public static ReclaimPlan Plan(ClusterSpace cluster, StoreContents? contents, ReclaimOptions options)
     {
+        cluster = contents is null ? cluster : WithUncommitted(cluster, contents);
         var plan = new ReclaimPlan(cluster, contents) { Obstacle = cluster.Refusal };
         var voters = cluster.Voters;
         if (contents is null || voters.MaxBy(static one => one.FileBytes) is not { } largest)
@@ -52,6 +53,23 @@ public static class ReclaimPlanner
             Defragments = defragments,
             Disarms = cluster.HasAlarm && obstacle is null,
             Obstacle = obstacle,
+        };
+    }
+
+    // netcd commits lazily. Its quota counts the writes that are only in memory and in the log, but its status does
+    // not. No voter needs less than the keys and values that were read.
+    private static ClusterSpace WithUncommitted(ClusterSpace cluster, StoreContents contents)
+    {
+        var read = contents.LiveBytes + (contents.OldBytes ?? 0);
+        return cluster with
+        {
+            Members =
+            [
+                .. cluster.Members.Select(one =>
+                    one.IsHealthyVoter && one.FileBytes < read
+                        ? one with { FileBytes = read, InUseBytes = read }
+                        : one),
+            ],
         };
     }
 

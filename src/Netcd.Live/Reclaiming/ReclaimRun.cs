@@ -61,7 +61,8 @@ internal sealed class ReclaimRun(
             var obstacle = cluster.Refusal ?? (down.Count == 0
                 ? null
                 : new(ReclaimObstacleKind.MemberDown, ReclaimObstacles.Failures(down)) { Members = down });
-            if (obstacle?.Kind is not (ReclaimObstacleKind.MemberDown or ReclaimObstacleKind.NoQuorum)
+            if (obstacle?.Kind is not (ReclaimObstacleKind.MemberDown or ReclaimObstacleKind.NoQuorum
+                    or ReclaimObstacleKind.Unreachable)
                 || Stopwatch.GetElapsedTime(start) >= options.RecoveryTimeout)
             {
                 return obstacle ?? await CheckMembersAsync(cluster);

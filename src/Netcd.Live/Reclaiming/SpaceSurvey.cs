@@ -81,13 +81,17 @@ internal sealed class SpaceSurvey(MemberLinks links)
         {
             var status = await links.StatusAsync(endpoint, endpoint, cancellation);
             seed = seed with { Header = status.Header ?? new(), Applied = status.RaftAppliedIndex };
-            return status.IsLearner
-                ? seed with { Failure = "it is a learner, which does not list members; name a voter" }
-                : seed with
-                {
-                    List = await links.AskAsync(
-                        endpoint, endpoint, client => client.Cluster.MemberListAsync(false, cancellation)),
-                };
+            if (status.IsLearner)
+            {
+                return seed with { Failure = "it is a learner, which does not list members; name a voter" };
+            }
+
+            // A grpc-proxy lists itself, without an id, and passes each call to any member.
+            var list = await links.AskAsync(
+                endpoint, endpoint, client => client.Cluster.MemberListAsync(false, cancellation));
+            return list.Members.Any(static member => member.ID != 0)
+                ? seed with { List = list }
+                : new Seed(endpoint) { Failure = "it is a proxy, which hides the members; name a member" };
         }
         catch (Exception problem) when (MemberLinks.IsFailure(problem))
         {
@@ -157,7 +161,7 @@ internal sealed class SpaceSurvey(MemberLinks links)
     {
         if (cluster.Voters.Count < cluster.Quorum)
         {
-            return cluster with { Refusal = ReclaimObstacles.NoQuorum(cluster) };
+            return cluster with { Refusal = ReclaimObstacles.OfTooFewVoters(cluster) };
         }
 
         try

@@ -2,6 +2,7 @@ using System.Text.Json.Nodes;
 using Netcd.Conformance.Cluster;
 using Netcd.Conformance.Ctl;
 using Netcd.Conformance.Infrastructure;
+using Netcd.Conformance.Proxy;
 using Netcd.Conformance.Takeover;
 using Netcd.Grpc.Client;
 using Netcd.Proto.EtcdServer;
@@ -81,7 +82,9 @@ public sealed class ReclaimTests
         await FillAsync(cluster, static _ => "hot");
         await cluster.Members[2].StopAsync();
         await cluster.LeaderAsync();
-        AssertStopped("member-down", await ReclaimAsync(cluster, "--yes", "-w", "json"));
+        var refused = await ReclaimAsync(cluster, "--yes", "-w", "json");
+        AssertStopped("member-down", refused);
+        Assert.Matches("add one that does to --endpoints.*If writes cannot wait.*alarm disarm", refused.Output);
         await AssertAlarmAndHistoryAsync(cluster);
 
         await cluster.Members[2].StartAsync();
@@ -122,7 +125,49 @@ public sealed class ReclaimTests
 
         var done = (await ReclaimAsync(cluster, Root, "--yes")).Success;
         Assert.Contains("Done: compacted at revision", done, StringComparison.Ordinal);
+        Assert.Contains("MB left below its quota.", done, StringComparison.Ordinal);
         await cluster.Ctl().OkAsync(Root, "put", "after", "yes");
+    }
+
+    [Theory]
+    [InlineData(ServerKind.Netcd)]
+    [InlineData(ServerKind.Go)]
+    public async Task A_proxy_is_named_as_such_and_ignored_beside_a_member(ServerKind kind)
+    {
+        await using var cluster = await StartAsync(kind, 1);
+        await using var proxy = await GrpcProxy.StartAsync(kind, cluster.Members[0].ClientUrl);
+        var endpoint = $"--endpoints={proxy.ClientUrl}";
+        var refused = await CtlTool.Netcd.RunAsync([endpoint, .. Etcdctl.Patience, "reclaim", "-w", "json"]);
+        AssertStopped("no-member-list", refused);
+        Assert.Contains("it is a proxy", refused.Output, StringComparison.Ordinal);
+        var shown = await CtlTool.Netcd.RunAsync([endpoint, .. ArgumentsOf(cluster)]);
+        Assert.Contains("No alarm is raised.", shown.Success, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_wrong_advertised_address_is_no_lost_quorum()
+    {
+        await using var cluster = await StartAsync(ServerKind.Netcd, 2);
+        var hidden = cluster.Members[1];
+        await hidden.StopAsync();
+        hidden.OwnFlags = [$"--advertise-client-urls=http://127.0.0.1:{FreePorts.Take()}"];
+        await hidden.StartAsync();
+        await cluster.WaitHealthyAsync();
+        await FillAsync(cluster, static _ => "hot");
+        AssertStopped("unreachable", await ReclaimAsync(cluster, "--yes", "-w", "json"));
+        var done = await ReclaimAsync(cluster, "--yes", $"--endpoints={hidden.ClientUrl}");
+        Assert.Contains("accepts writes again", done.Success, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("0")]
+    [InlineData("2000h")]
+    public async Task A_time_limit_that_no_timer_takes_is_refused(string limit)
+    {
+        var result = await CtlTool.Netcd.RunAsync(
+            [$"--endpoints=127.0.0.1:{FreePorts.Take()}", $"--command-timeout={limit}", "reclaim"]);
+        Assert.Equal(128, result.ExitCode);
+        Assert.Contains("--command-timeout must be above 0", result.Error, StringComparison.Ordinal);
     }
 
     [Fact]

@@ -69,6 +69,15 @@ public sealed class ReclaimPlannerTests
     }
 
     [Fact]
+    public void Keys_that_are_not_in_the_file_yet_count_against_the_quota()
+    {
+        var cluster =
+            Change(Cluster(1), "m1", one => one with { FileBytes = 80 * Megabyte, InUseBytes = 80 * Megabyte });
+        var contents = History with { LiveBytes = 99 * Megabyte, OldBytes = 0, OldRevisions = 0 };
+        Assert.Equal("LiveKeys", Steps(Plan(cluster, contents)));
+    }
+
+    [Fact]
     public void A_partial_scan_names_no_cause_and_skips_no_step()
     {
         var plan = Plan(Cluster(1), new StoreContents { LiveBytes = Megabyte });

@@ -1,3 +1,4 @@
+using Netcd.Doctor.Observed;
 using Netcd.Doctor.Results;
 using Netcd.Live.Reclaiming;
 
@@ -9,20 +10,39 @@ namespace Netcd.Ctl.Commands.Reclaim;
 /// <param name="again">The arguments that repeat this run.</param>
 internal sealed class ReclaimAdvice(CommandText commands, ReclaimPlan plan, string again)
 {
+    // With less room, disarming would gain only a few writes.
+    private const double UsefulShareMax = 0.98;
+
     private Remedy Again => new("Then run this command again.", commands.Etcdctl(again));
 
     private Remedy Doctor => new("Find out what is wrong, and repair it.", commands.Etcdctl("doctor"));
 
-    public IReadOnlyList<Remedy> For(ReclaimObstacle? obstacle) => obstacle?.Kind switch
+    private Remedy Addresses => new(
+        "If a member runs, but its advertised address does not work from here, add one that does to --endpoints.",
+        commands.Etcdctl("member list"));
+
+    public IReadOnlyList<Remedy> For(ReclaimResult? result) =>
+        result?.Obstacle is { } obstacle ? [.. For(obstacle), .. Stopgap(obstacle, result.Cluster)] : [];
+
+    private static string RaiseQuota(ReclaimObstacle obstacle) =>
+        "restart the members one by one with a higher quota, such as --quota-backend-bytes="
+        + $"{2 * obstacle.Members.Max(static member => Math.Max(member.QuotaBytes, member.FileBytes))}.";
+
+    private static bool HasRoom(MemberSpace member, long bytes) =>
+        member.QuotaBytes < 0 || bytes < member.QuotaBytes * UsefulShareMax;
+
+    private IReadOnlyList<Remedy> For(ReclaimObstacle obstacle) => obstacle.Kind switch
     {
-        null => [],
+        ReclaimObstacleKind.NoMemberList => [new("Name a running voter in --endpoints."), Doctor],
+        ReclaimObstacleKind.Unreachable => [Addresses, Again],
         ReclaimObstacleKind.DifferentClusters => [new("Name the endpoints of only one cluster.")],
         ReclaimObstacleKind.Denied => [new("Use --user, or a client certificate, of a user with the role root.")],
         ReclaimObstacleKind.Corrupt => [Doctor],
         ReclaimObstacleKind.Interrupted => [new("Continue.", commands.Etcdctl(again))],
         ReclaimObstacleKind.MemberDown =>
         [
-            new($"Bring {Phrases.List(obstacle.Members)} back. This says what is wrong:", commands.Etcdctl("doctor")),
+            Addresses,
+            new($"Otherwise bring {Phrases.List(obstacle.Members)} back.", commands.Etcdctl("doctor")),
             .. obstacle.Members.Select(member => Remove($"Only if {member} is lost for good, remove it.", member)),
             Again,
         ],
@@ -57,9 +77,42 @@ internal sealed class ReclaimAdvice(CommandText commands, ReclaimPlan plan, stri
         _ => [Doctor, Again],
     };
 
-    private static string RaiseQuota(ReclaimObstacle obstacle) =>
-        "restart the members one by one with a higher quota, such as --quota-backend-bytes="
-        + $"{2 * obstacle.Members.Max(static member => Math.Max(member.QuotaBytes, member.FileBytes))}.";
+    // The command disarms only if the alarm stays away. In an outage, an hour of writes may be worth more.
+    private IEnumerable<Remedy> Stopgap(ReclaimObstacle obstacle, ClusterSpace cluster)
+    {
+        if (!cluster.HasAlarm || obstacle.Kind is not (ReclaimObstacleKind.MemberDown
+            or ReclaimObstacleKind.LiveKeys or ReclaimObstacleKind.KeptHistory))
+        {
+            return [];
+        }
+
+        var disarm = commands.Etcdctl("alarm disarm");
+        var until = obstacle.Kind == ReclaimObstacleKind.MemberDown
+            ? "The alarm may return with the missing member."
+            : "The alarm returns when the little room that is left is used.";
+        if (cluster.Members.All(static one => one.Failure is not null || HasRoom(one, one.FileBytes)))
+        {
+            return [new($"If writes cannot wait, disarm the alarm now. {until}", disarm)];
+        }
+
+        // "defrag --cluster" would wait for a member that is down.
+        var voters =
+            string.Join(',', cluster.Voters.Select(static one => EndpointText.WithoutCredentials(one.Endpoint)));
+
+        // Steps that have run have gained all that they can, and a compaction must not take history that is to be kept.
+        return plan is { HasSteps: false, Contents: { } contents } && again == "reclaim"
+            && obstacle.Kind != ReclaimObstacleKind.KeptHistory
+            && cluster.Voters.All(one => HasRoom(one, contents.StoredLiveBytes))
+            ?
+            [
+                new(
+                    "If writes cannot wait, do it by hand. The history is lost, and the cluster may pause.",
+                    commands.Etcdctl($"compact --physical --command-timeout=30m {cluster.Revision}")),
+                new("Shrink the files.", commands.Etcdctl("defrag --command-timeout=30m", voters)),
+                new($"Allow writes. {until}", disarm),
+            ]
+            : [];
+    }
 
     private Remedy Remove(string text, MemberSpace member) =>
         new(text, commands.Etcdctl($"member remove {member.Id:x}"));

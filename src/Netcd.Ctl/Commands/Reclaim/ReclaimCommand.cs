@@ -68,6 +68,8 @@ internal sealed class ReclaimCommand(Invocation invocation, Reclaimer reclaimer,
                 ? $"--{DefragOnly} keeps all revisions, so it cannot be used with --{KeepRevisions}"
             : scan < TimeSpan.Zero || scan > TimeoutMax ? $"--{ScanTimeout} must be from 0 to 24 days"
             : step <= TimeSpan.Zero || step > TimeoutMax ? $"--{StepTimeout} must be above 0, and at most 24 days"
+            : session.CommandTimeout <= TimeSpan.Zero || session.CommandTimeout > TimeoutMax
+                ? "--command-timeout must be above 0, and at most 24 days"
             : null;
         return problem is not null ? throw Arguments.Bad(problem) : new ReclaimOptions
         {
@@ -150,7 +152,7 @@ internal sealed class ReclaimCommand(Invocation invocation, Reclaimer reclaimer,
 
     private void Print(ReclaimPlan plan, ReclaimResult? result, ReclaimAdvice advice)
     {
-        var next = advice.For(result?.Obstacle);
+        var next = advice.For(result);
         if (report.IsText)
         {
             report.Text(ResultText.Of(plan, result, next));

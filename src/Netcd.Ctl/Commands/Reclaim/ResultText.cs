@@ -30,6 +30,11 @@ internal static class ResultText
             { HasDisarmed: true, Obstacle: null } => "The cluster accepts writes again.\n",
             _ => "",
         });
+        if (result is { HasDisarmed: true, Obstacle: null } && Outlook(plan, result) is { } outlook)
+        {
+            text.Paragraph(outlook);
+        }
+
         if (result is { Obstacle: null, CompactedAt: > 0 } && plan.Contents is { CompactRevision: 0, Keys: > 0 })
         {
             text.Paragraph(
@@ -46,6 +51,16 @@ internal static class ResultText
 
         return text.ToString();
     }
+
+    // Says why the alarm may return.
+    private static string? Outlook(ReclaimPlan plan, ReclaimResult result) =>
+        result.Cluster.Members.Where(static one => one.QuotaBytes > 0)
+            .MinBy(static one => one.QuotaBytes - one.FileBytes) is not { } fullest ? null
+        : $"{fullest} has {Phrases.Bytes(fullest.QuotaBytes - fullest.FileBytes)} left below its quota."
+            + (plan.Cluster.Members.Any(static one => one.IsFull)
+                ? ""
+                : " No file was full. Either space was freed earlier, or one request was larger than the room that was "
+                    + "left. Such a request raises the alarm again.");
 
     private static string Done(ReclaimPlan plan, ReclaimResult result)
     {
