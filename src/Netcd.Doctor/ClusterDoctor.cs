@@ -19,6 +19,7 @@ public static class ClusterDoctor
         DataRules.Equality,
         SpaceRules.Quota,
         QuorumRules.StalledWrites,
+        ReachRules.Defragmenting,
         ReachRules.Endpoints,
         ReachRules.Members,
         MembershipRules.NeverStarted,
@@ -58,7 +59,10 @@ public static class ClusterDoctor
         ? "The only member answers, and no check found a problem."
         : $"All {cluster.Members.Count} members answer, and no check found a problem.";
 
-    private static string Describe(MemberView member) => $"{member} ({member.Id}): " + member.Status switch
+    private static string Describe(MemberView member) =>
+        (member.Listed.Name.Length > 0 ? $"{member} ({member.Id}): " : $"{member}: ") + StateOf(member);
+
+    private static string StateOf(MemberView member) => member.Status switch
     {
         null => member.Seen is null ? "has not joined" : $"no answer at {member.Endpoint}",
         var status => $"{RoleOf(status)} at {member.Endpoint}, version {status.Version}, "

@@ -45,7 +45,7 @@ public sealed class StatusRuleTests
         cluster.Fail(2);
         cluster.Fail(3);
 
-        cluster.Expect(Severity.Warning, "unreachable", "unreachable");
+        Assert.Equal("m2 and m3 do not answer.", cluster.Expect(Severity.Warning, "unreachable").Summary);
     }
 
     [Fact]

@@ -10,7 +10,8 @@ internal sealed record AnsweringMember(MemberView Member, EndpointObservation Se
 
     public string Id => Member.Id;
 
-    public StatusSample FirstStatus => Seen.Statuses[0];
+    /// <summary>A proxy may have sent the first status in the name of another member.</summary>
+    public StatusSample FirstStatus => Seen.Statuses.First(status => status.MemberId == Id);
 
     /// <summary>The pages of this member, oldest first. A load balancer may have sent those of others.</summary>
     public IReadOnlyList<MetricsSample> Pages { get; } =
@@ -19,11 +20,9 @@ internal sealed record AnsweringMember(MemberView Member, EndpointObservation Se
     /// <summary>Zero if it is unknown, and negative if there is none.</summary>
     public long QuotaBytes => (long?)Metric(MetricNames.Quota) ?? Status.QuotaBytes;
 
-    /// <summary>Whether it answered, but confirmed no linearizable read.</summary>
-    public bool FailsReads => Seen is
-    {
-        QuorumReads.Failure.Kind: not FailureKind.Denied, LocalReads: null or { Seconds.Count: >= LocalReadsMin },
-    };
+    /// <summary>Whether it answered, but confirmed no linearizable read at the end.</summary>
+    public bool FailsReads => Seen.QuorumReads is { Failure.Kind: not FailureKind.Denied } reads
+        && (reads.Seconds.Count > 0 || Seen.LocalReads is null or { Seconds.Count: >= LocalReadsMin });
 
     /// <summary>Returns the last value of a metric; null if it is unknown.</summary>
     public double? Metric(string name) => Pages is [.., var last] ? last.Value(name) : null;

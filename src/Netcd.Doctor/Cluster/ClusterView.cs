@@ -20,7 +20,7 @@ internal sealed class ClusterView
             .GroupBy(static one => one.ClusterId, StringComparer.Ordinal).MaxBy(static one => one.Count())?.Key ?? "";
         var own = answers.Where(one => one.Statuses[^1].ClusterId is var id && (id == "" || id == ClusterId)).ToList();
         var list = own.Where(static one => one.MemberLists.Count > 0)
-            .OrderByDescending(static one => one.QuorumReads is { Seconds.Count: > 0 })
+            .OrderByDescending(static one => one.QuorumReads?.Works() == true)
             .ThenByDescending(static one => one.MemberLists[^1].Count)
             .ThenByDescending(static one => one.Statuses[^1].AppliedIndex)
             .FirstOrDefault()?.MemberLists[^1]
@@ -59,9 +59,9 @@ internal sealed class ClusterView
     public int Quorum => (Voters.Count / 2) + 1;
 
     /// <summary>
-    /// The number of voters that confirm reads, or that the leader hears although they do not answer.
+    /// The number of voters that confirm reads, or that their peers hear although they do not answer.
     /// </summary>
-    public int Working => Voters.Count(voter => voter.HasQuorum || (voter.Status is null && LeaderHears(voter)));
+    public int Working => Voters.Count(voter => voter.HasQuorum || (voter.Status is null && PeersHear(voter)));
 
     /// <summary>Whether a linearizable read succeeded at some member.</summary>
     public bool HasQuorum => Members.Any(static member => member.HasQuorum);
@@ -77,9 +77,20 @@ internal sealed class ClusterView
             && Observations.Endpoints.All(static one => one.Failure?.Kind
                 is FailureKind.Silent or FailureKind.Refused or FailureKind.NoRoute or FailureKind.WrongPort);
 
-    /// <summary>Whether the leader received something from the member during the sample.</summary>
-    public bool LeaderHears(MemberView member) =>
-        !member.HasJustFailed && Leader?.Growth($"{MetricNames.PeerBytes}{{From=\"{member.Id}\"}}") > 0;
+    /// <summary>Whether a member that does not answer the observer works for its peers.</summary>
+    /// <remarks>
+    /// Only the leader gets messages from every member. If it cannot be asked, an open stream must do, unless the
+    /// member is silent on all ports: the stream to a process that hangs stays open for some seconds.
+    /// </remarks>
+    public bool PeersHear(MemberView member) => HasQuorum && !member.HasJustFailed
+        && (Answering.Any(
+        one => one.Member.HasQuorum && one.Growth($"{MetricNames.PeerBytes}{{From=\"{member.Id}\"}}") > 0)
+            || (Leader is not { Pages.Count: > 1 } && HasStreamTo(member)
+                && (member.Runs || member.Seen?.Failure?.Kind != FailureKind.Silent)));
+
+    public bool HasStreamTo(MemberView member) => Answering.Any(one => one.Pages is [.., var page]
+        && page.Series(MetricNames.ActivePeers)
+            .Any(series => series.Value > 0 && MetricsSample.Label(series.Key, "Remote") == member.Id));
 
     /// <summary>The endpoints of the members that work; null if there are none.</summary>
     public string? WorkingEndpoints => HasQuorum
@@ -91,7 +102,7 @@ internal sealed class ClusterView
     /// <summary>Returns a command for the whole cluster. It avoids the given endpoints if one of them fails.</summary>
     public string Etcdctl(string arguments) => Commands.Etcdctl(
         arguments,
-        Observations.Endpoints.All(static one => !one.IsGiven || one.QuorumReads is { Seconds.Count: > 0 })
+        Observations.Endpoints.All(static one => !one.IsGiven || one.QuorumReads?.Works() == true)
             ? null
             : WorkingEndpoints);
 

@@ -36,7 +36,7 @@ internal sealed class MemberView(ListedMember listed, EndpointObservation? seen,
 
     public string Endpoint => seen?.Endpoint ?? "";
 
-    public bool HasQuorum => Status is not null && seen?.QuorumReads is { Seconds.Count: > 0 };
+    public bool HasQuorum => Status is { HasLeader: true } && seen?.QuorumReads?.Works() == true;
 
     public override string ToString() => listed.Name.Length > 0 ? listed.Name : $"member {Id}";
 }

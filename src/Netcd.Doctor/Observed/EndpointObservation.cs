@@ -8,6 +8,9 @@ public sealed record EndpointObservation
     /// <summary>Whether the user named the endpoint. Otherwise a member advertises it.</summary>
     public bool IsGiven { get; set; }
 
+    /// <summary>Whether it is a gRPC proxy, which answers for some member, and lists only proxies.</summary>
+    public bool IsProxy { get; set; }
+
     /// <summary>Why the last request for the status failed; null if it succeeded.</summary>
     public ProbeFailure? Failure { get; set; }
 

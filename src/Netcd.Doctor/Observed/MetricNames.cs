@@ -26,6 +26,8 @@ public static class MetricNames
     public const string Defragmenting = "etcd_disk_defrag_inflight";
     public const string RoundTrips = "etcd_network_peer_round_trip_time_seconds";
     public const string PeerBytes = "etcd_network_peer_received_bytes_total";
+    public const string ActivePeers = "etcd_network_active_peers";
+    public const string LoopSteps = "netcd_loop_longest_step_seconds";
     public const string ProcessStart = "process_start_time_seconds";
     public const string OpenFiles = "process_open_fds";
     public const string OpenFilesMax = "process_max_fds";
@@ -37,6 +39,7 @@ public static class MetricNames
         ServerId, Version, HasLeader, IsLeader, IsLearner, Committed, Applied, LeaderChanges, Quota, Size, InUse,
         Keys, Revision, CompactRevision, LastCompaction, SlowWatchers, Watchers, Syncs, Commits, Defragmenting,
         RoundTrips, PeerBytes, ProcessStart, OpenFiles, OpenFilesMax, CertificateExpiry, CertificateStart, AuthRevision,
+        ActivePeers, LoopSteps,
     ];
 
     /// <summary>The names of a histogram's series begin with the metric's name.</summary>

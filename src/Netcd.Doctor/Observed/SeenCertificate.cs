@@ -8,6 +8,9 @@ public sealed record SeenCertificate(string Subject, string Serial, DateTimeOffs
     /// <summary>The ID of the issuer's key; empty if the certificate does not tell it.</summary>
     public string IssuerKey { get; set; } = "";
 
+    /// <summary>Whether it is a CA, or an intermediate that is sent with a certificate.</summary>
+    public bool IsAuthority { get; set; }
+
     public bool IsForServers { get; set; } = true;
 
     public bool IsForClients { get; set; } = true;

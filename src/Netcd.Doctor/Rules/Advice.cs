@@ -9,8 +9,12 @@ internal static class Advice
 {
     public static Remedy ReadLog(object member) =>
         new(
-            $"Read the last log lines of {member}, on its machine. With kubeadm, crictl logs shows them.",
+            $"Read the last log lines on the machine of {member}. With kubeadm, crictl logs shows them.",
             "journalctl -u etcd -n 50");
+
+    public static Remedy CheckDisk(object member) => new(
+        $"On the machine of {member}, see whether the disk hangs. The kernel's log may tell why.",
+        "iostat -x 1 5; dmesg | tail");
 
     public static Remedy SlowLog(object member) => new(
         $"On the machine of {member}, look for a slow disk or expensive requests in its log.",
@@ -35,21 +39,25 @@ internal static class Advice
             : [];
 
     /// <param name="cluster">The cluster.</param>
-    /// <param name="member">The member to replace.</param>
+    /// <param name="members">The members to replace.</param>
     /// <param name="lead">The start of the first sentence, which says when to do it.</param>
-    public static Remedy[] Replace(ClusterView cluster, MemberView member, string lead)
+    public static Remedy[] Replace(ClusterView cluster, IReadOnlyList<MemberView> members, string lead)
     {
         var others = string.Join(
-            ',', cluster.Members.Where(one => one != member && one.HasQuorum).Select(static one => one.Endpoint));
-        var endpoints = others.Length > 0 ? others : null;
-        var urls = CommandText.Quote(string.Join(',', member.Listed.PeerUrls));
+            ',', cluster.Members.Except(members).Where(static one => one.HasQuorum).Select(static one => one.Endpoint));
+        string Etcdctl(string arguments) => cluster.Commands.Etcdctl(arguments, others.Length > 0 ? others : null);
+
+        // A cluster refuses to add a member while another is down, so all are removed first. A learner that came back
+        // as a voter could cost the quorum.
         return
         [
-            new($"{lead}, stop {member} and remove it.", cluster.Commands.Etcdctl(Remove(member), endpoints)),
-            new(
-                "Add it again, and start it on an empty data directory with the printed settings.",
-                cluster.Commands.Etcdctl(
-                    $"member add --peer-urls={urls} -- {CommandText.Quote(member.Listed.Name)}", endpoints)),
+            .. members.Select(member => new Remedy($"{lead}, stop {member} and remove it.", Etcdctl(Remove(member)))),
+            .. members.Select(member => new Remedy(
+                $"Then add {member} again, and start it on an empty data directory with the printed settings.",
+                Etcdctl(
+                    $"member add{(member.IsVoter ? "" : " --learner")} --peer-urls="
+                    + $"{CommandText.Quote(string.Join(',', member.Listed.PeerUrls))} -- "
+                    + CommandText.Quote(member.Listed.Name)))),
         ];
     }
 

@@ -9,6 +9,9 @@ namespace Netcd.Doctor.Rules;
 /// <param name="Cure">What to do; null if the certificate must be renewed.</param>
 internal sealed record CertificateFault(string Rule, string Summary, bool IsOwn, string? Cure)
 {
+    public const string RenewAuthority = "Renew the CA with its key and subject, and give the new file to all members "
+        + "and clients. Then restart the members one at a time, because Go's etcd reads its CAs only at the start.";
+
     private const string Expired = "certificate-expired";
     private const string Refused = "certificate-refused";
     private const string CheckClocks = "Compare the clocks of this machine and of the one that issued the certificate.";
@@ -32,7 +35,10 @@ internal sealed record CertificateFault(string Rule, string Summary, bool IsOwn,
             "Give the member a --cert-file with the extended key usage serverAuth."),
         _ when seen.Failure?.Text.Contains("expired", StringComparison.Ordinal) == true => new(
             Expired, "The CA that signed the certificate of {} has expired, or is not valid yet.", false,
-            "Renew the CA with its key and subject, and give the new file to all members and clients."),
+            RenewAuthority),
+        { } sent when sent.Issuer == sent.Subject => new(
+            Refused, "The certificate of {} is self-signed, as with --auto-tls.", false,
+            "Name that certificate with --cacert, or add --insecure-transport=false --insecure-skip-tls-verify."),
         _ => new(
             Refused, "The certificate of {} is not from a CA that this client trusts.", false,
             "Name the CA that issued it with --cacert. With kubeadm, that is /etc/kubernetes/pki/etcd/ca.crt."),

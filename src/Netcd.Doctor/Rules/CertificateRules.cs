@@ -44,7 +44,7 @@ internal static class CertificateRules
     /// <summary>Certificates of peer ports that the other members cannot accept.</summary>
     public static IEnumerable<RuleResult> OfPeers(ClusterView cluster)
     {
-        foreach (var member in cluster.Members.Where(one => !one.HasQuorum && !cluster.LeaderHears(one)))
+        foreach (var member in cluster.Members.Where(one => !one.HasQuorum && !cluster.PeersHear(one)))
         {
             // With --peer-auto-tls, members sign their own certificates and verify none.
             if (member.PeerPort is { Certificate: { } own } port && own.Issuer != own.Subject
@@ -90,7 +90,11 @@ internal static class CertificateRules
                         + $"{Phrases.Time(one.Certificate.NotAfter)}: {Phrases.List(one.Places)}."),
                 ],
                 Consequence = "After its end, new connections that need it fail. Open ones work until they end.",
-                Next = [Renew],
+                Next =
+                [
+                    .. ending.Select(static one => one.Certificate.IsAuthority).Distinct()
+                        .Select(static isAuthority => isAuthority ? new(CertificateFault.RenewAuthority) : Renew),
+                ],
             };
         }
 
@@ -166,7 +170,10 @@ internal static class CertificateRules
                 MetricsSample.Label(one.Key, "subject"),
                 MetricsSample.Label(one.Key, "serial"),
                 TimeOf(page.Value(MetricNames.CertificateStart + one.Key[MetricNames.CertificateExpiry.Length..]) ?? 0),
-                TimeOf(one.Value)),
+                TimeOf(one.Value))
+            {
+                IsAuthority = MetricsSample.Label(one.Key, "kind") == "ca",
+            },
             $"{MetricsSample.Label(one.Key, "file")} of {member}"));
 
     private static DateTimeOffset TimeOf(double seconds) => DateTimeOffset.FromUnixTimeSeconds(

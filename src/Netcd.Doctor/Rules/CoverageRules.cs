@@ -30,6 +30,18 @@ internal static class CoverageRules
             yield break;
         }
 
+        if (cluster.Answering.FirstOrDefault(static one => one.Seen.IsProxy) is { } proxy && !cluster.HasMemberList)
+        {
+            yield return new Finding(
+                "incomplete", Severity.Warning, $"The check is incomplete: {proxy.Seen.Endpoint} is a gRPC proxy.")
+            {
+                Evidence = ["It lists itself instead of the members."],
+                Consequence = "Members may be down without a finding.",
+                Next = [new("Name the members in --endpoints. The proxy's own flag of that name has them.")],
+            };
+            yield break;
+        }
+
         var denial = cluster.Answering.Select(static one => one.Seen.Failure).OfType<ProbeFailure>().FirstOrDefault();
         yield return new Finding(
             "incomplete",

@@ -81,7 +81,7 @@ internal static class DataRules
     private static string Reason(AnsweringMember member) => member.Seen.HashFailure switch
     {
         { Kind: FailureKind.TooCostly } failure =>
-            $"{failure.Text}, and hashing pauses the writes of Go's etcd. --hashes compares them anyway",
+            $"{failure.Text}. Add --hashes --command-timeout=1m",
         { Kind: FailureKind.Silent } => "no answer in time; raise --command-timeout",
         { } failure => CoverageRules.Reason(failure),
         null => "no other member gave a hash for the same revisions",
@@ -90,7 +90,7 @@ internal static class DataRules
     private static Remedy[] Cure(ClusterView cluster, List<AnsweringMember> wrong, bool hasAlarm) =>
     [
         .. wrong.Count > 0
-            ? wrong.SelectMany(member => Advice.Replace(cluster, member.Member, "Keep a copy of its directory. Then"))
+            ? Advice.Replace(cluster, [.. wrong.Select(static one => one.Member)], "Keep a copy of its directory. Then")
             :
             [
                 new Remedy(

@@ -54,7 +54,7 @@ internal static class IdentityRules
             yield break;
         }
 
-        var isSplit = lists.Count(static list => list.Any(static one => one.QuorumReads is { Seconds.Count: > 0 })) > 1;
+        var isSplit = lists.Count(static list => list.Any(static one => one.QuorumReads?.Works() == true)) > 1;
         yield return new Finding(
             "different-voters",
             isSplit ? Severity.Critical : Severity.Warning,

@@ -78,7 +78,7 @@ internal static class MembershipRules
     public static IEnumerable<RuleResult> EvenVoters(ClusterView cluster)
     {
         var count = cluster.Voters.Count;
-        if (cluster.HasMemberList && count > 0 && count % 2 == 0)
+        if (cluster.HasMemberList && !cluster.HasLostQuorum && count > 0 && count % 2 == 0)
         {
             yield return new Finding(
                 "even-voters", Severity.Warning, $"The cluster has an even number of voters: {count}.")

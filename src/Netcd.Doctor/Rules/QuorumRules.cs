@@ -7,6 +7,7 @@ namespace Netcd.Doctor.Rules;
 /// <summary>Whether the cluster and each member can serve writes and linearizable reads.</summary>
 internal static class QuorumRules
 {
+    private const string StartOnly = "Then nothing is lost. Run this only on the machines of those members.";
     private const string Stopped = "Writes and linearizable reads fail. Kubernetes cannot change anything.";
 
     public static IEnumerable<RuleResult> LostQuorum(ClusterView cluster)
@@ -20,12 +21,10 @@ internal static class QuorumRules
         string[] evidence =
         [
             .. cluster.Voters.Where(static voter => voter.Status is null).Select(ReachRules.Why),
-            .. cluster.Answering.Select(static one => one.Status.HasLeader
-                ? $"{one} names a leader, but could not confirm a read."
-                : $"{one} has no leader."),
+            .. cluster.Answering.Select(Symptom),
         ];
-        yield return cluster.Voters.Count - missing.Count < cluster.Quorum
-            ? TooFew(cluster, missing, evidence)
+        yield return cluster.Voters.Count - missing.Count < cluster.Quorum ? TooFew(cluster, missing, evidence)
+            : cluster is { HasMemberList: true, Voters: [var only] } ? Stalled(only, evidence)
             : NoLeader(cluster, evidence);
     }
 
@@ -47,25 +46,35 @@ internal static class QuorumRules
     public static IEnumerable<RuleResult> CutOff(ClusterView cluster)
     {
         // A member that hears its leader, but applies nothing, is behind.
-        var cutOff = cluster.Answering.Where(IsCutOff).Where(static one => !MembershipRules.IsStuck(one)).ToList();
-        if (!cluster.HasQuorum || cutOff.Count == 0)
+        var groups = cluster.Answering.Where(one => cluster.HasQuorum && IsCutOff(one))
+            .Where(static one => MayHang(one) || !MembershipRules.IsStuck(one)).GroupBy(MayHang);
+        foreach (var group in groups)
         {
-            yield break;
+            var members = group.ToList();
+            var disk = Advice.CheckDisk(Phrases.List(members));
+            Remedy[] network = [PeerLog(members[0]), CheckPeers(members.Select(static one => one.Member))];
+            yield return new Finding(
+                group.Key ? "stalled" : "cut-off",
+                Severity.Warning,
+                group.Key
+                    ? $"{Phrases.Subject(members, "has", "have")} stalled, and finished no sync of the disk."
+                    : $"{Phrases.Subject(members, "is", "are")} cut off from the leader.")
+            {
+                Evidence = [.. members.Select(Symptom), "Other members confirm reads."],
+                Consequence = "Its clients time out, or read old data. " + Advice.Margin(cluster, cluster.Working),
+                Next = group.Key ? [disk, .. network] : [.. network, disk],
+            };
         }
-
-        yield return new Finding(
-            "cut-off", Severity.Warning, $"{Phrases.Subject(cutOff, "is", "are")} cut off from the leader.")
-        {
-            Evidence =
-            [
-                .. cutOff.Select(static one => one.Status.HasLeader
-                    ? $"{one} answers, but could not confirm a read, while other members could."
-                    : $"{one} answers, but has no leader, while other members have one."),
-            ],
-            Consequence = "Its clients time out, or read old data. " + Advice.Margin(cluster, cluster.Working),
-            Next = [PeerLog(cutOff[0]), CheckPeers(cutOff.Select(static one => one.Member))],
-        };
     }
+
+    private static string Symptom(AnsweringMember member) =>
+        !member.Status.HasLeader ? $"{member} has no leader."
+        : member.Status.IsLeader ? $"{member} calls itself the leader, but could not confirm a read."
+        : $"{member} names a leader, but could not confirm a read.";
+
+    // A member that is cut off drops its leader within seconds. One whose disk hangs may not get to do that.
+    private static bool MayHang(AnsweringMember member) => member.Status.HasLeader
+        && member.Metric(MetricNames.Syncs + "_count") > 0 && member.Growth(MetricNames.Syncs + "_count") == 0;
 
     private static bool IsCutOff(AnsweringMember member) =>
         !member.Member.HasQuorum && (!member.Status.HasLeader || member.FailsReads);
@@ -85,8 +94,8 @@ internal static class QuorumRules
             [
                 new(
                     needed < missing.Count
-                        ? $"Start at least {needed} of {Phrases.List(missing)}. Then nothing is lost."
-                        : $"Start {Phrases.List(missing)}. Then nothing is lost.",
+                        ? $"Start at least {needed} of {Phrases.List(missing)}. {StartOnly}"
+                        : $"Start {Phrases.List(missing)}. {StartOnly}",
                     "systemctl restart etcd"),
                 .. Force(cluster),
             ],
@@ -97,10 +106,21 @@ internal static class QuorumRules
     {
         const string Loss =
             "This loses the writes that only the others had. Add the others again, on empty directories.";
-        var best = cluster.Answering.Where(static one => one.Member.IsVoter)
-            .MaxBy(static one => one.Status.CommittedIndex);
+        var best = cluster.Answering.OrderByDescending(static one => one.Status.CommittedIndex)
+            .ThenByDescending(static one => one.Member.IsVoter).FirstOrDefault();
+        if (best is { Member.IsVoter: false })
+        {
+            return
+            [
+                new(
+                    $"Only if their data is gone for good: the learner {best} has the newest data that is left. Stop "
+                    + "all members, and copy its data directory. Then restore a new cluster from the copy.",
+                    "etcdutl snapshot restore COPY/member/snap/db --skip-hash-check --data-dir=NEW_DIRECTORY"),
+            ];
+        }
+
         if (best is null or { Status.ClusterId: "" }
-            || cluster.Voters.Any(static voter => voter is { Runs: true, Status: null }))
+            || cluster.Members.Any(static one => one is { Runs: true, Status: null }))
         {
             return
             [
@@ -121,6 +141,14 @@ internal static class QuorumRules
         ];
     }
 
+    private static Finding Stalled(MemberView only, string[] evidence) =>
+        new("stalled", Severity.Critical, $"The only voter, {only}, has stalled.")
+        {
+            Evidence = evidence,
+            Consequence = Stopped,
+            Next = [Advice.CheckDisk(only), Advice.SlowLog(only)],
+        };
+
     private static Finding NoLeader(ClusterView cluster, string[] evidence) => new(
         cluster.HasMemberList ? "no-leader" : "no-quorum",
         Severity.Critical,
@@ -131,7 +159,13 @@ internal static class QuorumRules
         Evidence = evidence,
         Consequence = Stopped,
         Next = cluster.HasMemberList
-            ? [PeerLog(cluster.Answering[0]), CheckPeers(cluster.Voters)]
+            ?
+            [
+                .. cluster.Answering.Where(MayHang).Select(Advice.CheckDisk),
+                PeerLog(cluster.Answering[0]),
+                CheckPeers(cluster.Voters),
+                .. cluster.Answering.Any(MayHang) ? [] : new[] { Advice.CheckDisk("each member") },
+            ]
             : [new("Start the members that do not run.", "systemctl restart etcd"), .. Force(cluster)],
     };
 

@@ -14,6 +14,7 @@ internal static class ReachRules
         var failed = cluster.Observations.Endpoints
             .Where(one => one.IsGiven && cluster.Members.All(member => !ReferenceEquals(member.Seen, one)))
             .Where(static one => one is not { Failure.Kind: FailureKind.Denied, Statuses.Count: > 0 })
+            .Where(static one => !IsDefragmenting(one))
             .SelectMany(static one => one.Failure is { } failure ? [(one.Endpoint, Failure: failure)] : NoFailures)
             .Where(static one => !CertificateRules.Explains(one.Failure)).ToList();
         foreach (var group in failed.GroupBy(static one => one.Failure.Kind))
@@ -43,67 +44,99 @@ internal static class ReachRules
         }
 
         // The finding about the quorum names them.
-        if (cluster.HasLostQuorum)
+        var groups = missing.Where(one => !cluster.HasLostQuorum && !CertificateRules.Explains(one.Seen?.Failure))
+            .Where(static one => !IsDefragmenting(one.Seen))
+            .GroupBy(one => (IsHeard: cluster.PeersHear(one) && !Hangs(one.Seen), one.Runs));
+        foreach (var group in groups)
         {
-            yield break;
-        }
-
-        foreach (var member in missing.Where(static one => !CertificateRules.Explains(one.Seen?.Failure)))
-        {
-            yield return cluster.LeaderHears(member) ? OnlyForPeers(member) : Missing(cluster, member);
+            yield return group.Key.IsHeard ? OnlyForPeers([.. group]) : Missing(cluster, [.. group], group.Key.Runs);
         }
     }
+
+    /// <summary>Go's etcd answers no request while it defragments, but serves its metrics.</summary>
+    public static IEnumerable<RuleResult> Defragmenting(ClusterView cluster) =>
+        from seen in cluster.Observations.Endpoints
+        where IsDefragmenting(seen)
+        let name = cluster.Members.FirstOrDefault(one => ReferenceEquals(one.Seen, seen))?.ToString() ?? seen.Endpoint
+        select new Finding(
+            "defragmenting", Severity.Warning, $"{name} is defragmenting, and does not answer meanwhile.")
+        {
+            Evidence = [$"The metrics at {seen.Endpoint} show {MetricNames.Defragmenting} 1."],
+            Consequence = "Its clients wait until it has finished.",
+            Next = [new("Do not restart it, and defragment no other member. Look again in a minute.", cluster.Etcdctl(
+                "doctor"))],
+        };
 
     /// <summary>Says why a member has no status.</summary>
     public static string Why(MemberView member) => member.Seen switch
     {
         null when member.Runs => $"{member} runs at {member.PeerPort?.Url}, but has not joined yet.",
         null => $"{member} was added at {Phrases.List(member.Listed.PeerUrls)}, but has never started.",
-        { Failure: { Kind: FailureKind.Silent or FailureKind.Refused } failure } seen when member.Runs =>
-            $"{member} runs, but serves no clients at {seen.Endpoint}: {failure.Text}. A member does that from its "
-            + "start until it reaches a leader.",
         { Failure: { } failure } seen when member.HasJustFailed =>
             $"{member} at {seen.Endpoint} answered at first, but then: {failure.Text}.",
+        var seen when Hangs(seen) => $"{member} at {seen.Endpoint} serves its metrics, but answers no request.",
+        { Failure: { Kind: FailureKind.Silent or FailureKind.Refused } failure } seen when member.Runs =>
+            $"{member} answers its peers, but not at {seen.Endpoint}: {failure.Text}. After a start, a member serves "
+            + "clients only when it has reached a leader.",
         { Failure: { } failure } seen => $"{member} at {seen.Endpoint}: {failure.Text}.",
         var seen => $"{member} at {seen.Endpoint}: another member answers there.",
     };
 
-    private static Finding OnlyForPeers(MemberView member) => new(
-        "unreachable", Severity.Warning, $"{member} takes part in the cluster, but does not answer this client.")
+    private static (string Endpoint, ProbeFailure Failure)[] NoFailures => [];
+
+    private static bool Hangs(EndpointObservation? seen) =>
+        seen is { Failure.Kind: FailureKind.Silent } && seen.Metrics.Count > seen.Statuses.Count;
+
+    private static bool IsDefragmenting(EndpointObservation? seen) =>
+        Hangs(seen) && seen?.Metrics[^1].Value(MetricNames.Defragmenting) > 0;
+
+    private static Finding OnlyForPeers(List<MemberView> members) => new(
+        "unreachable",
+        Severity.Warning,
+        $"{Phrases.Subject(members, "takes", "take")} part in the cluster, but cannot be reached from here.")
     {
         Evidence =
         [
-            member.Seen?.Failure is { } failure ? $"{member.Endpoint}: {failure.Text}." : Why(member),
-            $"The leader receives messages from {member}.",
+            .. members.Select(static member => member.Seen?.Failure is { } failure
+                ? $"{member} at {member.Endpoint}: {failure.Text}."
+                : Why(member)),
+            "Other members are in contact with " + Phrases.List(members) + ".",
         ],
-        Consequence = "Clients on this machine cannot use it. The quorum is not affected.",
+        Consequence = "Clients on this machine cannot use these URLs. The quorum is not affected.",
         Next =
         [
-            new($"Check --advertise-client-urls and --listen-client-urls of {member}, and the firewall for that port."),
-            Advice.ReadLog(member),
+            new("If you reach the members through other addresses, name them all in --endpoints."),
+            new("Otherwise check their --advertise-client-urls and --listen-client-urls, and the firewall."),
         ],
     };
 
-    private static Finding Missing(ClusterView cluster, MemberView member) => new(
-        "unreachable",
-        cluster.Answering.Count > 0 ? Severity.Warning : Severity.Critical,
-        member.Runs ? $"{member} runs, but serves no clients." : $"{member} does not answer.")
+    private static Finding Missing(ClusterView cluster, List<MemberView> members, bool run)
     {
-        Evidence = [Why(member)],
-        Consequence = !cluster.HasQuorum ? "Clients cannot use it."
-            : member.IsVoter ? Advice.Margin(cluster, cluster.Working)
-            : "The learner does not catch up.",
-        Next =
-        [
-            Advice.ReadLog(member),
-            member.Runs
-                ? new("Check that it reaches the peer ports of the others, and that they accept its certificate.")
-                : new("Start it again.", "systemctl restart etcd"),
-            .. cluster.HasQuorum && member.Listed.Name.Length > 0
-                ? Advice.Replace(cluster, member, "Only if its machine or its data is gone")
-                : [],
-        ],
-    };
-
-    private static (string Endpoint, ProbeFailure Failure)[] NoFailures => [];
+        // Without the leader's word, a member with an open stream may be silent only for the observer.
+        var isUnsure = cluster.Leader is not { Pages.Count: > 1 } && members.Exists(cluster.HasStreamTo);
+        var names = Phrases.List(members);
+        return new Finding(
+            "unreachable",
+            cluster.Answering.Count > 0 ? Severity.Warning : Severity.Critical,
+            run
+                ? $"{Phrases.Subject(members, "runs, but serves", "run, but serve")} no clients."
+                : $"{Phrases.Subject(members, "does", "do")} not answer.")
+        {
+            Evidence = [.. members.Select(Why)],
+            Consequence = !cluster.HasQuorum || isUnsure ? "Clients on this machine cannot use these URLs."
+                : members.Exists(static one => one.IsVoter) ? Advice.Margin(cluster, cluster.Working)
+                : "A learner that is down does not catch up.",
+            Next =
+            [
+                Advice.ReadLog(names),
+                members.Exists(static one => Hangs(one.Seen)) ? Advice.CheckDisk(names)
+                    : run ? new("Check the way to the peer ports of the others, and the peer certificates.")
+                    : new($"Start {names} again.", "systemctl restart etcd"),
+                .. cluster.HasQuorum && !run && !isUnsure
+                && members.TrueForAll(static one => one.Listed.Name.Length > 0)
+                    ? Advice.Replace(cluster, members, "Only if its machine or its data is gone")
+                    : [],
+            ],
+        };
+    }
 }

@@ -47,6 +47,7 @@ internal static class CertificateReader
         var all =
             files.Certificates().ToLookup(static one => one.IsAuthority, static one => Read(one.Certificate, null));
         observations.OwnCertificate = all[false].FirstOrDefault();
-        observations.Authorities = [.. all[true].Take(AuthoritiesMax)];
+        observations.Authorities =
+            [.. all[true].Take(AuthoritiesMax).Select(static one => one with { IsAuthority = true })];
     }
 }

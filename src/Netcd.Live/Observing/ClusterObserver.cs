@@ -158,13 +158,17 @@ public sealed class ClusterObserver
 
     private async Task ProbeHashesAsync()
     {
-        await WaitForFirstRoundsAsync(Clock.SampleEnd);
-        await HashProbe.RunAsync(Answering(), _examination);
+        var probe = new HashProbe(_examination);
+        foreach (var end in new[] { Clock.Halfway, Clock.LastRound })
+        {
+            await WaitForFirstRoundsAsync(end);
+            await probe.RunAsync(Answering());
+        }
     }
 
     private async Task ProbeWritesAsync(Observations observations)
     {
-        foreach (var end in new[] { Clock.FirstRoundEnd, Clock.SampleEnd })
+        foreach (var end in new[] { Clock.FirstRoundEnd, Clock.Halfway })
         {
             await WaitForFirstRoundsAsync(end);
 

@@ -10,6 +10,8 @@ internal sealed class EndpointObserver(string endpoint, bool isGiven, Examinatio
     // The header Date has whole seconds, and a server may reuse it for one more.
     private const double DateStaleSeconds = 2;
 
+    private const double ElectionPollSeconds = 0.1;
+
     private const string UsualClientPort = ":2379";
     private const string UsualPeerPort = ":2380";
 
@@ -46,6 +48,7 @@ internal sealed class EndpointObserver(string endpoint, bool isGiven, Examinatio
             var end = _clock.EndOfSample();
             await (status.IsLearner ? Task.CompletedTask : TimeCallsAsync(status));
             await _clock.PauseAsync(end - _clock.Seconds);
+            await (status.HasLeader ? WaitForElectionAsync() : Task.CompletedTask);
             await AskAsync();
         }
 
@@ -57,6 +60,17 @@ internal sealed class EndpointObserver(string endpoint, bool isGiven, Examinatio
     {
         _web.Dispose();
         await Line.DisposeAsync();
+    }
+
+    // An election that happens to run at the end of the sample is no lost quorum.
+    private async Task WaitForElectionAsync()
+    {
+        while (!_clock.LastRound.IsCancellationRequested && await Line.AskAsync(
+            static (client, token) => client.Maintenance.StatusAsync(null, token), _clock.LastRound) is ({ Leader: 0 },
+            _))
+        {
+            await _clock.PauseAsync(ElectionPollSeconds);
+        }
     }
 
     // A member that waits for a quorum serves no clients. Its peer port still tells who the members are.
@@ -75,7 +89,7 @@ internal sealed class EndpointObserver(string endpoint, bool isGiven, Examinatio
         var isFirst = Seen.Statuses.Count == 0;
 
         // A login without a quorum, or a page that hangs, must leave time for the later questions.
-        var soon = isFirst ? _clock.SampleEnd : _clock.Deadline;
+        var soon = isFirst ? _clock.Halfway : _clock.Deadline;
         var listing = Line.AskAsync(
             static (client, token) => client.Cluster.MemberListAsync(isLinearizable: false, token),
             _clock.Deadline,
@@ -84,7 +98,11 @@ internal sealed class EndpointObserver(string endpoint, bool isGiven, Examinatio
         var (status, failure) = await Line.AskAsync(
             static (client, token) => client.Maintenance.StatusAsync(null, token), _clock.Deadline, soon);
         var sample = status is null ? null : StatusReader.Read(status, _clock.Seconds);
-        if (await listing is ({ } list, _))
+        var (list, _) = await listing;
+
+        // A gRPC proxy lists itself, without an ID.
+        Seen.IsProxy |= list?.Members.Any(static member => member.ID == 0) == true;
+        if (list is not null && !Seen.IsProxy)
         {
             Seen.MemberLists = [.. Seen.MemberLists, [.. list.Members.Select(StatusReader.Read)]];
         }
@@ -135,6 +153,10 @@ internal sealed class EndpointObserver(string endpoint, bool isGiven, Examinatio
         {
             null => new ProbeFailure(FailureKind.Other, $"/metrics has none of a member (HTTP status {page?.Status})"),
             { Kind: FailureKind.Malformed } => new ProbeFailure(FailureKind.Other, "the endpoint has no web address"),
+            { Kind: FailureKind.Other or FailureKind.NotEtcd } => failure with
+            {
+                Text = $"the port serves no /metrics, as with --listen-client-http-urls ({failure.Text})",
+            },
             _ => failure,
         };
         return (null, identifies ? await PortIdentity.FindAsync(endpoint, _web, (page, failure), examination) : null);

@@ -26,7 +26,7 @@ internal sealed class ExaminationClock : IDisposable
         SampleSeconds = options.Sample.TotalSeconds;
         var rest = options.Timeout - options.Sample;
         FirstRoundEnd = After(TimeSpan.FromTicks(Math.Min(options.Sample.Ticks, rest.Ticks) / 2));
-        SampleEnd = After(options.Sample);
+        Halfway = After(options.Timeout / 2);
         LastRound = After(options.Timeout - (rest * LastRoundShare));
         LastRoundSeconds = rest.TotalSeconds * LastRoundShare;
         Deadline = After(options.Timeout);
@@ -46,7 +46,8 @@ internal sealed class ExaminationClock : IDisposable
     /// <summary>Ends the wait for silent members before the others get their next questions.</summary>
     public CancellationToken FirstRoundEnd { get; }
 
-    public CancellationToken SampleEnd { get; }
+    /// <summary>Ends the first questions that may hang, so that the later ones get time too.</summary>
+    public CancellationToken Halfway { get; }
 
     /// <summary>Ends the questions that need a quorum, in time to ask each member once more.</summary>
     public CancellationToken LastRound { get; }

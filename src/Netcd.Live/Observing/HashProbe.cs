@@ -4,13 +4,20 @@ using Netcd.Doctor.Results;
 namespace Netcd.Live.Observing;
 
 /// <summary>Asks several members for the hash of their keys at one revision.</summary>
-internal static class HashProbe
+internal sealed class HashProbe(Examination examination)
 {
-    // Go's etcd applies no writes while it hashes. A store of this size takes it about a tenth of a second.
-    private const long InUseBytesMax = 100_000_000;
+    // Go's etcd applies no writes while it hashes. A store of this size takes it about 0.15 s.
+    private const long PausingBytesMax = 100_000_000;
 
-    public static async Task RunAsync(
-        IReadOnlyList<(EndpointObserver Observer, StatusSample Status)> members, Examination examination)
+    // netcd goes on serving, so only the deadline limits it.
+    private const long NetcdBytesMax = 500_000_000;
+
+    private long? _revision;
+
+    /// <summary>
+    /// Asks the members that were not asked yet. It can be called again when late ones have answered.
+    /// </summary>
+    public async Task RunAsync(IReadOnlyList<(EndpointObserver Observer, StatusSample Status)> members)
     {
         if (members.Count < 2)
         {
@@ -18,15 +25,25 @@ internal static class HashProbe
         }
 
         var bytes = members.Max(static one => one.Status.InUseBytes);
-        var revision = members.Min(static one => one.Status.Revision);
-        await Task.WhenAll(members.Select(async one =>
+        var revision = _revision ??= members.Min(static one => one.Status.Revision);
+        var pauses = bytes > PausingBytesMax && !members.All(static one => IsNetcd(one.Observer.Seen));
+        async Task HashAsync(EndpointObserver member) => (member.Seen.Hash, member.Seen.HashFailure) =
+            (pauses || bytes > NetcdBytesMax) && !examination.Options.HashesLargeStores
+                ? (null, new ProbeFailure(
+                    FailureKind.TooCostly,
+                    $"the store has {Phrases.Bytes(bytes)}{(pauses ? ", and Go's etcd pauses while it hashes" : "")}"))
+                : await AskAsync(member.Line, revision, examination.Clock.Deadline);
+
+        // Only one member pauses at a time.
+        var unasked = members.Where(static one => one.Observer.Seen is { Hash: null, HashFailure: null });
+        foreach (var turn in unasked.Chunk(pauses ? 1 : members.Count))
         {
-            var seen = one.Observer.Seen;
-            (seen.Hash, seen.HashFailure) = bytes > InUseBytesMax && !examination.Options.HashesLargeStores
-                ? (null, new ProbeFailure(FailureKind.TooCostly, $"the store has {Phrases.Bytes(bytes)}"))
-                : await AskAsync(one.Observer.Line, revision, examination.Clock.Deadline);
-        }));
+            await Task.WhenAll(turn.Select(one => HashAsync(one.Observer)));
+        }
     }
+
+    private static bool IsNetcd(EndpointObservation seen) =>
+        seen.Metrics is [var page, ..] && page.Series(MetricNames.LoopSteps).Any();
 
     private static async Task<(HashSample? Hash, ProbeFailure? Failure)> AskAsync(
         MemberLine line, long revision, CancellationToken deadline)

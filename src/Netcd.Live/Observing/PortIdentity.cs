@@ -16,7 +16,7 @@ internal static class PortIdentity
     public static async Task<ProbeFailure?> FindAsync(
         string endpoint, WebLine web, (WebPage? Page, ProbeFailure? Failure) metrics, Examination examination)
     {
-        var deadline = examination.Clock.SampleEnd;
+        var deadline = examination.Clock.Halfway;
         if (metrics.Page is not { Status: not 400 } page)
         {
             if (metrics.Failure is null or { Kind: FailureKind.Other or FailureKind.NotEtcd } && web.Certificate is null
@@ -54,7 +54,7 @@ internal static class PortIdentity
         var usesTls = examination.UsesTls(endpoint);
         var url = (usesTls ? "http://" : "https://") + EndpointText.Address(endpoint);
         using var other = new WebLine(url, examination, trustsAll: true);
-        var (page, _) = await other.GetAsync("/version", examination.Clock.SampleEnd);
+        var (page, _) = await other.GetAsync("/version", examination.Clock.Halfway);
         return other.Certificate is not null ? new(FailureKind.NeedsTls, "the server expects a TLS handshake")
             : page is { Status: not 400 } ? new(FailureKind.HasNoTls, "the server answers without TLS")
             : null;

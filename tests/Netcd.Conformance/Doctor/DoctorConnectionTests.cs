@@ -3,6 +3,7 @@ using System.Net.Sockets;
 using System.Text;
 using Netcd.Conformance.Cluster;
 using Netcd.Conformance.Infrastructure;
+using Netcd.Conformance.Proxy;
 using Netcd.TestKit;
 
 namespace Netcd.Conformance.Doctor;
@@ -85,6 +86,16 @@ public sealed class DoctorConnectionTests
         Assert.Contains($"leader at {member.ClientUrl}", peer.Result.Output, StringComparison.Ordinal);
         (await DoctorRun.AtAsync(member.ClientUrl.Replace("http:", "https:", StringComparison.Ordinal)))
             .Names(2, "wrong-scheme", "does not use TLS");
+    }
+
+    [Theory]
+    [MemberData(nameof(DoctorRun.Kinds), MemberType = typeof(DoctorRun))]
+    public async Task A_gRPC_proxy_is_named_as_such(string kind)
+    {
+        await using var cluster = await DoctorRun.StartAsync(kind, 1);
+        await using var proxy = await GrpcProxy.StartAsync(Enum.Parse<ServerKind>(kind), cluster.Members[0].ClientUrl);
+
+        (await DoctorRun.AtAsync(proxy.ClientUrl)).Names(1, "incomplete", "is a gRPC proxy");
     }
 
     [Theory]

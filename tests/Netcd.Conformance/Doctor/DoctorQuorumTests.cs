@@ -31,12 +31,28 @@ public sealed class DoctorQuorumTests
         first.Launch();
         using var web = new HttpClient();
         await EtcdCluster.UntilAsync("no peer port", () => web.GetStringAsync(first.PeerUrl + "/members")
-            .ContinueWith(page => page.IsCompletedSuccessfully, TaskScheduler.Default));
+            .ContinueWith(page => page.IsCompletedSuccessfully && page.Result.Contains(first.ClientUrl, StringComparison.Ordinal), TaskScheduler.Default));
 
         var run = await DoctorRun.AtAsync($"{first.ClientUrl},{first.PeerUrl}");
 
         // Go's etcd serves gRPC on its peer port too.
-        run.Names(2, "no-quorum", "m2 and m3 do not answer", kind == "Go" ? "m1 has no leader" : "m1 runs, but serves no");
+        run.Names(2, "no-quorum", "m2 and m3 do not answer", kind == "Go" ? "m1 has no leader" : "m1 answers its peers");
+    }
+
+    [Theory]
+    [MemberData(nameof(DoctorRun.Kinds), MemberType = typeof(DoctorRun))]
+    public async Task A_quorum_that_is_lost_during_the_check_is_lost(string kind)
+    {
+        await using var cluster = await DoctorRun.StartAsync(kind, 3);
+        await cluster.MoveLeaderAsync(cluster.Members[0]);
+        var before = (await cluster.Members[0].Client.StatusAsync()).RaftIndex;
+
+        // The requests of the check go through the log.
+        var run = DoctorRun.OfAsync(cluster, "--sample=4s");
+        await EtcdCluster.UntilAsync("no check", async () => (await cluster.Members[0].Client.StatusAsync()).RaftIndex > before + 2);
+        await Task.WhenAll(cluster.Members.Skip(1).Select(member => member.KillAsync()));
+
+        (await run).Names(2, "no-quorum", "m2 and m3 do not answer");
     }
 
     [Theory]

@@ -1,0 +1,110 @@
+using Netcd.Doctor.Observed;
+using Netcd.Doctor.Results;
+
+namespace Netcd.Doctor.Tests;
+
+/// <summary>What findings recommend must do no harm, and what they claim must be known.</summary>
+public sealed class AdviceTests
+{
+    private const string Third = "61f97220ab052a12";
+
+    [Fact]
+    public void A_lost_learner_comes_back_as_a_learner()
+    {
+        var cluster = new ObservedCluster(2);
+        cluster.List(ObservedCluster.Listed(1), ObservedCluster.Listed(2) with { IsLearner = true });
+        cluster.Fail(2);
+
+        Assert.Contains("member add --learner", cluster.Expect(Severity.Warning, "unreachable").Next[^1].Command, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void All_lost_members_are_removed_before_one_is_added()
+    {
+        var cluster = new ObservedCluster(5);
+        cluster.Fail(4);
+        cluster.Fail(5);
+
+        Assert.Equal(
+            ["remove", "remove", "add", "add"],
+            cluster.Expect(Severity.Warning, "unreachable").Next.TakeLast(4).Select(step => step.Command!.Split(' ')[3]));
+    }
+
+    [Fact]
+    public void A_learner_with_the_newest_data_is_not_erased()
+    {
+        var cluster = new ObservedCluster(4);
+        cluster.List([.. Enumerable.Range(1, 4).Select(n => ObservedCluster.Listed(n) with { IsLearner = n == 4 })]);
+        cluster.LoseLeader(3);
+        cluster.LoseLeader(4);
+        cluster.Change(4, status => status with { CommittedIndex = 2000, IsLearner = true });
+        cluster.Fail(1);
+        cluster.Fail(2);
+
+        Assert.Contains("the learner m4 has the newest", cluster.Expect(Severity.Critical, "no-quorum").Next[1].Text, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void A_CA_that_expires_needs_restarts()
+    {
+        var cluster = ObservedCluster.Saved();
+        var now = cluster.Observations.Time;
+        cluster[1].Certificate = new SeenCertificate("CN=m1", "01", now.AddDays(-1), now.AddYears(1)) { Issuer = "CN=ca" };
+        cluster.Observations.Authorities =
+        [
+            new SeenCertificate("CN=unused", "02", now.AddYears(-9), now.AddDays(-1)) { IsAuthority = true },
+            new SeenCertificate("CN=ca", "03", now.AddYears(-9), now.AddDays(3)) { IsAuthority = true },
+        ];
+
+        var step = Assert.Single(cluster.Expect(Severity.Warning, "certificate-expires").Next);
+
+        Assert.Contains("restart the members one at a time", step.Text, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData(1, "stalled")]
+    [InlineData(3, "no-leader")]
+    public void Reads_that_worked_only_at_first_are_no_quorum(int members, string rule)
+    {
+        var cluster = new ObservedCluster(members);
+        cluster.Observations.Endpoints.ToList().ForEach(seen => seen.QuorumReads = new([0.001], ObservedCluster.Silence));
+
+        Assert.Contains(cluster.Expect(Severity.Critical, rule).Next, step => step.Text.Contains("disk hangs", StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public void A_follower_that_names_a_leader_and_syncs_nothing_has_a_disk_that_may_hang()
+    {
+        var cluster = ObservedCluster.Saved();
+        cluster[2].QuorumReads = new TimedCalls([], ObservedCluster.Silence);
+        cluster.SetSyncs(2, (100, 0.001), (0, 0));
+        cluster.Change(2, status => status with { AppliedIndex = 5 });
+
+        Assert.Contains("disk hangs", cluster.Expect(Severity.Warning, "stalled", "behind").Next[0].Text, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void A_member_that_defragments_is_left_alone()
+    {
+        var cluster = ObservedCluster.Saved();
+        cluster.SetMetric(3, MetricNames.Defragmenting, 1);
+        (cluster[3].Statuses, cluster[3].MemberLists, cluster[3].Failure) = ([], [], ObservedCluster.Silence);
+
+        Assert.StartsWith("Do not restart it", cluster.Expect(Severity.Warning, "defragmenting").Next[0].Text, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void Members_behind_a_tunnel_are_not_called_failed()
+    {
+        var cluster = ObservedCluster.Saved();
+        cluster.Observations.PeerPorts = [];
+        cluster.SetMetric(2, $$"""{{MetricNames.ActivePeers}}{Local="9e737febb6b99eee",Remote="{{Third}}"}""", 1);
+        cluster[2].IsGiven = true;
+        Array.ForEach([1, 3], member => cluster.Fail(member, new ProbeFailure(FailureKind.NoRoute, "no such host")));
+
+        var finding = cluster.Expect(Severity.Warning, "unreachable");
+
+        Assert.Equal("m1 and m3 take part in the cluster, but cannot be reached from here.", finding.Summary);
+        Assert.All(finding.Next, step => Assert.Null(step.Command));
+    }
+}
