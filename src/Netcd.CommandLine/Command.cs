@@ -40,6 +40,9 @@ public sealed class Command
     /// </summary>
     public bool IsAddition { get; init; }
 
+    /// <summary>The exit code for a wrong flag or argument. It differs if 1 is one of the command's results.</summary>
+    public int UsageExitCode { get; init; } = ExitCodes.Error;
+
     /// <summary>Whether everything after the name is passed to the command, including flags.</summary>
     public bool TakesRawArguments { get; init; }
 

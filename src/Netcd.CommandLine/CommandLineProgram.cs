@@ -109,7 +109,7 @@ public sealed class CommandLineProgram
                     _style == HelpStyle.CobraWithSummary ? problem.Message : $"Error: {problem.Message}\n");
             }
 
-            return ExitCodes.Error;
+            return command.UsageExitCode;
         }
     }
 

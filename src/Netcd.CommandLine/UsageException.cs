@@ -1,6 +1,6 @@
 namespace Netcd.CommandLine;
 
 /// <summary>
-/// The command was called incorrectly. The message is shown together with the usage, and the exit code is 1.
+/// The command was called incorrectly. The message is shown together with the usage.
 /// </summary>
 public sealed class UsageException(string message) : Exception(message);

@@ -32,6 +32,21 @@ public static class DiagnosisOutput
         }
     }
 
+    /// <summary>Runs work before a diagnosis, whose errors must not end with the exit code of a verdict.</summary>
+    /// <param name="code">The exit code to use instead.</param>
+    /// <param name="work">The work.</param>
+    public static async Task<T> PrepareAsync<T>(int code, Func<Task<T>> work)
+    {
+        try
+        {
+            return await work();
+        }
+        catch (ExitException exit) when (exit.Code is (int)Severity.Warning or (int)Severity.Critical)
+        {
+            throw exit.HasMessage ? new ExitException(code, exit.Message) : new ExitException(code);
+        }
+    }
+
     private static string StatusOf(Diagnosis diagnosis) =>
         diagnosis.Findings.Count == 0 ? "healthy" : NameOf(diagnosis.Severity);
 

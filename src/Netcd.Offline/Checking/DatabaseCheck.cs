@@ -80,7 +80,12 @@ public static class DatabaseCheck
             var count = 0L;
             try
             {
-                Invariant.Check(transaction.TryGetBucket(name, out var bucket));
+                if (!transaction.TryGetBucket(name, out var bucket))
+                {
+                    problems.Add(new DatabaseProblem(null, $"bucket \"{shown}\"", "it cannot be found by its name"));
+                    continue;
+                }
+
                 var isKeys = name.AsSpan().SequenceEqual(Buckets.NameOf(BucketId.Key));
                 var cursor = bucket.Cursor();
                 for (var found = cursor.First(); found; found = cursor.Next())

@@ -25,6 +25,7 @@ internal static class DirectoryDoctorCommand
         {
             IsAddition = true,
             Description = Description,
+            UsageExitCode = ExitCodes.BadArguments,
             Run = RunAsync,
         };
         command.Flags.String("data-dir", "", "Required. The data directory of a stopped member.");
@@ -34,7 +35,6 @@ internal static class DirectoryDoctorCommand
 
     private static async Task RunAsync(Invocation invocation)
     {
-        // The usual error for an argument has exit code 1, which here means warnings.
         if (invocation.Arguments.Count > 0)
         {
             throw new ExitException(
@@ -49,11 +49,15 @@ internal static class DirectoryDoctorCommand
         var report = Report.Create(invocation);
 
         // The progress bar must be gone before the diagnosis is printed.
-        var seen = new DirectoryObservations(directory, null);
-        await OfflineWork.RunAsync(invocation, tools => seen = DirectoryObserver.Observe(
-            invocation.Changed("timeout") ? tools : tools with { LockTimeout = LockTimeout },
-            directory,
-            invocation.Text("wal-dir")));
+        var seen = await DiagnosisOutput.PrepareAsync(ExitCodes.Io, async () =>
+        {
+            var observed = new DirectoryObservations(directory, null);
+            await OfflineWork.RunAsync(invocation, tools => observed = DirectoryObserver.Observe(
+                invocation.Changed("timeout") ? tools : tools with { LockTimeout = LockTimeout },
+                directory,
+                invocation.Text("wal-dir")));
+            return observed;
+        });
         DiagnosisOutput.Print(report, DirectoryDoctor.Judge(seen));
     }
 }

@@ -63,6 +63,13 @@ public sealed class DoctorCommandTests : IDisposable
         Assert.Contains(text, error, StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData("--no-such-flag")]
+    [InlineData("--sample=soon")]
+    [InlineData("--dial-timeout=1s")] // The tests set its variable too.
+    public async Task A_wrong_flag_is_not_taken_for_a_warning(string flag) =>
+        Assert.Equal(128, (await CtlProcess.RunAsync("", "doctor", flag)).Code);
+
     [Fact]
     public async Task Saving_replaces_earlier_observations_but_no_other_file()
     {

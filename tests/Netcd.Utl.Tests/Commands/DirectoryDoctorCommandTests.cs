@@ -75,6 +75,18 @@ public sealed class DirectoryDoctorCommandTests : IDisposable
     }
 
     [Fact]
+    public async Task Buckets_in_the_wrong_order_are_a_problem_for_check_db_too()
+    {
+        var data = _files.DataDirectory(Stopped);
+        Damages["bucket order"](data);
+
+        var (code, output, _) = await Tool.RunAsync("check", "db", "--data-dir", data);
+
+        Assert.Equal(1, code);
+        Assert.Contains("cannot be found by its name", output, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task A_wrong_log_directory_is_no_reason_to_replace_the_member()
     {
         var data = _files.DataDirectory(Stopped);
@@ -154,7 +166,7 @@ public sealed class DirectoryDoctorCommandTests : IDisposable
     public async Task Bad_arguments_are_an_error_without_a_verdict(string line)
     {
         var (code, output, error) = await Tool.RunAsync(line.Split(' '));
-        Assert.NotEqual(0, code);
+        Assert.InRange(code, 3, 128);
         Assert.DoesNotContain("[takeover-", output, StringComparison.Ordinal);
         Assert.Contains("Error: ", error, StringComparison.Ordinal);
     }

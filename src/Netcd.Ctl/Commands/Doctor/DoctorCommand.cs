@@ -39,6 +39,7 @@ internal static class DoctorCommand
         {
             IsAddition = true,
             Description = Description,
+            UsageExitCode = ExitCodes.BadArguments,
             Run = RunAsync,
         };
         command.Flags.String(
@@ -74,8 +75,11 @@ internal static class DoctorCommand
             throw Arguments.Bad($"--{flag} needs a cluster, so it cannot be used with --{FromFlag}");
         }
 
-        InheritedFlags.Apply(invocation);
-        var report = Report.Create(invocation);
+        var report = await DiagnosisOutput.PrepareAsync(ExitCodes.BadArguments, () =>
+        {
+            InheritedFlags.Apply(invocation);
+            return Task.FromResult(Report.Create(invocation));
+        });
         var observations = await SavedObservations.ReadAsync(invocation.Text(FromFlag), invocation.Console);
         var diagnosis = ClusterDoctor.Judge(observations, CommandText.Plain);
         DiagnosisOutput.Print(
@@ -84,9 +88,12 @@ internal static class DoctorCommand
 
     private static async Task JudgeClusterAsync(Invocation invocation)
     {
-        await using var session = await CommandSession.OpenAsync(invocation);
-        var report = Report.Create(invocation);
-        var (client, options) = (await session.CheckedOptionsAsync(), OptionsOf(invocation));
+        var client = await DiagnosisOutput.PrepareAsync(ExitCodes.BadArguments, async () =>
+        {
+            await using var session = await CommandSession.OpenAsync(invocation);
+            return await session.CheckedOptionsAsync();
+        });
+        var (report, options) = (Report.Create(invocation), OptionsOf(invocation));
         var backup = ObserveBackupAsync(invocation, options.Timeout);
         var observations = await WithProgressAsync(
             invocation.Console, options, ClusterObserver.ObserveAsync(client, options, invocation.Cancellation));
