@@ -13,6 +13,7 @@ public static class ClusterDoctor
     [
         CertificateRules.Refused,
         CertificateRules.OfPeers,
+        PeerPortRules.WrongScheme,
         IdentityRules.DifferentClusters,
         IdentityRules.DifferentVoters,
         QuorumRules.LostQuorum,
@@ -24,7 +25,7 @@ public static class ClusterDoctor
         ReachRules.Members,
         MembershipRules.NeverStarted,
         DiskRules.SlowSyncs,
-        TimingRules.RoundTrips,
+        NetworkRules.RoundTrips,
         QuorumRules.CutOff,
         MembershipRules.Behind,
         TimingRules.LeaderChanges,

@@ -84,6 +84,62 @@ public sealed class AdviceTests
     }
 
     [Fact]
+    public void If_no_member_syncs_the_disk_is_not_blamed()
+    {
+        var cluster = ObservedCluster.Saved();
+        cluster[2].QuorumReads = new TimedCalls([], ObservedCluster.Silence);
+        Array.ForEach([1, 2, 3], member => cluster.SetSyncs(member, (100, 0.001), (0, 0)));
+
+        cluster.Expect(Severity.Warning, "cut-off");
+    }
+
+    [Theory]
+    [InlineData("CN=peer", true)]
+    [InlineData("CN=node-3", false)]
+    public void One_allowed_name_is_advised_only_if_all_peers_have_it(string third, bool isAdvised)
+    {
+        var cluster = ObservedCluster.Saved();
+        var now = cluster.Observations.Time;
+        SeenCertificate Certificate(string subject) => new(subject, "01", now.AddDays(-1), now.AddYears(1));
+        cluster.Observations.OwnCertificate = Certificate("CN=app");
+        cluster.Observations.PeerPorts.ToList().ForEach(port => port.Certificate = Certificate("CN=peer"));
+        cluster.Observations.PeerPorts[2].Certificate = Certificate(third);
+        cluster[1].NeedsLogin = true;
+
+        var steps = cluster.Expect(Severity.Warning, "open-peer-port").Next;
+
+        Assert.Equal(isAdvised, steps.Any(step => step.Text.Contains("allowed-cn", StringComparison.Ordinal)));
+    }
+
+    [Theory]
+    [InlineData(0.001, 0.2, 0, 0, "slow-network")]
+    [InlineData(0.06, 0.12, 0, 0, "(slow-network)")] // A follower's read takes two round trips.
+    [InlineData(0.001, 0.2, 20_000, 0.002, "")] // It waits for the writes before it.
+    [InlineData(0.001, 0.2, 20_000, 0.05, "slow-network")]
+    [InlineData(0.001, 0.001, 0, 0.3, "(slow-network)")] // The link has healed.
+    public void Slow_reads_are_not_always_a_slow_network(double leader, double follower, int entries, double probe, string rules)
+    {
+        var cluster = ObservedCluster.Saved();
+        (cluster[1].QuorumReads, cluster[3].QuorumReads) = (new([leader, 1]), new([follower, 1]));
+        cluster.Observations.Endpoints.ToList().ForEach(seen => seen.LocalReads = new([0]));
+        cluster[1].Statuses[1].AppliedIndex += entries;
+        cluster.SetMetric(2, $$"""{{MetricNames.RoundTrips}}_count{To="{{Third}}"}""", 4);
+        cluster.SetMetric(2, $$"""{{MetricNames.RoundTrips}}_sum{To="{{Third}}"}""", 4 * probe);
+        cluster.SetMetric(2, $$"""{{MetricNames.RoundTrips}}_bucket{To="{{Third}}",le="0.1024"}""", probe < 0.1 ? 4 : 0);
+
+        Assert.Equal(rules, cluster.Broken());
+    }
+
+    [Fact]
+    public void A_member_that_formed_its_own_cluster_under_its_old_ID_is_not_behind()
+    {
+        var cluster = new ObservedCluster();
+        cluster.Change(3, status => status with { ClusterId = "c2", AppliedIndex = 4, CommittedIndex = 4 });
+
+        cluster.Expect(Severity.Critical, "different-clusters", "unreachable");
+    }
+
+    [Fact]
     public void A_member_that_defragments_is_left_alone()
     {
         var cluster = ObservedCluster.Saved();

@@ -11,6 +11,7 @@ public sealed class ObservationFileTests
     [InlineData("", "damaged")]
     [InlineData("[]", "not written by")]
     [InlineData("""{"status":"healthy"}""", "not written by")]
+    [InlineData("""{"format":1.5}""", "not written by")]
     [InlineData("""{"format":2}""", "has format 2")]
     [InlineData("""{"format":1}""", "damaged")]
     [InlineData("""{"format":1,"time":"2030-01-01T00:00:00Z","endpoints":[]}""", "no endpoints")]

@@ -24,6 +24,11 @@ internal sealed record AnsweringMember(MemberView Member, EndpointObservation Se
     public bool FailsReads => Seen.QuorumReads is { Failure.Kind: not FailureKind.Denied } reads
         && (reads.Seconds.Count > 0 || Seen.LocalReads is null or { Seconds.Count: >= LocalReadsMin });
 
+    /// <summary>
+    /// Whether it saw no election during the sample. Calls that waited for one say nothing about speed.
+    /// </summary>
+    public bool IsCalm => FirstStatus.HasLeader && FirstStatus.Term == Status.Term;
+
     /// <summary>Returns the last value of a metric; null if it is unknown.</summary>
     public double? Metric(string name) => Pages is [.., var last] ? last.Value(name) : null;
 

@@ -30,7 +30,8 @@ internal sealed class ClusterView
         Members =
         [
             .. list.OrderBy(static member => member.Name, StringComparer.Ordinal)
-                .Select(member => new MemberView(member, SeenOf(member, own, observations), PeerPortOf(member))),
+                .Select(
+                member => new MemberView(member, SeenOf(member, own, observations), PeerPortOf(member), ClusterId)),
         ];
         Answering = [.. Members.SelectMany(IfAnswering)];
         Voters = [.. Members.Where(static member => member.IsVoter)];

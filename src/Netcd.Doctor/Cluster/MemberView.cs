@@ -3,7 +3,8 @@ using Netcd.Doctor.Observed;
 namespace Netcd.Doctor.Cluster;
 
 /// <summary>One member, with the answers of the ports that reached it.</summary>
-internal sealed class MemberView(ListedMember listed, EndpointObservation? seen, PeerPortObservation? peerPort)
+internal sealed class MemberView(
+    ListedMember listed, EndpointObservation? seen, PeerPortObservation? peerPort, string clusterId)
 {
     public ListedMember Listed => listed;
 
@@ -17,7 +18,7 @@ internal sealed class MemberView(ListedMember listed, EndpointObservation? seen,
     /// <summary>The last status; null if the member does not answer.</summary>
     public StatusSample? Status { get; } =
         seen is { Statuses: [.., var last], Failure: null or { Kind: FailureKind.Denied } }
-        && last.MemberId == listed.Id
+        && last.MemberId == listed.Id && (last.ClusterId == "" || last.ClusterId == clusterId)
             ? last
             : null;
 
@@ -28,7 +29,7 @@ internal sealed class MemberView(ListedMember listed, EndpointObservation? seen,
 
     /// <summary>Whether its process answers in some way, if only by refusing the observer.</summary>
     public bool Runs => Status is not null || (!HasJustFailed
-        && (peerPort is { Failure: null } or { Certificate: not null }
+        && (peerPort is { Failure: null or { Kind: FailureKind.NeedsTls } } or { Certificate: not null }
             || seen is { Certificate: not null } or { Metrics.Count: > 0, Statuses: [] }
                 or { Failure.Kind: FailureKind.Denied }));
 

@@ -14,6 +14,9 @@ public sealed record BackupObservation
     /// <summary>Null if nothing can be restored.</summary>
     public DateTimeOffset? Newest { get; set; }
 
+    /// <summary>The newest single snapshot; empty if there is none.</summary>
+    public string File { get; set; } = "";
+
     /// <summary>Empty if it is unknown.</summary>
     public string ClusterId { get; set; } = "";
 

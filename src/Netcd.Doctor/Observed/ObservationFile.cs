@@ -38,14 +38,15 @@ public static class ObservationFile
         {
             using var document = JsonDocument.Parse(SavedText.Decode(file, Encoding.UTF8));
             var root = document.RootElement;
-            if (root.ValueKind != JsonValueKind.Object || !root.TryGetProperty("format", out var format))
+            if (root.ValueKind != JsonValueKind.Object || !root.TryGetProperty("format", out var field)
+                || !field.TryGetInt32(out var format))
             {
                 throw new FormatException(Foreign);
             }
 
-            if (format.GetInt32() != Format)
+            if (format != Format)
             {
-                throw new FormatException($"it has format {format.GetInt32()}, but this release reads format {Format}");
+                throw new FormatException($"it has format {format}, but this release reads format {Format}");
             }
 
             Check(root);

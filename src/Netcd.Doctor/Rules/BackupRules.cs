@@ -21,9 +21,11 @@ internal static class BackupRules
         }
 
         var place = CommandText.Quote(backup.Place);
-        var record = new Remedy(
-            "Start a continuous backup, or read the log of the one that should run.",
-            cluster.Etcdctl($"backup run --to={(backup.IsContinuous ? place : "PLACE")}"));
+        var record = backup.IsContinuous
+            ? new Remedy("Read the log of the \"backup run\" that writes it, and start that again with its flags.")
+            : new Remedy(
+                "Repair the job that saves the snapshots, or start a continuous backup.",
+                cluster.Etcdctl("backup run --to=PLACE"));
         var age = cluster.Observations.Time - backup.Newest;
         Finding Found(string summary, IReadOnlyList<string> evidence, Remedy next) =>
             new("backup", Severity.Warning, summary)
@@ -39,7 +41,8 @@ internal static class BackupRules
             { Failure: { } failure } =>
                 [Found(
                     "The backup cannot be read.", [failure.Text], new("Check the place, and the right to read it."))],
-            _ when age is null => [Found("There is no backup.", [$"{backup.Place} has nothing to restore."], record)],
+            _ when age is null => [Found("There is no backup.", [$"{backup.Place} has no complete snapshot, and no "
+                + "changes to restore."], record)],
             { ClusterId.Length: > 0 } when cluster.ClusterId.Length > 0 && backup.ClusterId != cluster.ClusterId =>
                 [Found("The backup is of another cluster.", [$"It ends with cluster {backup.ClusterId}."], record)],
             _ when age > (backup.IsContinuous ? ContinuousAgeMax : SnapshotAgeMax) =>
@@ -49,7 +52,8 @@ internal static class BackupRules
                 [Found("Files of the backup are missing or damaged.", backup.Problems, Verify(place))],
             { IsContinuous: true } =>
                 [new SkippedCheck("the contents of the backup", Verify(place).Command + " reads them")],
-            _ => [new SkippedCheck("the contents of the backup", "etcdutl check reads a snapshot")],
+            _ => [new SkippedCheck(
+                "the contents of the backup", $"etcdutl check db {CommandText.Quote(backup.File)} reads them")],
         };
     }
 
@@ -57,5 +61,6 @@ internal static class BackupRules
         new("See what can still be restored.", $"etcdctl backup verify --from={place}");
 
     private static string Newest(BackupObservation backup) =>
-        $"The last moment in {backup.Place} is {Phrases.Time(backup.Newest.GetValueOrDefault())}.";
+        $"The last moment in {(backup.File.Length > 0 ? backup.File : backup.Place)} is "
+        + $"{Phrases.Time(backup.Newest.GetValueOrDefault())}.";
 }

@@ -54,7 +54,12 @@ internal static class IdentityRules
             yield break;
         }
 
-        var isSplit = lists.Count(static list => list.Any(static one => one.QuorumReads?.Works() == true)) > 1;
+        var stale = lists.Where(static list => list.All(static one => one.QuorumReads?.Works() != true)).ToList();
+        var isSplit = lists.Count - stale.Count > 1;
+        var wrong = lists.Count - stale.Count == 1
+            ? $"{Phrases.List(stale.SelectMany(static list => list).Select(static one => one.Endpoint))}, which has "
+                + "no quorum"
+            : "the members whose list is wrong";
         yield return new Finding(
             "different-voters",
             isSplit ? Severity.Critical : Severity.Warning,
@@ -77,7 +82,7 @@ internal static class IdentityRules
                 .. lists.Select(list => new Remedy(
                     $"Save the data of {list.First().Endpoint}.",
                     Advice.Snapshot(cluster, list.First()))),
-                new("Stop the members whose list is wrong. Add them again to the others, on empty data directories."),
+                new($"Stop {wrong}. A member that you still need must be added again, on an empty data directory."),
             ],
         };
     }

@@ -45,9 +45,13 @@ internal static class QuorumRules
 
     public static IEnumerable<RuleResult> CutOff(ClusterView cluster)
     {
+        // In an idle cluster, no member syncs.
+        var othersSync = cluster.Answering.Any(static one => one.Growth(MetricNames.Syncs + "_count") > 0);
+        bool Hangs(AnsweringMember member) => othersSync && MayHang(member);
+
         // A member that hears its leader, but applies nothing, is behind.
         var groups = cluster.Answering.Where(one => cluster.HasQuorum && IsCutOff(one))
-            .Where(static one => MayHang(one) || !MembershipRules.IsStuck(one)).GroupBy(MayHang);
+            .Where(one => Hangs(one) || !MembershipRules.IsStuck(one)).GroupBy(Hangs);
         foreach (var group in groups)
         {
             var members = group.ToList();

@@ -79,7 +79,7 @@ internal static class ReachRules
             $"{member} answers its peers, but not at {seen.Endpoint}: {failure.Text}. After a start, a member serves "
             + "clients only when it has reached a leader.",
         { Failure: { } failure } seen => $"{member} at {seen.Endpoint}: {failure.Text}.",
-        var seen => $"{member} at {seen.Endpoint}: another member answers there.",
+        var seen => $"{member} at {seen.Endpoint}: another member or cluster answers there.",
     };
 
     private static (string Endpoint, ProbeFailure Failure)[] NoFailures => [];

@@ -8,8 +8,8 @@ namespace Netcd.Doctor.Rules;
 internal static class SpaceRules
 {
     // Free pages are reused, so they matter only if they are most of a file, and many.
-    private const double FreeShareMax = 0.5;
-    private const long FreeBytesMax = 64_000_000;
+    public const double FreeShareMax = 0.5;
+    public const long FreeBytesMax = 64_000_000;
     private const double FreeShareOfQuotaMax = 0.1;
 
     private const double CriticalShare = 0.95;

@@ -4,13 +4,9 @@ using Netcd.Doctor.Results;
 
 namespace Netcd.Doctor.Rules;
 
-/// <summary>Round trips, clocks and elections.</summary>
+/// <summary>Slow writes, clocks and elections.</summary>
 internal static class TimingRules
 {
-    // The default heartbeat interval. It is also close to the bound of a bucket of the histogram of round trips.
-    private const double RoundTripSecondsMax = 0.1024;
-    private const int RoundTripsMin = 3;
-
     // etcd logs a warning beyond this.
     private const double ClockSecondsMax = 1;
 
@@ -20,42 +16,9 @@ internal static class TimingRules
 
     private const double WriteSecondsMax = 0.5;
 
-    public static IEnumerable<RuleResult> RoundTrips(ClusterView cluster)
-    {
-        var slow = cluster.Answering.Where(static one => Wait(one) >= RoundTripSecondsMax).ToList();
-        var links = cluster.Answering.SelectMany(member => SlowLinks(cluster, member)).ToList();
-        if (cluster.Voters.Count < 2 || slow.Count + links.Count == 0)
-        {
-            yield break;
-        }
-
-        yield return new Finding(
-            "slow-network",
-            Severity.Warning,
-            slow.Count == 0 || slow.Exists(static one => one.Status.IsLeader)
-                ? "Round trips between the members are slow."
-                : $"Round trips between {Phrases.List(slow)} and the leader are slow.")
-        {
-            Evidence =
-            [
-                .. slow.Select(static one => $"The fastest linearizable read at {one} waited "
-                    + $"{Phrases.Duration(Wait(one) ?? 0)} for the other members."),
-                .. links,
-            ],
-            Consequence = "Writes and linearizable reads wait that long. Late heartbeats cause elections.",
-            Next =
-            [
-                new("Measure the links between the machines of the members.", "ping -c 10 HOST"),
-                new(
-                    "If they must be that slow, set --heartbeat-interval to the round trip time, and "
-                    + "--election-timeout to ten times that, on all members."),
-            ],
-        };
-    }
-
     public static IEnumerable<RuleResult> SlowWrites(ClusterView cluster)
     {
-        if (cluster.Leader is { Seen.Proposals.Seconds: { Count: > 1 } seconds } leader && IsCalm(leader)
+        if (cluster.Leader is { Seen.Proposals.Seconds: { Count: > 1 } seconds } leader && leader.IsCalm
             && seconds.Min() - (leader.Seen.LocalReads?.Seconds.DefaultIfEmpty().Min() ?? 0) >= WriteSecondsMax)
         {
             yield return new Finding("slow-writes", Severity.Warning, "Writes are slow.")
@@ -111,6 +74,7 @@ internal static class TimingRules
                 Consequence = "Requests wait or fail during each election.",
                 Next =
                 [
+                    new("If you moved or restarted the leader that often yourself, nothing is wrong."),
                     Advice.SlowLog("each member"),
                     new("Also look for a lack of CPU time, lost packets, and a short --election-timeout."),
                 ],
@@ -119,29 +83,6 @@ internal static class TimingRules
     }
 
     private static (MemberView Member, ClockOffset Clock)[] NoClocks => [];
-
-    // Calls that waited for an election say nothing about the network.
-    private static bool IsCalm(AnsweringMember member) =>
-        member.FirstStatus.HasLeader && member.FirstStatus.Term == member.Status.Term;
-
-    // The fastest of several reads is free of the delays that load causes now and then.
-    private static double? Wait(AnsweringMember member) =>
-        member.Seen is { QuorumReads.Seconds: { Count: > 1 } quorum, LocalReads.Seconds: { Count: > 0 } local }
-        && IsCalm(member) && !MembershipRules.IsStuck(member)
-            ? quorum.Min() - local.Min()
-            : null;
-
-    // Members measure their links twice a minute, since their start. Reads show whether a link to the leader is well
-    // now.
-    private static IEnumerable<string> SlowLinks(ClusterView cluster, AnsweringMember member) =>
-        from peer in cluster.Answering
-        where member.Pages.Count > 0
-        where !(member.Status.IsLeader && Wait(peer) < RoundTripSecondsMax)
-            && !(peer.Status.IsLeader && Wait(member) < RoundTripSecondsMax)
-        let trips = Durations.Of(MetricNames.RoundTrips, member.Pages[^1], peer: peer.Id)
-        where trips.Count >= RoundTripsMin && trips.ShareAbove(RoundTripSecondsMax) > 0.5
-        select $"Since the start of {member}, a round trip to {peer} took {Phrases.Duration(trips.MeanSeconds)} on "
-            + "average.";
 
     private static string Describe(MemberView member, ClockOffset clock) =>
         (clock.SecondsMin + clock.SecondsMax) / 2 is var offset && clock is { SecondsMin: <= 0, SecondsMax: >= 0 }

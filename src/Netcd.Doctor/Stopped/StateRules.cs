@@ -1,15 +1,12 @@
 using Netcd.Doctor.Observed;
 using Netcd.Doctor.Results;
+using Netcd.Doctor.Rules;
 
 namespace Netcd.Doctor.Stopped;
 
 /// <summary>Problems of a member whose files the start accepts.</summary>
 internal static class StateRules
 {
-    // Free pages are reused, so they matter only if they are most of a file, and many.
-    private const double FreeShareMax = 0.5;
-    private const long FreeBytesMax = 64_000_000;
-
     public static IEnumerable<RuleResult> Removed(DirectoryObservations seen)
     {
         if (seen.Started is { IsRemoved: true })
@@ -107,8 +104,8 @@ internal static class StateRules
 
     public static IEnumerable<RuleResult> Fragmentation(DirectoryObservations seen)
     {
-        if (seen.Started is { } state && state.SizeBytes - state.InUseBytes is >= FreeBytesMax and var free
-            && free > state.SizeBytes * FreeShareMax && Alarms(seen, RaisedAlarm.NoSpace).Count == 0
+        if (seen.Started is { } state && state.SizeBytes - state.InUseBytes is >= SpaceRules.FreeBytesMax and var free
+            && free > state.SizeBytes * SpaceRules.FreeShareMax && Alarms(seen, RaisedAlarm.NoSpace).Count == 0
             && seen.DatabaseProblems is [])
         {
             yield return new Finding("fragmentation", Severity.Warning, "The database is mostly free pages.")

@@ -121,7 +121,8 @@ public sealed class ClusterObserver
             : _examination;
         var observer = new EndpointObserver(endpoint, isGiven, examination, this);
         _observers.Add(observer);
-        _tasks.Enqueue(Task.Run(observer.RunAsync, CancellationToken.None));
+        observer.Start();
+        _tasks.Enqueue(observer.Run);
     }
 
     private async Task<PeerPortObservation> ProbeAsync(string url)

@@ -31,9 +31,20 @@ internal sealed class EndpointObserver(string endpoint, bool isGiven, Examinatio
     /// <summary>Ends when the first status is known, and the members that the endpoint lists are being asked.</summary>
     public Task FirstRound => _firstRound.Task;
 
+    /// <summary>Ends with the sample of this endpoint.</summary>
+    public Task Run { get; private set; } = Task.CompletedTask;
+
     private string Scheme => examination.UsesTls(endpoint) ? "https://" : "http://";
 
-    public async Task RunAsync()
+    public void Start() => Run = Task.Run(RunAsync, CancellationToken.None);
+
+    public async ValueTask DisposeAsync()
+    {
+        _web.Dispose();
+        await Line.DisposeAsync();
+    }
+
+    private async Task RunAsync()
     {
         var guessing = GuessPeerPortAsync();
         await AskAsync();
@@ -54,12 +65,6 @@ internal sealed class EndpointObserver(string endpoint, bool isGiven, Examinatio
 
         Seen.Certificate = _web.Certificate;
         await guessing;
-    }
-
-    public async ValueTask DisposeAsync()
-    {
-        _web.Dispose();
-        await Line.DisposeAsync();
     }
 
     // An election that happens to run at the end of the sample is no lost quorum.

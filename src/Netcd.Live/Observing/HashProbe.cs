@@ -34,7 +34,12 @@ internal sealed class HashProbe(Examination examination)
                     $"the store has {Phrases.Bytes(bytes)}{(pauses ? ", and Go's etcd pauses while it hashes" : "")}"))
                 : await AskAsync(member.Line, revision, examination.Clock.Deadline);
 
-        // Only one member pauses at a time.
+        // The pauses must not become a part of the sample, and only one member pauses at a time.
+        if (pauses && examination.Options.HashesLargeStores)
+        {
+            await Task.WhenAll(members.Select(static one => one.Observer.Run));
+        }
+
         var unasked = members.Where(static one => one.Observer.Seen is { Hash: null, HashFailure: null });
         foreach (var turn in unasked.Chunk(pauses ? 1 : members.Count))
         {

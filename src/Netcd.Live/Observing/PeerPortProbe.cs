@@ -14,6 +14,12 @@ internal static class PeerPortProbe
         var deadline = examination.Clock.LastRound;
         var (page, failure) = await web.GetAsync("/members", deadline);
         var seen = new PeerPortObservation { Url = url, Failure = failure, Certificate = web.Certificate };
+        if (page is null or { Status: 400 } && failure?.Kind is null or FailureKind.Other or FailureKind.NotEtcd
+            && !examination.UsesTls(url) && await PortIdentity.TryOtherSchemeAsync(url, examination) is { } mismatch)
+        {
+            return seen with { Failure = mismatch };
+        }
+
         if (page is null)
         {
             return seen;

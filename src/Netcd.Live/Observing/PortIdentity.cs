@@ -49,7 +49,8 @@ internal static class PortIdentity
         $"a web server answers with HTTP status {page.Status}"
         + (page.Headers.Server.Count > 0 ? $", and calls itself {page.Headers.Server}" : ""));
 
-    private static async Task<ProbeFailure?> TryOtherSchemeAsync(string endpoint, Examination examination)
+    /// <summary>Returns the mismatch if the port answers with the other of http and https; else null.</summary>
+    public static async Task<ProbeFailure?> TryOtherSchemeAsync(string endpoint, Examination examination)
     {
         var usesTls = examination.UsesTls(endpoint);
         var url = (usesTls ? "http://" : "https://") + EndpointText.Address(endpoint);

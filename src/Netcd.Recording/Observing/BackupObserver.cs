@@ -14,8 +14,6 @@ public static class BackupObserver
     // Jobs that save snapshots often make a folder for each day or member.
     private const int FolderDepthMax = 2;
 
-    private static readonly string[] PackedEndings = [".gz", ".tgz", ".zip", ".zst", ".xz", ".bz2", ".age", ".gpg"];
-
     /// <summary>Reads only names, sizes and a few headers. Cancellation is reported as a silent place.</summary>
     public static async Task<BackupObservation> ObserveAsync(string place, CancellationToken deadline)
     {
@@ -41,13 +39,13 @@ public static class BackupObserver
     {
         if (File.Exists(place))
         {
-            return seen with { Newest = NewestSnapshot([new FileInfo(place)]) };
+            return WithNewest(seen, [new FileInfo(place)]);
         }
 
         if (Directory.Exists(place) && !await IsContinuousAsync(place, deadline))
         {
             var search = new EnumerationOptions { RecurseSubdirectories = true, MaxRecursionDepth = FolderDepthMax };
-            return seen with { Newest = NewestSnapshot(new DirectoryInfo(place).EnumerateFiles("*", search)) };
+            return WithNewest(seen, new DirectoryInfo(place).EnumerateFiles("*", search));
         }
 
         using var archive = await BackupArchive.OpenAsync(place, [], deadline);
@@ -67,27 +65,8 @@ public static class BackupObserver
         return await BackupCatalog.ReadAsync(store, deadline) is not { IsEmpty: true, Head: null };
     }
 
-    private static DateTimeOffset? NewestSnapshot(IEnumerable<FileInfo> files) =>
-        files.OrderByDescending(static file => file.LastWriteTimeUtc).FirstOrDefault(IsSnapshot)?.LastWriteTimeUtc;
-
-    // etcdctl writes to a file with the ending .part until the snapshot is complete.
-    private static bool IsSnapshot(FileInfo file)
-    {
-        ReadOnlySpan<byte> databaseMagic = [0xED, 0xDA, 0x0C, 0xED];
-        const int MagicOffset = 16;
-        Span<byte> start = stackalloc byte[MagicOffset + databaseMagic.Length];
-        if (file.Length < start.Length || file.Extension == ".part")
-        {
-            return false;
-        }
-
-        if (PackedEndings.Contains(file.Extension, StringComparer.Ordinal))
-        {
-            return true;
-        }
-
-        using var stream = file.OpenRead();
-        return stream.ReadAtLeast(start, start.Length, throwOnEndOfStream: false) == start.Length
-            && start.EndsWith(databaseMagic);
-    }
+    private static BackupObservation WithNewest(BackupObservation seen, IEnumerable<FileInfo> files) =>
+        files.OrderByDescending(static file => file.LastWriteTimeUtc).FirstOrDefault(SnapshotSigns.AreIn) is { } newest
+            ? seen with { Newest = new DateTimeOffset(newest.LastWriteTimeUtc), File = newest.FullName }
+            : seen;
 }

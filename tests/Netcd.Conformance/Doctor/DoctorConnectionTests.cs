@@ -90,6 +90,23 @@ public sealed class DoctorConnectionTests
 
     [Theory]
     [MemberData(nameof(DoctorRun.Kinds), MemberType = typeof(DoctorRun))]
+    public async Task A_peer_port_that_was_moved_to_TLS_needs_its_new_URL_in_the_list(string kind)
+    {
+        await using var cluster = await DoctorRun.StartAsync(kind, 1);
+        var pki = new TestCertificates(cluster.PathOf("pki")).WithKubeadmSet();
+        var member = cluster.Members[0];
+        await member.StopAsync();
+        member.PeerUrl = member.PeerUrl.Replace("http:", "https:", StringComparison.Ordinal);
+        member.OwnFlags = [$"--peer-cert-file={pki.CertFile("peer")}", $"--peer-key-file={pki.KeyFile("peer")}"];
+        await member.StartAsync();
+
+        await DoctorRun.FollowAsync((await DoctorRun.OfAsync(cluster)).Names(1, "peer-url", "uses TLS")["next"]![0]!);
+
+        (await DoctorRun.OfAsync(cluster)).IsHealthy();
+    }
+
+    [Theory]
+    [MemberData(nameof(DoctorRun.Kinds), MemberType = typeof(DoctorRun))]
     public async Task A_gRPC_proxy_is_named_as_such(string kind)
     {
         await using var cluster = await DoctorRun.StartAsync(kind, 1);

@@ -1,3 +1,5 @@
+using System.IO.Compression;
+using System.Security.Cryptography;
 using System.Text;
 using Netcd.Conformance.Cluster;
 using Netcd.Conformance.Infrastructure;
@@ -127,12 +129,24 @@ public sealed class DoctorStoreTests
         await cluster.Ctl().OkAsync("snapshot", "save", file);
         (await RunAsync(cluster, snapshots)).IsHealthy();
         File.SetLastWriteTimeUtc(file, DateTime.UtcNow.AddDays(-3));
-        (await RunAsync(cluster, snapshots)).Names(1, "backup", "3 days old");
+        var whole = await File.ReadAllBytesAsync(file);
+        await File.WriteAllBytesAsync(Path.Combine(snapshots, "cut.db"), whole[..5000]);
+        await PackAsync(Path.Combine(snapshots, "cron.log.gz"), RandomNumberGenerator.GetBytes(5000));
+        await PackAsync(Path.Combine(snapshots, "failed.db.gz"), []);
+        (await RunAsync(cluster, snapshots)).Names(1, "backup", "3 days old", "daily.db");
+        await PackAsync(Path.Combine(snapshots, "today.db.gz"), whole);
+        (await RunAsync(cluster, snapshots)).IsHealthy();
 
         _ = (await ProcessRunner.RunAsync(
             Programs.NetcdCtl, ["backup", "run", "--once", $"--to={continuous}", $"--endpoints={cluster.Members[0].ClientUrl}"])).Success;
         (await RunAsync(cluster, continuous)).IsHealthy();
         (await RunAsync(other, continuous)).Names(1, "backup", "of another cluster");
+    }
+
+    private static async Task PackAsync(string path, byte[] contents)
+    {
+        await using var packed = new GZipStream(File.Create(path), CompressionLevel.Optimal);
+        await packed.WriteAsync(contents);
     }
 
     private static Task WriteAsync(V3Client client, int puts, int bytes) => Parallel.ForAsync(
