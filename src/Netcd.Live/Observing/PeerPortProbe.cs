@@ -27,8 +27,8 @@ internal static class PeerPortProbe
 
         if (page is not { Status: 200, ClusterId.Length: > 0 } || MembersIn(page.Body) is not { } members)
         {
-            return seen with { Failure =
-                new ProbeFailure(FailureKind.Other, $"HTTP status {page.Status}, no members") };
+            seen.Failure = new ProbeFailure(FailureKind.Other, $"HTTP status {page.Status}, no members");
+            return seen;
         }
 
         (seen.ClusterId, seen.Members) = (page.ClusterId, members);
