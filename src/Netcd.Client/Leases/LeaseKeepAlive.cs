@@ -60,10 +60,9 @@ public sealed class LeaseKeepAlive : IAsyncDisposable
 
     internal void End()
     {
-        if (_answers.Writer.TryComplete())
-        {
-            // Run the callbacks on another thread, because one that blocks or throws must not affect other leases.
-            _ = _lost.CancelAsync();
-        }
+        // Run the callbacks on another thread, because one that blocks or throws must not affect other leases. The
+        // token is canceled at once, so a reader that reaches the end of the answers finds the lease lost.
+        _ = _lost.CancelAsync();
+        _answers.Writer.TryComplete();
     }
 }
