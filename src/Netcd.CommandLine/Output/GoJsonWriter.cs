@@ -26,6 +26,18 @@ public sealed class GoJsonWriter
 
     public GoJsonWriter EndArray() => End(']');
 
+    /// <summary>Writes a field whose value is an array.</summary>
+    public GoJsonWriter List<T>(string name, IEnumerable<T> items, Action<T> write)
+    {
+        Name(name).BeginArray();
+        foreach (var item in items)
+        {
+            write(item);
+        }
+
+        return EndArray();
+    }
+
     public GoJsonWriter Name(string name)
     {
         String(name);

@@ -120,35 +120,24 @@ public static class DiagnosisOutput
     private static void Write(GoJsonWriter json, Diagnosis diagnosis)
     {
         json.Name("status").String(StatusOf(diagnosis)).Name("verdict").String(diagnosis.Verdict);
-        List(json, "findings", diagnosis.Findings, finding => Write(json, finding));
-        List(json, "notes", diagnosis.Notes, note => Write(json, note));
-        List(json, "notChecked", diagnosis.Skipped, one =>
+        json.List("findings", diagnosis.Findings, finding => Write(json, finding));
+        json.List("notes", diagnosis.Notes, note => Write(json, note));
+        json.List("notChecked", diagnosis.Skipped, one =>
             json.BeginObject().Name("subject").String(one.Subject).Name("reason").String(one.Reason).EndObject());
-        List(json, "facts", diagnosis.Facts, fact => json.String(fact));
+        json.List("facts", diagnosis.Facts, fact => json.String(fact));
     }
 
     private static void Write(GoJsonWriter json, Finding finding)
     {
         json.BeginObject().Name("rule").String(finding.Rule).Name("severity").String(NameOf(finding.Severity))
             .Name("summary").String(finding.Summary);
-        List(json, "evidence", finding.Evidence, line => json.String(line));
+        json.List("evidence", finding.Evidence, line => json.String(line));
         json.Name("consequence").String(finding.Consequence);
-        List(json, "next", finding.Next, step =>
+        json.List("next", finding.Next, step =>
         {
             json.BeginObject().Name("text").String(step.Text);
             (step.Command is { } command ? json.Name("command").String(command) : json).EndObject();
         });
         json.EndObject();
-    }
-
-    private static void List<T>(GoJsonWriter json, string name, IEnumerable<T> items, Action<T> write)
-    {
-        json.Name(name).BeginArray();
-        foreach (var item in items)
-        {
-            write(item);
-        }
-
-        json.EndArray();
     }
 }

@@ -23,20 +23,20 @@ internal static class ReclaimJson
         Object(json, "plan", plan.HasSteps ? plan : null, _ =>
         {
             Number(json, "compactAt", plan.CompactAt > 0 ? plan.CompactAt : null);
-            List(json, "defragment", plan.Defragments, member => json.String(member.Name));
+            json.List("defragment", plan.Defragments, member => json.String(member.Name));
             json.Name("disarm").Bool(plan.Disarms);
-            List(json, "costs", PlanText.Costs(plan), cost => json.String(cost));
+            json.List("costs", PlanText.Costs(plan), cost => json.String(cost));
         });
         Object(json, "result", plan.HasSteps ? result : null, done =>
         {
             Number(json, "compactedAt", done.CompactedAt > 0 ? done.CompactedAt : null);
-            List(json, "defragmented", done.Defragmented, member => json.String(member.Name));
+            json.List("defragmented", done.Defragmented, member => json.String(member.Name));
             json.Name("disarmed").Bool(done.HasDisarmed);
             Write(json, done.Cluster);
         });
         Object(json, "obstacle", result is null ? plan.Obstacle : result.Obstacle, obstacle =>
             json.Name("kind").String(Word(obstacle.Kind.ToString())).Name("text").String(obstacle.Text));
-        List(json, "next", next, step =>
+        json.List("next", next, step =>
         {
             json.BeginObject().Name("text").String(step.Text);
             Text(json, "command", step.Command).EndObject();
@@ -45,8 +45,8 @@ internal static class ReclaimJson
 
     private static void Write(GoJsonWriter json, ClusterSpace cluster)
     {
-        List(json, "noSpaceAlarms", cluster.NoSpaceAlarms, id => json.String($"{id:x}"));
-        List(json, "members", cluster.Members, member =>
+        json.List("noSpaceAlarms", cluster.NoSpaceAlarms, id => json.String($"{id:x}"));
+        json.List("members", cluster.Members, member =>
         {
             var isKnown = member.Failure is null;
             json.BeginObject().Name("id").String($"{member.Id:x}").Name("name").String(member.Name)
@@ -65,13 +65,13 @@ internal static class ReclaimJson
             .Name("keys").Number(contents.Keys).Name("liveBytes").Number(contents.LiveBytes);
         Number(json, "oldRevisions", contents.OldRevisions);
         Number(json, "oldBytes", contents.OldBytes);
-        List(json, "folders", contents.Folders, folder =>
+        json.List("folders", contents.Folders, folder =>
         {
             json.BeginObject().Name("prefix").String(folder.Prefix.Span).Name("keys").Number(folder.Keys)
                 .Name("bytes").Number(folder.Bytes);
             Number(json, "oldBytes", folder.OldBytes).EndObject();
         });
-        List(json, "mostRewritten", contents.Rewritten, key => json.BeginObject().Name("key").String(key.Key.Span)
+        json.List("mostRewritten", contents.Rewritten, key => json.BeginObject().Name("key").String(key.Key.Span)
             .Name("writes").Number(key.Writes).Name("valueBytes").Number(key.ValueBytes).EndObject());
         Text(json, "notRead", contents.Gap);
     }
@@ -96,16 +96,5 @@ internal static class ReclaimJson
         json.Name(name).BeginObject();
         write(value);
         json.EndObject();
-    }
-
-    private static void List<T>(GoJsonWriter json, string name, IEnumerable<T> items, Action<T> write)
-    {
-        json.Name(name).BeginArray();
-        foreach (var item in items)
-        {
-            write(item);
-        }
-
-        json.EndArray();
     }
 }
