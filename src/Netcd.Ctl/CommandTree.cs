@@ -51,6 +51,7 @@ internal static class CommandTree
             .Add("downgrade", DowngradeCommands.Create)
             .Add(OptionsCommand.Name, OptionsCommand.Create)
             .Add("backup", Backup)
+            .Add("console", ClusterConsole.Create)
             .Add("doctor", DoctorCommand.Create)
             .Add("reclaim", ReclaimCommand.Create)
             .Add("du", () => DuCommand.Create(CommandSession.OpenStoreAsync))

@@ -29,7 +29,8 @@ public sealed class ClusterReader : IStoreReader
 
     public string Name => string.Join(',', _options.Endpoints);
 
-    internal EtcdClient Client { get; }
+    /// <summary>The reader's client, with the time limit of its calls.</summary>
+    public EtcdClient Client { get; }
 
     /// <summary>The compact revision that <see cref="GetStateAsync"/> returned last; null before that.</summary>
     internal long? CompactRevision { get; private set; }
@@ -86,7 +87,7 @@ public sealed class ClusterReader : IStoreReader
     public async IAsyncEnumerable<StoredKey> ReadKeysAsync(
         KeySpan span, long revision, bool withValues, [EnumeratorCancellation] CancellationToken cancellation)
     {
-        var size = new PageSize(withValues);
+        var size = new PageSize(withValues, _settings.HasSmallPages);
         var request = new RangeRequest
         {
             Key = Bytes(span.Start),
@@ -119,6 +120,22 @@ public sealed class ClusterReader : IStoreReader
             request.Key = ByteString.CopyFrom([.. page.Kvs[^1].Key.Span, 0]);
             request.Revision = request.Revision == 0 ? page.Header.Revision : request.Revision;
         }
+    }
+
+    public async Task<CountedKeys> ReadPageAsync(KeySpan span, long revision, int limit, CancellationToken cancellation)
+    {
+        var request = new RangeRequest
+        {
+            Key = Bytes(span.Start),
+            RangeEnd = Bytes(span.End),
+            Revision = revision,
+            Limit = limit,
+            KeysOnly = true,
+            CountOnly = limit == 0,
+        };
+        var page = (await ReadAsync(request, revision, canShrink: false, cancellation))!; // Null only if it can shrink.
+        return new CountedKeys(
+            [.. page.Kvs.Select(Stored)], page.Count, revision == 0 ? page.Header.Revision : revision);
     }
 
     public async IAsyncEnumerable<KeyChange> ReadChangesAsync(
@@ -156,7 +173,7 @@ public sealed class ClusterReader : IStoreReader
     /// <summary>Passes a warning on, unless this reader has passed one on.</summary>
     internal void WarnOnce(string text)
     {
-        if (!_hasWarned)
+        if (!_hasWarned || _settings.RepeatsWarnings)
         {
             _hasWarned = true;
             _settings.Warn?.Invoke(text);
@@ -172,8 +189,9 @@ public sealed class ClusterReader : IStoreReader
     private async Task<RangeResponse?> ReadAsync(
         RangeRequest request, long asked, bool canShrink, CancellationToken cancellation)
     {
+        var bytesMax = PageSize.BytesMaxOf(_settings.HasSmallPages);
         var client = canShrink
-            ? (_pageClient ??= await _settings.Connect(ForReading(_options, PageSize.BytesMax, PageSize.CanCause)))
+            ? (_pageClient ??= await _settings.Connect(ForReading(_options, bytesMax, PageSize.CanCause)))
                 .WithTimeout(_settings.Timeout)
             : Client;
         try
@@ -190,7 +208,10 @@ public sealed class ClusterReader : IStoreReader
                 request.Revision == asked
                     ? $"revision {asked} has been compacted"
                     : $"revision {request.Revision} was compacted while it was read: run the command again",
-                problem);
+                problem)
+            {
+                IsCompacted = true,
+            };
         }
         catch (EtcdException problem)
         {
@@ -231,6 +252,12 @@ public sealed class ClusterReader : IStoreReader
         if (await CanReadAsync(1))
         {
             return 0;
+        }
+
+        if (CompactRevision is > 1 and var known && known <= revision && await CanReadAsync(known)
+            && !await CanReadAsync(known - 1))
+        {
+            return known;
         }
 
         var (compacted, readable) = (1L, revision);

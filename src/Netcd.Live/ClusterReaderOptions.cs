@@ -14,6 +14,12 @@ public sealed record ClusterReaderOptions
     /// <summary>Receives the warning that a history may be incomplete.</summary>
     public Action<string>? Warn { get; init; }
 
+    /// <summary>Whether that warning is given for each history, instead of once.</summary>
+    public bool RepeatsWarnings { get; init; }
+
+    /// <summary>Whether reads take more and smaller pages, so that neither side needs much memory at once.</summary>
+    public bool HasSmallPages { get; init; }
+
     /// <summary>Creates a client.</summary>
     public Func<EtcdClientOptions, Task<EtcdClient>> Connect { get; init; } =
         static options => Task.FromResult(new EtcdClient(options));

@@ -7,7 +7,7 @@ namespace Netcd.Live;
 /// How many keys to ask for at once. A server counts all keys up to the end of the range for each page, so pages should
 /// be large, but not so large that a few big values fill the memory.
 /// </summary>
-internal sealed class PageSize(bool withValues)
+internal sealed class PageSize(bool withValues, bool isSmall = false)
 {
     /// <summary>The receive limit for a page with several values.</summary>
     public const int BytesMax = 32 << 20;
@@ -15,6 +15,8 @@ internal sealed class PageSize(bool withValues)
     private const int KeysMax = 10_000;
     private const int KeysWithValuesMax = 4_000;
     private const int FirstKeysWithValues = 250;
+    private const int FirstSmallKeys = 4;
+    private const int SmallBytesMax = 8 << 20;
     private const int BytesWanted = 4 << 20;
     private const int GrowthMax = 4;
     private const int PartsOfFailedPage = 16;
@@ -23,19 +25,22 @@ internal sealed class PageSize(bool withValues)
     private int _failedKeysLeft;
     private int _smallKeysMax;
 
-    public int Keys { get; private set; } = withValues ? FirstKeysWithValues : KeysMax;
+    public int Keys { get; private set; } = !withValues ? KeysMax : isSmall ? FirstSmallKeys : FirstKeysWithValues;
 
     /// <summary>Chooses the size of the next page based on the last one.</summary>
     public void Learn(RangeResponse page)
     {
         if (withValues)
         {
-            var fitting = (long)page.Kvs.Count * BytesWanted / Math.Max(page.CalculateSize(), 1);
+            var wanted = isSmall ? BytesWanted / 2 : BytesWanted;
+            var fitting = (long)page.Kvs.Count * wanted / Math.Max(page.CalculateSize(), 1);
             _failedKeysLeft = Math.Max(_failedKeysLeft - page.Kvs.Count, 0);
             var keysMax = _failedKeysLeft > 0 ? _smallKeysMax : KeysWithValuesMax;
             Keys = (int)Math.Clamp(fitting, 1, Math.Min(keysMax, Keys * GrowthMax));
         }
     }
+
+    public static int BytesMaxOf(bool isSmall) => isSmall ? SmallBytesMax : BytesMax;
 
     /// <summary>Whether the size of a page can cause this error.</summary>
     public static bool CanCause(StatusCode code) => code is StatusCode.ResourceExhausted or StatusCode.DeadlineExceeded;

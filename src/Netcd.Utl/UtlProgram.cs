@@ -4,6 +4,7 @@ using Netcd.CommandLine.Help;
 using Netcd.Commands.Files;
 using Netcd.Commands.Keys;
 using Netcd.Commands.Objects;
+using Netcd.Commands.Serving;
 using Netcd.Utl.Commands;
 using Netcd.Utl.Output;
 
@@ -27,6 +28,10 @@ internal static class UtlProgram
         root.Add(
             BackupCommand.Create(),
             CheckCommand.Create(),
+            ConsoleCommand.Create(
+                "Shows the keys, Kubernetes objects, history and space of a backup or a stopped member. It only reads.",
+                static async invocation =>
+                    await ConsoleCommand.OpenFilesAsync(invocation, ConsoleCommand.ReadObjectSettings(invocation))),
             DatabaseCommand.Create(),
             OfflineDefragCommand.Create(),
             DirectoryDoctorCommand.Create(),

@@ -11,7 +11,7 @@ namespace Netcd.Commands.Objects;
 /// <summary>The flag <c>--encryption-config</c>, which names the file with the API server's keys.</summary>
 public static class EncryptionFlag
 {
-    private const string Name = "encryption-config";
+    internal const string Name = "encryption-config";
     private const int FileBytesMax = 1 << 20;
 
     public static void AddTo(FlagSet flags) =>

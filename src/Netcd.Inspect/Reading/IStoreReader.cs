@@ -32,6 +32,22 @@ public interface IStoreReader : IAsyncDisposable
     IAsyncEnumerable<StoredKey> ReadKeysAsync(
         KeySpan span, long revision, bool withValues, CancellationToken cancellation);
 
+    /// <summary>Returns the first keys of a span, and counts all. With a limit of 0, it only counts.</summary>
+    async Task<CountedKeys> ReadPageAsync(KeySpan span, long revision, int limit, CancellationToken cancellation)
+    {
+        revision = revision == 0 ? (await GetStateAsync(cancellation)).Revision : revision;
+        var (keys, count) = (new List<StoredKey>(), 0L);
+        await foreach (var key in ReadKeysAsync(span, revision, withValues: false, cancellation))
+        {
+            if (count++ < limit)
+            {
+                keys.Add(key);
+            }
+        }
+
+        return new CountedKeys(keys, count, revision);
+    }
+
     /// <summary>
     /// Returns the changes of a span from one revision to another, both included, oldest first. Changes up to
     /// <see cref="StoreSummary.CompactRevision"/> are left out, because compaction has removed most of them: read the

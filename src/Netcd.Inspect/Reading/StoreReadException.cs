@@ -7,4 +7,7 @@ public sealed class StoreReadException(string message, Exception? reason = null)
 {
     /// <summary>Whether the user lacks the permission for the keys.</summary>
     public bool IsDenied { get; init; }
+
+    /// <summary>Whether a compaction has removed the revision.</summary>
+    public bool IsCompacted { get; init; }
 }

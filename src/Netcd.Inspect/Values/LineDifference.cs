@@ -10,6 +10,22 @@ internal static class LineDifference
 
     public static List<string> Lines(string before, string after)
     {
+        List<string> lines =
+        [
+            .. Pairs(before, after).Where(static pair => pair.Before != pair.After).Select(static pair =>
+                pair.Before is { } removed ? "- " + VisibleText.Of(removed) : "+ " + VisibleText.Of(pair.After ?? "")),
+        ];
+        if (before.Length > 0 && after.Length > 0 && before.EndsWith('\n') != after.EndsWith('\n'))
+        {
+            lines.Add(after.EndsWith('\n') ? "+ (newline at the end)" : "- (newline at the end)");
+        }
+
+        return lines;
+    }
+
+    /// <summary>Returns all lines. Each is on both sides, or was removed, or was added.</summary>
+    public static List<LinePair> Pairs(string before, string after)
+    {
         var old = Split(before);
         var present = Split(after);
         var start = 0;
@@ -24,40 +40,38 @@ internal static class LineDifference
             end++;
         }
 
-        var lines = Compare(old[start..^end], present[start..^end]);
-        if (before.Length > 0 && after.Length > 0 && before.EndsWith('\n') != after.EndsWith('\n'))
-        {
-            lines.Add(after.EndsWith('\n') ? "+ (newline at the end)" : "- (newline at the end)");
-        }
-
-        return lines;
+        return
+        [
+            .. old[..start].Select(static line => new LinePair(line, line)),
+            .. Compare(old[start..^end], present[start..^end]),
+            .. old[^end..].Select(static line => new LinePair(line, line)),
+        ];
     }
 
     // An empty text has no lines, and a newline at the end does not start another line.
     private static string[] Split(string text) =>
         text.Length == 0 ? [] : (text.EndsWith('\n') ? text[..^1] : text).Split('\n');
 
-    private static List<string> Compare(string[] old, string[] present)
+    private static List<LinePair> Compare(string[] old, string[] present)
     {
-        var lines = new List<string>();
+        var lines = new List<LinePair>();
         var common = (long)old.Length * present.Length <= ComparisonsMax ? CommonLines(old, present) : null;
         var (removed, added) = (0, 0);
         while (removed < old.Length || added < present.Length)
         {
             if (removed < old.Length && added < present.Length && common is not null && old[removed] == present[added])
             {
-                removed++;
-                added++;
+                lines.Add(new LinePair(old[removed++], present[added++]));
             }
             else if (removed < old.Length
                 && (common is null || added == present.Length
                     || common[removed + 1, added] >= common[removed, added + 1]))
             {
-                lines.Add("- " + VisibleText.Of(old[removed++]));
+                lines.Add(new LinePair(old[removed++], After: null));
             }
             else
             {
-                lines.Add("+ " + VisibleText.Of(present[added++]));
+                lines.Add(new LinePair(Before: null, present[added++]));
             }
         }
 

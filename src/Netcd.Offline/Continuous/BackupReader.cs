@@ -44,6 +44,10 @@ public sealed class BackupReader(OfflineTools tools, BackupArchive archive, Rest
     /// <summary>The display behind the tools' progress reports. This object disposes it.</summary>
     public IDisposable? Progress { get; init; }
 
+    /// <summary>The times of the oldest revision and of the chosen one, or else of the part's end.</summary>
+    public (DateTimeOffset First, DateTimeOffset Last) Times =>
+        (point.Span.First.Time, point.Time ?? point.Span.Last.Time);
+
     private long Oldest => point.Span.First.Revision;
 
     public ValueTask<StoreSummary> GetStateAsync(CancellationToken cancellation) =>
@@ -65,6 +69,34 @@ public sealed class BackupReader(OfflineTools tools, BackupArchive archive, Rest
         {
             Databases.Release(database);
         }
+    }
+
+    public async Task<CountedKeys> ReadPageAsync(KeySpan span, long revision, int limit, CancellationToken cancellation)
+    {
+        revision = revision == 0 ? point.Revision : revision;
+        var database = await AcquireAsync(revision, cancellation);
+        try
+        {
+            return await database.Reader.ReadPageAsync(span, revision, limit, cancellation);
+        }
+        finally
+        {
+            Databases.Release(database);
+        }
+    }
+
+    /// <summary>Returns the latest revision at a time, and what the user should know about it.</summary>
+    /// <exception cref="StoreReadException">This part of the backup does not have the time.</exception>
+    public async Task<(long Revision, string? Warning)> FindRevisionAsync(
+        DateTimeOffset time, CancellationToken cancellation)
+    {
+        var request = new PointRequest(null, time, point.Span.Timeline, point.Span.ClusterId);
+        var found = await ReadingAsync(() => new PointFinder(archive).FindAsync(request, cancellation));
+        return found.Revision >= Oldest && found.Revision <= point.Revision
+            ? (found.Revision, found.Warning)
+            : throw new StoreReadException(
+                $"that time has revision {found.Revision}, and this part of the backup has {Oldest} to "
+                + $"{point.Revision}");
     }
 
     public async IAsyncEnumerable<KeyChange> ReadChangesAsync(

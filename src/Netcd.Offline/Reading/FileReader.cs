@@ -68,6 +68,24 @@ public sealed class FileReader : IStoreReader, IRawStore
         ReadKeys(span, revision, withValues, cancellation).ToAsyncEnumerable();
 
     /// <inheritdoc/>
+    public Task<CountedKeys> ReadPageAsync(KeySpan span, long revision, int limit, CancellationToken cancellation)
+    {
+        revision = Readable(revision);
+        List<StoredKey> keys = [.. ReadKeys(span, revision, withValues: false, cancellation).Take(limit)];
+        var count = (long)keys.Count;
+        if (keys.Count == limit)
+        {
+            using var cursor = _store.State.Index.OpenCursor(span.Start.Span, span.End.Span, revision);
+            for (count = 0; cursor.MoveNext(); count++)
+            {
+                cancellation.ThrowIfCancellationRequested();
+            }
+        }
+
+        return Task.FromResult(new CountedKeys(keys, count, revision));
+    }
+
+    /// <inheritdoc/>
     public IAsyncEnumerable<KeyChange> ReadChangesAsync(
         KeySpan span, long first, long last, CancellationToken cancellation) =>
         ReadChanges(span, first, last, cancellation).ToAsyncEnumerable();
@@ -97,7 +115,10 @@ public sealed class FileReader : IStoreReader, IRawStore
         {
             throw new StoreReadException(status == StoreStatus.Compacted
                 ? $"revision {revision} has been compacted"
-                : $"revision {revision} does not exist: the latest is {_store.CurrentRevision}");
+                : $"revision {revision} does not exist: the latest is {_store.CurrentRevision}")
+            {
+                IsCompacted = status == StoreStatus.Compacted,
+            };
         }
     }
 
@@ -124,13 +145,19 @@ public sealed class FileReader : IStoreReader, IRawStore
         }
     }
 
-    private IEnumerable<StoredKey> ReadKeys(
-        KeySpan span, long revision, bool withValues, CancellationToken cancellation)
+    private long Readable(long revision)
     {
         revision = revision == 0 ? _store.CurrentRevision : revision;
         var status = revision > _store.CurrentRevision ? StoreStatus.FutureRevision
             : revision < _store.CompactRevision ? StoreStatus.Compacted : StoreStatus.Ok;
         Require(status, revision);
+        return revision;
+    }
+
+    private IEnumerable<StoredKey> ReadKeys(
+        KeySpan span, long revision, bool withValues, CancellationToken cancellation)
+    {
+        revision = Readable(revision);
         using var cursor = _store.State.Index.OpenCursor(span.Start.Span, span.End.Span, revision);
         var keys = new List<StoredKey>();
         do

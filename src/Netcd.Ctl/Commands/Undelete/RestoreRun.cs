@@ -16,16 +16,21 @@ internal static class RestoreRun
 {
     public static bool HasSource(Invocation invocation) => invocation.Changed(StoreFlags.From);
 
-    /// <summary>A <see cref="RestoreStores"/> for a command with the flags of <see cref="StoreFlags"/>.</summary>
-    public static async Task RunAsync(
-        Invocation invocation, Func<IStoreReader, IRestoreTarget, CancellationToken, Task> body)
+    /// <summary>Refuses flags that select a part of a backup if no backup is named.</summary>
+    public static void RequireSourceOfFlags(Invocation invocation)
     {
         if (!HasSource(invocation)
             && invocation.Command.PersistentFlags.Shown.FirstOrDefault(flag => flag.IsChanged) is { } lone)
         {
             throw new ExitException(ExitCodes.BadArguments, $"--{lone.Name} needs --{StoreFlags.From}");
         }
+    }
 
+    /// <summary>A <see cref="RestoreStores"/> for a command with the flags of <see cref="StoreFlags"/>.</summary>
+    public static async Task RunAsync(
+        Invocation invocation, Func<IStoreReader, IRestoreTarget, CancellationToken, Task> body)
+    {
+        RequireSourceOfFlags(invocation);
         await using var cluster = await CommandSession.OpenReaderAsync(invocation);
         await InspectionRun.RunAsync(
             invocation,

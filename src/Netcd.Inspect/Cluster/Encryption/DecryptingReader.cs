@@ -22,6 +22,9 @@ public sealed class DecryptingReader(IStoreReader store, EncryptionConfig? confi
         KeySpan span, long revision, bool withValues, CancellationToken cancellation) =>
         store.ReadKeysAsync(span, revision, withValues, cancellation).Select(Decrypt);
 
+    public Task<CountedKeys> ReadPageAsync(KeySpan span, long revision, int limit, CancellationToken cancellation) =>
+        store.ReadPageAsync(span, revision, limit, cancellation);
+
     public IAsyncEnumerable<KeyChange> ReadChangesAsync(
         KeySpan span, long first, long last, CancellationToken cancellation) =>
         store.ReadChangesAsync(span, first, last, cancellation)

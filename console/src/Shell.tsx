@@ -1,0 +1,85 @@
+import type { ComponentType } from "preact";
+import { useEffect, useLayoutEffect, useRef, useState } from "preact/hooks";
+import { useQuery } from "./api.ts";
+import { Keys } from "./pages/keys/Keys.tsx";
+import { Icon, type IconName } from "./parts/Icon.tsx";
+import { Empty, Loaded } from "./parts/Status.tsx";
+import { href, useRoute, type Route } from "./router.ts";
+import { SourceContext, type Source } from "./source.ts";
+
+interface Page {
+  path: string;
+  title: string;
+  icon: IconName;
+  View: ComponentType<{ query: Route["query"] }>;
+}
+
+const pages: Page[] = [
+  { path: "keys", title: "Keys", icon: "key", View: Keys },
+];
+
+const kindNames = { cluster: "Cluster", file: "File", backup: "Continuous backup" };
+
+export function Shell() {
+  const route = useRoute();
+  const source = useQuery<Source>("source");
+  const page = pages.find((one) => one.path === (route.page || "keys"));
+  const main = useRef<HTMLElement>(null);
+  useEffect(() => {
+    document.title = [page?.title, source.data?.name, "netcd"].filter(Boolean).join(" · ");
+  }, [page, source.data]);
+  useEffect(() => document.querySelector(".side [aria-current]")?.scrollIntoView({ block: "nearest" }), [page]);
+  return (
+    <>
+      <header class="side">
+        <button class="skip" onClick={() => main.current?.focus()}>Skip to the content</button>
+        <a class="brand" href="/">
+          <img src="/icon.svg" alt="" width="26" height="26" />
+          netcd
+        </a>
+        <div class="source" title={source.data?.name}>
+          <span>
+            {source.data && `${kindNames[source.data.kind]} · ${source.data.canWrite ? "may write" : "read-only"}`}
+          </span>
+          <code>{source.data?.name}</code>
+        </div>
+        <nav aria-label="Pages">
+          {pages.map((one) => (
+            <a key={one.path} href={href(one.path)} aria-current={one === page ? "page" : undefined}>
+              <Icon name={one.icon} />
+              {one.title}
+            </a>
+          ))}
+        </nav>
+        <ThemeButton />
+      </header>
+      <main ref={main} tabIndex={-1}>
+        {!(page && source.data) && <h1 class="unseen">netcd console</h1>}
+        <Loaded query={source}>
+          {(data) => (
+            <SourceContext.Provider value={data}>
+              {page ? <page.View query={route.query} /> : <Empty title="There is no such page" />}
+            </SourceContext.Provider>
+          )}
+        </Loaded>
+      </main>
+    </>
+  );
+}
+
+function ThemeButton() {
+  const [chosen, setChosen] = useState(localStorage.getItem("netcd-theme"));
+  const system = matchMedia("(prefers-color-scheme: dark)").matches ? "dark" : "light";
+  const other = (chosen ?? system) === "dark" ? "light" : "dark";
+  useLayoutEffect(() => {
+    document.documentElement.style.colorScheme = chosen ?? "";
+    if (chosen) localStorage.setItem("netcd-theme", chosen);
+    else localStorage.removeItem("netcd-theme");
+  }, [chosen]);
+  return (
+    <button class="theme" aria-label={`Use the ${other} theme`} onClick={() => setChosen(other === system ? null : other)}>
+      <Icon name={other} />
+      <span>Use the {other} theme</span>
+    </button>
+  );
+}

@@ -1,0 +1,82 @@
+import { useEffect, useMemo, useState } from "preact/hooks";
+import { Command } from "../../parts/Command.tsx";
+import { PageHead, ReloadButton, SearchField } from "../../parts/Controls.tsx";
+import { Empty, Loading, Notice, Problem } from "../../parts/Status.tsx";
+import { here, navigate, type Route } from "../../router.ts";
+import { keyName, typedKey } from "../../text.ts";
+import { FolderDetail } from "./FolderDetail.tsx";
+import { Folders, rowId } from "./folders.ts";
+import { KeyDetail } from "./KeyDetail.tsx";
+import { Matches } from "./Matches.tsx";
+import { Tree } from "./Tree.tsx";
+
+export function Keys({ query }: { query: Route["query"] }) {
+  const { key, prefix, root = "", rev, text } = query;
+  const [changes, setChanges] = useState(0);
+  const [round, setRound] = useState(0);
+  const folders = useMemo(() => new Folders(root, rev, () => setChanges((last) => last + 1)), [root, rev]);
+  // eslint-disable-next-line hooks/exhaustive-deps -- The folders change in place, and count their changes.
+  const rows = useMemo(() => folders.rows(), [folders, changes]);
+  useEffect(() => () => folders.close(""), [folders]);
+  useEffect(() => folders.reveal(key ?? prefix ?? ""), [folders, key, prefix, round]);
+
+  const reload = () => {
+    folders.close("");
+    setRound(round + 1);
+  };
+  const select = (path: string, isFolder: boolean) => {
+    if (isFolder) folders.open(path);
+    navigate(here({ key: !isFolder && path, prefix: isFolder && path, before: null, a: null, b: null, format: null }));
+  };
+  const top = folders.get(root);
+  const failure = top?.pages.size === 0 ? top.error : undefined;
+  return (
+    <div class="page fill">
+      <PageHead title="Keys">
+        {rev && <a class="badge warn" href={here({ rev: null })}>At revision {rev} · show the present</a>}
+        {root && <a class="badge" href={here({ root: null })}>Below {keyName(root)} · show all</a>}
+        <ReloadButton reload={reload} />
+      </PageHead>
+      <div class={`split ${key ? "has-detail" : ""}`}>
+        <section class="card list" aria-label="All keys">
+          <div class="bar">
+            <SearchField label="Search keys" value={text ?? ""} submit={(one) => navigate(here({ text: one }), { replace: !!text })} />
+          </div>
+          {text ? (
+            <Matches key={round} query={query} />
+          ) : failure ? (
+            <div class="body">
+              <Problem error={failure} retry={reload} />
+              {failure.kind === "denied" && <PrefixChoice />}
+            </div>
+          ) : !top?.pages.size ? (
+            <Loading />
+          ) : rows.length === 0 ? (
+            <Empty title={root ? "No key has this prefix" : "The store is empty"}>Keys appear here once they are written.</Empty>
+          ) : (
+            <>
+              <div class="tree-head" aria-hidden="true"><span>Name</span><span>Keys</span><span class="size">Size</span></div>
+              <Tree rows={rows} folders={folders} selected={rowId(key ?? prefix ?? "", !key)} select={select} />
+            </>
+          )}
+          {!text && <Command text={(folders.get(prefix ?? root) ?? top)?.command} />}
+        </section>
+        <section key={round} class="card detail" aria-label="Selection">
+          {key ? <KeyDetail key={key} path={key} query={query} /> : <FolderDetail key={prefix} prefix={prefix ?? root} />}
+        </section>
+      </div>
+    </div>
+  );
+}
+
+function PrefixChoice() {
+  const open = (input: HTMLInputElement) => navigate(here({ root: typedKey(input.value) }));
+  return (
+    <Notice>
+      <label class="field">
+        Enter a prefix that this user may read
+        <input placeholder="/app/" onKeyDown={(event) => event.key === "Enter" && open(event.currentTarget)} />
+      </label>
+    </Notice>
+  );
+}

@@ -1,0 +1,48 @@
+import { useQuery } from "../../api.ts";
+import { count } from "../../format.ts";
+import { Command } from "../../parts/Command.tsx";
+import { Tabs } from "../../parts/Controls.tsx";
+import { Empty, Loaded, Loading } from "../../parts/Status.tsx";
+import { here, type Route } from "../../router.ts";
+import { keyName } from "../../text.ts";
+
+export function Matches({ query: { text, values, root, rev, key } }: { query: Route["query"] }) {
+  const search = useQuery<{ keys: string[]; hasMore: boolean }>("search", { text, values, rev, prefix: root });
+  return (
+    <>
+      <div class="bar">
+        <Tabs
+          isSmall
+          label="Where to search"
+          current={values ? "values" : "names"}
+          tabs={{ names: "In names", values: "In values too" }}
+          link={(name) => here({ values: name === "values" })}
+        />
+        {search.data && !search.isLoading && (
+          <span class="muted" role="status">{search.data.hasMore && "The first "}{count(search.data.keys.length)} found</span>
+        )}
+      </div>
+      <div class="scroll">
+        <Loaded query={search}>
+          {({ keys }) => (
+            <>
+              <ul class="links">
+                {keys.map((one) => (
+                  <li key={one}>
+                    <a href={here({ key: one, prefix: null, before: null, a: null, b: null })} aria-current={one === key ? "true" : undefined}>
+                      {keyName(one.slice(0, 1000))}
+                    </a>
+                  </li>
+                ))}
+              </ul>
+              {search.isLoading ? <Loading progress={search.progress} text="Searching" /> : keys.length === 0 && (
+                <Empty title="Nothing matches">{values && "The values of secrets are not searched."}</Empty>
+              )}
+            </>
+          )}
+        </Loaded>
+      </div>
+      <Command text={search.data?.command} />
+    </>
+  );
+}

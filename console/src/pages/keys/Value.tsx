@@ -1,0 +1,66 @@
+import { useQuery } from "../../api.ts";
+import { count } from "../../format.ts";
+import { Code } from "../../parts/Code.tsx";
+import { Command, CopyButton } from "../../parts/Command.tsx";
+import { Facts, RevealBar, Tabs, type Secrecy } from "../../parts/Controls.tsx";
+import { Empty, Loaded, Notice } from "../../parts/Status.tsx";
+import { here, href } from "../../router.ts";
+
+interface ValueAnswer {
+  summary: string;
+  createRevision: number;
+  modRevision: number;
+  version: number;
+  lease: string | null;
+  isSecret: boolean;
+  note: string | null;
+  formats: string[];
+  format: string;
+  content: string;
+}
+
+const titles: Partial<Record<string, string>> = { yaml: "YAML", json: "JSON", text: "Text", hex: "Hex" };
+
+export function Value({ path, rev, format, secret }: { path: string; rev?: string; format?: string; secret: Secrecy }) {
+  const query = useQuery<ValueAnswer>("value", { key: path, rev, format, reveal: secret.isRevealed });
+  return (
+    <>
+      <div class="body scroll" tabIndex={0} role="region" aria-label="Value">
+        <Loaded query={query}>
+          {(value) => (
+            <>
+              <Facts
+                facts={{
+                  Value: value.summary,
+                  Created: `revision ${value.createRevision}`,
+                  Changed: `revision ${value.modRevision}`,
+                  Version: count(value.version),
+                  Lease: value.lease ? <a class="mono" href={href("access", { lease: value.lease })}>{value.lease}</a> : "none",
+                }}
+              />
+              {value.note && <Notice tone="warn">{value.note}</Notice>}
+              {value.isSecret && <RevealBar {...secret} />}
+              {value.formats.length > 0 && (
+                <>
+                  <div class="actions spread">
+                    <Tabs
+                      isSmall
+                      label="Format"
+                      current={value.format}
+                      tabs={Object.fromEntries(value.formats.map((one) => [one, titles[one] ?? one]))}
+                      link={(name) => here({ format: name })}
+                    />
+                    {value.format !== "hex" && <CopyButton text={value.content} label="Copy the value" />}
+                  </div>
+                  {value.content ? <Code format={value.format} content={value.content} /> : <Empty title="The value is empty" />}
+                </>
+              )}
+            </>
+          )}
+        </Loaded>
+        {query.error?.kind === "missing" && <p><a href={here({ tab: "history" })}>See whether it has a history</a></p>}
+      </div>
+      <Command text={query.data?.command} />
+    </>
+  );
+}

@@ -1,0 +1,27 @@
+import { useEffect, useState } from "preact/hooks";
+import { Icon } from "./Icon.tsx";
+
+export function CopyButton({ text, label }: { text: string; label: string }) {
+  const [isCopied, setCopied] = useState(false);
+  useEffect(() => {
+    const timer = setTimeout(() => setCopied(false), 1500);
+    return () => clearTimeout(timer);
+  }, [isCopied]);
+  const copy = () => void navigator.clipboard.writeText(text).then(() => setCopied(true), () => undefined);
+  return (
+    <button class="quiet" title={label} aria-label={isCopied ? "Copied" : label} onClick={copy}>
+      <Icon name={isCopied ? "check" : "copy"} />
+    </button>
+  );
+}
+
+/** A line for a shell. The server has quoted it. */
+export function Command({ text }: { text: string | null | undefined }) {
+  if (!text) return null;
+  return (
+    <div class="command">
+      <code>{text}</code>
+      <CopyButton text={text} label="Copy the command" />
+    </div>
+  );
+}

@@ -1,0 +1,39 @@
+using Netcd.CommandLine;
+using Netcd.Commands.Serving;
+using Netcd.Ctl.Commands.Undelete;
+using Netcd.Ctl.Session;
+using Netcd.WebConsole.Sources;
+
+namespace Netcd.Ctl.Commands.Doctor;
+
+/// <summary><c>console</c>, for the cluster that the global flags name.</summary>
+internal static class ClusterConsole
+{
+    private const string WriteFlag = "allow-write";
+
+    private const string Subject = """
+        Shows the cluster's health, keys, Kubernetes objects, history and space. It only reads, unless you give
+        --allow-write. With --from, the time machine can also read a backup, and bring keys back from there.
+        """;
+
+    public static Command Create()
+    {
+        var command = ConsoleCommand.Create(Subject, OpenAsync);
+        command.Flags.Bool(WriteFlag, false, "Let the time machine write deleted keys back");
+        return command;
+    }
+
+    // It does not connect yet, because the console must also open when the cluster is down.
+    private static async Task<ConsoleSource> OpenAsync(Invocation invocation)
+    {
+        RestoreRun.RequireSourceOfFlags(invocation);
+        await using var session = await CommandSession.OpenAsync(invocation);
+        var (options, objects) = (await session.CheckedOptionsAsync(), ConsoleCommand.ReadObjectSettings(invocation));
+        return new ClusterSource(options, session.CommandTimeout, ConnectionFlags.Read(invocation), objects)
+        {
+            AllowsWrites = invocation.Bool(WriteFlag),
+            Backup = RestoreRun.HasSource(invocation) ? await ConsoleCommand.OpenFilesAsync(invocation, objects) : null,
+            Environment = invocation.Console.Environment.GetValueOrDefault,
+        };
+    }
+}

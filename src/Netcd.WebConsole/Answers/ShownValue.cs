@@ -1,0 +1,130 @@
+using System.Text;
+using System.Text.Json.Nodes;
+using Netcd.Base;
+using Netcd.Inspect.Reading;
+using Netcd.Inspect.Values;
+using Netcd.Kubernetes;
+using Netcd.WebConsole.Http;
+
+namespace Netcd.WebConsole.Answers;
+
+/// <summary>A value as far as a page may see it. Every value that leaves the server passes through this type.</summary>
+internal sealed class ShownValue
+{
+    // Indentation can make a deep document a hundred times as long as its value.
+    private const int TextLengthMax = 6 << 20;
+
+    private readonly ValueContent _content;
+    private readonly StoredKey _key;
+
+    public ShownValue(StoredKey key, Question question)
+    {
+        (_key, _content) = (key, ValueContent.Read(key.Readable, question.Source.Objects.Kinds));
+        IsSecret = _content.Stored?.Encryption is null && SecretValues.IsSecret(key.Key.Span, _content);
+        IsHidden = IsSecret && !question.Has("reveal");
+        Fields = IsHidden ? SecretValues.Mask(key.Key.Span, _content, _content)?.After : _content.Fields;
+    }
+
+    public bool IsSecret { get; }
+
+    public bool IsHidden { get; }
+
+    public string Summary => _content.Summary;
+
+    /// <summary>The formats that can be shown, best first; none for a hidden secret without open fields.</summary>
+    public string[] Formats =>
+    [
+        .. Fields is null ? [] : _content.Stored is null ? ["json", "yaml"] : new[] { "yaml", "json" },
+        .. !IsHidden && VisibleText.IsText(_content.Bytes.Span) ? ["text"] : Array.Empty<string>(),
+        .. IsHidden ? Array.Empty<string>() : ["hex"],
+    ];
+
+    /// <summary>What the user should know about an encrypted or damaged value; null for others.</summary>
+    public string? NoteOf(KindTable kinds) => _content.Stored switch
+    {
+        { Encryption: { } label } => _key.DecryptionProblem
+            ?? $"Encrypted by {label.Provider} {label.Version} with the key {label.KeyName}. "
+            + "Start the console with --encryption-config to read it.",
+        _ when _content.Stored is not null || _content.Bytes.Span.StartsWith("k8s\0"u8) =>
+            ObjectReader.FindDamage(_content.Bytes, kinds) is { } damage
+                ? $"The API server cannot decode this value{(IsHidden ? "" : $": {damage}")}."
+                : _content.Stored is { IsKnownKind: false, Encoding: ValueEncoding.Protobuf }
+                    ? "The kind is unknown, so fields have numbers instead of names."
+                    : null,
+        _ => null,
+    };
+
+    private JsonObject? Fields { get; }
+
+    /// <summary>Returns the texts of two states of a key, for a comparison. A missing state is empty.</summary>
+    public static (string Before, string After) Texts(ShownValue? before, ShownValue? after)
+    {
+        if (before is null || after is null || !(before.IsHidden || after.IsHidden))
+        {
+            return (before?.Readable() ?? "", after?.Readable() ?? "");
+        }
+
+        return SecretValues.Mask(after._key.Key.Span, before._content, after._content) is var (old, present)
+            ? (Document(old, "yaml"), Document(present, "yaml"))
+            : before._content.Bytes.Span.SequenceEqual(after._content.Bytes.Span) ? ("***\n", "***\n")
+            : ("*** (before)\n", "*** (after)\n");
+    }
+
+    /// <summary>Returns the lines that <c>history</c> prints for a change.</summary>
+    public static IEnumerable<string> Changes(ShownValue? before, ShownValue after)
+    {
+        if (before?.IsHidden != true && !after.IsHidden)
+        {
+            return ValueDifference.Lines(before?._content, after._content);
+        }
+
+        return before is null ? []
+            : SecretValues.Mask(after._key.Key.Span, before._content, after._content) is var (old, present)
+                ? ValueDifference.Lines(Content(old), Content(present))
+                : ["~ (hidden)"];
+
+        static ValueContent Content(JsonObject fields) =>
+            ValueContent.Read(Encoding.UTF8.GetBytes(fields.ToJsonString()));
+    }
+
+    /// <summary>Returns the value in one of its <see cref="Formats"/>. For hex, it is the bytes in base64.</summary>
+    public string As(string format) => format switch
+    {
+        "yaml" or "json" when Fields is not null => Document(Fields, format),
+        _ when IsHidden => "",
+        "text" => Encoding.UTF8.GetString(_content.Bytes.Span),
+        _ => Convert.ToBase64String(_content.Bytes.Span),
+    };
+
+    private static string Document(JsonObject fields, string format)
+    {
+        using var text = new BoundedText(TextLengthMax);
+        try
+        {
+            (format == "json" ? (Action<JsonNode, TextWriter>)JsonText.Write : YamlText.Write)(fields, text);
+            return text.ToString();
+        }
+        catch (InternalBufferOverflowException)
+        {
+            return $"{text}\n… (the rest is too long to show in this format)\n";
+        }
+    }
+
+    private string Readable() => Fields is not null ? Document(Fields, "yaml")
+        : IsHidden ? "***\n"
+        : _content.IsText ? _content.Text()
+        : string.Join('\n', _content.Bytes.ToArray().Chunk(24).Select(static line => Convert.ToHexStringLower(line)));
+
+    /// <summary>Collects text up to a length, and throws after that.</summary>
+    private sealed class BoundedText(int lengthMax) : TextWriter
+    {
+        private readonly StringBuilder _text = new();
+
+        public override Encoding Encoding => Encoding.Unicode;
+
+        public override void Write(char value) =>
+            _ = _text.Length < lengthMax ? _text.Append(value) : throw new InternalBufferOverflowException();
+
+        public override string ToString() => _text.ToString();
+    }
+}

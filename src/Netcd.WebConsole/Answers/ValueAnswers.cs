@@ -1,0 +1,161 @@
+using System.Text.Json.Nodes;
+using Netcd.Inspect.Keys;
+using Netcd.Inspect.Reading;
+using Netcd.Inspect.Values;
+using Netcd.WebConsole.Http;
+using Netcd.WebConsole.Sources;
+
+namespace Netcd.WebConsole.Answers;
+
+/// <summary>One key: its value, its history, and two of its states side by side.</summary>
+internal static class ValueAnswers
+{
+    private const int ChangesMax = 100;
+    private const int HistoryBytesMax = 8 << 20;
+    private const int LinesPerChangeMax = 40;
+    private const int PairsMax = 3_000;
+    private const int LineLengthMax = 2_000;
+    private const int ContextLines = 3;
+
+    public static IEnumerable<ApiRoute> Routes =>
+        [new("value", ValueAsync), new("history", HistoryAsync), new("sides", SidesAsync)];
+
+    public static string? LeaseText(long lease) => lease == 0 ? null : $"{lease:x16}";
+
+    public static string? Cut(string? line) => line?.Length > LineLengthMax
+        ? $"{line[..LineLengthMax]}… ({line.Length - LineLengthMax} more characters)"
+        : line;
+
+    private static async Task ValueAsync(Question question)
+    {
+        var (name, revision) = (question.Key(), question.Revision);
+        var key = await (await question.OpenAsync()).FindAsync(name, revision, question.Cancellation)
+            ?? throw RefusalException.Missing(
+                revision == 0 ? "the key does not exist" : $"the key does not exist at revision {revision}");
+        var value = new ShownValue(key, question);
+        var formats = value.Formats;
+        var format = formats.Contains(question.Text("format")) ? question.Text("format") : formats.FirstOrDefault("");
+        var line = new ShellLine("get").Argument(name).Flag("--rev", revision);
+        await question.SendAsync(
+            new()
+            {
+                ["summary"] = value.Summary,
+                ["createRevision"] = key.CreateRevision,
+                ["modRevision"] = key.ModRevision,
+                ["version"] = key.Version,
+                ["lease"] = LeaseText(key.Lease),
+                ["isSecret"] = value.IsSecret,
+                ["isHidden"] = value.IsHidden,
+                ["note"] = value.NoteOf(question.Source.Objects.Kinds),
+                ["formats"] = Question.List(formats),
+                ["format"] = format,
+                ["content"] = value.As(format),
+            },
+            question.Source.Command(formats is ["yaml", ..] && format is "yaml" or "json"
+                ? line.Flag("--write-out", "yaml")
+                : line.Flags(["--print-value-only"])));
+    }
+
+    // The history comes oldest first, and the page wants the newest. Only those are decoded.
+    private static async Task HistoryAsync(Question question)
+    {
+        var (name, before) = (question.Key(), question.Number("before"));
+        var reader = await question.OpenAsync(isScan: true);
+        var (kept, bytes, earlier) = (new Queue<KeyChange>(), 0L, 0L);
+        KeyChange? previous = null;
+        await foreach (var change in HistoryQuery.ReadAsync(reader, name, question.Cancellation)
+            .TakeWhile(change => before == 0 || change.Revision < before))
+        {
+            kept.Enqueue(change);
+            bytes += change.Key.Value.Length;
+            while (kept.Count > ChangesMax || (kept.Count > 1 && bytes > HistoryBytesMax))
+            {
+                previous = kept.Dequeue();
+                (bytes, earlier) = (bytes - previous.Key.Value.Length, earlier + 1);
+            }
+        }
+
+        var old = previous is { IsDeletion: false } ? new ShownValue(previous.Key, question) : null;
+        var (changes, hasSecrets) = (new JsonArray(), false);
+        foreach (var change in kept)
+        {
+            question.Cancellation.ThrowIfCancellationRequested();
+            var value = change.IsDeletion ? null : new ShownValue(change.Key, question);
+            List<string> lines = value is null ? [] : [.. ShownValue.Changes(old, value)];
+            changes.Insert(0, new JsonObject
+            {
+                ["revision"] = change.Revision,
+                ["version"] = change.IsDeletion ? 0 : change.Key.Version,
+                ["time"] = change.Time?.ToUnixTimeMilliseconds(),
+                ["summary"] = value?.Summary,
+                ["lines"] = Question.List(lines.Take(LinesPerChangeMax).Select(Cut)),
+                ["moreLines"] = Math.Max(0, lines.Count - LinesPerChangeMax),
+            });
+            (old, hasSecrets) = (value, hasSecrets || value?.IsSecret == true);
+        }
+
+        await question.SendAsync(
+            new()
+            {
+                ["changes"] = changes,
+                ["earlier"] = earlier,
+                ["isSecret"] = hasSecrets,
+                ["oldest"] = (await reader.GetStateAsync(question.Cancellation)).CompactRevision,
+            },
+            question.Source.Command(new ShellLine("history").Argument(name)));
+    }
+
+    private static async Task SidesAsync(Question question)
+    {
+        var (name, first, last) = (question.Key(), question.Number("a"), question.Number("b"));
+        var reader = await question.OpenAsync();
+        var (before, after) = (await ReadAsync(Math.Max(first, 1)), await ReadAsync(last));
+        var texts = ShownValue.Texts(before, after);
+        var pairs = LinePair.Align(texts.Before, texts.After);
+        await question.SendAsync(
+            new()
+            {
+                ["before"] = before?.Summary,
+                ["after"] = after?.Summary,
+                ["isSecret"] = before?.IsSecret == true || after?.IsSecret == true,
+                ["lines"] = Fold(pairs),
+            },
+            question.Source.Command(
+                new ShellLine("diff").Argument(name).Flag("--rev", $"{first}..{(last == 0 ? "" : last)}")));
+
+        async Task<ShownValue?> ReadAsync(long revision) =>
+            await reader.FindAsync(name, revision, question.Cancellation) is { } key
+                ? new ShownValue(key, question)
+                : null;
+    }
+
+    // A row is [before, after, whether they differ], or the number of lines that are left out.
+    private static JsonArray Fold(List<LinePair> pairs)
+    {
+        var (rows, skipped) = (new JsonArray(), 0);
+        bool IsChanged(int at) => at >= 0 && at < pairs.Count && pairs[at].Before != pairs[at].After;
+        for (var at = 0; at < pairs.Count; at++)
+        {
+            if (rows.Count >= PairsMax || !Enumerable.Range(at - ContextLines, (2 * ContextLines) + 1).Any(IsChanged))
+            {
+                skipped++;
+                continue;
+            }
+
+            AddSkipped();
+            rows.Add((JsonNode)new JsonArray(Cut(pairs[at].Before), Cut(pairs[at].After), IsChanged(at)));
+        }
+
+        AddSkipped();
+        return rows;
+
+        void AddSkipped()
+        {
+            if (skipped > 0)
+            {
+                rows.Add((JsonNode)skipped);
+                skipped = 0;
+            }
+        }
+    }
+}

@@ -1,0 +1,127 @@
+using System.Globalization;
+using System.Text;
+using System.Text.Json;
+using System.Text.Json.Nodes;
+using Microsoft.AspNetCore.Http;
+using Netcd.Inspect.Cluster.Encryption;
+using Netcd.Inspect.Reading;
+using Netcd.Live;
+using Netcd.WebConsole.Sources;
+
+namespace Netcd.WebConsole.Http;
+
+/// <summary>One request for data: its parameters, what it reads from, and its answer. Not thread safe.</summary>
+/// <remarks>
+/// The answer is lines of JSON, each with one member: <c>progress</c>, <c>warning</c>, <c>answer</c> or <c>error</c>.
+/// A later answer replaces or continues an earlier one.
+/// </remarks>
+internal sealed class Question(
+    HttpContext context, ConsoleSource source, CancellationToken cancellation, CancellationToken stop) : IDisposable
+{
+    private readonly List<string> _warnings = [];
+    private readonly Stack<Action> _releases = [];
+
+    public ConsoleSource Source => source;
+
+    /// <summary>Canceled when the page no longer waits, or the console stops.</summary>
+    public CancellationToken Cancellation => cancellation;
+
+    /// <summary>Canceled only when the console stops.</summary>
+    public CancellationToken Stop => stop;
+
+    /// <summary>The parameter <c>rev</c>; 0 means the latest.</summary>
+    public long Revision => Number("rev");
+
+    public static JsonArray List<T>(IEnumerable<T> items, Func<T, JsonNode?> convert) =>
+        new([.. items.Select(convert)]);
+
+    public static JsonArray List(IEnumerable<string?> texts) => List(texts, static text => text);
+
+    public byte[] Bytes(string name) => UrlKey.Find(context.Request.QueryString.Value ?? "", name);
+
+    public string Text(string name) => Encoding.UTF8.GetString(Bytes(name));
+
+    public bool Has(string name) => Text(name) is not ("" or "0");
+
+    public long Number(string name) => Text(name) is not { Length: > 0 } text ? 0
+        : long.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var number) ? number
+        : throw RefusalException.Invalid($"{name} must be a whole number");
+
+    /// <summary>The parameter <c>key</c>, which must be there.</summary>
+    public byte[] Key() =>
+        Bytes("key") is { Length: > 0 } key ? key : throw RefusalException.Invalid("the key is missing");
+
+    /// <summary>Returns the store as it is stored. It is this question's until the question ends.</summary>
+    /// <param name="isScan">Whether the question may read much. Few of those run at a time.</param>
+    public async Task<IStoreReader> BorrowAsync(bool isScan)
+    {
+        if (isScan)
+        {
+            await WaitAsync(source.Scans);
+        }
+
+        await WaitAsync(source.Reads);
+        return await source.BorrowAsync(this);
+    }
+
+    /// <summary>Returns the store, with decryption, reports of progress, and pauses that spare a cluster.</summary>
+    public async Task<IStoreReader> OpenAsync(bool isScan = false) => Wrap(await BorrowAsync(isScan));
+
+    public IStoreReader Wrap(IStoreReader store) => new DecryptingReader(
+        new PacedReader(store, rests: store is ClusterReader, read => SendLineAsync("progress", read)),
+        source.Objects.Encryption);
+
+    /// <summary>Runs an action when the question ends.</summary>
+    public void AtEnd(Action release) => _releases.Push(release);
+
+    /// <summary>Adds a warning, which is sent before the next answer.</summary>
+    public void Warn(string text) => _warnings.Add(text);
+
+    /// <param name="answer">The data.</param>
+    /// <param name="command">The line for a shell that gives the same answer; null if there is none.</param>
+    public async Task SendAsync(JsonObject answer, string? command)
+    {
+        foreach (var warning in _warnings.Distinct(StringComparer.Ordinal))
+        {
+            await SendLineAsync("warning", warning);
+        }
+
+        _warnings.Clear();
+        answer["command"] = command;
+        await SendLineAsync("answer", answer);
+    }
+
+    public async Task SendLineAsync(string name, JsonNode content)
+    {
+        var response = context.Response;
+        if (!response.HasStarted)
+        {
+            response.ContentType = "application/x-ndjson";
+            await response.StartAsync(cancellation);
+        }
+
+        await using (var writer = new Utf8JsonWriter(response.BodyWriter))
+        {
+            writer.WriteStartObject();
+            writer.WritePropertyName(name);
+            content.WriteTo(writer);
+            writer.WriteEndObject();
+        }
+
+        await response.BodyWriter.WriteAsync("\n"u8.ToArray(), cancellation);
+    }
+
+    public void Dispose()
+    {
+        while (_releases.TryPop(out var release))
+        {
+            release();
+        }
+    }
+
+    private async Task WaitAsync(SemaphoreSlim turns)
+    {
+        await turns.WaitAsync(cancellation);
+        AtEnd(() => turns.Release());
+    }
+}

@@ -1,0 +1,116 @@
+using System.Collections.Concurrent;
+using System.Text.Json.Nodes;
+using Microsoft.AspNetCore.Http;
+using Netcd.Client;
+using Netcd.Doctor.Observed;
+using Netcd.Doctor.Results;
+using Netcd.Grpc;
+using Netcd.Inspect.Reading;
+using Netcd.Live;
+using Netcd.WebConsole.Http;
+
+namespace Netcd.WebConsole.Sources;
+
+/// <summary>A running cluster. Each question gets a reader of its own, which later questions use again.</summary>
+/// <param name="options">How to connect.</param>
+/// <param name="timeout">The time limit of each call.</param>
+/// <param name="commands">How the user named the cluster.</param>
+/// <param name="objects">How to decode objects.</param>
+public sealed class ClusterSource(
+    EtcdClientOptions options, TimeSpan timeout, CommandText commands, ObjectSettings objects) : ConsoleSource(objects)
+{
+    private const int WatchBytesMax = 4 << 20;
+
+    private readonly ConcurrentStack<Lent> _idle = [];
+
+    /// <summary>Whether pages may bring keys back.</summary>
+    public bool AllowsWrites { get; init; }
+
+    /// <summary>A backup of the cluster, for the time machine; null if there is none. It is disposed here.</summary>
+    public FileSource? Backup { get; init; }
+
+    /// <summary>Returns the value of a variable, for the settings of a proxy.</summary>
+    public Func<string, string?> Environment { get; init; } = static _ => null;
+
+    internal override string Name => string.Join(',', options.Endpoints.Select(EndpointText.WithoutCredentials));
+
+    internal EtcdClientOptions Options { get; } = options with { AttemptFailed = null, WatchBytesMax = WatchBytesMax };
+
+    internal TimeSpan Timeout => timeout;
+
+    internal CommandText Commands => commands;
+
+    internal override JsonObject Describe() => new()
+    {
+        ["kind"] = "cluster",
+        ["name"] = Name,
+        ["canWrite"] = AllowsWrites,
+        ["backup"] = Backup?.Describe(),
+    };
+
+    internal override async ValueTask<IStoreReader> BorrowAsync(Question question)
+    {
+        if (!_idle.TryPop(out var lent))
+        {
+            lent = new Lent();
+            lent.Reader = await ClusterReader.ConnectAsync(Options, new ClusterReaderOptions
+            {
+                Timeout = timeout,
+                HasSmallPages = true,
+                RepeatsWarnings = true,
+                ReadableKeys = lent.ReadableKeys,
+                Warn = text => lent.Question?.Warn(text),
+                Connect = static options => Task.FromResult(
+                    new EtcdClient(options with { WatchBytesMax = WatchBytesMax })),
+            });
+        }
+
+        lent.Question = question;
+        (lent.ReadableKeys[0], lent.ReadableKeys[1]) = (question.Bytes("key"), question.Bytes("prefix"));
+        question.AtEnd(() =>
+        {
+            lent.Question = null;
+            _idle.Push(lent);
+        });
+        return lent.Reader;
+    }
+
+    internal override string? Command(ShellLine line) => line.Text() is { } text ? commands.Etcdctl(text) : null;
+
+    internal override RefusalException? Explain(Exception problem) =>
+        (problem as EtcdException ?? problem.InnerException as EtcdException) switch
+        {
+            null => base.Explain(problem),
+            var cause when cause is CompactedException || cause.Is(EtcdErrors.Compacted) =>
+                new(StatusCodes.Status410Gone, "compacted", problem.Message),
+            var cause when IsLoginFailure(cause) => new(StatusCodes.Status502BadGateway, "credentials", cause.Message),
+            { Code: StatusCode.PermissionDenied } => new(StatusCodes.Status502BadGateway, "denied", problem.Message),
+            { Code: StatusCode.Unavailable or StatusCode.DeadlineExceeded } =>
+                new(StatusCodes.Status504GatewayTimeout, "unreachable", problem.Message),
+            _ => new(StatusCodes.Status502BadGateway, "store", problem.Message),
+        };
+
+    private protected override async ValueTask CloseAsync()
+    {
+        while (_idle.TryPop(out var lent))
+        {
+            await lent.Reader.DisposeAsync();
+        }
+
+        await (Backup?.DisposeAsync() ?? ValueTask.CompletedTask);
+    }
+
+    private static bool IsLoginFailure(EtcdException problem) => problem.Code == StatusCode.Unauthenticated
+        || problem.Is(EtcdErrors.AuthFailed) || problem.Is(EtcdErrors.UserEmpty);
+
+    /// <summary>A reader, with what changes from one question to the next.</summary>
+    private sealed class Lent
+    {
+        // Set right after the options that refer to this object.
+        public ClusterReader Reader { get; set; } = null!;
+
+        public ReadOnlyMemory<byte>[] ReadableKeys { get; } = new ReadOnlyMemory<byte>[2];
+
+        public Question? Question { get; set; }
+    }
+}
