@@ -1,7 +1,13 @@
 import type { ComponentType } from "preact";
 import { useEffect, useLayoutEffect, useRef, useState } from "preact/hooks";
 import { useQuery } from "./api.ts";
+import { Access } from "./pages/access/Access.tsx";
 import { Keys } from "./pages/keys/Keys.tsx";
+import { Kubernetes } from "./pages/kubernetes/Kubernetes.tsx";
+import { Live } from "./pages/live/Live.tsx";
+import { Overview } from "./pages/overview/Overview.tsx";
+import { Space } from "./pages/space/Space.tsx";
+import { TimeMachine } from "./pages/time/TimeMachine.tsx";
 import { Icon, type IconName } from "./parts/Icon.tsx";
 import { Empty, Loaded } from "./parts/Status.tsx";
 import { href, useRoute, type Route } from "./router.ts";
@@ -15,20 +21,30 @@ interface Page {
 }
 
 const pages: Page[] = [
+  { path: "", title: "Overview", icon: "pulse", View: Overview },
   { path: "keys", title: "Keys", icon: "key", View: Keys },
+  { path: "kubernetes", title: "Kubernetes", icon: "cube", View: Kubernetes },
+  { path: "time", title: "Time machine", icon: "clock", View: TimeMachine },
+  { path: "live", title: "Live", icon: "live", View: Live },
+  { path: "space", title: "Space", icon: "tiles", View: Space },
+  { path: "access", title: "Leases and users", icon: "users", View: Access },
 ];
 
-const kindNames = { cluster: "Cluster", file: "File", backup: "Continuous backup" };
+const kindNames = { cluster: "Cluster", file: "Snapshot", member: "Member", backup: "Backup" };
 
 export function Shell() {
   const route = useRoute();
   const source = useQuery<Source>("source");
-  const page = pages.find((one) => one.path === (route.page || "keys"));
+  const page = pages.find((one) => one.path === route.page);
   const main = useRef<HTMLElement>(null);
   useEffect(() => {
     document.title = [page?.title, source.data?.name, "netcd"].filter(Boolean).join(" · ");
   }, [page, source.data]);
-  useEffect(() => document.querySelector(".side [aria-current]")?.scrollIntoView({ block: "nearest" }), [page]);
+  useEffect(() => {
+    main.current?.scrollTo(0, 0);
+    const link = document.querySelector<HTMLElement>(".side [aria-current]");
+    link?.parentElement?.scrollTo(link.offsetLeft - 80, 0);
+  }, [page]);
   return (
     <>
       <header class="side">
@@ -41,7 +57,7 @@ export function Shell() {
           <span>
             {source.data && `${kindNames[source.data.kind]} · ${source.data.canWrite ? "may write" : "read-only"}`}
           </span>
-          <code>{source.data?.name}</code>
+          <code>{source.data?.kind === "cluster" ? source.data.name.replaceAll(/https?:\/\//g, "") : source.data?.name.replace(/.*\/(?=.)/, "")}</code>
         </div>
         <nav aria-label="Pages">
           {pages.map((one) => (
@@ -58,7 +74,7 @@ export function Shell() {
         <Loaded query={source}>
           {(data) => (
             <SourceContext.Provider value={data}>
-              {page ? <page.View query={route.query} /> : <Empty title="There is no such page" />}
+              {page ? <page.View key={route.query.backup} query={route.query} /> : <Empty title="There is no such page" />}
             </SourceContext.Provider>
           )}
         </Loaded>

@@ -1,5 +1,5 @@
 // Asks the server. An answer is lines of JSON: see Question.cs in Netcd.WebConsole.
-import { useCallback, useEffect, useState } from "preact/hooks";
+import { useCallback, useEffect, useRef, useState } from "preact/hooks";
 import { here, href, navigate, type Parameters } from "./router.ts";
 import { visible } from "./text.ts";
 
@@ -27,6 +27,7 @@ export interface Query<T> {
   /** The number of keys and changes that the server has read. */
   progress?: number;
   warnings: string[];
+  /** Asks again, and not for an answer that the server has kept. */
   reload: () => void;
 }
 
@@ -65,7 +66,9 @@ export async function ask<T>(url: string, signal: AbortSignal, receive: (line: L
   }
 }
 
-export const apiUrl = (name: string, parameters: Parameters = {}): string => href(`api/${name}`, parameters);
+/** While the view's URL has the parameter backup, all questions about data go to the cluster's backup. */
+export const apiUrl = (name: string, parameters: Parameters = {}): string =>
+  href(`api/${name}`, { ...parameters, backup: name !== "source" && new URLSearchParams(location.search).has("backup") });
 
 type State<T> = Omit<Query<T>, "reload"> & { url: string | null };
 
@@ -79,13 +82,19 @@ export function useQuery<T>(name: string, parameters: Parameters | null = {}, ev
   const url = parameters && apiUrl(name, parameters);
   const [state, setState] = useState(start<T>(url));
   const [round, setRound] = useState(0);
-  const reload = useCallback(() => setRound((last) => last + 1), []);
+  const isFresh = useRef(false);
+  const reload = useCallback(() => {
+    isFresh.current = true;
+    setRound((last) => last + 1);
+  }, []);
   useEffect(() => {
     setState((last) => (last.url === url ? { ...last, isLoading: url !== null, progress: undefined } : start(url)));
     if (url === null) return;
     const abort = new AbortController();
     const warnings: string[] = [];
-    void ask<T>(url, abort.signal, ({ answer, progress, warning, error }) => {
+    const asked = isFresh.current ? `${url}${url.includes("?") ? "&" : "?"}fresh=1` : url;
+    isFresh.current = false;
+    void ask<T>(asked, abort.signal, ({ answer, progress, warning, error }) => {
       if (warning) warnings.push(warning);
       else if (answer) setState((last) => ({ ...last, data: answer, error: undefined, warnings: [...warnings] }));
       else if (error) setState((last) => ({ ...last, data: undefined, error }));
@@ -93,10 +102,10 @@ export function useQuery<T>(name: string, parameters: Parameters | null = {}, ev
     }).then(() => {
       if (abort.signal.aborted) return;
       setState((last) => ({ ...last, isLoading: false }));
-      if (every > 0) whenVisible(every, abort.signal, reload);
+      if (every > 0) whenVisible(every, abort.signal, () => setRound((last) => last + 1));
     });
     return () => abort.abort();
-  }, [url, round, every, reload]);
+  }, [url, round, every]);
   return { ...(state.url === url ? state : start<T>(url)), reload };
 }
 

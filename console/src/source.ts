@@ -3,7 +3,7 @@ import { useContext } from "preact/hooks";
 
 /** What the console shows. */
 export interface Source {
-  kind: "cluster" | "file" | "backup";
+  kind: "cluster" | "file" | "member" | "backup";
   name: string;
   canWrite: boolean;
   /** A cluster's backup, which the time machine can read too. */

@@ -19,9 +19,10 @@ public sealed class ConsoleServer : IAsyncDisposable
 
     private readonly IHost _host;
     private readonly CancellationTokenSource _stop;
+    private readonly Task _background;
 
-    private ConsoleServer(IHost host, CancellationTokenSource stop, string url) =>
-        (_host, _stop, Url) = (host, stop, url);
+    private ConsoleServer(IHost host, CancellationTokenSource stop, Task background, string url) =>
+        (_host, _stop, _background, Url) = (host, stop, background, url);
 
     /// <summary>Whether the program was built with the pages, which needs Node.js.</summary>
     public static bool HasPages => Bundle.Exists;
@@ -56,7 +57,8 @@ public sealed class ConsoleServer : IAsyncDisposable
             throw;
         }
 
-        return new ConsoleServer(host, stop, guard.UrlOf(bound?.IPEndPoint ?? options.Address));
+        var background = Task.Run(() => source.RunAsync(stop.Token), CancellationToken.None);
+        return new ConsoleServer(host, stop, background, guard.UrlOf(bound?.IPEndPoint ?? options.Address));
     }
 
     /// <summary>Cancels the running questions, and waits until they have ended.</summary>
@@ -66,6 +68,7 @@ public sealed class ConsoleServer : IAsyncDisposable
         using var patience = new CancellationTokenSource(TimeSpan.FromSeconds(2));
         await _host.Services.GetRequiredService<IServer>().StopAsync(patience.Token)
             .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await _background.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         _host.Dispose();
         _stop.Dispose();
     }

@@ -33,7 +33,7 @@ export function Problem({ error, retry }: { error: Failure; retry?: () => void }
         {text && <p>{text}</p>}
         <div class="actions">
           {error.kind === "compacted" ? (
-            <a class="button" href={here({ rev: null, a: null, b: null })}>Show the present</a>
+            <a class="button" href={here({ rev: null, a: null, b: null })} onClick={retry}>Show the present</a>
           ) : (
             retry && <button onClick={retry}>Try again</button>
           )}

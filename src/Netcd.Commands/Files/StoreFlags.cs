@@ -19,7 +19,7 @@ public static class StoreFlags
     public const string From = "from";
 
     private const string Entry = "entry";
-    private const string WalDirectory = "wal-dir";
+    internal const string WalDirectory = "wal-dir";
     private const string Uncommitted = "uncommitted";
 
     // Operations that finish sooner need no progress bar.

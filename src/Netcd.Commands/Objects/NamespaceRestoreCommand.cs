@@ -50,39 +50,23 @@ public static class NamespaceRestoreCommand
             var restore = await NamespaceRestore.PlanAsync(
                 registry, space, (target, config), invocation.Bool(RemadeObjects.AllFlag),
                 invocation.Console.WriteErrorLine, cancellation);
-            Show(invocation.Console, output, restore.Plan, restore.Passing);
+            Show(invocation.Console, output, restore);
             await restore.TellOfMissingAsync(cancellation);
             await FinishAsync(invocation, restore.Plan, target, output.IsTable, cancellation);
         });
     }
 
-    private static void Show(ProgramConsole console, RowOutput output, RestorePlan plan, List<SavedObject> passing)
+    private static void Show(ProgramConsole console, RowOutput output, NamespaceRestore restore)
     {
-        foreach (var step in plan.Steps)
+        foreach (var step in restore.Plan.Steps)
         {
-            var action = step.Outcome switch
-            {
-                RestoreOutcome.Written => "restore",
-                RestoreOutcome.Exists => "keep",
-                RestoreOutcome.Needless => "leave out",
-                _ => "refuse",
-            };
-            output.Add(step.Item.Title, action, step.IsWritten ? string.Join("; ", step.Item.Notes) : step.Reason);
+            output.Add(step.Item.Title, step.Action, step.Remark);
         }
 
         output.End();
-        plan.Warnings.ForEach(console.WriteErrorLine);
-        var encrypted = plan.Steps.Where(step => step is { IsWritten: true, Item.Problem: not null }).ToList();
-        if (encrypted is [{ Item: var first }, ..])
+        foreach (var remark in restore.Remarks())
         {
-            console.WriteErrorLine(
-                $"{encrypted.Count} of the objects are restored as they are, without a check of their owners and "
-                + $"deletion marks. {first.Title}: {first.Problem}.");
-        }
-
-        if (passing.Count > 0)
-        {
-            console.WriteErrorLine(RemadeObjects.Describe(passing));
+            console.WriteErrorLine(remark);
         }
     }
 

@@ -46,7 +46,10 @@ public static class ConsoleCommand
 
     /// <summary>Opens the store that <c>--from</c> names.</summary>
     public static async Task<FileSource> OpenFilesAsync(Invocation invocation, ObjectSettings objects) => new(
-        await StoreFlags.OpenStoreAsync(invocation), Given(invocation.Command.PersistentFlags.Shown), objects);
+        await StoreFlags.OpenStoreAsync(invocation), Given(invocation.Command.PersistentFlags.Shown), objects)
+    {
+        WalDirectory = invocation.Text(StoreFlags.WalDirectory),
+    };
 
     private static List<string> Given(IEnumerable<Flag> flags) =>
     [
@@ -80,6 +83,11 @@ public static class ConsoleCommand
             await using var server = await StartAsync(source, options, invocation.Changed(ListenFlags.Listen));
             console.WriteLine(server.Url);
             console.WriteErrorLine("Open this address in a browser. Ctrl-C stops the console.");
+            if (source is FileSource { IsMember: true } or ClusterSource { Backup.IsMember: true })
+            {
+                console.WriteErrorLine("Warning: the member cannot start while the console reads its files.");
+            }
+
             await Task.Delay(Timeout.Infinite, signals.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
         catch (StoreReadException problem)

@@ -18,6 +18,9 @@ public static class MetricNames
     public const string Revision = "etcd_debugging_mvcc_current_revision";
     public const string CompactRevision = "etcd_debugging_mvcc_compact_revision";
     public const string LastCompaction = "etcd_debugging_mvcc_db_compaction_last";
+    public const string Puts = "etcd_mvcc_put_total";
+    public const string Deletes = "etcd_mvcc_delete_total";
+    public const string Ranges = "etcd_mvcc_range_total";
     public const string SlowWatchers = "etcd_debugging_mvcc_slow_watcher_total";
     public const string Watchers = "etcd_debugging_mvcc_watcher_total";
     public const string AuthRevision = "etcd_debugging_auth_revision";
@@ -39,7 +42,7 @@ public static class MetricNames
         ServerId, Version, HasLeader, IsLeader, IsLearner, Committed, Applied, LeaderChanges, Quota, Size, InUse,
         Keys, Revision, CompactRevision, LastCompaction, SlowWatchers, Watchers, Syncs, Commits, Defragmenting,
         RoundTrips, PeerBytes, ProcessStart, OpenFiles, OpenFilesMax, CertificateExpiry, CertificateStart, AuthRevision,
-        ActivePeers, LoopSteps,
+        ActivePeers, LoopSteps, Puts, Deletes, Ranges,
     ];
 
     /// <summary>The names of a histogram's series begin with the metric's name.</summary>

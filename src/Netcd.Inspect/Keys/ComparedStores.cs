@@ -11,7 +11,7 @@ public sealed class ComparedStores : IAsyncDisposable
     private readonly IStoreReader? _second;
     private readonly RevisionRange _range;
 
-    private ComparedStores(IStoreReader first, IStoreReader? second, RevisionRange range) =>
+    internal ComparedStores(IStoreReader first, IStoreReader? second, RevisionRange range) =>
         (_first, _second, _range) = (first, second, range);
 
     /// <summary>Whether both sides have the same history, so that their revisions can be compared.</summary>

@@ -12,16 +12,23 @@ public sealed record PastSizes(
     /// <summary>The bytes of the database that no revision takes up; 0 unless all keys were read.</summary>
     public long OverheadBytes { get; private init; }
 
+    public static Task<PastSizes> ReadAsync(
+        IStoreReader reader, ReadOnlyMemory<byte> prefix, int depth, CancellationToken cancellation) =>
+        ReadAsync(reader, prefix, depth, withKeys: false, cancellation);
+
+    /// <summary>The same. With keys, each key above the depth has a row of its own.</summary>
     public static async Task<PastSizes> ReadAsync(
-        IStoreReader reader, ReadOnlyMemory<byte> prefix, int depth, CancellationToken cancellation)
+        IStoreReader reader, ReadOnlyMemory<byte> prefix, int depth, bool withKeys, CancellationToken cancellation)
     {
         var state = await reader.GetStateAsync(cancellation);
         var rows = new RankedRows(KeySizes.FoldersMax, static row => row.Bytes + row.OldBytes);
         var tally = new PastTally(
             reader,
             KindTable.BuiltIn,
-            key => Encoding.Latin1.GetString(
-                key.Key.Span[..FolderSizes.FolderLength(key.Key.Span, prefix.Length, depth)]));
+            key => FolderSizes.FolderLength(key.Key.Span, prefix.Length, depth) is var length
+                && withKeys && length == FolderSizes.FolderLength(key.Key.Span, prefix.Length, depth - 1)
+                    ? Encoding.Latin1.GetString(key.Key.Span)
+                    : Encoding.Latin1.GetString(key.Key.Span[..length]));
         await foreach (var row in tally.CountAsync([KeySpan.Prefix(prefix)], state, cancellation))
         {
             rows.Add(row);

@@ -114,11 +114,7 @@ public sealed class ClusterObserver
 
     private void Start(string endpoint, bool isGiven)
     {
-        // A member may advertise a URL without TLS. A user who chose TLS does not want the password sent there.
-        var client = _examination.Client;
-        var examination = !isGiven && !_examination.UsesTls(endpoint) && client.Endpoints.All(_examination.UsesTls)
-            ? _examination with { Client = client with { Username = null, Password = null, Token = null } }
-            : _examination;
+        var examination = isGiven ? _examination : _examination.ForAdvertised(endpoint);
         var observer = new EndpointObserver(endpoint, isGiven, examination, this);
         _observers.Add(observer);
         observer.Start();

@@ -1,5 +1,6 @@
 using Netcd.Backup;
 using Netcd.Base;
+using Netcd.Inspect.Access;
 using Netcd.Inspect.Reading;
 using Netcd.Server;
 using Netcd.Server.Apply;
@@ -29,6 +30,7 @@ public sealed class FileReader : IStoreReader, IRawStore
         _source = source;
         _store = store;
         UncommittedEntries = uncommittedEntries;
+        Access = new StoredAccess(this, store.Backend);
     }
 
     /// <inheritdoc/>
@@ -39,6 +41,9 @@ public sealed class FileReader : IStoreReader, IRawStore
     /// a backup, and for the only member of a cluster.
     /// </summary>
     public int UncommittedEntries { get; }
+
+    /// <summary>The leases, users and roles.</summary>
+    public IAccessReader Access { get; }
 
     /// <param name="tools">Receives progress reports.</param>
     /// <param name="path">

@@ -17,7 +17,14 @@ internal static class KeyAnswers
 
     private static readonly TimeSpan ListingTime = TimeSpan.FromMilliseconds(250);
 
-    public static IEnumerable<ApiRoute> Routes => [new("folder", ListAsync), new("search", SearchAsync)];
+    public static IEnumerable<ApiRoute> Routes =>
+        [new("count", CountAsync), new("folder", ListAsync), new("search", SearchAsync)];
+
+    private static async Task CountAsync(Question question)
+    {
+        var all = await (await question.OpenAsync()).ReadPageAsync(KeySpan.All, 0, limit: 0, question.Cancellation);
+        await question.SendAsync(new() { ["keys"] = all.Count }, command: null);
+    }
 
     private static async Task ListAsync(Question question)
     {
@@ -33,16 +40,18 @@ internal static class KeyAnswers
             ? new ShellLine("du").Argument(prefix).Flag("--depth", 1)
             : new ShellLine("get").Argument(prefix).Flags(["--prefix", "--keys-only"]).Flag(
                 "--rev", question.Revision));
-        await question.SendAsync(Json(listing), command);
+        await question.SendAsync(Json(listing, isFinal: false), command);
         var limit = isAll ? (long.MaxValue, long.MaxValue) : FreeSizes;
-        await question.SendAsync(Json(await listing.MeasureAsync(reader, limit, question.Cancellation)), command);
+        listing = await listing.MeasureAsync(reader, limit, question.Cancellation);
+        await question.SendAsync(Json(listing, isFinal: true), command);
     }
 
-    private static JsonObject Json(FolderListing listing) => new()
+    private static JsonObject Json(FolderListing listing, bool isFinal) => new()
     {
         ["entries"] = Question.List(listing.Entries, static entry => new JsonArray(
             UrlKey.Of(entry.Path), entry.IsFolder ? entry.Keys : null, entry.Bytes)),
         ["next"] = UrlKey.Of(listing.Next),
+        ["isFinal"] = isFinal,
     };
 
     private static async Task SearchAsync(Question question)

@@ -21,7 +21,17 @@ internal sealed class Question(
     private readonly List<string> _warnings = [];
     private readonly Stack<Action> _releases = [];
 
-    public ConsoleSource Source => source;
+    /// <summary>The console's source, or its backup if the parameter <c>backup</c> is set.</summary>
+    public ConsoleSource Source => !Has("backup") ? source
+        : source.Second ?? throw RefusalException.Missing("the console was started without a backup: give --from");
+
+    /// <summary>The same text for questions that ask the same.</summary>
+    public string Identity => context.Request.Path.Value + '?' + string.Join(
+        '&',
+        (context.Request.QueryString.Value ?? "").TrimStart('?').Split('&', StringSplitOptions.RemoveEmptyEntries)
+            .Where(static part => !part.StartsWith("fresh=", StringComparison.Ordinal)));
+
+    public bool HasWarnings => _warnings.Count > 0;
 
     /// <summary>Canceled when the page no longer waits, or the console stops.</summary>
     public CancellationToken Cancellation => cancellation;
@@ -61,7 +71,7 @@ internal sealed class Question(
         }
 
         await WaitAsync(source.Reads);
-        return await source.BorrowAsync(this);
+        return await Source.BorrowAsync(this);
     }
 
     /// <summary>Returns the store, with decryption, reports of progress, and pauses that spare a cluster.</summary>
@@ -119,7 +129,8 @@ internal sealed class Question(
         }
     }
 
-    private async Task WaitAsync(SemaphoreSlim turns)
+    /// <summary>Waits for a turn, which lasts until the question ends.</summary>
+    public async Task WaitAsync(SemaphoreSlim turns)
     {
         await turns.WaitAsync(cancellation);
         AtEnd(() => turns.Release());

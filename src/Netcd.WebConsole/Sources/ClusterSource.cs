@@ -5,8 +5,10 @@ using Netcd.Client;
 using Netcd.Doctor.Observed;
 using Netcd.Doctor.Results;
 using Netcd.Grpc;
+using Netcd.Inspect.Access;
 using Netcd.Inspect.Reading;
 using Netcd.Live;
+using Netcd.WebConsole.Answers;
 using Netcd.WebConsole.Http;
 
 namespace Netcd.WebConsole.Sources;
@@ -38,7 +40,31 @@ public sealed class ClusterSource(
 
     internal TimeSpan Timeout => timeout;
 
+    /// <summary>Limits the pages that follow changes, each of which has a watch of its own.</summary>
+    internal SemaphoreSlim Watches { get; } = new(8);
+
     internal CommandText Commands => commands;
+
+    internal RevisionClock Clock { get; } = new(TimeProvider.System);
+
+    internal override FileSource? Second => Backup;
+
+    private PulseAnswers Pulse { get; } = new();
+
+    internal override IEnumerable<ApiRoute> Routes() =>
+    [
+        .. base.Routes(),
+        new("doctor", question => DoctorAnswers.OfClusterAsync(question, this)),
+        new("pulse", question => Pulse.AnswerAsync(question, this)),
+        new("recent", question => LiveAnswers.FollowAsync(question, this)),
+        new("restore-plan", question => RestoreAnswers.PlanAsync(question, this)),
+        new("restore", question => RestoreAnswers.WriteAsync(question, this)) { IsWrite = true },
+    ];
+
+    internal override Task RunAsync(CancellationToken stop) => Clock.RunAsync(this, stop);
+
+    internal override async Task<IAccessReader> AccessAsync(Question question) =>
+        new ClusterAccess((ClusterReader)await question.BorrowAsync(isScan: false));
 
     internal override JsonObject Describe() => new()
     {
@@ -53,15 +79,10 @@ public sealed class ClusterSource(
         if (!_idle.TryPop(out var lent))
         {
             lent = new Lent();
-            lent.Reader = await ClusterReader.ConnectAsync(Options, new ClusterReaderOptions
+            lent.Reader = await ConnectAsync(new ClusterReaderOptions
             {
-                Timeout = timeout,
-                HasSmallPages = true,
-                RepeatsWarnings = true,
                 ReadableKeys = lent.ReadableKeys,
                 Warn = text => lent.Question?.Warn(text),
-                Connect = static options => Task.FromResult(
-                    new EtcdClient(options with { WatchBytesMax = WatchBytesMax })),
             });
         }
 
@@ -74,6 +95,17 @@ public sealed class ClusterSource(
         });
         return lent.Reader;
     }
+
+    /// <summary>Returns a new reader, which needs little memory. The caller disposes it.</summary>
+    internal Task<ClusterReader> ConnectAsync(ClusterReaderOptions settings) => ClusterReader.ConnectAsync(
+        Options,
+        settings with
+        {
+            Timeout = timeout,
+            HasSmallPages = true,
+            RepeatsWarnings = true,
+            Connect = static one => Task.FromResult(new EtcdClient(one with { WatchBytesMax = WatchBytesMax })),
+        });
 
     internal override string? Command(ShellLine line) => line.Text() is { } text ? commands.Etcdctl(text) : null;
 
@@ -97,6 +129,7 @@ public sealed class ClusterSource(
             await lent.Reader.DisposeAsync();
         }
 
+        await Pulse.DisposeAsync();
         await (Backup?.DisposeAsync() ?? ValueTask.CompletedTask);
     }
 

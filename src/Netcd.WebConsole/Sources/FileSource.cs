@@ -1,6 +1,10 @@
 using System.Text.Json.Nodes;
+using Netcd.Disk;
+using Netcd.Inspect.Access;
 using Netcd.Inspect.Reading;
 using Netcd.Offline.Continuous;
+using Netcd.Offline.Reading;
+using Netcd.WebConsole.Answers;
 using Netcd.WebConsole.Http;
 
 namespace Netcd.WebConsole.Sources;
@@ -18,9 +22,33 @@ public sealed class FileSource(IStoreReader store, IReadOnlyList<string> flags, 
 
     internal IReadOnlyList<string> Flags => flags;
 
+    /// <summary>The member's <c>--wal-dir</c>; empty if it has none.</summary>
+    public string WalDirectory { get; init; } = "";
+
+    /// <summary>
+    /// Whether it is a stopped member, which cannot start while the console holds its database's lock.
+    /// </summary>
+    public bool IsMember => store is FileReader && Directory.Exists(SystemPath.Of(Name));
+
+    internal override IEnumerable<ApiRoute> Routes() =>
+    [
+        .. base.Routes(),
+        new("recent", LiveAnswers.RecentAsync),
+        new("doctor", question => DoctorAnswers.OfMemberAsync(question, this)),
+        new("restore-plan", question => question.SendAsync(
+            [], RestoreAnswers.Line(question, this).Text() is { } text ? $"etcdctl {text}" : null)),
+    ];
+
+    internal override async Task<IAccessReader> AccessAsync(Question question)
+    {
+        await question.BorrowAsync(isScan: true);
+        return (store is BackupReader backup ? await backup.OpenAsync(0, question.Cancellation) : (FileReader)store)
+            .Access;
+    }
+
     internal override JsonObject Describe() => new()
     {
-        ["kind"] = store is BackupReader ? "backup" : "file",
+        ["kind"] = store is BackupReader ? "backup" : IsMember ? "member" : "file",
         ["name"] = Name,
         ["canWrite"] = false,
     };

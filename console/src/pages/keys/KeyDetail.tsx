@@ -8,7 +8,16 @@ import { foldersOf, keyName } from "../../text.ts";
 import { History } from "./History.tsx";
 import { Value } from "./Value.tsx";
 
-export function KeyDetail({ path, query }: { path: string; query: Route["query"] }) {
+interface Props {
+  path: string;
+  query: Route["query"];
+  /** The URL of the list. */
+  back: string;
+  /** Whether a wide screen shows the list beside the key. */
+  isBeside?: boolean;
+}
+
+export function KeyDetail({ path, query, back, isBeside }: Props) {
   const [isRevealed, setRevealed] = useState(false);
   const secret = { isRevealed, set: setRevealed };
   const folder = foldersOf(path).at(-1) ?? "";
@@ -16,7 +25,7 @@ export function KeyDetail({ path, query }: { path: string; query: Route["query"]
   return (
     <>
       <div class="detail-head">
-        <a class="button quiet narrow-only" href={here({ key: null, prefix: folder })} aria-label="Back to the keys">
+        <a class={`button quiet ${isBeside ? "narrow-only" : ""}`} href={back} aria-label="Back to the list">
           <Icon name="back" />
         </a>
         <h2 class="path">

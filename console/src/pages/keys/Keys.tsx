@@ -1,9 +1,11 @@
 import { useEffect, useMemo, useState } from "preact/hooks";
+import { count } from "../../format.ts";
+import { MomentBadge } from "../../parts/Badges.tsx";
 import { Command } from "../../parts/Command.tsx";
 import { PageHead, ReloadButton, SearchField } from "../../parts/Controls.tsx";
 import { Empty, Loading, Notice, Problem } from "../../parts/Status.tsx";
 import { here, navigate, type Route } from "../../router.ts";
-import { keyName, typedKey } from "../../text.ts";
+import { foldersOf, keyName, typedKey } from "../../text.ts";
 import { FolderDetail } from "./FolderDetail.tsx";
 import { Folders, rowId } from "./folders.ts";
 import { KeyDetail } from "./KeyDetail.tsx";
@@ -33,8 +35,12 @@ export function Keys({ query }: { query: Route["query"] }) {
   return (
     <div class="page fill">
       <PageHead title="Keys">
-        {rev && <a class="badge warn" href={here({ rev: null })}>At revision {rev} · show the present</a>}
+        <MomentBadge query={query} />
         {root && <a class="badge" href={here({ root: null })}>Below {keyName(root)} · show all</a>}
+        {folders.hasUnmeasured && (
+          <button title="Reads every value below the open folders, with pauses that spare the cluster" onClick={() => folders.measure()}>Measure all sizes</button>
+        )}
+        {folders.measured !== null && <span class="inline" role="status"><span class="spinner" /> Measuring… <span aria-hidden="true">{count(folders.measured)} keys</span></span>}
         <ReloadButton reload={reload} />
       </PageHead>
       <div class={`split ${key ? "has-detail" : ""}`}>
@@ -62,7 +68,7 @@ export function Keys({ query }: { query: Route["query"] }) {
           {!text && <Command text={(folders.get(prefix ?? root) ?? top)?.command} />}
         </section>
         <section key={round} class="card detail" aria-label="Selection">
-          {key ? <KeyDetail key={key} path={key} query={query} /> : <FolderDetail key={prefix} prefix={prefix ?? root} />}
+          {key ? <KeyDetail key={key} path={key} query={query} back={here({ key: null, prefix: foldersOf(key).at(-1) })} isBeside /> : <FolderDetail key={prefix} prefix={prefix ?? root} />}
         </section>
       </div>
     </div>

@@ -8,6 +8,8 @@ export type Entry = [path: string, keys: number | null, bytes: number | null];
 interface Listing {
   entries: Entry[];
   next: string;
+  /** Whether the server has measured all that it was going to. */
+  isFinal: boolean;
 }
 
 interface Folder {
@@ -34,11 +36,40 @@ export class Folders {
   /** The key or folder that the tree is on its way to. */
   private target: string | null = null;
 
+  /** The keys that {@link measure} has read for the current listing; null unless it runs. */
+  measured: number | null = null;
+
   constructor(
     readonly root: string,
     private readonly revision: string | undefined,
     private readonly changed: () => void,
   ) {}
+
+  /** Whether the server has left out sizes, because they need too many values. */
+  get hasUnmeasured(): boolean {
+    return this.measured === null && this.unmeasured().length > 0;
+  }
+
+  /** Gets the missing sizes, one listing after the other. */
+  measure(): void {
+    const run = async () => {
+      for (const { path, from, folder } of this.unmeasured().reverse()) {
+        const url = apiUrl("folder", { prefix: path, from, rev: this.revision, measure: true });
+        await ask<Listing>(url, folder.abort.signal, ({ answer, progress, error }) => {
+          const sizes = new Map(answer?.entries.map(([one, , size]) => [one, size]));
+          for (const entry of folder.pages.get(from)?.entries ?? []) entry[2] = sizes.get(entry[0]) ?? entry[2];
+          folder.error ??= error;
+          this.measured = progress ?? this.measured;
+          this.changed();
+        });
+      }
+      this.measured = null;
+      this.changed();
+    };
+    this.measured = 0;
+    this.changed();
+    void run();
+  }
 
   get(path: string): Readonly<Folder> | undefined {
     return this.folders.get(path);
@@ -99,8 +130,11 @@ export class Folders {
       for (const entry of page.entries) {
         const isFolder = entry[1] !== null;
         const isOpen = isFolder && this.folders.has(entry[0]);
-        rows.push({ folder: path, level, id: rowId(entry[0], isFolder), kind: "entry", entry, isOpen });
-        if (isOpen) this.rows(entry[0], level + 1, rows);
+        const row: Row = { folder: path, level, id: rowId(entry[0], isFolder), kind: "entry", entry, isOpen };
+        const start = rows.push(row);
+        if (!isOpen) continue;
+        this.rows(entry[0], level + 1, rows);
+        if (entry[2] === null) row.entry = [entry[0], entry[1], sumOf(rows.slice(start), level + 1)];
       }
       entries += page.entries.length;
       next = page.next;
@@ -111,10 +145,18 @@ export class Folders {
     return rows;
   }
 
-  /** Opens a folder that is the only entry, because the user would do that next. */
+  private unmeasured() {
+    return [...this.folders].flatMap(([path, folder]) =>
+      [...folder.pages]
+        .filter(([, page]) => page.isFinal && page.entries.some(([one, , size]) => size === null && !this.folders.has(one)))
+        .map(([from]) => ({ path, from, folder })),
+    );
+  }
+
+  /** Opens the only folder among a few entries, because the user would do that next. */
   private proceed({ entries, next }: Listing, from: string): void {
-    const [only] = entries;
-    if (only && only[1] !== null && entries.length === 1 && !next && !from && foldersOf(only[0]).length < 32) {
+    const [only, other] = entries.filter(([, keys]) => keys !== null);
+    if (only && !other && entries.length <= 4 && !next && !from && foldersOf(only[0]).length < 32) {
       this.open(only[0]);
     }
     this.approach();
@@ -138,6 +180,12 @@ export class Folders {
     }
     this.target = null;
   }
+}
+
+/** The bytes of all rows of a level; null unless they are complete and measured. */
+function sumOf(rows: Row[], level: number): number | null {
+  const sizes = rows.filter((row) => row.level === level).map((row) => (row.kind === "entry" ? row.entry[2] : null));
+  return sizes.includes(null) ? null : sizes.reduce<number>((sum, size) => sum + (size ?? 0), 0);
 }
 
 /** A key may end with a slash, and so have the path of a folder. */

@@ -74,34 +74,23 @@ internal sealed class UndeleteCommand(Invocation invocation, IStoreReader source
         var objects = new DeletedObjects(
             source, target, () => KindsFlag.Read(invocation), EncryptionFlag.Read(invocation),
             invocation.Console.WriteErrorLine);
-        var deletions = new Dictionary<ReadOnlyMemory<byte>, long>(KeyComparer.Instance);
-        var keys = new DeletedKeys(source, target.Reader, span, state);
         var hasMoment = invocation.Changed(BackupFlags.Revision) || invocation.Changed(BackupFlags.Time);
-        await foreach (var (deletedAt, key) in RestoreRun.HasSource(invocation)
-            ? keys.ReadBackupAsync(withHistory: !hasMoment, cancellation)
-            : keys.ReadOwnAsync((ClusterReader)target.Reader, cancellation))
+        var undeletion = new Undeletion(source, target, span, objects)
         {
-            if (await objects.TryAddAsync(key, deletedAt == 0 ? state.Revision : deletedAt - 1, cancellation))
-            {
-                deletions[key.Key.ToArray()] = deletedAt;
-                continue;
-            }
-
-            Show(key, deletedAt, []);
-            await (_writes ? target.AddAsync(key, cancellation) : Task.CompletedTask);
-        }
-
-        await target.FlushAsync(cancellation);
-        var isAll = invocation.Bool(RemadeObjects.AllFlag);
-        foreach (var (key, notes) in await objects.PlanAsync(span.IsSingle, isAll, cancellation))
+            Writes = _writes,
+            IsFromBackup = RestoreRun.HasSource(invocation),
+            IsOneMoment = hasMoment,
+            IsAll = invocation.Bool(RemadeObjects.AllFlag),
+        };
+        await foreach (var (key, deletedAt, notes) in undeletion.RunAsync(state, cancellation))
         {
-            Show(key, deletions[key.Key], notes);
+            Show(key, deletedAt, notes);
         }
 
         if (_found == 0)
         {
             throw new StoreReadException(
-                deletions.Count > 0 ? "no key can be restored" : await ReasonAsync(state, cancellation));
+                undeletion.HasObjects ? "no key can be restored" : await ReasonAsync(state, cancellation));
         }
 
         if (_writes)

@@ -51,6 +51,10 @@ public sealed class ClusterRegistry(IStoreReader reader, string prefix, KindTabl
         return new ClusterRegistry(reader, found, kinds, revision) { IsPrefixGiven = prefix is not null };
     }
 
+    /// <summary>Searches the prefix; null if the store has no objects of Kubernetes.</summary>
+    public static Task<string?> FindPrefixAsync(IStoreReader reader, CancellationToken cancellation) =>
+        RegistryPrefix.SearchAsync(reader, revision: 0, cancellation);
+
     /// <summary>Returns the registry at another revision.</summary>
     public ClusterRegistry At(long other) => new(reader, prefix, kinds, other) { IsPrefixGiven = IsPrefixGiven };
 
@@ -111,11 +115,18 @@ public sealed class ClusterRegistry(IStoreReader reader, string prefix, KindTabl
         KeySpan.Prefix(Encoding.UTF8.GetBytes($"{prefix}/{resource.FolderOf(space)}"));
 
     /// <summary>Reads the objects of a resource in the order of their keys, without decoding them.</summary>
+    public IAsyncEnumerable<RegistryObject> ReadStoredAsync(
+        ApiResource resource, string space, CancellationToken cancellation) =>
+        ReadStoredAsync(resource, space, from: default, cancellation);
+
+    /// <summary>The same, from a key on if that is among them.</summary>
     public async IAsyncEnumerable<RegistryObject> ReadStoredAsync(
-        ApiResource resource, string space, [EnumeratorCancellation] CancellationToken cancellation)
+        ApiResource resource, string space, ReadOnlyMemory<byte> from,
+        [EnumeratorCancellation] CancellationToken cancellation)
     {
         var start = prefix.Length + resource.Place.Length + 2;
         var span = SpanOf(resource, space);
+        span = span.Contains(from.Span) ? span with { Start = from } : span;
         await foreach (var key in reader.ReadKeysAsync(span, revision, withValues: true, cancellation))
         {
             yield return Find(resource, Encoding.UTF8.GetString(key.Key.Span)[start..], key);

@@ -46,6 +46,27 @@ public sealed class NamespaceRestore
         return new NamespaceRestore(plan, passing, moment);
     }
 
+    /// <summary>Returns what the user should know about the plan as a whole.</summary>
+    public IEnumerable<string> Remarks()
+    {
+        foreach (var warning in Plan.Warnings)
+        {
+            yield return warning;
+        }
+
+        var encrypted = Plan.Steps.Where(step => step is { IsWritten: true, Item.Problem: not null }).ToList();
+        if (encrypted is [{ Item: var first }, ..])
+        {
+            yield return $"{encrypted.Count} of the objects are restored as they are, without a check of their owners "
+                + $"and deletion marks. {first.Title}: {first.Problem}.";
+        }
+
+        if (Passing.Count > 0)
+        {
+            yield return RemadeObjects.Describe(Passing);
+        }
+    }
+
     /// <summary>If there is nothing to restore, notes at which other revisions the namespace had more.</summary>
     public Task TellOfMissingAsync(CancellationToken cancellation) =>
         Plan.Steps.TrueForAll(step => step.Outcome is RestoreOutcome.Exists or RestoreOutcome.Needless)

@@ -23,6 +23,18 @@ public sealed class RestoreStep(SavedObject item, RestoreRules rules)
 
     public bool IsWritten => Outcome == RestoreOutcome.Written;
 
+    /// <summary>The outcome in a word or two.</summary>
+    public string Action => Outcome switch
+    {
+        RestoreOutcome.Written => "restore",
+        RestoreOutcome.Exists => "keep",
+        RestoreOutcome.Needless => "leave out",
+        _ => "refuse",
+    };
+
+    /// <summary>What changes in the object, or why it is not written.</summary>
+    public string Remark => IsWritten ? string.Join("; ", item.Notes) : Reason;
+
     /// <summary>Whether the cluster has the key, so that no flag gets it written.</summary>
     public bool IsTaken { get; set; }
 
