@@ -41,9 +41,7 @@ export function Shell() {
     document.title = [page?.title, source.data?.name, "netcd"].filter(Boolean).join(" · ");
   }, [page, source.data]);
   useEffect(() => {
-    main.current?.scrollTo(0, 0);
-    const link = document.querySelector<HTMLElement>(".side [aria-current]");
-    link?.parentElement?.scrollTo(link.offsetLeft - 80, 0);
+    if (main.current) main.current.scrollTop = 0;
   }, [page]);
   return (
     <>
@@ -61,9 +59,9 @@ export function Shell() {
         </div>
         <nav aria-label="Pages">
           {pages.map((one) => (
-            <a key={one.path} href={href(one.path)} aria-current={one === page ? "page" : undefined}>
+            <a key={one.path} href={href(one.path)} aria-label={one.title} aria-current={one === page ? "page" : undefined}>
               <Icon name={one.icon} />
-              {one.title}
+              <span>{one.title.split(" ")[0]}<span class="rest">{one.title.replace(/^\S+/, "")}</span></span>
             </a>
           ))}
         </nav>

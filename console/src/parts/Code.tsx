@@ -31,7 +31,7 @@ export function Code({ format, content }: { format: string; content: string }) {
       {format === "hex" ? (
         <pre class="code hex" tabIndex={0}>{hexLines(text, part * partBytes)}</pre>
       ) : (
-        <pre class="code">{format === "text" ? text : text.split(/(?<=\n)/).map(colored)}</pre>
+        <pre class="code">{format === "text" ? text : text.split(/(?<=\n)/).map(indented)}</pre>
       )}
     </>
   );
@@ -60,6 +60,11 @@ function hexLines(bytes: string, offset: number): string {
     })
     .join("\n");
 }
+
+/** A long line goes on below its own start, so the indentation stays readable. */
+const indented = (line: string) => (
+  <span class="line" style={{ "--hang": `${Math.min(line.search(/[^ -]|$/) + 2, 24)}ch` }}>{colored(line)}</span>
+);
 
 /** Colors the name and the value in a line of YAML or JSON. */
 function colored(line: string): ComponentChildren {

@@ -1,6 +1,8 @@
 import { useEffect, useState } from "preact/hooks";
 import { Icon } from "./Icon.tsx";
 
+const shownMax = 2000;
+
 export function CopyButton({ text, label }: { text: string; label: string }) {
   const [isCopied, setCopied] = useState(false);
   useEffect(() => {
@@ -15,12 +17,12 @@ export function CopyButton({ text, label }: { text: string; label: string }) {
   );
 }
 
-/** A line for a shell. The server has quoted it. */
+/** A line for a shell. The server has quoted it. It wraps between words, and not after the dashes of a flag. */
 export function Command({ text }: { text: string | null | undefined }) {
   if (!text) return null;
   return (
     <div class="command">
-      <code>{text}</code>
+      <code>{text.slice(0, shownMax).split(/( )/).map((word) => (word.length > 1 && word.length < 36 ? <span>{word}</span> : word))}{text.length > shownMax && "…"}</code>
       <CopyButton text={text} label="Copy the command" />
     </div>
   );

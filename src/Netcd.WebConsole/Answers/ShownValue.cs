@@ -87,6 +87,13 @@ internal sealed class ShownValue
             ValueContent.Read(Encoding.UTF8.GetBytes(fields.ToJsonString()));
     }
 
+    /// <summary>
+    /// Returns whether an object of Kubernetes has <c>managedFields</c>, and removes them if asked to.
+    /// </summary>
+    public bool FindManagedFields(bool removes) =>
+        _content.Stored is not null && Fields?["metadata"] is JsonObject metadata
+        && (removes ? metadata.Remove("managedFields") : metadata.ContainsKey("managedFields"));
+
     /// <summary>Returns the value in one of its <see cref="Formats"/>. For hex, it is the bytes in base64.</summary>
     public string As(string format) => format switch
     {

@@ -33,7 +33,7 @@ internal static class ValueAnswers
             ?? throw RefusalException.Missing(
                 revision == 0 ? "the key does not exist" : $"the key does not exist at revision {revision}");
         var value = new ShownValue(key, question);
-        var formats = value.Formats;
+        var (formats, hasManagedFields) = (value.Formats, value.FindManagedFields(removes: !question.Has("managed")));
         var format = formats.Contains(question.Text("format")) ? question.Text("format") : formats.FirstOrDefault("");
         var line = new ShellLine("get").Argument(name).Flag("--rev", revision);
         await question.SendAsync(
@@ -45,7 +45,7 @@ internal static class ValueAnswers
                 ["version"] = key.Version,
                 ["lease"] = LeaseText(key.Lease),
                 ["isSecret"] = value.IsSecret,
-                ["isHidden"] = value.IsHidden,
+                ["hasManagedFields"] = hasManagedFields,
                 ["note"] = value.NoteOf(question.Source.Objects.Kinds),
                 ["formats"] = Question.List(formats),
                 ["format"] = format,

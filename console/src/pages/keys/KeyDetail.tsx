@@ -42,7 +42,7 @@ export function KeyDetail({ path, query, back, isBeside }: Props) {
         link={(name) => here({ tab: name !== "value" && name, before: null, a: null, b: null })}
       />
       {tab === "value" ? (
-        <Value path={path} rev={query.rev} format={query.format} secret={secret} />
+        <Value path={path} view={query} secret={secret} />
       ) : query.b ? (
         <Sides parameters={{ key: path, a: query.a, b: query.b }} titles={[`Revision ${query.a ?? 1}`, `Revision ${query.b}`]} secret={secret} />
       ) : (

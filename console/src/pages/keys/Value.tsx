@@ -4,7 +4,7 @@ import { Code } from "../../parts/Code.tsx";
 import { Command, CopyButton } from "../../parts/Command.tsx";
 import { Facts, RevealBar, Tabs, type Secrecy } from "../../parts/Controls.tsx";
 import { Empty, Loaded, Notice } from "../../parts/Status.tsx";
-import { here, href } from "../../router.ts";
+import { here, href, type Route } from "../../router.ts";
 
 interface ValueAnswer {
   summary: string;
@@ -13,6 +13,8 @@ interface ValueAnswer {
   version: number;
   lease: string | null;
   isSecret: boolean;
+  /** Whether the object records who has set each field. kubectl leaves that out too. */
+  hasManagedFields: boolean;
   note: string | null;
   formats: string[];
   format: string;
@@ -21,8 +23,8 @@ interface ValueAnswer {
 
 const titles: Partial<Record<string, string>> = { yaml: "YAML", json: "JSON", text: "Text", hex: "Hex" };
 
-export function Value({ path, rev, format, secret }: { path: string; rev?: string; format?: string; secret: Secrecy }) {
-  const query = useQuery<ValueAnswer>("value", { key: path, rev, format, reveal: secret.isRevealed });
+export function Value({ path, view: { rev, format, managed }, secret }: { path: string; view: Route["query"]; secret: Secrecy }) {
+  const query = useQuery<ValueAnswer>("value", { key: path, rev, format, managed, reveal: secret.isRevealed });
   return (
     <>
       <div class="body scroll" tabIndex={0} role="region" aria-label="Value">
@@ -42,7 +44,7 @@ export function Value({ path, rev, format, secret }: { path: string; rev?: strin
               {value.isSecret && <RevealBar {...secret} />}
               {value.formats.length > 0 && (
                 <>
-                  <div class="actions spread">
+                  <div class="actions">
                     <Tabs
                       isSmall
                       label="Format"
@@ -50,6 +52,10 @@ export function Value({ path, rev, format, secret }: { path: string; rev?: strin
                       tabs={Object.fromEntries(value.formats.map((one) => [one, titles[one] ?? one]))}
                       link={(name) => here({ format: name })}
                     />
+                    <span class="grow" />
+                    {value.hasManagedFields && ["yaml", "json"].includes(value.format) && (
+                      <a href={here({ managed: !managed })}>{managed ? "Hide" : "Show"} managedFields</a>
+                    )}
                     {value.format !== "hex" && <CopyButton text={value.content} label="Copy the value" />}
                   </div>
                   {value.content ? <Code format={value.format} content={value.content} /> : <Empty title="The value is empty" />}

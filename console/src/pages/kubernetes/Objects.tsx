@@ -67,7 +67,7 @@ export function Objects({ query: { kind = "pods", namespace, rev, text, node, fr
             {[...new Set([...sorted.map(([name]) => name), current])].map((name) => <option key={name} value={name}>{name}</option>)}
           </select>
           {node && <a class="badge info" href={here({ node: null, from: null })}>On {node} · show all</a>}
-          <SearchField label="Filter by any column" value={text ?? ""} submit={(one) => navigate(here({ text: one, from: null }), { replace: !!text })} />
+          <SearchField label="Filter" value={text ?? ""} submit={(one) => navigate(here({ text: one, from: null }), { replace: !!text })} />
           <ReloadButton reload={reload} />
         </div>
         <Loaded query={objects}>
@@ -91,7 +91,7 @@ function ObjectTable({ list: { kind, heads, rows }, hasNamespaces }: { list: Obj
   const columns = heads
     .map((head, index) => ({ head, index }))
     .filter(({ head, index }) => head !== "NAME" && rows.some(({ cells }) => !["<none>", "", undefined].includes(cells[index])))
-    .sort((a, b) => Number(b.head === "NODE") - Number(a.head === "NODE"));
+    .sort((a, b) => Number(["STATUS", "NODE"].includes(b.head)) - Number(["STATUS", "NODE"].includes(a.head)));
   const podsOn = (name: string) => here({ kind: "pods", node: name, text: null, from: null });
   const cell = (head: string, value = "") =>
     value === "<none>" ? <span class="muted">–</span>

@@ -86,7 +86,7 @@ export function Space({ query: { prefix = "" } }: { query: Route["query"] }) {
           </Card>
           <Card title="Changes most">
             {space.data.busiest.length === 0 ? <Empty title="No key has an old revision" /> : (
-              <Table label="Changes most" heads={["~Name", ">Old revisions", "~Written by"]} rows={space.data.busiest.map((row) => [named(row), count(row.oldRevisions), row.writers.join(", ") || "–"])} />
+              <Table label="Changes most" heads={["~Name", ">Old revisions", "Written by"]} rows={space.data.busiest.map((row) => [named(row), count(row.oldRevisions), <span class="clipped writers" title={row.writers.join(", ")}>{row.writers.join(", ") || "–"}</span>])} />
             )}
           </Card>
         </div>
