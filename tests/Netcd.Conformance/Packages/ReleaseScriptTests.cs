@@ -20,11 +20,13 @@ public sealed class ReleaseScriptTests
           chmod +x $program
         done
         END
-        chmod +x "$2/dotnet"
+        echo '#!/bin/sh' > "$2/npm"
+        chmod +x "$2/dotnet" "$2/npm"
         git init -q "$2/origin"
         cd "$1"
-        cp -r --parents package publish tools/version packaging/sbom packaging/THIRD-PARTY.md Directory.Packages.props "$2/origin"
+        cp -r --parents package publish tools/version packaging/sbom packaging/THIRD-PARTY.md Directory.Packages.props console/package.json "$2/origin"
         cd "$2/origin"
+        cp ../npm console/build
         for kind in debian nuget; do
           mkdir packaging/$kind
           printf '#!/bin/sh\ncp "$1/etcd" "$2/${1##*/}-$3" && echo "${1##*/}-$3"\n' > packaging/$kind/build
@@ -52,6 +54,13 @@ public sealed class ReleaseScriptTests
         Assert.Matches($"^{version}$", await RunAsync($"{change}; ./publish etcd >&2; cat artifacts/bin/etcd"));
 
     [Fact]
+    public async Task Publish_without_Node_says_that_it_leaves_the_console_out() =>
+        Assert.StartsWith(
+            "publish: the console is left out of etcdctl and etcdutl\n",
+            await RunAsync("echo exit 3 >> console/build; mkdir -p artifacts/console; ./publish 2>&1; test ! -e artifacts/console; test -x artifacts/bin/etcdctl"),
+            StringComparison.Ordinal);
+
+    [Fact]
     public async Task Package_makes_portable_kinds_once_and_the_others_for_each_folder_of_programs() =>
         Assert.Equal(
             "debian/bin-1.2.3: OK\ndebian/other-1.2.3: OK\nnetcd.cdx.json: OK\nnuget/bin-1.2.3: OK\n",
@@ -77,6 +86,7 @@ public sealed class ReleaseScriptTests
     [InlineData("commit; git tag v1.2.3.4; ./package",    "the tag v1.2.3.4 is not like v1.2.3")]
     [InlineData("rm -rf .git; ./package",                 "set NETCD_VERSION")]
     [InlineData("echo true > publish; echo echo 10.0.9 > ../dotnet; ./package", "this SDK has 10.0.9")]
+    [InlineData("echo 'echo no Node.js >&2; exit 3' >> console/build; ./package nuget", "no Node.js")]
     [InlineData("echo echo lost >> packaging/nuget/build; ./package nuget", "made no file lost")]
     public async Task Failed_package_command_says_why_and_keeps_the_earlier_packages(string command, string message)
     {

@@ -43,6 +43,22 @@ public sealed class DatabaseCacheTests
         }
     }
 
+    [Fact]
+    public async Task Readers_that_come_together_share_one_build_and_outlive_a_failed_one()
+    {
+        await using var cache = new DatabaseCache<Database>();
+        var (failing, working) = (new TaskCompletionSource<Database>(), new TaskCompletionSource<Database>());
+        var builds = 0;
+        var readers = Enumerable.Range(0, 4)
+            .Select(_ => cache.AcquireAsync(one => one.Revision == 1, () => ++builds == 1 ? failing.Task : working.Task)).ToList();
+        failing.SetCanceled();
+        working.SetResult(new Database(1));
+
+        await Assert.ThrowsAsync<TaskCanceledException>(() => readers[0]);
+        Assert.Single((await Task.WhenAll(readers[1..])).Distinct());
+        Assert.Equal(2, builds);
+    }
+
     private sealed class Database(int revision) : IAsyncDisposable
     {
         public int Revision => revision;

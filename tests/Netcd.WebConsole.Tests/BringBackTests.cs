@@ -1,0 +1,65 @@
+using System.Net;
+
+namespace Netcd.WebConsole.Tests;
+
+public sealed class BringBackTests
+{
+    [Fact]
+    public async Task Without_the_flag_nothing_is_written()
+    {
+        await using var console = await StartAsync(allowsWrites: false);
+        var plan = await console.AskAsync("restore-plan?prefix=/app/");
+        Assert.Equal((2, "etcdctl undelete /app/ --prefix"), ((int)plan["found"]!, (string?)plan["command"]));
+        Assert.Equal(HttpStatusCode.Forbidden, (await console.SendAsync($"restore?prefix=/app/&plan={plan["plan"]}", HttpMethod.Post)).Status);
+        Assert.Equal("/app/c=1", await KeysAsync(console));
+    }
+
+    [Fact]
+    public async Task A_write_needs_a_dry_run_that_still_holds()
+    {
+        await using var console = await StartAsync(allowsWrites: true);
+        var plan = await console.AskAsync("restore-plan?prefix=/app/");
+        await console.Client.Kv.DeleteAsync("/app/c");
+        await console.Client.Kv.PutAsync("/app/a", "new");
+        foreach (var digest in new[] { "", $"{plan["plan"]}" })
+        {
+            Assert.Equal(HttpStatusCode.Conflict, (await console.SendAsync($"restore?prefix=/app/&plan={digest}", HttpMethod.Post)).Status);
+        }
+
+        Assert.Equal("/app/a=new", await KeysAsync(console));
+        plan = await console.AskAsync("restore-plan?prefix=/app/");
+        Assert.Equal(2, (int)(await console.AskAsync($"restore?prefix=/app/&plan={plan["plan"]}", HttpMethod.Post))["restored"]!);
+        Assert.Equal("/app/a=new /app/b=1 /app/c=1", await KeysAsync(console));
+    }
+
+    [Fact]
+    public async Task A_compacted_key_comes_back_from_the_backup()
+    {
+        await using var console = await StartAsync(allowsWrites: true);
+        await console.SnapshotAsync(isBackup: true);
+        await console.Client.Kv.DeleteAsync("/app/c");
+        await console.Client.Kv.CompactAsync((await console.Client.Kv.PutAsync("/other", "")).Header.Revision);
+        Assert.Equal(0, (int)(await console.AskAsync("restore-plan?key=/app/c"))["found"]!);
+
+        var plan = await console.AskAsync("restore-plan?key=/app/c&backup=1");
+        var result = await console.AskAsync($"restore?key=/app/c&backup=1&plan={plan["plan"]}", HttpMethod.Post);
+        Assert.Equal("etcdctl undelete /app/c --from=backup.db --yes", (string?)result["command"]);
+        Assert.Equal("/app/c=1", await KeysAsync(console));
+    }
+
+    private static async Task<RunningConsole> StartAsync(bool allowsWrites)
+    {
+        var console = await RunningConsole.StartAsync(allowsWrites);
+        foreach (var key in new[] { "/app/a", "/app/b", "/app/c" })
+        {
+            await console.Client.Kv.PutAsync(key, "1");
+        }
+
+        await console.Client.Kv.DeleteAsync("/app/a");
+        await console.Client.Kv.DeleteAsync("/app/b");
+        return console;
+    }
+
+    private static async Task<string> KeysAsync(RunningConsole console) => string.Join(
+        ' ', (await console.Client.Kv.GetAsync("/app/", new() { IsPrefix = true })).Kvs.Select(pair => $"{pair.Key.ToStringUtf8()}={pair.Value.ToStringUtf8()}"));
+}
