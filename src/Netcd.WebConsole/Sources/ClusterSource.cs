@@ -8,6 +8,7 @@ using Netcd.Grpc;
 using Netcd.Inspect.Access;
 using Netcd.Inspect.Reading;
 using Netcd.Live;
+using Netcd.Live.Observing;
 using Netcd.WebConsole.Answers;
 using Netcd.WebConsole.Http;
 
@@ -117,8 +118,7 @@ public sealed class ClusterSource(
                 new(StatusCodes.Status410Gone, "compacted", problem.Message),
             var cause when IsLoginFailure(cause) => new(StatusCodes.Status502BadGateway, "credentials", cause.Message),
             { Code: StatusCode.PermissionDenied } => new(StatusCodes.Status502BadGateway, "denied", problem.Message),
-            { Code: StatusCode.Unavailable or StatusCode.DeadlineExceeded } =>
-                new(StatusCodes.Status504GatewayTimeout, "unreachable", problem.Message),
+            { Code: StatusCode.Unavailable or StatusCode.DeadlineExceeded } cause => Unanswered(cause),
             _ => new(StatusCodes.Status502BadGateway, "store", problem.Message),
         };
 
@@ -135,6 +135,13 @@ public sealed class ClusterSource(
 
     private static bool IsLoginFailure(EtcdException problem) => problem.Code == StatusCode.Unauthenticated
         || problem.Is(EtcdErrors.AuthFailed) || problem.Is(EtcdErrors.UserEmpty);
+
+    private RefusalException Unanswered(EtcdException problem) => ConnectionTrouble.Of(problem, Options) switch
+    {
+        { Kind: FailureKind.ClientCertificate } failure =>
+            new(StatusCodes.Status502BadGateway, "credentials", failure.Text),
+        var failure => new(StatusCodes.Status504GatewayTimeout, "unreachable", failure.Text),
+    };
 
     /// <summary>A reader, with what changes from one question to the next.</summary>
     private sealed class Lent
