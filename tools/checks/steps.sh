@@ -45,6 +45,14 @@ download() { # as attempt; after a failure, the tests that need the download are
   leave_out "$2" "it could not be fetched; its error is above"
 }
 
+lack() { # as leave_out, for something that ./test can fetch: a strict run fails
+  if [ "$strict" = yes ]; then
+    echo "== $1 cannot be left out with --strict ($2)"
+    give_up
+  fi
+  leave_out "$@"
+}
+
 leave_out() { # title, reason
   echo "   $1 ($2)" >> "$left_out"
 }

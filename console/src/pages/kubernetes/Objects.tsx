@@ -44,7 +44,8 @@ export function Objects({ query: { kind = "pods", namespace, rev, text, node, fr
     <div class="split kinds">
       <nav class="card wide-only" aria-label="Kinds">
         <div class="scroll">
-          <Loaded query={kinds}>
+          {/* If both requests fail, one message is enough. */}
+          {!(kinds.error && objects.error) && <Loaded query={kinds}>
             {() => (
               <ul class="links">
                 {sorted.map(([name, total]) => (
@@ -57,7 +58,7 @@ export function Objects({ query: { kind = "pods", namespace, rev, text, node, fr
                 ))}
               </ul>
             )}
-          </Loaded>
+          </Loaded>}
         </div>
       </nav>
       <section class="card" aria-label="Objects">

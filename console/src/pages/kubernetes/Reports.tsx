@@ -61,7 +61,7 @@ export function Owners({ place }: Props) {
       heads={["Object", "Namespace", "Created"]}
       cells={({ depth, kind, name, namespace, created, isMissing }) => [
         <span class={depth > 0 ? "owned" : ""} style={{ marginLeft: `${Math.max(0, depth - 1) * 22}px` }}>
-          <span class="muted">{kind}</span> {isMissing ? name : <a href={here({ view: null, kind, text: name, namespace })}>{name}</a>}
+          <a class={isMissing ? "muted" : ""} href={isMissing ? undefined : here({ view: null, kind, text: name, namespace })}><span class="muted">{kind}</span> {name}</a>
         </span>,
         namespace,
         isMissing ? <span class="badge bad">missing</span> : created !== null && dateTime(created),

@@ -4,7 +4,7 @@ import { bytes, count, duration, percent, rate } from "../../format.ts";
 import { Meter, Tile } from "../../parts/Cards.tsx";
 import { Chart } from "../../parts/Chart.tsx";
 import { PageHead } from "../../parts/Controls.tsx";
-import { Loaded } from "../../parts/Status.tsx";
+import { Loaded, Problem } from "../../parts/Status.tsx";
 import { fullest, usePulse, type Point, type Pulse } from "../../pulse.ts";
 import { useSource } from "../../source.ts";
 import { FileOverview } from "./FileOverview.tsx";
@@ -24,6 +24,8 @@ export function Overview() {
 function ClusterOverview() {
   const pulse = usePulse();
   const doctor = useQuery<Diagnosis>("doctor", {}, 60_000);
+  // Members report their status without a login, so only a read shows that the credentials have expired.
+  const access = useQuery("state", {}, 10_000);
 
   // The verdict must not stay green beside a member that has just died.
   const roles = pulse.data?.members.map((one) => [one.id, one.role, one.alarms]).join();
@@ -40,6 +42,7 @@ function ClusterOverview() {
     <Loaded query={pulse.error ? pulse : { ...pulse, data: pulse.data ?? { ...nothing, command: null } }}>
       {(data) => (
         <>
+          {access.error?.kind === "credentials" && <Problem error={access.error} retry={access.reload} />}
           <Verdict query={isAmiss && doctor.isLoading && doctor.data?.status === "healthy" ? { ...doctor, data: undefined } : doctor} />
           <Tiles pulse={data} />
           <Members query={pulse} />

@@ -1,0 +1,76 @@
+import { writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { setTimeout as pause } from "node:timers/promises";
+import { addToRegistry } from "../tests/support/additions.ts";
+import { Cluster } from "../tests/support/cluster.ts";
+import { repository } from "../tests/support/sandbox.ts";
+import { phone, Tab } from "../tests/support/tab.ts";
+import { expect, test } from "../tests/support/test.ts";
+import { pod } from "../tests/support/views.ts";
+
+function save(name: string, picture: Buffer) {
+  expect(picture.length, name).toBeLessThan(200_000);
+  writeFileSync(join(repository, "docs/images", `console-${name}.png`), picture);
+}
+
+async function picture(tab: Tab, ...texts: string[]): Promise<Buffer> {
+  await tab.shows(...texts);
+  await tab.settles();
+  return tab.page.screenshot();
+}
+
+/** Writes and reads at rates that rise and fall, until the signal comes. */
+async function load(cluster: Cluster, end: AbortSignal) {
+  for (let round = 0; !end.aborted; round++) {
+    const times = (mean: number, period: number) => Array.from({ length: Math.round(mean * (1 + 0.4 * Math.sin(round / period))) });
+    const beat = JSON.stringify({ round, state: "working" });
+    await Promise.all([
+      pause(250),
+      ...times(4, 13).map((_, worker) => cluster.put(`/app/workers/worker-${worker}`, beat)),
+      ...times(12, 23).map(() => cluster.call("kv/range", { key: btoa("/app/sessions/ada") })),
+    ]);
+  }
+}
+
+test("the manual's pictures", async ({ tab, sandbox, browser }) => {
+  test.setTimeout(600_000);
+  const cluster = await Cluster.start(sandbox, { size: 3, snapshot: sandbox.registry() });
+  await addToRegistry(cluster);
+  const url = await cluster.console();
+
+  await tab.open(url);
+  const end = new AbortController();
+  const loading = load(cluster, end.signal);
+  // The charts show at least a minute.
+  await pause(66_000);
+  await tab.button("Examine again").click();
+  save("overview", await picture(tab, "Healthy", "3 of 3 answer"));
+  const small = await Tab.of(await browser.newPage({ ...phone, viewport: { width: 360, height: 720 } }));
+  await small.open(url);
+  const phones = [await picture(small, "Healthy", "3 of 3 answer")];
+  end.abort();
+  await loading;
+
+  await tab.open(url, `/keys?key=${pod}`);
+  save("keys", await picture(tab, "kind: Pod", "services/"));
+  await tab.open(url, "/kubernetes");
+  await tab.open(url, "/kubernetes?kind=services");
+  save("kubernetes", await picture(tab, "kibana", "deployments"));
+  await tab.open(url, `/time?a=255&b=269&key=${pod}`);
+  save("time", await picture(tab, "phase: Running", "deleted"));
+  await tab.page.emulateMedia({ colorScheme: "dark" });
+  await tab.open(url, "/space?prefix=/registry/");
+  save("space", await picture(tab, "Changes most"));
+
+  await small.open(url, `/keys?key=${pod}&tab=history`);
+  phones.push(await picture(small, "Revision 264"));
+  await small.page.emulateMedia({ colorScheme: "dark" });
+  await small.open(url, "/space?prefix=/registry/");
+  phones.push(await picture(small, "Changes most"));
+  const sheet = await browser.newPage();
+  await sheet.setContent(`<style>
+    body { display: flex; justify-content: space-evenly; align-items: center; height: 100vh; margin: 0; background: #e9edfd; }
+    img { border: 8px solid #3e475b; border-radius: 26px; }
+  </style>${phones.map((one) => `<img src="data:image/png;base64,${one.toString("base64")}">`).join("")}`);
+  save("phone", await sheet.screenshot());
+});
