@@ -1,3 +1,5 @@
+using Netcd.Utl.Tests.Support;
+
 namespace Netcd.Utl.Tests.Commands;
 
 public sealed class ConsoleFlagTests
