@@ -58,6 +58,20 @@ public sealed class QuestionTests
         }
     }
 
+    [Fact]
+    public async Task Objects_are_compared_without_their_managed_fields()
+    {
+        await using var console = await RunningConsole.StartAsync();
+        foreach (var name in new[] { "one", "two" })
+        {
+            await console.Client.Kv.PutAsync("/registry/pods/a/b", RunningConsole.Stored(
+                $"{{apiVersion: v1, kind: Pod, metadata: {{name: b, managedFields: [{{manager: {name}}}]}}, spec: {{nodeName: {name}}}}}"));
+        }
+
+        var lines = (await console.AskAsync("sides?key=/registry/pods/a/b&a=2&b=3"))["lines"]!.AsArray();
+        Assert.Equal(["  nodeName: one", "  nodeName: two"], lines.OfType<JsonArray>().Where(row => (bool)row[2]!).Select(row => (string?)(row[0] ?? row[1])));
+    }
+
     [Theory]
     [InlineData("/plain/key",      "get /plain/key --rev=5")]
     [InlineData("a%20b%27$(id)",   "get 'a b'\\''$(id)' --rev=5")]

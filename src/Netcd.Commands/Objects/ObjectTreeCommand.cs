@@ -42,7 +42,8 @@ internal static class ObjectTreeCommand
         var space = KubernetesFlags.ReadNamespace(invocation);
         var parts = registry.Parts();
         var requests = await ResourceArguments.ReadAsync(parts, invocation, withDeleted: false, cancellation);
-        var forest = await OwnerForest.ReadAsync(parts, space, invocation.Console.WarnOfDamage, cancellation);
+        var forest = await OwnerForest.ReadAsync(
+            parts, space, invocation.Console.WarnOfDamage, objectsMax: int.MaxValue, cancellation);
         var shown = forest.Select(requests);
         if (output.IsTable)
         {

@@ -18,8 +18,8 @@ internal static class ObjectReports
     // Owner references can form a cycle.
     private const int DepthMax = 10;
 
-    // Connecting owners keeps about 400 bytes of each object.
-    private const int OwnedObjectsMax = 100_000;
+    // Connecting owners keeps about 700 bytes of each object.
+    private const int OwnedObjectsMax = 50_000;
 
     public static IEnumerable<ApiRoute> Routes =>
     [
@@ -43,14 +43,8 @@ internal static class ObjectReports
 
     private static async Task<JsonObject> OwnersAsync(Question question, ClusterRegistry registry)
     {
-        var (space, cancellation) = (question.Text("namespace"), question.Cancellation);
-        var all = await registry.Reader.ReadPageAsync(registry.Everything, registry.Revision, 0, cancellation);
-        if (space.Length == 0 && all.Count > OwnedObjectsMax)
-        {
-            throw RefusalException.Invalid($"the cluster has {all.Count} objects: choose one namespace");
-        }
-
-        var forest = await OwnerForest.ReadAsync(registry.Parts(), space, static (_, _) => { }, cancellation);
+        var forest = await OwnerForest.ReadAsync(
+            registry.Parts(), question.Text("namespace"), static (_, _) => { }, OwnedObjectsMax, question.Cancellation);
         var answer = Rows(Flatten(forest.Select([]), 0), static one => new JsonObject
         {
             ["depth"] = one.Depth,

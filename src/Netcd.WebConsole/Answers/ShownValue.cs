@@ -59,6 +59,8 @@ internal sealed class ShownValue
     /// <summary>Returns the texts of two states of a key, for a comparison. A missing state is empty.</summary>
     public static (string Before, string After) Texts(ShownValue? before, ShownValue? after)
     {
+        before?.FindManagedFields(removes: true);
+        after?.FindManagedFields(removes: true);
         if (before is null || after is null || !(before.IsHidden || after.IsHidden))
         {
             return (before?.Readable() ?? "", after?.Readable() ?? "");
@@ -90,9 +92,18 @@ internal sealed class ShownValue
     /// <summary>
     /// Returns whether an object of Kubernetes has <c>managedFields</c>, and removes them if asked to.
     /// </summary>
-    public bool FindManagedFields(bool removes) =>
-        _content.Stored is not null && Fields?["metadata"] is JsonObject metadata
-        && (removes ? metadata.Remove("managedFields") : metadata.ContainsKey("managedFields"));
+    public bool FindManagedFields(bool removes)
+    {
+        const string Name = "managedFields";
+        var has = _content.Stored is not null && Fields?["metadata"] is JsonObject metadata
+            && metadata.ContainsKey(Name);
+        foreach (var fields in has && removes ? new[] { Fields, _content.Fields } : [])
+        {
+            (fields?["metadata"] as JsonObject)?.Remove(Name);
+        }
+
+        return has;
+    }
 
     /// <summary>Returns the value in one of its <see cref="Formats"/>. For hex, it is the bytes in base64.</summary>
     public string As(string format) => format switch

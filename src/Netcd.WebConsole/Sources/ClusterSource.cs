@@ -22,7 +22,8 @@ namespace Netcd.WebConsole.Sources;
 public sealed class ClusterSource(
     EtcdClientOptions options, TimeSpan timeout, CommandText commands, ObjectSettings objects) : ConsoleSource(objects)
 {
-    private const int WatchBytesMax = 4 << 20;
+    // This counts bytes on the wire. Small events take six times as much memory.
+    private const int WatchBytesMax = 1 << 20;
 
     private readonly ConcurrentStack<Lent> _idle = [];
 

@@ -18,9 +18,10 @@ public sealed class OwnerForest
     public long Unreadable { get; private set; }
 
     /// <summary>Reads the objects of a namespace, or of all if it is empty, and reports damaged ones.</summary>
+    /// <exception cref="StoreReadException">It would have to keep more objects than the limit.</exception>
     public static async Task<OwnerForest> ReadAsync(
         IReadOnlyList<ClusterRegistry> parts, string space, Action<StoredKey, string> damaged,
-        CancellationToken cancellation)
+        int objectsMax, CancellationToken cancellation)
     {
         var forest = new OwnerForest();
         foreach (var registry in parts)
@@ -35,6 +36,13 @@ public sealed class OwnerForest
                 else if (header.Kind != "Event" && (space is "" || header.Namespace is "" || header.Namespace == space))
                 {
                     forest.Add(header);
+                    if (forest._objects.Count > objectsMax)
+                    {
+                        throw new StoreReadException(
+                            $"there are more than {objectsMax} objects to connect: "
+                            + (space is "" ? "choose one namespace" : "use the command k8s tree"));
+                    }
+
                     if (await registry.FindDamageAsync(key, cancellation) is { } damage)
                     {
                         damaged(key, damage);
