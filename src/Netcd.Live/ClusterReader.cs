@@ -88,15 +88,11 @@ public sealed class ClusterReader : IStoreReader
         KeySpan span, long revision, bool withValues, [EnumeratorCancellation] CancellationToken cancellation)
     {
         var size = new PageSize(withValues, _settings.HasSmallPages);
-        var request = new RangeRequest
-        {
-            Key = Bytes(span.Start),
-            RangeEnd = Bytes(span.End),
-            Revision = revision,
-            KeysOnly = !withValues,
-        };
+        var bounds = new PageBounds(span);
+        var request = new RangeRequest { Revision = revision, KeysOnly = !withValues };
         while (true)
         {
+            (request.Key, request.RangeEnd) = (Bytes(bounds.Next.Start), Bytes(bounds.Next.End));
             request.Limit = size.Keys;
             var canShrink = withValues && !span.IsSingle && size.Keys > 1;
             if (await ReadAsync(request, revision, canShrink, cancellation) is not { } page)
@@ -110,14 +106,12 @@ public sealed class ClusterReader : IStoreReader
                 yield return Stored(pair);
             }
 
-            if (!page.More || page.Kvs.Count == 0)
+            if (!bounds.TryAdvance(page))
             {
                 yield break;
             }
 
-            // The next page begins after the last key, at the same revision.
             size.Learn(page);
-            request.Key = ByteString.CopyFrom([.. page.Kvs[^1].Key.Span, 0]);
             request.Revision = request.Revision == 0 ? page.Header.Revision : request.Revision;
         }
     }

@@ -4,8 +4,8 @@ using Netcd.Proto.EtcdServer;
 namespace Netcd.Live;
 
 /// <summary>
-/// How many keys to ask for at once. A server counts all keys up to the end of the range for each page, so pages should
-/// be large, but not so large that a few big values fill the memory.
+/// How many keys to ask for at once. Each page costs a round trip and a count (see <see cref="PageBounds"/>), so pages
+/// should be large, but not so large that a few big values fill the memory.
 /// </summary>
 internal sealed class PageSize(bool withValues, bool isSmall = false)
 {
@@ -30,13 +30,14 @@ internal sealed class PageSize(bool withValues, bool isSmall = false)
     /// <summary>Chooses the size of the next page based on the last one.</summary>
     public void Learn(RangeResponse page)
     {
-        if (withValues)
+        if (withValues && page.Kvs.Count > 0)
         {
             var wanted = isSmall ? BytesWanted / 2 : BytesWanted;
             var fitting = (long)page.Kvs.Count * wanted / Math.Max(page.CalculateSize(), 1);
             _failedKeysLeft = Math.Max(_failedKeysLeft - page.Kvs.Count, 0);
             var keysMax = _failedKeysLeft > 0 ? _smallKeysMax : KeysWithValuesMax;
-            Keys = (int)Math.Clamp(fitting, 1, Math.Min(keysMax, Keys * GrowthMax));
+            var grown = Math.Max(Keys, page.Kvs.Count * GrowthMax);
+            Keys = (int)Math.Clamp(fitting, 1, Math.Min(keysMax, grown));
         }
     }
 

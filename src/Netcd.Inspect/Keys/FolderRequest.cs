@@ -9,6 +9,9 @@ public sealed record FolderRequest(ReadOnlyMemory<byte> Prefix, ReadOnlyMemory<b
     /// <summary>The keys of one read. The listing ends with the read that gives it this many entries.</summary>
     public int Keys { get; init; } = 500;
 
+    /// <summary>The one of an earlier listing's hints that has this prefix and start; null if there is none.</summary>
+    public FolderHint? Hint { get; init; }
+
     /// <summary>Ends the listing after the current read if it returns true.</summary>
     public Func<bool> IsLate { get; init; } = static () => false;
 }

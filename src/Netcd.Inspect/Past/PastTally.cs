@@ -15,13 +15,30 @@ namespace Netcd.Inspect.Past;
 /// <param name="groupOf">Returns the name of a key's group; null to leave the key out.</param>
 /// <param name="rowsMax">The most rows in memory. A row has about 300 bytes.</param>
 internal sealed class PastTally(
-    IStoreReader reader, KindTable kinds, Func<StoredKey, string?> groupOf, int rowsMax = 200_000)
+    IStoreReader reader, KindTable kinds, Func<StoredKey, string?> groupOf, int rowsMax = PastTally.UsualRowsMax)
 {
+    public const int UsualRowsMax = 200_000;
+
     private const int HashBits = 32;
 
     private readonly Dictionary<string, PastRow> _rows = new(StringComparer.Ordinal);
     private readonly Stack<Share> _later = new();
     private Share _share;
+
+    /// <summary>Whether to return no rows if there are too many, instead of reading again.</summary>
+    public bool GivesUp { get; init; }
+
+    public bool HasGivenUp => GivesUp && _later.Count > 0;
+
+    /// <summary>Throws if the store has been compacted, because a running cluster then skips changes.</summary>
+    public static async Task RequireSameHistoryAsync(
+        IStoreReader reader, StoreSummary state, CancellationToken cancellation)
+    {
+        if ((await reader.GetStateAsync(cancellation)).CompactRevision != state.CompactRevision)
+        {
+            throw new StoreReadException("revisions were compacted while they were read: run the command again");
+        }
+    }
 
     /// <summary>Returns one exact row for each group, in any order.</summary>
     /// <param name="spans">The keys to read. The spans must not overlap.</param>
@@ -36,14 +53,14 @@ internal sealed class PastTally(
             foreach (var span in spans)
             {
                 await ReadAsync(span, state, cancellation);
+                if (HasGivenUp)
+                {
+                    _rows.Clear();
+                    yield break;
+                }
             }
 
-            // A running cluster skips the changes that it has compacted in the meantime.
-            if ((await reader.GetStateAsync(cancellation)).CompactRevision != state.CompactRevision)
-            {
-                throw new StoreReadException("revisions were compacted while they were read: run the command again");
-            }
-
+            await RequireSameHistoryAsync(reader, state, cancellation);
             foreach (var row in _rows.Values)
             {
                 yield return row;
@@ -58,6 +75,10 @@ internal sealed class PastTally(
         await foreach (var key in reader.ReadKeysAsync(span, state.Revision, withValues: true, cancellation))
         {
             RowOf(key)?.AddCurrent(key);
+            if (HasGivenUp)
+            {
+                return;
+            }
         }
 
         var writers = new WriterTrail(kinds);
@@ -70,6 +91,11 @@ internal sealed class PastTally(
                     row.AddStored(key, isDeletion: false, writer: null);
                     writers.Next(key.Key.Span, key.Readable, hasPrevious: false);
                 }
+
+                if (HasGivenUp)
+                {
+                    return;
+                }
             }
         }
 
@@ -78,6 +104,10 @@ internal sealed class PastTally(
         {
             var key = change.Key;
             RowOf(key)?.AddStored(key, change.IsDeletion, writers.Next(key.Key.Span, key.Readable, key.Version > 1));
+            if (HasGivenUp)
+            {
+                return;
+            }
         }
     }
 

@@ -15,10 +15,17 @@ internal static class KeyAnswers
     // Sizes need the values. Opening a folder reads this much of them; more only if the user asks.
     private static readonly (long Keys, long Bytes) FreeSizes = (5_000, 8 << 20);
 
-    private static readonly TimeSpan ListingTime = TimeSpan.FromMilliseconds(250);
+    private static readonly TimeSpan ListingTime = TimeSpan.FromMilliseconds(100);
+    private static readonly TimeSpan MatchesTime = TimeSpan.FromMilliseconds(250);
 
-    public static IEnumerable<ApiRoute> Routes =>
-        [new("count", CountAsync), new("folder", ListAsync), new("search", SearchAsync)];
+    public static IEnumerable<ApiRoute> Routes
+    {
+        get
+        {
+            var hints = new FolderHints(TimeProvider.System);
+            return [new("count", CountAsync), new("folder", one => ListAsync(one, hints)), new("search", SearchAsync)];
+        }
+    }
 
     private static async Task CountAsync(Question question)
     {
@@ -26,7 +33,7 @@ internal static class KeyAnswers
         await question.SendAsync(new() { ["keys"] = all.Count }, command: null);
     }
 
-    private static async Task ListAsync(Question question)
+    private static async Task ListAsync(Question question, FolderHints hints)
     {
         var (prefix, isAll) = (question.Bytes("prefix"), question.Has("measure"));
         var reader = await question.OpenAsync(isScan: isAll);
@@ -35,7 +42,9 @@ internal static class KeyAnswers
         {
             IsLate = () => Stopwatch.GetElapsedTime(began) > ListingTime,
         };
+        request = request with { Hint = hints.Take(question.Source, request) };
         var listing = await FolderListing.ReadAsync(reader, request, question.Cancellation);
+        hints.Keep(question.Source, request, listing);
         var command = question.Source.Command(question.Revision == 0
             ? new ShellLine("du").Argument(prefix).Flag("--depth", 1)
             : new ShellLine("get").Argument(prefix).Flags(["--prefix", "--keys-only"]).Flag(
@@ -74,7 +83,7 @@ internal static class KeyAnswers
                 break;
             }
 
-            if (Stopwatch.GetElapsedTime(sent) > ListingTime)
+            if (Stopwatch.GetElapsedTime(sent) > MatchesTime)
             {
                 await SendAsync();
                 sent = Stopwatch.GetTimestamp();

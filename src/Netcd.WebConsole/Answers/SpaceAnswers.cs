@@ -20,6 +20,9 @@ internal static class SpaceAnswers
     // Up to this many keys, each key beside the folders gets a row of its own.
     private const int SingleKeysMax = 20_000;
 
+    // About 12 MB.
+    private const int RowsInMemoryMax = 40_000;
+
     private static readonly TimeSpan Age = TimeSpan.FromMinutes(5);
 
     public static IEnumerable<ApiRoute> Routes =>
@@ -33,7 +36,8 @@ internal static class SpaceAnswers
         var inner = await DescendAsync(reader, prefix, keys, cancellation);
         var below = inner.Span[prefix.Length..];
         var depth = 1 + below.Count((byte)'/') - (below.StartsWith((byte)'/') ? 1 : 0);
-        var sizes = await PastSizes.ReadAsync(reader, prefix, depth, keys <= SingleKeysMax, cancellation);
+        var sizes = await PastSizes.ReadAsync(
+            reader, prefix, (depth, WithKeys: keys <= SingleKeysMax), RowsInMemoryMax, cancellation);
         var rest = sizes.Folders.Skip(RowsMax).Append(sizes.Others).ToList();
         var busiest = sizes.Folders.Where(static one => one.OldRevisions > 0)
             .OrderByDescending(static one => one.OldRevisions);
@@ -58,9 +62,10 @@ internal static class SpaceAnswers
     private static async Task<ReadOnlyMemory<byte>> DescendAsync(
         IStoreReader reader, ReadOnlyMemory<byte> prefix, long keys, CancellationToken cancellation)
     {
+        FolderHint? hint = null;
         for (var descents = 0; descents < DescentsMax; descents++)
         {
-            var request = new FolderRequest(prefix, From: default, Revision: 0) { Keys = FewEntries };
+            var request = new FolderRequest(prefix, From: default, Revision: 0) { Keys = FewEntries, Hint = hint };
             var listing = await FolderListing.ReadAsync(reader, request, cancellation);
             if (!listing.Next.IsEmpty || listing.Entries.Count > FewEntries
                 || listing.Entries.FirstOrDefault(one => one.IsFolder && one.Keys >= keys * MostKeys) is not { } main)
@@ -69,6 +74,7 @@ internal static class SpaceAnswers
             }
 
             prefix = main.Path;
+            hint = listing.Hints.FirstOrDefault(one => one.Prefix.Span.SequenceEqual(main.Path.Span));
         }
 
         return prefix;

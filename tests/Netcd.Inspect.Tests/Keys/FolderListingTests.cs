@@ -17,7 +17,7 @@ public sealed class FolderListingTests
         for (var seed = 0; seed < 60; seed++)
         {
             var random = new Random(seed);
-            var keys = Enumerable.Range(0, random.Next(120))
+            var keys = Enumerable.Range(0, random.Next(seed % 4 == 0 ? 1500 : 120))
                 .Select(_ => string.Concat(random.GetItems(Parts, random.Next(1, 6)))).Distinct().Order(StringComparer.Ordinal).ToList();
             await using var store = new FakeStore();
             keys.ForEach(key => store.Put(key, "12345"));
@@ -32,12 +32,26 @@ public sealed class FolderListingTests
                 {
                     var listing = await FolderListing.ReadAsync(store, request, default);
                     found.AddRange((await listing.MeasureAsync(store, (long.MaxValue, long.MaxValue), default)).Entries);
-                    request = request with { From = listing.Next };
+                    request = request with { From = listing.Next, Hint = listing.Hints.FirstOrDefault(one => !one.HasKeys) };
                 }
                 while (!request.From.IsEmpty);
                 Assert.Equal(expected, found.Select(one => (Encoding.UTF8.GetString(one.Path.Span), one.IsFolder, one.Keys, one.Bytes)));
             }
         }
+    }
+
+    [Fact]
+    public async Task A_hint_gives_the_listing_of_the_first_subfolder_at_the_revision_of_its_parent()
+    {
+        await using var store = new FakeStore().Put("z", "1");
+        Enumerable.Range(0, 200).ToList().ForEach(number => store.Put($"/{number % 2}/{number}", "1"));
+        var parent = await FolderListing.ReadAsync(store, new FolderRequest(default, default, 0) { Keys = 3 }, default);
+        store.Put("/1/new", "1");
+
+        var hint = Assert.Single(parent.Hints);
+        var listing = await FolderListing.ReadAsync(store, new FolderRequest(hint.Prefix, hint.From, 0) { Keys = 3, Hint = hint }, default);
+
+        Assert.Equal(["/0/ 100", "/1/ 100"], listing.Entries.Select(one => $"{Encoding.UTF8.GetString(one.Path.Span)} {one.Keys}"));
     }
 
     [Theory]

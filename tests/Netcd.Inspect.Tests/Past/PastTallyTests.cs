@@ -39,6 +39,36 @@ public sealed class PastTallyTests
         Assert.Equal(expected.Order(), rows.Select(row => (row.Name, row.Bytes, row.OldRevisions, row.OldBytes, row.Deleted)).Order());
     }
 
+    [Theory]
+    [InlineData(0, false)]
+    [InlineData(0, true)]
+    [InlineData(120, false)]
+    [InlineData(120, true)]
+    public async Task Sizes_of_folders_are_the_same_however_few_fit_into_memory(int compacted, bool withKeys)
+    {
+        var (store, random, present) = (new FakeStore(), new Prng(7), new HashSet<string>());
+        for (var revision = 2; revision < 200; revision++)
+        {
+            var key = $"/{random.Next(60)}{new[] { "", "/", "/a", "/b/c", "/b/d", "/e" }[random.Next(6)]}";
+            _ = random.Next(2) == 0 && present.Remove(key) ? store.Delete(key) : Put(key);
+        }
+
+        store.Compact(compacted);
+        Assert.Equal(await ReadAsync(1000), await ReadAsync(3));
+
+        FakeStore Put(string key)
+        {
+            present.Add(key);
+            return store.Put(key, new byte[random.Next(50)]);
+        }
+
+        async Task<List<string>> ReadAsync(int rowsMax) =>
+        [
+            .. (await PastSizes.ReadAsync(store, default, (2, withKeys), rowsMax, default)).Folders.Select(row =>
+                $"{row.Name} {row.Keys} {row.Bytes} {row.Writes} {row.OldRevisions} {row.OldBytes} {row.Deleted}"),
+        ];
+    }
+
     [Fact]
     public async Task A_compaction_in_the_meantime_is_an_error()
     {
