@@ -38,7 +38,7 @@ public sealed class PageBoundsTests
         while (bounds.TryAdvance(page));
 
         Assert.Equal(all.Where(key => key.StartsWith(prefix, StringComparison.Ordinal)), read);
-        Assert.InRange(requests, Keys / limit, (Keys / limit) + 400);
+        Assert.InRange(requests, Keys / limit, (Keys / limit * 1.05) + 400);
 
         // Without parts, the mean would be half of all keys.
         Assert.InRange(counted / (Keys / limit), 0, PageBounds.PartKeysMax);

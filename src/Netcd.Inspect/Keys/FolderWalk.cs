@@ -8,6 +8,7 @@ namespace Netcd.Inspect.Keys;
 internal sealed class FolderWalk(IStoreReader reader, FolderRequest request)
 {
     private const int PathBytesMax = 1 << 20;
+    private const int TopLevels = 2;
 
     // A part is large if it has more than these pages.
     private const int PagesPerPart = 40;
@@ -81,9 +82,9 @@ internal sealed class FolderWalk(IStoreReader reader, FolderRequest request)
         }
 
         part = part with { Start = last.End };
-        if (_entries.Count == 1 && last.IsFolder)
+        if (_entries.Count == 1 && last.IsFolder && last.Path.Span.Count((byte)'/') <= TopLevels)
         {
-            // The first folder often has nearly all keys, so the keys after it are counted instead.
+            // A folder like / or /registry/ often has nearly all keys, so the keys after it are counted instead.
             var following = await ReadAsync(part, request.Keys, cancellation);
             _entries[^1] = last with { Keys = last.Keys + rest - following.Count };
             return (part, following);
@@ -94,9 +95,10 @@ internal sealed class FolderWalk(IStoreReader reader, FolderRequest request)
             _entries[^1] = last with { Keys = (await ReadAsync(KeySpan.Prefix(last.Path), 0, cancellation)).Count };
         }
 
-        if (rest > LargeKeys && _entries.Count > 1)
+        if (rest > LargeKeys)
         {
-            _step = KeyStep.Between(_entries[Math.Min(before, _entries.Count - 2)].Path.Span, last.Path.Span);
+            _step = _entries.Count == 1 ? new KeyStep(LetterBit)
+                : KeyStep.Between(_entries[Math.Min(before, _entries.Count - 2)].Path.Span, last.Path.Span);
             part = Limit(part);
         }
 
