@@ -17,14 +17,23 @@ const devtools = await page.context().newCDPSession(page);
 
 /** @type {Set<string>} */
 const pending = new Set();
-let [bytes, lastEnd] = [0, 0];
+/** @type {Map<string, number>} */
+const sizes = new Map();
+let lastEnd = 0;
+const loadedBytes = () => [...sizes.values()].reduce((sum, size) => sum + size, 0);
+
 await devtools.send("Network.enable");
 devtools.on("Network.requestWillBeSent", ({ requestId, request }) => {
   if (!endless.test(request.url)) pending.add(requestId);
 });
-devtools.on("Network.loadingFailed", ({ requestId }) => pending.delete(requestId));
+devtools.on("Network.responseReceived", ({ requestId, response }) => sizes.set(requestId, response.encodedDataLength));
+devtools.on("Network.dataReceived", ({ requestId, dataLength }) => sizes.set(requestId, (sizes.get(requestId) ?? 0) + dataLength));
 devtools.on("Network.loadingFinished", ({ requestId, encodedDataLength }) => {
-  bytes += encodedDataLength;
+  sizes.set(requestId, encodedDataLength);
+  if (pending.delete(requestId)) lastEnd = performance.now();
+});
+// Chromium reports some complete answers as canceled. A real failure shows on the page.
+devtools.on("Network.loadingFailed", ({ requestId }) => {
   if (pending.delete(requestId)) lastEnd = performance.now();
 });
 
@@ -46,7 +55,7 @@ async function go(path) {
   url.searchParams.set("token", address.searchParams.get("token") ?? "");
   await page.goto("about:blank");
   pending.clear();
-  bytes = 0;
+  sizes.clear();
   const began = performance.now();
   await page.goto(url.href, { waitUntil: "commit" });
   return began;
@@ -67,7 +76,7 @@ const steps = {
     await go("/");
     const milliseconds = await shown("main tbody tr, main .questions");
     await settle();
-    return { milliseconds, bytes };
+    return { milliseconds, bytes: loadedBytes() };
   },
 
   /** Loads the page Keys, until it shows the rows of /registry/. */
@@ -75,7 +84,7 @@ const steps = {
     await go("/keys?prefix=/registry/");
     const milliseconds = await shown(".entry-row[aria-level='3']");
     await settle();
-    return { milliseconds, bytes };
+    return { milliseconds, bytes: loadedBytes() };
   },
 
   /** Opens a folder of /registry/ with a click. */

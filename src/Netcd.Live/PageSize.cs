@@ -15,6 +15,7 @@ internal sealed class PageSize(bool withValues, bool isSmall = false)
     private const int KeysMax = 10_000;
     private const int KeysWithValuesMax = 4_000;
     private const int FirstKeysWithValues = 250;
+    private const int SmallKeysMax = 2_000;
     private const int FirstSmallKeys = 4;
     private const int SmallBytesMax = 8 << 20;
     private const int BytesWanted = 4 << 20;
@@ -25,17 +26,18 @@ internal sealed class PageSize(bool withValues, bool isSmall = false)
     private int _failedKeysLeft;
     private int _smallKeysMax;
 
-    public int Keys { get; private set; } = !withValues ? KeysMax : isSmall ? FirstSmallKeys : FirstKeysWithValues;
+    public int Keys { get; private set; } =
+        withValues ? (isSmall ? FirstSmallKeys : FirstKeysWithValues) : (isSmall ? SmallKeysMax : KeysMax);
 
     /// <summary>Chooses the size of the next page based on the last one.</summary>
     public void Learn(RangeResponse page)
     {
         if (withValues && page.Kvs.Count > 0)
         {
-            var wanted = isSmall ? BytesWanted / 2 : BytesWanted;
+            var wanted = isSmall ? BytesWanted / 4 : BytesWanted;
             var fitting = (long)page.Kvs.Count * wanted / Math.Max(page.CalculateSize(), 1);
             _failedKeysLeft = Math.Max(_failedKeysLeft - page.Kvs.Count, 0);
-            var keysMax = _failedKeysLeft > 0 ? _smallKeysMax : KeysWithValuesMax;
+            var keysMax = _failedKeysLeft > 0 ? _smallKeysMax : isSmall ? SmallKeysMax : KeysWithValuesMax;
             var grown = Math.Max(Keys, page.Kvs.Count * GrowthMax);
             Keys = (int)Math.Clamp(fitting, 1, Math.Min(keysMax, grown));
         }

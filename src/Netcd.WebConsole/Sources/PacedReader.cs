@@ -11,6 +11,8 @@ namespace Netcd.WebConsole.Sources;
 internal sealed class PacedReader(IStoreReader store, bool rests, Func<long, Task> report) : IStoreReader
 {
     private const int RestPerWork = 2;
+    private const int KeysPerGarbageCheck = 256;
+    private const int LargeValueBytes = 16 << 10;
 
     private static readonly TimeSpan FirstStretch = TimeSpan.FromMilliseconds(500);
     private static readonly TimeSpan Stretch = TimeSpan.FromMilliseconds(100);
@@ -37,7 +39,7 @@ internal sealed class PacedReader(IStoreReader store, bool rests, Func<long, Tas
     {
         await foreach (var key in store.ReadKeysAsync(span, revision, withValues, cancellation))
         {
-            _read++;
+            Count(key);
             yield return key;
             if (IsDue)
             {
@@ -52,7 +54,7 @@ internal sealed class PacedReader(IStoreReader store, bool rests, Func<long, Tas
     {
         await foreach (var change in store.ReadChangesAsync(span, first, last, cancellation))
         {
-            _read++;
+            Count(change.Key);
             yield return change;
             if (IsDue)
             {
@@ -63,6 +65,15 @@ internal sealed class PacedReader(IStoreReader store, bool rests, Func<long, Tas
 
     /// <summary>Does nothing, because the source owns the store.</summary>
     public ValueTask DisposeAsync() => ValueTask.CompletedTask;
+
+    // A file's key index would make each collection slow.
+    private void Count(StoredKey key)
+    {
+        if ((_read++ % KeysPerGarbageCheck == 0 || key.Value.Length > LargeValueBytes) && rests)
+        {
+            GarbageLimit.Enforce();
+        }
+    }
 
     private async Task PauseAsync(bool isRest, CancellationToken cancellation)
     {
