@@ -1,12 +1,11 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as pause } from "node:timers/promises";
-import { addToRegistry } from "../tests/support/additions.ts";
 import { Cluster } from "../tests/support/cluster.ts";
 import { repository } from "../tests/support/sandbox.ts";
 import { phone, Tab } from "../tests/support/tab.ts";
 import { expect, test } from "../tests/support/test.ts";
-import { pod } from "../tests/support/views.ts";
+import { addShop, deployment } from "./shop.ts";
 
 function save(name: string, picture: Buffer) {
   expect(picture.length, name).toBeLessThan(200_000);
@@ -15,6 +14,7 @@ function save(name: string, picture: Buffer) {
 
 async function picture(tab: Tab, ...texts: string[]): Promise<Buffer> {
   await tab.shows(...texts);
+  await tab.page.mouse.move(0, 0);
   await tab.settles();
   return tab.page.screenshot();
 }
@@ -27,7 +27,7 @@ async function load(cluster: Cluster, end: AbortSignal) {
     await Promise.all([
       pause(250),
       ...times(4, 13).map((_, worker) => cluster.put(`/app/workers/worker-${worker}`, beat)),
-      ...times(12, 23).map(() => cluster.call("kv/range", { key: btoa("/app/sessions/ada") })),
+      ...times(12, 23).map(() => cluster.call("kv/range", { key: btoa("/app/workers/worker-0") })),
     ]);
   }
 }
@@ -35,7 +35,7 @@ async function load(cluster: Cluster, end: AbortSignal) {
 test("the manual's pictures", async ({ tab, sandbox, browser }) => {
   test.setTimeout(600_000);
   const cluster = await Cluster.start(sandbox, { size: 3, snapshot: sandbox.registry() });
-  await addToRegistry(cluster);
+  const [before, after] = await addShop(cluster);
   const url = await cluster.console();
 
   await tab.open(url);
@@ -45,25 +45,24 @@ test("the manual's pictures", async ({ tab, sandbox, browser }) => {
   await pause(66_000);
   await tab.button("Examine again").click();
   save("overview", await picture(tab, "Healthy", "3 of 3 answer"));
-  const small = await Tab.of(await browser.newPage({ ...phone, viewport: { width: 360, height: 720 } }));
+  const small = await Tab.of(await browser.newPage({ ...phone, viewport: { width: 380, height: 720 } }));
   await small.open(url);
   const phones = [await picture(small, "Healthy", "3 of 3 answer")];
   end.abort();
   await loading;
 
-  await tab.open(url, `/keys?key=${pod}`);
-  save("keys", await picture(tab, "kind: Pod", "services/"));
-  await tab.open(url, "/kubernetes");
-  await tab.open(url, "/kubernetes?kind=services");
-  save("kubernetes", await picture(tab, "kibana", "deployments"));
-  await tab.open(url, `/time?a=255&b=269&key=${pod}`);
-  save("time", await picture(tab, "phase: Running", "deleted"));
+  await tab.open(url, `/keys?key=${deployment}`);
+  save("keys", await picture(tab, "kind: Deployment"));
+  await tab.open(url, "/kubernetes?namespace=shop");
+  save("kubernetes", await picture(tab, "CrashLoopBackOff", "deployments"));
+  await tab.open(url, `/time?a=${before}&b=${after}&key=${deployment}`);
+  save("time", await picture(tab, "cart:1.5", "deleted"));
   await tab.page.emulateMedia({ colorScheme: "dark" });
   await tab.open(url, "/space?prefix=/registry/");
   save("space", await picture(tab, "Changes most"));
 
-  await small.open(url, `/keys?key=${pod}&tab=history`);
-  phones.push(await picture(small, "Revision 264"));
+  await small.open(url, `/keys?key=${deployment}&tab=history`);
+  phones.push(await picture(small, "cart:1.5"));
   await small.page.emulateMedia({ colorScheme: "dark" });
   await small.open(url, "/space?prefix=/registry/");
   phones.push(await picture(small, "Changes most"));

@@ -32,6 +32,13 @@ const pages: Page[] = [
 
 const kindNames = { cluster: "Cluster", file: "Snapshot", member: "Member", backup: "Backup" };
 
+/** A file's name without its folder, or a cluster's first endpoint and the number of the others. */
+function shortName({ kind, name }: Source): string {
+  if (kind !== "cluster") return name.replace(/.*\/(?=.)/, "");
+  const [first = "", ...others] = name.replaceAll(/https?:\/\//g, "").split(",");
+  return others.length > 0 ? `${first} +${others.length}` : first;
+}
+
 export function Shell() {
   const route = useRoute();
   const source = useQuery<Source>("source");
@@ -55,7 +62,7 @@ export function Shell() {
           <span>
             {source.data && `${kindNames[source.data.kind]} · ${source.data.canWrite ? "may write" : "read-only"}`}
           </span>
-          <code>{source.data?.kind === "cluster" ? source.data.name.replaceAll(/https?:\/\//g, "") : source.data?.name.replace(/.*\/(?=.)/, "")}</code>
+          <code>{source.data && shortName(source.data)}</code>
         </div>
         <nav aria-label="Pages">
           {pages.map((one) => (
@@ -81,9 +88,15 @@ export function Shell() {
   );
 }
 
+const prefersDark = matchMedia("(prefers-color-scheme: dark)");
+
 function ThemeButton() {
   const [chosen, setChosen] = useState(localStorage.getItem("netcd-theme"));
-  const system = matchMedia("(prefers-color-scheme: dark)").matches ? "dark" : "light";
+  const [isSystemDark, setSystemDark] = useState(prefersDark.matches);
+  useLayoutEffect(() => {
+    prefersDark.onchange = ({ matches }) => setSystemDark(matches);
+  }, []);
+  const system = isSystemDark ? "dark" : "light";
   const other = (chosen ?? system) === "dark" ? "light" : "dark";
   useLayoutEffect(() => {
     document.documentElement.style.colorScheme = chosen ?? "";

@@ -93,9 +93,11 @@ test("a key links to its lease, and the lease to its keys", async ({ tab, netcd 
   await tab.shows("signed in");
 });
 
-test("a chosen theme survives a reload", async ({ tab, file }) => {
+test("the theme follows the system, and a chosen one survives a reload", async ({ tab, file }) => {
   await tab.open(file.url);
-  await tab.button("Use the dark theme").click();
+  await expect(tab.button("Use the dark theme")).toBeVisible();
+  await tab.page.emulateMedia({ colorScheme: "dark" });
+  await tab.button("Use the light theme").click();
   await tab.page.reload();
-  await expect(tab.page.locator("html")).toHaveCSS("color-scheme", "dark");
+  await expect(tab.page.locator("html")).toHaveCSS("color-scheme", "light");
 });

@@ -60,7 +60,7 @@ test("after a change of the password, the pages blame the credentials", async ({
   }
 });
 
-test("with an expired client certificate, the overview says so", async ({ tab, sandbox }) => {
+test("with an expired client certificate, the pages say so", async ({ tab, sandbox }) => {
   await sandbox.run(`${repository}/tools/make-certs`, ".");
   await sandbox.bash("openssl req -new -key healthcheck-client.key -subj /CN=ada | openssl x509 -req -CA ca.crt -CAkey ca.key -days 0 -out expired.crt");
   const [url, peerUrl] = [`https://127.0.0.1:${await freePort()}`, `http://127.0.0.1:${await freePort()}`];
@@ -75,6 +75,8 @@ test("with an expired client certificate, the overview says so", async ({ tab, s
   await member.until(() => sandbox.bash("! openssl verify -CAfile ca.crt expired.crt").then(() => true, () => false));
   await tab.open(await sandbox.console("etcdctl", ...client("expired.crt")));
   await tab.shows(/certificate.* expired/);
+  await tab.link("Keys").click();
+  await tab.shows("Select a key", /expired/);
 });
 
 test("a tab without the token shows no data, and says what to do", async ({ tab, netcd }) => {

@@ -6,8 +6,8 @@ interface Props {
   title: string;
   /** In milliseconds, ascending. */
   times: number[];
-  /** Two lines by name. A null is a gap. */
-  lines: Record<string, (number | null)[]>;
+  /** Two lines by name. A line breaks at null, and passes over undefined. */
+  lines: Record<string, (number | null | undefined)[]>;
   format: (value: number) => string;
 }
 

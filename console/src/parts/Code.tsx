@@ -62,9 +62,11 @@ function hexLines(bytes: string, offset: number): string {
 }
 
 /** A long line goes on below its own start, so the indentation stays readable. */
-const indented = (line: string) => (
-  <span class="line" style={{ "--hang": `${Math.min(line.search(/[^ -]|$/) + 2, 24)}ch` }}>{colored(line)}</span>
+export const Line = ({ text, children = text }: { text: string; children?: ComponentChildren }) => (
+  <span class="line" style={{ "--hang": `${Math.min(text.search(/[^ -]|$/) + 2, 24)}ch` }}>{children}</span>
 );
+
+const indented = (line: string) => <Line text={line}>{colored(line)}</Line>;
 
 /** Colors the name and the value in a line of YAML or JSON. */
 function colored(line: string): ComponentChildren {

@@ -17,12 +17,18 @@ export function CopyButton({ text, label }: { text: string; label: string }) {
   );
 }
 
-/** A line for a shell. The server has quoted it. It wraps between words, and not after the dashes of a flag. */
+/** A short word does not wrap after its dashes. A long list of endpoints is clipped, so that it hides no other word. */
+function shownWord(word: string) {
+  if (word.startsWith("--endpoints=")) return <span class="clipped endpoints" title={word}>{word}</span>;
+  return word.length > 1 && word.length < 36 ? <span>{word}</span> : word;
+}
+
+/** A line for a shell. The server has quoted it. */
 export function Command({ text }: { text: string | null | undefined }) {
   if (!text) return null;
   return (
     <div class="command">
-      <code>{text.slice(0, shownMax).split(/( )/).map((word) => (word.length > 1 && word.length < 36 ? <span>{word}</span> : word))}{text.length > shownMax && "…"}</code>
+      <code>{text.slice(0, shownMax).split(/( )/).map(shownWord)}{text.length > shownMax && "…"}</code>
       <CopyButton text={text} label="Copy the command" />
     </div>
   );

@@ -1,6 +1,7 @@
 import { useQuery } from "../api.ts";
 import { plural } from "../format.ts";
 import type { Parameters } from "../router.ts";
+import { Line } from "./Code.tsx";
 import { Command } from "./Command.tsx";
 import { RevealBar, type Secrecy } from "./Controls.tsx";
 import { Loaded, Notice } from "./Status.tsx";
@@ -39,8 +40,8 @@ export function Sides({ parameters, titles, secret }: { parameters: Parameters; 
                       <tr key={index}><td class="folded" colSpan={2}>{plural(row, "line")} not shown</td></tr>
                     ) : (
                       <tr key={index}>
-                        <td class={!row[2] ? "" : row[0] === null ? "gap" : "removed"}>{row[0]}</td>
-                        <td class={!row[2] ? "" : row[1] === null ? "gap" : "added"}>{row[1]}</td>
+                        <td class={!row[2] ? "" : row[0] === null ? "gap" : "removed"}><Line text={row[0] ?? ""} /></td>
+                        <td class={!row[2] ? "" : row[1] === null ? "gap" : "added"}><Line text={row[1] ?? ""} /></td>
                       </tr>
                     ),
                   )}

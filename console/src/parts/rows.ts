@@ -10,7 +10,8 @@ export interface VisibleRows {
   end: number;
   /** The height of each row, in pixels. */
   height: number;
-  show: (index: number) => void;
+  /** Scrolls to a row that is out of view, and up to `margin` rows beyond it. */
+  show: (index: number, margin?: number) => void;
 }
 
 export function useVisibleRows(count: number): VisibleRows {
@@ -33,11 +34,13 @@ export function useVisibleRows(count: number): VisibleRows {
       element.removeEventListener("scroll", measure);
     };
   }, [height]);
-  const show = (index: number) => {
+  const show = (index: number, margin = 0) => {
     const element = scroller.current;
     if (!element) return;
-    const lowest = (index + 1) * height - element.clientHeight;
-    element.scrollTop = Math.min(Math.max(element.scrollTop, lowest), index * height);
+    const [start, end] = [index * height, (index + 1) * height];
+    if (start >= element.scrollTop && end <= element.scrollTop + element.clientHeight) return;
+    const room = Math.max(0, Math.min(margin * height, (element.clientHeight - height) / 2));
+    element.scrollTop = Math.min(Math.max(element.scrollTop, end + room - element.clientHeight), start - room);
     setTop(Math.floor(element.scrollTop / height));
   };
   const end = Math.min(count, top + fitting + spareRows);

@@ -15,9 +15,9 @@ const env = {
   PATH: `${process.env.NETCD_BIN ?? ""}:${process.env.PATH ?? ""}`,
 };
 
-// Each worker has its own ports, below those of the other tests.
+// Each worker has its own ports, below those of the other tests. Browsers and fetch refuse port 10080.
 const portsOfWorker = 500;
-const firstPort = 10_000 + (Number(process.env.TEST_PARALLEL_INDEX) % 8) * portsOfWorker;
+const firstPort = 10_100 + (Number(process.env.TEST_PARALLEL_INDEX) % 7) * portsOfWorker;
 let portsTried = process.pid * 37;
 
 export async function freePort(): Promise<number> {

@@ -59,8 +59,10 @@ function Step({ change: { revision, version, time, summary, lines, moreLines }, 
         <strong>Revision {revision}</strong>
         <ChangeBadge change={version === 0 ? "deleted" : version === 1 ? "created" : "changed"} />
         <span class="muted grow">{[time && dateTime(time), summary].filter(Boolean).join(" · ")}</span>
+        <span class="actions">
         {version > 0 && <a href={here({ rev: Math.max(revision, oldest), tab: null, before: null })}>Value</a>}
         {revision > oldest && <a href={here({ a: revision - 1, b: revision })}>Side by side</a>}
+        </span>
       </div>
       {lines.length > 0 && (
         <pre class="code">

@@ -30,6 +30,7 @@ export function KeyDetail({ path, query, back, isBeside }: Props) {
         </a>
         <h2 class="path">
           <span class="muted">{keyName(folder.slice(0, 600))}</span>
+          <wbr />
           {keyName(path.slice(folder.length, folder.length + 600))}
           {(folder.length > 600 || path.length > folder.length + 600) && "…"}
         </h2>

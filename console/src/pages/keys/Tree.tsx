@@ -28,7 +28,7 @@ export function Tree({ rows, folders, selected, select }: Props) {
     if (index < 0) return;
     scrolledTo.current = selected;
     setActiveId(selected);
-    show(index);
+    show(index, 6);
   }, [selected, rows, show]);
   useEffect(() => {
     for (const row of shown) if (row.kind === "loading" && row.next) folders.load(row.folder, row.next);

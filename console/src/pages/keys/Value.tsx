@@ -44,7 +44,7 @@ export function Value({ path, view: { rev, format, managed }, secret }: { path: 
               {value.isSecret && <RevealBar {...secret} />}
               {value.formats.length > 0 && (
                 <>
-                  <div class="actions">
+                  <div class="actions formats">
                     <Tabs
                       isSmall
                       label="Format"
@@ -52,7 +52,6 @@ export function Value({ path, view: { rev, format, managed }, secret }: { path: 
                       tabs={Object.fromEntries(value.formats.map((one) => [one, titles[one] ?? one]))}
                       link={(name) => here({ format: name })}
                     />
-                    <span class="grow" />
                     {value.hasManagedFields && ["yaml", "json"].includes(value.format) && (
                       <a href={here({ managed: !managed })}>{managed ? "Hide" : "Show"} managedFields</a>
                     )}

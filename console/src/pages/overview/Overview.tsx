@@ -80,10 +80,12 @@ function Charts({ points }: { points: Point[] }) {
   );
   const times = all.map((point) => point.time ?? 0);
   const of = (name: keyof Point) => all.map((point) => point[name] ?? null);
+  // Two seconds without a commit have no latency, but they were measured.
+  const latency = (name: keyof Point) => all.map((point) => point[name] ?? (point.writes == null ? null : undefined));
   return (
     <div class="charts">
       <Chart title="Requests a second" times={times} lines={{ Writes: of("writes"), Reads: of("reads") }} format={rate} />
-      <Chart title="Mean latency of the disk" times={times} lines={{ "Log sync": of("sync"), Commit: of("commit") }} format={duration} />
+      <Chart title="Mean latency of the disk" times={times} lines={{ "Log sync": latency("sync"), Commit: latency("commit") }} format={duration} />
       <Chart title="Database" times={times} lines={{ "In use": of("inUse"), File: of("size") }} format={bytes} />
     </div>
   );
