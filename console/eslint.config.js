@@ -8,6 +8,7 @@ export default defineConfig(js.configs.recommended, typescript.configs.strictTyp
   plugins: { hooks: { rules: hooks.rules } },
   rules: {
     "no-undef": "off", // The type check does this.
+    "max-len": ["error", { code: 120, ignorePattern: '^\\s*(\\w+: )?"M[\\d.]' }], // Paths of SVG may be longer.
     "hooks/rules-of-hooks": "error",
     "hooks/exhaustive-deps": "error",
     "@typescript-eslint/restrict-template-expressions": ["error", { allowNumber: true }],
@@ -15,7 +16,8 @@ export default defineConfig(js.configs.recommended, typescript.configs.strictTyp
     "no-restricted-syntax": [
       "error",
       {
-        selector: ":matches(Identifier, JSXIdentifier)[name=/^(dangerouslySetInnerHTML|(inner|outer|insertAdjacent)HTML)$/]",
+        selector:
+          ":matches(Identifier, JSXIdentifier)[name=/^(dangerouslySetInnerHTML|(inner|outer|insertAdjacent)HTML)$/]",
         message: "Keys and values are untrusted: nothing becomes markup.",
       },
     ],

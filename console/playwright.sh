@@ -5,10 +5,12 @@ refuse() { echo "console/${0##*/}: $*" >&2; exit 2; }
 playwright() { # options of "playwright test"
   local root
   root=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)
-  NETCD_CHROMIUM=$(command -v "${NETCD_CHROMIUM:-chromium}") || refuse "Chromium is missing: install it, or set NETCD_CHROMIUM"
+  NETCD_CHROMIUM=$(command -v "${NETCD_CHROMIUM:-chromium}") ||
+    refuse "Chromium is missing: install it, or set NETCD_CHROMIUM"
   NETCD_BIN=$(realpath -m "${NETCD_BIN:-$root/artifacts/bin}")
   [ -x "$NETCD_BIN/etcdctl" ] || refuse "$NETCD_BIN has no programs: run ./publish"
-  [ -d "$root/console/node_modules/@playwright/test" ] || refuse "Playwright is missing: run console/build --with-checks"
+  [ -d "$root/console/node_modules/@playwright/test" ] ||
+    refuse "Playwright is missing: run console/build --with-checks"
   export NETCD_CHROMIUM NETCD_BIN
   cd "$root/console" || exit
   exec node_modules/.bin/playwright test "$@"

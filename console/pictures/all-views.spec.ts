@@ -16,7 +16,9 @@ for (const [screen, options] of Object.entries({ desktop: {}, phone })) {
         await tab.settles();
         for (const colorScheme of ["light", "dark"] as const) {
           await tab.page.emulateMedia({ colorScheme });
-          await tab.page.screenshot({ path: join(process.env.NETCD_PICTURES ?? "", `${screen}-${colorScheme}-${name}.png`) });
+          await tab.page.screenshot({
+            path: join(process.env.NETCD_PICTURES ?? "", `${screen}-${colorScheme}-${name}.png`),
+          });
         }
       }
     });

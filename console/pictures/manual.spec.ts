@@ -22,7 +22,8 @@ async function picture(tab: Tab, ...texts: string[]): Promise<Buffer> {
 /** Writes and reads at rates that rise and fall, until the signal comes. */
 async function load(cluster: Cluster, end: AbortSignal) {
   for (let round = 0; !end.aborted; round++) {
-    const times = (mean: number, period: number) => Array.from({ length: Math.round(mean * (1 + 0.4 * Math.sin(round / period))) });
+    const times = (mean: number, period: number) =>
+      Array.from({ length: Math.round(mean * (1 + 0.4 * Math.sin(round / period))) });
     const beat = JSON.stringify({ round, state: "working" });
     await Promise.all([
       pause(250),
@@ -68,7 +69,8 @@ test("the manual's pictures", async ({ tab, sandbox, browser }) => {
   phones.push(await picture(small, "Changes most"));
   const sheet = await browser.newPage();
   await sheet.setContent(`<style>
-    body { display: flex; justify-content: space-evenly; align-items: center; height: 100vh; margin: 0; background: #e9edfd; }
+    body { display: flex; justify-content: space-evenly; align-items: center; height: 100vh; margin: 0; }
+    html { background: #e9edfd; }
     img { border: 8px solid #3e475b; border-radius: 26px; }
   </style>${phones.map((one) => `<img src="data:image/png;base64,${one.toString("base64")}">`).join("")}`);
   save("phone", await sheet.screenshot());

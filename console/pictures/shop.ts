@@ -10,9 +10,20 @@ const metadata = (name: string, hours: number) => ({
 });
 
 const pods = [
-  "cart-7c9f4-b8m2t", "cart-7c9f4-q5wzn", "catalog-6d7b8-4hjkc", "catalog-6d7b8-t7x2v", "checkout-58f9d-lp6rs",
-  "checkout-58f9d-zn4bw", "frontend-b47c6-2kq8d", "frontend-b47c6-9vmxf", "frontend-b47c6-hw5jt", "mailer-79d5c-r6ngp",
-  "postgres-0", "postgres-1", "redis-0", "search-84b6f-c2dls",
+  "cart-7c9f4-b8m2t",
+  "cart-7c9f4-q5wzn",
+  "catalog-6d7b8-4hjkc",
+  "catalog-6d7b8-t7x2v",
+  "checkout-58f9d-lp6rs",
+  "checkout-58f9d-zn4bw",
+  "frontend-b47c6-2kq8d",
+  "frontend-b47c6-9vmxf",
+  "frontend-b47c6-hw5jt",
+  "mailer-79d5c-r6ngp",
+  "postgres-0",
+  "postgres-1",
+  "redis-0",
+  "search-84b6f-c2dls",
 ];
 
 function putPod(cluster: Cluster, name: string, index: number) {
@@ -49,7 +60,11 @@ export async function addShop(cluster: Cluster): Promise<[number, number]> {
     cluster.putObject(`/registry/${resource}/shop/${name}`, { apiVersion: "v1", kind, metadata: metadata(name, 900) });
   const oldPod = "cart-5d8f6-k2x9q";
 
-  await cluster.putObject("/registry/namespaces/shop", { apiVersion: "v1", kind: "Namespace", metadata: { name: "shop" } });
+  await cluster.putObject("/registry/namespaces/shop", {
+    apiVersion: "v1",
+    kind: "Namespace",
+    metadata: { name: "shop" },
+  });
   for (const [index, name] of [oldPod, ...pods.slice(2)].entries()) await putPod(cluster, name, index + 1);
   for (const name of ["cart", "catalog", "frontend"]) await put("Service", "services/specs", name);
   await put("ConfigMap", "configmaps", "prices");

@@ -53,7 +53,9 @@ export function Shell() {
   return (
     <>
       <header class="side">
-        <button class="skip" onClick={() => main.current?.focus()}>Skip to the content</button>
+        <button class="skip" onClick={() => main.current?.focus()}>
+          Skip to the content
+        </button>
         <a class="brand" href="/">
           <img src="/icon.svg" alt="" width="26" height="26" />
           netcd
@@ -66,9 +68,17 @@ export function Shell() {
         </div>
         <nav aria-label="Pages">
           {pages.map((one) => (
-            <a key={one.path} href={href(one.path)} aria-label={one.title} aria-current={one === page ? "page" : undefined}>
+            <a
+              key={one.path}
+              href={href(one.path)}
+              aria-label={one.title}
+              aria-current={one === page ? "page" : undefined}
+            >
               <Icon name={one.icon} />
-              <span>{one.title.split(" ")[0]}<span class="rest">{one.title.replace(/^\S+/, "")}</span></span>
+              <span>
+                {one.title.split(" ")[0]}
+                <span class="rest">{one.title.replace(/^\S+/, "")}</span>
+              </span>
             </a>
           ))}
         </nav>
@@ -79,7 +89,11 @@ export function Shell() {
         <Loaded query={source}>
           {(data) => (
             <SourceContext.Provider value={data}>
-              {page ? <page.View key={route.query.backup} query={route.query} /> : <Empty title="There is no such page" />}
+              {page ? (
+                <page.View key={route.query.backup} query={route.query} />
+              ) : (
+                <Empty title="There is no such page" />
+              )}
             </SourceContext.Provider>
           )}
         </Loaded>
@@ -104,7 +118,11 @@ function ThemeButton() {
     else localStorage.removeItem("netcd-theme");
   }, [chosen]);
   return (
-    <button class="theme" aria-label={`Use the ${other} theme`} onClick={() => setChosen(other === system ? null : other)}>
+    <button
+      class="theme"
+      aria-label={`Use the ${other} theme`}
+      onClick={() => setChosen(other === system ? null : other)}
+    >
       <Icon name={other} />
       <span>Use the {other} theme</span>
     </button>

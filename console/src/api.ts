@@ -68,7 +68,10 @@ export async function ask<T>(url: string, signal: AbortSignal, receive: (line: L
 
 /** While the view's URL has the parameter backup, all questions about data go to the cluster's backup. */
 export const apiUrl = (name: string, parameters: Parameters = {}): string =>
-  href(`api/${name}`, { ...parameters, backup: name !== "source" && new URLSearchParams(location.search).has("backup") });
+  href(`api/${name}`, {
+    ...parameters,
+    backup: name !== "source" && new URLSearchParams(location.search).has("backup"),
+  });
 
 type State<T> = Omit<Query<T>, "reload"> & { url: string | null };
 

@@ -18,7 +18,10 @@ export interface Member {
   alarms: string[];
 }
 
-export type Point = { time: number } & Record<"writes" | "reads" | "sync" | "commit" | "size" | "inUse" | "revision", number | null>;
+export type Point = { time: number } & Record<
+  "writes" | "reads" | "sync" | "commit" | "size" | "inUse" | "revision",
+  number | null
+>;
 
 export interface Pulse {
   members: Member[];
@@ -34,5 +37,7 @@ export const usePulse = (): Query<Pulse> => useQuery<Pulse>("pulse", useSource()
 /** The member that is nearest to its quota, or else the largest. */
 export function fullest(members: Member[]): (Member & { size: number }) | undefined {
   const share = (one: Member) => (one.size ?? 0) / (one.quota > 0 ? one.quota : Number.MAX_SAFE_INTEGER);
-  return members.filter((one): one is Member & { size: number } => one.size !== null).sort((a, b) => share(b) - share(a))[0];
+  return members
+    .filter((one): one is Member & { size: number } => one.size !== null)
+    .sort((a, b) => share(b) - share(a))[0];
 }

@@ -27,7 +27,8 @@ function current(): Route {
   const query = new Map<string, string>();
   for (const part of location.search.slice(1).split("&")) {
     const [, name, value] = /^(\w+)=(.*)$/.exec(part) ?? [];
-    if (name && value) query.set(name, keyParameters.has(name) ? canonical(value) : new TextDecoder().decode(bytesOf(value)));
+    if (name && value)
+      query.set(name, keyParameters.has(name) ? canonical(value) : new TextDecoder().decode(bytesOf(value)));
   }
   return { page: location.pathname.slice(1), query: Object.fromEntries(query) };
 }

@@ -12,7 +12,8 @@ function escape(character: string): string {
 }
 
 /** Escapes the characters that are invisible, or that make a text look like another one. Lines and tabs stay. */
-export const visible = (text: string): string => text.replace(hidden, (one) => ("\n\t".includes(one) ? one : escape(one)));
+export const visible = (text: string): string =>
+  text.replace(hidden, (one) => ("\n\t".includes(one) ? one : escape(one)));
 
 const encode = (bytes: Uint8Array): string =>
   Array.from(bytes, (byte) => {
@@ -33,15 +34,14 @@ export const canonical = (encoded: string): string => encode(bytesOf(encoded));
 export const keyOf = (text: string): string => encode(new TextEncoder().encode(text));
 
 /** Reads a key that a user typed. \xNN stands for a byte, as in {@link keyName}. */
-export const typedKey = (text: string): string =>
-  canonical(keyOf(text).replace(/%5Cx([0-9a-f]{2})/gi, "%$1"));
+export const typedKey = (text: string): string => canonical(keyOf(text).replace(/%5Cx([0-9a-f]{2})/gi, "%$1"));
 
 /** A key for people: one line, with escapes for bytes that are not text. */
 export function keyName(key: string): string {
   if (!key.includes("%")) return key;
   const bytes = bytesOf(key);
   let text = "";
-  for (let at = 0; at < bytes.length; ) {
+  for (let at = 0; at < bytes.length;) {
     const first = bytes[at] ?? 0;
     const length = first < 0xc0 ? 1 : first < 0xe0 ? 2 : first < 0xf0 ? 3 : 4;
     try {
@@ -63,4 +63,5 @@ export function isBefore(left: string, right: string): boolean {
 }
 
 /** The folders that contain a key, from the top. A folder contains itself. */
-export const foldersOf = (key: string): string[] => [...key.matchAll(/\//g)].map(({ index }) => key.slice(0, index + 1));
+export const foldersOf = (key: string): string[] =>
+  [...key.matchAll(/\//g)].map(({ index }) => key.slice(0, index + 1));

@@ -5,7 +5,8 @@ test("the keyboard alone leads to a value", async ({ tab, file }) => {
   const { keyboard } = tab.page;
   const active = tab.page.locator("[role=treeitem].active");
   const tabTo = async (selector: string) => {
-    for (let presses = 0; presses < 20 && !(await tab.page.locator(`${selector}:focus`).count()); presses++) await keyboard.press("Tab");
+    for (let presses = 0; presses < 20 && !(await tab.page.locator(`${selector}:focus`).count()); presses++)
+      await keyboard.press("Tab");
     await expect(tab.page.locator(selector)).toBeFocused();
   };
   const press = async (key: string, row: string) => {
@@ -29,14 +30,20 @@ test("the keyboard alone leads to a value", async ({ tab, file }) => {
   await press("ArrowRight", "kibana");
   await keyboard.press("Enter");
   await tab.shows("nodePort: 30601");
-  await expect(tab.page.getByRole("tree")).toHaveAttribute("aria-activedescendant", (await active.getAttribute("id")) ?? "");
+  await expect(tab.page.getByRole("tree")).toHaveAttribute(
+    "aria-activedescendant",
+    (await active.getAttribute("id")) ?? "",
+  );
   await press("ArrowLeft", "logging/");
   await keyboard.press("ArrowLeft");
   await expect(active).toHaveAttribute("aria-expanded", "false");
 });
 
 test("a folder of 2,000 keys loads as it scrolls, and keeps few rows", async ({ tab, scratch: { url, cluster } }) => {
-  await cluster.putAll(Array.from({ length: 2000 }, (_, index) => `/many/key-${String(index).padStart(4, "0")}`), "value");
+  await cluster.putAll(
+    Array.from({ length: 2000 }, (_, index) => `/many/key-${String(index).padStart(4, "0")}`),
+    "value",
+  );
   const [tree, rows] = [tab.page.getByRole("tree"), tab.page.getByRole("treeitem")];
   const height = () => tree.evaluate((element) => element.scrollHeight);
   await tab.open(url, "/keys?root=/many/");

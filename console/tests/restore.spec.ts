@@ -32,9 +32,18 @@ test("a key, a prefix and a namespace come back after a dry run", async ({ tab, 
   expect(await valuesOf("/lost/all/")).toBe("old\nnew\nold\n");
 
   const putNamespace = (deletionTimestamp?: string) =>
-    cluster.putObject("/registry/namespaces/lost", { apiVersion: "v1", kind: "Namespace", metadata: { name: "lost", deletionTimestamp } });
+    cluster.putObject("/registry/namespaces/lost", {
+      apiVersion: "v1",
+      kind: "Namespace",
+      metadata: { name: "lost", deletionTimestamp },
+    });
   await putNamespace();
-  const settings = { apiVersion: "v1", kind: "ConfigMap", metadata: { name: "settings", namespace: "lost" }, data: { colour: "green" } };
+  const settings = {
+    apiVersion: "v1",
+    kind: "ConfigMap",
+    metadata: { name: "settings", namespace: "lost" },
+    data: { colour: "green" },
+  };
   await cluster.putObject("/registry/configmaps/lost/settings", settings);
   await putNamespace("2026-12-01T10:00:00Z");
   await cluster.delete("/registry/configmaps/lost/settings");

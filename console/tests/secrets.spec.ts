@@ -3,7 +3,12 @@ import { expect, test } from "./support/test.ts";
 test("a secret reaches the browser only after Reveal", async ({ tab, scratch: { url, cluster } }) => {
   const key = "/registry/secrets/shop/login";
   const put = (password: string) =>
-    cluster.putObject(key, { apiVersion: "v1", kind: "Secret", metadata: { name: "login", namespace: "shop" }, data: { password: btoa(password) } });
+    cluster.putObject(key, {
+      apiVersion: "v1",
+      kind: "Secret",
+      metadata: { name: "login", namespace: "shop" },
+      data: { password: btoa(password) },
+    });
   const [a, b] = [await put("old-password"), await put("new-password")];
   const secret = new RegExp(["old-password", "new-password"].flatMap((one) => [one, btoa(one)]).join("|"));
   const answers: string[] = [];
@@ -13,7 +18,13 @@ test("a secret reaches the browser only after Reveal", async ({ tab, scratch: { 
     await route.fulfill({ response });
   });
 
-  for (const view of ["/keys?", "/keys?format=json&", "/keys?tab=history&", `/keys?tab=history&a=${a}&b=${b}&`, `/time?a=${a}&b=${b}&`]) {
+  for (const view of [
+    "/keys?",
+    "/keys?format=json&",
+    "/keys?tab=history&",
+    `/keys?tab=history&a=${a}&b=${b}&`,
+    `/time?a=${a}&b=${b}&`,
+  ]) {
     answers.length = 0;
     await tab.open(url, `${view}key=${key}&reveal=1`);
     await tab.shows("its values are hidden");

@@ -49,7 +49,9 @@ test("after a change of the password, the pages blame the credentials", async ({
   await cluster.call("auth/enable", {});
   await tab.open(await cluster.console("--user=root:first"), "/keys?key=greeting");
   await tab.shows("hello");
-  await sandbox.bash(`echo second | etcdctl ${cluster.endpoints} --user=root:first user passwd root --interactive=false`);
+  await sandbox.bash(
+    `echo second | etcdctl ${cluster.endpoints} --user=root:first user passwd root --interactive=false`,
+  );
   await tab.link("History").click();
   await tab.shows(refused);
   await tab.isAccessible();
@@ -62,17 +64,32 @@ test("after a change of the password, the pages blame the credentials", async ({
 
 test("with an expired client certificate, the pages say so", async ({ tab, sandbox }) => {
   await sandbox.run(`${repository}/tools/make-certs`, ".");
-  await sandbox.bash("openssl req -new -key healthcheck-client.key -subj /CN=ada | openssl x509 -req -CA ca.crt -CAkey ca.key -days 0 -out expired.crt");
+  await sandbox.bash(`openssl req -new -key healthcheck-client.key -subj /CN=ada |
+    openssl x509 -req -CA ca.crt -CAkey ca.key -days 0 -out expired.crt`);
   const [url, peerUrl] = [`https://127.0.0.1:${await freePort()}`, `http://127.0.0.1:${await freePort()}`];
   const member = sandbox.start(
     "etcd",
     ...[`--listen-client-urls=${url}`, `--advertise-client-urls=${url}`, `--listen-peer-urls=${peerUrl}`],
     ...["--cert-file=server.crt", "--key-file=server.key", "--trusted-ca-file=ca.crt", "--client-cert-auth"],
   );
-  const client = (file: string) => [`--endpoints=${url}`, "--cacert=ca.crt", `--cert=${file}`, "--key=healthcheck-client.key"];
-  const works = (file: string) => sandbox.run("etcdctl", ...client(file), "get", "a").then(() => true, () => false);
+  const client = (file: string) => [
+    `--endpoints=${url}`,
+    "--cacert=ca.crt",
+    `--cert=${file}`,
+    "--key=healthcheck-client.key",
+  ];
+  const works = (file: string) =>
+    sandbox.run("etcdctl", ...client(file), "get", "a").then(
+      () => true,
+      () => false,
+    );
   await member.until(() => works("healthcheck-client.crt"));
-  await member.until(() => sandbox.bash("! openssl verify -CAfile ca.crt expired.crt").then(() => true, () => false));
+  await member.until(() =>
+    sandbox.bash("! openssl verify -CAfile ca.crt expired.crt").then(
+      () => true,
+      () => false,
+    ),
+  );
   await tab.open(await sandbox.console("etcdctl", ...client("expired.crt")));
   await tab.shows(/certificate.* expired/);
   await tab.link("Keys").click();
@@ -95,7 +112,10 @@ test("a compacted revision in a URL leads back to the present", async ({ tab, sa
   const gone = await cluster.put("colour", "red");
   await cluster.call("kv/compaction", { revision: await cluster.put("colour", "green"), physical: true });
   const url = await cluster.console();
-  for (const [path, text] of [[`/keys?key=colour&rev=${gone}`, "green"], [`/time?a=${gone}`, "No key differs"]] as const) {
+  for (const [path, text] of [
+    [`/keys?key=colour&rev=${gone}`, "green"],
+    [`/time?a=${gone}`, "No key differs"],
+  ] as const) {
     await tab.open(url, path);
     await tab.shows("That revision is gone");
     await tab.link("Show the present").first().click();

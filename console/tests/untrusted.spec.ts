@@ -4,8 +4,12 @@ import { expect, test } from "./support/test.ts";
 
 async function staysText(tab: Tab) {
   await expect(tab.main.locator("script, img")).toHaveCount(0);
-  const places = await tab.page.locator("a[href]").evaluateAll((links: HTMLAnchorElement[]) => links.map((link) => link.origin + link.pathname));
-  const ours = ["", "keys", "kubernetes", "time", "live", "space", "access"].map((page) => new URL(`/${page}`, tab.page.url()).href);
+  const places = await tab.page
+    .locator("a[href]")
+    .evaluateAll((links: HTMLAnchorElement[]) => links.map((link) => link.origin + link.pathname));
+  const ours = ["", "keys", "kubernetes", "time", "live", "space", "access"].map(
+    (page) => new URL(`/${page}`, tab.page.url()).href,
+  );
   expect(places.filter((place) => !ours.includes(place))).toEqual([]);
 }
 
@@ -56,7 +60,10 @@ test("a value of 1.5 MB is shown in parts, up to its end", async ({ tab, scratch
   await tab.shows("created", "1.5 MB");
 });
 
-test("invalid UTF-8 is escaped in a key, and shown as hex in a value", async ({ tab, scratch: { url, cluster, sandbox } }) => {
+test("invalid UTF-8 is escaped in a key, and shown as hex in a value", async ({
+  tab,
+  scratch: { url, cluster, sandbox },
+}) => {
   await cluster.put(Buffer.from("/bytes/a\xff\xfe\x1b", "latin1"), Buffer.from("ok\xc3\x28\xff", "latin1"));
   await cluster.put("/bytes/a\u202egpj.exe", "");
   await tab.open(url, "/keys?prefix=/bytes/");
@@ -66,5 +73,7 @@ test("invalid UTF-8 is escaped in a key, and shown as hex in a value", async ({ 
   await expect(tab.page).toHaveURL(/key=\/bytes\/a%FF%FE%1B$/);
   await tab.page.reload();
   await tab.shows("/bytes/a\\xff\\xfe\\x1b", "6f 6b c3 28 ff");
-  expect((await sandbox.bash(`${await tab.command("Selection")} | od -An -tx1`)).replace(/\s+/g, " ")).toContain("6f 6b c3 28 ff");
+  expect((await sandbox.bash(`${await tab.command("Selection")} | od -An -tx1`)).replace(/\s+/g, " ")).toContain(
+    "6f 6b c3 28 ff",
+  );
 });

@@ -11,7 +11,8 @@ export function MomentBadge({ query: { rev, backup } }: { query: Route["query"] 
   if (!rev && !backup) return null;
   return (
     <a class="badge warn" href={here({ rev: null, backup: null })}>
-      {rev ? `Revision ${rev}` : "The end"}{backup && " of the backup"} · show the present
+      {rev ? `Revision ${rev}` : "The end"}
+      {backup && " of the backup"} · show the present
     </a>
   );
 }

@@ -18,11 +18,23 @@ export function Table({ label, heads, rows }: TableProps) {
     <div class="scroll table" tabIndex={0} role="group" aria-label={label}>
       <table>
         <thead>
-          <tr>{heads.map((head, column) => <th key={column} class={classes[column]}>{head.replace(/^[>~]/, "")}</th>)}</tr>
+          <tr>
+            {heads.map((head, column) => (
+              <th key={column} class={classes[column]}>
+                {head.replace(/^[>~]/, "")}
+              </th>
+            ))}
+          </tr>
         </thead>
         <tbody>
           {rows.map((cells, row) => (
-            <tr key={row}>{cells.map((cell, column) => <td key={column} class={classes[column]}>{cell}</td>)}</tr>
+            <tr key={row}>
+              {cells.map((cell, column) => (
+                <td key={column} class={classes[column]}>
+                  {cell}
+                </td>
+              ))}
+            </tr>
           ))}
         </tbody>
       </table>
@@ -35,8 +47,18 @@ export function Pager({ name, current, next }: { name: string; current: string |
   if (!current && !next) return null;
   return (
     <div class="bar pager">
-      {current ? <a class="button" href={here({ [name]: null })}>First page</a> : <span />}
-      {next && <a class="button" href={here({ [name]: next })}>Next page</a>}
+      {current ? (
+        <a class="button" href={here({ [name]: null })}>
+          First page
+        </a>
+      ) : (
+        <span />
+      )}
+      {next && (
+        <a class="button" href={here({ [name]: next })}>
+          Next page
+        </a>
+      )}
     </div>
   );
 }
@@ -70,7 +92,15 @@ export function Card({ title, query, tools, children, class: extra = "" }: CardP
   );
 }
 
-export function Tile({ name, value, children }: { name: string; value: ComponentChildren; children?: ComponentChildren }) {
+export function Tile({
+  name,
+  value,
+  children,
+}: {
+  name: string;
+  value: ComponentChildren;
+  children?: ComponentChildren;
+}) {
   return (
     <div class="card tile">
       <span class="muted">{name}</span>

@@ -49,10 +49,17 @@ export function Chart({ title, times, lines, format }: Props) {
   );
 }
 
-function options(frame: HTMLElement, width: number, format: Props["format"], point: (index: number | null) => void): uPlot.Options {
+function options(
+  frame: HTMLElement,
+  width: number,
+  format: Props["format"],
+  point: (index: number | null) => void,
+): uPlot.Options {
   // A canvas cannot use the theme's variables, so each drawing takes the colors from elements.
-  const color = (selector: string, property: "color" | "borderTopColor" = "color") => () =>
-    getComputedStyle(frame.querySelector(selector) ?? frame)[property];
+  const color =
+    (selector: string, property: "color" | "borderTopColor" = "color") =>
+    () =>
+      getComputedStyle(frame.querySelector(selector) ?? frame)[property];
   const axis = { stroke: color(".legend"), font: `11px ${getComputedStyle(frame).fontFamily}`, ticks: { show: false } };
   const line = (index: number) => ({ stroke: color(`.line-${index}`), width: 1.75, points: { size: 4, space: 24 } });
   return {
@@ -68,7 +75,13 @@ function options(frame: HTMLElement, width: number, format: Props["format"], poi
     },
     axes: [
       { ...axis, size: 24, space: 80, grid: { show: false }, values: (_, times) => times.map(clock) },
-      { ...axis, size: 56, space: 32, grid: { stroke: color(".plot", "borderTopColor"), width: 1 }, values: (_, values) => values.map(format) },
+      {
+        ...axis,
+        size: 56,
+        space: 32,
+        grid: { stroke: color(".plot", "borderTopColor"), width: 1 },
+        values: (_, values) => values.map(format),
+      },
     ],
     series: [{}, line(0), line(1)],
     hooks: { setCursor: [(chart) => point(chart.cursor.idx ?? null)] },

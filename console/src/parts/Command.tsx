@@ -9,7 +9,11 @@ export function CopyButton({ text, label }: { text: string; label: string }) {
     const timer = setTimeout(() => setCopied(false), 1500);
     return () => clearTimeout(timer);
   }, [isCopied]);
-  const copy = () => void navigator.clipboard.writeText(text).then(() => setCopied(true), () => undefined);
+  const copy = () =>
+    void navigator.clipboard.writeText(text).then(
+      () => setCopied(true),
+      () => undefined,
+    );
   return (
     <button class="quiet" title={label} aria-label={isCopied ? "Copied" : label} onClick={copy}>
       <Icon name={isCopied ? "check" : "copy"} />
@@ -19,7 +23,12 @@ export function CopyButton({ text, label }: { text: string; label: string }) {
 
 /** A short word does not wrap after its dashes. A long list of endpoints is clipped, so that it hides no other word. */
 function shownWord(word: string) {
-  if (word.startsWith("--endpoints=")) return <span class="clipped endpoints" title={word}>{word}</span>;
+  if (word.startsWith("--endpoints="))
+    return (
+      <span class="clipped endpoints" title={word}>
+        {word}
+      </span>
+    );
   return word.length > 1 && word.length < 36 ? <span>{word}</span> : word;
 }
 
@@ -28,7 +37,10 @@ export function Command({ text }: { text: string | null | undefined }) {
   if (!text) return null;
   return (
     <div class="command">
-      <code>{text.slice(0, shownMax).split(/( )/).map(shownWord)}{text.length > shownMax && "…"}</code>
+      <code>
+        {text.slice(0, shownMax).split(/( )/).map(shownWord)}
+        {text.length > shownMax && "…"}
+      </code>
       <CopyButton text={text} label="Copy the command" />
     </div>
   );

@@ -25,7 +25,9 @@ export function Tabs({ label, current, tabs, link, isSmall }: TabsProps) {
   return (
     <nav class={isSmall ? "switch" : "tabs"} aria-label={label}>
       {Object.entries(tabs).map(([name, title]) => (
-        <a key={name} href={link(name)} aria-current={name === current ? "true" : undefined}>{title}</a>
+        <a key={name} href={link(name)} aria-current={name === current ? "true" : undefined}>
+          {title}
+        </a>
       ))}
     </nav>
   );

@@ -17,7 +17,15 @@ interface SidesAnswer {
 }
 
 /** Two states of a key beside each other. */
-export function Sides({ parameters, titles, secret }: { parameters: Parameters; titles: [string, string]; secret: Secrecy }) {
+export function Sides({
+  parameters,
+  titles,
+  secret,
+}: {
+  parameters: Parameters;
+  titles: [string, string];
+  secret: Secrecy;
+}) {
   const query = useQuery<SidesAnswer>("sides", { ...parameters, reveal: secret.isRevealed });
   return (
     <>
@@ -30,18 +38,30 @@ export function Sides({ parameters, titles, secret }: { parameters: Parameters; 
               <table class="sides">
                 <thead>
                   <tr>
-                    <th>{titles[0]} <span class="muted">{before ?? "no such key"}</span></th>
-                    <th>{titles[1]} <span class="muted">{after ?? "no such key"}</span></th>
+                    <th>
+                      {titles[0]} <span class="muted">{before ?? "no such key"}</span>
+                    </th>
+                    <th>
+                      {titles[1]} <span class="muted">{after ?? "no such key"}</span>
+                    </th>
                   </tr>
                 </thead>
                 <tbody>
                   {paired(lines).map((row, index) =>
                     typeof row === "number" ? (
-                      <tr key={index}><td class="folded" colSpan={2}>{plural(row, "line")} not shown</td></tr>
+                      <tr key={index}>
+                        <td class="folded" colSpan={2}>
+                          {plural(row, "line")} not shown
+                        </td>
+                      </tr>
                     ) : (
                       <tr key={index}>
-                        <td class={!row[2] ? "" : row[0] === null ? "gap" : "removed"}><Line text={row[0] ?? ""} /></td>
-                        <td class={!row[2] ? "" : row[1] === null ? "gap" : "added"}><Line text={row[1] ?? ""} /></td>
+                        <td class={!row[2] ? "" : row[0] === null ? "gap" : "removed"}>
+                          <Line text={row[0] ?? ""} />
+                        </td>
+                        <td class={!row[2] ? "" : row[1] === null ? "gap" : "added"}>
+                          <Line text={row[1] ?? ""} />
+                        </td>
                       </tr>
                     ),
                   )}

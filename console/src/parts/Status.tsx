@@ -33,11 +33,17 @@ export function Problem({ error, retry }: { error: Failure; retry?: () => void }
         {text && <p>{text}</p>}
         <div class="actions">
           {error.kind === "compacted" ? (
-            <a class="button" href={here({ rev: null, a: null, b: null })} onClick={retry}>Show the present</a>
+            <a class="button" href={here({ rev: null, a: null, b: null })} onClick={retry}>
+              Show the present
+            </a>
           ) : (
             retry && <button onClick={retry}>Try again</button>
           )}
-          {error.kind === "unreachable" && location.pathname !== "/" && <a class="button" href={href("")}>See why</a>}
+          {error.kind === "unreachable" && location.pathname !== "/" && (
+            <a class="button" href={href("")}>
+              See why
+            </a>
+          )}
         </div>
       </div>
     </div>
@@ -77,7 +83,11 @@ export function Loaded<T>({ query, children }: { query: Query<T>; children: (dat
   if (!query.data) return <Loading progress={query.progress} />;
   return (
     <>
-      {query.warnings.map((warning) => <Notice key={warning} tone="warn">{sentence(warning)}</Notice>)}
+      {query.warnings.map((warning) => (
+        <Notice key={warning} tone="warn">
+          {sentence(warning)}
+        </Notice>
+      ))}
       {children(query.data)}
     </>
   );

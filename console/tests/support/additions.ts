@@ -12,9 +12,22 @@ export async function addToRegistry(cluster: Cluster): Promise<void> {
     ownerReferences: owner ? [{ apiVersion: "apps/v1", kind: ownerKind, name: owner, uid: uid(id - 1) }] : [],
   });
   await Promise.all([
-    cluster.putObject("/registry/namespaces/shop", { apiVersion: "v1", kind: "Namespace", metadata: { name: "shop" }, status: { phase: "Active" } }),
-    cluster.putObject("/registry/deployments/shop/cart", { apiVersion: "apps/v1", kind: "Deployment", metadata: metadata("cart", 1) }),
-    cluster.putObject("/registry/replicasets/shop/cart-5d8f", { apiVersion: "apps/v1", kind: "ReplicaSet", metadata: metadata("cart-5d8f", 2, "Deployment", "cart") }),
+    cluster.putObject("/registry/namespaces/shop", {
+      apiVersion: "v1",
+      kind: "Namespace",
+      metadata: { name: "shop" },
+      status: { phase: "Active" },
+    }),
+    cluster.putObject("/registry/deployments/shop/cart", {
+      apiVersion: "apps/v1",
+      kind: "Deployment",
+      metadata: metadata("cart", 1),
+    }),
+    cluster.putObject("/registry/replicasets/shop/cart-5d8f", {
+      apiVersion: "apps/v1",
+      kind: "ReplicaSet",
+      metadata: metadata("cart-5d8f", 2, "Deployment", "cart"),
+    }),
     cluster.putObject("/registry/pods/shop/cart-5d8f-k2x9q", {
       apiVersion: "v1",
       kind: "Pod",
@@ -32,6 +45,9 @@ export async function addToRegistry(cluster: Cluster): Promise<void> {
 export async function addUser(cluster: Cluster): Promise<void> {
   await cluster.call("auth/user/add", { name: "ada", options: { no_password: true } });
   await cluster.call("auth/role/add", { name: "app" });
-  await cluster.call("auth/role/grant", { name: "app", perm: { permType: "READWRITE", key: btoa("/app/"), range_end: btoa("/app0") } });
+  await cluster.call("auth/role/grant", {
+    name: "app",
+    perm: { permType: "READWRITE", key: btoa("/app/"), range_end: btoa("/app0") },
+  });
   await cluster.call("auth/user/grant", { user: "ada", role: "app" });
 }

@@ -27,14 +27,24 @@ export class Cluster {
     const all = places.map(({ name, peerUrl }) => `${name}=${peerUrl}`).join();
     const members = await Promise.all(
       places.map(async ({ name, url, peerUrl }) => {
-        const identity = [`--name=${name}`, `--data-dir=${name}`, `--initial-cluster=${all}`, `--initial-advertise-peer-urls=${peerUrl}`];
+        const identity = [
+          `--name=${name}`,
+          `--data-dir=${name}`,
+          `--initial-cluster=${all}`,
+          `--initial-advertise-peer-urls=${peerUrl}`,
+        ];
         if (snapshot) await sandbox.run("etcdutl", "snapshot", "restore", snapshot, ...identity);
         const urls = [`--listen-peer-urls=${peerUrl}`, `--listen-client-urls=${url}`, `--advertise-client-urls=${url}`];
         return { name, url, program: sandbox.start(program, ...identity, ...urls, ...flags) };
       }),
     );
     for (const { url, program: member } of members) {
-      await member.until(() => fetch(`${url}/health`).then((response) => response.ok, () => false));
+      await member.until(() =>
+        fetch(`${url}/health`).then(
+          (response) => response.ok,
+          () => false,
+        ),
+      );
     }
     return new Cluster(sandbox, members);
   }
@@ -53,7 +63,10 @@ export class Cluster {
 
   /** Calls the JSON gateway, which takes any bytes and starts no program. Returns the store's revision. */
   async call(path: string, request: object): Promise<number> {
-    const response = await fetch(`${this.members[0]?.url ?? ""}/v3/${path}`, { method: "POST", body: JSON.stringify(request) });
+    const response = await fetch(`${this.members[0]?.url ?? ""}/v3/${path}`, {
+      method: "POST",
+      body: JSON.stringify(request),
+    });
     if (!response.ok) throw new Error(`${path}: ${await response.text()}`);
     return Number(((await response.json()) as { header: { revision: string } }).header.revision);
   }

@@ -24,7 +24,12 @@ export async function freePort(): Promise<number> {
   for (let attempt = 0; attempt < portsOfWorker; attempt++) {
     const port = firstPort + (portsTried++ % portsOfWorker);
     const server = createServer().listen(port, "127.0.0.1");
-    if (await once(server, "listening").then(() => true, () => false)) {
+    if (
+      await once(server, "listening").then(
+        () => true,
+        () => false,
+      )
+    ) {
       await once(server.close(), "close");
       return port;
     }

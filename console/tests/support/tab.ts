@@ -80,8 +80,13 @@ export class Tab {
     // Unlike a script tag, this is not subject to the security policy.
     await this.page.evaluate(`if (!window.axe) { ${axe.source} }`);
     const violations = await this.page.evaluate(async () => {
-      const results = await (window as unknown as { axe: typeof axe }).axe.run({ resultTypes: ["violations"], preload: false });
-      return results.violations.flatMap(({ id, nodes }) => nodes.map((node) => `${id}: ${node.html} ${node.failureSummary ?? ""}`));
+      const results = await (window as unknown as { axe: typeof axe }).axe.run({
+        resultTypes: ["violations"],
+        preload: false,
+      });
+      return results.violations.flatMap(({ id, nodes }) =>
+        nodes.map((node) => `${id}: ${node.html} ${node.failureSummary ?? ""}`),
+      );
     });
     expect.soft(violations, this.page.url()).toEqual([]);
     await this.fits();

@@ -44,7 +44,10 @@ const registryIn = (program: string) => async (sandbox: Sandbox) => {
   return { sandbox, cluster, url: await cluster.console() };
 };
 
-const registryFile = async (sandbox: Sandbox) => ({ sandbox, url: await sandbox.console("etcdutl", `--from=${sandbox.registry()}`) });
+const registryFile = async (sandbox: Sandbox) => ({
+  sandbox,
+  url: await sandbox.console("etcdutl", `--from=${sandbox.registry()}`),
+});
 
 /* eslint-disable no-empty-pattern -- Playwright reads from the pattern which fixtures a function needs. */
 export const test = base.extend<Own, Shared>({

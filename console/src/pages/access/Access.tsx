@@ -8,7 +8,12 @@ export function Access({ query }: { query: Route["query"] }) {
   return (
     <div class={view === "leases" ? "page fill" : "page"}>
       <PageHead title="Leases and users" />
-      <Tabs label="Views" current={view} tabs={{ leases: "Leases", users: "Users and roles" }} link={(name) => href("access", { view: name !== "leases" && name })} />
+      <Tabs
+        label="Views"
+        current={view}
+        tabs={{ leases: "Leases", users: "Users and roles" }}
+        link={(name) => href("access", { view: name !== "leases" && name })}
+      />
       {view === "users" ? <Accounts /> : <Leases id={query.lease} start={query.start} />}
     </div>
   );

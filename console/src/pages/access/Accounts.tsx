@@ -25,7 +25,15 @@ interface AccountsAnswer {
 function keysOf({ key, end, isPrefix }: Permission) {
   const [first, last] = [<code>{keyName(key)}</code>, <code>{keyName(end)}</code>];
   if (end === "%00") return ["", "%00"].includes(key) ? "all keys" : <>all keys from {first} on</>;
-  return !end ? <>the key {first}</> : isPrefix ? <>the prefix {first}</> : <>from {first} up to {last}</>;
+  return !end ? (
+    <>the key {first}</>
+  ) : isPrefix ? (
+    <>the prefix {first}</>
+  ) : (
+    <>
+      from {first} up to {last}
+    </>
+  );
 }
 
 export function Accounts() {
@@ -34,23 +42,47 @@ export function Accounts() {
     <Loaded query={query}>
       {({ isEnabled, leftOut, users, roles, rolesCommand }) => (
         <>
-          {isEnabled === false && users.length > 0 && <Notice tone="warn">Authentication is disabled, so these permissions have no effect.</Notice>}
+          {isEnabled === false && users.length > 0 && (
+            <Notice tone="warn">Authentication is disabled, so these permissions have no effect.</Notice>
+          )}
           {leftOut > 0 && <Notice>Left out: {count(leftOut)} more users and roles. The commands list all.</Notice>}
           <div class="halves">
             <Card title="Users" query={query}>
-              {users.length === 0 ? <Empty title="There are no users">Every client that can connect may read and write all keys.</Empty> : (
-                <Table label="Users" heads={["~Name", "~Roles"]} rows={users.map(({ name, roles: held }) => [<strong>{name}</strong>, held.map((role) => <><span class="badge">{role}</span> </>)])} />
+              {users.length === 0 ? (
+                <Empty title="There are no users">Every client that can connect may read and write all keys.</Empty>
+              ) : (
+                <Table
+                  label="Users"
+                  heads={["~Name", "~Roles"]}
+                  rows={users.map(({ name, roles: held }) => [
+                    <strong>{name}</strong>,
+                    held.map((role) => (
+                      <>
+                        <span class="badge">{role}</span>{" "}
+                      </>
+                    )),
+                  ])}
+                />
               )}
             </Card>
             <Card title="Roles">
-              {roles.length === 0 ? <Empty title="There are no roles" /> : (
+              {roles.length === 0 ? (
+                <Empty title="There are no roles" />
+              ) : (
                 <Table
                   label="Roles"
                   heads={["~Name", "~May"]}
                   rows={roles.map(({ name, permissions }) => [
                     <strong>{name}</strong>,
-                    name === "root" ? "do everything" : permissions.length === 0 ? "do nothing"
-                    : permissions.map((one, index) => <p key={index}>{one.access === "readwrite" ? "read and write" : one.access} {keysOf(one)}</p>),
+                    name === "root"
+                      ? "do everything"
+                      : permissions.length === 0
+                        ? "do nothing"
+                        : permissions.map((one, index) => (
+                            <p key={index}>
+                              {one.access === "readwrite" ? "read and write" : one.access} {keysOf(one)}
+                            </p>
+                          )),
                   ])}
                 />
               )}

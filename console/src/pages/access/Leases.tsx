@@ -21,15 +21,33 @@ export function Leases({ id, start }: { id?: string; start?: string }) {
   const list = useQuery<{ count: number; rows: Lease[]; next: string; readAt?: undefined }>("leases", { start });
   return (
     <div class={`split ${id ? "has-detail" : ""}`}>
-      <Card title="Leases" query={list} class="list" tools={<>{list.data && <span class="badge">{count(list.data.count)}</span>}<ReloadButton reload={list.reload} /></>}>
+      <Card
+        title="Leases"
+        query={list}
+        class="list"
+        tools={
+          <>
+            {list.data && <span class="badge">{count(list.data.count)}</span>}
+            <ReloadButton reload={list.reload} />
+          </>
+        }
+      >
         <Loaded query={list}>
           {({ rows, next }) => (
             <>
-              {rows.length === 0 ? <Empty title="There are no leases" /> : (
+              {rows.length === 0 ? (
+                <Empty title="There are no leases" />
+              ) : (
                 <Table
                   label="Leases"
                   heads={["ID", ">Granted", ">Expires in"]}
-                  rows={rows.map((lease) => [<a class="mono" href={here({ lease: lease.id })}>{lease.id}</a>, duration(lease.granted), left(lease)])}
+                  rows={rows.map((lease) => [
+                    <a class="mono" href={here({ lease: lease.id })}>
+                      {lease.id}
+                    </a>,
+                    duration(lease.granted),
+                    left(lease),
+                  ])}
                 />
               )}
               <Pager name="start" current={start} next={next} />
@@ -49,7 +67,9 @@ function LeaseDetail({ id }: { id: string }) {
   return (
     <>
       <div class="bar">
-        <a class="button quiet narrow-only" href={here({ lease: null })} aria-label="Back to the leases"><Icon name="back" /></a>
+        <a class="button quiet narrow-only" href={here({ lease: null })} aria-label="Back to the leases">
+          <Icon name="back" />
+        </a>
         <h2 class="path">{id}</h2>
         <ReloadButton reload={query.reload} label="Read the lease again" />
       </div>
@@ -57,10 +77,20 @@ function LeaseDetail({ id }: { id: string }) {
         {(lease) => (
           <>
             <div class="body">
-              <Facts facts={{ Granted: duration(lease.granted), "Expires in": left(lease), Keys: `${lease.hasMore ? "more than " : ""}${count(lease.keys.length)}` }} />
+              <Facts
+                facts={{
+                  Granted: duration(lease.granted),
+                  "Expires in": left(lease),
+                  Keys: `${lease.hasMore ? "more than " : ""}${count(lease.keys.length)}`,
+                }}
+              />
             </div>
             <ul class="links scroll">
-              {lease.keys.map((key) => <li key={key}><a href={href("keys", { key })}>{keyName(key.slice(0, 1000))}</a></li>)}
+              {lease.keys.map((key) => (
+                <li key={key}>
+                  <a href={href("keys", { key })}>{keyName(key.slice(0, 1000))}</a>
+                </li>
+              ))}
             </ul>
             {lease.hasMore && <Notice>The command lists all keys.</Notice>}
           </>

@@ -14,10 +14,18 @@ export function FolderDetail({ prefix }: { prefix: string }) {
   ];
   return (
     <>
-      <div class="bar"><h2 class="path">{keyName(prefix.slice(0, 1000))}</h2></div>
+      <div class="bar">
+        <h2 class="path">{keyName(prefix.slice(0, 1000))}</h2>
+      </div>
       <ul class="links questions">
         {links.map(([icon, text, link]) => (
-          <li key={text}><a href={link}><Icon name={icon} /><span class="grow">{text}</span><Icon name="chevron" /></a></li>
+          <li key={text}>
+            <a href={link}>
+              <Icon name={icon} />
+              <span class="grow">{text}</span>
+              <Icon name="chevron" />
+            </a>
+          </li>
         ))}
       </ul>
     </>

@@ -36,10 +36,14 @@ export function History({ path, before, secret }: { path: string; before?: strin
             <>
               {isSecret && <RevealBar {...secret} />}
               <ol class="timeline">
-                {changes.map((change) => <Step key={change.revision} change={change} oldest={oldest} />)}
+                {changes.map((change) => (
+                  <Step key={change.revision} change={change} oldest={oldest} />
+                ))}
               </ol>
               {earlier > 0 ? (
-                <a class="button" href={here({ before: changes.at(-1)?.revision })}>Show {plural(earlier, "earlier change")}</a>
+                <a class="button" href={here({ before: changes.at(-1)?.revision })}>
+                  Show {plural(earlier, "earlier change")}
+                </a>
               ) : (
                 oldest > 0 && <p class="muted">A compaction has removed the changes before revision {oldest}.</p>
               )}
@@ -52,7 +56,13 @@ export function History({ path, before, secret }: { path: string; before?: strin
   );
 }
 
-function Step({ change: { revision, version, time, summary, lines, moreLines }, oldest }: { change: Change; oldest: number }) {
+function Step({
+  change: { revision, version, time, summary, lines, moreLines },
+  oldest,
+}: {
+  change: Change;
+  oldest: number;
+}) {
   return (
     <li>
       <div class="actions">
@@ -60,13 +70,17 @@ function Step({ change: { revision, version, time, summary, lines, moreLines }, 
         <ChangeBadge change={version === 0 ? "deleted" : version === 1 ? "created" : "changed"} />
         <span class="muted grow">{[time && dateTime(time), summary].filter(Boolean).join(" · ")}</span>
         <span class="actions">
-        {version > 0 && <a href={here({ rev: Math.max(revision, oldest), tab: null, before: null })}>Value</a>}
-        {revision > oldest && <a href={here({ a: revision - 1, b: revision })}>Side by side</a>}
+          {version > 0 && <a href={here({ rev: Math.max(revision, oldest), tab: null, before: null })}>Value</a>}
+          {revision > oldest && <a href={here({ a: revision - 1, b: revision })}>Side by side</a>}
         </span>
       </div>
       {lines.length > 0 && (
         <pre class="code">
-          {lines.map((line, index) => <div key={index} class={lineClasses[line.charAt(0)]}>{line}</div>)}
+          {lines.map((line, index) => (
+            <div key={index} class={lineClasses[line.charAt(0)]}>
+              {line}
+            </div>
+          ))}
           {moreLines > 0 && <div class="muted">and {count(moreLines)} more lines</div>}
         </pre>
       )}

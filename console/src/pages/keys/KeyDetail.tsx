@@ -45,7 +45,11 @@ export function KeyDetail({ path, query, back, isBeside }: Props) {
       {tab === "value" ? (
         <Value path={path} view={query} secret={secret} />
       ) : query.b ? (
-        <Sides parameters={{ key: path, a: query.a, b: query.b }} titles={[`Revision ${query.a ?? 1}`, `Revision ${query.b}`]} secret={secret} />
+        <Sides
+          parameters={{ key: path, a: query.a, b: query.b }}
+          titles={[`Revision ${query.a ?? 1}`, `Revision ${query.b}`]}
+          secret={secret}
+        />
       ) : (
         <History path={path} before={query.before} secret={secret} />
       )}

@@ -36,17 +36,34 @@ export function Keys({ query }: { query: Route["query"] }) {
     <div class="page fill">
       <PageHead title="Keys">
         <MomentBadge query={query} />
-        {root && <a class="badge" href={here({ root: null })}>Below {keyName(root)} · show all</a>}
-        {folders.hasUnmeasured && (
-          <button title="Reads every value below the open folders, with pauses that spare the cluster" onClick={() => folders.measure()}>Measure all sizes</button>
+        {root && (
+          <a class="badge" href={here({ root: null })}>
+            Below {keyName(root)} · show all
+          </a>
         )}
-        {folders.measured !== null && <span class="inline" role="status"><span class="spinner" /> Measuring… <span aria-hidden="true">{count(folders.measured)} keys</span></span>}
+        {folders.hasUnmeasured && (
+          <button
+            title="Reads every value below the open folders, with pauses that spare the cluster"
+            onClick={() => folders.measure()}
+          >
+            Measure all sizes
+          </button>
+        )}
+        {folders.measured !== null && (
+          <span class="inline" role="status">
+            <span class="spinner" /> Measuring… <span aria-hidden="true">{count(folders.measured)} keys</span>
+          </span>
+        )}
         <ReloadButton reload={reload} />
       </PageHead>
       <div class={`split ${key ? "has-detail" : ""}`}>
         <section class="card list" aria-label="All keys">
           <div class="bar">
-            <SearchField label="Search keys" value={text ?? ""} submit={(one) => navigate(here({ text: one }), { replace: !!text })} />
+            <SearchField
+              label="Search keys"
+              value={text ?? ""}
+              submit={(one) => navigate(here({ text: one }), { replace: !!text })}
+            />
           </div>
           {text ? (
             <Matches key={round} query={query} />
@@ -58,17 +75,33 @@ export function Keys({ query }: { query: Route["query"] }) {
           ) : !top?.pages.size ? (
             <Loading />
           ) : rows.length === 0 ? (
-            <Empty title={root ? "No key has this prefix" : "The store is empty"}>Keys appear here once they are written.</Empty>
+            <Empty title={root ? "No key has this prefix" : "The store is empty"}>
+              Keys appear here once they are written.
+            </Empty>
           ) : (
             <>
-              <div class="tree-head" aria-hidden="true"><span>Name</span><span>Keys</span><span class="size">Size</span></div>
+              <div class="tree-head" aria-hidden="true">
+                <span>Name</span>
+                <span>Keys</span>
+                <span class="size">Size</span>
+              </div>
               <Tree rows={rows} folders={folders} selected={rowId(key ?? prefix ?? "", !key)} select={select} />
             </>
           )}
           {!text && <Command text={(folders.get(prefix ?? root) ?? top)?.command} />}
         </section>
         <section key={round} class="card detail" aria-label="Selection">
-          {key ? <KeyDetail key={key} path={key} query={query} back={here({ key: null, prefix: foldersOf(key).at(-1) })} isBeside /> : <FolderDetail key={prefix} prefix={prefix ?? root} />}
+          {key ? (
+            <KeyDetail
+              key={key}
+              path={key}
+              query={query}
+              back={here({ key: null, prefix: foldersOf(key).at(-1) })}
+              isBeside
+            />
+          ) : (
+            <FolderDetail key={prefix} prefix={prefix ?? root} />
+          )}
         </section>
       </div>
     </div>

@@ -19,7 +19,10 @@ export function Matches({ query: { text, values, root, rev, key } }: { query: Ro
           link={(name) => here({ values: name === "values" })}
         />
         {search.data && !search.isLoading && (
-          <span class="muted" role="status">{search.data.hasMore && "The first "}{count(search.data.keys.length)} found</span>
+          <span class="muted" role="status">
+            {search.data.hasMore && "The first "}
+            {count(search.data.keys.length)} found
+          </span>
         )}
       </div>
       <div class="scroll">
@@ -29,14 +32,21 @@ export function Matches({ query: { text, values, root, rev, key } }: { query: Ro
               <ul class="links">
                 {keys.map((one) => (
                   <li key={one}>
-                    <a href={here({ key: one, prefix: null, before: null, a: null, b: null })} aria-current={one === key ? "true" : undefined}>
+                    <a
+                      href={here({ key: one, prefix: null, before: null, a: null, b: null })}
+                      aria-current={one === key ? "true" : undefined}
+                    >
                       {keyName(one.slice(0, 1000))}
                     </a>
                   </li>
                 ))}
               </ul>
-              {search.isLoading ? <Loading progress={search.progress} text="Searching" /> : keys.length === 0 && (
-                <Empty title="Nothing matches">{values && "The values of secrets are not searched."}</Empty>
+              {search.isLoading ? (
+                <Loading progress={search.progress} text="Searching" />
+              ) : (
+                keys.length === 0 && (
+                  <Empty title="Nothing matches">{values && "The values of secrets are not searched."}</Empty>
+                )
               )}
             </>
           )}

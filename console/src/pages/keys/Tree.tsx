@@ -19,7 +19,10 @@ const nameLengthMax = 300;
 export function Tree({ rows, folders, selected, select }: Props) {
   const { scroller, first, end, height, show } = useVisibleRows(rows.length);
   const [activeId, setActiveId] = useState(selected);
-  const active = Math.max(0, rows.findIndex((row) => row.id === activeId));
+  const active = Math.max(
+    0,
+    rows.findIndex((row) => row.id === activeId),
+  );
   const shown = rows.slice(first, end);
 
   const scrolledTo = useRef("");
@@ -42,7 +45,12 @@ export function Tree({ rows, folders, selected, select }: Props) {
       else select(path, keys !== null);
     } else if (row.kind !== "loading") {
       folders.open(row.folder, row.kind === "error" ? "" : row.next);
-      show(Math.max(0, rows.findIndex((one) => one.id === rowId(row.folder, true))));
+      show(
+        Math.max(
+          0,
+          rows.findIndex((one) => one.id === rowId(row.folder, true)),
+        ),
+      );
     }
   }
 
@@ -116,7 +124,9 @@ function RowContent({ row }: { row: Row }) {
     <>
       <span class="twist">{keys !== null && <Icon name="chevron" />}</span>
       <Icon name={keys === null ? "file" : "folder"} />
-      <span class="name" title={name}>{name}</span>
+      <span class="name" title={name}>
+        {name}
+      </span>
       <span class="number">{keys !== null && count(keys)}</span>
       <span class="number size">{size !== null && bytes(size)}</span>
     </>

@@ -23,7 +23,15 @@ interface ValueAnswer {
 
 const titles: Partial<Record<string, string>> = { yaml: "YAML", json: "JSON", text: "Text", hex: "Hex" };
 
-export function Value({ path, view: { rev, format, managed }, secret }: { path: string; view: Route["query"]; secret: Secrecy }) {
+export function Value({
+  path,
+  view: { rev, format, managed },
+  secret,
+}: {
+  path: string;
+  view: Route["query"];
+  secret: Secrecy;
+}) {
   const query = useQuery<ValueAnswer>("value", { key: path, rev, format, managed, reveal: secret.isRevealed });
   return (
     <>
@@ -37,7 +45,13 @@ export function Value({ path, view: { rev, format, managed }, secret }: { path: 
                   Created: `revision ${value.createRevision}`,
                   Changed: `revision ${value.modRevision}`,
                   Version: count(value.version),
-                  Lease: value.lease ? <a class="mono" href={href("access", { lease: value.lease })}>{value.lease}</a> : "none",
+                  Lease: value.lease ? (
+                    <a class="mono" href={href("access", { lease: value.lease })}>
+                      {value.lease}
+                    </a>
+                  ) : (
+                    "none"
+                  ),
                 }}
               />
               {value.note && <Notice tone="warn">{value.note}</Notice>}
@@ -57,13 +71,21 @@ export function Value({ path, view: { rev, format, managed }, secret }: { path: 
                     )}
                     {value.format !== "hex" && <CopyButton text={value.content} label="Copy the value" />}
                   </div>
-                  {value.content ? <Code format={value.format} content={value.content} /> : <Empty title="The value is empty" />}
+                  {value.content ? (
+                    <Code format={value.format} content={value.content} />
+                  ) : (
+                    <Empty title="The value is empty" />
+                  )}
                 </>
               )}
             </>
           )}
         </Loaded>
-        {query.error?.kind === "missing" && <p><a href={here({ tab: "history" })}>See whether it has a history</a></p>}
+        {query.error?.kind === "missing" && (
+          <p>
+            <a href={here({ tab: "history" })}>See whether it has a history</a>
+          </p>
+        )}
       </div>
       <Command text={query.data?.command} />
     </>

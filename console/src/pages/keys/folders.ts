@@ -141,14 +141,17 @@ export class Folders {
     }
     const id = `>${path}`;
     if (folder.error) rows.push({ ...place, id, kind: "error", error: folder.error });
-    else if (next !== "") rows.push({ ...place, id, kind: entries < entriesMax ? "loading" : "later", next: next ?? "" });
+    else if (next !== "")
+      rows.push({ ...place, id, kind: entries < entriesMax ? "loading" : "later", next: next ?? "" });
     return rows;
   }
 
   private unmeasured() {
     return [...this.folders].flatMap(([path, folder]) =>
       [...folder.pages]
-        .filter(([, page]) => page.isFinal && page.entries.some(([one, , size]) => size === null && !this.folders.has(one)))
+        .filter(
+          ([, page]) => page.isFinal && page.entries.some(([one, , size]) => size === null && !this.folders.has(one)),
+        )
         .map(([from]) => ({ path, from, folder })),
     );
   }

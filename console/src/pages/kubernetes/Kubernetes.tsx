@@ -18,7 +18,8 @@ export function Kubernetes({ query }: { query: Route["query"] }) {
         <PageHead title="Kubernetes" />
         <div class="card grow">
           <Empty title="This store has no objects of Kubernetes">
-            If the API server has an unusual <code>--etcd-prefix</code>, start the console with <code>--k8s-prefix</code>.
+            If the API server has an unusual <code>--etcd-prefix</code>, start the console with{" "}
+            <code>--k8s-prefix</code>.
           </Empty>
         </div>
       </div>
@@ -26,7 +27,12 @@ export function Kubernetes({ query }: { query: Route["query"] }) {
   }
   const names = [...new Set([...(namespaces.data?.names ?? []), ...(namespace ? [namespace] : [])])];
   const place = { namespace, rev };
-  const reports: Partial<Record<string, typeof Owners>> = { owners: Owners, secrets: Secrets, ports: NodePorts, problems: Problems };
+  const reports: Partial<Record<string, typeof Owners>> = {
+    owners: Owners,
+    secrets: Secrets,
+    ports: NodePorts,
+    problems: Problems,
+  };
   const Report = reports[view];
   return (
     <div class="page fill">
@@ -38,13 +44,27 @@ export function Kubernetes({ query }: { query: Route["query"] }) {
           onChange={(event) => navigate(here({ namespace: event.currentTarget.value, from: null, key: null }))}
         >
           <option value="">All namespaces</option>
-          {names.map((name) => <option key={name} value={name}>{name}</option>)}
+          {names.map((name) => (
+            <option key={name} value={name}>
+              {name}
+            </option>
+          ))}
         </select>
       </PageHead>
-      <Tabs label="Views" current={view} tabs={views} link={(name) => href("kubernetes", { view: name !== "objects" && name, ...place, backup })} />
+      <Tabs
+        label="Views"
+        current={view}
+        tabs={views}
+        link={(name) => href("kubernetes", { view: name !== "objects" && name, ...place, backup })}
+      />
       {key ? (
         <section class="card grow" aria-label="Object">
-          <KeyDetail key={key} path={key} query={query} back={here({ key: null, tab: null, format: null, a: null, b: null, before: null })} />
+          <KeyDetail
+            key={key}
+            path={key}
+            query={query}
+            back={here({ key: null, tab: null, format: null, a: null, b: null, before: null })}
+          />
         </section>
       ) : Report ? (
         <Report place={place} />

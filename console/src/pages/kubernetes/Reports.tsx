@@ -25,7 +25,9 @@ interface Named {
 const link = ({ key, name }: Named) => <a href={here({ key })}>{name}</a>;
 
 const unread = (objects: number) =>
-  objects > 0 && <Notice tone="warn">Left out: {plural(objects, "object")} that cannot be read, encrypted or damaged.</Notice>;
+  objects > 0 && (
+    <Notice tone="warn">Left out: {plural(objects, "object")} that cannot be read, encrypted or damaged.</Notice>
+  );
 
 interface FrameProps<Row, More> {
   title: string;
@@ -43,8 +45,14 @@ function Frame<Row, More>({ title, query, heads, cells, notice, empty }: FramePr
         {(report) => (
           <>
             {notice(report)}
-            {report.rows.length > 0 ? <Table label={title} heads={heads} rows={report.rows.map(cells)} /> : empty && <Empty title={empty} />}
-            {report.hasMore && <Notice>These are the first {count(report.rows.length)}. Choose a namespace, or run the command.</Notice>}
+            {report.rows.length > 0 ? (
+              <Table label={title} heads={heads} rows={report.rows.map(cells)} />
+            ) : (
+              empty && <Empty title={empty} />
+            )}
+            {report.hasMore && (
+              <Notice>These are the first {count(report.rows.length)}. Choose a namespace, or run the command.</Notice>
+            )}
           </>
         )}
       </Loaded>
@@ -61,7 +69,12 @@ export function Owners({ place }: Props) {
       heads={["Object", "Namespace", "Created"]}
       cells={({ depth, kind, name, namespace, created, isMissing }) => [
         <span class={depth > 0 ? "owned" : ""} style={{ marginLeft: `${Math.max(0, depth - 1) * 22}px` }}>
-          <a class={isMissing ? "muted" : ""} href={isMissing ? undefined : here({ view: null, kind, text: name, namespace })}><span class="muted">{kind}</span> {name}</a>
+          <a
+            class={isMissing ? "muted" : ""}
+            href={isMissing ? undefined : here({ view: null, kind, text: name, namespace })}
+          >
+            <span class="muted">{kind}</span> {name}
+          </a>
         </span>,
         namespace,
         isMissing ? <span class="badge bad">missing</span> : created !== null && dateTime(created),
@@ -74,27 +87,44 @@ export function Owners({ place }: Props) {
 
 export function Secrets({ place }: Props) {
   return (
-    <Frame<Named & { type: string; form: string; entries: string }, { plain: number; all: number; copies: number; failures: string[] }>
+    <Frame<
+      Named & { type: string; form: string; entries: string },
+      { plain: number; all: number; copies: number; failures: string[] }
+    >
       title="Secrets, and how they are stored"
       query={useQuery("secrets", place)}
       heads={["Name", "Namespace", "Stored", "Type", "~Entries"]}
       cells={(row) => [
-        row.form.startsWith("plain text in") ? <a href={here({ key: row.key, tab: "history" })}>{row.name}</a> : link(row),
+        row.form.startsWith("plain text in") ? (
+          <a href={here({ key: row.key, tab: "history" })}>{row.name}</a>
+        ) : (
+          link(row)
+        ),
         row.namespace,
-        <span class={`badge ${row.form.startsWith("plain text") || row.form === "<damaged>" ? "warn" : "good"}`}>{row.form}</span>,
+        <span class={`badge ${row.form.startsWith("plain text") || row.form === "<damaged>" ? "warn" : "good"}`}>
+          {row.form}
+        </span>,
         row.type,
         row.entries,
       ]}
-      notice={({ plain, all, copies, failures }) => all + copies > 0 && (
-        <Notice tone={plain + copies > 0 ? "warn" : "good"}>
-          <p>
-            <strong>In plain text: {count(plain)} of {plural(all, "secret")}.</strong>{" "}
-            {copies > 0 && `Earlier values of ${plural(copies, "secret")} are in plain text. `}
-            {plain + copies > 0 ? "Anybody who has the database or a backup can read them." : "The members' logs may still have earlier values."}
-          </p>
-          {failures.map((failure) => <p key={failure}>Not searched: {failure}</p>)}
-        </Notice>
-      )}
+      notice={({ plain, all, copies, failures }) =>
+        all + copies > 0 && (
+          <Notice tone={plain + copies > 0 ? "warn" : "good"}>
+            <p>
+              <strong>
+                In plain text: {count(plain)} of {plural(all, "secret")}.
+              </strong>{" "}
+              {copies > 0 && `Earlier values of ${plural(copies, "secret")} are in plain text. `}
+              {plain + copies > 0
+                ? "Anybody who has the database or a backup can read them."
+                : "The members' logs may still have earlier values."}
+            </p>
+            {failures.map((failure) => (
+              <p key={failure}>Not searched: {failure}</p>
+            ))}
+          </Notice>
+        )
+      }
       empty="There are no secrets"
     />
   );
@@ -119,10 +149,17 @@ export function Problems({ place }: Props) {
       title="Damaged, stuck and orphaned objects"
       query={useQuery("problems", place)}
       heads={["Problem", "Object", "Namespace", "~Detail"]}
-      cells={(row) => [<span class={`badge ${row.problem.startsWith("un") ? "bad" : "warn"}`}>{row.problem}</span>, link(row), row.namespace, row.detail]}
+      cells={(row) => [
+        <span class={`badge ${row.problem.startsWith("un") ? "bad" : "warn"}`}>{row.problem}</span>,
+        link(row),
+        row.namespace,
+        row.detail,
+      ]}
       notice={({ objects, encrypted, summary }) => (
         <Notice tone={summary ? "warn" : "good"}>
-          {summary ? `Problems in ${plural(objects, "object")}: ${summary}.` : `No problems in ${plural(objects, "object")}.`}
+          {summary
+            ? `Problems in ${plural(objects, "object")}: ${summary}.`
+            : `No problems in ${plural(objects, "object")}.`}
           {encrypted > 0 && ` Not checked, because they are encrypted: ${count(encrypted)}.`}
         </Notice>
       )}

@@ -21,9 +21,17 @@ export function Live({ query: { prefix, kind, change, period } }: { query: Route
   const since = Date.now() - (periods[period ?? ""] ?? Infinity) * 1000;
   const rows = paused ?? feed.rows?.filter((row) => (row.time ?? feed.knownSince ?? Infinity) >= since);
   const choice = (label: string, name: string, value: string | undefined, all: string, options: string[]) => (
-    <select aria-label={label} value={value ?? ""} onChange={(event) => navigate(here({ [name]: event.currentTarget.value }))}>
+    <select
+      aria-label={label}
+      value={value ?? ""}
+      onChange={(event) => navigate(here({ [name]: event.currentTarget.value }))}
+    >
       <option value="">{all}</option>
-      {[...new Set([...options, ...(value ? [value] : [])])].map((one) => <option key={one} value={one}>{one}</option>)}
+      {[...new Set([...options, ...(value ? [value] : [])])].map((one) => (
+        <option key={one} value={one}>
+          {one}
+        </option>
+      ))}
     </select>
   );
   return (
@@ -31,7 +39,9 @@ export function Live({ query: { prefix, kind, change, period } }: { query: Route
       <PageHead title="Live">
         {isCluster ? (
           <>
-            <span class={`badge ${feed.error ? "bad" : paused ? "" : "good"}`} role="status">{feed.error ? "interrupted" : paused ? "paused" : "following"}</span>
+            <span class={`badge ${feed.error ? "bad" : paused ? "" : "good"}`} role="status">
+              {feed.error ? "interrupted" : paused ? "paused" : "following"}
+            </span>
             <button onClick={() => setPaused(paused ? null : (rows ?? []))}>{paused ? "Go on" : "Pause"}</button>
           </>
         ) : (
@@ -40,15 +50,29 @@ export function Live({ query: { prefix, kind, change, period } }: { query: Route
       </PageHead>
       <section class="card grow" aria-label="Changes">
         <div class="bar">
-          <SearchField label="Only keys with this prefix" value={keyName(prefix ?? "")} submit={(text) => navigate(here({ prefix: typedKey(text) }), { replace: !!prefix })} />
+          <SearchField
+            label="Only keys with this prefix"
+            value={keyName(prefix ?? "")}
+            submit={(text) => navigate(here({ prefix: typedKey(text) }), { replace: !!prefix })}
+          />
           {(feed.kinds.length > 0 || kind) && choice("Kind", "kind", kind, "All kinds", feed.kinds)}
           {choice("Change", "change", change, "All changes", ["created", "changed", "deleted"])}
           {isCluster && choice("Period", "period", period, "All recent", Object.keys(periods))}
         </div>
         {feed.error && <Problem error={feed.error} />}
-        {feed.hasGaps && <Notice tone="warn">Some changes are left out, because there were too many. A filter shows more of them.</Notice>}
-        {!rows ? !feed.error && <Loading /> : rows.length > 0 ? <Rows rows={rows} isCluster={isCluster} /> : (
-          <Empty title={isCluster ? "No change yet" : "No change found"}>{isCluster && "Changes appear here as they happen."}</Empty>
+        {feed.hasGaps && (
+          <Notice tone="warn">
+            Some changes are left out, because there were too many. A filter shows more of them.
+          </Notice>
+        )}
+        {!rows ? (
+          !feed.error && <Loading />
+        ) : rows.length > 0 ? (
+          <Rows rows={rows} isCluster={isCluster} />
+        ) : (
+          <Empty title={isCluster ? "No change yet" : "No change found"}>
+            {isCluster && "Changes appear here as they happen."}
+          </Empty>
         )}
         <Command text={feed.command} />
       </section>
@@ -60,8 +84,14 @@ function Rows({ rows, isCluster }: { rows: FeedRow[]; isCluster: boolean }) {
   const { scroller, first, end, height } = useVisibleRows(rows.length);
   const hasTimes = isCluster || rows.some((row) => row.time !== null);
   const when = ({ time, isExact }: FeedRow) =>
-    time === null ? <span title="Before the console started. etcd keeps no times.">earlier</span>
-    : <span title={dateTime(time)}>{isExact ? "" : "≈ "}{clock(time)}</span>;
+    time === null ? (
+      <span title="Before the console started. etcd keeps no times.">earlier</span>
+    ) : (
+      <span title={dateTime(time)}>
+        {isExact ? "" : "≈ "}
+        {clock(time)}
+      </span>
+    );
   return (
     <>
       <div class="feed-row feed-head" aria-hidden="true">
@@ -75,11 +105,19 @@ function Rows({ rows, isCluster }: { rows: FeedRow[]; isCluster: boolean }) {
         <ul style={{ height: `${rows.length * height}px`, paddingTop: `${first * height}px` }}>
           {rows.slice(first, end).map((row) => (
             <li key={`${row.revision} ${row.key}`}>
-              <a class="feed-row" style={{ height: `${height}px` }} href={href("keys", { key: row.key, tab: "history" })}>
+              <a
+                class="feed-row"
+                style={{ height: `${height}px` }}
+                href={href("keys", { key: row.key, tab: "history" })}
+              >
                 {hasTimes && <span class="when">{when(row)}</span>}
                 <span class="revision">{row.revision}</span>
-                <span class="what"><ChangeBadge change={row.change} /></span>
-                <span class="grow key"><bdi dir="ltr">{keyName(row.key.slice(0, 1000))}</bdi></span>
+                <span class="what">
+                  <ChangeBadge change={row.change} />
+                </span>
+                <span class="grow key">
+                  <bdi dir="ltr">{keyName(row.key.slice(0, 1000))}</bdi>
+                </span>
                 <span class="size">{row.change !== "deleted" && bytes(row.bytes)}</span>
               </a>
             </li>

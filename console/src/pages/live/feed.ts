@@ -54,20 +54,24 @@ export function useFeed(parameters: Parameters, follows: boolean): Feed {
       if (follows) document.addEventListener("visibilitychange", () => document.hidden && hidden.abort(), { signal });
       const since = seen;
       let isFirst = true;
-      void ask<Batch>(since ? `${url}${url.includes("?") ? "&" : "?"}since=${since}` : url, signal, ({ answer, error }) => {
-        if (error) setFeed((last) => ({ ...last, error }));
-        if (!answer) return;
-        const hasJumped = isFirst && since > 0 && answer.first !== since + 1;
-        [seen, isFirst] = [answer.revision, false];
-        setFeed((last) => ({
-          rows: [...answer.rows.toReversed(), ...(last.rows ?? [])].slice(0, rowsMax),
-          kinds: [...new Set([...last.kinds, ...answer.kinds])].sort(),
-          hasGaps: last.hasGaps || hasJumped || (answer.skipped > 0 && !!last.rows?.length),
-          error: answer.problem ? { kind: "unreachable", message: answer.problem } : undefined,
-          knownSince: answer.knownSince,
-          command: answer.command,
-        }));
-      }).then(() => {
+      void ask<Batch>(
+        since ? `${url}${url.includes("?") ? "&" : "?"}since=${since}` : url,
+        signal,
+        ({ answer, error }) => {
+          if (error) setFeed((last) => ({ ...last, error }));
+          if (!answer) return;
+          const hasJumped = isFirst && since > 0 && answer.first !== since + 1;
+          [seen, isFirst] = [answer.revision, false];
+          setFeed((last) => ({
+            rows: [...answer.rows.toReversed(), ...(last.rows ?? [])].slice(0, rowsMax),
+            kinds: [...new Set([...last.kinds, ...answer.kinds])].sort(),
+            hasGaps: last.hasGaps || hasJumped || (answer.skipped > 0 && !!last.rows?.length),
+            error: answer.problem ? { kind: "unreachable", message: answer.problem } : undefined,
+            knownSince: answer.knownSince,
+            command: answer.command,
+          }));
+        },
+      ).then(() => {
         hidden.abort();
         if (follows && !end.signal.aborted) whenVisible(2000, end.signal, connect);
       });

@@ -35,25 +35,45 @@ export function FileOverview() {
           <Notice tone={kind === "member" ? "warn" : undefined}>
             <p>
               <code>{name}</code> is{" "}
-              {kind === "member" ? "a stopped member. It cannot start while this console runs."
-                : kind === "backup" ? "a continuous backup, as it was when the console started."
-                : "a snapshot. It has no members whose health could be judged."}
+              {kind === "member"
+                ? "a stopped member. It cannot start while this console runs."
+                : kind === "backup"
+                  ? "a continuous backup, as it was when the console started."
+                  : "a snapshot. It has no members whose health could be judged."}
             </p>
-            {earlierParts.map((part) => <p key={part}>Not shown: {part}.</p>)}
+            {earlierParts.map((part) => (
+              <p key={part}>Not shown: {part}.</p>
+            ))}
           </Notice>
-          {examines ? <Verdict query={doctor} /> : kind === "member" && (
-            <div><button onClick={() => setWanted(true)}>Check every page, and whether the member would start</button></div>
+          {examines ? (
+            <Verdict query={doctor} />
+          ) : (
+            kind === "member" && (
+              <div>
+                <button onClick={() => setWanted(true)}>Check every page, and whether the member would start</button>
+              </div>
+            )
           )}
           <div class="tiles">
             {total.data && <Tile name="Keys" value={count(total.data.keys)} />}
             {size > 0 && <Tile name="Database" value={bytes(size)} />}
-            <Tile name="Oldest revision" value={oldest}>{firstTime !== null && dateTime(firstTime)}</Tile>
-            <Tile name="Latest revision" value={revision}>{lastTime !== null && dateTime(lastTime)}</Tile>
+            <Tile name="Oldest revision" value={oldest}>
+              {firstTime !== null && dateTime(firstTime)}
+            </Tile>
+            <Tile name="Latest revision" value={revision}>
+              {lastTime !== null && dateTime(lastTime)}
+            </Tile>
           </div>
           <Card title="Look inside">
             <ul class="links questions">
               {questions.map(([icon, text, link]) => (
-                <li key={link}><a href={link}><Icon name={icon} /><span class="grow">{text}</span><Icon name="chevron" /></a></li>
+                <li key={link}>
+                  <a href={link}>
+                    <Icon name={icon} />
+                    <span class="grow">{text}</span>
+                    <Icon name="chevron" />
+                  </a>
+                </li>
               ))}
             </ul>
           </Card>

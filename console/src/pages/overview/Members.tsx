@@ -4,7 +4,14 @@ import { Card, Table } from "../../parts/Cards.tsx";
 import { Empty, Loaded, sentence } from "../../parts/Status.tsx";
 import type { Member, Pulse } from "../../pulse.ts";
 
-const tones = { leader: "info", follower: "", learner: "", "no leader": "bad", "no answer": "bad", "not started": "warn" };
+const tones = {
+  leader: "info",
+  follower: "",
+  learner: "",
+  "no leader": "bad",
+  "no answer": "bad",
+  "not started": "warn",
+};
 
 export function Members({ query }: { query: Query<Pulse> }) {
   return (
@@ -14,7 +21,11 @@ export function Members({ query }: { query: Query<Pulse> }) {
           members.length === 0 ? (
             <Empty title="No member answers">{sentence(failure ?? "")}</Empty>
           ) : (
-            <Table label="Members" heads={["Name", "Role", "Endpoint", "Version", ">Lag", ">Size", ">In use", ">Quota"]} rows={members.map(cells)} />
+            <Table
+              label="Members"
+              heads={["Name", "Role", "Endpoint", "Version", ">Lag", ">Size", ">In use", ">Quota"]}
+              rows={members.map(cells)}
+            />
           )
         }
       </Loaded>
@@ -26,8 +37,15 @@ function cells({ id, name, endpoint, role, failure, version, lag, size, inUse, q
   return [
     <strong title={id}>{name || id}</strong>,
     <>
-      <span class={`badge ${tones[role]}`} title={failure ?? undefined}>{role}</span>
-      {alarms.map((alarm) => <> <span class="badge bad">{alarm}</span></>)}
+      <span class={`badge ${tones[role]}`} title={failure ?? undefined}>
+        {role}
+      </span>
+      {alarms.map((alarm) => (
+        <>
+          {" "}
+          <span class="badge bad">{alarm}</span>
+        </>
+      ))}
     </>,
     <code>{endpoint}</code>,
     version ?? "–",

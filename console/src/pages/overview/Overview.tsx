@@ -43,7 +43,11 @@ function ClusterOverview() {
       {(data) => (
         <>
           {access.error?.kind === "credentials" && <Problem error={access.error} retry={access.reload} />}
-          <Verdict query={isAmiss && doctor.isLoading && doctor.data?.status === "healthy" ? { ...doctor, data: undefined } : doctor} />
+          <Verdict
+            query={
+              isAmiss && doctor.isLoading && doctor.data?.status === "healthy" ? { ...doctor, data: undefined } : doctor
+            }
+          />
           <Tiles pulse={data} />
           <Members query={pulse} />
           <Charts points={data.points} />
@@ -61,14 +65,27 @@ function Tiles({ pulse: { members, keys, points } }: { pulse: Pulse }) {
   const writes = points.at(-1)?.writes ?? null;
   return (
     <div class="tiles">
-      <Tile name="Members" value={members.length > 0 ? `${members.filter((one) => one.size !== null).length} of ${members.length} answer` : "–"}>
+      <Tile
+        name="Members"
+        value={
+          members.length > 0 ? `${members.filter((one) => one.size !== null).length} of ${members.length} answer` : "–"
+        }
+      >
         {leader ? `${leader.name || leader.id} leads` : members.length > 0 && "no leader answers"}
       </Tile>
-      <Tile name="Keys" value={keys === null ? "–" : count(keys)}>{member?.revision != null && `revision ${member.revision}`}</Tile>
-      <Tile name="Database" value={member ? bytes(member.size) : "–"}>
-        {member && member.quota > 0 && <><Meter share={member.size / member.quota} /> {percent(member.size / member.quota)} of the quota</>}
+      <Tile name="Keys" value={keys === null ? "–" : count(keys)}>
+        {member?.revision != null && `revision ${member.revision}`}
       </Tile>
-      <Tile name="Writes" value={writes === null ? "–" : rate(writes)}>a second</Tile>
+      <Tile name="Database" value={member ? bytes(member.size) : "–"}>
+        {member && member.quota > 0 && (
+          <>
+            <Meter share={member.size / member.quota} /> {percent(member.size / member.quota)} of the quota
+          </>
+        )}
+      </Tile>
+      <Tile name="Writes" value={writes === null ? "–" : rate(writes)}>
+        a second
+      </Tile>
     </div>
   );
 }
@@ -84,8 +101,18 @@ function Charts({ points }: { points: Point[] }) {
   const latency = (name: keyof Point) => all.map((point) => point[name] ?? (point.writes == null ? null : undefined));
   return (
     <div class="charts">
-      <Chart title="Requests a second" times={times} lines={{ Writes: of("writes"), Reads: of("reads") }} format={rate} />
-      <Chart title="Mean latency of the disk" times={times} lines={{ "Log sync": latency("sync"), Commit: latency("commit") }} format={duration} />
+      <Chart
+        title="Requests a second"
+        times={times}
+        lines={{ Writes: of("writes"), Reads: of("reads") }}
+        format={rate}
+      />
+      <Chart
+        title="Mean latency of the disk"
+        times={times}
+        lines={{ "Log sync": latency("sync"), Commit: latency("commit") }}
+        format={duration}
+      />
       <Chart title="Database" times={times} lines={{ "In use": of("inUse"), File: of("size") }} format={bytes} />
     </div>
   );

@@ -22,21 +22,30 @@ export function Quota() {
   const trend = growth(data?.points ?? []);
   const hasQuota = member !== undefined && member.quota > 0;
   // Free pages are used up before the file grows.
-  const forecast =
-    data?.members.some((one) => one.alarms.includes("NOSPACE")) ? ["Now", "NOSPACE is raised: run etcdctl reclaim"]
-    : data && !hasQuota ? ["–", member ? "no quota is known" : "no member answers"]
-    : !trend || !member ? ["Measuring…", "this takes a few seconds"]
-    : trend.perSecond <= 0 ? ["Not in sight", `no growth in the last ${duration(trend.seconds)}`]
-    : [
-        `In ${duration(Math.max(1, (member.quota - (member.inUse ?? 0)) / trend.perSecond))}`,
-        `at ${bytes(trend.perSecond)}/s as in the last ${duration(trend.seconds)}, unless it is compacted`,
-      ];
+  const forecast = data?.members.some((one) => one.alarms.includes("NOSPACE"))
+    ? ["Now", "NOSPACE is raised: run etcdctl reclaim"]
+    : data && !hasQuota
+      ? ["–", member ? "no quota is known" : "no member answers"]
+      : !trend || !member
+        ? ["Measuring…", "this takes a few seconds"]
+        : trend.perSecond <= 0
+          ? ["Not in sight", `no growth in the last ${duration(trend.seconds)}`]
+          : [
+              `In ${duration(Math.max(1, (member.quota - (member.inUse ?? 0)) / trend.perSecond))}`,
+              `at ${bytes(trend.perSecond)}/s as in the last ${duration(trend.seconds)}, unless it is compacted`,
+            ];
   return (
     <>
       <Tile name="Database" value={member ? bytes(member.size) : "–"}>
-        {hasQuota && <><Meter share={member.size / member.quota} /> {percent(member.size / member.quota)} of {bytes(member.quota)}</>}
+        {hasQuota && (
+          <>
+            <Meter share={member.size / member.quota} /> {percent(member.size / member.quota)} of {bytes(member.quota)}
+          </>
+        )}
       </Tile>
-      <Tile name="Quota reached" value={forecast[0]}>{forecast[1]}</Tile>
+      <Tile name="Quota reached" value={forecast[0]}>
+        {forecast[1]}
+      </Tile>
     </>
   );
 }

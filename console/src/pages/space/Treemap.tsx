@@ -28,18 +28,22 @@ export function Treemap({ shares }: { shares: Share[] }) {
     <div ref={frame} class="treemap" aria-hidden="true">
       {boxes.map((box, index) => {
         const share = shown[index];
-        return share && box.width >= 2 && box.height >= 2 && (
-          <a
-            key={index}
-            href={share.link}
-            tabIndex={-1}
-            title={`${share.name}: ${bytes(share.bytes)} live, ${bytes(share.oldBytes)} old`}
-            style={{ left: `${box.x}px`, top: `${box.y}px`, width: `${box.width}px`, height: `${box.height}px` }}
-          >
-            <span class="old" style={{ height: `${(share.oldBytes / sizeOf(share)) * 100}%` }} />
-            {box.width > 56 && box.height > 26 && <strong class="clipped">{share.name}</strong>}
-            {box.width > 56 && box.height > 46 && <span class="clipped">{bytes(sizeOf(share))}</span>}
-          </a>
+        return (
+          share &&
+          box.width >= 2 &&
+          box.height >= 2 && (
+            <a
+              key={index}
+              href={share.link}
+              tabIndex={-1}
+              title={`${share.name}: ${bytes(share.bytes)} live, ${bytes(share.oldBytes)} old`}
+              style={{ left: `${box.x}px`, top: `${box.y}px`, width: `${box.width}px`, height: `${box.height}px` }}
+            >
+              <span class="old" style={{ height: `${(share.oldBytes / sizeOf(share)) * 100}%` }} />
+              {box.width > 56 && box.height > 26 && <strong class="clipped">{share.name}</strong>}
+              {box.width > 56 && box.height > 46 && <span class="clipped">{bytes(sizeOf(share))}</span>}
+            </a>
+          )
         );
       })}
     </div>

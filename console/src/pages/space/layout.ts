@@ -18,14 +18,22 @@ export function squarify(sizes: number[], whole: Box): Box[] {
     const side = Math.min(width, height);
     const rest = areas.slice(tiles.length);
     let length = 1;
-    while (length < rest.length && worstRatio(rest.slice(0, length + 1), side) <= worstRatio(rest.slice(0, length), side)) length++;
+    while (
+      length < rest.length &&
+      worstRatio(rest.slice(0, length + 1), side) <= worstRatio(rest.slice(0, length), side)
+    )
+      length++;
     const strip = rest.slice(0, length);
     const thickness = strip.reduce((sum, area) => sum + area, 0) / side;
     const isColumn = width >= height;
     let offset = 0;
     for (const area of strip) {
       const extent = area / thickness;
-      tiles.push(isColumn ? { x, y: y + offset, width: thickness, height: extent } : { x: x + offset, y, width: extent, height: thickness });
+      tiles.push(
+        isColumn
+          ? { x, y: y + offset, width: thickness, height: extent }
+          : { x: x + offset, y, width: extent, height: thickness },
+      );
       offset += extent;
     }
     if (isColumn) [x, width] = [x + thickness, width - thickness];

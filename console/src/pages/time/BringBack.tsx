@@ -30,14 +30,19 @@ export function BringBack({ query }: { query: Route["query"] }) {
   const source = useSource();
   const given = (["namespace", "prefix", "key"] as const).find((name) => query[name]);
   const [subject, setSubject] = useState<Subject>(given ?? "key");
-  const [name, setName] = useState(given === "namespace" ? (query.namespace ?? "") : keyName(query.prefix ?? query.key ?? ""));
+  const [name, setName] = useState(
+    given === "namespace" ? (query.namespace ?? "") : keyName(query.prefix ?? query.key ?? ""),
+  );
   const [revision, setRevision] = useState(query.rev ?? "");
   const [round, setRound] = useState(0);
-  const hasMoments = (what?: Subject) => what === "namespace" || (query.backup ? source.backup : source)?.kind === "backup";
+  const hasMoments = (what?: Subject) =>
+    what === "namespace" || (query.backup ? source.backup : source)?.kind === "backup";
   const submit = (event: Event) => {
     event.preventDefault();
     const value = subject === "namespace" ? name.trim() : typedKey(name);
-    navigate(here({ key: null, prefix: null, namespace: null, [subject]: value, rev: hasMoments(subject) && revision }));
+    navigate(
+      here({ key: null, prefix: null, namespace: null, [subject]: value, rev: hasMoments(subject) && revision }),
+    );
     setRound(round + 1);
   };
   return (
@@ -46,26 +51,50 @@ export function BringBack({ query }: { query: Route["query"] }) {
         <label class="field">
           What
           <select value={subject} onChange={(event) => setSubject(event.currentTarget.value as Subject)}>
-            {Object.entries(subjects).map(([value, title]) => <option key={value} value={value}>{title}</option>)}
+            {Object.entries(subjects).map(([value, title]) => (
+              <option key={value} value={value}>
+                {title}
+              </option>
+            ))}
           </select>
         </label>
         <label class="field wide">
           {subject === "key" ? "Key" : subject === "prefix" ? "Prefix" : "Namespace"}
-          <input required value={name} placeholder={examples[subject]} spellcheck={false} autocapitalize="off" onInput={(event) => setName(event.currentTarget.value)} />
+          <input
+            required
+            value={name}
+            placeholder={examples[subject]}
+            spellcheck={false}
+            autocapitalize="off"
+            onInput={(event) => setName(event.currentTarget.value)}
+          />
         </label>
         {hasMoments(subject) && (
           <label class="field">
             As of revision
-            <input type="number" min={1} value={revision} placeholder="before the deletion" onInput={(event) => setRevision(event.currentTarget.value)} />
+            <input
+              type="number"
+              min={1}
+              value={revision}
+              placeholder="before the deletion"
+              onInput={(event) => setRevision(event.currentTarget.value)}
+            />
           </label>
         )}
         <button class={given ? "" : "primary"}>Dry run</button>
       </form>
       {given ? (
-        <DryRun key={round} parameters={{ [given]: query[given], rev: hasMoments(given) && query.rev }} noun={given === "namespace" ? "object" : "key"} again={() => setRound(round + 1)} />
+        <DryRun
+          key={round}
+          parameters={{ [given]: query[given], rev: hasMoments(given) && query.rev }}
+          noun={given === "namespace" ? "object" : "key"}
+          again={() => setRound(round + 1)}
+        />
       ) : (
         <div class="card grow">
-          <Empty title="Bring back what was deleted">A dry run shows what would be written. A key that exists is never overwritten.</Empty>
+          <Empty title="Bring back what was deleted">
+            A dry run shows what would be written. A key that exists is never overwritten.
+          </Empty>
         </div>
       )}
     </>
@@ -79,18 +108,30 @@ function DryRun({ parameters, noun, again }: { parameters: Parameters; noun: str
   const write = (plan: string) => {
     setOutcome({});
     const url = apiUrl("restore", { ...parameters, plan });
-    void ask<Written>(url, new AbortController().signal, (line) => (line.answer ?? line.error) && setOutcome(line), "POST");
+    void ask<Written>(
+      url,
+      new AbortController().signal,
+      (line) => (line.answer ?? line.error) && setOutcome(line),
+      "POST",
+    );
   };
   if (outcome) {
     const { answer, error } = outcome;
     return (
       <Card title="Result" class="grow">
-        {error ? <Problem error={error} retry={again} /> : !answer ? <Loading text="Writing" /> : (
+        {error ? (
+          <Problem error={error} retry={again} />
+        ) : !answer ? (
+          <Loading text="Writing" />
+        ) : (
           <>
             <Notice tone={answer.restored === answer.found ? "good" : "warn"}>
               <p role="alert">
-                <strong>Restored {count(answer.restored)} of {plural(answer.found, noun)}.</strong>
-                {answer.skipped > 0 && ` Written by others in the meantime, and left as they are: ${count(answer.skipped)}.`}
+                <strong>
+                  Restored {count(answer.restored)} of {plural(answer.found, noun)}.
+                </strong>
+                {answer.skipped > 0 &&
+                  ` Written by others in the meantime, and left as they are: ${count(answer.skipped)}.`}
               </p>
             </Notice>
             <Steps plan={answer} />
@@ -101,20 +142,34 @@ function DryRun({ parameters, noun, again }: { parameters: Parameters; noun: str
     );
   }
   const plan = query.data;
-  const button = canWrite && plan && plan.found > 0 && <button class="primary" onClick={() => write(plan.plan)}>Restore {plural(plan.found, noun)}</button>;
+  const button = canWrite && plan && plan.found > 0 && (
+    <button class="primary" onClick={() => write(plan.plan)}>
+      Restore {plural(plan.found, noun)}
+    </button>
+  );
   return (
     <Card title="Dry run" query={query} tools={button} class="grow">
       <Loaded query={query}>
         {(data) =>
           !data.rows ? (
-            <Empty title="This console has no cluster to write to">Run the command below, or start <code>etcdctl console</code> with <code>--from</code>.</Empty>
+            <Empty title="This console has no cluster to write to">
+              Run the command below, or start <code>etcdctl console</code> with <code>--from</code>.
+            </Empty>
           ) : (
             <>
               <Notice>
                 <p>
-                  <strong>{data.found > 0 ? `${plural(data.found, noun)} can be restored.` : "There is nothing to restore."}</strong>{" "}
+                  <strong>
+                    {data.found > 0 ? `${plural(data.found, noun)} can be restored.` : "There is nothing to restore."}
+                  </strong>{" "}
                   {data.found > 0 ? "Nothing was written." : "What was asked for exists, or it is not in this history."}
-                  {data.found > 0 && !canWrite && <> The console only reads: start it with <code>--allow-write</code>, or add <code>--yes</code> to the command.</>}
+                  {data.found > 0 && !canWrite && (
+                    <>
+                      {" "}
+                      The console only reads: start it with <code>--allow-write</code>, or add <code>--yes</code> to the
+                      command.
+                    </>
+                  )}
                 </p>
               </Notice>
               <Steps plan={data} />
@@ -131,9 +186,25 @@ const tones: Partial<Record<string, string>> = { restore: "good", refuse: "bad" 
 function Steps({ plan: { rows = [], notes, hasMore } }: { plan: Plan }) {
   return (
     <>
-      {notes.length > 0 && <div class="remarks" tabIndex={0}><Notice tone="warn">{notes.map((note, index) => <p key={index}>{note}</p>)}</Notice></div>}
+      {notes.length > 0 && (
+        <div class="remarks" tabIndex={0}>
+          <Notice tone="warn">
+            {notes.map((note, index) => (
+              <p key={index}>{note}</p>
+            ))}
+          </Notice>
+        </div>
+      )}
       {rows.length > 0 && (
-        <Table label="Steps" heads={["Action", "~Name", "~Notes"]} rows={rows.map(([name, action, text]) => [<span class={`badge ${tones[action] ?? ""}`}>{action}</span>, name, text])} />
+        <Table
+          label="Steps"
+          heads={["Action", "~Name", "~Notes"]}
+          rows={rows.map(([name, action, text]) => [
+            <span class={`badge ${tones[action] ?? ""}`}>{action}</span>,
+            name,
+            text,
+          ])}
+        />
       )}
       {hasMore && <Notice>These are the first {count(rows.length)}. The command lists all.</Notice>}
     </>

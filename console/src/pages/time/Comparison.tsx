@@ -19,7 +19,12 @@ interface Props {
 }
 
 export function Comparison({ a, b, query: { key, prefix, from, backup }, refresh }: Props) {
-  const changes = useQuery<{ keys: [key: string, change: ChangeKind][]; next: string }>("changes", { a, b, prefix, from });
+  const changes = useQuery<{ keys: [key: string, change: ChangeKind][]; next: string }>("changes", {
+    a,
+    b,
+    prefix,
+    from,
+  });
   const [revealed, setRevealed] = useState<string | null>(null);
   const reload = () => {
     refresh();
@@ -30,12 +35,18 @@ export function Comparison({ a, b, query: { key, prefix, from, backup }, refresh
     <div class={`split ${key ? "has-detail" : ""}`}>
       <section class="card list" aria-label="Keys that differ">
         <div class="bar">
-          <SearchField label="Only keys with this prefix" value={keyName(prefix ?? "")} submit={(text) => navigate(here({ prefix: typedKey(text), from: null }), { replace: !!prefix })} />
+          <SearchField
+            label="Only keys with this prefix"
+            value={keyName(prefix ?? "")}
+            submit={(text) => navigate(here({ prefix: typedKey(text), from: null }), { replace: !!prefix })}
+          />
         </div>
         <Loaded query={{ ...changes, reload }}>
           {({ keys, next }) => (
             <>
-              {keys.length === 0 ? <Empty title="No key differs">Choose revisions that are further apart.</Empty> : (
+              {keys.length === 0 ? (
+                <Empty title="No key differs">Choose revisions that are further apart.</Empty>
+              ) : (
                 <ul class="links scroll">
                   {keys.map(([one, change]) => (
                     <li key={one}>
@@ -57,9 +68,15 @@ export function Comparison({ a, b, query: { key, prefix, from, backup }, refresh
         {key ? (
           <>
             <div class="detail-head">
-              <a class="button quiet narrow-only" href={here({ key: null })} aria-label="Back to the list"><Icon name="back" /></a>
+              <a class="button quiet narrow-only" href={here({ key: null })} aria-label="Back to the list">
+                <Icon name="back" />
+              </a>
               <h2 class="path">{keyName(key.slice(0, 1000))}</h2>
-              {isDeleted && <a class="button" href={here({ view: "restore", prefix: null, from: null, rev: a, backup })}>Bring back…</a>}
+              {isDeleted && (
+                <a class="button" href={here({ view: "restore", prefix: null, from: null, rev: a, backup })}>
+                  Bring back…
+                </a>
+              )}
             </div>
             <Sides
               parameters={{ key, a, b }}

@@ -28,32 +28,57 @@ export function Moment({ title, revision, state: { oldest, revision: latest, fir
     setTime(text);
     const wanted = new Date(text).getTime();
     if (!(wanted > 0)) return;
-    void ask<{ revision: number; note: string | null }>(apiUrl("moment", { time: wanted }), AbortSignal.timeout(60_000), (line) => {
-      setNote(sentence(line.error?.message ?? line.answer?.note ?? ""));
-      if (line.answer) navigate(link(line.answer.revision), { replace: true });
-    });
+    void ask<{ revision: number; note: string | null }>(
+      apiUrl("moment", { time: wanted }),
+      AbortSignal.timeout(60_000),
+      (line) => {
+        setNote(sentence(line.error?.message ?? line.answer?.note ?? ""));
+        if (line.answer) navigate(link(line.answer.revision), { replace: true });
+      },
+    );
   };
   const range = { min: oldest, max: latest, value: dragged ?? revision };
   const local = (milliseconds: number) => dateTime(milliseconds).replace(" ", "T");
+  const of = (at: number | null) => (at === null || lastTime === null ? "" : `, of ${dateTime(at)}`);
   return (
     <fieldset class="card moment">
       <legend class="unseen">{title}</legend>
       <div class="actions">
         <label class="inline">
           <strong>{title} revision</strong>
-          <input type="number" {...range} onInput={(event) => setDragged(event.currentTarget.valueAsNumber || null)} onChange={(event) => choose(event.currentTarget.valueAsNumber)} />
+          <input
+            type="number"
+            {...range}
+            onInput={(event) => setDragged(event.currentTarget.valueAsNumber || null)}
+            onChange={(event) => choose(event.currentTarget.valueAsNumber)}
+          />
         </label>
         {firstTime !== null && (
           <label class="inline">
             or
-            <input type="datetime-local" aria-label={`${title} time`} step={1} value={time} min={local(firstTime)} max={local(lastTime ?? Date.now())} onChange={(event) => find(event.currentTarget.value)} />
+            <input
+              type="datetime-local"
+              aria-label={`${title} time`}
+              step={1}
+              value={time}
+              min={local(firstTime)}
+              max={local(lastTime ?? Date.now())}
+              onChange={(event) => find(event.currentTarget.value)}
+            />
           </label>
         )}
       </div>
-      <input type="range" aria-label={`${title} revision, as a slider`} {...range} onInput={(event) => setDragged(event.currentTarget.valueAsNumber)} onChange={(event) => choose(event.currentTarget.valueAsNumber)} />
+      <input
+        type="range"
+        aria-label={`${title} revision, as a slider`}
+        {...range}
+        onInput={(event) => setDragged(event.currentTarget.valueAsNumber)}
+        onChange={(event) => choose(event.currentTarget.valueAsNumber)}
+      />
       <div class="actions spread muted">
         <span role="status" class="grow">
-          {note || (title === "From" ? `The oldest is ${oldest}${lastTime !== null && firstTime !== null ? `, of ${dateTime(firstTime)}` : ""}.` : `The latest is ${latest}${lastTime === null ? "" : `, of ${dateTime(lastTime)}`}.`)}
+          {note ||
+            (title === "From" ? `The oldest is ${oldest}${of(firstTime)}.` : `The latest is ${latest}${of(lastTime)}.`)}
         </span>
         <a href={href("keys", { rev: revision, backup })}>Keys then</a>
         <a href={href("kubernetes", { rev: revision, backup })}>Objects then</a>

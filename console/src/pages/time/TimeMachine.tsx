@@ -33,7 +33,9 @@ export function TimeMachine({ query }: { query: Route["query"] }) {
         label="Views"
         current={view}
         tabs={{ compare: "Compare", restore: "Bring back" }}
-        link={(name) => here({ view: name !== "compare" && name, key: null, prefix: null, namespace: null, rev: null, from: null })}
+        link={(name) =>
+          here({ view: name !== "compare" && name, key: null, prefix: null, namespace: null, rev: null, from: null })
+        }
       />
       {view === "restore" ? (
         <BringBack key={[query.key, query.prefix, query.namespace, query.rev].join()} query={query} />
@@ -45,8 +47,18 @@ export function TimeMachine({ query }: { query: Route["query"] }) {
             return (
               <>
                 <div class={`moments ${query.key ? "wide-only" : ""}`}>
-                  <Moment title="From" revision={a} state={data} link={(one) => here({ a: one, b: one > b ? one : query.b, from: null })} />
-                  <Moment title="To" revision={b} state={data} link={(one) => here({ b: one, a: Math.min(a, one), from: null })} />
+                  <Moment
+                    title="From"
+                    revision={a}
+                    state={data}
+                    link={(one) => here({ a: one, b: one > b ? one : query.b, from: null })}
+                  />
+                  <Moment
+                    title="To"
+                    revision={b}
+                    state={data}
+                    link={(one) => here({ b: one, a: Math.min(a, one), from: null })}
+                  />
                 </div>
                 <Comparison a={a} b={b} query={query} refresh={state.reload} />
               </>
