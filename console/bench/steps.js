@@ -1,7 +1,6 @@
 // The browser's part of bench/console. usage: node steps.js URL
-// Each line of the input is a step: a JSON array with its name and its argument. Each gets a line of JSON as its answer.
-import { existsSync } from "node:fs";
-import { createInterface } from "node:readline";
+// Each line of the input is a step: a JSON array with its name and its argument. Its answer is a line of JSON.
+({ requestId, dataLength }) => sizes.set(requestId, (sizes.get(requestId) ?? 0) + dataLength));import { createInterface } from "node:readline";
 import { chromium } from "@playwright/test";
 
 const address = new URL(process.argv[2] ?? "");
@@ -10,7 +9,7 @@ const timeLimit = 600_000;
 /** These requests go on for as long as their page is open. */
 const endless = /\/api\/(pulse|recent)/;
 
-const browser = await chromium.launch({ executablePath: existsSync("/usr/bin/chromium") ? "/usr/bin/chromium" : undefined });
+const browser = await chromium.launch({ executablePath: process.env.NETCD_CHROMIUM ?? "/usr/bin/chromium" });
 const page = await browser.newPage({ viewport: { width: 1280, height: 800 } });
 page.setDefaultTimeout(timeLimit);
 const devtools = await page.context().newCDPSession(page);

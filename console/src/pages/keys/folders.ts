@@ -10,6 +10,7 @@ interface Listing {
   next: string;
   /** Whether the server has measured all that it was going to. */
   isFinal: boolean;
+  rows?: (Row & { kind: "entry" })[];
 }
 
 interface Folder {
@@ -127,14 +128,16 @@ export class Folders {
     if (start) rows.push({ ...place, id: `<${path}`, kind: "earlier", next: "" });
     let [entries, next] = [0, folder.pages.size === 0 ? null : ""];
     for (const page of folder.pages.values()) {
-      for (const entry of page.entries) {
-        const isFolder = entry[1] !== null;
-        const isOpen = isFolder && this.folders.has(entry[0]);
-        const row: Row = { folder: path, level, id: rowId(entry[0], isFolder), kind: "entry", entry, isOpen };
-        const start = rows.push(row);
-        if (!isOpen) continue;
-        this.rows(entry[0], level + 1, rows);
-        if (entry[2] === null) row.entry = [entry[0], entry[1], sumOf(rows.slice(start), level + 1)];
+      for (const row of this.closedRows(page, path, level)) {
+        const [inner, keys, size] = row.entry;
+        if (keys === null || !this.folders.has(inner)) {
+          rows.push(row);
+          continue;
+        }
+        const open = { ...row, isOpen: true };
+        const start = rows.push(open);
+        this.rows(inner, level + 1, rows);
+        if (size === null) open.entry = [inner, keys, sumOf(rows.slice(start), level + 1)];
       }
       entries += page.entries.length;
       next = page.next;
@@ -144,6 +147,13 @@ export class Folders {
     else if (next !== "")
       rows.push({ ...place, id, kind: entries < entriesMax ? "loading" : "later", next: next ?? "" });
     return rows;
+  }
+
+  /** Making the rows of 100,000 keys at each change would make scrolling stutter, so they are kept. */
+  private closedRows(page: Listing, folder: string, level: number) {
+    return (page.rows ??= page.entries.map((entry) => {
+      return { folder, level, id: rowId(entry[0], entry[1] !== null), kind: "entry", entry, isOpen: false };
+    }));
   }
 
   private unmeasured() {
