@@ -1,6 +1,6 @@
 // The browser's part of bench/console. usage: node steps.js URL
 // Each line of the input is a step: a JSON array with its name and its argument. Its answer is a line of JSON.
-({ requestId, dataLength }) => sizes.set(requestId, (sizes.get(requestId) ?? 0) + dataLength));import { createInterface } from "node:readline";
+import { createInterface } from "node:readline";
 import { chromium } from "@playwright/test";
 
 const address = new URL(process.argv[2] ?? "");
@@ -26,7 +26,9 @@ devtools.on("Network.requestWillBeSent", ({ requestId, request }) => {
   if (!endless.test(request.url)) pending.add(requestId);
 });
 devtools.on("Network.responseReceived", ({ requestId, response }) => sizes.set(requestId, response.encodedDataLength));
-devtools.on("Network.dataReceived", ({ requestId, dataLength }) => sizes.set(requestId, (sizes.get(requestId) ?? 0) + dataLength));
+devtools.on("Network.dataReceived", ({ requestId, dataLength }) => {
+  sizes.set(requestId, (sizes.get(requestId) ?? 0) + dataLength);
+});
 devtools.on("Network.loadingFinished", ({ requestId, encodedDataLength }) => {
   sizes.set(requestId, encodedDataLength);
   if (pending.delete(requestId)) lastEnd = performance.now();
@@ -65,7 +67,8 @@ async function go(path) {
  * @param {string} selector
  */
 async function shown(selector) {
-  const found = await page.waitForFunction((one) => document.querySelector(one) && performance.now(), `${selector}, [role=alert]`);
+  const wanted = `${selector}, [role=alert]`;
+  const found = await page.waitForFunction((one) => document.querySelector(one) && performance.now(), wanted);
   return (await found.jsonValue()) ?? NaN;
 }
 
@@ -110,7 +113,8 @@ const steps = {
       if (!tree || !last) return 0;
       tree.scrollTop = tree.scrollHeight;
       const number = Number(last.id.slice("row-".length)) + 1;
-      return !last.matches(".loading-row") && number * last.getBoundingClientRect().height >= tree.scrollHeight && number;
+      const isLast = number * last.getBoundingClientRect().height >= tree.scrollHeight;
+      return isLast && !last.matches(".loading-row") && number;
     });
     const milliseconds = (await settle()) - began;
     await devtools.send("HeapProfiler.collectGarbage");

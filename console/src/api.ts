@@ -42,7 +42,9 @@ export function keepToken(): void {
   }
 }
 
-const escapeTexts = (_: string, value: unknown): unknown => (typeof value === "string" ? visible(value) : value);
+/** A value's content stays as it is, so that it can be copied. Code.tsx escapes what it shows of it. */
+const escapeTexts = (name: string, value: unknown): unknown =>
+  typeof value === "string" && name !== "content" ? visible(value) : value;
 
 /** Passes each line on. A failure is a line too. After an abort, nothing is passed on. */
 export async function ask<T>(url: string, signal: AbortSignal, receive: (line: Line<T>) => void, method = "GET") {

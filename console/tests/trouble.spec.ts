@@ -39,6 +39,16 @@ test("the overview notices that a member of three has died", async ({ tab, sandb
   await tab.isAccessible();
 });
 
+test("the overview does not show a kept verdict that no longer holds", async ({ tab, sandbox }) => {
+  const cluster = await Cluster.start(sandbox, { size: 3 });
+  await tab.open(await cluster.console());
+  await tab.shows("3 of 3 answer", "as of");
+  await tab.link("Keys").click();
+  await Promise.all(cluster.members.slice(1).map((member) => member.program.kill()));
+  await tab.link("Overview").click();
+  await expect(tab.region("Verdict").getByRole("heading")).toHaveText("Critical");
+});
+
 const refused = "The cluster does not accept the credentials";
 
 test("after a change of the password, the pages blame the credentials", async ({ tab, sandbox }) => {

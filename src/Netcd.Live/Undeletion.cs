@@ -12,6 +12,9 @@ namespace Netcd.Live;
 /// <param name="objects">Handles the objects of Kubernetes among them.</param>
 public sealed class Undeletion(IStoreReader source, IRestoreTarget target, KeySpan span, DeletedObjects objects)
 {
+    // The objects of Kubernetes among the keys, each with the revision of its deletion.
+    private readonly Dictionary<ReadOnlyMemory<byte>, long> _objects = new(KeyComparer.Instance);
+
     /// <summary>Whether keys are written. Otherwise they are only found.</summary>
     public bool Writes { get; init; }
 
@@ -19,7 +22,7 @@ public sealed class Undeletion(IStoreReader source, IRestoreTarget target, KeySp
     public bool IsFromBackup { get; init; }
 
     /// <summary>
-    /// Whether only the keys of the backup's latest revision count, and not those that it had before.
+    /// Whether only the keys at the given state's revision count, and not those that were deleted before.
     /// </summary>
     public bool IsOneMoment { get; init; }
 
@@ -27,25 +30,34 @@ public sealed class Undeletion(IStoreReader source, IRestoreTarget target, KeySp
     public bool IsAll { get; init; }
 
     /// <summary>Whether objects of Kubernetes were found, including those that are left out.</summary>
-    public bool HasObjects { get; private set; }
+    public bool HasObjects => _objects.Count > 0;
+
+    /// <summary>Leaves out the keys for which it returns false.</summary>
+    public Func<StoredKey, bool> Selects { get; init; } = static _ => true;
+
+    /// <summary>Whether a key that was found is an object of Kubernetes.</summary>
+    public bool IsObject(StoredKey key) => _objects.ContainsKey(key.Key);
 
     /// <summary>
-    /// Returns each key with the revision of its deletion, which is 0 if the backup still has it, and with notes. Other
+    /// Returns each key with the revision of its deletion, which is 0 if the state still has it, and with notes. Other
     /// keys are written on the way. For the objects, call <see cref="DeletedObjects.WriteAsync"/> afterwards.
     /// </summary>
     public async IAsyncEnumerable<(StoredKey Key, long DeletedAt, IReadOnlyList<string> Notes)> RunAsync(
         StoreSummary state, [EnumeratorCancellation] CancellationToken cancellation)
     {
-        var deletions = new Dictionary<ReadOnlyMemory<byte>, long>(KeyComparer.Instance);
         var keys = new DeletedKeys(source, target.Reader, span, state);
-        await foreach (var (deletedAt, key) in IsFromBackup
+        await foreach (var (deletedAt, key) in IsFromBackup || IsOneMoment
             ? keys.ReadBackupAsync(withHistory: !IsOneMoment, cancellation)
             : keys.ReadOwnAsync((ClusterReader)target.Reader, cancellation))
         {
+            if (!Selects(key))
+            {
+                continue;
+            }
+
             if (await objects.TryAddAsync(key, deletedAt == 0 ? state.Revision : deletedAt - 1, cancellation))
             {
-                deletions[key.Key.ToArray()] = deletedAt;
-                HasObjects = true;
+                _objects[key.Key.ToArray()] = deletedAt;
                 continue;
             }
 
@@ -56,7 +68,7 @@ public sealed class Undeletion(IStoreReader source, IRestoreTarget target, KeySp
         await target.FlushAsync(cancellation);
         foreach (var (key, notes) in await objects.PlanAsync(span.IsSingle, IsAll, cancellation))
         {
-            yield return (key, deletions[key.Key], notes);
+            yield return (key, _objects[key.Key], notes);
         }
     }
 }

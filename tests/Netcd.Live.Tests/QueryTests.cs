@@ -60,6 +60,21 @@ public sealed class QueryTests
             pods.Select(pod => (pod.Namespace, pod.Name, pod.Part["spec"]["nodeName"].Text, pod.Stored.ModRevision)));
     }
 
+    [Theory]
+    [InlineData("")]
+    [InlineData("logging")]
+    [InlineData("kube-system")]
+    public async Task The_counts_of_folders_equal_those_of_all_keys(string space)
+    {
+        await using var file = FileReader.Open(new OfflineTools(RealDisk.Instance), Fixtures.Path("kube-registry.snap.gz"));
+        var registry = await ClusterRegistry.OpenAsync(file, prefix: null, KindTable.BuiltIn, revision: 0, default);
+
+        var expected = await ResourceCount.ReadAsync(registry, space, default).Where(one => one.Name.Length > 0).ToListAsync();
+
+        Assert.NotEmpty(expected);
+        Assert.Equal(expected, await ResourceCount.CountFoldersAsync(registry, space, default).ToListAsync());
+    }
+
     // The cluster of this test brings the command line along, for its proxy. The readers and queries do not need it.
     [Fact]
     public void Neither_these_tests_nor_their_libraries_refer_to_the_command_line()

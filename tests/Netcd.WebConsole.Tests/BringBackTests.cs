@@ -47,6 +47,51 @@ public sealed class BringBackTests
         Assert.Equal("/app/c=1", await KeysAsync(console));
     }
 
+    [Fact]
+    public async Task With_a_revision_a_key_gets_the_value_of_that_moment()
+    {
+        await using var console = await StartAsync(allowsWrites: true);
+        await console.Client.Kv.PutAsync("/app/c", "2");
+        await console.Client.Kv.DeleteAsync("/app/c");
+        var plan = await console.AskAsync("restore-plan?key=/app/c&rev=4");
+        Assert.Equal("etcdctl undelete /app/c --rev=4", (string?)plan["command"]);
+        await console.AskAsync($"restore?key=/app/c&rev=4&plan={plan["plan"]}", HttpMethod.Post);
+        Assert.Equal("/app/c=1", await KeysAsync(console));
+    }
+
+    [Fact]
+    public async Task A_key_that_is_deleted_during_the_write_does_not_come_back_unseen()
+    {
+        await using var console = await StartAsync(allowsWrites: true);
+        await console.Client.Kv.PutAsync("/app/d", "1");
+
+        // The dry run of the write has read the cluster's first keys before it reads the backup's.
+        var isWriting = false;
+        await console.SnapshotAsync(isBackup: true, async () => await (isWriting ? console.Client.Kv.DeleteAsync("/app/d") : Task.CompletedTask));
+        await console.Client.Kv.DeleteAsync("/app/c");
+        var plan = await console.AskAsync("restore-plan?prefix=/app/&backup=1&rev=7");
+        isWriting = true;
+        await console.AskAsync($"restore?prefix=/app/&backup=1&rev=7&plan={plan["plan"]}", HttpMethod.Post);
+        Assert.Equal("/app/c=1", await KeysAsync(console));
+    }
+
+    [Fact]
+    public async Task An_object_that_would_come_back_differently_needs_another_dry_run()
+    {
+        await using var console = await RunningConsole.StartAsync(allowsWrites: true);
+        Task AccountAsync(string uid) => console.Client.Kv.PutAsync(
+            "/registry/serviceaccounts/shop/app", RunningConsole.Stored($"{{apiVersion: v1, kind: ServiceAccount, metadata: {{name: app, namespace: shop, uid: {uid}}}}}"));
+        await console.Client.Kv.PutAsync("/registry/namespaces/shop", RunningConsole.Stored("{apiVersion: v1, kind: Namespace, metadata: {name: shop}}"));
+        await AccountAsync("one");
+        await console.Client.Kv.PutAsync("/registry/secrets/shop/token", RunningConsole.Stored(
+            "{apiVersion: v1, kind: Secret, type: kubernetes.io/service-account-token, data: {token: YQ==}, metadata: {name: token, namespace: shop, "
+            + "annotations: {kubernetes.io/service-account.name: app, kubernetes.io/service-account.uid: one}}}"));
+        await console.Client.Kv.DeleteAsync("/registry/secrets/shop/token");
+        var plan = await console.AskAsync("restore-plan?key=/registry/secrets/shop/token");
+        await AccountAsync("two");
+        Assert.Equal(HttpStatusCode.Conflict, (await console.SendAsync($"restore?key=/registry/secrets/shop/token&plan={plan["plan"]}", HttpMethod.Post)).Status);
+    }
+
     private static async Task<RunningConsole> StartAsync(bool allowsWrites)
     {
         var console = await RunningConsole.StartAsync(allowsWrites);

@@ -20,7 +20,7 @@ public sealed class FolderHintsTests
         var listing = await FolderListing.ReadAsync(store, parent, default);
 
         hints.Keep(source, parent, listing);
-        Assert.Equal([null, null, null], new[] { hints.Take(other, child), hints.Take(source, child with { Revision = 5 }), hints.Take(source, parent) });
+        Assert.Null(hints.Take(other, child) ?? hints.Take(source, child with { Revision = 5 }) ?? hints.Take(source, parent));
         Assert.Equal((true, null), (hints.Take(source, child)?.HasKeys, hints.Take(source, child)));
 
         hints.Keep(source, parent, listing);

@@ -18,6 +18,7 @@ public sealed class HiddenSecretTests
     [InlineData("/elsewhere/db",                  "json")]
     [InlineData("/app/DB_Password",               "text")]
     [InlineData("/app/tokens/ci",                 "fields")]
+    [InlineData("/app/credentials/kubeconfig",    "manifest")]
     public async Task No_answer_has_the_value_until_it_is_asked_for(string key, string form)
     {
         await using var console = await RunningConsole.StartAsync();
@@ -74,6 +75,7 @@ public sealed class HiddenSecretTests
             "renamed" => Encoding.Latin1.GetBytes(Encoding.Latin1.GetString(stored).Replace("Secret", "Sekret", StringComparison.Ordinal)),
             "json" => Encoding.UTF8.GetBytes(json),
             "fields" => Encoding.UTF8.GetBytes($$"""{"value":"{{secret}}"}"""),
+            "manifest" => Encoding.UTF8.GetBytes($$"""{"apiVersion":"v1","kind":"Config","token":"{{secret}}"}"""),
             _ => Encoding.UTF8.GetBytes(secret),
         };
     }

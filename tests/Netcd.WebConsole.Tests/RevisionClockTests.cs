@@ -16,7 +16,7 @@ public sealed class RevisionClockTests
     }
 
     [Fact]
-    public void A_revision_that_falls_ends_what_is_known() => Assert.Equal(At(10), Noted(10, 20, 5).Since);
+    public void A_revision_that_falls_ends_what_is_known() => Assert.True(Noted(10, 20, 5) is { Falls: 1 } clock && clock.Since == At(10));
 
     [Fact]
     public void The_oldest_marks_make_room()

@@ -1,9 +1,11 @@
 using System.Collections.Concurrent;
 using System.Net;
+using System.Runtime.CompilerServices;
 using System.Text.Json.Nodes;
 using Netcd.Client;
 using Netcd.Disk;
 using Netcd.Doctor.Results;
+using Netcd.Inspect.Reading;
 using Netcd.Kubernetes;
 using Netcd.Offline;
 using Netcd.Offline.Reading;
@@ -44,7 +46,7 @@ internal sealed class RunningConsole : IAsyncDisposable
     public static byte[] Stored(string yaml) => ObjectWriter.Write((JsonObject)YamlText.Read(yaml)!, ValueEncoding.Protobuf, KindTable.BuiltIn);
 
     /// <summary>From now on it shows a snapshot of the member, or the member with that snapshot as its backup.</summary>
-    public async Task SnapshotAsync(bool isBackup = false)
+    public async Task SnapshotAsync(bool isBackup = false, Func<Task>? beforeKeys = null)
     {
         await using (var file = File.Create(_directory.File("backup.db")))
         {
@@ -54,7 +56,8 @@ internal sealed class RunningConsole : IAsyncDisposable
             }
         }
 
-        var files = new FileSource(FileReader.Open(new OfflineTools(RealDisk.Instance), _directory.File("backup.db")), ["--from=backup.db"], Objects);
+        var reader = FileReader.Open(new OfflineTools(RealDisk.Instance), _directory.File("backup.db"));
+        var files = new FileSource(beforeKeys is null ? reader : new Interrupted(reader, beforeKeys), ["--from=backup.db"], Objects);
         await ServeAsync(isBackup ? ClusterSource(allowsWrites: true, files) : files, options: null);
     }
 
@@ -108,5 +111,26 @@ internal sealed class RunningConsole : IAsyncDisposable
         await (_server?.DisposeAsync() ?? ValueTask.CompletedTask);
         await (_source?.DisposeAsync() ?? ValueTask.CompletedTask);
         (_server, _source) = (null, null);
+    }
+
+    private sealed class Interrupted(IStoreReader store, Func<Task> beforeKeys) : IStoreReader
+    {
+        public string Name => store.Name;
+
+        public ValueTask<StoreSummary> GetStateAsync(CancellationToken cancellation) => store.GetStateAsync(cancellation);
+
+        public async IAsyncEnumerable<StoredKey> ReadKeysAsync(KeySpan span, long revision, bool withValues, [EnumeratorCancellation] CancellationToken cancellation)
+        {
+            await beforeKeys();
+            await foreach (var key in store.ReadKeysAsync(span, revision, withValues, cancellation))
+            {
+                yield return key;
+            }
+        }
+
+        public IAsyncEnumerable<KeyChange> ReadChangesAsync(KeySpan span, long first, long last, CancellationToken cancellation) =>
+            store.ReadChangesAsync(span, first, last, cancellation);
+
+        public ValueTask DisposeAsync() => store.DisposeAsync();
     }
 }

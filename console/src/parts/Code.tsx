@@ -1,6 +1,6 @@
 import type { ComponentChildren } from "preact";
 import { useMemo, useState } from "preact/hooks";
-import { hex } from "../text.ts";
+import { hex, visible } from "../text.ts";
 
 // A browser takes seconds to lay out a megabyte of text, so a long value is shown in parts.
 const partLength = 48_000;
@@ -9,7 +9,10 @@ const partBytes = 8192;
 
 /** A value in a format. For hex, the content is base64. */
 export function Code({ format, content }: { format: string; content: string }) {
-  const parts = useMemo(() => (format === "hex" ? byteParts(atob(content)) : textParts(content)), [format, content]);
+  const parts = useMemo(
+    () => (format === "hex" ? byteParts(atob(content)) : textParts(visible(content))),
+    [format, content],
+  );
   const [wanted, setPart] = useState(0);
   const part = Math.min(wanted, parts.length - 1);
   const text = parts[part] ?? "";

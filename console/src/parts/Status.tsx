@@ -2,7 +2,8 @@
 import type { ComponentChildren } from "preact";
 import type { Answer, Failure, Query } from "../api.ts";
 import { count } from "../format.ts";
-import { here, href } from "../router.ts";
+import { here, href, navigate } from "../router.ts";
+import { typedKey } from "../text.ts";
 import { Icon, type IconName } from "./Icon.tsx";
 
 const advice: Partial<Record<string, [title: string, text: string]>> = {
@@ -15,6 +16,7 @@ const advice: Partial<Record<string, [title: string, text: string]>> = {
   denied: ["This user may not read that", ""],
   unreachable: ["The cluster does not answer", ""],
   compacted: ["That revision is gone", "A compaction has removed it. A continuous backup keeps every revision."],
+  restored: ["The cluster was restored", ""],
   missing: ["Not found", ""],
   invalid: ["That is not valid", ""],
 };
@@ -90,5 +92,18 @@ export function Loaded<T>({ query, children }: { query: Query<T>; children: (dat
       ))}
       {children(query.data)}
     </>
+  );
+}
+
+/** For a user who may not read all keys. */
+export function PrefixChoice({ parameter }: { parameter: "root" | "prefix" }) {
+  const open = (input: HTMLInputElement) => navigate(here({ [parameter]: typedKey(input.value) }));
+  return (
+    <Notice>
+      <label class="field">
+        Enter a prefix that this user may read
+        <input placeholder="/app/" onKeyDown={(event) => event.key === "Enter" && open(event.currentTarget)} />
+      </label>
+    </Notice>
   );
 }

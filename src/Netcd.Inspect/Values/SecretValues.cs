@@ -19,7 +19,7 @@ public static class SecretValues
         var kind = new ObjectPart(value.Fields)["kind"].Text;
 
         // Damage can give a secret another kind. Other objects may have any name, such as that of a controller.
-        return value.Stored is { Content: not null, Kind.Length: > 0 }
+        return value.IsOfApiServer
             ? kind is "Secret" or "SecretList" || kind.EndsWith("Token", StringComparison.Ordinal)
                 || text.Contains("/secrets/", StringComparison.Ordinal)
             : kind == "Secret" || Words.Any(word => text.Contains(word, StringComparison.OrdinalIgnoreCase));

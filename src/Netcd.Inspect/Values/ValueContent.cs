@@ -4,6 +4,7 @@ using System.Text.Json.Nodes;
 using System.Text.Unicode;
 using Netcd.Base;
 using Netcd.Base.GoSyntax;
+using Netcd.Inspect.Cluster.Objects;
 using Netcd.Kubernetes;
 
 namespace Netcd.Inspect.Values;
@@ -26,6 +27,12 @@ public sealed class ValueContent
 
     /// <summary>The fields of such an object or of a JSON object; null for other and encrypted values.</summary>
     public JsonObject? Fields { get; }
+
+    /// <summary>
+    /// Whether it is a readable object that an API server stored. Other JSON may have a kind, but no ID.
+    /// </summary>
+    public bool IsOfApiServer => Stored is { Content: { } content, Kind.Length: > 0 }
+        && (Stored.Encoding != ValueEncoding.Json || new ObjectPart(content)["metadata"]["uid"].Exists);
 
     /// <summary>Whether the value is text, and not an object of the API server.</summary>
     public bool IsText { get; }

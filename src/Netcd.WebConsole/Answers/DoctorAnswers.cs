@@ -14,8 +14,8 @@ namespace Netcd.WebConsole.Answers;
 /// <summary>The verdict of <c>doctor</c>.</summary>
 internal static class DoctorAnswers
 {
-    // An examination sends a few entries through the log, so all pages share one.
-    private static readonly TimeSpan Age = TimeSpan.FromSeconds(30);
+    // An examination sends a few entries through the log, so pages that open together share one.
+    private static readonly TimeSpan Age = TimeSpan.FromSeconds(5);
 
     public static Task OfClusterAsync(Question question, ClusterSource source) => source.Answers.SendAsync(
         question,

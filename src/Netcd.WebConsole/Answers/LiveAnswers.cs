@@ -55,7 +55,7 @@ internal static class LiveAnswers
         // A reader of its own, because this lasts, and a slow watch holds up the others of its client.
         var (prefix, cancellation) = (question.Bytes("prefix"), question.Cancellation);
         await using var reader = await source.ConnectAsync(new ClusterReaderOptions { ReadableKeys = [prefix] });
-        var state = await reader.GetStateAsync(cancellation);
+        var (falls, state) = (source.Clock.Falls, await reader.GetStateAsync(cancellation));
         var feed = new ChangeFeed(question, await FindPrefixAsync(question, reader));
         var first = 1 + StartOf(question, source.Clock, state);
         var span = KeySpan.Prefix(prefix);
@@ -71,6 +71,13 @@ internal static class LiveAnswers
         var sent = 0L;
         await foreach (var response in WithPausesAsync(watcher, cancellation))
         {
+            // The watch would wait in silence for the revision that it had reached.
+            if (source.Clock.Falls != falls)
+            {
+                throw new RefusalException(
+                    StatusCodes.Status409Conflict, "restored", "its revision has gone back, so the list begins anew");
+            }
+
             foreach (var change in response?.Events ?? [])
             {
                 var (pair, isDeletion) = (change.Kv, change.Type == Event.Types.EventType.Delete);

@@ -55,8 +55,8 @@ internal static class ObjectAnswers
     private static Task KindsAsync(Question question) => question.Source.Answers.SendAsync(question, Age, async () =>
     {
         var registry = await OpenAsync(question, isScan: true);
-        var counts = await ResourceCount.ReadAsync(registry, question.Text("namespace"), question.Cancellation)
-            .Where(static one => one.Name.Length > 0).Take(KindsMax).ToListAsync(question.Cancellation);
+        var counts = await ResourceCount.CountFoldersAsync(registry, question.Text("namespace"), question.Cancellation)
+            .Take(KindsMax).ToListAsync(question.Cancellation);
         var kinds = counts.GroupBy(static one => one.Name, StringComparer.Ordinal)
             .OrderBy(static group => group.Key, StringComparer.Ordinal);
         return (
@@ -118,7 +118,15 @@ internal static class ObjectAnswers
                 ["rows"] = rows,
                 ["next"] = UrlKey.Of(next),
             },
-            Command(question, new ShellLine("k8s get").Argument(word).Flag("--output", "wide")));
+            Filtered(Command(question, new ShellLine("k8s get").Argument(word).Flag("--output", "wide")), node, text));
+    }
+
+    private static string? Filtered(string? command, string node, string text)
+    {
+        List<string?> parts = [command];
+        parts.AddRange(node.Length == 0 ? [] : [new ShellLine("grep -F").Argument($" {node} ").Text()]);
+        parts.AddRange(text.Length == 0 ? [] : [new ShellLine("grep -iF").Argument(text).Text()]);
+        return parts.Contains(null) ? null : string.Join(" | ", parts);
     }
 
     private static JsonObject Json(RegistryObject item, string[] cells) => new()

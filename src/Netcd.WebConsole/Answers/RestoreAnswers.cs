@@ -1,4 +1,6 @@
+using System.Buffers.Binary;
 using System.Security.Cryptography;
+using System.Text;
 using System.Text.Json.Nodes;
 using Microsoft.AspNetCore.Http;
 using Netcd.Base;
@@ -7,7 +9,6 @@ using Netcd.Inspect.Cluster.Encryption;
 using Netcd.Inspect.Cluster.Restoring;
 using Netcd.Inspect.Reading;
 using Netcd.Live;
-using Netcd.Offline.Continuous;
 using Netcd.WebConsole.Http;
 using Netcd.WebConsole.Sources;
 
@@ -23,6 +24,9 @@ internal sealed class RestoreAnswers(Question question, ClusterSource cluster)
     private const int RowsMax = 500;
     private const int NotesMax = 50;
 
+    private const string ServiceNote =
+        "For services, the API server's records of addresses and node ports are updated too.";
+
     private readonly JsonArray _rows = [];
     private readonly List<string> _notes = [];
     private byte[] _digest = [];
@@ -32,9 +36,12 @@ internal sealed class RestoreAnswers(Question question, ClusterSource cluster)
 
     private bool IsFromBackup => question.Has("backup");
 
-    // Only a continuous backup has moments for keys. From other stores, a key comes back with its last value.
-    private long Revision =>
-        Namespace.Length > 0 || question.Source is FileSource { Store: BackupReader } ? question.Revision : 0;
+    // A plan keeps its token for the write, which only the console's end may stop.
+    private CancellationToken End => question.Has("plan") ? question.Stop : question.Cancellation;
+
+    private long Revision => question.Revision;
+
+    private bool IsOneMoment => Revision > 0 || question.Source is FileSource { HasMoment: true };
 
     public static async Task PlanAsync(Question question, ClusterSource cluster)
     {
@@ -93,39 +100,46 @@ internal sealed class RestoreAnswers(Question question, ClusterSource cluster)
             : KeySpan.Single(question.Key());
         var state = await source.GetStateAsync(question.Cancellation);
         state = Revision == 0 ? state : state with { Revision = Revision };
-        await foreach (var (key, deletedAt, notes) in Create(Note, writes: false).Run.RunAsync(
-            state, question.Cancellation))
+        var objects = new DeletedObjects(source, target, () => cluster.Objects.Kinds, cluster.Objects.Encryption, Note);
+        var dry = new Undeletion(source, target, span, objects)
+        {
+            IsFromBackup = IsFromBackup,
+            IsOneMoment = IsOneMoment,
+        };
+        var shown = new HashSet<UInt128>();
+        await foreach (var (key, deletedAt, notes) in dry.RunAsync(state, End))
         {
             string[] facts =
             [
-                HumanBytes.Format((ulong)key.Value.Length),
-                deletedAt == 0 ? $"written at revision {key.ModRevision}" : $"deleted at revision {deletedAt}",
+                HumanBytes.Format((ulong)key.Value.Length), $"the value of revision {key.ModRevision}",
+                .. deletedAt == 0 ? Array.Empty<string>() : [$"deleted at revision {deletedAt}"],
                 .. key.Lease == 0 ? Array.Empty<string>() : ["comes back without its lease"], .. notes,
             ];
             Add(key, VisibleText.Of(key.Key.Span), "restore", string.Join("; ", facts));
+            if (question.Has("plan") && !dry.IsObject(key))
+            {
+                shown.Add(Fingerprint(key));
+            }
         }
 
-        // The same state as in the dry run, so that no key that was deleted since then comes back unseen.
+        // The plan has the objects. The values of other keys are read again, because they may not fit into memory.
         return async () =>
         {
-            var (run, objects) = Create(static _ => { }, writes: true);
-            await run.RunAsync(state, question.Stop).CountAsync(question.Stop);
-            await objects.WriteAsync(progress: null, question.Stop);
-        };
-
-        (Undeletion Run, DeletedObjects Objects) Create(Action<string> note, bool writes)
-        {
-            var objects =
-                new DeletedObjects(source, target, () => cluster.Objects.Kinds, cluster.Objects.Encryption, note);
-            var run = new Undeletion(source, target, span, objects)
+            var run = new Undeletion(
+                source, target, span, new DeletedObjects(source, target, () => cluster.Objects.Kinds, null, Note))
             {
-                Writes = writes,
+                Writes = true,
                 IsFromBackup = IsFromBackup,
-                IsOneMoment = Revision > 0,
+                IsOneMoment = IsOneMoment,
+                Selects = key => shown.Contains(Fingerprint(key)),
             };
-            return (run, objects);
-        }
+            await run.RunAsync(state, End).CountAsync(End);
+            await objects.WriteAsync(progress: null, End);
+        };
     }
+
+    private static UInt128 Fingerprint(StoredKey key) => BinaryPrimitives.ReadUInt128LittleEndian(
+        SHA256.HashData([.. BitConverter.GetBytes(key.ModRevision), .. key.Key.Span]));
 
     private async Task<Func<Task>> PrepareNamespaceAsync(IStoreReader store, KeyRestorer target)
     {
@@ -136,17 +150,16 @@ internal sealed class RestoreAnswers(Question question, ClusterSource cluster)
 
         var keys = cluster.Objects.Encryption;
         var registry = await ObjectAnswers.OpenAsync(question, new DecryptingReader(store, keys), Revision);
-        var end = question.Has("plan") ? question.Stop : question.Cancellation;
-        var restore = await NamespaceRestore.PlanAsync(registry, Namespace, (target, keys), isAll: false, Note, end);
+        var restore = await NamespaceRestore.PlanAsync(registry, Namespace, (target, keys), isAll: false, Note, End);
         foreach (var step in restore.Plan.Steps.OrderBy(static step => step.Outcome is not RestoreOutcome.Refused)
             .ThenBy(static step => !step.IsWritten))
         {
-            Add(step.Item.Stored, step.Item.Title, step.Action, step.Remark);
+            Add(step.Item.Stored with { Value = step.Value }, step.Item.Title, step.Action, step.Remark);
         }
 
         restore.Remarks().ToList().ForEach(Note);
-        await restore.TellOfMissingAsync(end);
-        return () => restore.Plan.WriteAsync(progress: null, Note, question.Stop);
+        await restore.TellOfMissingAsync(End);
+        return () => restore.Plan.WriteAsync(progress: null, Note, End);
     }
 
     private void Add(StoredKey key, string title, string action, string notes)
@@ -154,7 +167,14 @@ internal sealed class RestoreAnswers(Question question, ClusterSource cluster)
         if (action == "restore")
         {
             _found++;
-            _digest = SHA256.HashData([.. _digest, .. BitConverter.GetBytes(key.ModRevision), .. key.Key.Span]);
+
+            // Not the value itself, which differs each time if it is encrypted anew.
+            var step = $"{Fingerprint(key)} {key.Value.Length} {notes}";
+            _digest = SHA256.HashData([.. _digest, .. Encoding.UTF8.GetBytes(step)]);
+            if (key.Key.Span.IndexOf("/services/specs/"u8) >= 0 && !_notes.Contains(ServiceNote))
+            {
+                Note(ServiceNote);
+            }
         }
 
         if (_rows.Count < RowsMax)
@@ -186,12 +206,9 @@ internal sealed class RestoreAnswers(Question question, ClusterSource cluster)
         var (space, settings) = (question.Text("namespace"), question.Source.Objects);
         var line = space.Length > 0
             ? new ShellLine("k8s restore").Flag("--namespace", space).Flag("--prefix", settings.Prefix)
-                .Flag("--rev", question.Revision)
             : question.Bytes("prefix") is { Length: > 0 } prefix
                 ? new ShellLine("undelete").Argument(prefix).Flags(["--prefix"])
                 : new ShellLine("undelete").Argument(question.Key());
-        var hasMoment = space.Length == 0 && question.Revision > 0 && backup?.Store is BackupReader;
-        var flags = backup?.Flags.Where(flag => !hasMoment || !flag.StartsWith("--to-", StringComparison.Ordinal));
-        return line.Flags(flags ?? []).Flag("--to-revision", hasMoment ? question.Revision : 0).Flags(settings.Flags);
+        return line.Flag("--rev", question.Revision).Flags(backup?.Flags ?? []).Flags(settings.Flags);
     }
 }

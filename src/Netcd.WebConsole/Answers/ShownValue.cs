@@ -29,6 +29,8 @@ internal sealed class ShownValue
 
     public bool IsHidden { get; }
 
+    public bool IsDecrypted => !_key.Decrypted.IsEmpty;
+
     public string Summary => _content.Summary;
 
     /// <summary>The formats that can be shown, best first; none for a hidden secret without open fields.</summary>
@@ -45,7 +47,7 @@ internal sealed class ShownValue
         { Encryption: { } label } => _key.DecryptionProblem
             ?? $"Encrypted by {label.Provider} {label.Version} with the key {label.KeyName}. "
             + "Start the console with --encryption-config to read it.",
-        _ when _content.Stored is not null || _content.Bytes.Span.StartsWith("k8s\0"u8) =>
+        _ when _content.IsOfApiServer || _content.Bytes.Span.StartsWith("k8s\0"u8) =>
             ObjectReader.FindDamage(_content.Bytes, kinds) is { } damage
                 ? $"The API server cannot decode this value{(IsHidden ? "" : $": {damage}")}."
                 : _content.Stored is { IsKnownKind: false, Encoding: ValueEncoding.Protobuf }

@@ -8,6 +8,7 @@ using Netcd.WebConsole.Sources;
 namespace Netcd.WebConsole.Answers;
 
 /// <summary>One key: its value, its history, and two of its states side by side.</summary>
+/// <remarks>The commands for keys do not decrypt, so a decrypted value has none.</remarks>
 internal static class ValueAnswers
 {
     private const int ChangesMax = 100;
@@ -51,7 +52,9 @@ internal static class ValueAnswers
                 ["format"] = format,
                 ["content"] = value.As(format),
             },
-            question.Source.Command(formats is ["yaml", ..] && format is "yaml" or "json"
+            !key.Decrypted.IsEmpty
+                ? null
+                : question.Source.Command(formats is ["yaml", ..] && format is "yaml" or "json"
                 ? line.Flag("--write-out", "yaml")
                 : line.Flags(["--print-value-only"])));
     }
@@ -102,7 +105,9 @@ internal static class ValueAnswers
                 ["isSecret"] = hasSecrets,
                 ["oldest"] = (await reader.GetStateAsync(question.Cancellation)).CompactRevision,
             },
-            question.Source.Command(new ShellLine("history").Argument(name)));
+            kept.Any(static one => !one.Key.Decrypted.IsEmpty)
+                ? null
+                : question.Source.Command(new ShellLine("history").Argument(name)));
     }
 
     private static async Task SidesAsync(Question question)
@@ -120,7 +125,7 @@ internal static class ValueAnswers
                 ["isSecret"] = before?.IsSecret == true || after?.IsSecret == true,
                 ["lines"] = Fold(pairs),
             },
-            question.Source.Command(
+            before?.IsDecrypted == true || after?.IsDecrypted == true ? null : question.Source.Command(
                 new ShellLine("diff").Argument(name).Flag("--rev", $"{first}..{(last == 0 ? "" : last)}")));
 
         async Task<ShownValue?> ReadAsync(long revision) =>

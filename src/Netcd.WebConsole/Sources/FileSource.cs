@@ -22,6 +22,9 @@ public sealed class FileSource(IStoreReader store, IReadOnlyList<string> flags, 
 
     internal IReadOnlyList<string> Flags => flags;
 
+    /// <summary>Whether the flags select a moment of a continuous backup.</summary>
+    internal bool HasMoment => flags.Any(static flag => flag.StartsWith("--to-", StringComparison.Ordinal));
+
     /// <summary>The member's <c>--wal-dir</c>; empty if it has none.</summary>
     public string WalDirectory { get; init; } = "";
 

@@ -24,6 +24,9 @@ internal sealed class RevisionClock(TimeProvider time)
     /// <summary>Why the last question failed; null if it succeeded.</summary>
     public RefusalException? Failure { get; private set; }
 
+    /// <summary>How often the revision has gone back.</summary>
+    public int Falls { get; private set; }
+
     public DateTimeOffset? Since
     {
         get
@@ -62,6 +65,7 @@ internal sealed class RevisionClock(TimeProvider time)
             // A restore can take the revision back, and the system's clock can be set back.
             var now = time.GetUtcNow();
             var isBroken = _marks is [.., var last] && (revision < last.Revision || now < last.Time);
+            Falls += _marks is [.., var latest] && revision < latest.Revision ? 1 : 0;
             _marks.RemoveRange(0, isBroken ? _marks.Count : _marks.Count / MarksMax);
             _marks.Add((now, revision));
         }

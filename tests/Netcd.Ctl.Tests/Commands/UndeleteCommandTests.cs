@@ -51,6 +51,24 @@ public sealed class UndeleteCommandTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task With_a_revision_keys_come_back_as_they_were_then()
+    {
+        await Kv.PutAsync("/a/kept", "old");
+        var good = (await Kv.PutAsync("/a/k", "good")).Header.Revision;
+        foreach (var key in new[] { "/a/kept", "/a/k", "/a/later" })
+        {
+            await Kv.PutAsync(key, "new");
+        }
+
+        await Kv.DeleteAsync("/a/k");
+        await Kv.DeleteAsync("/a/later");
+        Assert.Contains("future revision", (await RunAsync("undelete", "/a/", "--prefix", "--rev=99", "--yes")).Error, StringComparison.Ordinal);
+        Assert.Contains("revision 1 has no such key", (await RunAsync("undelete", "/a/", "--prefix", "--rev=1", "--yes")).Error, StringComparison.Ordinal);
+        Assert.Equal(0, (await RunAsync("undelete", "/a/", "--prefix", $"--rev={good}", "--yes")).Code);
+        Assert.Equal(["good", "new"], (await Kv.GetAsync("/a/", new() { IsPrefix = true })).Kvs.Select(pair => pair.Value.ToStringUtf8()));
+    }
+
+    [Fact]
     public async Task Objects_that_Kubernetes_would_delete_again_are_named()
     {
         await PutAsync(Space, $"{{apiVersion: v1, kind: Namespace, metadata: {{name: shop, {Mark}}}}}");

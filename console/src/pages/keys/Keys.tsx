@@ -3,9 +3,9 @@ import { count } from "../../format.ts";
 import { MomentBadge } from "../../parts/Badges.tsx";
 import { Command } from "../../parts/Command.tsx";
 import { PageHead, ReloadButton, SearchField } from "../../parts/Controls.tsx";
-import { Empty, Loading, Notice, Problem } from "../../parts/Status.tsx";
+import { Empty, Loading, PrefixChoice, Problem } from "../../parts/Status.tsx";
 import { here, navigate, type Route } from "../../router.ts";
-import { foldersOf, keyName, typedKey } from "../../text.ts";
+import { foldersOf, keyName } from "../../text.ts";
 import { FolderDetail } from "./FolderDetail.tsx";
 import { Folders, rowId } from "./folders.ts";
 import { KeyDetail } from "./KeyDetail.tsx";
@@ -70,7 +70,7 @@ export function Keys({ query }: { query: Route["query"] }) {
           ) : failure ? (
             <div class="body">
               <Problem error={failure} retry={reload} />
-              {failure.kind === "denied" && <PrefixChoice />}
+              {failure.kind === "denied" && <PrefixChoice parameter="root" />}
             </div>
           ) : !top?.pages.size ? (
             <Loading />
@@ -105,17 +105,5 @@ export function Keys({ query }: { query: Route["query"] }) {
         </section>
       </div>
     </div>
-  );
-}
-
-function PrefixChoice() {
-  const open = (input: HTMLInputElement) => navigate(here({ root: typedKey(input.value) }));
-  return (
-    <Notice>
-      <label class="field">
-        Enter a prefix that this user may read
-        <input placeholder="/app/" onKeyDown={(event) => event.key === "Enter" && open(event.currentTarget)} />
-      </label>
-    </Notice>
   );
 }

@@ -62,7 +62,7 @@ export function Live({ query: { prefix, kind, change, period } }: { query: Route
         {feed.error && <Problem error={feed.error} />}
         {feed.hasGaps && (
           <Notice tone="warn">
-            Some changes are left out, because there were too many. A filter shows more of them.
+            Some changes may be missing: there were too many at once, or a compaction has removed them.
           </Notice>
         )}
         {!rows ? (

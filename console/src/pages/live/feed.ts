@@ -59,11 +59,13 @@ export function useFeed(parameters: Parameters, follows: boolean): Feed {
         signal,
         ({ answer, error }) => {
           if (error) setFeed((last) => ({ ...last, error }));
+          if (error?.kind === "restored") seen = 0;
           if (!answer) return;
-          const hasJumped = isFirst && since > 0 && answer.first !== since + 1;
+          const startsAnew = isFirst && (since === 0 || answer.first <= since);
+          const hasJumped = isFirst && since > 0 && answer.first > since + 1;
           [seen, isFirst] = [answer.revision, false];
           setFeed((last) => ({
-            rows: [...answer.rows.toReversed(), ...(last.rows ?? [])].slice(0, rowsMax),
+            rows: [...answer.rows.toReversed(), ...(startsAnew ? [] : (last.rows ?? []))].slice(0, rowsMax),
             kinds: [...new Set([...last.kinds, ...answer.kinds])].sort(),
             hasGaps: last.hasGaps || hasJumped || (answer.skipped > 0 && !!last.rows?.length),
             error: answer.problem ? { kind: "unreachable", message: answer.problem } : undefined,

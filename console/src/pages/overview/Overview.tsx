@@ -27,27 +27,28 @@ function ClusterOverview() {
   // Members report their status without a login, so only a read shows that the credentials have expired.
   const access = useQuery("state", {}, 10_000);
 
-  // The verdict must not stay green beside a member that has just died.
+  // The verdict must not stay green beside a member that has just died. Nor may one that the server has kept.
   const roles = pulse.data?.members.map((one) => [one.id, one.role, one.alarms]).join();
-  const judged = useRef(roles);
+  const isAmiss =
+    pulse.data?.failure != null ||
+    pulse.data?.members.some((one) => one.size === null || one.role === "no leader" || one.alarms.length > 0);
+  const isDoubtful = isAmiss && doctor.data?.status === "healthy";
+  const judged = useRef({ roles, isChecked: false });
   const { reload } = doctor;
   useEffect(() => {
     if (roles === undefined) return;
-    if (judged.current !== undefined && judged.current !== roles) reload();
-    judged.current = roles;
-  }, [roles, reload]);
+    const { roles: before = roles, isChecked } = judged.current;
+    const isDue = before !== roles || (isDoubtful === true && !isChecked);
+    judged.current = { roles, isChecked: isChecked || isDue };
+    if (isDue) reload();
+  }, [roles, isDoubtful, reload]);
 
-  const isAmiss = pulse.data?.failure != null || pulse.data?.members.some((one) => one.size === null);
   return (
     <Loaded query={pulse.error ? pulse : { ...pulse, data: pulse.data ?? { ...nothing, command: null } }}>
       {(data) => (
         <>
           {access.error?.kind === "credentials" && <Problem error={access.error} retry={access.reload} />}
-          <Verdict
-            query={
-              isAmiss && doctor.isLoading && doctor.data?.status === "healthy" ? { ...doctor, data: undefined } : doctor
-            }
-          />
+          <Verdict query={isDoubtful && doctor.isLoading ? { ...doctor, data: undefined } : doctor} />
           <Tiles pulse={data} />
           <Members query={pulse} />
           <Charts points={data.points} />

@@ -3,7 +3,7 @@ import { useQuery } from "../../api.ts";
 import { bytes, count, plural } from "../../format.ts";
 import { Card, Table, Tile } from "../../parts/Cards.tsx";
 import { PageHead } from "../../parts/Controls.tsx";
-import { Empty, Loaded } from "../../parts/Status.tsx";
+import { Empty, Loaded, PrefixChoice } from "../../parts/Status.tsx";
 import { href, type Route } from "../../router.ts";
 import { useSource } from "../../source.ts";
 import type { StoreState } from "../../state.ts";
@@ -120,6 +120,7 @@ export function Space({ query: { prefix = "" } }: { query: Route["query"] }) {
           </Loaded>
         )}
       </Card>
+      {(state.error ?? space.error)?.kind === "denied" && <PrefixChoice parameter="prefix" />}
       {space.data && space.data.rows.length > 0 && (
         <div class="halves">
           <Card title="Largest">

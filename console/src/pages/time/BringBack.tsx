@@ -27,22 +27,17 @@ const examples = { key: "/app/config", prefix: "/app/", namespace: "shop" };
 type Subject = keyof typeof subjects;
 
 export function BringBack({ query }: { query: Route["query"] }) {
-  const source = useSource();
   const given = (["namespace", "prefix", "key"] as const).find((name) => query[name]);
   const [subject, setSubject] = useState<Subject>(given ?? "key");
-  const [name, setName] = useState(
-    given === "namespace" ? (query.namespace ?? "") : keyName(query.prefix ?? query.key ?? ""),
-  );
+  const key = query.prefix ?? query.key ?? "";
+  const [name, setName] = useState(given === "namespace" ? (query.namespace ?? "") : keyName(key));
   const [revision, setRevision] = useState(query.rev ?? "");
   const [round, setRound] = useState(0);
-  const hasMoments = (what?: Subject) =>
-    what === "namespace" || (query.backup ? source.backup : source)?.kind === "backup";
   const submit = (event: Event) => {
     event.preventDefault();
-    const value = subject === "namespace" ? name.trim() : typedKey(name);
-    navigate(
-      here({ key: null, prefix: null, namespace: null, [subject]: value, rev: hasMoments(subject) && revision }),
-    );
+    // Escapes such as \n are ambiguous, so a name that was not edited keeps its bytes.
+    const value = subject === "namespace" ? name.trim() : name === keyName(key) ? key : typedKey(name);
+    navigate(here({ key: null, prefix: null, namespace: null, [subject]: value, rev: revision }));
     setRound(round + 1);
   };
   return (
@@ -69,24 +64,22 @@ export function BringBack({ query }: { query: Route["query"] }) {
             onInput={(event) => setName(event.currentTarget.value)}
           />
         </label>
-        {hasMoments(subject) && (
-          <label class="field">
-            As of revision
-            <input
-              type="number"
-              min={1}
-              value={revision}
-              placeholder="before the deletion"
-              onInput={(event) => setRevision(event.currentTarget.value)}
-            />
-          </label>
-        )}
+        <label class="field">
+          As of revision
+          <input
+            type="number"
+            min={1}
+            value={revision}
+            placeholder="before the deletion"
+            onInput={(event) => setRevision(event.currentTarget.value)}
+          />
+        </label>
         <button class={given ? "" : "primary"}>Dry run</button>
       </form>
       {given ? (
         <DryRun
           key={round}
-          parameters={{ [given]: query[given], rev: hasMoments(given) && query.rev }}
+          parameters={{ [given]: query[given], rev: query.rev }}
           noun={given === "namespace" ? "object" : "key"}
           again={() => setRound(round + 1)}
         />

@@ -1,6 +1,6 @@
 import { useQuery } from "../../api.ts";
 import { PageHead, ReloadButton, Tabs } from "../../parts/Controls.tsx";
-import { Loaded } from "../../parts/Status.tsx";
+import { Loaded, PrefixChoice } from "../../parts/Status.tsx";
 import { here, href, type Route } from "../../router.ts";
 import { useSource } from "../../source.ts";
 import type { StoreState } from "../../state.ts";
@@ -13,7 +13,11 @@ const usualDistance = 100;
 
 export function TimeMachine({ query }: { query: Route["query"] }) {
   const source = useSource();
-  const state = useQuery<StoreState>("state");
+  // A user who may read only some keys must name one to ask for the revisions.
+  const ofAll = useQuery<StoreState>("state");
+  const isLimited = ofAll.error?.kind === "denied";
+  const ofPrefix = useQuery<StoreState>("state", isLimited ? { prefix: query.prefix } : null);
+  const state = isLimited ? ofPrefix : ofAll;
   const view = query.view === "restore" ? "restore" : "compare";
   return (
     <div class="page fill time">
@@ -66,6 +70,7 @@ export function TimeMachine({ query }: { query: Route["query"] }) {
           }}
         </Loaded>
       )}
+      {view === "compare" && state.error?.kind === "denied" && <PrefixChoice parameter="prefix" />}
     </div>
   );
 }

@@ -15,10 +15,12 @@ namespace Netcd.Ctl.Commands.Undelete;
 /// <summary>Restores deleted keys from a backup, or from the history that compaction has left.</summary>
 internal sealed class UndeleteCommand(Invocation invocation, IStoreReader source, IRestoreTarget target, KeySpan span)
 {
+    private const string RevisionFlag = "rev";
+
     private const string Description = """
         Restores a deleted key with its last value, as long as the revision before the deletion is not compacted.
-        With --from, it restores the keys that a backup has or had, and the cluster lacks. With --to-revision or
-        --to-time, only the keys of that moment count.
+        With --from, it restores the keys that a backup has or had, and the cluster lacks. With --rev,
+        --to-revision or --to-time, only the keys of that moment count, with the values that they had then.
 
         Without --yes, the command only shows what it would restore. It never overwrites a key that exists.
         Restored keys have no lease, so they stay until they are deleted.
@@ -29,6 +31,7 @@ internal sealed class UndeleteCommand(Invocation invocation, IStoreReader source
         """;
 
     private readonly bool _writes = invocation.Bool("yes");
+    private readonly long _revision = invocation.Number(RevisionFlag);
     private long _found;
     private long _leases;
 
@@ -43,6 +46,7 @@ internal sealed class UndeleteCommand(Invocation invocation, IStoreReader source
         };
         command.Flags.Bool("prefix", false, "restore all deleted keys that start with the given key");
         command.Flags.Bool("yes", false, "write the keys; without it, they are only shown");
+        command.Flags.Int64(RevisionFlag, 0, "restore the keys as they were at this revision (0: their last values)");
         KindsFlag.AddTo(command.Flags);
         EncryptionFlag.AddTo(command.Flags);
         command.Flags.Bool(
@@ -58,6 +62,11 @@ internal sealed class UndeleteCommand(Invocation invocation, IStoreReader source
             throw Arguments.Bad("undelete needs one key as argument");
         }
 
+        if (invocation.Number(RevisionFlag) < 0)
+        {
+            throw Arguments.Bad($"--{RevisionFlag} must not be negative");
+        }
+
         var key = ArgumentBytes.Bytes(invocation.Arguments[0]);
         var span = isPrefix ? KeySpan.Prefix(key) : KeySpan.Single(key);
         return RestoreRun.RunAsync(
@@ -71,10 +80,12 @@ internal sealed class UndeleteCommand(Invocation invocation, IStoreReader source
     private async Task RestoreAsync(CancellationToken cancellation)
     {
         var state = await source.GetStateAsync(cancellation);
+        state = _revision == 0 ? state : state with { Revision = _revision };
         var objects = new DeletedObjects(
             source, target, () => KindsFlag.Read(invocation), EncryptionFlag.Read(invocation),
             invocation.Console.WriteErrorLine);
-        var hasMoment = invocation.Changed(BackupFlags.Revision) || invocation.Changed(BackupFlags.Time);
+        var hasMoment = _revision > 0 || invocation.Changed(BackupFlags.Revision)
+            || invocation.Changed(BackupFlags.Time);
         var undeletion = new Undeletion(source, target, span, objects)
         {
             Writes = _writes,
@@ -138,6 +149,7 @@ internal sealed class UndeleteCommand(Invocation invocation, IStoreReader source
 
     private async Task<string> ReasonAsync(StoreSummary state, CancellationToken cancellation) =>
         span.IsSingle && await target.Reader.FindAsync(span.Start, 0, cancellation) is not null ? "the key exists"
+        : _revision > 0 ? $"revision {_revision} has no such key that the cluster lacks"
         : RestoreRun.HasSource(invocation) ?
             $"{source.Name} has no such key that the cluster lacks"
             + (source.EarlierParts.Count == 0

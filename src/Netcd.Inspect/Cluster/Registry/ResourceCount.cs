@@ -1,5 +1,7 @@
 using System.Runtime.CompilerServices;
 using System.Text;
+using Netcd.Inspect.Keys;
+using Netcd.Inspect.Reading;
 using Netcd.Kubernetes;
 
 namespace Netcd.Inspect.Cluster.Registry;
@@ -36,6 +38,54 @@ public sealed record ResourceCount(string Name, long Objects, string Prefix)
                 yield return new ResourceCount(name, count, place);
             }
         }
+    }
+
+    /// <summary>The same for resources, from the counts of their folders. It does not read every key.</summary>
+    public static IAsyncEnumerable<ResourceCount> CountFoldersAsync(
+        ClusterRegistry registry, string space, CancellationToken cancellation) =>
+        registry.Parts().ToAsyncEnumerable().SelectMany(part =>
+            CountFoldersAsync(part, Encoding.UTF8.GetBytes($"{part.Prefix}/"), space, cancellation));
+
+    private static async IAsyncEnumerable<ResourceCount> CountFoldersAsync(
+        ClusterRegistry part, ReadOnlyMemory<byte> above, string space,
+        [EnumeratorCancellation] CancellationToken cancellation)
+    {
+        var request = new FolderRequest(above, From: default, part.Revision);
+        do
+        {
+            var listing = await FolderListing.ReadAsync(part.Reader, request, cancellation);
+            foreach (var folder in listing.Entries.Where(static entry => entry.IsFolder))
+            {
+                // The first key tells whether the folder is that of a resource, or has those of several.
+                var path = Encoding.UTF8.GetString(folder.Path.Span);
+                var first =
+                    await part.Reader.ReadPageAsync(KeySpan.Prefix(folder.Path), listing.Revision, 1, cancellation);
+                var (name, place) = PlaceOf(Encoding.UTF8.GetString(first.Keys[0].Key.Span), part.Prefix, "")
+                    ?? ("", "");
+                if (name.Length > 0 && place.Length > path.Length)
+                {
+                    await foreach (var inner in CountFoldersAsync(part, folder.Path, space, cancellation))
+                    {
+                        yield return inner;
+                    }
+                }
+                else if (name.Length > 0)
+                {
+                    place = space.Length == 0 ? path : $"{path}{space}/";
+                    var span = KeySpan.Prefix(Encoding.UTF8.GetBytes(place));
+                    var all = space.Length == 0
+                        ? first
+                        : await part.Reader.ReadPageAsync(span, listing.Revision, 0, cancellation);
+                    if (all.Count > 0)
+                    {
+                        yield return new ResourceCount(name, all.Count, place);
+                    }
+                }
+            }
+
+            request = request with { From = listing.Next, Revision = listing.Revision };
+        }
+        while (!request.From.IsEmpty);
     }
 
     // Returns the resource's name, and the key up to the namespace or the object's name. If a namespace is wanted, it
