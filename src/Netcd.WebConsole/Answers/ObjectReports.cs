@@ -19,7 +19,7 @@ internal static class ObjectReports
     private const int DepthMax = 10;
 
     // Connecting owners keeps about 700 bytes of each object.
-    private const int OwnedObjectsMax = 50_000;
+    private const int OwnedObjectsMax = 30_000;
 
     public static IEnumerable<ApiRoute> Routes =>
     [

@@ -13,12 +13,16 @@ public sealed class OwnerForest
     private readonly Dictionary<string, OwnedObject> _objects = new(StringComparer.Ordinal);
     private readonly List<(OwnedObject Object, ObjectOwner Owner)> _references = [];
     private IReadOnlyList<OwnedObject> _roots = [];
+    private bool _keepsOnlyOwned;
 
     /// <summary>The number of encrypted or damaged objects, whose owners are unknown.</summary>
     public long Unreadable { get; private set; }
 
     /// <summary>Reads the objects of a namespace, or of all if it is empty, and reports damaged ones.</summary>
-    /// <exception cref="StoreReadException">It would have to keep more objects than the limit.</exception>
+    /// <remarks>
+    /// Beyond the limit, it keeps only objects that have an owner, and then reads again for the owners.
+    /// </remarks>
+    /// <exception cref="StoreReadException">More objects than the limit have an owner.</exception>
     public static async Task<OwnerForest> ReadAsync(
         IReadOnlyList<ClusterRegistry> parts, string space, Action<StoredKey, string> damaged,
         int objectsMax, CancellationToken cancellation)
@@ -32,17 +36,10 @@ public sealed class OwnerForest
                 {
                     forest.Unreadable++;
                 }
-                // Events have no owner, and are the most numerous objects.
-                else if (header.Kind != "Event" && (space is "" || header.Namespace is "" || header.Namespace == space))
+                else if (Belongs(header, space))
                 {
                     forest.Add(header);
-                    if (forest._objects.Count > objectsMax)
-                    {
-                        throw new StoreReadException(
-                            $"there are more than {objectsMax} objects to connect: "
-                            + (space is "" ? "choose one namespace" : "use the command k8s tree"));
-                    }
-
+                    forest.Limit(objectsMax, space);
                     if (await registry.FindDamageAsync(key, cancellation) is { } damage)
                     {
                         damaged(key, damage);
@@ -51,6 +48,7 @@ public sealed class OwnerForest
             }
         }
 
+        await (forest._keepsOnlyOwned ? forest.AddOwnersAsync(parts, space, cancellation) : Task.CompletedTask);
         forest._roots = forest.Connect();
         return forest;
     }
@@ -66,9 +64,56 @@ public sealed class OwnerForest
             : [.. _roots.Where(root => requests.Count == 0 || requests.Any(one => root.Kind == one.Resource.Kind))];
     }
 
+    private void Limit(int objectsMax, string space)
+    {
+        if (_objects.Count > objectsMax && !_keepsOnlyOwned)
+        {
+            _keepsOnlyOwned = true;
+            _objects.Where(static one => !one.Value.HasOwner).ToList().ForEach(one => _objects.Remove(one.Key));
+        }
+
+        if (_objects.Count > objectsMax)
+        {
+            throw new StoreReadException(
+                $"more than {objectsMax} objects have an owner: "
+                + (space is "" ? "choose one namespace" : "use the command k8s tree"));
+        }
+    }
+
+    private async Task AddOwnersAsync(
+        IReadOnlyList<ClusterRegistry> parts, string space, CancellationToken cancellation)
+    {
+        var wanted = _references.Select(static one => one.Owner.Uid).Where(uid => !_objects.ContainsKey(uid))
+            .ToHashSet(StringComparer.Ordinal);
+        _keepsOnlyOwned = false;
+        foreach (var registry in wanted.Count > 0 ? parts : [])
+        {
+            await foreach (var key in registry.ReadAllAsync(withValues: true, cancellation))
+            {
+                if (ObjectReader.ReadHeader(key.Readable, registry.Kinds) is { } header && Belongs(header, space)
+                    && wanted.Remove(header.Uid))
+                {
+                    Add(header);
+                }
+            }
+        }
+    }
+
+    // Events have no owner, and are the most numerous objects.
+    private static bool Belongs(ObjectHeader header, string space) =>
+        header.Kind != "Event" && (space is "" || header.Namespace is "" || header.Namespace == space);
+
     private void Add(ObjectHeader header)
     {
-        var item = new OwnedObject(header.Kind, header.Name, header.Namespace, header.Created);
+        if (_keepsOnlyOwned && header.Owners.Count == 0)
+        {
+            return;
+        }
+
+        var item = new OwnedObject(header.Kind, header.Name, header.Namespace, header.Created)
+        {
+            HasOwner = header.Owners.Count > 0,
+        };
         _objects[header.Uid.Length > 0 ? header.Uid : $"{header.Namespace}/{header.Kind}/{header.Name}"] = item;
         foreach (var owner in header.Owners.DistinctBy(owner => owner.Uid))
         {
@@ -94,7 +139,6 @@ public sealed class OwnerForest
             }
 
             owner.Owned.Add(item);
-            item.HasOwner = true;
         }
 
         _references.Clear();
