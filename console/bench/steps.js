@@ -135,6 +135,16 @@ const steps = {
     return { milliseconds: Math.max(0, (await settle()) - began) };
   },
 
+  async space() {
+    await go("/space");
+    // For a large cluster, the page asks first.
+    await shown(".treemap, .empty button");
+    for (const button of await page.getByRole("button", { name: "Measure" }).all()) await button.click();
+    const milliseconds = await shown(".treemap a");
+    await settle();
+    return { milliseconds };
+  },
+
   async visit(path) {
     const began = await go(path);
     await shown("main h1:not(.unseen)");

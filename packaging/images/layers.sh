@@ -37,6 +37,7 @@ fill_base() {
 
 fill_programs() { # folder of the programs, licence file
   install -D -m 755 -t usr/local/bin "$1"/{etcd,etcdctl,etcdutl}
+  [ ! -e "$1/etcdctl-console" ] || install -D -m 755 -t usr/local/libexec/netcd "$1/etcdctl-console"
   install -D -m 644 "$2" usr/share/doc/netcd/copyright
 }
 

@@ -26,6 +26,12 @@ internal static class CommandTree
     {
         var root = new Command("etcdctl", "A simple command line client for etcd3.");
         GlobalFlags.AddTo(root);
+        root.Add("console", ClusterConsole.Create);
+        return ProgramParts.HasOtherCommands ? AddOthers(root, version) : root;
+    }
+
+    private static Command AddOthers(Command root, ProgramVersion version)
+    {
         return root
             .Add("get", GetCommand.Create)
             .Add("put", PutCommand.Create)
@@ -51,7 +57,6 @@ internal static class CommandTree
             .Add("downgrade", DowngradeCommands.Create)
             .Add(OptionsCommand.Name, OptionsCommand.Create)
             .Add("backup", Backup)
-            .Add("console", ClusterConsole.Create)
             .Add("doctor", DoctorCommand.Create)
             .Add("reclaim", ReclaimCommand.Create)
             .Add("du", () => DuCommand.Create(CommandSession.OpenStoreAsync))

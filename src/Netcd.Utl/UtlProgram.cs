@@ -30,8 +30,8 @@ internal static class UtlProgram
             CheckCommand.Create(),
             ConsoleCommand.Create(
                 "Shows the keys, Kubernetes objects, history and space of a backup or a stopped member. It only reads.",
-                static async invocation =>
-                    await ConsoleCommand.OpenFilesAsync(invocation, ConsoleCommand.ReadObjectSettings(invocation))),
+                static invocation => ConsoleCommand.RunAsync(invocation, static async one =>
+                    await ConsoleCommand.OpenFilesAsync(one, ConsoleCommand.ReadObjectSettings(one)))),
             DatabaseCommand.Create(),
             OfflineDefragCommand.Create(),
             DirectoryDoctorCommand.Create(),

@@ -20,15 +20,15 @@ public static class ConsoleCommand
         """;
 
     /// <param name="subject">The first lines of the description.</param>
-    /// <param name="open">Opens what the console shows.</param>
-    public static Command Create(string subject, Func<Invocation, Task<ConsoleSource>> open)
+    /// <param name="run">Calls <see cref="RunAsync"/>, or another program that does.</param>
+    public static Command Create(string subject, Func<Invocation, Task> run)
     {
         var command = new Command("console", "Shows the store in a browser")
         {
             IsAddition = true,
             Description = $"{subject}\n{Common}",
             Arguments = ArgumentRule.None,
-            Run = invocation => RunAsync(invocation, open),
+            Run = run,
         };
         ListenFlags.AddTo(command.Flags);
         command.Flags.String(PrefixFlag, "", "the API server's --etcd-prefix (empty: find it, usually /registry)");
@@ -57,7 +57,8 @@ public static class ConsoleCommand
             $"--{flag.Name}={(flag.Value is ListValue list ? string.Join(',', list.Values) : flag.Text)}"),
     ];
 
-    private static async Task RunAsync(Invocation invocation, Func<Invocation, Task<ConsoleSource>> open)
+    /// <summary>Opens a source, and serves it.</summary>
+    public static async Task RunAsync(Invocation invocation, Func<Invocation, Task<ConsoleSource>> open)
     {
         var (console, logging) = (invocation.Console, new Lock());
         var options = ListenFlags.Read(invocation) with

@@ -24,6 +24,13 @@ public static class ProgramRestart
         _ = LibC.Execute("/proc/self/exe", arguments, environment);
     }
 
+    /// <summary>The same with another program. Returns only if that fails, and says why.</summary>
+    public static string As(string program)
+    {
+        _ = LibC.Execute(program, Texts("/proc/self/cmdline"), Texts("/proc/self/environ"));
+        return Marshal.GetLastPInvokeErrorMessage();
+    }
+
     // Each string ends with a zero byte, the array with a null. They stay bytes because an argument need not be valid
     // UTF-8. The memory is never freed, because the new program replaces it.
     private static nint[] Texts(string file)

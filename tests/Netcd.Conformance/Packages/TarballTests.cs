@@ -20,14 +20,16 @@ public sealed class TarballTests
         using var directory = new TemporaryDirectory();
         _ = (await BuiltImages.BuildAsync("tarball", BuiltImages.Bin, directory.Path, "1.2.3", umask: "077")).Success;
 
+        // Without Node.js, ./publish leaves the console out.
+        var console = File.Exists(Path.Combine(BuiltImages.Bin, "etcdctl-console")) ? "\n-rwxr-xr-x 0/0 2023-11-14 netcd-v1.2.3-linux-ARCH/etcdctl-console" : "";
         Assert.Equal(
-            """
+            $"""
             drwxr-xr-x 0/0 2023-11-14 netcd-v1.2.3-linux-ARCH/
             -rw-r--r-- 0/0 2023-11-14 netcd-v1.2.3-linux-ARCH/LICENSE.md
             -rw-r--r-- 0/0 2023-11-14 netcd-v1.2.3-linux-ARCH/README.md
             -rw-r--r-- 0/0 2023-11-14 netcd-v1.2.3-linux-ARCH/THIRD-PARTY.md
             -rwxr-xr-x 0/0 2023-11-14 netcd-v1.2.3-linux-ARCH/etcd
-            -rwxr-xr-x 0/0 2023-11-14 netcd-v1.2.3-linux-ARCH/etcdctl
+            -rwxr-xr-x 0/0 2023-11-14 netcd-v1.2.3-linux-ARCH/etcdctl{console}
             -rwxr-xr-x 0/0 2023-11-14 netcd-v1.2.3-linux-ARCH/etcdutl
             etcd Version: 3.7.1
 

@@ -2,6 +2,7 @@ using Netcd.CommandLine;
 using Netcd.Commands.Serving;
 using Netcd.Ctl.Commands.Undelete;
 using Netcd.Ctl.Session;
+using Netcd.Native.Processes;
 using Netcd.WebConsole.Sources;
 
 namespace Netcd.Ctl.Commands.Doctor;
@@ -18,9 +19,28 @@ internal static class ClusterConsole
 
     public static Command Create()
     {
-        var command = ConsoleCommand.Create(Subject, OpenAsync);
+        var command = ConsoleCommand.Create(Subject, RunAsync);
         command.Flags.Bool(WriteFlag, false, "Let the time machine write deleted keys back");
         return command;
+    }
+
+    private static Task RunAsync(Invocation invocation)
+    {
+        if (ProgramParts.HasConsole)
+        {
+            return ConsoleCommand.RunAsync(invocation, OpenAsync);
+        }
+
+        // It does not search PATH, because the program gets the cluster's credentials.
+        var folder = Path.GetDirectoryName(Environment.ProcessPath) ?? "/";
+        string[] places = [folder, Path.GetFullPath("../libexec/netcd", folder)];
+        throw new ExitException(
+            ExitCodes.Error,
+            places.Select(static one => Path.Combine(one, ProgramParts.ConsoleProgram)).FirstOrDefault(File.Exists)
+                is { } program
+                ? $"cannot run {program}: {ProgramRestart.As(program)}"
+                : $"the console needs the program {ProgramParts.ConsoleProgram} in {places[0]} or {places[1]}. "
+                    + "netcd's packages have it, and ./publish makes it if Node.js is installed");
     }
 
     // It does not connect yet, because the console must also open when the cluster is down.
