@@ -60,8 +60,11 @@ internal static class ObjectAnswers
         var kinds = counts.GroupBy(static one => one.Name, StringComparer.Ordinal)
             .OrderBy(static group => group.Key, StringComparer.Ordinal);
         return (
-            new() { ["kinds"] =
-                Question.List(kinds, static one => new JsonArray(one.Key, one.Sum(part => part.Objects))) },
+            new()
+            {
+                ["kinds"] =
+                Question.List(kinds, static one => new JsonArray(one.Key, one.Sum(part => part.Objects)))
+            },
             Command(question, new ShellLine("k8s ls")));
     });
 
