@@ -78,8 +78,8 @@ public sealed class ClusterPoller : IAsyncDisposable
         [
             .. members.Where(one => !reached.Contains(one.Id)).SelectMany(static one => one.ClientUrls)
                 .DistinctBy(EndpointText.Address, StringComparer.Ordinal)
-                .Where(
-                url => !_endpoints.Exists(one => EndpointText.Address(one.Endpoint) == EndpointText.Address(url)))
+                .Where(url =>
+                    !_endpoints.Exists(one => EndpointText.Address(one.Endpoint) == EndpointText.Address(url)))
                 .Take(AdvertisedUrlsMax - _endpoints.Count(static one => !one.IsGiven))
                 .Select(url => Open(url, isGiven: false)),
         ];

@@ -45,9 +45,8 @@ internal sealed class StoredAccess(IStoreReader keys, Backend backend) : IAccess
 
     private static IReadOnlyList<(string, KeySpan)> PermissionsOf(AuthRole? role) =>
     [
-        .. role?.Permissions.Select(
-        static one => ($"{one.Type}".ToLowerInvariant(), new KeySpan(one.Key, one.RangeEnd)))
-            ?? [],
+        .. role?.Permissions.Select(static one =>
+            ($"{one.Type}".ToLowerInvariant(), new KeySpan(one.Key, one.RangeEnd))) ?? [],
     ];
 
     private static (Dictionary<long, long>, AuthState) Read(Backend backend)

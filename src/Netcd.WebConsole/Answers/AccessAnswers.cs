@@ -18,11 +18,9 @@ internal static class AccessAnswers
     public static IEnumerable<ApiRoute> Routes =>
         [new("leases", LeasesAsync), new("lease", LeaseAsync), new("accounts", AccountsAsync)];
 
-    private static long IdOf(Question question, string name) =>
-        long.TryParse(
-            question.Text(name), NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture, out var id) ? id
-            : question.Text(name).Length == 0 ? 0
-            : throw RefusalException.Invalid("a lease's ID is a number in hex");
+    private static long IdOf(Question question, string name) => question.Text(name) is not { Length: > 0 } text ? 0
+        : long.TryParse(text, NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture, out var id) ? id
+        : throw RefusalException.Invalid("a lease's ID is a number in hex");
 
     // Files have no such commands, but their buckets can be printed.
     private static string? Command(Question question, ShellLine line, string bucket) => question.Source switch

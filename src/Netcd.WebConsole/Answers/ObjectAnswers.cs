@@ -59,13 +59,8 @@ internal static class ObjectAnswers
             .Take(KindsMax).ToListAsync(question.Cancellation);
         var kinds = counts.GroupBy(static one => one.Name, StringComparer.Ordinal)
             .OrderBy(static group => group.Key, StringComparer.Ordinal);
-        return (
-            new()
-            {
-                ["kinds"] =
-                Question.List(kinds, static one => new JsonArray(one.Key, one.Sum(part => part.Objects)))
-            },
-            Command(question, new ShellLine("k8s ls")));
+        var rows = Question.List(kinds, static one => new JsonArray(one.Key, one.Sum(part => part.Objects)));
+        return (new() { ["kinds"] = rows }, Command(question, new ShellLine("k8s ls")));
     });
 
     private static async Task NamespacesAsync(Question question)

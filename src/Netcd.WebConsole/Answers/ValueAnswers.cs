@@ -37,6 +37,7 @@ internal static class ValueAnswers
         var (formats, hasManagedFields) = (value.Formats, value.FindManagedFields(removes: !question.Has("managed")));
         var format = formats.Contains(question.Text("format")) ? question.Text("format") : formats.FirstOrDefault("");
         var line = new ShellLine("get").Argument(name).Flag("--rev", revision);
+        line.Flags([formats is ["yaml", ..] && format is "yaml" or "json" ? "--write-out=yaml" : "--print-value-only"]);
         await question.SendAsync(
             new()
             {
@@ -52,11 +53,7 @@ internal static class ValueAnswers
                 ["format"] = format,
                 ["content"] = value.As(format),
             },
-            !key.Decrypted.IsEmpty
-                ? null
-                : question.Source.Command(formats is ["yaml", ..] && format is "yaml" or "json"
-                ? line.Flag("--write-out", "yaml")
-                : line.Flags(["--print-value-only"])));
+            value.IsDecrypted ? null : question.Source.Command(line));
     }
 
     // The history comes oldest first, and the page wants the newest. Only those are decoded.

@@ -33,6 +33,11 @@ export function BringBack({ query }: { query: Route["query"] }) {
   const [name, setName] = useState(given === "namespace" ? (query.namespace ?? "") : keyName(key));
   const [revision, setRevision] = useState(query.rev ?? "");
   const [round, setRound] = useState(0);
+  // The revision came with the earlier subject, and would hide what was written after it.
+  const choose = (other: Subject) => {
+    setSubject(other);
+    setRevision("");
+  };
   const submit = (event: Event) => {
     event.preventDefault();
     // Escapes such as \n are ambiguous, so a name that was not edited keeps its bytes.
@@ -45,7 +50,7 @@ export function BringBack({ query }: { query: Route["query"] }) {
       <form class="card restore" onSubmit={submit}>
         <label class="field">
           What
-          <select value={subject} onChange={(event) => setSubject(event.currentTarget.value as Subject)}>
+          <select value={subject} onChange={(event) => choose(event.currentTarget.value as Subject)}>
             {Object.entries(subjects).map(([value, title]) => (
               <option key={value} value={value}>
                 {title}

@@ -21,11 +21,11 @@ public sealed class ImageTests(BuiltImages images)
     }
 
     [Fact]
-    public async Task Default_image_has_three_programs_and_names_its_packages()
+    public async Task Default_image_has_only_our_programs_and_names_its_packages()
     {
         var root = images.RootOf(BuiltImages.Tag);
         var found = await ProcessRunner.RunAsync("find", [root, "-type", "f", "-perm", "/111", "!", "-name", "*.so.*", "-printf", "%f "]);
-        Assert.Equal(["etcd", "etcdctl", "etcdutl"], found.Success.TrimEnd().Split(' ').Order(StringComparer.Ordinal));
+        Assert.Equal(ProgramNames(), found.Success.TrimEnd().Split(' ').Order(StringComparer.Ordinal));
         Assert.Contains("ID=debian", File.ReadLines($"{root}/etc/os-release"));
         Assert.Contains("-----BEGIN CERTIFICATE-----", File.ReadLines($"{root}/etc/ssl/certs/ca-certificates.crt"));
         foreach (var package in new[] { "libc6", "libssl3", "ca-certificates" })
@@ -47,6 +47,10 @@ public sealed class ImageTests(BuiltImages images)
             etcdutl version | grep -o ^etcdutl
             """);
         Assert.Equal("/var/lib/etcd\nhosts: files dns\nunknown:\netcdutl\n", result.Success);
+
+        // Only the console's own program checks the address.
+        var console = await container.RunAsync("etcdctl", "console", "--listen=:1");
+        Assert.Contains(ProgramNames().Length == 4 ? "needs TLS" : "needs the program", console.Error, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -97,12 +101,16 @@ public sealed class ImageTests(BuiltImages images)
         Assert.Empty(Directory.GetFiles(folder.Path, "*.tar"));
     }
 
+    // Without Node.js, ./publish leaves the console out.
+    private static string[] ProgramNames() =>
+        File.Exists(Path.Combine(BuiltImages.Bin, "etcdctl-console")) ? ["etcd", "etcdctl", "etcdctl-console", "etcdutl"] : ["etcd", "etcdctl", "etcdutl"];
+
     private static TemporaryDirectory CopyPrograms()
     {
         var folder = new TemporaryDirectory();
-        foreach (var program in new[] { Programs.Netcd, Programs.NetcdCtl, Programs.NetcdUtl })
+        foreach (var program in ProgramNames())
         {
-            File.Copy(program, folder.File(Path.GetFileName(program)));
+            File.Copy(Path.Combine(BuiltImages.Bin, program), folder.File(program));
         }
 
         return folder;
