@@ -1,11 +1,11 @@
-import { Icon, type IconName } from "../../parts/Icon.tsx";
+import { Shortcuts, type Shortcut } from "../../parts/Shortcuts.tsx";
 import { Empty } from "../../parts/Status.tsx";
 import { href } from "../../router.ts";
 import { keyName } from "../../text.ts";
 
 export function FolderDetail({ prefix }: { prefix: string }) {
   if (!prefix) return <Empty title="Select a key">Its value and its history appear here.</Empty>;
-  const links: [IconName, string, string][] = [
+  const links: Shortcut[] = [
     ["tiles", "See what takes its space", href("space", { prefix })],
     ["live", "Follow its changes", href("live", { prefix })],
     ["clock", "Compare it with an earlier revision", href("time", { prefix })],
@@ -17,17 +17,7 @@ export function FolderDetail({ prefix }: { prefix: string }) {
       <div class="bar">
         <h2 class="path">{keyName(prefix.slice(0, 1000))}</h2>
       </div>
-      <ul class="links questions">
-        {links.map(([icon, text, link]) => (
-          <li key={text}>
-            <a href={link}>
-              <Icon name={icon} />
-              <span class="grow">{text}</span>
-              <Icon name="chevron" />
-            </a>
-          </li>
-        ))}
-      </ul>
+      <Shortcuts links={links} />
     </>
   );
 }

@@ -2,14 +2,14 @@ import { useState } from "preact/hooks";
 import { useQuery } from "../../api.ts";
 import { bytes, count, dateTime } from "../../format.ts";
 import { Card, Tile } from "../../parts/Cards.tsx";
-import { Icon, type IconName } from "../../parts/Icon.tsx";
+import { Shortcuts, type Shortcut } from "../../parts/Shortcuts.tsx";
 import { Loaded, Notice } from "../../parts/Status.tsx";
 import { href } from "../../router.ts";
 import { useSource } from "../../source.ts";
 import type { StoreState } from "../../state.ts";
 import { Verdict, type Diagnosis } from "./Verdict.tsx";
 
-const questions: [icon: IconName, text: string, link: string][] = [
+const questions: Shortcut[] = [
   ["key", "Which keys does it have?", href("keys")],
   ["cube", "Which pods ran on which node?", href("kubernetes")],
   ["live", "What changed last?", href("live")],
@@ -65,17 +65,7 @@ export function FileOverview() {
             </Tile>
           </div>
           <Card title="Look inside">
-            <ul class="links questions">
-              {questions.map(([icon, text, link]) => (
-                <li key={link}>
-                  <a href={link}>
-                    <Icon name={icon} />
-                    <span class="grow">{text}</span>
-                    <Icon name="chevron" />
-                  </a>
-                </li>
-              ))}
-            </ul>
+            <Shortcuts links={questions} />
           </Card>
         </>
       )}
