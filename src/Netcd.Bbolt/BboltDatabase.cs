@@ -4,6 +4,7 @@ using Netcd.Bbolt.Checking;
 using Netcd.Bbolt.Free;
 using Netcd.Bbolt.Pages;
 using Netcd.Bbolt.Reading;
+using Netcd.Bbolt.Walking;
 using Netcd.Bbolt.Writing;
 using Netcd.Disk;
 
@@ -37,6 +38,7 @@ public sealed class BboltDatabase : IDisposable
     // Written by the write transaction only.
     private MetaPages _metas;
     private FreePages _free;
+    private bool _knowsFreePages;
     private long _freePages;
     private long _heldPages;
 
@@ -96,7 +98,7 @@ public sealed class BboltDatabase : IDisposable
         try
         {
             var database = new BboltDatabase(file, metas, options);
-            if (!options.ReadOnly)
+            if (!options.ReadOnly && !options.DefersFreePages)
             {
                 database.FindFreePages();
             }
@@ -158,6 +160,8 @@ public sealed class BboltDatabase : IDisposable
 
         try
         {
+            FindFreePages();
+
             // A reader that begins from here on pins the newest state, which uses none of the released pages.
             _pending.Release(_free, readers, readersVersion, Path);
         }
@@ -179,6 +183,19 @@ public sealed class BboltDatabase : IDisposable
     }
 
     /// <summary>
+    /// Takes the pages that a complete walk has not reached as the free ones, unless those are known. The walk may have
+    /// read this file through another object. Must not run during a write transaction.
+    /// </summary>
+    public void TakeFreePages(PageWalk walk)
+    {
+        if (!_knowsFreePages)
+        {
+            Invariant.Check(walk.IsComplete && walk.Meta == _current.Meta, $"{Path}: the walk is of another state");
+            SetFreePages(walk.Used);
+        }
+    }
+
+    /// <summary>
     /// Runs the full consistency check (bbolt check): every page below the high water mark is reachable once or free,
     /// keys are sorted, and separators match. Must not run during a write transaction.
     /// </summary>
@@ -191,7 +208,7 @@ public sealed class BboltDatabase : IDisposable
         }
 
         using var transaction = BeginRead();
-        return new Checker(transaction.Source, _options.ReleasesPages).Run(_options.ReadOnly ? null : _free, _pending);
+        return new Checker(transaction.Source, _options.ReleasesPages).Run(_knowsFreePages ? _free : null, _pending);
     }
 
     /// <summary>
@@ -344,14 +361,17 @@ public sealed class BboltDatabase : IDisposable
 
     private void FindFreePages()
     {
-        var reachable = ReachablePages.Find(_current, _options.ReleasesPages);
-        var meta = _current.Meta;
-        if (meta.Freelist != PageFormat.NoFreelist)
+        if (!_knowsFreePages)
         {
-            StoredFreelist.Check(_current, reachable);
+            var walk = new PageWalk(_current, new WalkOptions { ReleasesPages = _options.ReleasesPages });
+            walk.Continue(long.MaxValue);
+            TakeFreePages(walk);
         }
+    }
 
-        _free = FreePages.Complement(reachable, (int)meta.HighWaterMark);
+    private void SetFreePages(PageSet used)
+    {
+        (_free, _knowsFreePages) = (FreePages.Complement(used, (int)_current.Meta.HighWaterMark), true);
         UpdateFreeCount();
     }
 

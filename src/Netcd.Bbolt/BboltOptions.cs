@@ -26,6 +26,12 @@ public sealed record BboltOptions
     /// </summary>
     public bool ReleasesPages { get; init; }
 
+    /// <summary>
+    /// Opening does not search for the free pages, because the caller walks through the file anyway: see
+    /// <see cref="BboltDatabase.TakeFreePages"/>. If it does not, the first write transaction searches.
+    /// </summary>
+    public bool DefersFreePages { get; init; }
+
     /// <summary>Records how long the phases of a commit take: rebalancing, spilling, writing.</summary>
     public PhaseTimer? CommitPhases { get; init; }
 

@@ -1,5 +1,6 @@
 using Netcd.Bbolt.Pages;
 using Netcd.Bbolt.Reading;
+using Netcd.Bbolt.Walking;
 
 namespace Netcd.Bbolt;
 
@@ -70,6 +71,9 @@ public sealed class BboltReadTransaction : IDisposable
 
         return names;
     }
+
+    /// <summary>Returns a walk through this state that has read nothing yet.</summary>
+    public PageWalk BeginWalk(WalkOptions options) => new(Source, options);
 
     /// <summary>
     /// Returns bytes of the file at an offset from <see cref="BboltCursor.ValueOffset"/>. The offset may come from this

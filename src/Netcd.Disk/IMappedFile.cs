@@ -31,6 +31,15 @@ public interface IMappedFile : IDisposable
         // Only a real mapping has such pages.
     }
 
+    /// <summary>
+    /// Begins to read bytes from the disk into the page cache, without waiting for them. This is a hint: it never
+    /// fails, and it ignores bytes outside the mapping.
+    /// </summary>
+    void ReadAhead(long offset, int length)
+    {
+        // Only a real mapping reads from a disk.
+    }
+
     /// <summary>Returns a bounds-checked span of the mapping, valid until this object is disposed.</summary>
     ReadOnlySpan<byte> Slice(long offset, int length);
 

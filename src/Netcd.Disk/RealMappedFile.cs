@@ -79,6 +79,15 @@ internal sealed class RealMappedFile : IMappedFile
 
     public void ReleasePages() => _range.ReleaseShared(MappedBytes);
 
+    public void ReadAhead(long offset, int length)
+    {
+        if (offset >= 0 && offset < MappedBytes)
+        {
+            var start = offset - (offset % Environment.SystemPageSize);
+            _range.ReadAhead(start, Math.Min(offset + length, MappedBytes) - start);
+        }
+    }
+
     public ReadOnlySpan<byte> Slice(long offset, int length)
     {
         if (offset < 0 || length < 0 || offset > MappedBytes - length)

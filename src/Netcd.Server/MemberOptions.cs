@@ -6,6 +6,7 @@ using Netcd.Scheduling;
 using Netcd.Server.Boot;
 using Netcd.Server.Compaction;
 using Netcd.Server.Corruption;
+using Netcd.Server.Opening;
 using Netcd.Server.Peers;
 using Netcd.Store.Mvcc;
 using Netcd.Store.Storage;
@@ -220,6 +221,7 @@ public sealed record MemberOptions
             Metrics = metrics,
             Wal = Wal with { Observer = new LogMetrics(metrics), Time = Time },
             Watch = Watch with { Runtime = Runtime },
+            Store = Store with { Scanning = StartReport.ScanProgress(Log, Time) },
             Backend = Backend with
             {
                 Runtime = Runtime,

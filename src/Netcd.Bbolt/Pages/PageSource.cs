@@ -102,6 +102,9 @@ internal sealed class PageSource
     /// <summary>Prefetches bytes of the file. A hint that checks nothing.</summary>
     public void Prefetch(long offset, int length) => _map.Prefetch(offset, length);
 
+    /// <inheritdoc cref="IMappedFile.ReadAhead"/>
+    public void ReadAhead(long offset, int length) => _map.ReadAhead(offset, length);
+
     public void ReleasePages() => _map.ReleasePages();
 
     /// <summary>Returns bytes of the file by offset.</summary>

@@ -92,6 +92,10 @@ internal sealed class AddressRange : SafeHandle
     internal void ReleaseShared(long length) =>
         _ = NativeMethods.Advise(handle, (nuint)length, NativeMethods.NotNeeded);
 
+    /// <summary>Starts to read mapped pages from the disk.</summary>
+    internal void ReadAhead(long offset, long length) =>
+        _ = NativeMethods.Advise(handle + (nint)offset, (nuint)length, NativeMethods.WillNeed);
+
     /// <summary>
     /// The caller has checked the bounds and keeps this object alive and undisposed while it uses the span.
     /// </summary>

@@ -24,6 +24,9 @@ internal static partial class NativeMethods
     internal const int GetStatusFlags = 3;
     internal const int SetStatusFlags = 4;
 
+    // MADV_WILLNEED.
+    internal const int WillNeed = 3;
+
     // SYNC_FILE_RANGE_WRITE: start writing, without waiting.
     internal const uint SyncRangeWrite = 2;
 

@@ -5,7 +5,7 @@ using Netcd.Bbolt;
 using Netcd.Server.Boot;
 using Netcd.Server.Membership;
 using Netcd.Store.Indexing;
-using Netcd.Store.Mvcc;
+using Netcd.Store.Opening;
 using Netcd.Store.Schema;
 using Netcd.Store.Storage;
 

@@ -24,6 +24,8 @@ internal sealed class CountingMap(IMappedFile map, long lengthBytes, Action<long
 
     public void Prefetch(long offset, int length) => map.Prefetch(offset, length);
 
+    public void ReadAhead(long offset, int length) => map.ReadAhead(offset, length);
+
     public ReadOnlySpan<byte> Slice(long offset, int length)
     {
         var bytes = map.Slice(offset, length);

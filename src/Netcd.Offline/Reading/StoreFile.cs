@@ -17,7 +17,7 @@ internal static class StoreFile
     internal static MvccStore Open(OverlayDisk disk, string path)
     {
         Check(disk, path);
-        var backend = Backend.Open(disk, path, new BackendOptions { NoSync = true }, static _ => { });
+        var backend = Backend.OpenAsFound(disk, path, new BackendOptions { NoSync = true }, static _ => { });
         try
         {
             return MvccStore.Open(backend, lessor: null, new StoreOptions());

@@ -4,6 +4,7 @@ using Netcd.Raft;
 using Netcd.Raft.Log;
 using Netcd.Server.Apply;
 using Netcd.Server.Membership;
+using Netcd.Server.Opening;
 using Netcd.Server.Versions;
 using Netcd.Store.Schema;
 using Netcd.Wal;
@@ -20,6 +21,8 @@ internal sealed class MemberBoot(MemberOptions options, Action<Exception> onFata
 {
     private readonly DataLayout _layout = new(options.DataDirectory, options.WalDirectory);
 
+    private readonly StartReport _report = new(options);
+
     private readonly DatabaseRecovery _database = new(
         options, new DataLayout(options.DataDirectory, options.WalDirectory), onFatal);
 
@@ -29,6 +32,7 @@ internal sealed class MemberBoot(MemberOptions options, Action<Exception> onFata
     internal BootResult Run()
     {
         _layout.Prepare(options.Disk);
+        _report.EndPhase("sync");
         return WriteAheadLog.Exists(options.Disk, _layout.Wal) ? Restart() : Start();
     }
 
@@ -131,13 +135,17 @@ internal sealed class MemberBoot(MemberOptions options, Action<Exception> onFata
 
         Invariant.Check(storage.FirstIndex == snapshot.Metadata.Index.Next, $"the log does not follow the snapshot");
         held?.Dispose();
+        _report.EndPhase("read-log");
         var backend = _database.Open(snapshots, snapshot);
         WriteAheadLog? log = null;
         try
         {
             var parts = StateRecovery.Open(options, backend, history.View, history.Index);
+            _report.EndPhase("open-database");
             log = Open(locked, state, added);
             CleanUp(snapshots);
+            _report.EndPhase("open-log");
+            _report.Log(backend.SizeBytes, parts.Store.KeyCount);
             VoterCheck.Report(options.Log, history.View, history.Findings);
             CompareInitialCluster(self, committed, content);
             return new BootResult(_layout, self, metadata.ClusterId, log, storage, snapshot, parts)

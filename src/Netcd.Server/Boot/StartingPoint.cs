@@ -35,8 +35,14 @@ internal sealed record StartingPoint(Snapshot Snapshot, LogIndex MembersIndex, L
     internal static StartingPoint Find(
         IDisk disk, string wal, string database, SnapshotDirectory snapshots, Action<string> warn)
     {
-        var oldest = snapshots.OldestIndex() is { Value: < ulong.MaxValue } index ? index : LogIndex.Zero;
-        var valid = WriteAheadLog.ValidSnapshots(disk, wal, oldest, out var commit);
+        // Usually the newest file counts. The segments of the older ones may have gigabytes.
+        var (oldest, newest) = snapshots.IndexRange();
+        var valid = WriteAheadLog.ValidSnapshots(disk, wal, newest, out var commit);
+        if (oldest < newest && !snapshots.IsNewestUsable(valid, newest))
+        {
+            valid = WriteAheadLog.ValidSnapshots(disk, wal, oldest, out commit);
+        }
+
         var problems = new List<Exception>();
         var file = snapshots.LoadNewest(valid, problems) ?? Snapshot.Empty;
         problems.ForEach(problem => warn(problem.Message));

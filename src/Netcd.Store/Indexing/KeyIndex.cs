@@ -37,6 +37,9 @@ public sealed class KeyIndex
         }
     }
 
+    /// <summary>Whether <see cref="Restore"/> has met a later version of a key right after a tombstone.</summary>
+    internal bool HasGap { get; private set; }
+
     /// <summary>Bytes of tree pages and long keys in use.</summary>
     internal long TreeBytes => _history.Tree.UsedBytes;
 
@@ -89,6 +92,7 @@ public sealed class KeyIndex
         {
             if (tree.Seek(key, out var before))
             {
+                HasGap |= before.IsTombstone && !isTombstone && version > 1;
                 RestoreLater(history, key, first, before);
                 return;
             }

@@ -2,6 +2,7 @@ using System.Buffers;
 using Netcd.Base;
 using Netcd.Scheduling;
 using Netcd.Store.Leases;
+using Netcd.Store.Opening;
 using Netcd.Store.Ranges;
 using Netcd.Store.Readers;
 using Netcd.Store.Schema;
@@ -100,9 +101,9 @@ public sealed class MvccStore : IWatchHistory
     /// <exception cref="CorruptionException">The backend is damaged.</exception>
     public static MvccStore Open(Backend backend, Lessor? lessor, StoreOptions options)
     {
-        var (state, unfinished) = StoreRestorer.Restore(backend, lessor);
+        var state = StoreRestorer.Restore(backend, lessor, options);
         var store = new MvccStore(state, lessor, options, backend.Options);
-        store.ResumeCompaction(state, unfinished);
+        store.ResumeCompaction(state);
         return store;
     }
 
@@ -117,10 +118,10 @@ public sealed class MvccStore : IWatchHistory
         // Abandoning waits for the current slice of compaction, which waits for the section.
         Invariant.Check(!_state.Backend.IsWriting, $"the store is replaced inside a write section");
         _compactions.Clear();
-        var (state, unfinished) = StoreRestorer.Restore(backend, _lessor);
+        var state = StoreRestorer.Restore(backend, _lessor, _options);
 
         // Readers must not see the new contents before the compact revision excludes the records that are gone.
-        ResumeCompaction(state, unfinished);
+        ResumeCompaction(state);
         _transaction.Watchers?.SkipTo(state.CurrentRevision);
         _state = state;
     }
@@ -420,14 +421,17 @@ public sealed class MvccStore : IWatchHistory
         }
     }
 
-    private void ResumeCompaction(StoreState state, long? unfinished)
+    private void ResumeCompaction(StoreState state)
     {
-        if (unfinished is { } revision)
+        var (revision, previous) = (state.RemovedRevision, state.CompactRevision);
+        if (revision > previous)
         {
-            var previous = state.CompactRevision;
             state.CompactRevision = revision;
-            state.RemovedRevision = revision;
-            StrayTombstones.Delete(state.Backend, revision);
+            if (state.Index.HasGap)
+            {
+                StrayTombstones.Delete(state.Backend, revision);
+            }
+
             _ = _compactions.Add(new CompactionJob(state, revision, previous, keepsHash: false));
         }
     }

@@ -27,4 +27,7 @@ public sealed record StoreOptions
     /// the whole key bucket, while the compaction itself reads nothing.
     /// </summary>
     public bool CompactionHashEnabled { get; init; }
+
+    /// <summary>Called now and then while a large file is scanned, with the bytes read and the file's size.</summary>
+    public Action<long, long>? Scanning { get; init; }
 }

@@ -8,7 +8,7 @@ namespace Netcd.Store.Mvcc;
 /// The contents of a store: one backend with its index and counters. Replaced as a whole when a snapshot arrives, so
 /// that readers of the old contents can finish undisturbed.
 /// </summary>
-internal sealed class StoreState(Backend backend)
+internal sealed class StoreState(Backend backend, KeyIndex index)
 {
     // Main revision of the last finished write transaction; 1 before the first. Set by the writer, read by any thread.
     private long _currentRevision = 1;
@@ -22,7 +22,7 @@ internal sealed class StoreState(Backend backend)
 
     public Backend Backend { get; } = backend;
 
-    public KeyIndex Index { get; } = new();
+    public KeyIndex Index { get; } = index;
 
     /// <summary>
     /// Held during a slice of compaction, and while the store is hashed, which must not overlap with one.

@@ -2,6 +2,7 @@ using System.Numerics;
 using Netcd.Base;
 using Netcd.Base.TestBuilds;
 using Netcd.Bbolt;
+using Netcd.Bbolt.Walking;
 using Netcd.Disk;
 using Netcd.Scheduling;
 using Netcd.Store.Readers;
@@ -141,6 +142,16 @@ public sealed partial class Backend
     {
         Invariant.Check(!_writeGate.IsHeldByCurrentThread, $"image inside a write section");
         return new DatabaseImage(CommitAndAcquire(), readers, mayEnd);
+    }
+
+    /// <inheritdoc cref="BboltDatabase.TakeFreePages"/>
+    internal void TakeFreePages(PageWalk walk)
+    {
+        lock (_commitGate)
+        {
+            _database.TakeFreePages(walk);
+            ReplaceView(new BackendPages(_database), _view.Frozen);
+        }
     }
 
     /// <summary>Bytes that cannot be reused because of the readers of one state.</summary>
@@ -283,12 +294,13 @@ public sealed partial class Backend
         _disk.SyncDirectory(DirectoryOf(_path));
     }
 
-    internal BboltDatabase OpenDatabase(string path)
+    internal BboltDatabase OpenDatabase(string path, bool defersWalk = false)
     {
         var options = new BboltOptions
         {
             GrowthBytes = Knob.Of(BboltOptions.UsualGrowthBytes, least: 4096, name: "DatabaseGrowthBytes"),
             PageSizeBytes = NewDatabasePageBytes,
+            DefersFreePages = defersWalk,
             NoSync = _options.NoSync,
             LocksMemory = _options.LocksMemory,
             CommitPhases = _options.CommitPhases,

@@ -42,7 +42,7 @@ public sealed partial class Backend : IDisposable
     private ulong _term;
     private Exception? _failure;
 
-    private Backend(IDisk disk, string path, BackendOptions options, Action<Exception> onFatal)
+    private Backend(IDisk disk, string path, BackendOptions options, Action<Exception> onFatal, bool defersWalk)
     {
         _disk = disk;
         _path = path;
@@ -57,7 +57,7 @@ public sealed partial class Backend : IDisposable
             CreateFile();
         }
 
-        _database = OpenDatabase(path);
+        _database = OpenDatabase(path, defersWalk);
         _active = new WriteBuffer(_pool);
         var pages = new BackendPages(_database);
         _view = new BackendView(pages, frozen: null, _active, sequence: 0);
@@ -102,16 +102,16 @@ public sealed partial class Backend : IDisposable
     public static Backend Open(IDisk disk, string path, BackendOptions options, Action<Exception> onFatal)
     {
         DeleteLeftovers(disk, path);
-        return OpenAsFound(disk, path, options, onFatal);
+        return new Backend(disk, path, options, onFatal, defersWalk: false);
     }
 
     /// <summary>
-    /// Does the same, but keeps those files until <see cref="DeleteLeftovers()"/>. If the database turns out to be
-    /// damaged, one of them may be a whole copy.
+    /// Does the same for a caller that opens the store next. That reads the file, and finds its free pages. The files
+    /// stay until <see cref="DeleteLeftovers()"/>: if the database turns out to be damaged, one may be a whole copy.
     /// </summary>
     /// <exception cref="CorruptionException">The file is damaged.</exception>
     public static Backend OpenAsFound(IDisk disk, string path, BackendOptions options, Action<Exception> onFatal) =>
-        new(disk, path, options, onFatal);
+        new(disk, path, options, onFatal, defersWalk: true);
 
     /// <summary>Deletes the temporary files of an earlier process. Call it before this backend makes its own.</summary>
     public void DeleteLeftovers() => DeleteLeftovers(_disk, _path);

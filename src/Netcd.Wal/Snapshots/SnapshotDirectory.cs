@@ -53,10 +53,10 @@ public sealed class SnapshotDirectory(IDisk disk, string directory, PhaseTimer? 
         disk.SyncDirectory(directory);
     }
 
-    /// <summary>Index of the oldest snapshot, by the names of the files; the highest index if there is none.</summary>
-    public LogIndex OldestIndex()
+    /// <summary>The lowest and highest index in the names of the files; zero if there is none.</summary>
+    public (LogIndex Oldest, LogIndex Newest) IndexRange()
     {
-        var oldest = new LogIndex(ulong.MaxValue);
+        var (oldest, newest) = (new LogIndex(ulong.MaxValue), LogIndex.Zero);
         foreach (var name in disk.List(directory))
         {
             if (name.Length == (2 * HexDigits) + 1 + Suffix.Length
@@ -65,11 +65,16 @@ public sealed class SnapshotDirectory(IDisk disk, string directory, PhaseTimer? 
                     name.AsSpan(HexDigits + 1, HexDigits), NumberStyles.AllowHexSpecifier, null, out var index))
             {
                 oldest = LogIndex.Min(oldest, new LogIndex(index));
+                newest = LogIndex.Max(newest, new LogIndex(index));
             }
         }
 
-        return oldest;
+        return (LogIndex.Min(oldest, newest), newest);
     }
+
+    /// <summary>Whether <see cref="LoadNewest"/> would return the snapshot at an index.</summary>
+    public bool IsNewestUsable(IReadOnlyList<WalSnapshot> valid, LogIndex index) =>
+        new SnapshotDirectory(disk, directory).LoadNewest(valid, [])?.Metadata.Index == index;
 
     /// <summary>Whether a file was written for a record of the log, even one that is damaged.</summary>
     public bool HasFile(WalSnapshot record) =>

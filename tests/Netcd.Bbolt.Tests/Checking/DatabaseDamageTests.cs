@@ -1,7 +1,7 @@
 using Netcd.Base;
-using Netcd.Bbolt.Checking;
 using Netcd.Bbolt.Compaction;
 using Netcd.Bbolt.Tests.Support;
+using Netcd.Bbolt.Walking;
 using Netcd.Disk;
 using Netcd.TestKit.Disk;
 
@@ -153,10 +153,11 @@ public sealed class DatabaseDamageTests
     {
         using var database = TestDatabase.Open(DiskWith(image));
         using var transaction = database.BeginRead();
-        var reachable = ReachablePages.Find(transaction.Source);
+        var walk = transaction.BeginWalk(new WalkOptions());
+        walk.Continue(long.MaxValue);
         for (var page = 2; page < (int)transaction.HighWaterMark.Value; page++)
         {
-            if (reachable.Contains(page) && image[page * 4096 + 8] == flags && image[page * 4096 + 10] > 2)
+            if (walk.Used.Contains(page) && image[page * 4096 + 8] == flags && image[page * 4096 + 10] > 2)
             {
                 return page * 4096;
             }

@@ -4,7 +4,7 @@ using Netcd.Store.Indexing;
 using Netcd.Store.Schema;
 using Netcd.Store.Storage;
 
-namespace Netcd.Store.Mvcc;
+namespace Netcd.Store.Opening;
 
 /// <summary>
 /// Finds the tombstones that stand before a gap in their key's history. An earlier netcd leaves them in a file whose

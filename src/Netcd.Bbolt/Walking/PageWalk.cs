@@ -1,0 +1,259 @@
+using System.Runtime.InteropServices;
+using Netcd.Base;
+using Netcd.Base.TestBuilds;
+using Netcd.Bbolt.Free;
+using Netcd.Bbolt.Pages;
+using Netcd.Bbolt.Reading;
+
+namespace Netcd.Bbolt.Walking;
+
+/// <summary>
+/// Reads every page of a committed state once, with each bucket's leaves in key order. It finds the pages in use; all
+/// others below the high water mark are free. The state's transaction must stay open. Used by one thread at a time.
+/// </summary>
+/// <remarks>
+/// The children of many neighbouring branches form one list, so the walk knows far ahead which pages it needs.
+/// </remarks>
+public sealed class PageWalk
+{
+    // The processor fetches a leaf's elements this many leaves ahead, and the beginnings of its entries half as far.
+    private const int PrefetchedPages = 4;
+    private const int PrefetchedEntries = 15;
+    private const int PrefetchedHeadBytes = PageFormat.HeaderBytes + (PrefetchedEntries * PageFormat.ElementBytes);
+    private const int PrefetchedEntryBytes = 112;
+
+    // The system maps 64 KiB or more around each page that is read.
+    private const int PagesPerRelease = 512;
+
+    private readonly PageSource _source;
+    private readonly WalkOptions _options;
+    private readonly ReadAhead _readAhead;
+    private readonly KeyOrderCheck? _order;
+    private readonly Queue<(ulong Root, Tree Kind)> _trees = new();
+
+    // One for each level of the current tree down to _depth. Those below are kept for their memory.
+    private readonly List<Level> _levels = [];
+    private int _depth;
+    private Tree _tree;
+    private long _pages;
+
+    internal PageWalk(PageSource source, WalkOptions options)
+    {
+        (_source, _options, _readAhead) = (source, options, new ReadAhead(source));
+        _order = options.ChecksKeys ? new KeyOrderCheck(source) : null;
+        Used = new PageSet((int)source.Meta.HighWaterMark);
+        Used.Add(0);
+        Used.Add(1);
+        _trees.Enqueue((source.Meta.Root, Tree.Top));
+    }
+
+    private enum Tree
+    {
+        Top,
+        Visited,
+        Other,
+    }
+
+    /// <summary>The size of the pages that were read so far.</summary>
+    public long ReadBytes { get; private set; }
+
+    /// <summary>Whether it has read all pages of the state.</summary>
+    internal bool IsComplete { get; private set; }
+
+    internal Meta Meta => _source.Meta;
+
+    /// <summary>The pages that were read, with the metas, and at the end with a stored freelist.</summary>
+    internal PageSet Used { get; }
+
+    private static int WalkListPages => Knob.Of(16 * 1024, least: 1);
+
+    /// <summary>Reads about this many more bytes. Returns false when the walk has ended.</summary>
+    /// <exception cref="CorruptionException">A page is damaged, out of bounds or referenced twice.</exception>
+    public bool Continue(long bytes)
+    {
+        for (var before = ReadBytes; ReadBytes - before < bytes;)
+        {
+            if (_depth > 0)
+            {
+                ReadNext(_levels[_depth - 1]);
+            }
+            else if (_trees.TryDequeue(out var tree))
+            {
+                _tree = tree.Kind;
+                _order?.BeginTree();
+                Descend().Pages.Add(new WaitingPage(tree.Root, default, default));
+            }
+            else
+            {
+                End();
+                return false;
+            }
+        }
+
+        return true;
+    }
+
+    private void End()
+    {
+        if (!IsComplete && _options.From.Length == 0)
+        {
+            if (Meta.Freelist != PageFormat.NoFreelist)
+            {
+                StoredFreelist.Check(_source, Used);
+            }
+
+            IsComplete = true;
+        }
+    }
+
+    private Level Descend()
+    {
+        if (_depth == _levels.Count)
+        {
+            _levels.Add(new Level());
+        }
+
+        var level = _levels[_depth++];
+        level.Pages.Clear();
+        (level.Position, level.Requested) = (0, 0);
+        return level;
+    }
+
+    private void ReadNext(Level level)
+    {
+        if (level.Position == level.Pages.Count)
+        {
+            _depth--;
+            return;
+        }
+
+        var page = Peek(level);
+        if (page.IsLeaf)
+        {
+            ReadLeaf(page, Take(level, page), isRoot: _depth == 1);
+            return;
+        }
+
+        TreeSearch.CheckDepth(_source, _depth, page.Id);
+        var children = Descend().Pages;
+        do
+        {
+            AddChildren(page, Take(level, page), children);
+        }
+        while (children.Count < WalkListPages && level.Position < level.Pages.Count && !(page = Peek(level)).IsLeaf);
+    }
+
+    private PageView Peek(Level level)
+    {
+        var pages = CollectionsMarshal.AsSpan(level.Pages);
+        while (level.Requested < pages.Length && (level.Requested <= level.Position
+            || _readAhead.RequestedBytes - pages[level.Position].RequestedBytes < _options.ReadAheadBytes))
+        {
+            ref var next = ref pages[level.Requested++];
+            next = next with { RequestedBytes = _readAhead.RequestedBytes };
+            _readAhead.Request(next.Id);
+        }
+
+        if (level.Position + PrefetchedPages < pages.Length)
+        {
+            _source.PrefetchHead(pages[level.Position + PrefetchedPages].Id, PrefetchedHeadBytes);
+            if (_tree == Tree.Visited)
+            {
+                _source.PrefetchKeys(
+                    pages[level.Position + (PrefetchedPages / 2)].Id, PrefetchedEntries, PrefetchedEntryBytes);
+            }
+        }
+
+        return _source.Page(pages[level.Position].Id);
+    }
+
+    private WaitingPage Take(Level level, PageView page)
+    {
+        for (var i = 0; i <= page.Overflow; i++)
+        {
+            if (!Used.Add((int)page.Id + i))
+            {
+                throw new CorruptionException($"{_source.Path}: page {page.Id + (ulong)i}", "multiple references");
+            }
+        }
+
+        ReadBytes += (page.Overflow + 1L) * Meta.PageSizeBytes;
+        if (_options.ReleasesPages && ++_pages % PagesPerRelease == 0)
+        {
+            _source.ReleasePages();
+        }
+
+        return level.Pages[level.Position++];
+    }
+
+    private void AddChildren(PageView branch, in WaitingPage place, List<WaitingPage> children)
+    {
+        _order?.CheckBranch(branch, place);
+        var isPart = _tree == Tree.Visited && _options.From.Length > 0;
+        for (var i = isPart ? branch.ChildIndex(_options.From) : 0; i < branch.Count; i++)
+        {
+            var own = _order is null ? default : new WaitingPage.KeyPlace(branch.KeyLocation(i, out var bytes), bytes);
+            children.Add(new WaitingPage(branch.Child(i), own, i == 0 && place.Lowest.Bytes > 0 ? place.Lowest : own));
+        }
+    }
+
+    private void ReadLeaf(PageView leaf, in WaitingPage place, bool isRoot)
+    {
+        if (leaf.Count == 0 && !isRoot && (_tree == Tree.Visited || _order is not null))
+        {
+            leaf.ThrowCorrupt("empty leaf page below a branch");
+        }
+
+        _order?.CheckLeaf(leaf, place);
+        if (_tree == Tree.Visited)
+        {
+            Visit(leaf);
+        }
+
+        for (var i = 0; i < leaf.Count; i++)
+        {
+            if (leaf.IsBucket(i))
+            {
+                AddBucket(leaf, i);
+            }
+        }
+    }
+
+    private void AddBucket(PageView leaf, int index)
+    {
+        var location = leaf.EntryLocation(index, out var keyBytes, out _) + keyBytes;
+        var bucket = BucketHeader.Read(leaf.Value(index), location, _source.Path, leaf.Id);
+        var isVisited = _tree == Tree.Top && _options.Visitor is not null && leaf.HasKey(index, _options.Bucket);
+        if (bucket.IsInline)
+        {
+            _order?.CheckInline(_source.RootPage(bucket));
+            if (isVisited)
+            {
+                Visit(_source.RootPage(bucket));
+            }
+        }
+        else if (isVisited || _options.From.Length == 0)
+        {
+            _trees.Enqueue((bucket.Root, isVisited ? Tree.Visited : Tree.Other));
+        }
+    }
+
+    private void Visit(PageView leaf)
+    {
+        Invariant.Check(_options.Visitor is not null);
+        for (var i = _options.From.Length > 0 ? leaf.LowerBound(_options.From, out _) : 0; i < leaf.Count; i++)
+        {
+            _options.Visitor.Visit(leaf.Key(i), leaf.Value(i));
+        }
+    }
+
+    // Neighbouring pages of one level. Invariant: Position <= Requested <= Pages.Count.
+    private sealed class Level
+    {
+        public List<WaitingPage> Pages { get; } = [];
+
+        public int Position { get; set; }
+
+        public int Requested { get; set; }
+    }
+}

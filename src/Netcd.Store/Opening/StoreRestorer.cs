@@ -1,0 +1,63 @@
+using Netcd.Base;
+using Netcd.Bbolt.Walking;
+using Netcd.Store.Indexing;
+using Netcd.Store.Leases;
+using Netcd.Store.Mvcc;
+using Netcd.Store.Schema;
+using Netcd.Store.Storage;
+
+namespace Netcd.Store.Opening;
+
+/// <summary>
+/// Builds index, revisions, lease attachments and free pages from a backend file (upstream: store.restore), in one walk
+/// through the file.
+/// </summary>
+internal static class StoreRestorer
+{
+    private const int ProgressBytes = 64 << 20;
+
+    /// <exception cref="CorruptionException">The file is damaged.</exception>
+    public static StoreState Restore(Backend backend, Lessor? lessor, StoreOptions options)
+    {
+        var indexer = new RecordIndexer(new KeyIndex(), LessorKeys.Of(lessor));
+        backend.TakeFreePages(Walk(backend, indexer.Walk, options.Scanning));
+        return StateOf(backend, indexer.Index, indexer.LastRevision);
+    }
+
+    private static PageWalk Walk(Backend backend, WalkOptions options, Action<long, long>? progress)
+    {
+        var view = backend.AcquireView();
+        try
+        {
+            var walk = view.Pages.Transaction.BeginWalk(options);
+            while (walk.Continue(ProgressBytes))
+            {
+                progress?.Invoke(walk.ReadBytes, view.Pages.SizeBytes);
+            }
+
+            return walk;
+        }
+        finally
+        {
+            view.Release();
+        }
+    }
+
+    private static StoreState StateOf(Backend backend, KeyIndex index, long lastRevision)
+    {
+        var state = new StoreState(backend, index);
+        var finished = MetaBucket.ReadFinishedCompact(backend);
+        var scheduled = MetaBucket.ReadScheduledCompact(backend);
+        if (finished is { } done)
+        {
+            state.CompactRevision = done;
+        }
+
+        // An unfinished compaction may have removed records, too.
+        state.RemovedRevision = Math.Max(finished ?? -1, scheduled ?? -1);
+
+        // The newest records may all have been tombstones that compaction removed. The revision must not decrease.
+        state.CurrentRevision = Math.Max(lastRevision, state.RemovedRevision);
+        return state;
+    }
+}
