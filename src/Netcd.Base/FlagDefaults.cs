@@ -22,6 +22,11 @@ public static class FlagDefaults
     public const int SnapshotFilesMax = 5;
     public const int WalFilesMax = 5;
 
+    /// <summary>
+    /// A smaller database is scanned in a tenth of a second, and its damage is found before it serves.
+    /// </summary>
+    public const int CheckpointFromMegabytes = 32;
+
     /// <summary>The size of the database at which writes are rejected.</summary>
     public const long QuotaBytes = 2L * 1024 * 1024 * 1024;
 

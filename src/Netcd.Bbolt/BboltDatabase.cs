@@ -4,6 +4,7 @@ using Netcd.Bbolt.Checking;
 using Netcd.Bbolt.Free;
 using Netcd.Bbolt.Pages;
 using Netcd.Bbolt.Reading;
+using Netcd.Bbolt.Stamps;
 using Netcd.Bbolt.Walking;
 using Netcd.Bbolt.Writing;
 using Netcd.Disk;
@@ -22,6 +23,7 @@ public sealed class BboltDatabase : IDisposable
     private readonly Arena _arena = new();
     private readonly PendingPages _pending = new();
     private readonly PageWriter _pageWriter;
+    private readonly UsedPageMap _usedPages;
 
     // Guarded by _lock.
     private readonly ReaderTable _readers = new();
@@ -48,6 +50,7 @@ public sealed class BboltDatabase : IDisposable
         _metas = metas;
         _options = options;
         _pageWriter = new PageWriter(file.File, metas.Active.PageSizeBytes);
+        _usedPages = new UsedPageMap(metas.Active.PageSizeBytes);
         _current = new PageSource(file.Map, file.Path, metas.Active);
         _free = new FreePages();
     }
@@ -196,6 +199,41 @@ public sealed class BboltDatabase : IDisposable
     }
 
     /// <summary>
+    /// Returns the <see cref="BboltWriteTransaction.Tag"/> of the last commit; zero if it had none, as those of other
+    /// programs do. Must not run during a write transaction.
+    /// </summary>
+    public UInt128 ReadTag() => ReadStamp()?.Tag ?? 0;
+
+    /// <summary>
+    /// Takes the free pages from the map that a commit with a tag has stored. False if there is none, or it is damaged.
+    /// Call it before the first write transaction.
+    /// </summary>
+    public bool TryLoadFreePages()
+    {
+        Invariant.Check(!_isWriting && _pending.Count == 0, $"{Path}: the free pages are loaded after a write");
+        if (ReadStamp() is not { } stamp || _usedPages.TryLoad(_current, stamp) is not { } taken)
+        {
+            return false;
+        }
+
+        SetFreePages(taken);
+        return true;
+    }
+
+    /// <summary>
+    /// Returns a walk through the newest state that fails unless it reaches exactly the pages that count as used here.
+    /// Must not run during a write transaction; the walk may.
+    /// </summary>
+    public PageWalk BeginAudit(BboltReadTransaction newest, WalkOptions options)
+    {
+        Invariant.Check(!_isWriting && _knowsFreePages && newest.TxId == TxId, $"{Path}: the state is not the newest");
+        return new PageWalk(newest.Source, options)
+        {
+            Expected = _usedPages.Derive((int)_current.Meta.HighWaterMark, _free, _pending),
+        };
+    }
+
+    /// <summary>
     /// Runs the full consistency check (bbolt check): every page below the high water mark is reachable once or free,
     /// keys are sorted, and separators match. Must not run during a write transaction.
     /// </summary>
@@ -208,7 +246,8 @@ public sealed class BboltDatabase : IDisposable
         }
 
         using var transaction = BeginRead();
-        return new Checker(transaction.Source, _options.ReleasesPages).Run(_knowsFreePages ? _free : null, _pending);
+        return new Checker(transaction.Source, _options.ReleasesPages)
+            .Run(_knowsFreePages ? _free : null, _pending, _usedPages.OwnPages);
     }
 
     /// <summary>
@@ -299,14 +338,17 @@ public sealed class BboltDatabase : IDisposable
     /// write failed may still be valid on disk, while its pages would count as free here. Both therefore end all
     /// writing.
     /// </summary>
-    internal void Commit(WriteSpace space, Meta meta, bool isAtomic)
+    internal void Commit(WriteSpace space, Meta meta, UInt128 tag, bool isAtomic)
     {
+        var stamp = _usedPages.Prepare(space, tag, _free, _pending);
+        meta = meta with { HighWaterMark = space.HighWaterMark };
         if (space.HighWaterMark > _current.Meta.HighWaterMark)
         {
             _file.Reserve(meta, _options.GrowthBytes);
         }
 
         _pageWriter.Write(space);
+        _usedPages.Write(_file.File);
         try
         {
             if (isAtomic)
@@ -314,7 +356,7 @@ public sealed class BboltDatabase : IDisposable
                 Sync();
             }
 
-            _file.WriteMeta(meta);
+            _file.WriteMeta(meta, stamp);
             Sync();
         }
         catch (Exception failure)
@@ -328,6 +370,7 @@ public sealed class BboltDatabase : IDisposable
         }
 
         _metas = _metas.After(meta);
+        _usedPages.Commit();
         _pending.AddCommitted(meta.TxId, space.Allocated, space.Freed);
         var source = new PageSource(_file.Map, Path, meta);
         lock (_lock)
@@ -357,6 +400,13 @@ public sealed class BboltDatabase : IDisposable
         {
             _file.CloseMaps();
         }
+    }
+
+    private MetaStamp? ReadStamp()
+    {
+        var page = new byte[PageSizeBytes];
+        _file.File.Read((long)_metas.ActivePage * PageSizeBytes, page);
+        return MetaStamp.TryRead(page);
     }
 
     private void FindFreePages()

@@ -33,6 +33,12 @@ public sealed class BboltWriteTransaction : IDisposable
     /// <summary>The number that this transaction gets when it is committed.</summary>
     public TxId TxId { get; }
 
+    /// <summary>
+    /// If not zero, the commit stores this and a map of the used pages. Any later commit without a tag erases both, so
+    /// the tag can vouch for data outside the file. See <see cref="BboltDatabase.ReadTag"/>.
+    /// </summary>
+    public UInt128 Tag { get; set; }
+
     /// <summary>Opens a top-level bucket; null if none has this name.</summary>
     public BboltWriteBucket? Bucket(ReadOnlySpan<byte> name)
     {
@@ -124,7 +130,7 @@ public sealed class BboltWriteTransaction : IDisposable
         try
         {
             var timing = PhaseTimer.Start(_database.CommitPhases);
-            _database.Commit(_space, PrepareMeta(ref timing), isAtomic);
+            _database.Commit(_space, PrepareMeta(ref timing), Tag, isAtomic);
             timing.Next();
             isCommitted = true;
         }
@@ -183,7 +189,6 @@ public sealed class BboltWriteTransaction : IDisposable
         {
             Root = _root.Header.Root,
             Freelist = PageFormat.NoFreelist,
-            HighWaterMark = _space.HighWaterMark,
             TxId = TxId.Value,
         };
     }

@@ -1,5 +1,6 @@
 using Netcd.Base;
 using Netcd.Bbolt.Pages;
+using Netcd.Bbolt.Stamps;
 using Netcd.Disk;
 
 namespace Netcd.Bbolt;
@@ -80,12 +81,13 @@ internal sealed class DatabaseFile
         }
     }
 
-    public void WriteMeta(Meta meta)
+    public void WriteMeta(Meta meta, MetaStamp? stamp)
     {
         Invariant.Check(meta.Root < meta.HighWaterMark, $"root {meta.Root} at high water mark {meta.HighWaterMark}");
         var page = new byte[meta.PageSizeBytes];
         var pageId = MetaPages.PageOf(meta.TxId);
         meta.Write(page, (ulong)pageId);
+        stamp?.Write(page);
         File.Write((long)pageId * meta.PageSizeBytes, page);
     }
 

@@ -176,7 +176,11 @@ internal sealed class DaemonMember : IAsyncDisposable
         CertificateMetrics.Add(page, _expiry);
         _api = new ApiServer(
             member, HostSettings.Api(_options, tokens, provider), page, TimeProvider.System,
-            loggers.CreateLogger("Netcd.Api.Etcd"), _calls, _owner.Fatal);
+            loggers.CreateLogger("Netcd.Api.Etcd"), _calls, failure =>
+            {
+                member.PrepareExitAfter(failure);
+                _owner.Fatal(failure);
+            });
         return member;
     }
 

@@ -147,6 +147,10 @@ internal sealed class DaemonOptions
 
     public long DefragmentAtStartBytes => _values.Int64("bootstrap-defrag-threshold-megabytes") * 1024 * 1024;
 
+    /// <summary>Negative if there are no checkpoints.</summary>
+    public long CheckpointFromBytes =>
+        Math.Clamp(_values.Int64("index-checkpoint-threshold-megabytes"), -1, int.MaxValue) * 1024 * 1024;
+
     /// <summary><c>periodic</c> or <c>revision</c>.</summary>
     public string AutoCompactionMode => _values.Text("auto-compaction-mode");
 

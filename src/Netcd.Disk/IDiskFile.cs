@@ -37,6 +37,15 @@ public interface IDiskFile : IDisposable
     void BeginSync(long offset, long length);
 
     /// <summary>
+    /// Waits until the device has taken these bytes, so that a writer does not get ahead of it. They are not durable
+    /// yet. A failure counts as one of <see cref="SyncData"/>, which will not report it again.
+    /// </summary>
+    void WaitForWrites(long offset, long length)
+    {
+        // Only a real file is written in the background.
+    }
+
+    /// <summary>
     /// fdatasync: once this returns, all data written before it and the file's length survive a power failure. If it
     /// fails, nobody knows what reached the disk: the caller must stop and never retry.
     /// </summary>

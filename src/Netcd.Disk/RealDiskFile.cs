@@ -64,6 +64,8 @@ internal sealed class RealDiskFile(string path, FileDescriptor descriptor, bool 
         }
     }
 
+    public void WaitForWrites(long offset, long length) => descriptor.WaitForWrites(offset, length);
+
     public void SyncData() => descriptor.SyncData();
 
     public bool TryLock(DiskLock kind) => kind switch

@@ -339,6 +339,17 @@ public sealed class Member : IMember, IDisposable
         await _intake.StatusAsync() is { } status ? RaftStatusJson.Of(status) : null;
 
     /// <summary>
+    /// Makes the next start scan the database if a failure may come from its pages or the index. Thread safe.
+    /// </summary>
+    public void PrepareExitAfter(Exception failure)
+    {
+        if (failure.GetBaseException() is CorruptionException or InvariantException)
+        {
+            _storeWorker.DiscardCheckpoints();
+        }
+    }
+
+    /// <summary>
     /// Ends everything in order: rejects new requests, refuses waiting ones, syncs and closes the log and the backend.
     /// Blocks until that is done. May be called more than once, but not by one of the member's loops.
     /// </summary>
@@ -362,7 +373,7 @@ public sealed class Member : IMember, IDisposable
         _logReader.Join();
         _core.Options.Transport?.Stop();
         _expiry.RefuseAll();
-        _storeWorker.Dispose();
+        _storeWorker.Stop(writesCheckpoint: Failure is null && _ticks is not null);
         Watchers.Dispose();
         using (_boot.Log)
         using (Parts.Backend)
@@ -420,6 +431,7 @@ public sealed class Member : IMember, IDisposable
     private void OnFailed(Exception failure)
     {
         Parts.Backend.Poison(failure);
+        PrepareExitAfter(failure);
         _core.Log(RaftLogLevel.Error, "fatal error; stopping the member", ("error", failure));
         CloseInboxes();
         _upkeep.Failed(failure);

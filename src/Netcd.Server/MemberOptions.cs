@@ -133,6 +133,11 @@ public sealed record MemberOptions
     /// </summary>
     public long DefragmentAtStartBytes { get; init; }
 
+    /// <summary>
+    /// --index-checkpoint-threshold-megabytes: the size from which a database gets checkpoints; negative for never.
+    /// </summary>
+    public long CheckpointFromBytes { get; init; } = (long)FlagDefaults.CheckpointFromMegabytes << 20;
+
     public BackendOptions Backend { get; init; } = new();
 
     public StoreOptions Store { get; init; } = new();

@@ -18,6 +18,7 @@ public sealed class ReleasedDirectoryTests
     [InlineData("netcd-d163c43-special", "alice=reader", "beside-etcd/data", "compacting/data")]
     [InlineData("netcd-format-3", "alice=reader", "after-etcd/data")]
     [InlineData("netcd-format-4", "alice=reader", "after-etcd/data", "v37/data")]
+    [InlineData("netcd-checkpoint-1", "alice=reader", "killed/data")]
     public void Every_member_has_all_its_data_and_continues_each_key(
         string fixture, string users, params string[] clusters)
     {
@@ -40,11 +41,28 @@ public sealed class ReleasedDirectoryTests
         }
     }
 
-    private static TestCluster Start(string[] folders) =>
+    [Fact]
+    public void A_checkpoint_of_version_1_is_loaded()
+    {
+        using var directory = new TemporaryDirectory();
+        Fixtures.Unpack("netcd-checkpoint-1.tar.gz", directory.Path);
+        var folder = directory.File("netcd-checkpoint-1/killed");
+        var (expected, log) = (ReleasedData.Read(folder), new LogLines());
+
+        using var cluster = Start([folder + "/data"], options => options with { CheckpointFromBytes = 0, Log = log });
+
+        var member = cluster.Running.Single();
+        Assert.True(log.Has("loaded the index from its checkpoint"));
+        cluster.UntilEqual();
+        AssertData(expected, member);
+        PutEveryKey(cluster, expected);
+    }
+
+    private static TestCluster Start(string[] folders, Func<MemberOptions, MemberOptions>? change = null) =>
         TestCluster.Found(folders.Length, options =>
         {
             var index = options.Name[^1] - '0';
-            return options with
+            return (change?.Invoke(options) ?? options) with
             {
                 Name = $"m{index + 1}",
                 InitialCluster = [new InitialMember($"m{index + 1}", options.AdvertisePeerUrls)],

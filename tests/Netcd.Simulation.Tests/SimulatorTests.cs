@@ -15,6 +15,7 @@ public sealed class SimulatorTests
         Assert.Equal(1000, run.Count("seeds"));
         Assert.InRange(run.Count("checked operations"), 900_000, long.MaxValue);
         Assert.InRange(run.Count("crash states"), 1000, long.MaxValue);
+        Assert.InRange(run.Count("starts from a checkpoint"), 200, long.MaxValue);
 
         // Such a seed skips the last checks, so it must stay rare.
         Assert.DoesNotMatch(@"\d\d +clusters that wait for a removed voter", run.Text);
@@ -78,6 +79,7 @@ public sealed class SimulatorTests
         [
             Plant.AnswerBeforeSync, Plant.OldReadIndexAnswersNewRead, Plant.NegativeLeaseNotRestored, Plant.ProgressOvertakesEvents,
             Plant.FilterSwallowsProposals, Plant.SnapshotBeforeCommit, Plant.OpenWatchChecksOneKey, Plant.WaitingCallEndsTheMember,
+            Plant.StaleCheckpointUsed,
         ];
 
         var search = (await SimulatorOutput.RunPlantedAsync($"--find-plants={string.Join(',', plants)} --seeds=1..1000")).With(0);

@@ -30,11 +30,16 @@ internal sealed class Checker(PageSource source, bool releasesPages = false)
     /// <summary>
     /// Runs all checks. Without <paramref name="free"/> (reading only), unreachable pages count as free.
     /// </summary>
-    public IReadOnlyList<DatabaseProblem> Run(FreePages? free, PendingPages pending)
+    public IReadOnlyList<DatabaseProblem> Run(FreePages? free, PendingPages pending, IEnumerable<PageSpan> usedPageMap)
     {
         _free = free;
         _reachable.Add(0);
         _reachable.Add(1);
+        foreach (var page in usedPageMap.SelectMany(static span => Enumerable.Range(span.Start, span.Count)))
+        {
+            _reachable.Add(page);
+        }
+
         CheckFreelistPages();
         CheckTree(source.Meta.Root, new KeyRange([], HasHigh: false, []), depth: 0);
         if (free is not null)

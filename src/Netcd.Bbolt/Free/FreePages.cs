@@ -59,6 +59,9 @@ internal sealed class FreePages
     public bool Contains(int page) =>
         page / WordBits < _words.Length && (_words[page / WordBits] & (1UL << (page % WordBits))) != 0;
 
+    /// <inheritdoc cref="PageSet.Word"/>
+    public ulong Word(int index) => index < _words.Length ? _words[index] : 0;
+
     /// <summary>Allocates the first run of <paramref name="count"/> pages; 0 if there is none.</summary>
     public int Allocate(int count)
     {

@@ -65,6 +65,9 @@ public sealed class PageWalk
     /// <summary>The pages that were read, with the metas, and at the end with a stored freelist.</summary>
     internal PageSet Used { get; }
 
+    /// <summary>If set, the walk must end with exactly these pages.</summary>
+    internal PageSet? Expected { get; init; }
+
     private static int WalkListPages => Knob.Of(16 * 1024, least: 1);
 
     /// <summary>Reads about this many more bytes. Returns false when the walk has ended.</summary>
@@ -100,6 +103,12 @@ public sealed class PageWalk
             if (Meta.Freelist != PageFormat.NoFreelist)
             {
                 StoredFreelist.Check(_source, Used);
+            }
+
+            if (Expected?.FirstDifference(Used) is { } page)
+            {
+                throw new CorruptionException(
+                    $"{_source.Path}: page {page}", Used.Contains(page) ? "reachable freed" : "unreachable unfreed");
             }
 
             IsComplete = true;

@@ -317,6 +317,10 @@ internal static class FlagTable
         new("bootstrap-defrag-threshold-megabytes", FlagKind.UInt,
             "0", "bootstrap-defrag-threshold-megabytes", "Maintenance",
             "Defragment the database at start if that frees at least this many megabytes; 0 turns it off."),
+        new("index-checkpoint-threshold-megabytes", FlagKind.Int,
+            $"{FlagDefaults.CheckpointFromMegabytes}", "index-checkpoint-threshold-megabytes", "Maintenance",
+            "Keep a checkpoint of the key index, which shortens the start, if the database has at least this many "
+            + "megabytes; -1 turns it off. Go etcd does not have this flag."),
         new("unsafe-no-fsync", FlagKind.Bool, "false", "unsafe-no-fsync", "Unsafe",
             "Do not flush files to disk. A crash of the machine then loses data."),
         new("force-new-cluster", FlagKind.Bool, "false", "force-new-cluster", "Unsafe",

@@ -125,6 +125,7 @@ internal static class MemberSettings
         AutoCompaction = AutoCompaction(options),
         ApplyWarning = options.ApplyWarning,
         DefragmentAtStartBytes = options.DefragmentAtStartBytes,
+        CheckpointFromBytes = options.CheckpointFromBytes,
         Disk = options.NoSync ? new UnsyncedDisk(RealDisk.Instance) : RealDisk.Instance,
         Backend = new BackendOptions
         {

@@ -166,6 +166,18 @@ internal sealed class FileDescriptor : SafeHandleZeroOrMinusOneIsInvalid
         NativeMethods.SyncRange(use.Descriptor, offset, length, NativeMethods.SyncRangeWrite);
     }
 
+    /// <summary>Does nothing where the system lacks the call.</summary>
+    internal void WaitForWrites(long offset, long length)
+    {
+        using var use = new Use(this);
+        if (NativeMethods.SyncRange(use.Descriptor, offset, length, NativeMethods.SyncRangeWriteAndWait) != 0
+            && Marshal.GetLastPInvokeError()
+                is not (Errno.NotImplemented or Errno.NotSupported or Errno.InvalidArgument or Errno.NoPermission))
+        {
+            throw NativeError.Last("sync_file_range", _path);
+        }
+    }
+
     /// <summary>False if the device's blocks are larger than assumed. The data must then be written again.</summary>
     internal bool TryWriteDirect(long offset, ReadOnlySpan<byte> data)
     {

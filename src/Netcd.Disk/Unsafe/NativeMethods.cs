@@ -30,6 +30,9 @@ internal static partial class NativeMethods
     // SYNC_FILE_RANGE_WRITE: start writing, without waiting.
     internal const uint SyncRangeWrite = 2;
 
+    // With SYNC_FILE_RANGE_WAIT_BEFORE and SYNC_FILE_RANGE_WAIT_AFTER.
+    internal const uint SyncRangeWriteAndWait = 7;
+
     // O_DIRECT, the only flag here whose value differs between the two platforms.
     internal static readonly int OpenDirect =
         RuntimeInformation.ProcessArchitecture == Architecture.Arm64 ? 0x10000 : 0x4000;

@@ -82,8 +82,8 @@ internal static class TrialStart
             return seen with { Obstacles = [new StartObstacle(ObstacleKind.MissingLog, message)] };
         }
 
-        // The callback does nothing, because a failed commit also throws, and there is no server to stop.
-        var boot = new MemberBoot(options, static _ => { }).Run();
+        // Only a scan finds damage. The callback does nothing, because a failed commit also throws.
+        var boot = new MemberBoot(options with { CheckpointFromBytes = -1 }, static _ => { }).Run();
         using var log = boot.Log;
         using var backend = boot.Parts.Backend;
         try

@@ -6,6 +6,7 @@ using Netcd.Server.Apply;
 using Netcd.Server.Membership;
 using Netcd.Server.Opening;
 using Netcd.Server.Versions;
+using Netcd.Store.Checkpoints;
 using Netcd.Store.Schema;
 using Netcd.Wal;
 using Netcd.Wal.Snapshots;
@@ -50,7 +51,7 @@ internal sealed class MemberBoot(MemberOptions options, Action<Exception> onFata
         WriteAheadLog? log = null;
         try
         {
-            var parts = StateRecovery.Open(options, backend, new MembershipView(), LogIndex.Zero);
+            var parts = StateRecovery.Open(WithCheckpoints(metadata), backend, new MembershipView(), LogIndex.Zero);
             parts.Checks.FoundAtJoin = formation.OldestEtcd;
             _layout.DeleteDownloads(options.Disk);
 
@@ -77,6 +78,21 @@ internal sealed class MemberBoot(MemberOptions options, Action<Exception> onFata
             backend.Dispose();
             throw;
         }
+    }
+
+    private MemberOptions WithCheckpoints(WalMetadata metadata)
+    {
+        var checkpoints = new CheckpointOptions
+        {
+            Disk = options.Disk,
+            Directory = _layout.Member,
+            ClusterId = metadata.ClusterId,
+            MemberId = metadata.MemberId,
+            DatabaseBytesMin = options.CheckpointFromBytes,
+            Seed = (options.Seed ?? 0) ^ metadata.MemberId.Value ^ (ulong)options.Time.GetUtcNow().UtcTicks,
+            Log = options.Log is { } log ? new CheckpointLog(log) : null,
+        };
+        return options with { Store = options.Store with { Checkpoints = checkpoints } };
     }
 
     private ClusterFormation NewFormation() =>
@@ -140,7 +156,7 @@ internal sealed class MemberBoot(MemberOptions options, Action<Exception> onFata
         WriteAheadLog? log = null;
         try
         {
-            var parts = StateRecovery.Open(options, backend, history.View, history.Index);
+            var parts = StateRecovery.Open(WithCheckpoints(metadata), backend, history.View, history.Index);
             _report.EndPhase("open-database");
             log = Open(locked, state, added);
             CleanUp(snapshots);

@@ -140,6 +140,37 @@ public sealed class KeyCursor : IDisposable
         Seek(history.Tree);
     }
 
+    /// <summary>Like <see cref="MoveNext"/>, but also stops at keys whose state was a tombstone.</summary>
+    internal bool MoveToNextState(out KeyState state)
+    {
+        Invariant.Check(_history is not null);
+        while (true)
+        {
+            while (_slot < _endSlot)
+            {
+                state = _leaf.Page.ReadState(_slot++);
+                if (state.Main <= _atRevision)
+                {
+                    return true;
+                }
+
+                if (_history.Old.TryFind(state.Older, _atRevision, out var older))
+                {
+                    state = older.State;
+                    return true;
+                }
+            }
+
+            if (_isLast)
+            {
+                state = default;
+                return false;
+            }
+
+            LoadNext(_history);
+        }
+    }
+
     /// <summary>Returns the number of keys from here to the end, and moves there.</summary>
     internal long CountRest()
     {

@@ -40,6 +40,9 @@ public sealed class KeyIndex
     /// <summary>Whether <see cref="Restore"/> has met a later version of a key right after a tombstone.</summary>
     internal bool HasGap { get; private set; }
 
+    /// <summary>For writing and reading a checkpoint.</summary>
+    internal KeyHistory History => _history;
+
     /// <summary>Bytes of tree pages and long keys in use.</summary>
     internal long TreeBytes => _history.Tree.UsedBytes;
 

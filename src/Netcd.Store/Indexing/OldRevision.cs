@@ -34,4 +34,7 @@ internal struct OldRevision
     public uint Depth;
 
     public readonly bool IsTombstone => Version == Tombstone;
+
+    /// <summary>The state that the key had until this was superseded.</summary>
+    public readonly KeyState State => new(Main, CreateRevision, IsTombstone ? 0 : Version, Older, Sub, IsTombstone);
 }

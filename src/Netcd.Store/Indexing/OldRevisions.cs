@@ -36,6 +36,9 @@ internal sealed class OldRevisions
     /// <summary>First position that still exists.</summary>
     public long Head => Volatile.Read(ref _head);
 
+    /// <summary>The position after the last entry. Writer only.</summary>
+    public long Tail => _tail;
+
     public long AllocatedBytes => (long)_directory.Slabs.Length * SlabLength * 56;
 
     private int SlabLength => 1 << _slabBits;

@@ -103,6 +103,18 @@ internal sealed class TombstoneQueue
         }
     }
 
+    /// <summary>Returns a copy that shares the records, which never change. Any one thread may drain it.</summary>
+    public TombstoneQueue Copy()
+    {
+        var copy = new TombstoneQueue();
+        foreach (var segment in _segments)
+        {
+            copy._segments.Enqueue(new Segment(segment.Bytes) { Start = segment.Start, End = segment.End });
+        }
+
+        return copy;
+    }
+
     private sealed class Segment(byte[] bytes)
     {
         public byte[] Bytes { get; } = bytes;

@@ -259,6 +259,19 @@ public sealed partial class Lessor
         }
     }
 
+    /// <summary>Detaches every key.</summary>
+    internal void DetachAll()
+    {
+        lock (_lock)
+        {
+            _keys.Clear();
+            foreach (var lease in _leases.Values)
+            {
+                lease.Keys = null;
+            }
+        }
+    }
+
     /// <summary>The lease of a key, or <see cref="LeaseId.None"/>.</summary>
     public LeaseId GetLease(ReadOnlySpan<byte> key)
     {

@@ -1,6 +1,7 @@
 using System.Buffers;
 using Netcd.Base;
 using Netcd.Scheduling;
+using Netcd.Store.Checkpoints;
 using Netcd.Store.Leases;
 using Netcd.Store.Opening;
 using Netcd.Store.Ranges;
@@ -91,6 +92,10 @@ public sealed class MvccStore : IWatchHistory
 
     internal SlowReaders SlowReaders => _slowReaders;
 
+    internal Lessor? Lessor => _lessor;
+
+    internal StoreOptions Options => _options;
+
     /// <summary>For readers that walk through a store that nobody writes to.</summary>
     internal StoreState State => _state;
 
@@ -101,7 +106,8 @@ public sealed class MvccStore : IWatchHistory
     /// <exception cref="CorruptionException">The backend is damaged.</exception>
     public static MvccStore Open(Backend backend, Lessor? lessor, StoreOptions options)
     {
-        var state = StoreRestorer.Restore(backend, lessor, options);
+        var loaded = options.Checkpoints is { } files ? new CheckpointLoader(backend, lessor, files).TryLoad() : null;
+        var state = loaded ?? StoreRestorer.Restore(backend, lessor, options);
         var store = new MvccStore(state, lessor, options, backend.Options);
         store.ResumeCompaction(state);
         return store;

@@ -1,4 +1,5 @@
 using Netcd.Base;
+using Netcd.Store.Checkpoints;
 
 namespace Netcd.Store.Mvcc;
 
@@ -27,6 +28,9 @@ public sealed record StoreOptions
     /// the whole key bucket, while the compaction itself reads nothing.
     /// </summary>
     public bool CompactionHashEnabled { get; init; }
+
+    /// <summary>If null, checkpoints are neither read, written nor deleted.</summary>
+    public CheckpointOptions? Checkpoints { get; init; }
 
     /// <summary>Called now and then while a large file is scanned, with the bytes read and the file's size.</summary>
     public Action<long, long>? Scanning { get; init; }

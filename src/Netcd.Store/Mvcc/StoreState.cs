@@ -1,4 +1,5 @@
 using Netcd.Base;
+using Netcd.Store.Checkpoints;
 using Netcd.Store.Indexing;
 using Netcd.Store.Storage;
 
@@ -28,6 +29,12 @@ internal sealed class StoreState(Backend backend, KeyIndex index)
     /// Held during a slice of compaction, and while the store is hashed, which must not overlap with one.
     /// </summary>
     public Lock CompactionGate { get; } = new();
+
+    /// <summary>The checkpoint that the backend names. After the start, it belongs to the checkpointer.</summary>
+    public Checkpoint? Checkpoint { get; set; }
+
+    /// <summary>Whether the index comes from a checkpoint, and the file has yet to be scanned.</summary>
+    public bool IsUnchecked { get; set; }
 
     public long CurrentRevision
     {

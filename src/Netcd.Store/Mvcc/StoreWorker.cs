@@ -2,6 +2,7 @@ using Netcd.Base;
 using Netcd.Base.Metrics;
 using Netcd.Base.TestBuilds;
 using Netcd.Scheduling;
+using Netcd.Store.Checkpoints;
 using Netcd.Store.Readers;
 using Netcd.Store.Storage;
 
@@ -9,7 +10,8 @@ namespace Netcd.Store.Mvcc;
 
 /// <summary>
 /// The background loop of a store. Each step is a slice of compaction or a part of a backend commit. After a commit it
-/// may start a job that copies data which slow readers keep. It runs on <see cref="BackendOptions.Runtime"/>.
+/// may start a job that copies data which slow readers keep, or one for checkpoints. It runs on
+/// <see cref="BackendOptions.Runtime"/>.
 /// </summary>
 public sealed class StoreWorker : ILoop, IDisposable
 {
@@ -23,6 +25,7 @@ public sealed class StoreWorker : ILoop, IDisposable
     private readonly Action _requestCommit;
     private readonly ILoopDriver _driver;
     private readonly IWorkLane _copyLane;
+    private readonly Checkpointer? _checkpointer;
     private ITimer? _timer;
 
     // The current work for slow readers, or the last one.
@@ -57,6 +60,7 @@ public sealed class StoreWorker : ILoop, IDisposable
         var runtime = store.Backend.Options.Runtime;
         _driver = runtime.NewLoop("store", this, onFatal);
         _copyLane = runtime.NewLane("copy for readers", runningMax: 1, WorkLanes.BoundedByCallers);
+        _checkpointer = store.Options.Checkpoints is { } files ? new Checkpointer(store, files, time, onFatal) : null;
     }
 
     /// <summary>Records how long each commit took.</summary>
@@ -136,14 +140,21 @@ public sealed class StoreWorker : ILoop, IDisposable
     }
 
     /// <summary>Ends the loop after its current step. Disposing the backend commits the rest.</summary>
-    public void Dispose()
+    public void Dispose() => Stop(writesCheckpoint: false);
+
+    /// <summary>Does the same, and then may write a checkpoint. Nobody else may write to the store any more.</summary>
+    public void Stop(bool writesCheckpoint)
     {
         _stopping = true;
         _timer?.Dispose();
         _driver.Join();
         _store.Backend.OnCommitWanted = null;
         _relief?.Stop();
+        _checkpointer?.Stop(writesCheckpoint);
     }
+
+    /// <inheritdoc cref="Checkpointer.Discard"/>
+    public void DiscardCheckpoints() => _checkpointer?.Discard();
 
     private bool IsCommitDue(Backend backend) =>
         _commitWanted
@@ -172,10 +183,12 @@ public sealed class StoreWorker : ILoop, IDisposable
         if (commit.Compaction is { } compaction)
         {
             FinishCompaction(compaction);
+            _checkpointer?.StartIfNeeded();
             return NextStep.Again;
         }
 
         CommitSeconds?.ObserveSince(_time, _lastCommit);
+        _checkpointer?.StartIfNeeded();
 
         // Whoever wanted another commit in the meantime has woken the loop.
         return _store.IsCompacting ? NextStep.Again : NextStep.Idle;

@@ -24,7 +24,7 @@ internal static class StoreRestorer
         return StateOf(backend, indexer.Index, indexer.LastRevision);
     }
 
-    private static PageWalk Walk(Backend backend, WalkOptions options, Action<long, long>? progress)
+    public static PageWalk Walk(Backend backend, WalkOptions options, Action<long, long>? progress)
     {
         var view = backend.AcquireView();
         try
@@ -43,7 +43,7 @@ internal static class StoreRestorer
         }
     }
 
-    private static StoreState StateOf(Backend backend, KeyIndex index, long lastRevision)
+    public static StoreState StateOf(Backend backend, KeyIndex index, long lastRevision)
     {
         var state = new StoreState(backend, index);
         var finished = MetaBucket.ReadFinishedCompact(backend);

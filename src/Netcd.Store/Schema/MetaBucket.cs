@@ -122,6 +122,9 @@ public static class MetaBucket
     /// <summary>Index of the last entry whose effects are in the file; zero if none is recorded.</summary>
     internal static LogIndex ReadConsistentIndex(BackendPages pages) => new(ReadNumber(pages, ConsistentIndexKey));
 
+    internal static long? ReadScheduledCompact(BackendPages pages) =>
+        ParseRevision(ScheduledCompactKey, pages.Get(BucketId.Meta, ScheduledCompactKey));
+
     internal static Term ReadTerm(BackendPages pages) => new(ReadNumber(pages, TermKey));
 
     /// <summary>Returns the number in a key's value; zero if there is no value.</summary>
@@ -133,9 +136,12 @@ public static class MetaBucket
     private static ulong ReadNumber(BackendPages pages, ReadOnlySpan<byte> key) =>
         ParseNumber(key, pages.Get(BucketId.Meta, key));
 
-    private static long? ReadRevision(Backend backend, ReadOnlySpan<byte> key)
+    private static long? ReadRevision(Backend backend, ReadOnlySpan<byte> key) =>
+        ParseRevision(key, backend.Get(BucketId.Meta, key));
+
+    private static long? ParseRevision(ReadOnlySpan<byte> key, byte[]? bytes)
     {
-        if (backend.Get(BucketId.Meta, key) is not { } bytes)
+        if (bytes is null)
         {
             return null;
         }

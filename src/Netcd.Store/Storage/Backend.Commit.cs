@@ -2,7 +2,6 @@ using System.Numerics;
 using Netcd.Base;
 using Netcd.Base.TestBuilds;
 using Netcd.Bbolt;
-using Netcd.Bbolt.Walking;
 using Netcd.Disk;
 using Netcd.Scheduling;
 using Netcd.Store.Readers;
@@ -142,16 +141,6 @@ public sealed partial class Backend
     {
         Invariant.Check(!_writeGate.IsHeldByCurrentThread, $"image inside a write section");
         return new DatabaseImage(CommitAndAcquire(), readers, mayEnd);
-    }
-
-    /// <inheritdoc cref="BboltDatabase.TakeFreePages"/>
-    internal void TakeFreePages(PageWalk walk)
-    {
-        lock (_commitGate)
-        {
-            _database.TakeFreePages(walk);
-            ReplaceView(new BackendPages(_database), _view.Frozen);
-        }
     }
 
     /// <summary>Bytes that cannot be reused because of the readers of one state.</summary>
@@ -380,6 +369,7 @@ public sealed partial class Backend
 
             _defragmentChanges?.Record(commit.Buffer);
             _commits++;
+            Interlocked.Add(ref _recordCost, CostOf(commit.Buffer.Revisions.SizeBytes, commit.Buffer.Revisions.Count));
             ReplaceView(new BackendPages(_database), frozen: null);
         }
         catch (Exception problem)
@@ -402,9 +392,10 @@ public sealed partial class Backend
         {
             ThrowIfFailed();
             Invariant.Check(_sectionDepth == 0);
-            if (!_active.IsEmpty)
+            if (!_active.IsEmpty || _isTagNew)
             {
-                _pending = new BackendCommit(_database, _active);
+                _pending = new BackendCommit(_database, _active, _tag);
+                _isTagNew = false;
                 Volatile.Write(ref _active, new WriteBuffer(_pool));
                 ReplaceView(_view.Pages.AddReference(), _pending.Buffer);
             }

@@ -83,6 +83,9 @@ public sealed partial class Backend
             CommitHeld();
             Invariant.Check(_defragmentChanges is not null && _pending is null);
             copier.Begin(_view.Pages, _defragmentChanges);
+
+            // The copy gets the same records, and a checkpoint knows nothing of pages.
+            copier.Tag = _tag;
             while (copier.CopyPiece())
             {
                 // The last round is short.

@@ -8,7 +8,7 @@ using Netcd.Store.Schema;
 namespace Netcd.Store.Storage;
 
 /// <summary>Writes a frozen buffer as one bbolt transaction, in pieces. The backend's commit gate guards it.</summary>
-internal sealed class BackendCommit(BboltDatabase database, WriteBuffer buffer) : IDisposable
+internal sealed class BackendCommit(BboltDatabase database, WriteBuffer buffer, UInt128 tag) : IDisposable
 {
     // Revisions are only added at the end, so full pages stay full (upstream: UnsafeSeqPut).
     private const double SequentialFillPercent = 0.9;
@@ -38,6 +38,7 @@ internal sealed class BackendCommit(BboltDatabase database, WriteBuffer buffer) 
         {
             Failpoint.Hit("beforeStartDBTxn");
             _transaction = database.BeginWrite();
+            _transaction.Tag = tag;
             Failpoint.Hit("afterStartDBTxn");
             WriteRevisions(Bucket(_transaction, BucketId.Key), buffer);
         }

@@ -33,6 +33,9 @@ internal sealed class BackendCopy(BboltDatabase target)
     /// <summary>Number of records that this round has copied or deleted.</summary>
     public long Records { get; private set; }
 
+    /// <summary>The <see cref="BboltWriteTransaction.Tag"/> for the end of the last round.</summary>
+    public UInt128 Tag { get; set; }
+
     // Size of one transaction. A sync of the log may wait until the disk has written it.
     private static int DefragmentPieceBytes => Knob.Of(4 << 20, least: 64);
 
@@ -132,7 +135,7 @@ internal sealed class BackendCopy(BboltDatabase target)
             }
 
             Records += changes.Keys.Count;
-            _changes = null;
+            (_changes, transaction.Tag) = (null, Tag);
         }
 
         transaction.Commit();

@@ -36,6 +36,7 @@ public sealed class MemberSettingsTests
         ("--auth-token-ttl=17", member => member.SimpleTokenLifetime, TimeSpan.FromSeconds(17)),
         ("--warning-apply-duration=18ms", member => member.ApplyWarning, TimeSpan.FromMilliseconds(18)),
         ("--experimental-warning-apply-duration=19ms", member => member.ApplyWarning, TimeSpan.FromMilliseconds(19)),
+        ("--index-checkpoint-threshold-megabytes=3", member => member.CheckpointFromBytes, 3145728L),
         ("--bootstrap-defrag-threshold-megabytes=2", member => member.DefragmentAtStartBytes, 2097152L));
 
     [Fact]

@@ -1,5 +1,6 @@
 using System.Text.Json.Nodes;
 using Netcd.Base;
+using Netcd.Bbolt;
 using Netcd.Server;
 using Netcd.Server.Membership;
 using Netcd.Simulation.Cluster;
@@ -32,6 +33,7 @@ internal sealed class MemberChecks(World world, Prng prng)
         world.Cluster.Opened += run =>
         {
             CheckFile(run.Machine);
+            CheckFreePages(run);
             _recovery.AtStart(run);
             _agreement.AtStart(run);
             Audit(run);
@@ -128,6 +130,23 @@ internal sealed class MemberChecks(World world, Prng prng)
         if (stored != known)
         {
             world.Fail("members equal file", $"{name} has [{known}], but its database has [{stored}]");
+        }
+    }
+
+    // The audit compares the loaded index and leases with the records. This does the same for the free pages.
+    private void CheckFreePages(MemberRun run)
+    {
+        if (!run.Member.Store.State.IsUnchecked)
+        {
+            return;
+        }
+
+        world.Tally.Add("starts from a checkpoint");
+        world.Tally.Add("starts from a checkpoint during a compaction", run.Member.Store.IsCompacting ? 1 : 0);
+        using var copy = BboltDatabase.Open(run.Disk.Kill(), DatabasePath, new BboltOptions { NoLock = true, DefersFreePages = true });
+        if (!copy.TryLoadFreePages() || copy.Check().Count > 0)
+        {
+            world.Fail("free pages", $"{run.Machine.Name}: the stored map is missing or wrong: {string.Join("; ", copy.Check().Take(3))}");
         }
     }
 

@@ -19,7 +19,7 @@ namespace Netcd.Simulation.Faults;
 /// <summary>
 /// Makes members leave behind what other releases of etcd do: the version 2 requests of 3.5, updates that call a learner a
 /// voter, the snapshots of 3.6 and 3.7 whose members are newer than their index, and those of 3.8, which have no files and no
-/// members. Checks that etcd 3.7 would never meet a version 2 request.
+/// members. Also spoils checkpoints. Checks that etcd 3.7 would never meet a version 2 request.
 /// </summary>
 internal sealed class OtherReleases(World world, Prng prng)
 {
@@ -32,6 +32,8 @@ internal sealed class OtherReleases(World world, Prng prng)
 
     // For each process, the end of the log with which it started, and the last version 2 request that it has applied from there.
     private readonly Dictionary<MemberRun, (LogIndex AtStart, LogIndex Last)> _requests = [];
+
+    private readonly List<byte[]> _checkpoints = [];
 
     public void Start()
     {
@@ -48,6 +50,11 @@ internal sealed class OtherReleases(World world, Prng prng)
         if (_hasEtcdHistory && disk.DirectoryExists(SnapshotsPath))
         {
             ListNewerMembers(disk);
+        }
+
+        if (_isBeside35 && disk.FileExists(SnapshotsPath + "/db"))
+        {
+            MixCheckpoints(disk);
         }
 
         if (_isBeside38 && prng.Percent(60) && disk.DirectoryExists(SnapshotsPath))
@@ -71,6 +78,32 @@ internal sealed class OtherReleases(World world, Prng prng)
             && (records.Count == 0 || records[^1].Index < last))
         {
             world.Fail("releases", $"{run.Machine.Name} serves, but no snapshot covers the version 2 request in entry {last}");
+        }
+    }
+
+    // As a careless copy would: the file is deleted, cut, changed, or replaced with an older one or another member's.
+    private void MixCheckpoints(SimDisk disk)
+    {
+        foreach (var name in disk.List("/data/member").Where(static name => name.EndsWith(".checkpoint", StringComparison.Ordinal)))
+        {
+            var path = $"/data/member/{name}";
+            using (var file = disk.Kill().Open(path, DiskOpenMode.Read))
+            {
+                _checkpoints.Add(new byte[file.Length]);
+                file.Read(0, _checkpoints[^1]);
+            }
+
+            if (prng.Percent(50))
+            {
+                world.Tally.Add("checkpoints spoiled");
+                disk.DeleteFile(path);
+                if (prng.Pick(_checkpoints).ToArray() is { Length: > 0 } bytes && prng.Percent(80))
+                {
+                    bytes[prng.Next(bytes.Length)] ^= (byte)(prng.Percent(30) ? 1 << prng.Next(8) : 0);
+                    using var file = disk.Open(path, DiskOpenMode.Create);
+                    file.Write(0, bytes.AsSpan(0, prng.Percent(20) ? prng.Next(bytes.Length) : bytes.Length));
+                }
+            }
         }
     }
 

@@ -140,6 +140,14 @@ public enum Plant
     /// <summary>An odd request that has waited for its token throws where nobody catches it.</summary>
     WaitingCallEndsTheMember,
 
+    // Checkpoints of the index.
+
+    /// <summary>A start uses a checkpoint that a compaction has overtaken, so deleted keys come back.</summary>
+    StaleCheckpointUsed,
+
+    /// <summary>The stored map of used pages misses what a commit frees.</summary>
+    FreedPagesStayInTheMap,
+
     // Permissions.
 
     /// <summary>Methods for members, alarms and leases serve callers that are not logged in. CVE-2026-33413.</summary>

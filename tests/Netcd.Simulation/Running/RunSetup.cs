@@ -47,6 +47,9 @@ internal sealed class RunSetup
         IsStrained = Faults.Any(static kind => kind is FaultKind.SlowThreads or FaultKind.SlowDisk or FaultKind.TightQueues);
         Options = DrawOptions(prng);
         IsLogging = prng.Percent(5);
+
+        // Some databases cross the threshold, in both directions.
+        Options = Options with { CheckpointFromBytes = prng.Percent(35) ? -1 : prng.Percent(75) ? 0 : prng.Wild(16L << 10, 256 << 10) };
     }
 
     public IReadOnlyList<Theme> Themes { get; }

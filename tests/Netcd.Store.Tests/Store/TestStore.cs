@@ -41,9 +41,10 @@ internal sealed class TestStore : IDisposable
     {
         disk.CreateDirectory(DirectoryPath);
         TestStore? opened = null;
-        var backend = Backend.Open(
+        var backend = Backend.OpenAsFound(
             disk, FilePath, options ?? new BackendOptions(), failure => opened!.Fatal = failure); // Fails only once in use.
         var store = MvccStore.Open(backend, lessorOf?.Invoke(backend), storeOptions ?? new StoreOptions());
+        backend.DeleteLeftovers();
         opened = new TestStore(disk, backend, store);
         return opened;
     }

@@ -1,0 +1,36 @@
+using Netcd.Raft;
+using Netcd.Store.Checkpoints;
+
+namespace Netcd.Server.Opening;
+
+/// <summary>The log lines about checkpoints of the index.</summary>
+internal sealed class CheckpointLog(IMemberLog log) : ICheckpointLog
+{
+    public void Loaded(string path, long revision, long laterRecords) => log.Log(
+        RaftLogLevel.Information,
+        "loaded the index from its checkpoint",
+        new("path", path),
+        new("revision", revision),
+        new("later-records", laterRecords));
+
+    public void NotLoaded(string reason) => log.Log(
+        RaftLogLevel.Information,
+        "no usable checkpoint of the index; scanning the database",
+        new KeyValuePair<string, object?>("reason", reason));
+
+    public void Written(string path, long revision, long bytes, TimeSpan took) => log.Log(
+        RaftLogLevel.Information,
+        "saved a checkpoint of the index",
+        new("path", path),
+        new("revision", revision),
+        new("bytes", bytes),
+        new("took", took));
+
+    public void NotWritten(Exception problem) => log.Log(
+        RaftLogLevel.Warning,
+        "failed to save a checkpoint of the index; the next start may be slower",
+        new KeyValuePair<string, object?>("error", problem.Message));
+
+    public void Checked(long bytes, TimeSpan took) => log.Log(
+        RaftLogLevel.Information, "checked the database in the background", new("bytes", bytes), new("took", took));
+}

@@ -1,0 +1,11 @@
+namespace Netcd.Store.Checkpoints;
+
+/// <summary>The blocks of a checkpoint, in the order of the file.</summary>
+internal enum BlockKind
+{
+    Header = 1,
+    OldRevisions = 2,
+    Tombstones = 3,
+    Keys = 4,
+    End = 5,
+}

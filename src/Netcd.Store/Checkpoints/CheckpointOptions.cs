@@ -1,0 +1,28 @@
+using Netcd.Base;
+using Netcd.Disk;
+using Netcd.Store.Storage;
+
+namespace Netcd.Store.Checkpoints;
+
+/// <summary>Settings for the checkpoints of a member's index. See docs/adr/0020-a-checkpoint-of-the-index.md.</summary>
+public sealed record CheckpointOptions
+{
+    public required IDisk Disk { get; init; }
+
+    /// <summary>The existing folder for the files.</summary>
+    public required string Directory { get; init; }
+
+    public ulong ClusterId { get; init; }
+
+    public MemberId MemberId { get; init; }
+
+    /// <summary>Smaller databases are scanned, and get no checkpoint. If negative, all are.</summary>
+    public long DatabaseBytesMin { get; init; }
+
+    /// <summary>For the names of the files. Copies of a data directory need different ones.</summary>
+    public ulong Seed { get; init; }
+
+    public ICheckpointLog? Log { get; init; }
+
+    internal bool IsFor(Backend backend) => DatabaseBytesMin >= 0 && backend.SizeBytes >= DatabaseBytesMin;
+}

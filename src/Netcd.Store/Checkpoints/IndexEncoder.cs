@@ -1,0 +1,135 @@
+using System.Buffers;
+using Netcd.Base;
+using Netcd.Base.Protobuf;
+using Netcd.Store.Indexing;
+using Netcd.Store.Leases;
+
+namespace Netcd.Store.Checkpoints;
+
+/// <summary>
+/// Encodes an index as of one revision, block by block, while writes continue. The caller holds the compaction gate
+/// during each call, and gives up once a compaction has begun.
+/// </summary>
+/// <remarks>
+/// A key's lease is looked up when its turn comes, so it may be that of a later revision. A start reads the records
+/// after the checkpoint, which set it again.
+/// </remarks>
+internal sealed class IndexEncoder : IDisposable
+{
+    // Ten numbers of ten bytes.
+    private const int NumbersBytesMax = 100;
+
+    private readonly OldRevisions _old;
+    private readonly TombstoneQueue _tombstones;
+    private readonly KeyCursor _keys;
+    private readonly Lessor? _lessor;
+    private readonly ArrayBufferWriter<byte> _previousKey = new();
+    private readonly long _revision;
+    private readonly long _head;
+    private readonly long _tail;
+    private long _position;
+    private BlockKind _kind = BlockKind.OldRevisions;
+
+    public IndexEncoder(KeyIndex index, Lessor? lessor, long revision)
+    {
+        (_old, _revision) = (index.History.Old, revision);
+        lock (index.History.Tree.Gate)
+        {
+            (_head, _position, _tail) = (_old.Head, _old.Head, _old.Tail);
+            _tombstones = index.History.Tombstones.Copy();
+        }
+
+        // If there is no lease now, every key that had one has changed since the revision.
+        _lessor = lessor is { Count: > 0 } ? lessor : null;
+        _keys = index.OpenCursor([], [0], revision);
+    }
+
+    /// <summary>Fills the next block, and returns its kind.</summary>
+    public BlockKind Fill(BlockWriter block)
+    {
+        var kind = _kind;
+        while (kind != BlockKind.End && !block.IsFull)
+        {
+            var hasMore = kind switch
+            {
+                BlockKind.OldRevisions => AddOldRevision(block),
+                BlockKind.Tombstones => AddTombstone(block),
+                _ => AddKey(block),
+            };
+            if (!hasMore)
+            {
+                _kind++;
+                break;
+            }
+        }
+
+        return kind;
+    }
+
+    public void Dispose() => _keys.Dispose();
+
+    private bool AddOldRevision(BlockWriter block)
+    {
+        if (_position == _tail || !_old.TryAt(_position++, out var entry) || entry.SupersededBy > _revision)
+        {
+            return false;
+        }
+
+        var writer = block.Reserve(NumbersBytesMax);
+        WriteState(ref writer, entry.State);
+        writer.Varint((ulong)(entry.SupersededBy - entry.Main));
+        block.Add(writer);
+        return true;
+    }
+
+    private bool AddTombstone(BlockWriter block)
+    {
+        if (!_tombstones.TryPeek(out var revision, out var key) || revision.Main > _revision)
+        {
+            return false;
+        }
+
+        var writer = block.Reserve(NumbersBytesMax + key.Length);
+        writer.Varint((ulong)(_revision - revision.Main));
+        writer.Varint((ulong)revision.Sub);
+        WriteKey(ref writer, key);
+        block.Add(writer);
+        _tombstones.Dequeue();
+        return true;
+    }
+
+    private bool AddKey(BlockWriter block)
+    {
+        if (!_keys.MoveToNextState(out var state))
+        {
+            return false;
+        }
+
+        var key = _keys.Key;
+        var writer = block.Reserve(NumbersBytesMax + key.Length);
+        WriteState(ref writer, state);
+        WriteKey(ref writer, key);
+        writer.Varint((ulong)(_lessor?.GetLease(key) ?? LeaseId.None).Value);
+        block.Add(writer);
+        return true;
+    }
+
+    private void WriteState(ref ProtoWriter writer, in KeyState state)
+    {
+        writer.Varint((ulong)(_revision - state.Main));
+        writer.Varint(((ulong)state.Sub << 1) | (state.IsTombstone ? 1UL : 0));
+        writer.Varint(unchecked((ulong)(state.Main - state.CreateRevision)));
+        writer.Varint(unchecked((ulong)state.Version));
+        writer.Varint((ulong)Math.Max(0, state.Older - _head + 1));
+    }
+
+    private void WriteKey(ref ProtoWriter writer, ReadOnlySpan<byte> key)
+    {
+        var shared = key.CommonPrefixLength(_previousKey.WrittenSpan);
+        writer.Varint((ulong)shared);
+        writer.Varint((ulong)(key.Length - shared));
+        writer.Raw(key[shared..]);
+        _previousKey.ResetWrittenCount();
+        _previousKey.Write(key);
+    }
+}

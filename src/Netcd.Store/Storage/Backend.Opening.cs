@@ -1,0 +1,90 @@
+using Netcd.Bbolt;
+using Netcd.Bbolt.Walking;
+
+namespace Netcd.Store.Storage;
+
+/// <summary>The part for the next start: how the free pages are found, and the tag that names a checkpoint.</summary>
+public sealed partial class Backend
+{
+    // Adding a record to the index takes as long as reading this many bytes from a disk.
+    private const int RecordCostBytes = 256;
+
+    // What every commit stores; zero for nothing. Guarded by the commit gate.
+    private UInt128 _tag;
+    private bool _isTagNew;
+    private long _recordCost;
+
+    /// <summary>The <see cref="CostOf"/> all records that were committed since opening.</summary>
+    internal long RecordCost => Interlocked.Read(ref _recordCost);
+
+    /// <summary>Estimates the work of a start that has to read records, in bytes.</summary>
+    internal static long CostOf(long bytes, long records) => bytes + (records * RecordCostBytes);
+
+    /// <inheritdoc cref="BboltDatabase.ReadTag"/>
+    internal UInt128 ReadTag()
+    {
+        lock (_commitGate)
+        {
+            return _database.ReadTag();
+        }
+    }
+
+    /// <inheritdoc cref="BboltDatabase.TakeFreePages"/>
+    internal void TakeFreePages(PageWalk walk)
+    {
+        lock (_commitGate)
+        {
+            _database.TakeFreePages(walk);
+            ReplaceView(new BackendPages(_database), _view.Frozen);
+        }
+    }
+
+    /// <summary>Loads the free pages of a tagged file, and keeps its tag. False if they are damaged.</summary>
+    internal bool TryContinueTag()
+    {
+        lock (_commitGate)
+        {
+            if (!_database.TryLoadFreePages())
+            {
+                return false;
+            }
+
+            _tag = _database.ReadTag();
+            ReplaceView(new BackendPages(_database), _view.Frozen);
+            return true;
+        }
+    }
+
+    /// <summary>Commits all changes so far together with a tag, which later commits repeat.</summary>
+    /// <exception cref="ObjectDisposedException">The backend is retired.</exception>
+    internal void CommitTag(UInt128 tag)
+    {
+        lock (_commitGate)
+        {
+            ObjectDisposedException.ThrowIf(_retired, this);
+            (_tag, _isTagNew) = (tag, true);
+            CommitHeld();
+        }
+    }
+
+    /// <summary>Lets the next commit erase the tag.</summary>
+    internal void DropTag()
+    {
+        lock (_commitGate)
+        {
+            _tag = 0;
+        }
+    }
+
+    /// <summary>Commits, and pins the result for <see cref="BboltDatabase.BeginAudit"/>.</summary>
+    /// <exception cref="ObjectDisposedException">The backend is retired.</exception>
+    internal (BackendView View, PageWalk Walk) BeginAudit(WalkOptions options)
+    {
+        lock (_commitGate)
+        {
+            CommitHeld();
+            var walk = _database.BeginAudit(_view.Pages.Transaction, options);
+            return (AcquireView(), walk);
+        }
+    }
+}
