@@ -338,7 +338,7 @@ public sealed class BboltDatabase : IDisposable
     /// write failed may still be valid on disk, while its pages would count as free here. Both therefore end all
     /// writing.
     /// </summary>
-    internal void Commit(WriteSpace space, Meta meta, UInt128 tag, bool isAtomic)
+    internal void Commit(WriteSpace space, Meta meta, UInt128 tag, Durability durability)
     {
         var stamp = _usedPages.Prepare(space, tag, _free, _pending);
         meta = meta with { HighWaterMark = space.HighWaterMark };
@@ -351,13 +351,20 @@ public sealed class BboltDatabase : IDisposable
         _usedPages.Write(_file.File);
         try
         {
-            if (isAtomic)
+            if (durability == Durability.Atomic)
             {
                 Sync();
             }
 
             _file.WriteMeta(meta, stamp);
-            Sync();
+            if (durability == Durability.Paced)
+            {
+                _file.WriteBehind(_current.Meta.SizeBytes, meta.SizeBytes);
+            }
+            else
+            {
+                Sync();
+            }
         }
         catch (Exception failure)
         {

@@ -11,6 +11,8 @@ public sealed class PacedWriter(IDiskFile file)
     // Writing has begun for the bytes before this.
     private long _begunBytes;
 
+    public IDiskFile File => file;
+
     public long Length { get; private set; }
 
     /// <exception cref="IOException">The disk failed. The file must not be used, even if a sync succeeds.</exception>

@@ -391,7 +391,7 @@ public sealed class Member : IMember, IDisposable
         var watch = new SlowApplyMonitor(
             options.Time, options.ApplyWarning, Metrics, () => Store.CurrentRevision, ClusterId, Id, options.Log);
         var installer = new SnapshotInstaller(
-            Parts, options, _core.Layout, _housekeeper.SnapshotFiles, _core.Lifetime.Fail);
+            Parts, options, _core.Layout, _housekeeper.SnapshotFiles, _core.Received, _core.Lifetime.Fail);
         var unreadable = new UnreadableEntries(
             _housekeeper.Snapshots, _core.Status, _boot.Snapshot, _boot.Storage.LastIndex);
         var effects = new EffectHandler(

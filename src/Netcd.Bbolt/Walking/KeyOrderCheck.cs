@@ -4,7 +4,7 @@ using Netcd.Bbolt.Pages;
 namespace Netcd.Bbolt.Walking;
 
 /// <summary>The rules of <see cref="Checking.Checker"/> for keys, for a walk that ends at the first problem.</summary>
-internal sealed class KeyOrderCheck(PageSource source)
+internal sealed class KeyOrderCheck(PageSource source, PageExtract? extract)
 {
     // The last key of the tree's leaves so far.
     private readonly ArrayBufferWriter<byte> _last = new();
@@ -60,5 +60,8 @@ internal sealed class KeyOrderCheck(PageSource source)
         }
     }
 
-    private ReadOnlySpan<byte> KeyAt(WaitingPage.KeyPlace place) => source.Bytes(place.Location, place.Bytes);
+    private ReadOnlySpan<byte> KeyAt(WaitingPage.KeyPlace place) =>
+        extract is not null && PageExtract.IsOwn(place.Location)
+            ? extract.Bytes(place.Location, place.Bytes)
+            : source.Bytes(place.Location, place.Bytes);
 }

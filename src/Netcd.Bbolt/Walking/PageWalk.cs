@@ -40,7 +40,7 @@ public sealed class PageWalk
     internal PageWalk(PageSource source, WalkOptions options)
     {
         (_source, _options, _readAhead) = (source, options, new ReadAhead(source));
-        _order = options.ChecksKeys ? new KeyOrderCheck(source) : null;
+        _order = options.ChecksKeys ? new KeyOrderCheck(source, options.Extract) : null;
         Used = new PageSet((int)source.Meta.HighWaterMark);
         Used.Add(0);
         Used.Add(1);
@@ -155,15 +155,24 @@ public sealed class PageWalk
     private PageView Peek(Level level)
     {
         var pages = CollectionsMarshal.AsSpan(level.Pages);
+        var extract = _tree == Tree.Visited ? _options.Extract : null;
         while (level.Requested < pages.Length && (level.Requested <= level.Position
             || _readAhead.RequestedBytes - pages[level.Position].RequestedBytes < _options.ReadAheadBytes))
         {
             ref var next = ref pages[level.Requested++];
             next = next with { RequestedBytes = _readAhead.RequestedBytes };
-            _readAhead.Request(next.Id);
+            if (extract?.Has(next.Id, Meta) != true)
+            {
+                _readAhead.Request(next.Id);
+            }
         }
 
-        if (level.Position + PrefetchedPages < pages.Length)
+        if (extract is not null && extract.TryGet(pages[level.Position].Id, _source, out var copy))
+        {
+            return copy;
+        }
+
+        if (extract is null && level.Position + PrefetchedPages < pages.Length)
         {
             _source.PrefetchHead(pages[level.Position + PrefetchedPages].Id, PrefetchedHeadBytes);
             if (_tree == Tree.Visited)

@@ -14,6 +14,9 @@ public sealed record WalkOptions
     /// <summary>Also checks that the keys of all buckets are in order, and agree with those of the branches.</summary>
     public bool ChecksKeys { get; init; }
 
+    /// <summary>Pages of this very file. The visitor gets short values from them. For a walk from the start.</summary>
+    public PageExtract? Extract { get; init; }
+
     /// <summary>How far the disk may read ahead. Other users of the disk wait behind these bytes.</summary>
     public int ReadAheadBytes { get; init; } = 16 << 20;
 

@@ -12,7 +12,8 @@ namespace Netcd.Server.Peers;
 internal sealed class PeerEntrance(MemberCore core, PeerIntake intake, Leaving leaving) : IPeerHost
 {
     private readonly ReceivedDatabases _received = new(
-        core.Options.Disk, core.Layout.Snapshots, core.Options.Log, core.Options.Time, core.Options.Metrics);
+        core.Options.Disk, core.Layout.Snapshots, core.Received, core.Options.Log, core.Options.Time,
+        core.Options.Metrics);
 
     public MemberId Id => core.Id;
 

@@ -3,6 +3,7 @@ using Netcd.Raft;
 using Netcd.Server.Boot;
 using Netcd.Server.Loops;
 using Netcd.Server.Membership;
+using Netcd.Server.Snapshots;
 using Netcd.Server.Versions;
 using Netcd.Server.Waiting;
 
@@ -33,6 +34,8 @@ internal sealed class MemberCore(MemberOptions options, BootResult boot, MemberL
     internal MemberStatus Status { get; } = new();
 
     internal LoopInbox<RaftInput> Raft { get; } = new();
+
+    internal ReceivedScan Received { get; } = new(options.Disk);
 
     internal RequestIds Ids { get; } = new(boot.MemberId, options.Time.GetUtcNow());
 

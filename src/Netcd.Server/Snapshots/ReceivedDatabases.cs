@@ -7,8 +7,8 @@ using Netcd.Raft.Messages;
 using Netcd.Server.Membership;
 using Netcd.Server.Peers;
 using Netcd.Server.Waiting;
+using Netcd.Store.Opening;
 using Netcd.Store.Schema;
-using Netcd.Store.Storage;
 
 namespace Netcd.Server.Snapshots;
 
@@ -17,11 +17,12 @@ namespace Netcd.Server.Snapshots;
 /// </summary>
 /// <param name="disk">The disk for the files.</param>
 /// <param name="directory">The member's snapshot directory.</param>
+/// <param name="scans">Gets the scan of each database that is accepted.</param>
 /// <param name="log">Receives lines about the duration of each step, and about rejected databases.</param>
 /// <param name="time">The clock for these durations.</param>
 /// <param name="metrics">Also records the durations.</param>
 internal sealed class ReceivedDatabases(
-    IDisk disk, string directory, IMemberLog? log, TimeProvider time, MemberMetrics metrics)
+    IDisk disk, string directory, ReceivedScan scans, IMemberLog? log, TimeProvider time, MemberMetrics metrics)
 {
     private readonly Budget _open = new(MemberLimits.IncomingSnapshotsMax, long.MaxValue);
     private readonly TimeProvider _time = time;
@@ -36,45 +37,52 @@ internal sealed class ReceivedDatabases(
             throw new IOException($"more than {MemberLimits.IncomingSnapshotsMax} snapshots are being received");
         }
 
+        DatabaseScanner? scanner = null;
         try
         {
             var number = Interlocked.Increment(ref _names).ToString(CultureInfo.InvariantCulture);
-            return new Incoming(this, $"{directory}/tmp{number}", $"{directory}/{index.Value:x16}.snap.db", index);
+            var temporary = $"{directory}/tmp{number}";
+
+            // The scratch file needs no name, so the database can have the same.
+            scanner = new DatabaseScanner(disk, temporary, Create(temporary));
+            return new Incoming(this, scanner, temporary, $"{directory}/{index.Value:x16}.snap.db", index);
         }
         catch
         {
+            scanner?.Dispose();
             _open.Return(0);
             throw;
         }
     }
 
-    private sealed class Incoming(ReceivedDatabases owner, string temporary, string path, LogIndex index)
+    private sealed class Incoming(
+        ReceivedDatabases owner, DatabaseScanner scanner, string temporary, string path, LogIndex index)
         : IncomingSnapshot
     {
-        private readonly IDiskFile _file = owner.Create(temporary);
+        private readonly PacedWriter _writer = new(owner.Create(temporary));
         private readonly long _opened = owner._time.GetTimestamp();
         private MembershipView _members = new();
-        private long _length;
         private bool _isClosed;
         private bool _isDisposed;
 
         public override void Write(ReadOnlySpan<byte> bytes)
         {
             Invariant.Check(!_isClosed, $"the database of snapshot {index} is written after its end");
-            _file.Write(_length, bytes);
-            _length += bytes.Length;
+            scanner.Add(bytes);
+            _writer.Append(bytes);
         }
 
         public override void Complete()
         {
             Invariant.Check(!_isClosed, $"the database of snapshot {index} ends twice");
             var began = owner._time.GetTimestamp();
-            _file.SyncData();
+            _writer.File.SyncData();
             owner._metrics.DatabaseSyncSeconds.ObserveSince(owner._time, began);
             Close();
             var synced = owner._time.GetTimestamp();
-            _members = owner.Accept(temporary, path, index);
-            owner.Log(index, _length, owner._time.GetElapsedTime(began, synced), owner._time.GetElapsedTime(synced));
+            _members = owner.Accept(scanner, temporary, path, index);
+            var (sync, check) = (owner._time.GetElapsedTime(began, synced), owner._time.GetElapsedTime(synced));
+            owner.Log(index, _writer.Length, sync, check);
             owner._metrics.DatabaseSaveSeconds.ObserveSince(owner._time, _opened);
         }
 
@@ -101,6 +109,7 @@ internal sealed class ReceivedDatabases(
 
             _isDisposed = true;
             Close();
+            scanner.Dispose();
             owner.Forget(temporary);
             owner._open.Return(0);
         }
@@ -110,7 +119,7 @@ internal sealed class ReceivedDatabases(
             if (!_isClosed)
             {
                 _isClosed = true;
-                _file.Dispose();
+                _writer.File.Dispose();
             }
         }
     }
@@ -123,13 +132,14 @@ internal sealed class ReceivedDatabases(
     }
 
     // Raft relies on the snapshot once it has the message, so reject an unusable one before. Returns its members.
-    private MembershipView Accept(string temporary, string path, LogIndex index)
+    private MembershipView Accept(DatabaseScanner scanner, string temporary, string path, LogIndex index)
     {
         MembershipView members;
+        ScannedDatabase scanned;
         try
         {
-            var found = BackendFile.Check(disk, temporary);
-            if (found != index)
+            scanned = scanner.Complete();
+            if (scanned.ConsistentIndex is var found && found != index)
             {
                 throw new CorruptionException(temporary, $"the database is at entry {found}, expected {index}");
             }
@@ -146,13 +156,8 @@ internal sealed class ReceivedDatabases(
             throw new IOException($"the received database of snapshot {index} is damaged: {damage.Message}", damage);
         }
 
-        // The same snapshot may have arrived before, and that file may already be in use.
-        if (!disk.FileExists(path))
-        {
-            disk.Rename(temporary, path);
-            disk.SyncDirectory(directory);
-        }
-
+        scans.Offer(scanned, temporary, path);
+        disk.SyncDirectory(directory);
         return members;
     }
 

@@ -5,6 +5,7 @@ using Netcd.Raft;
 using Netcd.Server.Boot;
 using Netcd.Server.Membership;
 using Netcd.Server.Shared;
+using Netcd.Store.Opening;
 using Netcd.Store.Storage;
 using Netcd.Wal.Snapshots;
 
@@ -19,11 +20,14 @@ namespace Netcd.Server.Snapshots;
 /// <param name="options">The disk with the files, and the log for the duration of each step.</param>
 /// <param name="layout">The location of the files.</param>
 /// <param name="received">Provides the names of received databases.</param>
+/// <param name="scans">Usually has the index of the received database.</param>
 /// <param name="failed">Called if a commit fails.</param>
 internal sealed class SnapshotInstaller(
-    MemberParts parts, MemberOptions options, DataLayout layout, SnapshotDirectory received, Action<Exception> failed)
+    MemberParts parts, MemberOptions options, DataLayout layout, SnapshotDirectory received, ReceivedScan scans,
+    Action<Exception> failed)
 {
     private long _began;
+    private ScannedDatabase? _scanned;
 
     /// <summary>The first step: gives the received file the database's name. Reads continue in the old one.</summary>
     /// <exception cref="CorruptionException">The received database is missing.</exception>
@@ -41,7 +45,7 @@ internal sealed class SnapshotInstaller(
 
         Invariant.Check(!parts.Backend.IsRetired, $"snapshot {index} is installed during another one");
         parts.Backend.Retire();
-        disk.Rename(path, layout.Database);
+        _scanned = scans.Take(index, path, layout.Database);
         disk.SyncDirectory(layout.Snapshots);
     }
 
@@ -51,7 +55,9 @@ internal sealed class SnapshotInstaller(
     {
         var (old, index) = (parts.Backend, snapshot.Metadata.Index);
         Invariant.Check(old.IsRetired, $"snapshot {index} is opened while the old database can still commit");
-        var opened = Backend.Open(options.Disk, layout.Database, old.Options, failed);
+        (var scanned, _scanned) = (_scanned, null);
+        var opened = scanned?.Open(options.Disk, layout.Database, old.Options, failed)
+            ?? Backend.Open(options.Disk, layout.Database, old.Options, failed);
         Failpoint.Hit("applyAfterOpenSnapshot");
         if (opened.ConsistentIndex != index)
         {
@@ -66,7 +72,7 @@ internal sealed class SnapshotInstaller(
         var wasOpened = options.Time.GetTimestamp();
         parts.Leases.Backend = opened;
         parts.Leases.RestoreInto(parts.Lessor);
-        parts.Store.Replace(opened);
+        parts.Store.Replace(opened, scanned);
         parts.Alarms.Restore(opened);
         parts.Cluster.Restore(new MembershipStore(opened), view, index);
         ReplaceAuth(opened);

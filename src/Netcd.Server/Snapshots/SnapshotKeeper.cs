@@ -162,6 +162,7 @@ internal sealed class SnapshotKeeper(
 
         // Not by their number: a database that is newer than the applied state may be waiting for the applier.
         snapshots.ReleaseDatabases(core.Waiters.Applied.Next);
+        core.Received.Release(core.Waiters.Applied);
         FilePurger.Purge(disk, layout.Snapshots, ".snap", options.SnapshotFilesMax, onlyUnlocked: false);
         FilePurger.Purge(disk, layout.Wal, ".wal", options.WalFilesMax, onlyUnlocked: true);
     }

@@ -119,12 +119,14 @@ public sealed class MvccStore : IWatchHistory
     /// order: retire the old backend (<see cref="Backend.Retire"/>), rename the snapshot over its file, open it,
     /// replace, dispose the old backend.
     /// </summary>
-    public void Replace(Backend backend)
+    /// <param name="backend">The new contents.</param>
+    /// <param name="scanned">The scan that has opened the backend, if any.</param>
+    public void Replace(Backend backend, ScannedDatabase? scanned = null)
     {
         // Abandoning waits for the current slice of compaction, which waits for the section.
         Invariant.Check(!_state.Backend.IsWriting, $"the store is replaced inside a write section");
         _compactions.Clear();
-        var state = StoreRestorer.Restore(backend, _lessor, _options);
+        var state = scanned?.Restore(backend, _lessor) ?? StoreRestorer.Restore(backend, _lessor, _options);
 
         // Readers must not see the new contents before the compact revision excludes the records that are gone.
         ResumeCompaction(state);

@@ -49,7 +49,12 @@ public readonly ref struct StoredKeyValue
 
     /// <summary>Decodes stored bytes.</summary>
     /// <exception cref="CorruptionException">The bytes are not a KeyValue message.</exception>
-    public static StoredKeyValue Parse(ReadOnlySpan<byte> stored)
+    public static StoredKeyValue Parse(ReadOnlySpan<byte> stored) =>
+        TryParseInOrder(stored, out var record) ? record : ParseAnyOrder(stored);
+
+    /// <summary>Does the same for the usual encoding. Returns false for any other, and for a negative lease.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    internal static bool TryParseInOrder(ReadOnlySpan<byte> stored, out StoredKeyValue record)
     {
         // etcd and netcd write the fields in ascending order. Expecting that avoids a mispredicted jump for each.
         var rest = stored;
@@ -59,7 +64,8 @@ public readonly ref struct StoredKeyValue
         var version = TakeNumber(ref rest, VersionField, WireType.Varint);
         var value = TakeBytes(ref rest, ValueField);
         var lease = TakeNumber(ref rest, LeaseField, WireType.Varint);
-        return rest.IsEmpty ? new StoredKeyValue(key, value, create, mod, version, lease) : ParseAnyOrder(stored);
+        record = new StoredKeyValue(key, value, create, mod, version, lease);
+        return rest.IsEmpty;
     }
 
     /// <summary>Encoded size of a put in canonical proto3: ascending fields, zeros omitted.</summary>

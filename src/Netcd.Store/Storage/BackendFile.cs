@@ -23,6 +23,12 @@ public static class BackendFile
         }
 
         using var transaction = database.BeginRead();
+        return ReadConsistentIndex(transaction, path);
+    }
+
+    /// <exception cref="CorruptionException">The file is not a database of etcd.</exception>
+    internal static LogIndex ReadConsistentIndex(BboltReadTransaction transaction, string path)
+    {
         if (!transaction.TryGetBucket(Buckets.NameOf(BucketId.Meta), out var meta)
             || !transaction.TryGetBucket(Buckets.NameOf(BucketId.Key), out _))
         {

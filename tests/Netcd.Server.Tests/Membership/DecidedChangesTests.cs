@@ -144,7 +144,7 @@ public sealed class DecidedChangesTests
         using var database = disk.Open("/data/member/snap/db", DiskOpenMode.Read);
         var bytes = new byte[database.Length];
         database.Read(0, bytes);
-        using var incoming = new ReceivedDatabases(disk, "/data", _log, TimeProvider.System, new MemberMetrics()).Open(new LogIndex(5));
+        using var incoming = new ReceivedDatabases(disk, "/data", new ReceivedScan(disk), _log, TimeProvider.System, new MemberMetrics()).Open(new LogIndex(5));
         incoming.Write(bytes);
         incoming.Complete();
 

@@ -1,0 +1,66 @@
+using Netcd.Base;
+using Netcd.Bbolt;
+using Netcd.Bbolt.Walking;
+using Netcd.Disk;
+using Netcd.Store.Indexing;
+using Netcd.Store.Leases;
+using Netcd.Store.Mvcc;
+using Netcd.Store.Storage;
+
+namespace Netcd.Store.Opening;
+
+/// <summary>The index, leases' keys and free pages of a file that is not open yet. It opens one store, once.</summary>
+public sealed class ScannedDatabase : ILeaseKeys
+{
+    private readonly Dictionary<byte[], LeaseId> _leases = new(KeyComparer.Instance);
+    private readonly RecordIndexer _indexer;
+    private readonly PageWalk _walk;
+
+    /// <summary>Checks the whole file, without changing it.</summary>
+    /// <exception cref="CorruptionException">The file is damaged or incomplete.</exception>
+    internal ScannedDatabase(IDisk disk, string path, PageExtract? extract)
+    {
+        using var database = BboltDatabase.Open(disk, path, new BboltOptions { ReadOnly = true, NoLock = true });
+        using var transaction = database.BeginRead();
+        _indexer = new RecordIndexer(new KeyIndex(), this);
+        _walk = transaction.BeginWalk(_indexer.Walk with { ChecksKeys = true, Extract = extract });
+        _walk.Continue(long.MaxValue);
+        ConsistentIndex = BackendFile.ReadConsistentIndex(transaction, path);
+    }
+
+    /// <summary>The last entry whose effects the file has; zero if none is recorded.</summary>
+    public LogIndex ConsistentIndex { get; }
+
+    /// <summary>Opens the file that was scanned, which may have another name by now.</summary>
+    public Backend Open(IDisk disk, string path, BackendOptions options, Action<Exception> onFatal)
+    {
+        var backend = Backend.OpenAsFound(disk, path, options, onFatal);
+        backend.TakeFreePages(_walk);
+        backend.DeleteLeftovers();
+        return backend;
+    }
+
+    void ILeaseKeys.Set(ReadOnlySpan<byte> key, LeaseId lease)
+    {
+        var leases = _leases.GetAlternateLookup<ReadOnlySpan<byte>>();
+        if (!lease.IsNone)
+        {
+            leases[key] = lease;
+        }
+        else if (_leases.Count > 0)
+        {
+            leases.Remove(key);
+        }
+    }
+
+    internal StoreState Restore(Backend backend, Lessor? lessor)
+    {
+        var keys = LessorKeys.Of(lessor);
+        foreach (var (key, lease) in _leases)
+        {
+            keys?.Set(key, lease);
+        }
+
+        return StoreRestorer.StateOf(backend, _indexer.Index, _indexer.LastRevision);
+    }
+}
