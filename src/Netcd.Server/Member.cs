@@ -343,7 +343,7 @@ public sealed class Member : IMember, IDisposable
     /// </summary>
     public void PrepareExitAfter(Exception failure)
     {
-        if (failure.GetBaseException() is CorruptionException or InvariantException)
+        if (failure.GetBaseException() is not (IOException or UnauthorizedAccessException))
         {
             _storeWorker.DiscardCheckpoints();
         }

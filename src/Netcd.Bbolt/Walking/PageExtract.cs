@@ -13,12 +13,17 @@ namespace Netcd.Bbolt.Walking;
 /// </summary>
 /// <remarks>
 /// The roots may come last, so it keeps everything that looks like a page. The walk takes those that the trees reach,
-/// and reads from the file what is missing here.
+/// and reads from the file what is missing here. So it can stop copying at any time: when the disk is short of space or
+/// fails, and when the values are so small that reading the file again is no slower.
 /// </remarks>
 public sealed class PageExtract(IDisk disk, IDiskFile scratch, IValueShortener shortener) : IDisposable
 {
     // Marks the locations of the extract's pages.
     private const long LocationFlag = 1L << 60;
+
+    // Beside the rest of the file, the log needs room.
+    private const long FreeBytesMin = 1L << 30;
+    private const int FileBytesPerByteMin = 3;
 
     // For each page of the file, the offset of its copy; -1 if there is none. A copy follows its length.
     private readonly List<long> _offsets = [];
@@ -26,21 +31,22 @@ public sealed class PageExtract(IDisk disk, IDiskFile scratch, IValueShortener s
     // The bytes of the file from the next page on, as far as they have arrived.
     private readonly ArrayBufferWriter<byte> _input = new();
     private readonly ArrayBufferWriter<byte> _output = new();
-    private long _writtenBytes;
+    private readonly PacedWriter _writer = new(scratch);
     private IMappedFile? _map;
 
-    // Zero until the first meta has arrived, and negative if that is damaged.
+    // Zero until the first meta has arrived.
     private int _pageSizeBytes;
+    private long _fileBytes;
+    private bool _hasStopped;
 
     // Of a longer leaf, a walk reads so little that no copy is needed.
     private static int ExtractedPageBytesMax => Knob.Of(1 << 20, least: 1024);
 
     /// <summary>Takes the next bytes of the file.</summary>
-    /// <exception cref="IOException">The scratch file cannot be written.</exception>
     public void Add(ReadOnlySpan<byte> bytes)
     {
         // Only the page that the last call has begun is copied.
-        while (_pageSizeBytes >= 0 && !bytes.IsEmpty)
+        while (!_hasStopped && !bytes.IsEmpty)
         {
             if (_input.WrittenCount == 0 && NeededBytes(bytes) is var length && length <= bytes.Length)
             {
@@ -66,11 +72,10 @@ public sealed class PageExtract(IDisk disk, IDiskFile scratch, IValueShortener s
     }
 
     /// <summary>Ends the file. Until then, a walk finds no page here.</summary>
-    /// <exception cref="IOException">The scratch file cannot be written.</exception>
     public void Complete()
     {
         Flush();
-        _map = _writtenBytes > 0 ? disk.Map(scratch, _writtenBytes) : null;
+        _map = _offsets.Count > 0 && _writer.Length > 0 ? disk.Map(scratch, _writer.Length) : null;
     }
 
     public void Dispose()
@@ -130,12 +135,13 @@ public sealed class PageExtract(IDisk disk, IDiskFile scratch, IValueShortener s
     {
         if (_pageSizeBytes == 0)
         {
-            _pageSizeBytes = Meta.TryRead(piece, out _)?.PageSizeBytes ?? -1;
+            var meta = Meta.TryRead(piece, out _);
+            (_pageSizeBytes, _fileBytes, _hasStopped) = (piece.Length, meta?.SizeBytes ?? 0, meta is null);
         }
 
         var room = _output.GetSpan(sizeof(int) + (2 * piece.Length));
         var length = IsWanted(piece) ? Copy(piece, room[sizeof(int)..]) : -1;
-        _offsets.Add(length < 0 ? -1 : _writtenBytes + _output.WrittenCount);
+        _offsets.Add(length < 0 ? -1 : _writer.Length + _output.WrittenCount);
         for (var more = piece.Length / _pageSizeBytes; more > 1; more--)
         {
             _offsets.Add(-1);
@@ -197,8 +203,36 @@ public sealed class PageExtract(IDisk disk, IDiskFile scratch, IValueShortener s
 
     private void Flush()
     {
-        scratch.Write(_writtenBytes, _output.WrittenSpan);
-        _writtenBytes += _output.WrittenCount;
+        if (_output.WrittenCount == 0)
+        {
+            return;
+        }
+
+        var arrivedBytes = (long)_offsets.Count * _pageSizeBytes;
+        try
+        {
+            if (disk.FreeBytes(Path.GetDirectoryName(scratch.Path) ?? "/") < _fileBytes - arrivedBytes + FreeBytesMin)
+            {
+                Drop();
+            }
+            else
+            {
+                _writer.Append(_output.WrittenSpan);
+                _hasStopped = _writer.Length > (arrivedBytes / FileBytesPerByteMin) + (4 * ExtractedPageBytesMax);
+            }
+        }
+        catch (IOException)
+        {
+            Drop();
+        }
+
         _output.ResetWrittenCount();
+    }
+
+    private void Drop()
+    {
+        _hasStopped = true;
+        _offsets.Clear();
+        scratch.Dispose();
     }
 }

@@ -39,7 +39,9 @@ public sealed class PageWalk
 
     internal PageWalk(PageSource source, WalkOptions options)
     {
-        (_source, _options, _readAhead) = (source, options, new ReadAhead(source));
+        (_source, _options) = (source, options);
+        var sweeps = !options.ReleasesPages && options.Extract is null;
+        _readAhead = new ReadAhead(source, gapBytesMax: sweeps ? 2 * options.ReadAheadBytes : 0);
         _order = options.ChecksKeys ? new KeyOrderCheck(source, options.Extract) : null;
         Used = new PageSet((int)source.Meta.HighWaterMark);
         Used.Add(0);
@@ -144,12 +146,13 @@ public sealed class PageWalk
         }
 
         TreeSearch.CheckDepth(_source, _depth, page.Id);
-        var children = Descend().Pages;
+        var (children, end) = (Descend().Pages, _readAhead.RequestedBytes + _options.ReadAheadBytes);
         do
         {
             AddChildren(page, Take(level, page), children);
         }
-        while (children.Count < WalkListPages && level.Position < level.Pages.Count && !(page = Peek(level)).IsLeaf);
+        while (children.Count < WalkListPages && _readAhead.RequestedBytes < end
+            && level.Position < level.Pages.Count && !(page = Peek(level)).IsLeaf);
     }
 
     private PageView Peek(Level level)

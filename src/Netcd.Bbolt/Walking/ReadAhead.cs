@@ -3,15 +3,20 @@ using Netcd.Bbolt.Pages;
 
 namespace Netcd.Bbolt.Walking;
 
-/// <summary>Asks the disk for the pages that a walk reads next, so that many reads are under way at once.</summary>
+/// <summary>Brings the pages that a walk reads next into the page cache, in the order of the file if it can.</summary>
 /// <remarks>
-/// Long ascending runs are left to the kernel. Its own read-ahead fills the cache in larger units: 0.8 GB take 0.05 s
-/// of CPU, and with advice 0.3 s.
+/// A front sweeps through the file, so that the kernel's own read-ahead sees one long run. That fills the cache in
+/// large units: 8 GB take 0.6 s of CPU, and with advice or with jumps 5 s. Pages far from the front are requested by
+/// advice, so that many reads are under way at once.
 /// </remarks>
-internal sealed class ReadAhead(PageSource source)
+/// <param name="source">The file.</param>
+/// <param name="gapBytesMax">How far the front moves for one page.</param>
+internal sealed class ReadAhead(PageSource source, int gapBytesMax)
 {
-    // The kernel may ignore what one request has beyond this.
+    // The kernel may ignore what one advice has beyond this.
     private const int BlockBytes = 128 << 10;
+
+    // After so many neighbouring blocks, the front moves to them.
     private const int RunBlocks = 8;
 
     // The length of a page is unknown before it is read. Most are shorter than this.
@@ -20,10 +25,14 @@ internal sealed class ReadAhead(PageSource source)
     // If memory is short, older blocks have left the cache.
     private const int RememberedBytesMax = 256 << 20;
 
-    private readonly int _blocks = (int)((source.Meta.SizeBytes + LeafBytes) / BlockBytes) + 1;
+    private readonly int _blocks = (int)((source.Meta.SizeBytes - 1) / BlockBytes) + 1;
     private PageSet? _requested;
+    private int _front;
 
     public long RequestedBytes { get; private set; }
+
+    // Keeps the compiler from dropping the sweep's reads.
+    private byte Touched { get; set; }
 
     public void Request(ulong page)
     {
@@ -31,30 +40,47 @@ internal sealed class ReadAhead(PageSource source)
         {
             var offset = (long)page * source.Meta.PageSizeBytes;
             RequestBlock((int)(offset / BlockBytes));
-            RequestBlock((int)((offset + LeafBytes) / BlockBytes));
+            RequestBlock(Math.Min(_blocks - 1, (int)((offset + LeafBytes) / BlockBytes)));
         }
     }
 
     private void RequestBlock(int block)
     {
-        _requested ??= new PageSet(_blocks);
-        if (!_requested.Add(block))
+        if (_requested?.Contains(block) == true)
         {
             return;
         }
 
+        if (block < _front || block - _front >= gapBytesMax / BlockBytes)
+        {
+            source.ReadAhead((long)block * BlockBytes, BlockBytes);
+            _front = EndsRun(block) ? block + 1 : _front;
+            Remember(block);
+            return;
+        }
+
+        for (; _front <= block; _front++)
+        {
+            Touched |= source.Bytes((long)_front * BlockBytes, 1)[0];
+            Remember(_front);
+        }
+    }
+
+    private bool EndsRun(int block)
+    {
         var run = 0;
-        while (run < RunBlocks && run < block && _requested.Contains(block - run - 1))
+        while (run < RunBlocks && run < block && _requested?.Contains(block - run - 1) == true)
         {
             run++;
         }
 
-        if (run < RunBlocks)
-        {
-            source.ReadAhead((long)block * BlockBytes, BlockBytes);
-        }
+        return run == RunBlocks;
+    }
 
+    private void Remember(int block)
+    {
         RequestedBytes += BlockBytes;
-        _requested = RequestedBytes % RememberedBytesMax == 0 ? null : _requested;
+        _requested = _requested is null || RequestedBytes % RememberedBytesMax == 0 ? new PageSet(_blocks) : _requested;
+        _requested.Add(block);
     }
 }

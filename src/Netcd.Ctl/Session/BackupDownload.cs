@@ -60,7 +60,7 @@ internal sealed class BackupDownload(ProgramConsole console, IDisk disk, string 
         Log("snapshot/v3_snapshot.go:73", "fetching snapshot", fields => fields.Name("endpoint").String(endpoint));
         using var progress = new ProgressBar(console, TimeProvider.System, TimeSpan.Zero);
         await using var writer = new BackupFileWriter(
-            file, isUncached: true, isHashed: true, BackupFileWriter.TrailerBytes);
+            file, isUncached: true, isHashed: true, BackupFileWriter.TrailerBytes, sharesDisk: true);
         await foreach (var piece in client.Maintenance.SnapshotPartsAsync(limit))
         {
             if (writer.Length == 0)

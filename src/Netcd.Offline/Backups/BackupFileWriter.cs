@@ -15,7 +15,7 @@ namespace Netcd.Offline.Backups;
 /// <code>
 ///                ┌─▶ hashing (one thread, in order) ─┐
 /// filling ─▶ block                                   ├─▶ free blocks ─▶ filling
-///                └─▶ writing (1 or 3 threads)────────┘
+///                └─▶ writing (1 to 3 threads)────────┘
 /// </code>
 /// Only one thread at a time may add data. If writing fails, the error is thrown at the next block or at the end, and
 /// later blocks are discarded.
@@ -28,6 +28,9 @@ public sealed class BackupFileWriter : IAsyncDisposable
     // Measured on a virtual disk with writes of 1 MiB: one at a time reaches 1.2 GB/s, three at once reach 1.6 GB/s,
     // and more than three are no faster.
     private const int UncachedWriters = 3;
+
+    // Another file's sync took 13 ms beside two of them, and 23 ms up to a second beside three.
+    private const int SharedWriters = 2;
 
     // Enough blocks to keep all threads busy.
     private const int Blocks = 12;
@@ -50,8 +53,10 @@ public sealed class BackupFileWriter : IAsyncDisposable
     /// <param name="isUncached">Whether the file was opened with <see cref="DiskOpenMode.CreateUncached"/>.</param>
     /// <param name="isHashed">Whether to compute the hash.</param>
     /// <param name="trailerBytes">Number of bytes at the end that the hash does not cover.</param>
-    public BackupFileWriter(IDiskFile file, bool isUncached, bool isHashed, int trailerBytes)
+    /// <param name="sharesDisk">Whether a member may run on this disk.</param>
+    public BackupFileWriter(IDiskFile file, bool isUncached, bool isHashed, int trailerBytes, bool sharesDisk = false)
     {
+        var writers = !isUncached ? 1 : sharesDisk ? SharedWriters : UncachedWriters;
         _file = file;
         _hash = isHashed ? new TrailingHash(trailerBytes) : null;
         for (var i = 0; i < Blocks; i++)
@@ -62,7 +67,7 @@ public sealed class BackupFileWriter : IAsyncDisposable
         _threads =
         [
             Start(HashBlocks),
-            .. Enumerable.Range(0, isUncached ? UncachedWriters : 1).Select(_ => Start(WriteBlocks)),
+            .. Enumerable.Range(0, writers).Select(_ => Start(WriteBlocks)),
         ];
     }
 

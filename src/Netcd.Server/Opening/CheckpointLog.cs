@@ -31,6 +31,10 @@ internal sealed class CheckpointLog(IMemberLog log) : ICheckpointLog
         "failed to save a checkpoint of the index; the next start may be slower",
         new KeyValuePair<string, object?>("error", problem.Message));
 
-    public void Checked(long bytes, TimeSpan took) => log.Log(
-        RaftLogLevel.Information, "checked the database in the background", new("bytes", bytes), new("took", took));
+    public void Checked(long bytes, bool hasComparedKeys, TimeSpan took) => log.Log(
+        RaftLogLevel.Information,
+        "checked the database in the background",
+        new("bytes", bytes),
+        new("compared-with-index", hasComparedKeys),
+        new("took", took));
 }

@@ -107,7 +107,8 @@ internal sealed class CheckpointLoader(Backend backend, Lessor? lessor, Checkpoi
         var indexer = new RecordIndexer(index, LessorKeys.Of(lessor));
         var from = new byte[RevisionKey.LengthBytes];
         RevisionKey.Write(from, new Revision(checkpoint.Revision + 1, 0), tombstone: false);
-        var walk = StoreRestorer.Walk(backend, indexer.Walk with { From = from }, progress: null);
+        var later = indexer.Walk with { From = from, ReadAheadBytes = 4 << 20 };
+        var walk = StoreRestorer.Walk(backend, later, progress: null);
         var state = StoreRestorer.StateOf(backend, index, Math.Max(checkpoint.Revision, indexer.LastRevision));
         if (state.CompactRevision > checkpoint.CompactRevision)
         {

@@ -13,12 +13,15 @@ namespace Netcd.Store.Checkpoints;
 /// </summary>
 internal sealed class Checkpointer : ILoop, IDisposable
 {
-    // Checkpoints take at most a hundredth of a processor, and a fifth of the bytes that go to the database's disk.
+    // Checkpoints take at most a hundredth of a processor.
     private const int RestPerWork = 100;
+
+    // Without a compaction, a checkpoint is due when the later records are this many times its size.
     private const int RecordBytesPerByte = 4;
 
     // The scan takes at most a quarter of the time, and reads at most 100 MB a second.
     private const int ScanPausePerWork = 3;
+    private const int ScansMax = 3;
     private static readonly TimeSpan ScanPauseMin = TimeSpan.FromMilliseconds(10);
     private static readonly TimeSpan BlockPause = TimeSpan.FromMilliseconds(1);
 
@@ -34,6 +37,8 @@ internal sealed class Checkpointer : ILoop, IDisposable
     private CheckpointWriter? _writer;
     private (DeferredScan Scan, long Began)? _scan;
     private (long Since, TimeSpan Length) _rest;
+    private long? _scanYielded;
+    private int _finishedScans;
 
     // The only checkpoint in the folder; zero if it has none, and null if it may have others.
     private ulong? _onlyFile;
@@ -55,7 +60,7 @@ internal sealed class Checkpointer : ILoop, IDisposable
     public void StartIfNeeded()
     {
         var state = _store.State;
-        if (!_isRunning && !_isStopped && (state.IsUnchecked || IsUntidy(state) || IsDue(state, isLast: false)))
+        if (!_isRunning && !_isStopped && (IsScanDue(state) || IsUntidy(state) || IsDue(state, isLast: false)))
         {
             _isRunning = true;
             Invariant.Check(_lane.TryRun(this), $"a lane without a limit is full");
@@ -120,23 +125,22 @@ internal sealed class Checkpointer : ILoop, IDisposable
         }
         catch (Exception problem)
         {
-            EndScan();
             EndWriter(rest: problem is ObjectDisposedException ? TimeSpan.Zero : 60 * RestMin);
-            if (problem is BackendFailedException or ObjectDisposedException)
-            {
-                // The member is stopping, or a snapshot has replaced its store.
-                return NextStep.Ended;
-            }
-
-            if (problem is IOException or UnauthorizedAccessException)
+            if (problem is (IOException and not BackendFailedException) or UnauthorizedAccessException)
             {
                 _options.Log?.NotWritten(problem);
                 Tidy(_store.State);
-                return NextStep.Ended;
+                return NextStep.Disk;
             }
 
-            Discard();
-            _onFatal(problem);
+            // With these two, the member is stopping, or a snapshot has replaced its store.
+            EndScan();
+            if (problem is not (BackendFailedException or ObjectDisposedException))
+            {
+                Discard();
+                _onFatal(problem);
+            }
+
             return NextStep.Ended;
         }
     }
@@ -265,25 +269,35 @@ internal sealed class Checkpointer : ILoop, IDisposable
             EndScan();
         }
 
-        if (!state.IsUnchecked)
+        if (!IsScanDue(state))
         {
-            return NextStep.Ended;
-        }
-
-        var began = _time.GetTimestamp();
-        var (scan, since) = _scan ??= (new DeferredScan(state), began);
-        if (!scan.Continue())
-        {
-            state.IsUnchecked = false;
-            _options.Log?.Checked(scan.ReadBytes, _time.GetElapsedTime(since));
-            EndScan();
             return NextStep.Ended;
         }
 
         // The pages that the scan keeps must not make the file grow to its quota.
-        var pause = Math.Max(ScanPauseMin.Ticks, ScanPausePerWork * _time.GetElapsedTime(began).Ticks);
-        return SlowReaders.AreInTheWay(state.Backend) ? NextStep.Disk : NextStep.Pause(TimeSpan.FromTicks(pause));
+        var began = _time.GetTimestamp();
+        if (SlowReaders.MustYield(state.Backend))
+        {
+            EndScan();
+            _scanYielded = began;
+            return NextStep.Ended;
+        }
+
+        var (scan, since) = _scan ??= (new DeferredScan(state, _store.Lessor), began);
+        if (scan.Continue())
+        {
+            var pause = Math.Max(ScanPauseMin.Ticks, ScanPausePerWork * _time.GetElapsedTime(began).Ticks);
+            return NextStep.Pause(TimeSpan.FromTicks(pause));
+        }
+
+        state.IsUnchecked = !scan.ComparesKeys && ++_finishedScans < ScansMax;
+        _options.Log?.Checked(scan.ReadBytes, scan.ComparesKeys, _time.GetElapsedTime(since));
+        EndScan();
+        return NextStep.Ended;
     }
+
+    private bool IsScanDue(StoreState state) =>
+        state.IsUnchecked && (_scanYielded is not { } yielded || _time.GetElapsedTime(yielded) >= 10 * RestMin);
 
     private void EndScan()
     {

@@ -2,6 +2,7 @@ using Netcd.Base;
 using Netcd.Base.TestBuilds;
 using Netcd.Bbolt.Walking;
 using Netcd.Store.Indexing;
+using Netcd.Store.Leases;
 using Netcd.Store.Mvcc;
 using Netcd.Store.Opening;
 using Netcd.Store.Schema;
@@ -11,11 +12,12 @@ namespace Netcd.Store.Checkpoints;
 
 /// <summary>
 /// The scan that a start from a checkpoint has skipped, in steps. It finds the same damage, and compares one state of
-/// the file with the free pages and with the live keys of the index.
+/// the file with the free pages and with the live keys of the index and their leases.
 /// </summary>
 internal sealed class DeferredScan : IEntryVisitor, IDisposable
 {
     private readonly StoreState _state;
+    private readonly Lessor? _lessor;
     private readonly BackendView _view;
     private readonly PageWalk _walk;
 
@@ -28,9 +30,9 @@ internal sealed class DeferredScan : IEntryVisitor, IDisposable
     private long _liveKeys;
 
     /// <exception cref="ObjectDisposedException">The backend is retired.</exception>
-    public DeferredScan(StoreState state)
+    public DeferredScan(StoreState state, Lessor? lessor)
     {
-        _state = state;
+        (_state, _lessor) = (state, lessor);
         (_view, _walk) = state.Backend.BeginAudit(new WalkOptions
         {
             Bucket = Buckets.NameOf(BucketId.Key).ToArray(),
@@ -43,6 +45,9 @@ internal sealed class DeferredScan : IEntryVisitor, IDisposable
 
     /// <summary>Whether a defragmentation or a snapshot has replaced the file that it reads.</summary>
     public bool IsOutdated => _view.IsOfReplacedFile || _state.Backend.IsRetired;
+
+    /// <summary>False after a later compaction, because the index no longer knows the keys of this state.</summary>
+    public bool ComparesKeys => _state.CompactRevision <= _revision;
 
     private static int DeferredScanStepBytes => Knob.Of(1 << 20, least: 1);
 
@@ -74,9 +79,7 @@ internal sealed class DeferredScan : IEntryVisitor, IDisposable
         if (!_state.Index.TryGet(record.Key, _revision, out var entry))
         {
             var name = Crc32C.Update(0, record.Key);
-            _ = tombstone || _state.CompactRevision > _revision
-                ? _awaitTombstone.Remove(name)
-                : _awaitTombstone.Add(name);
+            _ = tombstone || !ComparesKeys ? _awaitTombstone.Remove(name) : _awaitTombstone.Add(name);
         }
         else if (entry.Modified <= _previous)
         {
@@ -85,15 +88,25 @@ internal sealed class DeferredScan : IEntryVisitor, IDisposable
             {
                 Expect(isTrue: false, $"the index lacks revision {_previous}");
             }
+            else if (HasOtherLease(record, entry))
+            {
+                Expect(isTrue: false, $"the key of revision {_previous} has another lease");
+            }
         }
     }
 
     public void Dispose() => _view.Release();
 
-    // After a later compaction, the index no longer knows the keys of this state.
+    // The applier changes the index before the lessor, and retires the backend before it replaces the leases.
+    private bool HasOtherLease(in StoredKeyValue record, IndexEntry entry) =>
+        _lessor?.GetLease(record.Key) is { } lease && lease != record.Lease
+        && (!lease.IsNone || _lessor.Contains(record.Lease))
+        && _state.Index.TryGet(record.Key, long.MaxValue, out var newest) && newest == entry
+        && !_state.Backend.IsRetired;
+
     private void Expect(bool isTrue, string problem)
     {
-        if (!isTrue && _state.CompactRevision <= _revision)
+        if (!isTrue && ComparesKeys)
         {
             throw new CorruptionException("bucket key", $"differs from the checkpoint: {problem}");
         }

@@ -14,5 +14,8 @@ public interface ICheckpointLog
     void NotWritten(Exception problem);
 
     /// <summary>The check that follows <see cref="Loaded"/> has found no damage.</summary>
-    void Checked(long bytes, TimeSpan took);
+    /// <param name="bytes">What it has read.</param>
+    /// <param name="hasComparedKeys">False if a compaction has overtaken it, so that it checked only the pages.</param>
+    /// <param name="took">Its duration.</param>
+    void Checked(long bytes, bool hasComparedKeys, TimeSpan took);
 }

@@ -100,6 +100,9 @@ internal sealed class SlowReaders(int commitsMax, long memoryBytesMax)
         return backend.HeldBytes > Math.Max(HeldBytesMin, most);
     }
 
+    /// <summary>Whether a reader of the whole database must release its pages now.</summary>
+    public static bool MustYield(Backend backend) => AreInTheWay(backend) && IsQuotaNear(backend);
+
     // Copying a whole database is so much work for the disk that it is postponed until it is necessary. It needs time,
     // in which the writes continue, so it begins when readers keep as much as is left.
     private static bool IsQuotaNear(Backend backend) =>

@@ -160,6 +160,7 @@ public sealed class CheckpointTests
 
     [Theory]
     [InlineData("key4", "key7", "differs from the checkpoint")]
+    [InlineData("v0\u0001", "v0\u0002", "has another lease")]
     [InlineData("key4", "kex4", "differs from the checkpoint")]
     [InlineData("\n\x04key4", "\n\x7fkey4", "not a KeyValue")]
     public void The_deferred_scan_finds_damage_and_deletes_the_checkpoint(string text, string damage, string problem)
@@ -173,6 +174,41 @@ public sealed class CheckpointTests
 
         Assert.Contains(problem, Assert.IsType<CorruptionException>(store.Fatal).Message, StringComparison.Ordinal);
         Assert.Empty(store.Files);
+    }
+
+    [Fact]
+    public void The_deferred_scan_goes_on_when_a_checkpoint_fails_and_is_repeated_after_a_compaction()
+    {
+        using var store = new CheckpointedStore(Large());
+        store.Disk.FreeSpaceBytes = 0;
+        store.Run(TimeSpan.FromMilliseconds(150));
+        store.Opened.Put("later", "v");
+        store.Opened.Compact(store.Opened.Store.CurrentRevision);
+        store.Worker.Wake();
+
+        store.RunUntil("checked");
+
+        Assert.Equal(["loaded", "not written", "pages checked", "checked"], store.Lines);
+    }
+
+    [Fact]
+    public void Near_the_quota_the_deferred_scan_releases_the_pages_that_a_compaction_frees()
+    {
+        using var store = new CheckpointedStore(Large(), quotaBytes: 66 << 20);
+        var size = store.Opened.Backend.SizeBytes;
+        store.Run(TimeSpan.FromMilliseconds(150));
+        store.Opened.Compact(store.Opened.Store.CurrentRevision);
+        store.Worker.Wake();
+        for (var i = 0; i < 40; i++)
+        {
+            store.Opened.Put("small", new string('v', i < 15 ? 1 : 1 << 20));
+            store.Run(TimeSpan.FromMilliseconds(i < 15 ? 15 : 5));
+            store.Opened.Backend.Commit();
+        }
+
+        Assert.Equal(["loaded"], store.Lines.Where(line => line != "written"));
+        Assert.InRange(store.Opened.Backend.SizeBytes, size, size + (1 << 20));
+        store.RunUntil("checked");
     }
 
     [Fact]
@@ -214,6 +250,19 @@ public sealed class CheckpointTests
                 opened.Put(key, new string('v', prng.Next(600)), prng.Percent(50) && store.Lessor.Contains(lease) ? lease.Value : 0);
                 break;
         }
+    }
+
+    // Its scan takes 0.6 s.
+    private static SimDisk Large()
+    {
+        using var store = new CheckpointedStore(new SimDisk());
+        for (var i = 0; i < 600; i++)
+        {
+            store.Opened.Put("large", new string('v', 100 << 10));
+        }
+
+        store.Worker.Stop(writesCheckpoint: true);
+        return store.Disk.Kill();
     }
 
     private static (SimDisk Disk, string Path) Saved(ulong seed = 1, int keys = 9)

@@ -15,7 +15,7 @@ internal sealed class CheckpointedStore : ICheckpointLog, IDisposable
     private readonly SimScheduler _scheduler = new(new Prng(1));
     private Lessor? _lessor;
 
-    public CheckpointedStore(SimDisk disk, long thresholdBytes = 0, ulong member = 1, ulong seed = 1)
+    public CheckpointedStore(SimDisk disk, long thresholdBytes = 0, ulong member = 1, ulong seed = 1, long quotaBytes = -1)
     {
         var process = new SimProcess(_scheduler, "store");
         var checkpoints = new CheckpointOptions
@@ -31,7 +31,7 @@ internal sealed class CheckpointedStore : ICheckpointLog, IDisposable
         Disk = disk;
         Opened = TestStore.Open(
             disk,
-            new BackendOptions { Runtime = process, CommitInterval = TimeSpan.FromMilliseconds(100) },
+            new BackendOptions { Runtime = process, QuotaBytes = quotaBytes, CommitInterval = TimeSpan.FromMilliseconds(100) },
             new StoreOptions { Checkpoints = checkpoints, CompactionSliceRecords = 20 },
             backend =>
             {
@@ -104,5 +104,5 @@ internal sealed class CheckpointedStore : ICheckpointLog, IDisposable
 
     void ICheckpointLog.NotWritten(Exception problem) => Lines.Add("not written");
 
-    void ICheckpointLog.Checked(long bytes, TimeSpan took) => Lines.Add("checked");
+    void ICheckpointLog.Checked(long bytes, bool hasComparedKeys, TimeSpan took) => Lines.Add(hasComparedKeys ? "checked" : "pages checked");
 }

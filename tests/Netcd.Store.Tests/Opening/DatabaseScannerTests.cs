@@ -41,6 +41,26 @@ public sealed class DatabaseScannerTests
         Assert.Equal(expected.Describe(), store.Describe());
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void If_the_scratch_file_has_no_room_or_fails_the_database_is_read_again(bool isFull)
+    {
+        var prng = new Prng(1);
+        var image = Image(prng, hasOddRecords: false);
+
+        using var expected = new CheckpointedStore(DiskWith(image, TestStore.FilePath), thresholdBytes: -1);
+        using var store = Installed(image, image, prng, 10_000, disk =>
+        {
+            disk.FreeSpaceBytes = isFull ? 500 << 20 : disk.FreeSpaceBytes;
+            disk.FailCall(SimCall.Write, 1, 5);
+        });
+
+        Assert.Equal(expected.Describe(), store.Describe());
+        Assert.Equal(isFull ? 0 : 1, store.Disk.Failures);
+        store.Disk.ForgetFaults();
+    }
+
     [Fact]
     public void Damage_is_found_in_the_extract_as_in_the_file()
     {
@@ -89,9 +109,10 @@ public sealed class DatabaseScannerTests
         return bytes;
     }
 
-    private static CheckpointedStore Installed(byte[] sent, byte[] stored, Prng prng, int pieceBytesMax)
+    private static CheckpointedStore Installed(byte[] sent, byte[] stored, Prng prng, int pieceBytesMax, Action<SimDisk>? prepare = null)
     {
         var store = new CheckpointedStore(DiskWith(stored, Received), thresholdBytes: -1);
+        prepare?.Invoke(store.Disk);
         var scanned = Scan(store.Disk, sent, prng, pieceBytesMax);
         var backend = scanned.Open(store.Disk, Received, new BackendOptions(), static _ => { });
         new LeaseBucket(backend).RestoreInto(store.Lessor);

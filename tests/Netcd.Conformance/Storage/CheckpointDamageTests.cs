@@ -1,0 +1,40 @@
+using System.Text;
+using Netcd.Conformance.Cluster;
+using Netcd.Conformance.Infrastructure;
+using Netcd.TestKit;
+
+namespace Netcd.Conformance.Storage;
+
+public sealed class CheckpointDamageTests
+{
+    [Theory]
+    [InlineData("get")]
+    [InlineData("put --ignore-value")]
+    [InlineData("endpoint health")]
+    public async Task Damage_behind_a_checkpoint_ends_the_member_once_and_the_next_start_is_refused(string command)
+    {
+        using var directory = new TemporaryDirectory();
+        var data = directory.File("data");
+        const string Always = "--index-checkpoint-threshold-megabytes=0";
+        await using (var first = await EtcdServer.StartAsync(ServerKind.Netcd, data, Always))
+        {
+            await ProcessRunner.RunAsync(Programs.GoEtcdctl, [$"--endpoints={first.ClientUrl}", "put", "apple", "pie"]);
+            await first.StopAsync();
+        }
+
+        var path = data + "/member/snap/db";
+        var text = Encoding.Latin1.GetString(await File.ReadAllBytesAsync(path));
+        await File.WriteAllBytesAsync(path, Encoding.Latin1.GetBytes(text.Replace("*\u0003pie", "*\u0070pie", StringComparison.Ordinal)));
+        await using var second = await EtcdServer.StartAsync(ServerKind.Netcd, data, Always);
+        await ProcessRunner.RunAsync(
+            Programs.GoEtcdctl, [$"--endpoints={second.ClientUrl}", "--command-timeout=1s", .. command.Split(' '), "apple"]);
+        await EtcdCluster.UntilAsync("the checkpoint stays", () => Task.FromResult(Directory.GetFiles(data + "/member").Length == 0));
+        await second.KillAsync();
+
+        var url = $"http://127.0.0.1:{FreePorts.Take()}";
+        var refused = await ProcessRunner.RunAsync(Programs.Netcd, [$"--data-dir={data}", Always, $"--listen-peer-urls={url}"]);
+        Assert.NotEqual(0, refused.ExitCode);
+        Assert.Contains("value is not a KeyValue", refused.Error, StringComparison.Ordinal);
+        Assert.DoesNotContain("opened the data directory", refused.Error, StringComparison.Ordinal);
+    }
+}
