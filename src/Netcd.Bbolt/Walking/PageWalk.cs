@@ -40,8 +40,11 @@ public sealed class PageWalk
     internal PageWalk(PageSource source, WalkOptions options)
     {
         (_source, _options) = (source, options);
-        var sweeps = !options.ReleasesPages && options.Extract is null;
-        _readAhead = new ReadAhead(source, gapBytesMax: sweeps ? 2 * options.ReadAheadBytes : 0);
+
+        // A walk that needs few of the pages must not read those between them.
+        _readAhead = options.From.Length > 0 || options.Extract is not null
+            ? new ReadAhead(source, ReadAhead.LeafBytes, gapBytesMax: 0)
+            : new ReadAhead(source, ReadAhead.LargeBlockBytes, options.ReleasesPages ? 0 : 2 * options.ReadAheadBytes);
         _order = options.ChecksKeys ? new KeyOrderCheck(source, options.Extract) : null;
         Used = new PageSet((int)source.Meta.HighWaterMark);
         Used.Add(0);
@@ -62,6 +65,9 @@ public sealed class PageWalk
     /// <summary>Whether it has read all pages of the state.</summary>
     internal bool IsComplete { get; private set; }
 
+    /// <summary>What it has asked the disk for, with the bytes around the pages.</summary>
+    internal long RequestedBytes => _readAhead.RequestedBytes;
+
     internal Meta Meta => _source.Meta;
 
     /// <summary>The pages that were read, with the metas, and at the end with a stored freelist.</summary>
@@ -76,7 +82,8 @@ public sealed class PageWalk
     /// <exception cref="CorruptionException">A page is damaged, out of bounds or referenced twice.</exception>
     public bool Continue(long bytes)
     {
-        for (var before = ReadBytes; ReadBytes - before < bytes;)
+        var (read, requested) = (ReadBytes, _readAhead.RequestedBytes);
+        while (Math.Max(ReadBytes - read, _readAhead.RequestedBytes - requested) < bytes)
         {
             if (_depth > 0)
             {

@@ -10,22 +10,23 @@ namespace Netcd.Bbolt.Walking;
 /// advice, so that many reads are under way at once.
 /// </remarks>
 /// <param name="source">The file.</param>
+/// <param name="blockBytes">The unit of reading.</param>
 /// <param name="gapBytesMax">How far the front moves for one page.</param>
-internal sealed class ReadAhead(PageSource source, int gapBytesMax)
+internal sealed class ReadAhead(PageSource source, int blockBytes, int gapBytesMax)
 {
-    // The kernel may ignore what one advice has beyond this.
-    private const int BlockBytes = 128 << 10;
+    /// <summary>The kernel may ignore what one advice has beyond this.</summary>
+    public const int LargeBlockBytes = 128 << 10;
 
     // After so many neighbouring blocks, the front moves to them.
     private const int RunBlocks = 8;
 
-    // The length of a page is unknown before it is read. Most are shorter than this.
-    private const int LeafBytes = 16 << 10;
+    /// <summary>The length of a page is unknown before it is read. Most are shorter than this.</summary>
+    public const int LeafBytes = 16 << 10;
 
     // If memory is short, older blocks have left the cache.
     private const int RememberedBytesMax = 256 << 20;
 
-    private readonly int _blocks = (int)((source.Meta.SizeBytes - 1) / BlockBytes) + 1;
+    private readonly int _blocks = (int)((source.Meta.SizeBytes - 1) / blockBytes) + 1;
     private PageSet? _requested;
     private int _front;
 
@@ -39,8 +40,8 @@ internal sealed class ReadAhead(PageSource source, int gapBytesMax)
         if (page < source.Meta.HighWaterMark && _blocks > RunBlocks)
         {
             var offset = (long)page * source.Meta.PageSizeBytes;
-            RequestBlock((int)(offset / BlockBytes));
-            RequestBlock(Math.Min(_blocks - 1, (int)((offset + LeafBytes) / BlockBytes)));
+            RequestBlock((int)(offset / blockBytes));
+            RequestBlock(Math.Min(_blocks - 1, (int)((offset + LeafBytes) / blockBytes)));
         }
     }
 
@@ -51,9 +52,9 @@ internal sealed class ReadAhead(PageSource source, int gapBytesMax)
             return;
         }
 
-        if (block < _front || block - _front >= gapBytesMax / BlockBytes)
+        if (block < _front || block - _front >= gapBytesMax / blockBytes)
         {
-            source.ReadAhead((long)block * BlockBytes, BlockBytes);
+            source.ReadAhead((long)block * blockBytes, blockBytes);
             _front = EndsRun(block) ? block + 1 : _front;
             Remember(block);
             return;
@@ -61,7 +62,7 @@ internal sealed class ReadAhead(PageSource source, int gapBytesMax)
 
         for (; _front <= block; _front++)
         {
-            Touched |= source.Bytes((long)_front * BlockBytes, 1)[0];
+            Touched |= source.Bytes((long)_front * blockBytes, 1)[0];
             Remember(_front);
         }
     }
@@ -79,7 +80,7 @@ internal sealed class ReadAhead(PageSource source, int gapBytesMax)
 
     private void Remember(int block)
     {
-        RequestedBytes += BlockBytes;
+        RequestedBytes += blockBytes;
         _requested = _requested is null || RequestedBytes % RememberedBytesMax == 0 ? new PageSet(_blocks) : _requested;
         _requested.Add(block);
     }

@@ -67,6 +67,12 @@ internal sealed class CheckpointLoader(Backend backend, Lessor? lessor, Checkpoi
             return Refuse("the database names no checkpoint: it is new, or another program wrote it last", out reason);
         }
 
+        // The start deletes them, which it may do only if the database is sound.
+        if (backend.HasLeftovers())
+        {
+            return Refuse("a defragmentation was interrupted", out reason);
+        }
+
         var path = Checkpoint.PathOf(options, (ulong)tag);
         if (!options.Disk.FileExists(path))
         {

@@ -2,7 +2,6 @@ using Netcd.Base;
 using Netcd.Base.TestBuilds;
 using Netcd.Scheduling;
 using Netcd.Store.Mvcc;
-using Netcd.Store.Readers;
 using Netcd.Store.Storage;
 
 namespace Netcd.Store.Checkpoints;
@@ -37,7 +36,7 @@ internal sealed class Checkpointer : ILoop, IDisposable
     private CheckpointWriter? _writer;
     private (DeferredScan Scan, long Began)? _scan;
     private (long Since, TimeSpan Length) _rest;
-    private long? _scanYielded;
+    private (long Since, TimeSpan Length) _scanRest;
     private int _finishedScans;
 
     // The only checkpoint in the folder; zero if it has none, and null if it may have others.
@@ -274,12 +273,12 @@ internal sealed class Checkpointer : ILoop, IDisposable
             return NextStep.Ended;
         }
 
-        // The pages that the scan keeps must not make the file grow to its quota.
         var began = _time.GetTimestamp();
-        if (SlowReaders.MustYield(state.Backend))
+        if (_scan?.Scan.IsInTheWay == true)
         {
             EndScan();
-            _scanYielded = began;
+            _scanRest = (began, _scanRest.Length == TimeSpan.Zero ? 10 * RestMin : 2 * _scanRest.Length);
+            _options.Log?.CheckPostponed(_scanRest.Length);
             return NextStep.Ended;
         }
 
@@ -297,7 +296,7 @@ internal sealed class Checkpointer : ILoop, IDisposable
     }
 
     private bool IsScanDue(StoreState state) =>
-        state.IsUnchecked && (_scanYielded is not { } yielded || _time.GetElapsedTime(yielded) >= 10 * RestMin);
+        state.IsUnchecked && _time.GetElapsedTime(_scanRest.Since) >= _scanRest.Length;
 
     private void EndScan()
     {

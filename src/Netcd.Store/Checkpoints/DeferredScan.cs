@@ -5,6 +5,7 @@ using Netcd.Store.Indexing;
 using Netcd.Store.Leases;
 using Netcd.Store.Mvcc;
 using Netcd.Store.Opening;
+using Netcd.Store.Readers;
 using Netcd.Store.Schema;
 using Netcd.Store.Storage;
 
@@ -45,6 +46,12 @@ internal sealed class DeferredScan : IEntryVisitor, IDisposable
 
     /// <summary>Whether a defragmentation or a snapshot has replaced the file that it reads.</summary>
     public bool IsOutdated => _view.IsOfReplacedFile || _state.Backend.IsRetired;
+
+    /// <summary>Whether the pages that it keeps make the file grow towards a quota that is near.</summary>
+    public bool IsInTheWay =>
+        _state.Backend is var backend && SlowReaders.MustYield(backend)
+        && (backend.SizeBytes > _view.Pages.SizeBytes
+            || backend.SizeBytes - backend.SizeInUseBytes < backend.Options.DirtyBytesLimit);
 
     /// <summary>False after a later compaction, because the index no longer knows the keys of this state.</summary>
     public bool ComparesKeys => _state.CompactRevision <= _revision;

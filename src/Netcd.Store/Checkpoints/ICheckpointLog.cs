@@ -13,6 +13,9 @@ public interface ICheckpointLog
 
     void NotWritten(Exception problem);
 
+    /// <summary>The check has given up, because writes need the pages that it kept.</summary>
+    void CheckPostponed(TimeSpan wait);
+
     /// <summary>The check that follows <see cref="Loaded"/> has found no damage.</summary>
     /// <param name="bytes">What it has read.</param>
     /// <param name="hasComparedKeys">False if a compaction has overtaken it, so that it checked only the pages.</param>

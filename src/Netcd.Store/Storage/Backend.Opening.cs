@@ -20,6 +20,10 @@ public sealed partial class Backend
     /// <summary>Estimates the work of a start that has to read records, in bytes.</summary>
     internal static long CostOf(long bytes, long records) => bytes + (records * RecordCostBytes);
 
+    /// <summary>Whether <see cref="DeleteLeftovers()"/> would delete a file.</summary>
+    internal bool HasLeftovers() =>
+        _disk.List(DirectoryOf(_path)).Any(static name => name.StartsWith(TemporaryPrefix, StringComparison.Ordinal));
+
     /// <inheritdoc cref="BboltDatabase.ReadTag"/>
     internal UInt128 ReadTag()
     {

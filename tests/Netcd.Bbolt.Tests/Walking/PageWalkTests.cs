@@ -41,6 +41,43 @@ public sealed class PageWalkTests
     }
 
     [Fact]
+    public void Leaves_in_scattered_holes_make_neither_a_partial_walk_nor_a_step_read_what_lies_between()
+    {
+        using var database = TestDatabase.Open(TestDatabase.NewDisk());
+        void Change(string bucket, int step, bool deletes) => database.Update(write =>
+        {
+            for (var i = 0; i < 4000; i += step)
+            {
+                var key = TestDatabase.Bytes($"{i:D6}");
+                if (deletes)
+                {
+                    write.CreateBucket(TestDatabase.Bytes(bucket)).Delete(key);
+                    write.CreateBucket(TestDatabase.Bytes(bucket)).Delete(TestDatabase.Bytes($"{i + 1:D6}"));
+                }
+                else
+                {
+                    write.CreateBucket(TestDatabase.Bytes(bucket)).Put(key, new byte[5000]);
+                }
+            }
+        });
+        Change("other", 1, deletes: false);
+        Change("other", 200, deletes: true);
+        Change("key", 100, deletes: false);
+        using var read = database.BeginRead();
+        var options = new WalkOptions { Bucket = "key"u8.ToArray(), Visitor = new Collector(), ReadAheadBytes = 1 << 20 };
+
+        var part = read.BeginWalk(options with { From = [0] });
+        part.Continue(long.MaxValue);
+        Assert.InRange(part.RequestedBytes, 200_000, read.SizeBytes / 20);
+
+        var whole = read.BeginWalk(options);
+        for (var before = 0L; whole.Continue(1 << 20); before = whole.RequestedBytes)
+        {
+            Assert.InRange(whole.RequestedBytes - before, 0, 6 << 20);
+        }
+    }
+
+    [Fact]
     public void The_free_pages_are_the_same_whoever_walks()
     {
         var disk = TestDatabase.NewDisk();

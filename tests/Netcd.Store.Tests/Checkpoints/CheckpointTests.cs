@@ -102,6 +102,15 @@ public sealed class CheckpointTests
     }
 
     [Fact]
+    public void The_copy_of_an_interrupted_defragmentation_is_deleted_only_after_a_scan()
+    {
+        var (disk, _) = Saved();
+        disk.Open(TestStore.FilePath + ".tmp.0", DiskOpenMode.Create).Dispose();
+
+        AssertScanned(disk, "a defragmentation was interrupted");
+    }
+
+    [Fact]
     public void A_commit_of_another_program_and_an_image_name_no_checkpoint()
     {
         var (disk, _) = Saved();
@@ -206,7 +215,7 @@ public sealed class CheckpointTests
             store.Opened.Backend.Commit();
         }
 
-        Assert.Equal(["loaded"], store.Lines.Where(line => line != "written"));
+        Assert.Equal(["loaded", "postponed"], store.Lines.Where(line => line != "written"));
         Assert.InRange(store.Opened.Backend.SizeBytes, size, size + (1 << 20));
         store.RunUntil("checked");
     }
