@@ -338,7 +338,7 @@ public sealed class BboltDatabase : IDisposable
     /// write failed may still be valid on disk, while its pages would count as free here. Both therefore end all
     /// writing.
     /// </summary>
-    internal void Commit(WriteSpace space, Meta meta, UInt128 tag, Durability durability)
+    internal void Commit(WriteSpace space, Meta meta, UInt128 tag, bool isAtomic)
     {
         var stamp = _usedPages.Prepare(space, tag, _free, _pending);
         meta = meta with { HighWaterMark = space.HighWaterMark };
@@ -351,20 +351,13 @@ public sealed class BboltDatabase : IDisposable
         _usedPages.Write(_file.File);
         try
         {
-            if (durability == Durability.Atomic)
+            if (isAtomic)
             {
                 Sync();
             }
 
             _file.WriteMeta(meta, stamp);
-            if (durability == Durability.Paced)
-            {
-                _file.WriteBehind(_current.Meta.SizeBytes, meta.SizeBytes);
-            }
-            else
-            {
-                Sync();
-            }
+            Sync();
         }
         catch (Exception failure)
         {

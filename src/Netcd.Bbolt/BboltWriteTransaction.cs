@@ -6,7 +6,7 @@ using Netcd.Bbolt.Writing;
 namespace Netcd.Bbolt;
 
 /// <summary>
-/// The write transaction of a database. Nothing is written to the file before <see cref="Commit(bool)"/>; disposing it
+/// The write transaction of a database. Nothing is written to the file before <see cref="Commit"/>; disposing it
 /// without a commit discards all changes. Used by one thread at a time.
 /// </summary>
 public sealed class BboltWriteTransaction : IDisposable
@@ -123,13 +123,22 @@ public sealed class BboltWriteTransaction : IDisposable
     /// False saves one of two syncs, but a power failure during the commit may then damage the file. That is for a new
     /// file that nobody opens after a crash.
     /// </param>
-    public void Commit(bool isAtomic = true) => Commit(isAtomic ? Durability.Atomic : Durability.Synced);
-
-    /// <summary>
-    /// Commits to a growing new file without a sync, but waits until the disk has taken what the commit before has
-    /// appended. The next <see cref="Commit(bool)"/> makes all of it durable.
-    /// </summary>
-    public void CommitPaced() => Commit(Durability.Paced);
+    public void Commit(bool isAtomic = true)
+    {
+        CheckOpen();
+        var isCommitted = false;
+        try
+        {
+            var timing = PhaseTimer.Start(_database.CommitPhases);
+            _database.Commit(_space, PrepareMeta(ref timing), Tag, isAtomic);
+            timing.Next();
+            isCommitted = true;
+        }
+        finally
+        {
+            End(isCommitted);
+        }
+    }
 
     /// <summary>Ends the transaction and discards uncommitted changes.</summary>
     public void Dispose()
@@ -137,23 +146,6 @@ public sealed class BboltWriteTransaction : IDisposable
         if (_isOpen)
         {
             End(isCommitted: false);
-        }
-    }
-
-    private void Commit(Durability durability)
-    {
-        CheckOpen();
-        var isCommitted = false;
-        try
-        {
-            var timing = PhaseTimer.Start(_database.CommitPhases);
-            _database.Commit(_space, PrepareMeta(ref timing), Tag, durability);
-            timing.Next();
-            isCommitted = true;
-        }
-        finally
-        {
-            End(isCommitted);
         }
     }
 

@@ -17,7 +17,6 @@ internal sealed class DatabaseFile
     // Maps that the file has outgrown. Transactions that began earlier may still read them.
     private readonly List<IMappedFile> _outgrown = [];
     private long _lengthBytes;
-    private (long Start, long Length) _behind;
     private volatile IMappedFile _map;
 
     private DatabaseFile(IDisk disk, IDiskFile file, BboltOptions options)
@@ -90,21 +89,6 @@ internal sealed class DatabaseFile
         meta.Write(page, (ulong)pageId);
         stamp?.Write(page);
         File.Write((long)pageId * meta.PageSizeBytes, page);
-    }
-
-    /// <summary>Begins to write newly appended bytes to the disk, and waits for those of the last call.</summary>
-    public void WriteBehind(long start, long end)
-    {
-        if (!_options.NoSync && end > start)
-        {
-            File.BeginSync(start, end - start);
-            if (_behind.Length > 0)
-            {
-                File.WaitForWrites(_behind.Start, _behind.Length);
-            }
-
-            _behind = (start, end - start);
-        }
     }
 
     private IMappedFile Mapped(long reserveBytes)

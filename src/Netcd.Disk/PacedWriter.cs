@@ -1,12 +1,15 @@
 namespace Netcd.Disk;
 
 /// <summary>
-/// Appends to a new file at the speed of the disk, with at most two pieces on their way. Left to the page cache,
+/// Appends to a new file at the speed of the disk, with a few pieces on their way. Left to the page cache,
 /// gigabytes would be written at once, and the log's syncs would wait behind them.
 /// </summary>
 public sealed class PacedWriter(IDiskFile file)
 {
     private const int PieceBytes = 1 << 20;
+
+    // Lets the writer go on while the disk serves somebody else's sync.
+    private const int AheadBytes = 6 * PieceBytes;
 
     // Writing has begun for the bytes before this.
     private long _begunBytes;
@@ -23,9 +26,9 @@ public sealed class PacedWriter(IDiskFile file)
         for (; Length - _begunBytes >= PieceBytes; _begunBytes += PieceBytes)
         {
             file.BeginSync(_begunBytes, PieceBytes);
-            if (_begunBytes > 0)
+            if (_begunBytes >= AheadBytes)
             {
-                file.WaitForWrites(_begunBytes - PieceBytes, PieceBytes);
+                file.WaitForWrites(_begunBytes - AheadBytes, PieceBytes);
             }
         }
     }

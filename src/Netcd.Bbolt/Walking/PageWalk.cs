@@ -43,7 +43,7 @@ public sealed class PageWalk
 
         // A walk that needs few of the pages must not read those between them.
         _readAhead = options.From.Length > 0 || options.Extract is not null
-            ? new ReadAhead(source, ReadAhead.LeafBytes, gapBytesMax: 0)
+            ? new ReadAhead(source, ReadAhead.LeafBytes, options.Extract is null ? 2 * ReadAhead.LeafBytes : 0)
             : new ReadAhead(source, ReadAhead.LargeBlockBytes, options.ReleasesPages ? 0 : 2 * options.ReadAheadBytes);
         _order = options.ChecksKeys ? new KeyOrderCheck(source, options.Extract) : null;
         Used = new PageSet((int)source.Meta.HighWaterMark);

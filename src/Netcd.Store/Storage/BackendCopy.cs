@@ -36,8 +36,9 @@ internal sealed class BackendCopy(BboltDatabase target)
     /// <summary>The <see cref="BboltWriteTransaction.Tag"/> for the end of the last round.</summary>
     public UInt128 Tag { get; set; }
 
-    // Size of one transaction. A sync of the log may wait until the disk has written two.
-    private static int DefragmentPieceBytes => Knob.Of(1 << 20, least: 64);
+    // Size of one transaction. A sync of the log may wait until the disk has written it. Without a sync for each,
+    // the copy is a quarter shorter, but puts take twice as long meanwhile.
+    private static int DefragmentPieceBytes => Knob.Of(4 << 20, least: 64);
 
     private static int DefragmentPieceDeletes => Knob.Of(64 * 1024, least: 1);
 
@@ -103,7 +104,7 @@ internal sealed class BackendCopy(BboltDatabase target)
         }
 
         // The file gets the database's name only when it is complete.
-        transaction.CommitPaced();
+        transaction.Commit(isAtomic: false);
         CheckOrder(!found || cursor.Key.SequenceCompareTo(_next) > 0);
         (_next, _isNextKnown) = (found ? cursor.Key.ToArray() : [], found);
         if (!found)
