@@ -64,11 +64,11 @@ internal sealed class TestMember : IDisposable
     /// <summary>
     /// Like <see cref="AskAsync"/>, but returns a waiter, which has the answer as soon as it is given.
     /// </summary>
-    internal ReplyWaiter Ask(InternalRequestKind kind, byte[] request)
+    internal ReplyWaiter Ask(InternalRequestKind kind, byte[] request, string user = "", ulong authRevision = 0)
     {
         var waiter = new ReplyWaiter();
         var id = Member.NextRequestId();
-        Member.Propose(id, InternalRequestEncoder.Encode(kind, request, id, [], 0), waiter);
+        Member.Propose(id, InternalRequestEncoder.Encode(kind, request, id, Encoding.UTF8.GetBytes(user), authRevision), waiter);
         return waiter;
     }
 

@@ -5,7 +5,6 @@ using System.Runtime.InteropServices;
 using System.Security.Cryptography;
 using System.Text;
 using Netcd.Base;
-using Netcd.Store.Auth;
 
 namespace Netcd.Server.Auth;
 
@@ -112,22 +111,6 @@ public sealed class SimpleTokens(TimeSpan lifetime, TimeProvider time, int token
             if (_owners.GetAlternateLookup<ReadOnlySpan<byte>>().Remove(user, out _, out var owner))
             {
                 owner.IsRevoked = true;
-            }
-        }
-    }
-
-    /// <summary>Revokes the tokens of users who were deleted or have a new password.</summary>
-    internal void RemoveUnlessKept(AuthState before, AuthState now)
-    {
-        lock (_tokens)
-        {
-            foreach (var name in _owners.Keys.ToArray())
-            {
-                if (before.FindUser(name) is not { } old || now.FindUser(name) is not { } user
-                    || !old.Password.AsSpan().SequenceEqual(user.Password))
-                {
-                    RemoveUser(name);
-                }
             }
         }
     }

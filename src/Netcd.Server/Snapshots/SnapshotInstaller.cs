@@ -86,18 +86,15 @@ internal sealed class SnapshotInstaller(
         return old;
     }
 
-    // Revokes the tokens of users who were deleted or given a new password by entries that the snapshot covers.
+    // Each entry that revokes tokens raises the auth revision, but may leave no other trace: `auth disable` can be
+    // followed by `auth enable`, and a user can be deleted and added with the same hash. Clients log in again.
     private void ReplaceAuth(Backend opened)
     {
-        var before = parts.Auth.State;
+        var before = parts.Auth.State.Revision;
         parts.Auth.Replace(opened);
-        if (!parts.Auth.State.IsEnabled)
+        if (!parts.Auth.State.IsEnabled || parts.Auth.State.Revision != before)
         {
             parts.Tokens.Clear();
-        }
-        else if (parts.Auth.State.Revision != before.Revision)
-        {
-            parts.Tokens.RemoveUnlessKept(before, parts.Auth.State);
         }
     }
 }
