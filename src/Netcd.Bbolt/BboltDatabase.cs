@@ -347,7 +347,7 @@ public sealed class BboltDatabase : IDisposable
             _file.Reserve(meta, _options.GrowthBytes);
         }
 
-        _pageWriter.Write(space);
+        _pageWriter.Write(space, beginsSync: !isAtomic && !_options.NoSync);
         _usedPages.Write(_file.File);
         try
         {

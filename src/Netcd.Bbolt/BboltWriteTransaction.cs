@@ -121,7 +121,7 @@ public sealed class BboltWriteTransaction : IDisposable
     /// </summary>
     /// <param name="isAtomic">
     /// False saves one of two syncs, but a power failure during the commit may then damage the file. That is for a new
-    /// file that nobody opens after a crash.
+    /// file that nobody opens after a crash. Its pages go to the disk while the later ones are written.
     /// </param>
     public void Commit(bool isAtomic = true)
     {

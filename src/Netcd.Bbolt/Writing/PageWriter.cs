@@ -21,9 +21,13 @@ internal sealed class PageWriter(IDiskFile file, int pageSizeBytes)
 
     // File offset of the first byte in the buffer.
     private long _offset;
+    private bool _beginsSync;
 
-    public void Write(WriteSpace space)
+    /// <param name="space">Has the pages.</param>
+    /// <param name="beginsSync">Whether the disk gets each long write at once, while the next is prepared.</param>
+    public void Write(WriteSpace space, bool beginsSync)
     {
+        _beginsSync = beginsSync;
         space.Dirty.Sort(static (left, right) => left.PageId.CompareTo(right.PageId));
         var bufferBytes = (long)space.Dirty.Count * pageSizeBytes <= FirstBufferBytes
             ? FirstBufferBytes
@@ -72,6 +76,11 @@ internal sealed class PageWriter(IDiskFile file, int pageSizeBytes)
         if (_filled > 0)
         {
             file.Write(_offset, _buffer.AsSpan(0, _filled));
+            if (_beginsSync && _filled > FirstBufferBytes)
+            {
+                file.BeginSync(_offset, _filled);
+            }
+
             _filled = 0;
         }
     }

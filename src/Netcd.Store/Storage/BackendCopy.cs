@@ -36,8 +36,8 @@ internal sealed class BackendCopy(BboltDatabase target)
     /// <summary>The <see cref="BboltWriteTransaction.Tag"/> for the end of the last round.</summary>
     public UInt128 Tag { get; set; }
 
-    // Size of one transaction. A sync of the log may wait until the disk has written it. Without a sync for each,
-    // the copy is a quarter shorter, but puts take twice as long meanwhile.
+    // Size of one transaction. A sync of the log may wait until the disk has written it. With twice the size, or
+    // without a sync for each, the copy is a sixth shorter, but the p99 of puts is a quarter to a half longer.
     private static int DefragmentPieceBytes => Knob.Of(4 << 20, least: 64);
 
     private static int DefragmentPieceDeletes => Knob.Of(64 * 1024, least: 1);
