@@ -15,6 +15,8 @@ namespace Netcd.Store.Checkpoints;
 /// </summary>
 internal sealed class CheckpointLoader(Backend backend, Lessor? lessor, CheckpointOptions options)
 {
+    private readonly LessorKeys _leases = new(lessor);
+
     /// <summary>Returns null if the database must be scanned. No key has a lease then.</summary>
     public StoreState? TryLoad()
     {
@@ -95,9 +97,7 @@ internal sealed class CheckpointLoader(Backend backend, Lessor? lessor, Checkpoi
             return Refuse($"{path} has revision {checkpoint.Revision}, but {compacted} is compacted", out reason);
         }
 
-        var index = id == (ulong)tag
-            ? new IndexDecoder(blocks, LessorKeys.Of(lessor), checkpoint.Revision).Read()
-            : null;
+        var index = id == (ulong)tag ? new IndexDecoder(blocks, _leases, checkpoint.Revision).Read() : null;
         checkpoint = checkpoint with { Checksum = blocks.Checksum, Bytes = blocks.Offset };
         if (index is null || checkpoint.Tag != tag || checkpoint.Bytes != file.Length)
         {
@@ -110,12 +110,12 @@ internal sealed class CheckpointLoader(Backend backend, Lessor? lessor, Checkpoi
 
     private StoreState? CatchUp(Checkpoint checkpoint, KeyIndex index, string path)
     {
-        var indexer = new RecordIndexer(index, LessorKeys.Of(lessor));
+        var indexer = new RecordIndexer(index, _leases);
         var from = new byte[RevisionKey.LengthBytes];
         RevisionKey.Write(from, new Revision(checkpoint.Revision + 1, 0), tombstone: false);
         var later = indexer.Walk with { From = from, ReadAheadBytes = 4 << 20 };
         var walk = StoreRestorer.Walk(backend, later, progress: null);
-        var state = StoreRestorer.StateOf(backend, index, Math.Max(checkpoint.Revision, indexer.LastRevision));
+        var state = StoreRestorer.StateOf(backend, index, _leases, Math.Max(checkpoint.Revision, indexer.LastRevision));
         if (state.CompactRevision > checkpoint.CompactRevision)
         {
             RepeatCompaction(index, state.CompactRevision);

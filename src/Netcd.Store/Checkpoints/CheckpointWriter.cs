@@ -24,7 +24,7 @@ internal sealed class CheckpointWriter : IDisposable
         (_state, _options, _time, Began) = (state, options, time, time.GetTimestamp());
         var cost = state.Backend.RecordCost;
         _checkpoint = new Checkpoint(id, state.CurrentRevision, state.RemovedRevision) { RecordCost = cost };
-        _encoder = new IndexEncoder(state.Index, lessor, _checkpoint.Revision);
+        _encoder = new IndexEncoder(state.Index, lessor, state.Orphans, _checkpoint.Revision);
     }
 
     /// <summary>The time that it has spent on the index, without that on the disk.</summary>

@@ -108,6 +108,7 @@ internal sealed class DeferredScan : IEntryVisitor, IDisposable
     private bool HasOtherLease(in StoredKeyValue record, IndexEntry entry) =>
         _lessor?.GetLease(record.Key) is { } lease && lease != record.Lease
         && (!lease.IsNone || _lessor.Contains(record.Lease))
+        && (!lease.IsNone || _state.Orphans.LeaseOf(record.Key, entry.Modified.Main) != record.Lease)
         && _state.Index.TryGet(record.Key, long.MaxValue, out var newest) && newest == entry
         && !_state.Backend.IsRetired;
 

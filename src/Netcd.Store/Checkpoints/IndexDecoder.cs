@@ -6,7 +6,7 @@ using Netcd.Store.Opening;
 namespace Netcd.Store.Checkpoints;
 
 /// <summary>Builds an index from the blocks of <see cref="IndexEncoder"/>.</summary>
-internal sealed class IndexDecoder(BlockReader blocks, ILeaseKeys? leases, long revision)
+internal sealed class IndexDecoder(BlockReader blocks, ILeaseKeys leases, long revision)
 {
     private readonly KeyIndex _index = new();
     private byte[] _key = new byte[256];
@@ -68,7 +68,7 @@ internal sealed class IndexDecoder(BlockReader blocks, ILeaseKeys? leases, long 
 
         if (!lease.IsNone)
         {
-            leases?.Set(key, lease);
+            leases.Set(key, lease);
         }
     }
 

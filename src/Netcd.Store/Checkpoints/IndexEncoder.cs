@@ -3,6 +3,7 @@ using Netcd.Base;
 using Netcd.Base.Protobuf;
 using Netcd.Store.Indexing;
 using Netcd.Store.Leases;
+using Netcd.Store.Opening;
 
 namespace Netcd.Store.Checkpoints;
 
@@ -23,6 +24,7 @@ internal sealed class IndexEncoder : IDisposable
     private readonly TombstoneQueue _tombstones;
     private readonly KeyCursor _keys;
     private readonly Lessor? _lessor;
+    private readonly OrphanedKeys _orphans;
     private readonly ArrayBufferWriter<byte> _previousKey = new();
     private readonly long _revision;
     private readonly long _head;
@@ -30,9 +32,9 @@ internal sealed class IndexEncoder : IDisposable
     private long _position;
     private BlockKind _kind = BlockKind.OldRevisions;
 
-    public IndexEncoder(KeyIndex index, Lessor? lessor, long revision)
+    public IndexEncoder(KeyIndex index, Lessor? lessor, OrphanedKeys orphans, long revision)
     {
-        (_old, _revision) = (index.History.Old, revision);
+        (_old, _orphans, _revision) = (index.History.Old, orphans, revision);
         lock (index.History.Tree.Gate)
         {
             (_head, _position, _tail) = (_old.Head, _old.Head, _old.Tail);
@@ -109,7 +111,8 @@ internal sealed class IndexEncoder : IDisposable
         var writer = block.Reserve(NumbersBytesMax + key.Length);
         WriteState(ref writer, state);
         WriteKey(ref writer, key);
-        writer.Varint((ulong)(_lessor?.GetLease(key) ?? LeaseId.None).Value);
+        var lease = _lessor?.GetLease(key) ?? LeaseId.None;
+        writer.Varint((ulong)(lease.IsNone ? _orphans.LeaseOf(key, state.Main) : lease).Value);
         block.Add(writer);
         return true;
     }

@@ -1,6 +1,7 @@
 using Netcd.Base;
 using Netcd.Store.Checkpoints;
 using Netcd.Store.Indexing;
+using Netcd.Store.Opening;
 using Netcd.Store.Storage;
 
 namespace Netcd.Store.Mvcc;
@@ -9,7 +10,7 @@ namespace Netcd.Store.Mvcc;
 /// The contents of a store: one backend with its index and counters. Replaced as a whole when a snapshot arrives, so
 /// that readers of the old contents can finish undisturbed.
 /// </summary>
-internal sealed class StoreState(Backend backend, KeyIndex index)
+internal sealed class StoreState(Backend backend, KeyIndex index, OrphanedKeys orphans)
 {
     // Main revision of the last finished write transaction; 1 before the first. Set by the writer, read by any thread.
     private long _currentRevision = 1;
@@ -24,6 +25,8 @@ internal sealed class StoreState(Backend backend, KeyIndex index)
     public Backend Backend { get; } = backend;
 
     public KeyIndex Index { get; } = index;
+
+    public OrphanedKeys Orphans { get; } = orphans;
 
     /// <summary>
     /// Held during a slice of compaction, and while the store is hashed, which must not overlap with one.

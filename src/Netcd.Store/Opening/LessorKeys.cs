@@ -3,17 +3,28 @@ using Netcd.Store.Leases;
 
 namespace Netcd.Store.Opening;
 
-/// <summary>Attaches keys to their leases. One that is unknown has no effect, as in upstream.</summary>
-internal sealed class LessorKeys(Lessor lessor) : ILeaseKeys
+/// <summary>Attaches keys to their leases. A key whose lease is unknown gets none, as in upstream.</summary>
+internal sealed class LessorKeys(Lessor? lessor) : ILeaseKeys
 {
-    /// <summary>Returns null if no key can have a lease.</summary>
-    public static LessorKeys? Of(Lessor? lessor) => lessor is { Count: > 0 } ? new LessorKeys(lessor) : null;
+    // Without leases, no record needs the lessor's lock.
+    private readonly bool _hasLeases = lessor is { Count: > 0 };
+
+    /// <summary>The keys whose last record so far names an unknown lease.</summary>
+    public LeaseTable Orphans { get; } = new();
 
     public void Set(ReadOnlySpan<byte> key, LeaseId lease)
     {
-        if (lease.IsNone || lessor.Attach(lease, key) != LeaseStatus.Ok)
+        if (lessor is null)
+        {
+            return;
+        }
+
+        var isAttached = _hasLeases && !lease.IsNone && lessor.Attach(lease, key) == LeaseStatus.Ok;
+        if (_hasLeases && !isAttached)
         {
             lessor.Detach(key);
         }
+
+        Orphans.Set(key, isAttached ? LeaseId.None : lease);
     }
 }

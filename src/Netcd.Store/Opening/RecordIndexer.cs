@@ -6,7 +6,7 @@ using Netcd.Store.Schema;
 namespace Netcd.Store.Opening;
 
 /// <summary>Adds the records of bucket <c>key</c> to an index, in order. It reads only the length of a value.</summary>
-internal sealed class RecordIndexer(KeyIndex index, ILeaseKeys? leases) : IEntryVisitor
+internal sealed class RecordIndexer(KeyIndex index, ILeaseKeys leases) : IEntryVisitor
 {
     private Revision _previous = new(1, -1);
 
@@ -35,7 +35,7 @@ internal sealed class RecordIndexer(KeyIndex index, ILeaseKeys? leases) : IEntry
         _previous = ReadNext(key, _previous, out var tombstone);
         var record = StoredKeyValue.Parse(value);
         index.Restore(record.Key, _previous, tombstone, record.CreateRevision, record.Version);
-        leases?.Set(record.Key, tombstone ? LeaseId.None : record.Lease);
+        leases.Set(record.Key, tombstone ? LeaseId.None : record.Lease);
         Records++;
     }
 }

@@ -10,9 +10,9 @@ using Netcd.Store.Storage;
 namespace Netcd.Store.Opening;
 
 /// <summary>The index, leases' keys and free pages of a file that is not open yet. It opens one store, once.</summary>
-public sealed class ScannedDatabase : ILeaseKeys
+public sealed class ScannedDatabase
 {
-    private readonly Dictionary<byte[], LeaseId> _leases = new(KeyComparer.Instance);
+    private readonly LeaseTable _leases = new();
     private readonly RecordIndexer _indexer;
     private readonly PageWalk _walk;
 
@@ -22,7 +22,7 @@ public sealed class ScannedDatabase : ILeaseKeys
     {
         using var database = BboltDatabase.Open(disk, path, new BboltOptions { ReadOnly = true, NoLock = true });
         using var transaction = database.BeginRead();
-        _indexer = new RecordIndexer(new KeyIndex(), this);
+        _indexer = new RecordIndexer(new KeyIndex(), _leases);
         _walk = transaction.BeginWalk(_indexer.Walk with { ChecksKeys = true, Extract = extract });
         _walk.Continue(long.MaxValue);
         ConsistentIndex = BackendFile.ReadConsistentIndex(transaction, path);
@@ -40,27 +40,10 @@ public sealed class ScannedDatabase : ILeaseKeys
         return backend;
     }
 
-    void ILeaseKeys.Set(ReadOnlySpan<byte> key, LeaseId lease)
-    {
-        var leases = _leases.GetAlternateLookup<ReadOnlySpan<byte>>();
-        if (!lease.IsNone)
-        {
-            leases[key] = lease;
-        }
-        else if (_leases.Count > 0)
-        {
-            leases.Remove(key);
-        }
-    }
-
     internal StoreState Restore(Backend backend, Lessor? lessor)
     {
-        var keys = LessorKeys.Of(lessor);
-        foreach (var (key, lease) in _leases)
-        {
-            keys?.Set(key, lease);
-        }
-
-        return StoreRestorer.StateOf(backend, _indexer.Index, _indexer.LastRevision);
+        var keys = new LessorKeys(lessor);
+        _leases.CopyTo(keys);
+        return StoreRestorer.StateOf(backend, _indexer.Index, keys, _indexer.LastRevision);
     }
 }

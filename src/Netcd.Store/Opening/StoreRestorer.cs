@@ -19,9 +19,10 @@ internal static class StoreRestorer
     /// <exception cref="CorruptionException">The file is damaged.</exception>
     public static StoreState Restore(Backend backend, Lessor? lessor, StoreOptions options)
     {
-        var indexer = new RecordIndexer(new KeyIndex(), LessorKeys.Of(lessor));
+        var leases = new LessorKeys(lessor);
+        var indexer = new RecordIndexer(new KeyIndex(), leases);
         backend.TakeFreePages(Walk(backend, indexer.Walk, options.Scanning));
-        return StateOf(backend, indexer.Index, indexer.LastRevision);
+        return StateOf(backend, indexer.Index, leases, indexer.LastRevision);
     }
 
     public static PageWalk Walk(Backend backend, WalkOptions options, Action<long, long>? progress)
@@ -43,9 +44,9 @@ internal static class StoreRestorer
         }
     }
 
-    public static StoreState StateOf(Backend backend, KeyIndex index, long lastRevision)
+    public static StoreState StateOf(Backend backend, KeyIndex index, LessorKeys leases, long lastRevision)
     {
-        var state = new StoreState(backend, index);
+        var state = new StoreState(backend, index, new OrphanedKeys(leases.Orphans, lastRevision));
         var finished = MetaBucket.ReadFinishedCompact(backend);
         var scheduled = MetaBucket.ReadScheduledCompact(backend);
         if (finished is { } done)

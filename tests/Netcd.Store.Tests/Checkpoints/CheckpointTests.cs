@@ -1,5 +1,6 @@
 using Netcd.Base;
 using Netcd.Disk;
+using Netcd.Store.Schema;
 using Netcd.TestKit.Disk;
 
 namespace Netcd.Store.Tests.Checkpoints;
@@ -183,6 +184,34 @@ public sealed class CheckpointTests
 
         Assert.Contains(problem, Assert.IsType<CorruptionException>(store.Fatal).Message, StringComparison.Ordinal);
         Assert.Empty(store.Files);
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void A_missing_lease_that_is_granted_again_gets_its_keys_at_the_next_start_as_after_a_scan(bool scansFirst)
+    {
+        using var first = new CheckpointedStore(new SimDisk());
+        first.Lessor.Grant(new LeaseId(1), 100, out _);
+        Array.ForEach(["stays", "changes", "goes"], key => first.Opened.Put(key, "v", lease: 1));
+        new LeaseBucket(first.Opened.Backend).DeleteLease(new LeaseId(1));
+        first.Opened.Backend.Commit();
+        first.Worker.Stop(writesCheckpoint: !scansFirst);
+
+        using var second = new CheckpointedStore(first.Disk.Kill(), seed: 2);
+        Assert.Equal(!scansFirst, second.IsLoaded);
+        second.Lessor.Grant(new LeaseId(1), 100, out _);
+        second.Opened.Put("changes", new string('v', 10_000));
+        second.Opened.Delete("goes");
+        second.Run(TimeSpan.FromSeconds(5));
+        Assert.Null(second.Fatal);
+        Assert.Contains("written", second.Lines);
+        Assert.Empty(second.Lessor.Keys(new LeaseId(1)));
+
+        using var third = new CheckpointedStore(second.Disk.Kill(), seed: 3);
+        third.RunUntil("checked");
+        Assert.Equal("stays", TestStore.Text(Assert.Single(third.Lessor.Keys(new LeaseId(1)))));
+        AssertEqualsScan(third);
     }
 
     [Fact]
