@@ -76,6 +76,10 @@ internal static class ErrorTable
     public static readonly Status SnapshotEnded =
         New(StatusCode.Unavailable, "netcd: the snapshot was read too slowly, so its space was reclaimed");
 
+    /// <summary>Exists only in netcd. etcd keeps its tokens at a snapshot, even the revoked ones.</summary>
+    public static readonly Status TokenLost =
+        New(StatusCode.Unavailable, "netcd: a snapshot has ended the token of this stream; log in and open a new one");
+
     /// <summary>The error of etcd 3.7 for a malformed request.</summary>
     public static readonly Status InvalidWireFormat = Malformed("proto: cannot parse invalid wire-format data");
 

@@ -17,10 +17,14 @@ namespace Netcd.Api.Watch;
 internal sealed class ApiWatchCall : ApiStreamCall, IWatchSink
 {
     private readonly WatchStream _stream;
+    private readonly int _tokenLosses;
 
     public ApiWatchCall(ApiWatchMethod method, StreamOut output, in CallHead head)
-        : base(method, output, RequestShapes.WatchRequest, head) =>
+        : base(method, output, RequestShapes.WatchRequest, head)
+    {
+        _tokenLosses = Api.Member.Tokens.Losses;
         _stream = Api.Member.Watchers.OpenStream(this);
+    }
 
     bool IWatchSink.Compresses => Compresses;
 
@@ -78,6 +82,19 @@ internal sealed class ApiWatchCall : ApiStreamCall, IWatchSink
         return refusal == Refusal.None ? null : ErrorTable.For(refusal);
     }
 
+    // Go's client logs in only for a new stream, so every later watch on this one would fail.
+    private void Refuse(Status refusal)
+    {
+        if (refusal == ErrorTable.For(Refusal.InvalidAuthToken) && _tokenLosses != Api.Member.Tokens.Losses)
+        {
+            Finish(ErrorTable.TokenLost);
+        }
+        else
+        {
+            _stream.Refuse(ErrorTable.AsText(refusal));
+        }
+    }
+
     private void Create(in WatchCreateView create)
     {
         if (create.StartRevision < 0)
@@ -88,7 +105,7 @@ internal sealed class ApiWatchCall : ApiStreamCall, IWatchSink
 
         if (CheckUser(create) is { } refusal)
         {
-            _stream.Refuse(ErrorTable.AsText(refusal));
+            Refuse(refusal);
             return;
         }
 

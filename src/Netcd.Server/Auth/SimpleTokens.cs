@@ -34,6 +34,10 @@ public sealed class SimpleTokens(TimeSpan lifetime, TimeProvider time, int token
     private readonly List<ulong> _numbers = [];
     private readonly Dictionary<byte[], TokenOwner> _owners = new(TokenComparer.Instance);
     private readonly Prng _random = new(seed: 1);
+    private int _losses;
+
+    /// <summary>How often this member has dropped tokens that may be valid on the others.</summary>
+    public int Losses => Volatile.Read(ref _losses);
 
     /// <summary>Number of tokens that are kept, including invalid ones.</summary>
     internal int Count => _numbers.Count;
@@ -113,6 +117,13 @@ public sealed class SimpleTokens(TimeSpan lifetime, TimeProvider time, int token
                 owner.IsRevoked = true;
             }
         }
+    }
+
+    /// <summary>Drops all tokens, because it is unknown which of them were revoked.</summary>
+    internal void Lose()
+    {
+        Interlocked.Increment(ref _losses);
+        Clear();
     }
 
     internal void Clear()

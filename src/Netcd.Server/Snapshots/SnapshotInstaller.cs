@@ -87,14 +87,18 @@ internal sealed class SnapshotInstaller(
     }
 
     // Each entry that revokes tokens raises the auth revision, but may leave no other trace: `auth disable` can be
-    // followed by `auth enable`, and a user can be deleted and added with the same hash. Clients log in again.
+    // followed by `auth enable`, and a user can be deleted and added with the same hash.
     private void ReplaceAuth(Backend opened)
     {
         var before = parts.Auth.State.Revision;
         parts.Auth.Replace(opened);
-        if (!parts.Auth.State.IsEnabled || parts.Auth.State.Revision != before)
+        if (!parts.Auth.State.IsEnabled)
         {
             parts.Tokens.Clear();
+        }
+        else if (parts.Auth.State.Revision != before)
+        {
+            parts.Tokens.Lose();
         }
     }
 }

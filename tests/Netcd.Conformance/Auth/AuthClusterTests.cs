@@ -1,6 +1,7 @@
 using Google.Protobuf;
 using Netcd.Conformance.Cluster;
 using Netcd.Conformance.Infrastructure;
+using Netcd.Conformance.LongRunning;
 using Netcd.Proto.Auth;
 using Netcd.Proto.EtcdServer;
 
@@ -101,6 +102,54 @@ public sealed class AuthClusterTests
         Assert.Equal("OK 1", await late.AskAsync("KV/Range", new RangeRequest { Key = V3Client.Bytes("k") }));
         Assert.StartsWith("PermissionDenied", await late.PutAsync("k"));
         await cluster.AssertSameRecordsAsync();
+    }
+
+    [Theory]
+    [InlineData("go")]
+    [InlineData("ours")]
+    public async Task A_client_adds_a_watch_after_a_snapshot_has_ended_the_token_of_its_stream(string tool)
+    {
+        await using var cluster = await EtcdCluster.StartAsync(new ClusterOptions(ServerKind.Netcd, ServerKind.Netcd, ServerKind.Netcd)
+        {
+            Flags = ["--bcrypt-cost=4", "--snapshot-count=100", "--experimental-snapshot-catchup-entries=20"],
+        });
+        await cluster.MoveLeaderAsync(cluster.Members[0]);
+        var (auth, laggard) = (new AuthCalls(cluster.Members[0].Client), cluster.Members[2]);
+        var next = cluster.Members[1];
+        var nextId = (await next.Client.StatusAsync()).Header.MemberId;
+        await auth.EnableAsync();
+        await auth.PutAsync("first");
+        await using var shell = new RunningTool(
+            RunningTool.PathOf(tool), laggard.ClientUrl, "--user=root:root-pw", "--keepalive-timeout=5m", "watch", "-i");
+        await shell.WriteLineAsync("watch first --rev=1");
+        await ExpectAsync("first");
+
+        // The sockets of a paused member take thousands of entries, but a new leader sends it only one.
+        await ProcessRunner.RunAsync("kill", ["-STOP", $"{laggard.Server.ProcessId}"]);
+        await auth.AskAsync("Maintenance/MoveLeader", new MoveLeaderRequest { TargetID = nextId });
+        await auth.AddRoleAsync("unrelated");
+
+        // They come a second apart, so by then the leader no longer keeps entries for the silent member.
+        await EtcdCluster.UntilAsync("the leader saves no snapshots", async () =>
+        {
+            await Task.WhenAll(Enumerable.Range(0, 50).Select(_ => auth.PutAsync("k")));
+            return next.Server.Log.Split("saved snapshot to disk").Length > 5;
+        });
+        await auth.PutAsync("second");
+        await ProcessRunner.RunAsync("kill", ["-CONT", $"{laggard.Server.ProcessId}"]);
+        await laggard.Server.WaitForLogAsync("applied snapshot", LogLimit);
+        Assert.StartsWith("Unauthenticated", await new AuthCalls(laggard.Client) { Token = auth.Token }.PutAsync("k"));
+
+        await shell.WriteLineAsync("watch second --rev=1");
+        await ExpectAsync("second");
+        await auth.PutAsync("first");
+        await ExpectAsync("first");
+
+        async Task ExpectAsync(string key)
+        {
+            Assert.Equal(("PUT", key), (await shell.ReadLineAsync(), await shell.ReadLineAsync()));
+            await shell.ReadLineAsync();
+        }
     }
 
     private AuthCalls Any(AuthCalls[] clients) => clients[_random.Next(clients.Length)];

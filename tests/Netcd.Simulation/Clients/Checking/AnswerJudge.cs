@@ -111,6 +111,11 @@ internal sealed class AnswerJudge(World world, EtcdModel model)
             // See docs/limits.md: there was no room for a copy.
             Justify(call, status, IsQuotaSmall || HasDiskFaults);
         }
+        else if (status.Message.StartsWith("netcd: a snapshot has ended the token", StringComparison.Ordinal))
+        {
+            world.Tally.Add("watch streams that lost their token");
+            Justify(call, status, call is { Request: WatchRequest, Caller.Token: not null } && call.Link.HasSkippedAfter(call.LocalIndex));
+        }
         else
         {
             return true;
