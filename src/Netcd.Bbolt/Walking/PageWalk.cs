@@ -173,7 +173,7 @@ public sealed class PageWalk
             next = next with { RequestedBytes = _readAhead.RequestedBytes };
             if (extract?.Has(next.Id, Meta) != true)
             {
-                _readAhead.Request(next.Id);
+                Request(next.Id);
             }
         }
 
@@ -195,6 +195,20 @@ public sealed class PageWalk
         return _source.Page(pages[level.Position].Id);
     }
 
+    // In a file that has aged, neighbouring leaves lie far apart. A block for each would read the file dozens of times.
+    private void Request(ulong page)
+    {
+        if (_readAhead.RequestedBytes <= (2 * ReadBytes) + (_options.ExtraBytesMax ?? Meta.SizeBytes))
+        {
+            _readAhead.Request(page);
+        }
+        else
+        {
+            var usualPages = Math.Max(1, 2 * ReadBytes / Math.Max(1, _pages) / Meta.PageSizeBytes);
+            _readAhead.RequestOnly(page, (int)Math.Min(ReadAhead.LeafBytes, usualPages * Meta.PageSizeBytes));
+        }
+    }
+
     private WaitingPage Take(Level level, PageView page)
     {
         for (var i = 0; i <= page.Overflow; i++)
@@ -206,7 +220,8 @@ public sealed class PageWalk
         }
 
         ReadBytes += (page.Overflow + 1L) * Meta.PageSizeBytes;
-        if (_options.ReleasesPages && ++_pages % PagesPerRelease == 0)
+        _pages++;
+        if (_options.ReleasesPages && _pages % PagesPerRelease == 0)
         {
             _source.ReleasePages();
         }

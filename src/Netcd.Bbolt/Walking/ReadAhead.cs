@@ -29,6 +29,10 @@ internal sealed class ReadAhead(PageSource source, int blockBytes, int gapBytesM
     private readonly int _blocks = (int)((source.Meta.SizeBytes - 1) / blockBytes) + 1;
     private PageSet? _requested;
     private int _front;
+    private int _remembered;
+
+    // The bytes that RequestOnly has asked for last.
+    private (long Start, long End) _last;
 
     public long RequestedBytes { get; private set; }
 
@@ -44,6 +48,27 @@ internal sealed class ReadAhead(PageSource source, int blockBytes, int gapBytesM
             RequestBlock(Math.Min(_blocks - 1, (int)((offset + LeafBytes) / blockBytes)));
         }
     }
+
+    /// <summary>Asks for the beginning of a page, without its block and without moving the front.</summary>
+    public void RequestOnly(ulong page, int bytes)
+    {
+        if (page >= source.Meta.HighWaterMark)
+        {
+            return;
+        }
+
+        var offset = (long)page * source.Meta.PageSizeBytes;
+        var (start, end) = (offset >= _last.Start ? Math.Max(offset, _last.End) : offset, offset + bytes);
+        if (start < end && !(IsRequested(start) && IsRequested(end - 1)))
+        {
+            source.ReadAhead(start, (int)(end - start));
+            RequestedBytes += end - start;
+            _last = (offset, end);
+        }
+    }
+
+    private bool IsRequested(long offset) =>
+        _requested?.Contains(Math.Min(_blocks - 1, (int)(offset / blockBytes))) == true;
 
     private void RequestBlock(int block)
     {
@@ -81,7 +106,11 @@ internal sealed class ReadAhead(PageSource source, int blockBytes, int gapBytesM
     private void Remember(int block)
     {
         RequestedBytes += blockBytes;
-        _requested = _requested is null || RequestedBytes % RememberedBytesMax == 0 ? new PageSet(_blocks) : _requested;
+        if (_requested is null || ++_remembered == RememberedBytesMax / blockBytes)
+        {
+            (_requested, _remembered) = (new PageSet(_blocks), 0);
+        }
+
         _requested.Add(block);
     }
 }

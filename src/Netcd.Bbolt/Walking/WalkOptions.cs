@@ -20,6 +20,12 @@ public sealed record WalkOptions
     /// <summary>How far the disk may read ahead. Other users of the disk wait behind these bytes.</summary>
     public int ReadAheadBytes { get; init; } = 16 << 20;
 
+    /// <summary>
+    /// The disk reads about twice the size of the walk's pages at most, and this many bytes more. Null is the size of
+    /// the file: large reads are the quickest way to fill the cache.
+    /// </summary>
+    public long? ExtraBytesMax { get; init; }
+
     /// <inheritdoc cref="BboltOptions.ReleasesPages"/>
     public bool ReleasesPages { get; init; }
 }

@@ -39,6 +39,7 @@ internal sealed class DeferredScan : IEntryVisitor, IDisposable
             Bucket = Buckets.NameOf(BucketId.Key).ToArray(),
             Visitor = this,
             ReadAheadBytes = DeferredScanStepBytes,
+            ExtraBytesMax = 4L * DeferredScanStepBytes,
         });
     }
 

@@ -77,6 +77,41 @@ public sealed class PageWalkTests
         }
     }
 
+    [Theory]
+    [InlineData(1000)]
+    [InlineData(5000)]
+    public void A_walk_over_scattered_leaves_asks_the_disk_for_about_twice_their_size(int valueBytes)
+    {
+        using var database = TestDatabase.Open(TestDatabase.NewDisk());
+        for (var round = 0; round < 150; round++)
+        {
+            database.Update(write =>
+            {
+                for (var i = 0; i < 30; i++)
+                {
+                    write.CreateBucket(i < 3 ? "key"u8 : "other"u8).Put(TestDatabase.Bytes($"{round:D3}{i:D2}"), new byte[i < 3 ? valueBytes : 9000]);
+                }
+            });
+        }
+
+        database.Update(write => write.DeleteBucket("other"u8));
+        using var read = database.BeginRead();
+        var (thrifty, eager) = (Walk(extraBytesMax: 256 << 10), Walk(extraBytesMax: null));
+
+        var limit = (2 * thrifty.ReadBytes) + (1 << 20);
+        Assert.InRange(thrifty.RequestedBytes, thrifty.ReadBytes / 2, limit);
+        Assert.InRange(eager.RequestedBytes, limit + 1, read.SizeBytes + (2 * eager.ReadBytes));
+
+        PageWalk Walk(long? extraBytesMax)
+        {
+            var visitor = new Collector();
+            var walk = read.BeginWalk(new WalkOptions { Bucket = "key"u8.ToArray(), Visitor = visitor, ReadAheadBytes = 128 << 10, ExtraBytesMax = extraBytesMax });
+            walk.Continue(long.MaxValue);
+            Assert.Equal(450, visitor.Entries.Count);
+            return walk;
+        }
+    }
+
     [Fact]
     public void The_free_pages_are_the_same_whoever_walks()
     {
