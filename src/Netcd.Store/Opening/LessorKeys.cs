@@ -10,7 +10,7 @@ internal sealed class LessorKeys(Lessor? lessor) : ILeaseKeys
     private readonly bool _hasLeases = lessor is { Count: > 0 };
 
     /// <summary>The keys whose last record so far names an unknown lease.</summary>
-    public LeaseTable Orphans { get; } = new();
+    public KeyLeases Orphans { get; } = new();
 
     public void Set(ReadOnlySpan<byte> key, LeaseId lease)
     {

@@ -9,10 +9,10 @@ namespace Netcd.Store.Opening;
 /// </remarks>
 internal sealed class OrphanedKeys
 {
-    private readonly LeaseTable _leases = new();
+    private readonly KeyLeases _leases = new();
     private readonly long _openedRevision;
 
-    public OrphanedKeys(LeaseTable leases, long openedRevision)
+    public OrphanedKeys(KeyLeases leases, long openedRevision)
     {
         // The original has had room for the keys of every revoked lease in the history.
         leases.CopyTo(_leases);

@@ -12,7 +12,7 @@ namespace Netcd.Store.Opening;
 /// <summary>The index, leases' keys and free pages of a file that is not open yet. It opens one store, once.</summary>
 public sealed class ScannedDatabase
 {
-    private readonly LeaseTable _leases = new();
+    private readonly KeyLeases _leases = new();
     private readonly RecordIndexer _indexer;
     private readonly PageWalk _walk;
 

@@ -3,7 +3,7 @@ using Netcd.Base;
 namespace Netcd.Store.Opening;
 
 /// <summary>The leases that the records of keys name, whether or not those leases exist.</summary>
-internal sealed class LeaseTable : ILeaseKeys
+internal sealed class KeyLeases : ILeaseKeys
 {
     private readonly Dictionary<byte[], LeaseId> _leases = new(KeyComparer.Instance);
 
