@@ -26,8 +26,11 @@ public sealed class DoctorQuorumTests
     public async Task A_member_that_was_restarted_without_a_quorum_is_not_called_dead(string kind)
     {
         await using var cluster = await DoctorRun.StartAsync(kind, 3);
-        await Task.WhenAll(cluster.Members.Select(member => member.KillAsync()));
         var first = cluster.Members[0];
+
+        // A commit index reaches the disk with the next entry. Without one, the member may forget its client URLs.
+        await first.Client.PutAsync("key", "value");
+        await Task.WhenAll(cluster.Members.Select(member => member.KillAsync()));
         first.Launch();
         using var web = new HttpClient();
         await EtcdCluster.UntilAsync("no peer port", () => web.GetStringAsync(first.PeerUrl + "/members")

@@ -76,6 +76,12 @@ internal sealed class EtcdServer : IAsyncDisposable
         }
         catch (Exception problem)
         {
+            if (!_disposed && _process.HasExited)
+            {
+                // The last lines, which give the reason, may not have arrived yet.
+                await WaitForExitAsync();
+            }
+
             var log = Log;
             await DisposeAsync();
             throw new InvalidOperationException($"the member did not become ready: {problem.Message}\n{log}", problem);
