@@ -166,11 +166,13 @@ internal sealed class DaemonMember : IAsyncDisposable
         _transport.Service = member.PeerService;
         var page = new MetricsPage();
         _tracing = Tracing.Start(_options, _logger);
+
+        // Every call asks this logger for its level, so it goes without the factory's wrapper.
         _calls = new CallMonitor(
             HostSettings.Calls(_options, traces: _tracing is not null),
             page,
             TimeProvider.System,
-            loggers.CreateLogger("Netcd.V3rpc.Interceptor"));
+            provider.CreateLogger("Netcd.V3rpc.Interceptor"));
         PeerPage.Add(page, _transport.Metrics);
         PeerPage.AddKnown(page, member);
         CertificateMetrics.Add(page, _expiry);

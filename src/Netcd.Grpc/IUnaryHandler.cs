@@ -8,6 +8,7 @@ namespace Netcd.Grpc;
 public interface IUnaryHandler
 {
     /// <summary>Whether its pending calls wait in a queue of which each connection gets only a share.</summary>
+    /// <remarks>It is read once, when the <see cref="Method"/> is created.</remarks>
     bool IsWrite => false;
 
     /// <param name="head">The request headers. Valid only until the method returns.</param>

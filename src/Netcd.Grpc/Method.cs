@@ -5,7 +5,12 @@ public sealed class Method
 {
     /// <summary>Creates a method with one request and one response.</summary>
     public Method(string service, string name, IUnaryHandler handler)
-        : this(service, name) => Unary = handler;
+        : this(service, name)
+    {
+        ArgumentNullException.ThrowIfNull(handler);
+        Unary = handler;
+        IsWrite = handler.IsWrite;
+    }
 
     /// <summary>Creates a method with a stream in one or both directions.</summary>
     public Method(string service, string name, IStreamHandler handler, bool clientStreaming, bool serverStreaming)
@@ -35,6 +40,9 @@ public sealed class Method
 
     /// <summary>The handler of a streaming method; otherwise null.</summary>
     public IStreamHandler? Stream { get; }
+
+    /// <inheritdoc cref="IUnaryHandler.IsWrite"/>
+    public bool IsWrite { get; }
 
     public bool IsClientStreaming { get; }
 

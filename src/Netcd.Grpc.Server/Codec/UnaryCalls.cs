@@ -259,7 +259,7 @@ internal sealed class UnaryCalls(
 
     private void Admit(Http2Stream stream, GrpcUnaryCall call, ReadOnlySpan<byte> message)
     {
-        if (!_writes.MustHold || call.Method?.Unary is not { IsWrite: true })
+        if (call.Method is not { IsWrite: true } || !_writes.MustHold)
         {
             Start(stream, call, message);
         }
@@ -315,7 +315,7 @@ internal sealed class UnaryCalls(
             if (step == CallStep.Pending)
             {
                 Await(stream, call);
-                if (method.Unary.IsWrite)
+                if (method.IsWrite)
                 {
                     _writes.OnRunning(stream.Id, message.Length);
                 }

@@ -10,16 +10,15 @@ namespace Netcd.Grpc.Server.Codec;
 /// </summary>
 internal sealed class WaitingCalls(CodecServer server, Http2Connection connection)
 {
-    private readonly HeldCalls _held = new();
-
     // Streams with a part of a message for which the client has not been credited.
     private readonly List<(int StreamId, int Generation)> _owed = [];
 
     // Calls of this turn that have a deadline and whose message did not arrive together with the headers.
     private readonly List<(int StreamId, int Generation)> _unfinished = [];
+    private HeldCalls _held;
 
     /// <summary>Whether a new call must wait. Calls that already wait go first.</summary>
-    public bool MustHold => _held.Count > 0 || connection.IsSendQueueFull;
+    public bool MustHold => !_held.IsEmpty || connection.IsSendQueueFull;
 
     /// <summary>Called when the headers of a call have arrived without its message.</summary>
     public void OnBegun(Http2Stream stream, GrpcUnaryCall call)

@@ -16,11 +16,11 @@ internal sealed class WriteShare(CodecServer server)
 
     // The lengths of the requests whose handler has not replied, by stream. A canceled write is still in the queue.
     private readonly Dictionary<int, int> _running = [];
-    private readonly HeldCalls _held = new();
+    private HeldCalls _held;
     private long _runningBytes;
     private long _heldBytes;
 
-    public bool HoldsCalls => _held.Count > 0;
+    public bool HoldsCalls => !_held.IsEmpty;
 
     public bool MustHold => HoldsCalls || IsFull;
 
