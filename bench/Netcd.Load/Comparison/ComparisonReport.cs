@@ -9,17 +9,18 @@ internal sealed class ComparisonReport(string[] programs)
     private readonly List<string> _figureRows = [];
 
     public void PrintHead() => PrintTitles(
-        ["workload", "server", "requests/s", "p50 ms", "p99 ms", "CPU s per 100k", "peak RSS MB"]);
+        ["workload", "server", "requests/s", "p50 ms", "p99 ms", "CPU s per 100k", "peak RSS MB", "CPU in all rounds"]);
 
     /// <summary>Prints a scenario. There is one list of rounds for each program.</summary>
     public void Print(string title, List<Measurement>[] rounds)
     {
         var medians = Array.ConvertAll(rounds, Median);
-        foreach (var (name, m) in programs.Zip(medians))
+        foreach (var (name, m, all) in programs.Zip(medians, rounds))
         {
+            var cpu = all.ConvertAll(round => round.CpuSecondsPer100k);
             Console.Out.WriteLine(
                 $"| {title} | {name} | {m.PerSecond:f0} | {m.P50Milliseconds:f2} | {m.P99Milliseconds:f2} | "
-                + $"{m.CpuSecondsPer100k:f3} | {m.PeakRssBytes / 1e6:f0} |");
+                + $"{m.CpuSecondsPer100k:f3} | {m.PeakRssBytes / 1e6:f0} | {Spread(cpu)} |");
         }
 
         var ours = medians[^1];
@@ -30,7 +31,7 @@ internal sealed class ComparisonReport(string[] programs)
                 + $"{theirs.P50Milliseconds / ours.P50Milliseconds:f2} | "
                 + $"{theirs.P99Milliseconds / ours.P99Milliseconds:f2} | "
                 + $"**{theirs.CpuSecondsPer100k / ours.CpuSecondsPer100k:f2}** | "
-                + $"{(double)theirs.PeakRssBytes / ours.PeakRssBytes:f2} |");
+                + $"{(double)theirs.PeakRssBytes / ours.PeakRssBytes:f2} | |");
         }
 
         foreach (var (index, figure) in rounds[0][0].Figures.Index())
@@ -47,9 +48,9 @@ internal sealed class ComparisonReport(string[] programs)
         if (rounds.Count > 0)
         {
             var bare = rounds.Order().ElementAt(rounds.Count / 2);
-            Console.Out.WriteLine($"| | bare server | | | | {bare:f3} ({rounds.Min():f3} to {rounds.Max():f3}) | |");
+            Console.Out.WriteLine($"| | bare server | | | | {bare:f3} | | {Spread(rounds)} |");
             Console.Out.WriteLine(
-                $"| | **{programs[0]} / bare** | | | | **{Median(first).CpuSecondsPer100k / bare:f2}** | |");
+                $"| | **{programs[0]} / bare** | | | | **{Median(first).CpuSecondsPer100k / bare:f2}** | | |");
         }
     }
 
@@ -63,6 +64,9 @@ internal sealed class ComparisonReport(string[] programs)
             _figureRows.ForEach(Console.Out.WriteLine);
         }
     }
+
+    // It shows whether a difference between medians is more than noise.
+    private static string Spread(List<double> rounds) => $"{rounds.Min():f3} to {rounds.Max():f3}";
 
     private static string Row(string[] cells) => $"| {string.Join(" | ", cells)} |";
 
