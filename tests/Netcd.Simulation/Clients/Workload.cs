@@ -1,5 +1,6 @@
 using Netcd.Base;
 using Netcd.Simulation.Clients.Operations;
+using Netcd.Simulation.Clients.Transport;
 using Netcd.Simulation.Clients.Watching;
 using Netcd.Simulation.Cluster;
 using Netcd.Simulation.Faults;
@@ -25,6 +26,8 @@ internal sealed class Workload
     private readonly List<WatchingClient> _watching = [];
     private readonly LastRound _last;
     private int _rushesLeft = 25;
+    private int _loginWatchersLeft = 2;
+    private int _snapshotWatchersLeft = 3;
     private TimeSpan _nextRush;
 
     public Workload(World world, Prng prng)
@@ -79,6 +82,8 @@ internal sealed class Workload
         _side.NewClusters.Start();
         _side.Start(() => PollAsync(NewClient()));
         _side.World.Landmarks.Reached += OnLandmark;
+        _side.World.Landmarks.Reached += WatchThroughSnapshot;
+        _users.LoggedIn += WatchAfterLogin;
         for (var i = 0; i < _side.Plan.Clients; i++)
         {
             _side.Start(() => RunAsync(NewClient()));
@@ -86,8 +91,34 @@ internal sealed class Workload
 
         for (var i = 0; i < _side.Plan.Watchers; i++)
         {
-            _watching.Add(new WatchingClient(_side, NewClient(), _requests));
+            Watch(NewClient());
+        }
+    }
+
+    private void Watch(SimClient client)
+    {
+        if (!_side.IsWindingDown)
+        {
+            _watching.Add(new WatchingClient(_side, client, _requests));
             _side.Start(_watching[^1].RunAsync);
+        }
+    }
+
+    private void WatchAfterLogin(SimCaller caller)
+    {
+        if (_loginWatchersLeft-- > 0)
+        {
+            Watch(new SimClient(_side, caller));
+        }
+    }
+
+    // The snapshot may end the token while the stream is open.
+    private void WatchThroughSnapshot(MemberRun run, string place)
+    {
+        if (place == Landmarks.SnapshotArrives && run.IsServing && _side.Network.LinkOf(run) is var link
+            && _users.LastLoginAt(link) is { } caller && _snapshotWatchersLeft-- > 0)
+        {
+            _side.World.Outside.Post("watch", () => Watch(new SimClient(_side, caller) { Home = link }));
         }
     }
 

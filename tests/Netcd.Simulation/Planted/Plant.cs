@@ -161,4 +161,7 @@ public enum Plant
 
     /// <summary>A watch from a key onwards needs permission only for that key. CVE-2026-73499.</summary>
     OpenWatchChecksOneKey,
+
+    /// <summary>A stream whose token a snapshot has dropped stays open, and refuses all new watchers.</summary>
+    LostTokenKeepsItsStream,
 }

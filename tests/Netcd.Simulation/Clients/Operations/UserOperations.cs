@@ -24,6 +24,9 @@ internal sealed class UserOperations(ClientSide side, KeyRequests requests)
     private int _forgeriesLeft = 4;
     private int _reusesLeft = 20;
 
+    /// <summary>Raised with the caller and the token of each login.</summary>
+    public event Action<SimCaller>? LoggedIn;
+
     private Prng Prng => side.Prng;
 
     private ModelAuth Auth => side.Model.Now.Auth;
@@ -31,6 +34,13 @@ internal sealed class UserOperations(ClientSide side, KeyRequests requests)
     public SimCaller DrawCaller() => !side.Plan.HasUsers || Prng.Percent(40) ? side.Root
         : Prng.Percent(10) ? SimCaller.Nobody
         : new SimCaller(Prng.Pick(Users));
+
+    /// <summary>Returns the last login that a member has reached, if possible one that is still valid; null if there is none.</summary>
+    public SimCaller? LastLoginAt(MemberLink link)
+    {
+        var reached = _logins.FindAll(login => login.LoginIndex <= link.AppliedIndex);
+        return reached.FindLast(login => Auth.Accepts(login.Name, login.LoginIndex)) ?? reached.LastOrDefault();
+    }
 
     /// <summary>Gives most users some rights, and switches authentication on.</summary>
     public async Task SetUpAsync(SimClient client)
@@ -113,6 +123,7 @@ internal sealed class UserOperations(ClientSide side, KeyRequests requests)
             var index = int.Parse(token.AsSpan(token.IndexOf('.', StringComparison.Ordinal) + 1), CultureInfo.InvariantCulture) + 1;
             client.Caller = new SimCaller(name) { Token = Encoding.ASCII.GetBytes(token), LoginIndex = index };
             _logins.Add(client.Caller);
+            LoggedIn?.Invoke(client.Caller);
         }
 
         bool MayEndWith(Grpc.Status status) => side.Model.AnySince(call.FirstIndex, moment => status == (

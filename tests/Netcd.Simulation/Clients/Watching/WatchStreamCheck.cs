@@ -19,6 +19,7 @@ internal sealed class WatchStreamCheck(ClientSide side, ClientCall stream)
     private long _nextId;
     private long _highestRevision;
     private int _progressRequests;
+    private bool _wasTokenKnown;
 
     /// <summary>Watchers whose creation has not been answered, in order.</summary>
     public Queue<ModelWatcher> Creating { get; } = new();
@@ -112,7 +113,9 @@ internal sealed class WatchStreamCheck(ClientSide side, ClientCall stream)
         var request = watcher.Request;
         if (response.CancelReason.StartsWith(ErrorPrefix, StringComparison.Ordinal) && response.CancelReason[ErrorPrefix.Length..].Split(" desc = ") is [var code, var text])
         {
-            var isOther = side.Judge.Screen(watcher.Creation, new Status(Enum.Parse<StatusCode>(code), text), null);
+            var status = new Status(Enum.Parse<StatusCode>(code), text);
+            CheckToken(watcher, status);
+            var isOther = side.Judge.Screen(watcher.Creation, status, null);
             side.Judge.Require(!isOther, watcher.Creation, $"etcd would not answer \"{text}\"");
             return;
         }
@@ -128,10 +131,30 @@ internal sealed class WatchStreamCheck(ClientSide side, ClientCall stream)
         }
         else if (reason.Length == 0 && side.Judge.Screen(watcher.Creation, Status.OK, response.Header))
         {
+            CheckToken(watcher, Status.OK);
             var revision = response.Header.Revision;
             watcher.Next = request.StartRevision == 0 ? revision + 1 : request.StartRevision;
             watcher.SyncedAt = watcher.Next > revision ? watcher.Next - 1 : null;
             Watchers.Add(watcher);
+        }
+    }
+
+    // Go's client logs in only for a new stream. So a member that forgets a valid token must end the streams that use it.
+    private void CheckToken(ModelWatcher watcher, Status status)
+    {
+        if (stream.Caller is not { Token: not null } caller)
+        {
+            return;
+        }
+
+        side.World.Tally.Add("watchers with a token");
+        if (status != ModelErrors.InvalidToken)
+        {
+            _wasTokenKnown |= !Model.AnySince(watcher.Creation.LocalIndex, static moment => !moment.Auth.IsEnabled);
+        }
+        else if (_wasTokenKnown && Model.Now.Auth.Accepts(caller.Name, caller.LoginIndex))
+        {
+            Fail("permissions", $"{watcher} is refused for a valid token that the member has forgotten, and the stream stays open");
         }
     }
 
