@@ -6,6 +6,7 @@ using Netcd.Commands.Keys;
 using Netcd.Commands.Objects;
 using Netcd.Commands.Serving;
 using Netcd.Utl.Commands;
+using Netcd.Utl.Commands.Setup;
 using Netcd.Utl.Output;
 
 namespace Netcd.Utl;
@@ -36,6 +37,7 @@ internal static class UtlProgram
             OfflineDefragCommand.Create(),
             DirectoryDoctorCommand.Create(),
             HashKvCommand.Create(),
+            InitCommand.Create(),
             MigrateCommand.Create(),
             RestoreCommand.Create(),
             SnapshotCommand.Create(release),

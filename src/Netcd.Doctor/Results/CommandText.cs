@@ -1,3 +1,5 @@
+using Netcd.Base;
+
 namespace Netcd.Doctor.Results;
 
 /// <summary>Writes the commands that findings recommend, so that they can be pasted into the user's shell.</summary>
@@ -9,10 +11,7 @@ public sealed record CommandText(IReadOnlyList<string> Flags, string? Endpoints,
     public static CommandText Plain { get; } = new([], null, false);
 
     /// <summary>Quotes a word for a POSIX shell, if it needs that.</summary>
-    public static string Quote(string word) =>
-        word.Length > 0 && word.All(static c => char.IsAsciiLetterOrDigit(c) || "_-+=:,./@%".Contains(c))
-            ? word
-            : $"'{word.Replace("'", "'\\''", StringComparison.Ordinal)}'";
+    public static string Quote(string word) => ShellText.Quote(word);
 
     /// <param name="arguments">The command and its arguments, quoted already.</param>
     /// <param name="endpoints">Where to send it; null for the endpoints that the user gave.</param>

@@ -1,0 +1,105 @@
+using Netcd.Base;
+using Netcd.Base.GoSyntax;
+using Netcd.Setup.Plans;
+
+namespace Netcd.Setup.Folders;
+
+/// <summary>The files that configure a member and a client. They use only what Go etcd and netcd both read.</summary>
+internal static class ConfigurationText
+{
+    public static FolderFile Member(ClusterPlan plan, MemberHost member, bool joins)
+    {
+        // A listener needs an address, and only the machine knows which of its addresses has the name.
+        var listen = member.Host is { Address: null, IsLoopback: false } ? "0.0.0.0" : member.Host.InUrl;
+        return new FolderFile($"{member.Name}/{FolderNames.Configuration}", $"""
+            # The member {member.Name}. With --config-file, etcd ignores all other flags and ETCD_ variables.
+            name: {GoText.Quote(member.Name)}
+            data-dir: {GoText.Quote(plan.DataDirectory(member))}
+
+            listen-client-urls: https://{listen}:{plan.ClientPort}
+            advertise-client-urls: {plan.ClientUrl(member)}
+            listen-peer-urls: https://{listen}:{plan.PeerPort}
+            initial-advertise-peer-urls: {plan.PeerUrl(member)}
+
+            # Only the first start, on an empty data directory, reads these.
+            initial-cluster: {GoText.Quote(plan.InitialCluster)}
+            initial-cluster-state: {(joins ? "existing" : "new")}
+            initial-cluster-token: {GoText.Quote(plan.Token)}
+
+            client-transport-security:
+              cert-file: {PathOf(FolderNames.ServerPair)}
+              key-file: {PathOf(FolderNames.ServerPair)}
+              trusted-ca-file: {PathOf(FolderNames.ClientTrust)}
+              client-cert-auth: true
+
+            peer-transport-security:
+              cert-file: {PathOf(FolderNames.PeerPair)}
+              key-file: {PathOf(FolderNames.PeerPair)}
+              trusted-ca-file: {PathOf(FolderNames.PeerTrust)}
+              client-cert-auth: true
+
+            """);
+
+        string PathOf(string file) => GoText.Quote(Path.Join(plan.ConfigFolder(member), file));
+    }
+
+    public static FolderFile Unit(ClusterPlan plan, MemberHost member)
+    {
+        var folder = UnitWord(plan.ConfigFolder(member));
+        var data = UnitWord(plan.DataDirectory(member));
+        var flag = UnitWord($"--config-file={plan.ConfigFolder(member)}/{FolderNames.Configuration}");
+        return new FolderFile($"{member.Name}/{FolderNames.Unit}", $"""
+            [Unit]
+            Description=etcd member {member.Name}
+            Wants=network-online.target
+            After=network-online.target
+            StartLimitIntervalSec=0
+
+            [Service]
+            # The member is ready when its cluster has a leader, so it may wait long for the others.
+            Type=notify
+            TimeoutStartSec=infinity
+            # The packages create this user. Without one, run: useradd --system --user-group etcd
+            User=etcd
+            ExecStartPre=+chown -R etcd: {folder}
+            ExecStartPre=+install -d -o etcd -m 700 {data}
+            ExecStart=etcd {flag}
+            LimitNOFILE=65536
+            # A member that was removed from its cluster exits with 0, and stays down.
+            Restart=on-failure
+            RestartSec=5s
+
+            ProtectSystem=full
+            CapabilityBoundingSet=
+            NoNewPrivileges=yes
+            PrivateDevices=yes
+            ProtectControlGroups=yes
+            ProtectKernelModules=yes
+            ProtectKernelTunables=yes
+            RestrictNamespaces=yes
+
+            [Install]
+            WantedBy=multi-user.target
+
+            """);
+    }
+
+    public static FolderFile Client(ClusterPlan plan, string root, ClientFolder client)
+    {
+        var folder = Path.Join(root, client.Path);
+        var pair = ShellText.Quote($"{folder}/{FolderNames.ClientPair}");
+        return new FolderFile($"{client.Path}/{FolderNames.Environment}", $"""
+            # Settings of etcdctl for the user {client.User}. Read them into a shell with the command ".".
+            export ETCDCTL_ENDPOINTS={ShellText.Quote(plan.Endpoints)}
+            export ETCDCTL_CACERT={ShellText.Quote($"{folder}/{FolderNames.ClientTrust}")}
+            export ETCDCTL_CERT={pair}
+            export ETCDCTL_KEY={pair}
+
+            """);
+    }
+
+    // systemd reads C's escapes within quotes, and expands % and $.
+    private static string UnitWord(string word) => ShellText.Quote(word) == word && !word.Contains('%')
+        ? word
+        : GoText.Quote(word.Replace("%", "%%", StringComparison.Ordinal).Replace("$", "$$", StringComparison.Ordinal));
+}
