@@ -77,16 +77,14 @@ public static class ClusterInit
         var authorities = Issuer.NewAuthorities(plan, plan.Generation, now);
         var issuer = new Issuer(
             plan, path => new LoadedFile(path, authorities.Single(one => one.Path == path).Contents), now, validity);
-        var admin = ClientFolder.Admin;
         return
         [
             .. authorities,
-            .. plan.Members.SelectMany(member => (FolderFile[])
-            [
-                .. issuer.TrustOf(member), .. issuer.PairsOf(member), ConfigurationText.Unit(plan, member),
-                ConfigurationText.Member(plan, member, joins: false),
-            ]),
-            issuer.TrustOf(admin), issuer.PairOf(admin), ConfigurationText.Client(plan, root, admin),
+            .. issuer.TrustOf(plan.Members, [ClientFolder.Admin]),
+            .. issuer.PairsOf(plan.Members, [ClientFolder.Admin]),
+            .. plan.Members.Select(member => ConfigurationText.Unit(plan, member)),
+            .. plan.Members.Select(member => ConfigurationText.Member(plan, member, joins: false)),
+            ConfigurationText.Client(plan, root, ClientFolder.Admin),
             new FolderFile(FolderNames.Plan, PlanFile.Write(plan)),
         ];
     }

@@ -28,6 +28,7 @@ internal static class UtlProgram
         LockTimeoutFlag.AddTo(root, release);
         root.Add(
             BackupCommand.Create(),
+            CertsCommand.Create(),
             CheckCommand.Create(),
             ConsoleCommand.Create(
                 "Shows the keys, Kubernetes objects, history and space of a backup or a stopped member. It only reads.",

@@ -9,17 +9,12 @@ internal static class ConfigurationText
 {
     public static FolderFile Member(ClusterPlan plan, MemberHost member, bool joins)
     {
-        // A listener needs an address, and only the machine knows which of its addresses has the name.
-        var listen = member.Host is { Address: null, IsLoopback: false } ? "0.0.0.0" : member.Host.InUrl;
         return new FolderFile($"{member.Name}/{FolderNames.Configuration}", $"""
             # The member {member.Name}. With --config-file, etcd ignores all other flags and ETCD_ variables.
             name: {GoText.Quote(member.Name)}
             data-dir: {GoText.Quote(plan.DataDirectory(member))}
 
-            listen-client-urls: https://{listen}:{plan.ClientPort}
-            advertise-client-urls: {plan.ClientUrl(member)}
-            listen-peer-urls: https://{listen}:{plan.PeerPort}
-            initial-advertise-peer-urls: {plan.PeerUrl(member)}
+            {string.Join('\n', Urls(plan, member))}
 
             # Only the first start, on an empty data directory, reads these.
             initial-cluster: {GoText.Quote(plan.InitialCluster)}
@@ -42,6 +37,16 @@ internal static class ConfigurationText
 
         string PathOf(string file) => GoText.Quote(Path.Join(plan.ConfigFolder(member), file));
     }
+
+    /// <summary>Returns the lines that let a member join a running cluster.</summary>
+    public static string[] Joining(string initialCluster) =>
+        [$"initial-cluster: {GoText.Quote(initialCluster)}", "initial-cluster-state: existing"];
+
+    /// <summary>Returns the lines that differ when a member is replaced by one of the same name.</summary>
+    public static string[] Moved(ClusterPlan plan, MemberHost member) =>
+        [.. Urls(plan, member), .. Joining(plan.InitialCluster)];
+
+    public static string Endpoints(ClusterPlan plan) => $"export ETCDCTL_ENDPOINTS={ShellText.Quote(plan.Endpoints)}";
 
     public static FolderFile Unit(ClusterPlan plan, MemberHost member)
     {
@@ -90,12 +95,25 @@ internal static class ConfigurationText
         var pair = ShellText.Quote($"{folder}/{FolderNames.ClientPair}");
         return new FolderFile($"{client.Path}/{FolderNames.Environment}", $"""
             # Settings of etcdctl for the user {client.User}. Read them into a shell with the command ".".
-            export ETCDCTL_ENDPOINTS={ShellText.Quote(plan.Endpoints)}
+            {Endpoints(plan)}
             export ETCDCTL_CACERT={ShellText.Quote($"{folder}/{FolderNames.ClientTrust}")}
             export ETCDCTL_CERT={pair}
             export ETCDCTL_KEY={pair}
-
+            {(client == ClientFolder.Admin ? $"export {ClusterFolder.Variable}={ShellText.Quote(root)}\n" : "")}
             """);
+    }
+
+    private static string[] Urls(ClusterPlan plan, MemberHost member)
+    {
+        // A listener needs an address, and only the machine knows which of its addresses has the name.
+        var listen = member.Host is { Address: null, IsLoopback: false } ? "0.0.0.0" : member.Host.InUrl;
+        return
+        [
+            $"listen-client-urls: https://{listen}:{plan.ClientPort}",
+            $"advertise-client-urls: {plan.ClientUrl(member)}",
+            $"listen-peer-urls: https://{listen}:{plan.PeerPort}",
+            $"initial-advertise-peer-urls: {plan.PeerUrl(member)}",
+        ];
     }
 
     // systemd reads C's escapes within quotes, and expands % and $.

@@ -19,6 +19,10 @@ internal sealed class FolderDisk(IDisk disk, string root)
 
     public bool HasFolder(string name) => disk.DirectoryExists(PathOf(name));
 
+    /// <summary>Whether the name has anything but the leftovers of an interrupted <see cref="Write"/>.</summary>
+    public bool IsTaken(string name) => disk.FileExists(PathOf(name))
+        || List(name).Any(static one => !one.EndsWith(StagedEnding, StringComparison.Ordinal));
+
     public IReadOnlyList<string> List(string name) => HasFolder(name) ? disk.List(PathOf(name)) : [];
 
     public LoadedFile Read(string name)

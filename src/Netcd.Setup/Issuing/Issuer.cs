@@ -21,6 +21,9 @@ internal sealed class Issuer(ClusterPlan plan, Func<string, LoadedFile> read, Da
 
     private readonly Dictionary<string, Authority> _authorities = new(StringComparer.Ordinal);
 
+    public DateTimeOffset ValidUntil =>
+        new[] { now + validity, AuthorityOf(ForClients, plan.SigningGeneration).Certificate.NotAfter }.Min();
+
     /// <summary>Returns the files of the two CAs of a generation.</summary>
     public static FolderFile[] NewAuthorities(ClusterPlan plan, int generation, DateTimeOffset now) =>
     [
@@ -28,27 +31,21 @@ internal sealed class Issuer(ClusterPlan plan, Func<string, LoadedFile> read, Da
             FolderNames.Authority(side, generation), Authority.Create($"{plan.Token} {side} CA {generation}", now))),
     ];
 
-    /// <summary>The common names have a space, so that they cannot be the name of a client, and so of a user.</summary>
-    public FolderFile[] PairsOf(MemberHost member) =>
+    /// <summary>Returns new certificates with new keys.</summary>
+    public FolderFile[] PairsOf(IEnumerable<MemberHost> members, IEnumerable<ClientFolder> clients) =>
     [
-        new(
-            $"{member.Name}/{FolderNames.ServerPair}",
-            Issue(ForClients, $"member {member.Name}", [member.Host, .. plan.ExtraHosts, .. Loopback])),
-        new(
-            $"{member.Name}/{FolderNames.PeerPair}",
-            Issue(ForPeers, $"member {member.Name}", [member.Host, .. Loopback])),
+        .. members.SelectMany(PairsOf),
+        .. clients.Select(one =>
+            new FolderFile($"{one.Path}/{FolderNames.ClientPair}", Issue(ForClients, one.User, []))),
     ];
 
-    public FolderFile[] TrustOf(MemberHost member) =>
+    /// <summary>Returns the files of trusted CAs.</summary>
+    public FolderFile[] TrustOf(IReadOnlyList<MemberHost> members, IEnumerable<ClientFolder> clients) =>
     [
-        Trust($"{member.Name}/{FolderNames.ClientTrust}", ForClients),
-        Trust($"{member.Name}/{FolderNames.PeerTrust}", ForPeers),
+        .. members.Select(one => Trust($"{one.Name}/{FolderNames.PeerTrust}", ForPeers)),
+        .. members.Select(static one => one.Name).Concat(clients.Select(static one => one.Path))
+            .Select(path => Trust($"{path}/{FolderNames.ClientTrust}", ForClients)),
     ];
-
-    public FolderFile PairOf(ClientFolder client) =>
-        new($"{client.Path}/{FolderNames.ClientPair}", Issue(ForClients, client.User, []));
-
-    public FolderFile TrustOf(ClientFolder client) => Trust($"{client.Path}/{FolderNames.ClientTrust}", ForClients);
 
     /// <exception cref="SetupException">The CA's file is missing or damaged.</exception>
     public Authority AuthorityOf(string side, int generation)
@@ -84,6 +81,17 @@ internal sealed class Issuer(ClusterPlan plan, Func<string, LoadedFile> read, Da
             throw new SetupException($"cannot make a valid certificate for {name}: {problem.Message}", problem);
         }
     }
+
+    // The common name has a space, so that it cannot be the name of a client, and so of a user.
+    private FolderFile[] PairsOf(MemberHost member) =>
+    [
+        new(
+            $"{member.Name}/{FolderNames.ServerPair}",
+            Issue(ForClients, $"member {member.Name}", [member.Host, .. plan.ExtraHosts, .. Loopback])),
+        new(
+            $"{member.Name}/{FolderNames.PeerPair}",
+            Issue(ForPeers, $"member {member.Name}", [member.Host, .. Loopback])),
+    ];
 
     private FolderFile Trust(string path, string side) => new(
         path,

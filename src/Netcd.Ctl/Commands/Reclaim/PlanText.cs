@@ -1,5 +1,6 @@
 using System.Text;
 using Netcd.Base;
+using Netcd.CommandLine.Output;
 using Netcd.Commands.Output;
 using Netcd.Doctor.Results;
 using Netcd.Live.Reclaiming;

@@ -10,7 +10,6 @@ namespace Netcd.Ctl.Commands.Reclaim;
 /// <summary><c>reclaim</c>: leads a cluster out of the NOSPACE alarm, or frees space before it is raised.</summary>
 internal sealed class ReclaimCommand(Invocation invocation, Reclaimer reclaimer, Report report)
 {
-    private const string Yes = "yes";
     private const string DefragOnly = "defrag-only";
     private const string KeepRevisions = "keep-revisions";
     private const string ScanTimeout = "scan-timeout";
@@ -42,7 +41,7 @@ internal sealed class ReclaimCommand(Invocation invocation, Reclaimer reclaimer,
             Run = RunAsync,
         };
         var defaults = new ReclaimOptions();
-        command.Flags.Bool(Yes, false, "carry out the plan without asking");
+        command.Flags.Bool(Consent.Flag, false, "carry out the plan without asking");
         command.Flags.Bool(DefragOnly, false, "do not compact, so that no history is lost");
         command.Flags.Int64(KeepRevisions, 0, "number of recent revisions that the compaction keeps");
         command.Flags.Duration(
@@ -94,7 +93,7 @@ internal sealed class ReclaimCommand(Invocation invocation, Reclaimer reclaimer,
         }
 
         var advice = new ReclaimAdvice(ConnectionFlags.Read(invocation), plan, Again(options));
-        if (plan.HasSteps && !invocation.Bool(Yes) && !Ask())
+        if (plan.HasSteps && !invocation.Bool(Consent.Flag) && !(report.IsText && Consent.Ask(Console)))
         {
             Print(plan, null, advice);
             return;
@@ -119,19 +118,6 @@ internal sealed class ReclaimCommand(Invocation invocation, Reclaimer reclaimer,
         options.OnlyDefragments ? $"reclaim --{DefragOnly}"
         : options.KeptRevisions > 0 ? $"reclaim --{KeepRevisions}={options.KeptRevisions}"
         : "reclaim";
-
-    // Only somebody who has seen the plan can agree to it.
-    private bool Ask()
-    {
-        if (!report.IsText || !Console.IsInputTerminal || !Console.IsOutputTerminal)
-        {
-            return false;
-        }
-
-        Console.Write("Carry out this plan? [y/N] ");
-        Console.Flush();
-        return Console.ReadTerminatedLine()?.Trim().ToLowerInvariant() is "y" or "yes";
-    }
 
     private void ShowWaiting(string text)
     {

@@ -1,8 +1,7 @@
-using Netcd.Base;
 using Netcd.CommandLine;
+using Netcd.CommandLine.Output;
 using Netcd.Disk;
 using Netcd.Setup;
-using Netcd.Setup.Folders;
 using Netcd.Setup.Plans;
 
 namespace Netcd.Utl.Commands.Setup;
@@ -76,12 +75,9 @@ internal static class InitCommand
             console.WriteErrorLine($"Warning: {count} members survive no more failures than {count - 1} would.");
         }
 
-        console.Print(
+        console.Instruct(
             commands.IsInPlace ? "Start the members:" : "Copy each member's folder to its machine, and start it:",
             plan.Members.SelectMany(commands.CopyAndStart));
-        console.Print(
-            "Then check the cluster:",
-            $". {ShellText.Quote(Path.Join(root, FolderNames.Admin, FolderNames.Environment))}",
-            "etcdctl doctor");
+        console.Instruct("Then check the cluster:", SetupWork.ReadSettings(root), "etcdctl doctor");
     }
 }

@@ -1,12 +1,19 @@
+using Netcd.Base;
 using Netcd.CommandLine;
+using Netcd.CommandLine.Output;
 using Netcd.CommandLine.Start;
+using Netcd.Disk;
 using Netcd.Setup;
+using Netcd.Setup.Folders;
+using Netcd.Setup.Plans;
 
 namespace Netcd.Utl.Commands.Setup;
 
 /// <summary>What <c>init</c> and the commands of <c>certs</c> share.</summary>
 internal static class SetupWork
 {
+    public const string Dir = "dir";
+
     private const string Days = "days";
     private const int UsualDays = 365;
     private const int DaysMax = 36500;
@@ -29,6 +36,15 @@ internal static class SetupWork
         var path => Path.TrimEndingDirectorySeparator(Path.GetFullPath(path)),
     };
 
+    public static ClusterFolder Open(Invocation invocation)
+    {
+        var root = invocation.Changed(Dir) ? Folder(invocation, Dir)
+            : invocation.Console.Environment.GetValueOrDefault(ClusterFolder.Variable) is { Length: > 0 } named
+                ? Path.TrimEndingDirectorySeparator(Path.GetFullPath(named))
+                : Directory.GetCurrentDirectory();
+        return new ClusterFolder(RealDisk.Instance, root, TimeProvider.System.GetUtcNow(), Validity(invocation));
+    }
+
     /// <summary>Runs the body of a command, and ends the program with an error if it is refused or fails.</summary>
     public static async Task RunAsync(Func<Task> body)
     {
@@ -49,14 +65,33 @@ internal static class SetupWork
         return Task.CompletedTask;
     });
 
-    /// <summary>Prints a sentence, and below it the commands to which it refers.</summary>
-    public static void Print(this ProgramConsole console, string sentence, params IEnumerable<string> commands)
+    /// <summary>Returns the command that reads the administrator's variables into a shell.</summary>
+    public static string ReadSettings(string root) =>
+        $". {ShellText.Quote(Path.Join(root, FolderNames.Admin, FolderNames.Environment))}";
+
+    /// <summary>Says how changed files reach those who use them.</summary>
+    public static void PrintCopies(
+        ProgramConsole console,
+        ClusterFolder folder,
+        IReadOnlyList<MemberHost> members,
+        IReadOnlyList<ClientFolder> clients,
+        string restarts)
     {
-        console.WriteLine();
-        console.WriteLine(sentence);
-        foreach (var command in commands)
+        var commands = new StartCommands(folder.Plan, folder.Root);
+        if (members.Count > 0)
         {
-            console.WriteLine($"  {command}");
+            console.Instruct(
+                commands.IsInPlace
+                    ? $"The members read their files here. {restarts}"
+                    : $"Copy the members' folders to their machines. {restarts}",
+                commands.IsInPlace ? [] : members.Select(commands.Copy));
+        }
+
+        if (clients.Any(static one => one != ClientFolder.Admin))
+        {
+            console.Instruct(
+                "Give these clients their files again, and restart those that do not reload them:",
+                clients.Except([ClientFolder.Admin]).Select(one => Path.Join(folder.Root, one.Path)));
         }
     }
 }

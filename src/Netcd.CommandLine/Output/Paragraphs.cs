@@ -1,10 +1,10 @@
 using System.Text;
 using Netcd.Base;
 
-namespace Netcd.Ctl.Commands.Reclaim;
+namespace Netcd.CommandLine.Output;
 
 /// <summary>Builds wrapped text in which no name from a server can control the terminal.</summary>
-internal static class Paragraphs
+public static class Paragraphs
 {
     private const int Width = 100;
 

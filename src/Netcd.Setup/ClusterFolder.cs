@@ -1,0 +1,192 @@
+using Netcd.Base;
+using Netcd.Disk;
+using Netcd.Setup.Folders;
+using Netcd.Setup.Issuing;
+using Netcd.Setup.Plans;
+
+namespace Netcd.Setup;
+
+/// <summary>
+/// The folder that <see cref="ClusterInit"/> wrote, locked against other commands. Each change makes and checks all
+/// its files in memory first, and can be repeated after a crash.
+/// </summary>
+public sealed class ClusterFolder : IDisposable
+{
+    /// <summary>Names the folder. The administrator's <c>env</c> sets it.</summary>
+    public const string Variable = "NETCD_CLUSTER_DIR";
+
+    private readonly IDiskFile _lock;
+
+    /// <param name="disk">The disk.</param>
+    /// <param name="root">The folder's absolute path.</param>
+    /// <param name="now">The present time.</param>
+    /// <param name="validity">How long new certificates last.</param>
+    /// <exception cref="SetupException">It is no such folder, or another command uses it.</exception>
+    public ClusterFolder(IDisk disk, string root, DateTimeOffset now, TimeSpan validity)
+    {
+        (Files, Now, Validity) = (new FolderDisk(disk, root), now, validity);
+        if (Files.Has(FolderNames.Unfinished))
+        {
+            throw new SetupException($"etcdutl init has not finished writing {root}. Run it again");
+        }
+
+        if (!Files.Has(FolderNames.Plan))
+        {
+            throw new SetupException($"{root} is not a folder of etcdutl init: it has no {FolderNames.Plan}");
+        }
+
+        _lock = Files.Lock(FolderNames.Lock);
+        try
+        {
+            Plan = PlanFile.Read(Files.PathOf(FolderNames.Plan), Files.Read(FolderNames.Plan).Contents);
+        }
+        catch
+        {
+            _lock.Dispose();
+            throw;
+        }
+    }
+
+    public ClusterPlan Plan { get; private set; }
+
+    public string Root => Files.Root;
+
+    /// <summary>The administrator, and each client whose folder still has a certificate.</summary>
+    public IReadOnlyList<ClientFolder> Clients =>
+    [
+        ClientFolder.Admin,
+        .. Files.List(FolderNames.Clients).Select(ClientFolder.Of)
+            .Where(client => Files.Has($"{client.Path}/{FolderNames.ClientPair}")),
+    ];
+
+    /// <summary>When a certificate that is issued now expires.</summary>
+    public DateTimeOffset ValidUntil => IssuerOf(Plan).ValidUntil;
+
+    internal FolderDisk Files { get; }
+
+    internal DateTimeOffset Now { get; }
+
+    private TimeSpan Validity { get; }
+
+    /// <summary>Gives members and clients new keys and certificates, with the same names and hosts.</summary>
+    /// <param name="names">Their names, or those of their folders; none for all.</param>
+    public (MemberHost[] Members, ClientFolder[] Clients) Renew(IReadOnlyList<string> names)
+    {
+        var known = Plan.Members.Select(static one => one.Name)
+            .Concat(Clients.SelectMany(static one => new[] { one.Path, one.User })).ToList();
+        if (names.Except(known).FirstOrDefault() is { } unknown)
+        {
+            throw new SetupException($"no member or client is named \"{VisibleText.Of(unknown)}\" in {Root}");
+        }
+
+        MemberHost[] members = [.. Plan.Members.Where(one => names.Count == 0 || names.Contains(one.Name))];
+        ClientFolder[] clients =
+            [.. Clients.Where(one => names.Count == 0 || names.Contains(one.User) || names.Contains(one.Path))];
+        var issuer = IssuerOf(Plan);
+        Files.Write([.. issuer.TrustOf(members, clients), .. issuer.PairsOf(members, clients)]);
+        return (members, clients);
+    }
+
+    public ClientFolder AddClient(string user)
+    {
+        MemberHost.CheckName(user);
+        var client = ClientFolder.Of(user);
+        if (Clients.Contains(client))
+        {
+            throw new SetupException(
+                $"{Files.PathOf(client.Path)} has a certificate already. Renew it with etcdutl certs renew {user}");
+        }
+
+        // The certificate is last, because it makes the client count.
+        var issuer = IssuerOf(Plan);
+        var settings = ConfigurationText.Client(Plan, Root, client);
+        Files.Write([.. issuer.TrustOf([], [client]), settings, .. issuer.PairsOf([], [client])]);
+        return client;
+    }
+
+    /// <summary>Writes the folder of a member that joins the running cluster.</summary>
+    /// <param name="member">The new member.</param>
+    /// <param name="replaced">The name of the member whose place it takes, which may be its own; null for none.</param>
+    public void AddMember(MemberHost member, string? replaced)
+    {
+        var configuration = $"{member.Name}/{FolderNames.Configuration}";
+        var present = Plan.Members.FirstOrDefault(one => one.Name == member.Name);
+
+        // The plan is written first, so a repeated command finds the member in it.
+        var isRepeated = present == member && (!Files.Has(configuration)
+            || (replaced is not null && Plan.Members.All(one => one.Name != replaced)));
+        if (replaced is not null && !isRepeated)
+        {
+            _ = Find(replaced);
+        }
+
+        if (replaced != member.Name && !isRepeated && (present is not null || Files.IsTaken(member.Name)))
+        {
+            throw new SetupException(present is null
+                ? $"{Files.PathOf(member.Name)} exists, but is no member's folder. Move it away, or use another name"
+                : $"{present} is a member already. To give it a new machine or new keys, add --replace={member.Name}");
+        }
+
+        var plan = Plan with
+        {
+            Members = [.. Plan.Members.Where(one => one.Name != replaced && one.Name != member.Name), member],
+        };
+        plan.Check();
+        var issuer = IssuerOf(plan);
+        var unit = ConfigurationText.Unit(plan, member);
+        Save(
+            plan,
+            [
+                .. Endpoints(plan), .. issuer.TrustOf([member], []), .. issuer.PairsOf([member], []),
+                .. Files.Has(unit.Path) ? [] : new[] { unit },
+                Files.Has(configuration)
+                    ? Edited(member, ConfigurationText.Moved(plan, member))
+                    : ConfigurationText.Member(plan, member, joins: true),
+            ]);
+    }
+
+    /// <summary>Stops issuing certificates for a member. Its folder stays.</summary>
+    public void RemoveMember(string name)
+    {
+        var plan = Plan with { Members = [.. Plan.Members.Except([Find(name)])] };
+        plan.Check();
+        Files.Write(Endpoints(plan));
+        Save(plan, []);
+    }
+
+    /// <summary>Returns the member with this name and these peer URLs, if the folder has its configuration.</summary>
+    public MemberHost? Match(string name, IReadOnlyList<string> peerUrls) => Plan.Members.FirstOrDefault(one =>
+        one.Name == name && peerUrls.SequenceEqual([Plan.PeerUrl(one)])
+        && Files.Has($"{name}/{FolderNames.Configuration}"));
+
+    /// <summary>Lets a member join a running cluster that has exactly the listed members.</summary>
+    public void SetInitialCluster(MemberHost member, string initialCluster) =>
+        Files.Write([Edited(member, ConfigurationText.Joining(initialCluster))]);
+
+    public void Dispose() => _lock.Dispose();
+
+    internal Issuer IssuerOf(ClusterPlan plan) => new(plan, Files.Read, Now, Validity);
+
+    /// <summary>Writes a changed plan, and after it other files.</summary>
+    internal void Save(ClusterPlan plan, FolderFile[] others)
+    {
+        Files.Write([new FolderFile(FolderNames.Plan, PlanFile.Write(plan)), .. others]);
+        Plan = plan;
+    }
+
+    private FolderFile Edited(MemberHost member, string[] lines)
+    {
+        var path = $"{member.Name}/{FolderNames.Configuration}";
+        return new FolderFile(path, SettingLines.InYaml(Files.Read(path), lines));
+    }
+
+    private MemberHost Find(string name) => Plan.Members.FirstOrDefault(one => one.Name == name)
+        ?? throw new SetupException(
+            $"no member is named \"{VisibleText.Of(name)}\" in {Root}; it has {string.Join(", ", Plan.Members)}");
+
+    private FolderFile[] Endpoints(ClusterPlan plan) =>
+    [
+        .. Clients.Select(static client => $"{client.Path}/{FolderNames.Environment}").Where(Files.Has).Select(path =>
+            new FolderFile(path, SettingLines.InShell(Files.Read(path), ConfigurationText.Endpoints(plan)))),
+    ];
+}

@@ -1,0 +1,9 @@
+namespace Netcd.Setup.Rotating;
+
+public enum PortState
+{
+    Ready,
+    Unreachable,
+    RefusesNewCa,
+    ShowsOtherCertificate,
+}

@@ -1,0 +1,107 @@
+using Netcd.Base;
+using Netcd.CommandLine;
+using Netcd.CommandLine.Output;
+using Netcd.Setup;
+using Netcd.Setup.Folders;
+using Netcd.Setup.Plans;
+
+namespace Netcd.Utl.Commands.Setup;
+
+/// <summary><c>certs</c>: continues from the folder of <c>init</c>. It changes only files in that folder.</summary>
+internal static class CertsCommand
+{
+    private const string Replace = "replace";
+
+    internal static Command Create()
+    {
+        var command = new Command("certs <subcommand>", "Renews and issues the certificates of a cluster from init")
+        {
+            IsAddition = true,
+        };
+        command.PersistentFlags.String(
+            SetupWork.Dir, "", $"The folder that init wrote (default ${ClusterFolder.Variable}, or the current one)");
+        command.PersistentFlags.Bool(Consent.Flag, false, "Carry out the plan of rotate-ca without asking");
+        var addMember = Leaf("add-member <name=host>", "Writes the folder of a member that will join", AddMember);
+        addMember.Flags.String(Replace, "", "The name of the member that it replaces, which may be its own");
+        return command.Add(
+            Leaf("renew [member or client...]", "Makes new keys and certificates, by default for all", Renew),
+            Leaf("add-client <user>", "Makes a certificate for a client; its name is the user", AddClient),
+            addMember,
+            Leaf("remove-member <name>", "Stops making certificates for a member that has left", RemoveMember),
+            RotateCaCommand.Create());
+    }
+
+    private static Command Leaf(string use, string summary, Action<Invocation, ClusterFolder> run)
+    {
+        var command = new Command(use, summary)
+        {
+            Run = invocation => SetupWork.RunAsync(() =>
+            {
+                if (use.EndsWith('>') && invocation.Arguments.Count != 1)
+                {
+                    throw new ExitException(ExitCodes.BadArguments, $"give one argument: etcdutl certs {use}");
+                }
+
+                using var folder = SetupWork.Open(invocation);
+                run(invocation, folder);
+            }),
+        };
+        SetupWork.AddValidity(command);
+        return command;
+    }
+
+    private static void Renew(Invocation invocation, ClusterFolder folder)
+    {
+        var (members, clients) = folder.Renew(invocation.Arguments);
+        var names = members.Select(static one => one.Name).Concat(clients.Select(static one => one.Path));
+        invocation.Console.Say(
+            $"Renewed the certificates of {string.Join(", ", names)}. {Validity(invocation, folder)}");
+        SetupWork.PrintCopies(invocation.Console, folder, members, clients, "Members need no restart.");
+    }
+
+    private static void AddClient(Invocation invocation, ClusterFolder folder)
+    {
+        var client = folder.AddClient(invocation.Arguments[0]);
+        var path = Path.Join(folder.Root, client.Path);
+        invocation.Console.Say($"Wrote a certificate for the user {client.User}. {Validity(invocation, folder)}");
+        invocation.Console.Instruct(
+            "Give the client its certificate, which is also its key file, and the CA:",
+            $"{path}/{FolderNames.ClientPair}",
+            $"{path}/{FolderNames.ClientTrust}");
+        invocation.Console.Instruct(
+            "Until auth is enabled, every client has all rights. To use this one with etcdctl:",
+            $". {ShellText.Quote($"{path}/{FolderNames.Environment}")}");
+    }
+
+    private static void AddMember(Invocation invocation, ClusterFolder folder)
+    {
+        var member = MemberHost.Parse(invocation.Arguments[0]);
+        var replaced = invocation.Changed(Replace) ? invocation.Text(Replace) : null;
+        folder.AddMember(member, replaced);
+        var url = ShellText.Quote(folder.Plan.PeerUrl(member));
+        invocation.Console.Say($"Wrote the folder of {member}. {Validity(invocation, folder)}");
+        invocation.Console.Instruct(
+            replaced is null
+                ? "Add the member to the cluster. That command says when to start it:"
+                : $"Replace {replaced}, with its ID from etcdctl member list. That says when to start the new one:",
+            SetupWork.ReadSettings(folder.Root),
+            replaced is null
+                ? $"etcdctl member add {member.Name} --peer-urls={url} --learner --promote"
+                : $"etcdctl member replace ID --name={member.Name} --peer-urls={url}");
+    }
+
+    private static void RemoveMember(Invocation invocation, ClusterFolder folder)
+    {
+        var name = invocation.Arguments[0];
+        folder.RemoveMember(name);
+        invocation.Console.Say(
+            $"{name} gets no more certificates, and you may delete its folder. Its present ones stay valid until they "
+            + "expire or you run rotate-ca. If it is still in the cluster, run etcdctl member remove.");
+    }
+
+    private static string Validity(Invocation invocation, ClusterFolder folder) =>
+        $"Valid until {folder.ValidUntil:yyyy-MM-dd}"
+        + (folder.ValidUntil < TimeProvider.System.GetUtcNow() + SetupWork.Validity(invocation) - TimeSpan.FromDays(1)
+            ? ", when the CA expires: replace it with rotate-ca."
+            : ".");
+}
