@@ -106,6 +106,7 @@ internal static class CommandTree
     private static Command Member() => new Command("member <subcommand>", "Membership related commands").Add(
         MemberAddCommand.Create(),
         MemberRemoveCommand.Create(),
+        MemberReplaceCommand.Create(),
         MemberUpdateCommand.Create(),
         MemberListCommand.Create(),
         MemberPromoteCommand.Create());

@@ -68,6 +68,17 @@ public sealed class ProgressBar : IWorkProgress
         }
     }
 
+    /// <summary>Reports the progress of work that is counted in another unit than bytes.</summary>
+    public void Report(string work, long done, long total, string unit)
+    {
+        if (IsDue(isLast: false))
+        {
+            Draw(
+                work, (double)done / Math.Max(total, 1),
+                string.Create(CultureInfo.InvariantCulture, $"{done:N0} of {total:N0} {unit}"));
+        }
+    }
+
     public void Dispose()
     {
         lock (_lock)

@@ -10,7 +10,7 @@ namespace Netcd.Live.Reclaiming;
 /// <param name="options">The time limits, and the history to keep.</param>
 public sealed class Reclaimer(EtcdClientOptions client, ReclaimOptions options) : IAsyncDisposable
 {
-    private readonly MemberLinks _links = new(client, options);
+    private readonly MemberLinks _links = new(client, options.Timeout, options.Environment);
 
     /// <summary>Examines the cluster, and changes nothing.</summary>
     /// <param name="report">Receives a sentence before work that may take long.</param>

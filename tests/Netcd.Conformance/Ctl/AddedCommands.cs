@@ -9,13 +9,17 @@ namespace Netcd.Conformance.Ctl;
 internal static partial class AddedCommands
 {
     public static readonly string[] Names =
-        ["backup", "console", "diff", "doctor", "du", "edit", "history", "k8s", "reclaim", "undelete"];
+        ["backup", "console", "diff", "doctor", "du", "edit", "history", "k8s", "member replace", "reclaim", "undelete"];
 
     /// <summary>The added commands that a help page or a list of completions has.</summary>
     public static IEnumerable<string> In(string list) =>
         Listed().Matches(list).Select(line => line.Groups["name"].Value).Distinct();
 
     public static string RemoveFrom(string list) => Listed().Replace(OwnVersion().Replace(list, ""), "");
+
+    /// <summary>Removes the additions from the help pages of <c>member</c> and <c>member add</c>, and the tabs that align them.</summary>
+    public static string WithoutAddedFlags(string page) =>
+        page.Split(" - ")[0] is "NAME:\n\tmember" or "NAME:\n\tmember add" ? AddedFlagOrTab().Replace(page, "") : page;
 
     /// <summary>Removes them from any output or error, if that is a help page or suggests commands.</summary>
     public static string RemoveFromAny(string text) =>
@@ -24,9 +28,12 @@ internal static partial class AddedCommands
                 ? RemoveFrom(text)
                 : OwnVersion().Replace(text, "");
 
+    [GeneratedRegex(@"^ +--(?:promote|wait-timeout|yes)\W.*\n|^\treplace\t.*\n|(?<=\t)\t+", RegexOptions.Multiline)]
+    private static partial Regex AddedFlagOrTab();
+
     [GeneratedRegex(@"(?<=^API version: .*\n)netcd version: .*\n", RegexOptions.Multiline)]
     private static partial Regex OwnVersion();
 
-    [GeneratedRegex(@"^\t?(?<name>backup|console|diff|doctor|du|edit|history|k8s|reclaim|undelete)(?: [a-z-]+)*(?:\t.*)?\n", RegexOptions.Multiline)]
+    [GeneratedRegex(@"^\t?(?<name>backup|console|diff|doctor|du|edit|history|k8s|member replace|reclaim|undelete)(?: [a-z-]+)*(?:\t.*)?\n", RegexOptions.Multiline)]
     private static partial Regex Listed();
 }

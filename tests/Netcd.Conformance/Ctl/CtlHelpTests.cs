@@ -71,7 +71,8 @@ public sealed class CtlHelpTests
     {
         var wanted = await CtlTool.Go.RunAsync(arguments);
         var found = await CtlTool.Netcd.RunAsync(arguments);
-        found = found with { Output = AddedCommands.RemoveFrom(found.Output) };
+        wanted = wanted with { Output = AddedCommands.WithoutAddedFlags(wanted.Output) };
+        found = found with { Output = AddedCommands.WithoutAddedFlags(AddedCommands.RemoveFrom(found.Output)) };
         if (wanted != found)
         {
             differences.Add($"{string.Join(' ', arguments)}: {Show(wanted)}\n-- but here: {Show(found)}");

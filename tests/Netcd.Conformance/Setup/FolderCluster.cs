@@ -81,6 +81,38 @@ internal sealed class FolderCluster(ServerKind kind) : IAsyncDisposable
 
     public Task<ProcessResult> CtlAsync(params string[] arguments) => ProcessRunner.RunAsync("sh", AsAdmin(Programs.NetcdCtl, arguments));
 
+    /// <summary>Starts an etcdctl that waits for the operator.</summary>
+    public GuidedCommand Guide(params string[] arguments) => new(AsAdmin(Programs.NetcdCtl, arguments));
+
+    public async Task<string> IdAsync(char name) =>
+        (await CtlAsync("member", "list")).Success.Split('\n').Single(row => row.Contains(PeerUrl(name), StringComparison.Ordinal)).Split(',')[0];
+
+    public async Task<bool> IsLeaderAsync(char name)
+    {
+        await using var client = NewClient($"{name}");
+        var status = await client.Maintenance.StatusAsync(ClientUrl(name));
+        return status.Leader == status.Header.MemberId;
+    }
+
+    /// <summary>Returns the members as "a b c?", where the question mark is a learner's.</summary>
+    public async Task<string> MembersAsync() => string.Join(
+        ' ',
+        (await CtlAsync("member", "list")).Success.TrimEnd().Split('\n').Select(row => row.Split(", "))
+            .Select(row => row[2] + (row[^1] == "true" ? "?" : "")).Order(StringComparer.Ordinal));
+
+    /// <summary>Starts a member on an empty data directory, when the command asks for that.</summary>
+    public async Task StartWhenAskedAsync(GuidedCommand command, char name)
+    {
+        await command.WaitForAsync($"Start {name} now");
+        await KillAsync(name.ToString());
+        if (Directory.Exists(DataDirectory(name)))
+        {
+            Directory.Delete(DataDirectory(name), recursive: true);
+        }
+
+        await LaunchAsync(name);
+    }
+
     public Task<ProcessResult> CertsAsync(params string[] arguments) =>
         ProcessRunner.RunAsync(Programs.NetcdUtl, ["certs", .. arguments, $"--dir={Folder}"]);
 

@@ -1,6 +1,7 @@
 using Netcd.Base.GoSyntax;
 using Netcd.CommandLine;
 using Netcd.Ctl.Session;
+using Netcd.Live.Membership;
 using Netcd.Proto.EtcdServer;
 
 namespace Netcd.Ctl.Commands.Members;
@@ -8,6 +9,8 @@ namespace Netcd.Ctl.Commands.Members;
 /// <summary>Source: etcdctl/ctlv3/command/member_command.go.</summary>
 internal static class MemberAddCommand
 {
+    private const string Promote = "promote";
+
     public static Command Create()
     {
         var command = new Command("add <memberName> [options]", "Adds a member into the cluster")
@@ -16,6 +19,8 @@ internal static class MemberAddCommand
         };
         command.Flags.String("peer-urls", "", "comma separated peer URLs for the new member.");
         command.Flags.Bool("learner", false, "indicates if the new member is raft learner");
+        command.Flags.Bool(Promote, false, "with --learner: wait until the member has caught up, and promote it");
+        MemberSession.AddFlags(command);
         return command;
     }
 
@@ -40,6 +45,14 @@ internal static class MemberAddCommand
             throw Arguments.Bad("member peer urls not provided");
         }
 
+        if (invocation.Bool(Promote))
+        {
+            await (invocation.Bool("learner")
+                ? AddAndPromoteAsync(invocation, MemberSession.Joiner(arguments[0], peerUrls))
+                : throw Arguments.Bad($"--{Promote} needs --learner"));
+            return;
+        }
+
         await CommandSession.RunAsync(invocation, async session =>
         {
             var client = await session.ConnectTimedAsync();
@@ -52,6 +65,13 @@ internal static class MemberAddCommand
             }
         });
     }
+
+    private static Task AddAndPromoteAsync(Invocation invocation, NewMember joiner) =>
+        MemberSession.RunAsync(invocation, async session =>
+        {
+            var roll = await session.Changes.SurveyAsync(invocation.Cancellation);
+            await session.RunAsync(ChangePlan.Join(roll, joiner));
+        });
 
     // Prints the new member's configuration as variables for a shell.
     private static void PrintConfiguration(

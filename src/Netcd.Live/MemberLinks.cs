@@ -4,10 +4,11 @@ using Netcd.Client;
 using Netcd.Grpc;
 using Netcd.Proto.EtcdServer;
 
-namespace Netcd.Live.Reclaiming;
+namespace Netcd.Live;
 
 /// <summary>The connections to single members. Their calls have the short time limit. Thread safe.</summary>
-internal sealed class MemberLinks(EtcdClientOptions options, ReclaimOptions settings) : IAsyncDisposable
+internal sealed class MemberLinks(EtcdClientOptions options, TimeSpan timeout, Func<string, string?> environment)
+    : IAsyncDisposable
 {
     // An expired token costs one attempt.
     private const int AttemptsMax = 3;
@@ -48,8 +49,8 @@ internal sealed class MemberLinks(EtcdClientOptions options, ReclaimOptions sett
         AttemptsMax = AttemptsMax,
         AttemptFailed = null,
         EndpointSyncInterval = null,
-        CommandTimeout = settings.Timeout,
-        DialTimeout = options.DialTimeout > settings.Timeout ? options.DialTimeout : settings.Timeout,
+        CommandTimeout = timeout,
+        DialTimeout = options.DialTimeout > timeout ? options.DialTimeout : timeout,
     };
 
     public EtcdClient Of(string endpoint) => Of(endpoint, HasUser);
@@ -75,7 +76,7 @@ internal sealed class MemberLinks(EtcdClientOptions options, ReclaimOptions sett
 
     /// <summary>Returns the page of metrics; empty if the endpoint does not serve it.</summary>
     public async Task<string> MetricsAsync(string endpoint, CancellationToken cancellation) =>
-        await new EndpointPages(endpoint, options.Tls, settings.Environment).TryReadAsync("/metrics", cancellation)
+        await new EndpointPages(endpoint, options.Tls, environment).TryReadAsync("/metrics", cancellation)
         ?? "";
 
     public async ValueTask DisposeAsync()

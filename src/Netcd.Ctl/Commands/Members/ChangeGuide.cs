@@ -1,0 +1,100 @@
+using Netcd.Base;
+using Netcd.Base.GoSyntax;
+using Netcd.CommandLine;
+using Netcd.CommandLine.Output;
+using Netcd.Disk;
+using Netcd.Live.Membership;
+using Netcd.Setup;
+using Netcd.Setup.Folders;
+
+namespace Netcd.Ctl.Commands.Members;
+
+/// <summary>Prints the progress of a change of members, and how to start a member that was added.</summary>
+internal sealed class ChangeGuide(ProgramConsole console) : IChangeGuide, IDisposable
+{
+    private readonly ProgressBar _bar = new(console, TimeProvider.System, TimeSpan.Zero);
+    private string _reason = "";
+    private long _since;
+
+    public void Say(string sentence)
+    {
+        _reason = "";
+        console.Say(sentence);
+    }
+
+    public void Wait(string reason)
+    {
+        Begin(reason);
+        _bar.Report("Waiting", (long)TimeProvider.System.GetElapsedTime(_since).TotalSeconds, "s");
+    }
+
+    public void CatchUp(NewMember member, ulong applied, ulong committed)
+    {
+        Begin($"Waiting for {member.Name} to catch up");
+        _bar.Report("Catching up", long.CreateSaturating(applied), long.CreateSaturating(committed), "entries");
+    }
+
+    public void AskToStart(NewMember member, string initialCluster)
+    {
+        if (!TryPrepareFolder(member, initialCluster))
+        {
+            console.Instruct(
+                $"Start {member.Name} now, on an empty data directory, with these settings. In a --config-file, they "
+                + "are name, initial-cluster, initial-advertise-peer-urls and initial-cluster-state.");
+            console.WriteLine($"ETCD_NAME={Quote(member.Name)}");
+            console.WriteLine($"ETCD_INITIAL_CLUSTER={Quote(initialCluster)}");
+            console.WriteLine($"ETCD_INITIAL_ADVERTISE_PEER_URLS={Quote(string.Join(',', member.PeerUrls))}");
+            console.WriteLine("ETCD_INITIAL_CLUSTER_STATE=\"existing\"");
+        }
+
+        console.WriteLine();
+        console.Flush();
+    }
+
+    public void Dispose() => _bar.Dispose();
+
+    // As member add prints it, unless a shell would expand that.
+    private static string Quote(string value) =>
+        value.AsSpan().ContainsAny("$`!") ? ShellText.Quote(VisibleText.Of(value)) : GoText.Quote(value);
+
+    private void Begin(string reason)
+    {
+        if (reason != _reason)
+        {
+            console.Say(reason + ".");
+            (_reason, _since) = (reason, TimeProvider.System.GetTimestamp());
+        }
+    }
+
+    // A member of etcdutl init ignores variables, so its configuration file must list the present members.
+    private bool TryPrepareFolder(NewMember member, string initialCluster)
+    {
+        if (console.Environment.GetValueOrDefault(ClusterFolder.Variable) is not { Length: > 0 } root)
+        {
+            return false;
+        }
+
+        try
+        {
+            using var folder = new ClusterFolder(RealDisk.Instance, Path.GetFullPath(root), default, default);
+            if (folder.Match(member.Name, member.PeerUrls) is not { } planned)
+            {
+                console.Say($"{root} has no folder for {member}. etcdutl certs add-member makes one.");
+                return false;
+            }
+
+            folder.SetInitialCluster(planned, initialCluster);
+            console.Instruct(
+                $"Updated initial-cluster in {member.Name}/{FolderNames.Configuration}. If an earlier member has used "
+                + $"{folder.Plan.DataDirectory(planned)}, stop it and move that directory aside. "
+                + $"Start {member.Name} now:",
+                new StartCommands(folder.Plan, folder.Root).CopyAndStart(planned));
+            return true;
+        }
+        catch (Exception problem) when (problem is SetupException or IOException or UnauthorizedAccessException)
+        {
+            console.WriteErrorLine($"Warning: the configuration of {member.Name} was not updated: {problem.Message}");
+            return false;
+        }
+    }
+}

@@ -1,0 +1,16 @@
+namespace Netcd.Live.Membership;
+
+/// <summary>Tells the operator how a change of members goes on, and what to start.</summary>
+public interface IChangeGuide
+{
+    /// <summary>Receives a sentence about a step that is done.</summary>
+    void Say(string sentence);
+
+    /// <summary>Called while nothing can be measured. The text repeats until the reason changes.</summary>
+    void Wait(string reason);
+
+    void CatchUp(NewMember member, ulong applied, ulong committed);
+
+    /// <summary>The member was added, and must now be started with this <c>--initial-cluster</c>.</summary>
+    void AskToStart(NewMember member, string initialCluster);
+}

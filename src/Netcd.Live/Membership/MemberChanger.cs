@@ -1,0 +1,222 @@
+using Netcd.Client;
+using Netcd.Grpc;
+using Netcd.Proto.EtcdServer;
+
+namespace Netcd.Live.Membership;
+
+/// <summary>
+/// Carries out a <see cref="ChangePlan"/>. It polls the members before each request, so a request whose answer was lost
+/// is not made twice.
+/// </summary>
+public sealed class MemberChanger : IAsyncDisposable
+{
+    private static readonly TimeSpan PollPause = TimeSpan.FromMilliseconds(200);
+
+    // etcd refuses changes until its peers have been connected for 5 s. An election takes a few seconds more.
+    private static readonly TimeSpan RefusalMax = TimeSpan.FromSeconds(30);
+
+    private readonly EtcdClientOptions _client;
+    private readonly MemberLinks _links;
+    private readonly IChangeGuide _guide;
+
+    /// <param name="client">The credentials, and the endpoint of at least one voter.</param>
+    /// <param name="timeout">The time limit of one call.</param>
+    /// <param name="guide">Receives the progress.</param>
+    public MemberChanger(EtcdClientOptions client, TimeSpan timeout, IChangeGuide guide) =>
+        (_client, _links, _guide) = (client, new MemberLinks(client, timeout, static _ => null), guide);
+
+    /// <exception cref="MembershipException">No endpoint has a quorum.</exception>
+    public Task<MemberRoll> SurveyAsync(CancellationToken cancellation) =>
+        new MemberPoll(_links).RunAsync(_client.Endpoints, static _ => true, cancellation);
+
+    /// <summary>Waits until a cluster with this ID has a quorum, and none of the former members.</summary>
+    /// <param name="endpoints">Where to look, besides the client's endpoints.</param>
+    /// <param name="cluster">The cluster's ID.</param>
+    /// <param name="former">The IDs of the members before the recovery.</param>
+    /// <param name="reason">What to tell the operator meanwhile.</param>
+    /// <param name="cancellation">Ends the wait.</param>
+    public Task<MemberRoll> AwaitRecoveredAsync(
+        IEnumerable<string> endpoints, ulong cluster, IReadOnlyList<ulong> former, string reason,
+        CancellationToken cancellation) => PollAsync(
+        [.. _client.Endpoints, .. endpoints],
+        list => list.Header.ClusterId == cluster && !list.Members.Any(one => former.Contains(one.ID)),
+        reason,
+        cancellation);
+
+    /// <exception cref="MembershipException">The cluster has refused a step.</exception>
+    public async Task RunAsync(ChangePlan plan, CancellationToken cancellation)
+    {
+        var roll = plan.Roll;
+        foreach (var (joins, leaves) in plan.Steps)
+        {
+            roll = await PollAsync(roll, cancellation);
+            roll = joins is null ? roll : await JoinAsync(roll, joins, cancellation);
+            roll = leaves is null ? roll : await RemoveAsync(roll, leaves, cancellation);
+        }
+    }
+
+    public ValueTask DisposeAsync() => _links.DisposeAsync();
+
+    private async Task<MemberRoll> JoinAsync(MemberRoll roll, NewMember joiner, CancellationToken cancellation)
+    {
+        if (roll.Find(joiner) is null)
+        {
+            roll = await RepeatAsync(
+                roll, $"add {joiner}", now => now.Find(joiner) is not null,
+                now => Cluster(now).MemberAddAsync(joiner.PeerUrls, isLearner: true, cancellation), cancellation);
+            _guide.Say($"Added {joiner.Name} as the learner {roll.Find(joiner)?.Id:x}.");
+        }
+
+        var learner = roll.Find(joiner) ?? throw Gone(joiner);
+        if (!learner.HasStarted)
+        {
+            _guide.AskToStart(joiner, roll.InitialCluster(joiner));
+        }
+
+        roll = await CatchUpAsync(roll, learner.Id, joiner, cancellation);
+        if (joiner.StaysLearner)
+        {
+            _guide.Say($"{joiner.Name} has caught up, and stays a learner.");
+            return roll;
+        }
+
+        // The vote of a learner that has just failed could cost the quorum, so each attempt needs a new answer of it.
+        roll = await RepeatAsync(
+            roll, $"promote {joiner}", now => (now.Find(learner.Id) ?? throw Gone(joiner)).IsVoter,
+            now => now.Find(learner.Id) is { Works: true }
+                ? Cluster(now).MemberPromoteAsync(learner.Id, cancellation)
+                : throw new EtcdException(StatusCode.Unavailable, "it does not answer"),
+            cancellation);
+        _guide.Say($"Promoted {joiner.Name}. The cluster has {roll.Voters.Count} voters.");
+        return roll;
+    }
+
+    // etcd is content with 90 % of the log. Here the learner must have applied what was committed a poll earlier.
+    private async Task<MemberRoll> CatchUpAsync(
+        MemberRoll roll, ulong id, NewMember joiner, CancellationToken cancellation)
+    {
+        for (var goal = ulong.MaxValue; ; roll = await PauseAndPollAsync(roll, cancellation))
+        {
+            var learner = roll.Find(id) ?? throw Gone(joiner);
+            var committed = roll.Voters.Max(static one => one.Status?.RaftIndex);
+            if (learner is { Works: true, Status: { } status })
+            {
+                if (status.RaftAppliedIndex >= goal)
+                {
+                    return roll;
+                }
+
+                _guide.CatchUp(joiner, status.RaftAppliedIndex, committed ?? status.RaftIndex);
+            }
+            else
+            {
+                _guide.Wait(learner.HasStarted
+                    ? $"Waiting for {joiner.Name} to load the data and answer at "
+                        + string.Join(',', learner.Listed.ClientURLs)
+                    : $"Waiting for {joiner.Name} to start and receive the data");
+            }
+
+            goal = committed ?? ulong.MaxValue;
+        }
+    }
+
+    private async Task<MemberRoll> RemoveAsync(MemberRoll roll, PolledMember old, CancellationToken cancellation)
+    {
+        if (roll.Find(old.Id) is { IsLeader: true })
+        {
+            roll = await RepeatAsync(
+                roll, $"move the leadership away from {old}", now => now.Find(old.Id) is not { IsLeader: true },
+                now => _links.Of(now.Find(old.Id)?.Endpoint ?? old.Endpoint).Maintenance
+                    .MoveLeaderAsync(Staying(now, old).Id, cancellationToken: cancellation),
+                cancellation);
+            _guide.Say($"Moved the leadership away from {old}.");
+        }
+
+        // The member that is removed may exit before it answers.
+        roll = await RepeatAsync(
+            roll, $"remove {old}", now => now.Find(old.Id) is null,
+            now => _links.Of(Staying(now, old).Endpoint).Cluster.MemberRemoveAsync(old.Id, cancellation), cancellation);
+        _guide.Say($"Removed {old}.");
+        return roll;
+    }
+
+    private static PolledMember Staying(MemberRoll roll, PolledMember old)
+    {
+        var staying = roll.Voters.Where(one => one.Id != old.Id).ToList();
+        return staying.Count(static one => one.Works) > staying.Count / 2
+            && staying.Where(static one => one.Works).MaxBy(static one => one.Status?.RaftAppliedIndex) is { } best
+                ? best
+                : throw new EtcdException(StatusCode.Unavailable, "too few other voters work");
+    }
+
+    private async Task<MemberRoll> RepeatAsync(
+        MemberRoll roll, string what, Func<MemberRoll, bool> isDone, Func<MemberRoll, Task> request,
+        CancellationToken cancellation)
+    {
+        var start = _client.Time.GetTimestamp();
+        Exception? refusal = null;
+        while (!isDone(roll))
+        {
+            if (refusal is not null && (!MayPass(refusal) || _client.Time.GetElapsedTime(start) > RefusalMax))
+            {
+                throw new MembershipException($"cannot {what}: {MemberLinks.TextOf(refusal)}", refusal);
+            }
+
+            try
+            {
+                await request(roll);
+            }
+            catch (Exception problem) when (MemberLinks.IsFailure(problem))
+            {
+                refusal = problem;
+                _guide.Wait($"Waiting until the cluster is ready to {what}");
+            }
+
+            roll = await PauseAndPollAsync(roll, cancellation);
+        }
+
+        return roll;
+    }
+
+    private static bool MayPass(Exception problem) => problem is EtcdException error
+        && (error.Code is StatusCode.Unavailable or StatusCode.DeadlineExceeded or StatusCode.Canceled
+            || error.Is(EtcdErrors.MemberNotEnoughStarted) || error.Is(EtcdErrors.LearnerNotReady)
+            || error.Is(EtcdErrors.NotLeader) || error.Is(EtcdErrors.BadLeaderTransferee));
+
+    private static MembershipException Gone(NewMember joiner) => new($"somebody has removed {joiner} meanwhile");
+
+    private ClusterClient Cluster(MemberRoll roll) => _links.Of(roll.Endpoint).Cluster;
+
+    private async Task<MemberRoll> PauseAndPollAsync(MemberRoll last, CancellationToken cancellation)
+    {
+        await Task.Delay(PollPause, _client.Time, cancellation);
+        return await PollAsync(last, cancellation);
+    }
+
+    // After a recovery, former members may still answer at these endpoints, with the same cluster ID.
+    private Task<MemberRoll> PollAsync(MemberRoll last, CancellationToken cancellation) => PollAsync(
+        [
+            last.Endpoint, .. last.Voters.Where(static one => one.Works).Select(static one => one.Endpoint),
+            .. _client.Endpoints,
+        ],
+        list => list.Header.ClusterId == last.ClusterId && list.Members.Any(one => last.Find(one.ID) is not null),
+        "Waiting for a quorum",
+        cancellation);
+
+    private async Task<MemberRoll> PollAsync(
+        string[] endpoints, Func<MemberListResponse, bool> accepts, string reason, CancellationToken cancellation)
+    {
+        while (true)
+        {
+            try
+            {
+                return await new MemberPoll(_links).RunAsync(endpoints, accepts, cancellation);
+            }
+            catch (MembershipException)
+            {
+                _guide.Wait(reason);
+                await Task.Delay(PollPause, _client.Time, cancellation);
+            }
+        }
+    }
+}

@@ -1,0 +1,106 @@
+using Netcd.Client;
+using Netcd.Proto.EtcdServer;
+
+namespace Netcd.Live.Membership;
+
+/// <summary>Finds a voter with a quorum, and asks all members of its list for their status.</summary>
+internal sealed class MemberPoll(MemberLinks links)
+{
+    /// <param name="endpoints">Where to ask for the list.</param>
+    /// <param name="accepts">Whether a list is of the cluster that is meant.</param>
+    /// <param name="cancellation">Stops the poll.</param>
+    /// <exception cref="MembershipException">No endpoint has a quorum and such a list.</exception>
+    public async Task<MemberRoll> RunAsync(
+        IReadOnlyList<string> endpoints, Func<MemberListResponse, bool> accepts, CancellationToken cancellation)
+    {
+        var (endpoint, list) = await ListAsync(endpoints, accepts, cancellation);
+
+        // A member may advertise a URL that leads elsewhere from here, so only its ID counts.
+        var urls = endpoints.Concat(list.Members.SelectMany(static one => one.ClientURLs)).Distinct().ToList();
+        using var unneeded = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
+        var asked = urls.ConvertAll(url => AskAsync(url, endpoint, unneeded.Token));
+        var answers = new Dictionary<ulong, (string Url, StatusResponse Status)>();
+        await foreach (var one in Task.WhenEach(asked))
+        {
+            if (await one is (var url, { Header: { } header } status) && header.ClusterId == list.Header.ClusterId)
+            {
+                answers.TryAdd(header.MemberId, (url, status));
+            }
+
+            if (list.Members.All(member => member.ClientURLs.Count == 0 || answers.ContainsKey(member.ID)))
+            {
+                await unneeded.CancelAsync();
+            }
+        }
+
+        cancellation.ThrowIfCancellationRequested();
+        return new MemberRoll(
+            list.Header.ClusterId,
+            endpoint,
+            [
+                .. list.Members.OrderBy(static one => one.Name, StringComparer.Ordinal).Select(member =>
+                    answers.TryGetValue(member.ID, out var answer)
+                        ? new PolledMember(member, answer.Url, answer.Status)
+                        : new PolledMember(member, "", null)),
+            ]);
+    }
+
+    private async Task<(string Endpoint, MemberListResponse List)> ListAsync(
+        IReadOnlyList<string> endpoints, Func<MemberListResponse, bool> accepts, CancellationToken cancellation)
+    {
+        using var unneeded = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
+        var asked = endpoints.Distinct().Select(one => TryListAsync(one, unneeded.Token)).ToList();
+        var problems = new List<string>();
+        (string, MemberListResponse)? found = null;
+        await foreach (var one in Task.WhenEach(asked))
+        {
+            var (endpoint, list, problem) = await one;
+            if (found is null && list is { Header: not null } && accepts(list))
+            {
+                found = (endpoint, list);
+                await unneeded.CancelAsync();
+            }
+
+            problems.Add($"{endpoint}: {problem ?? "it has other members"}");
+        }
+
+        cancellation.ThrowIfCancellationRequested();
+        return found ?? throw new MembershipException(
+            $"no endpoint answers with a quorum ({string.Join("; ", problems.Order(StringComparer.Ordinal))}). "
+            + "Run etcdctl doctor");
+    }
+
+    private async Task<(string, MemberListResponse?, string?)> TryListAsync(string endpoint, CancellationToken unneeded)
+    {
+        try
+        {
+            // etcd 3.4 lists its members without asking the leader. A read makes the list current there too.
+            try
+            {
+                await links.Of(endpoint).Kv.GetAsync("health", cancellationToken: unneeded);
+            }
+            catch (EtcdException denied) when (denied.Is(EtcdErrors.PermissionDenied))
+            {
+                // The rights are checked after the quorum.
+            }
+
+            return (endpoint, await links.Of(endpoint).Cluster.MemberListAsync(true, unneeded), null);
+        }
+        catch (Exception problem) when (MemberLinks.IsFailure(problem) || problem is OperationCanceledException)
+        {
+            return (endpoint, null, MemberLinks.TextOf(problem));
+        }
+    }
+
+    private async Task<(string, StatusResponse?)> AskAsync(string url, string login, CancellationToken unneeded)
+    {
+        try
+        {
+            return (url, await links.StatusAsync(url, login, unneeded));
+        }
+        catch (Exception problem) when (MemberLinks.IsFailure(problem) || problem is OperationCanceledException)
+        {
+            return (url, null);
+        }
+    }
+}
