@@ -14,6 +14,7 @@ using Netcd.Ctl.Commands.Maintenance;
 using Netcd.Ctl.Commands.Members;
 using Netcd.Ctl.Commands.Mirror;
 using Netcd.Ctl.Commands.Reclaim;
+using Netcd.Ctl.Commands.Recover;
 using Netcd.Ctl.Commands.Undelete;
 using Netcd.Ctl.Session;
 
@@ -59,6 +60,7 @@ internal static class CommandTree
             .Add("backup", Backup)
             .Add("doctor", DoctorCommand.Create)
             .Add("reclaim", ReclaimCommand.Create)
+            .Add("recover", RecoverCommand.Create)
             .Add("du", () => DuCommand.Create(CommandSession.OpenStoreAsync))
             .Add("history", () => HistoryCommand.Create(CommandSession.OpenStoreAsync))
             .Add("diff", () => DiffCommand.Create(CommandSession.OpenStoreAsync))

@@ -33,6 +33,9 @@ public interface IMember
 
     LogIndex AppliedIndex { get; }
 
+    /// <summary>The last entry on disk. While the log grows, the two parts may be of different moments.</summary>
+    (LogIndex Index, Term Term) LastEntry { get; }
+
     bool IsLearner { get; }
 
     /// <summary>Whether the cluster version is known, so that the v3 API may serve.</summary>

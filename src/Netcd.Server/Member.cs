@@ -118,6 +118,8 @@ public sealed class Member : IMember, IDisposable
     /// <inheritdoc/>
     public LogIndex CommittedIndex => _core.Status.Committed;
 
+    public (LogIndex Index, Term Term) LastEntry => _core.Status.LastEntry;
+
     /// <inheritdoc/>
     public LogIndex AppliedIndex => _core.Waiters.Applied;
 

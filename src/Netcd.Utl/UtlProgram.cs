@@ -40,6 +40,7 @@ internal static class UtlProgram
             HashKvCommand.Create(),
             InitCommand.Create(),
             MigrateCommand.Create(),
+            OfflineRecoverCommand.Create(),
             RestoreCommand.Create(),
             SnapshotCommand.Create(release),
             version.CommandOf(root.Name, typeof(UtlProgram)),

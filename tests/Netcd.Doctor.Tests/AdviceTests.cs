@@ -11,11 +11,14 @@ public sealed class AdviceTests
     [Fact]
     public void A_lost_learner_comes_back_as_a_learner()
     {
-        var cluster = new ObservedCluster(2);
-        cluster.List(ObservedCluster.Listed(1), ObservedCluster.Listed(2) with { IsLearner = true });
+        var cluster = new ObservedCluster(3);
+        cluster.List([.. Enumerable.Range(1, 3).Select(n => ObservedCluster.Listed(n) with { IsLearner = n > 1 })]);
         cluster.Fail(2);
+        cluster.Fail(3);
 
-        Assert.Contains("member add --learner", cluster.Expect(Severity.Warning, "unreachable").Next[^1].Command, StringComparison.Ordinal);
+        Assert.Matches(
+            "member remove a3\n.* member replace a2\n.* member add m3 --peer-urls=\\S+ --learner$",
+            string.Join('\n', cluster.Expect(Severity.Warning, "unreachable").Next.Select(static step => step.Command)));
     }
 
     [Fact]
@@ -26,12 +29,12 @@ public sealed class AdviceTests
         cluster.Fail(5);
 
         Assert.Equal(
-            ["remove", "remove", "add", "add"],
-            cluster.Expect(Severity.Warning, "unreachable").Next.TakeLast(4).Select(step => step.Command!.Split(' ')[3]));
+            ["remove", "replace", "add"],
+            cluster.Expect(Severity.Warning, "unreachable").Next.TakeLast(3).Select(step => step.Command!.Split(' ')[3]));
     }
 
     [Fact]
-    public void A_learner_with_the_newest_data_is_not_erased()
+    public void A_lost_quorum_is_left_to_recover_which_compares_the_logs_of_learners_too()
     {
         var cluster = new ObservedCluster(4);
         cluster.List([.. Enumerable.Range(1, 4).Select(n => ObservedCluster.Listed(n) with { IsLearner = n == 4 })]);
@@ -41,7 +44,7 @@ public sealed class AdviceTests
         cluster.Fail(1);
         cluster.Fail(2);
 
-        Assert.Contains("the learner m4 has the newest", cluster.Expect(Severity.Critical, "no-quorum").Next[1].Text, StringComparison.Ordinal);
+        Assert.EndsWith(" recover", cluster.Expect(Severity.Critical, "no-quorum").Next[^1].Command, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -56,7 +59,9 @@ public sealed class AdviceTests
             new SeenCertificate("CN=ca", "03", now.AddYears(-9), now.AddDays(3)) { IsAuthority = true },
         ];
 
-        var step = Assert.Single(cluster.Expect(Severity.Warning, "certificate-expires").Next);
+        var next = cluster.Expect(Severity.Warning, "certificate-expires").Next;
+        Assert.Equal([null, "etcdutl certs rotate-ca"], next.Select(static one => one.Command is { Length: > 0 } command ? command : null));
+        var step = next[0];
 
         Assert.Contains("restart the members one at a time", step.Text, StringComparison.Ordinal);
     }

@@ -103,10 +103,13 @@ public sealed class DirectoryRuleTests
     public void A_damaged_member_of_several_is_replaced_with_quoted_commands()
     {
         var next = DirectoryDoctor.Judge(Refused(ObstacleKind.DamagedLog)).Findings[0].Next;
-        Assert.Equal("etcdctl member remove a1", next[0].Command);
-        Assert.Equal("etcdctl member add --peer-urls=http://a:2380 -- 'it'\\''s me'", next[1].Command);
+        Assert.Equal("etcdctl member replace a1", next[0].Command);
         Assert.Contains("--skip-hash-check '/var/my data/member/snap/db'", next[^1].Command, StringComparison.Ordinal);
     }
+
+    [Fact]
+    public void A_removed_member_is_added_again_with_a_quoted_command() => Assert.Equal(
+        "member add 'it'\\''s me' --peer-urls=http://a:2380 --learner --promote", CommandText.MemberAdd(Self));
 
     [Fact]
     public void The_only_member_is_restored_and_not_removed()
@@ -122,7 +125,7 @@ public sealed class DirectoryRuleTests
     {
         var next = DirectoryDoctor.Judge(Refused(kind) with { Members = [Self], Log = null }).Findings[0].Next;
         Assert.Matches("--skip-hash-check .* --initial-advertise-peer-urls=http://a:2380$", next[^1].Command);
-        Assert.DoesNotMatch("BACKUP|member remove", string.Join('\n', next.Select(static step => step.Command)));
+        Assert.DoesNotMatch("BACKUP|member re", string.Join('\n', next.Select(static step => step.Command)));
     }
 
     private static DirectoryObservations Refused(ObstacleKind kind) =>

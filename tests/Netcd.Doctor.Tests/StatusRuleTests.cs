@@ -24,18 +24,17 @@ public sealed class StatusRuleTests
     }
 
     [Fact]
-    public void A_lost_quorum_is_recovered_from_the_member_with_the_most_entries()
+    public void A_lost_quorum_is_recovered_only_if_too_few_members_can_be_started()
     {
         var cluster = new ObservedCluster(5);
         cluster.LoseLeader(1);
         cluster.LoseLeader(2);
-        cluster.Change(2, status => status with { CommittedIndex = 1001 });
         Array.ForEach([3, 4, 5], member => cluster.Fail(member));
 
         var finding = cluster.Expect(Severity.Critical, "no-quorum");
 
         Assert.StartsWith("Start at least 1 of m3, m4 and m5.", finding.Next[0].Text, StringComparison.Ordinal);
-        Assert.Contains(finding.Next, step => step.Text.Contains("start m2 once", StringComparison.Ordinal));
+        Assert.Equal("etcdctl recover", finding.Next[1].Command);
     }
 
     [Fact]
@@ -153,10 +152,11 @@ public sealed class StatusRuleTests
     [Fact]
     public void Names_in_commands_are_quoted()
     {
-        var cluster = new ObservedCluster();
-        cluster.List(ObservedCluster.Listed(1), ObservedCluster.Listed(2), ObservedCluster.Listed(3) with { Name = "a'; rm $x" });
-        cluster.Fail(3);
+        var cluster = new ObservedCluster(5);
+        cluster.List([.. Enumerable.Range(1, 4).Select(n => ObservedCluster.Listed(n)), ObservedCluster.Listed(5) with { Name = "z'; rm $x" }]);
+        cluster.Fail(4);
+        cluster.Fail(5);
 
-        Assert.EndsWith(@"-- 'a'\''; rm $x'", cluster.Judge().Findings[0].Next[^1].Command, StringComparison.Ordinal);
+        Assert.Contains(@" member add 'z'\''; rm $x' --", cluster.Judge().Findings[0].Next[^1].Command, StringComparison.Ordinal);
     }
 }

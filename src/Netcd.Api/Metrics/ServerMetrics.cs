@@ -57,6 +57,8 @@ internal static class ServerMetrics
             "etcd_server_proposals_committed_total",
             "Index of the last committed entry.",
             () => member.CommittedIndex.Value);
+        page.AddGauge("netcd_log_last_index", "Index of the last entry on disk.", () => member.LastEntry.Index.Value);
+        page.AddGauge("netcd_log_last_term", "Term of the last entry on disk.", () => member.LastEntry.Term.Value);
         page.AddGauge("etcd_server_proposals_pending", "Proposals on their way.", () => member.ProposalsPending);
         page.Add("etcd_server_proposals_failed_total", "Proposals that failed.", member.Metrics.ProposalsFailed);
         page.Add("etcd_server_leader_changes_seen_total", "Leader changes seen.", member.Metrics.LeaderChanges);

@@ -31,6 +31,8 @@ public static class MetricNames
     public const string PeerBytes = "etcd_network_peer_received_bytes_total";
     public const string ActivePeers = "etcd_network_active_peers";
     public const string LoopSteps = "netcd_loop_longest_step_seconds";
+    public const string LastIndex = "netcd_log_last_index";
+    public const string LastTerm = "netcd_log_last_term";
     public const string ProcessStart = "process_start_time_seconds";
     public const string OpenFiles = "process_open_fds";
     public const string OpenFilesMax = "process_max_fds";
@@ -42,7 +44,7 @@ public static class MetricNames
         ServerId, Version, HasLeader, IsLeader, IsLearner, Committed, Applied, LeaderChanges, Quota, Size, InUse,
         Keys, Revision, CompactRevision, LastCompaction, SlowWatchers, Watchers, Syncs, Commits, Defragmenting,
         RoundTrips, PeerBytes, ProcessStart, OpenFiles, OpenFilesMax, CertificateExpiry, CertificateStart, AuthRevision,
-        ActivePeers, LoopSteps, Puts, Deletes, Ranges,
+        ActivePeers, LoopSteps, Puts, Deletes, Ranges, LastIndex, LastTerm,
     ];
 
     /// <summary>The names of a histogram's series begin with the metric's name.</summary>

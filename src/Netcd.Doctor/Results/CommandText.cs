@@ -1,4 +1,5 @@
 using Netcd.Base;
+using Netcd.Doctor.Observed;
 
 namespace Netcd.Doctor.Results;
 
@@ -12,6 +13,11 @@ public sealed record CommandText(IReadOnlyList<string> Flags, string? Endpoints,
 
     /// <summary>Quotes a word for a POSIX shell, if it needs that.</summary>
     public static string Quote(string word) => ShellText.Quote(word);
+
+    /// <summary>Returns the arguments of <c>etcdctl</c> that bring a former member back in its former role.</summary>
+    public static string MemberAdd(ListedMember member) =>
+        $"member add {(member.Name is "" or ['-', ..] ? "NAME" : Quote(member.Name))} "
+        + $"--peer-urls={Quote(string.Join(',', member.PeerUrls))} --learner{(member.IsLearner ? "" : " --promote")}";
 
     /// <param name="arguments">The command and its arguments, quoted already.</param>
     /// <param name="endpoints">Where to send it; null for the endpoints that the user gave.</param>

@@ -47,17 +47,17 @@ internal static class Advice
             ',', cluster.Members.Except(members).Where(static one => one.HasQuorum).Select(static one => one.Endpoint));
         string Etcdctl(string arguments) => cluster.Commands.Etcdctl(arguments, others.Length > 0 ? others : null);
 
-        // A cluster refuses to add a member while another is down, so all are removed first. A learner that came back
-        // as a voter could cost the quorum.
+        // A cluster refuses to add a member while another is down, so all but the first are removed before that one is
+        // replaced. A learner that came back as a voter could cost the quorum.
         return
         [
-            .. members.Select(member => new Remedy($"{lead}, stop {member} and remove it.", Etcdctl(Remove(member)))),
-            .. members.Select(member => new Remedy(
-                $"Then add {member} again, and start it on an empty data directory with the printed settings.",
-                Etcdctl(
-                    $"member add{(member.IsVoter ? "" : " --learner")} --peer-urls="
-                    + $"{CommandText.Quote(string.Join(',', member.Listed.PeerUrls))} -- "
-                    + CommandText.Quote(member.Listed.Name)))),
+            .. members.Skip(1).Select(one => new Remedy($"{lead}, stop {one} and remove it.", Etcdctl(Remove(one)))),
+            new(
+                $"{lead}, stop {members[0]} and replace it. The command says when to start it on an empty directory.",
+                Etcdctl($"member replace {CommandText.Quote(members[0].Id)}")),
+            .. members.Skip(1).Select(one => new Remedy(
+                $"Then add {one} again, and start it on an empty data directory with the printed settings.",
+                Etcdctl(CommandText.MemberAdd(one.Listed)))),
         ];
     }
 

@@ -11,9 +11,19 @@ internal static class CertificateRules
     private const double NoticeDaysMax = 30;
     private const int LifetimesPerNotice = 5;
 
-    private static readonly Remedy Renew = new(
-        "Renew it under the same file name. Members read it without a restart. With kubeadm, on each machine:",
-        "kubeadm certs renew all");
+    private static readonly Remedy[] Renew =
+    [
+        new(
+            "Renew it under the same file name. Members read it without a restart. With kubeadm, on each machine:",
+            "kubeadm certs renew all"),
+        new("With the folder of etcdutl init:", "etcdutl certs renew"),
+    ];
+
+    private static readonly Remedy[] RenewAuthority =
+    [
+        new(CertificateFault.RenewAuthority),
+        new("With the folder of etcdutl init:", "etcdutl certs rotate-ca"),
+    ];
 
     /// <summary>Whether <see cref="Refused"/> reports the failure, so that no other rule needs to.</summary>
     public static bool Explains(ProbeFailure? failure) =>
@@ -38,7 +48,12 @@ internal static class CertificateRules
             Consequence = same.Key.IsOwn
                 ? "No client with this certificate can connect. The cluster itself may be healthy."
                 : "No client with these settings can connect. Open connections work until they end.",
-            Next = [same.Key.Cure is { } cure ? new Remedy(cure) : Renew],
+            Next = same.Key.Cure switch
+            {
+                null => Renew,
+                CertificateFault.RenewAuthority => RenewAuthority,
+                var cure => [new Remedy(cure)],
+            },
         };
 
     /// <summary>Certificates of peer ports that the other members cannot accept.</summary>
@@ -93,7 +108,7 @@ internal static class CertificateRules
                 Next =
                 [
                     .. ending.Select(static one => one.Certificate.IsAuthority).Distinct()
-                        .Select(static isAuthority => isAuthority ? new(CertificateFault.RenewAuthority) : Renew),
+                        .SelectMany(static isAuthority => isAuthority ? RenewAuthority : Renew),
                 ],
             };
         }

@@ -90,8 +90,8 @@ internal static class MembershipRules
                 Next =
                 [
                     new(
-                        "Add a member and promote it, or remove one.",
-                        cluster.Etcdctl("member add NAME --learner --peer-urls=URL")),
+                        "Add a member, or remove one.",
+                        cluster.Etcdctl("member add NAME --peer-urls=URL --learner --promote")),
                 ],
             };
         }

@@ -101,49 +101,15 @@ internal static class QuorumRules
                         ? $"Start at least {needed} of {Phrases.List(missing)}. {StartOnly}"
                         : $"Start {Phrases.List(missing)}. {StartOnly}",
                     "systemctl restart etcd"),
-                .. Force(cluster),
+                Recover(cluster),
             ],
         };
     }
 
-    private static Remedy[] Force(ClusterView cluster)
-    {
-        const string Loss =
-            "This loses the writes that only the others had. Add the others again, on empty directories.";
-        var best = cluster.Answering.OrderByDescending(static one => one.Status.CommittedIndex)
-            .ThenByDescending(static one => one.Member.IsVoter).FirstOrDefault();
-        if (best is { Member.IsVoter: false })
-        {
-            return
-            [
-                new(
-                    $"Only if their data is gone for good: the learner {best} has the newest data that is left. Stop "
-                    + "all members, and copy its data directory. Then restore a new cluster from the copy.",
-                    "etcdutl snapshot restore COPY/member/snap/db --skip-hash-check --data-dir=NEW_DIRECTORY"),
-            ];
-        }
-
-        if (best is null or { Status.ClusterId: "" }
-            || cluster.Members.Any(static one => one is { Runs: true, Status: null }))
-        {
-            return
-            [
-                new(
-                    "Only if their data is gone for good: stop all members, copy their data directories, and find the "
-                    + "one with the highest index.",
-                    "etcdutl doctor --data-dir=DIR"),
-                new($"Start that member once with --force-new-cluster added to its flags. {Loss}"),
-            ];
-        }
-
-        return
-        [
-            new(
-                $"Only if their data is gone for good: save the data of {best}, which is the newest that is left.",
-                Advice.Snapshot(cluster, best.Seen)),
-            new($"Then stop all members, and start {best} once with --force-new-cluster added to its flags. {Loss}"),
-        ];
-    }
+    private static Remedy Recover(ClusterView cluster) => new(
+        "Only if their data is gone for good: rebuild the cluster from the survivor with the best log. This loses the "
+        + "writes that only the others had. The command shows its plan first.",
+        cluster.Commands.Etcdctl("recover"));
 
     private static Finding Stalled(MemberView only, string[] evidence) =>
         new("stalled", Severity.Critical, $"The only voter, {only}, has stalled.")
@@ -170,7 +136,7 @@ internal static class QuorumRules
                 CheckPeers(cluster.Voters),
                 .. cluster.Answering.Any(MayHang) ? [] : new[] { Advice.CheckDisk("each member") },
             ]
-            : [new("Start the members that do not run.", "systemctl restart etcd"), .. Force(cluster)],
+            : [new("Start the members that do not run.", "systemctl restart etcd"), Recover(cluster)],
     };
 
     private static Remedy PeerLog(AnsweringMember member) => new(

@@ -43,15 +43,9 @@ internal static class DirectoryAdvice
             ];
     }
 
-    public static Remedy Add(DirectoryObservations seen)
-    {
-        var self = Self(seen);
-        var urls = self is null ? "PEER_URL" : CommandText.Quote(string.Join(',', self.PeerUrls));
-        var name = self is { Name.Length: > 0 } ? CommandText.Quote(self.Name) : "NAME";
-        return new(
-            "Add it again, and start it on an empty data directory with the printed settings.",
-            $"etcdctl member add --peer-urls={urls} -- {name}");
-    }
+    public static Remedy Add(DirectoryObservations seen) => new(
+        "Add it again, and start it on an empty data directory with the printed settings.",
+        CommandText.Plain.Etcdctl(CommandText.MemberAdd(Self(seen) ?? new("", "", ["PEER_URL"], [], false))));
 
     /// <param name="source">The file to restore and its flags, quoted already.</param>
     /// <param name="seen">The member, whose name and peer URLs are kept if they are known.</param>
@@ -70,8 +64,9 @@ internal static class DirectoryAdvice
 
     private static Remedy[] Replace(DirectoryObservations seen, string lead) =>
     [
-        new($"{lead}, remove this one through them.", $"etcdctl member remove {seen.Log?.MemberId ?? "MEMBER_ID"}"),
-        Add(seen),
+        new(
+            $"{lead}, replace this one through them. The command says when to start it on an empty directory.",
+            $"etcdctl member replace {seen.Log?.MemberId ?? Self(seen)?.Id ?? "MEMBER_ID"}"),
     ];
 
     private static bool IsOnlyMember(DirectoryObservations seen) => seen.Members.Count == 1 && Self(seen) is not null;

@@ -11,6 +11,8 @@ public enum ObstacleKind
 
     UnfinishedRestore,
 
+    UnfinishedRecovery,
+
     /// <summary>Another process has locked the files.</summary>
     InUse,
 

@@ -41,6 +41,9 @@ internal static class ObstacleRules
                 new Remedy(
                     "Unless the restore still runs, delete its folder. Then restore again.",
                     $"rm -r {CommandText.Quote($"{seen.DataDirectory}/member.restoring")}")),
+            ObstacleKind.UnfinishedRecovery => Critical(
+                "unfinished-recovery", "A recovery of this member was not finished.", NoStart,
+                new Remedy("Unless it still runs, run it again.", DirectoryAdvice.Etcdutl("recover", seen))),
             ObstacleKind.InUse => Critical(
                 "in-use", "A running member or another program uses this directory.", NotExamined,
                 new("Ask the running cluster instead.", "etcdctl doctor"),

@@ -79,9 +79,9 @@ internal sealed class MemberPoll(MemberLinks links)
             {
                 await links.Of(endpoint).Kv.GetAsync("health", cancellationToken: unneeded);
             }
-            catch (EtcdException denied) when (denied.Is(EtcdErrors.PermissionDenied))
+            catch (EtcdException denied) when (denied.Is(EtcdErrors.PermissionDenied) || denied.Is(EtcdErrors.Corrupt))
             {
-                // The rights are checked after the quorum.
+                // The list below needs the quorum too.
             }
 
             return (endpoint, await links.Of(endpoint).Cluster.MemberListAsync(true, unneeded), null);

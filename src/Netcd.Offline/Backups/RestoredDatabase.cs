@@ -1,6 +1,7 @@
 using System.Buffers.Binary;
 using System.Text;
 using Netcd.Base;
+using Netcd.Base.Records;
 using Netcd.Bbolt;
 using Netcd.Server.Boot;
 using Netcd.Server.Membership;
@@ -17,9 +18,15 @@ namespace Netcd.Offline.Backups;
 /// </summary>
 internal sealed class RestoredDatabase(OfflineTools tools, string path)
 {
+    /// <param name="formation">The members from now on.</param>
+    /// <param name="options">The bump, and whether the alarms end.</param>
+    /// <param name="start">Where the log continues, for a recovery; null for a new log.</param>
+    /// <param name="removed">The members to mark as removed.</param>
     /// <returns>The versions that the backup had.</returns>
     /// <exception cref="OfflineException">The file is damaged, or not a database of etcd.</exception>
-    internal StoredVersions Rewrite(ClusterFormation formation, RestoreOptions options)
+    internal StoredVersions Rewrite(
+        ClusterFormation formation, RestoreOptions options, SnapshotMetadata? start = null,
+        IReadOnlyList<MemberId>? removed = null)
     {
         using var database = DataFile.Open(
             tools.Disk, path, new BboltOptions { GrowthBytes = 0, ReleasesPages = true });
@@ -41,6 +48,12 @@ internal sealed class RestoredDatabase(OfflineTools tools, string path)
             }
 
             AddMembers(transaction, formation);
+            foreach (var id in removed ?? [])
+            {
+                Bucket(transaction, BucketId.MembersRemoved)
+                    .Put(Encoding.ASCII.GetBytes(id.ToString()), MembershipStore.RemovedValue);
+            }
+
             if (options.ClearsAlarms && transaction.Bucket(Buckets.NameOf(BucketId.Alarm)) is { } alarms
                 && alarms.TrySeek([], out _, out _))
             {
@@ -50,10 +63,15 @@ internal sealed class RestoredDatabase(OfflineTools tools, string path)
 
             var meta = Bucket(transaction, BucketId.Meta);
             Span<byte> number = stackalloc byte[sizeof(ulong)];
-            BinaryPrimitives.WriteUInt64BigEndian(number, (ulong)formation.Members.Count);
+            BinaryPrimitives.WriteUInt64BigEndian(number, start?.Index.Value ?? (ulong)formation.Members.Count);
             meta.Put(MetaBucket.ConsistentIndexKey, number);
-            BinaryPrimitives.WriteUInt64BigEndian(number, 1);
+            BinaryPrimitives.WriteUInt64BigEndian(number, start?.Term.Value ?? 1);
             meta.Put(MetaBucket.TermKey, number);
+            if (start is { } continued)
+            {
+                meta.Put(MetaBucket.ConfStateKey, ConfStateJson.Write(continued.ConfState));
+            }
+
             transaction.Commit();
             return versions;
         }

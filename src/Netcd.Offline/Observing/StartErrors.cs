@@ -4,6 +4,7 @@ using Netcd.Doctor.Stopped;
 using Netcd.Server;
 using Netcd.Server.Apply;
 using Netcd.Server.Boot;
+using Netcd.Server.Opening;
 
 namespace Netcd.Offline.Observing;
 
@@ -17,6 +18,7 @@ internal static class StartErrors
         ("unable to serve as proxy", ObstacleKind.V2Proxy),
         ("invalid downgrade", ObstacleKind.TooNew),
         ("cannot detect storage schema version", ObstacleKind.TooNew),
+        (UnfinishedRecovery.Reason, ObstacleKind.UnfinishedRecovery),
         ("database file (", ObstacleKind.MissingDatabase),
     ];
 

@@ -126,7 +126,7 @@ internal static class TrialStart
         };
     }
 
-    private static string NameOf(AlarmType type) => type switch
+    internal static string NameOf(AlarmType type) => type switch
     {
         AlarmType.NoSpace => RaisedAlarm.NoSpace,
         AlarmType.Corrupt => RaisedAlarm.Corrupt,

@@ -1,6 +1,7 @@
 using Netcd.Disk;
 using Netcd.Doctor.Stopped;
 using Netcd.Server.Boot;
+using Netcd.Server.Opening;
 using Netcd.Wal;
 
 namespace Netcd.Offline.Observing;
@@ -44,6 +45,7 @@ internal static class WrongPlace
             return seen with { Obstacles = [new StartObstacle(ObstacleKind.UnfinishedRestore, unfinished)] };
         }
 
+        UnfinishedRecovery.Refuse(disk, layout);
         if (!disk.DirectoryExists(layout.Member))
         {
             var wrong = Wrong(ObstacleKind.NoData, $"{path} has no folder \"member\".");

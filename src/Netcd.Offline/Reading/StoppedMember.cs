@@ -4,6 +4,8 @@ using Netcd.Disk;
 using Netcd.Server;
 using Netcd.Server.Boot;
 using Netcd.Server.Membership;
+using Netcd.Server.Opening;
+using Netcd.Server.Shared;
 using Netcd.Server.Versions;
 using Netcd.Store.Mvcc;
 using Netcd.Store.Schema;
@@ -33,11 +35,17 @@ internal static class StoppedMember
     {
         var layout = new DataLayout(directory, walDirectory);
         Require(disk, directory, layout);
+        return CatchUp(disk, layout, withUncommitted, out uncommitted).Store;
+    }
+
+    /// <summary>Applies the log to the database on any disk. The log is only read, and nothing is synced.</summary>
+    internal static MemberParts CatchUp(IDisk disk, DataLayout layout, bool withUncommitted, out int uncommitted)
+    {
         var options = new MemberOptions
         {
             Name = string.Empty,
-            DataDirectory = directory,
-            WalDirectory = walDirectory,
+            DataDirectory = layout.Root,
+            WalDirectory = layout.Wal,
             Disk = disk,
             QuotaBytes = -1,
             Backend = new BackendOptions { NoSync = true },
@@ -73,7 +81,7 @@ internal static class StoppedMember
         }
     }
 
-    private static MvccStore CatchUp(
+    private static MemberParts CatchUp(
         MemberOptions options,
         DataLayout layout,
         StartingPoint start,
@@ -91,7 +99,7 @@ internal static class StoppedMember
         var self = WalMetadata.Decode(content.Metadata.Span, layout.Wal).MemberId;
         var commit = withUncommitted ? new LogIndex(ulong.MaxValue) : content.State.Commit;
         uncommitted = new LogCatchUp(parts, self).Run(content.Entries, commit);
-        return parts.Store;
+        return parts;
     }
 
     private static void Require(OverlayDisk disk, string directory, DataLayout layout)
@@ -105,6 +113,15 @@ internal static class StoppedMember
             }
         }
 
+        RequireFiles(disk, layout);
+    }
+
+    /// <exception cref="OfflineException">The directory is not a data directory.</exception>
+    /// <exception cref="MemberStartException">A recovery is changing it.</exception>
+    internal static void RequireFiles(IDisk disk, DataLayout layout)
+    {
+        var directory = layout.Root;
+        UnfinishedRecovery.Refuse(disk, layout);
         if (UnfinishedRestore.Find(directory) is { } unfinished)
         {
             throw new OfflineException(unfinished);

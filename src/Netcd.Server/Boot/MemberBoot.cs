@@ -32,6 +32,7 @@ internal sealed class MemberBoot(MemberOptions options, Action<Exception> onFata
     /// <exception cref="IOException">The disk failed, or another process uses the data.</exception>
     internal BootResult Run()
     {
+        UnfinishedRecovery.Refuse(options.Disk, _layout);
         _layout.Prepare(options.Disk);
         _report.EndPhase("sync");
         return WriteAheadLog.Exists(options.Disk, _layout.Wal) ? Restart() : Start();

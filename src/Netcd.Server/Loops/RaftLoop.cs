@@ -79,6 +79,7 @@ internal sealed class RaftLoop : ILoop
         _snapshotIndex = storage.FirstIndex.Previous;
         _status.Term = node.Term;
         _status.Committed = node.CommitIndex;
+        ShowLastEntry();
     }
 
     private enum Phase
@@ -95,6 +96,9 @@ internal sealed class RaftLoop : ILoop
 
     /// <summary>For checks between two steps. Not thread safe.</summary>
     internal RaftNode Node => _node;
+
+    /// <summary>For checks between two steps: whether the next step writes the log.</summary>
+    internal bool IsWriting => _phase == Phase.Writing;
 
     public NextStep Step()
     {
@@ -195,6 +199,13 @@ internal sealed class RaftLoop : ILoop
         }
 
         CompleteAppends(written);
+        ShowLastEntry();
+    }
+
+    private void ShowLastEntry()
+    {
+        Invariant.Check(_storage.TryGetTerm(_storage.LastIndex, out var term), $"the last entry has no term");
+        _status.LastEntry = (_storage.LastIndex, term);
     }
 
     private void CheckIndexes()

@@ -14,7 +14,7 @@ namespace Netcd.Server.Membership;
 /// </summary>
 internal sealed class MembershipStore(Backend backend)
 {
-    private static ReadOnlySpan<byte> RemovedValue => "removed"u8;
+    internal static ReadOnlySpan<byte> RemovedValue => "removed"u8;
 
     private static ReadOnlySpan<byte> ClusterVersionKey => "clusterVersion"u8;
 

@@ -12,6 +12,8 @@ internal sealed class MemberStatus
     private ulong _leader;
     private ulong _committed;
     private ulong _withheld;
+    private ulong _lastIndex;
+    private ulong _lastTerm;
     private ulong _soleLeaderTerm;
 
     // The only voter may read without a read index once it has applied this entry. The highest index if it is none.
@@ -50,6 +52,17 @@ internal sealed class MemberStatus
             }
 
             Volatile.Write(ref _committed, value.Value);
+        }
+    }
+
+    /// <summary>The last entry on disk. Written by the raft loop, between its writes.</summary>
+    internal (LogIndex Index, Term Term) LastEntry
+    {
+        get => (new LogIndex(Volatile.Read(ref _lastIndex)), new Term(Volatile.Read(ref _lastTerm)));
+        set
+        {
+            Volatile.Write(ref _lastIndex, value.Index.Value);
+            Volatile.Write(ref _lastTerm, value.Term.Value);
         }
     }
 

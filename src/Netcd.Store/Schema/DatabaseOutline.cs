@@ -32,6 +32,9 @@ public sealed class DatabaseOutline
     public LogIndex ConsistentIndex =>
         new(MetaBucket.ParseNumber(MetaBucket.ConsistentIndexKey, Meta(MetaBucket.ConsistentIndexKey)));
 
+    /// <summary>The term of that entry; zero in databases of etcd 3.4.</summary>
+    public Term ConsistentTerm => new(MetaBucket.ParseNumber(MetaBucket.TermKey, Meta(MetaBucket.TermKey)));
+
     /// <inheritdoc cref="MetaBucket.ReadStorageVersion"/>
     public string? StorageVersion =>
         Meta(MetaBucket.StorageVersionKey) is { } text ? Encoding.UTF8.GetString(text) : null;

@@ -31,8 +31,8 @@ internal static class RestoreCommand
         var command = new Command(
             "restore --from {backup} --data-dir {output dir} [options]", "Restores any moment of a continuous backup")
         {
+            // It does not count as an addition, so that "etcdutl re" still means it, and not the later "recover".
             Description = Description,
-            IsAddition = true,
             Run = RunAsync,
         };
         var flags = command.Flags;

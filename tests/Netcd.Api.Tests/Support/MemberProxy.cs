@@ -69,6 +69,8 @@ internal sealed class MemberProxy(IMember member) : IMember
 
     public LogIndex CommittedIndex => member.CommittedIndex;
 
+    public (LogIndex Index, Term Term) LastEntry => member.LastEntry;
+
     public LogIndex AppliedIndex => member.AppliedIndex;
 
     public bool IsLearner => Learner ?? member.IsLearner;

@@ -45,9 +45,9 @@ public sealed class CertificateStepsTests
         async Task<string> RunAsync(string text) =>
             string.Join(' ', await session.RunAsync(new ShellCommand(1, text, []))).Trim();
 
-        await RunAsync($"{Functions}\n{Assert.Single(StepsOf("Make certificates"))}");
+        await RunAsync($"{Functions}\n{Assert.Single(StepsOf("Make kubeadm's files"))}");
         Assert.Equal("OK", await RunAsync("copy old; copy 1; copy 2; copy client; start 1; start 2; put 1 healthcheck"));
-        foreach (var step in StepsOf("Replace the CA").Append(Assert.Single(StepsOf("Renew certificates"))))
+        foreach (var step in StepsOf("Replace their CA").Append(Assert.Single(StepsOf("Renew them"))))
         {
             var output = await RunAsync($"{{ {step}\n}} > /dev/null && roll_out");
             Assert.True(output == "OK OK OK OK OK OK", $"after {step}: {output}");
@@ -61,8 +61,8 @@ public sealed class CertificateStepsTests
     private static IEnumerable<string> StepsOf(string heading)
     {
         var section = File.ReadLines(Path.Combine(Fixtures.RepositoryRoot, "docs/certificates.md"))
-            .SkipWhile(line => line != $"## {heading}").Skip(1)
-            .TakeWhile(static line => !line.StartsWith("## ", StringComparison.Ordinal));
+            .SkipWhile(line => line != $"### {heading}").Skip(1)
+            .TakeWhile(static line => !line.StartsWith("##", StringComparison.Ordinal));
         return ConsoleBlocks.Read([.. section]).Commands.Select(static command => command.Text)
             .Where(static text => !text.StartsWith("etcdctl", StringComparison.Ordinal));
     }

@@ -125,7 +125,7 @@ public sealed class DoctorQuorumTests
 
         before.Names(1, "open-peer-port", "without a certificate");
         Assert.DoesNotContain(before.Each("notChecked", "subject"), one => one.Contains("hash", StringComparison.Ordinal));
-        after.Names(2, "no-quorum", "has no leader", "--force-new-cluster");
+        after.Names(2, "no-quorum", "has no leader", " recover");
         Assert.DoesNotContain("very-secret", after.Result.Output + await File.ReadAllTextAsync(saved), StringComparison.Ordinal);
     }
 }

@@ -113,6 +113,9 @@ internal sealed class FolderCluster(ServerKind kind) : IAsyncDisposable
         await LaunchAsync(name);
     }
 
+    public Task<ProcessResult> RecoverAsync(char name, params string[] flags) =>
+        ProcessRunner.RunAsync(Programs.NetcdUtl, ["recover", $"--data-dir={DataDirectory(name)}", .. flags]);
+
     public Task<ProcessResult> CertsAsync(params string[] arguments) =>
         ProcessRunner.RunAsync(Programs.NetcdUtl, ["certs", .. arguments, $"--dir={Folder}"]);
 

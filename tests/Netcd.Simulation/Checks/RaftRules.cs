@@ -54,6 +54,7 @@ internal sealed class RaftRules(World world)
     private void AfterStep(MemberRun run)
     {
         var node = run.Member.RaftLoop.Node;
+        CheckLastEntry(run);
         if (node.Role != RaftRole.Leader)
         {
             return;
@@ -71,6 +72,17 @@ internal sealed class RaftRules(World world)
         }
 
         _leaders[run] = now;
+    }
+
+    // etcdctl recover compares survivors by what they show. It must be the end of the log on disk, unless a write is under way.
+    private void CheckLastEntry(MemberRun run)
+    {
+        var (index, term) = run.Member.LastEntry;
+        var (log, last) = (run.Machine.Log, run.Member.RaftLoop.Node.LastIndex);
+        if (index == last ? index > LogIndex.Zero && !log.Has(index, term) : !run.Member.RaftLoop.IsWriting)
+        {
+            world.Fail("last entry", $"{run.Machine.Name} shows entry {index} of term {term}, has {last}, and its disk has {log}");
+        }
     }
 
     private void CheckElection(MemberRun run, Leadership now)

@@ -29,6 +29,7 @@ internal sealed class ClientSide
         _odd = new OddEncoder(prng.Fork());
         Log = new LogCheck(world, Model, Judge, _writes, Leases);
         NewClusters = new NewClusterCheck(world, Model, prng.Fork());
+        Recoveries = new RecoverCheck(world, Model, NewClusters, new Prng(world.Seed + 1));
         Root = Plan.HasUsers ? new SimCaller(ModelAuth.Root) : SimCaller.Nobody;
         world.Cluster.Applying += (run, entry) => Log.OnApplying(Network.LinkOf(run), entry);
         new DowngradeCheck(world, Model).Start();
@@ -53,6 +54,8 @@ internal sealed class ClientSide
     public LogCheck Log { get; }
 
     public NewClusterCheck NewClusters { get; }
+
+    public RecoverCheck Recoveries { get; }
 
     /// <summary>Has root's certificate if the run has users.</summary>
     public SimCaller Root { get; }

@@ -80,6 +80,7 @@ internal sealed class Workload
 
         _side.Start(() => DisarmAsync(admin));
         _side.NewClusters.Start();
+        _side.Recoveries.Start();
         _side.Start(() => PollAsync(NewClient()));
         _side.World.Landmarks.Reached += OnLandmark;
         _side.World.Landmarks.Reached += WatchThroughSnapshot;

@@ -10,14 +10,17 @@ using Netcd.TestKit.Disk;
 namespace Netcd.Simulation.Clients.Checking;
 
 /// <summary>
-/// Starts a cluster of one member from a restored backup, or with <c>--force-new-cluster</c> from what a power cut leaves of a
-/// member's disk. It must serve with the model's keys, and do so again after a restart.
+/// Starts a cluster of one member from a restored backup, a recovered disk, or with <c>--force-new-cluster</c> from what a power
+/// cut leaves of a member's disk. It must serve with the model's keys, and do so again after a restart.
 /// </summary>
 internal sealed class NewClusterCheck(World world, EtcdModel model, Prng prng)
 {
     private const int ForcedPercent = 15;
 
     private readonly List<(SimDisk Disk, MemberOptions Options, long RevisionMin)> _sources = [];
+
+    // What to check on a recovered disk in place of the model's revisions.
+    private readonly Dictionary<SimDisk, Func<Member, string?>> _judges = [];
 
     /// <summary>In some runs, copies the disk of a member at a random time.</summary>
     public void Start()
@@ -31,6 +34,12 @@ internal sealed class NewClusterCheck(World world, EtcdModel model, Prng prng)
     public void AddRestored(SimDisk disk, string directory, long revision) =>
         _sources.Add((disk, Options("default") with { DataDirectory = directory }, revision));
 
+    public void AddRecovered(SimDisk disk, string name, Func<Member, string?> findFault)
+    {
+        _sources.Add((disk, Options(name), 0));
+        _judges[disk] = findFault;
+    }
+
     /// <summary>Runs when the model has all entries that the copies can have.</summary>
     public async Task FinishAsync()
     {
@@ -38,7 +47,7 @@ internal sealed class NewClusterCheck(World world, EtcdModel model, Prng prng)
         {
             if (await StartAsync(disk, options, revisionMin) is { } revision)
             {
-                world.Tally.Add(options.ForceNewCluster ? "clusters forced" : "clusters restored");
+                world.Tally.Add(options.ForceNewCluster ? "clusters forced" : _judges.ContainsKey(disk) ? "clusters recovered" : "clusters restored");
                 await StartAsync(disk, options with { ForceNewCluster = false }, revision);
             }
         }
@@ -105,6 +114,7 @@ internal sealed class NewClusterCheck(World world, EtcdModel model, Prng prng)
             await turn.Task;
             var revision = member.Store.CurrentRevision;
             var fault = member.Members is not [{ IsLearner: false } only] || only.Id != member.Id ? $"has {member.Members.Count} members"
+                : _judges.TryGetValue((SimDisk)options.Disk, out var judge) ? judge(member)
                 : revision < revisionMin || revision > model.Now.Revision ? $"has revision {revision}"
                 : BackupCheck.CompareKeys(model, member.Store, revision);
             if (fault is not null)

@@ -1,0 +1,240 @@
+using Netcd.Base;
+using Netcd.Base.Records;
+using Netcd.Disk;
+using Netcd.Doctor.Observed;
+using Netcd.Offline.Backups;
+using Netcd.Offline.Continuous;
+using Netcd.Offline.Observing;
+using Netcd.Offline.Reading;
+using Netcd.Server;
+using Netcd.Server.Apply;
+using Netcd.Server.Boot;
+using Netcd.Server.Membership;
+using Netcd.Server.Opening;
+using Netcd.Wal;
+using Netcd.Wal.Snapshots;
+
+namespace Netcd.Offline.Recovering;
+
+/// <summary>
+/// Makes a stopped member the only one of its cluster, with every entry of its log applied. docs/formats/recovery.md
+/// explains the steps, and why the lost members cannot come back.
+/// </summary>
+/// <remarks>
+/// The member's files change only behind the barrier of <see cref="UnfinishedRecovery"/>, and only when a copy of them
+/// is durable. A run that finds the barrier starts again from that copy.
+/// </remarks>
+/// <param name="tools">The disk, and how long to wait for a member's lock.</param>
+/// <param name="dataDirectory">The absolute path of the data directory.</param>
+/// <param name="walDirectory">That of the log; null if it is in the data directory.</param>
+public sealed class MemberRecovery(OfflineTools tools, string dataDirectory, string? walDirectory)
+{
+    // Clients may have seen later terms and entries at the lost members. Patroni distrusts a member with an earlier
+    // term, and etcd holds a request until it has applied the entry that its token names.
+    private const ulong Leap = 1_000_000;
+
+    private readonly IDisk _disk = tools.Disk;
+    private readonly DataLayout _layout = new(dataDirectory, walDirectory);
+
+    /// <summary>The size of the new log's segment; null for the usual one.</summary>
+    public WalOptions? Segments { get; init; }
+
+    /// <summary>Whether a member or another program has locked the database.</summary>
+    public bool IsInUse
+    {
+        get
+        {
+            using var file = _disk.FileExists(_layout.Database)
+                ? _disk.Open(_layout.Database, DiskOpenMode.Read)
+                : null;
+            return file?.TryLock(DiskLock.SharedFlock) == false;
+        }
+    }
+
+    private KeptCopy Copy => new(tools, _layout);
+
+    private string Barrier => UnfinishedRecovery.Barrier(_layout);
+
+    // The lock of the database does not last, because the file is opened several times, and may be replaced.
+    private string TurnFile => $"{_layout.Member}/recover.lock";
+
+    private bool IsInterrupted => _disk.DirectoryExists(Barrier);
+
+    /// <summary>Reads the end of the log and the members. The member may run.</summary>
+    /// <exception cref="OfflineException">This is no data directory, or no cluster can be made of it.</exception>
+    /// <exception cref="CorruptionException">The files are damaged.</exception>
+    public SurvivorFiles Read() => Refusing(() =>
+    {
+        if (IsInterrupted)
+        {
+            return SurvivorFiles.Read(_disk, Copy.Current) with { IsInterrupted = true };
+        }
+
+        StoppedMember.RequireFiles(_disk, _layout);
+        return SurvivorFiles.Read(_disk, _layout);
+    });
+
+    /// <summary>Applies the log in memory, so that whatever would fail does so before a file changes.</summary>
+    /// <remarks>It reads the machine's own disk.</remarks>
+    public RecoveredMember Try() => Refusing(() =>
+    {
+        var (source, copy) = IsInterrupted ? (Copy.Current, Copy.Current.Root) : (_layout, Copy.Next);
+        using var held = Lock();
+        using var memory = new TrialDisk((done, total) => tools.Progress?.Invoke("loading the database", done, total));
+        return ApplyLog(memory, source, Usable(SurvivorFiles.Read(memory, source)), copy).Result;
+    });
+
+    /// <param name="newId">The member's ID from now on. Nobody may have used it.</param>
+    /// <param name="cancellation">Stops the recovery, if no file has changed yet.</param>
+    /// <exception cref="OfflineException">The recovery was refused.</exception>
+    /// <exception cref="IOException">The disk failed.</exception>
+    public RecoveredMember Run(MemberId newId, CancellationToken cancellation) => Refusing(() =>
+    {
+        _ = Read();
+        using var turn = _disk.Open(TurnFile, DiskOpenMode.OpenOrCreate);
+        if (!turn.TryLock(DiskLock.Flock))
+        {
+            throw new OfflineException($"another recovery of {dataDirectory} is running");
+        }
+
+        SurvivorFiles files;
+        using (Lock())
+        {
+            files = Usable(Read());
+            if (!files.IsInterrupted)
+            {
+                Copy.Stage(cancellation);
+                _disk.CreateDirectory(Barrier);
+            }
+
+            _disk.SyncDirectory(_layout.Wal);
+            Copy.Keep();
+        }
+
+        if (files.IsInterrupted)
+        {
+            Copy.PutBack();
+        }
+
+        // Only the copy of the log is read from now on, and the database may need the space.
+        Delete(KeptCopy.IsSegment);
+        var (result, view) = ApplyLog(_disk, new DataLayout(dataDirectory, Copy.Current.Wal), files, Copy.Current.Root);
+        Delete(path => path != _layout.Database);
+        Rebuild(files, view, newId, (ulong)(result.NextRevision - result.Revision));
+        GiveToOwner();
+        _disk.DeleteDirectory(Barrier);
+        _disk.SyncDirectory(_layout.Wal);
+        _disk.DeleteFile(TurnFile);
+        return result;
+    });
+
+    private static T Refusing<T>(Func<T> work)
+    {
+        try
+        {
+            return work();
+        }
+        catch (Exception problem) when (problem is MemberStartException or UnsupportedEntryException)
+        {
+            throw new OfflineException(problem.Message, problem);
+        }
+    }
+
+    private SurvivorFiles Usable(SurvivorFiles files) => files switch
+    {
+        { Self: null } => throw new OfflineException(
+            $"the cluster does not list the member of {dataDirectory}: it was removed, or has received no data yet. If "
+            + $"no other data is left, run etcdutl restore --from={ShellText.Quote(dataDirectory)} --data-dir=NEW"),
+        { IsAlone: true } => throw new OfflineException($"the member of {dataDirectory} has a quorum by itself"),
+        _ => files,
+    };
+
+    // A member that starts in the meantime waits for this lock.
+    private IDiskFile? Lock() => LockWait.Run(tools.LockTimeout, () =>
+    {
+        var file = _disk.FileExists(_layout.Database) ? _disk.Open(_layout.Database, DiskOpenMode.Read) : null;
+        if (file?.TryLock(DiskLock.SharedFlock) == false)
+        {
+            file.Dispose();
+            throw new OfflineException($"{dataDirectory} is in use: stop its member first") { IsLocked = true };
+        }
+
+        return file;
+    });
+
+    private static (RecoveredMember Result, MembershipView View) ApplyLog(
+        IDisk disk, DataLayout layout, SurvivorFiles files, string copy)
+    {
+        var parts = StoppedMember.CatchUp(disk, layout, withUncommitted: true, out _);
+        using var backend = parts.Backend;
+        var revision = parts.Store.CurrentRevision;
+        var result = new RecoveredMember(
+            StoredFacts.Listed(parts.Cluster.Members.Where(one => one.Id != files.Self?.Id)),
+            revision,
+            revision + (long)PointRestore.UsualBump(revision, revision),
+            copy,
+            [.. parts.Alarms.All.Select(static one => new RaisedAlarm(TrialStart.NameOf(one.Type), $"{one.Member}"))]);
+        return (result, parts.Cluster.View);
+    }
+
+    private void Delete(Predicate<string> chooses) =>
+        Copy.FilesOf(_layout).ToList().FindAll(chooses).ForEach(_disk.DeleteFile);
+
+    // The files are those of a member that has just received a snapshot.
+    private void Rebuild(SurvivorFiles files, MembershipView old, MemberId newId, ulong bump)
+    {
+        Invariant.Check(files.Self is not null && !newId.IsNone && !files.UsedIds.Contains(newId), $"{newId} is used");
+        var record = old.TryGet(files.Self.Id, out var published) ? published : files.Self;
+        var self = record with { Id = newId, IsLearner = false };
+        var view = new MembershipView { Version = old.Version };
+        view.Set(self);
+        files.UsedIds.ToList().ForEach(view.AddRemoved);
+        var start = new SnapshotMetadata(
+            new LogIndex(files.Log.Last.Index + Leap),
+            new Term(files.Term.Value + Leap),
+            new ConfState { Voters = [newId] });
+        var cluster = Convert.ToUInt64(files.Log.ClusterId, 16);
+        new RestoredDatabase(tools with { Log = null }, _layout.Database).Rewrite(
+            new ClusterFormation(newId, cluster, [self], IsNew: false),
+            new RestoreOptions { BackupPath = "", DataDirectory = "", BumpRevision = bump, ClearsAlarms = true },
+            start,
+            files.UsedIds);
+        new SnapshotDirectory(_disk, _layout.Snapshots).Save(new Snapshot(start, V2Tree.Write(view)));
+        _disk.SyncDirectory(_layout.Snapshots);
+
+        // No log can be opened beside the barrier, so it is written inside.
+        _disk.List(Barrier).ToList().ForEach(name => _disk.DeleteFile($"{Barrier}/{name}"));
+        using (var log = WriteAheadLog.Create(_disk, Barrier, new WalMetadata(newId, cluster).Encode(), Segments))
+        {
+            log.SaveSnapshot(new WalSnapshot(start.Index, start.Term, start.ConfState));
+            log.Append(new HardState(start.Term, MemberId.None, start.Index), []);
+            log.Sync();
+        }
+
+        foreach (var name in _disk.List(Barrier).Where(KeptCopy.IsSegment))
+        {
+            _disk.Rename($"{Barrier}/{name}", $"{_layout.Wal}/{name}");
+        }
+
+        _disk.SyncDirectory(_layout.Wal);
+    }
+
+    // The operator is usually root, and the member is not.
+    private void GiveToOwner()
+    {
+        if (_disk is not RealDisk || FileOwner.Of(_layout.Member) is not { } owner)
+        {
+            return;
+        }
+
+        var copy = Copy.Current;
+        string[] folders = [copy.Root, copy.Member, copy.Snapshots, copy.Wal];
+        foreach (var path in folders.Concat(Copy.FilesOf(copy)).Concat(Copy.FilesOf(_layout)))
+        {
+            if (FileOwner.Of(path)?.User != owner.User && !owner.TryGive(path))
+            {
+                tools.Warn($"{path} belongs to another user than {_layout.Member}. See that the member may write it");
+            }
+        }
+    }
+}

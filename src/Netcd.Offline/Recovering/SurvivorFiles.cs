@@ -1,0 +1,93 @@
+using Netcd.Base;
+using Netcd.Disk;
+using Netcd.Doctor.Stopped;
+using Netcd.Doctor.Survivors;
+using Netcd.Offline.Observing;
+using Netcd.Offline.Reading;
+using Netcd.Server;
+using Netcd.Server.Apply;
+using Netcd.Server.Boot;
+using Netcd.Server.Membership;
+using Netcd.Store.Schema;
+using Netcd.Wal;
+using Netcd.Wal.Snapshots;
+
+namespace Netcd.Offline.Recovering;
+
+/// <summary>What the files of a member say about a recovery. The member may run, and the files do not change.</summary>
+/// <param name="Log">Where its log ends, and the members as of that entry.</param>
+/// <param name="IsAlone">Whether it is the only voter, and so has a quorum by itself.</param>
+/// <param name="IsInterrupted">Whether a recovery has begun. The other values are then from before it.</param>
+public sealed record SurvivorFiles(SurvivorLog Log, bool IsAlone, bool IsInterrupted)
+{
+    /// <summary>The member's record. If its log ends with its own removal, the record from before that.</summary>
+    internal ClusterMember? Self { get; private init; }
+
+    /// <summary>Every ID that the cluster has used, as far as this member knows.</summary>
+    internal IReadOnlyList<MemberId> UsedIds { get; private init; } = [];
+
+    internal Term Term { get; private init; }
+
+    /// <exception cref="OfflineException">The files are missing, or no cluster can be made of them.</exception>
+    /// <exception cref="CorruptionException">They are damaged.</exception>
+    internal static SurvivorFiles Read(IDisk disk, DataLayout layout)
+    {
+        var snapshots = new SnapshotDirectory(disk, layout.Snapshots);
+        var start = StartingPoint.Find(disk, layout.Wal, layout.Database, snapshots, static _ => { });
+        var options = new MemberOptions { Name = string.Empty, DataDirectory = layout.Root, Disk = disk };
+        var database = new DatabaseRecovery(options, layout, static _ => { }).Examine(snapshots, start.Snapshot);
+        var log = WriteAheadLog.Read(
+            disk, layout.Wal, start.Record, static one => LogCatchUp.NeedsData(one, new LogIndex(ulong.MaxValue)));
+        RefuseV2Keys(layout, start, log);
+        var (self, cluster) = WalMetadata.Decode(log.Metadata.Span, layout.Wal);
+        var history = MembershipHistory.Follow(start, log, database);
+        var (record, isAlone, isRemoved) = (default(ClusterMember), false, false);
+        var used = new HashSet<MemberId> { self };
+        Note(isCommitted: true);
+        foreach (var entry in log.Entries)
+        {
+            history.Predict(entry, int.MaxValue);
+            Note(entry.Index <= LogIndex.Max(log.State.Commit, database.ConsistentIndex));
+        }
+
+        var last = LastOf(start, log, database);
+        return new SurvivorFiles(
+            new SurvivorLog($"{cluster:x}", $"{self}", last, StoredFacts.Listed(history.View.Members)), isAlone, false)
+        {
+            Self = isRemoved ? null : record,
+            UsedIds = [.. used.Concat(history.View.Removed).Distinct().Order()],
+            Term = new Term(Math.Max(last.Term, log.State.Term.Value)),
+        };
+
+        void Note(bool isCommitted)
+        {
+            var view = history.View;
+            used.UnionWith(view.Members.Select(static one => one.Id));
+            record = view.TryGet(self, out var listed) ? listed : record;
+            isAlone = (isCommitted || isAlone) && view.Configuration.Voters.SequenceEqual([self]);
+            isRemoved |= isCommitted && view.IsRemoved(self);
+        }
+    }
+
+    // Go etcd applies committed entries while it still writes them, so its database can be ahead of its log.
+    private static LogPosition LastOf(StartingPoint start, WalContent log, DatabaseOutline database)
+    {
+        var (index, term) = log.Entries is [.., var last]
+            ? (last.Index, last.Term)
+            : (start.Record.Index, start.Record.Term);
+        return database.ConsistentIndex > index
+            ? new LogPosition(database.ConsistentIndex.Value, Math.Max(term.Value, database.ConsistentTerm.Value))
+            : new LogPosition(index.Value, term.Value);
+    }
+
+    private static void RefuseV2Keys(DataLayout layout, StartingPoint start, WalContent log)
+    {
+        if (V2Writes.FindFirst(log.Entries) is not null
+            || (!start.Snapshot.IsEmpty && V2Tree.HoldsUserKeys(start.Snapshot.Data, layout.Snapshots)))
+        {
+            throw new OfflineException(
+                $"{layout.Root} has keys of the version 2 API, which a recovery would lose. Start Go etcd on a copy of "
+                + "it with --force-new-cluster");
+        }
+    }
+}

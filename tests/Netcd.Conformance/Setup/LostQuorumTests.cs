@@ -1,0 +1,94 @@
+using Netcd.Conformance.Cluster;
+using Netcd.Conformance.Infrastructure;
+using Xunit.Abstractions;
+
+namespace Netcd.Conformance.Setup;
+
+public sealed class LostQuorumTests(ITestOutputHelper log)
+{
+    [Theory]
+    [InlineData(ServerKind.Netcd, 3, false, 1)]
+    [InlineData(ServerKind.Netcd, 3, true,  0)]
+    [InlineData(ServerKind.Netcd, 5, false, 0)]
+    [InlineData(ServerKind.Netcd, 5, true,  1)]
+    [InlineData(ServerKind.Go,    3, false, 0)]
+    [InlineData(ServerKind.Go,    3, true,  1)]
+    [InlineData(ServerKind.Go,    5, false, 2)]
+    [InlineData(ServerKind.Go,    5, true,  3)]
+    public async Task Every_acknowledged_write_that_a_survivor_held_is_recovered(ServerKind kind, int size, bool isBestStopped, int firstRound)
+    {
+        var rounds = Counts.Read("NETCD_RECOVER_ROUNDS", 1);
+        for (var round = firstRound; round < firstRound + rounds; round++)
+        {
+            // Each member that comes back takes 5 s, for which etcd wants to have been connected to the others.
+            await using var cluster = new FolderCluster(kind);
+            var addsBack = round == firstRound && (rounds > 1 || (size == 3 && !isBestStopped));
+            log.WriteLine($"round {round}: {await new LostQuorumRun(cluster, size, isBestStopped, round).RunAsync(addsBack)}");
+        }
+    }
+
+    [Theory]
+    [InlineData(ServerKind.Netcd)]
+    [InlineData(ServerKind.Go)]
+    public async Task A_quorum_is_left_alone_and_no_member_starts_on_half_of_a_recovery(ServerKind kind)
+    {
+        await using var cluster = new FolderCluster(kind);
+        await cluster.InitAsync("abc");
+        await cluster.KillAsync("c");
+        await cluster.WaitHealthyAsync("ab");
+        _ = (await cluster.CtlAsync("put", "kept", "yes")).Success;
+        AssertRefused("a quorum lives", await cluster.CtlAsync("recover", "--yes", "--lost=b"));
+        AssertRefused("a quorum lives", await cluster.RecoverAsync('c', "--yes"));
+        AssertRefused("is in use", await cluster.RecoverAsync('a', "--yes", "--lost=b"));
+        await cluster.KillAsync("b");
+        AssertRefused("Start b, and nothing is lost", await cluster.CtlAsync("recover", "--yes", $"--data-dir={cluster.DataDirectory('b')}"));
+        await cluster.KillAsync("a");
+        AssertRefused("add --yes", await cluster.RecoverAsync('a'));
+        Assert.Equal(["member"], Directory.GetFileSystemEntries(cluster.DataDirectory('a')).Select(Path.GetFileName));
+
+        // Only the removal of the barrier is missing.
+        _ = (await cluster.RecoverAsync('a', "--yes")).Success;
+        Directory.CreateDirectory($"{cluster.DataDirectory('a')}/member/wal/ffffffffffffffff-0000000000000000.wal");
+        await cluster.LaunchAsync('a');
+        Assert.NotEqual(0, await cluster['a'].WaitForExitAsync());
+        Assert.Contains(kind == ServerKind.Go ? "is a directory" : "run etcdutl recover again", cluster['a'].Log, StringComparison.Ordinal);
+        Assert.Contains("[unfinished-recovery]", (await ProcessRunner.RunAsync(Programs.NetcdUtl, ["doctor", $"--data-dir={cluster.DataDirectory('a')}"])).Output, StringComparison.Ordinal);
+        Assert.Contains("interrupted recovery again", (await cluster.RecoverAsync('a', "--yes")).Success, StringComparison.Ordinal);
+        Assert.Contains("nothing is left to recover", (await cluster.RecoverAsync('a', "--yes")).Success, StringComparison.Ordinal);
+        await cluster.StartAsync("a");
+        Assert.Equal("kept\nyes\n", (await cluster.CtlAsync("get", "kept")).Success);
+        Assert.Equal(
+            "kept\nyes\n",
+            (await ProcessRunner.RunAsync(Programs.NetcdUtl, ["get", "kept", "--uncommitted", $"--from={cluster.DataDirectory('a')}/before-recover-1"])).Success);
+    }
+
+    [Fact]
+    public async Task An_interrupted_recovery_keeps_its_choice_and_its_former_members()
+    {
+        await using var cluster = new FolderCluster(ServerKind.Netcd);
+        await cluster.InitAsync("abcde");
+        await cluster.KillAsync("cde");
+        await using (var first = cluster.Guide("recover", "--yes", "--lost=b"))
+        {
+            await first.WaitForAsync("Stop a now");
+        }
+
+        // Now b is the only member that answers.
+        await cluster.KillAsync("a");
+        Assert.Contains("An interrupted run has chosen a", (await cluster.CtlAsync("recover")).Output, StringComparison.Ordinal);
+        _ = (await cluster.RecoverAsync('a', "--yes")).Success;
+        await cluster.StartAsync("a");
+        await cluster['b'].WaitForExitAsync();
+        await using var second = cluster.Guide("recover", "--yes", "--add=d");
+        await cluster.StartWhenAskedAsync(second, 'd');
+        await second.FinishAsync("The recovery is finished.");
+        Assert.Equal("a d", await cluster.MembersAsync());
+        AssertRefused("a quorum lives", await cluster.CtlAsync("recover", "--yes"));
+    }
+
+    private static void AssertRefused(string reason, ProcessResult result)
+    {
+        Assert.True(result.Error.Contains(reason, StringComparison.Ordinal), result.Output + result.Error);
+        Assert.Equal(1, result.ExitCode);
+    }
+}
