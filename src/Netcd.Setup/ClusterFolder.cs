@@ -112,9 +112,8 @@ public sealed class ClusterFolder : IDisposable
         var configuration = $"{member.Name}/{FolderNames.Configuration}";
         var present = Plan.Members.FirstOrDefault(one => one.Name == member.Name);
 
-        // The plan is written first, so a repeated command finds the member in it.
-        var isRepeated = present == member && (!Files.Has(configuration)
-            || (replaced is not null && Plan.Members.All(one => one.Name != replaced)));
+        // The plan is written before the member's files, so a repeated command finds the member in it.
+        var isRepeated = present == member && !Files.Has(configuration);
         if (replaced is not null && !isRepeated)
         {
             _ = Find(replaced);
@@ -127,6 +126,12 @@ public sealed class ClusterFolder : IDisposable
                 : $"{present} is a member already. To give it a new machine or new keys, add --replace={member.Name}");
         }
 
+        if (present is not null && present != member && new StartCommands(Plan, Root).IsInPlace)
+        {
+            throw new SetupException(
+                $"{present} runs on the files in this folder, so its successor needs another name");
+        }
+
         var plan = Plan with
         {
             Members = [.. Plan.Members.Where(one => one.Name != replaced && one.Name != member.Name), member],
@@ -134,15 +139,22 @@ public sealed class ClusterFolder : IDisposable
         plan.Check();
         var issuer = IssuerOf(plan);
         var unit = ConfigurationText.Unit(plan, member);
-        Save(
-            plan,
-            [
-                .. Endpoints(plan), .. issuer.TrustOf([member], []), .. issuer.PairsOf([member], []),
-                .. Files.Has(unit.Path) ? [] : new[] { unit },
-                Files.Has(configuration)
-                    ? Edited(member, ConfigurationText.Moved(plan, member))
-                    : ConfigurationText.Member(plan, member, joins: true),
-            ]);
+
+        // Until its successor has joined, the only member is the only way to the cluster. A repeated command no longer
+        // knows that member, so the endpoints are written first, and then left alone.
+        var reachable = plan.Members.Count > 1 ? plan : plan with { Members = [.. Plan.Members.Union(plan.Members)] };
+        Files.Write(
+        [
+            .. reachable.Members.Count > 1 ? Endpoints(reachable) : [],
+            new FolderFile(FolderNames.Plan, PlanFile.Write(plan)),
+            .. issuer.TrustOf([member], []),
+            .. issuer.PairsOf([member], []),
+            .. Files.Has(unit.Path) ? [] : new[] { unit },
+            Files.Has(configuration)
+                ? Edited(member, ConfigurationText.Moved(plan, member))
+                : ConfigurationText.Member(plan, member, joins: true),
+        ]);
+        Plan = plan;
     }
 
     /// <summary>Stops issuing certificates for a member. Its folder stays.</summary>
@@ -151,7 +163,7 @@ public sealed class ClusterFolder : IDisposable
         var plan = Plan with { Members = [.. Plan.Members.Except([Find(name)])] };
         plan.Check();
         Files.Write(Endpoints(plan));
-        Save(plan, []);
+        Save(plan);
     }
 
     /// <summary>Returns the member with this name and these peer URLs, if the folder has its configuration.</summary>
@@ -165,12 +177,12 @@ public sealed class ClusterFolder : IDisposable
 
     public void Dispose() => _lock.Dispose();
 
-    internal Issuer IssuerOf(ClusterPlan plan) => new(plan, Files.Read, Now, Validity);
+    internal Issuer IssuerOf(ClusterPlan plan) =>
+        new(plan, path => Files.Has(path) ? Files.Read(path) : null, Now, Validity);
 
-    /// <summary>Writes a changed plan, and after it other files.</summary>
-    internal void Save(ClusterPlan plan, FolderFile[] others)
+    internal void Save(ClusterPlan plan)
     {
-        Files.Write([new FolderFile(FolderNames.Plan, PlanFile.Write(plan)), .. others]);
+        Files.Write([new FolderFile(FolderNames.Plan, PlanFile.Write(plan))]);
         Plan = plan;
     }
 

@@ -76,7 +76,12 @@ public static class ClusterInit
     {
         var authorities = Issuer.NewAuthorities(plan, plan.Generation, now);
         var issuer = new Issuer(
-            plan, path => new LoadedFile(path, authorities.Single(one => one.Path == path).Contents), now, validity);
+            plan,
+            path => Array.Find(authorities, one => one.Path == path) is { } ca
+                ? new LoadedFile(path, ca.Contents)
+                : null,
+            now,
+            validity);
         return
         [
             .. authorities,

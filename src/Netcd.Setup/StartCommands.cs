@@ -20,12 +20,13 @@ public sealed class StartCommands(ClusterPlan plan, string root)
     public IEnumerable<string> CopyAndStart(MemberHost member) =>
         IsInPlace ? [Start(member)] : [Copy(member), Start(member)];
 
-    // A restart, because a package may have started a member of its own under the same unit name.
+    // The unit is copied, because the member's user owns its folder. A package may have started a member under the
+    // same unit name, so it is restarted.
     private string Start(MemberHost member)
     {
         var folder = plan.ConfigFolder(member);
-        var remote = $"systemctl enable --force {ShellText.Quote($"{folder}/{FolderNames.Unit}")} "
-            + "&& systemctl restart --no-block etcd";
+        var remote = $"install -m 644 {ShellText.Quote($"{folder}/{FolderNames.Unit}")} /etc/systemd/system/ "
+            + "&& systemctl reenable etcd && systemctl restart --no-block etcd";
         return member.Host.IsLoopback
             ? $"etcd --config-file={ShellText.Quote($"{folder}/{FolderNames.Configuration}")} &"
             : $"ssh root@{member.Host} {ShellText.Quote(remote)}";

@@ -172,6 +172,7 @@ public sealed class ClusterFolderTests
     [InlineData("b=10.0.0.9", null, "is a member already")]
     [InlineData("b=10.0.0.9", "a",  "is a member already")]
     [InlineData("d=10.0.0.1", null, "a and d have the same host")]
+    [InlineData("a=10.0.0.1", "x",  "no member is named \"x\"")]
     [InlineData("d=10.0.0.9", "x",  "no member is named \"x\"")]
     public void A_member_that_does_not_fit_is_refused(string member, string? replaced, string reason)
     {
@@ -209,6 +210,28 @@ public sealed class ClusterFolderTests
             """,
             disk.Text("a/etcd.yaml"));
         Assert.Contains("ENDPOINTS=https://10.0.0.2:2379,https://10.0.0.4:2379\nexport", disk.Text("admin/env"), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void A_CA_that_the_operator_has_added_outlasts_renewals_and_rotations()
+    {
+        var (disk, other) = (Sample.Initialized(), Sample.Initialized());
+        disk.Put("a/client-ca.crt", disk.Text("a/client-ca.crt") + other.Text("a/client-ca.crt"));
+
+        Array.ForEach(["renew", "rotate", "rotate", "rotate"], name => Change(disk, Changes[name]));
+
+        Assert.Equal(disk.Text("b/client-ca.crt") + other.Text("a/client-ca.crt"), disk.Text("a/client-ca.crt"));
+    }
+
+    [Fact]
+    public void The_only_member_stays_reachable_while_it_is_replaced_and_keeps_the_files_that_it_runs_on()
+    {
+        var disk = Sample.Initialized(Sample.Plan("a=127.0.0.1"));
+
+        Assert.Throws<SetupException>(() => Change(disk, folder => folder.AddMember(MemberHost.Parse("a=127.0.0.2"), "a")));
+        Change(disk, folder => folder.AddMember(MemberHost.Parse("b=127.0.0.2"), "a"));
+
+        Assert.Contains("=https://127.0.0.1:2379,https://127.0.0.2:2379\n", disk.Text("admin/env"), StringComparison.Ordinal);
     }
 
     // Released folders must keep opening.

@@ -33,7 +33,7 @@ public sealed class ClusterInitTests
     [InlineData("a/server.pem", "10.0.0.1",   true)]
     [InlineData("a/server.pem", "lb.example", true)]
     [InlineData("a/server.pem", "b.example",  false)]
-    [InlineData("a/peer.pem",   "lb.example", false)]
+    [InlineData("a/peer.pem",   "lb.example", true)]
     [InlineData("b/peer.pem",   "b.example",  true)]
     [InlineData("c/peer.pem",   "fd00::3",    true)]
     public void A_certificate_names_only_the_hosts_of_its_member(string file, string host, bool isNamed)

@@ -17,6 +17,8 @@ public sealed class SimulatorTests
         Assert.InRange(run.Count("crash states"), 1000, long.MaxValue);
         Assert.Matches(@"\b([2-9]\d\d|\d{4,}) starts from a checkpoint\n", run.Text);
         Assert.Matches(@"\b\d{4,} watchers with a token\n", run.Text);
+        Assert.Matches(@"\b[1-9]\d* recoveries cut at every step\n", run.Text);
+        Assert.Matches(@"\b\d{2,} recoveries beyond the commit index\n", run.Text);
 
         // Such a seed skips the last checks, so it must stay rare.
         Assert.DoesNotMatch(@"\d\d +clusters that wait for a removed voter", run.Text);

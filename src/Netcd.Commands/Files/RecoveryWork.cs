@@ -1,4 +1,3 @@
-using System.Net.Sockets;
 using System.Security.Cryptography;
 using Netcd.Base;
 using Netcd.CommandLine;
@@ -17,15 +16,18 @@ namespace Netcd.Commands.Files;
 public sealed class RecoveryWork(Invocation invocation, string dataDirectory, string walDirectory)
 {
     public const string Lost = "lost";
-
-    private static readonly TimeSpan ConnectLimit = TimeSpan.FromSeconds(2);
+    public const string Bump = "bump-revision";
 
     public string DataDirectory { get; } = Absolute(dataDirectory);
 
     public bool IsInUse => Recovery(new OfflineTools(RealDisk.Instance)).IsInUse;
 
-    public static void AddLostFlag(Command command) =>
+    public static void AddFlags(Command command)
+    {
         command.Flags.List(Lost, [], "Names or IDs of members that count as lost although their ports answer");
+        command.Flags.UInt64(
+            Bump, 0, "How much to raise the revision. A second attempt needs more (default: to the next billion)");
+    }
 
     /// <summary>Adds the members whose peer ports accept connections, and takes away those of <c>--lost</c>.</summary>
     public static async Task<Census> CompleteAsync(Invocation invocation, Census census)
@@ -39,25 +41,49 @@ public sealed class RecoveryWork(Invocation invocation, string dataDirectory, st
         }
 
         var open = await Task.WhenAll(census.Members.Where(static one => !one.Runs).SelectMany(static one =>
-            one.Listed.PeerUrls.Select(async url => await AcceptsAsync(url) ? one.Listed.Id : "")));
+            one.Listed.PeerUrls.Select(async url => await PeerPorts.AcceptsAsync(url) ? one.Listed.Id : "")));
         return census.WithRunning(open).Without(lost);
     }
 
     /// <summary>Ends the command if a recovery is not needed, because it could only lose writes.</summary>
-    public static void RefuseQuorum(Census census)
+    public static void RefuseQuorum(Census census, string advice = "")
     {
         var voters = census.Survivors.Where(static one => !one.Listed.IsLearner).ToList();
         var stopped = voters.Where(static one => !one.Runs).ToList();
-        if (census is { IsListed: true, CouldHaveQuorum: true })
+        advice = advice.Length > 0 ? advice
+            : stopped.Count > 0 ? $"Start {string.Join(", ", stopped)}, and nothing is lost"
+            : "Run etcdctl doctor";
+        if (census.CouldHaveQuorum)
         {
-            throw new ExitException(
-                ExitCodes.Error,
-                VisibleText.Of(
-                    $"a quorum lives: it needs {census.Quorum} of {census.Voters} voters, and "
-                    + $"{string.Join(", ", voters)} survive. "
-                    + $"{(stopped.Count > 0 ? $"Start {string.Join(", ", stopped)}" : "Run etcdctl doctor")}, and "
-                    + $"nothing is lost. If one of them is beyond repair, name it with --{Lost}"));
+            throw Refusal(
+                $"a quorum lives: it needs {census.Quorum} of {census.Voters} voters, and {string.Join(", ", voters)} "
+                + $"survive. {advice}. If one of them is beyond repair, name it with --{Lost}. If one is recovered "
+                + "already, do not recover another: add it to that cluster");
         }
+    }
+
+    /// <summary>Finds the other members that run, and ends the command if they must not be left behind.</summary>
+    public async Task<Census> CheckOthersAsync(SurvivorFiles files)
+    {
+        var log = files.Log;
+        MemberFate[] listed = [.. log.Members.Select(static one => new MemberFate(one, Runs: false, Last: null))];
+        var census = await CompleteAsync(invocation, new Census(log.ClusterId, HasQuorum: false, listed));
+        foreach (var url in log.Members.SelectMany(static one => one.PeerUrls).Where(IsWorthAsking))
+        {
+            if (await PeerPorts.IsRecoveredAsync(url, log))
+            {
+                throw Refusal($"the cluster is recovered already, at {url}. Add this member to it, without its data");
+            }
+        }
+
+        // A member whose recovery has begun cannot start, so it adds nothing to the others.
+        RefuseQuorum(
+            files.IsInterrupted ? census.Without([log.MemberId]) : census.With([log]),
+            files.IsInterrupted ? $"Leave this recovery, and run etcdctl member replace {log.MemberId}" : "");
+        return census.With([log]);
+
+        bool IsWorthAsking(string url) => census.Members.Any(one => one.Listed.PeerUrls.Contains(url)
+            && (one.Runs || invocation.List(Lost).Any(one.IsNamed)));
     }
 
     public Task<SurvivorFiles> ReadAsync() => LookAsync(static recovery => recovery.Read());
@@ -66,6 +92,8 @@ public sealed class RecoveryWork(Invocation invocation, string dataDirectory, st
 
     public async Task<RecoveredMember> RecoverAsync()
     {
+        // Members may have come back while the command waited.
+        await CheckOthersAsync(await ReadAsync());
         var id = new MemberId(BitConverter.ToUInt64(RandomNumberGenerator.GetBytes(sizeof(ulong))) | 1);
         var results = new List<RecoveredMember>();
         await OfflineWork.RunInterruptiblyAsync(invocation, (tools, cancellation) =>
@@ -81,32 +109,16 @@ public sealed class RecoveryWork(Invocation invocation, string dataDirectory, st
         return result;
     }
 
+    private static ExitException Refusal(string text) => new(ExitCodes.Error, VisibleText.Of(text));
+
     private static string Absolute(string path) =>
         Path.TrimEndingDirectorySeparator(Path.GetFullPath(SystemPath.Of(path)));
 
-    // It only connects, because a peer's certificate is not at hand.
-    private static async Task<bool> AcceptsAsync(string peerUrl)
-    {
-        using var limit = new CancellationTokenSource(ConnectLimit);
-        using var socket = new Socket(SocketType.Stream, ProtocolType.Tcp);
-        try
-        {
-            if (!Uri.TryCreate(peerUrl, UriKind.Absolute, out var url) || url.Scheme is not ("http" or "https"))
-            {
-                return false;
-            }
-
-            await socket.ConnectAsync(url.IdnHost, url.Port, limit.Token);
-            return true;
-        }
-        catch (Exception problem) when (problem is SocketException or OperationCanceledException or ArgumentException)
-        {
-            return false;
-        }
-    }
-
     private MemberRecovery Recovery(OfflineTools tools) =>
-        new(tools, DataDirectory, walDirectory.Length > 0 ? Absolute(walDirectory) : null);
+        new(tools, DataDirectory, walDirectory.Length > 0 ? Absolute(walDirectory) : null)
+        {
+            Bump = invocation.Unsigned(Bump),
+        };
 
     // A signal ends the process as usual.
     private async Task<T> LookAsync<T>(Func<MemberRecovery, T> look)

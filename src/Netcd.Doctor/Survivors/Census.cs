@@ -11,7 +11,7 @@ namespace Netcd.Doctor.Survivors;
 /// <param name="Members">All members; none if nobody has listed them.</param>
 public sealed record Census(string ClusterId, bool HasQuorum, IReadOnlyList<MemberFate> Members)
 {
-    /// <summary>If false, <see cref="Members"/> has only survivors, and no quorum can be counted.</summary>
+    /// <summary>If false, nobody has listed the members, so nothing can be decided.</summary>
     public bool IsListed { get; init; } = true;
 
     public IReadOnlyList<MemberFate> Survivors => [.. Members.Where(static one => one.Survives)];

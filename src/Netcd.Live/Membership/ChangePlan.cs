@@ -10,7 +10,7 @@ public sealed record ChangePlan(MemberRoll Roll, IReadOnlyList<ChangeStep> Steps
     public static ChangePlan Join(MemberRoll roll, params IReadOnlyList<NewMember> joiners)
     {
         var left = joiners.Where(one => !HasJoined(roll, one)).ToList();
-        left.ForEach(joiner => CheckJoin(roll, joiner, replaced: null));
+        left.ForEach(joiner => CheckJoin(roll, joiner, left, replaced: null));
         return new ChangePlan(roll, [.. left.Select(static one => new ChangeStep(one, null))]);
     }
 
@@ -31,7 +31,7 @@ public sealed record ChangePlan(MemberRoll Roll, IReadOnlyList<ChangeStep> Steps
 
         // A working voter stays until its successor votes. One that is down would make etcd refuse the successor,
         // and the successor's vote would raise the quorum.
-        CheckJoin(roll, joiner, old);
+        CheckJoin(roll, joiner, [joiner], old);
         if (old is { Works: true, IsVoter: true } && !old.SharesUrlWith(joiner))
         {
             return new ChangePlan(roll, [.. join, .. leave]);
@@ -79,7 +79,7 @@ public sealed record ChangePlan(MemberRoll Roll, IReadOnlyList<ChangeStep> Steps
         roll.Find(joiner) is { HasStarted: true } present && present.Listed.Name == joiner.Name
         && (present.IsVoter || (joiner.StaysLearner && present.Works));
 
-    private static void CheckJoin(MemberRoll roll, NewMember joiner, PolledMember? replaced)
+    private static void CheckJoin(MemberRoll roll, NewMember joiner, List<NewMember> joining, PolledMember? replaced)
     {
         var others = roll.Members.Where(one => one != replaced).ToList();
         var own = others.Find(one => one.HasUrlsOf(joiner) && !one.IsVoter
@@ -95,6 +95,14 @@ public sealed record ChangePlan(MemberRoll Roll, IReadOnlyList<ChangeStep> Steps
         {
             throw new MembershipException(
                 $"{namesake} has that name already. Use etcdctl member replace {namesake.Id:x}");
+        }
+
+        if (others.Find(one => one != own && one is { IsVoter: false, HasStarted: false }) is { } stray
+            && !joining.Any(stray.HasUrlsOf))
+        {
+            throw new MembershipException(
+                $"the learner at {string.Join(',', stray.Listed.PeerURLs)} has never started, and takes the place of a "
+                + $"new one. Start it, or run etcdctl member remove {stray.Id:x}");
         }
 
         // etcd 3.5 refuses to add a member while it is not connected to all voters.

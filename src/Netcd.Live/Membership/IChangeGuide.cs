@@ -7,7 +7,9 @@ public interface IChangeGuide
     void Say(string sentence);
 
     /// <summary>Called while nothing can be measured. The text repeats until the reason changes.</summary>
-    void Wait(string reason);
+    /// <param name="reason">What the change waits for.</param>
+    /// <param name="advice">What to do if that takes long; empty for nothing.</param>
+    void Wait(string reason, string advice = "");
 
     void CatchUp(NewMember member, ulong applied, ulong committed);
 

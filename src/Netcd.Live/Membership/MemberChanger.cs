@@ -33,15 +33,26 @@ public sealed class MemberChanger : IAsyncDisposable
     /// <param name="endpoints">Where to look, besides the client's endpoints.</param>
     /// <param name="cluster">The cluster's ID.</param>
     /// <param name="former">The IDs of the members before the recovery.</param>
-    /// <param name="reason">What to tell the operator meanwhile.</param>
     /// <param name="cancellation">Ends the wait.</param>
+    /// <exception cref="MembershipException">The former members have a quorum again.</exception>
     public Task<MemberRoll> AwaitRecoveredAsync(
-        IEnumerable<string> endpoints, ulong cluster, IReadOnlyList<ulong> former, string reason,
-        CancellationToken cancellation) => PollAsync(
-        [.. _client.Endpoints, .. endpoints],
-        list => list.Header.ClusterId == cluster && !list.Members.Any(one => former.Contains(one.ID)),
-        reason,
-        cancellation);
+        IEnumerable<string> endpoints, ulong cluster, IReadOnlyList<ulong> former, CancellationToken cancellation)
+    {
+        return PollAsync(
+            [.. _client.Endpoints, .. endpoints], Accepts, "Waiting for the recovered member to start", cancellation);
+
+        bool Accepts(MemberListResponse list)
+        {
+            if (list.Header.ClusterId == cluster && list.Members.Any(one => former.Contains(one.ID)))
+            {
+                throw new MembershipException(
+                    "the former members have a quorum again, and accept writes. To keep them, do not start a recovered "
+                    + "member, which would end them, but replace it. Otherwise stop them, and run this again");
+            }
+
+            return list.Header.ClusterId == cluster;
+        }
+    }
 
     /// <exception cref="MembershipException">The cluster has refused a step.</exception>
     public async Task RunAsync(ChangePlan plan, CancellationToken cancellation)
@@ -53,6 +64,14 @@ public sealed class MemberChanger : IAsyncDisposable
             roll = joins is null ? roll : await JoinAsync(roll, joins, cancellation);
             roll = leaves is null ? roll : await RemoveAsync(roll, leaves, cancellation);
         }
+
+        // The alarm of a member outlives it.
+        if (roll.Members.Any(static one => one.Status?.Errors.Any(IsAlarm) == true))
+        {
+            _guide.Say("An alarm is still raised, and blocks writes. If its cause is gone, run etcdctl alarm disarm.");
+        }
+
+        static bool IsAlarm(string error) => error.Contains("alarm:", StringComparison.Ordinal);
     }
 
     public ValueTask DisposeAsync() => _links.DisposeAsync();
@@ -110,10 +129,12 @@ public sealed class MemberChanger : IAsyncDisposable
             }
             else
             {
-                _guide.Wait(learner.HasStarted
-                    ? $"Waiting for {joiner.Name} to load the data and answer at "
-                        + string.Join(',', learner.Listed.ClientURLs)
-                    : $"Waiting for {joiner.Name} to start and receive the data");
+                _guide.Wait(
+                    learner.HasStarted
+                        ? $"Waiting for {joiner.Name} to answer at {string.Join(',', learner.Listed.ClientURLs)}"
+                        : $"Waiting for {joiner.Name} to start and receive the data",
+                    $"A large database takes minutes. See in the log of {joiner.Name} that it runs, and not on the "
+                    + $"data of an earlier member. To give up, press Ctrl-C, and run etcdctl member remove {id:x}.");
             }
 
             goal = committed ?? ulong.MaxValue;
@@ -159,7 +180,10 @@ public sealed class MemberChanger : IAsyncDisposable
         {
             if (refusal is not null && (!MayPass(refusal) || _client.Time.GetElapsedTime(start) > RefusalMax))
             {
-                throw new MembershipException($"cannot {what}: {MemberLinks.TextOf(refusal)}", refusal);
+                var learners = refusal is EtcdException error && error.Is(EtcdErrors.TooManyLearners)
+                    ? $". Promote or remove {string.Join(", ", roll.Members.Except(roll.Voters))}, and run this again"
+                    : "";
+                throw new MembershipException($"cannot {what}: {MemberLinks.TextOf(refusal)}{learners}", refusal);
             }
 
             try
@@ -212,7 +236,7 @@ public sealed class MemberChanger : IAsyncDisposable
             {
                 return await new MemberPoll(_links).RunAsync(endpoints, accepts, cancellation);
             }
-            catch (MembershipException)
+            catch (MembershipException problem) when (problem.MayPass)
             {
                 _guide.Wait(reason);
                 await Task.Delay(PollPause, _client.Time, cancellation);

@@ -22,7 +22,13 @@ internal sealed class MemberPoll(MemberLinks links)
         var answers = new Dictionary<ulong, (string Url, StatusResponse Status)>();
         await foreach (var one in Task.WhenEach(asked))
         {
-            if (await one is (var url, { Header: { } header } status) && header.ClusterId == list.Header.ClusterId)
+            var (url, status, isDenied) = await one;
+            if (isDenied && url == endpoint)
+            {
+                throw Denial(url, EtcdErrors.PermissionDenied);
+            }
+
+            if (status is { Header: { } header } && header.ClusterId == list.Header.ClusterId)
             {
                 answers.TryAdd(header.MemberId, (url, status));
             }
@@ -45,12 +51,16 @@ internal sealed class MemberPoll(MemberLinks links)
             ]);
     }
 
+    private static MembershipException Denial(string endpoint, string reason) =>
+        new($"{endpoint}: {reason}. Run this as a user with the role root");
+
     private async Task<(string Endpoint, MemberListResponse List)> ListAsync(
         IReadOnlyList<string> endpoints, Func<MemberListResponse, bool> accepts, CancellationToken cancellation)
     {
         using var unneeded = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
         var asked = endpoints.Distinct().Select(one => TryListAsync(one, unneeded.Token)).ToList();
         var problems = new List<string>();
+        MembershipException? denial = null;
         (string, MemberListResponse)? found = null;
         await foreach (var one in Task.WhenEach(asked))
         {
@@ -61,16 +71,22 @@ internal sealed class MemberPoll(MemberLinks links)
                 await unneeded.CancelAsync();
             }
 
-            problems.Add($"{endpoint}: {problem ?? "it has other members"}");
+            var reason = problem is null ? "it has other members" : MemberLinks.TextOf(problem);
+            denial ??= problem is not null && MemberLinks.IsDenial(problem) ? Denial(endpoint, reason) : null;
+            problems.Add($"{endpoint}: {reason}");
         }
 
         cancellation.ThrowIfCancellationRequested();
-        return found ?? throw new MembershipException(
+        return found ?? throw denial ?? new MembershipException(
             $"no endpoint answers with a quorum ({string.Join("; ", problems.Order(StringComparer.Ordinal))}). "
-            + "Run etcdctl doctor");
+            + "Run etcdctl doctor")
+        {
+            MayPass = true,
+        };
     }
 
-    private async Task<(string, MemberListResponse?, string?)> TryListAsync(string endpoint, CancellationToken unneeded)
+    private async Task<(string, MemberListResponse?, Exception?)> TryListAsync(
+        string endpoint, CancellationToken unneeded)
     {
         try
         {
@@ -88,19 +104,19 @@ internal sealed class MemberPoll(MemberLinks links)
         }
         catch (Exception problem) when (MemberLinks.IsFailure(problem) || problem is OperationCanceledException)
         {
-            return (endpoint, null, MemberLinks.TextOf(problem));
+            return (endpoint, null, problem);
         }
     }
 
-    private async Task<(string, StatusResponse?)> AskAsync(string url, string login, CancellationToken unneeded)
+    private async Task<(string, StatusResponse?, bool)> AskAsync(string url, string login, CancellationToken unneeded)
     {
         try
         {
-            return (url, await links.StatusAsync(url, login, unneeded));
+            return (url, await links.StatusAsync(url, login, unneeded), false);
         }
         catch (Exception problem) when (MemberLinks.IsFailure(problem) || problem is OperationCanceledException)
         {
-            return (url, null);
+            return (url, null, problem is EtcdException error && error.Is(EtcdErrors.PermissionDenied));
         }
     }
 }

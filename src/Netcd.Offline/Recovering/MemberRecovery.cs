@@ -36,6 +36,9 @@ public sealed class MemberRecovery(OfflineTools tools, string dataDirectory, str
     private readonly IDisk _disk = tools.Disk;
     private readonly DataLayout _layout = new(dataDirectory, walDirectory);
 
+    /// <summary>How much to raise the revision; 0 for the next billion.</summary>
+    public ulong Bump { get; init; }
+
     /// <summary>The size of the new log's segment; null for the usual one.</summary>
     public WalOptions? Segments { get; init; }
 
@@ -152,26 +155,42 @@ public sealed class MemberRecovery(OfflineTools tools, string dataDirectory, str
     // A member that starts in the meantime waits for this lock.
     private IDiskFile? Lock() => LockWait.Run(tools.LockTimeout, () =>
     {
+        // With a wrong --wal-dir, the log could be that of another member.
+        if (Copy.FilesOf(_layout).LastOrDefault(KeptCopy.IsSegment) is { } last)
+        {
+            using var segment = _disk.Open(last, DiskOpenMode.ReadWrite);
+            if (!segment.TryLock(DiskLock.OpenFileDescription))
+            {
+                throw InUse(_layout.Wal);
+            }
+        }
+
         var file = _disk.FileExists(_layout.Database) ? _disk.Open(_layout.Database, DiskOpenMode.Read) : null;
         if (file?.TryLock(DiskLock.SharedFlock) == false)
         {
             file.Dispose();
-            throw new OfflineException($"{dataDirectory} is in use: stop its member first") { IsLocked = true };
+            throw InUse(dataDirectory);
         }
 
         return file;
     });
 
-    private static (RecoveredMember Result, MembershipView View) ApplyLog(
+    private static OfflineException InUse(string path) =>
+        new($"{path} is in use: stop its member first") { IsLocked = true };
+
+    private (RecoveredMember Result, MembershipView View) ApplyLog(
         IDisk disk, DataLayout layout, SurvivorFiles files, string copy)
     {
         var parts = StoppedMember.CatchUp(disk, layout, withUncommitted: true, out _);
         using var backend = parts.Backend;
         var revision = parts.Store.CurrentRevision;
+        var bump = Bump > 0 ? Bump : PointRestore.UsualBump(revision, revision);
         var result = new RecoveredMember(
             StoredFacts.Listed(parts.Cluster.Members.Where(one => one.Id != files.Self?.Id)),
             revision,
-            revision + (long)PointRestore.UsualBump(revision, revision),
+            bump < long.MaxValue / 2 && revision < long.MaxValue / 2
+                ? revision + (long)bump
+                : throw new OfflineException($"revision {revision} cannot be raised by {bump}"),
             copy,
             [.. parts.Alarms.All.Select(static one => new RaisedAlarm(TrialStart.NameOf(one.Type), $"{one.Member}"))]);
         return (result, parts.Cluster.View);

@@ -52,6 +52,9 @@ internal static class ConfigurationText
     {
         var folder = UnitWord(plan.ConfigFolder(member));
         var data = UnitWord(plan.DataDirectory(member));
+
+        // Only commands expand variables.
+        var writable = UnitWord($"-{plan.DataDirectory(member)}").Replace("$$", "$", StringComparison.Ordinal);
         var flag = UnitWord($"--config-file={plan.ConfigFolder(member)}/{FolderNames.Configuration}");
         return new FolderFile($"{member.Name}/{FolderNames.Unit}", $"""
             [Unit]
@@ -75,6 +78,7 @@ internal static class ConfigurationText
             RestartSec=5s
 
             ProtectSystem=full
+            ReadWritePaths={writable}
             CapabilityBoundingSet=
             NoNewPrivileges=yes
             PrivateDevices=yes

@@ -31,9 +31,6 @@ internal sealed class Authority
 
     public Certificate Certificate { get; }
 
-    /// <summary>The certificate without the key, for a file of trusted CAs.</summary>
-    public string PublicText => PemEncoding.WriteString("CERTIFICATE", Certificate.Raw.Span) + "\n";
-
     /// <summary>Returns the pair of a new CA.</summary>
     public static byte[] Create(string name, DateTimeOffset now)
     {

@@ -1,5 +1,4 @@
 using System.Security.Cryptography;
-using System.Text;
 using Netcd.Setup.Folders;
 using Netcd.Setup.Plans;
 using Netcd.Tls.Files;
@@ -8,10 +7,10 @@ namespace Netcd.Setup.Issuing;
 
 /// <summary>Makes the certificate files of members and clients in memory, with the CAs that the plan names.</summary>
 /// <param name="plan">The cluster.</param>
-/// <param name="read">Returns a CA's file by its path in the folder.</param>
+/// <param name="read">Returns a file by its path in the folder; null if it does not exist.</param>
 /// <param name="now">The present time.</param>
 /// <param name="validity">How long new certificates last.</param>
-internal sealed class Issuer(ClusterPlan plan, Func<string, LoadedFile> read, DateTimeOffset now, TimeSpan validity)
+internal sealed class Issuer(ClusterPlan plan, Func<string, LoadedFile?> read, DateTimeOffset now, TimeSpan validity)
 {
     public const string ForClients = "client";
     public const string ForPeers = "peer";
@@ -53,7 +52,8 @@ internal sealed class Issuer(ClusterPlan plan, Func<string, LoadedFile> read, Da
         var path = FolderNames.Authority(side, generation);
         try
         {
-            return _authorities.GetValueOrDefault(path) ?? (_authorities[path] = new Authority(read(path)));
+            return _authorities.GetValueOrDefault(path)
+                ?? (_authorities[path] = new Authority(read(path) ?? throw new IOException("it is missing")));
         }
         catch (Exception problem) when (problem is CryptographicException or IOException)
         {
@@ -90,10 +90,15 @@ internal sealed class Issuer(ClusterPlan plan, Func<string, LoadedFile> read, Da
             Issue(ForClients, $"member {member.Name}", [member.Host, .. plan.ExtraHosts, .. Loopback])),
         new(
             $"{member.Name}/{FolderNames.PeerPair}",
-            Issue(ForPeers, $"member {member.Name}", [member.Host, .. Loopback])),
+            Issue(ForPeers, $"member {member.Name}", [member.Host, .. plan.ExtraHosts, .. Loopback])),
     ];
 
-    private FolderFile Trust(string path, string side) => new(
-        path,
-        Encoding.ASCII.GetBytes(string.Concat(plan.Trusted.Select(one => AuthorityOf(side, one).PublicText))));
+    // CAs that the operator has added stay. Ours have the token in their names.
+    private FolderFile Trust(string path, string side)
+    {
+        var foreign = CertificateFile.ReadAll(read(path)?.Contents).Where(raw =>
+            CertificateFile.TryParse(raw)?.CommonName.StartsWith($"{plan.Token} ", StringComparison.Ordinal) == false);
+        var all = plan.Trusted.Select(one => AuthorityOf(side, one).Certificate.Raw.ToArray()).Concat(foreign);
+        return new(path, string.Concat(all.Select(static raw => PemEncoding.WriteString("CERTIFICATE", raw) + "\n")));
+    }
 }

@@ -17,7 +17,7 @@ public sealed record ClusterPlan
 
     public int PeerPort { get; init; } = UsualPeerPort;
 
-    /// <summary>Further names under which clients reach every member, such as a load balancer's.</summary>
+    /// <summary>Further hosts in every member's certificates: load balancers, and sources of connections.</summary>
     public IReadOnlyList<HostName> ExtraHosts { get; init; } = [];
 
     /// <summary>The folder on each machine into which the member's folder is copied.</summary>

@@ -59,12 +59,12 @@ public sealed class CaRotation(ClusterFolder folder)
             .. issuer.TrustOf(plan.Members, folder.Clients),
             .. Next == RotationStep.Reissue ? issuer.PairsOf(plan.Members, folder.Clients) : [],
         ]);
-        folder.Save(plan, []);
+        folder.Save(plan);
         if (plan.Rotation == RotationStep.DropOld)
         {
             files.Delete(FolderNames.Authority(Issuer.ForClients, plan.Generation));
             files.Delete(FolderNames.Authority(Issuer.ForPeers, plan.Generation));
-            folder.Save(plan with { Generation = plan.Generation + 1, Rotation = RotationStep.None }, []);
+            folder.Save(plan with { Generation = plan.Generation + 1, Rotation = RotationStep.None });
         }
     }
 }

@@ -36,7 +36,7 @@ internal static class OfflineRecoverCommand
         command.Flags.String("data-dir", "", "The data directory of the member").IsRequired = true;
         command.Flags.String("wal-dir", "", "The member's --wal-dir, if it has one");
         command.Flags.Bool(Consent.Flag, false, "Carry out the plan without asking");
-        RecoveryWork.AddLostFlag(command);
+        RecoveryWork.AddFlags(command);
         return command;
     }
 
@@ -48,9 +48,10 @@ internal static class OfflineRecoverCommand
             : throw new ExitException(ExitCodes.BadArguments, "--data-dir must name a directory");
         var files = await work.ReadAsync();
         var log = files.Log;
-        MemberFate[] listed = [.. log.Members.Select(static one => new MemberFate(one, Runs: false, Last: null))];
-        var census = new Census(log.ClusterId, HasQuorum: false, listed).With([log]);
-        var self = census.Survivors[0];
+        var self = new MemberFate(
+            log.Members.FirstOrDefault(one => one.Id == log.MemberId) ?? new(log.MemberId, "", [], [], false),
+            Runs: false,
+            log.Last);
         if (files.IsAlone)
         {
             console.Say($"{self} is the only voter, so nothing is left to recover. Start it with its usual settings.");
@@ -60,13 +61,7 @@ internal static class OfflineRecoverCommand
         console.Say($"The log of {self} ends at {log.Last}. For etcdctl recover:");
         console.WriteLine($"  --survivor={log}");
         console.Flush();
-        if (!files.IsInterrupted)
-        {
-            // The member survives in any case. If it is the one that is beyond repair, the trial says so.
-            census = (await RecoveryWork.CompleteAsync(invocation, census)).With([log]);
-            RecoveryWork.RefuseQuorum(census);
-        }
-
+        var census = await work.CheckOthersAsync(files);
         ShowPlan(console, census, self, await work.TryAsync(), files.IsInterrupted);
         Consent.Require(invocation);
         var result = await work.RecoverAsync();
@@ -91,8 +86,9 @@ internal static class OfflineRecoverCommand
         if (others.Where(static one => one.Runs).ToList() is [_, ..] running)
         {
             console.Say(
-                $"Warning: these members still run, and may have newer writes: {string.Join(", ", running)}. Unless "
-                + $"etcdctl recover has chosen {self}, let it compare the logs first.");
+                $"Warning: these members still run: {string.Join(", ", running)}. They may have newer writes, so let "
+                + "etcdctl recover choose. If one is recovered already, a second recovery splits the cluster for "
+                + "good.");
         }
 
         foreach (var alarm in trial.Alarms)

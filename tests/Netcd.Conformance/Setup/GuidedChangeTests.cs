@@ -82,6 +82,10 @@ public sealed class GuidedChangeTests(ITestOutputHelper log)
             Assert.Equal(143, await first.InterruptAsync());
         }
 
+        Assert.Contains(
+            "has never started, and takes the place",
+            (await cluster.CtlAsync("member", "add", "c", $"--peer-urls={cluster.PeerUrl('c')}", "--learner", "--promote", "--yes")).Error,
+            StringComparison.Ordinal);
         await using var second = cluster.Guide([.. replace, "--yes"]);
         await cluster.StartWhenAskedAsync(second, 'b');
         await second.FinishAsync("Removed a");
@@ -111,6 +115,25 @@ public sealed class GuidedChangeTests(ITestOutputHelper log)
             "Nothing is left to do.",
             (await cluster.CtlAsync("member", "add", "c", $"--peer-urls={cluster.PeerUrl('c')}", "--learner", "--promote")).Success,
             StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Wrong_credentials_are_not_taken_for_a_lost_member()
+    {
+        await using var cluster = new FolderCluster(ServerKind.Go);
+        await cluster.InitAsync("a");
+        foreach (var command in new[] { "user add root:secret", "user add app:secret", "user grant-role root root", "auth enable" })
+        {
+            _ = (await cluster.CtlAsync(command.Split(' '))).Success;
+        }
+
+        _ = (await cluster.CertsAsync("add-client", "app")).Success;
+        File.Copy($"{cluster.Folder}/clients/app/client.pem", $"{cluster.Folder}/admin/client.pem", overwrite: true);
+        foreach (var user in new[] { "app:secret", "root:wrong" })
+        {
+            var result = await cluster.CtlAsync("member", "add", "b", $"--peer-urls={cluster.PeerUrl('b')}", "--learner", "--promote", $"--user={user}");
+            Assert.EndsWith("Run this as a user with the role root\n", result.Error, StringComparison.Ordinal);
+        }
     }
 
     // Go etcd reads its CAs only when it starts.

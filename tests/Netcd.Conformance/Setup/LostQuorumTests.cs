@@ -49,11 +49,14 @@ public sealed class LostQuorumTests(ITestOutputHelper log)
         // Only the removal of the barrier is missing.
         _ = (await cluster.RecoverAsync('a', "--yes")).Success;
         Directory.CreateDirectory($"{cluster.DataDirectory('a')}/member/wal/ffffffffffffffff-0000000000000000.wal");
+        await cluster.StartAsync("bc");
+        AssertRefused("Leave this recovery", await cluster.RecoverAsync('a', "--yes"));
+        await cluster.KillAsync("bc");
         await cluster.LaunchAsync('a');
         Assert.NotEqual(0, await cluster['a'].WaitForExitAsync());
         Assert.Contains(kind == ServerKind.Go ? "is a directory" : "run etcdutl recover again", cluster['a'].Log, StringComparison.Ordinal);
         Assert.Contains("[unfinished-recovery]", (await ProcessRunner.RunAsync(Programs.NetcdUtl, ["doctor", $"--data-dir={cluster.DataDirectory('a')}"])).Output, StringComparison.Ordinal);
-        Assert.Contains("interrupted recovery again", (await cluster.RecoverAsync('a', "--yes")).Success, StringComparison.Ordinal);
+        Assert.Contains("Continue at revision 5000000002,", (await cluster.RecoverAsync('a', "--yes", "--bump-revision=5000000000")).Success, StringComparison.Ordinal);
         Assert.Contains("nothing is left to recover", (await cluster.RecoverAsync('a', "--yes")).Success, StringComparison.Ordinal);
         await cluster.StartAsync("a");
         Assert.Equal("kept\nyes\n", (await cluster.CtlAsync("get", "kept")).Success);
@@ -76,14 +79,54 @@ public sealed class LostQuorumTests(ITestOutputHelper log)
         // Now b is the only member that answers.
         await cluster.KillAsync("a");
         Assert.Contains("An interrupted run has chosen a", (await cluster.CtlAsync("recover")).Output, StringComparison.Ordinal);
+        await cluster.KillAsync("b");
+        Assert.Contains("An interrupted run has chosen a", (await cluster.CtlAsync("recover")).Output, StringComparison.Ordinal);
         _ = (await cluster.RecoverAsync('a', "--yes")).Success;
         await cluster.StartAsync("a");
-        await cluster['b'].WaitForExitAsync();
         await using var second = cluster.Guide("recover", "--yes", "--add=d");
         await cluster.StartWhenAskedAsync(second, 'd');
         await second.FinishAsync("The recovery is finished.");
         Assert.Equal("a d", await cluster.MembersAsync());
         AssertRefused("a quorum lives", await cluster.CtlAsync("recover", "--yes"));
+    }
+
+    [Fact]
+    public async Task A_quorum_that_returns_while_the_command_waits_is_left_alone()
+    {
+        await using var cluster = new FolderCluster(ServerKind.Netcd);
+        await cluster.InitAsync("abc");
+        await cluster.KillAsync("bc");
+        await using var remote = cluster.Guide("recover", "--yes");
+        await remote.WaitForAsync("Stop a now");
+        await using var local = cluster.Guide("recover", "--yes", $"--data-dir={cluster.DataDirectory('a')}");
+        await local.WaitForAsync("Stop a now");
+
+        await cluster.StartAsync("bc");
+        await remote.WaitForAsync("the former members have a quorum again");
+        await cluster.KillAsync("a");
+
+        await local.WaitForAsync("a quorum lives");
+        Assert.Equal(["member"], Directory.GetFileSystemEntries(cluster.DataDirectory('a')).Select(Path.GetFileName));
+    }
+
+    [Fact]
+    public async Task A_second_survivor_is_refused_and_so_is_the_log_of_a_running_member()
+    {
+        await using var cluster = await EtcdCluster.StartAsync(ClusterOptions.Of(ServerKind.Netcd, 3));
+        await cluster.WaitHealthyAsync();
+        var (first, second) = (cluster.Members[0], cluster.Members[1]);
+        await Task.WhenAll(cluster.Members.Select(member => member.KillAsync()));
+        _ = (await RecoverAsync(first)).Success;
+        await first.StartAsync();
+
+        AssertRefused("is recovered already, at", await RecoverAsync(second, $"--lost={first.Name}"));
+        await first.KillAsync();
+        second.Launch();
+        await EtcdCluster.UntilAsync("the log is not locked", async () =>
+            (await RecoverAsync(cluster.Members[2], $"--wal-dir={second.DataDirectory}/member/wal", "--yes=false")).Error.Contains("wal is in use", StringComparison.Ordinal));
+
+        static Task<ProcessResult> RecoverAsync(ManagedMember member, params string[] flags) =>
+            ProcessRunner.RunAsync(Programs.NetcdUtl, ["recover", $"--data-dir={member.DataDirectory}", "--yes", .. flags]);
     }
 
     private static void AssertRefused(string reason, ProcessResult result)

@@ -12,8 +12,11 @@ namespace Netcd.Ctl.Commands.Members;
 /// <summary>Prints the progress of a change of members, and how to start a member that was added.</summary>
 internal sealed class ChangeGuide(ProgramConsole console) : IChangeGuide, IDisposable
 {
+    private static readonly TimeSpan AdviceAfter = TimeSpan.FromSeconds(30);
+
     private readonly ProgressBar _bar = new(console, TimeProvider.System, TimeSpan.Zero);
     private string _reason = "";
+    private string _advice = "";
     private long _since;
 
     public void Say(string sentence)
@@ -22,10 +25,16 @@ internal sealed class ChangeGuide(ProgramConsole console) : IChangeGuide, IDispo
         console.Say(sentence);
     }
 
-    public void Wait(string reason)
+    public void Wait(string reason, string advice = "")
     {
         Begin(reason);
-        _bar.Report("Waiting", (long)TimeProvider.System.GetElapsedTime(_since).TotalSeconds, "s");
+        var waited = TimeProvider.System.GetElapsedTime(_since);
+        if (advice.Length > 0 && waited > AdviceAfter && _advice != advice)
+        {
+            console.Say(_advice = advice);
+        }
+
+        _bar.Report("Waiting", (long)waited.TotalSeconds, "s");
     }
 
     public void CatchUp(NewMember member, ulong applied, ulong committed)

@@ -13,11 +13,14 @@ internal sealed class UnfinishedChange(ProgramConsole console, string name)
 {
     private const int Format = 1;
 
-    private readonly string? _path = console.Environment.GetValueOrDefault("XDG_STATE_HOME") is ['/', ..] state
-        ? $"{state}/netcd/{name}.json"
-        : console.Environment.GetValueOrDefault("HOME") is ['/', ..] home
-            ? $"{home}/.local/state/netcd/{name}.json"
-            : null;
+    private readonly string? _path = FolderOf(console) is { } folder ? $"{folder}/{name}.json" : null;
+
+    /// <summary>Returns the names of the files that begin with a prefix.</summary>
+    public static IEnumerable<string> List(ProgramConsole console, string prefix) =>
+        FolderOf(console) is var folder && Directory.Exists(folder)
+            ? Directory.GetFiles(folder, $"{prefix}*.json", new EnumerationOptions())
+                .Select(static path => Path.GetFileNameWithoutExtension(path))
+            : [];
 
     /// <summary>Returns the members and a note, if the file exists.</summary>
     public (IReadOnlyList<ListedMember> Members, string Note)? Read()
@@ -80,6 +83,11 @@ internal sealed class UnfinishedChange(ProgramConsole console, string name)
             console.WriteErrorLine($"Warning: {FileErrors.Text("remove", _path ?? "", problem)}");
         }
     }
+
+    private static string? FolderOf(ProgramConsole console) =>
+        console.Environment.GetValueOrDefault("XDG_STATE_HOME") is ['/', ..] state ? $"{state}/netcd"
+        : console.Environment.GetValueOrDefault("HOME") is ['/', ..] home ? $"{home}/.local/state/netcd"
+        : null;
 
     private static bool IsFileError(Exception problem) => problem is IOException or UnauthorizedAccessException;
 

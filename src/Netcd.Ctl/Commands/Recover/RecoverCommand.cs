@@ -15,6 +15,8 @@ namespace Netcd.Ctl.Commands.Recover;
 /// </summary>
 internal sealed class RecoverCommand(Invocation invocation, MemberSession session, SurvivorSearch search)
 {
+    public const string FilePrefix = "recover-";
+
     private const string Add = "add";
     private const string Restart = "restart";
 
@@ -58,7 +60,7 @@ internal sealed class RecoverCommand(Invocation invocation, MemberSession sessio
     private async Task RunAsync()
     {
         var census = search.Census;
-        var unfinished = new UnfinishedChange(Console, $"recover-{census.ClusterId}");
+        var unfinished = new UnfinishedChange(Console, FilePrefix + census.ClusterId);
         var earlier = invocation.Bool(Restart) ? null : unfinished.Read();
         if (earlier is var (former, _) && search.IsRecovered(former))
         {
@@ -107,17 +109,13 @@ internal sealed class RecoverCommand(Invocation invocation, MemberSession sessio
 
     private MemberFate Choose(Census census)
     {
-        if (census.IsListed)
-        {
-            Console.Say($"The cluster has lost its quorum, which needs {census.Quorum} of its {census.Voters} voters.");
-        }
-
+        Console.Say($"The cluster has lost its quorum, which needs {census.Quorum} of its {census.Voters} voters.");
         foreach (var member in census.Members)
         {
             var state = !member.Survives ? "lost"
                 : member.Last is { } last ? $"survives, and its log ends at {last}"
                 : "survives";
-            var role = member.Listed.IsLearner && census.IsListed ? " (learner)" : "";
+            var role = member.Listed.IsLearner ? " (learner)" : "";
             Console.WriteLine(VisibleText.Of($"  {member}{role}: {state}"));
         }
 
@@ -171,7 +169,7 @@ internal sealed class RecoverCommand(Invocation invocation, MemberSession sessio
             Console.Instruct(
                 $"On the machine of {best}, run this with its data directory, and with its --wal-dir if it has one. "
                 + "Then start it with its usual settings.",
-                $"etcdutl recover --data-dir=DIR --yes{search.LostFlag}");
+                $"etcdutl recover --data-dir=DIR --yes{search.OfflineFlags}");
             return;
         }
 
@@ -193,7 +191,6 @@ internal sealed class RecoverCommand(Invocation invocation, MemberSession sessio
             former.SelectMany(static one => one.ClientUrls),
             Convert.ToUInt64(search.Census.ClusterId, 16),
             [.. former.Select(static one => Convert.ToUInt64(one.Id, 16))],
-            "Waiting for the recovered member to start",
             cancellation)));
         var roll = rolls[0];
         Console.Say($"The cluster has a quorum again, with {string.Join(", ", roll.Voters)}.");

@@ -1,6 +1,7 @@
 using Netcd.Base;
 using Netcd.CommandLine;
 using Netcd.Commands.Files;
+using Netcd.Ctl.Commands.Members;
 using Netcd.Ctl.Session;
 using Netcd.Doctor.Observed;
 using Netcd.Doctor.Survivors;
@@ -20,17 +21,19 @@ internal sealed class SurvivorSearch(
 
     public Census Census => census;
 
-    /// <summary>The flag that <c>etcdutl recover</c> needs too, after a space; empty for none.</summary>
-    public string LostFlag => invocation.List(RecoveryWork.Lost) is { Count: > 0 } lost
-        ? $" --{RecoveryWork.Lost}={ShellText.Quote(string.Join(',', lost))}"
-        : "";
+    /// <summary>The flags that <c>etcdutl recover</c> needs too, each after a space.</summary>
+    public string OfflineFlags =>
+        (invocation.List(RecoveryWork.Lost) is { Count: > 0 } lost
+            ? $" --{RecoveryWork.Lost}={ShellText.Quote(string.Join(',', lost))}"
+            : "")
+        + (invocation.Unsigned(RecoveryWork.Bump) is > 0 and var bump ? $" --{RecoveryWork.Bump}={bump}" : "");
 
     public static void AddFlags(Command command)
     {
         command.Flags.List(DataDir, [], "data directories of survivors on this machine, stopped or running");
         command.Flags.List(WalDir, [], "the --wal-dir of each of these survivors, in the same order");
         command.Flags.List(Survivor, [], "where the log of a survivor ends, as etcdutl recover prints it");
-        RecoveryWork.AddLostFlag(command);
+        RecoveryWork.AddFlags(command);
     }
 
     public static async Task<SurvivorSearch> RunAsync(Invocation invocation, CommandSession session)
@@ -47,23 +50,42 @@ internal sealed class SurvivorSearch(
             Timeout = session.CommandTimeout + new ObserverOptions().Sample,
             Environment = invocation.Console.Environment.GetValueOrDefault,
         };
-        var census = Census.Of(
-            await ClusterObserver.ObserveAsync(client, options, invocation.Cancellation), stored?.Members ?? []);
-        var clusters = logs.Select(static one => one.ClusterId).Prepend(census.ClusterId)
-            .Where(static id => id.Length > 0)
-            .Distinct().ToList();
+        var seen = await ClusterObserver.ObserveAsync(client, options, invocation.Cancellation);
+        var census = Census.Of(seen, stored?.Members ?? []);
+        var clusters = logs.Select(static one => one.ClusterId).Append(census.ClusterId).Except([""]).ToList();
+        if (!census.IsListed && FindInterrupted(invocation, client.Endpoints) is var (cluster, former))
+        {
+            (census, clusters) = (Census.Of(seen, former), [.. clusters.Union([cluster])]);
+        }
+
         return clusters switch
         {
-            [var id] => new SurvivorSearch(invocation, census.With(logs) with { ClusterId = id }, directories),
-            [] => throw new ExitException(
-                ExitCodes.Error,
-                "no member tells which cluster this is. Check the endpoints and credentials with etcdctl doctor. If "
-                + "the survivors are stopped, or were started without a quorum, run etcdutl recover --data-dir=DIR on "
-                + $"each, and give this command the --{Survivor} that it prints"),
-            _ => throw new ExitException(
+            [_, _, ..] => throw new ExitException(
                 ExitCodes.Error,
                 $"the endpoints and survivors are of different clusters: {string.Join(", ", clusters)}"),
+            [var id] when census.IsListed || census.HasQuorum =>
+                new SurvivorSearch(invocation, census.With(logs) with { ClusterId = id }, directories),
+            _ => throw new ExitException(
+                ExitCodes.Error,
+                "no endpoint lists the members. etcdctl doctor says why. A member cannot list them if it is stopped, "
+                + "is a learner, was started without a quorum, or wants a password, because a login needs a quorum. "
+                + $"Then run etcdutl recover --data-dir=DIR on each survivor, and pass on the --{Survivor} that it "
+                + "prints"),
         };
+    }
+
+    // An interrupted run has had the operator stop the survivors.
+    private static (string Cluster, IReadOnlyList<ListedMember> Former)? FindInterrupted(
+        Invocation invocation, IReadOnlyList<string> endpoints)
+    {
+        var found = UnfinishedChange.List(invocation.Console, RecoverCommand.FilePrefix)
+            .Select(name => (
+                Cluster: name[RecoverCommand.FilePrefix.Length..],
+                Former: new UnfinishedChange(invocation.Console, name).Read()?.Members ?? []))
+            .Where(one => one.Former.SelectMany(static member => member.ClientUrls).Select(EndpointText.Address)
+                .Intersect(endpoints.Select(EndpointText.Address)).Any())
+            .ToList();
+        return found is [var only] ? only : null;
     }
 
     /// <summary>Whether a member that none of the former ones was has a quorum, or files that give it one.</summary>

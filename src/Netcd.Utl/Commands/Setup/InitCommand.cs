@@ -32,7 +32,7 @@ internal static class InitCommand
         flags.String("out", "", "The folder to write").IsRequired = true;
         flags.Int("client-port", ClusterPlan.UsualClientPort, "The port for clients");
         flags.Int("peer-port", ClusterPlan.UsualPeerPort, "The port for other members");
-        flags.List("extra-hosts", [], "Further names or addresses that clients use, such as a load balancer's");
+        flags.List("extra-hosts", [], "Further hosts: load balancers, and other addresses that members connect from");
         flags.String("config-root", "", "Where a member's folder is copied to on its machine (default /etc/etcd)");
         flags.String("data-root", "", "Where a member's data directory is on its machine (default /var/lib/etcd)");
         SetupWork.AddValidity(command);
@@ -73,6 +73,13 @@ internal static class InitCommand
         if (count % 2 == 0)
         {
             console.WriteErrorLine($"Warning: {count} members survive no more failures than {count - 1} would.");
+        }
+
+        if (plan.Members.Select(static one => one.Host.Address?.AddressFamily).Distinct().Count(one => one > 0) > 1)
+        {
+            console.WriteErrorLine(
+                "Warning: the members mix IPv4 and IPv6. Each is refused if it connects from an address that is "
+                + "neither its host nor in --extra-hosts.");
         }
 
         console.Instruct(

@@ -59,7 +59,9 @@ internal static class RotateCaCommand
         }
 
         var last = isAll ? RotationStep.DropOld : first;
-        console.Say($"Replacing the CAs: {(isAll ? "all steps" : $"step {(int)first} of 3")}.");
+        console.Say(
+            $"Replacing the CAs in {folder.Root}, for {string.Join(", ", folder.Plan.Members)}: "
+            + (isAll ? "all steps." : $"step {(int)first} of 3."));
         console.ShowPlan(Enum.GetValues<RotationStep>().Where(step => step >= first && step <= last).Select(Describe));
         if (isAll)
         {
