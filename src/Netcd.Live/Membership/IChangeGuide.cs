@@ -7,11 +7,13 @@ public interface IChangeGuide
     void Say(string sentence);
 
     /// <summary>Called while nothing can be measured. The text repeats until the reason changes.</summary>
-    /// <param name="reason">What the change waits for.</param>
-    /// <param name="advice">What to do if that takes long; empty for nothing.</param>
-    void Wait(string reason, string advice = "");
+    void Wait(string reason);
 
-    void CatchUp(NewMember member, ulong applied, ulong committed);
+    /// <param name="reason">What the learner is doing.</param>
+    /// <param name="advice">What to do if that takes long.</param>
+    /// <param name="applied">The entries that it has applied; 0 while it does not answer.</param>
+    /// <param name="committed">The entries that the cluster has.</param>
+    void CatchUp(string reason, string advice, ulong applied, ulong committed);
 
     /// <summary>The member was added, and must now be started with this <c>--initial-cluster</c>.</summary>
     void AskToStart(NewMember member, string initialCluster);

@@ -118,23 +118,19 @@ public sealed class MemberChanger : IAsyncDisposable
         {
             var learner = roll.Find(id) ?? throw Gone(joiner);
             var committed = roll.Voters.Max(static one => one.Status?.RaftIndex);
-            if (learner is { Works: true, Status: { } status })
+            var applied = learner.Works ? learner.Status?.RaftAppliedIndex : null;
+            var urls = string.Join(',', learner.Listed.ClientURLs);
+            _guide.CatchUp(
+                applied is not null ? $"Waiting for {joiner.Name} to catch up"
+                    : learner.HasStarted ? $"Waiting for {joiner.Name} to answer at {urls}"
+                    : $"Waiting for {joiner.Name} to start and receive the data",
+                $"A large database takes minutes. See in the log of {joiner.Name} that it runs, and not on the data of "
+                + $"an earlier member. To give up, press Ctrl-C, and run etcdctl member remove {id:x}.",
+                applied ?? 0,
+                committed ?? 0);
+            if (applied >= goal)
             {
-                if (status.RaftAppliedIndex >= goal)
-                {
-                    return roll;
-                }
-
-                _guide.CatchUp(joiner, status.RaftAppliedIndex, committed ?? status.RaftIndex);
-            }
-            else
-            {
-                _guide.Wait(
-                    learner.HasStarted
-                        ? $"Waiting for {joiner.Name} to answer at {string.Join(',', learner.Listed.ClientURLs)}"
-                        : $"Waiting for {joiner.Name} to start and receive the data",
-                    $"A large database takes minutes. See in the log of {joiner.Name} that it runs, and not on the "
-                    + $"data of an earlier member. To give up, press Ctrl-C, and run etcdctl member remove {id:x}.");
+                return roll;
             }
 
             goal = committed ?? ulong.MaxValue;

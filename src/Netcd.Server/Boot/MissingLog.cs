@@ -18,7 +18,7 @@ internal static class MissingLog
     {
         if (WriteAheadLog.Exists(disk, layout.DefaultWal))
         {
-            var (from, to) = (ShellWord(layout.DefaultWal), ShellWord(layout.Wal));
+            var (from, to) = (ShellText.Quote(layout.DefaultWal), ShellText.Quote(layout.Wal));
             throw new MemberStartException(
                 $"--wal-dir {layout.Wal} has no log, but {layout.DefaultWal} has. Start without --wal-dir, or move "
                 + $"the log while the member is stopped: mkdir -p {to} && mv {from}/*.wal {to}/ && sync");
@@ -31,14 +31,9 @@ internal static class MissingLog
             throw new MemberStartException(
                 $"{layout.Wal} has no log, but {layout.Database} has applied {database.ConsistentIndex} entries. "
                 + "Mount the log's disk, name its directory with --wal-dir, or move it: "
-                + $"mkdir -p {ShellWord(layout.Wal)} && mv OLD/*.wal {ShellWord(layout.Wal)}/ && sync. "
+                + $"mkdir -p {ShellText.Quote(layout.Wal)} && mv OLD/*.wal {ShellText.Quote(layout.Wal)}/ && sync. "
                 + "If the log is lost, add the member again with an empty data directory, or make a new cluster: "
-                + $"etcdutl snapshot restore --skip-hash-check {ShellWord(layout.Database)} --data-dir NEW");
+                + $"etcdutl snapshot restore --skip-hash-check {ShellText.Quote(layout.Database)} --data-dir NEW");
         }
     }
-
-    private static string ShellWord(string path) =>
-        path.All(static letter => char.IsAsciiLetterOrDigit(letter) || letter is '/' or '.' or '_' or '-')
-            ? path
-            : $"'{path.Replace("'", @"'\''", StringComparison.Ordinal)}'";
 }

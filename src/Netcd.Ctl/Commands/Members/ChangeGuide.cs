@@ -25,22 +25,19 @@ internal sealed class ChangeGuide(ProgramConsole console) : IChangeGuide, IDispo
         console.Say(sentence);
     }
 
-    public void Wait(string reason, string advice = "")
+    public void Wait(string reason) => _bar.Report("Waiting", (long)Begin(reason).TotalSeconds, "s");
+
+    public void CatchUp(string reason, string advice, ulong applied, ulong committed)
     {
-        Begin(reason);
-        var waited = TimeProvider.System.GetElapsedTime(_since);
-        if (advice.Length > 0 && waited > AdviceAfter && _advice != advice)
+        var waited = Begin(reason);
+        if (waited > AdviceAfter && _advice != advice)
         {
             console.Say(_advice = advice);
         }
 
-        _bar.Report("Waiting", (long)waited.TotalSeconds, "s");
-    }
-
-    public void CatchUp(NewMember member, ulong applied, ulong committed)
-    {
-        Begin($"Waiting for {member.Name} to catch up");
-        _bar.Report("Catching up", long.CreateSaturating(applied), long.CreateSaturating(committed), "entries");
+        _bar.Report(
+            $"{(long)waited.TotalSeconds} s", long.CreateSaturating(applied), long.CreateSaturating(committed),
+            "entries");
     }
 
     public void AskToStart(NewMember member, string initialCluster)
@@ -66,13 +63,16 @@ internal sealed class ChangeGuide(ProgramConsole console) : IChangeGuide, IDispo
     private static string Quote(string value) =>
         value.AsSpan().ContainsAny("$`!") ? ShellText.Quote(VisibleText.Of(value)) : GoText.Quote(value);
 
-    private void Begin(string reason)
+    // Returns how long the reason has lasted.
+    private TimeSpan Begin(string reason)
     {
         if (reason != _reason)
         {
             console.Say(reason + ".");
             (_reason, _since) = (reason, TimeProvider.System.GetTimestamp());
         }
+
+        return TimeProvider.System.GetElapsedTime(_since);
     }
 
     // A member of etcdutl init ignores variables, so its configuration file must list the present members.

@@ -16,9 +16,9 @@ namespace Netcd.Ctl.Commands.Recover;
 internal sealed class RecoverCommand(Invocation invocation, MemberSession session, SurvivorSearch search)
 {
     public const string FilePrefix = "recover-";
+    public const string Restart = "restart";
 
     private const string Add = "add";
-    private const string Restart = "restart";
 
     private const string Description = """
         For a cluster that has lost its quorum for good. It asks the survivors, compares their logs, and chooses the

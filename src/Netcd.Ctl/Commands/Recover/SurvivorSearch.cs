@@ -53,7 +53,8 @@ internal sealed class SurvivorSearch(
         var seen = await ClusterObserver.ObserveAsync(client, options, invocation.Cancellation);
         var census = Census.Of(seen, stored?.Members ?? []);
         var clusters = logs.Select(static one => one.ClusterId).Append(census.ClusterId).Except([""]).ToList();
-        if (!census.IsListed && FindInterrupted(invocation, client.Endpoints) is var (cluster, former))
+        if (!census.IsListed && !invocation.Bool(RecoverCommand.Restart)
+            && FindInterrupted(invocation, client.Endpoints) is var (cluster, former))
         {
             (census, clusters) = (Census.Of(seen, former), [.. clusters.Union([cluster])]);
         }
