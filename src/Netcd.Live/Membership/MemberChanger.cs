@@ -27,7 +27,7 @@ public sealed class MemberChanger : IAsyncDisposable
 
     /// <exception cref="MembershipException">No endpoint has a quorum.</exception>
     public Task<MemberRoll> SurveyAsync(CancellationToken cancellation) =>
-        new MemberPoll(_links).RunAsync(_client.Endpoints, static _ => true, cancellation);
+        new MemberPoll(_links).RunAsync(_client.Endpoints, static (_, _) => true, cancellation);
 
     /// <summary>Waits until a cluster with this ID has a quorum, and none of the former members.</summary>
     /// <param name="endpoints">Where to look, besides the client's endpoints.</param>
@@ -41,16 +41,22 @@ public sealed class MemberChanger : IAsyncDisposable
         return PollAsync(
             [.. _client.Endpoints, .. endpoints], Accepts, "Waiting for the recovered member to start", cancellation);
 
-        bool Accepts(MemberListResponse list)
+        bool Accepts(string endpoint, MemberListResponse list)
         {
-            if (list.Header.ClusterId == cluster && list.Members.Any(one => former.Contains(one.ID)))
+            var isSame = list.Header.ClusterId == cluster;
+            if (isSame && list.Members.Any(one => former.Contains(one.ID)))
             {
                 throw new MembershipException(
                     "the former members have a quorum again, and accept writes. To keep them, do not start a recovered "
                     + "member, which would end them, but replace it. Otherwise stop them, and run this again");
             }
 
-            return list.Header.ClusterId == cluster;
+            // The address of a lost member may have gone to another cluster, but the operator's endpoints are meant.
+            return isSame || !_client.Endpoints.Contains(endpoint)
+                ? isSame
+                : throw new MembershipException(
+                    $"{endpoint} is of cluster {list.Header.ClusterId:x}, but this is the recovery of {cluster:x}. "
+                    + "Leave that endpoint out, or add the members to its cluster with etcdctl member add");
         }
     }
 
@@ -219,12 +225,13 @@ public sealed class MemberChanger : IAsyncDisposable
             last.Endpoint, .. last.Voters.Where(static one => one.Works).Select(static one => one.Endpoint),
             .. _client.Endpoints,
         ],
-        list => list.Header.ClusterId == last.ClusterId && list.Members.Any(one => last.Find(one.ID) is not null),
+        (_, list) => list.Header.ClusterId == last.ClusterId && list.Members.Any(one => last.Find(one.ID) is not null),
         "Waiting for a quorum",
         cancellation);
 
     private async Task<MemberRoll> PollAsync(
-        string[] endpoints, Func<MemberListResponse, bool> accepts, string reason, CancellationToken cancellation)
+        string[] endpoints, Func<string, MemberListResponse, bool> accepts, string reason,
+        CancellationToken cancellation)
     {
         while (true)
         {

@@ -7,11 +7,11 @@ namespace Netcd.Live.Membership;
 internal sealed class MemberPoll(MemberLinks links)
 {
     /// <param name="endpoints">Where to ask for the list.</param>
-    /// <param name="accepts">Whether a list is of the cluster that is meant.</param>
+    /// <param name="accepts">Whether the list of an endpoint is of the cluster that is meant.</param>
     /// <param name="cancellation">Stops the poll.</param>
     /// <exception cref="MembershipException">No endpoint has a quorum and such a list.</exception>
     public async Task<MemberRoll> RunAsync(
-        IReadOnlyList<string> endpoints, Func<MemberListResponse, bool> accepts, CancellationToken cancellation)
+        IReadOnlyList<string> endpoints, Func<string, MemberListResponse, bool> accepts, CancellationToken cancellation)
     {
         var (endpoint, list) = await ListAsync(endpoints, accepts, cancellation);
 
@@ -55,7 +55,7 @@ internal sealed class MemberPoll(MemberLinks links)
         new($"{endpoint}: {reason}. Run this as a user with the role root");
 
     private async Task<(string Endpoint, MemberListResponse List)> ListAsync(
-        IReadOnlyList<string> endpoints, Func<MemberListResponse, bool> accepts, CancellationToken cancellation)
+        IReadOnlyList<string> endpoints, Func<string, MemberListResponse, bool> accepts, CancellationToken cancellation)
     {
         using var unneeded = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
         var asked = endpoints.Distinct().Select(one => TryListAsync(one, unneeded.Token)).ToList();
@@ -65,7 +65,7 @@ internal sealed class MemberPoll(MemberLinks links)
         await foreach (var one in Task.WhenEach(asked))
         {
             var (endpoint, list, problem) = await one;
-            if (found is null && list is { Header: not null } && accepts(list))
+            if (found is null && list is { Header: not null } && accepts(endpoint, list))
             {
                 found = (endpoint, list);
                 await unneeded.CancelAsync();

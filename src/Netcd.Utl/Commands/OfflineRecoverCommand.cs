@@ -1,6 +1,7 @@
 using Netcd.CommandLine;
 using Netcd.CommandLine.Output;
 using Netcd.Commands.Files;
+using Netcd.Doctor.Observed;
 using Netcd.Doctor.Results;
 using Netcd.Doctor.Survivors;
 using Netcd.Offline.Recovering;
@@ -95,7 +96,8 @@ internal static class OfflineRecoverCommand
         {
             var member = census.Members.FirstOrDefault(one => one.Listed.Id == alarm.MemberId);
             console.Say(
-                $"Warning: the alarm {alarm.Kind} of {member?.ToString() ?? "the cluster"} is raised, and will end.");
+                $"Warning: the alarm {alarm.Kind} of {member?.ToString() ?? "the cluster"} is raised, and will end."
+                + (alarm.Kind == RaisedAlarm.NoSpace ? " It returns unless you then run etcdctl reclaim." : ""));
         }
     }
 }

@@ -103,6 +103,8 @@ public sealed class LostQuorumTests(ITestOutputHelper log)
 
         await cluster.StartAsync("bc");
         await remote.WaitForAsync("the former members have a quorum again");
+        AssertRefused("nothing to recover", await cluster.CtlAsync("recover"));
+        Assert.Empty(Directory.GetFiles($"{cluster.Folder}/../state/netcd"));
         await cluster.KillAsync("a");
 
         await local.WaitForAsync("a quorum lives");

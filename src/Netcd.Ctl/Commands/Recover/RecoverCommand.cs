@@ -30,7 +30,7 @@ internal sealed class RecoverCommand(Invocation invocation, MemberSession sessio
         pass on the --survivor that it prints. Go etcd does not tell where its log ends, so it needs that even while it
         runs.
 
-        It shows its plan, and needs --yes or your answer. After an interruption, run it again on the same machine.
+        It shows its plan, and needs --yes or your answer. After an interruption, repeat the command on this machine.
         """;
 
     private static readonly TimeSpan PollPause = TimeSpan.FromMilliseconds(200);
@@ -72,6 +72,8 @@ internal sealed class RecoverCommand(Invocation invocation, MemberSession sessio
 
         if (census.HasQuorum)
         {
+            // Its choice would mislead the next recovery.
+            unfinished.Delete();
             throw new ExitException(
                 ExitCodes.Error,
                 "a quorum lives, so there is nothing to recover. To replace a lost member, run etcdctl member replace");
@@ -81,8 +83,8 @@ internal sealed class RecoverCommand(Invocation invocation, MemberSession sessio
         RecoveryWork.RefuseQuorum(census);
         census = WithEarlierChoice(census, earlier?.Note ?? "");
         var best = Choose(census);
-        var members = census.Members.OrderByDescending(static one => one.Survives).Select(static one => one.Listed)
-            .ToList();
+        var members = census.Members.OrderByDescending(static one => one.Survives)
+            .ThenBy(static one => one.Listed.Name, StringComparer.Ordinal).Select(static one => one.Listed).ToList();
         var work = search.WorkOn(best);
         await ShowPlanAsync(census, best, work, Joiners(members, best.Listed.Id));
         Consent.Require(invocation);
@@ -110,7 +112,7 @@ internal sealed class RecoverCommand(Invocation invocation, MemberSession sessio
     private MemberFate Choose(Census census)
     {
         Console.Say($"The cluster has lost its quorum, which needs {census.Quorum} of its {census.Voters} voters.");
-        foreach (var member in census.Members)
+        foreach (var member in census.Members.OrderBy(static one => one.Listed.Name, StringComparer.Ordinal))
         {
             var state = !member.Survives ? "lost"
                 : member.Last is { } last ? $"survives, and its log ends at {last}"

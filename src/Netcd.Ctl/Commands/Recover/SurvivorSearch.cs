@@ -1,5 +1,6 @@
 using Netcd.Base;
 using Netcd.CommandLine;
+using Netcd.CommandLine.Output;
 using Netcd.Commands.Files;
 using Netcd.Ctl.Commands.Members;
 using Netcd.Ctl.Session;
@@ -56,6 +57,9 @@ internal sealed class SurvivorSearch(
         if (!census.IsListed && !invocation.Bool(RecoverCommand.Restart)
             && FindInterrupted(invocation, client.Endpoints) is var (cluster, former))
         {
+            invocation.Console.Say(
+                $"No endpoint lists the members, so they are those of the interrupted recovery of cluster {cluster}. "
+                + $"--{RecoverCommand.Restart} forgets it.");
             (census, clusters) = (Census.Of(seen, former), [.. clusters.Union([cluster])]);
         }
 
