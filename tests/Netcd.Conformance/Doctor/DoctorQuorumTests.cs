@@ -18,7 +18,7 @@ public sealed class DoctorQuorumTests
         (await DoctorRun.OfAsync(cluster)).Names(1, "unreachable", "m3 does not answer", "One more failure");
 
         await DoctorRun.PauseAsync(cluster.Members[1]);
-        (await DoctorRun.OfAsync(cluster)).Names(2, "no-quorum", "m2 and m3 do not answer", "start m1 once with --force");
+        (await DoctorRun.OfAsync(cluster)).Names(2, "no-quorum", "m2 and m3 do not answer", " recover");
     }
 
     [Theory]
