@@ -40,19 +40,10 @@ public sealed class DoubtfulMomentTests
         using var place = new RecordedPlace();
         await cluster.Client.Kv.PutAsync("k", "first");
         await place.OnceAsync(cluster.Client);
-        var end = (await place.ListAsync()).Spans[0].Last.Time;
-        for (var i = 0; i < 12; i++)
-        {
-            await cluster.Client.Kv.PutAsync("k", new string('x', 1 << 20));
-        }
-
-        place.Clock.Shift = TimeSpan.FromHours(1);
-        await place.OnceAsync(cluster.Client, new RecorderOptions { SegmentBytes = 1 });
+        var (end, kept) = await CatchUpInSeveralSegmentsAsync(cluster.Client, place);
 
         // As if the run had been killed. Then the head is from before it, which says no more than none.
         var segments = (await place.ListAsync()).Segments;
-        var kept = segments.First(static one => one.Last > 2);
-        Assert.True(kept.Last < 14, "the catch-up had only one segment");
         segments.Where(one => one.Number > kept.Number).ToList().ForEach(one => File.Delete(place.PathOf(one)));
         File.Delete(place.PathOf(BackupHead.FileName));
 
@@ -127,5 +118,29 @@ public sealed class DoubtfulMomentTests
         var oldest = (await place.ListAsync()).Snapshots[0];
         File.Delete(place.PathOf(oldest));
         Assert.Equal($"{oldest} is missing", $"{Assert.Single((await place.VerifyAsync()).Problems)}");
+    }
+
+    // Returns where the backup ended before, and the catch-up's first segment. The recorder cuts none until it has
+    // checked the member, and a short catch-up may be over by then.
+    private static async Task<(DateTimeOffset End, ChangesName First)> CatchUpInSeveralSegmentsAsync(EtcdClient client, RecordedPlace place)
+    {
+        for (var megabytes = 12; ; megabytes *= 2)
+        {
+            var before = (await place.ListAsync()).Spans[0].Last;
+            for (var i = 0; i < megabytes; i++)
+            {
+                await client.Kv.PutAsync("k", new string('x', 1 << 20));
+            }
+
+            place.Clock.Shift += TimeSpan.FromHours(1);
+            await place.OnceAsync(client, new RecorderOptions { SegmentBytes = 1 });
+            var first = (await place.ListAsync()).Segments.First(one => one.Last > before.Revision);
+            if (first.Last < before.Revision + megabytes)
+            {
+                return (before.Time, first);
+            }
+
+            Assert.True(megabytes < 192, "each catch-up had only one segment");
+        }
     }
 }
