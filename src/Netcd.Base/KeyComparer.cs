@@ -2,7 +2,10 @@ namespace Netcd.Base;
 
 /// <summary>Compares keys by content, orders them by unsigned bytes, and allows lookups by span.</summary>
 public sealed class KeyComparer
-    : IEqualityComparer<byte[]>, IAlternateEqualityComparer<ReadOnlySpan<byte>, byte[]>, IComparer<byte[]>,
+    : IEqualityComparer<byte[]>, IComparer<byte[]>,
+#if NET9_0_OR_GREATER
+        IAlternateEqualityComparer<ReadOnlySpan<byte>, byte[]>,
+#endif
         IEqualityComparer<ReadOnlyMemory<byte>>, IComparer<ReadOnlyMemory<byte>>
 {
     public static readonly KeyComparer Instance = new();

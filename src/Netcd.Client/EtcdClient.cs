@@ -1,4 +1,5 @@
 using Netcd.Client.Calls;
+using Netcd.Client.Concurrency;
 using Netcd.Client.Namespaces;
 
 namespace Netcd.Client;
@@ -25,7 +26,7 @@ namespace Netcd.Client;
 /// }
 /// </code>
 /// </example>
-public sealed class EtcdClient : IAsyncDisposable
+public sealed class EtcdClient : IEtcdClient
 {
     private readonly ClientCore _core;
     private readonly bool _isView;
@@ -51,9 +52,10 @@ public sealed class EtcdClient : IAsyncDisposable
     {
     }
 
-    /// <summary>Creates a client with default options, without connecting it.</summary>
+    /// <summary>Creates a client without connecting it.</summary>
+    /// <param name="endpoints">Endpoints, or one connection string (<see cref="EtcdClientOptions.Parse"/>).</param>
     public EtcdClient(params string[] endpoints)
-        : this(new EtcdClientOptions { Endpoints = endpoints })
+        : this(EtcdClientOptions.From(endpoints))
     {
     }
 
@@ -70,28 +72,28 @@ public sealed class EtcdClient : IAsyncDisposable
         _isView = isView;
     }
 
-    /// <summary>Reads and writes keys.</summary>
+    /// <inheritdoc cref="IEtcdClient.Kv"/>
     public KvClient Kv => _kv ??= new KvClient(this);
 
-    /// <summary>Grants leases and keeps them alive.</summary>
+    /// <inheritdoc cref="IEtcdClient.Leases"/>
     public LeaseClient Leases => _leases ??= new LeaseClient(this);
 
-    /// <summary>Receives changes of keys.</summary>
+    /// <inheritdoc cref="IEtcdClient.Watch"/>
     public WatchClient Watch => _watch ??= new WatchClient(this);
 
-    /// <summary>Lists and changes the members of the cluster.</summary>
+    /// <inheritdoc cref="IEtcdClient.Cluster"/>
     public ClusterClient Cluster => _cluster ??= new ClusterClient(this);
 
-    /// <summary>Status, alarms, snapshots and other maintenance.</summary>
+    /// <inheritdoc cref="IEtcdClient.Maintenance"/>
     public MaintenanceClient Maintenance => _maintenance ??= new MaintenanceClient(this);
 
-    /// <summary>Manages users and roles.</summary>
+    /// <inheritdoc cref="IEtcdClient.Auth"/>
     public AuthClient Auth => _auth ??= new AuthClient(this);
 
-    /// <summary>The endpoints in use.</summary>
+    /// <inheritdoc/>
     public IReadOnlyList<string> Endpoints => _core.Endpoints.Endpoints;
 
-    /// <summary>The options that the client was created with.</summary>
+    /// <inheritdoc/>
     public EtcdClientOptions Options => _core.Options;
 
     internal ClientCore Core => _core;
@@ -100,10 +102,10 @@ public sealed class EtcdClient : IAsyncDisposable
 
     internal KeySpace? KeySpace { get; }
 
-    /// <summary>Replaces the endpoints for new calls. Open streams stay where they are.</summary>
+    /// <inheritdoc/>
     public void SetEndpoints(IEnumerable<string> endpoints) => _core.Endpoints.Set(endpoints);
 
-    /// <summary>Sets the endpoints to the client addresses of all started voting members.</summary>
+    /// <inheritdoc/>
     public async Task SyncEndpointsAsync(CancellationToken cancellationToken = default)
     {
         var answer = await Cluster.MemberListAsync(cancellationToken: cancellationToken).ConfigureAwait(false);
@@ -115,10 +117,7 @@ public sealed class EtcdClient : IAsyncDisposable
         }
     }
 
-    /// <summary>
-    /// Returns the same client for keys with a prefix. The client adds the prefix to requests and removes it from
-    /// answers.
-    /// </summary>
+    /// <inheritdoc cref="IEtcdClient.InNamespace"/>
     public EtcdClient InNamespace(EtcdBytes prefix) =>
         new(
             _core,
@@ -126,39 +125,34 @@ public sealed class EtcdClient : IAsyncDisposable
             KeySpace is { } outer ? outer.Within(prefix.Bytes) : new KeySpace(prefix.Bytes),
             isView: true);
 
-    /// <summary>Returns the same client with another time limit for each call; null means no limit.</summary>
+    /// <inheritdoc cref="IEtcdClient.WithTimeout"/>
     public EtcdClient WithTimeout(TimeSpan? timeout) => View(Settings with { Timeout = timeout });
 
-    /// <summary>
-    /// Returns the same client for callers that must not wait for an election: calls and watches fail with
-    /// <see cref="EtcdErrors.NoLeader"/> if their member has no leader.
-    /// </summary>
+    /// <inheritdoc cref="IEtcdClient.WithRequireLeader"/>
     public EtcdClient WithRequireLeader() => View(Settings with { RequireLeader = true });
 
-    /// <summary>
-    /// Returns the same client with <see cref="EtcdClientOptions.FailsFast"/> on: calls fail at once with Unavailable
-    /// while no endpoint accepts connections.
-    /// </summary>
+    /// <inheritdoc cref="IEtcdClient.WithFailFast"/>
     public EtcdClient WithFailFast() => View(Settings with { FailsFast = true });
 
-    /// <summary>
-    /// Returns the same client with all calls going to one endpoint, which need not be in <see cref="Endpoints"/>.
-    /// </summary>
+    /// <inheritdoc cref="IEtcdClient.ForEndpoint"/>
     public EtcdClient ForEndpoint(string endpoint) => View(Settings with { Endpoint = endpoint });
 
-    /// <summary>
-    /// Returns the same client with another user's token, for programs that act for other users, such as proxies. The
-    /// token is never renewed.
-    /// </summary>
+    /// <inheritdoc cref="IEtcdClient.WithToken"/>
     public EtcdClient WithToken(string token) => View(Settings with { Token = token });
 
-    /// <summary>
-    /// Logs in now, within the dial timeout, instead of with the first call, so that a wrong name or password is found
-    /// early. Does nothing if the options name no user, or if authentication is off.
-    /// </summary>
-    /// <exception cref="EtcdException">The name or password is wrong, or no member answers.</exception>
+    /// <inheritdoc/>
     public Task LogInAsync(CancellationToken cancellationToken = default) =>
         _core.Caller.LogInAsync(cancellationToken);
+
+    /// <inheritdoc/>
+    public async Task<IHeldLock> LockAsync(
+        EtcdBytes name, long ttlSeconds = 60, CancellationToken cancellationToken = default) =>
+        (await HeldLock.TakeAsync(this, name, ttlSeconds, waits: true, cancellationToken).ConfigureAwait(false))!;
+
+    /// <inheritdoc/>
+    public Task<IHeldLock?> TryLockAsync(
+        EtcdBytes name, long ttlSeconds = 60, CancellationToken cancellationToken = default) =>
+        HeldLock.TakeAsync(this, name, ttlSeconds, waits: false, cancellationToken);
 
     /// <summary>
     /// Makes any unary call, with messages as bytes. Use it for services that this library has no method for.
@@ -184,7 +178,8 @@ public sealed class EtcdClient : IAsyncDisposable
         string path, MessageParser<TResponse> parser, CancellationToken cancellationToken = default)
         where TResponse : IMessage<TResponse>
     {
-        var (call, endpoint) = await _core.Caller.OpenAsync(path, parser, Settings, cancellationToken)
+        var (call, endpoint) = await _core.Caller.UnlessOutageAsync(
+            Settings, limit => _core.Caller.OpenAsync(path, parser, Settings, limit), cancellationToken)
             .ConfigureAwait(false);
         return new EtcdStream<TResponse>(_core.Caller, call, endpoint);
     }
@@ -193,6 +188,33 @@ public sealed class EtcdClient : IAsyncDisposable
     /// Ends all watches and keep-alives, and closes the connections. On a view of another client, this does nothing.
     /// </summary>
     public ValueTask DisposeAsync() => _isView ? ValueTask.CompletedTask : _core.DisposeAsync();
+
+    /// <inheritdoc cref="DisposeAsync"/>
+    public void Dispose() => DisposeAsync().AsTask().GetAwaiter().GetResult();
+
+    IKvClient IEtcdClient.Kv => Kv;
+
+    ILeaseClient IEtcdClient.Leases => Leases;
+
+    IWatchClient IEtcdClient.Watch => Watch;
+
+    IClusterClient IEtcdClient.Cluster => Cluster;
+
+    IMaintenanceClient IEtcdClient.Maintenance => Maintenance;
+
+    IAuthClient IEtcdClient.Auth => Auth;
+
+    IEtcdClient IEtcdClient.InNamespace(EtcdBytes prefix) => InNamespace(prefix);
+
+    IEtcdClient IEtcdClient.WithTimeout(TimeSpan? timeout) => WithTimeout(timeout);
+
+    IEtcdClient IEtcdClient.WithRequireLeader() => WithRequireLeader();
+
+    IEtcdClient IEtcdClient.WithFailFast() => WithFailFast();
+
+    IEtcdClient IEtcdClient.ForEndpoint(string endpoint) => ForEndpoint(endpoint);
+
+    IEtcdClient IEtcdClient.WithToken(string token) => WithToken(token);
 
     internal Task<TResponse> CallAsync<TResponse>(
         ClientMethod<TResponse> rpc, IMessage request, CancellationToken cancellationToken)

@@ -1,5 +1,7 @@
 using System.Net;
 using System.Net.Security;
+using System.Text;
+using Netcd.Client.Configuring;
 using Netcd.Client.Telemetry;
 
 namespace Netcd.Client;
@@ -48,6 +50,13 @@ public sealed record EtcdClientOptions
     /// <see cref="EtcdClient.WithTimeout"/> for single calls.
     /// </summary>
     public TimeSpan? CommandTimeout { get; init; }
+
+    /// <summary>
+    /// A call fails with Unavailable when no member could be reached for this long; null and zero mean never. It
+    /// applies to calls without <see cref="CommandTimeout"/>, and to the start of watches and other streams. A watch
+    /// that has started waits for the cluster as long as it takes.
+    /// </summary>
+    public TimeSpan? ConnectTimeout { get; init; } = TimeSpan.FromSeconds(15);
 
     /// <summary>
     /// The client pings a connection with open calls after this time without data; null means never. The minimum is ten
@@ -117,4 +126,35 @@ public sealed record EtcdClientOptions
 
     /// <summary>Set by <see cref="EtcdTelemetry.WithTelemetry"/>.</summary>
     internal IClientObserver? Observer { get; init; }
+
+    /// <summary>
+    /// Reads a connection string, such as <c>Endpoints=https://a:2379,https://b:2379;CaFile=ca.crt</c>. The keys are
+    /// the names of options and of <see cref="EtcdTlsOptions"/>, in any case. <c>Endpoints=</c> may be left out at the
+    /// start. A time is a number of seconds, or looks like <c>500ms</c> or <c>00:01:30</c>.
+    /// </summary>
+    /// <exception cref="FormatException">The text is invalid. The message contains no secret.</exception>
+    public static EtcdClientOptions Parse(string connectionString)
+    {
+        ArgumentNullException.ThrowIfNull(connectionString);
+        return ConnectionString.Parse(connectionString);
+    }
+
+    /// <summary>Returns the options for a list of endpoints, or for one connection string.</summary>
+    /// <exception cref="FormatException">The connection string is invalid.</exception>
+    public static EtcdClientOptions From(params string[] endpoints)
+    {
+        ArgumentNullException.ThrowIfNull(endpoints);
+        return endpoints is [{ } text] && ConnectionString.IsOne(text)
+            ? Parse(text)
+            : new EtcdClientOptions { Endpoints = endpoints };
+    }
+
+    /// <summary>Shows the options, with stars for the password and the token.</summary>
+    public override string ToString()
+    {
+        var text = new StringBuilder($"{nameof(EtcdClientOptions)} {{ ");
+        var shown = this with { Password = Password is null ? null : "***", Token = Token is null ? null : "***" };
+        shown.PrintMembers(text);
+        return text.Append(" }").ToString();
+    }
 }

@@ -5,8 +5,8 @@ using Microsoft.Extensions.Logging;
 namespace Netcd.Client;
 
 /// <summary>
-/// Registers an <see cref="EtcdClient"/> as a singleton that uses the container's logging and metrics. The container
-/// disposes the client, and must itself be disposed asynchronously, as hosts do.
+/// Registers a singleton as <see cref="EtcdClient"/> and as <see cref="IEtcdClient"/>. It uses the container's logging
+/// and metrics, and the container disposes it.
 /// </summary>
 /// <example>
 /// <code>
@@ -15,11 +15,11 @@ namespace Netcd.Client;
 /// </example>
 public static class EtcdServiceCollectionExtensions
 {
-    /// <summary>Registers a client with default options.</summary>
+    /// <summary>Registers a client for a list of endpoints, or for one connection string.</summary>
     public static IServiceCollection AddEtcdClient(this IServiceCollection services, params string[] endpoints)
     {
-        ArgumentNullException.ThrowIfNull(endpoints);
-        return services.AddEtcdClient(_ => new EtcdClientOptions { Endpoints = endpoints });
+        var options = EtcdClientOptions.From(endpoints);
+        return services.AddEtcdClient(_ => options);
     }
 
     /// <summary>Registers a client whose options are made when it is first needed.</summary>
@@ -27,7 +27,8 @@ public static class EtcdServiceCollectionExtensions
         this IServiceCollection services, Func<IServiceProvider, EtcdClientOptions> options)
     {
         ArgumentNullException.ThrowIfNull(options);
-        return services.AddSingleton(provider => Create(provider, options(provider)));
+        return services.AddSingleton(provider => Create(provider, options(provider)))
+            .AddSingleton<IEtcdClient>(static provider => provider.GetRequiredService<EtcdClient>());
     }
 
     /// <summary>Registers a client under a service key, for programs that use several clusters.</summary>
@@ -35,7 +36,9 @@ public static class EtcdServiceCollectionExtensions
         this IServiceCollection services, object serviceKey, Func<IServiceProvider, EtcdClientOptions> options)
     {
         ArgumentNullException.ThrowIfNull(options);
-        return services.AddKeyedSingleton(serviceKey, (provider, _) => Create(provider, options(provider)));
+        return services.AddKeyedSingleton(serviceKey, (provider, _) => Create(provider, options(provider)))
+            .AddKeyedSingleton<IEtcdClient>(
+                serviceKey, static (provider, key) => provider.GetRequiredKeyedService<EtcdClient>(key));
     }
 
     private static EtcdClient Create(IServiceProvider provider, EtcdClientOptions options) => new(

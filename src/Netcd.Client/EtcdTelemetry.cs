@@ -14,7 +14,7 @@ namespace Netcd.Client;
 /// </example>
 public static class EtcdTelemetry
 {
-    /// <summary>The name of the meter, and the category of the log lines.</summary>
+    /// <summary>The name of the meter and of the source of spans, and the category of the log lines.</summary>
     public const string Name = "Netcd.Client";
 
     private static readonly Meter SharedMeter = new(Name);

@@ -7,14 +7,14 @@ namespace Netcd.Extensions.Configuration;
 public static class EtcdConfigurationExtensions
 {
     /// <summary>
-    /// Adds the keys with a prefix, and follows their changes. For certificates, users and other options, add an
-    /// <see cref="EtcdConfigurationSource"/> instead.
+    /// Adds the keys with a prefix, and follows their changes. The endpoints may also be one connection string. For
+    /// other options, add an <see cref="EtcdConfigurationSource"/> instead.
     /// </summary>
     public static IConfigurationBuilder AddEtcd(
         this IConfigurationBuilder builder, string prefix, params string[] endpoints)
     {
         ArgumentNullException.ThrowIfNull(builder);
         return builder.Add(
-            new EtcdConfigurationSource { Prefix = prefix, Client = new EtcdClientOptions { Endpoints = endpoints } });
+            new EtcdConfigurationSource { Prefix = prefix, Client = EtcdClientOptions.From(endpoints) });
     }
 }

@@ -46,8 +46,8 @@ internal sealed class ChannelConnections(
         _connected = connected;
         try
         {
-            // Leave the caller's lock before the framework does anything.
-            await Task.Yield();
+            // Leave the caller's lock before the framework does anything. The caller's context may be blocked.
+            await Task.CompletedTask.ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
             (await send(message, connected.Token).ConfigureAwait(false)).Dispose();
         }
         catch (OperationCanceledException) when (connected.IsCancellationRequested)

@@ -10,14 +10,34 @@ namespace Netcd.NuGet.Tests;
 /// <summary>Uses the packages as other people's projects do.</summary>
 public sealed class NuGetPackageTests(OutsideProjects outside, ITestOutputHelper log) : IClassFixture<OutsideProjects>
 {
-    public static TheoryData<string> Libraries => ["Netcd.Client", "Netcd.Extensions.Configuration", "Netcd.Testing"];
+    public static TheoryData<string> Libraries => [.. OutsideProjects.Readmes.Select(one => one.Package).Distinct()];
+
+    public static IEnumerable<object[]> Readmes => OutsideProjects.Readmes.Select(one => new object[] { one.Package, one.Framework });
 
     [Theory]
-    [MemberData(nameof(Libraries))]
-    public async Task Code_of_the_readme_prints_what_the_readme_shows(string package)
+    [MemberData(nameof(Readmes))]
+    public async Task Code_of_the_readme_prints_what_the_readme_shows(string package, string framework)
     {
         await using var cluster = await EtcdTestCluster.StartAsync();
-        Assert.Equal(PackageReadme.Blocks(package, "text"), await outside.RunProjectAsync($"Readme.{package}", cluster.Endpoints[0]));
+        Assert.Equal(PackageReadme.Blocks(package, "text"), await outside.RunProjectAsync($"{package}-{framework}", cluster.Endpoints[0]));
+    }
+
+    // The compiler gets all of the client, so it also warns of code that this program does not call.
+    [Fact]
+    public async Task A_readme_runs_under_NativeAOT_and_the_client_causes_no_warning()
+    {
+        const string Package = "Netcd.Extensions.Configuration";
+        Needs.Programs("gcc");
+        var folder = await outside.PublishAsync(
+            "Native",
+            [Package],
+            PackageReadme.Program(Package),
+            $"<TargetFramework>net10.0</TargetFramework><RuntimeIdentifier>{OutsideProjects.Machine}</RuntimeIdentifier>"
+            + "<PublishAot>true</PublishAot><CppCompilerAndLinker>gcc</CppCompilerAndLinker><TrimmerSingleWarn>false</TrimmerSingleWarn>",
+            $"<TrimmerRootAssembly Include='Netcd.Client;{Package}' />");
+        Assert.Empty(Directory.GetFiles(folder, "*.dll"));
+        await using var cluster = await EtcdTestCluster.StartAsync();
+        Assert.Equal(PackageReadme.Blocks(Package, "text"), await outside.RunAsync($"{folder}/Native", cluster.Endpoints[0]));
     }
 
     [Theory]
@@ -30,10 +50,9 @@ public sealed class NuGetPackageTests(OutsideProjects outside, ITestOutputHelper
 
         var project = XDocument.Load($"{Fixtures.RepositoryRoot}/src/{package}/{package}.csproj");
         var spec = XDocument.Load(zip.GetEntry($"{package}.nuspec")!.Open()).Root!;
-        Assert.Equal(
+        Assert.All(spec.Descendants(spec.Name.Namespace + "dependencies").Elements(), framework => Assert.Equal(
             project.Descendants("PackageReference").Select(one => one.Attribute("Include")!.Value).Order(),
-            spec.Descendants(spec.Name.Namespace + "dependency").Select(one => one.Attribute("id")!.Value)
-                .Where(id => id != "Netcd.Client").Order());
+            framework.Elements().Select(one => one.Attribute("id")!.Value).Where(id => !id.StartsWith("Netcd.", StringComparison.Ordinal)).Order()));
     }
 
     [Fact]

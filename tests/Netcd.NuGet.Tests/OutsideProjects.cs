@@ -1,19 +1,32 @@
 using System.Diagnostics;
+using System.Runtime.InteropServices;
+using System.Text.RegularExpressions;
 using Netcd.TestKit;
 
 namespace Netcd.NuGet.Tests;
 
 /// <summary>
 /// A local feed, and projects outside the checkout that each refer to one of its packages. They have a home directory and a
-/// package cache of their own, and need no network. NETCD_FEED names a folder of packages to use instead of packing.
+/// package cache of their own. Only .NET's packs are fetched, once, into the user's cache. NETCD_FEED names a folder of packages to use instead of packing.
 /// </summary>
 public sealed class OutsideProjects : IAsyncLifetime, IDisposable
 {
     private readonly TemporaryDirectory _root = new();
 
+    /// <summary>Each library, and the frameworks for which its README is compiled.</summary>
+    public static IEnumerable<(string Package, string Framework)> Readmes =>
+        Directory.GetFiles($"{Fixtures.RepositoryRoot}/packaging/nuget", "*.nuspec", SearchOption.AllDirectories).Order()
+            .SelectMany(spec => Regex.Matches(File.ReadAllText(spec), "target=\"lib/(net[0-9.]+)\"")
+                .Select(found => (Path.GetFileNameWithoutExtension(spec), found.Groups[1].Value)).Distinct());
+
     public static string Programs => $"{Fixtures.RepositoryRoot}/tests/Netcd.NuGet.Tests/Programs";
 
     public string Feed => GivenFeed is { } given ? Path.GetFullPath(given, Fixtures.RepositoryRoot) : _root.File("feed");
+
+    public static string Machine => $"linux-{RuntimeInformation.ProcessArchitecture.ToString().ToLowerInvariant()}";
+
+    private static string UserCache => Environment.GetEnvironmentVariable("NUGET_PACKAGES")
+        ?? $"{Environment.GetFolderPath(Environment.SpecialFolder.UserProfile)}/.nuget/packages";
 
     private static string? GivenFeed => Environment.GetEnvironmentVariable("NETCD_FEED");
 
@@ -31,45 +44,72 @@ public sealed class OutsideProjects : IAsyncLifetime, IDisposable
         }
 
         // The solution's restore has left the other dependencies in the user's cache.
-        var cache = Environment.GetEnvironmentVariable("NUGET_PACKAGES")
-            ?? $"{Environment.GetFolderPath(Environment.SpecialFolder.UserProfile)}/.nuget/packages";
         Write("projects/nuget.config", $"""
             <configuration>
-              <packageSources><clear /><add key="feed" value="{Feed}" /><add key="cache" value="{cache}" /></packageSources>
+              <packageSources><clear /><add key="feed" value="{Feed}" /><add key="cache" value="{UserCache}" /></packageSources>
+              <fallbackPackageFolders><add key="cache" value="{UserCache}" /></fallbackPackageFolders>
               <packageSourceMapping>
                 <packageSource key="feed"><package pattern="Netcd.*" /></packageSource>
                 <packageSource key="cache"><package pattern="*" /></packageSource>
               </packageSourceMapping>
             </configuration>
             """);
+        await FetchPacksAsync(SettingsFor("net8.0"));
         string[] projects =
         [
-            AddReadme("Netcd.Client", "Microsoft.NET.Sdk.Web"),
-            AddReadme("Netcd.Extensions.Configuration"),
-            AddReadme("Netcd.Testing"),
-            Add("ReleasedClient", "Netcd.Client", File.ReadAllText($"{Programs}/ReleasedClient.cs")),
-            Add("ManyStarts", "Netcd.Testing", File.ReadAllText($"{Programs}/ManyStarts.cs")),
+            .. Readmes.Select(one => Add(
+                $"{one.Package}-{one.Framework}", [one.Package], PackageReadme.Program(one.Package), SettingsFor(one.Framework))),
+            Add("ReleasedClient", ["Netcd.Client"], File.ReadAllText($"{Programs}/ReleasedClient.cs"), SettingsFor("net10.0")),
+            Add("ManyStarts", ["Netcd.Testing"], File.ReadAllText($"{Programs}/ManyStarts.cs"), SettingsFor("net10.0")),
         ];
         Write("projects/All.slnx", $"<Solution>{string.Concat(projects.Select(path => $"<Project Path='{path}' />"))}</Solution>");
         await RunAsync("dotnet", "build", "projects/All.slnx", "-v", "q", "--disable-build-servers");
     }
 
-    public Task<string> RunProjectAsync(string name, params string[] arguments) =>
-        RunAsync("dotnet", [$"projects/{name}/bin/Debug/net10.0/{name}.dll", .. arguments]);
+    public Task<string> RunProjectAsync(string name, params string[] arguments) => RunAsync(_root.File($"projects/{name}/out/{name}"), arguments);
+
+    /// <summary>Publishes one more project, in which every warning is an error, and returns the folder of its program.</summary>
+    public async Task<string> PublishAsync(string name, string[] packages, string code, string settings, string items = "")
+    {
+        await FetchPacksAsync(settings);
+        var folder = _root.File($"projects/{name}/published");
+        await RunAsync(
+            "dotnet", "publish", $"projects/{Add(name, packages, code, settings, items)}", "-o", folder, "-v", "q", "--disable-build-servers");
+        return folder;
+    }
 
     /// <summary>Runs a program that must succeed, and returns its standard output.</summary>
-    public async Task<string> RunAsync(string program, params string[] arguments)
+    public Task<string> RunAsync(string program, params string[] arguments)
     {
-        var start = new ProcessStartInfo(program, arguments)
-        {
-            WorkingDirectory = _root.Path, RedirectStandardOutput = true, RedirectStandardError = true,
-        };
+        var start = new ProcessStartInfo(program, arguments);
         start.Environment["HOME"] = start.Environment["DOTNET_CLI_HOME"] = _root.File("home");
         start.Environment["NUGET_PACKAGES"] = _root.File("home/packages");
+        return RunAsync(start);
+    }
+
+    public Task DisposeAsync() => Task.CompletedTask;
+
+    public void Dispose() => _root.Dispose();
+
+    // The SDK has no runtime of .NET 8, so those programs bring their own.
+    private static string SettingsFor(string framework) => $"<TargetFramework>{framework}</TargetFramework>"
+        + (framework == "net8.0" ? $"<SelfContained>true</SelfContained><RuntimeIdentifier>{Machine}</RuntimeIdentifier>" : "");
+
+    // Restores a project with these settings, and without our packages, with the user's own sources and cache.
+    private Task<string> FetchPacksAsync(string settings)
+    {
+        Write("packs/Packs.csproj", $"<Project Sdk='Microsoft.NET.Sdk.Web'><PropertyGroup>{settings}</PropertyGroup></Project>");
+        return RunAsync(new ProcessStartInfo("dotnet", ["restore", "packs", "-v", "q", "--disable-build-servers", "-p:NuGetAudit=false"]));
+    }
+
+    private async Task<string> RunAsync(ProcessStartInfo start)
+    {
+        (start.WorkingDirectory, start.RedirectStandardOutput, start.RedirectStandardError) = (_root.Path, true, true);
         start.Environment["TMPDIR"] = _root.File("tmp");
         start.Environment["DOTNET_NOLOGO"] = start.Environment["DOTNET_CLI_TELEMETRY_OPTOUT"] = "1";
         start.Environment["DOTNET_CLI_WORKLOAD_UPDATE_NOTIFY_DISABLE"] = "true";
         start.Environment["DOTNET_GENERATE_ASPNET_CERTIFICATE"] = "false";
+        start.Environment["DOTNET_ROOT"] = Path.GetFullPath("../../..", RuntimeEnvironment.GetRuntimeDirectory());
         start.Environment["NETCD_NUGET_REUSE"] = "yes";
         start.Environment["FEED"] = Feed;
         using var process = Process.Start(start)!;
@@ -78,7 +118,7 @@ public sealed class OutsideProjects : IAsyncLifetime, IDisposable
             var texts = await Task.WhenAll(process.StandardOutput.ReadToEndAsync(), process.StandardError.ReadToEndAsync())
                 .WaitAsync(TimeSpan.FromMinutes(10));
             await process.WaitForExitAsync();
-            Assert.True(process.ExitCode == 0, $"{program} {arguments[0]} ended with {process.ExitCode}:\n{texts[0]}{texts[1]}");
+            Assert.True(process.ExitCode == 0, $"{start.FileName} {start.ArgumentList.FirstOrDefault()} ended with {process.ExitCode}:\n{texts[0]}{texts[1]}");
             return texts[0];
         }
         finally
@@ -87,27 +127,27 @@ public sealed class OutsideProjects : IAsyncLifetime, IDisposable
         }
     }
 
-    public Task DisposeAsync() => Task.CompletedTask;
-
-    public void Dispose() => _root.Dispose();
-
-    private string AddReadme(string package, string sdk = "Microsoft.NET.Sdk") => Add(
-        $"Readme.{package}", package, PackageReadme.Blocks(package, "csharp").Replace($"\"{PackageReadme.Endpoint}\"", "args[0]"), sdk);
-
-    private string Add(string name, string package, string code, string sdk = "Microsoft.NET.Sdk")
+    private string Add(string name, string[] packages, string code, string settings, string items = "")
     {
+        var isWeb = code.Contains("WebApplication", StringComparison.Ordinal);
         Write($"projects/{name}/Program.cs", code);
         Write($"projects/{name}/{name}.csproj", $"""
-            <Project Sdk="{sdk}">
+            <Project Sdk="Microsoft.NET.Sdk{(isWeb ? ".Web" : "")}">
               <PropertyGroup>
+                {settings}
                 <OutputType>Exe</OutputType>
-                <TargetFramework>net10.0</TargetFramework>
+                <OutDir>out/</OutDir>
                 <ImplicitUsings>enable</ImplicitUsings>
                 <Nullable>enable</Nullable>
                 <TreatWarningsAsErrors>true</TreatWarningsAsErrors>
                 <RunAnalyzers>false</RunAnalyzers>
+                <CheckEolTargetFramework>false</CheckEolTargetFramework>
+                <InvariantGlobalization>true</InvariantGlobalization>
               </PropertyGroup>
-              <ItemGroup><PackageReference Include="{package}" Version="*-*" /></ItemGroup>
+              <ItemGroup>
+                {string.Concat(packages.Select(package => $"<PackageReference Include='{package}' Version='*-*' />"))}
+                {items}
+              </ItemGroup>
             </Project>
             """);
         return $"{name}/{name}.csproj";

@@ -9,6 +9,9 @@ internal static class PackageReadme
     /// <summary>The endpoint in the examples. Tests replace it with that of their own member.</summary>
     public const string Endpoint = "http://127.0.0.1:2379";
 
+    /// <summary>The program, which takes the endpoint as its argument.</summary>
+    public static string Program(string package) => Blocks(package, "csharp").Replace($"\"{Endpoint}\"", "args[0]");
+
     public static string Blocks(string package, string language)
     {
         var text = File.ReadAllText($"{Fixtures.RepositoryRoot}/packaging/nuget/{package}/README.md");

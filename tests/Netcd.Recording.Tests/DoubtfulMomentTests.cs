@@ -69,7 +69,7 @@ public sealed class DoubtfulMomentTests
         await cluster.Client.Auth.UserAddAsync("root", "secret");
         await cluster.Client.Auth.UserGrantRoleAsync("root", "root");
         await cluster.Client.Auth.EnableAsync();
-        await using var root = new EtcdClient(new EtcdClientOptions { Endpoints = cluster.Endpoints, Username = "root", Password = "secret" });
+        await using var root = new EtcdClient($"{cluster.Endpoints[0]};Username=root;Password=secret;DialTimeout=60");
         await root.Kv.PutAsync("k", "secret");
         if (fate == "not stored")
         {

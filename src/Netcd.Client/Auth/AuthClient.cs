@@ -12,38 +12,32 @@ namespace Netcd.Client;
 /// await client.Auth.EnableAsync();
 /// </code>
 /// </example>
-public sealed class AuthClient
+public sealed class AuthClient : IAuthClient
 {
     private readonly EtcdClient _client;
 
     internal AuthClient(EtcdClient client) => _client = client;
 
-    /// <summary>Turns authentication on. From then on, calls need a user.</summary>
+    /// <inheritdoc/>
     public Task<AuthEnableResponse> EnableAsync(CancellationToken cancellationToken = default) =>
         WriteAsync("AuthEnable", new AuthEnableRequest(), AuthEnableResponse.Parser, cancellationToken);
 
-    /// <summary>Turns authentication off.</summary>
+    /// <inheritdoc/>
     public Task<AuthDisableResponse> DisableAsync(CancellationToken cancellationToken = default) =>
         WriteAsync("AuthDisable", new AuthDisableRequest(), AuthDisableResponse.Parser, cancellationToken);
 
-    /// <summary>Returns whether authentication is on.</summary>
+    /// <inheritdoc/>
     public Task<AuthStatusResponse> StatusAsync(CancellationToken cancellationToken = default) =>
         WriteAsync("AuthStatus", new AuthStatusRequest(), AuthStatusResponse.Parser, cancellationToken);
 
-    /// <summary>
-    /// Exchanges a name and password for a token. The client does this itself for the user in its options.
-    /// </summary>
+    /// <inheritdoc/>
     public Task<AuthenticateResponse> AuthenticateAsync(
         string name, string password, CancellationToken cancellationToken = default) =>
         WriteAsync(
             "Authenticate", new AuthenticateRequest { Name = name, Password = password }, AuthenticateResponse.Parser,
             cancellationToken);
 
-    /// <summary>Adds a user.</summary>
-    /// <param name="name">The user's name.</param>
-    /// <param name="password">The user's password. Leave it empty if <paramref name="noPassword"/> is true.</param>
-    /// <param name="noPassword">Whether the user can log in only with a certificate.</param>
-    /// <param name="cancellationToken">Cancels the call.</param>
+    /// <inheritdoc/>
     public Task<AuthUserAddResponse> UserAddAsync(
         string name, string password, bool noPassword = false, CancellationToken cancellationToken = default) =>
         WriteAsync(
@@ -55,52 +49,52 @@ public sealed class AuthClient
             AuthUserAddResponse.Parser,
             cancellationToken);
 
-    /// <summary>Deletes a user.</summary>
+    /// <inheritdoc/>
     public Task<AuthUserDeleteResponse> UserDeleteAsync(string name, CancellationToken cancellationToken = default) =>
         WriteAsync(
             "UserDelete", AsBytes(name) ?? (IMessage)new AuthUserDeleteRequest { Name = name },
             AuthUserDeleteResponse.Parser, cancellationToken);
 
-    /// <summary>Changes a user's password.</summary>
+    /// <inheritdoc/>
     public Task<AuthUserChangePasswordResponse> UserChangePasswordAsync(
         string name, string password, CancellationToken cancellationToken = default) =>
         WriteAsync(
             "UserChangePassword", new AuthUserChangePasswordRequest { Name = name, Password = password },
             AuthUserChangePasswordResponse.Parser, cancellationToken);
 
-    /// <summary>Grants a role to a user.</summary>
+    /// <inheritdoc/>
     public Task<AuthUserGrantRoleResponse> UserGrantRoleAsync(
         string name, string role, CancellationToken cancellationToken = default) =>
         WriteAsync(
             "UserGrantRole", new AuthUserGrantRoleRequest { User = name, Role = role },
             AuthUserGrantRoleResponse.Parser, cancellationToken);
 
-    /// <summary>Revokes a role from a user.</summary>
+    /// <inheritdoc/>
     public Task<AuthUserRevokeRoleResponse> UserRevokeRoleAsync(
         string name, string role, CancellationToken cancellationToken = default) =>
         WriteAsync(
             "UserRevokeRole", new AuthUserRevokeRoleRequest { Name = name, Role = role },
             AuthUserRevokeRoleResponse.Parser, cancellationToken);
 
-    /// <summary>Returns a user's roles.</summary>
+    /// <inheritdoc/>
     public Task<AuthUserGetResponse> UserGetAsync(string name, CancellationToken cancellationToken = default) =>
         ReadAsync("UserGet", new AuthUserGetRequest { Name = name }, AuthUserGetResponse.Parser, cancellationToken);
 
-    /// <summary>Returns the names of all users.</summary>
+    /// <inheritdoc/>
     public Task<AuthUserListResponse> UserListAsync(CancellationToken cancellationToken = default) =>
         ReadAsync("UserList", new AuthUserListRequest(), AuthUserListResponse.Parser, cancellationToken);
 
-    /// <summary>Adds a role.</summary>
+    /// <inheritdoc/>
     public Task<AuthRoleAddResponse> RoleAddAsync(string name, CancellationToken cancellationToken = default) =>
         WriteAsync("RoleAdd", new AuthRoleAddRequest { Name = name }, AuthRoleAddResponse.Parser, cancellationToken);
 
-    /// <summary>Deletes a role.</summary>
+    /// <inheritdoc/>
     public Task<AuthRoleDeleteResponse> RoleDeleteAsync(string role, CancellationToken cancellationToken = default) =>
         WriteAsync(
             "RoleDelete", AsBytes(role) ?? (IMessage)new AuthRoleDeleteRequest { Role = role },
             AuthRoleDeleteResponse.Parser, cancellationToken);
 
-    /// <summary>Grants a permission to a role.</summary>
+    /// <inheritdoc/>
     public Task<AuthRoleGrantPermissionResponse> RoleGrantPermissionAsync(
         string name, KeyRange range, Permission.Types.Type type, CancellationToken cancellationToken = default) =>
         WriteAsync(
@@ -113,7 +107,7 @@ public sealed class AuthClient
             AuthRoleGrantPermissionResponse.Parser,
             cancellationToken);
 
-    /// <summary>Revokes a permission from a role.</summary>
+    /// <inheritdoc/>
     public Task<AuthRoleRevokePermissionResponse> RoleRevokePermissionAsync(
         string role, KeyRange range, CancellationToken cancellationToken = default) =>
         WriteAsync(
@@ -122,11 +116,11 @@ public sealed class AuthClient
             AuthRoleRevokePermissionResponse.Parser,
             cancellationToken);
 
-    /// <summary>Returns a role's permissions.</summary>
+    /// <inheritdoc/>
     public Task<AuthRoleGetResponse> RoleGetAsync(string role, CancellationToken cancellationToken = default) =>
         ReadAsync("RoleGet", new AuthRoleGetRequest { Role = role }, AuthRoleGetResponse.Parser, cancellationToken);
 
-    /// <summary>Returns the names of all roles.</summary>
+    /// <inheritdoc/>
     public Task<AuthRoleListResponse> RoleListAsync(CancellationToken cancellationToken = default) =>
         ReadAsync("RoleList", new AuthRoleListRequest(), AuthRoleListResponse.Parser, cancellationToken);
 

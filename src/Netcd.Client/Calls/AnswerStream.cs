@@ -18,6 +18,46 @@ internal static class AnswerStream
         [EnumeratorCancellation] CancellationToken cancellationToken)
         where TResponse : IMessage<TResponse>
     {
+        using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        var answers = RepeatAsync(client, path, request, parser, limit.Token).GetAsyncEnumerator(limit.Token);
+        await using (answers.ConfigureAwait(false))
+        {
+            var outage = client.Core.Caller.LimitOutage(client.Settings, limit);
+            while (await NextAsync(answers, outage, cancellationToken).ConfigureAwait(false))
+            {
+                yield return answers.Current;
+            }
+        }
+    }
+
+    // The limit ends with the first answer. A slow reader may still read answers when the connection has closed.
+    private static async ValueTask<bool> NextAsync(
+        IAsyncEnumerator<ReadOnlyMemory<byte>> answers, OutageLimit? outage, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return await answers.MoveNextAsync().ConfigureAwait(false);
+        }
+        catch (OperationCanceledException)
+            when (outage?.Failure is not null || cancellationToken.IsCancellationRequested)
+        {
+            cancellationToken.ThrowIfCancellationRequested();
+            throw outage!.Failure!; // The filter has seen it.
+        }
+        finally
+        {
+            outage?.Dispose();
+        }
+    }
+
+    private static async IAsyncEnumerable<ReadOnlyMemory<byte>> RepeatAsync<TResponse>(
+        EtcdClient client,
+        string path,
+        IMessage request,
+        MessageParser<TResponse> parser,
+        [EnumeratorCancellation] CancellationToken cancellationToken)
+        where TResponse : IMessage<TResponse>
+    {
         var pause = client.Options.RetryPause;
         for (var (hasBegun, attempts) = (false, 1); ; attempts++)
         {

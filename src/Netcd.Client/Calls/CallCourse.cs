@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using Netcd.Client.Endpoints;
 using Netcd.Grpc.Client;
 
@@ -14,6 +15,9 @@ internal sealed class CallCourse(string path, RetryClass retry, CallSettings set
 
     /// <summary>The timestamp at which the call times out.</summary>
     public long Deadline { get; } = deadline;
+
+    /// <summary>The span of the call; null if nobody listens.</summary>
+    public Activity? Span { get; init; }
 
     /// <summary>Number of attempts that reached a server.</summary>
     public int Attempts { get; set; }

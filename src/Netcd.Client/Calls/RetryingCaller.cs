@@ -1,4 +1,5 @@
 using Netcd.Client.Endpoints;
+using Netcd.Client.Telemetry;
 using Netcd.Grpc.Client;
 
 namespace Netcd.Client.Calls;
@@ -35,10 +36,33 @@ internal sealed class RetryingCaller(
                 CallWithinLimitAsync(path, request, retry, settings, cancellationToken))
             : CallWithinLimitAsync(path, request, retry, settings, cancellationToken);
 
+    /// <summary>Cancels a source when no member could be reached for too long. Null if there is no limit.</summary>
+    public OutageLimit? LimitOutage(CallSettings settings, CancellationTokenSource call) =>
+        OutageLimit.Begin(options, endpoints, settings.Endpoint, call);
+
+    /// <summary>Waits for something that needs a member, unless none can be reached for too long.</summary>
+    public async Task<T> UnlessOutageAsync<T>(
+        CallSettings settings, Func<CancellationToken, Task<T>> wait, CancellationToken cancellationToken)
+    {
+        using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        using var outage = LimitOutage(settings, limit);
+        try
+        {
+            return await wait(limit.Token).ConfigureAwait(false);
+        }
+        catch (OperationCanceledException) when (limit.IsCancellationRequested)
+        {
+            cancellationToken.ThrowIfCancellationRequested();
+            throw outage!.Failure!; // Nothing else cancels the source.
+        }
+    }
+
     private async Task<byte[]> CallWithinLimitAsync(
         string path, byte[] request, RetryClass retry, CallSettings settings, CancellationToken cancellationToken)
     {
+        using var span = CallSpan.Start(path);
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, ended);
+        using var outage = settings.Timeout is null ? LimitOutage(settings, limit) : null;
         var deadline = long.MaxValue;
         if (settings.Timeout is { } timeout)
         {
@@ -50,7 +74,7 @@ internal sealed class RetryingCaller(
             TimeLimits.CancelAfter(limit, timeout);
         }
 
-        var course = new CallCourse(path, retry, settings, deadline);
+        var course = new CallCourse(path, retry, settings, deadline) { Span = span };
         try
         {
             return await RepeatAsync(course, request, limit.Token).ConfigureAwait(false);
@@ -59,11 +83,20 @@ internal sealed class RetryingCaller(
         {
             ObjectDisposedException.ThrowIf(ended.IsCancellationRequested, typeof(EtcdClient));
             TellDeadline(course);
-            throw EtcdException.DeadlineExceeded(course.Last ?? endpoints.LastUnreachable?.Problem);
+            var failure = outage?.Failure
+                ?? EtcdException.DeadlineExceeded(course.Last ?? endpoints.LastUnreachable?.Problem);
+            span?.Fail(failure);
+            throw failure;
         }
         catch (OperationCanceledException problem) when (problem.CancellationToken != cancellationToken)
         {
+            span?.Fail(problem);
             throw new OperationCanceledException(problem.Message, problem, cancellationToken);
+        }
+        catch (Exception problem) when (span is not null)
+        {
+            span.Fail(problem);
+            throw;
         }
     }
 
@@ -83,6 +116,7 @@ internal sealed class RetryingCaller(
     public void Ended(EndpointState state, GrpcException problem)
     {
         options.Observer?.StreamFailed(state.Endpoint.Text, problem);
+        state.Problem = problem.IsUnsent ? problem : state.Problem;
         if (problem.IsUnsent || (problem.Code == StatusCode.Unavailable && problem.InnerException is not null))
         {
             endpoints.Failed(state);
@@ -136,6 +170,7 @@ internal sealed class RetryingCaller(
         while (true)
         {
             var state = await NextAsync(course, cancellationToken).ConfigureAwait(false);
+            course.Span?.Attempt(state.Endpoint);
             var isHarmless = true;
             try
             {

@@ -12,7 +12,7 @@ namespace Netcd.Client;
 /// }
 /// </code>
 /// </example>
-public sealed class ClusterClient
+public sealed class ClusterClient : IClusterClient
 {
     private static readonly ClientMethod<MemberListResponse> ListRpc =
         new("/etcdserverpb.Cluster/MemberList", MemberListResponse.Parser, RetryClass.Repeatable);
@@ -33,30 +33,28 @@ public sealed class ClusterClient
 
     internal ClusterClient(EtcdClient client) => _client = client;
 
-    /// <summary>Returns the members.</summary>
-    /// <param name="isLinearizable">If false, one member answers from its own list, which may be outdated.</param>
-    /// <param name="cancellationToken">Cancels the call.</param>
+    /// <inheritdoc/>
     public Task<MemberListResponse> MemberListAsync(
         bool isLinearizable = true, CancellationToken cancellationToken = default) =>
         _client.CallAsync(ListRpc, new MemberListRequest { Linearizable = isLinearizable }, cancellationToken);
 
-    /// <summary>Adds a member. Start its process afterwards.</summary>
+    /// <inheritdoc/>
     public Task<MemberAddResponse> MemberAddAsync(
         IEnumerable<string> peerUrls, bool isLearner = false, CancellationToken cancellationToken = default) =>
         _client.CallAsync(
             AddRpc, new MemberAddRequest { PeerURLs = { peerUrls }, IsLearner = isLearner }, cancellationToken);
 
-    /// <summary>Removes a member.</summary>
+    /// <inheritdoc/>
     public Task<MemberRemoveResponse> MemberRemoveAsync(ulong id, CancellationToken cancellationToken = default) =>
         _client.CallAsync(RemoveRpc, new MemberRemoveRequest { ID = id }, cancellationToken);
 
-    /// <summary>Changes a member's peer URLs.</summary>
+    /// <inheritdoc/>
     public Task<MemberUpdateResponse> MemberUpdateAsync(
         ulong id, IEnumerable<string> peerUrls, CancellationToken cancellationToken = default) =>
         _client.CallAsync(
             UpdateRpc, new MemberUpdateRequest { ID = id, PeerURLs = { peerUrls } }, cancellationToken);
 
-    /// <summary>Promotes a learner to a voting member.</summary>
+    /// <inheritdoc/>
     public Task<MemberPromoteResponse> MemberPromoteAsync(ulong id, CancellationToken cancellationToken = default) =>
         _client.CallAsync(PromoteRpc, new MemberPromoteRequest { ID = id }, cancellationToken);
 }

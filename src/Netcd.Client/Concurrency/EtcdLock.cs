@@ -14,19 +14,12 @@ namespace Netcd.Client;
 /// <example>
 /// <code>
 /// await using var session = await EtcdSession.OpenAsync(client);
-/// var mutex = new EtcdLock(session, "jobs");
+/// await using var mutex = new EtcdLock(session, "jobs");
 /// await mutex.LockAsync();
-/// try
-/// {
-///     await WorkAsync(session.Lost);
-/// }
-/// finally
-/// {
-///     await mutex.UnlockAsync();
-/// }
+/// await WorkAsync(session.Lost);
 /// </code>
 /// </example>
-public sealed class EtcdLock
+public sealed class EtcdLock : IAsyncDisposable
 {
     // No key has this create revision, not even a missing one.
     private const long NotHeld = -1;
@@ -130,6 +123,23 @@ public sealed class EtcdLock
             .ConfigureAwait(false);
         _session.Claims.Release(key, revision);
         Forget(revision);
+    }
+
+    /// <summary>Releases the lock if this object holds it, unless its session is lost or has ended.</summary>
+    /// <exception cref="EtcdException">The lock may still be held. Dispose of the session then.</exception>
+    public async ValueTask DisposeAsync()
+    {
+        try
+        {
+            if (Volatile.Read(ref _revision) != NotHeld && !_session.Lost.IsCancellationRequested)
+            {
+                await UnlockAsync(_session.Lost).ConfigureAwait(false);
+            }
+        }
+        catch (Exception problem) when (problem is OperationCanceledException or ObjectDisposedException)
+        {
+            // The lease is no longer renewed, and the lock ends with it.
+        }
     }
 
     private async Task<EtcdBytes> EnterAsync(CancellationToken cancellationToken)

@@ -68,7 +68,9 @@ public sealed class EtcdSession : IAsyncDisposable
     }
 
     /// <summary>Ends the session and revokes its lease. If revoking fails, the lease expires after its TTL.</summary>
-    public async ValueTask DisposeAsync()
+    public ValueTask DisposeAsync() => EndAsync(EndSecondsMax);
+
+    internal async ValueTask EndAsync(long secondsMax)
     {
         if (Interlocked.Exchange(ref _isOrphaned, 1) != 0)
         {
@@ -78,7 +80,7 @@ public sealed class EtcdSession : IAsyncDisposable
         await _keepAlive.DisposeAsync().ConfigureAwait(false);
         try
         {
-            var limit = TimeSpan.FromSeconds(Math.Min(_ttlSeconds, EndSecondsMax));
+            var limit = TimeSpan.FromSeconds(Math.Min(_ttlSeconds, secondsMax));
             await Client.WithTimeout(limit).Leases.RevokeAsync(Lease)
                 .ConfigureAwait(false);
         }

@@ -20,7 +20,7 @@ namespace Netcd.Client;
 /// </example>
 public sealed class Stm
 {
-    private readonly EtcdClient _client;
+    private readonly IEtcdClient _client;
     private readonly StmIsolation _isolation;
     private readonly CancellationToken _cancellationToken;
     private readonly Dictionary<EtcdBytes, RangeResponse> _reads = [];
@@ -32,7 +32,7 @@ public sealed class Stm
     // The revision of the first read, which later reads use too; 0 before the first read.
     private long _revision;
 
-    private Stm(EtcdClient client, StmIsolation isolation, CancellationToken cancellationToken)
+    private Stm(IEtcdClient client, StmIsolation isolation, CancellationToken cancellationToken)
     {
         _client = client;
         _isolation = isolation;
@@ -44,8 +44,14 @@ public sealed class Stm
     /// <summary>Runs a function until its changes are committed without a conflict.</summary>
     /// <exception cref="EtcdException">A call failed. If the code is Unavailable or DeadlineExceeded, the changes may
     /// have been committed.</exception>
-    public static async Task<TxnResponse> RunAsync(
+    public static Task<TxnResponse> RunAsync(
         EtcdClient client, Func<Stm, Task> body, StmOptions? options = null,
+        CancellationToken cancellationToken = default) =>
+        RunAsync((IEtcdClient)client, body, options, cancellationToken);
+
+    /// <inheritdoc cref="RunAsync(EtcdClient, Func{Stm, Task}, StmOptions, CancellationToken)"/>
+    public static async Task<TxnResponse> RunAsync(
+        IEtcdClient client, Func<Stm, Task> body, StmOptions? options = null,
         CancellationToken cancellationToken = default)
     {
         var stm = new Stm(client, options?.Isolation ?? StmIsolation.SerializableSnapshot, cancellationToken);

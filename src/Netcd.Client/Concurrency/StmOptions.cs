@@ -1,6 +1,6 @@
 namespace Netcd.Client;
 
-/// <summary>Options of <see cref="Stm.RunAsync"/>.</summary>
+/// <summary>Options of a <see cref="Stm"/>.</summary>
 /// <example><code>new StmOptions { Prefetch = ["a", "b"] }</code></example>
 public sealed record StmOptions
 {

@@ -108,6 +108,28 @@ internal sealed class EndpointSet : IDisposable
         }
     }
 
+    /// <summary>Whether a member has answered on a connection that is still open.</summary>
+    /// <param name="only">The only endpoint that counts; null for any.</param>
+    public bool IsConnected(string? only)
+    {
+        lock (_lock)
+        {
+            return Array.Exists(Usable(only), static state => state.Channel.IsConnected);
+        }
+    }
+
+    /// <summary>Returns an endpoint, and the error of the last attempt to connect to it if there is one.</summary>
+    /// <param name="only">The only endpoint that counts; null for any.</param>
+    public (Endpoint Endpoint, GrpcException? Problem) LastProblem(string? only)
+    {
+        lock (_lock)
+        {
+            var usable = Usable(only);
+            var state = LastUnreachable is { } last && usable.Contains(last) ? last : usable[0];
+            return (state.Endpoint, state.Problem);
+        }
+    }
+
     /// <summary>Returns the tasks of the endpoints that are connecting now.</summary>
     public List<Task> Connecting()
     {
@@ -213,6 +235,9 @@ internal sealed class EndpointSet : IDisposable
     private static TimeSpan Min(TimeSpan left, TimeSpan right) => left < right ? left : right;
 
     private static TimeSpan Max(TimeSpan left, TimeSpan right) => left > right ? left : right;
+
+    private EndpointState[] Usable(string? only) =>
+        only is not null && _all.TryGetValue(only, out var state) ? [state] : _current;
 
     private TimeSpan Left(EndpointState state, long now) =>
         state.RetryAt <= now ? TimeSpan.Zero : _options.Time.GetElapsedTime(now, state.RetryAt);

@@ -1,4 +1,6 @@
 using System.Runtime.CompilerServices;
+using System.Text.Unicode;
+using Netcd.Base.GoSyntax;
 using Netcd.Client.Calls;
 
 namespace Netcd.Client;
@@ -15,7 +17,7 @@ namespace Netcd.Client;
 /// Console.WriteLine(answer.Kvs[0].Value.ToStringUtf8());
 /// </code>
 /// </example>
-public sealed class KvClient
+public sealed class KvClient : IKvClient
 {
     private const string RangeStreamPath = "/etcdserverpb.KV/RangeStream";
 
@@ -42,16 +44,12 @@ public sealed class KvClient
 
     internal KvClient(EtcdClient client) => _client = client;
 
-    /// <summary>Reads a key, or the range that the options select.</summary>
+    /// <inheritdoc/>
     public Task<RangeResponse> GetAsync(
         EtcdBytes key, GetOptions? options = null, CancellationToken cancellationToken = default) =>
         RangeAsync((options ?? DefaultGet).ToRequest(key), cancellationToken);
 
-    /// <summary>
-    /// Reads a range in chunks, all at one revision. Only the last chunk has a header and a count. The server must be
-    /// netcd, or etcd 3.7 or later. It refuses revision filters and every order except ascending keys. The client's
-    /// timeout does not apply.
-    /// </summary>
+    /// <inheritdoc/>
     public async IAsyncEnumerable<RangeResponse> GetStreamAsync(
         EtcdBytes key,
         GetOptions? options = null,
@@ -76,12 +74,26 @@ public sealed class KvClient
         }
     }
 
-    /// <summary>Writes a key.</summary>
+    /// <inheritdoc/>
+    public async Task<string?> GetStringAsync(EtcdBytes key, CancellationToken cancellationToken = default) =>
+        (await GetAsync(key, null, cancellationToken).ConfigureAwait(false)).Kvs is [var pair]
+            ? TextOf(pair.Value, pair.Key)
+            : null;
+
+    /// <inheritdoc/>
+    public async Task<IReadOnlyDictionary<string, string>> GetStringsAsync(
+        EtcdBytes prefix, CancellationToken cancellationToken = default) =>
+        (await GetAsync(prefix, new GetOptions { IsPrefix = true }, cancellationToken).ConfigureAwait(false)).Kvs
+            .ToDictionary(
+                static pair => TextOf(pair.Key, pair.Key), static pair => TextOf(pair.Value, pair.Key),
+                StringComparer.Ordinal);
+
+    /// <inheritdoc/>
     public Task<PutResponse> PutAsync(
         EtcdBytes key, EtcdBytes value, PutOptions? options = null, CancellationToken cancellationToken = default) =>
         PutAsync((options ?? DefaultPut).ToRequest(key, value), cancellationToken);
 
-    /// <summary>Deletes a key, or the range that the options select.</summary>
+    /// <inheritdoc/>
     public Task<DeleteRangeResponse> DeleteAsync(
         EtcdBytes key, DeleteOptions? options = null, CancellationToken cancellationToken = default) =>
         DeleteRangeAsync((options ?? DefaultDelete).ToRequest(key), cancellationToken);
@@ -89,44 +101,48 @@ public sealed class KvClient
     /// <summary>Starts building a transaction.</summary>
     public Txn Txn() => new(this);
 
-    /// <summary>Deletes the history before a revision.</summary>
+    /// <inheritdoc/>
     public Task<CompactionResponse> CompactAsync(
         long revision, CompactOptions? options = null, CancellationToken cancellationToken = default) =>
         CompactAsync(
             new CompactionRequest { Revision = revision, Physical = options is { IsPhysical: true } },
             cancellationToken);
 
-    /// <summary>Reads keys with etcd's request message.</summary>
+    /// <inheritdoc/>
     public Task<RangeResponse> RangeAsync(RangeRequest request, CancellationToken cancellationToken = default) =>
         _client.KeySpace is { } space
             ? WithinAsync(RangeRpc, space.Inside(request), space.Outside, cancellationToken)
             : _client.CallAsync(RangeRpc, request, cancellationToken);
 
-    /// <summary>Writes a key with etcd's request message.</summary>
+    /// <inheritdoc/>
     public Task<PutResponse> PutAsync(PutRequest request, CancellationToken cancellationToken = default) =>
         _client.KeySpace is { } space
             ? WithinAsync(PutRpc, space.Inside(request), space.Outside, cancellationToken)
             : _client.CallAsync(PutRpc, request, cancellationToken);
 
-    /// <summary>Deletes keys with etcd's request message.</summary>
+    /// <inheritdoc/>
     public Task<DeleteRangeResponse> DeleteRangeAsync(
         DeleteRangeRequest request, CancellationToken cancellationToken = default) =>
         _client.KeySpace is { } space
             ? WithinAsync(DeleteRangeRpc, space.Inside(request), space.Outside, cancellationToken)
             : _client.CallAsync(DeleteRangeRpc, request, cancellationToken);
 
-    /// <summary>
-    /// Commits a transaction with etcd's request message. The client never repeats it, even if it only reads.
-    /// </summary>
+    /// <inheritdoc/>
     public Task<TxnResponse> TxnAsync(TxnRequest request, CancellationToken cancellationToken = default) =>
         _client.KeySpace is { } space
             ? WithinAsync(TxnRpc, space.Inside(request), space.Outside, cancellationToken)
             : _client.CallAsync(TxnRpc, request, cancellationToken);
 
-    /// <summary>Compacts the history with etcd's request message.</summary>
+    /// <inheritdoc/>
     public Task<CompactionResponse> CompactAsync(
         CompactionRequest request, CancellationToken cancellationToken = default) =>
         _client.CallAsync(CompactRpc, request, cancellationToken);
+
+    // Replacing the bytes would damage a value that the caller writes back.
+    private static string TextOf(ByteString bytes, ByteString key) => Utf8.IsValid(bytes.Span)
+        ? bytes.ToStringUtf8()
+        : throw new FormatException(
+            $"the key {GoText.Quote(key.ToStringUtf8())} or its value is not UTF-8 text: read it with GetAsync");
 
     private async Task<TResponse> WithinAsync<TResponse>(
         ClientMethod<TResponse> rpc, IMessage request, Action<TResponse> outside, CancellationToken cancellationToken)

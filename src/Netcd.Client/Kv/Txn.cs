@@ -1,8 +1,8 @@
 namespace Netcd.Client;
 
 /// <summary>
-/// Builds a transaction. If all conditions hold, the operations of <see cref="Then"/> run, otherwise those of
-/// <see cref="Else"/>, all at one revision. Call each part at most once, in the order of the example.
+/// Builds a transaction. If all conditions hold, the operations of <c>Then</c> run, otherwise those of
+/// <c>Else</c>, all at one revision. Call each part at most once, in the order of the example.
 /// </summary>
 /// <example>
 /// <code>
@@ -19,11 +19,11 @@ namespace Netcd.Client;
 /// </example>
 public sealed class Txn
 {
-    private readonly KvClient _kv;
+    private readonly IKvClient _kv;
     private readonly TxnRequest _request = new();
     private Part _last = Part.None;
 
-    internal Txn(KvClient kv) => _kv = kv;
+    internal Txn(IKvClient kv) => _kv = kv;
 
     private enum Part
     {
@@ -33,7 +33,7 @@ public sealed class Txn
         Else,
     }
 
-    /// <summary>Sets the conditions. Without conditions, the operations of <see cref="Then"/> run.</summary>
+    /// <summary>Sets the conditions. Without conditions, the operations of <c>Then</c> run.</summary>
     public Txn If(params ReadOnlySpan<Compare> conditions)
     {
         Enter(Part.If);
@@ -68,6 +68,17 @@ public sealed class Txn
 
         return this;
     }
+
+    // C# 12, which is the default of .NET 8, has params only for arrays.
+
+    /// <inheritdoc cref="If(ReadOnlySpan{Compare})"/>
+    public Txn If(params Compare[] conditions) => If(new ReadOnlySpan<Compare>(conditions));
+
+    /// <inheritdoc cref="Then(ReadOnlySpan{RequestOp})"/>
+    public Txn Then(params RequestOp[] operations) => Then(new ReadOnlySpan<RequestOp>(operations));
+
+    /// <inheritdoc cref="Else(ReadOnlySpan{RequestOp})"/>
+    public Txn Else(params RequestOp[] operations) => Else(new ReadOnlySpan<RequestOp>(operations));
 
     /// <summary>Sends the transaction.</summary>
     /// <exception cref="EtcdException">

@@ -14,7 +14,7 @@ namespace Netcd.Client;
 /// await WorkAsync(keepAlive.Lost); // Canceled when the lease is gone.
 /// </code>
 /// </example>
-public sealed class LeaseClient
+public sealed class LeaseClient : ILeaseClient
 {
     private static readonly ClientMethod<LeaseGrantResponse> GrantRpc =
         new("/etcdserverpb.Lease/LeaseGrant", LeaseGrantResponse.Parser, RetryClass.Repeatable);
@@ -32,24 +32,16 @@ public sealed class LeaseClient
 
     internal LeaseClient(EtcdClient client) => _client = client;
 
-    /// <summary>
-    /// Grants a lease. If the client repeats the call, there may be a second lease, which expires unused.
-    /// </summary>
-    /// <param name="ttl">Time to live in seconds.</param>
-    /// <param name="id">The lease's ID; 0 lets the server choose one.</param>
-    /// <param name="cancellationToken">Cancels the call.</param>
+    /// <inheritdoc/>
     public Task<LeaseGrantResponse> GrantAsync(
         long ttl, long id = 0, CancellationToken cancellationToken = default) =>
         _client.CallAsync(GrantRpc, new LeaseGrantRequest { TTL = ttl, ID = id }, cancellationToken);
 
-    /// <summary>Revokes a lease and deletes its keys.</summary>
+    /// <inheritdoc/>
     public Task<LeaseRevokeResponse> RevokeAsync(long id, CancellationToken cancellationToken = default) =>
         _client.CallAsync(RevokeRpc, new LeaseRevokeRequest { ID = id }, cancellationToken);
 
-    /// <summary>Returns the remaining time of a lease; its TTL is -1 if the lease does not exist.</summary>
-    /// <param name="id">The lease's ID.</param>
-    /// <param name="withKeys">Whether to return the lease's keys.</param>
-    /// <param name="cancellationToken">Cancels the call.</param>
+    /// <inheritdoc/>
     public async Task<LeaseTimeToLiveResponse> TimeToLiveAsync(
         long id, bool withKeys = false, CancellationToken cancellationToken = default)
     {
@@ -60,17 +52,18 @@ public sealed class LeaseClient
         return answer;
     }
 
-    /// <summary>Returns all leases.</summary>
+    /// <inheritdoc/>
     public Task<LeaseLeasesResponse> LeasesAsync(CancellationToken cancellationToken = default) =>
         _client.CallAsync(LeasesRpc, new LeaseLeasesRequest(), cancellationToken);
 
-    /// <summary>Renews a lease once.</summary>
-    /// <exception cref="EtcdException">The lease does not exist (<see cref="EtcdErrors.LeaseNotFound"/>), or the call
-    /// failed.</exception>
+    /// <inheritdoc/>
     public async Task<LeaseKeepAliveResponse> KeepAliveOnceAsync(
         long id, CancellationToken cancellationToken = default)
     {
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, _client.Core.Ended);
+        using var outage = _client.Settings.Timeout is null
+            ? _client.Core.Caller.LimitOutage(_client.Settings, limit)
+            : null;
         if (_client.Settings.Timeout is { } timeout)
         {
             TimeLimits.CancelAfter(limit, timeout);
@@ -103,20 +96,14 @@ public sealed class LeaseClient
         catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
         {
             ObjectDisposedException.ThrowIf(_client.Core.Ended.IsCancellationRequested, typeof(EtcdClient));
-            throw EtcdException.DeadlineExceeded(last);
+            throw outage?.Failure ?? EtcdException.DeadlineExceeded(last);
         }
     }
 
-    /// <summary>
-    /// Keeps a lease alive until the returned object is disposed or the lease has expired. The client renews it after a
-    /// third of its TTL, and uses another endpoint if one fails.
-    /// </summary>
+    /// <inheritdoc cref="ILeaseClient.KeepAlive"/>
     public LeaseKeepAlive KeepAlive(long id) => _client.Core.KeepAlive(_client.Settings.Token, id);
 
-    /// <summary>
-    /// Keeps a lease alive while the caller reads the returned sequence of answers. The sequence ends when the lease
-    /// has expired.
-    /// </summary>
+    /// <inheritdoc/>
     public async IAsyncEnumerable<LeaseKeepAliveResponse> KeepAliveAsync(
         long id, [EnumeratorCancellation] CancellationToken cancellationToken = default)
     {
@@ -129,6 +116,8 @@ public sealed class LeaseClient
             }
         }
     }
+
+    ILeaseKeepAlive ILeaseClient.KeepAlive(long id) => KeepAlive(id);
 
     private async Task<LeaseKeepAliveResponse> AskOnceAsync(long id, CancellationToken cancellationToken)
     {

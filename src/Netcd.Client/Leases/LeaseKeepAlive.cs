@@ -15,7 +15,7 @@ namespace Netcd.Client;
 /// Console.WriteLine("the lease is gone");
 /// </code>
 /// </example>
-public sealed class LeaseKeepAlive : IAsyncDisposable
+public sealed class LeaseKeepAlive : ILeaseKeepAlive
 {
     // Same as in etcd's client. If nobody reads the answers, the oldest are dropped.
     private const int AnswersMax = 16;
@@ -33,18 +33,13 @@ public sealed class LeaseKeepAlive : IAsyncDisposable
         Lost = _lost.Token;
     }
 
-    /// <summary>The lease's ID.</summary>
+    /// <inheritdoc/>
     public long Id { get; }
 
-    /// <summary>
-    /// Canceled when the lease has expired, or may have expired because no member answered for the length of its TTL.
-    /// Also canceled when this object or the client is disposed.
-    /// </summary>
+    /// <inheritdoc/>
     public CancellationToken Lost { get; }
 
-    /// <summary>
-    /// Reads the server's answers until the lease has expired. If they are not read in time, the oldest are dropped.
-    /// </summary>
+    /// <inheritdoc/>
     public IAsyncEnumerable<LeaseKeepAliveResponse> ReadAllAsync(CancellationToken cancellationToken = default) =>
         _answers.Reader.ReadAllAsync(cancellationToken);
 

@@ -16,7 +16,7 @@ namespace Netcd.Client;
 /// }
 /// </code>
 /// </example>
-public sealed class MaintenanceClient
+public sealed class MaintenanceClient : IMaintenanceClient
 {
     private const string SnapshotPath = "/etcdserverpb.Maintenance/Snapshot";
 
@@ -45,32 +45,29 @@ public sealed class MaintenanceClient
 
     internal MaintenanceClient(EtcdClient client) => _client = client;
 
-    /// <summary>Returns a member's status.</summary>
+    /// <inheritdoc/>
     public Task<StatusResponse> StatusAsync(string? endpoint = null, CancellationToken cancellationToken = default) =>
         _client.CallAtAsync(endpoint, StatusRpc, new StatusRequest(), cancellationToken);
 
-    /// <summary>
-    /// Defragments a member's database, which returns free space to the file system. The member answers no requests in
-    /// the meantime.
-    /// </summary>
+    /// <inheritdoc/>
     public Task<DefragmentResponse> DefragmentAsync(
         string? endpoint = null, CancellationToken cancellationToken = default) =>
         _client.CallAtAsync(endpoint, DefragmentRpc, new DefragmentRequest(), cancellationToken);
 
-    /// <summary>Returns the hash of a member's whole database.</summary>
+    /// <inheritdoc/>
     public Task<HashResponse> HashAsync(string? endpoint = null, CancellationToken cancellationToken = default) =>
         _client.CallAtAsync(endpoint, HashRpc, new HashRequest(), cancellationToken);
 
-    /// <summary>Returns the hash of a member's keys up to a revision; 0 means the latest.</summary>
+    /// <inheritdoc/>
     public Task<HashKVResponse> HashKvAsync(
         string? endpoint = null, long revision = 0, CancellationToken cancellationToken = default) =>
         _client.CallAtAsync(endpoint, HashKvRpc, new HashKVRequest { Revision = revision }, cancellationToken);
 
-    /// <summary>Returns all alarms.</summary>
+    /// <inheritdoc/>
     public Task<AlarmResponse> AlarmListAsync(CancellationToken cancellationToken = default) =>
         AlarmAsync(new AlarmRequest { Action = AlarmRequest.Types.AlarmAction.Get }, cancellationToken);
 
-    /// <summary>Disarms an alarm. Member 0 without a type disarms all alarms.</summary>
+    /// <inheritdoc/>
     public async Task<AlarmResponse> AlarmDisarmAsync(
         ulong memberId = 0, AlarmType alarm = AlarmType.None, CancellationToken cancellationToken = default)
     {
@@ -99,35 +96,21 @@ public sealed class MaintenanceClient
         return answer;
     }
 
-    /// <summary>Lists or changes alarms with etcd's request message.</summary>
+    /// <inheritdoc/>
     public Task<AlarmResponse> AlarmAsync(AlarmRequest request, CancellationToken cancellationToken = default) =>
         _client.CallAsync(AlarmRpc, request, cancellationToken);
 
-    /// <summary>
-    /// Transfers the leadership to a member. The call must go to the leader: use <see cref="EtcdClient.ForEndpoint"/>.
-    /// </summary>
+    /// <inheritdoc/>
     public Task<MoveLeaderResponse> MoveLeaderAsync(
         ulong memberId, CancellationToken cancellationToken = default) =>
         _client.CallAsync(MoveLeaderRpc, new MoveLeaderRequest { TargetID = memberId }, cancellationToken);
 
-    /// <summary>Validates, starts or cancels a downgrade of the cluster.</summary>
+    /// <inheritdoc/>
     public Task<DowngradeResponse> DowngradeAsync(
         DowngradeRequest.Types.DowngradeAction action, string version, CancellationToken cancellationToken = default) =>
         _client.CallAsync(DowngradeRpc, new DowngradeRequest { Action = action, Version = version }, cancellationToken);
 
-    /// <summary>
-    /// Returns a copy of a member's database in parts. The last part is the SHA-256 of the others. The client tries
-    /// other endpoints until it has received the first part. After that, an error ends the copy, because the files of
-    /// other members differ.
-    /// </summary>
-    /// <example>
-    /// <code>
-    /// await foreach (var part in client.Maintenance.SnapshotAsync())
-    /// {
-    ///     await file.WriteAsync(part.Blob.Memory);
-    /// }
-    /// </code>
-    /// </example>
+    /// <inheritdoc/>
     public async IAsyncEnumerable<SnapshotResponse> SnapshotAsync(
         [EnumeratorCancellation] CancellationToken cancellationToken = default)
     {
@@ -137,18 +120,7 @@ public sealed class MaintenanceClient
         }
     }
 
-    /// <summary>
-    /// Returns the database like <see cref="SnapshotAsync"/>, but without copying each part. A part is valid only until
-    /// the next one is read.
-    /// </summary>
-    /// <example>
-    /// <code>
-    /// await foreach (var part in client.Maintenance.SnapshotPartsAsync())
-    /// {
-    ///     await file.WriteAsync(part.Blob);
-    /// }
-    /// </code>
-    /// </example>
+    /// <inheritdoc/>
     public async IAsyncEnumerable<SnapshotPart> SnapshotPartsAsync(
         [EnumeratorCancellation] CancellationToken cancellationToken = default)
     {

@@ -7,6 +7,7 @@ namespace Netcd.Client.Telemetry;
 /// <summary>Turns the events of a client into log lines and measurements.</summary>
 internal sealed class TelemetryObserver(ILogger logger, Meter meter) : IClientObserver
 {
+#if NET9_0_OR_GREATER
     // The default buckets of exporters are made for milliseconds.
     private static readonly InstrumentAdvice<double> Seconds = new()
     {
@@ -15,6 +16,10 @@ internal sealed class TelemetryObserver(ILogger logger, Meter meter) : IClientOb
 
     private readonly Histogram<double> _calls = meter.CreateHistogram(
         "netcd.client.call.duration", "s", "Duration of calls with all their attempts.", tags: null, Seconds);
+#else
+    private readonly Histogram<double> _calls = meter.CreateHistogram<double>(
+        "netcd.client.call.duration", "s", "Duration of calls with all their attempts.");
+#endif
 
     private readonly Counter<long> _attempts = meter.CreateCounter<long>(
         "netcd.client.attempt.failures", "{attempt}", "Attempts that were sent to a member and failed.");

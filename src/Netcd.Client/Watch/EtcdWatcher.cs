@@ -21,10 +21,11 @@ namespace Netcd.Client;
 /// }
 /// </code>
 /// </example>
-public sealed class EtcdWatcher : IAsyncDisposable
+public sealed class EtcdWatcher : IEtcdWatcher
 {
     private readonly WatchStreams _streams;
-    private readonly TaskCompletionSource _created = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private readonly TaskCompletionSource<EtcdWatcher> _created =
+        new(TaskCreationOptions.RunContinuationsAsynchronously);
 
     // The channel is unbounded, but <see cref="WatchTable"/> parks a watcher that holds too much.
     private readonly Channel<WatchResponse> _batches = Channel.CreateUnbounded<WatchResponse>(
@@ -39,7 +40,7 @@ public sealed class EtcdWatcher : IAsyncDisposable
         NextRevision = FirstRevision = request.StartRevision;
     }
 
-    /// <summary>The store's revision when the watch was created. The watch returns all later changes.</summary>
+    /// <inheritdoc/>
     public long CreatedRevision { get; internal set; }
 
     /// <summary>
@@ -94,9 +95,7 @@ public sealed class EtcdWatcher : IAsyncDisposable
     /// <summary>How many times in a row the server has rejected the watch because of its token.</summary>
     internal int Refusals { get; set; }
 
-    /// <summary>Reads batches of events until the watch fails or the caller cancels.</summary>
-    /// <exception cref="CompactedException">Revisions that the watch needs have been compacted.</exception>
-    /// <exception cref="EtcdException">The server rejected or ended the watch.</exception>
+    /// <inheritdoc/>
     public async IAsyncEnumerable<WatchResponse> ReadAllAsync(
         [EnumeratorCancellation] CancellationToken cancellationToken = default)
     {
@@ -118,11 +117,12 @@ public sealed class EtcdWatcher : IAsyncDisposable
         return ValueTask.CompletedTask;
     }
 
-    internal Task CreatedAsync(CancellationToken cancellationToken) => _created.Task.WaitAsync(cancellationToken);
+    internal Task<EtcdWatcher> CreatedAsync(CancellationToken cancellationToken) =>
+        _created.Task.WaitAsync(cancellationToken);
 
     internal bool TryTake([NotNullWhen(true)] out WatchResponse? batch) => _batches.Reader.TryRead(out batch);
 
-    internal void SetCreated() => _created.TrySetResult();
+    internal void SetCreated() => _created.TrySetResult(this);
 
     internal void Queue(WatchResponse batch) => _batches.Writer.TryWrite(batch);
 

@@ -17,7 +17,7 @@ namespace Netcd.Client;
 /// }
 /// </code>
 /// </example>
-public sealed class WatchClient
+public sealed class WatchClient : IWatchClient
 {
     private static readonly WatchOptions DefaultOptions = new();
 
@@ -25,17 +25,12 @@ public sealed class WatchClient
 
     internal WatchClient(EtcdClient client) => _client = client;
 
-    /// <summary>
-    /// Returns the changes of a key, or of the range that the options select. The watch ends when the caller stops
-    /// reading or cancels it.
-    /// </summary>
-    /// <exception cref="CompactedException">Revisions that the watch needs have been compacted.</exception>
-    /// <exception cref="EtcdException">The server rejected the watch.</exception>
+    /// <inheritdoc/>
     public async IAsyncEnumerable<WatchResponse> WatchAsync(
         EtcdBytes key, WatchOptions? options = null,
         [EnumeratorCancellation] CancellationToken cancellationToken = default)
     {
-        var watcher = Begin((options ?? DefaultOptions).ToRequest(key), options is { CreatedNotify: true });
+        var watcher = await OpenAsync(key, options, cancellationToken).ConfigureAwait(false);
         await using (watcher.ConfigureAwait(false))
         {
             await foreach (var batch in watcher.ReadAllAsync(cancellationToken).ConfigureAwait(false))
@@ -45,25 +40,26 @@ public sealed class WatchClient
         }
     }
 
-    /// <summary>
-    /// Opens a watch, and returns when the server has created it. Every change after
-    /// <see cref="EtcdWatcher.CreatedRevision"/> is then certain to be received.
-    /// </summary>
+    /// <inheritdoc cref="IWatchClient.OpenAsync(EtcdBytes, WatchOptions, CancellationToken)"/>
     public Task<EtcdWatcher> OpenAsync(
         EtcdBytes key, WatchOptions? options = null, CancellationToken cancellationToken = default) =>
         OpenAsync(
             (options ?? DefaultOptions).ToRequest(key), options is { CreatedNotify: true }, cancellationToken);
 
-    /// <summary>Opens a watch with etcd's request message. The client replaces the watch ID in it.</summary>
+    /// <inheritdoc cref="IWatchClient.OpenAsync(WatchCreateRequest, CancellationToken)"/>
     public Task<EtcdWatcher> OpenAsync(WatchCreateRequest request, CancellationToken cancellationToken = default) =>
         OpenAsync(request.Clone(), createdNotify: false, cancellationToken);
 
-    /// <summary>
-    /// Requests a progress notification for all watches of this client with the same settings. Each watch receives a
-    /// batch without events once it has all changes up to the revision in the batch's header.
-    /// </summary>
+    /// <inheritdoc/>
     public Task RequestProgressAsync(CancellationToken cancellationToken = default) =>
         _client.Core.RequestProgressAsync(_client.Settings, cancellationToken);
+
+    async Task<IEtcdWatcher> IWatchClient.OpenAsync(
+        EtcdBytes key, WatchOptions? options, CancellationToken cancellationToken) =>
+        await OpenAsync(key, options, cancellationToken).ConfigureAwait(false);
+
+    async Task<IEtcdWatcher> IWatchClient.OpenAsync(WatchCreateRequest request, CancellationToken cancellationToken) =>
+        await OpenAsync(request, cancellationToken).ConfigureAwait(false);
 
     private async Task<EtcdWatcher> OpenAsync(
         WatchCreateRequest request, bool createdNotify, CancellationToken cancellationToken)
@@ -71,8 +67,8 @@ public sealed class WatchClient
         var watcher = Begin(request, createdNotify);
         try
         {
-            await watcher.CreatedAsync(cancellationToken).ConfigureAwait(false);
-            return watcher;
+            return await _client.Core.Caller.UnlessOutageAsync(
+                _client.Settings, watcher.CreatedAsync, cancellationToken).ConfigureAwait(false);
         }
         catch
         {

@@ -26,6 +26,7 @@ internal static class ClientSettings
             SendBytesMax = Limit(invocation, GlobalFlags.MaxRequestBytes, defaults.SendBytesMax),
             ReceiveBytesMax = Limit(invocation, GlobalFlags.MaxRecvBytes, defaults.ReceiveBytesMax),
             DialTimeout = invocation.Duration(GlobalFlags.DialTimeout),
+            ConnectTimeout = null, // Like Go's watch, lock and elect, commands wait for the cluster.
             KeepAliveTime = invocation.Duration(GlobalFlags.KeepAliveTime),
             KeepAliveTimeout = invocation.Duration(GlobalFlags.KeepAliveTimeout),
             Proxy = EnvironmentProxy.ForGrpc(invocation.Console.Environment.GetValueOrDefault),

@@ -26,6 +26,7 @@ internal static class MemberConnection
             Tls = Tls(invocation, log),
             Proxy = EnvironmentProxy.ForGrpc(invocation.Console.Environment.GetValueOrDefault),
             DialTimeout = DialTimeout,
+            ConnectTimeout = null, // The proxy's clients decide how long they wait.
             EndpointSyncInterval = sync > TimeSpan.Zero ? sync : null,
             KeepAliveTime = keepAlive > TimeSpan.Zero ? keepAlive : null,
             KeepAliveTimeout = AtLeastASecond(invocation.Duration("dial-keepalive-timeout")),

@@ -67,8 +67,7 @@ internal static class FrameworkTls
     {
         try
         {
-            var (leaf, issuers) = pair.ToFramework();
-            return SslStreamCertificateContext.Create(leaf, issuers, offline: true);
+            return pair.FrameworkContext;
         }
         catch (CryptographicException problem)
         {

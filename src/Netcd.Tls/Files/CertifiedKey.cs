@@ -1,4 +1,5 @@
 using System.ComponentModel;
+using System.Net.Security;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using Netcd.Tls.Certificates;
@@ -43,6 +44,14 @@ public sealed class CertifiedKey
 
     internal PrivateKey Key { get; }
 
+    /// <summary>The pair for <see cref="SslStream"/>. All connections share it, as Windows stores its key.</summary>
+    /// <exception cref="CryptographicException">The framework cannot use it.</exception>
+    internal SslStreamCertificateContext FrameworkContext => LazyInitializer.EnsureInitialized(ref field, () =>
+    {
+        var (leaf, issuers) = ToFramework();
+        return SslStreamCertificateContext.Create(leaf, issuers, offline: true);
+    });
+
     internal static bool IsKey(PemBlock block) => $" {block.Label}".EndsWith(" PRIVATE KEY", StringComparison.Ordinal);
 
     /// <summary>Adds the names of the files to a reason.</summary>
@@ -55,11 +64,34 @@ public sealed class CertifiedKey
         try
         {
             using var leaf = X509CertificateLoader.LoadCertificate(Chain[0]);
-            return (Key.AttachTo(leaf), [.. Chain.Skip(1).Select(X509CertificateLoader.LoadCertificate)]);
+            var own = Key.AttachTo(leaf);
+            return (
+                OperatingSystem.IsWindows() ? WithStoredKey(own) : own,
+                [.. Chain.Skip(1).Select(X509CertificateLoader.LoadCertificate)]);
         }
         catch (CryptographicException problem)
         {
             throw Refusal(problem.Message, problem);
+        }
+    }
+
+    /// <summary>
+    /// Windows signs handshakes in another process, which cannot use a key that exists only in our memory. An import
+    /// from PKCS #12 puts the key into the user's store, until the certificate is disposed or collected.
+    /// </summary>
+    internal static X509Certificate2 WithStoredKey(X509Certificate2 certificate)
+    {
+        using (certificate)
+        {
+            var bundle = certificate.Export(X509ContentType.Pkcs12);
+            try
+            {
+                return X509CertificateLoader.LoadPkcs12(bundle, password: null);
+            }
+            finally
+            {
+                CryptographicOperations.ZeroMemory(bundle);
+            }
         }
     }
 

@@ -43,6 +43,27 @@ public sealed partial class ClientPageTests
     }
 
     [Fact]
+    public async Task A_connection_string_names_endpoints_and_a_user()
+    {
+        await using var client = new EtcdClient("https://10.0.0.1:2379,https://10.0.0.2:2379;Username=shop;Password='a;b';CommandTimeout=5");
+
+        Assert.Equal((2, "a;b", TimeSpan.FromSeconds(5)), (client.Endpoints.Count, client.Options.Password, client.Options.CommandTimeout));
+    }
+
+    [Fact]
+    public async Task Text_has_short_calls()
+    {
+        await using var one = await OneMember.StartAsync(ServerKind.Netcd);
+        var client = one.Client;
+        await client.Kv.PutAsync("users/1", "Ada");
+
+        string? name = await client.Kv.GetStringAsync("users/1"); // Null if the key does not exist.
+        IReadOnlyDictionary<string, string> names = await client.Kv.GetStringsAsync("users/");
+
+        Assert.Equal(("Ada", "Ada"), (name, names["users/1"]));
+    }
+
+    [Fact]
     public async Task Keys_are_written_and_read()
     {
         await using var one = await OneMember.StartAsync(ServerKind.Netcd);
@@ -147,17 +168,16 @@ public sealed partial class ClientPageTests
         await using var one = await OneMember.StartAsync(ServerKind.Netcd);
         var client = one.Client;
 
+        await using (var held = await client.LockAsync("jobs", ttlSeconds: 10))
+        {
+            await WorkAsync(held.Lost); // Cancelled if the lock is lost.
+        }
+
+        Assert.Empty(await one.KeysAsync("jobs"));
+
         await using var session = await EtcdSession.OpenAsync(client, ttlSeconds: 10);
-        var mutex = new EtcdLock(session, "jobs");
+        await using var mutex = new EtcdLock(session, "jobs");
         await mutex.LockAsync();
-        try
-        {
-            await WorkAsync(session.Lost); // Cancelled if the lock is lost.
-        }
-        finally
-        {
-            await mutex.UnlockAsync();
-        }
 
         var election = new EtcdElection(session, "scheduler");
         await election.CampaignAsync("node-1"); // Returns when this process leads.

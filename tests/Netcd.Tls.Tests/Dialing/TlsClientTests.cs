@@ -6,6 +6,7 @@ using System.Security.Authentication;
 using System.Security.Cryptography.X509Certificates;
 using Netcd.TestKit;
 using Netcd.Tls.Dialing;
+using Netcd.Tls.Files;
 using Netcd.Tls.Tests.Support;
 
 namespace Netcd.Tls.Tests.Dialing;
@@ -22,6 +23,16 @@ public sealed class TlsClientTests : IDisposable
     {
         _listener.Dispose();
         _files.Dispose();
+    }
+
+    [Fact]
+    public void The_form_of_a_certificate_for_Windows_keeps_its_key()
+    {
+        var pair = new CertifiedKey(LoadedFile.Read(_files.Client.CertFile), LoadedFile.Read(_files.Client.KeyFile));
+        using var stored = CertifiedKey.WithStoredKey(pair.ToFramework().Leaf);
+        Assert.Equal(pair.Leaf.Raw.ToArray(), stored.RawData);
+        Assert.True(stored.HasPrivateKey);
+        Assert.Same(pair.FrameworkContext, pair.FrameworkContext);
     }
 
     [Theory]

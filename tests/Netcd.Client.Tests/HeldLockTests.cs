@@ -1,0 +1,70 @@
+using Netcd.Testing;
+using Netcd.TestKit;
+
+namespace Netcd.Client.Tests;
+
+public sealed class HeldLockTests
+{
+    [Fact]
+    public async Task Tasks_of_one_client_exclude_each_other_and_leave_no_lease()
+    {
+        await using var cluster = await EtcdTestCluster.StartAsync();
+        var (client, inside) = (cluster.Client.InNamespace("app/"), 0);
+        await Task.WhenAll(Enumerable.Range(0, 20).Select(async _ =>
+        {
+            await using var held = await client.LockAsync("jobs");
+            Assert.Equal(1, Interlocked.Increment(ref inside));
+            Assert.Null(await client.TryLockAsync("jobs"));
+            Assert.True((await client.Kv.Txn().If(held.IsOwner).CommitAsync()).Succeeded);
+            Interlocked.Decrement(ref inside);
+        }));
+        Assert.Empty((await client.Leases.LeasesAsync()).Leases);
+    }
+
+    [Fact]
+    public async Task A_wait_that_is_canceled_or_loses_its_lease_leaves_the_queue()
+    {
+        await using var cluster = await EtcdTestCluster.StartAsync(new() { FreezesTime = true });
+        var client = cluster.Client;
+        await using var held = await client.LockAsync("jobs", ttlSeconds: 3600);
+        using var stop = new CancellationTokenSource();
+        var (canceled, expiring) = (client.LockAsync("jobs", 3600, stop.Token), client.LockAsync("jobs", ttlSeconds: 2));
+        await Eventually.TrueAsync(async () => (await client.Kv.GetStringsAsync("jobs/")).Count == 3);
+        await stop.CancelAsync();
+        Assert.Equal(stop.Token, (await Assert.ThrowsAnyAsync<OperationCanceledException>(() => canceled)).CancellationToken);
+        await cluster.AdvanceTimeAsync(TimeSpan.FromMinutes(1));
+        await Assert.ThrowsAsync<EtcdLockException>(() => expiring.WaitAsync(TestTimeout.Token()));
+        Assert.Single(await client.Kv.GetStringsAsync("jobs/"));
+        Assert.Single((await client.Leases.LeasesAsync()).Leases);
+    }
+
+    [Fact]
+    public async Task A_lost_lock_says_so_and_its_disposal_frees_no_other()
+    {
+        await using var cluster = await EtcdTestCluster.StartAsync(new() { FreezesTime = true });
+        var client = cluster.Client;
+        var lost = await client.LockAsync("jobs", ttlSeconds: 2);
+        await cluster.AdvanceTimeAsync(TimeSpan.FromMinutes(1));
+        await using var next = await client.TryLockAsync("jobs");
+        await Eventually.TrueAsync(() => lost.Lost.IsCancellationRequested);
+        Assert.False((await client.Kv.Txn().If(lost.IsOwner).CommitAsync()).Succeeded);
+        await lost.DisposeAsync();
+        Assert.True((await client.Kv.Txn().If(next!.IsOwner).CommitAsync()).Succeeded);
+    }
+
+    [Fact]
+    public async Task Disposing_the_lock_of_a_session_releases_it_once()
+    {
+        await using var cluster = await EtcdTestCluster.StartAsync();
+        await using var session = await EtcdSession.OpenAsync(cluster.Client);
+        var first = new EtcdLock(session, "jobs");
+        await first.LockAsync();
+        await first.DisposeAsync();
+        Assert.Empty(await cluster.Client.Kv.GetStringsAsync("jobs/"));
+
+        await using var second = new EtcdLock(session, "jobs");
+        await second.LockAsync();
+        await first.DisposeAsync();
+        Assert.Single(await cluster.Client.Kv.GetStringsAsync("jobs/"));
+    }
+}
