@@ -72,6 +72,11 @@ public sealed class NuGetPackageTests(OutsideProjects outside, ITestOutputHelper
             await outside.RunProjectAsync("ReleasedClient", cluster.Endpoints[0]));
     }
 
+    [Fact]
+    public async Task An_AppHost_starts_a_program_after_its_cluster_and_stops_the_cluster() => Assert.Equal(
+        "the program got the cluster's endpoints: True\nwrong: FailedToStart\nafter the stop: Unavailable\n",
+        await outside.RunProjectAsync("AppHost"));
+
     // NETCD_STARTS is the number of starts on disk and with three members.
     [Fact]
     public async Task Hundred_starts_are_measured_and_leave_the_process_unchanged()

@@ -7,10 +7,15 @@ namespace Netcd.NuGet.Tests;
 
 /// <summary>
 /// A local feed, and projects outside the checkout that each refer to one of its packages. They have a home directory and a
-/// package cache of their own. Only .NET's packs are fetched, once, into the user's cache. NETCD_FEED names a folder of packages to use instead of packing.
+/// package cache of their own. Only .NET's packs are fetched, once, into the user's cache. NETCD_FEED names a folder of packages to use instead of packing,
+/// and NETCD_ASPIRE another release of Aspire.
 /// </summary>
 public sealed class OutsideProjects : IAsyncLifetime, IDisposable
 {
+    private const string WebSdk = "Microsoft.NET.Sdk.Web";
+
+    private static readonly string AppHostSdk = $"Aspire.AppHost.Sdk/{Environment.GetEnvironmentVariable("NETCD_ASPIRE") ?? "13.6.5"}";
+
     private readonly TemporaryDirectory _root = new();
 
     /// <summary>Each library, and the frameworks for which its README is compiled.</summary>
@@ -55,11 +60,13 @@ public sealed class OutsideProjects : IAsyncLifetime, IDisposable
             </configuration>
             """);
         await FetchPacksAsync(SettingsFor("net8.0"));
+        await FetchPacksAsync(SettingsFor("net10.0"), AppHostSdk);
         string[] projects =
         [
             .. Readmes.Select(one => Add(
                 $"{one.Package}-{one.Framework}", [one.Package], PackageReadme.Program(one.Package), SettingsFor(one.Framework))),
             Add("ReleasedClient", ["Netcd.Client"], File.ReadAllText($"{Programs}/ReleasedClient.cs"), SettingsFor("net10.0")),
+            Add("AppHost", ["Netcd.Aspire.Hosting"], File.ReadAllText($"{Programs}/AppHost.cs"), SettingsFor("net10.0")),
             Add("ManyStarts", ["Netcd.Testing"], File.ReadAllText($"{Programs}/ManyStarts.cs"), SettingsFor("net10.0")),
         ];
         Write("projects/All.slnx", $"<Solution>{string.Concat(projects.Select(path => $"<Project Path='{path}' />"))}</Solution>");
@@ -96,9 +103,9 @@ public sealed class OutsideProjects : IAsyncLifetime, IDisposable
         + (framework == "net8.0" ? $"<SelfContained>true</SelfContained><RuntimeIdentifier>{Machine}</RuntimeIdentifier>" : "");
 
     // Restores a project with these settings, and without our packages, with the user's own sources and cache.
-    private Task<string> FetchPacksAsync(string settings)
+    private Task<string> FetchPacksAsync(string settings, string sdk = WebSdk)
     {
-        Write("packs/Packs.csproj", $"<Project Sdk='Microsoft.NET.Sdk.Web'><PropertyGroup>{settings}</PropertyGroup></Project>");
+        Write("packs/Packs.csproj", $"<Project Sdk='{sdk}'><PropertyGroup>{settings}</PropertyGroup></Project>");
         return RunAsync(new ProcessStartInfo("dotnet", ["restore", "packs", "-v", "q", "--disable-build-servers", "-p:NuGetAudit=false"]));
     }
 
@@ -129,10 +136,12 @@ public sealed class OutsideProjects : IAsyncLifetime, IDisposable
 
     private string Add(string name, string[] packages, string code, string settings, string items = "")
     {
-        var isWeb = code.Contains("WebApplication", StringComparison.Ordinal);
+        var sdk = code.Contains("DistributedApplication", StringComparison.Ordinal) ? AppHostSdk
+            : code.Contains("WebApplication", StringComparison.Ordinal) ? WebSdk
+            : "Microsoft.NET.Sdk";
         Write($"projects/{name}/Program.cs", code);
         Write($"projects/{name}/{name}.csproj", $"""
-            <Project Sdk="Microsoft.NET.Sdk{(isWeb ? ".Web" : "")}">
+            <Project Sdk="{sdk}">
               <PropertyGroup>
                 {settings}
                 <OutputType>Exe</OutputType>
@@ -142,6 +151,7 @@ public sealed class OutsideProjects : IAsyncLifetime, IDisposable
                 <TreatWarningsAsErrors>true</TreatWarningsAsErrors>
                 <RunAnalyzers>false</RunAnalyzers>
                 <CheckEolTargetFramework>false</CheckEolTargetFramework>
+                <NoWarn>NU1603</NoWarn> <!-- The cache may have only a later release of a dependency. -->
                 <InvariantGlobalization>true</InvariantGlobalization>
               </PropertyGroup>
               <ItemGroup>

@@ -17,4 +17,7 @@ internal sealed record CallSettings
 
     /// <summary>The token to send; null for the client's own.</summary>
     public string? Token { get; init; }
+
+    /// <summary>Whether a stream is opened without a new login. Its user must handle a token that is refused.</summary>
+    public bool KeepsToken { get; init; }
 }

@@ -106,7 +106,7 @@ internal sealed class RetryingCaller(
         where TResponse : IMessage<TResponse>
     {
         // The token may have expired since the previous stream was opened (etcd's issue 11954).
-        var metadata = await MetadataAsync(settings, renewToken: true, cancellationToken).ConfigureAwait(false);
+        var metadata = await MetadataAsync(settings, !settings.KeepsToken, cancellationToken).ConfigureAwait(false);
         var state = await ReachAsync(settings.Endpoint, cancellationToken).ConfigureAwait(false);
         var call = state.Channel.OpenStream(path, parser, new CallOptions { Metadata = metadata });
         return (call, state);
@@ -129,7 +129,11 @@ internal sealed class RetryingCaller(
     /// </summary>
     public bool MayOpenAgain(GrpcException problem, CallSettings settings, int attempts) =>
         problem.Code is StatusCode.Unavailable or StatusCode.Canceled or StatusCode.DeadlineExceeded
-        || (settings.Token is null && attempts < options.AttemptsMax && token.IsRefused(problem.Status.Message));
+        || (attempts < options.AttemptsMax && IsOwnTokenRefused(problem, settings));
+
+    /// <summary>Whether a new login would help.</summary>
+    public bool IsOwnTokenRefused(GrpcException problem, CallSettings settings) =>
+        settings.Token is null && token.IsRefused(problem.Status.Message);
 
     /// <summary>Marks the endpoint of a stream as failed because the stream received nothing for too long.</summary>
     public void Stalled(EndpointState state) => endpoints.Failed(state);

@@ -239,8 +239,10 @@ internal sealed class EndpointSet : IDisposable
     private EndpointState[] Usable(string? only) =>
         only is not null && _all.TryGetValue(only, out var state) ? [state] : _current;
 
-    private TimeSpan Left(EndpointState state, long now) =>
-        state.RetryAt <= now ? TimeSpan.Zero : _options.Time.GetElapsedTime(now, state.RetryAt);
+    // A delay of less than a millisecond ends at once, and its caller would spin.
+    private TimeSpan Left(EndpointState state, long now) => state.RetryAt <= now
+        ? TimeSpan.Zero
+        : TimeSpan.FromMilliseconds(Math.Ceiling(_options.Time.GetElapsedTime(now, state.RetryAt).TotalMilliseconds));
 
     // Throws the same exception as a failed call, so that a command that visits all endpoints continues with the next
     // one.

@@ -69,6 +69,8 @@ public sealed class LeaseClient : ILeaseClient
             TimeLimits.CancelAfter(limit, timeout);
         }
 
+        // A login costs the member a password check, which is too much for each renewal.
+        var settings = _client.Settings with { KeepsToken = true };
         GrpcException? last = null;
         try
         {
@@ -76,7 +78,7 @@ public sealed class LeaseClient : ILeaseClient
             {
                 try
                 {
-                    var answer = await AskOnceAsync(id, limit.Token).ConfigureAwait(false);
+                    var answer = await AskOnceAsync(id, settings, limit.Token).ConfigureAwait(false);
                     return answer.TTL > 0
                         ? answer
                         : throw new EtcdException(StatusCode.NotFound, EtcdErrors.LeaseNotFound);
@@ -84,6 +86,11 @@ public sealed class LeaseClient : ILeaseClient
                 catch (GrpcException problem) when (problem.Code is StatusCode.Unavailable or StatusCode.Internal)
                 {
                     last = problem;
+                }
+                catch (GrpcException problem)
+                    when (settings.KeepsToken && _client.Core.Caller.IsOwnTokenRefused(problem, settings))
+                {
+                    settings = _client.Settings;
                 }
                 catch (GrpcException problem)
                 {
@@ -119,10 +126,11 @@ public sealed class LeaseClient : ILeaseClient
 
     ILeaseKeepAlive ILeaseClient.KeepAlive(long id) => KeepAlive(id);
 
-    private async Task<LeaseKeepAliveResponse> AskOnceAsync(long id, CancellationToken cancellationToken)
+    private async Task<LeaseKeepAliveResponse> AskOnceAsync(
+        long id, CallSettings settings, CancellationToken cancellationToken)
     {
         var (call, endpoint) = await _client.Core.Caller.OpenAsync(
-            LeaseKeeper.Path, LeaseKeepAliveResponse.Parser, _client.Settings, cancellationToken).ConfigureAwait(false);
+            LeaseKeeper.Path, LeaseKeepAliveResponse.Parser, settings, cancellationToken).ConfigureAwait(false);
         using (call)
         {
             try

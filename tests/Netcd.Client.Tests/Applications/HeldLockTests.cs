@@ -1,7 +1,7 @@
 using Netcd.Testing;
 using Netcd.TestKit;
 
-namespace Netcd.Client.Tests;
+namespace Netcd.Client.Tests.Applications;
 
 public sealed class HeldLockTests
 {

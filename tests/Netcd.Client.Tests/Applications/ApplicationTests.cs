@@ -6,7 +6,7 @@ using Netcd.Testing;
 using Netcd.TestKit;
 using NSubstitute;
 
-namespace Netcd.Client.Tests;
+namespace Netcd.Client.Tests.Applications;
 
 /// <summary>The client among the parts of an application: container, mocks, tracing and health checks.</summary>
 public sealed class ApplicationTests

@@ -1,4 +1,4 @@
-namespace Netcd.Client.Tests;
+namespace Netcd.Client.Tests.Applications;
 
 public sealed class ConnectionStringTests
 {

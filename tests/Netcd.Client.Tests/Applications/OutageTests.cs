@@ -1,7 +1,7 @@
 using Netcd.Testing;
 using Netcd.TestKit;
 
-namespace Netcd.Client.Tests;
+namespace Netcd.Client.Tests.Applications;
 
 /// <summary>What <see cref="EtcdClientOptions.ConnectTimeout"/> ends, and what it leaves alone.</summary>
 public sealed class OutageTests

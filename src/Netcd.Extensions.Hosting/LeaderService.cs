@@ -1,0 +1,70 @@
+using Microsoft.Extensions.Hosting;
+using Microsoft.Extensions.Logging;
+using Netcd.Client;
+
+namespace Netcd.Extensions.Hosting;
+
+/// <summary>Campaigns until the host stops. A lead is handed over only after its work has ended.</summary>
+internal sealed class LeaderService(
+    EtcdClient client, string name, LeaderOptions options, Func<LeaderTerm, CancellationToken, Task> work,
+    ILogger logger) : BackgroundService
+{
+    private static readonly TimeSpan Pause = TimeSpan.FromSeconds(1);
+
+    // The work runs on the pool. Its first part would otherwise hold up the start of a host of .NET 8.
+    protected override Task ExecuteAsync(CancellationToken stoppingToken) =>
+        Task.Run(() => RepeatAsync(stoppingToken), CancellationToken.None);
+
+    private async Task RepeatAsync(CancellationToken stopping)
+    {
+        while (!stopping.IsCancellationRequested)
+        {
+            try
+            {
+                await CampaignAsync(stopping);
+            }
+            catch (Exception problem) when (problem is EtcdException or EtcdElectionException
+                or OperationCanceledException)
+            {
+                if (!stopping.IsCancellationRequested)
+                {
+                    var reason = problem is OperationCanceledException ? "its lease may be gone" : problem.Message;
+                    LeaderLog.CampaignFailed(logger, name, reason);
+                }
+            }
+
+            await Task.Delay(Pause, client.Options.Time, stopping)
+                .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+    }
+
+    private async Task CampaignAsync(CancellationToken stopping)
+    {
+        await using var doubt = new LeadDoubt(client, options.TtlSeconds);
+        using var ended = CancellationTokenSource.CreateLinkedTokenSource(stopping, doubt.Token);
+        await using var session = await EtcdSession.OpenAsync(client, options.TtlSeconds, 0, ended.Token);
+        doubt.FollowLease(session.Lease);
+        var election = new EtcdElection(session, name);
+        await election.CampaignAsync(options.Candidate, ended.Token);
+        doubt.FollowKey(election.Key, election.Revision);
+        ended.Token.ThrowIfCancellationRequested();
+        LeaderLog.Won(logger, name);
+        try
+        {
+            var isLeader = Cmp.CreateRevision(election.Key).EqualTo(election.Revision);
+            await work(new LeaderTerm(isLeader, election.Revision), ended.Token);
+            await Task.Delay(Timeout.Infinite, ended.Token);
+        }
+        catch (OperationCanceledException) when (ended.IsCancellationRequested)
+        {
+            if (!stopping.IsCancellationRequested)
+            {
+                LeaderLog.Lost(logger, name);
+            }
+        }
+        catch (Exception problem)
+        {
+            LeaderLog.WorkFailed(logger, name, problem);
+        }
+    }
+}
