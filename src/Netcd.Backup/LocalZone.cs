@@ -24,8 +24,8 @@ internal sealed partial record LocalZone(TimeZoneInfo? Zone, string Problem = ""
         matchTimeoutMilliseconds: 1000)]
     private static partial Regex Rule { get; }
 
-    /// <summary>Returns the zone of a clock. Only the system's clock depends on the environment.</summary>
-    public static LocalZone Of(TimeProvider clock) => clock == TimeProvider.System
+    /// <summary>Returns the zone of a clock. Only the system's clock depends on the environment of Unix.</summary>
+    public static LocalZone Of(TimeProvider clock) => clock == TimeProvider.System && !OperatingSystem.IsWindows()
         ? Read(
             Environment.GetEnvironmentVariable("TZ"), Environment.GetEnvironmentVariable("TZDIR"), clock.LocalTimeZone)
         : new LocalZone(clock.LocalTimeZone);

@@ -54,7 +54,8 @@ public static class ArgumentBytes
         var all = new List<string>();
         try
         {
-            var rest = File.ReadAllBytes(file).AsSpan();
+            // On Windows, any user could create a file with that name.
+            var rest = OperatingSystem.IsLinux() ? File.ReadAllBytes(file).AsSpan() : [];
             while (rest.IndexOf((byte)0) is >= 0 and var end)
             {
                 all.Add(Text(rest[..end]));

@@ -60,17 +60,29 @@ public sealed class ProgramConsole : IDisposable
     /// <param name="wrapError">Puts another stream in front of standard error; null for none.</param>
     public static ProgramConsole OfProcess(Func<Stream, Stream>? wrapError = null)
     {
-        var environment = new Dictionary<string, string>(StringComparer.Ordinal);
+        var environment = new Dictionary<string, string>(
+            OperatingSystem.IsWindows() ? StringComparer.OrdinalIgnoreCase : StringComparer.Ordinal);
         foreach (var variable in ArgumentBytes.VariablesOfProcess())
         {
             var name = variable.Split('=')[0];
             environment[name] = variable[Math.Min(name.Length + 1, variable.Length)..];
         }
 
+        // Its console would show our UTF-8 in a code page.
+        if (OperatingSystem.IsWindows() && !(Console.IsOutputRedirected && Console.IsErrorRedirected))
+        {
+            Console.OutputEncoding = Encoding.UTF8;
+        }
+
+        if (OperatingSystem.IsWindows() && !Console.IsInputRedirected)
+        {
+            Console.InputEncoding = Encoding.UTF8;
+        }
+
         var error = StandardStreams.IsOpen(2) ? OpenShared(2, Console.OpenStandardError) : Stream.Null;
         ProgramConsole? console = null;
         console = new ProgramConsole(
-            StandardStreams.IsOpen(0) ? Open(0, FileAccess.Read) : Stream.Null,
+            StandardStreams.IsOpen(0) ? OpenInput() : Stream.Null,
             StandardStreams.IsOpen(1) ? OpenShared(1, Console.OpenStandardOutput) : Stream.Null,
             wrapError?.Invoke(error) ?? error,
             environment,
@@ -209,9 +221,13 @@ public sealed class ProgramConsole : IDisposable
     // only the console streams move the shared position. A file stream writes at its own position.
     private static Stream OpenShared(int descriptor, Func<Stream> console)
     {
-        var stream = Open(descriptor, FileAccess.Write);
-        return stream.CanSeek ? console() : stream;
+        // Windows has no descriptors.
+        var stream = OperatingSystem.IsWindows() ? null : Open(descriptor, FileAccess.Write);
+        return stream is { CanSeek: false } ? stream : console();
     }
+
+    private static Stream OpenInput() =>
+        OperatingSystem.IsWindows() ? Console.OpenStandardInput() : Open(0, FileAccess.Read);
 
     private static FileStream Open(int descriptor, FileAccess access) =>
         new(new SafeFileHandle(descriptor, ownsHandle: false), access, bufferSize: 0);

@@ -15,6 +15,13 @@ internal static class SecretPrompt
         console.Write(prompt);
         console.Flush();
         var isTerminal = console.IsInputTerminal;
+        if (OperatingSystem.IsWindows() && isTerminal)
+        {
+            var secret = ReadKeys();
+            console.WriteLine();
+            console.Flush();
+            return secret;
+        }
 
         // If the user interrupts the prompt, the terminal's echo is turned back on.
         using var interrupt = isTerminal ? RestoreAt(PosixSignal.SIGINT) : null;
@@ -38,6 +45,20 @@ internal static class SecretPrompt
             console.WriteLine();
             console.Flush();
         }
+    }
+
+    // Windows has no stty.
+    private static string ReadKeys()
+    {
+        var text = "";
+        while (Console.ReadKey(intercept: true) is { Key: not ConsoleKey.Enter } key)
+        {
+            text = key.Key == ConsoleKey.Backspace ? text[..Math.Max(0, text.Length - 1)]
+                : key.KeyChar == 0 ? text
+                : text + key.KeyChar;
+        }
+
+        return text;
     }
 
     private static PosixSignalRegistration RestoreAt(PosixSignal signal) =>

@@ -20,6 +20,11 @@ internal static class StandardStreams
 
     public static bool IsOpen(int descriptor)
     {
+        if (!OperatingSystem.IsLinux())
+        {
+            return true;
+        }
+
         try
         {
             using var file = File.OpenHandle($"/proc/self/fdinfo/{descriptor}");

@@ -1,5 +1,6 @@
 using System.Runtime.InteropServices;
 using Netcd.Disk.Unsafe;
+using Netcd.Native;
 
 namespace Netcd.Disk;
 
@@ -9,6 +10,11 @@ public readonly record struct FileOwner(uint User, uint Group)
     /// <summary>Returns the owner of a file, or null if its status cannot be read.</summary>
     public static FileOwner? Of(string path)
     {
+        if (!NativeCalls.AreOn)
+        {
+            return null;
+        }
+
         // Offsets in struct statx, equal on all processors.
         const int UserOffset = 20;
         const int GroupOffset = 24;

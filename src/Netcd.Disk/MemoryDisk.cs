@@ -1,3 +1,4 @@
+using Netcd.Disk.Managed;
 using Netcd.Disk.Unsafe;
 using Netcd.Native;
 
@@ -6,14 +7,14 @@ namespace Netcd.Disk;
 /// <summary>
 /// A disk whose files exist only in memory, and end with this object or the process. This class keeps the names. The
 /// kernel keeps the contents (memfd_create), so locks, mappings and deleted files that are still open behave as on
-/// <see cref="RealDisk"/>. Thread safe.
+/// <see cref="RealDisk"/>. Where native calls are off, arrays keep them. Thread safe.
 /// </summary>
 public sealed class MemoryDisk : IDisk, IDisposable
 {
     private readonly Lock _lock = new();
 
-    // By path; null for a directory.
-    private readonly Dictionary<string, FileDescriptor?> _entries = new(StringComparer.Ordinal);
+    // By path: a FileDescriptor or a MemoryFile, or null for a directory.
+    private readonly Dictionary<string, IDisposable?> _entries = new(PathComparer.Instance);
 
     public IDiskFile Open(string path, DiskOpenMode mode)
     {
@@ -22,11 +23,16 @@ public sealed class MemoryDisk : IDisk, IDisposable
             if (mode is not (DiskOpenMode.Read or DiskOpenMode.ReadWrite) && !_entries.ContainsKey(path)
                 && DirectoryExists(Path.GetDirectoryName(path) ?? ""))
             {
-                _entries[path] = FileDescriptor.CreateInMemory(path);
+                _entries[path] = NativeCalls.AreOn ? FileDescriptor.CreateInMemory(path) : new MemoryFile(path);
             }
 
             var file = Find("open", path) ?? throw new IOException($"open {path}: is a directory");
-            return new RealDiskFile(path, file.Reopen(mode switch
+            if (!NativeCalls.AreOn)
+            {
+                return new ManagedFile(path, mode, () => (MemoryFile)file);
+            }
+
+            return new RealDiskFile(path, ((FileDescriptor)file).Reopen(mode switch
             {
                 DiskOpenMode.Read => NativeMethods.OpenReadOnly,
                 DiskOpenMode.ReadWrite or DiskOpenMode.OpenOrCreate => NativeMethods.OpenReadWrite,
@@ -62,7 +68,7 @@ public sealed class MemoryDisk : IDisk, IDisposable
         lock (_lock)
         {
             Find("open", directory);
-            var paths = _entries.Keys.Where(path => Path.GetDirectoryName(path) == directory);
+            var paths = _entries.Keys.Where(path => PathComparer.IsIn(path, directory));
             return [.. paths.Select(path => Path.GetFileName(path)).Order(StringComparer.Ordinal)];
         }
     }
@@ -85,7 +91,7 @@ public sealed class MemoryDisk : IDisk, IDisposable
             Find("rename", from);
             foreach (var path in Tree(from))
             {
-                var target = to + path[from.Length..];
+                var target = to + SystemPath.Key(path)[SystemPath.Key(from).Length..];
                 _entries.Remove(path, out var file);
                 Remove(target);
                 _entries[target] = file;
@@ -118,13 +124,19 @@ public sealed class MemoryDisk : IDisk, IDisposable
     public IMappedFile Map(IDiskFile file, long reserveBytes) => RealDisk.Instance.Map(file, reserveBytes);
 
     /// <summary>Deletes all files.</summary>
-    public void Dispose() => DeleteDirectory("");
+    public void Dispose()
+    {
+        lock (_lock)
+        {
+            _entries.Keys.ToList().ForEach(Remove);
+        }
+    }
 
-    private FileDescriptor? Find(string call, string path) =>
+    private IDisposable? Find(string call, string path) =>
         _entries.TryGetValue(path, out var file) ? file : throw NativeError.Exception(call, path, Errno.NoEntry);
 
     private List<string> Tree(string top) =>
-        [.. _entries.Keys.Where(path => path == top || path.StartsWith(top + "/", StringComparison.Ordinal))];
+        [.. _entries.Keys.Where(path => PathComparer.IsWithin(path, top))];
 
     private void Remove(string path)
     {

@@ -1,3 +1,5 @@
+using Netcd.Disk.Managed;
+
 namespace Netcd.Disk;
 
 /// <summary>
@@ -11,7 +13,7 @@ public static class NamelessFile
     private const int QuotaExceeded = 122;
 
     /// <summary>The directory of the files, which <c>TMPDIR</c> selects.</summary>
-    public static string Directory => Path.GetFullPath(Path.GetTempPath()).TrimEnd('/');
+    public static string Directory => SystemPath.Full(Path.GetTempPath()).TrimEnd('/');
 
     /// <exception cref="IOException">The directory is missing or cannot be written.</exception>
     public static IDiskFile Create()
@@ -30,8 +32,9 @@ public static class NamelessFile
     }
 
     /// <summary>A path under which this process can open the file again, as long as it is open.</summary>
-    public static string PathOf(IDiskFile file) =>
-        $"/proc/self/fd/{((RealDiskFile)file).Descriptor.DangerousGetHandle()}";
+    public static string PathOf(IDiskFile file) => file is RealDiskFile real
+        ? $"/proc/self/fd/{real.Descriptor.DangerousGetHandle()}"
+        : ((OpenedFile)((ManagedFile)file).Shared).Path;
 
     /// <summary>Whether a write failed for lack of space.</summary>
     public static bool IsFull(IOException problem) => problem.HResult is NoSpace or QuotaExceeded;

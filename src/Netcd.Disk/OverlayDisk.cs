@@ -1,3 +1,4 @@
+using Netcd.Disk.Managed;
 using Netcd.Disk.Unsafe;
 using Netcd.Native;
 
@@ -11,24 +12,24 @@ namespace Netcd.Disk;
 public sealed class OverlayDisk : IDisk, IDisposable
 {
     // Changed files by path; null if the file was deleted or renamed.
-    private readonly Dictionary<string, OverlayImage?> _changed = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, IFileImage?> _changed = new(PathComparer.Instance);
 
     // Includes deleted files, because they may still be open.
-    private readonly List<OverlayImage> _images = [];
+    private readonly List<IFileImage> _images = [];
 
-    private readonly HashSet<string> _directories = new(StringComparer.Ordinal);
+    private readonly HashSet<string> _directories = new(PathComparer.Instance);
 
     /// <summary>Shows a file of <see cref="RealDisk"/> under another path.</summary>
     /// <param name="path">The path under which the file appears.</param>
     /// <param name="file">Open for reading; this object closes it.</param>
-    public void Add(string path, IDiskFile file) => Set(path, new OverlayImage(path, (RealDiskFile)file));
+    public void Add(string path, IDiskFile file) => Set(path, ImageOf(path, file));
 
     /// <inheritdoc/>
     public IDiskFile Open(string path, DiskOpenMode mode)
     {
         if (mode is DiskOpenMode.Create or DiskOpenMode.CreateUncached)
         {
-            return new OverlayFile(path, Set(path, new OverlayImage(path, below: null)));
+            return new OverlayFile(path, Set(path, ImageOf(path, below: null)));
         }
 
         if (_changed.GetValueOrDefault(path) is { } image)
@@ -38,12 +39,12 @@ public sealed class OverlayDisk : IDisk, IDisposable
 
         if (FileExists(path))
         {
-            var file = new RealDiskFile(path, FileDescriptor.OpenUnnoticed(path));
-            return mode == DiskOpenMode.Read ? file : new OverlayFile(path, Set(path, new OverlayImage(path, file)));
+            var file = OpenUnnoticed(path);
+            return mode == DiskOpenMode.Read ? file : new OverlayFile(path, Set(path, ImageOf(path, file)));
         }
 
         return mode == DiskOpenMode.OpenOrCreate
-            ? new OverlayFile(path, Set(path, new OverlayImage(path, below: null)))
+            ? new OverlayFile(path, Set(path, ImageOf(path, below: null)))
             : throw NativeError.Exception("open", path, Errno.NoEntry);
     }
 
@@ -61,10 +62,12 @@ public sealed class OverlayDisk : IDisk, IDisposable
     /// <inheritdoc/>
     public IReadOnlyList<string> List(string directory)
     {
-        var names = RealDisk.Instance.DirectoryExists(directory) ? DirectoryNames.Read(directory) : [];
+        List<string> names = !RealDisk.Instance.DirectoryExists(directory) ? []
+            : NativeCalls.AreOn ? DirectoryNames.Read(directory)
+            : [.. RealDisk.Instance.List(directory)];
         foreach (var (path, image) in _changed)
         {
-            if (Path.GetDirectoryName(path) == directory)
+            if (PathComparer.IsIn(path, directory))
             {
                 names.Remove(Path.GetFileName(path));
                 if (image is not null)
@@ -87,7 +90,7 @@ public sealed class OverlayDisk : IDisk, IDisposable
         if (_changed.GetValueOrDefault(from) is not { } image)
         {
             Require(from);
-            image = new OverlayImage(from, new RealDiskFile(from, FileDescriptor.OpenUnnoticed(from)));
+            image = ImageOf(from, OpenUnnoticed(from));
             _images.Add(image);
         }
 
@@ -128,7 +131,14 @@ public sealed class OverlayDisk : IDisk, IDisposable
         _changed.Clear();
     }
 
-    private OverlayImage Set(string path, OverlayImage image)
+    private static IDiskFile OpenUnnoticed(string path) => NativeCalls.AreOn
+        ? new RealDiskFile(path, FileDescriptor.OpenUnnoticed(path))
+        : RealDisk.Instance.Open(path, DiskOpenMode.Read);
+
+    private static IFileImage ImageOf(string path, IDiskFile? below) =>
+        NativeCalls.AreOn ? new OverlayImage(path, (RealDiskFile?)below) : new ManagedImage(path, (ManagedFile?)below);
+
+    private IFileImage Set(string path, IFileImage image)
     {
         _images.Add(image);
         _changed[path] = image;

@@ -1,13 +1,13 @@
 namespace Netcd.Disk;
 
 /// <summary>A file of <see cref="OverlayDisk"/> that was changed or is open for changes.</summary>
-internal sealed class OverlayFile(string path, OverlayImage image) : IDiskFile
+internal sealed class OverlayFile(string path, IFileImage image) : IDiskFile
 {
     public string Path { get; } = path;
 
     public long Length => Image.LengthBytes;
 
-    internal OverlayImage Image { get; } = image;
+    internal IFileImage Image { get; } = image;
 
     public int Read(long offset, Span<byte> buffer) => Image.Read(offset, buffer);
 

@@ -7,7 +7,7 @@ namespace Netcd.Disk;
 /// A file's contents with this process's changes. Changed pages are copies in memory; all others are those of the
 /// underlying file, which no other process may truncate in the meantime.
 /// </summary>
-internal sealed class OverlayImage : IDisposable
+internal sealed class OverlayImage : IFileImage
 {
     // Address space for files that grow. Reserving it uses no memory.
     private const long ReserveBytesMin = 64L << 30;
@@ -37,20 +37,20 @@ internal sealed class OverlayImage : IDisposable
         _mappedBytes = WholePages(length);
     }
 
-    internal RealDiskFile? Below { get; }
+    public IDiskFile? Below { get; }
 
-    internal long ReservedBytes { get; }
+    public long ReservedBytes { get; }
 
-    internal long LengthBytes => Volatile.Read(ref _lengthBytes);
+    public long LengthBytes => Volatile.Read(ref _lengthBytes);
 
-    internal int Read(long offset, Span<byte> buffer)
+    public int Read(long offset, Span<byte> buffer)
     {
         var count = (int)Math.Clamp(LengthBytes - offset, 0, buffer.Length);
         _range.Span(offset, count).CopyTo(buffer);
         return count;
     }
 
-    internal void Write(long offset, ReadOnlySpan<byte> data)
+    public void Write(long offset, ReadOnlySpan<byte> data)
     {
         if (offset + data.Length > _lengthBytes)
         {
@@ -60,7 +60,7 @@ internal sealed class OverlayImage : IDisposable
         data.CopyTo(_range.WritableSpan(offset, data.Length));
     }
 
-    internal void SetLength(long length)
+    public void SetLength(long length)
     {
         var pages = WholePages(length);
         if (length < _lengthBytes)
@@ -86,12 +86,11 @@ internal sealed class OverlayImage : IDisposable
         Volatile.Write(ref _lengthBytes, length);
     }
 
-    /// <summary>Returns bytes of the file. The caller must first check that the file contains them.</summary>
-    internal ReadOnlySpan<byte> Span(long offset, int length) => _range.Span(offset, length);
+    public ReadOnlySpan<byte> Span(long offset, int length) => _range.Span(offset, length);
 
-    internal void Prefetch(long offset, int length) => _range.Prefetch(offset, length);
+    public void Prefetch(long offset, int length) => _range.Prefetch(offset, length);
 
-    internal void LockMemory() => _range.LockMemory(_path, 0, _mappedBytes);
+    public void LockMemory() => _range.LockMemory(_path, 0, _mappedBytes);
 
     public void Dispose()
     {

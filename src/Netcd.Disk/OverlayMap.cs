@@ -2,8 +2,8 @@ using Netcd.Base;
 
 namespace Netcd.Disk;
 
-/// <summary>A view of the memory that an <see cref="OverlayImage"/> already has.</summary>
-internal sealed class OverlayMap(OverlayImage image) : IMappedFile
+/// <summary>A view of the memory that an <see cref="IFileImage"/> already has.</summary>
+internal sealed class OverlayMap(IFileImage image) : IMappedFile
 {
     private long _mappedBytes = image.LengthBytes;
 

@@ -1,10 +1,13 @@
 using System.Runtime.InteropServices;
+using Netcd.Disk.Managed;
 using Netcd.Disk.Unsafe;
 using Netcd.Native;
 
 namespace Netcd.Disk;
 
-/// <summary>The machine's own file system (Linux). Stateless and thread safe.</summary>
+/// <summary>
+/// The machine's own file system. Where native calls are off, <see cref="ManagedDisk"/> does the work. Thread safe.
+/// </summary>
 public sealed class RealDisk : IDisk
 {
     private const uint FileMode = 0x180; // 0600
@@ -20,6 +23,11 @@ public sealed class RealDisk : IDisk
     /// <inheritdoc/>
     public IDiskFile Open(string path, DiskOpenMode mode)
     {
+        if (!NativeCalls.AreOn)
+        {
+            return ManagedDisk.Instance.Open(path, mode);
+        }
+
         if (mode == DiskOpenMode.CreateUncached)
         {
             const int Flags = NativeMethods.OpenReadWrite | NativeMethods.OpenCreate | NativeMethods.OpenTruncate;
@@ -52,7 +60,10 @@ public sealed class RealDisk : IDisk
         var names = new List<string>();
         foreach (var path in Directory.EnumerateFileSystemEntries(SystemPath.Of(directory)))
         {
-            names.Add(Path.GetFileName(path));
+            if (NativeCalls.AreOn || !ManagedDisk.Instance.IsDeleted(path))
+            {
+                names.Add(Path.GetFileName(path));
+            }
         }
 
         names.Sort(StringComparer.Ordinal);
@@ -72,6 +83,12 @@ public sealed class RealDisk : IDisk
             CreateDirectory(parent);
         }
 
+        if (!NativeCalls.AreOn)
+        {
+            ManagedDisk.CreateDirectory(path);
+            return;
+        }
+
         // Another process may have created it in the meantime.
         if (NativeMethods.MakeDirectory(path, DirectoryMode) != 0)
         {
@@ -86,6 +103,12 @@ public sealed class RealDisk : IDisk
     /// <inheritdoc/>
     public void Rename(string from, string to)
     {
+        if (!NativeCalls.AreOn)
+        {
+            ManagedDisk.Instance.Rename(from, to);
+            return;
+        }
+
         if (NativeMethods.Rename(from, to) != 0)
         {
             throw NativeError.Exception("rename", $"{from} to {to}", Marshal.GetLastPInvokeError());
@@ -95,6 +118,12 @@ public sealed class RealDisk : IDisk
     /// <inheritdoc/>
     public void DeleteFile(string path)
     {
+        if (!NativeCalls.AreOn)
+        {
+            ManagedDisk.Instance.DeleteFile(path);
+            return;
+        }
+
         if (NativeMethods.Unlink(path) != 0)
         {
             throw NativeError.Last("unlink", path);
@@ -132,13 +161,22 @@ public sealed class RealDisk : IDisk
     /// <inheritdoc/>
     public void SyncDirectory(string path)
     {
-        using var directory = FileDescriptor.Open(path, NativeMethods.OpenReadOnly, 0);
-        directory.Sync();
+        // The framework cannot open a directory.
+        if (NativeCalls.AreOn)
+        {
+            using var directory = FileDescriptor.Open(path, NativeMethods.OpenReadOnly, 0);
+            directory.Sync();
+        }
     }
 
     /// <inheritdoc/>
     public IMappedFile Map(IDiskFile file, long reserveBytes)
     {
+        if (!NativeCalls.AreOn)
+        {
+            return ((ManagedFile)file).Shared.Map(reserveBytes);
+        }
+
         if (file is not RealDiskFile real)
         {
             throw new ArgumentException("not a file of this disk", nameof(file));

@@ -1,5 +1,6 @@
 using Netcd.Base;
 using Netcd.Disk.Unsafe;
+using Netcd.Native;
 
 namespace Netcd.Disk;
 
@@ -21,13 +22,21 @@ public static class SystemPath
         ArgumentNullException.ThrowIfNull(path);
         try
         {
-            return ByteText.MayHoldBytes(path) ? Hold(path) : WithoutUp(path);
+            return !NativeCalls.AreOn ? path : ByteText.MayHoldBytes(path) ? Hold(path) : WithoutUp(path);
         }
         catch (Exception problem) when (problem is IOException or UnauthorizedAccessException)
         {
             return path;
         }
     }
+
+    /// <summary>Returns the absolute path, with slashes on every system and without one at its end.</summary>
+    public static string Full(string path) =>
+        Path.TrimEndingDirectorySeparator(Path.GetFullPath(path)).Replace(Path.DirectorySeparatorChar, '/');
+
+    /// <summary>Returns the one spelling by which tables of files know a path. Windows has two separators.</summary>
+    internal static string Key(string path) =>
+        OperatingSystem.IsWindows() ? Path.TrimEndingDirectorySeparator(Path.GetFullPath(path)) : path;
 
     /// <summary>Whether the name refers to an open descriptor.</summary>
     internal static bool IsHeld(string path) => path.StartsWith("/proc/self/fd/", StringComparison.Ordinal);

@@ -4,7 +4,8 @@ namespace Netcd.Scheduling;
 
 /// <summary>
 /// Lets one thread sleep until another one wakes it, like <see cref="AutoResetEvent"/>. The framework's events wake the
-/// sleeper while they hold a lock that it needs, so it often falls asleep a second time. This one has no lock.
+/// sleeper while they hold a lock that it needs, so it often falls asleep a second time. With a futex, this one
+/// has no lock.
 /// </summary>
 public sealed class WakeSignal
 {
@@ -20,7 +21,7 @@ public sealed class WakeSignal
     {
         if (Interlocked.Exchange(ref _state[0], IsSet) == Sleeping)
         {
-            Futex.Wake(ref _state[0]);
+            Wake();
         }
     }
 
@@ -32,7 +33,7 @@ public sealed class WakeSignal
     {
         while (Interlocked.CompareExchange(ref _state[0], Sleeping, Clear) != IsSet)
         {
-            Futex.Wait(ref _state[0], Sleeping, milliseconds);
+            Sleep(milliseconds);
             if (milliseconds != Timeout.Infinite)
             {
                 break;
@@ -40,5 +41,36 @@ public sealed class WakeSignal
         }
 
         return Interlocked.Exchange(ref _state[0], Clear) == IsSet;
+    }
+
+    private void Wake()
+    {
+        if (NativeCalls.AreOn)
+        {
+            Futex.Wake(ref _state[0]);
+            return;
+        }
+
+        lock (_state)
+        {
+            Monitor.Pulse(_state);
+        }
+    }
+
+    private void Sleep(int milliseconds)
+    {
+        if (NativeCalls.AreOn)
+        {
+            Futex.Wait(ref _state[0], Sleeping, milliseconds);
+            return;
+        }
+
+        lock (_state)
+        {
+            if (Volatile.Read(ref _state[0]) == Sleeping)
+            {
+                Monitor.Wait(_state, milliseconds);
+            }
+        }
     }
 }

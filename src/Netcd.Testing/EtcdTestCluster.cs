@@ -52,13 +52,13 @@ public sealed class EtcdTestCluster : IAsyncDisposable
     /// <summary>Starts an empty cluster, and returns when every member serves clients.</summary>
     /// <exception cref="ArgumentException">An option or a flag is invalid.</exception>
     /// <exception cref="InvalidOperationException">A member cannot start.</exception>
-    /// <exception cref="PlatformNotSupportedException">The system is not 64-bit Linux.</exception>
+    /// <exception cref="PlatformNotSupportedException">The process has 32 bits.</exception>
     public static async Task<EtcdTestCluster> StartAsync(
         EtcdTestClusterOptions? options = null, CancellationToken cancellationToken = default)
     {
-        if (!OperatingSystem.IsLinux() || !Environment.Is64BitProcess)
+        if (!Environment.Is64BitProcess)
         {
-            throw new PlatformNotSupportedException("netcd's members run only on 64-bit Linux.");
+            throw new PlatformNotSupportedException("netcd's members run only in a 64-bit process.");
         }
 
         options ??= new EtcdTestClusterOptions();

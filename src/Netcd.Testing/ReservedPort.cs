@@ -11,7 +11,7 @@ internal sealed class ReservedPort : IDisposable
 {
     private const int First = 10_000;
 
-    // From here on, Linux assigns ports to outgoing connections.
+    // From here on, Linux assigns ports to outgoing connections. Windows and macOS begin later.
     private const int End = 32_768;
     private const int AttemptsMax = 1000;
 
@@ -41,7 +41,10 @@ internal sealed class ReservedPort : IDisposable
             catch (SocketException problem)
             {
                 claim.Dispose();
-                if (problem.SocketErrorCode != SocketError.AddressAlreadyInUse || attempt == AttemptsMax)
+
+                // Windows denies access to the ranges that it has reserved for virtual machines.
+                if (problem.SocketErrorCode is not (SocketError.AddressAlreadyInUse or SocketError.AccessDenied)
+                    || attempt == AttemptsMax)
                 {
                     throw new InvalidOperationException($"Cannot get a port on loopback: {problem.Message}", problem);
                 }

@@ -28,6 +28,13 @@ internal sealed record ResolverSettings
 
     public static ResolverSettings OfSystem()
     {
+        if (OperatingSystem.IsWindows())
+        {
+            var servers = DnsClient.NameServer.ResolveNameServers(fallbackToGooglePublicDns: false)
+                .Select(static one => new IPEndPoint(IPAddress.Parse(one.Address), one.Port));
+            return new() { Servers = [.. servers] };
+        }
+
         string text;
         try
         {

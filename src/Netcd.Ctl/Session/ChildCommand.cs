@@ -2,6 +2,7 @@ using System.ComponentModel;
 using System.Runtime.InteropServices;
 using Netcd.Base.GoSyntax;
 using Netcd.CommandLine;
+using Netcd.Native;
 using Netcd.Native.Processes;
 
 namespace Netcd.Ctl.Session;
@@ -23,17 +24,12 @@ internal static class ChildCommand
         bool oursWin, bool hasInput = false)
     {
         console.Flush();
-
-        // A shell may start us with SIGCHLD ignored. We could not read the exit code then.
-        using var ends = PosixSignalRegistration.Create(PosixSignal.SIGCHLD, static _ => { });
         try
         {
-            var process = ChildProcess.Start(
-                [.. command.Select(ArgumentBytes.Bytes)], Environment(added, oursWin), hasInput);
-            return new ChildEnd(
-                await Task.Factory.StartNew(
-                    () => ChildProcess.Wait(process), CancellationToken.None, TaskCreationOptions.LongRunning,
-                    TaskScheduler.Default));
+            var environment = Environment(added, oursWin);
+            return new ChildEnd(await (NativeCalls.AreOn
+                ? SpawnAsync(command, environment, hasInput)
+                : ManagedChild.RunAsync(command, environment, hasInput)));
         }
         catch (Win32Exception problem)
         {
@@ -41,15 +37,25 @@ internal static class ChildCommand
         }
     }
 
-    private static List<byte[]> Environment(IEnumerable<(string Name, string Value)> added, bool oursWin)
+    private static async Task<int> SpawnAsync(IReadOnlyList<string> command, List<string> environment, bool hasInput)
+    {
+        // A shell may start us with SIGCHLD ignored. We could not read the exit code then.
+        using var ends = PosixSignalRegistration.Create(PosixSignal.SIGCHLD, static _ => { });
+        var process = ChildProcess.Start(
+            [.. command.Select(ArgumentBytes.Bytes)], environment.ConvertAll(ArgumentBytes.Bytes), hasInput);
+        return await Task.Factory.StartNew(
+            () => ChildProcess.Wait(process), CancellationToken.None, TaskCreationOptions.LongRunning,
+            TaskScheduler.Default);
+    }
+
+    private static List<string> Environment(IEnumerable<(string Name, string Value)> added, bool oursWin)
     {
         var ours = ArgumentBytes.VariablesOfProcess();
         var others = added.Where(pair => !oursWin || !ours.Any(variable => IsNamed(variable, pair.Name))).ToList();
         return
         [
             .. ours.Where(variable => !others.Any(pair => IsNamed(variable, pair.Name)))
-                .Concat(others.Select(static pair => $"{pair.Name}={pair.Value}"))
-                .Select(ArgumentBytes.Bytes),
+                .Concat(others.Select(static pair => $"{pair.Name}={pair.Value}")),
         ];
     }
 

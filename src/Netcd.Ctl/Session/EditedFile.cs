@@ -10,7 +10,7 @@ namespace Netcd.Ctl.Session;
 /// </summary>
 internal sealed class EditedFile : IDisposable
 {
-    private const string DefaultEditor = "vi";
+    private static readonly string DefaultEditor = OperatingSystem.IsWindows() ? "notepad" : "vi";
 
     private static readonly UTF8Encoding Utf8 = new(encoderShouldEmitUTF8Identifier: false, throwOnInvalidBytes: true);
 
@@ -40,12 +40,12 @@ internal sealed class EditedFile : IDisposable
         var file = new EditedFile(System.IO.Path.Combine(System.IO.Path.GetTempPath(), name));
         try
         {
-            var options = new FileStreamOptions
+            var options = new FileStreamOptions { Mode = FileMode.CreateNew, Access = FileAccess.Write };
+            if (!OperatingSystem.IsWindows())
             {
-                Mode = FileMode.CreateNew,
-                Access = FileAccess.Write,
-                UnixCreateMode = UnixFileMode.UserRead | UnixFileMode.UserWrite,
-            };
+                options.UnixCreateMode = UnixFileMode.UserRead | UnixFileMode.UserWrite;
+            }
+
             using var stream = new FileStream(file.Path, options);
             stream.Write(Utf8.GetBytes(text));
             return file;
@@ -64,8 +64,10 @@ internal sealed class EditedFile : IDisposable
         var editor = console.Environment.GetValueOrDefault("EDITOR", "") is { Length: > 0 } own ? own : DefaultEditor;
 
         // EDITOR may have arguments of its own.
-        var end = await ChildCommand.RunAsync(
-            console, ["sh", "-c", $"{editor} \"$1\"", "sh", Path], [], oursWin: true, hasInput: true);
+        string[] command = OperatingSystem.IsWindows()
+            ? ["cmd", "/d", "/c", "call", .. WordsOf(editor), Path]
+            : ["sh", "-c", $"{editor} \"$1\"", "sh", Path];
+        var end = await ChildCommand.RunAsync(console, command, [], oursWin: true, hasInput: true);
         if (end.ExitCode != 0)
         {
             throw new ExitException(ExitCodes.Error, $"the editor failed ({end}): nothing was written");
@@ -104,6 +106,10 @@ internal sealed class EditedFile : IDisposable
             Delete();
         }
     }
+
+    // Spaces separate words, except between quotes.
+    private static IEnumerable<string> WordsOf(string line) => line.Split('"').SelectMany(
+        static (part, index) => index % 2 == 1 ? [part] : part.Split(' ', StringSplitOptions.RemoveEmptyEntries));
 
     private void Delete()
     {

@@ -1,3 +1,6 @@
+using Netcd.Disk.Managed;
+using Netcd.Native;
+
 namespace Netcd.Disk.Unsafe;
 
 /// <summary>The type of the file at a path, after following links, and the number of a file's names.</summary>
@@ -8,6 +11,7 @@ internal static class FileStatus
     internal const int Regular = 0x8000;
     internal const int Socket = 0xC000;
 
+    private const int Device = 0x2000;
     private const int TypeMask = 0xF000;
 
     // Offset of the mode in struct statx, equal on all processors.
@@ -16,6 +20,14 @@ internal static class FileStatus
     /// <summary>The S_IFMT bits of the file's mode; <see cref="Missing"/> also if the file cannot be reached.</summary>
     internal static int TypeOf(string path)
     {
+        if (!NativeCalls.AreOn)
+        {
+            return System.IO.Directory.Exists(path) ? Directory
+                : ManagedDisk.IsDevice(path) ? Device
+                : ManagedDisk.Instance.FileExists(path) ? Regular
+                : Missing;
+        }
+
         Span<byte> status = stackalloc byte[256];
         return NativeMethods.Status(
             NativeMethods.CurrentDirectory, path, 0, NativeMethods.StatusType, ref status[0]) == 0

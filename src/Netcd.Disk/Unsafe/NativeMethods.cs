@@ -1,5 +1,8 @@
+using System.Diagnostics.CodeAnalysis;
+using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
 using System.Runtime.InteropServices.Marshalling;
+using Netcd.Native;
 
 namespace Netcd.Disk.Unsafe;
 
@@ -160,4 +163,14 @@ internal static partial class NativeMethods
 
     [LibraryImport("libc", EntryPoint = "munmap", SetLastError = true)]
     internal static partial int Unmap(nint address, nuint length);
+
+    [ModuleInitializer]
+    [SuppressMessage("Usage", "CA2255", Justification = "It must come before any native call.")]
+    internal static void Guard()
+    {
+        if (!NativeCalls.AreOn)
+        {
+            NativeCalls.Forbid(typeof(NativeMethods).Assembly);
+        }
+    }
 }

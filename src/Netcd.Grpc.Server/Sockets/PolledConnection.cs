@@ -6,6 +6,7 @@ using Microsoft.AspNetCore.Connections.Features;
 using Microsoft.AspNetCore.Http.Features;
 using Netcd.Grpc.Dialing;
 using Netcd.Grpc.Server.Accepting;
+using Netcd.Native;
 using Netcd.Native.Sockets;
 using Netcd.Native.Tls;
 using Netcd.Tls;
@@ -28,12 +29,12 @@ internal sealed class PolledConnection : ConnectionContext, IConnectionSocketFea
     private int _isClosing;
     private int _isEndReported;
 
-    private PolledConnection(Socket socket, int descriptor, SocketPoller poller)
+    private PolledConnection(Socket socket, SocketLink link, SocketPoller poller)
     {
         Socket = socket;
         _poller = poller;
-        _writer = new SocketWriter(descriptor);
-        _reader = new SocketReader(descriptor, _writer);
+        _writer = new SocketWriter(link);
+        _reader = new SocketReader(link, _writer);
         Transport = new DuplexPipe(_reader, _writer);
         ConnectionId = Token.ToString(CultureInfo.InvariantCulture);
         ConnectionClosed = _closed.Token;
@@ -68,7 +69,9 @@ internal sealed class PolledConnection : ConnectionContext, IConnectionSocketFea
     /// <summary>Takes over a socket. Returns null if it is already broken, or the system cannot poll it.</summary>
     public static PolledConnection? TryOpen(Socket socket, SocketPoller poller)
     {
-        var descriptor = (int)socket.SafeHandle.DangerousGetHandle();
+        var link = NativeCalls.AreOn
+            ? new SocketLink((int)socket.SafeHandle.DangerousGetHandle(), null)
+            : new SocketLink(-1, new ManagedSocket(socket));
         PolledConnection connection;
         try
         {
@@ -78,7 +81,12 @@ internal sealed class PolledConnection : ConnectionContext, IConnectionSocketFea
                 TcpKeepAlive.OfServer(socket);
             }
 
-            connection = new PolledConnection(socket, descriptor, poller);
+            if (!NativeCalls.AreOn)
+            {
+                socket.Blocking = false;
+            }
+
+            connection = new PolledConnection(socket, link, poller);
         }
         catch (SocketException)
         {
@@ -86,7 +94,7 @@ internal sealed class PolledConnection : ConnectionContext, IConnectionSocketFea
             return null;
         }
 
-        if (poller.TryAdd(connection, descriptor))
+        if (poller.TryAdd(connection, link))
         {
             return connection;
         }

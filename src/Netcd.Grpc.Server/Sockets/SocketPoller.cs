@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using Netcd.Native;
 using Netcd.Native.Sockets;
 using Netcd.Scheduling;
 
@@ -10,7 +11,8 @@ namespace Netcd.Grpc.Server.Sockets;
 /// </summary>
 internal sealed class SocketPoller : IDisposable
 {
-    private readonly Epoll _epoll = new();
+    // Null where native calls are off. There is no thread then, and each socket reports its own events.
+    private readonly Epoll? _epoll = NativeCalls.AreOn ? new() : null;
 
     // Tokens are never reused, so a late event of a closed connection finds nothing.
     private readonly ConcurrentDictionary<long, PolledConnection> _connections = new(1, 16);
@@ -21,24 +23,34 @@ internal sealed class SocketPoller : IDisposable
 
     public SocketPoller()
     {
+        if (_epoll is not { } epoll)
+        {
+            return;
+        }
+
         try
         {
-            new Thread(Run) { IsBackground = true, Name = "sockets" }.UnsafeStart();
+            new Thread(() => Run(epoll)) { IsBackground = true, Name = "sockets" }.UnsafeStart();
         }
         catch
         {
-            _epoll.Dispose();
+            epoll.Dispose();
             throw;
         }
     }
 
     /// <summary>Begins to report a connection's events. Returns false if that is not possible.</summary>
-    public bool TryAdd(PolledConnection connection, int socket)
+    public bool TryAdd(PolledConnection connection, SocketLink link)
     {
         _connections[connection.Token] = connection;
         lock (_gate)
         {
-            return !_isStopped && _epoll.TryAdd(socket, connection.Token);
+            if (!NativeCalls.AreOn && !_isStopped)
+            {
+                link.Managed?.Start(connection.OnEvent);
+            }
+
+            return !_isStopped && _epoll?.TryAdd(link.Descriptor, connection.Token) != false;
         }
     }
 
@@ -52,23 +64,33 @@ internal sealed class SocketPoller : IDisposable
             if (!_isStopped)
             {
                 _isStopped = true;
-                _epoll.Interrupt();
+                _epoll?.Interrupt();
             }
+        }
+
+        if (_epoll is null)
+        {
+            AbortAll();
         }
     }
 
-    private void Run()
+    private void Run(Epoll epoll)
     {
         using var timer = new StepTimer("sockets", waitsForDisk: false, TimeProvider.System);
-        while (HandleEvents(timer))
+        while (HandleEvents(epoll, timer))
         {
         }
 
         lock (_gate)
         {
-            _epoll.Dispose();
+            epoll.Dispose();
         }
 
+        AbortAll();
+    }
+
+    private void AbortAll()
+    {
         foreach (var connection in _connections.Values)
         {
             connection.Abort();
@@ -76,9 +98,9 @@ internal sealed class SocketPoller : IDisposable
     }
 
     // A step is all that the thread does before it looks for new events.
-    private bool HandleEvents(StepTimer timer)
+    private bool HandleEvents(Epoll epoll, StepTimer timer)
     {
-        var changes = _epoll.Wait();
+        var changes = epoll.Wait();
         timer.Begin();
         foreach (var change in changes)
         {

@@ -34,8 +34,7 @@ internal sealed class SocketReader : PipeReader
     private readonly PendingResult<ReadResult> _read;
     private readonly ByteQueue _buffer = new();
 
-    // -1 once the connection is closed, because the number may then belong to another one.
-    private int _socket;
+    private SocketLink _socket;
     private SharedTls? _tls;
     private Exception? _failure;
     private bool _isCanceled;
@@ -51,7 +50,7 @@ internal sealed class SocketReader : PipeReader
     // Whether the end of the stream was announced. It follows the last bytes without an event of its own.
     private bool _isEnding;
 
-    public SocketReader(int socket, SocketWriter writer)
+    public SocketReader(SocketLink socket, SocketWriter writer)
     {
         _socket = socket;
         _writer = writer;
@@ -133,7 +132,7 @@ internal sealed class SocketReader : PipeReader
         {
             for (var (left, count) = (DiscardedBytesMax, 1); left > 0 && count > 0; left -= count)
             {
-                count = SocketCalls.Receive(_socket, scratch);
+                count = _socket.Receive(scratch);
             }
         }
 
@@ -145,7 +144,7 @@ internal sealed class SocketReader : PipeReader
     {
         lock (_gate)
         {
-            _socket = -1;
+            _socket = SocketLink.Closed;
             _failure = _failure as ConnectionAbortedException ?? reason;
         }
     }
@@ -230,7 +229,7 @@ internal sealed class SocketReader : PipeReader
 
     private int Receive(Span<byte> room)
     {
-        var count = SocketCalls.Receive(_socket, room);
+        var count = _socket.Receive(room);
 
         // A short read has emptied the socket, and later bytes cause an event. This saves the call that finds nothing.
         _mayReceive = count == room.Length || (count > 0 && _isEnding);

@@ -11,7 +11,7 @@ namespace Netcd.Grpc.Server.Sockets;
 /// </summary>
 internal sealed class SocketWriter : PipeWriter
 {
-    private readonly int _socket;
+    private readonly SocketLink _socket;
 
     // Guards the fields below and the use of the socket. Nothing waits while it is held.
     private readonly Lock _gate = new();
@@ -24,7 +24,7 @@ internal sealed class SocketWriter : PipeWriter
     // The bytes since the last flush. They belong to the user.
     private ChunkQueue _written = new();
 
-    public SocketWriter(int socket)
+    public SocketWriter(SocketLink socket)
     {
         _socket = socket;
         _flush = new PendingResult<FlushResult>(_gate);
@@ -187,10 +187,7 @@ internal sealed class SocketWriter : PipeWriter
     {
         while (_unsent.Length > 0)
         {
-            var chunk = _unsent.First;
-            var sent = _isEnded ? chunk.Length
-                : chunk.Length == _unsent.Length ? SocketCalls.Send(_socket, chunk)
-                : SocketCalls.Send(_socket, chunk, _unsent.Later(1), _unsent.Later(2));
+            var sent = _isEnded ? _unsent.First.Length : _socket.Send(_unsent);
             if (sent == SocketCalls.WouldWait)
             {
                 return;

@@ -1,5 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
+using Netcd.Native;
 using Netcd.Native.Sockets;
 
 namespace Netcd.Grpc.Dialing;
@@ -38,7 +39,7 @@ public static class SystemResolver
 
     // For the name of this machine, the framework adds the addresses of all its interfaces.
     private static IPAddress[] LookUp(string host) =>
-        OperatingSystem.IsLinux() && host.Equals(Dns.GetHostName(), StringComparison.OrdinalIgnoreCase)
+        NativeCalls.AreOn && host.Equals(Dns.GetHostName(), StringComparison.OrdinalIgnoreCase)
             ? NameCalls.AddressesOf(host)
             : Dns.GetHostAddresses(host);
 }

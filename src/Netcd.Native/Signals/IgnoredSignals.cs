@@ -15,7 +15,7 @@ public static class IgnoredSignals
     /// <summary>Ignores the signals. Call this when the program starts.</summary>
     public static void Ignore()
     {
-        foreach (var number in Numbers)
+        foreach (var number in NativeCalls.AreOn ? Numbers : [])
         {
             _ = LibC.SetSignal(number, LibC.IgnoreSignal);
         }

@@ -14,7 +14,7 @@ public static class InheritedSignals
     {
         foreach (var number in numbers)
         {
-            if (IsIgnored(number))
+            if (NativeCalls.AreOn && IsIgnored(number))
             {
                 _ = LibC.SetSignal(number, LibC.DefaultAction);
             }

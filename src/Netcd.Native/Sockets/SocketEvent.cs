@@ -12,6 +12,12 @@ public readonly record struct SocketEvent(long Token, uint Flags)
     private const uint Error = 0x8;
     private const uint HungUp = 0x10;
 
+    public static SocketEvent Readable => new(0, In);
+
+    public static SocketEvent Writable => new(0, Out);
+
+    public static SocketEvent Ending => new(0, PeerShutDown);
+
     /// <summary>Whether the other side has stopped sending, or the connection is broken.</summary>
     public bool IsEnding => (Flags & (PeerShutDown | Error | HungUp)) != 0;
 

@@ -22,7 +22,7 @@ public static class Evp
     private static readonly Lazy<bool> Loaded = new(Load);
 
     /// <summary>Whether this system supports Ed25519.</summary>
-    public static bool IsAvailable => Loaded.Value;
+    public static bool IsAvailable => NativeCalls.AreOn && Loaded.Value;
 
     /// <summary>The library, once <see cref="IsAvailable"/> has found it.</summary>
     internal static nint Handle { get; private set; }

@@ -107,7 +107,7 @@ public sealed class BackupRestore(OfflineTools tools, RestoreOptions options)
         }
     }
 
-    private static string Full(string path) => Path.TrimEndingDirectorySeparator(Path.GetFullPath(path));
+    private static string Full(string path) => SystemPath.Full(path);
 
     private async Task<IReadOnlyList<InitialMember>> CheckClusterAsync(CancellationToken cancellation)
     {

@@ -110,13 +110,13 @@ public sealed class DirectoryBackup(OfflineTools tools, DirectoryBackupOptions o
         }
 
         // The cleanup after a failure empties the directory.
-        var wal = Path.TrimEndingDirectorySeparator(Path.GetFullPath(_to.Wal));
+        var wal = SystemPath.Full(_to.Wal);
         if (Disk.DirectoryExists(wal) && Disk.List(wal).Count > 0)
         {
             throw new OfflineException($"backup-wal-dir \"{_to.Wal}\" is not empty");
         }
 
-        if ((Path.GetFullPath(_to.Snapshots) + "/").StartsWith(wal + "/", StringComparison.Ordinal))
+        if ((SystemPath.Full(_to.Snapshots) + "/").StartsWith(wal + "/", StringComparison.Ordinal))
         {
             throw new OfflineException($"backup-wal-dir \"{_to.Wal}\" contains the backup's \"{_to.Snapshots}\"");
         }

@@ -97,7 +97,7 @@ internal sealed class DataLayout(string dataDirectory, string? walDirectory)
 
     private static string Parent(string path)
     {
-        var slash = path.LastIndexOf('/');
+        var slash = path.LastIndexOfAny(['/', Path.DirectorySeparatorChar]);
         return slash <= 0 ? "/" : path[..slash];
     }
 }

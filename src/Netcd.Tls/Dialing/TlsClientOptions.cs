@@ -15,5 +15,5 @@ public sealed record TlsClientOptions : TlsOptions
     public bool TriesFirstPair { get; init; }
 
     /// <summary>Whether to call OpenSSL. The client library also runs on systems where it needs SslStream.</summary>
-    internal bool UsesOpenSsl { get; init; } = OperatingSystem.IsLinux();
+    internal bool UsesOpenSsl { get; init; } = Native.NativeCalls.AreOn;
 }

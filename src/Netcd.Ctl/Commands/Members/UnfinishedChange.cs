@@ -85,7 +85,9 @@ internal sealed class UnfinishedChange(ProgramConsole console, string name)
     }
 
     private static string? FolderOf(ProgramConsole console) =>
-        console.Environment.GetValueOrDefault("XDG_STATE_HOME") is ['/', ..] state ? $"{state}/netcd"
+        OperatingSystem.IsWindows() ? Path.Combine(
+            Environment.GetFolderPath(Environment.SpecialFolder.LocalApplicationData), "netcd")
+        : console.Environment.GetValueOrDefault("XDG_STATE_HOME") is ['/', ..] state ? $"{state}/netcd"
         : console.Environment.GetValueOrDefault("HOME") is ['/', ..] home ? $"{home}/.local/state/netcd"
         : null;
 
