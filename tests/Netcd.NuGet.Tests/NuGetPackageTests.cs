@@ -56,11 +56,26 @@ public sealed class NuGetPackageTests(OutsideProjects outside, ITestOutputHelper
     }
 
     [Fact]
-    public async Task Tool_installs_and_runs_as_its_readme_shows()
+    public async Task Tools_install_and_run_as_their_readmes_show_and_also_with_the_managed_forms()
     {
         await using var cluster = await EtcdTestCluster.StartAsync();
         var script = PackageReadme.Blocks("Netcd.Ctl", "sh").Replace(PackageReadme.Endpoint, cluster.Endpoints[0]);
         Assert.EndsWith(PackageReadme.Blocks("Netcd.Ctl", "text"), await outside.RunAsync("bash", "-ec", script));
+        var start = $"export PATH=$HOME/.dotnet/tools:$PATH ETCDCTL_ENDPOINTS={cluster.Endpoints[0]}\n";
+        script = $"{start}etcdctl snapshot save snapshot.db\n{PackageReadme.Blocks("Netcd.Utl", "sh")}";
+        Assert.EndsWith(PackageReadme.Blocks("Netcd.Utl", "text"), await outside.RunAsync("bash", "-ec", script));
+
+        Assert.Equal(
+            "2\njobs\n3\nhello\nhello\n",
+            await outside.RunAsync("bash", "-ec", start + """
+                sed -i 's/"configProperties": {/&"Netcd.NativeCalls": false,/' $(find ~/.dotnet/tools -name '*.runtimeconfig.json')
+                grep -rl '"Netcd.NativeCalls": false' ~/.dotnet/tools --include='*.json' | wc -l
+                etcdctl lock jobs -- sh -c 'echo ${ETCD_LOCK_KEY%/*}; exit 3' || echo $?
+                { etcdctl snapshot save snapshot.db; etcdutl snapshot restore snapshot.db --data-dir=a; etcdutl defrag --data-dir=a; } >&2
+                etcdutl get greeting --from=a --print-value-only
+                { etcdctl backup run --to=backup --once; etcdutl restore --from=backup --data-dir=b; } >&2
+                etcdutl get greeting --from=b --print-value-only
+                """));
     }
 
     [Fact]

@@ -24,10 +24,8 @@ public sealed class EtcdTestClusterTests
         {
             if (address is not null && line.Contains("ready to serve client requests", StringComparison.Ordinal))
             {
-                var port = new Uri(address).Port;
-                isOpen.TrySetResult(Array.Exists(
-                    System.Net.NetworkInformation.IPGlobalProperties.GetIPGlobalProperties().GetActiveTcpListeners(),
-                    listener => listener.Port == port));
+                using var probe = new TcpClient();
+                isOpen.TrySetResult(Record.Exception(() => probe.Connect(IPAddress.Loopback, new Uri(address).Port)) is null);
             }
         }
     }

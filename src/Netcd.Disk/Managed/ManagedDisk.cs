@@ -17,11 +17,25 @@ internal sealed class ManagedDisk
     // By their full path.
     private readonly Dictionary<string, OpenedFile> _files = new(StringComparer.Ordinal);
 
-    /// <summary>Whether a path names a device or a pipe. The framework does not tell the types of files.</summary>
-    public static bool IsDevice(string path) => path.Length > 0 && !path.Contains('\0') && Full(path) is var full
-        && (full.StartsWith(@"\\.\", StringComparison.Ordinal)
-            || (full.StartsWith("/dev/", StringComparison.Ordinal)
-                && !full.StartsWith("/dev/shm/", StringComparison.Ordinal) && File.Exists(full)));
+    /// <summary>
+    /// Whether a path leads to a device. The framework does not tell the types of files, so only their place does.
+    /// </summary>
+    public static bool IsDevice(string path)
+    {
+        try
+        {
+            var file = new FileInfo(path);
+            var target = (file.LinkTarget is null ? null : file.ResolveLinkTarget(returnFinalTarget: true)) ?? file;
+            return file.FullName.StartsWith(@"\\.\", StringComparison.Ordinal) || IsInDev(file) || IsInDev(target);
+        }
+        catch (Exception problem) when (ManagedErrors.IsOfFile(problem))
+        {
+            return false;
+        }
+
+        static bool IsInDev(FileSystemInfo file) => file.FullName.StartsWith("/dev/", StringComparison.Ordinal)
+            && !file.FullName.StartsWith("/dev/shm/", StringComparison.Ordinal) && file.Exists;
+    }
 
     public static void CreateDirectory(string path) => Run("mkdir", path, () => _ = OperatingSystem.IsWindows()
         ? Directory.CreateDirectory(path)

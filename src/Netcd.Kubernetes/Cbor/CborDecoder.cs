@@ -1,5 +1,5 @@
-using System.Buffers.Binary;
 using System.Buffers.Text;
+using System.Formats.Cbor;
 using System.Text.Json.Nodes;
 using Netcd.Kubernetes.Json;
 
@@ -9,166 +9,117 @@ namespace Netcd.Kubernetes.Cbor;
 /// Reads CBOR as an API server writes it (RFC 8949): texts are byte strings, and bytes that are Base64 in JSON have the
 /// tag 22.
 /// </summary>
-internal ref struct CborDecoder(ReadOnlySpan<byte> data)
+internal static class CborDecoder
 {
-    private const int TagBase64Url = 21;
-    private const int TagBase64 = 22;
-    private const int TagBase16 = 23;
-    private const byte Break = 0xff;
-
-    private readonly ReadOnlySpan<byte> _data = data;
-    private int _position;
-
     /// <summary>The tag that marks data as CBOR. API servers write it first.</summary>
     public static ReadOnlySpan<byte> Mark => [0xd9, 0xd9, 0xf7];
 
     /// <exception cref="InvalidDataException">The data is not one CBOR item that JSON can express.</exception>
     public static JsonNode? Read(ReadOnlySpan<byte> data)
     {
-        var decoder = new CborDecoder(data);
-        var value = decoder.ReadItem(0, 0);
-        return decoder._position == data.Length ? value : throw Invalid("more than one item");
+        var reader = new CborReader(data.ToArray(), CborConformanceMode.Lax);
+        try
+        {
+            var value = ReadItem(reader, 0, tag: null);
+            return reader.BytesRemaining == 0 ? value : throw Invalid("more than one item");
+        }
+        catch (CborContentException problem)
+        {
+            throw Invalid(problem.Message);
+        }
+        catch (OverflowException)
+        {
+            throw Invalid("a number that is too large");
+        }
     }
 
     private static InvalidDataException Invalid(string problem) => new($"invalid CBOR: {problem}");
 
-    private JsonNode? ReadItem(int depth, ulong tag)
+    private static JsonNode? ReadItem(CborReader reader, int depth, CborTag? tag)
     {
         if (depth > JsonValues.DepthMax)
         {
             throw Invalid("nested too deeply");
         }
 
-        var initial = ReadByte();
-        var isOpen = (initial & 31) == 31;
-        switch (initial >> 5)
+        switch (reader.PeekState())
         {
-            case 0:
-                return JsonValue.Create(ToInt64(ReadArgument(initial)));
-            case 1:
-                return JsonValue.Create(-1 - ToInt64(ReadArgument(initial)));
-            case 2 or 3:
-                return JsonValue.Create(ReadText(initial, tag));
-            case 4:
-                var items = new JsonArray();
-                for (var left = isOpen ? ulong.MaxValue : ReadArgument(initial); left > 0 && !AtBreak(isOpen); left--)
-                {
-                    items.Add(ReadItem(depth + 1, 0));
-                }
-
-                return items;
-            case 5:
-                return ReadMap(isOpen ? ulong.MaxValue : ReadArgument(initial), isOpen, depth);
-            case 6:
-                return ReadItem(depth + 1, ReadArgument(initial));
+            case CborReaderState.UnsignedInteger or CborReaderState.NegativeInteger:
+                return JsonValue.Create(reader.ReadInt64());
+            case CborReaderState.HalfPrecisionFloat or CborReaderState.SinglePrecisionFloat
+                or CborReaderState.DoublePrecisionFloat:
+                return reader.ReadDouble() is var number && double.IsFinite(number)
+                    ? JsonValue.Create(number)
+                    : throw Invalid("a number that is invalid in JSON");
+            case CborReaderState.Boolean:
+                return JsonValue.Create(reader.ReadBoolean());
+            case CborReaderState.Null:
+                reader.ReadNull();
+                return null;
+            case CborReaderState.StartArray:
+                return ReadArray(reader, depth);
+            case CborReaderState.StartMap:
+                return ReadMap(reader, depth);
+            case CborReaderState.Tag:
+                return ReadItem(reader, depth + 1, reader.ReadTag());
             default:
-                return ReadSimple(initial);
+                return JsonValue.Create(ReadText(reader, tag) ?? throw Invalid("an item that JSON does not have"));
         }
     }
 
-    private JsonObject ReadMap(ulong left, bool isOpen, int depth)
+    private static JsonArray ReadArray(CborReader reader, int depth)
     {
-        var members = new List<KeyValuePair<string, JsonNode?>>();
-        for (; left > 0 && !AtBreak(isOpen); left--)
+        var items = new JsonArray();
+        for (reader.ReadStartArray(); reader.PeekState() != CborReaderState.EndArray;)
         {
-            var initial = ReadByte();
-            var name = initial >> 5 is 2 or 3 ? ReadText(initial, 0) : throw Invalid("a key that is not text");
-            members.Add(new KeyValuePair<string, JsonNode?>(name, ReadItem(depth + 1, 0)));
+            items.Add(ReadItem(reader, depth + 1, tag: null));
         }
 
+        reader.ReadEndArray();
+        return items;
+    }
+
+    private static JsonObject ReadMap(CborReader reader, int depth)
+    {
+        var members = new List<KeyValuePair<string, JsonNode?>>();
+        for (reader.ReadStartMap(); reader.PeekState() != CborReaderState.EndMap;)
+        {
+            var name = ReadText(reader, tag: null) ?? throw Invalid("a key that is not text");
+            members.Add(new KeyValuePair<string, JsonNode?>(name, ReadItem(reader, depth + 1, tag: null)));
+        }
+
+        reader.ReadEndMap();
         return SortedObject.Of(members);
     }
 
-    private string ReadText(byte initial, ulong tag)
+    // Returns null if the next item is no text. Texts are read as bytes, because Go replaces invalid ones in its way.
+    private static string? ReadText(CborReader reader, CborTag? tag) => reader.PeekState() switch
     {
-        if ((initial & 31) != 31)
+        CborReaderState.ByteString or CborReaderState.StartIndefiniteLengthByteString =>
+            TextOf(reader.ReadByteString(), tag),
+        CborReaderState.TextString => TextOf(reader.ReadDefiniteLengthTextStringBytes().Span, tag),
+        CborReaderState.StartIndefiniteLengthTextString => TextOf(ReadPieces(reader), tag),
+        _ => null,
+    };
+
+    private static byte[] ReadPieces(CborReader reader)
+    {
+        var pieces = new List<byte>();
+        reader.ReadStartIndefiniteLengthTextString();
+        while (reader.PeekState() != CborReaderState.EndIndefiniteLengthTextString)
         {
-            return TextOf(ReadBytes(ReadArgument(initial)), tag);
+            pieces.AddRange(reader.ReadDefiniteLengthTextStringBytes().Span);
         }
 
-        var pieces = new MemoryStream();
-        while (!AtBreak(isOpen: true))
-        {
-            var piece = ReadByte();
-            if (piece >> 5 != initial >> 5 || (piece & 31) == 31)
-            {
-                throw Invalid("a text with other items in it");
-            }
-
-            pieces.Write(ReadBytes(ReadArgument(piece)));
-        }
-
-        return TextOf(pieces.ToArray(), tag);
+        reader.ReadEndIndefiniteLengthTextString();
+        return [.. pieces];
     }
 
-    private static string TextOf(ReadOnlySpan<byte> bytes, ulong tag) => tag switch
+    private static string TextOf(ReadOnlySpan<byte> bytes, CborTag? tag) => tag switch
     {
-        TagBase64Url => Base64Url.EncodeToString(bytes),
-        TagBase64 => Convert.ToBase64String(bytes),
-        TagBase16 => Convert.ToHexStringLower(bytes),
+        CborTag.Base64UrlLaterEncoding => Base64Url.EncodeToString(bytes),
+        CborTag.Base64StringLaterEncoding => Convert.ToBase64String(bytes),
+        CborTag.Base16StringLaterEncoding => Convert.ToHexStringLower(bytes),
         _ => GoString.Of(bytes),
     };
-
-    private JsonValue? ReadSimple(byte initial)
-    {
-        double number;
-        switch (initial & 31)
-        {
-            case 20 or 21:
-                return JsonValue.Create((initial & 31) == 21);
-            case 22:
-                return null;
-            case 25:
-                number = (double)BinaryPrimitives.ReadHalfBigEndian(ReadBytes(2));
-                break;
-            case 26:
-                number = BinaryPrimitives.ReadSingleBigEndian(ReadBytes(4));
-                break;
-            case 27:
-                number = BinaryPrimitives.ReadDoubleBigEndian(ReadBytes(8));
-                break;
-            default:
-                throw Invalid($"item {initial:x2}");
-        }
-
-        return double.IsFinite(number) ? JsonValue.Create(number) : throw Invalid("a number that is invalid in JSON");
-    }
-
-    private ulong ReadArgument(byte initial) => (initial & 31) switch
-    {
-        < 24 and var small => (ulong)small,
-        24 => ReadByte(),
-        25 => BinaryPrimitives.ReadUInt16BigEndian(ReadBytes(2)),
-        26 => BinaryPrimitives.ReadUInt32BigEndian(ReadBytes(4)),
-        27 => BinaryPrimitives.ReadUInt64BigEndian(ReadBytes(8)),
-        _ => throw Invalid($"item {initial:x2}"),
-    };
-
-    private static long ToInt64(ulong value) =>
-        value <= long.MaxValue ? (long)value : throw Invalid("a number that is too large");
-
-    private bool AtBreak(bool isOpen)
-    {
-        if (!isOpen || _position >= _data.Length || _data[_position] != Break)
-        {
-            return false;
-        }
-
-        _position++;
-        return true;
-    }
-
-    private byte ReadByte() => ReadBytes(1)[0];
-
-    private ReadOnlySpan<byte> ReadBytes(ulong length)
-    {
-        if (length > (ulong)(_data.Length - _position))
-        {
-            throw Invalid("it ends early");
-        }
-
-        var bytes = _data.Slice(_position, (int)length);
-        _position += (int)length;
-        return bytes;
-    }
 }
