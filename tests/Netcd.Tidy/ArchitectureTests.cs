@@ -53,7 +53,7 @@ public sealed partial class ArchitectureTests
     [Fact]
     public void Only_commands_and_programs_know_the_command_line()
     {
-        string[] commands = ["Netcd.Aspire.Hosting", "Netcd.CommandLine", "Netcd.Commands", "Netcd.Ctl", "Netcd.Daemon", "Netcd.Failpoints", "Netcd.Proxy", "Netcd.Testing", "Netcd.Utl"];
+        string[] commands = ["Netcd.Aspire.Hosting", "Netcd.CommandLine", "Netcd.Commands", "Netcd.Ctl", "Netcd.Daemon", "Netcd.Failpoints", "Netcd.Proxy", "Netcd.Testing", "Netcd.Utl", "Netcd.Windows"];
 
         Assert.Equal(commands, Allowed.Keys.Where(Reaches).Order(StringComparer.Ordinal));
 
