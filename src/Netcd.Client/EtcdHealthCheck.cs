@@ -3,8 +3,8 @@ using Microsoft.Extensions.Diagnostics.HealthChecks;
 namespace Netcd.Client;
 
 /// <summary>
-/// Checks within five seconds that a member answers a linearizable read, which needs a quorum. The result is
-/// degraded if the cluster has the alarm NOSPACE, and so refuses writes. The check itself writes nothing.
+/// Checks that any endpoint answers a linearizable read within five seconds, which needs a quorum. The result is
+/// degraded if the cluster has the alarm NOSPACE, and so refuses writes.
 /// </summary>
 /// <param name="client">The client whose cluster is checked.</param>
 /// <example>
@@ -22,31 +22,50 @@ public sealed class EtcdHealthCheck(IEtcdClient client) : IHealthCheck
     {
         var failure = context?.Registration?.FailureStatus ?? HealthStatus.Unhealthy;
 
-        // A member that is cut off from the others refuses at once, and the client then asks another.
-        var quick = client.WithTimeout(Limit).WithRequireLeader();
-        try
-        {
-            var status = UnlessDeniedAsync(quick.Maintenance.StatusAsync(cancellationToken: cancellationToken));
-            var read = UnlessDeniedAsync(
-                quick.Kv.GetAsync("health", new GetOptions { CountOnly = true }, cancellationToken));
-            await Task.WhenAll(read, status).ConfigureAwait(false);
+        // All are asked at once, because a machine that is gone would use up the whole time.
+        var asked = client.Endpoints.Select(endpoint => AlarmsAsync(
+            client.WithTimeout(Limit).WithRequireLeader().ForEndpoint(endpoint), cancellationToken)).ToList();
 
-            // The other errors are about one member, which need not be the one that answered the read.
-            var alarms = (await status.ConfigureAwait(false))?.Errors.Where(IsAlarm).ToList() ?? [];
-            return alarms.Count == 0 ? HealthCheckResult.Healthy() : new HealthCheckResult(
-                alarms.TrueForAll(IsOfSpace) ? HealthStatus.Degraded : failure, string.Join("; ", alarms));
-        }
-        catch (EtcdException problem)
+        // The errors of those that answer later count as observed.
+        asked.ForEach(static one => _ = one.ContinueWith(static ended => ended.Exception, TaskScheduler.Default));
+        while (true)
         {
-            return new HealthCheckResult(failure, problem.Message, problem);
+            var first = await Task.WhenAny(asked).ConfigureAwait(false);
+            asked.Remove(first);
+            try
+            {
+                var alarms = await first.ConfigureAwait(false);
+                return alarms.Count == 0 ? HealthCheckResult.Healthy() : new HealthCheckResult(
+                    alarms.TrueForAll(IsOfSpace) ? HealthStatus.Degraded : failure, string.Join("; ", alarms));
+            }
+            catch (EtcdException problem)
+            {
+                if (asked.Count == 0)
+                {
+                    return new HealthCheckResult(failure, problem.Message, problem);
+                }
+            }
         }
     }
 
-    private static bool IsAlarm(string error) => error.Contains("alarm:", StringComparison.Ordinal);
-
     private static bool IsOfSpace(string alarm) => alarm.Contains("NOSPACE", StringComparison.Ordinal);
 
-    // A member refuses a read only after it has heard from a quorum.
+    private static async Task<List<string>> AlarmsAsync(IEtcdClient member, CancellationToken cancellation)
+    {
+        // A member refuses a read only after it has heard from a quorum.
+        await UnlessDeniedAsync(member.Kv.GetAsync("health", new GetOptions { CountOnly = true }, cancellation))
+            .ConfigureAwait(false);
+        if (await UnlessDeniedAsync(member.Maintenance.StatusAsync(null, cancellation)).ConfigureAwait(false)
+            is { } status)
+        {
+            return [.. status.Errors.Where(static error => error.Contains("alarm:", StringComparison.Ordinal))];
+        }
+
+        // Some releases tell their status only to root. This call costs an entry in the log, so it comes second.
+        var list = await UnlessDeniedAsync(member.Maintenance.AlarmListAsync(cancellation)).ConfigureAwait(false);
+        return [.. list?.Alarms.Select(static one => $"alarm:{one.Alarm.ToString().ToUpperInvariant()}") ?? []];
+    }
+
     private static async Task<T?> UnlessDeniedAsync<T>(Task<T> call)
         where T : class
     {
@@ -54,7 +73,8 @@ public sealed class EtcdHealthCheck(IEtcdClient client) : IHealthCheck
         {
             return await call.ConfigureAwait(false);
         }
-        catch (EtcdException problem) when (problem.Code == StatusCode.PermissionDenied)
+        catch (EtcdException problem) when (problem.Code == StatusCode.PermissionDenied
+            || problem.Is(EtcdErrors.PermissionDenied))
         {
             return null;
         }

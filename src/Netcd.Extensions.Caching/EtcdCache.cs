@@ -15,6 +15,9 @@ public sealed class EtcdCache : IDistributedCache
     // etcd grants no longer lease. It is 285 years.
     private const long TtlSecondsMax = 9_000_000_000;
 
+    // A write that is canceled gets this long to finish, because its steps would leave leases behind.
+    private static readonly TimeSpan Grace = TimeSpan.FromSeconds(1);
+
     // It refuses half of a surrogate pair. Replacing that would give different keys the same entry.
     private static readonly UTF8Encoding Utf8 = new(encoderShouldEmitUTF8Identifier: false, throwOnInvalidBytes: true);
 
@@ -53,34 +56,18 @@ public sealed class EtcdCache : IDistributedCache
         }
 
         var isSliding = options.SlidingExpiration is { } sliding && !(left <= sliding);
-        var lease = await GrantAsync(isSliding ? options.SlidingExpiration : left, token).ConfigureAwait(false);
         var expiresAt = now.ToUnixTimeMilliseconds() + (long?)left?.TotalMilliseconds ?? CacheEntry.Never;
         var entry = new CacheEntry(value, isSliding, expiresAt).Encode();
-        try
-        {
-            var put = await _client.Kv.PutAsync(name, entry, new PutOptions { Lease = lease, PreviousKv = true }, token)
-                .ConfigureAwait(false);
-            await RevokeLeaseOfAsync(put.PrevKv, token).ConfigureAwait(false);
-        }
-        catch (EtcdException problem) when (problem.Is(EtcdErrors.LeaseNotFound))
-        {
-            // The entry has expired before it was written. The former one must not stay in its place.
-            await RemoveAsync(key, token).ConfigureAwait(false);
-        }
-        catch (EtcdException problem) when (problem.Code is StatusCode.InvalidArgument
-            or StatusCode.ResourceExhausted or StatusCode.PermissionDenied)
-        {
-            await RevokeAsync(lease, token).ConfigureAwait(false);
-            throw;
-        }
+        await WithGraceAsync(
+            late => WriteAsync(name, entry, isSliding ? options.SlidingExpiration : left, late), token)
+            .ConfigureAwait(false);
     }
 
     /// <inheritdoc/>
     public async Task RemoveAsync(string key, CancellationToken token = default)
     {
-        var deletion = await _client.Kv.DeleteAsync(KeyOf(key), new DeleteOptions { PreviousKv = true }, token)
-            .ConfigureAwait(false);
-        await RevokeLeaseOfAsync(deletion.PrevKvs.FirstOrDefault(), token).ConfigureAwait(false);
+        var name = KeyOf(key);
+        await WithGraceAsync(late => DeleteAsync(name, late), token).ConfigureAwait(false);
     }
 
     /// <inheritdoc/>
@@ -95,6 +82,50 @@ public sealed class EtcdCache : IDistributedCache
 
     /// <inheritdoc/>
     public void Remove(string key) => RemoveAsync(key).GetAwaiter().GetResult();
+
+    private async Task WithGraceAsync(Func<CancellationToken, Task> write, CancellationToken token)
+    {
+        token.ThrowIfCancellationRequested();
+        using var late = new CancellationTokenSource(Timeout.InfiniteTimeSpan, _client.Options.Time);
+        using var delay = token.Register(() => late.CancelAfter(Grace));
+        try
+        {
+            await write(late.Token).ConfigureAwait(false);
+        }
+        catch (OperationCanceledException problem) when (token.IsCancellationRequested)
+        {
+            throw new OperationCanceledException(problem.Message, problem, token);
+        }
+    }
+
+    private async Task WriteAsync(byte[] name, byte[] entry, TimeSpan? time, CancellationToken token)
+    {
+        var lease = await GrantAsync(time, token).ConfigureAwait(false);
+        try
+        {
+            var options = new PutOptions { Lease = lease, PreviousKv = true };
+            var put = await _client.Kv.PutAsync(name, entry, options, token).ConfigureAwait(false);
+            await RevokeLeaseOfAsync(put.PrevKv, token).ConfigureAwait(false);
+        }
+        catch (EtcdException problem) when (problem.Is(EtcdErrors.LeaseNotFound))
+        {
+            // The entry has expired before it was written. The former one must not stay in its place.
+            await DeleteAsync(name, token).ConfigureAwait(false);
+        }
+        catch (EtcdException problem) when (problem.Code is StatusCode.InvalidArgument
+            or StatusCode.ResourceExhausted or StatusCode.PermissionDenied)
+        {
+            await RevokeAsync(lease, token).ConfigureAwait(false);
+            throw;
+        }
+    }
+
+    private async Task DeleteAsync(byte[] name, CancellationToken token)
+    {
+        var deletion = await _client.Kv.DeleteAsync(name, new DeleteOptions { PreviousKv = true }, token)
+            .ConfigureAwait(false);
+        await RevokeLeaseOfAsync(deletion.PrevKvs.FirstOrDefault(), token).ConfigureAwait(false);
+    }
 
     private byte[] KeyOf(string key)
     {

@@ -17,7 +17,9 @@ public static class EtcdLeaderExtensions
     /// </summary>
     /// <typeparam name="TWork">The work. It is registered as scoped, unless it is registered already.</typeparam>
     /// <param name="services">The host's services.</param>
-    /// <param name="election">The election's name, which is the same in all instances.</param>
+    /// <param name="election">
+    /// The election's name, which is the same in all instances. Keys that begin with it and a slash belong to it.
+    /// </param>
     /// <param name="options">Other options than the default ones.</param>
     public static IServiceCollection AddEtcdLeader<
         [DynamicallyAccessedMembers(DynamicallyAccessedMemberTypes.PublicConstructors)] TWork>(

@@ -1,6 +1,7 @@
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using Netcd.Client;
+using Netcd.Client.Concurrency;
 
 namespace Netcd.Extensions.Hosting;
 
@@ -24,7 +25,7 @@ internal sealed class LeaderService(
                 await CampaignAsync(stopping);
             }
             catch (Exception problem) when (problem is EtcdException or EtcdElectionException
-                or OperationCanceledException)
+                or InvalidOperationException or OperationCanceledException)
             {
                 if (!stopping.IsCancellationRequested)
                 {
@@ -40,13 +41,11 @@ internal sealed class LeaderService(
 
     private async Task CampaignAsync(CancellationToken stopping)
     {
-        await using var doubt = new LeadDoubt(client, options.TtlSeconds);
-        using var ended = CancellationTokenSource.CreateLinkedTokenSource(stopping, doubt.Token);
-        await using var session = await EtcdSession.OpenAsync(client, options.TtlSeconds, 0, ended.Token);
-        doubt.FollowLease(session.Lease);
-        var election = new EtcdElection(session, name);
+        await using var guard = await ClaimGuard.OpenAsync(client, name, options.TtlSeconds, stopping);
+        using var ended = CancellationTokenSource.CreateLinkedTokenSource(stopping, guard.Doubt);
+        var election = new EtcdElection(guard.Session, name);
         await election.CampaignAsync(options.Candidate, ended.Token);
-        doubt.FollowKey(election.Key, election.Revision);
+        guard.Follow(election.Key, election.Revision);
         ended.Token.ThrowIfCancellationRequested();
         LeaderLog.Won(logger, name);
         try

@@ -198,7 +198,7 @@ public sealed class GrpcChannel : IDisposable
         } || IsUngreeted(problem);
         var reset = problem as HttpProtocolException ?? problem.InnerException as HttpProtocolException;
         return new GrpcException(
-            reset is null
+            reset is null || ResetStatus.IsOfBrokenConnection(reset)
                 ? new Status(StatusCode.Unavailable, TextOf(problem))
                 : ResetStatus.Of(reset.ErrorCode),
             isUnsent || (problem is HttpRequestException && reset is not null && ResetStatus.IsUnprocessed(reset)),

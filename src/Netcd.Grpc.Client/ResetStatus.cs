@@ -10,6 +10,13 @@ internal static class ResetStatus
         CodeOf(error), $"stream terminated by RST_STREAM with error code: {NameOf(error)}");
 
     /// <summary>
+    /// Whether the framework has ended the connection, as it does if a ping is not answered. It calls that a
+    /// PROTOCOL_ERROR, like a server that resets a stream.
+    /// </summary>
+    public static bool IsOfBrokenConnection(HttpProtocolException error) =>
+        error.ErrorCode == 0x1 && !error.Message.Contains("stream", StringComparison.OrdinalIgnoreCase);
+
+    /// <summary>
     /// Whether the server has certainly not started the call: it refused the stream, or its GOAWAY did not include it.
     /// </summary>
     /// <remarks>

@@ -9,6 +9,9 @@ internal enum FakeConduct
     /// <summary>Accepts connections and sends nothing, like a member that is stopped.</summary>
     Hangs,
 
+    /// <summary>Greets, and then answers neither calls nor pings, like a machine that has lost its power.</summary>
+    GoesSilent,
+
     /// <summary>Accepts connections and closes them, like a load balancer without a member behind it.</summary>
     Closes,
 

@@ -116,7 +116,7 @@ internal sealed class FakeMember : IDisposable
                     await stream.WriteAsync(Frame(GoAway, 0, 0, new byte[8]));
                     return;
                 }
-                else if (header[3] <= Headers
+                else if (header[3] <= Headers && _conduct != FakeConduct.GoesSilent
                     && ((header[4] & EndStream) != 0 || _conduct == FakeConduct.RefusesStreams))
                 {
                     var call = Interlocked.Increment(ref _calls);

@@ -98,6 +98,20 @@ public sealed class EtcdCacheTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task A_write_that_is_canceled_on_its_way_leaves_no_lease_behind()
+    {
+        await Cache.SetStringAsync("k", "v", Sliding);
+        using var stop = new CancellationTokenSource();
+        var writing = Cache.SetStringAsync("k", "w", Sliding, stop.Token);
+        await stop.CancelAsync();
+        await writing;
+        Assert.Single((await _cluster.Client.Leases.LeasesAsync()).Leases);
+
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => Cache.RemoveAsync("k", stop.Token));
+        Assert.NotNull(await Cache.GetAsync("k"));
+    }
+
+    [Fact]
     public async Task The_value_of_another_program_is_a_miss_and_its_lease_stays()
     {
         var leased = new PutOptions { Lease = (await _cluster.Client.Leases.GrantAsync(60)).ID };
@@ -148,5 +162,9 @@ public sealed class EtcdCacheTests : IAsyncLifetime
         public DateTimeOffset Now { get; set; } = DateTimeOffset.FromUnixTimeSeconds(2_000_000_000);
 
         public override DateTimeOffset GetUtcNow() => Now;
+
+        // A source for cancellation begins without a time. It never gets one here, so a busy machine cannot use up the grace.
+        public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period) =>
+            (dueTime == Timeout.InfiniteTimeSpan ? new ManualTime() : System).CreateTimer(callback, state, dueTime, period);
     }
 }

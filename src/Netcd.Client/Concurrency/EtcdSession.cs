@@ -68,9 +68,7 @@ public sealed class EtcdSession : IAsyncDisposable
     }
 
     /// <summary>Ends the session and revokes its lease. If revoking fails, the lease expires after its TTL.</summary>
-    public ValueTask DisposeAsync() => EndAsync(EndSecondsMax);
-
-    internal async ValueTask EndAsync(long secondsMax)
+    public async ValueTask DisposeAsync()
     {
         if (Interlocked.Exchange(ref _isOrphaned, 1) != 0)
         {
@@ -80,7 +78,7 @@ public sealed class EtcdSession : IAsyncDisposable
         await _keepAlive.DisposeAsync().ConfigureAwait(false);
         try
         {
-            var limit = TimeSpan.FromSeconds(Math.Min(_ttlSeconds, secondsMax));
+            var limit = TimeSpan.FromSeconds(Math.Min(_ttlSeconds, EndSecondsMax));
             await Client.WithTimeout(limit).Leases.RevokeAsync(Lease)
                 .ConfigureAwait(false);
         }

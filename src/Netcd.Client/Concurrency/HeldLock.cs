@@ -1,23 +1,22 @@
 namespace Netcd.Client.Concurrency;
 
 /// <summary>A lock with a session of its own. Revoking the session's lease releases it.</summary>
-internal sealed class HeldLock(EtcdSession session, EtcdLock mutex) : IHeldLock
+internal sealed class HeldLock(ClaimGuard guard, Compare isOwner) : IHeldLock
 {
-    public CancellationToken Lost => session.Lost;
+    public CancellationToken Lost => guard.Doubt;
 
-    public Compare IsOwner => mutex.IsOwner;
+    public Compare IsOwner => isOwner.Clone();
 
     /// <summary>Returns null if the lock is taken, and the caller does not wait.</summary>
     public static async Task<IHeldLock?> TakeAsync(
         EtcdClient client, EtcdBytes name, long ttlSeconds, bool waits, CancellationToken cancellationToken)
     {
-        var session = await EtcdSession.OpenAsync(client, ttlSeconds, cancellationToken: cancellationToken)
-            .ConfigureAwait(false);
-        var mutex = new EtcdLock(session, name);
+        var guard = await ClaimGuard.OpenAsync(client, name, ttlSeconds, cancellationToken).ConfigureAwait(false);
+        var mutex = new EtcdLock(guard.Session, name);
         HeldLock? held = null;
         try
         {
-            using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, session.Lost);
+            using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, guard.Doubt);
             if (waits)
             {
                 await mutex.LockAsync(stop.Token).ConfigureAwait(false);
@@ -27,7 +26,8 @@ internal sealed class HeldLock(EtcdSession session, EtcdLock mutex) : IHeldLock
                 return null;
             }
 
-            return held = new HeldLock(session, mutex);
+            guard.Follow(mutex.Key, mutex.IsOwner.CreateRevision);
+            return held = new HeldLock(guard, mutex.IsOwner);
         }
         catch (OperationCanceledException)
         {
@@ -39,13 +39,10 @@ internal sealed class HeldLock(EtcdSession session, EtcdLock mutex) : IHeldLock
         {
             if (held is null)
             {
-                await EndAsync(session).ConfigureAwait(false);
+                await guard.DisposeAsync().ConfigureAwait(false);
             }
         }
     }
 
-    public ValueTask DisposeAsync() => EndAsync(session);
-
-    // The caller must not wait a whole TTL for a cluster that is away. The lease then expires by itself.
-    private static ValueTask EndAsync(EtcdSession session) => session.EndAsync(secondsMax: 5);
+    public ValueTask DisposeAsync() => guard.DisposeAsync();
 }

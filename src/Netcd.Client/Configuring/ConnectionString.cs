@@ -14,7 +14,10 @@ internal static class ConnectionString
 
     /// <summary>Whether a text is more than one endpoint. The path of a Unix socket may have any character.</summary>
     public static bool IsOne(string text) =>
-        !text.StartsWith("unix", StringComparison.Ordinal) && (text.AsSpan().ContainsAny(',', ';') || HasKey(text));
+        text.StartsWith("unix:", StringComparison.Ordinal) || text.StartsWith("unixs:", StringComparison.Ordinal)
+            ? PartsOf(text).Any(static part => Keys.Split([',', ' '])
+                .Any(key => key.Length > 0 && part.StartsWith($"{key}=", StringComparison.OrdinalIgnoreCase)))
+            : text.AsSpan().ContainsAny(',', ';') || HasKey(text);
 
     /// <exception cref="FormatException">The text is invalid.</exception>
     public static EtcdClientOptions Parse(string text)
@@ -29,6 +32,12 @@ internal static class ConnectionString
         catch (ArgumentException)
         {
             throw Invalid("it must look like KEY=VALUE;KEY=VALUE, with quotes around a value that has a semicolon");
+        }
+
+        // The builder drops empty values. A template without its variable would then send the password in clear.
+        if (PartsOf(text).Any(static part => part.Equals("CaFile=", StringComparison.OrdinalIgnoreCase)))
+        {
+            throw Invalid("CaFile is empty. For the system's CAs, leave it out, and write https:// before endpoints");
         }
 
         var options = new EtcdClientOptions { Endpoints = [] };
@@ -50,6 +59,10 @@ internal static class ConnectionString
             _ => options,
         };
     }
+
+    // It does not know quotes, so it serves only to look for keys.
+    private static IEnumerable<string> PartsOf(string text) =>
+        text.Split(';').Select(static part => string.Concat(part.Where(static one => !char.IsWhiteSpace(one))));
 
     private static bool HasKey(string text) =>
         text.IndexOf('=') is >= 0 and var end && !text.AsSpan(0, end).Contains(':');

@@ -82,10 +82,11 @@ public interface IEtcdClient : IAsyncDisposable, IDisposable
     /// Waits for a lock. It has a session of its own, so it also excludes the other tasks of this process. It works
     /// together with <see cref="EtcdLock"/> and with the locks of etcd's Go client.
     /// </summary>
-    /// <param name="name">The lock's name.</param>
-    /// <param name="ttlSeconds">Time in seconds after which the lock of a dead process ends.</param>
+    /// <param name="name">The lock's name. Keys that begin with it and a slash belong to the lock.</param>
+    /// <param name="ttlSeconds">Time in seconds after which the lock of a dead process ends; at least 2.</param>
     /// <param name="cancellationToken">Cancels the wait.</param>
     /// <exception cref="EtcdLockException">The session was lost while waiting.</exception>
+    /// <exception cref="InvalidOperationException">A key without a lease lies under the name.</exception>
     Task<IHeldLock> LockAsync(EtcdBytes name, long ttlSeconds = 60, CancellationToken cancellationToken = default);
 
     /// <summary>Takes a lock like <see cref="LockAsync"/>, but returns null if another task holds it.</summary>

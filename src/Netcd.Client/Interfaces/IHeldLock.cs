@@ -12,7 +12,10 @@ namespace Netcd.Client;
 /// </example>
 public interface IHeldLock : IAsyncDisposable
 {
-    /// <summary>Canceled when the lock's lease may have expired, and when the lock is released.</summary>
+    /// <summary>
+    /// Canceled when four fifths of the TTL have passed without a renewal, which is before another task gets the lock.
+    /// Also canceled when the lock is released, and when somebody deletes its key or its lease.
+    /// </summary>
     CancellationToken Lost { get; }
 
     /// <summary>A condition for transactions: this task still holds the lock.</summary>

@@ -106,6 +106,18 @@ public sealed class ApplicationTests
     }
 
     [Fact]
+    public async Task One_silent_endpoint_does_not_fail_the_health_check()
+    {
+        await using var cluster = await EtcdTestCluster.StartAsync();
+        using var silent = new FakeMember(FakeConduct.GoesSilent);
+        await using var client = new EtcdClient(silent.Endpoint, cluster.Endpoints[0]);
+        for (var i = 0; i < 4; i++)
+        {
+            Assert.Equal(HealthStatus.Healthy, (await new EtcdHealthCheck(client).CheckHealthAsync(new())).Status);
+        }
+    }
+
+    [Fact]
     public async Task Health_follows_the_alarms_and_the_quorum_also_for_a_user_without_rights()
     {
         await using var cluster = await EtcdTestCluster.StartAsync(new() { Members = 3 });
@@ -123,6 +135,7 @@ public sealed class ApplicationTests
         Assert.Equal(HealthStatus.Unhealthy, await CheckAsync(cluster.Client));
         await root.Maintenance.AlarmAsync(new() { Action = AlarmRequest.Types.AlarmAction.Activate, MemberID = 1, Alarm = AlarmType.Nospace });
         await Eventually.TrueAsync(async () => await CheckAsync(root) == HealthStatus.Degraded);
+        await Eventually.TrueAsync(async () => await CheckAsync(shop) == HealthStatus.Degraded);
         await root.Maintenance.AlarmDisarmAsync();
         await cluster.Members[0].StopAsync();
         await Eventually.TrueAsync(async () => await CheckAsync(shop) == HealthStatus.Healthy);

@@ -51,6 +51,7 @@ public sealed class ConnectionStringTests
     [InlineData("a:1;CommandTimeout=-1",                   "commandtimeout must be a time")]
     [InlineData("a:1;CommandTimeout=1,5",                  "commandtimeout must be a time")]
     [InlineData("a:1;CommandTimeout=5 Password=secret",    "commandtimeout must be a time")]
+    [InlineData("a:1;CaFile= ;Username=u;Password=secret", "CaFile is empty")]
     [InlineData("a:1;FailsFast=maybe",                     "failsfast must be true or false")]
     [InlineData("a:1;SendBytesMax=4294967296",             "sendbytesmax must be a number")]
     public void A_mistake_is_named_without_the_secret(string text, string reason)
@@ -68,6 +69,15 @@ public sealed class ConnectionStringTests
     {
         using var client = new EtcdClient(endpoint);
         Assert.Equal([endpoint], client.Endpoints);
+    }
+
+    [Theory]
+    [InlineData("unix:///run/etcd.sock")]
+    [InlineData("unix01:2379")]
+    public void The_password_is_no_part_of_an_endpoint(string endpoint)
+    {
+        using var client = new EtcdClient($"{endpoint}; username=u; password=secret");
+        Assert.Equal((endpoint, "secret"), (Assert.Single(client.Endpoints), client.Options.Password));
     }
 
     [Fact]

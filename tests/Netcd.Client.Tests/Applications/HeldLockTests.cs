@@ -52,6 +52,42 @@ public sealed class HeldLockTests
         Assert.True((await client.Kv.Txn().If(next!.IsOwner).CommitAsync()).Succeeded);
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task A_deleted_key_or_lease_is_noticed_long_before_the_next_renewal(bool isKey)
+    {
+        await using var cluster = await EtcdTestCluster.StartAsync();
+        await using var held = await cluster.Client.LockAsync("jobs", ttlSeconds: 9_000_000);
+        var own = (await cluster.Client.Kv.GetAsync("jobs/", new() { IsPrefix = true })).Kvs[0];
+        Assert.False(held.Lost.IsCancellationRequested);
+        await (isKey ? cluster.Client.Kv.DeleteAsync(own.Key) : (Task)cluster.Client.Leases.RevokeAsync(own.Lease));
+        await Eventually.TrueAsync(() => held.Lost.IsCancellationRequested);
+    }
+
+    [Fact]
+    public async Task A_holder_without_renewals_is_told_before_its_lease_ends()
+    {
+        await using var cluster = await EtcdTestCluster.StartAsync();
+        var time = new ManualTime();
+        await using var client = new EtcdClient(new EtcdClientOptions { Endpoints = cluster.Endpoints, Time = time, DialTimeout = TimeSpan.FromHours(1) });
+        var held = await client.LockAsync("jobs", ttlSeconds: 100);
+        await cluster.Members[0].StopAsync();
+        time.Advance(TimeSpan.FromSeconds(79));
+        Assert.False(held.Lost.IsCancellationRequested);
+        time.Advance(TimeSpan.FromSeconds(2));
+        await Eventually.TrueAsync(() => held.Lost.IsCancellationRequested);
+    }
+
+    [Fact]
+    public async Task An_ordinary_key_under_the_name_is_reported()
+    {
+        await using var cluster = await EtcdTestCluster.StartAsync();
+        await cluster.Client.Kv.PutAsync("users/1", "Ada");
+        Assert.Contains("\"users/1\"", (await Assert.ThrowsAsync<InvalidOperationException>(() => cluster.Client.LockAsync("users"))).Message);
+        Assert.Empty((await cluster.Client.Leases.LeasesAsync()).Leases);
+    }
+
     [Fact]
     public async Task Disposing_the_lock_of_a_session_releases_it_once()
     {

@@ -72,6 +72,16 @@ public sealed class OutageTests
         Assert.Equal("v", (await watcher.ReadAllAsync(TestTimeout.Token()).FirstAsync()).Events[0].Kv.Value.ToStringUtf8());
     }
 
+    // The shortest time between pings is ten seconds.
+    [Fact]
+    public async Task A_member_that_answers_no_ping_is_unavailable()
+    {
+        using var member = new FakeMember(FakeConduct.GoesSilent);
+        await using var client = new EtcdClient($"{member.Endpoint};KeepAliveTimeout=1");
+        var problem = await Assert.ThrowsAsync<EtcdException>(() => client.Kv.PutAsync("k", "v").WaitAsync(TestTimeout.Token()));
+        Assert.Equal((StatusCode.Unavailable, 1), (problem.Code, member.Connections));
+    }
+
     [Fact]
     public async Task A_slow_answer_of_a_connected_member_is_no_outage()
     {
