@@ -16,6 +16,11 @@ public static class SystemPath
     // Files with such bytes in their names stay open, because their descriptors are the only names that remain.
     private static readonly List<FileDescriptor> Held = [];
 
+    /// <summary>How to compare paths. The usual file systems of Windows and macOS ignore case.</summary>
+    public static StringComparison Comparison => OperatingSystem.IsWindows() || OperatingSystem.IsMacOS()
+        ? StringComparison.OrdinalIgnoreCase
+        : StringComparison.Ordinal;
+
     /// <summary>Returns the path itself in nearly all cases, and always for a file that does not exist.</summary>
     public static string Of(string path)
     {

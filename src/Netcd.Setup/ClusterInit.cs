@@ -38,7 +38,7 @@ public static class ClusterInit
     public static void Run(IDisk disk, string root, ClusterPlan plan, DateTimeOffset now, TimeSpan validity)
     {
         plan.Check();
-        if (ClusterPlan.PathProblem(root) is { } problem)
+        if (ClusterPlan.PathProblem(root, isLocal: true) is { } problem)
         {
             throw new SetupException(problem);
         }

@@ -48,6 +48,6 @@ internal readonly record struct DowngradeVersion(long Major, long Minor)
         number = 0;
         return text.Length > 0
             && text.AsSpan().IndexOfAnyExceptInRange('0', '9') < 0
-            && long.TryParse(text, out number);
+            && long.TryParse(text, System.Globalization.CultureInfo.InvariantCulture, out number);
     }
 }

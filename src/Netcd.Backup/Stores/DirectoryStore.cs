@@ -102,11 +102,23 @@ public sealed class DirectoryStore(IDisk disk, string root, string location) : I
         return Encoding.UTF8.GetString(content, 0, lockFile.Read(0, content));
     }
 
+    private static string HolderOf(IDiskFile lockFile)
+    {
+        try
+        {
+            return TextOf(lockFile).Split('\n')[0];
+        }
+        catch (IOException)
+        {
+            return "another process";
+        }
+    }
+
     private void Take(IDiskFile file, string own)
     {
         if (!file.TryLock(DiskLock.Flock))
         {
-            throw WriterLocks.Held(location, TextOf(file).Split('\n')[0]);
+            throw WriterLocks.Held(location, HolderOf(file));
         }
 
         file.SetLength(0);
@@ -163,10 +175,11 @@ public sealed class DirectoryStore(IDisk disk, string root, string location) : I
         ];
     }
 
-    // Negative if the writer has deleted the file meanwhile. Other people's files are not opened.
+    // Negative if the writer has deleted the file meanwhile. Other people's files are not opened, nor is the lock,
+    // which its holder closes to others on Windows and macOS.
     private long LengthOf(string name)
     {
-        if (!FileNames.IsOurs(name))
+        if (!FileNames.IsOurs(name) || name == FileNames.Lock)
         {
             return 0;
         }

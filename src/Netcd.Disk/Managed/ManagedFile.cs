@@ -70,7 +70,16 @@ internal sealed class ManagedFile : IDiskFile
 
     public void SyncData() => Shared.Sync();
 
-    public bool TryLock(DiskLock kind) => TryOpen() is null && Shared.TryLock(this, kind);
+    public bool TryLock(DiskLock kind)
+    {
+        if (TryOpen() is not null)
+        {
+            return false;
+        }
+
+        Shared.RequireExclusion();
+        return Shared.TryLock(this, kind);
+    }
 
     public void Unlock(DiskLock kind) => _shared?.Unlock(this, kind);
 

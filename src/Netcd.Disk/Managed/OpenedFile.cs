@@ -73,6 +73,27 @@ internal sealed class OpenedFile : SharedFile, IDisposable
 
     public FileView View(long length, bool isCopy) => Run("mmap", (_, _) => new FileView(_handle, length, isCopy));
 
+    // On Unix, a setting of the runtime or the file system can turn the framework's flock off without a word.
+    public override void RequireExclusion() => Run("flock", () =>
+    {
+        if (OperatingSystem.IsWindows() || IsDeleted)
+        {
+            return;
+        }
+
+        try
+        {
+            File.OpenHandle(Path, FileMode.Open, FileAccess.Read, FileShare.None).Dispose();
+        }
+        catch (IOException)
+        {
+            return;
+        }
+
+        throw new IOException(
+            "files cannot be locked here: unset DOTNET_SYSTEM_IO_DISABLEFILELOCKING, or use another file system");
+    });
+
     public override void Release() => _disk.Release(this, ReleaseLast);
 
     /// <summary>Closes the handle, and makes calls wait for <see cref="Resume"/> on the same thread.</summary>

@@ -21,6 +21,12 @@ internal abstract class SharedFile
 
     public abstract IMappedFile Map(long reserveBytes);
 
+    /// <exception cref="IOException">Other processes would not notice a lock.</exception>
+    public virtual void RequireExclusion()
+    {
+        // No other process sees a file in memory.
+    }
+
     public bool TryLock(ManagedFile holder, DiskLock kind)
     {
         lock (_locks)

@@ -39,7 +39,7 @@ public sealed class BackupRestore(OfflineTools tools, RestoreOptions options)
         {
             var member = _root + "/member";
             var own = options.WalDirectory is { Length: > 0 } given ? Full(given) : member + "/wal";
-            return own.StartsWith(member + "/", StringComparison.Ordinal) ? Stage + own[member.Length..] : own;
+            return own.StartsWith(member + "/", SystemPath.Comparison) ? Stage + own[member.Length..] : own;
         }
     }
 
@@ -151,13 +151,14 @@ public sealed class BackupRestore(OfflineTools tools, RestoreOptions options)
         }
 
         var snapshots = Stage + "/snap";
-        if (WalDirectory == snapshots || $"{WalDirectory}/".StartsWith(snapshots + "/db/", StringComparison.Ordinal))
+        if (WalDirectory.Equals(snapshots, SystemPath.Comparison)
+            || $"{WalDirectory}/".StartsWith(snapshots + "/db/", SystemPath.Comparison))
         {
             throw new OfflineException(
                 $"expected \"{options.WalDirectory}\" to be empty: it is reserved for the database");
         }
 
-        if ((_root + "/").StartsWith(WalDirectory + "/", StringComparison.Ordinal))
+        if ((_root + "/").StartsWith(WalDirectory + "/", SystemPath.Comparison))
         {
             throw new OfflineException(
                 $"wal-dir \"{options.WalDirectory}\" contains data-dir \"{options.DataDirectory}\": "

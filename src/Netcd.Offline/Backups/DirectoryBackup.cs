@@ -116,7 +116,7 @@ public sealed class DirectoryBackup(OfflineTools tools, DirectoryBackupOptions o
             throw new OfflineException($"backup-wal-dir \"{_to.Wal}\" is not empty");
         }
 
-        if ((SystemPath.Full(_to.Snapshots) + "/").StartsWith(wal + "/", StringComparison.Ordinal))
+        if ((SystemPath.Full(_to.Snapshots) + "/").StartsWith(wal + "/", SystemPath.Comparison))
         {
             throw new OfflineException($"backup-wal-dir \"{_to.Wal}\" contains the backup's \"{_to.Snapshots}\"");
         }

@@ -84,8 +84,10 @@ public sealed record ClusterPlan
         }
     }
 
-    internal static string? PathProblem(string path) =>
-        !path.StartsWith('/') ? $"\"{VisibleText.Of(path)}\" is not an absolute path"
+    // Members run on Linux. Only the folder itself may be on Windows.
+    internal static string? PathProblem(string path, bool isLocal = false) =>
+        !path.StartsWith('/') && !(isLocal && Path.IsPathFullyQualified(path))
+            ? $"\"{VisibleText.Of(path)}\" is not an absolute path{(OperatingSystem.IsWindows() ? " of Linux" : "")}"
         : VisibleText.Of(path) != path ? $"the path \"{VisibleText.Of(path)}\" has characters that cannot be printed"
         : null;
 }

@@ -271,7 +271,7 @@ public sealed partial class Backend
         }
     }
 
-    private static string DirectoryOf(string path) => path[..path.LastIndexOf('/')];
+    private static string DirectoryOf(string path) => path[..path.LastIndexOfAny(['/', Path.DirectorySeparatorChar])];
 
     // Create it under another name first: a power failure during the first writes must not leave half a database
     // behind.

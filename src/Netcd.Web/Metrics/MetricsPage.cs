@@ -137,7 +137,9 @@ public sealed class MetricsPage
         }
 
         var exponentAt = shortest.IndexOf('E', StringComparison.Ordinal);
-        var exponent = exponentAt < 0 ? 0 : int.Parse(shortest.AsSpan(exponentAt + 1), NumberStyles.Integer);
+        var exponent = exponentAt < 0
+            ? 0
+            : int.Parse(shortest.AsSpan(exponentAt + 1), NumberStyles.Integer, CultureInfo.InvariantCulture);
         var number = exponentAt < 0 ? shortest : shortest[..exponentAt];
         var point = number.IndexOf('.', StringComparison.Ordinal);
         var digits = number.Replace(".", "", StringComparison.Ordinal);

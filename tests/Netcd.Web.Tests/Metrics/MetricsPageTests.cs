@@ -29,6 +29,16 @@ public sealed class MetricsPageTests
     public void Numbers_are_formatted_like_Gos(double value, string text) =>
         Assert.Equal(text, MetricsPage.Format(value));
 
+    // Netcd.Testing runs in other people's processes.
+    [Fact]
+    public Task The_culture_does_not_change_a_number() => Task.Run(() =>
+    {
+        var culture = (System.Globalization.CultureInfo)System.Globalization.CultureInfo.InvariantCulture.Clone();
+        (culture.NumberFormat.NegativeSign, culture.NumberFormat.NumberDecimalSeparator) = ("\u061c-", ",");
+        System.Globalization.CultureInfo.CurrentCulture = culture;
+        Assert.Equal("-7.5e-05", MetricsPage.Format(-0.000075));
+    });
+
     [Fact]
     public void A_histogram_is_cumulative_and_ends_with_infinity()
     {
