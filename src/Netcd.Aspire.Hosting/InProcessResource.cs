@@ -8,7 +8,11 @@ internal sealed class InProcessResource(string name, EtcdTestClusterOptions opti
     : Resource(name), IResourceWithConnectionString, IAsyncDisposable
 {
     private readonly TaskCompletionSource<string?> _endpoints = new(TaskCreationOptions.RunContinuationsAsynchronously);
+
+    // Guards the fields below.
+    private readonly Lock _lock = new();
     private Task<EtcdTestCluster>? _starting;
+    private bool _isDisposed;
 
     public ReferenceExpression ConnectionStringExpression =>
         ReferenceExpression.Create($"{new LateValue($"{{{Name}.connectionString}}", _endpoints.Task)}");
@@ -18,9 +22,8 @@ internal sealed class InProcessResource(string name, EtcdTestClusterOptions opti
         try
         {
             await start.Eventing.PublishAsync(new BeforeResourceStartedEvent(this, start.Services), cancellation);
-            _starting = EtcdTestCluster.StartAsync(
-                options with { Log = options.Log + (line => HostingLog.MemberSaid(start.Logger, line)) }, cancellation);
-            _endpoints.SetResult(string.Join(',', (await _starting).Endpoints));
+            var logged = options with { Log = options.Log + (line => HostingLog.MemberSaid(start.Logger, line)) };
+            _endpoints.SetResult(string.Join(',', (await BeginAsync(logged, cancellation)).Endpoints));
             await start.Eventing.PublishAsync(new ConnectionStringAvailableEvent(this, start.Services), cancellation);
             await ShowAsync(start, KnownResourceStates.Running);
         }
@@ -34,6 +37,11 @@ internal sealed class InProcessResource(string name, EtcdTestClusterOptions opti
 
     public async ValueTask DisposeAsync()
     {
+        lock (_lock)
+        {
+            _isDisposed = true;
+        }
+
         if (_starting is { } starting)
         {
             // A start that fails or is canceled has cleaned up.
@@ -42,6 +50,15 @@ internal sealed class InProcessResource(string name, EtcdTestClusterOptions opti
             {
                 await (await starting).DisposeAsync();
             }
+        }
+    }
+
+    private Task<EtcdTestCluster> BeginAsync(EtcdTestClusterOptions logged, CancellationToken cancellation)
+    {
+        lock (_lock)
+        {
+            ObjectDisposedException.ThrowIf(_isDisposed, this);
+            return _starting = EtcdTestCluster.StartAsync(logged, cancellation);
         }
     }
 

@@ -21,40 +21,31 @@ public sealed class EtcdHealthCheck(IEtcdClient client) : IHealthCheck
         HealthCheckContext context, CancellationToken cancellationToken = default)
     {
         var failure = context?.Registration?.FailureStatus ?? HealthStatus.Unhealthy;
-
-        // All are asked at once, because a machine that is gone would use up the whole time.
-        var asked = client.Endpoints.Select(endpoint => AlarmsAsync(
-            client.WithTimeout(Limit).WithRequireLeader().ForEndpoint(endpoint), cancellationToken)).ToList();
-
-        // The errors of those that answer later count as observed.
-        asked.ForEach(static one => _ = one.ContinueWith(static ended => ended.Exception, TaskScheduler.Default));
-        while (true)
+        try
         {
-            var first = await Task.WhenAny(asked).ConfigureAwait(false);
-            asked.Remove(first);
-            try
-            {
-                var alarms = await first.ConfigureAwait(false);
-                return alarms.Count == 0 ? HealthCheckResult.Healthy() : new HealthCheckResult(
-                    alarms.TrueForAll(IsOfSpace) ? HealthStatus.Degraded : failure, string.Join("; ", alarms));
-            }
-            catch (EtcdException problem)
-            {
-                if (asked.Count == 0)
-                {
-                    return new HealthCheckResult(failure, problem.Message, problem);
-                }
-            }
+            var member = await FirstToAnswerAsync(cancellationToken).ConfigureAwait(false);
+            var alarms = await AlarmsAsync(member, cancellationToken).ConfigureAwait(false);
+            return alarms.Count == 0 ? HealthCheckResult.Healthy() : new HealthCheckResult(
+                alarms.TrueForAll(IsOfSpace) ? HealthStatus.Degraded : failure, string.Join("; ", alarms));
+        }
+        catch (EtcdException problem)
+        {
+            return new HealthCheckResult(failure, problem.Message, problem);
         }
     }
 
     private static bool IsOfSpace(string alarm) => alarm.Contains("NOSPACE", StringComparison.Ordinal);
 
-    private static async Task<List<string>> AlarmsAsync(IEtcdClient member, CancellationToken cancellation)
+    // A member refuses a read only after it has heard from a quorum.
+    private static async Task<IEtcdClient> ReadAsync(IEtcdClient member, CancellationToken cancellation)
     {
-        // A member refuses a read only after it has heard from a quorum.
         await UnlessDeniedAsync(member.Kv.GetAsync("health", new GetOptions { CountOnly = true }, cancellation))
             .ConfigureAwait(false);
+        return member;
+    }
+
+    private static async Task<List<string>> AlarmsAsync(IEtcdClient member, CancellationToken cancellation)
+    {
         if (await UnlessDeniedAsync(member.Maintenance.StatusAsync(null, cancellation)).ConfigureAwait(false)
             is { } status)
         {
@@ -77,6 +68,25 @@ public sealed class EtcdHealthCheck(IEtcdClient client) : IHealthCheck
             || problem.Is(EtcdErrors.PermissionDenied))
         {
             return null;
+        }
+    }
+
+    // All are asked at once, because a machine that is gone would use up the whole time.
+    private async Task<IEtcdClient> FirstToAnswerAsync(CancellationToken cancellation)
+    {
+        var quick = client.WithTimeout(Limit).WithRequireLeader();
+        var asked = client.Endpoints.Select(endpoint => ReadAsync(quick.ForEndpoint(endpoint), cancellation)).ToList();
+
+        // The errors of those that answer later count as observed.
+        asked.ForEach(static one => _ = one.ContinueWith(static ended => ended.Exception, TaskScheduler.Default));
+        while (true)
+        {
+            var first = await Task.WhenAny(asked).ConfigureAwait(false);
+            asked.Remove(first);
+            if (first.IsCompletedSuccessfully || asked.Count == 0)
+            {
+                return await first.ConfigureAwait(false);
+            }
         }
     }
 }

@@ -24,6 +24,11 @@ internal sealed class LeaderService(
             {
                 await CampaignAsync(stopping);
             }
+            catch (ObjectDisposedException)
+            {
+                // The client has ended.
+                return;
+            }
             catch (Exception problem) when (problem is EtcdException or EtcdElectionException
                 or InvalidOperationException or OperationCanceledException)
             {

@@ -66,7 +66,7 @@ public sealed class NuGetPackageTests(OutsideProjects outside, ITestOutputHelper
         Assert.EndsWith(PackageReadme.Blocks("Netcd.Utl", "text"), await outside.RunAsync("bash", "-ec", script));
 
         Assert.Equal(
-            "2\njobs\n3\nhello\nhello\n1\nhello\n",
+            "2\njobs\n3\nhello\nhello\n1\n1\nhello\n",
             await outside.RunAsync("bash", "-ec", start + """
                 sed -i 's/"configProperties": {/&"Netcd.NativeCalls": false,/' $(find ~/.dotnet/tools -name '*.runtimeconfig.json')
                 grep -rl '"Netcd.NativeCalls": false' ~/.dotnet/tools --include='*.json' | wc -l
@@ -76,6 +76,7 @@ public sealed class NuGetPackageTests(OutsideProjects outside, ITestOutputHelper
                 { etcdctl backup run --to=backup --once; etcdutl restore --from=backup --data-dir=b; } >&2
                 etcdutl get greeting --from=b --print-value-only
                 DOTNET_SYSTEM_IO_DISABLEFILELOCKING=1 etcdutl defrag --data-dir=a 2>&1 | grep -c 'files cannot be locked here'
+                DOTNET_SYSTEM_IO_DISABLEFILELOCKING=1 etcdctl snapshot save a/member/snap/db 2>&1 | grep -c '^Error: .*files cannot be locked here'
                 flock backup/lock etcdutl get greeting --from=backup --print-value-only
                 """));
     }

@@ -26,6 +26,7 @@ internal sealed class HeldLock(ClaimGuard guard, Compare isOwner) : IHeldLock
                 return null;
             }
 
+            stop.Token.ThrowIfCancellationRequested();
             guard.Follow(mutex.Key, mutex.IsOwner.CreateRevision);
             return held = new HeldLock(guard, mutex.IsOwner);
         }

@@ -12,11 +12,12 @@ internal static class ConnectionString
         + "InsecureSkipVerify, CommandTimeout, ConnectTimeout, DialTimeout, KeepAliveTime, KeepAliveTimeout, "
         + "EndpointSyncInterval, FailsFast, SendBytesMax and ReceiveBytesMax";
 
-    /// <summary>Whether a text is more than one endpoint. The path of a Unix socket may have any character.</summary>
+    private static readonly string[] EmptyFiles = ["cafile=", "certificatefile=", "keyfile=", "servername="];
+
+    /// <summary>Whether a text is more than one endpoint. The path of a Unix socket may have commas.</summary>
     public static bool IsOne(string text) =>
         text.StartsWith("unix:", StringComparison.Ordinal) || text.StartsWith("unixs:", StringComparison.Ordinal)
-            ? PartsOf(text).Any(static part => Keys.Split([',', ' '])
-                .Any(key => key.Length > 0 && part.StartsWith($"{key}=", StringComparison.OrdinalIgnoreCase)))
+            ? HasLaterKey(text)
             : text.AsSpan().ContainsAny(',', ';') || HasKey(text);
 
     /// <exception cref="FormatException">The text is invalid.</exception>
@@ -35,9 +36,9 @@ internal static class ConnectionString
         }
 
         // The builder drops empty values. A template without its variable would then send the password in clear.
-        if (PartsOf(text).Any(static part => part.Equals("CaFile=", StringComparison.OrdinalIgnoreCase)))
+        if (PartsOf(text).FirstOrDefault(EmptyFiles.Contains) is { } empty)
         {
-            throw Invalid("CaFile is empty. For the system's CAs, leave it out, and write https:// before endpoints");
+            throw Invalid($"{empty} has no value. For TLS without files, leave it out, and use https://");
         }
 
         var options = new EtcdClientOptions { Endpoints = [] };
@@ -62,7 +63,12 @@ internal static class ConnectionString
 
     // It does not know quotes, so it serves only to look for keys.
     private static IEnumerable<string> PartsOf(string text) =>
-        text.Split(';').Select(static part => string.Concat(part.Where(static one => !char.IsWhiteSpace(one))));
+        text.Split(';').Select(static part => string.Concat(part.Where(static one => !char.IsWhiteSpace(one))))
+            .Select(static part => part.ToLowerInvariant());
+
+    // Whether an equals sign follows a separator. It may be that of a password.
+    private static bool HasLaterKey(string text) =>
+        text.AsSpan().IndexOfAny(";, ") is >= 0 and var separator && text.IndexOf('=', separator) >= 0;
 
     private static bool HasKey(string text) =>
         text.IndexOf('=') is >= 0 and var end && !text.AsSpan(0, end).Contains(':');
@@ -113,7 +119,8 @@ internal static class ConnectionString
         {
             var endpoint = Endpoint.Parse(text, hasTls: false);
             return endpoint.UnixPath is not null
-                || (endpoint.Address.UserInfo.Length == 0 && !text.Any(static one => one is '=' or <= ' '));
+                ? !HasLaterKey(text)
+                : endpoint.Address.UserInfo.Length == 0 && !text.Any(static one => one is '=' or <= ' ');
         }
         catch (UriFormatException)
         {

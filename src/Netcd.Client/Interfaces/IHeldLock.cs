@@ -13,8 +13,9 @@ namespace Netcd.Client;
 public interface IHeldLock : IAsyncDisposable
 {
     /// <summary>
-    /// Canceled when four fifths of the TTL have passed without a renewal, which is before another task gets the lock.
-    /// Also canceled when the lock is released, and when somebody deletes its key or its lease.
+    /// Canceled when four fifths of the TTL have passed without a renewal, when somebody deletes the lock's key or
+    /// lease, and when the lock is released. A delayed renewal or a suspended process can make it late, so writes
+    /// should have the condition <see cref="IsOwner"/>.
     /// </summary>
     CancellationToken Lost { get; }
 

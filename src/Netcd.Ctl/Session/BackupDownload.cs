@@ -5,6 +5,7 @@ using Netcd.Client;
 using Netcd.CommandLine;
 using Netcd.CommandLine.Output;
 using Netcd.Disk;
+using Netcd.Native;
 using Netcd.Offline.Backups;
 
 namespace Netcd.Ctl.Session;
@@ -98,10 +99,17 @@ internal sealed class BackupDownload(ProgramConsole console, IDisk disk, string 
     // Scripts may lock their own backup, so the lock alone does not tell.
     private bool IsOpenDatabase()
     {
+        var isOpen = false;
         try
         {
             using var file = Path.GetFileName(path) == "db" ? disk.Open(path, DiskOpenMode.Read) : null;
+            isOpen = true;
             return file?.TryLock(DiskLock.SharedFlock) == false;
+        }
+        catch (IOException problem) when (isOpen && !NativeCalls.AreOn)
+        {
+            // The framework's locks may be off, although a member holds the file.
+            throw Failed(problem.Message);
         }
         catch (Exception problem) when (problem is IOException or UnauthorizedAccessException)
         {
@@ -193,7 +201,8 @@ internal sealed class BackupDownload(ProgramConsole console, IDisk disk, string 
         {
             disk.Rename(_part, path);
             _isMade = false;
-            disk.SyncDirectory(path.LastIndexOf('/') is >= 0 and var end ? path[..(end + 1)] : ".");
+            disk.SyncDirectory(
+                path.LastIndexOfAny(['/', Path.DirectorySeparatorChar]) is >= 0 and var end ? path[..(end + 1)] : ".");
         }
         catch (Exception problem) when (problem is IOException or UnauthorizedAccessException)
         {

@@ -53,7 +53,7 @@ public sealed class S3StoreTests
     public async Task A_lasting_fault_ends_after_the_chosen_attempts(int status, int? attemptsMax, int sent)
     {
         await using var server = new S3StandIn { Rule = (_, _) => S3Answer.Error(status, "Code") };
-        using var store = server.Open(settings: new S3Settings { AttemptsMax = attemptsMax });
+        using var store = server.Open(new FastTime { MeasuresRealTime = true }, new S3Settings { AttemptsMax = attemptsMax });
         var problem = await Assert.ThrowsAnyAsync<IOException>(() => store.ListAsync(TestTimeout.Token()));
         Assert.Equal((status == 503, sent), (problem is StoreAwayException, server.Log.Count));
     }

@@ -51,7 +51,8 @@ public sealed class ConnectionStringTests
     [InlineData("a:1;CommandTimeout=-1",                   "commandtimeout must be a time")]
     [InlineData("a:1;CommandTimeout=1,5",                  "commandtimeout must be a time")]
     [InlineData("a:1;CommandTimeout=5 Password=secret",    "commandtimeout must be a time")]
-    [InlineData("a:1;CaFile= ;Username=u;Password=secret", "CaFile is empty")]
+    [InlineData("a:1;CaFile= ;Username=u;Password=secret", "cafile= has no value")]
+    [InlineData("a:1;CertificateFile=;KeyFile=",           "certificatefile= has no value")]
     [InlineData("a:1;FailsFast=maybe",                     "failsfast must be true or false")]
     [InlineData("a:1;SendBytesMax=4294967296",             "sendbytesmax must be a number")]
     public void A_mistake_is_named_without_the_secret(string text, string reason)
@@ -62,7 +63,7 @@ public sealed class ConnectionStringTests
     }
 
     [Theory]
-    [InlineData("unix:///run/a,b;c=d")]
+    [InlineData("unix:///run/a=b,c;d")]
     [InlineData("http://a:1/path=x")]
     [InlineData("http://u:p@a:1")]
     public void One_endpoint_stays_what_it_was(string endpoint)
@@ -79,6 +80,13 @@ public sealed class ConnectionStringTests
         using var client = new EtcdClient($"{endpoint}; username=u; password=secret");
         Assert.Equal((endpoint, "secret"), (Assert.Single(client.Endpoints), client.Options.Password));
     }
+
+    [Theory]
+    [InlineData("unix:///s,user=a,password=hunter2")]
+    [InlineData("unix:///s;Uid=a;Pwd=hunter2")]
+    [InlineData("unix:///s Password=hunter2")]
+    public void A_misspelled_password_after_a_socket_is_refused(string text) =>
+        Assert.DoesNotContain("hunter2", Assert.ThrowsAny<FormatException>(() => new EtcdClient(text)).Message, StringComparison.Ordinal);
 
     [Fact]
     public void The_text_of_options_hides_the_password_and_the_token()
