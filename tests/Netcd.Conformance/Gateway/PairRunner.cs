@@ -24,7 +24,7 @@ internal static class PairRunner
     {
         var ports = (Client: FreePorts.Take(), Peer: FreePorts.Take());
         var target = port ?? ports.Client;
-        var expected = await AnswersAsync(ServerKind.Go, ports, target, arguments, requests);
+        var expected = await AnswersOfGoAsync(ports, target, arguments, requests);
         var actual = await AnswersAsync(ServerKind.Netcd, ports, target, arguments, requests);
         var differences = new StringBuilder();
         for (var i = 0; i < requests.Length; i++)
@@ -40,6 +40,21 @@ internal static class PairRunner
         Assert.True(differences.Length == 0, differences.ToString());
     }
 
+    // On a busy machine, Go etcd may leave a request without an answer. Only its run is repeated, never netcd's.
+    private static async Task<List<HttpAnswer>> AnswersOfGoAsync(
+        (int Client, int Peer) ports, int target, string[] arguments, HttpRequestLine[] requests)
+    {
+        try
+        {
+            return await AnswersAsync(ServerKind.Go, ports, target, arguments, requests);
+        }
+        catch (TimeoutException silence)
+        {
+            await Console.Error.WriteLineAsync(silence.Message);
+            return await AnswersAsync(ServerKind.Go, ports, target, arguments, requests);
+        }
+    }
+
     private static async Task<List<HttpAnswer>> AnswersAsync(
         ServerKind kind, (int Client, int Peer) ports, int target, string[] arguments, HttpRequestLine[] requests)
     {
@@ -50,9 +65,16 @@ internal static class PairRunner
         var token = "";
         foreach (var request in requests)
         {
-            var answer = await RawHttp.SendAsync(target, request, token);
-            answers.Add(answer);
-            token = Tokens.Find(answer.Text) ?? token;
+            try
+            {
+                answers.Add(await RawHttp.SendAsync(target, request, token));
+            }
+            catch (OperationCanceledException late)
+            {
+                throw new TimeoutException($"{kind} did not answer {Short(request.Text)}", late);
+            }
+
+            token = Tokens.Find(answers[^1].Text) ?? token;
         }
 
         Assert.False(server.HasExited);
