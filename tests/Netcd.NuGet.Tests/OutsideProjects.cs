@@ -7,14 +7,12 @@ namespace Netcd.NuGet.Tests;
 
 /// <summary>
 /// A local feed, and projects outside the checkout that each refer to one of its packages. They have a home directory and a
-/// package cache of their own. Only .NET's packs are fetched, once, into the user's cache. NETCD_FEED names a folder of packages to use instead of packing,
-/// and NETCD_ASPIRE another release of Aspire.
+/// package cache of their own. Only .NET's packs are fetched, once, into the user's cache. NETCD_FEED names a folder of packages to use instead of packing.
 /// </summary>
 public sealed class OutsideProjects : IAsyncLifetime, IDisposable
 {
     private const string WebSdk = "Microsoft.NET.Sdk.Web";
-
-    private static readonly string AppHostSdk = $"Aspire.AppHost.Sdk/{Environment.GetEnvironmentVariable("NETCD_ASPIRE") ?? "13.6.5"}";
+    private const string AppHostSdk = "Aspire.AppHost.Sdk/13.6.5";
 
     private readonly TemporaryDirectory _root = new();
 
