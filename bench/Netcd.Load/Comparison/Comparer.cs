@@ -119,8 +119,8 @@ internal sealed class Comparer
     private async Task<Measurement> MeasureAsync(Scenario scenario, string name, string program, string data)
     {
         var tls = TlsOf(scenario);
-        using var servers = await ServersUnderLoad.StartAsync(
-            program, data, tls, Members(scenario), scenario.ServerFlags);
+        var flags = scenario.HasKubeadmFlags ? await KubeadmFlags.OfAsync(program, Members(scenario)) : [];
+        using var servers = await ServersUnderLoad.StartAsync(program, data, tls, Members(scenario), flags);
         var options = _options.With([$"--endpoint={servers.Endpoints}", .. tls?.ClientOptions ?? []]);
         foreach (var (workload, more) in scenario.Prepare)
         {

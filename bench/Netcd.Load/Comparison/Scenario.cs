@@ -17,7 +17,8 @@ internal sealed record Scenario(
     /// <summary>Whether only the leader gets the load. Such a row has three members unless more are given.</summary>
     public bool IsOnLeader { get; init; }
 
-    public string[] ServerFlags { get; init; } = [];
+    /// <summary>Whether the servers get <see cref="KubeadmFlags"/>.</summary>
+    public bool HasKubeadmFlags { get; init; }
 
     /// <summary>What the bare server does in place of this row; null if the row has no lower bound.</summary>
     public EchoKind? Bare { get; init; }

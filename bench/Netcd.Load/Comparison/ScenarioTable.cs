@@ -52,13 +52,7 @@ internal sealed class ScenarioTable(LoadOptions options)
         {
             NeedsTls = true,
             Bare = EchoKind.Kubernetes with { Rate = Math.Max(1, EchoKind.Kubernetes.Rate * nodes / 1000) },
-
-            // kubeadm sets these flags in addition to those that every row has.
-            ServerFlags =
-            [
-                "--experimental-initial-corrupt-check=true", "--experimental-watch-progress-notify-interval=5s",
-                $"--listen-metrics-urls={ServerUnderLoad.NewUrl(tls: null)}",
-            ],
+            HasKubeadmFlags = true,
         };
     }
 
