@@ -1,5 +1,7 @@
 using System.ComponentModel;
+using System.Runtime.InteropServices;
 using Netcd.Load;
+using Netcd.Load.Capacity;
 using Netcd.Load.Comparison;
 using Netcd.Load.Echo;
 using Netcd.Load.Neighbours;
@@ -9,6 +11,7 @@ const string Usage =
     """
     usage: netcd-load WORKLOAD [--option=value ...]     loads one endpoint
            netcd-load compare [--option=value ...]      loads netcd and Go etcd in turn and prints a table
+           netcd-load capacity [--option=value ...]     finds the largest cluster of Kubernetes that each carries
            netcd-load lease-flood [--option=value ...]  lets many leases expire together while writes continue
            netcd-load failover [--option=value ...]     measures the write outage after kill -9 of the leader
            netcd-load neighbours [--option=value ...]   measures what one greedy client costs another
@@ -20,8 +23,8 @@ const string Usage =
                --count-only --keys-only --cacert= --cert= --cert-key=
                --pid=PID also reports the CPU time and memory of that process
                watch: --streams=100 --watchers-per-stream=100 --puts=50 --put-rate=5 --prevkv
-               kubernetes: --nodes=1000 --seconds=10 --compact-seconds=5. It leaves its keys and compacts the server.
-                 From 20 seconds on, it prints the server's memory over time.
+               kubernetes: --nodes=1000 --pods=2 (on each node) --seconds=10 --compact-seconds=5. It leaves its keys
+                 and compacts the server. From 20 seconds on, it prints the server's memory over time.
                handshake: --total=2000
                etcdctl: --etcdctl=PATH --total=2000, with the options of TLS
                keep-alive: --total=50000 --clients=1000 (requests in flight)
@@ -31,6 +34,8 @@ const string Usage =
                compare: --netcd=PATH --go=PATH --rounds=3 --members=1 --tls --only='TEXT|TEXT' --scale=PERCENT
                  --before=PATH adds an older netcd as a third program; --megabytes=100 is the size to defragment
                  --bare adds a server that only moves the same bytes, as a lower bound
+               capacity: --netcd=PATH --go=PATH --before=PATH --members=1 --pods=30 --seconds=20 --compact-seconds=5
+                 --only='etcd|before|netcd|bare' selects programs; --nodes=N tries only this size
                lease-flood: --netcd=PATH --go=PATH --leases=100000 --put-rate=1000 --only=etcd|netcd
                failover: --netcd=PATH --go=PATH --rounds=5 --tls
                neighbours: --netcd=PATH --go=PATH --no-go --rounds=1 --only='TEXT|TEXT' --list --scale=PERCENT
@@ -52,6 +57,9 @@ foreach (string variable in Environment.GetEnvironmentVariables().Keys)
     }
 }
 
+// The runtime would end without the handlers that stop the servers and delete their data.
+using var terminated = PosixSignalRegistration.Create(PosixSignal.SIGTERM, _ => Environment.Exit(143));
+using var interrupted = PosixSignalRegistration.Create(PosixSignal.SIGINT, _ => Environment.Exit(130));
 try
 {
     var options = new LoadOptions(args.Skip(1));
@@ -59,6 +67,11 @@ try
     {
         case "compare":
             await new Comparer(options).RunAsync();
+            return 0;
+        case "capacity":
+            return await new CapacityMeter(options).RunAsync() ? 0 : 1;
+        case "bare-store":
+            await BareStore.RunAsync(options);
             return 0;
         case "lease-flood":
             await new LeaseFloodMeter(options).RunAsync();

@@ -82,6 +82,26 @@ internal sealed class ServerUnderLoad : IDisposable
         return new ServerUnderLoad(program, arguments, client.OriginalString);
     }
 
+    /// <summary>Starts a <see cref="Capacity.BareStore"/> without waiting.</summary>
+    public static ServerUnderLoad LaunchBare(string file, BenchCertificates tls)
+    {
+        // The client's certificate is valid for a server too.
+        var client = NewUrl(tls);
+        string[] arguments =
+        [
+            typeof(ServerUnderLoad).Assembly.Location, "bare-store", $"--endpoint={client}", $"--sync-file={file}",
+            .. tls.ClientOptions,
+        ];
+        return new ServerUnderLoad("dotnet", arguments, client);
+    }
+
+    /// <summary>Ends all servers, and then deletes the folder that has their data.</summary>
+    public static void DeleteAfterAll(string directory)
+    {
+        DisposeAll();
+        Directory.Delete(directory, recursive: true);
+    }
+
     /// <summary>Returns a loopback URL with a free port.</summary>
     public static string NewUrl(BenchCertificates? tls) =>
         $"{(tls is null ? "http" : "https")}://127.0.0.1:{FreePort()}";

@@ -52,6 +52,14 @@ internal sealed class ServersUnderLoad : IDisposable
         }
     }
 
+    public static async Task<ServersUnderLoad> StartBareAsync(string dataDirectory, BenchCertificates tls)
+    {
+        var file = Path.Combine(Directory.CreateDirectory(dataDirectory).FullName, "log");
+        var server = ServerUnderLoad.LaunchBare(file, tls);
+        await server.WaitReadyAsync();
+        return new ServersUnderLoad([server]);
+    }
+
     /// <summary>Kills a member with kill -9.</summary>
     public void Kill(int index) => _servers[index].Dispose();
 

@@ -1,45 +1,28 @@
+using System.Buffers;
 using System.Buffers.Binary;
-using System.Threading.Channels;
-using Google.Protobuf;
 using Netcd.Http2.Frames;
 
 namespace Netcd.Load.GrpcGo;
 
-/// <summary>A call on a <see cref="GoConnection"/>. It joins received frames into messages.</summary>
-internal sealed class GoCall(int streamId, string method)
+/// <summary>A call of a <see cref="GoProtocol"/>. It joins received frames into messages.</summary>
+internal abstract class GoCall(string method)
 {
     public const int PrefixBytes = 5;
 
-    private readonly Channel<byte[]> _messages = Channel.CreateUnbounded<byte[]>();
     private readonly byte[] _prefix = new byte[PrefixBytes];
     private byte[]? _message;
+    private int _wantedBytes = PrefixBytes;
     private int _filledBytes;
-    private string? _error;
 
     // This is negative after the server got credit in advance for a large message.
     private int _unreturnedBytes;
 
-    public int StreamId => streamId;
+    public string Method => method;
+
+    public int StreamId { get; set; }
 
     /// <summary>The bytes that the server has granted in addition to the initial window, minus those sent.</summary>
     public long CreditBytes { get; set; }
-
-    /// <summary>Returns the next message. Throws if the call ends first.</summary>
-    public async Task<T> ReadAsync<T>(MessageParser<T> parser)
-        where T : IMessage<T> =>
-        await _messages.Reader.WaitToReadAsync() && _messages.Reader.TryRead(out var message)
-            ? parser.ParseFrom(message)
-            : throw new LoadException($"{method}: {_error ?? "the call ended without an answer"}");
-
-    /// <summary>Returns the only message, after the call has ended with the status OK.</summary>
-    public async Task<T> ReadSingleAsync<T>(MessageParser<T> parser)
-        where T : IMessage<T>
-    {
-        var answer = await ReadAsync(parser);
-        return await _messages.Reader.WaitToReadAsync() || _error is not null
-            ? throw new LoadException($"{method}: {_error ?? "the server sent two answers"}")
-            : answer;
-    }
 
     /// <summary>
     /// Takes the payload of a DATA frame. Like grpc-go, it returns credit for each quarter of the window, and grants a
@@ -49,25 +32,26 @@ internal sealed class GoCall(int streamId, string method)
     {
         while (!data.IsEmpty)
         {
-            var target = _message ?? _prefix;
-            var count = Math.Min(data.Length, target.Length - _filledBytes);
-            data[..count].CopyTo(target.AsSpan(_filledBytes));
+            var count = Math.Min(data.Length, _wantedBytes - _filledBytes);
+            data[..count].CopyTo((_message ?? _prefix).AsSpan(_filledBytes));
             data = data[count..];
             _filledBytes += count;
             _unreturnedBytes += count;
             if (_message is null && _filledBytes == PrefixBytes)
             {
-                (_message, _filledBytes) = (new byte[BinaryPrimitives.ReadInt32BigEndian(_prefix.AsSpan(1))], 0);
-                if (_message.Length > windowBytes - _unreturnedBytes)
+                (_wantedBytes, _filledBytes) = (BinaryPrimitives.ReadInt32BigEndian(_prefix.AsSpan(1)), 0);
+                _message = ArrayPool<byte>.Shared.Rent(_wantedBytes);
+                if (_wantedBytes > windowBytes - _unreturnedBytes)
                 {
-                    Grant(_message.Length, output);
+                    Grant(_wantedBytes, output);
                 }
             }
 
-            if (_filledBytes == _message?.Length)
+            if (_message is not null && _filledBytes == _wantedBytes)
             {
-                _messages.Writer.TryWrite(_message);
-                (_message, _filledBytes) = (null, 0);
+                OnMessage(_message.AsSpan(0, _wantedBytes));
+                ArrayPool<byte>.Shared.Return(_message);
+                (_message, _wantedBytes, _filledBytes) = (null, PrefixBytes, 0);
             }
         }
 
@@ -78,15 +62,13 @@ internal sealed class GoCall(int streamId, string method)
     }
 
     /// <summary>Ends the call. The error is null if the call succeeded.</summary>
-    public void End(string? error)
-    {
-        _error = error;
-        _messages.Writer.TryComplete();
-    }
+    public abstract void End(string? error);
+
+    protected abstract void OnMessage(ReadOnlySpan<byte> message);
 
     private void Grant(int bytes, FrameWriter output)
     {
-        output.WriteWindowUpdate(streamId, bytes);
+        output.WriteWindowUpdate(StreamId, bytes);
         _unreturnedBytes -= bytes;
     }
 }

@@ -43,7 +43,7 @@ internal sealed class GoConnection : IDisposable
         where T : IMessage<T> =>
         Start(method, request, timeout ?? AnswerLimit).ReadSingleAsync(parser).WaitAsync(timeout ?? AnswerLimit);
 
-    public GoCall OpenStream(string method, IMessage first) => Start(method, first, timeout: null);
+    public QueuedCall OpenStream(string method, IMessage first) => Start(method, first, timeout: null);
 
     public void Send(GoCall stream, IMessage message)
     {
@@ -65,11 +65,12 @@ internal sealed class GoConnection : IDisposable
 
     public void Dispose() => Close("the client closed the connection");
 
-    private GoCall Start(string method, IMessage request, TimeSpan? timeout)
+    private QueuedCall Start(string method, IMessage request, TimeSpan? timeout)
     {
         lock (_lock)
         {
-            var call = _error is null ? _protocol.Start(method, timeout) : throw new LoadException(_error);
+            var call = _error is null ? new QueuedCall(method) : throw new LoadException(_error);
+            _protocol.Start(call, timeout);
             _protocol.Send(call, request, isLast: timeout is not null);
             Flush();
             return call;

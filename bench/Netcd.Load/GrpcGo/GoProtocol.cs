@@ -8,7 +8,7 @@ using Netcd.Http2.Hpack;
 
 namespace Netcd.Load.GrpcGo;
 
-/// <summary>Reads and writes the frames of a <see cref="GoConnection"/>. It does no I/O and takes no lock.</summary>
+/// <summary>Reads and writes the frames of etcd's Go client. It does no I/O and takes no lock.</summary>
 internal sealed class GoProtocol
 {
     private readonly Uri _endpoint;
@@ -37,11 +37,11 @@ internal sealed class GoProtocol
     public GoReceiveWindow Window { get; }
 
     /// <summary>Sends the headers of a call. Calls without a timeout are streams, which require a leader.</summary>
-    public GoCall Start(string method, TimeSpan? timeout)
+    public void Start(GoCall call, TimeSpan? timeout)
     {
         (string, string)[] fields =
         [
-            (":method", "POST"), (":scheme", _endpoint.Scheme), (":path", $"/etcdserverpb.{method}"),
+            (":method", "POST"), (":scheme", _endpoint.Scheme), (":path", $"/etcdserverpb.{call.Method}"),
             (":authority", _endpoint.Authority), ("content-type", "application/grpc"),
             ("user-agent", "grpc-go/1.72.1"), ("te", "trailers"), ("grpc-accept-encoding", "gzip"),
             timeout is { } time ? ("grpc-timeout", TimeLeft(time)) : ("hasleader", "true"),
@@ -54,11 +54,10 @@ internal sealed class GoProtocol
             length += _encoder.Encode(block[length..], name, value);
         }
 
-        var call = new GoCall(_nextStreamId, method);
+        call.StreamId = _nextStreamId;
         _nextStreamId += 2;
         _calls.Add(call.StreamId, call);
         _output.WriteHeaders(call.StreamId, block[..length], endStream: false);
-        return call;
     }
 
     public void Send(GoCall call, IMessage message, bool isLast)

@@ -21,16 +21,21 @@ internal sealed class ActivitySchedule
     public void Every(double seconds, Func<Task> act) =>
         _next.Enqueue((() => seconds, _ => act()), _nowSeconds + seconds);
 
-    /// <summary>Returns the next part of the schedule. Times count from the start of that part.</summary>
+    /// <summary>
+    /// Returns the next part of the schedule. Times count from the start of that part. If the caller stops early, the
+    /// next part begins there.
+    /// </summary>
     public IEnumerable<(TimeSpan Due, Func<Task> Act)> Take(double seconds)
     {
         var start = _nowSeconds;
-        _nowSeconds += seconds;
-        while (_next.TryPeek(out var activity, out var due) && due <= _nowSeconds)
+        while (_next.TryPeek(out var activity, out var due) && due <= start + seconds)
         {
             _next.DequeueEnqueue(activity, due + activity.Pause());
             var number = _random.Next(int.MaxValue);
+            _nowSeconds = due;
             yield return (TimeSpan.FromSeconds(due - start), () => activity.Act(number));
         }
+
+        _nowSeconds = start + seconds;
     }
 }

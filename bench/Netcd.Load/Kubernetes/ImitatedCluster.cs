@@ -1,69 +1,89 @@
 using System.Diagnostics;
+using Netcd.Load.Polling;
 using Netcd.Load.Workloads;
 
 namespace Netcd.Load.Kubernetes;
 
 /// <summary>
 /// Imitates the API server of a busy cluster, with 70 connections and 60 watch streams. The number of objects and the
-/// rates grow with <c>--nodes</c>. The code in this folder runs on one exclusive scheduler, so it needs no locks.
+/// rates grow with <c>--nodes</c>. The code in this folder runs on one <see cref="PollLoop"/>, so it needs no locks.
 /// </summary>
-internal sealed class ImitatedCluster(LoadOptions options, ImitatedStorage storage, UsageWindow usage)
+internal sealed class ImitatedCluster(PollLoop loop, LoadOptions options)
 {
+    /// <summary>The calls that a node causes in a second, without pages of lists.</summary>
+    public const double CallsOfNode = 0.44;
+
     // Event objects and the compactor use two more connections.
     private const int ResourceTypes = 68;
     private const int WatchedTypes = 60;
     private const double WarmUpSeconds = 2.5;
 
     private readonly int _nodes = options.Positive("nodes", 1000);
-    private readonly int _seconds = options.Positive("seconds", 10);
-    private readonly int _compactSeconds = options.Positive("compact-seconds", 5);
     private readonly List<ImitatedResource> _resources = [];
     private readonly ActivitySchedule _schedule = new();
+    private CancellationToken _stop;
+    private Func<Task> _verifyOthers = () => Task.CompletedTask;
 
-    public static async Task<LoadResult> RunAsync(LoadOptions options, UsageWindow usage)
+    public ImitatedStorage Storage { get; } = new(loop, options);
+
+    public ActivityRunner Runner => field ??= new(Storage);
+
+    /// <inheritdoc cref="ImitatedLister.Longest"/>
+    public TimeSpan LongestList => _resources.Max(resource => resource.Lister.Longest);
+
+    /// <summary>Runs the workload <c>kubernetes</c>.</summary>
+    public static Task<LoadResult> RunAsync(LoadOptions options, UsageWindow usage)
     {
         LoadException.ThrowUnless(options.Has("endpoint"), "missing --endpoint=URL: this workload compacts the server");
-        using var storage = new ImitatedStorage(options);
-        var factory = new TaskFactory(new ConcurrentExclusiveSchedulerPair().ExclusiveScheduler);
-        var cluster = new ImitatedCluster(options, storage, usage);
-        return await factory.StartNew(cluster.RunPhasesAsync, CancellationToken.None).Unwrap();
+        return PollLoop.RunAsync(
+            loop => new ImitatedCluster(loop, options).MeasureAsync(options.Positive("seconds", 10), usage));
     }
 
-    private async Task<LoadResult> RunPhasesAsync()
+    /// <summary>Creates the objects, lists and watches them, and plans the activities.</summary>
+    public async Task PrepareAsync()
     {
+        _ = Storage.EndOverdueCallsAsync();
         await AddResourcesAsync();
-        var events = new ImitatedEvents(storage, await storage.ConnectAsync());
-        var connection = await storage.ConnectAsync();
-        var compactor = new ImitatedCompactor(storage, connection);
+        var events = new ImitatedEvents(Storage);
+        var compactor = new ImitatedCompactor(Storage);
         await Task.WhenAll(events.GrantAsync(), compactor.StepAsync());
         PerThousandNodes(40, _ => events.CreateAsync());
         _schedule.Every(1, events.GrantAsync);
-        _schedule.Every(_compactSeconds, compactor.StepAsync);
+        _schedule.Every(options.Positive("compact-seconds", 5), compactor.StepAsync);
+        _verifyOthers = () => Task.WhenAll(events.VerifyAsync(), compactor.VerifyAsync());
+    }
 
-        await OpenLoop.RunAsync(_schedule.Take(WarmUpSeconds));
-        var result = await MeasureAsync();
+    /// <summary>Runs the load, and returns when its last activity has begun. The first seconds do not count.</summary>
+    /// <param name="seconds">The length of the part that counts.</param>
+    /// <param name="onBegin">Runs when that part begins.</param>
+    /// <param name="givesUp">Ends that part early.</param>
+    /// <param name="stop">Ends the lists that are in progress.</param>
+    public async Task LoadAsync(int seconds, Action onBegin, Func<bool> givesUp, CancellationToken stop)
+    {
+        _stop = stop;
+        await Runner.StartAllAsync(_schedule.Take(WarmUpSeconds), () => false);
+        Storage.CallLatencies.Clear();
+        Storage.EventLatencies.Clear();
+        Storage.RepeatedLists = 0;
+        _resources.ForEach(resource => resource.Lister.ResetLongest());
+        onBegin();
+        await Runner.StartAllAsync(_schedule.Take(seconds), givesUp);
+    }
 
-        storage.CheckPings();
-        await Task.WhenAll(_resources.Select(resource => resource.VerifyAsync()).Append(events.VerifyAsync()));
-        if (storage.CompactedRevision > 0)
-        {
-            await ImitatedCompactor.VerifyAsync(connection, storage.CompactedRevision);
-        }
-
-        if (storage.EventsBehindCompaction > 0)
-        {
-            await Console.Error.WriteLineAsync(
-                $"warning: the server is overloaded: {storage.EventsBehindCompaction} events came after a compaction");
-        }
-
-        return result;
+    /// <summary>Checks the server's state after the last activity.</summary>
+    public async Task VerifyAsync()
+    {
+        Storage.CheckPings();
+        await Task.WhenAll(_resources.Select(resource => resource.VerifyAsync()).Append(_verifyOthers()));
     }
 
     private async Task AddResourcesAsync()
     {
+        var podCount = (long)options.Positive("pods", 2) * _nodes;
+        LoadException.ThrowUnless(podCount <= ObjectCodec.ObjectsMax, $"at most {ObjectCodec.ObjectsMax} pods fit");
         var heartbeats = await AddAsync("leases", _nodes, valueBytes: 500);
         var nodes = await AddAsync("minions", _nodes, valueBytes: 4000);
-        var pods = await AddAsync("pods", 2 * _nodes, valueBytes: 3000);
+        var pods = await AddAsync("pods", (int)podCount, valueBytes: 3000);
         var configMaps = await AddAsync("configmaps", _nodes, valueBytes: 1200);
         while (_resources.Count < ResourceTypes)
         {
@@ -88,37 +108,39 @@ internal sealed class ImitatedCluster(LoadOptions options, ImitatedStorage stora
         PerThousandNodes(20, number => _resources[number % ResourceTypes].UpdateAsync(number / ResourceTypes));
         PerThousandNodes(40, number => _resources[number % ResourceTypes].GetAsync(number / ResourceTypes));
         PerThousandNodes(20, number => _resources[number % WatchedTypes].ReadCacheAsync());
-        _schedule.PerSecond(ResourceTypes / 60.0, number => _resources[number % ResourceTypes].CountAsync());
-        _schedule.Every(3.3, pods.ListAsync);
-        _schedule.Every(7.7, nodes.ListAsync);
+        _schedule.PerSecond(ResourceTypes / 60.0, number => _resources[number % ResourceTypes].Lister.CountAsync());
+        _schedule.Every(3.3, () => pods.Lister.ListAsync(_stop));
+        _schedule.Every(7.7, () => nodes.Lister.ListAsync(_stop));
     }
 
     private async Task<ImitatedResource> AddAsync(string name, int count, int valueBytes)
     {
-        var resource = new ImitatedResource(storage, await storage.ConnectAsync(), name, count, valueBytes);
-        _resources.Add(resource);
-        await resource.FillAsync();
-        return resource;
+        _resources.Add(new ImitatedResource(Storage, name, count, valueBytes));
+        await _resources[^1].FillAsync();
+        return _resources[^1];
     }
 
     private void PerThousandNodes(double perSecond, Func<int, Task> act) =>
         _schedule.PerSecond(perSecond * _nodes / 1000, act);
 
-    private async Task<LoadResult> MeasureAsync()
+    private async Task<LoadResult> MeasureAsync(int seconds, UsageWindow usage)
     {
-        storage.CallLatencies.Clear();
-        storage.EventLatencies.Clear();
-        usage.Begin();
-        var clock = Stopwatch.StartNew();
-        if (_seconds >= 20)
+        await PrepareAsync();
+        var clock = new Stopwatch();
+        await LoadAsync(seconds, Begin, () => false, CancellationToken.None);
+        await Runner.FinishAsync(() => false);
+        usage.End();
+        var events = LoadResult.Of(Storage.EventLatencies.All, clock.Elapsed);
+        var calls = LoadResult.Of(Storage.CallLatencies.All, events.Elapsed);
+        await VerifyAsync();
+        if (Storage.EventsBehindCompaction + Storage.RepeatedLists > 0)
         {
-            _schedule.Every(Math.Max(10, _seconds / 60), () => Task.Run(() => usage.PrintSample(clock.Elapsed)));
+            await Console.Error.WriteLineAsync(
+                $"warning: the server is overloaded: a compaction overtook {Storage.EventsBehindCompaction} events "
+                + $"and {Storage.RepeatedLists} lists");
         }
 
-        await OpenLoop.RunAsync(_schedule.Take(_seconds));
-        usage.End();
-        var events = LoadResult.Of(storage.EventLatencies, clock.Elapsed);
-        return LoadResult.Of(storage.CallLatencies, events.Elapsed) with
+        return calls with
         {
             Figures =
             [
@@ -129,5 +151,15 @@ internal sealed class ImitatedCluster(LoadOptions options, ImitatedStorage stora
                 new("write to event p99 ms", events.Percentile(0.99)),
             ],
         };
+
+        void Begin()
+        {
+            usage.Begin();
+            clock.Start();
+            if (seconds >= 20)
+            {
+                _schedule.Every(Math.Max(10, seconds / 60), () => usage.PrintSampleAsync(clock.Elapsed));
+            }
+        }
     }
 }

@@ -1,38 +1,55 @@
 using Google.Protobuf;
-using Netcd.Load.GrpcGo;
+using Netcd.Load.Polling;
 using Netcd.Proto.EtcdServer;
 
 namespace Netcd.Load.Kubernetes;
 
 /// <summary>Compacts like an API server: it updates a key, and compacts to the revision of its last update.</summary>
-internal sealed class ImitatedCompactor(ImitatedStorage storage, GoConnection connection)
+internal sealed class ImitatedCompactor(ImitatedStorage storage)
 {
+    private readonly PolledGoConnection _connection = storage.Connect();
     private readonly ByteString _key = ByteString.CopyFromUtf8($"{storage.Root}compact_rev_key");
     private long _lastUpdate;
+    private bool _isBusy;
 
+    /// <summary>Makes the next compaction, unless the last one is still waiting for its answer.</summary>
     public async Task StepAsync()
     {
+        if (_isBusy)
+        {
+            return;
+        }
+
+        _isBusy = true;
         var revision = _lastUpdate;
-        var answer = await storage.WriteIfAsync(connection, _key, revision, ByteString.CopyFromUtf8($"{revision}"));
-        LoadException.ThrowUnless(answer.Succeeded, "the compactor had a conflict: raise --compact-seconds");
+        var answer = await storage.WriteIfAsync(_connection, _key, revision, ByteString.CopyFromUtf8($"{revision}"));
+        LoadException.ThrowUnless(answer.Succeeded, "the compactor had a conflict");
         _lastUpdate = answer.Header.Revision;
         if (revision > 0)
         {
             storage.CompactedRevision = revision;
             await storage.CallAsync(
-                connection, "KV/Compact", new CompactionRequest { Revision = revision }, CompactionResponse.Parser);
+                _connection, "KV/Compact", new CompactionRequest { Revision = revision },
+                static bytes => CompactionResponse.Parser.ParseFrom(bytes));
         }
+
+        _isBusy = false;
     }
 
-    /// <summary>Checks that the server refuses to read the revision before a compaction.</summary>
-    public static async Task VerifyAsync(GoConnection connection, long compactedRevision)
+    /// <summary>Checks that the server refuses to read the revision before the last compaction.</summary>
+    public async Task VerifyAsync()
     {
-        var request = new RangeRequest { Key = ByteString.CopyFromUtf8("any"), Revision = compactedRevision - 1 };
+        if (storage.CompactedRevision == 0)
+        {
+            return;
+        }
+
+        var request = new RangeRequest { Key = _key, Revision = storage.CompactedRevision - 1 };
         try
         {
-            await connection.CallAsync("KV/Range", request, RangeResponse.Parser);
+            await _connection.CallAsync("KV/Range", request, static bytes => RangeResponse.Parser.ParseFrom(bytes));
         }
-        catch (LoadException problem) when (problem.Message.Contains("compacted", StringComparison.Ordinal))
+        catch (CallFailedException problem) when (problem.IsCompacted)
         {
             return;
         }

@@ -1,6 +1,6 @@
 using System.Diagnostics;
 using Google.Protobuf;
-using Netcd.Load.GrpcGo;
+using Netcd.Load.Polling;
 using Netcd.Proto.EtcdServer;
 
 namespace Netcd.Load.Kubernetes;
@@ -9,11 +9,13 @@ namespace Netcd.Load.Kubernetes;
 /// Writes the Event objects of Kubernetes, which share leases and have no watch. They live for seconds instead of an
 /// hour, so that leases expire during a short run.
 /// </summary>
-internal sealed class ImitatedEvents(ImitatedStorage storage, GoConnection connection)
+internal sealed class ImitatedEvents(ImitatedStorage storage)
 {
     private const int TtlSeconds = 7;
     private const int ValueBytes = 600;
 
+    private readonly PolledGoConnection _connection = storage.Connect();
+    private readonly ObjectCodec _codec = new($"{storage.Root}events/");
     private readonly List<(long Id, long Granted)> _leases = [];
     private int _created;
 
@@ -21,14 +23,15 @@ internal sealed class ImitatedEvents(ImitatedStorage storage, GoConnection conne
     public async Task GrantAsync()
     {
         var lease = await storage.CallAsync(
-            connection, "Lease/LeaseGrant", new LeaseGrantRequest { TTL = TtlSeconds }, LeaseGrantResponse.Parser);
+            _connection, "Lease/LeaseGrant", new LeaseGrantRequest { TTL = TtlSeconds },
+            static bytes => LeaseGrantResponse.Parser.ParseFrom(bytes));
         _leases.Add((lease.ID, Stopwatch.GetTimestamp()));
     }
 
     public async Task CreateAsync()
     {
-        var key = Key(_leases.Count - 1, _created++);
-        var answer = await storage.WriteIfAsync(connection, key, 0, storage.NewValue(ValueBytes), _leases[^1].Id);
+        var (key, value) = (Key(_leases.Count - 1, _created++), storage.NewValue(ValueBytes).ToByteString());
+        var answer = await storage.WriteIfAsync(_connection, key, 0, value, _leases[^1].Id);
         LoadException.ThrowUnless(answer.Succeeded, "the creation of a new key had a conflict");
     }
 
@@ -38,13 +41,13 @@ internal sealed class ImitatedEvents(ImitatedStorage storage, GoConnection conne
         var expired = _leases.Count(lease => Stopwatch.GetElapsedTime(lease.Granted).TotalSeconds > TtlSeconds);
         var request = new RangeRequest { Key = Key(0, 0), RangeEnd = Key(expired, 0), CountOnly = true };
         var clock = Stopwatch.StartNew();
-        while (expired > 0 && (await storage.RangeAsync(connection, request)).Count > 0)
+        while (expired > 0 && (await storage.RangeAsync(_connection, request, _codec)).Count > 0)
         {
             LoadException.ThrowUnless(clock.Elapsed.TotalSeconds < TtlSeconds, "keys outlive their leases");
-            await Task.Delay(100);
+            await storage.Loop.DelayAsync(0.1);
         }
     }
 
     private ByteString Key(int lease, int number) =>
-        ByteString.CopyFromUtf8($"{storage.Root}events/namespace-{lease:d7}/object.{number:x16}");
+        ByteString.CopyFromUtf8($"{_codec.Prefix}namespace-{lease:d7}/object.{number:x16}");
 }

@@ -1,8 +1,6 @@
-using System.Diagnostics;
 using Google.Protobuf;
-using Netcd.Load.GrpcGo;
+using Netcd.Load.Polling;
 using Netcd.Proto.EtcdServer;
-using Netcd.Proto.Mvcc;
 
 namespace Netcd.Load.Kubernetes;
 
@@ -10,144 +8,138 @@ namespace Netcd.Load.Kubernetes;
 /// One resource type with its connection. It compares every answer with the writes that the server has acknowledged.
 /// Any number selects an object, because numbers wrap around.
 /// </summary>
-internal sealed class ImitatedResource(
-    ImitatedStorage storage, GoConnection connection, string name, int count, int valueBytes)
+internal sealed class ImitatedResource
 {
-    private const int PageKeys = 500;
-    private const int ParallelCreates = 50;
+    private const int FilledAtOnce = 100;
+    private const int Fillers = 4;
 
-    private readonly string _prefix = $"{storage.Root}{name}/";
+    private readonly ImitatedStorage _storage;
+    private readonly PolledGoConnection _connection;
+    private readonly ObjectCodec _codec;
+    private readonly int _count;
+    private readonly int _valueBytes;
+    private readonly ObjectTable _table = new();
 
-    // The objects are in the order of their keys.
-    private readonly ImitatedObject[] _objects = [.. Enumerable.Range(0, count).Select(_ => new ImitatedObject())];
+    // The last action on each object that has any.
+    private readonly Dictionary<int, Task> _turns = [];
     private ImitatedWatchCache? _cache;
     private int _created;
 
-    public async Task FillAsync()
+    public ImitatedResource(ImitatedStorage storage, string name, int count, int valueBytes)
     {
-        foreach (var numbers in Enumerable.Range(0, count).Chunk(ParallelCreates))
-        {
-            await Task.WhenAll(numbers.Select(CreateAsync));
-        }
+        (_storage, _connection, _count, _valueBytes) = (storage, storage.Connect(), count, valueBytes);
+        _codec = new ObjectCodec($"{storage.Root}{name}/");
+
+        // A write can be part of a revision although its answer has not arrived yet.
+        Lister = new ImitatedLister(storage, _connection, _codec, _table, () => Task.WhenAll(_turns.Values));
     }
+
+    public ImitatedLister Lister { get; }
+
+    public Task FillAsync() => Task.WhenAll(Enumerable.Range(0, Fillers).Select(async filler =>
+    {
+        for (var first = filler * FilledAtOnce; first < _count; first += Fillers * FilledAtOnce)
+        {
+            await CreateAllAsync(first, Math.Min(FilledAtOnce, _count - first));
+        }
+    }));
 
     public async Task WatchAsync()
     {
-        await ListAsync();
-        _cache = new ImitatedWatchCache(storage, connection, _prefix);
+        _cache = new ImitatedWatchCache(_storage, _connection, _codec, Lister);
+        await _cache.ListAndWatchAsync();
     }
 
     public Task GetAsync(int number) => InTurnAsync(number, async current =>
     {
-        var answer = await storage.RangeAsync(connection, new RangeRequest { Key = current.Key });
-        Check(answer.Kvs is [var found] && found.Equals(current), "a get did not return the last write");
+        var request = new RangeRequest { Key = _codec.Key(current.Number, current.Name) };
+        var answer = await _storage.RangeAsync(_connection, request, _codec);
+        Check(answer.Objects is [var found] && found == current, "a get did not return the last write");
     });
 
     public Task UpdateAsync(int number) =>
-        InTurnAsync(number, current => WriteAsync(number, current.Key, storage.NewValue(valueBytes)));
+        InTurnAsync(number, current => WriteAsync(current.Number, current.Name, _storage.NewValue(_valueBytes)));
 
     /// <summary>Tries an update with an outdated revision, and then repeats it with the right one.</summary>
     public Task ConflictAsync(int number) => InTurnAsync(number, async current =>
     {
-        var value = storage.NewValue(valueBytes);
-        var answer = await storage.WriteIfAsync(connection, current.Key, current.ModRevision - 1, value);
+        var (key, value) = (_codec.Key(current.Number, current.Name), _storage.NewValue(_valueBytes));
+        var answer = await _storage.WriteIfAsync(_connection, key, current.Modified - 1, value.ToByteString());
         Check(!answer.Succeeded, "an update with an outdated revision succeeded");
         Check(
-            answer.Responses is [{ ResponseRange.Kvs: [var found] }] && found.Equals(current),
+            answer.Responses is [{ ResponseRange.Kvs: [var found] }] && _codec.Read(found.ToByteArray()) == current,
             "a conflict did not return the last write");
-        await WriteAsync(number, current.Key, value);
+        await WriteAsync(current.Number, current.Name, value);
     });
 
     /// <summary>Deletes an object and creates one with a new name.</summary>
     public Task ReplaceAsync(int number) => InTurnAsync(number, async current =>
     {
-        await WriteAsync(number, current.Key, value: null);
-        await CreateAsync(number % count);
+        await WriteAsync(current.Number, current.Name, value: null);
+        await WriteAsync(current.Number, _created++, _storage.NewValue(_valueBytes));
     });
 
     /// <summary>Asks for the current revision and waits until the watch has reached it, like a cached list.</summary>
     public async Task ReadCacheAsync()
     {
-        var request = new RangeRequest { Key = ByteString.CopyFromUtf8(_prefix), Limit = 1 };
-        var answer = await storage.RangeAsync(connection, request);
-        if (_cache is not null)
-        {
-            await _cache.ReachAsync(answer.Header.Revision);
-        }
-    }
-
-    public async Task CountAsync()
-    {
-        var request = ImitatedStorage.Below(_prefix);
-        request.CountOnly = true;
-        var answer = await storage.RangeAsync(connection, request);
-        Check(answer.Count == (await ExpectedAsync(answer.Header.Revision)).Count, "a count is wrong");
-    }
-
-    /// <summary>Reads all objects in pages, at the revision of the first page.</summary>
-    public async Task ListAsync()
-    {
-        var request = ImitatedStorage.Below(_prefix);
-        request.Limit = PageKeys;
-        var page = await storage.RangeAsync(connection, request);
-        request.Revision = page.Header.Revision;
-        var expected = await ExpectedAsync(request.Revision);
-        for (var left = expected.Count; ; left -= PageKeys)
-        {
-            Check(page.Count == left && page.More == (left > PageKeys), "a page has the wrong count");
-            Check(page.Kvs.SequenceEqual(expected.TakeLast(left).Take(PageKeys)), "a page has the wrong objects");
-            if (!page.More)
-            {
-                return;
-            }
-
-            request.Key = ByteString.CopyFromUtf8(page.Kvs[^1].Key.ToStringUtf8() + "\0");
-            page = await storage.RangeAsync(connection, request);
-        }
+        var request = new RangeRequest { Key = ByteString.CopyFromUtf8(_codec.Prefix), Limit = 1 };
+        var answer = await _storage.RangeAsync(_connection, request, _codec);
+        await (_cache?.ReachAsync(answer.Revision) ?? Task.CompletedTask);
     }
 
     /// <summary>Checks the stored objects and the events after the last write.</summary>
     public async Task VerifyAsync()
     {
-        await ListAsync();
+        await Lister.ListAsync();
         await ReadCacheAsync();
         _cache?.CheckAllMatched();
     }
 
-    private async Task<List<KeyValue>> ExpectedAsync(long revision)
+    // Runs an action after the earlier ones on its object, so that only one answer is correct. Between two turns, the
+    // object always exists.
+    private async Task InTurnAsync(int number, Func<ObjectState, Task> act)
     {
-        // A write can be part of this revision although its answer has not arrived yet.
-        await Task.WhenAll(_objects.Select(item => item.SettleAsync()));
-        return [.. _objects.Select(item => item.At(revision)).OfType<KeyValue>()];
+        number %= _count;
+        var (earlier, turn) = (_turns.GetValueOrDefault(number, Task.CompletedTask), new TaskCompletionSource());
+        _turns[number] = turn.Task;
+        await earlier;
+
+        // After a failure nobody knows the object's state, so the later turns never come.
+        await act(_table[number]);
+        _ = _turns[number] == turn.Task && _turns.Remove(number);
+        turn.SetResult();
     }
 
-    // Between two turns, the object always exists.
-    private Task InTurnAsync(int number, Func<KeyValue, Task> act) =>
-        _objects[number % count].InTurnAsync(() => act(_objects[number % count].Current!));
-
-    private Task CreateAsync(int number) => WriteAsync(
-        number, ByteString.CopyFromUtf8($"{_prefix}namespace-{number / 100:d5}/object-{number:d7}-{_created++:x8}"),
-        storage.NewValue(valueBytes));
-
-    private async Task WriteAsync(int number, ByteString key, ByteString? value)
+    private async Task CreateAllAsync(int first, int count)
     {
-        var item = _objects[number % count];
-        var previous = item.Current;
-        var began = Stopwatch.GetTimestamp();
-        var answer = await storage.WriteIfAsync(connection, key, previous?.ModRevision ?? 0, value);
-        Check(answer.Succeeded, "a write with the right revision had a conflict");
-        var state = new KeyValue { Key = key, ModRevision = answer.Header.Revision };
-        if (value is not null)
+        var objects = Enumerable.Range(first, count)
+            .Select(number => (Number: number, Name: _created++, Value: _storage.NewValue(_valueBytes))).ToList();
+        var puts = objects.Select(item => new RequestOp
         {
-            state.Value = value;
-            state.CreateRevision = previous?.CreateRevision ?? state.ModRevision;
-            state.Version = (previous?.Version ?? 0) + 1;
-        }
-
-        item.Record(state.ModRevision, value is null ? null : state, storage.CompactedRevision);
-        var type = value is null ? Event.Types.EventType.Delete : Event.Types.EventType.Put;
-        _cache?.Expect(new Event { Type = type, Kv = state, PrevKv = previous }, began);
+            RequestPut = new PutRequest { Key = _codec.Key(item.Number, item.Name), Value = item.Value.ToByteString() },
+        });
+        var revision = (await _storage.TxnAsync(_connection, new TxnRequest { Success = { puts } })).Header.Revision;
+        objects.ForEach(
+            item => _table.Record(default(ObjectState).After(revision, item.Number, item.Name, item.Value)));
     }
 
-    private void Check(bool condition, string problem) => LoadException.ThrowUnless(condition, $"{_prefix}: {problem}");
+    private async Task WriteAsync(int number, int name, NoiseValue? value)
+    {
+        var (previous, began) = (_table[number].Exists ? _table[number] : default, _storage.Now);
+        var answer = await _storage.WriteIfAsync(
+            _connection, _codec.Key(number, name), previous.Modified, value?.ToByteString());
+        Check(answer.Succeeded, "a write with the right revision had a conflict");
+        var state = previous.After(answer.Header.Revision, number, name, value);
+        _table.ForgetBefore(_storage.CompactedRevision);
+        _table.Record(state);
+        _cache?.Expect(state, previous, began);
+    }
+
+    private void Check(bool condition, string problem)
+    {
+        if (!condition)
+        {
+            throw new LoadException($"{_codec.Prefix}: {problem}");
+        }
+    }
 }

@@ -1,27 +1,20 @@
 using System.Diagnostics;
 using Google.Protobuf;
 using Netcd.Base;
-using Netcd.Load.Connections;
-using Netcd.Load.GrpcGo;
+using Netcd.Load.Polling;
 using Netcd.Proto.EtcdServer;
 
 namespace Netcd.Load.Kubernetes;
 
 /// <summary>Makes the calls of all resource types, records their latencies, and checks their revisions.</summary>
-internal sealed class ImitatedStorage : IDisposable
+internal sealed class ImitatedStorage(PollLoop loop, LoadOptions options)
 {
     private static readonly TimeSpan PingLimit = TimeSpan.FromSeconds(10);
 
-    private readonly LoadDialer _dialer;
-    private readonly List<GoConnection> _connections = [];
+    private readonly List<PolledGoConnection> _connections = [];
     private readonly Prng _random = new(1);
-    private readonly byte[] _noise = new byte[1 << 20];
 
-    public ImitatedStorage(LoadOptions options)
-    {
-        _dialer = new LoadDialer(options);
-        _random.Fill(_noise);
-    }
+    public PollLoop Loop => loop;
 
     /// <summary>The prefix of all keys. Each run has its own, so it changes no other keys.</summary>
     public string Root { get; } = $"/load-{Random.Shared.Next():x8}/";
@@ -35,70 +28,95 @@ internal sealed class ImitatedStorage : IDisposable
     /// <summary>The number of events that came so late that their previous value had been compacted.</summary>
     public int EventsBehindCompaction { get; set; }
 
-    public List<long> CallLatencies { get; } = [];
+    /// <summary>The number of lists that had to be made again because of a compaction.</summary>
+    public int RepeatedLists { get; set; }
+
+    /// <summary>While an activity starts, the time at which it was due. Otherwise 0.</summary>
+    public long Due { get; set; }
+
+    /// <summary>The time from which a new call counts. A late load generator must not hide a slow server.</summary>
+    public long Now => Due == 0 ? Stopwatch.GetTimestamp() : Due;
+
+    public LatencyLog CallLatencies { get; } = new();
 
     /// <summary>The times from sending a write to receiving its event.</summary>
-    public List<long> EventLatencies { get; } = [];
+    public LatencyLog EventLatencies { get; } = new();
 
     /// <summary>Returns a request for all keys with a prefix that ends in a slash.</summary>
     public static RangeRequest Below(string prefix) =>
         new() { Key = ByteString.CopyFromUtf8(prefix), RangeEnd = ByteString.CopyFromUtf8(prefix[..^1] + "0") };
 
-    public async Task<GoConnection> ConnectAsync()
+    public PolledGoConnection Connect()
     {
-        var connection = await GoConnection.OpenAsync(_dialer);
-        _connections.Add(connection);
-        return connection;
+        _connections.Add(PolledGoConnection.Open(loop, options, _connections.Count));
+        return _connections[^1];
     }
 
-    /// <summary>Returns random bytes. Their length differs from the given one by up to a quarter.</summary>
-    public ByteString NewValue(int bytes) => UnsafeByteOperations.UnsafeWrap(
-        _noise.AsMemory(_random.Next(_noise.Length / 2), _random.Next(bytes * 3 / 4, bytes * 5 / 4)));
+    public NoiseValue NewValue(int bytes) => NoiseValue.Next(_random, bytes);
 
-    public async Task<T> CallAsync<T>(GoConnection connection, string method, IMessage request, MessageParser<T> parser)
-        where T : IMessage<T>
+    public async Task<T> CallAsync<T>(
+        PolledGoConnection connection, string method, IMessage request, Func<ReadOnlySpan<byte>, T> parse)
+        where T : class
     {
-        var began = Stopwatch.GetTimestamp();
-        var answer = await connection.CallAsync(method, request, parser);
-        CallLatencies.Add(Stopwatch.GetTimestamp() - began);
-        return answer;
+        var began = Now;
+        try
+        {
+            return await connection.CallAsync(method, request, parse);
+        }
+        finally
+        {
+            CallLatencies.Add(Stopwatch.GetTimestamp() - began);
+        }
     }
 
-    public async Task<RangeResponse> RangeAsync(GoConnection connection, RangeRequest request)
+    public async Task<ObjectPage> RangeAsync(PolledGoConnection connection, RangeRequest request, ObjectCodec codec)
     {
         var known = Revision;
-        var answer = await CallAsync(connection, "KV/Range", request, RangeResponse.Parser);
-        Observe(answer.Header, known);
-        return answer;
+        var page = await CallAsync(connection, "KV/Range", request, message => ObjectPage.Read(message, codec));
+        Observe(page.Revision, known);
+        return page;
     }
 
     /// <summary>Writes a key if it has the given mod revision, and reads it otherwise. No value deletes it.</summary>
-    public async Task<TxnResponse> WriteIfAsync(
-        GoConnection connection, ByteString key, long modRevision, ByteString? value, long lease = 0)
+    public Task<TxnResponse> WriteIfAsync(
+        PolledGoConnection connection, ByteString key, long modRevision, ByteString? value, long lease = 0)
     {
         var write = value is null
             ? new RequestOp { RequestDeleteRange = new DeleteRangeRequest { Key = key } }
             : new RequestOp { RequestPut = new PutRequest { Key = key, Value = value, Lease = lease } };
         var guard = new Compare { Key = key, Target = Compare.Types.CompareTarget.Mod, ModRevision = modRevision };
-        var request = new TxnRequest
+        return TxnAsync(connection, new TxnRequest
         {
             Compare = { guard },
             Success = { write },
             Failure = { new RequestOp { RequestRange = new RangeRequest { Key = key } } },
-        };
+        });
+    }
+
+    public async Task<TxnResponse> TxnAsync(PolledGoConnection connection, TxnRequest request)
+    {
         var known = Revision;
-        var answer = await CallAsync(connection, "KV/Txn", request, TxnResponse.Parser);
-        Observe(answer.Header, answer.Succeeded ? known + 1 : known);
+        var answer = await CallAsync(
+            connection, "KV/Txn", request, static bytes => TxnResponse.Parser.ParseFrom(bytes));
+        Observe(answer.Header.Revision, answer.Succeeded ? known + 1 : known);
         return answer;
     }
 
     public void CheckPings() => _connections.ForEach(connection => connection.CheckPing(PingLimit));
 
-    public void Dispose() => _connections.ForEach(connection => connection.Dispose());
-
-    private void Observe(ResponseHeader header, long revisionMin)
+    /// <summary>Fails the calls that get no answer, for as long as the loop runs.</summary>
+    public async Task EndOverdueCallsAsync()
     {
-        LoadException.ThrowUnless(header.Revision >= revisionMin, "an answer has an outdated revision");
-        Revision = Math.Max(Revision, header.Revision);
+        while (true)
+        {
+            await loop.DelayAsync(1);
+            _connections.ToList().ForEach(connection => connection.EndOverdueCalls());
+        }
+    }
+
+    private void Observe(long revision, long revisionMin)
+    {
+        LoadException.ThrowUnless(revision >= revisionMin, "an answer has an outdated revision");
+        Revision = Math.Max(Revision, revision);
     }
 }

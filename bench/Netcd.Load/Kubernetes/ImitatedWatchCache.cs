@@ -1,30 +1,39 @@
 using System.Diagnostics;
+using Netcd.Base.Protobuf;
 using Netcd.Load.GrpcGo;
+using Netcd.Load.Polling;
 using Netcd.Proto.EtcdServer;
-using Netcd.Proto.Mvcc;
 
 namespace Netcd.Load.Kubernetes;
 
 /// <summary>Watches one resource type, and checks that each write causes exactly its event, in order.</summary>
-internal sealed class ImitatedWatchCache
+internal sealed class ImitatedWatchCache(
+    ImitatedStorage storage, PolledGoConnection connection, ObjectCodec codec, ImitatedLister lister)
 {
     // An API server repeats its progress request at this interval while a reader waits.
-    private static readonly TimeSpan ProgressInterval = TimeSpan.FromMilliseconds(100);
-
-    private readonly ImitatedStorage _storage;
-    private readonly GoConnection _connection;
-    private readonly string _prefix;
-    private readonly GoCall _stream;
-    private readonly Task _reading;
+    private const double ProgressSeconds = 0.1;
+    private const int EventsField = 11;
 
     // A write's answer and its event arrive in any order. The first of them waits here, under its revision.
-    private readonly Dictionary<long, (Event Event, long Time)> _unmatched = [];
+    private readonly Dictionary<long, (ObjectState State, ObjectState Previous, long Time)> _unmatched = [];
+    private PolledCall? _stream;
+    private Task _relisting = Task.CompletedTask;
+    private long _listedRevision;
     private long _revision;
+    private string? _error;
 
-    public ImitatedWatchCache(ImitatedStorage storage, GoConnection connection, string prefix)
+    public async Task ListAndWatchAsync()
     {
-        (_storage, _connection, _prefix, _revision) = (storage, connection, prefix, storage.Revision);
-        var range = ImitatedStorage.Below(prefix);
+        _revision = _listedRevision = await lister.ListAsync();
+
+        // The list stands in for the events that a compaction has removed.
+        foreach (var (revision, change) in _unmatched.Where(pair => pair.Key <= _listedRevision).ToList())
+        {
+            _unmatched.Remove(revision);
+            storage.EventLatencies.Add(Stopwatch.GetTimestamp() - change.Time);
+        }
+
+        var range = ImitatedStorage.Below(codec.Prefix);
         var create = new WatchCreateRequest
         {
             Key = range.Key,
@@ -33,27 +42,33 @@ internal sealed class ImitatedWatchCache
             PrevKv = true,
             ProgressNotify = true,
         };
-        _stream = connection.OpenStream("Watch/Watch", new WatchRequest { CreateRequest = create });
-        _reading = ReadAsync();
+        PolledCall? stream = null;
+        _stream = stream = new PolledCall(
+            "Watch/Watch", message => _ = _stream == stream && Take(message), error => _error = error ?? "it ended");
+        connection.OpenStream(stream, new WatchRequest { CreateRequest = create });
     }
 
     /// <summary>Takes the event that an acknowledged write must cause, and the time when the write was sent.</summary>
-    public void Expect(Event change, long sent)
+    public void Expect(in ObjectState state, in ObjectState previous, long sent)
     {
         ThrowIfEnded();
-        Match(change, sent);
+        Match(state, previous, sent);
     }
 
     /// <summary>Requests progress until the watch has reached a revision.</summary>
     public async Task ReachAsync(long revision)
     {
-        var clock = Stopwatch.StartNew();
+        var began = Stopwatch.GetTimestamp();
         while (_revision < revision)
         {
-            Check(clock.Elapsed < GoConnection.AnswerLimit, "got no answer to its progress requests");
-            _connection.Send(_stream, new WatchRequest { ProgressRequest = new WatchProgressRequest() });
-            await Task.Delay(ProgressInterval);
+            _error ??= Stopwatch.GetElapsedTime(began) > GoConnection.AnswerLimit ? "it reports no progress" : null;
             ThrowIfEnded();
+            if (_stream is not null)
+            {
+                connection.Send(_stream, new WatchRequest { ProgressRequest = new WatchProgressRequest() });
+            }
+
+            await storage.Loop.DelayAsync(ProgressSeconds);
         }
     }
 
@@ -63,55 +78,102 @@ internal sealed class ImitatedWatchCache
         Check(_unmatched.Count == 0, $"has {_unmatched.Count} missing or unexpected events");
     }
 
-    private async Task ReadAsync()
+    private bool Take(ReadOnlySpan<byte> message)
     {
-        while (true)
+        var reader = new ProtoReader(message);
+        var hasEvents = false;
+        while (reader.TryReadTag(out var field, out var type))
         {
-            var response = await _stream.ReadAsync(WatchResponse.Parser);
-            Check(!response.Canceled, "was canceled");
-            foreach (var change in response.Events)
+            if (field == EventsField)
             {
-                Check(change.Kv.ModRevision > _revision, "got an event after a later event or progress report");
-                _revision = change.Kv.ModRevision;
-                Match(change, Stopwatch.GetTimestamp());
+                hasEvents = true;
+                TakeEvent(reader.ReadBytes(type));
             }
+            else
+            {
+                reader.Skip(type);
+            }
+        }
 
-            if (!response.Created && response.Events.Count == 0)
-            {
-                _revision = Math.Max(_revision, response.Header.Revision);
-            }
+        if (!hasEvents)
+        {
+            TakeNotice(WatchResponse.Parser.ParseFrom(message));
+        }
+
+        return true;
+    }
+
+    private void TakeNotice(WatchResponse response)
+    {
+        if (response.Canceled)
+        {
+            Check(response.CompactRevision > _revision + 1, "was canceled");
+            storage.RepeatedLists++;
+            _stream = null;
+            _relisting = ListAndWatchAsync();
+        }
+        else if (!response.Created)
+        {
+            _revision = Math.Max(_revision, response.Header.Revision);
         }
     }
 
-    private void Match(Event change, long time)
+    private void TakeEvent(ReadOnlySpan<byte> change)
     {
-        if (_unmatched.Remove(change.Kv.ModRevision, out var first))
+        var reader = new ProtoReader(change);
+        var isDeletion = false;
+        ObjectState state = default, previous = default;
+        while (reader.TryReadTag(out var field, out var type))
         {
-            // If a watch lags behind a compaction, the server can no longer read the previous value.
-            if ((change.PrevKv is null) != (first.Event.PrevKv is null))
+            if (field == 1)
             {
-                Check(change.Kv.ModRevision <= _storage.CompactedRevision, "got an event with a wrong prev_kv");
-                change.PrevKv = first.Event.PrevKv;
-                _storage.EventsBehindCompaction++;
+                isDeletion = reader.ReadBool(type);
             }
+            else
+            {
+                (field == 2 ? ref state : ref previous) = codec.Read(reader.ReadBytes(type));
+            }
+        }
 
-            Check(change.Equals(first.Event), "got an event that differs from its write");
-            _storage.EventLatencies.Add(Math.Abs(time - first.Time));
-        }
-        else
+        Check(isDeletion != state.Exists, "got an event of the wrong type");
+        Check(state.Modified > _revision, "got an event after a later event or progress report");
+        _revision = state.Modified;
+        Match(state, previous, Stopwatch.GetTimestamp());
+    }
+
+    private void Match(in ObjectState state, in ObjectState previous, long time)
+    {
+        if (!_unmatched.Remove(state.Modified, out var first))
         {
-            _unmatched.Add(change.Kv.ModRevision, (change, time));
+            _unmatched.Add(state.Modified, (state, previous, time));
+            return;
         }
+
+        // If a watch lags behind a compaction, the server can no longer read the previous value.
+        var isBehind = previous.Exists != first.Previous.Exists && state.Modified <= storage.CompactedRevision;
+        storage.EventsBehindCompaction += isBehind ? 1 : 0;
+        Check(state == first.State && (isBehind || previous == first.Previous), "got an event unlike its write");
+        storage.EventLatencies.Add(Math.Abs(time - first.Time));
     }
 
     private void ThrowIfEnded()
     {
-        if (_reading.Exception?.InnerException is { } problem)
+        if (_relisting.IsFaulted)
         {
-            throw new LoadException(problem.Message, problem);
+            _relisting.GetAwaiter().GetResult();
+        }
+
+        if (_error is not null)
+        {
+            throw new CallFailedException($"the watch of {codec.Prefix}: {_error}");
         }
     }
 
-    private void Check(bool condition, string problem) =>
-        LoadException.ThrowUnless(condition, $"the watch of {_prefix} {problem}");
+    private void Check(bool condition, string problem)
+    {
+        if (!condition)
+        {
+            throw new LoadException($"the watch of {codec.Prefix} {problem}");
+        }
+    }
 }

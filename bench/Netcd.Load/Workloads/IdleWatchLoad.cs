@@ -18,7 +18,7 @@ internal sealed class IdleWatchLoad(LoadOptions options, UsageWindow usage)
     private static readonly ByteString Key = ByteString.CopyFromUtf8("idle");
 
     private readonly LoadDialer _dialer = new(options);
-    private readonly List<(GoConnection Connection, GoCall Stream)> _watches = [];
+    private readonly List<(GoConnection Connection, QueuedCall Stream)> _watches = [];
 
     public async Task<LoadResult> RunAsync()
     {
@@ -42,7 +42,7 @@ internal sealed class IdleWatchLoad(LoadOptions options, UsageWindow usage)
         }
     }
 
-    private static Task<WatchResponse> NextAsync(GoCall stream) =>
+    private static Task<WatchResponse> NextAsync(QueuedCall stream) =>
         stream.ReadAsync(WatchResponse.Parser).WaitAsync(GoConnection.AnswerLimit);
 
     private async Task<LoadResult> OpenAsync(int count)

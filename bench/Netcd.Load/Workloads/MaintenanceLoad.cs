@@ -3,7 +3,6 @@ using System.Diagnostics;
 using Google.Protobuf;
 using Netcd.Load.Connections;
 using Netcd.Load.GrpcGo;
-using Netcd.Load.Kubernetes;
 using Netcd.Proto.EtcdServer;
 
 namespace Netcd.Load.Workloads;
@@ -33,7 +32,7 @@ internal sealed class MaintenanceLoad(LoadOptions options, UsageWindow usage)
         // With Physical, the answer comes after the old revisions have been deleted.
         var request = new CompactionRequest { Revision = revision, Physical = true };
         await connection.CallAsync("KV/Compact", request, CompactionResponse.Parser, Limit);
-        await ImitatedCompactor.VerifyAsync(connection, revision);
+        await CheckCompactedAsync(connection, revision);
     });
 
     public Task<LoadResult> DefragmentAsync() => RunAsync((connection, _) =>
@@ -42,6 +41,21 @@ internal sealed class MaintenanceLoad(LoadOptions options, UsageWindow usage)
     /// <summary>Measures the same puts for <c>--seconds</c>, without an operation.</summary>
     public Task<LoadResult> SteadyAsync() =>
         RunAsync((_, _) => Task.Delay(TimeSpan.FromSeconds(options.Positive("seconds", 10))));
+
+    private static async Task CheckCompactedAsync(GoConnection connection, long revision)
+    {
+        var request = new RangeRequest { Key = ByteString.CopyFromUtf8("any"), Revision = revision - 1 };
+        try
+        {
+            await connection.CallAsync("KV/Range", request, RangeResponse.Parser);
+        }
+        catch (LoadException problem) when (problem.Message.Contains("compacted", StringComparison.Ordinal))
+        {
+            return;
+        }
+
+        throw new LoadException("the server still reads a compacted revision");
+    }
 
     private static Task<StatusResponse> StatusAsync(GoConnection connection) =>
         connection.CallAsync("Maintenance/Status", new StatusRequest(), StatusResponse.Parser);

@@ -21,11 +21,11 @@ internal sealed class UsageWindow(string server, Func<ServerUsage>? read)
     public LoadFigure[] IfKnown(params LoadFigure[] figures) => read is null ? [] : figures;
 
     /// <summary>Prints the present usage to standard error, which keeps it out of the tables.</summary>
-    public void PrintSample(TimeSpan elapsed)
+    public async Task PrintSampleAsync(TimeSpan elapsed)
     {
         if (read?.Invoke() is { } now)
         {
-            Console.Error.WriteLine(
+            await Console.Error.WriteLineAsync(
                 $"{server} after {elapsed.TotalSeconds:f0} s: CPU {now.CpuSeconds - Before.CpuSeconds:f3} s, "
                 + $"RSS {now.RssBytes / 1e6:f1} MB, anonymous {now.AnonymousBytes / 1e6:f1} MB");
         }

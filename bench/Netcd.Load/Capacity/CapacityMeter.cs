@@ -1,0 +1,122 @@
+using System.Diagnostics;
+using Netcd.Load.Comparison;
+using Netcd.Load.Kubernetes;
+using Netcd.Load.Polling;
+
+namespace Netcd.Load.Capacity;
+
+/// <summary>Finds the largest imitated cluster that each program carries, and prints netcd's divided by Go's.</summary>
+internal sealed class CapacityMeter(LoadOptions options)
+{
+    private const string Go = "etcd";
+    private const string Ours = "netcd";
+    private const string Bare = "bare";
+
+    // The file of a member holds each pod about 1.5 times, and Go's log holds it once more.
+    private const long DiskBytesOfPod = 8000;
+    private const long MemberBytesMax = 16L << 30;
+
+    private readonly int _members = options.Positive("members", 1);
+    private readonly int _pods = options.Positive("pods", 30);
+    private readonly Dictionary<string, CapacitySearch> _searches = [];
+    private readonly Stopwatch _clock = new();
+
+    /// <summary>Returns false if a program carries no size.</summary>
+    public async Task<bool> RunAsync()
+    {
+        string[] all = [Go, .. options.Has("before") ? ["before"] : (string[])[], Ours, Bare];
+        var names = options.Only is [] ? all : all.Intersect(options.Only).ToArray();
+        LoadException.ThrowUnless(!options.Only.Except(all).Any(), $"--only takes {string.Join(", ", all)}");
+        var root = Directory.CreateTempSubdirectory("netcd-capacity-").FullName;
+        AppDomain.CurrentDomain.ProcessExit += (_, _) => ServerUnderLoad.DeleteAfterAll(root);
+        var tls = new BenchCertificates(Path.Combine(root, "pki"));
+        await Console.Out.WriteLineAsync(
+            $"{_members} member(s), {_pods} pods on each node, {Environment.ProcessorCount} processors. "
+            + $"etcd is {options.Required("go")}\n\n{CapacityTrial.Head}");
+        _clock.Start();
+        foreach (var name in names)
+        {
+            await SearchAsync(name, Path.Combine(root, "data"), tls, LargestSize(root));
+        }
+
+        PrintResult();
+        return _searches.Values.All(search => search.Passed > 0);
+    }
+
+    // Trials use at most half of the free disk space and of the memory.
+    private int LargestSize(string root)
+    {
+        var room = Math.Min(new DriveInfo(root).AvailableFreeSpace / 2, GC.GetGCMemoryInfo().TotalAvailableMemoryBytes);
+        return (int)(Math.Min(room / _members, MemberBytesMax) / (DiskBytesOfPod * (_pods + 2)));
+    }
+
+    private async Task SearchAsync(string name, string data, BenchCertificates tls, int largest)
+    {
+        // Each program begins near its likely result. No trial begins after its deadline, so that all take 15 minutes.
+        var (first, growth, minutes) = name switch
+        {
+            Go => (1000, 2, 4),
+            Bare => (Math.Max(1000, Carried(Ours) * 5 / 4), 1.25, 12.5),
+            _ => (Math.Max(1000, Carried(Go) * 4), 1.5, 10.5),
+        };
+        var search = _searches[name] = options.Has("nodes")
+            ? new(options.Positive("nodes", 1), growth: 1, largest)
+            : new(first, growth, name == Bare ? largest * _members : largest);
+        var hasTimeLimit = !options.Has("seconds") && !options.Has("before");
+        while (search.Next is { } nodes
+            && (search.Passed == 0 || !hasTimeLimit || _clock.Elapsed.TotalMinutes < minutes))
+        {
+            search.Record(nodes, await TryAsync(name, nodes, data, tls));
+            Directory.Delete(data, recursive: true);
+        }
+    }
+
+    private async Task<bool> TryAsync(string name, int nodes, string data, BenchCertificates tls)
+    {
+        var program = name == Bare ? null : options.Required(name == Go ? "go" : name);
+        using var servers = program is null
+            ? await ServersUnderLoad.StartBareAsync(data, tls)
+            : await ServersUnderLoad.StartAsync(
+                program, data, tls, _members, await KubeadmFlags.OfAsync(program, _members));
+        var load = options.With(
+            [$"--endpoint={servers.Endpoints}", $"--nodes={nodes}", $"--pods={_pods}", .. tls.ClientOptions]);
+        try
+        {
+            return await PollLoop.RunAsync(loop => new CapacityTrial(
+                new ImitatedCluster(loop, load), load, $"| {name} | {nodes:n0}", () => servers.Usage).RunAsync());
+        }
+        catch (LoadException problem)
+        {
+            throw new LoadException($"{name} with {nodes} nodes: {problem.Message}", problem);
+        }
+    }
+
+    private int Carried(string name) => _searches.GetValueOrDefault(name)?.Passed ?? 0;
+
+    private void PrintResult()
+    {
+        Console.Out.WriteLine($"\nThis took {_clock.Elapsed.TotalMinutes:f1} minutes.");
+        foreach (var (name, search) in _searches)
+        {
+            var limit = search.Failed > 0 ? $"not {search.Failed:n0}" : "no larger size was tried";
+            Console.Out.WriteLine($"{name} carries {search.Passed:n0} nodes ({limit})");
+        }
+
+        if (options.Has("nodes"))
+        {
+            return;
+        }
+
+        if (_searches.ContainsKey(Bare) && Carried(Ours) > 0)
+        {
+            Console.Out.WriteLine(Carried(Bare) > Carried(Ours)
+                ? "The bare server carries more than netcd, so the load generator is not netcd's limit."
+                : "The bare server carries no more than netcd, so the load generator may be the limit.");
+        }
+
+        if (Carried(Go) > 0 && _searches.ContainsKey(Ours))
+        {
+            Console.Out.WriteLine($"netcd's nodes divided by etcd's: {(double)Carried(Ours) / Carried(Go):f2}");
+        }
+    }
+}
