@@ -28,8 +28,8 @@ internal sealed class BareGrpcConnection : PolledSocket
     private int _skippedBytes = PrefaceBytes;
     private int _unreturnedBytes;
 
-    public BareGrpcConnection(Socket socket, TlsContext tls, BareStore store)
-        : base(socket, new TlsSession(tls), static _ => CertificateVerdict.Accepted)
+    public BareGrpcConnection(PollLoop loop, Socket socket, TlsContext tls, BareStore store)
+        : base(loop, socket, new TlsSession(tls), static _ => CertificateVerdict.Accepted)
     {
         (_store, _frames) = (store, new FrameWriter(Output));
         _frames.WriteSettings([(SettingId.InitialWindowSize, WindowBytes)]);
@@ -39,6 +39,7 @@ internal sealed class BareGrpcConnection : PolledSocket
     /// <summary>Sends a message, after which the stream stays open.</summary>
     public void Send(int streamId, ReadOnlySpan<byte> message)
     {
+        SendSoon();
         Span<byte> prefix = stackalloc byte[GoCall.PrefixBytes];
         BinaryPrimitives.WriteInt32BigEndian(prefix[1..], message.Length);
         for (; !prefix.IsEmpty || !message.IsEmpty; prefix = [])

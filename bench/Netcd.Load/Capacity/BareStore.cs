@@ -39,7 +39,7 @@ internal sealed class BareStore(BareLog log)
         {
             while (listener.Poll(0, SelectMode.SelectRead))
             {
-                loop.Add(new BareGrpcConnection(listener.Accept(), tls, store));
+                loop.Add(new BareGrpcConnection(loop, listener.Accept(), tls, store));
             }
 
             await loop.DelayAsync(AcceptSeconds);

@@ -1,18 +1,16 @@
-using System.Buffers;
 using System.Buffers.Binary;
 using Netcd.Http2.Frames;
 
 namespace Netcd.Load.GrpcGo;
 
-/// <summary>A call of a <see cref="GoProtocol"/>. It joins received frames into messages.</summary>
+/// <summary>A call of a <see cref="GoProtocol"/>. It finds the messages in received frames.</summary>
 internal abstract class GoCall(string method)
 {
     public const int PrefixBytes = 5;
 
     private readonly byte[] _prefix = new byte[PrefixBytes];
-    private byte[]? _message;
-    private int _wantedBytes = PrefixBytes;
-    private int _filledBytes;
+    private bool _isInMessage;
+    private int _missingBytes = PrefixBytes;
 
     // This is negative after the server got credit in advance for a large message.
     private int _unreturnedBytes;
@@ -32,27 +30,22 @@ internal abstract class GoCall(string method)
     {
         while (!data.IsEmpty)
         {
-            var count = Math.Min(data.Length, _wantedBytes - _filledBytes);
-            data[..count].CopyTo((_message ?? _prefix).AsSpan(_filledBytes));
+            var count = Math.Min(data.Length, _missingBytes);
+            var part = data[..count];
             data = data[count..];
-            _filledBytes += count;
+            _missingBytes -= count;
             _unreturnedBytes += count;
-            if (_message is null && _filledBytes == PrefixBytes)
+            if (_isInMessage)
             {
-                (_wantedBytes, _filledBytes) = (BinaryPrimitives.ReadInt32BigEndian(_prefix.AsSpan(1)), 0);
-                _message = ArrayPool<byte>.Shared.Rent(_wantedBytes);
-                if (_wantedBytes > windowBytes - _unreturnedBytes)
-                {
-                    Grant(_wantedBytes, output);
-                }
+                OnPart(part, isLast: _missingBytes == 0);
+            }
+            else
+            {
+                part.CopyTo(_prefix.AsSpan(PrefixBytes - _missingBytes - count));
+                BeginIfComplete(windowBytes, output);
             }
 
-            if (_message is not null && _filledBytes == _wantedBytes)
-            {
-                OnMessage(_message.AsSpan(0, _wantedBytes));
-                ArrayPool<byte>.Shared.Return(_message);
-                (_message, _wantedBytes, _filledBytes) = (null, PrefixBytes, 0);
-            }
+            (_isInMessage, _missingBytes) = _missingBytes == 0 ? (false, PrefixBytes) : (_isInMessage, _missingBytes);
         }
 
         if (_unreturnedBytes >= windowBytes / 4)
@@ -64,7 +57,26 @@ internal abstract class GoCall(string method)
     /// <summary>Ends the call. The error is null if the call succeeded.</summary>
     public abstract void End(string? error);
 
-    protected abstract void OnMessage(ReadOnlySpan<byte> message);
+    /// <summary>Takes the next bytes of a message.</summary>
+    protected abstract void OnPart(ReadOnlySpan<byte> part, bool isLast);
+
+    private void BeginIfComplete(int windowBytes, FrameWriter output)
+    {
+        if (_missingBytes > 0)
+        {
+            return;
+        }
+
+        (_isInMessage, _missingBytes) = (true, BinaryPrimitives.ReadInt32BigEndian(_prefix.AsSpan(1)));
+        if (_missingBytes > windowBytes - _unreturnedBytes)
+        {
+            Grant(_missingBytes, output);
+        }
+        else if (_missingBytes == 0)
+        {
+            OnPart([], isLast: true);
+        }
+    }
 
     private void Grant(int bytes, FrameWriter output)
     {

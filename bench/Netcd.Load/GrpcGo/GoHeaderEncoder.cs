@@ -14,36 +14,41 @@ internal sealed class GoHeaderEncoder
     private const byte LiteralWithIndexing = 0x40;
     private const byte HuffmanCoded = 0x80;
 
-    // The newest field comes first.
-    private readonly List<(string Name, string Value)> _table = [];
+    // The oldest field comes first. Fields are numbered as they are added, and a name has its newest field's.
+    private readonly Queue<(string Name, string Value)> _table = [];
+    private readonly Dictionary<(string Name, string Value), int> _fields = [];
+    private readonly Dictionary<string, int> _names = [];
+    private int _added;
     private int _usedBytes;
 
     /// <summary>Encodes a field and returns the number of bytes written.</summary>
     public int Encode(Span<byte> destination, string name, string value)
     {
-        var index = _table.IndexOf((name, value)) is >= 0 and var position
-            ? StaticTable.Count + 1 + position
+        var index = _fields.TryGetValue((name, value), out var number)
+            ? IndexOf(number)
             : StaticTable.Find(name, value);
         if (index > 0)
         {
             return HpackInteger.Write(destination, Indexed, 7, index);
         }
 
-        var nameIndex = index == 0 && _table.FindIndex(entry => entry.Name == name) is >= 0 and var named
-            ? StaticTable.Count + 1 + named
-            : -index;
+        var nameIndex = index == 0 && _names.TryGetValue(name, out number) ? IndexOf(number) : -index;
         var written = HpackInteger.Write(destination, LiteralWithIndexing, 6, nameIndex);
         written += nameIndex == 0 ? WriteString(destination[written..], name) : 0;
-        _table.Insert(0, (name, value));
-        _usedBytes += SizeBytes(_table[0]);
+        _table.Enqueue((name, value));
+        _names[name] = _fields[(name, value)] = ++_added;
+        _usedBytes += SizeBytes((name, value));
         while (_usedBytes > TableBytes)
         {
-            _usedBytes -= SizeBytes(_table[^1]);
-            _table.RemoveAt(_table.Count - 1);
+            var oldest = _table.Dequeue();
+            _usedBytes -= SizeBytes(oldest);
+            _ = _fields.Remove(oldest, out number) && _names[oldest.Name] == number && _names.Remove(oldest.Name);
         }
 
         return written + WriteString(destination[written..], value);
     }
+
+    private int IndexOf(int number) => StaticTable.Count + 1 + _added - number;
 
     private static int SizeBytes((string Name, string Value) entry) =>
         entry.Name.Length + entry.Value.Length + HeaderField.OverheadBytes;

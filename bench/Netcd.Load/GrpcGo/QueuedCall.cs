@@ -7,6 +7,7 @@ namespace Netcd.Load.GrpcGo;
 internal sealed class QueuedCall(string method) : GoCall(method)
 {
     private readonly Channel<byte[]> _messages = Channel.CreateUnbounded<byte[]>();
+    private readonly List<byte> _message = [];
     private string? _error;
 
     /// <summary>Returns the next message. Throws if the call ends first.</summary>
@@ -32,5 +33,13 @@ internal sealed class QueuedCall(string method) : GoCall(method)
         _messages.Writer.TryComplete();
     }
 
-    protected override void OnMessage(ReadOnlySpan<byte> message) => _messages.Writer.TryWrite(message.ToArray());
+    protected override void OnPart(ReadOnlySpan<byte> part, bool isLast)
+    {
+        _message.AddRange(part);
+        if (isLast)
+        {
+            _messages.Writer.TryWrite([.. _message]);
+            _message.Clear();
+        }
+    }
 }

@@ -28,9 +28,8 @@ internal sealed class ImitatedCompactor(ImitatedStorage storage)
         if (revision > 0)
         {
             storage.CompactedRevision = revision;
-            await storage.CallAsync(
-                _connection, "KV/Compact", new CompactionRequest { Revision = revision },
-                static bytes => CompactionResponse.Parser.ParseFrom(bytes));
+            await storage.CallAsync<CompactionResponse>(
+                _connection, "KV/Compact", new CompactionRequest { Revision = revision });
         }
 
         _isBusy = false;
@@ -47,7 +46,7 @@ internal sealed class ImitatedCompactor(ImitatedStorage storage)
         var request = new RangeRequest { Key = _key, Revision = storage.CompactedRevision - 1 };
         try
         {
-            await _connection.CallAsync("KV/Range", request, static bytes => RangeResponse.Parser.ParseFrom(bytes));
+            await storage.CallAsync<RangeResponse>(_connection, "KV/Range", request);
         }
         catch (CallFailedException problem) when (problem.IsCompacted)
         {

@@ -22,9 +22,8 @@ internal sealed class ImitatedEvents(ImitatedStorage storage)
     /// <summary>Grants the lease for the objects that follow.</summary>
     public async Task GrantAsync()
     {
-        var lease = await storage.CallAsync(
-            _connection, "Lease/LeaseGrant", new LeaseGrantRequest { TTL = TtlSeconds },
-            static bytes => LeaseGrantResponse.Parser.ParseFrom(bytes));
+        var lease = await storage.CallAsync<LeaseGrantResponse>(
+            _connection, "Lease/LeaseGrant", new LeaseGrantRequest { TTL = TtlSeconds });
         _leases.Add((lease.ID, Stopwatch.GetTimestamp()));
     }
 

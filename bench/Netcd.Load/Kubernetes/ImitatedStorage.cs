@@ -54,14 +54,17 @@ internal sealed class ImitatedStorage(PollLoop loop, LoadOptions options)
 
     public NoiseValue NewValue(int bytes) => NoiseValue.Next(_random, bytes);
 
-    public async Task<T> CallAsync<T>(
-        PolledGoConnection connection, string method, IMessage request, Func<ReadOnlySpan<byte>, T> parse)
-        where T : class
+    public Task<T> CallAsync<T>(PolledGoConnection connection, string method, IMessage request)
+        where T : IMessage, new() =>
+        CallAsync(connection, method, request, new T(), static (answer, fields) => answer.MergeFrom(fields));
+
+    private async Task<T> CallAsync<T>(
+        PolledGoConnection connection, string method, IMessage request, T answer, Action<T, ReadOnlySpan<byte>> merge)
     {
         var began = Now;
         try
         {
-            return await connection.CallAsync(method, request, parse);
+            return await connection.CallAsync(method, request, answer, merge);
         }
         finally
         {
@@ -72,7 +75,9 @@ internal sealed class ImitatedStorage(PollLoop loop, LoadOptions options)
     public async Task<ObjectPage> RangeAsync(PolledGoConnection connection, RangeRequest request, ObjectCodec codec)
     {
         var known = Revision;
-        var page = await CallAsync(connection, "KV/Range", request, message => ObjectPage.Read(message, codec));
+        var page = await CallAsync(
+            connection, "KV/Range", request, new ObjectPage(codec, (int)request.Limit),
+            static (answer, fields) => answer.Merge(fields));
         Observe(page.Revision, known);
         return page;
     }
@@ -96,8 +101,7 @@ internal sealed class ImitatedStorage(PollLoop loop, LoadOptions options)
     public async Task<TxnResponse> TxnAsync(PolledGoConnection connection, TxnRequest request)
     {
         var known = Revision;
-        var answer = await CallAsync(
-            connection, "KV/Txn", request, static bytes => TxnResponse.Parser.ParseFrom(bytes));
+        var answer = await CallAsync<TxnResponse>(connection, "KV/Txn", request);
         Observe(answer.Header.Revision, answer.Succeeded ? known + 1 : known);
         return answer;
     }

@@ -20,6 +20,7 @@ internal sealed class ImitatedWatchCache(
     private Task _relisting = Task.CompletedTask;
     private long _listedRevision;
     private long _revision;
+    private bool _hasEvents;
     private string? _error;
 
     public async Task ListAndWatchAsync()
@@ -43,9 +44,16 @@ internal sealed class ImitatedWatchCache(
             ProgressNotify = true,
         };
         PolledCall? stream = null;
-        _stream = stream = new PolledCall(
-            "Watch/Watch", message => _ = _stream == stream && Take(message), error => _error = error ?? "it ended");
+        _stream = stream = new PolledCall("Watch/Watch", OnFields, error => _error = error ?? "it ended");
         connection.OpenStream(stream, new WatchRequest { CreateRequest = create });
+
+        void OnFields(ReadOnlySpan<byte> fields, bool areLast)
+        {
+            if (_stream == stream)
+            {
+                Take(fields, areLast);
+            }
+        }
     }
 
     /// <summary>Takes the event that an acknowledged write must cause, and the time when the write was sent.</summary>
@@ -78,15 +86,14 @@ internal sealed class ImitatedWatchCache(
         Check(_unmatched.Count == 0, $"has {_unmatched.Count} missing or unexpected events");
     }
 
-    private bool Take(ReadOnlySpan<byte> message)
+    private void Take(ReadOnlySpan<byte> fields, bool areLast)
     {
-        var reader = new ProtoReader(message);
-        var hasEvents = false;
+        var reader = new ProtoReader(fields);
         while (reader.TryReadTag(out var field, out var type))
         {
             if (field == EventsField)
             {
-                hasEvents = true;
+                _hasEvents = true;
                 TakeEvent(reader.ReadBytes(type));
             }
             else
@@ -95,12 +102,13 @@ internal sealed class ImitatedWatchCache(
             }
         }
 
-        if (!hasEvents)
+        // A response without events is short, so it comes in one piece.
+        if (!_hasEvents && areLast)
         {
-            TakeNotice(WatchResponse.Parser.ParseFrom(message));
+            TakeNotice(WatchResponse.Parser.ParseFrom(fields));
         }
 
-        return true;
+        _hasEvents &= !areLast;
     }
 
     private void TakeNotice(WatchResponse response)

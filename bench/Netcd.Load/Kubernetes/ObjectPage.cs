@@ -4,36 +4,40 @@ using Netcd.Proto.EtcdServer;
 namespace Netcd.Load.Kubernetes;
 
 /// <summary>The answer to a range of one resource.</summary>
-internal sealed record ObjectPage(long Revision, List<ObjectState> Objects, bool HasMore, long Count)
+internal sealed class ObjectPage(ObjectCodec codec, int limit)
 {
-    /// <summary>Reads a <c>RangeResponse</c>, and checks its keys and values without copying them.</summary>
-    public static ObjectPage Read(ReadOnlySpan<byte> message, ObjectCodec codec)
+    public long Revision { get; private set; }
+
+    public List<ObjectState> Objects { get; } = new(Math.Max(1, limit));
+
+    public bool HasMore { get; private set; }
+
+    public long Count { get; private set; }
+
+    /// <summary>Reads fields of a <c>RangeResponse</c>, and checks their keys and values without a copy.</summary>
+    public void Merge(ReadOnlySpan<byte> fields)
     {
-        var reader = new ProtoReader(message);
-        var (revision, hasMore, count) = (0L, false, 0L);
-        var objects = new List<ObjectState>(message.Length / 2048);
+        var reader = new ProtoReader(fields);
         while (reader.TryReadTag(out var field, out var type))
         {
             switch (field)
             {
                 case 1:
-                    revision = ResponseHeader.Parser.ParseFrom(reader.ReadBytes(type)).Revision;
+                    Revision = ResponseHeader.Parser.ParseFrom(reader.ReadBytes(type)).Revision;
                     break;
                 case 2:
-                    objects.Add(codec.Read(reader.ReadBytes(type)));
+                    Objects.Add(codec.Read(reader.ReadBytes(type)));
                     break;
                 case 3:
-                    hasMore = reader.ReadBool(type);
+                    HasMore = reader.ReadBool(type);
                     break;
                 case 4:
-                    count = reader.ReadInt64(type);
+                    Count = reader.ReadInt64(type);
                     break;
                 default:
                     reader.Skip(type);
                     break;
             }
         }
-
-        return new(revision, objects, hasMore, count);
     }
 }

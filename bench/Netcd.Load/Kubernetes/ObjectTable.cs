@@ -1,14 +1,16 @@
 namespace Netcd.Load.Kubernetes;
 
 /// <summary>
-/// The objects of one resource, now and at recent revisions. No method reads all objects, and unchanged ones are no
+/// The objects of one resource, now and at recent revisions. No method reads all objects, and none is
 /// work for the garbage collector. Either would stall the load generator, and its calls would seem slow.
 /// </summary>
 internal sealed class ObjectTable
 {
     private readonly List<ObjectState> _current = [];
-    private readonly Dictionary<int, List<ObjectState>> _earlier = [];
-    private readonly Queue<(int Number, long Revision)> _changes = new();
+
+    // For each recent revision, the state that its write has replaced.
+    private readonly Dictionary<long, ObjectState> _replaced = [];
+    private readonly Queue<long> _changes = new();
 
     // Each deletion adds an entry with -1, and each creation that follows one an entry with +1.
     private readonly Queue<(int Number, long Revision, int Count)> _gaps = new();
@@ -24,7 +26,7 @@ internal sealed class ObjectTable
 
     public ObjectState this[int number] => number < _current.Count ? _current[number] : default;
 
-    /// <summary>Records a write. The first writes of all objects come before any read of a count.</summary>
+    /// <summary>Records a write. Only first writes may share a revision, and they come before any count.</summary>
     public void Record(in ObjectState state)
     {
         while (_current.Count <= state.Number)
@@ -39,13 +41,8 @@ internal sealed class ObjectTable
             return;
         }
 
-        if (!_earlier.TryGetValue(state.Number, out var states))
-        {
-            _earlier.Add(state.Number, states = []);
-        }
-
-        states.Add(before);
-        _changes.Enqueue((state.Number, state.Modified));
+        _replaced.Add(state.Modified, before);
+        _changes.Enqueue(state.Modified);
         if (state.Exists != before.Exists)
         {
             _gaps.Enqueue((state.Number, state.Modified, state.Exists ? 1 : -1));
@@ -55,9 +52,16 @@ internal sealed class ObjectTable
         ForgetSome();
     }
 
-    public ObjectState At(int number, long revision) => _current[number].Modified <= revision
-        ? _current[number]
-        : Earlier(number, revision);
+    public ObjectState At(int number, long revision)
+    {
+        var state = _current[number];
+        while (state.Modified > revision)
+        {
+            state = _replaced.GetValueOrDefault(state.Modified);
+        }
+
+        return state;
+    }
 
     /// <summary>Returns how many objects existed at a revision, from a number on.</summary>
     public int CountAt(int first, long revision)
@@ -73,17 +77,12 @@ internal sealed class ObjectTable
 
     public void ForgetBefore(long revision) => OldestRevision = revision;
 
-    private ObjectState Earlier(int number, long revision) =>
-        _earlier.GetValueOrDefault(number)?.FindLast(state => state.Modified <= revision) ?? default;
-
     // Each write removes more than it adds.
     private void ForgetSome()
     {
-        for (var i = 0; i < 2 && _changes.TryPeek(out var change) && change.Revision <= OldestRevision; i++)
+        for (var i = 0; i < 2 && _changes.TryPeek(out var change) && change <= OldestRevision; i++)
         {
-            var states = _earlier[_changes.Dequeue().Number];
-            states.RemoveAt(0);
-            _ = states.Count == 0 && _earlier.Remove(change.Number);
+            _replaced.Remove(_changes.Dequeue());
             _ = _gaps.TryPeek(out var gap) && gap.Revision <= OldestRevision && _gaps.TryDequeue(out _);
         }
     }

@@ -16,6 +16,8 @@ internal sealed class PollLoop : SynchronizationContext, IDisposable
     private readonly Epoll _epoll = new();
     private readonly SafeFileHandle _timer = LoadSystemCalls.NewTimer();
     private readonly List<PolledSocket> _sockets = [];
+    private readonly Queue<PolledSocket> _readable = [];
+    private readonly Queue<PolledSocket> _writing = [];
     private readonly PriorityQueue<TaskCompletionSource, long> _sleepers = new();
     private readonly ConcurrentQueue<(SendOrPostCallback Act, object? State)> _posted = new();
     private long _alarm;
@@ -44,6 +46,9 @@ internal sealed class PollLoop : SynchronizationContext, IDisposable
         LoadException.ThrowUnless(_epoll.TryAdd(socket.Descriptor, _sockets.Count), "cannot poll a socket");
     }
 
+    /// <summary>Lets a socket send at the end of this round.</summary>
+    public void SendSoon(PolledSocket socket) => _writing.Enqueue(socket);
+
     /// <summary>Waits for a <see cref="Stopwatch"/> timestamp, without rounding to milliseconds.</summary>
     public Task UntilAsync(long timestamp)
     {
@@ -69,10 +74,12 @@ internal sealed class PollLoop : SynchronizationContext, IDisposable
     {
         while (true)
         {
-            var hasInput = false;
-            for (var i = 0; i < _sockets.Count; i++)
+            for (var left = _readable.Count; left > 0; left--)
             {
-                hasInput |= _sockets[i].ReceiveSome();
+                if (_readable.Dequeue() is var socket && socket.ReceiveSome())
+                {
+                    _readable.Enqueue(socket);
+                }
             }
 
             RunDueWork();
@@ -82,8 +89,12 @@ internal sealed class PollLoop : SynchronizationContext, IDisposable
             }
 
             BeforeSending?.Invoke();
-            _sockets.ForEach(static socket => socket.Send());
-            Wait(hasInput || !_posted.IsEmpty);
+            while (_writing.TryDequeue(out var socket))
+            {
+                socket.Send();
+            }
+
+            Wait(_readable.Count > 0 || !_posted.IsEmpty);
         }
     }
 
@@ -114,9 +125,9 @@ internal sealed class PollLoop : SynchronizationContext, IDisposable
 
         foreach (var change in _epoll.Wait())
         {
-            if (change.Token > 0)
+            if (change.Token > 0 && _sockets[(int)change.Token - 1] is var socket && socket.Notice(change))
             {
-                _sockets[(int)change.Token - 1].Notice(change);
+                _readable.Enqueue(socket);
             }
         }
     }

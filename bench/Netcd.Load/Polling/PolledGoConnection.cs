@@ -14,12 +14,14 @@ internal sealed class PolledGoConnection : PolledSocket
     private readonly Queue<(Task Answer, long Began)> _waiting = new();
     private string? _error;
 
-    private PolledGoConnection(Socket socket, TlsSession? tls, Func<byte[][], CertificateVerdict> verify, Uri endpoint)
-        : base(socket, tls, verify)
+    private PolledGoConnection(
+        PollLoop loop, Socket socket, TlsSession? tls, Func<byte[][], CertificateVerdict> verify, Uri endpoint)
+        : base(loop, socket, tls, verify)
     {
         _protocol = new GoProtocol(endpoint, Output);
         tls?.Request(endpoint.HostNameType == UriHostNameType.Dns ? endpoint.Host : "", "\u0002h2"u8);
         SayHello();
+        SendSoon();
     }
 
     /// <param name="loop">The loop that will serve the connection.</param>
@@ -41,35 +43,43 @@ internal sealed class PolledGoConnection : PolledSocket
         }
 
         var connection = new PolledGoConnection(
-            socket, context is null ? null : new TlsSession(context),
+            loop, socket, context is null ? null : new TlsSession(context),
             chain => LoadTls.Verify(options, endpoint, chain), endpoint);
         loop.Add(connection);
         return connection;
     }
 
-    /// <summary>Makes a call. <paramref name="parse"/> gets the answer's bytes, which it must not keep.</summary>
+    /// <summary>Makes a call. <paramref name="merge"/> adds some of the answer's fields to the result.</summary>
     /// <exception cref="CallFailedException">The call has ended with another status than OK.</exception>
-    public Task<T> CallAsync<T>(string method, IMessage request, Func<ReadOnlySpan<byte>, T> parse)
-        where T : class
+    public Task<T> CallAsync<T>(string method, IMessage request, T answer, Action<T, ReadOnlySpan<byte>> merge)
     {
         var answered = new TaskCompletionSource<T>();
-        T? answer = null;
-        Start(new PolledCall(method, OnMessage, OnEnd), request, GoConnection.AnswerLimit);
+        var answers = 0;
+        Start(new PolledCall(method, OnFields, OnEnd), request, GoConnection.AnswerLimit);
         ForgetAnswered();
         _waiting.Enqueue((answered.Task, Stopwatch.GetTimestamp()));
         return answered.Task;
 
-        void OnMessage(ReadOnlySpan<byte> message) =>
-            answer = answer is null ? parse(message) : throw new LoadException($"{method}: got two answers");
+        void OnFields(ReadOnlySpan<byte> fields, bool areLast)
+        {
+            merge(answer, fields);
+            answers += areLast ? 1 : 0;
+        }
 
-        void OnEnd(string? error) => _ = error is null
-            ? answered.TrySetResult(answer ?? throw new LoadException($"{method}: the call ended without an answer"))
-            : answered.TrySetException(new CallFailedException($"{method}: {error}"));
+        void OnEnd(string? error) => _ = error is null && answers == 1
+            ? answered.TrySetResult(answer)
+            : answered.TrySetException(error is null
+                ? new LoadException($"{method}: got {answers} answers")
+                : new CallFailedException($"{method}: {error}"));
     }
 
     public void OpenStream(PolledCall stream, IMessage first) => Start(stream, first, timeout: null);
 
-    public void Send(PolledCall stream, IMessage message) => _protocol.Send(stream, message, isLast: false);
+    public void Send(PolledCall stream, IMessage message)
+    {
+        _protocol.Send(stream, message, isLast: false);
+        SendSoon();
+    }
 
     /// <summary>Fails all calls if one has waited for <see cref="GoConnection.AnswerLimit"/>.</summary>
     public void EndOverdueCalls()
@@ -92,6 +102,7 @@ internal sealed class PolledGoConnection : PolledSocket
     {
         _protocol.Start(_error is null ? call : throw new CallFailedException($"{call.Method}: {_error}"), timeout);
         _protocol.Send(call, request, isLast: timeout is not null);
+        SendSoon();
     }
 
     private void ForgetAnswered()

@@ -8,11 +8,12 @@ using Netcd.Native.Tls;
 namespace Netcd.Load.Polling;
 
 /// <summary>A socket of a <see cref="PollLoop"/>, with OpenSSL on top if there is a session.</summary>
+/// <param name="loop">The loop, to which the caller adds this.</param>
 /// <param name="socket">A connected socket.</param>
 /// <param name="tls">A session that has not begun its handshake.</param>
 /// <param name="verify">Decides on the other side's certificates.</param>
-internal abstract class PolledSocket(Socket socket, TlsSession? tls, Func<byte[][], CertificateVerdict> verify)
-    : IDisposable
+internal abstract class PolledSocket(
+    PollLoop loop, Socket socket, TlsSession? tls, Func<byte[][], CertificateVerdict> verify) : IDisposable
 {
     // So much is read or encrypted at once. Then it is still in the processor's cache, and other sockets get a turn.
     private const int TurnBytes = 128 * 1024;
@@ -32,27 +33,34 @@ internal abstract class PolledSocket(Socket socket, TlsSession? tls, Func<byte[]
     private bool _isEnding;
     private bool _isFull;
     private bool _isClosed;
+    private bool _sendsSoon;
 
     public int Descriptor { get; } = (int)socket.Handle;
 
-    /// <summary>The bytes to send at the end of the loop's round.</summary>
+    /// <summary>The bytes to send. Outside <see cref="Process"/>, call <see cref="SendSoon"/> too.</summary>
     protected ArrayBufferWriter<byte> Output { get; } = new();
 
-    public void Notice(SocketEvent change)
+    /// <summary>Takes an event. Returns true if the socket needs turns for input from now on.</summary>
+    public bool Notice(SocketEvent change)
     {
-        _isReadable |= change.IsReadable;
+        var wasReadable = _isReadable;
         _isEnding |= change.IsEnding;
         _isFull &= !change.IsWritable;
+
+        // Each turn for input is followed by sending, so a socket that has room again gets such a turn too.
+        _isReadable |= change.IsReadable || (change.IsWritable && _unsent.WrittenCount > 0);
+        return _isReadable && !wasReadable;
     }
 
     /// <summary>Processes a part of the input. Returns whether there may be more.</summary>
     public bool ReceiveSome()
     {
-        if (!_isReadable || _isClosed)
+        if (_isClosed)
         {
             return false;
         }
 
+        SendSoon();
         var room = tls is null ? Content.AsSpan(_restBytes, TurnBytes) : Records;
         var count = SocketCalls.Receive(Descriptor, room);
         _isReadable = count == TurnBytes || (count > 0 && _isEnding);
@@ -74,6 +82,7 @@ internal abstract class PolledSocket(Socket socket, TlsSession? tls, Func<byte[]
 
     public void Send()
     {
+        _sendsSoon = false;
         while (!_isFull && !_isClosed && (_unsent.WrittenCount > 0 || TrySeal()))
         {
             var count = SocketCalls.Send(Descriptor, _unsent.WrittenSpan[_sentBytes..]);
@@ -95,6 +104,15 @@ internal abstract class PolledSocket(Socket socket, TlsSession? tls, Func<byte[]
     {
         tls?.Dispose();
         socket.Dispose();
+    }
+
+    protected void SendSoon()
+    {
+        if (!_sendsSoon)
+        {
+            _sendsSoon = true;
+            loop.SendSoon(this);
+        }
     }
 
     /// <summary>Writes a client's first message of the handshake.</summary>
