@@ -95,6 +95,16 @@ internal static unsafe partial class LibSsl
         TlsContext context, delegate* unmanaged<nint, byte**, byte*, byte*, uint, nint, int> callback, nint argument);
 
     [LibraryImport(Library)]
+    internal static partial void SSL_CTX_set_client_hello_cb(
+        TlsContext context, delegate* unmanaged<nint, int*, nint, int> callback, nint argument);
+
+    [LibraryImport(Library)]
+    internal static partial int SSL_client_hello_get0_ext(nint session, uint type, out byte* bytes, out nuint length);
+
+    [LibraryImport(Library)]
+    internal static partial int SSL_get_security_level(nint session);
+
+    [LibraryImport(Library)]
     internal static partial nint X509_STORE_CTX_get0_untrusted(nint store);
 
     [LibraryImport(Library)]

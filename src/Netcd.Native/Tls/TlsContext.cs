@@ -12,10 +12,10 @@ namespace Netcd.Native.Tls;
 public sealed unsafe class TlsContext : SafeHandleZeroOrMinusOneIsInvalid
 {
     // Commands of SSL_CTX_ctrl.
+    internal const int SetGroups = 92;
     private const int SetMode = 33;
     private const int SetSessionCache = 44;
     private const int AddChainCertificate = 89;
-    private const int SetGroups = 92;
     private const int SetLowestVersion = 123;
     private const int SetHighestVersion = 124;
 
@@ -132,6 +132,10 @@ public sealed unsafe class TlsContext : SafeHandleZeroOrMinusOneIsInvalid
         Check(Array.Exists(Groups, list => LibSsl.SSL_CTX_ctrl(this, SetGroups, 0, list) == 1));
         LibSsl.ERR_clear_error();
         LibSsl.SSL_CTX_set_alpn_select_cb(this, &SelectProtocol, 0);
+        if (options is { IsServer: true, AllowsTls13: true })
+        {
+            LibSsl.SSL_CTX_set_client_hello_cb(this, &KeyExchangeChoice.OnClientHello, 0);
+        }
     }
 
     // OpenSSL takes references of its own to the certificates and the key.

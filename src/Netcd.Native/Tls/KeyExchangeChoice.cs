@@ -1,0 +1,72 @@
+using System.Buffers.Binary;
+using System.Runtime.InteropServices;
+
+namespace Netcd.Native.Tls;
+
+/// <summary>
+/// Asks a client of TLS 1.3 for a key of X25519 or P-256, if it has only sent keys of P-384 or P-521 but supports
+/// the others. That takes one more round trip. OpenSSL 3.0 needs 3 ms for P-384, and 0.1 ms for X25519.
+/// </summary>
+internal static unsafe class KeyExchangeChoice
+{
+    // The numbers of extensions and groups in RFC 8446.
+    private const int SupportedGroups = 10;
+    private const int SupportedVersions = 43;
+    private const int KeyShares = 51;
+    private const int P256 = 23;
+    private const int P384 = 24;
+    private const int P521 = 25;
+
+    // Higher levels forbid the quick groups.
+    private const int SecurityLevelMax = 3;
+    private const int Continue = 1;
+
+    [UnmanagedCallersOnly]
+    internal static int OnClientHello(nint session, int* alert, nint state)
+    {
+        // In TLS 1.2, the groups would also limit the curve of the client's certificate.
+        if (HasOnlySlowKeys(Extension(session, KeyShares, lengthBytes: 2))
+            && Has(Extension(session, SupportedVersions, lengthBytes: 1), TlsSession.Tls13Number)
+            && Has(Extension(session, SupportedGroups, lengthBytes: 2), P256)
+            && LibSsl.SSL_get_security_level(session) <= SecurityLevelMax)
+        {
+            // In FIPS mode there is no X25519. If both lists fail, the context's groups stay.
+            _ = LibSsl.SSL_ctrl(session, TlsContext.SetGroups, 0, "X25519:P-256") == 1
+                || LibSsl.SSL_ctrl(session, TlsContext.SetGroups, 0, "P-256") == 1;
+            LibSsl.ERR_clear_error();
+        }
+
+        return Continue;
+    }
+
+    // Returns the extension's list without its length. OpenSSL refuses a malformed one afterwards.
+    private static ReadOnlySpan<byte> Extension(nint session, uint type, int lengthBytes) =>
+        LibSsl.SSL_client_hello_get0_ext(session, type, out var bytes, out var length) == 1 && (int)length > lengthBytes
+            ? new ReadOnlySpan<byte>(bytes + lengthBytes, (int)length - lengthBytes)
+            : [];
+
+    private static bool Has(ReadOnlySpan<byte> numbers, int wanted)
+    {
+        for (; numbers.Length >= 2; numbers = numbers[2..])
+        {
+            if (BinaryPrimitives.ReadUInt16BigEndian(numbers) == wanted)
+            {
+                return true;
+            }
+        }
+
+        return false;
+    }
+
+    // Each share has a group, a length and a key.
+    private static bool HasOnlySlowKeys(ReadOnlySpan<byte> shares)
+    {
+        var hasAny = !shares.IsEmpty;
+        while (shares.Length >= 4 && BinaryPrimitives.ReadUInt16BigEndian(shares) is P384 or P521)
+        {
+            shares = shares[Math.Min(shares.Length, 4 + BinaryPrimitives.ReadUInt16BigEndian(shares[2..]))..];
+        }
+
+        return hasAny && shares.IsEmpty;
+    }
+}
