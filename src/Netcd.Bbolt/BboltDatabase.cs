@@ -49,7 +49,7 @@ public sealed class BboltDatabase : IDisposable
         _file = file;
         _metas = metas;
         _options = options;
-        _pageWriter = new PageWriter(file.File, metas.Active.PageSizeBytes);
+        _pageWriter = new PageWriter(file.File, metas.Active.PageSizeBytes, syncs: !options.NoSync);
         _usedPages = new UsedPageMap(metas.Active.PageSizeBytes);
         _current = new PageSource(file.Map, file.Path, metas.Active);
         _free = new FreePages();

@@ -11,14 +11,20 @@ namespace Netcd.Wal;
 /// </summary>
 public static class FilePurger
 {
+    // The share grows with the excess, so a gradual purge keeps up with any writer.
+    private const int GradualShare = 32;
+
     /// <summary>Deletes files and returns their names.</summary>
     /// <param name="disk">The disk with the files.</param>
     /// <param name="directory">The directory; a missing one counts as empty.</param>
     /// <param name="suffix">The files' suffix, e.g. <c>.wal</c>.</param>
     /// <param name="max">How many files to keep; 0 means no limit.</param>
     /// <param name="onlyUnlocked">Whether to stop at the first file that is in use (segments of the log).</param>
+    /// <param name="isGradual">
+    /// Whether to delete only one file, or a small share of very many. The caller repeats that until none is deleted.
+    /// </param>
     public static IReadOnlyList<string> Purge(
-        IDisk disk, string directory, string suffix, int max, bool onlyUnlocked)
+        IDisk disk, string directory, string suffix, int max, bool onlyUnlocked, bool isGradual = false)
     {
         var deleted = new List<string>();
         if (max == 0 || !disk.DirectoryExists(directory))
@@ -35,7 +41,9 @@ public static class FilePurger
             }
         }
 
-        for (var i = 0; i < names.Count - max; i++)
+        var excess = names.Count - max;
+        var count = isGradual ? Math.Min(excess, 1 + (excess / GradualShare)) : excess;
+        for (var i = 0; i < count; i++)
         {
             Invariant.Check(string.CompareOrdinal(names[i], names[i + 1]) <= 0, $"{names[i]} is not the oldest file");
             var path = $"{directory}/{names[i]}";

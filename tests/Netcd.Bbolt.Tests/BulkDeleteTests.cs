@@ -1,6 +1,7 @@
 using System.Buffers.Binary;
 using Netcd.Base;
 using Netcd.Bbolt.Tests.Support;
+using Netcd.TestKit.Disk;
 
 namespace Netcd.Bbolt.Tests;
 
@@ -100,9 +101,36 @@ public sealed class BulkDeleteTests
         }
     }
 
-    private static BboltDatabase Filled(int keyBytes, int count)
+    [Fact]
+    public void A_commit_of_scattered_pages_waits_for_the_device_after_each_128_writes()
     {
-        var database = TestDatabase.Open(TestDatabase.NewDisk());
+        var disk = TestDatabase.NewDisk();
+        var waits = new List<(long Offset, long End, int Writes)>();
+        disk.OnWaitForWrites = (offset, length) => waits.Add((offset, offset + length, disk.Calls(SimCall.Write)));
+        using var database = Filled(8, 30_000, disk);
+        DeleteEach(40, first: 0);
+        Assert.Empty(waits);
+
+        // These changes go to the pages that the first ones have freed.
+        var before = disk.Calls(SimCall.Write);
+        DeleteEach(40, first: 20);
+
+        Assert.InRange(waits.Count, 3, 10);
+        Assert.Equal(waits.Select((_, i) => before + (128 * (i + 1))), waits.Select(wait => wait.Writes));
+        Assert.All(waits.Zip(waits.Skip(1)), pair => Assert.InRange(pair.First.End, pair.First.Offset + (128 * 4096), pair.Second.Offset));
+
+        disk.OnWaitForWrites = (_, _) => throw new IOException("the device has failed");
+        Assert.Throws<IOException>(() => DeleteEach(40, first: 10));
+        using var reader = database.BeginRead();
+        Assert.Equal(30_000 - 1500, Numbers(reader).Count);
+
+        void DeleteEach(int step, int first) => database.Update(transaction => transaction.CreateBucket("key"u8).Delete(
+            new KeyList([.. Enumerable.Range(0, 30_000 / step).Select(i => first + (i * step))], 8)));
+    }
+
+    private static BboltDatabase Filled(int keyBytes, int count, SimDisk? disk = null)
+    {
+        var database = TestDatabase.Open(disk ?? TestDatabase.NewDisk());
         var keys = new KeyList([.. Enumerable.Range(0, count)], keyBytes);
         database.Update(transaction =>
         {

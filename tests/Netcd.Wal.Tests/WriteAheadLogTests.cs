@@ -278,6 +278,28 @@ public sealed class WriteAheadLogTests
     }
 
     [Fact]
+    public void A_gradual_purge_deletes_one_file_at_a_time_and_more_of_very_many()
+    {
+        var disk = NewDisk();
+        using var log = WriteAheadLog.Create(disk, WalPath, "m"u8, SmallSegments);
+        for (ulong index = 1; index <= 70; index++)
+        {
+            AppendAndPersist(log, NewState(index), NewEntry(index, bytes: 5000));
+        }
+
+        log.SaveSnapshot(NewSnapshot(70));
+        log.ReleaseTo(new LogIndex(70));
+        List<int> rounds = [];
+        while (FilePurger.Purge(disk, WalPath, ".wal", 5, onlyUnlocked: true, isGradual: true).Count is > 0 and var count)
+        {
+            rounds.Add(count);
+        }
+
+        Assert.Equal([3, .. Enumerable.Repeat(2, 16), .. Enumerable.Repeat(1, 31)], rounds);
+        Assert.Equal(5, disk.List(WalPath).Count(name => name.EndsWith(".wal", StringComparison.Ordinal)));
+    }
+
+    [Fact]
     public void Released_segments_can_be_purged_and_the_one_with_the_index_stays()
     {
         var disk = NewDisk();

@@ -9,9 +9,13 @@ namespace Netcd.Bbolt.Writing;
 /// Writes the dirty pages of a commit in ascending order, combining neighbours into writes of up to 1 MiB. Owned by the
 /// database and used by one commit at a time.
 /// </summary>
-internal sealed class PageWriter(IDiskFile file, int pageSizeBytes)
+internal sealed class PageWriter(IDiskFile file, int pageSizeBytes, bool syncs)
 {
     private static int PageBufferBytes => Knob.Of(1 << 20, least: FirstBufferBytes);
+
+    // A compaction changes pages all over the file. If one sync sent thousands of them to the device, the syncs of the
+    // log would wait behind them. So after this many writes, the commit waits until the device has taken them.
+    private static int WritesBetweenWaits => Knob.Of(128, least: 1);
 
     // Enough for the commits of an idle member.
     private const int FirstBufferBytes = 32 << 10;
@@ -22,6 +26,10 @@ internal sealed class PageWriter(IDiskFile file, int pageSizeBytes)
     // File offset of the first byte in the buffer.
     private long _offset;
     private bool _beginsSync;
+
+    // The writes since the last wait, and where the first of them begins.
+    private int _writes;
+    private long _firstOffset;
 
     /// <param name="space">Has the pages.</param>
     /// <param name="beginsSync">Whether the disk gets each long write at once, while the next is prepared.</param>
@@ -38,7 +46,7 @@ internal sealed class PageWriter(IDiskFile file, int pageSizeBytes)
         }
 
         var previousEnd = 2;
-        _filled = 0;
+        (_filled, _writes) = (0, 0);
         foreach (ref readonly var dirty in CollectionsMarshal.AsSpan(space.Dirty))
         {
             Invariant.Check(dirty.PageId >= previousEnd, $"page {dirty.PageId} is written twice or is a meta");
@@ -79,6 +87,13 @@ internal sealed class PageWriter(IDiskFile file, int pageSizeBytes)
             if (_beginsSync && _filled > FirstBufferBytes)
             {
                 file.BeginSync(_offset, _filled);
+            }
+
+            _firstOffset = _writes++ == 0 ? _offset : _firstOffset;
+            if (syncs && _writes == WritesBetweenWaits)
+            {
+                _writes = 0;
+                file.WaitForWrites(_firstOffset, _offset + _filled - _firstOffset);
             }
 
             _filled = 0;

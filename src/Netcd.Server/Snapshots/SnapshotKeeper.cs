@@ -30,6 +30,8 @@ internal sealed class SnapshotKeeper(
     // No follower needs the log up to here any more. Written by the raft loop, read by the housekeeper.
     private ulong _unneeded;
 
+    private volatile bool _isPurgingLog;
+
     // The newest snapshot on disk.
     private LogIndex _saved;
 
@@ -84,6 +86,9 @@ internal sealed class SnapshotKeeper(
             Remind?.Invoke();
         }
     }
+
+    /// <summary>Whether <see cref="PurgeLog"/> may have more to do. Thread safe.</summary>
+    internal bool IsPurgingLog => _isPurgingLog;
 
     internal bool IsDue(LogIndex applied) =>
         applied > _inMemory + MemberLimits.MemorySnapshotEntries || IsDiskSnapshotDue(applied)
@@ -164,7 +169,20 @@ internal sealed class SnapshotKeeper(
         snapshots.ReleaseDatabases(core.Waiters.Applied.Next);
         core.Received.Release(core.Waiters.Applied);
         FilePurger.Purge(disk, layout.Snapshots, ".snap", options.SnapshotFilesMax, onlyUnlocked: false);
-        FilePurger.Purge(disk, layout.Wal, ".wal", options.WalFilesMax, onlyUnlocked: true);
+        PurgeLog();
+    }
+
+    /// <summary>
+    /// Deletes some segments of the log. Freeing one can hold up the log's syncs for 40 ms, so after a burst of writes
+    /// they are not all deleted at once, unless space is short.
+    /// </summary>
+    internal void PurgeLog()
+    {
+        housekeeper.CheckOwner();
+        var isGradual = !_log.IsShortOfSpace;
+        var deleted = FilePurger.Purge(
+            core.Options.Disk, core.Layout.Wal, ".wal", core.Options.WalFilesMax, onlyUnlocked: true, isGradual);
+        _isPurgingLog = isGradual && deleted.Count > 0;
     }
 
     private void Raise(Need need)

@@ -48,6 +48,10 @@ internal sealed class Housekeeper
         {
             PrepareLog();
             Snapshots.RemindIfWaiting();
+            if (Snapshots.IsPurgingLog)
+            {
+                Loop.PostOnce(Snapshots.PurgeLog);
+            }
         }
 
         if (ticks % MemberLimits.PurgeRoundTicks == 0)

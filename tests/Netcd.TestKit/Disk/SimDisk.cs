@@ -40,6 +40,9 @@ public sealed class SimDisk : IDisk
     /// <summary>Whether calls that make a file longer fail for lack of space.</summary>
     public bool IsFull { get; set; }
 
+    /// <summary>Gets the offset and the length of each <see cref="IDiskFile.WaitForWrites"/>. It may throw.</summary>
+    public Action<long, long>? OnWaitForWrites { get; set; }
+
     /// <summary>Number of calls that have failed as planned, or because the disk was full.</summary>
     public int Failures { get; private set; }
 

@@ -92,6 +92,8 @@ internal sealed class SimDiskFile(SimDisk disk, string path, SimFileNode node, b
         // Nothing to do, because a simulated crash decides which unsynced data has reached the disk.
     }
 
+    public void WaitForWrites(long offset, long length) => disk.OnWaitForWrites?.Invoke(offset, length);
+
     public void SyncData()
     {
         disk.WaitWhileHanging();
