@@ -20,6 +20,9 @@ public ref struct BboltCursor
     private const int ScannedHeadBytes = PageFormat.HeaderBytes + (ScannedEntriesMax * PageFormat.ElementBytes);
     private const int ScannedEntryBytes = 112;
 
+    // After that, the processor has noticed the pattern.
+    private const int PrefetchedValueBytesMax = 8192;
+
     private readonly PageSource _source;
     private readonly BucketHeader _bucket;
     private CursorPath _path;
@@ -80,6 +83,10 @@ public ref struct BboltCursor
             return valueSize;
         }
     }
+
+    /// <summary>Prefetches the beginning of the value, for a caller that reads all of it next.</summary>
+    public readonly void PrefetchValue() =>
+        _source.Prefetch(ValueLocation(out var valueBytes), Math.Min(valueBytes, PrefetchedValueBytesMax));
 
     /// <summary>Moves to the first entry; false if the bucket is empty.</summary>
     public bool First()

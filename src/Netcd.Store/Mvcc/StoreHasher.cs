@@ -75,6 +75,11 @@ internal sealed class StoreHasher
             }
 
             var value = cursor.Value;
+            if (value.Length > RecordCostBytes)
+            {
+                cursor.PrefetchValue();
+            }
+
             if (!Add(key, value))
             {
                 return false;

@@ -2,6 +2,7 @@ using Netcd.Base;
 using Netcd.Store.Checkpoints;
 using Netcd.Store.Indexing;
 using Netcd.Store.Opening;
+using Netcd.Store.Ranges;
 using Netcd.Store.Storage;
 
 namespace Netcd.Store.Mvcc;
@@ -25,6 +26,8 @@ internal sealed class StoreState(Backend backend, KeyIndex index, OrphanedKeys o
     public Backend Backend { get; } = backend;
 
     public KeyIndex Index { get; } = index;
+
+    public PageCounts PageCounts { get; } = new();
 
     public OrphanedKeys Orphans { get; } = orphans;
 

@@ -11,6 +11,8 @@ namespace Netcd.Store.Ranges;
 /// </summary>
 internal static class BulkLocator
 {
+    private const int SubBits = 20;
+
     // With fewer revisions than this, sorting costs more than the page misses that it saves.
     private static int SortedLookupsMin => Knob.Of(32, least: 2);
 
@@ -41,11 +43,14 @@ internal static class BulkLocator
         }
     }
 
+    // Records of one transaction share their main revision. Huge numbers get a worse order, but any order is correct.
+    private static long OrderOf(RecordLocation revision) => (revision.Position << SubBits) + revision.Length;
+
     private static bool IsAscending(ReadOnlySpan<RecordLocation> records)
     {
         for (var i = 1; i < records.Length; i++)
         {
-            if (records[i].Position < records[i - 1].Position)
+            if (OrderOf(records[i]) < OrderOf(records[i - 1]))
             {
                 return false;
             }
@@ -56,17 +61,17 @@ internal static class BulkLocator
 
     private static void LocateSorted(BackendView view, Span<RecordLocation> records)
     {
-        var mains = Pool.Rent<long>(records.Length);
+        var order = Pool.Rent<long>(records.Length);
         var positions = Pool.Rent<int>(records.Length);
         try
         {
             for (var i = 0; i < records.Length; i++)
             {
-                mains[i] = records[i].Position;
+                order[i] = OrderOf(records[i]);
                 positions[i] = i;
             }
 
-            Array.Sort(mains, positions, 0, records.Length);
+            Array.Sort(order, positions, 0, records.Length);
             var locator = view.OpenLocator();
             foreach (var position in positions.AsSpan(0, records.Length))
             {
@@ -76,7 +81,7 @@ internal static class BulkLocator
         }
         finally
         {
-            Pool.Return(mains);
+            Pool.Return(order);
             Pool.Return(positions);
         }
     }

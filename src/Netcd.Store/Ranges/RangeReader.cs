@@ -63,7 +63,7 @@ internal static class RangeReader
         var completed = false;
         try
         {
-            var total = Search(state.Index, query, revision, chosen);
+            var total = Search(state, query, revision, chosen);
             if (revision < state.CompactRevision)
             {
                 return StoreStatus.Compacted;
@@ -90,8 +90,9 @@ internal static class RangeReader
 
     // Fills the selection with revisions, not yet with locations, and returns the number of keys in the range; null
     // if a brief read gives up.
-    private static long? Search(KeyIndex index, in RangeQuery query, long revision, RangeSelection selection)
+    private static long? Search(StoreState state, in RangeQuery query, long revision, RangeSelection selection)
     {
+        var index = state.Index;
         if (query.RangeEnd.IsEmpty)
         {
             if (!index.TryGet(query.Key, revision, out var entry))
@@ -123,7 +124,7 @@ internal static class RangeReader
         // Comparing two values takes time in proportion to their length.
         return query.IsBrief && query.SortTarget == RangeSortTarget.Value
             ? null
-            : SearchMany(index, query, revision, stepsMax, selection);
+            : SearchMany(state, query, revision, stepsMax, selection);
     }
 
     // Each waiter for a lock asks for the oldest key and for the one before its own. Selects that key, and another one
@@ -163,7 +164,7 @@ internal static class RangeReader
     }
 
     private static long? SearchMany(
-        KeyIndex index, in RangeQuery query, long revision, long stepsMax, RangeSelection selection)
+        StoreState state, in RangeQuery query, long revision, long stepsMax, RangeSelection selection)
     {
         // One key more than the limit shows whether there are more. An order or a filter needs all keys first. A target
         // without an order does not (upstream: txn/range.go), so only the first limit + 1 keys are sorted.
@@ -171,7 +172,11 @@ internal static class RangeReader
         var wanted = cut && query.Limit is > 0 and < int.MaxValue ? query.Limit + 1 : long.MaxValue;
         var recordsMax = query.IsBrief ? BriefRecordsMax : int.MaxValue;
         var total = 0L;
-        using (var cursor = index.OpenCursor(query.Key, query.RangeEnd, revision, stepsMax))
+
+        // Inside a write transaction, the count of its own revision may still change.
+        var pageKeys = wanted < long.MaxValue && revision <= state.CurrentRevision ? query.Limit : 0;
+        byte[]? lastKey = null;
+        using (var cursor = state.Index.OpenCursor(query.Key, query.RangeEnd, revision, stepsMax))
         {
             while (cursor.MoveNext())
             {
@@ -180,6 +185,11 @@ internal static class RangeReader
                 if (query.Admits(entry.CreateRevision, entry.Modified.Main))
                 {
                     selection.AddRevision(entry.Modified);
+                }
+
+                if (total == pageKeys && PageCounts.Wants(query, cursor.Key))
+                {
+                    lastKey = cursor.Key.ToArray();
                 }
 
                 if (total == wanted || selection.KvCount > recordsMax)
@@ -194,7 +204,19 @@ internal static class RangeReader
             }
         }
 
-        return total == wanted ? index.CountWithin(query.Key, query.RangeEnd, revision, stepsMax) : total;
+        if (total < wanted)
+        {
+            return total;
+        }
+
+        var count = state.PageCounts.Take(query, revision)
+            ?? state.Index.CountWithin(query.Key, query.RangeEnd, revision, stepsMax);
+        if (count is { } known && lastKey is not null)
+        {
+            state.PageCounts.Add(revision, lastKey, query.RangeEnd, known - pageKeys);
+        }
+
+        return count;
     }
 
     private static void Finish(in RangeQuery query, RangeSelection selection, BackendView? view, long total)
