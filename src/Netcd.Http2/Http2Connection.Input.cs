@@ -431,7 +431,11 @@ public sealed partial class Http2Connection
         }
         else
         {
-            _output.WritePing(payload, acknowledge: true);
+            if (!_bandwidthPings.TryHold(payload, isSending: _ready.First is not null, _output))
+            {
+                _output.WritePing(payload, acknowledge: true);
+            }
+
             ChargeNuisance(1);
         }
     }

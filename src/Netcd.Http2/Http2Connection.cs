@@ -44,6 +44,7 @@ public sealed partial class Http2Connection
 
     private AbuseGuard _guard;
     private PingStrikes _pings;
+    private BandwidthPings _bandwidthPings;
     private Keepalive _keepalive;
 
     // The timestamp of the current turn.
@@ -117,6 +118,12 @@ public sealed partial class Http2Connection
     /// </summary>
     public bool IsSendQueueFull => _sendQueue.IsFull;
 
+    /// <summary>
+    /// Whether the answer to a PING waits for the next output. Call <see cref="Tick"/> after
+    /// <see cref="Http2Limits.HeldPingTime"/> then.
+    /// </summary>
+    public bool HoldsPing => _bandwidthPings.IsHeld;
+
     public int OpenStreams => _streams.Count;
 
     /// <summary>Whether any open stream matches a condition.</summary>
@@ -188,6 +195,10 @@ public sealed partial class Http2Connection
             PumpBodies();
         }
         while (ReportEnds());
+        if (_output.UnflushedBytes > 0 && !IsClosed)
+        {
+            _bandwidthPings.Release(_output);
+        }
     }
 
     /// <summary>
@@ -223,6 +234,7 @@ public sealed partial class Http2Connection
 
         if (!IsClosed)
         {
+            _bandwidthPings.Release(_output);
             if (!_keepalive.TryTick(now, out var sendPing, out var nextKeepalive))
             {
                 Close(Http2ErrorCode.NoError, "keepalive ping not answered");

@@ -138,6 +138,9 @@ public static class Http2Limits
     /// </summary>
     public static readonly TimeSpan DrainPingTimeout = TimeSpan.FromMinutes(1);
 
+    /// <summary>How long the answer to a PING may wait: as long as kubeadm's members wait to report progress.</summary>
+    public static readonly TimeSpan HeldPingTime = TimeSpan.FromSeconds(5);
+
     /// <summary>Minimum time between PINGs of a client without open streams. Same as in grpc-go.</summary>
     public static readonly TimeSpan IdlePingMinTime = TimeSpan.FromHours(2);
 }

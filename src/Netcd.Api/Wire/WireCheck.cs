@@ -42,7 +42,14 @@ internal ref struct WireCheck
         _current = new Frame(shape, 0, input.Length);
     }
 
-    public static WireVerdict Of(MessageShape shape, ReadOnlySpan<byte> message) => new WireCheck(shape, message).Run();
+    public static WireVerdict Of(MessageShape shape, ReadOnlySpan<byte> message) =>
+        UsualRequest.DepthOf(shape, message) is not UsualRequest.Unusual and var depth
+            ? new WireVerdict(null, depth, IsCanonical: true)
+            : InFull(shape, message);
+
+    /// <summary>Gives the same verdict without the shortcut for usual requests.</summary>
+    public static WireVerdict InFull(MessageShape shape, ReadOnlySpan<byte> message) =>
+        new WireCheck(shape, message).Run();
 
     private WireVerdict Run()
     {

@@ -168,6 +168,7 @@ internal sealed class CallDispatcher : IHttp2Handler
     public void Apply(in InboxItem item)
     {
         var stream = Connection.Find(item.StreamId, item.Generation);
+        var state = stream?.State;
         switch (stream?.State)
         {
             case GrpcUnaryCall { IsPending: true } call when item.Kind == InboxKind.Reply:
@@ -193,7 +194,7 @@ internal sealed class CallDispatcher : IHttp2Handler
 
         if (item.Kind == InboxKind.Reply)
         {
-            Unary.OnReplied(item.StreamId);
+            Unary.OnReplied(item.StreamId, state as GrpcUnaryCall);
         }
     }
 

@@ -57,6 +57,7 @@ internal sealed class ConnectionDriver : ICallOwner, ICallState, IDeadlineOwner,
     private readonly ConnectionInbox _inbox = new();
     private readonly WheelTimer _clock;
     private readonly WheelTimer _farewell;
+    private readonly WheelTimer _heldPing;
     private readonly TaskCompletionSource _finished = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly CancellationToken _drainToken;
     private readonly Action _onFlushed;
@@ -100,6 +101,7 @@ internal sealed class ConnectionDriver : ICallOwner, ICallState, IDeadlineOwner,
         _calls.Attach(_http2);
         _clock = new WheelTimer(this);
         _farewell = new WheelTimer(this);
+        _heldPing = new WheelTimer(this) { IsRough = true };
         _onFlushed = () => Raise(FlushDone, inline: true);
         _takeTurns = () => TakeTurns(isGuest: false);
         _drainToken = connection.Features.Get<IConnectionLifetimeNotificationFeature>()?.ConnectionClosedRequested
@@ -345,6 +347,12 @@ internal sealed class ConnectionDriver : ICallOwner, ICallState, IDeadlineOwner,
         }
 
         _calls.AfterPump();
+        if (_http2.HoldsPing && _heldPing.Wheel is null)
+        {
+            // It is not canceled when the answer leaves, so a busy connection sets it only every few seconds.
+            _server.Deadlines.Schedule(_heldPing, 0, 0, now + Ticks(Http2Limits.HeldPingTime));
+        }
+
         if (now >= _farewellDue && !_http2.HasStream(CallDispatcher.EndsByItself))
         {
             _http2.Close(Http2ErrorCode.NoError, "server stopped");
@@ -555,6 +563,7 @@ internal sealed class ConnectionDriver : ICallOwner, ICallState, IDeadlineOwner,
         _isFinished = true;
         _server.Deadlines.Cancel(_clock);
         _server.Deadlines.Cancel(_farewell);
+        _server.Deadlines.Cancel(_heldPing);
         _drainRegistration.Unregister();
         _inbox.Close();
         for (_items ??= _inbox.Take(); _items is not null; (_items, _handled) = (_inbox.Take(), 0))

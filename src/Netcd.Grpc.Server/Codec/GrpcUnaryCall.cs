@@ -51,6 +51,9 @@ internal sealed class GrpcUnaryCall(IDeadlineOwner owner, TimeProvider time) : I
     /// <summary>The call's place in a queue of held calls; null if it is in none.</summary>
     public LinkedListNode<HeldCall>? Place { get; set; }
 
+    /// <summary>Set while the call counts in its connection's <see cref="WriteShare"/>.</summary>
+    public (int StreamId, int Bytes) RunningWrite { get; set; }
+
     public ref MessageReader Reader => ref _reader;
 
     public void Begin(Method method, in RequestHead head, int receiveBytesMax, long due)

@@ -130,9 +130,9 @@ internal sealed class UnaryCalls(
     }
 
     /// <summary>Called after each reply of a handler, also if its call has ended.</summary>
-    public void OnReplied(int streamId)
+    public void OnReplied(int streamId, GrpcUnaryCall? call)
     {
-        if (_writes.OnReplied(streamId))
+        if (_writes.OnReplied(streamId, call))
         {
             Resume();
         }
@@ -141,6 +141,8 @@ internal sealed class UnaryCalls(
     /// <summary>Ends a call whose deadline has passed.</summary>
     public void Expire(Http2Stream stream, GrpcUnaryCall call)
     {
+        // The handler's reply may be the next item, and the end of the stream is only reported after that.
+        _writes.OnEnded(call);
         if (call.IsPending)
         {
             Answer(stream, call, Reply.Error(GrpcErrors.DeadlineExceeded));
@@ -148,7 +150,6 @@ internal sealed class UnaryCalls(
         else if (call.IsWatched)
         {
             _waiting.Forget(call);
-            _writes.Forget(call);
             call.HasMessage = true;
             Refuse(stream, call, GrpcErrors.DeadlineExceeded);
         }
@@ -187,7 +188,7 @@ internal sealed class UnaryCalls(
     public void OnClosed(GrpcUnaryCall call)
     {
         _waiting.Forget(call);
-        _writes.Forget(call);
+        _writes.OnEnded(call);
         TakeView(call);
         if (call.IsPending)
         {
@@ -317,7 +318,7 @@ internal sealed class UnaryCalls(
                 Await(stream, call);
                 if (method.IsWrite)
                 {
-                    _writes.OnRunning(stream.Id, message.Length);
+                    _writes.OnRunning(call, stream.Id, message.Length);
                 }
             }
         }

@@ -14,9 +14,11 @@ internal sealed class WriteShare(CodecServer server)
     // About what a call takes besides its message.
     private const int CallBytes = 1024;
 
-    // The lengths of the requests whose handler has not replied, by stream. A canceled write is still in the queue.
-    private readonly Dictionary<int, int> _running = [];
+    // The lengths of the requests whose call has ended before the handler has replied, by stream. A canceled write is
+    // still in the queue.
+    private Dictionary<int, int>? _ended;
     private HeldCalls _held;
+    private int _running;
     private long _runningBytes;
     private long _heldBytes;
 
@@ -25,20 +27,44 @@ internal sealed class WriteShare(CodecServer server)
     public bool MustHold => HoldsCalls || IsFull;
 
     private bool IsFull =>
-        _running.Count >= server.Limits.RunningWritesMax || _runningBytes >= server.Limits.RunningWriteBytesMax;
+        _running >= server.Limits.RunningWritesMax || _runningBytes >= server.Limits.RunningWriteBytesMax;
 
-    public void OnRunning(int streamId, int bytes)
+    public void OnRunning(GrpcUnaryCall call, int streamId, int bytes)
     {
-        _running.Add(streamId, bytes);
+        call.RunningWrite = (streamId, bytes);
+        _running++;
         _runningBytes += bytes;
     }
 
     /// <summary>Called for each reply of a handler. Returns whether that has made room for calls that wait.</summary>
-    public bool OnReplied(int streamId)
+    /// <param name="streamId">The stream that the reply is for.</param>
+    /// <param name="call">Its call; null if that has ended.</param>
+    public bool OnReplied(int streamId, GrpcUnaryCall? call)
     {
-        var wasRunning = _running.Remove(streamId, out var bytes);
+        int bytes;
+        if (call?.RunningWrite.StreamId == streamId)
+        {
+            (bytes, call.RunningWrite) = (call.RunningWrite.Bytes, default);
+        }
+        else if (_ended is null || !_ended.Remove(streamId, out bytes))
+        {
+            return false;
+        }
+
+        _running--;
         _runningBytes -= bytes;
-        return wasRunning && HoldsCalls;
+        return HoldsCalls;
+    }
+
+    /// <summary>Drops a call that has ended, or counts it on without its stream. Call it before any reply.</summary>
+    public void OnEnded(GrpcUnaryCall call)
+    {
+        Uncount(_held.Remove(call));
+        if (call.RunningWrite is (not 0 and var streamId, var bytes))
+        {
+            (_ended ??= []).Add(streamId, bytes);
+            call.RunningWrite = default;
+        }
     }
 
     /// <summary>Returns false if too much waits in the whole host, and a share of it at this connection.</summary>
@@ -57,9 +83,6 @@ internal sealed class WriteShare(CodecServer server)
 
     /// <summary>Returns the next call if it may begin now.</summary>
     public HeldCall? Take() => IsFull ? null : Uncount(_held.Take());
-
-    /// <summary>Drops a call that has ended, if it waits here.</summary>
-    public void Forget(GrpcUnaryCall call) => Uncount(_held.Remove(call));
 
     private HeldCall? Uncount(HeldCall? held)
     {

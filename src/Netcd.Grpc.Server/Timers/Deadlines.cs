@@ -61,7 +61,11 @@ internal sealed class Deadlines : IDisposable
     private void Place(WheelTimer entry, int streamId, int generation, long due)
     {
         var left = due - _time.GetTimestamp();
-        if (left < _fine.Horizon - (2 * _coarseTicks))
+        if (entry.IsRough)
+        {
+            _coarse.Schedule(entry, streamId, generation, due);
+        }
+        else if (left < _fine.Horizon - (2 * _coarseTicks))
         {
             _fine.Schedule(entry, streamId, generation, due);
         }
@@ -74,6 +78,12 @@ internal sealed class Deadlines : IDisposable
 
     private void OnCoarse(ExpiredDeadline expired)
     {
+        if (expired.Entry.IsRough)
+        {
+            expired.Entry.Owner.OnDeadline(expired.StreamId, expired.Generation);
+            return;
+        }
+
         lock (_gate)
         {
             // Ignore the event if the timer has been scheduled again since.

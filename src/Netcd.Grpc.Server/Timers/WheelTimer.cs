@@ -5,6 +5,9 @@ internal sealed class WheelTimer(IDeadlineOwner owner)
 {
     internal IDeadlineOwner Owner { get; } = owner;
 
+    /// <summary>Whether it may expire a second late, which saves the short ticks.</summary>
+    internal bool IsRough { get; init; }
+
     internal int StreamId { get; set; }
 
     internal int Generation { get; set; }

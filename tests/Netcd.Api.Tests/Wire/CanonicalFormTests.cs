@@ -50,6 +50,41 @@ public sealed class CanonicalFormTests
         Assert.InRange(unchanged, 2_000, 15_000);
     }
 
+    [Fact]
+    public void The_check_of_usual_requests_agrees_with_the_full_one_on_any_bytes()
+    {
+        var random = new Prng(63);
+        var encoder = new OddEncoder(random);
+        var usual = 0;
+        for (var i = 0; i < 200_000; i++)
+        {
+            var (shape, request) = Sample(random);
+            List<byte> bytes = [.. random.Percent(80) ? request.ToByteArray() : encoder.Encode(request)];
+            for (var damages = random.Next(3); damages > 0 && bytes.Count > 0; damages--)
+            {
+                var at = random.Next(bytes.Count);
+                byte[] others = [(byte)random.Next(256), 0, 1, 2, 0x80, 0xFF, (byte)(bytes[at] ^ (1 << random.Next(8)))];
+                bytes.RemoveRange(at, random.Percent(10) ? bytes.Count - at : random.Next(2));
+                bytes.InsertRange(at, Enumerable.Repeat(others[random.Next(others.Length)], random.Percent(5) ? random.Next(11) : 1));
+            }
+
+            Assert.Equal(WireCheck.InFull(shape, [.. bytes]), WireCheck.Of(shape, [.. bytes]));
+            usual += UsualRequest.DepthOf(shape, [.. bytes]) == UsualRequest.Unusual ? 0 : 1;
+        }
+
+        Assert.InRange(usual, 10_000, 150_000);
+    }
+
+    [Fact]
+    public void Transactions_have_their_depth_on_both_sides_of_the_limit_for_usual_ones()
+    {
+        var request = new TxnRequest();
+        for (var depth = 0; depth <= 14; depth += 2, request = new() { Success = { new RequestOp { RequestTxn = request } } })
+        {
+            Assert.Equal(new WireVerdict(null, depth, IsCanonical: true), WireCheck.Of(RequestShapes.TxnRequest, request.ToByteArray()));
+        }
+    }
+
     // An API server's write must not pay for a copy.
     [Fact]
     public void A_usual_transaction_needs_no_rewriting()

@@ -34,6 +34,7 @@ internal sealed class RequestTarget() : FuzzTarget("request", inputBytesMax: 160
         var shape = _shapes.Value[index];
         var message = input.AsSpan(1);
         var verdict = WireCheck.Of(shape, message);
+        Expect(verdict == WireCheck.InFull(shape, message));
         if (verdict.Problem is not null)
         {
             return false;

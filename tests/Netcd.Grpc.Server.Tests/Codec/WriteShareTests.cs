@@ -1,4 +1,5 @@
 using System.Threading.Channels;
+using Netcd.Grpc.Server.Codec;
 using Netcd.Grpc.Server.Tests.Support;
 using Netcd.TestKit;
 
@@ -42,6 +43,22 @@ public sealed class WriteShareTests : IUnaryHandler
         Assert.Equal(11, (await NextAsync()).StreamId);
         await other.CallAsync(103, "Write", []);
         Assert.Equal(103, (await NextAsync()).StreamId);
+    }
+
+    // Both reach the connection in one batch, so the stream has ended, but its end has not been reported yet.
+    [Fact]
+    public async Task A_reply_right_after_the_deadline_frees_the_share()
+    {
+        await using var server = await StartAsync(new GrpcLimits { RunningWritesMax = 1 });
+        await using var client = await RawHttp2.OpenAsync(server);
+        await client.CallAsync(1, "Write", []);
+        await client.CallAsync(3, "Write", []);
+        var first = await NextAsync();
+
+        ((ConnectionDriver)first.Owner).Post(new InboxItem(InboxKind.Deadline, first.StreamId, first.Generation, default));
+        Answer(first);
+
+        Assert.Equal(3, (await NextAsync()).StreamId);
     }
 
     // Renewals need the connection's window, which has 1 MiB.
