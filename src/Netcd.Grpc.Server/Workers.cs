@@ -46,15 +46,19 @@ public sealed class Workers : INotifyCompletion
 
     public void OnCompleted(Action continuation) => Run(continuation);
 
+    /// <summary>Runs work on a thread of another lane, which counts as one of these meanwhile.</summary>
+    public void RunHere(Action work)
+    {
+        var before = _current;
+        _current = this;
+        work();
+        _current = before;
+    }
+
     /// <summary>Queues work, which must not throw.</summary>
     public void Run(Action work)
     {
-        var isQueued = _lane.TryRun(() =>
-        {
-            _current = this;
-            work();
-            _current = null;
-        });
+        var isQueued = _lane.TryRun(() => RunHere(work));
         Invariant.Check(isQueued, $"a lane without a limit is full");
     }
 }

@@ -43,6 +43,17 @@ public sealed class CompletionBatch
         Flush();
     }
 
+    /// <summary>Does the same with <see cref="ICallOwner.FlushOnWorker"/>, if there is one connection.</summary>
+    public void FlushOnWorker()
+    {
+        if (_owners.Count == 1)
+        {
+            TakeOne()?.FlushOnWorker();
+        }
+
+        Flush();
+    }
+
     private ICallOwner? TakeOne()
     {
         using var owners = _owners.GetEnumerator();

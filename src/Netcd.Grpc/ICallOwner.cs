@@ -1,6 +1,6 @@
 namespace Netcd.Grpc;
 
-/// <summary>The connection that owns pending calls. All methods are thread safe and return at once.</summary>
+/// <summary>The connection that owns pending calls. All methods are thread safe, and none waits.</summary>
 public interface ICallOwner
 {
     /// <inheritdoc cref="PeerIdentity.Connection"/>
@@ -17,4 +17,10 @@ public interface ICallOwner
     /// waits for the client. Handlers may run during the call, so hold no lock that they need.
     /// </summary>
     void FlushHere() => Flush();
+
+    /// <summary>
+    /// Does the same for a caller that may work long. An idle connection then sends long replies and processes input on
+    /// the calling thread too, for a few milliseconds.
+    /// </summary>
+    void FlushOnWorker() => Flush();
 }

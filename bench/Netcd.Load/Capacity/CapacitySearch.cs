@@ -9,7 +9,7 @@ internal sealed class CapacitySearch(int first, double growth, int largest)
     private const int Smallest = 10;
 
     // Runs vary by more than this.
-    private const double Precision = 1.1;
+    private const double Precision = 1.06;
 
     /// <summary>The largest size that has passed; 0 if none has.</summary>
     public int Passed { get; private set; }

@@ -32,6 +32,9 @@ internal static class AnswerBatch
     /// <summary>Sends the replies that this thread has given since the last call.</summary>
     public static void Flush() => _batch?.Flush();
 
+    /// <summary>Does the same for a worker, which sends even a long reply itself.</summary>
+    public static void FlushOnWorker() => _batch?.FlushOnWorker();
+
     /// <summary>Does the same for the member's loops, which send a few replies themselves.</summary>
     public static void FlushHere()
     {

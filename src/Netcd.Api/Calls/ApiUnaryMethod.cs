@@ -178,6 +178,12 @@ internal abstract class ApiUnaryMethod : IUnaryHandler
                 Continue(ticket, part);
             }
 
+            // A list waits for each page, and on a busy machine each further thread would wait for a processor.
+            if (lane == Api.LongReads)
+            {
+                AnswerBatch.FlushOnWorker();
+            }
+
             AnswerBatch.Flush();
         }
     }

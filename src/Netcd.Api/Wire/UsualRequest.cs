@@ -10,8 +10,8 @@ internal static class UsualRequest
 
     private const int DepthMax = 8;
 
-    // A varint of nine bytes cannot overflow.
-    private const int ShiftMax = 56;
+    // The tenth byte of a varint has one bit.
+    private const int LastShift = 63;
 
     /// <summary>Returns how deeply messages are nested in a usual request, or <see cref="Unusual"/>.</summary>
     public static int DepthOf(MessageShape shape, ReadOnlySpan<byte> message, int depth = 0)
@@ -32,7 +32,7 @@ internal static class UsualRequest
                 value &= 0x7F;
                 for (int shift = 7, next = 0x80; next >= 0x80; shift += 7)
                 {
-                    if (at == message.Length || shift > ShiftMax || (next = message[at++]) == 0)
+                    if (at == message.Length || (next = message[at++]) == 0 || (shift == LastShift && next > 1))
                     {
                         return Unusual;
                     }

@@ -99,7 +99,20 @@ public ref struct ProtoReader(ReadOnlySpan<byte> message)
     public ReadOnlySpan<byte> ReadBytes(WireType wireType)
     {
         Expect(wireType, WireType.Bytes);
-        var length = ReadVarint();
+
+        // The lengths of most values have two bytes.
+        ulong length;
+        if ((uint)_position + 1 < (uint)_message.Length
+            && _message[_position] >= 0x80 && _message[_position + 1] < 0x80)
+        {
+            length = (uint)((_message[_position + 1] << 7) | (_message[_position] & 0x7F));
+            _position += 2;
+        }
+        else
+        {
+            length = ReadVarint();
+        }
+
         if (length > (ulong)(_message.Length - _position))
         {
             ThrowUnexpectedEnd();
@@ -199,7 +212,7 @@ public ref struct ProtoReader(ReadOnlySpan<byte> message)
 
     private static (ulong Value, int End) ReadLongVarint(ReadOnlySpan<byte> message, int position)
     {
-        // The lengths of most values have two bytes.
+        // Tags of fields from 16 on have two bytes.
         if (message[position..] is [>= 0x80 and var low, < 0x80 and var high, ..])
         {
             return ((uint)((high << 7) | (low & 0x7F)), position + 2);

@@ -28,6 +28,7 @@ internal sealed class ConnectionDriver : ICallOwner, ICallState, IDeadlineOwner,
     private const int Continued = 32;
 
     // Number of turns, or flushes of a long response, after which the owner lets other connections use its thread.
+    // A worker only looks at the time.
     private const int TurnsMax = 16;
     private const int FlushesMax = 8;
 
@@ -143,6 +144,14 @@ internal sealed class ConnectionDriver : ICallOwner, ICallState, IDeadlineOwner,
         }
     }
 
+    public void FlushOnWorker()
+    {
+        if (TryOwn(InboxReady))
+        {
+            Workers.Connections.RunHere(_takeTurns);
+        }
+    }
+
     public void OnDeadline(int streamId, int generation)
     {
         Post(new InboxItem(InboxKind.Deadline, streamId, generation, default));
@@ -204,7 +213,7 @@ internal sealed class ConnectionDriver : ICallOwner, ICallState, IDeadlineOwner,
         var isFirst = true;
         for (var turns = 0; !_isFinished; turns++)
         {
-            if (turns == TurnsMax || _handsOver)
+            if (_handsOver || (turns >= TurnsMax && MustYield(isGuest)))
             {
                 HandOver(Continued, isBusy: _handsOver && !isGuest);
                 return;
@@ -248,6 +257,8 @@ internal sealed class ConnectionDriver : ICallOwner, ICallState, IDeadlineOwner,
             }
         }
     }
+
+    private bool MustYield(bool isGuest) => isGuest || !Workers.Connections.IsCurrent || IsSliceOver();
 
     private void HandOver(int bits, bool isBusy)
     {
@@ -302,7 +313,7 @@ internal sealed class ConnectionDriver : ICallOwner, ICallState, IDeadlineOwner,
         }
         else
         {
-            FlushOutput(now, isGuest ? GuestFlushesMax : FlushesMax);
+            FlushOutput(now, isGuest);
         }
 
         if (_http2.IsClosed)
@@ -463,11 +474,11 @@ internal sealed class ConnectionDriver : ICallOwner, ICallState, IDeadlineOwner,
         return taken + _http2.Process(taken == 0 ? input : input.Slice(taken), now);
     }
 
-    private void FlushOutput(long now, int flushesMax)
+    private void FlushOutput(long now, bool isGuest)
     {
         for (var flushes = 0; _http2.UnflushedBytes > 0; flushes++)
         {
-            if (flushes == flushesMax)
+            if (flushes >= (isGuest ? GuestFlushesMax : FlushesMax) && MustYield(isGuest))
             {
                 _handsOver = true;
                 return;

@@ -40,6 +40,14 @@ internal static class TxnPlan
     /// </remarks>
     public static Refusal Check(IKeyValueView view, Lessor lessor, in TxnRequestView txn, List<bool> path)
     {
+        // Most transactions only put one key.
+        var branch = txn.Branch(path[0]);
+        if ((path[0] ? txn.SuccessCount : txn.FailureCount) == 1 && branch.MoveNext()
+            && RequestOpView.Parse(branch.Current) is { Kind: RequestOpKind.Put } only)
+        {
+            return CheckPut(view, lessor, PutRequestView.Parse(only.Message), deletedFrom: null);
+        }
+
         var position = 0;
         byte[]? deletedFrom = null;
         var refusal = Check(view, lessor, txn, path, ref position, ref deletedFrom, RequestOpKind.Put);

@@ -7,7 +7,7 @@ namespace Netcd.Server.Waiting;
 internal sealed class PendingTable(int countMax, long bytesMax)
 {
     private readonly Lock _gate = new();
-    private readonly Dictionary<ulong, PendingRequest> _pending = [];
+    private readonly RequestsById _pending = new();
     private long _bytes;
     private bool _closed;
 
@@ -50,7 +50,7 @@ internal sealed class PendingTable(int countMax, long bytesMax)
     {
         lock (_gate)
         {
-            return _pending.ContainsKey(id);
+            return _pending.Contains(id);
         }
     }
 
@@ -59,12 +59,12 @@ internal sealed class PendingTable(int countMax, long bytesMax)
     {
         lock (_gate)
         {
-            if (!_pending.TryGetValue(id, out var request))
+            if (!_pending.TryRemove(id, out var request))
             {
                 return false;
             }
 
-            _pending[id] = request with { IsHeld = isHeld };
+            _pending.Add(id, request with { IsHeld = isHeld });
             return true;
         }
     }
@@ -73,7 +73,7 @@ internal sealed class PendingTable(int countMax, long bytesMax)
     {
         lock (_gate)
         {
-            var found = _pending.Remove(id, out request);
+            var found = _pending.TryRemove(id, out request);
             _bytes -= request.Bytes;
             return found;
         }
@@ -91,14 +91,16 @@ internal sealed class PendingTable(int countMax, long bytesMax)
     {
         lock (_gate)
         {
-            foreach (var (id, request) in _pending)
+            if (_pending.Count == 0)
             {
-                if (request.Started <= timestamp)
-                {
-                    taken.Add(request);
-                    _pending.Remove(id);
-                    _bytes -= request.Bytes;
-                }
+                return;
+            }
+
+            foreach (var id in _pending.StartedBefore(timestamp))
+            {
+                _pending.TryRemove(id, out var request);
+                taken.Add(request);
+                _bytes -= request.Bytes;
             }
         }
     }

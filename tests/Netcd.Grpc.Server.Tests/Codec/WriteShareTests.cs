@@ -61,6 +61,23 @@ public sealed class WriteShareTests : IUnaryHandler
         Assert.Equal(3, (await NextAsync()).StreamId);
     }
 
+    [Fact]
+    public async Task A_worker_that_flushes_sends_the_reply_and_starts_the_next_write()
+    {
+        await using var server = await StartAsync(new GrpcLimits { RunningWritesMax = 1 });
+        await using var client = await RawHttp2.OpenAsync(server);
+        await client.CallAsync(1, "Write", []);
+        await client.CallAsync(3, "Write", []);
+        var first = await NextAsync();
+
+        first.Complete(Reply.Error(GrpcErrors.DeadlineExceeded));
+        first.Owner.FlushOnWorker();
+
+        Assert.False(Workers.Connections.IsCurrent);
+        Assert.Equal(RawHttp2.Headers, (await client.ReadStreamAsync(1))[^1].Type);
+        Assert.Equal(3, (await NextAsync()).StreamId);
+    }
+
     // Renewals need the connection's window, which has 1 MiB.
     [Fact]
     public async Task Writes_that_wait_do_not_use_up_the_connections_window()
