@@ -60,6 +60,7 @@ foreach (string variable in Environment.GetEnvironmentVariables().Keys)
 // The runtime would end without the handlers that stop the servers and delete their data.
 using var terminated = PosixSignalRegistration.Create(PosixSignal.SIGTERM, _ => Environment.Exit(143));
 using var interrupted = PosixSignalRegistration.Create(PosixSignal.SIGINT, _ => Environment.Exit(130));
+using var hungUp = PosixSignalRegistration.Create(PosixSignal.SIGHUP, _ => Environment.Exit(129));
 try
 {
     var options = new LoadOptions(args.Skip(1));

@@ -28,7 +28,7 @@ internal sealed class CapacityMeter(LoadOptions options)
         var names = options.Only is [] ? all : all.Intersect(options.Only).ToArray();
         LoadException.ThrowUnless(!options.Only.Except(all).Any(), $"--only takes {string.Join(", ", all)}");
         var root = Directory.CreateTempSubdirectory("netcd-capacity-").FullName;
-        AppDomain.CurrentDomain.ProcessExit += (_, _) => ServerUnderLoad.DeleteAfterAll(root);
+        AppDomain.CurrentDomain.ProcessExit += (_, _) => ServerUnderLoad.DeleteAfterAll(root, isExiting: true);
         var tls = new BenchCertificates(Path.Combine(root, "pki"));
         await Console.Out.WriteLineAsync(
             $"{_members} member(s), {_pods} pods on each node, {Environment.ProcessorCount} processors. "
@@ -36,14 +36,22 @@ internal sealed class CapacityMeter(LoadOptions options)
         _clock.Start();
         foreach (var name in names)
         {
-            await SearchAsync(name, Path.Combine(root, "data"), tls, LargestSize(root));
+            try
+            {
+                await SearchAsync(name, Path.Combine(root, "data"), tls, LargestSize(root));
+            }
+            catch (LoadException problem) when (name == Bare)
+            {
+                // The programs' results are still worth printing.
+                await Console.Error.WriteLineAsync(problem.Message);
+            }
         }
 
         PrintResult();
-        return _searches.Values.All(search => search.Passed > 0);
+        return _searches.All(pair => pair.Key == Bare || pair.Value.Passed > 0);
     }
 
-    // Trials use at most half of the free disk space and of the memory.
+    // The files of a trial fit into the memory, and into half of the free disk space.
     private int LargestSize(string root)
     {
         var room = Math.Min(new DriveInfo(root).AvailableFreeSpace / 2, GC.GetGCMemoryInfo().TotalAvailableMemoryBytes);
@@ -55,19 +63,18 @@ internal sealed class CapacityMeter(LoadOptions options)
         // Each program begins near its likely result. No trial begins after its deadline, so that all take 15 minutes.
         var (first, growth, minutes) = name switch
         {
-            Go => (1000, 2, 4),
-            Bare => (Math.Max(1000, Carried(Ours) * 5 / 4), 1.25, 12.5),
-            _ => (Math.Max(1000, Carried(Go) * 4), 1.5, 10.5),
+            Go => (3200 / _members, 1.25, 5.5),
+            Bare => (Math.Max(1000, Carried(Ours) * 6 / 5), 1.2, 13),
+            _ => (Math.Max(1000, Carried(Go) * 5), 1.2, 11.5),
         };
         var search = _searches[name] = options.Has("nodes")
             ? new(options.Positive("nodes", 1), growth: 1, largest)
             : new(first, growth, name == Bare ? largest * _members : largest);
         var hasTimeLimit = !options.Has("seconds") && !options.Has("before");
-        while (search.Next is { } nodes
-            && (search.Passed == 0 || !hasTimeLimit || _clock.Elapsed.TotalMinutes < minutes))
+        while (search.Next is { } nodes && !(hasTimeLimit && _clock.Elapsed.TotalMinutes > minutes))
         {
             search.Record(nodes, await TryAsync(name, nodes, data, tls));
-            Directory.Delete(data, recursive: true);
+            ServerUnderLoad.DeleteAfterAll(data);
         }
     }
 
@@ -99,6 +106,7 @@ internal sealed class CapacityMeter(LoadOptions options)
         foreach (var (name, search) in _searches)
         {
             var limit = search.Failed > 0 ? $"not {search.Failed:n0}" : "no larger size was tried";
+            limit += search.Next is null ? "" : "; the time was up before the search had ended";
             Console.Out.WriteLine($"{name} carries {search.Passed:n0} nodes ({limit})");
         }
 
@@ -107,7 +115,7 @@ internal sealed class CapacityMeter(LoadOptions options)
             return;
         }
 
-        if (_searches.ContainsKey(Bare) && Carried(Ours) > 0)
+        if (Carried(Bare) > 0 && Carried(Ours) > 0)
         {
             Console.Out.WriteLine(Carried(Bare) > Carried(Ours)
                 ? "The bare server carries more than netcd, so the load generator is not netcd's limit."

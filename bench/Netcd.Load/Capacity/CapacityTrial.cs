@@ -61,26 +61,26 @@ internal sealed class CapacityTrial(
         using var stop = new CancellationTokenSource();
         var (clock, before, ownBefore) = (new Stopwatch(), default(ServerUsage), 0.0);
         await cluster.LoadAsync(_seconds, Begin, IsHopeless, stop.Token);
+        await cluster.LoadDuringListsAsync(IsHopeless);
         var (elapsed, after) = (clock.Elapsed, readUsage());
         var ownCpu = LoadSystemCalls.CpuSeconds(Environment.ProcessId) - ownBefore;
         var rate = _storage.CallLatencies.All.Count / elapsed.TotalSeconds;
-        await cluster.Runner.FinishAsync(() => IsHopeless() || cluster.LongestList > _listLimit);
+        var (longestList, repeatedLists, wasHopeless) = (cluster.LongestList, _storage.RepeatedLists, IsHopeless());
+        stop.Cancel();
+        clock.Restart();
+        await cluster.Runner.FinishAsync(() => clock.Elapsed.TotalSeconds > BacklogSeconds);
 
         var calls = LoadResult.Of(_storage.CallLatencies.All, elapsed).Percentile(0.99);
         var events = LoadResult.Of(_storage.EventLatencies.All, elapsed).Percentile(0.99);
         var problem = Math.Max(calls, events) >= LatencyLog.LimitMilliseconds ? "p99"
-            : cluster.LongestList > _listLimit ? "lists do not end"
-            : IsHopeless() ? "calls pile up"
+            : longestList > _listLimit ? "lists do not end"
+            : cluster.Runner.Running > 0 || wasHopeless ? "calls pile up"
             : null;
         await Console.Out.WriteLineAsync(
-            $"{title} | {rate:n0} | {calls:f1} ms | {events:f1} ms | {cluster.LongestList.TotalSeconds:f1} s "
-            + $"| {_storage.RepeatedLists} | {(after.CpuSeconds - before.CpuSeconds) / elapsed.TotalSeconds:f2} "
+            $"{title} | {rate:n0} | {calls:f1} ms | {events:f1} ms | {longestList.TotalSeconds:f1} s "
+            + $"| {repeatedLists} | {(after.CpuSeconds - before.CpuSeconds) / elapsed.TotalSeconds:f2} "
             + $"| {ownCpu / elapsed.TotalSeconds:f2} | {after.AnonymousBytes / 1e6:n0} MB "
             + $"| {(problem is null ? "passes" : $"fails after {elapsed.TotalSeconds:f0} s: {problem}")} |");
-
-        stop.Cancel();
-        clock.Restart();
-        await cluster.Runner.FinishAsync(() => clock.Elapsed.TotalSeconds > BacklogSeconds);
         return problem is null;
 
         void Begin()
@@ -94,5 +94,6 @@ internal sealed class CapacityTrial(
     private bool IsHopeless() =>
         Math.Max(_storage.CallLatencies.SlowCount, _storage.EventLatencies.SlowCount)
         > 0.02 * Math.Max(_callsPerSecond * _seconds, _storage.CallLatencies.All.Count)
-        || cluster.Runner.Running > 100 + (_callsPerSecond * BacklogSeconds);
+        || cluster.Runner.Running > 100 + (_callsPerSecond * BacklogSeconds)
+        || cluster.LongestList > _listLimit;
 }

@@ -15,6 +15,7 @@ internal sealed class ServerUnderLoad : IDisposable
 
     // Killed when this process exits, also after SIGTERM.
     private static readonly List<ServerUnderLoad> Running = [];
+    private static bool _isExiting;
 
     static ServerUnderLoad() => AppDomain.CurrentDomain.ProcessExit += (_, _) => DisposeAll();
 
@@ -36,11 +37,12 @@ internal sealed class ServerUnderLoad : IDisposable
         _process.ErrorDataReceived += (_, line) => OnLine(line.Data);
         _process.Exited += (_, _) =>
             _ready.TrySetException(new LoadException($"{start.FileName} ended: {_lastLine}"));
-        _process.Start();
-        _process.BeginOutputReadLine();
-        _process.BeginErrorReadLine();
         lock (Running)
         {
+            LoadException.ThrowUnless(!_isExiting, "stopped");
+            _process.Start();
+            _process.BeginOutputReadLine();
+            _process.BeginErrorReadLine();
             Running.Add(this);
         }
     }
@@ -96,10 +98,19 @@ internal sealed class ServerUnderLoad : IDisposable
     }
 
     /// <summary>Ends all servers, and then deletes the folder that has their data.</summary>
-    public static void DeleteAfterAll(string directory)
+    /// <param name="directory">The folder.</param>
+    /// <param name="isExiting">Whether the process is ending, so that other threads must start no more servers.</param>
+    public static void DeleteAfterAll(string directory, bool isExiting = false)
     {
-        DisposeAll();
-        Directory.Delete(directory, recursive: true);
+        lock (Running)
+        {
+            DisposeAll();
+            _isExiting |= isExiting;
+            if (Directory.Exists(directory))
+            {
+                Directory.Delete(directory, recursive: true);
+            }
+        }
     }
 
     /// <summary>Returns a loopback URL with a free port.</summary>

@@ -21,6 +21,7 @@ internal sealed class ImitatedCluster(PollLoop loop, LoadOptions options)
     private readonly int _nodes = options.Positive("nodes", 1000);
     private readonly List<ImitatedResource> _resources = [];
     private readonly ActivitySchedule _schedule = new();
+    private ImitatedLister[] _listed = [];
     private CancellationToken _stop;
     private Func<Task> _verifyOthers = () => Task.CompletedTask;
 
@@ -29,7 +30,7 @@ internal sealed class ImitatedCluster(PollLoop loop, LoadOptions options)
     public ActivityRunner Runner => field ??= new(Storage);
 
     /// <inheritdoc cref="ImitatedLister.Longest"/>
-    public TimeSpan LongestList => _resources.Max(resource => resource.Lister.Longest);
+    public TimeSpan LongestList => _listed.Max(lister => lister.Longest);
 
     /// <summary>Runs the workload <c>kubernetes</c>.</summary>
     public static Task<LoadResult> RunAsync(LoadOptions options, UsageWindow usage)
@@ -65,9 +66,18 @@ internal sealed class ImitatedCluster(PollLoop loop, LoadOptions options)
         Storage.CallLatencies.Clear();
         Storage.EventLatencies.Clear();
         Storage.RepeatedLists = 0;
-        _resources.ForEach(resource => resource.Lister.ResetLongest());
+        Array.ForEach(_listed, lister => lister.ResetLongest());
         onBegin();
         await Runner.StartAllAsync(_schedule.Take(seconds), givesUp);
+    }
+
+    /// <summary>Continues the load until the lists that have begun so far have ended.</summary>
+    public async Task LoadDuringListsAsync(Func<bool> givesUp)
+    {
+        var now = Stopwatch.GetTimestamp();
+        await Runner.StartAllAsync(
+            _schedule.Take(double.MaxValue),
+            () => !Array.Exists(_listed, lister => lister.IsListingSince(now)) || givesUp());
     }
 
     /// <summary>Checks the server's state after the last activity.</summary>
@@ -109,6 +119,7 @@ internal sealed class ImitatedCluster(PollLoop loop, LoadOptions options)
         PerThousandNodes(40, number => _resources[number % ResourceTypes].GetAsync(number / ResourceTypes));
         PerThousandNodes(20, number => _resources[number % WatchedTypes].ReadCacheAsync());
         _schedule.PerSecond(ResourceTypes / 60.0, number => _resources[number % ResourceTypes].Lister.CountAsync());
+        _listed = [pods.Lister, nodes.Lister];
         _schedule.Every(3.3, () => pods.Lister.ListAsync(_stop));
         _schedule.Every(7.7, () => nodes.Lister.ListAsync(_stop));
     }

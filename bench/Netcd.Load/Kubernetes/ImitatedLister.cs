@@ -25,6 +25,9 @@ internal sealed class ImitatedLister(
             ? time
             : _longest;
 
+    /// <summary>Whether a list is in progress that began before a timestamp.</summary>
+    public bool IsListingSince(long timestamp) => _running is [var oldest, ..] && oldest < timestamp;
+
     public void ResetLongest() => _longest = default;
 
     public async Task CountAsync()

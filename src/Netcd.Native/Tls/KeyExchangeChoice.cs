@@ -4,8 +4,8 @@ using System.Runtime.InteropServices;
 namespace Netcd.Native.Tls;
 
 /// <summary>
-/// Asks a client of TLS 1.3 for a key of X25519 or P-256, if it has only sent keys of P-384 or P-521 but supports
-/// the others. That takes one more round trip. OpenSSL 3.0 needs 3 ms for P-384, and 0.1 ms for X25519.
+/// Asks a client of TLS 1.3 for a quicker kind of key, if it has only sent keys of P-384 or P-521 but supports
+/// P-256. That takes one more round trip. OpenSSL 3.0 needs 3 ms for P-384, and 0.1 ms for X25519.
 /// </summary>
 internal static unsafe class KeyExchangeChoice
 {
@@ -21,6 +21,9 @@ internal static unsafe class KeyExchangeChoice
     private const int SecurityLevelMax = 3;
     private const int Continue = 1;
 
+    // The first list that OpenSSL knows applies, as for the context. If it knows none, the context's groups stay.
+    private static readonly string[] QuickGroups = ["X25519MLKEM768:X25519:P-256", "X25519:P-256", "P-256"];
+
     [UnmanagedCallersOnly]
     internal static int OnClientHello(nint session, int* alert, nint state)
     {
@@ -30,9 +33,7 @@ internal static unsafe class KeyExchangeChoice
             && Has(Extension(session, SupportedGroups, lengthBytes: 2), P256)
             && LibSsl.SSL_get_security_level(session) <= SecurityLevelMax)
         {
-            // In FIPS mode there is no X25519. If both lists fail, the context's groups stay.
-            _ = LibSsl.SSL_ctrl(session, TlsContext.SetGroups, 0, "X25519:P-256") == 1
-                || LibSsl.SSL_ctrl(session, TlsContext.SetGroups, 0, "P-256") == 1;
+            _ = Array.Exists(QuickGroups, list => LibSsl.SSL_ctrl(session, TlsContext.SetGroups, 0, list) == 1);
             LibSsl.ERR_clear_error();
         }
 

@@ -9,6 +9,10 @@ internal static class OptionalReleases
     /// <summary>The folder of netcd as released at commit d163c43.</summary>
     public static string Released => Path.Combine(Programs.Peers, "netcd-d163c43");
 
+    /// <summary>The newest etcd that this machine has, which benchmarks compare with.</summary>
+    public static ServerKind NewestGo =>
+        FolderOf("3.7") is not null ? ServerKind.Go37 : FolderOf("3.6") is not null ? ServerKind.Go36 : ServerKind.Go;
+
     /// <summary>The newest folder of a release such as <c>3.7</c>; null if there is none.</summary>
     public static string? FolderOf(string release) => Directory.Exists(Programs.Peers)
         ? Directory.GetDirectories(Programs.Peers, $"{release}.*")

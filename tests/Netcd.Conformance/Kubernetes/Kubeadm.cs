@@ -31,7 +31,8 @@ internal sealed class Kubeadm(ControlPlaneHost host, string folder, int members)
     /// <summary>The flags of an etcd member. Some have other names in etcd 3.5 than in 3.6.</summary>
     public async Task<string[]> MemberFlagsAsync(int number, ServerKind kind)
     {
-        var image = kind is ServerKind.Netcd or ServerKind.NetcdOnRuntime ? "" : "imageTag: 3.5.30-0";
+        var hasNewFlags = kind is ServerKind.Netcd or ServerKind.NetcdOnRuntime or ServerKind.Go36 or ServerKind.Go37;
+        var image = hasNewFlags ? "" : "imageTag: 3.5.30-0";
         var configuration = await ConfigureAsync(number, image, new Dictionary<string, string>(StringComparer.Ordinal));
         await host.RunAsync(Program, "init", "phase", "etcd", "local", $"--config={configuration}");
         return FlagsOf("etcd");

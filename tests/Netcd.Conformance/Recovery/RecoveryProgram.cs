@@ -10,7 +10,7 @@ internal static class RecoveryProgram
     private static readonly Dictionary<string, ServerKind[]> Clusters = new(StringComparer.Ordinal)
     {
         ["netcd"] = [ServerKind.Netcd, ServerKind.Netcd, ServerKind.Netcd],
-        ["go"] = [ServerKind.Go, ServerKind.Go, ServerKind.Go],
+        ["go"] = [.. Enumerable.Repeat(OptionalReleases.NewestGo, 3)],
         ["mixed"] = [ServerKind.Netcd, ServerKind.Go, ServerKind.Netcd],
     };
 

@@ -12,7 +12,7 @@ internal static class StressProgram
     private static readonly Dictionary<string, ServerKind> Kinds = new(StringComparer.Ordinal)
     {
         ["netcd"] = ServerKind.Netcd,
-        ["go"] = ServerKind.Go,
+        ["go"] = OptionalReleases.NewestGo,
     };
 
     public static async Task<int> RunAsync(string[] arguments)

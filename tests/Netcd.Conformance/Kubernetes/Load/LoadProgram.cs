@@ -29,7 +29,7 @@ internal static class LoadProgram
             + "| failed calls | CPU s of etcd | CPU s of the API server |");
         Console.WriteLine("|" + string.Concat(Enumerable.Repeat(" --- |", 13)));
         var ends = new List<string>();
-        foreach (var kind in new[] { ServerKind.Go, ServerKind.Netcd })
+        foreach (var kind in new[] { OptionalReleases.NewestGo, ServerKind.Netcd })
         {
             await using var plane = await ControlPlane.StartAsync(new ControlPlaneOptions(kind));
             using var api = new KubernetesApi(plane.KubeconfigFile);
