@@ -43,6 +43,7 @@ public sealed class ApiServer : IDisposable
             (token, cancellation) => _api.Callers.JudgeRootAsync(token, time, cancellation));
         Methods = new MethodTable([.. Handlers.All(_api, new InnerMethods(_api)), .. AuthMethods.All(_api)]);
         ServerMetrics.Add(_api);
+        _api.Defragmentations.Follow(member.Defragmenter);
         _web = new WebEndpoints(_api, Methods);
     }
 

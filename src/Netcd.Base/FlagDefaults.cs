@@ -40,6 +40,8 @@ public static class FlagDefaults
     public const int TransactionOperationsMax = 128;
     public const int LearnersMax = 1;
     public const int CompactionBatchRecords = 1000;
+    public const int DefragmentFreePercent = 50;
+    public const int DefragmentFreeMegabytes = 100;
 
     public static readonly TimeSpan HeartbeatInterval = TimeSpan.FromMilliseconds(100);
     public static readonly TimeSpan ElectionTimeout = TimeSpan.FromSeconds(1);
@@ -55,6 +57,7 @@ public static class FlagDefaults
     public static readonly TimeSpan RequestWarning = TimeSpan.FromMilliseconds(300);
     public static readonly TimeSpan CompactionHashCheckInterval = TimeSpan.FromMinutes(1);
     public static readonly TimeSpan DowngradeCheckInterval = TimeSpan.FromSeconds(5);
+    public static readonly TimeSpan DefragmentInterval = TimeSpan.FromHours(1);
     public static readonly TimeSpan WatchProgressInterval = TimeSpan.FromMinutes(10);
 
     /// <summary>The longest time between two commits to the database file. etcd's is 100 ms.</summary>

@@ -42,6 +42,7 @@ public sealed class BboltDatabase : IDisposable
     private FreePages _free;
     private bool _knowsFreePages;
     private long _freePages;
+    private long _pendingPages;
     private long _heldPages;
 
     private BboltDatabase(DatabaseFile file, MetaPages metas, BboltOptions options)
@@ -70,6 +71,9 @@ public sealed class BboltDatabase : IDisposable
 
     /// <summary>Size minus free pages (etcd's "db size in use").</summary>
     public long SizeInUseBytes => SizeBytes - FreeBytes;
+
+    /// <summary>The part of it that a copy needs: without the pages that only earlier states use.</summary>
+    public long LiveBytes => SizeInUseBytes - (Interlocked.Read(ref _pendingPages) * PageSizeBytes);
 
     /// <summary>
     /// Bytes in pages that cannot be reused only because of open read transactions, as of the beginning of the last
@@ -425,7 +429,11 @@ public sealed class BboltDatabase : IDisposable
         UpdateFreeCount();
     }
 
-    private void UpdateFreeCount() => Interlocked.Exchange(ref _freePages, _free.Count);
+    private void UpdateFreeCount()
+    {
+        Interlocked.Exchange(ref _freePages, _free.Count);
+        Interlocked.Exchange(ref _pendingPages, _pending.Count);
+    }
 
     private void Sync()
     {

@@ -1,6 +1,7 @@
 using System.Security.Authentication;
 using Netcd.Base;
 using Netcd.Daemon.Flags;
+using Netcd.Server.Defragmenting;
 using Netcd.Tls.Serving;
 
 namespace Netcd.Daemon;
@@ -146,6 +147,15 @@ internal sealed class DaemonOptions
         : int.MaxValue;
 
     public long DefragmentAtStartBytes => _values.Int64("bootstrap-defrag-threshold-megabytes") * 1024 * 1024;
+
+    /// <summary>Null without <c>--auto-defrag</c>.</summary>
+    public DefragmentRule? AutoDefragment => !_values.Bool("auto-defrag") ? null : new()
+    {
+        FreePercent = (int)_values.UInt64("auto-defrag-free-percent"),
+        FreeBytes = (long)Math.Min(_values.UInt64("auto-defrag-free-megabytes"), int.MaxValue) << 20,
+        Window = DailyWindow.TryParse(_values.Text("auto-defrag-window"), out var window) ? window : default,
+        Interval = _values.Duration("auto-defrag-interval"),
+    };
 
     /// <summary>Negative if there are no checkpoints.</summary>
     public long CheckpointFromBytes =>

@@ -2,6 +2,7 @@ using Netcd.Base;
 using Netcd.Scheduling;
 using Netcd.Server.Auth;
 using Netcd.Server.Changes;
+using Netcd.Server.Defragmenting;
 using Netcd.Server.Peers;
 using Netcd.Server.Requests;
 using Netcd.Store.Auth;
@@ -74,6 +75,8 @@ public interface IMember
     WatchHub Watchers { get; }
 
     MemberChanges Changes { get; }
+
+    MemberDefragmenter Defragmenter { get; }
 
     MemberMetrics Metrics { get; }
 

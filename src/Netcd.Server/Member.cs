@@ -9,6 +9,7 @@ using Netcd.Server.Boot;
 using Netcd.Server.CatchUp;
 using Netcd.Server.Changes;
 using Netcd.Server.Compaction;
+using Netcd.Server.Defragmenting;
 using Netcd.Server.Leasing;
 using Netcd.Server.Loops;
 using Netcd.Server.Peers;
@@ -88,7 +89,9 @@ public sealed class Member : IMember, IDisposable
         };
         _strictMembers = new StrictMembers(cluster, options.PeerClient, options.ElectionTimeout, options.Time);
         Changes = new MemberChanges(_core, _intake, _upkeep.Learners, leaders, () => Auth);
-        PeerService = new PeerService(_core, cluster, _leases, Changes, () => StorageVersion);
+        var peers = new PeerPrograms(cluster, options.PeerClient, options.ElectionTimeout, options.Time);
+        Defragmenter = new MemberDefragmenter(_core, store, Parts.Alarms.Has, new DefragmentTurns(cluster, peers));
+        PeerService = new PeerService(_core, cluster, _leases, Changes, Defragmenter, () => StorageVersion);
     }
 
     /// <summary>Answers the requests that arrive on the peer routes.</summary>
@@ -102,6 +105,9 @@ public sealed class Member : IMember, IDisposable
 
     /// <inheritdoc/>
     public MemberChanges Changes { get; }
+
+    /// <inheritdoc/>
+    public MemberDefragmenter Defragmenter { get; }
 
     /// <inheritdoc/>
     public ulong ClusterId => _core.ClusterId;
@@ -274,7 +280,7 @@ public sealed class Member : IMember, IDisposable
         _applier.Driver.Start();
         _housekeeper.Loop.Start();
         _logReader.Start();
-        _upkeep.Start(_expiry, () => Store.CurrentRevision);
+        _upkeep.Start(_expiry, Defragmenter, () => Store.CurrentRevision);
         _ticks = options.Time.CreateTimer(
             _ => _core.Raft.Post(RaftInput.Tick), null, options.TickInterval, options.TickInterval);
     }
@@ -333,8 +339,7 @@ public sealed class Member : IMember, IDisposable
     public Task HandOverAsync(CancellationToken cancellation) => new LeaderTransfer(_core).HandOverAsync(cancellation);
 
     /// <inheritdoc/>
-    public Task DefragmentAsync(CancellationToken cancellation) =>
-        Defragmentation.RunAsync(_core, Store, cancellation);
+    public Task DefragmentAsync(CancellationToken cancellation) => Defragmenter.RunAsync(cancellation);
 
     /// <inheritdoc/>
     public async Task<string?> DescribeRaftAsync() =>

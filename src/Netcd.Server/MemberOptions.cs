@@ -6,6 +6,7 @@ using Netcd.Scheduling;
 using Netcd.Server.Boot;
 using Netcd.Server.Compaction;
 using Netcd.Server.Corruption;
+using Netcd.Server.Defragmenting;
 using Netcd.Server.Opening;
 using Netcd.Server.Peers;
 using Netcd.Store.Mvcc;
@@ -124,6 +125,9 @@ public sealed record MemberOptions
 
     /// <summary>--auto-compaction-mode and --auto-compaction-retention.</summary>
     public AutoCompactionOptions AutoCompaction { get; init; } = new();
+
+    /// <summary>--auto-defrag and its settings; null if it is off.</summary>
+    public DefragmentRule? AutoDefragment { get; init; }
 
     /// <summary>--warning-apply-duration: entries that take longer are logged.</summary>
     public TimeSpan ApplyWarning { get; init; } = FlagDefaults.ApplyWarning;

@@ -90,7 +90,8 @@ public sealed partial class ArchitectureTests
             "Snapshots/SnapshotInstaller.cs", "Snapshots/SnapshotRequests.cs",
 
             // They defragment, commit, or write the storage version.
-            "Compaction/Defragmentation.cs", "Compaction/StoreLog.cs", "Snapshots/SnapshotKeeper.cs",
+            "Defragmenting/Defragmentation.cs", "Defragmenting/MemberDefragmenter.cs", "Compaction/StoreLog.cs",
+            "Snapshots/SnapshotKeeper.cs",
             "Upkeep/Housekeeper.cs", "Versions/StoredVersion.cs",
 
             // It only reads the size of the file.

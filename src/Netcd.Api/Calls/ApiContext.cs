@@ -2,6 +2,7 @@ using Microsoft.Extensions.Logging;
 using Netcd.Api.Access;
 using Netcd.Api.Health;
 using Netcd.Api.Kv;
+using Netcd.Api.Maintenance;
 using Netcd.Api.Metrics;
 using Netcd.Api.Responses;
 using Netcd.Grpc.Server;
@@ -72,6 +73,9 @@ internal sealed class ApiContext(
     public TokenWaits TokenWaits => Access.Waits;
 
     public ServiceHealth Health { get; } = new(options.StopsOnDefragment, logger);
+
+    /// <summary>First used at the start.</summary>
+    public DefragmentMonitor Defragmentations => field ??= new(Metrics, Health);
 
     public SlowReads SlowReads { get; } = new(member, options.ApplyWarning, time, logger);
 

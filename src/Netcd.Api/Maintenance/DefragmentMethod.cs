@@ -28,8 +28,7 @@ internal sealed class DefragmentMethod(ApiContext api)
     {
         Api.Logger.LogInformation("starting defragment");
         var began = Api.Time.GetTimestamp();
-        Api.Metrics.IsDefragmenting = true;
-        Api.Health.DefragmentStarted();
+        Api.Defragmentations.Started();
         try
         {
             await Api.Member.DefragmentAsync(CancellationToken.None);
@@ -38,17 +37,12 @@ internal sealed class DefragmentMethod(ApiContext api)
         {
             // The disk is full or a page is damaged. The old file stays in use.
             Api.Logger.LogWarning(problem, "failed to defragment");
+            Api.Defragmentations.Ended(took: null);
             Finish(ticket, new Status(StatusCode.Unknown, problem.Message));
             return;
         }
-        finally
-        {
-            Api.Metrics.IsDefragmenting = false;
-            Api.Health.DefragmentFinished();
-        }
 
-        Api.Metrics.DefragmentSeconds.ObserveSince(Api.Time, began);
-
+        Api.Defragmentations.Ended(Api.Time.GetElapsedTime(began));
         Api.Logger.LogInformation("finished defragment");
         Finish(ticket, new DefragmentResponse());
     }

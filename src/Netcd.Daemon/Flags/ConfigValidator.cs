@@ -2,6 +2,7 @@ using System.Net;
 using System.Net.Sockets;
 using Netcd.Base.GoSyntax;
 using Netcd.Daemon.Logging;
+using Netcd.Server.Defragmenting;
 
 namespace Netcd.Daemon.Flags;
 
@@ -47,6 +48,7 @@ internal static class ConfigValidator
 
         CheckUpkeep(values);
         CheckTls(values);
+        CheckDefragmentRule(values);
     }
 
     private static void CheckLogging(FlagValues values)
@@ -215,6 +217,28 @@ internal static class ConfigValidator
                 throw new FlagValueException(
                     $"--{name} must be >0 (set to {GoDuration.Format(values.Duration(name))})");
             }
+        }
+    }
+
+    private static void CheckDefragmentRule(FlagValues values)
+    {
+        if (values.UInt64("auto-defrag-free-percent") is < 1 or > 99)
+        {
+            throw new FlagValueException(
+                $"--auto-defrag-free-percent must be from 1 to 99 (set to {values.Text("auto-defrag-free-percent")})");
+        }
+
+        if (!DailyWindow.TryParse(values.Text("auto-defrag-window"), out _))
+        {
+            throw new FlagValueException(
+                "--auto-defrag-window must be two different times of day in UTC, such as 22:30-04:00 (set to "
+                + $"{GoText.Quote(values.Text("auto-defrag-window"))})");
+        }
+
+        if (values.Duration("auto-defrag-interval") is var interval && interval < TimeSpan.FromSeconds(1))
+        {
+            throw new FlagValueException(
+                $"--auto-defrag-interval must be at least 1s (set to {GoDuration.Format(interval)})");
         }
     }
 

@@ -123,6 +123,7 @@ internal static class MemberSettings
         FastLeaseRenewal = options.Gates["FastLeaseKeepAlive"],
         PrioritizesRevocations = options.Gates["PriorityRequest"],
         AutoCompaction = AutoCompaction(options),
+        AutoDefragment = options.AutoDefragment,
         ApplyWarning = options.ApplyWarning,
         DefragmentAtStartBytes = options.DefragmentAtStartBytes,
         CheckpointFromBytes = options.CheckpointFromBytes,

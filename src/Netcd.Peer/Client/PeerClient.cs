@@ -4,6 +4,7 @@ using System.Text.Json;
 using Netcd.Base;
 using Netcd.Peer.Connections;
 using Netcd.Server;
+using Netcd.Server.Defragmenting;
 using Netcd.Server.Peers;
 using Netcd.Store.Mvcc;
 
@@ -68,6 +69,20 @@ internal sealed class PeerClient(PeerHttp http) : IPeerClient
         var answer = await AskAsync(
             HttpMethod.Get, peerUrl, "/members/counted-learners", null, PeerLimits.ErrorBytesMax, cancellation);
         return answer is { Status: 200 or 404 } ? answer.Status == 200 : null;
+    }
+
+    public async Task<DefragmentState?> DefragmentStateAsync(
+        string peerUrl, MemberId id, CancellationToken cancellation)
+    {
+        var answer = await AskAsync(
+            HttpMethod.Get, peerUrl, "/members/defragmentation", null, PeerLimits.ErrorBytesMax, cancellation);
+        return answer?.Status switch
+        {
+            // etcd, and builds of netcd without this route, never defragment by themselves while they serve.
+            404 => DefragmentState.Idle,
+            200 => DefragmentText.TryRead(answer.Text, id),
+            _ => null,
+        };
     }
 
     public async Task<bool?> IsDowngradeEnabledAsync(string peerUrl, CancellationToken cancellation)

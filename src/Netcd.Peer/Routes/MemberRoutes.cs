@@ -27,6 +27,7 @@ internal sealed class MemberRoutes(PeerContext context)
         "/leases" => _leases.RenewAsync(http, service),
         "/leases/internal" => _leases.TimesAsync(http, service),
         "/members/counted-learners" => Answers.WriteAsync(http, 200, "text/plain", "true"u8.ToArray()),
+        "/members/defragmentation" => DefragmentationAsync(http, service),
         "/members/hashkv" => HashAsync(http, service),
         _ when path.StartsWith(PromotePrefix, StringComparison.Ordinal) =>
             PromoteAsync(http, path[PromotePrefix.Length..], service),
@@ -65,6 +66,15 @@ internal sealed class MemberRoutes(PeerContext context)
             var json = $"{{\"etcdserver\":\"{versions.Server}\",\"etcdcluster\":\"{versions.Cluster}\","
                 + $"\"storage\":\"{versions.Storage}\"}}";
             await Answers.WriteAsync(http, 200, "application/json", Encoding.UTF8.GetBytes(json));
+        }
+    }
+
+    private static async Task DefragmentationAsync(HttpContext http, IPeerService service)
+    {
+        if (await TryBeginAsync(http, "GET", service.ClusterId))
+        {
+            var (id, state) = service.Defragmentation;
+            await Answers.WriteAsync(http, 200, "text/plain", Encoding.UTF8.GetBytes(DefragmentText.Of(id, state)));
         }
     }
 

@@ -1,4 +1,5 @@
 using Netcd.Base;
+using Netcd.Server.Defragmenting;
 
 namespace Netcd.Server.Peers;
 
@@ -21,6 +22,10 @@ public interface IPeerClient
     /// <summary>GET /members/counted-learners: whether the member accepts learners that netcd has counted.</summary>
     Task<bool?> AcceptsCountedLearnersAsync(string peerUrl, CancellationToken cancellation) =>
         IsNetcdAsync(peerUrl, cancellation);
+
+    /// <summary>GET /members/defragmentation. Null if another member than <paramref name="id"/> answers.</summary>
+    Task<DefragmentState?> DefragmentStateAsync(string peerUrl, MemberId id, CancellationToken cancellation) =>
+        Task.FromResult<DefragmentState?>(null);
 
     /// <summary>GET /downgrade/enabled.</summary>
     Task<bool?> IsDowngradeEnabledAsync(string peerUrl, CancellationToken cancellation);

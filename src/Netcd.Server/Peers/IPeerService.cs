@@ -1,4 +1,5 @@
 using Netcd.Base;
+using Netcd.Server.Defragmenting;
 
 namespace Netcd.Server.Peers;
 
@@ -15,6 +16,9 @@ public interface IPeerService
 
     /// <summary>GET /version.</summary>
     PeerVersions Versions { get; }
+
+    /// <summary>GET /members/defragmentation.</summary>
+    (MemberId Id, DefragmentState State) Defragmentation { get; }
 
     /// <summary>
     /// Whether there is a downgrade in progress, as of a linearizable read (GET /downgrade/enabled). A refusal is the

@@ -1,10 +1,13 @@
 using System.Runtime.InteropServices;
 using Netcd.Base;
+using Netcd.Server.Defragmenting;
 using Netcd.Server.Versions;
 
 namespace Netcd.Server.Peers;
 
-/// <summary>Asks the other members which program they run. A member that has never started is not asked.</summary>
+/// <summary>
+/// Asks the other members which program they run, and what it does. A member that has never started is not asked.
+/// </summary>
 /// <param name="host">This member.</param>
 /// <param name="peers">Asks the others; null without peers.</param>
 /// <param name="timeout">How long a member may take to answer.</param>
@@ -36,10 +39,17 @@ internal sealed class PeerPrograms(ILeaderHost host, IPeerClient? peers, TimeSpa
         return [.. answers.OfType<Listing>()];
     }
 
+    /// <summary>Whether each member defragments; null for one that does not answer.</summary>
+    internal Task<(MemberId Id, DefragmentState? State)[]> DefragmentStatesAsync() =>
+        Task.WhenAll(Others().Select(async member => (member.Id, await AskAsync(
+            member, (client, url, limit) => client.DefragmentStateAsync(url, member.Id, limit)))));
+
+    private IEnumerable<ClusterMember> Others() =>
+        host.Members.Where(member => member.Id != host.Id && member.Name.Length > 0);
+
     private Task<T?[]> AskAllAsync<T>(Func<IPeerClient, string, CancellationToken, Task<T?>> question)
         where T : struct =>
-        Task.WhenAll(host.Members.Where(member => member.Id != host.Id && member.Name.Length > 0)
-            .Select(member => AskAsync(member, question)));
+        Task.WhenAll(Others().Select(member => AskAsync(member, question)));
 
     private async Task<T?> AskAsync<T>(
         ClusterMember member, Func<IPeerClient, string, CancellationToken, Task<T?>> question)

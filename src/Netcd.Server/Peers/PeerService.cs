@@ -1,5 +1,6 @@
 using Netcd.Base;
 using Netcd.Server.Changes;
+using Netcd.Server.Defragmenting;
 using Netcd.Server.KeyValues;
 using Netcd.Server.Leasing;
 using Netcd.Server.Shared;
@@ -10,8 +11,8 @@ namespace Netcd.Server.Peers;
 
 /// <summary>Answers the requests of other members while this member runs.</summary>
 internal sealed class PeerService(
-    MemberCore core, ClusterHost host, LeaseService leases, MemberChanges changes, Func<string> storageVersion)
-    : IPeerService
+    MemberCore core, ClusterHost host, LeaseService leases, MemberChanges changes, MemberDefragmenter defragmenter,
+    Func<string> storageVersion) : IPeerService
 {
     public ulong ClusterId => core.ClusterId;
 
@@ -21,6 +22,8 @@ internal sealed class PeerService(
         ServerVersion.Text,
         core.Cluster.Version is { Length: > 0 } cluster ? cluster : PeerVersions.UndecidedCluster,
         storageVersion() is { Length: > 0 } storage ? storage : PeerVersions.UnknownStorage);
+
+    public (MemberId Id, DefragmentState State) Defragmentation => (core.Id, defragmenter.State);
 
     public async Task<PeerDowngrade> IsDowngradeEnabledAsync(CancellationToken cancellation)
     {

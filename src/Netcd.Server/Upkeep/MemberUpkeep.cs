@@ -5,6 +5,7 @@ using Netcd.Server.Apply;
 using Netcd.Server.Changes;
 using Netcd.Server.Compaction;
 using Netcd.Server.Corruption;
+using Netcd.Server.Defragmenting;
 using Netcd.Server.Leasing;
 using Netcd.Server.Loops;
 using Netcd.Server.Peers;
@@ -18,8 +19,9 @@ using Netcd.Store.Leases;
 namespace Netcd.Server.Upkeep;
 
 /// <summary>
-/// What a member does by itself: it publishes itself, settles versions, expires leases, compacts and compares hashes.
-/// The work runs in the upkeep loop, which never waits for the disk, or on timers. Any thread may call the methods.
+/// What a member does by itself: it publishes itself, settles versions, expires leases, compacts, defragments and
+/// compares hashes. The work runs in the upkeep loop, which never waits for the disk, or on timers. Any thread may call
+/// the methods.
 /// </summary>
 internal sealed class MemberUpkeep : IDisposable
 {
@@ -69,7 +71,7 @@ internal sealed class MemberUpkeep : IDisposable
     internal Task<OldestEtcd?> FindOldestEtcdAsync() => _oldestEtcd.FindAsync(
         _core.Options.InitialCluster.Where(one => one.Name != _core.Options.Name), _core.Options.ElectionTimeout);
 
-    internal void Start(RequestExpiry expiry, Func<long> revision)
+    internal void Start(RequestExpiry expiry, MemberDefragmenter defragmenter, Func<long> revision)
     {
         var options = _core.Options;
         Loop.Start();
@@ -89,6 +91,11 @@ internal sealed class MemberUpkeep : IDisposable
         Repeat(
             options.Corruption.ChecksCompactions ? options.Corruption.CompactionCheckInterval : TimeSpan.Zero,
             () => WhileLeading(_corruption.CheckCompactionsAsync));
+
+        // The others do not ask a member that has not published itself.
+        Repeat(
+            defragmenter.CheckInterval,
+            () => Ready.IsCompletedSuccessfully ? defragmenter.CheckAsync() : Task.CompletedTask);
     }
 
     internal void Ticked(ulong ticks)

@@ -49,6 +49,13 @@ public sealed partial class Backend
     /// <summary>Bytes of that size that contain data, as of the last commit: all except the free pages.</summary>
     public long SizeInUseBytes => Volatile.Read(ref _view).Pages.SizeInUseBytes;
 
+    /// <summary>
+    /// The size, and the part of it that a defragmentation would copy. Unlike <see cref="SizeInUseBytes"/>, that leaves
+    /// out the pages which the last commit has freed, so an idle member sees the effect of a compaction.
+    /// </summary>
+    public (long SizeBytes, long LiveBytes) Space =>
+        Volatile.Read(ref _view).Pages is var pages ? (pages.SizeBytes, pages.LiveBytes) : default;
+
     /// <summary>Bytes of that size that cannot be reused only because of readers, as of the last commit.</summary>
     internal long HeldBytes => Volatile.Read(ref _database).HeldBytes;
 

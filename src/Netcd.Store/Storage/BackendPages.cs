@@ -20,11 +20,14 @@ internal sealed class BackendPages
         _keys = Bucket(BucketId.Key);
         SizeBytes = _transaction.SizeBytes;
         SizeInUseBytes = database.SizeInUseBytes;
+        LiveBytes = database.LiveBytes;
     }
 
     public long SizeBytes { get; }
 
     public long SizeInUseBytes { get; }
+
+    public long LiveBytes { get; }
 
     public BboltReadTransaction Transaction => _transaction;
 

@@ -3,6 +3,7 @@ using Netcd.Scheduling;
 using Netcd.Server;
 using Netcd.Server.Auth;
 using Netcd.Server.Changes;
+using Netcd.Server.Defragmenting;
 using Netcd.Server.Peers;
 using Netcd.Server.Requests;
 using Netcd.Store.Auth;
@@ -16,6 +17,8 @@ namespace Netcd.Api.Tests.Support;
 internal sealed class MemberProxy(IMember member) : IMember
 {
     public IRuntime Runtime => member.Runtime;
+
+    public MemberDefragmenter Defragmenter => member.Defragmenter;
 
     public bool? Capable { get; set; }
 

@@ -21,6 +21,12 @@ public sealed class ConfigValidatorTests
         "running with systemd/journal but other '--log-outputs' values ([\"stderr\" \"systemd/journal\"]) are configured with 'default'; override 'default' value with something else",
         "--log-outputs=systemd/journal,stderr")]
     [InlineData("--proxy=on: there is no version 2 proxy; use etcd grpc-proxy or etcd gateway", "--proxy=on")]
+    [InlineData("--auto-defrag-free-percent must be from 1 to 99 (set to 0)", "--auto-defrag-free-percent=0")]
+    [InlineData("--auto-defrag-free-percent must be from 1 to 99 (set to 100)", "--auto-defrag-free-percent=100")]
+    [InlineData("--auto-defrag-interval must be at least 1s (set to -1h0m0s)", "--auto-defrag-interval=-1h")]
+    [InlineData(
+        "--auto-defrag-window must be two different times of day in UTC, such as 22:30-04:00 (set to \"at\\nnight\")",
+        "--auto-defrag-window=at\nnight")]
     [InlineData("undefined auto-compaction-mode", "--auto-compaction-mode=")]
     [InlineData("unknown auto-compaction-mode \"bogus\"", "--auto-compaction-mode=bogus")]
     [InlineData("unknown logger option \"bogus\"", "--logger=bogus")]

@@ -8,9 +8,9 @@ namespace Netcd.Daemon.Tests.Flags;
 /// <summary>Operators write huge numbers for "no limit", and etcd takes them.</summary>
 public sealed class HugeValueTests
 {
-    // etcd refuses huge values for the first two. A cluster in a test can have none of the others.
+    // etcd refuses huge values for the first two, and a share has a limit. A cluster in a test can have none of the others.
     private static readonly string[] LeftOut =
-        ["heartbeat-", "election-", "discovery-", "distributed-tracing-", "self-signed-"];
+        ["heartbeat-", "election-", "auto-defrag-free-percent", "discovery-", "distributed-tracing-", "self-signed-"];
 
     [Theory]
     [InlineData(int.MaxValue,       "600h")]
@@ -29,6 +29,7 @@ public sealed class HugeValueTests
                 _ => null,
             })
             .OfType<string>()
+            .Append("--auto-defrag")
             .ToList();
         Assert.Contains($"--compaction-batch-limit={number}", flags);
         var timeout = TestTimeout.Token();

@@ -1,6 +1,7 @@
 using Netcd.Daemon.Serving;
 using Netcd.Disk;
 using Netcd.Server;
+using Netcd.Server.Defragmenting;
 
 namespace Netcd.Daemon.Tests.Serving;
 
@@ -38,6 +39,15 @@ public sealed class MemberSettingsTests
         ("--experimental-warning-apply-duration=19ms", member => member.ApplyWarning, TimeSpan.FromMilliseconds(19)),
         ("--index-checkpoint-threshold-megabytes=3", member => member.CheckpointFromBytes, 3145728L),
         ("--bootstrap-defrag-threshold-megabytes=2", member => member.DefragmentAtStartBytes, 2097152L));
+
+    [Fact]
+    public void Flags_set_the_rule_for_defragmenting() => Check(
+        ("--auto-defrag", member => member.AutoDefragment, new DefragmentRule()),
+        ("--auto-defrag --auto-defrag-free-percent=7", member => member.AutoDefragment?.FreePercent, 7),
+        ("--auto-defrag --auto-defrag-free-megabytes=3", member => member.AutoDefragment?.FreeBytes, 3145728L),
+        ("--auto-defrag --auto-defrag-interval=9m", member => member.AutoDefragment?.Interval, TimeSpan.FromMinutes(9)),
+        ("--auto-defrag --auto-defrag-window=23:00-02:00",
+            member => member.AutoDefragment?.Window, new DailyWindow(TimeSpan.FromHours(23), TimeSpan.FromHours(2))));
 
     [Fact]
     public void Flags_set_the_options_of_the_members_checks() => Check(
@@ -102,7 +112,7 @@ public sealed class MemberSettingsTests
         Assert.All(rows, row =>
         {
             Assert.NotEqual(row.Expected, row.Setting(plain));
-            Assert.Equal(row.Expected, row.Setting(MemberSettings.Describe(Options.Of(row.Flag), "/data", null)));
+            Assert.Equal(row.Expected, row.Setting(MemberSettings.Describe(Options.Of(row.Flag.Split(' ')), "/data", null)));
         });
     }
 }

@@ -18,11 +18,13 @@ internal sealed class MemberChecks(World world, Prng prng)
     private readonly Recovery _recovery = new(world);
     private readonly Bounds _bounds = new(world);
     private readonly CrashStates _crashStates = new(world);
+    private readonly DefragmentChecks _defragmentations = new(world, new Prng(world.Seed + 1));
     private TimeSpan _nextAudit;
 
     public void Start()
     {
         new RaftRules(world).Start();
+        _defragmentations.Start();
         world.Cluster.Applying += _agreement.BeforeEntry;
         world.Cluster.Applying += _recovery.BeforeEntry;
         world.Landmarks.Reached += AuditSoon;
@@ -44,6 +46,7 @@ internal sealed class MemberChecks(World world, Prng prng)
     /// <summary>Compares the members when all is quiet, and stops them in order.</summary>
     public async Task FinishAsync()
     {
+        await _defragmentations.FinishAsync();
         var convergence = new Convergence(world);
         while (!convergence.IsReached() || world.Cluster.Running.Any(run => run.Member.Store.IsCompacting || !Bounds.IsAtRest(run)))
         {
@@ -72,6 +75,7 @@ internal sealed class MemberChecks(World world, Prng prng)
 
     /// <summary>Says what <see cref="FinishAsync"/> still waits for.</summary>
     public string DescribeUnfinished() => string.Concat(
+        _defragmentations.DescribeUnfinished(),
         string.Concat(world.Cluster.Running.Where(static run => !Bounds.IsAtRest(run)).Select(Bounds.DescribeUse)),
         new Convergence(world).Describe());
 

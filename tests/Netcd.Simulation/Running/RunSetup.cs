@@ -2,6 +2,7 @@ using Netcd.Base;
 using Netcd.Server;
 using Netcd.Server.Compaction;
 using Netcd.Server.Corruption;
+using Netcd.Server.Defragmenting;
 using Netcd.Simulation.Faults;
 using Netcd.Store.Mvcc;
 using Netcd.Store.Storage;
@@ -50,6 +51,7 @@ internal sealed class RunSetup
 
         // Some databases cross the threshold, in both directions.
         Options = Options with { CheckpointFromBytes = prng.Percent(35) ? -1 : prng.Percent(75) ? 0 : prng.Wild(16L << 10, 256 << 10) };
+        Options = Options with { AutoDefragment = prng.Percent(Has(Theme.Upkeep) ? 60 : 8) ? DrawDefragmentRule(prng) : null };
     }
 
     public IReadOnlyList<Theme> Themes { get; }
@@ -138,6 +140,15 @@ internal sealed class RunSetup
             },
         };
     }
+
+    // The clocks begin at midnight. A window that begins later closes again, or spans the next midnight.
+    private static DefragmentRule DrawDefragmentRule(Prng prng) => new()
+    {
+        FreePercent = prng.Wild(1, 60),
+        FreeBytes = prng.Wild(1L, 64 << 10),
+        Interval = prng.WildTime(2000, 10_000),
+        Window = prng.Percent(70) ? default : new DailyWindow(prng.WildTime(1000, 8000), prng.WildTime(1000, 16_000)),
+    };
 
     private static BackendOptions DrawBackend(Prng prng)
     {

@@ -1,8 +1,9 @@
 using Netcd.Raft;
+using Netcd.Server.Compaction;
 using Netcd.Server.Shared;
 using Netcd.Store.Mvcc;
 
-namespace Netcd.Server.Compaction;
+namespace Netcd.Server.Defragmenting;
 
 /// <summary>A defragmentation that a client asks for.</summary>
 internal static class Defragmentation
