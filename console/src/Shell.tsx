@@ -2,6 +2,7 @@ import type { ComponentType } from "preact";
 import { useEffect, useLayoutEffect, useRef, useState } from "preact/hooks";
 import { useQuery } from "./api.ts";
 import { Access } from "./pages/access/Access.tsx";
+import { Clients } from "./pages/clients/Clients.tsx";
 import { Keys } from "./pages/keys/Keys.tsx";
 import { Kubernetes } from "./pages/kubernetes/Kubernetes.tsx";
 import { Live } from "./pages/live/Live.tsx";
@@ -27,6 +28,7 @@ const pages: Page[] = [
   { path: "time", title: "Time machine", icon: "clock", View: TimeMachine },
   { path: "live", title: "Live", icon: "live", View: Live },
   { path: "space", title: "Space", icon: "tiles", View: Space },
+  { path: "clients", title: "Clients", icon: "plug", View: Clients },
   { path: "access", title: "Leases and users", icon: "users", View: Access },
 ];
 

@@ -7,7 +7,7 @@ async function staysText(tab: Tab) {
   const places = await tab.page
     .locator("a[href]")
     .evaluateAll((links: HTMLAnchorElement[]) => links.map((link) => link.origin + link.pathname));
-  const ours = ["", "keys", "kubernetes", "time", "live", "space", "access"].map(
+  const ours = ["", "keys", "kubernetes", "time", "live", "space", "clients", "access"].map(
     (page) => new URL(`/${page}`, tab.page.url()).href,
   );
   expect(places.filter((place) => !ours.includes(place))).toEqual([]);

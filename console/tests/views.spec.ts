@@ -9,12 +9,12 @@ async function shows(tab: Tab, texts: string[]) {
 }
 
 /** All views share one document, because a new one must load axe again. */
-async function visitAll(tab: Tab, url: string) {
+async function visitAll(tab: Tab, url: string, isGo = false) {
   await tab.open(url);
   for (const view of views) {
     await test.step(view.name, async () => {
       await tab.go(view.path);
-      await shows(tab, view.shows);
+      await shows(tab, (isGo ? view.goShows : null) ?? view.shows);
       await tab.isAccessible();
     });
   }
@@ -26,7 +26,7 @@ test("every view of netcd, on a light desktop", ({ tab, netcd }) => visitAll(tab
 
 test.describe("Go etcd, on a dark phone", { tag: "@go" }, () => {
   test.use({ ...phone, colorScheme: "dark" });
-  test("every view", ({ tab, go }) => visitAll(tab, go.url));
+  test("every view", ({ tab, go }) => visitAll(tab, go.url, true));
 });
 
 test.describe("a snapshot, on a dark desktop", () => {

@@ -1,4 +1,5 @@
 using Netcd.Base;
+using Netcd.Grpc.Server.Usage;
 using Netcd.Store.Auth.Passwords;
 
 namespace Netcd.Api;
@@ -57,6 +58,9 @@ public sealed record ApiOptions
 
     /// <summary><c>--bcrypt-cost</c>; the default replaces a value out of range.</summary>
     public int BcryptCost { get; init; } = Bcrypt.DefaultCost;
+
+    /// <summary>The connections of the listeners for clients.</summary>
+    public OpenConnections Connections { get; init; } = new();
 
     /// <summary>The feature gates for the metrics page.</summary>
     public IReadOnlyList<FeatureGate> Features { get; init; } = [];

@@ -8,6 +8,7 @@ using Netcd.Api.Web;
 using Netcd.Grpc;
 using Netcd.Grpc.Server;
 using Netcd.Grpc.Server.Calls;
+using Netcd.Grpc.Server.Usage;
 using Netcd.Server;
 using Netcd.Web.Metrics;
 
@@ -48,6 +49,9 @@ public sealed class ApiServer : IDisposable
     }
 
     public MethodTable Methods { get; }
+
+    /// <inheritdoc cref="ApiOptions.Connections"/>
+    public OpenConnections Connections => _api.Options.Connections;
 
     /// <summary>The paths that client listeners serve in addition to gRPC.</summary>
     internal IEnumerable<string> WebPaths => _web.Paths;

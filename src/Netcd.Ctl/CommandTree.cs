@@ -59,6 +59,7 @@ internal static class CommandTree
             .Add(OptionsCommand.Name, OptionsCommand.Create)
             .Add("backup", Backup)
             .Add("doctor", DoctorCommand.Create)
+            .Add("clients", ClientsCommand.Create)
             .Add("reclaim", ReclaimCommand.Create)
             .Add("recover", RecoverCommand.Create)
             .Add("du", () => DuCommand.Create(CommandSession.OpenStoreAsync))

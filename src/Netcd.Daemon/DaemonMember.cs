@@ -312,6 +312,7 @@ internal sealed class DaemonMember : IAsyncDisposable
         return new ListenerOptions
         {
             Slots = slots,
+            Connections = kind == "client" ? _api?.Connections : null,
             ReusesPort = _options.ReusesPort,
             ReusesAddress = _options.ReusesAddress,
             EndPoint = address.EndPoint,

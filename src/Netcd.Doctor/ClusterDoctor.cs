@@ -52,7 +52,7 @@ public static class ClusterDoctor
         var cluster = new ClusterView(observations, commands);
         return new Diagnosis(Rules.SelectMany(rule => rule(cluster)), Healthy(cluster))
         {
-            Facts = [.. cluster.Members.Select(Describe)],
+            Facts = [.. cluster.Members.Select(Describe), .. ClientFacts.Busiest(cluster)],
         };
     }
 

@@ -1,4 +1,5 @@
 using System.Net;
+using Netcd.Grpc.Server.Usage;
 using Netcd.Tls.Serving;
 using Netcd.Tls.Trust;
 
@@ -55,6 +56,9 @@ public sealed class ListenerOptions
 
     /// <summary>Limits the number of connections served at once; null for no limit. Listeners may share it.</summary>
     public ConnectionSlots? Slots { get; init; }
+
+    /// <summary>Lists the open connections; null if nobody asks. Listeners may share it.</summary>
+    public OpenConnections? Connections { get; init; }
 
     /// <summary>The name of this endpoint in the log line for a rejected handshake: "client" or "peer".</summary>
     public string Kind { get; init; } = "client";

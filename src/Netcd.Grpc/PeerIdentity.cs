@@ -1,5 +1,6 @@
 using System.Net;
 using System.Security.Cryptography.X509Certificates;
+using Netcd.Grpc.Counting;
 
 namespace Netcd.Grpc;
 
@@ -12,5 +13,7 @@ public sealed record PeerIdentity(EndPoint? RemoteEndPoint, X509Certificate2? Ce
     public static readonly PeerIdentity Unknown = new(null, null, "");
 
     /// <summary>Stands for the connection where clients take turns. Copies of this record share it.</summary>
-    public object Connection { get; } = new();
+    public object Connection => Usage;
+
+    public ConnectionUsage Usage { get; init; } = new();
 }

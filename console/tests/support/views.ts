@@ -4,6 +4,8 @@ export interface View {
   path: string;
   /** For a cluster, after `addToRegistry` and `addUser`. */
   shows: string[];
+  /** For Go etcd, if that differs. */
+  goShows?: string[];
   /** For the snapshot itself, if that differs. */
   fileShows?: string[];
 }
@@ -57,6 +59,13 @@ export const views: View[] = [
     shows: ["/registry/pods/default/web-1", "/registry/pods/default/web-2"],
   },
   { name: "space", path: "/space?prefix=/registry/", shows: ["clusterroles/", "71", "Changes most"] },
+  {
+    name: "clients",
+    path: "/clients",
+    shows: ["Requests/s", "127.0.0.1:"],
+    goShows: ["This page needs netcd"],
+    fileShows: ["Only a running cluster has clients"],
+  },
   { name: "leases", path: "/access", shows: ["0000000000001234", "60 min"], fileShows: ["Granted"] },
   {
     name: "users",

@@ -40,6 +40,8 @@ internal static class AccessPolicy
         Rpc.MoveLeader => AccessRule.Root,
         Rpc.Downgrade => AccessRule.Root,
 
+        Rpc.Clients => AccessRule.Root,
+
         Rpc.AuthEnable => AccessRule.Applied,
         Rpc.AuthDisable => AccessRule.Applied,
         Rpc.AuthStatus => AccessRule.Applied,

@@ -2,6 +2,7 @@ using System.Text;
 using Netcd.Api.Auth.Tokens;
 using Netcd.Api.Errors;
 using Netcd.Grpc;
+using Netcd.Grpc.Counting;
 using Netcd.Server;
 using Netcd.Server.Auth;
 
@@ -37,7 +38,7 @@ internal sealed class CallerGate(IMember member, ITokenProvider tokens, bool tru
         }
 
         return TryGetToken(head.Metadata, out var token)
-            ? IdentifyToken(token, out caller) ?? Check(rule, caller)
+            ? IdentifyToken(token, head.Peer.Usage, out caller) ?? Check(rule, caller)
             : Check(rule, caller = ByCertificate(CommonName(head)));
     }
 
@@ -53,7 +54,7 @@ internal sealed class CallerGate(IMember member, ITokenProvider tokens, bool tru
         }
 
         return credentials.Token is { } token
-            ? IdentifyToken(token, out caller) ?? Check(rule, caller)
+            ? IdentifyToken(token, credentials.Usage, out caller) ?? Check(rule, caller)
             : Check(rule, caller = ByCertificate(credentials.CommonName));
     }
 
@@ -70,7 +71,7 @@ internal sealed class CallerGate(IMember member, ITokenProvider tokens, bool tru
         var hasToken = TryGetToken(head.Metadata, out var token);
         var name = CommonName(head);
         return hasToken || name is not null
-            ? new Credentials(hasToken ? token.ToArray() : null, name)
+            ? new Credentials(hasToken ? token.ToArray() : null, name) { Usage = head.Peer.Usage }
             : Credentials.None;
     }
 
@@ -134,8 +135,16 @@ internal sealed class CallerGate(IMember member, ITokenProvider tokens, bool tru
         return true;
     }
 
-    private Status? IdentifyToken(ReadOnlySpan<byte> token, out CallerIdentity caller) =>
-        tokens.TryIdentify(token, out caller) ? null : BadToken;
+    private Status? IdentifyToken(ReadOnlySpan<byte> token, ConnectionUsage? usage, out CallerIdentity caller)
+    {
+        if (!tokens.TryIdentify(token, out caller))
+        {
+            return BadToken;
+        }
+
+        usage?.User = caller.Name;
+        return null;
+    }
 
     private Status? Check(AccessRule rule, in CallerIdentity caller) => rule switch
     {

@@ -1,3 +1,5 @@
+using Netcd.Grpc.Counting;
+
 namespace Netcd.Api.Access;
 
 /// <summary>
@@ -10,4 +12,7 @@ namespace Netcd.Api.Access;
 internal sealed record Credentials(byte[]? Token, string? CommonName)
 {
     public static readonly Credentials None = new(null, null);
+
+    /// <summary>The connection, which remembers the user of a valid token.</summary>
+    public ConnectionUsage? Usage { get; init; }
 }

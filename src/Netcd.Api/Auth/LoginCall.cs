@@ -127,7 +127,7 @@ internal sealed class LoginCall(
         writer.Bytes(SimpleTokenField, prefix);
 
         // The request in the log contains no caller, because the user is not logged in yet.
-        api.Propose(InternalRequestKind.Authenticate, request, default, this);
+        api.Propose(InternalRequestKind.Authenticate, request, default, ticket, this);
     }
 
     private void Issue(byte[] applied)

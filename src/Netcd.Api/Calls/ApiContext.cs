@@ -5,6 +5,8 @@ using Netcd.Api.Kv;
 using Netcd.Api.Maintenance;
 using Netcd.Api.Metrics;
 using Netcd.Api.Responses;
+using Netcd.Grpc;
+using Netcd.Grpc.Counting;
 using Netcd.Grpc.Server;
 using Netcd.Scheduling;
 using Netcd.Server;
@@ -92,8 +94,11 @@ internal sealed class ApiContext(
 
     /// <summary>Proposes a request in a caller's name. Returns the bytes that are written to the log.</summary>
     public ReadOnlyMemory<byte> Propose(
-        InternalRequestKind kind, ReadOnlySpan<byte> message, in CallerIdentity caller, IProposalWaiter waiter)
+        InternalRequestKind kind, ReadOnlySpan<byte> message, in CallerIdentity caller, CallTicket ticket,
+        IProposalWaiter waiter)
     {
+        var connection = ticket.Owner.Sender as ConnectionUsage;
+        connection?.CountWrite();
         var id = Member.NextRequestId();
         var named = caller.At(Member.Auth);
         var size = InternalRequestEncoder.Size(kind, message.Length, id, named.Name, named.Revision);

@@ -3,6 +3,7 @@ using Netcd.Api.Errors;
 using Netcd.Api.Wire;
 using Netcd.Base.Buffers;
 using Netcd.Grpc;
+using Netcd.Grpc.Counting;
 using Netcd.Server;
 
 namespace Netcd.Api.Calls;
@@ -29,7 +30,7 @@ internal abstract class ApiStreamCall : IStreamCall, ILeaderDependent
         _output = output;
         _shape = shape;
         Api = method.Api;
-        Sender = head.Peer.Connection;
+        Usage = head.Peer.Usage;
         _credentials = method.Rule == AccessRule.Open ? Credentials.None : Api.Callers.CredentialsOf(head);
         _demandsLeader = CallGate.DemandsLeader(head);
         if (_demandsLeader)
@@ -38,10 +39,12 @@ internal abstract class ApiStreamCall : IStreamCall, ILeaderDependent
         }
     }
 
+    public ConnectionUsage Usage { get; }
+
     protected ApiContext Api { get; }
 
     /// <summary>Stands for the call's connection in the turns of workers.</summary>
-    protected object Sender { get; }
+    protected object Sender => Usage;
 
     public void OnMessage(ReadOnlySpan<byte> message)
     {
@@ -54,6 +57,7 @@ internal abstract class ApiStreamCall : IStreamCall, ILeaderDependent
         }
 
         _method.Counters.MessagesReceived.Increment();
+        Usage.CountRequest();
         Api.Metrics.ReceivedBytes.Add(message.Length);
         if (!verdict.IsCanonical)
         {

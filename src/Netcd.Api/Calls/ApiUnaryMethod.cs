@@ -62,6 +62,7 @@ internal abstract class ApiUnaryMethod : IUnaryHandler
         }
 
         Counters.Started.Increment();
+        head.Peer.Usage.CountRequest();
         Api.Metrics.ReceivedBytes.Add(message.Length);
         if (Api.Gate.Check(head, !Api.Member.IsLearner || ServesLearner(message), isStream: false) is { } refusal)
         {

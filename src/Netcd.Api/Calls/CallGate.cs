@@ -14,6 +14,8 @@ namespace Netcd.Api.Calls;
 /// </summary>
 internal sealed class CallGate(IMember member, ApiMetrics metrics)
 {
+    private const int AgentBytesMax = 100;
+
     private static readonly Status NoLeader = ErrorTable.For(Refusal.NoLeader);
 
     // The first version whose clients know the new status code for calls that a learner rejects.
@@ -27,6 +29,7 @@ internal sealed class CallGate(IMember member, ApiMetrics metrics)
     /// <param name="isStream">Whether the method is a streaming one.</param>
     public Status? Check(in CallHead head, bool servesLearner, bool isStream)
     {
+        head.Peer.Usage.Agent ??= AgentOf(head);
         if (!member.IsCapable)
         {
             return ErrorTable.NotCapable;
@@ -53,6 +56,12 @@ internal sealed class CallGate(IMember member, ApiMetrics metrics)
     /// <summary>Whether the client wants an error if the member has no leader.</summary>
     public static bool DemandsLeader(in CallHead head) =>
         head.Metadata.TryGetValue("hasleader", out var value) && value.SequenceEqual("true"u8);
+
+    private static string AgentOf(in CallHead head) =>
+        head.Metadata.TryGetValue("user-agent", out var agent)
+        || head.Metadata.TryGetValue("grpcgateway-user-agent", out agent)
+            ? Encoding.UTF8.GetString(agent[..Math.Min(agent.Length, AgentBytesMax)])
+            : "";
 
     // Clients with several endpoints try another member if they get the status code that their own version uses for
     // this. Watches and lease streams continue at another member only after Unavailable, whatever the client's version.

@@ -46,7 +46,7 @@ internal abstract class ProposalMethod(
             return ProposeIfAllowed(message.ToArray(), caller, ticket);
         }
 
-        Api.Propose(Kind, message, caller, new ProposalCall(this, ticket));
+        Api.Propose(Kind, message, caller, ticket, new ProposalCall(this, ticket));
 
         // If the member rejected the proposal at once, the reply was given on this thread.
         AnswerBatch.Flush();
@@ -62,7 +62,7 @@ internal abstract class ProposalMethod(
             return ProposeIfAllowed(message.ToArray(), caller, ticket);
         }
 
-        var encoded = Api.Propose(Kind, message, caller, new ProposalCall(this, ticket));
+        var encoded = Api.Propose(Kind, message, caller, ticket, new ProposalCall(this, ticket));
         reply.Keep(InternalRequestEncoder.MessageIn(encoded, Kind, message.Length));
         AnswerBatch.Flush();
         return CallStep.Pending;
@@ -95,7 +95,7 @@ internal abstract class ProposalMethod(
         }
         else if (refusal == Refusal.None)
         {
-            Api.Propose(Kind, message, judged, new ProposalCall(this, ticket));
+            Api.Propose(Kind, message, judged, ticket, new ProposalCall(this, ticket));
         }
         else
         {

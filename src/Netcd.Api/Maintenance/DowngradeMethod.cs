@@ -110,7 +110,8 @@ internal sealed class DowngradeMethod(ApiContext api)
     {
         var request = new DowngradeInfoSetRequest { Enabled = enabled, Ver = version };
         Api.Propose(
-            InternalRequestKind.DowngradeInfoSet, request.ToByteArray(), default, new DowngradeSet(this, ticket));
+            InternalRequestKind.DowngradeInfoSet, request.ToByteArray(), default, ticket,
+            new DowngradeSet(this, ticket));
         AnswerBatch.Flush();
     }
 

@@ -32,6 +32,9 @@ public sealed record EndpointObservation
 
     public ProbeFailure? MetricsFailure { get; set; }
 
+    /// <summary>The busiest clients, and those that lag most; null unless a member of netcd has listed them.</summary>
+    public IReadOnlyList<SeenClient>? Clients { get; set; }
+
     public HashSample? Hash { get; set; }
 
     public ProbeFailure? HashFailure { get; set; }

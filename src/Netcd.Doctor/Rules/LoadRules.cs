@@ -52,6 +52,7 @@ internal static class LoadRules
             [
                 .. hot.Select(key => $"{key.Key} got {Phrases.Number(key.Puts)} of {Phrases.Number(writes.Puts)} puts "
                     + $"in {Phrases.Duration(writes.Seconds)}, with {Phrases.Bytes(key.Bytes)}."),
+                .. ClientFacts.BusiestWriter(cluster),
             ],
             Consequence = $"At this rate it adds {Phrases.Bytes(first.Bytes / writes.Seconds * CompactionSeconds)} "
                 + "of history in five minutes, and each of its watchers gets every put.",
@@ -68,21 +69,26 @@ internal static class LoadRules
     public static IEnumerable<RuleResult> SlowWatchers(ClusterView cluster) => cluster.Answering
         .Where(
         static one => one.Pages.Count > 1 && one.Pages.All(static page => page.Value(MetricNames.SlowWatchers) > 0))
-        .Select(static member => new Finding("slow-watchers", Severity.Warning, $"Watchers of {member} do not keep up.")
+        .Select(member => new Finding("slow-watchers", Severity.Warning, $"Watchers of {member} do not keep up.")
         {
             Evidence =
             [
                 $"{Phrases.Number(member.Metric(MetricNames.SlowWatchers) ?? 0)} of its "
                 + $"{Phrases.Count(member.Metric(MetricNames.Watchers) ?? 0, "watcher")} stayed behind during the "
                 + "check.",
+                .. ClientFacts.Slowest(member),
             ],
             Consequence = "Their clients act on old data. After the next compaction they must read all keys again.",
             Next =
             [
-                new(
-                    $"On the machine of {member}, find the clients with a long Send-Q. Restart them, or give them "
-                    + "CPU time.",
-                    "ss -tnp | grep etcd | sort -k3 -n | tail"),
+                member.Seen.Clients is null
+                    ? new(
+                        $"On the machine of {member}, find the clients with a long Send-Q. Restart them, or give them "
+                        + "CPU time.",
+                        "ss -tnp | grep etcd | sort -k3 -n | tail")
+                    : new(
+                        "Restart the clients that lag, or give them CPU time.",
+                        cluster.Etcdctl("clients --cluster --sort=lag")),
             ],
         });
 

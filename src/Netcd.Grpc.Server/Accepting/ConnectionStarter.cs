@@ -23,6 +23,9 @@ internal sealed class ConnectionStarter(
         listener.Slots?.Assign(polled);
         connection.Features.Set(listener);
         connection.RemoteEndPoint = WildcardAddress.Plain(connection.RemoteEndPoint);
+        connection.Features.Set(new PeerIdentity(connection.RemoteEndPoint, null, "") { Usage = polled.Usage });
+        polled.Usage.OpenedAt = time.GetTimestamp();
+        listener.Connections?.Add(polled.Usage);
         try
         {
             await ContinueAsync(connection, await EnterAsync(polled));
@@ -39,6 +42,8 @@ internal sealed class ConnectionStarter(
         }
         finally
         {
+            listener.Connections?.Remove(polled.Usage);
+
             // Close it before its slot is free, because the slots limit the descriptors.
             await connection.DisposeAsync();
             listener.Slots?.Release(polled);

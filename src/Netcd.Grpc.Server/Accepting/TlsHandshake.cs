@@ -111,8 +111,9 @@ internal sealed class TlsHandshake(PolledConnection connection, TlsServer server
         connection.Features.Set<ITlsConnectionFeature>(features);
         connection.Features.Set<ITlsHandshakeFeature>(features);
         connection.Features.Set<ITlsApplicationProtocolFeature>(features);
-        connection.Features.Set(new PeerIdentity(
-            connection.RemoteEndPoint, client?.FrameworkCertificate, client?.Certificate.CommonName ?? ""));
+        var name = connection.Usage.Certificate = client?.Certificate.CommonName ?? "";
+        var peer = new PeerIdentity(connection.RemoteEndPoint, client?.FrameworkCertificate, name);
+        connection.Features.Set(peer with { Usage = connection.Usage });
         connection.StartTls(session);
     }
 }

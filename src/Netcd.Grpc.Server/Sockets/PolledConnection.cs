@@ -4,6 +4,7 @@ using System.Net.Sockets;
 using Microsoft.AspNetCore.Connections;
 using Microsoft.AspNetCore.Connections.Features;
 using Microsoft.AspNetCore.Http.Features;
+using Netcd.Grpc.Counting;
 using Netcd.Grpc.Dialing;
 using Netcd.Grpc.Server.Accepting;
 using Netcd.Native;
@@ -33,13 +34,14 @@ internal sealed class PolledConnection : ConnectionContext, IConnectionSocketFea
     {
         Socket = socket;
         _poller = poller;
-        _writer = new SocketWriter(link);
-        _reader = new SocketReader(link, _writer);
+        RemoteEndPoint = socket.RemoteEndPoint;
+        Usage = new ConnectionUsage { Address = WildcardAddress.Plain(RemoteEndPoint) };
+        _writer = new SocketWriter(link, Usage);
+        _reader = new SocketReader(link, _writer, Usage);
         Transport = new DuplexPipe(_reader, _writer);
         ConnectionId = Token.ToString(CultureInfo.InvariantCulture);
         ConnectionClosed = _closed.Token;
         LocalEndPoint = socket.LocalEndPoint;
-        RemoteEndPoint = socket.RemoteEndPoint;
         Features.Set<IConnectionSocketFeature>(this);
     }
 
@@ -48,6 +50,8 @@ internal sealed class PolledConnection : ConnectionContext, IConnectionSocketFea
 
     /// <summary>The socket, for its options only.</summary>
     public Socket Socket { get; }
+
+    public ConnectionUsage Usage { get; }
 
     /// <summary>How long the connection has waited for its client to send or to read.</summary>
     public TimeSpan IdleTime => TimeSpan.FromTicks(Math.Max(_reader.WaitTime.Ticks, _writer.WaitTime.Ticks));

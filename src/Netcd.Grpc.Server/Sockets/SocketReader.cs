@@ -3,6 +3,7 @@ using System.IO.Pipelines;
 using System.Runtime.InteropServices;
 using Microsoft.AspNetCore.Connections;
 using Netcd.Base.Buffers;
+using Netcd.Grpc.Counting;
 using Netcd.Native.Sockets;
 using Netcd.Native.Tls;
 using Netcd.Tls;
@@ -28,6 +29,7 @@ internal sealed class SocketReader : PipeReader
     private const int Unreachable = 113;
 
     private readonly SocketWriter _writer;
+    private readonly ConnectionUsage _usage;
 
     // Guards the fields below and the use of the socket. Nothing waits while it is held.
     private readonly Lock _gate = new();
@@ -50,8 +52,9 @@ internal sealed class SocketReader : PipeReader
     // Whether the end of the stream was announced. It follows the last bytes without an event of its own.
     private bool _isEnding;
 
-    public SocketReader(SocketLink socket, SocketWriter writer)
+    public SocketReader(SocketLink socket, SocketWriter writer, ConnectionUsage usage)
     {
+        _usage = usage;
         _socket = socket;
         _writer = writer;
         _read = new PendingResult<ReadResult>(_gate);
@@ -230,6 +233,7 @@ internal sealed class SocketReader : PipeReader
     private int Receive(Span<byte> room)
     {
         var count = _socket.Receive(room);
+        _usage.CountReceived(Math.Max(count, 0));
 
         // A short read has emptied the socket, and later bytes cause an event. This saves the call that finds nothing.
         _mayReceive = count == room.Length || (count > 0 && _isEnding);

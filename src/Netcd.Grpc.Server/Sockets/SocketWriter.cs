@@ -1,5 +1,6 @@
 using System.Buffers;
 using System.IO.Pipelines;
+using Netcd.Grpc.Counting;
 using Netcd.Native.Sockets;
 using Netcd.Tls;
 
@@ -12,6 +13,7 @@ namespace Netcd.Grpc.Server.Sockets;
 internal sealed class SocketWriter : PipeWriter
 {
     private readonly SocketLink _socket;
+    private readonly ConnectionUsage _usage;
 
     // Guards the fields below and the use of the socket. Nothing waits while it is held.
     private readonly Lock _gate = new();
@@ -24,8 +26,9 @@ internal sealed class SocketWriter : PipeWriter
     // The bytes since the last flush. They belong to the user.
     private ChunkQueue _written = new();
 
-    public SocketWriter(SocketLink socket)
+    public SocketWriter(SocketLink socket, ConnectionUsage usage)
     {
+        _usage = usage;
         _socket = socket;
         _flush = new PendingResult<FlushResult>(_gate);
     }
@@ -194,6 +197,7 @@ internal sealed class SocketWriter : PipeWriter
             }
 
             _isEnded |= sent < 0;
+            _usage.CountSent(_isEnded ? 0 : sent);
             _unsent.Take(Math.Max(sent, 0));
         }
     }

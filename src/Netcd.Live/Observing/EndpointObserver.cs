@@ -1,5 +1,7 @@
 using Netcd.Client;
 using Netcd.Doctor.Observed;
+using Netcd.Live.Clients;
+using Order = Netcd.Proto.Insight.ClientsRequest.Types.Order;
 
 namespace Netcd.Live.Observing;
 
@@ -11,6 +13,11 @@ internal sealed class EndpointObserver(string endpoint, bool isGiven, Examinatio
     private const double DateStaleSeconds = 2;
 
     private const double ElectionPollSeconds = 0.1;
+
+    // The rest of the sample is for a login.
+    private const double ClientSampleShare = 0.8;
+    private const double ClientSampleSecondsMax = 10;
+    private const int ClientsMax = 3;
 
     private const string UsualClientPort = ":2379";
     private const string UsualPeerPort = ":2380";
@@ -57,14 +64,29 @@ internal sealed class EndpointObserver(string endpoint, bool isGiven, Examinatio
         if (Seen.Statuses is [var status])
         {
             var end = _clock.EndOfSample();
+            var listing = ListClientsAsync(end - _clock.Seconds);
             await (status.IsLearner ? Task.CompletedTask : TimeCallsAsync(status));
             await _clock.PauseAsync(end - _clock.Seconds);
             await (status.HasLeader ? WaitForElectionAsync() : Task.CompletedTask);
             await AskAsync();
+            await listing;
         }
 
         Seen.Certificate = _web.Certificate;
         await guessing;
+    }
+
+    // Only netcd answers this, and only to root. The verdict does not depend on it, so a failure is not kept.
+    private async Task ListClientsAsync(double seconds)
+    {
+        var sample = TimeSpan.FromSeconds(Math.Clamp(seconds * ClientSampleShare, 0, ClientSampleSecondsMax));
+        Order[] orders = [Order.Requests, Order.Writes, Order.Lag];
+        var answers = await Task.WhenAll(orders.Select(order => Line.AskAsync(
+            (client, token) => new ClientQuery(sample, ClientsMax, order).AskAsync(client, endpoint, token),
+            _clock.LastRound)));
+        Seen.Clients = answers[0].Answer is null
+            ? null
+            : [.. answers.SelectMany(static one => one.Answer?.Clients ?? []).DistinctBy(static one => $"{one}")];
     }
 
     // An election that happens to run at the end of the sample is no lost quorum.

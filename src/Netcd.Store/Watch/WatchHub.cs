@@ -197,6 +197,15 @@ public sealed class WatchHub : ILoop, IDisposable
         NotifyUpTo(revision);
     }
 
+    /// <summary>Describes all streams, between two steps of the notifier. Thread safe, but it may take long.</summary>
+    public List<StreamLag> Lags()
+    {
+        lock (_turn)
+        {
+            return Volatile.Read(ref _isStopped) == 0 ? [.. _notifier.Lags] : [];
+        }
+    }
+
     /// <summary>Starts the notifier's loop.</summary>
     /// <param name="failed">Called when it fails, to stop the member. Without it, the failure ends the process.</param>
     public void Start(Action<Exception>? failed = null)

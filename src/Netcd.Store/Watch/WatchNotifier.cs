@@ -80,6 +80,8 @@ internal sealed partial class WatchNotifier
 
     public IEnumerable<WatchBacklog> Backlogs => _streams.Select(stream => stream.Backlog).OfType<WatchBacklog>();
 
+    public IEnumerable<StreamLag> Lags => _streams.Select(stream => StreamLag.Of(stream, _notified));
+
     // Read by any thread.
     public int StreamCount => Volatile.Read(ref _streamCount);
 
@@ -351,13 +353,14 @@ internal sealed partial class WatchNotifier
         end = body.End;
         if (body.Whole is { } whole)
         {
-            _sender.SendEvents(watcher, head, whole);
+            _sender.SendEvents(watcher, head, whole, _events[watcher.Group.Events[first]].Main);
         }
         else if (body.Fragments is { } fragments)
         {
             var marked = new byte[WatchResponseHead.EventHeadBytesMax];
             var length = _head.Write(marked, headerRevision, Term, watcher.Id, fragment: true);
-            _sender.SendFragments(watcher, marked.AsSpan(0, length), head, fragments);
+            _sender.SendFragments(
+                watcher, marked.AsSpan(0, length), head, fragments, _events[watcher.Group.Events[first]].Main);
         }
         else
         {

@@ -19,19 +19,20 @@ internal sealed class WatchSender(WatchHubOptions options)
     public void SendProgress(WatchStream stream, ReadOnlySpan<byte> message) => Send(stream, message, null);
 
     /// <summary>Sends a response with events. The caller keeps its reference to the body.</summary>
-    public void SendEvents(Watcher watcher, ReadOnlySpan<byte> head, SharedBytes body) =>
-        Send(watcher.Stream, head, body)?.EndResponse(watcher, body.Length);
+    public void SendEvents(Watcher watcher, ReadOnlySpan<byte> head, SharedBytes body, long revision) =>
+        Send(watcher.Stream, head, body, revision)?.EndResponse(watcher, body.Length);
 
     /// <summary>Does the same for a response in fragments, of which the last has another head.</summary>
     public void SendFragments(
-        Watcher watcher, ReadOnlySpan<byte> head, ReadOnlySpan<byte> lastHead, List<SharedBytes> fragments)
+        Watcher watcher, ReadOnlySpan<byte> head, ReadOnlySpan<byte> lastHead, List<SharedBytes> fragments,
+        long revision)
     {
         var bytes = 0L;
         WatchBacklog? backlog = null;
         for (var i = 0; i < fragments.Count; i++)
         {
             bytes += fragments[i].Length;
-            backlog = Send(watcher.Stream, i < fragments.Count - 1 ? head : lastHead, fragments[i]);
+            backlog = Send(watcher.Stream, i < fragments.Count - 1 ? head : lastHead, fragments[i], revision);
         }
 
         backlog?.EndResponse(watcher, bytes);
@@ -56,7 +57,8 @@ internal sealed class WatchSender(WatchHubOptions options)
     public void SendHeld() => _sinks.EndRound();
 
     // Returns the backlog if the message waits in it.
-    private WatchBacklog? Send(WatchStream stream, ReadOnlySpan<byte> head, SharedBytes? body, bool isAnswer = false)
+    private WatchBacklog? Send(
+        WatchStream stream, ReadOnlySpan<byte> head, SharedBytes? body, long revision = 0, bool isAnswer = false)
     {
         Failpoint.Hit("beforeSendWatchResponse");
         if (stream.Backlog is not { Count: > 0 } && _sinks.TryWrite(stream.Sink, head, body?.AddReference()))
@@ -70,7 +72,7 @@ internal sealed class WatchSender(WatchHubOptions options)
         }
 
         stream.Backlog ??= new WatchBacklog(_waiting, options);
-        stream.Backlog.Add(new BacklogMessage(head.ToArray(), body?.AddReference(), isAnswer));
+        stream.Backlog.Add(new BacklogMessage(head.ToArray(), body?.AddReference(), isAnswer, revision));
         return stream.Backlog;
     }
 }

@@ -45,6 +45,8 @@ public sealed class ClusterSource(
     /// <summary>Limits the pages that follow changes, each of which has a watch of its own.</summary>
     internal SemaphoreSlim Watches { get; } = new(8);
 
+    internal SemaphoreSlim ClientSamples { get; } = new(1);
+
     internal CommandText Commands => commands;
 
     internal RevisionClock Clock { get; } = new(TimeProvider.System);
@@ -58,6 +60,7 @@ public sealed class ClusterSource(
         .. base.Routes(),
         new("doctor", question => DoctorAnswers.OfClusterAsync(question, this)),
         new("pulse", question => Pulse.AnswerAsync(question, this)),
+        new("clients", question => ClientAnswers.ListAsync(question, this)),
         new("recent", question => LiveAnswers.FollowAsync(question, this)),
         new("restore-plan", question => RestoreAnswers.PlanAsync(question, this)),
         new("restore", question => RestoreAnswers.WriteAsync(question, this)) { IsWrite = true },

@@ -28,6 +28,7 @@ public sealed class AccessPolicyTests
             Proto.Lock.LockReflection.Descriptor,
             Proto.Election.ElectionReflection.Descriptor,
             Proto.Health.HealthReflection.Descriptor,
+            Proto.Insight.NetcdReflection.Descriptor,
         ];
         var defined = files.SelectMany(file => file.Services)
             .SelectMany(service => service.Methods.Select(method => (service.FullName, method.Name)));

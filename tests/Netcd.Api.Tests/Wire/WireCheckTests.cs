@@ -100,7 +100,7 @@ public sealed class WireCheckTests
     public void The_shapes_equal_the_proto_files()
     {
         foreach (var file in new[] { RpcReflection.Descriptor, Proto.Lock.LockReflection.Descriptor,
-            Proto.Election.ElectionReflection.Descriptor })
+            Proto.Election.ElectionReflection.Descriptor, Proto.Insight.NetcdReflection.Descriptor })
         {
             foreach (var message in file.MessageTypes)
             {

@@ -218,7 +218,8 @@ internal sealed class Workload
         ClientAction.Elect => _locks.ElectAsync(),
         ClientAction.Defragment => _upkeep.DefragmentAsync(client),
         ClientAction.Hash => _upkeep.HashAsync(client),
-        ClientAction.Status => Prng.Percent(50) ? _upkeep.StatusAsync(client) : _members.ListAsync(client),
+        ClientAction.Status => Prng.Percent(25) ? _upkeep.ClientsAsync(client)
+            : Prng.Percent(50) ? _upkeep.StatusAsync(client) : _members.ListAsync(client),
         ClientAction.Alarm => _upkeep.AlarmAsync(client),
         ClientAction.Backup => _backups.SaveAsync(client),
         ClientAction.MoveLeader => _members.MoveLeaderAsync(client),

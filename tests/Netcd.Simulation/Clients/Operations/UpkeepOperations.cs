@@ -1,6 +1,7 @@
 using Netcd.Base;
 using Netcd.Grpc;
 using Netcd.Proto.EtcdServer;
+using Netcd.Proto.Insight;
 using Netcd.Simulation.Clients.Transport;
 using Netcd.Simulation.Model;
 using Netcd.Simulation.Running;
@@ -8,7 +9,7 @@ using static Netcd.Proto.EtcdServer.AlarmRequest.Types;
 
 namespace Netcd.Simulation.Clients.Operations;
 
-/// <summary>Defragmentation, hashes, status and alarms.</summary>
+/// <summary>Defragmentation, hashes, status, lists of clients, and alarms.</summary>
 internal sealed class UpkeepOperations(ClientSide side, KeyRequests requests)
 {
     private readonly Dictionary<(long Compacted, long Revision), uint> _hashes = [];
@@ -85,6 +86,28 @@ internal sealed class UpkeepOperations(ClientSide side, KeyRequests requests)
                 call,
                 $"{MessageText.Of(status)} cannot be");
         }
+    }
+
+    public async Task ClientsAsync(SimClient client)
+    {
+        var request = new ClientsRequest { SampleMillis = Prng.Wild(1, 500), Limit = Prng.Next(0, 4), Order = ClientsRequest.Types.Order.Lag };
+        var call = client.NewRootCall(request);
+        var before = call.Link.Connections.ToDictionary(static one => $"{one.Address}", static one => one.Requests, StringComparer.Ordinal);
+        if (!await side.CallAsync(call, static status => status.Code == StatusCode.ResourceExhausted))
+        {
+            return;
+        }
+
+        side.Judge.Count(call);
+        var response = call.Response<ClientsResponse>();
+        var now = call.Link.Connections.ToDictionary(static one => $"{one.Address}", StringComparer.Ordinal);
+        var isPossible = response.Clients.Count + response.More is var all && all >= before.Count && all <= now.Count
+            && response.Clients.Count == (request.Limit == 0 ? all : Math.Min(all, request.Limit))
+            && response.Clients.SequenceEqual(response.Clients.OrderByDescending(static one => one.Lag))
+            && response.Clients.All(one => one.Requests >= 0 && one.Requests <= now[one.Address].Requests - before.GetValueOrDefault(one.Address)
+                && one.Certificate == now[one.Address].Certificate && one.SlowWatchers >= 0 && one.SlowWatchers <= one.Watchers
+                && one.Lag >= 0 && one.Lag <= Model.Now.Revision);
+        side.Judge.Require(isPossible, call, $"{MessageText.Of(response)} cannot be");
     }
 
     /// <summary>Lists alarms, or raises one.</summary>

@@ -11,7 +11,7 @@ internal sealed class ApiMethod
 {
     private static readonly ApiMethod[] All =
     [
-        .. new[] { RpcReflection.Descriptor, LockReflection.Descriptor, ElectionReflection.Descriptor }
+        .. new[] { RpcReflection.Descriptor, LockReflection.Descriptor, ElectionReflection.Descriptor, Proto.Insight.NetcdReflection.Descriptor }
             .SelectMany(static file => file.Services).SelectMany(static service => service.Methods)
             .Select(static method => new ApiMethod(method)),
     ];

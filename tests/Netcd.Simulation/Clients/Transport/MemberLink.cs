@@ -1,3 +1,6 @@
+using System.Net;
+using Netcd.Grpc;
+using Netcd.Grpc.Counting;
 using Netcd.Simulation.Cluster;
 
 namespace Netcd.Simulation.Clients.Transport;
@@ -5,6 +8,7 @@ namespace Netcd.Simulation.Clients.Transport;
 /// <summary>The clients' connections to one process of a member, and what that process has applied.</summary>
 internal sealed class MemberLink
 {
+    private readonly Dictionary<(string Name, bool HasToken), PeerIdentity> _peers = [];
     private int _lastApplied;
 
     public MemberLink(MemberRun run)
@@ -44,6 +48,22 @@ internal sealed class MemberLink
     /// <summary>Whether the effects of an entry after this one came from a file or a snapshot, instead of being applied.</summary>
     public bool HasSkippedAfter(int index) =>
         SkippedThrough > index || (int)Run.Member.Store.Backend.ConsistentIndex.Value > _lastApplied;
+
+    /// <summary>The connections that callers have opened.</summary>
+    public IEnumerable<ConnectionUsage> Connections => _peers.Values.Select(static peer => peer.Usage);
+
+    /// <summary>Each user has one connection with its certificate, and one for its tokens.</summary>
+    public PeerIdentity PeerOf(SimCaller caller)
+    {
+        if (!_peers.TryGetValue((caller.Name, caller.Token is not null), out var peer))
+        {
+            var usage = new ConnectionUsage { Address = new IPEndPoint(IPAddress.Loopback, _peers.Count + 1), Certificate = caller.Peer.CommonName };
+            _peers[(caller.Name, caller.Token is not null)] = peer = caller.Peer with { Usage = usage };
+            Run.Api.Connections.Add(usage);
+        }
+
+        return peer;
+    }
 
     public static long Growth(Store.Storage.Backend backend) =>
         Math.Max(0, backend.DirtyBytes - (backend.SizeBytes - backend.SizeInUseBytes));

@@ -134,7 +134,7 @@ internal sealed class SimStreamCall : StreamOut, ISimCall
         _call.LocalIndex = _call.Link.AppliedIndex;
         _call.Link.Exchanges.Add(this);
         var method = ClientNetwork.HandlerOf(_call);
-        _handler = method.Stream?.Open(new CallHead(method, 0, _call.Caller, _call.Caller.Peer), this);
+        _handler = method.Stream?.Open(new CallHead(method, 0, _call.Caller, _call.Link.PeerOf(_call.Caller)), this);
     }
 
     private void Notice()

@@ -22,6 +22,8 @@ internal sealed class SimUnaryCall(ClientNetwork network, ClientCall call) : ICa
 
     private Cluster.MemberRun Run => call.Link.Run;
 
+    public object Sender => call.Link.PeerOf(call.Caller).Connection;
+
     public void Send()
     {
         var payload = call.Payload ?? call.Request.ToByteArray();
@@ -107,7 +109,7 @@ internal sealed class SimUnaryCall(ClientNetwork network, ClientCall call) : ICa
         var method = ClientNetwork.HandlerOf(call);
         var reply = new ReplyWriter(this);
         var step = method.Unary?.Invoke(
-            new CallHead(method, 0, call.Caller, call.Caller.Peer), message, ref reply, new CallTicket(this, 1, 1) { State = this });
+            new CallHead(method, 0, call.Caller, call.Link.PeerOf(call.Caller)), message, ref reply, new CallTicket(this, 1, 1) { State = this });
         Array.Fill(message, Filler);
         if (step == CallStep.Done)
         {
