@@ -1,3 +1,4 @@
+using Netcd.Api.Auditing;
 using Netcd.Base;
 using Netcd.Grpc.Server.Usage;
 using Netcd.Store.Auth.Passwords;
@@ -58,6 +59,9 @@ public sealed record ApiOptions
 
     /// <summary><c>--bcrypt-cost</c>; the default replaces a value out of range.</summary>
     public int BcryptCost { get; init; } = Bcrypt.DefaultCost;
+
+    /// <summary><c>--access-log</c>; null for none. It must be the member's observer of requests too.</summary>
+    public AccessLog? AccessLog { get; init; }
 
     /// <summary>The connections of the listeners for clients.</summary>
     public OpenConnections Connections { get; init; } = new();

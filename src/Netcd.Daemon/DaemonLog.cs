@@ -210,4 +210,7 @@ internal static partial class DaemonLog
         "ignoring the public key in --auth-token; members without the private key will refuse this member's tokens "
         + "{Error}")]
     public static partial void PublicKeyIgnored(ILogger logger, string error);
+
+    [LoggerMessage(93, LogLevel.Warning, "dropped lines of the access log {Reason}")]
+    public static partial void AccessLinesDropped(ILogger logger, string reason);
 }

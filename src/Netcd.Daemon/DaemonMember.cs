@@ -1,4 +1,5 @@
 using Netcd.Api;
+using Netcd.Api.Auditing;
 using Netcd.Api.Metrics;
 using Netcd.Daemon.Logging;
 using Netcd.Daemon.Serving;
@@ -44,6 +45,7 @@ internal sealed class DaemonMember : IAsyncDisposable
     private ApiServer? _api;
     private CallMonitor? _calls;
     private IDisposable? _tracing;
+    private AccessLogWriter? _accessLog;
 
     private DaemonMember(
         DaemonOptions options, PeerTransport transport, ExpiryWatch expiry, ILogger logger, MemberOwner owner)
@@ -148,6 +150,7 @@ internal sealed class DaemonMember : IAsyncDisposable
         _api?.Dispose();
         _transport.Service = null;
         _member?.Dispose();
+        _accessLog?.Dispose();
         await _transport.DisposeAsync();
         if (_peerHost is not null)
         {
@@ -159,12 +162,14 @@ internal sealed class DaemonMember : IAsyncDisposable
         AuthTokenSettings tokens, TlsClient? peerTls, ILoggerFactory loggers, ZapLoggerProvider provider,
         CancellationToken cancellation)
     {
+        var page = new MetricsPage();
+        var accessLog = OpenAccessLog(page);
         var member = await MemberSettings.OpenAsync(
-            _options, _transport, _transport.Client, peerTls, new MemberLog(provider), _logger, _owner, cancellation);
+            _options, _transport, _transport.Client, peerTls, new MemberLog(provider), accessLog, _logger, _owner,
+            cancellation);
         _member = member;
         _owner.Opened?.Invoke(member);
         _transport.Service = member.PeerService;
-        var page = new MetricsPage();
         _tracing = Tracing.Start(_options, _logger);
 
         // Every call asks this logger for its level, so it goes without the factory's wrapper.
@@ -177,13 +182,28 @@ internal sealed class DaemonMember : IAsyncDisposable
         PeerPage.AddKnown(page, member);
         CertificateMetrics.Add(page, _expiry);
         _api = new ApiServer(
-            member, HostSettings.Api(_options, tokens, provider), page, TimeProvider.System,
-            loggers.CreateLogger("Netcd.Api.Etcd"), _calls, failure =>
+            member, HostSettings.Api(_options, tokens, provider) with { AccessLog = accessLog }, page,
+            TimeProvider.System, loggers.CreateLogger("Netcd.Api.Etcd"), _calls, failure =>
             {
                 member.PrepareExitAfter(failure);
                 _owner.Fatal(failure);
             });
         return member;
+    }
+
+    private AccessLog? OpenAccessLog(MetricsPage page)
+    {
+        if (_options.AccessLog.Length == 0)
+        {
+            return null;
+        }
+
+        _accessLog = new AccessLogWriter(
+            AccessLogTarget.Open(_options.AccessLog, _options.AccessLogRotation), TimeProvider.System,
+            reason => DaemonLog.AccessLinesDropped(_logger, reason));
+        page.Add("netcd_access_log_lines_total", "Lines written to the access log.", _accessLog.Written);
+        page.Add("netcd_access_log_dropped_lines_total", "Lines that the access log lacks.", _accessLog.Dropped);
+        return new AccessLog(_accessLog, TimeProvider.System);
     }
 
     private static bool HasPlentyOfFiles(MemberOwner owner) => owner.OpenFilesMax >= PlentyOfFiles;

@@ -1,6 +1,7 @@
 using System.Security.Authentication;
 using Netcd.Base;
 using Netcd.Daemon.Flags;
+using Netcd.Daemon.Logging;
 using Netcd.Server.Defragmenting;
 using Netcd.Tls.Serving;
 
@@ -252,6 +253,15 @@ internal sealed class DaemonOptions
     public string PeerClientKeyFile => _values.Text("peer-client-key-file");
 
     public ulong SelfSignedCertValidity => _values.UInt64("self-signed-cert-validity");
+
+    /// <summary>Empty for none.</summary>
+    public string AccessLog => _values.Text("access-log");
+
+    public LogRotation AccessLogRotation => new()
+    {
+        MaxSize = (int)Math.Min(_values.UInt64("access-log-max-megabytes"), int.MaxValue),
+        MaxBackups = (int)Math.Min(_values.UInt64("access-log-max-files"), int.MaxValue),
+    };
 
     public TimeSpan ApplyWarning => _values.Duration("warning-apply-duration");
 

@@ -405,6 +405,11 @@ public sealed class Member : IMember, IDisposable
             _core, Store, _intake, _upkeep, _housekeeper, _storeWorker, Watchers, primacy, _roster, _leaving,
             unreadable, watch);
         var state = new StateMachine(_boot, installer, options.LearnersMax, watch);
+        if (options.RequestObserver is not null)
+        {
+            state.ListKeys();
+        }
+
         return (state, new Applier(_core, Parts, state, effects, watch));
     }
 

@@ -7,6 +7,7 @@ using Netcd.Server.Boot;
 using Netcd.Server.Compaction;
 using Netcd.Server.Corruption;
 using Netcd.Server.Defragmenting;
+using Netcd.Server.Observing;
 using Netcd.Server.Opening;
 using Netcd.Server.Peers;
 using Netcd.Store.Mvcc;
@@ -214,6 +215,9 @@ public sealed record MemberOptions
     /// simulator compares members and feeds its model with it.
     /// </summary>
     public Action<Entry>? OnApplying { get; init; }
+
+    /// <summary>Is told of applied requests and their keys, for the access log; null for none.</summary>
+    public IRequestObserver? RequestObserver { get; init; }
 
     /// <summary>The member's metrics. The object stays the same while the member runs.</summary>
     internal MemberMetrics Metrics { get; private init; } = new();

@@ -12,7 +12,7 @@ internal static class TestMemberFlags
     private static readonly string[] Reserved =
     [
         "-urls", "-dir", "-file", "initial-cluster", "force-new-cluster", "tls", "cert", "discovery", "tracing",
-        "log-outputs", "log-rotation",
+        "log-outputs", "log-rotation", "access-log",
     ];
 
     /// <exception cref="ArgumentException">One of the test's flags is invalid or reserved.</exception>

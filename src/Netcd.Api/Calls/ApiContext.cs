@@ -1,5 +1,6 @@
 using Microsoft.Extensions.Logging;
 using Netcd.Api.Access;
+using Netcd.Api.Auditing;
 using Netcd.Api.Health;
 using Netcd.Api.Kv;
 using Netcd.Api.Maintenance;
@@ -92,14 +93,18 @@ internal sealed class ApiContext(
         return copy;
     }
 
+    /// <summary>A certificate's name is a user only while authentication is on.</summary>
+    public Author AuthorOf(in CallerIdentity caller, CallTicket ticket) =>
+        new(Member.Auth.IsEnabled ? caller.Name : null, ticket.Owner.Sender as ConnectionUsage);
+
     /// <summary>Proposes a request in a caller's name. Returns the bytes that are written to the log.</summary>
     public ReadOnlyMemory<byte> Propose(
         InternalRequestKind kind, ReadOnlySpan<byte> message, in CallerIdentity caller, CallTicket ticket,
         IProposalWaiter waiter)
     {
-        var connection = ticket.Owner.Sender as ConnectionUsage;
-        connection?.CountWrite();
+        (ticket.Owner.Sender as ConnectionUsage)?.CountWrite();
         var id = Member.NextRequestId();
+        Options.AccessLog?.Proposing(id, AuthorOf(caller, ticket));
         var named = caller.At(Member.Auth);
         var size = InternalRequestEncoder.Size(kind, message.Length, id, named.Name, named.Revision);
         var encoded = ProposalMemory.Take(size);

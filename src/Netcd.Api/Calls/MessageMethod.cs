@@ -3,6 +3,7 @@ using Netcd.Api.Access;
 using Netcd.Api.Errors;
 using Netcd.Api.Responses;
 using Netcd.Api.Wire;
+using Netcd.Base;
 using Netcd.Base.Buffers;
 using Netcd.Base.Protobuf;
 using Netcd.Grpc;
@@ -42,6 +43,10 @@ internal abstract class MessageMethod<TRequest>(
         Handle(head, parser.ParseFrom(message), ref reply, ticket);
 
     protected abstract CallStep Handle(in CallHead head, TRequest request, ref ReplyWriter reply, CallTicket ticket);
+
+    /// <summary>Adds a change that this method has made to the access log.</summary>
+    protected void Record(in CallerIdentity caller, CallTicket ticket, MemberId member) =>
+        Api.Options.AccessLog?.Record(Api.AuthorOf(caller, ticket), Method.Name, member);
 
     /// <summary>Replies at once.</summary>
     protected CallStep Answer(ref ReplyWriter reply, IMessage response)

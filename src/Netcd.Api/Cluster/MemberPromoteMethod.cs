@@ -16,6 +16,8 @@ internal sealed class MemberPromoteMethod(ApiContext api)
         MemberPromoteRequest request, string? token, CancellationToken cancellation) =>
         Api.Member.Changes.PromoteAsync(new MemberId(request.ID), token, cancellation);
 
+    protected override MemberId TargetOf(MemberPromoteRequest request) => new(request.ID);
+
     protected override IMessage Respond(MemberChange change, ResponseHeader header)
     {
         var response = new MemberPromoteResponse { Header = header };

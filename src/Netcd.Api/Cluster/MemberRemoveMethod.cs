@@ -16,6 +16,8 @@ internal sealed class MemberRemoveMethod(ApiContext api)
         MemberRemoveRequest request, string? token, CancellationToken cancellation) =>
         Api.Member.Changes.RemoveAsync(new MemberId(request.ID), cancellation);
 
+    protected override MemberId TargetOf(MemberRemoveRequest request) => new(request.ID);
+
     protected override IMessage Respond(MemberChange change, ResponseHeader header)
     {
         var response = new MemberRemoveResponse { Header = header };

@@ -20,6 +20,8 @@ internal sealed class MemberUpdateMethod(ApiContext api)
             ? Api.Member.Changes.UpdateAsync(new MemberId(request.ID), [.. request.PeerURLs], cancellation)
             : Task.FromResult(MemberChange.Refused(Refusal.MemberBadUrls));
 
+    protected override MemberId TargetOf(MemberUpdateRequest request) => new(request.ID);
+
     protected override IMessage Respond(MemberChange change, ResponseHeader header)
     {
         var response = new MemberUpdateResponse { Header = header };

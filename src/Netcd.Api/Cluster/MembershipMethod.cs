@@ -3,6 +3,7 @@ using Google.Protobuf;
 using Netcd.Api.Access;
 using Netcd.Api.Calls;
 using Netcd.Api.Wire;
+using Netcd.Base;
 using Netcd.Grpc;
 using Netcd.Proto.EtcdServer;
 using Netcd.Server;
@@ -20,13 +21,14 @@ internal abstract class MembershipMethod<TRequest>(
 {
     protected override CallStep Handle(in CallHead head, TRequest request, ref ReplyWriter reply, CallTicket ticket)
     {
-        if ((Check(request) ?? Admit(head, out _)) is { } refusal)
+        CallerIdentity caller = default;
+        if ((Check(request) ?? Admit(head, out caller)) is { } refusal)
         {
             return Refuse(ref reply, refusal);
         }
 
         var token = CallerGate.TryGetToken(head.Metadata, out var bytes) ? Encoding.UTF8.GetString(bytes) : null;
-        _ = ContinueAsync(ticket, ChangeAsync(request, token, ticket));
+        _ = ContinueAsync(ticket, ChangeAsync(request, token, caller, ticket));
         return CallStep.Pending;
     }
 
@@ -39,9 +41,12 @@ internal abstract class MembershipMethod<TRequest>(
     protected abstract Task<MemberChange> ChangeAsync(
         TRequest request, string? token, CancellationToken cancellation);
 
+    /// <summary>The member that the request names, if any.</summary>
+    protected virtual MemberId TargetOf(TRequest request) => MemberId.None;
+
     protected abstract IMessage Respond(MemberChange change, ResponseHeader header);
 
-    private async Task ChangeAsync(TRequest request, string? token, CallTicket ticket)
+    private async Task ChangeAsync(TRequest request, string? token, CallerIdentity caller, CallTicket ticket)
     {
         await using var monitor = new AbandonmentMonitor(ticket, Api.Time);
         MemberChange change;
@@ -56,6 +61,7 @@ internal abstract class MembershipMethod<TRequest>(
 
         if (change.Refusal == Refusal.None)
         {
+            Record(caller, ticket, change.Member?.Id ?? TargetOf(request));
             Finish(ticket, Respond(change, ClusterHeader()));
         }
         else

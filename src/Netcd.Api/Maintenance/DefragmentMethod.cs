@@ -15,16 +15,16 @@ internal sealed class DefragmentMethod(ApiContext api)
     protected override CallStep Handle(
         in CallHead head, DefragmentRequest request, ref ReplyWriter reply, CallTicket ticket)
     {
-        if (Admit(head, out _) is { } refusal)
+        if (Admit(head, out var caller) is { } refusal)
         {
             return Refuse(ref reply, refusal);
         }
 
-        _ = DefragmentAsync(ticket);
+        _ = DefragmentAsync(caller, ticket);
         return CallStep.Pending;
     }
 
-    private async Task DefragmentAsync(CallTicket ticket)
+    private async Task DefragmentAsync(CallerIdentity caller, CallTicket ticket)
     {
         Api.Logger.LogInformation("starting defragment");
         var began = Api.Time.GetTimestamp();
@@ -44,6 +44,7 @@ internal sealed class DefragmentMethod(ApiContext api)
 
         Api.Defragmentations.Ended(Api.Time.GetElapsedTime(began));
         Api.Logger.LogInformation("finished defragment");
+        Record(caller, ticket, Api.Member.Id);
         Finish(ticket, new DefragmentResponse());
     }
 }

@@ -23,7 +23,7 @@ internal sealed class DowngradeMethod(ApiContext api)
     protected override CallStep Handle(
         in CallHead head, DowngradeRequest request, ref ReplyWriter reply, CallTicket ticket)
     {
-        if (Admit(head, out _) is { } userStatus)
+        if (Admit(head, out var caller) is { } userStatus)
         {
             return Refuse(ref reply, userStatus);
         }
@@ -32,16 +32,17 @@ internal sealed class DowngradeMethod(ApiContext api)
         {
             case DowngradeAction.Validate:
             case DowngradeAction.Enable:
-                return Validate(request, ref reply, ticket);
+                return Validate(request, caller, ref reply, ticket);
             case DowngradeAction.Cancel:
-                Cancel(ticket);
+                Cancel(caller, ticket);
                 return CallStep.Pending;
             default:
                 return Refuse(ref reply, ErrorTable.For(Refusal.UnknownMethod));
         }
     }
 
-    private CallStep Validate(DowngradeRequest request, ref ReplyWriter reply, CallTicket ticket)
+    private CallStep Validate(
+        DowngradeRequest request, CallerIdentity caller, ref ReplyWriter reply, CallTicket ticket)
     {
         if (!DowngradeVersion.TryParse(request.Version, out var target))
         {
@@ -63,7 +64,7 @@ internal sealed class DowngradeMethod(ApiContext api)
             }
             else if (request.Action == DowngradeAction.Enable)
             {
-                Set(enabled: true, target.ToClusterVersion(), ticket);
+                Set(enabled: true, target.ToClusterVersion(), caller, ticket);
             }
             else
             {
@@ -93,25 +94,28 @@ internal sealed class DowngradeMethod(ApiContext api)
 
     // etcd 3.6 returns the same response whether there was a downgrade or not, and only logs why it could not be
     // canceled.
-    private void Cancel(CallTicket ticket) => Api.Member.ReadIndex(new ReadIndexCall(this, ticket, result =>
+    private void Cancel(CallerIdentity caller, CallTicket ticket)
     {
-        if (result == Refusal.None && Api.Member.DowngradeTarget.Length > 0)
+        Api.Member.ReadIndex(new ReadIndexCall(this, ticket, result =>
         {
-            Set(enabled: false, "", ticket);
-            return;
-        }
+            if (result == Refusal.None && Api.Member.DowngradeTarget.Length > 0)
+            {
+                Set(enabled: false, "", caller, ticket);
+                return;
+            }
 
-        Api.Logger.LogWarning(
-            "failed to cancel downgrade: {Reason}", result == Refusal.None ? Refusal.NoInflightDowngrade : result);
-        Finish(ticket, Respond());
-    }));
+            var reason = result == Refusal.None ? Refusal.NoInflightDowngrade : result;
+            Api.Logger.LogWarning("failed to cancel downgrade: {Reason}", reason);
+            Finish(ticket, Respond());
+        }));
+    }
 
-    private void Set(bool enabled, string version, CallTicket ticket)
+    private void Set(bool enabled, string version, CallerIdentity caller, CallTicket ticket)
     {
         var request = new DowngradeInfoSetRequest { Enabled = enabled, Ver = version };
         Api.Propose(
             InternalRequestKind.DowngradeInfoSet, request.ToByteArray(), default, ticket,
-            new DowngradeSet(this, ticket));
+            new DowngradeSet(this, enabled ? "DowngradeEnable" : "DowngradeCancel", caller, ticket));
         AnswerBatch.Flush();
     }
 
@@ -121,12 +125,14 @@ internal sealed class DowngradeMethod(ApiContext api)
         Version = DowngradeVersion.TryParse(Api.Member.ClusterVersion, out var cluster) ? cluster.ToString() : "",
     };
 
-    private sealed class DowngradeSet(DowngradeMethod method, CallTicket ticket) : IProposalWaiter
+    private sealed class DowngradeSet(DowngradeMethod method, string action, CallerIdentity caller, CallTicket ticket)
+        : IProposalWaiter
     {
         public void Applied(in ApplyAnswer answer)
         {
             if (answer.Refusal == Refusal.None)
             {
+                method.Api.Options.AccessLog?.Record(method.Api.AuthorOf(caller, ticket), action);
                 method.Finish(ticket, method.Respond());
             }
             else

@@ -17,7 +17,7 @@ internal sealed class MoveLeaderMethod(ApiContext api)
     protected override CallStep Handle(
         in CallHead head, MoveLeaderRequest request, ref ReplyWriter reply, CallTicket ticket)
     {
-        if (Admit(head, out _) is { } userStatus)
+        if (Admit(head, out var caller) is { } userStatus)
         {
             return Refuse(ref reply, userStatus);
         }
@@ -38,12 +38,12 @@ internal sealed class MoveLeaderMethod(ApiContext api)
             return Answer(ref reply, new MoveLeaderResponse());
         }
 
-        _ = ContinueAsync(ticket, MoveAsync(target, head.Deadline, ticket));
+        _ = ContinueAsync(ticket, MoveAsync(target, head.Deadline, caller, ticket));
         return CallStep.Pending;
     }
 
     // The client's deadline limits the wait. Without one, the member's own limit applies.
-    private async Task MoveAsync(MemberId target, long deadline, CallTicket ticket)
+    private async Task MoveAsync(MemberId target, long deadline, CallerIdentity caller, CallTicket ticket)
     {
         var left = deadline == 0
             ? Timeout.InfiniteTimeSpan
@@ -54,6 +54,7 @@ internal sealed class MoveLeaderMethod(ApiContext api)
             target, deadline == 0 ? CancellationToken.None : limit.Token);
         if (refusal == Refusal.None)
         {
+            Record(caller, ticket, target);
             Finish(ticket, new MoveLeaderResponse());
         }
         else

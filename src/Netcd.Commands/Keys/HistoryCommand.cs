@@ -14,22 +14,25 @@ public static class HistoryCommand
         Objects of Kubernetes and other JSON objects are compared by field, texts by line.
         In a continuous backup, it reads one timeline and names the flags that select earlier ones.
         Like get, it prints the values of secrets. k8s diff hides them.
+        A member logs only the changes that were asked of it, so give --access-log the logs of all members.
         """;
 
-    public static Command Create(StoreOpener open) => new("history <key>", "Shows the changes of a key")
-    {
-        Description = Description,
-        IsAddition = true,
-        Complete = static (_, _) => [],
-        Run = invocation => RunAsync(invocation, open),
-    };
+    public static Command Create(StoreOpener open) => AccessLogFlag.AddTo(
+        new("history <key>", "Shows the changes of a key")
+        {
+            Description = Description,
+            IsAddition = true,
+            Complete = static (_, _) => [],
+            Run = invocation => RunAsync(invocation, open),
+        });
 
     private static Task RunAsync(Invocation invocation, StoreOpener open)
     {
         var key = KeyArgument.Required(invocation);
         return InspectionRun.RunAsync(invocation, open, async (reader, cancellation) =>
         {
-            var output = new HistoryOutput(Report.Create(invocation));
+            var report = Report.Create(invocation);
+            var output = new HistoryOutput(report, await AccessLogFlag.ReadAsync(invocation, key, cancellation));
             await foreach (var change in HistoryQuery.ReadAsync(reader, key, cancellation))
             {
                 output.Add(change);

@@ -1,15 +1,19 @@
 using System.Globalization;
 using System.Text;
+using Netcd.Base;
 using Netcd.Base.GoSyntax;
 using Netcd.CommandLine.Output;
 using Netcd.Commands.Output;
+using Netcd.Inspect.Keys;
 using Netcd.Inspect.Reading;
 using Netcd.Inspect.Values;
 
 namespace Netcd.Commands.Keys;
 
 /// <summary>Prints each change of a key when it is added, and keeps only the last value.</summary>
-internal sealed class HistoryOutput(Report report)
+/// <param name="report">The output.</param>
+/// <param name="authors">Null if the user has given no access log.</param>
+internal sealed class HistoryOutput(Report report, KeyAuthors? authors)
 {
     private KeyChange? _last;
     private ValueContent? _lastContent;
@@ -22,13 +26,13 @@ internal sealed class HistoryOutput(Report report)
         }
         else
         {
-            report.Record(record => Write(record, change));
+            report.Record(record => Write(record, change, authors?.Of(change)));
         }
 
         _last = change;
     }
 
-    private static void Write(GoJsonWriter record, KeyChange change)
+    private static void Write(GoJsonWriter record, KeyChange change, KeyAuthor? author)
     {
         record.Name("revision").Number(change.Revision).Name("type").String(change.IsDeletion ? "DELETE" : "PUT");
         if (change.Time is { } time)
@@ -39,6 +43,13 @@ internal sealed class HistoryOutput(Report report)
         if (change.NotBefore is { } notBefore)
         {
             record.Name("notBefore").String(GoTime.Precise(notBefore));
+        }
+
+        if (author is not null)
+        {
+            record.Name("author").BeginObject().Name("time").String(GoTime.Precise(author.Time))
+                .Name("user").String(author.User).Name("certificate").String(author.Certificate)
+                .Name("address").String(author.Address).Name("method").String(author.Method).EndObject();
         }
 
         if (!change.IsDeletion)
@@ -56,12 +67,29 @@ internal sealed class HistoryOutput(Report report)
         _ => "",
     };
 
+    private static string Who(KeyAuthor author)
+    {
+        var name = author.User.Length == 0 || author.User == author.Certificate ? author.Certificate
+            : author.Certificate.Length == 0 ? author.User
+            : $"{author.User} ({author.Certificate})";
+        var client = name.Length > 0 ? $"{name} from {author.Address}" : author.Address;
+        return VisibleText.Of(author.Method switch
+        {
+            "LeaseExpire" => $"the expiry of lease {author.Lease}",
+            "LeaseRevoke" => $"{client}, who revoked lease {author.Lease}",
+            _ => client,
+        });
+    }
+
     private static string Text(DateTimeOffset time) =>
         time.UtcDateTime.ToString("yyyy-MM-dd HH:mm:ss.fff 'UTC'", CultureInfo.InvariantCulture);
 
     private void AddText(KeyChange change)
     {
-        var text = new StringBuilder($"revision {change.Revision}{When(change)}: ");
+        var origin = authors is null ? When(change)
+            : authors.Of(change) is { } author ? $" at {Text(author.Time)} by {Who(author)}"
+            : $"{When(change)} (not in the access log)";
+        var text = new StringBuilder($"revision {change.Revision}{origin}: ");
         if (change.IsDeletion)
         {
             _lastContent = null;

@@ -289,6 +289,13 @@ internal static class FlagTable
             """{"maxsize": 100, "maxage": 0, "maxbackups": 0, "localtime": false, "compress": false}""",
             "log-rotation-config-json", "Logging",
             "Log rotation settings as JSON: maxsize in megabytes, maxage in days, maxbackups, localtime and compress."),
+        new("access-log", FlagKind.String, "", "access-log", "Logging",
+            "File, 'stdout' or 'stderr' to record who changes what through this member, without values. Go etcd does "
+            + "not have this flag, or the next two."),
+        new("access-log-max-megabytes", FlagKind.UInt, "100", "access-log-max-megabytes", "Logging",
+            "Size at which the access log is rotated; 0 means 100."),
+        new("access-log-max-files", FlagKind.UInt, "10", "access-log-max-files", "Logging",
+            "Maximum number of rotated access logs to keep; 0 keeps all."),
         new("warning-unary-request-duration", FlagKind.Duration, "0s", "warning-unary-request-duration", "Logging",
             "Log a warning when a request takes longer than this; 0 means "
             + $"{Duration(FlagDefaults.RequestWarning)}."),

@@ -22,6 +22,7 @@ internal sealed class RotatingFile : LogStream
     private readonly LogRotation _rotation;
     private readonly TimeProvider _time;
     private readonly OldLogFiles _old;
+    private readonly UnixFileMode _mode;
 
     // A device or pipe is never full, and must not be renamed.
     private readonly bool _isSpecial;
@@ -36,14 +37,15 @@ internal sealed class RotatingFile : LogStream
     // 1 at the start and after each rotation, until the old files have been checked. Changed with Interlocked.
     private int _isUntidy;
 
-    public RotatingFile(string path, LogRotation rotation, TimeProvider time)
+    public RotatingFile(string path, LogRotation rotation, TimeProvider time, UnixFileMode mode = NewFileMode)
     {
+        _mode = mode;
         _path = Path.GetFullPath(path);
         _rotation = rotation;
         _time = time;
         _old = new OldLogFiles(_path, rotation);
         _isSpecial = SpecialFile.Is(_path);
-        _file = Open();
+        _file = Open(mode);
         if (!_isSpecial)
         {
             // The process may have been killed while it compressed a file.
@@ -67,7 +69,7 @@ internal sealed class RotatingFile : LogStream
             }
         }
 
-        _file ??= Open();
+        _file ??= Open(_mode);
         _file.Write(buffer);
     }
 
@@ -85,7 +87,7 @@ internal sealed class RotatingFile : LogStream
         base.Dispose(disposing);
     }
 
-    private FileStream Open(UnixFileMode mode = NewFileMode)
+    private FileStream Open(UnixFileMode mode)
     {
         Directory.CreateDirectory(Path.GetDirectoryName(_path) ?? "/");
         return AppendedFile.Open(_path, mode);
@@ -107,7 +109,15 @@ internal sealed class RotatingFile : LogStream
 
         var mode = File.GetUnixFileMode(_path);
         var owner = FileOwner.Of(_path);
-        File.Move(_path, _old.NameAt(Now), overwrite: true);
+
+        // A small file can fill within a millisecond, and must not replace the one before.
+        var moment = Now;
+        while (File.Exists(_old.NameAt(moment)))
+        {
+            moment = moment.AddMilliseconds(1);
+        }
+
+        File.Move(_path, _old.NameAt(moment), overwrite: true);
         _file = Open(mode);
         File.SetUnixFileMode(_file.SafeFileHandle, mode); // The umask may have removed permissions.
         owner?.TryGive(_path);

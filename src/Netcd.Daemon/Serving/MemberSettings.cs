@@ -7,6 +7,7 @@ using Netcd.Disk;
 using Netcd.Server;
 using Netcd.Server.Compaction;
 using Netcd.Server.Corruption;
+using Netcd.Server.Observing;
 using Netcd.Server.Peers;
 using Netcd.Store.Mvcc;
 using Netcd.Store.Storage;
@@ -29,6 +30,7 @@ internal static class MemberSettings
     /// <param name="peerClient">Sends requests to other members; null if <paramref name="transport"/> is null.</param>
     /// <param name="peerTls">The TLS of connections to other members; null without it.</param>
     /// <param name="log">Receives the member's log lines.</param>
+    /// <param name="observer">Is told of applied requests; null for none.</param>
     /// <param name="logger">Receives log lines from before the member is opened.</param>
     /// <param name="owner">The program in which the member runs.</param>
     /// <param name="cancellation">Cancels the start.</param>
@@ -39,6 +41,7 @@ internal static class MemberSettings
         IPeerClient? peerClient,
         TlsClient? peerTls,
         MemberLog log,
+        IRequestObserver? observer,
         ILogger logger,
         MemberOwner owner,
         CancellationToken cancellation)
@@ -52,6 +55,7 @@ internal static class MemberSettings
                 Transport = transport,
                 PeerClient = peerClient,
                 Log = log,
+                RequestObserver = observer,
                 OnFatal = owner.Fatal,
                 OnRemoved = owner.Removed,
             };

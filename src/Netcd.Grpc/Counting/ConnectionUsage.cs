@@ -23,6 +23,9 @@ public sealed class ConnectionUsage
     /// <summary>The number with which the connection has last asked for the list of clients; 0 for none.</summary>
     public ulong Asker { get; set; }
 
+    /// <summary>The address and the certificate as the access log writes them; null before its first line.</summary>
+    public byte[]? Description { get; set; }
+
     /// <summary>A timestamp.</summary>
     public long OpenedAt { get; set; }
 

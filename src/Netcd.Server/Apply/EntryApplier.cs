@@ -5,6 +5,7 @@ using Netcd.Server.Auth;
 using Netcd.Server.KeyValues;
 using Netcd.Server.Loops;
 using Netcd.Server.Membership;
+using Netcd.Server.Observing;
 using Netcd.Server.Requests;
 using Netcd.Server.Shared;
 using Netcd.Server.Versions;
@@ -47,6 +48,9 @@ internal sealed class EntryApplier
         _authRequests = new AuthApplier(parts.Auth, parts.Tokens, watch?.AuthLog);
         _log = watch?.ClusterLog;
     }
+
+    /// <summary>From now on, the effects list the keys.</summary>
+    internal void ListKeys() => _keyValues.Written = _effects.Keys = new WrittenKeys();
 
     internal EntryEffects Apply(in Entry entry)
     {
@@ -304,7 +308,10 @@ internal sealed class EntryApplier
         {
             foreach (var key in keys)
             {
-                transaction.TryDelete(key);
+                if (transaction.TryDelete(key))
+                {
+                    _effects.Keys?.AddRevoked(key, id);
+                }
             }
 
             _lessor.CompleteRevoke(id);

@@ -1,4 +1,5 @@
 using Netcd.Server.KeyValues;
+using Netcd.Server.Observing;
 using Netcd.Server.Requests;
 
 namespace Netcd.Server.Apply;
@@ -23,6 +24,9 @@ internal sealed class EntryEffects
     /// <summary>The answer after its header.</summary>
     internal BodyWriter Body { get; } = new();
 
+    /// <summary>Null unless somebody observes the requests.</summary>
+    internal WrittenKeys? Keys { get; set; }
+
     internal EffectKind Kind { get; set; }
 
     /// <summary>With <see cref="EffectKind.V2KeyDropped"/>: the key.</summary>
@@ -41,5 +45,6 @@ internal sealed class EntryEffects
         RequestId = null;
         Kind = EffectKind.None;
         Body.Clear();
+        Keys?.Clear();
     }
 }

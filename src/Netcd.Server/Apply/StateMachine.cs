@@ -48,6 +48,9 @@ internal sealed class StateMachine
         Invariant.Check(_parts.Cluster.Includes(Applied), $"the members are older than snapshot {Applied}");
     }
 
+    /// <inheritdoc cref="EntryApplier.ListKeys"/>
+    internal void ListKeys() => _entries.ListKeys();
+
     /// <summary>The last applied entry. While the log is replayed after a start, the backend is ahead of it.</summary>
     internal LogIndex Applied { get; private set; }
 

@@ -1,5 +1,6 @@
 using Netcd.Base;
 using Netcd.Base.Protobuf;
+using Netcd.Server.Observing;
 using Netcd.Server.Requests;
 using Netcd.Server.SlowRequests;
 using Netcd.Store.Leases;
@@ -24,6 +25,9 @@ public sealed class KeyValueApplier(MvccStore store, Lessor lessor)
 
     /// <summary>Records how long transactions take that may be slow; null if that is not needed.</summary>
     internal TxnTimes? Times { get; init; }
+
+    /// <summary>Gets the keys that change; null if that is not needed.</summary>
+    internal WrittenKeys? Written { get; set; }
 
     /// <summary>
     /// Sets a key. After <see cref="Refusal.None"/> the body contains prev_kv, if it was requested and there was one,
@@ -167,6 +171,7 @@ public sealed class KeyValueApplier(MvccStore store, Lessor lessor)
         }
 
         transaction.Put(request.Key, value, lease);
+        Written?.AddPut(request.Key, lease);
         return true;
     }
 
@@ -186,7 +191,7 @@ public sealed class KeyValueApplier(MvccStore store, Lessor lessor)
         }
     }
 
-    private static void DeleteRange(
+    private void DeleteRange(
         WriteTransaction transaction, in DeleteRangeRequestView request, BodyWriter body, bool isNested)
     {
         RangeSelection? previous = null;
@@ -199,6 +204,7 @@ public sealed class KeyValueApplier(MvccStore store, Lessor lessor)
 
         // The selection holds a view, so it can still read the records that the deletion hides.
         var deleted = transaction.DeleteRange(request.Key, request.RangeEnd);
+        Written?.AddDeletion(request.Key, request.RangeEnd, deleted);
         if (isNested)
         {
             RevisionHeader(transaction.Revision, body);

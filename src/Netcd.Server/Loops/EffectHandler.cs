@@ -6,6 +6,7 @@ using Netcd.Server.Apply;
 using Netcd.Server.Changes;
 using Netcd.Server.Leasing;
 using Netcd.Server.Membership;
+using Netcd.Server.Observing;
 using Netcd.Server.Peers;
 using Netcd.Server.Proposals;
 using Netcd.Server.Requests;
@@ -66,6 +67,20 @@ internal sealed class EffectHandler(
         var outcome = new Outcome(
             effects.Refusal, effects.Revision, effects.Body.Length, waiting.Started, physical is not null);
         _hasAnswered |= isAwaited;
+        if (effects.Keys is { } keys)
+        {
+            core.Options.RequestObserver?.Applied(new AppliedRequest
+            {
+                Id = id,
+                Kind = effects.Request,
+                Data = entry.Data.Span,
+                IsAwaited = isAwaited,
+                IsCarriedOut = effects.Refusal == Refusal.None || effects.Kind == EffectKind.QuotaExceeded,
+                Revision = store.CurrentRevision,
+                Keys = keys,
+            });
+        }
+
         if (effects.Kind == EffectKind.QuotaExceeded)
         {
             intake.RefuseForSpace(waiting.Waiter);

@@ -10,7 +10,7 @@ public sealed class HugeValueTests
 {
     // etcd refuses huge values for the first two, and a share has a limit. A cluster in a test can have none of the others.
     private static readonly string[] LeftOut =
-        ["heartbeat-", "election-", "auto-defrag-free-percent", "discovery-", "distributed-tracing-", "self-signed-"];
+        ["heartbeat-", "election-", "auto-defrag-free-percent", "access-log-", "discovery-", "distributed-tracing-", "self-signed-"];
 
     [Theory]
     [InlineData(int.MaxValue,       "600h")]

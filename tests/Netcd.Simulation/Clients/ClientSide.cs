@@ -14,6 +14,7 @@ internal sealed class ClientSide
 {
     private readonly WriteCheck _writes;
     private readonly OddEncoder _odd;
+    private readonly AccessLogCheck _accessLog;
     private int _calls;
 
     public ClientSide(World world, Prng prng)
@@ -32,6 +33,8 @@ internal sealed class ClientSide
         Recoveries = new RecoverCheck(world, Model, NewClusters, new Prng(world.Seed + 1));
         Root = Plan.HasUsers ? new SimCaller(ModelAuth.Root) : SimCaller.Nobody;
         world.Cluster.Applying += (run, entry) => Log.OnApplying(Network.LinkOf(run), entry);
+        _accessLog = new AccessLogCheck(world, Model);
+        world.Cluster.AccessLines += _accessLog.OnLines;
         new DowngradeCheck(world, Model).Start();
     }
 
@@ -110,6 +113,7 @@ internal sealed class ClientSide
 
         await Network.CallAsync(call);
         _writes.Check(write);
+        _accessLog.OnAnswered(call);
         return call.Status is { IsOK: true } ? write.Answer?.Response : null;
     }
 

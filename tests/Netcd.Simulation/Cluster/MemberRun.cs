@@ -1,4 +1,6 @@
+using System.Text;
 using Netcd.Api;
+using Netcd.Api.Auditing;
 using Netcd.Base;
 using Netcd.Peer;
 using Netcd.Server;
@@ -13,7 +15,7 @@ using Netcd.Web.Metrics;
 namespace Netcd.Simulation.Cluster;
 
 /// <summary>One process of a member, wired as <c>etcd</c> wires it, from its start to its end.</summary>
-internal sealed class MemberRun
+internal sealed class MemberRun : IAccessLogOutput
 {
     /// <summary>How much faster or slower than true time a member's clock may run.</summary>
     public const double DriftMax = 0.05;
@@ -92,6 +94,8 @@ internal sealed class MemberRun
     /// <summary>Stops as after SIGTERM.</summary>
     public void Stop() => Process.Post("main", () => _ = _world.GuardAsync(StopAsync));
 
+    void IAccessLogOutput.Append(ReadOnlySpan<byte> lines, int count) => _world.Cluster.OnAccessLines(this, Encoding.UTF8.GetString(lines));
+
     internal void OnEnded()
     {
         (IsOpen, IsServing) = (false, false);
@@ -103,7 +107,8 @@ internal sealed class MemberRun
     private async Task StartAsync()
     {
         _world.Trace.Note($"starts; {Paces.Describe(Process.Pace)}");
-        var options = Options();
+        var accessLog = _world.Setup.HasAccessLog ? new AccessLog(this, Process.Time) : null;
+        var options = Options() with { RequestObserver = accessLog };
         try
         {
             _world.OtherReleases.BeforeStart(Disk);
@@ -119,8 +124,8 @@ internal sealed class MemberRun
         _member.Store.BetweenChanges = FailIfPlanned;
         Transport.Service = _member.PeerService;
         _api = new ApiServer(
-            _member, new ApiOptions { BcryptCost = 4, ClientCertAuth = true, QuotaBytes = options.QuotaBytes }, new MetricsPage(), Process.Time,
-            _log, fatal: OnFatal);
+            _member, new ApiOptions { BcryptCost = 4, ClientCertAuth = true, QuotaBytes = options.QuotaBytes, AccessLog = accessLog },
+            new MetricsPage(), Process.Time, _log, fatal: OnFatal);
         IsOpen = true;
         _world.Tally.Add(Machine.HasCrashed ? Tally.CrashStates : "other starts");
         _world.Cluster.OnOpened(this);

@@ -22,6 +22,9 @@ internal sealed class SimCluster(World world, Prng prng)
     /// <summary>A member is about to apply a committed entry, possibly again after a restart.</summary>
     public event Action<MemberRun, Entry>? Applying;
 
+    /// <summary>A member adds the lines of one change to its access log.</summary>
+    public event Action<MemberRun, string>? AccessLines;
+
     /// <summary>A member has opened its data, and is about to start.</summary>
     public event Action<MemberRun>? Opened;
 
@@ -116,6 +119,8 @@ internal sealed class SimCluster(World world, Prng prng)
     internal void OnInterrupting(MemberRun run) => Interrupting?.Invoke(run);
 
     internal void OnCrashed(Machine machine) => Crashed?.Invoke(machine);
+
+    internal void OnAccessLines(MemberRun run, string lines) => AccessLines?.Invoke(run, lines);
 
     internal void OnOpened(MemberRun run) => Opened?.Invoke(run);
 

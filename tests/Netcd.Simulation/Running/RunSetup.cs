@@ -52,6 +52,7 @@ internal sealed class RunSetup
         // Some databases cross the threshold, in both directions.
         Options = Options with { CheckpointFromBytes = prng.Percent(35) ? -1 : prng.Percent(75) ? 0 : prng.Wild(16L << 10, 256 << 10) };
         Options = Options with { AutoDefragment = prng.Percent(Has(Theme.Upkeep) ? 60 : 8) ? DrawDefragmentRule(prng) : null };
+        HasAccessLog = prng.Percent(30);
     }
 
     public IReadOnlyList<Theme> Themes { get; }
@@ -73,6 +74,8 @@ internal sealed class RunSetup
 
     /// <summary>Whether members build their log lines even if no trace is recorded.</summary>
     public bool IsLogging { get; }
+
+    public bool HasAccessLog { get; }
 
     public bool Has(Theme theme) => Themes.Contains(theme);
 

@@ -1,0 +1,186 @@
+using System.Text;
+using Netcd.Base;
+using Netcd.Proto.Auth;
+using Netcd.Server.Observing;
+using Netcd.Server.Requests;
+
+namespace Netcd.Api.Auditing;
+
+/// <summary>
+/// Records who has changed what through this member. It writes a change when it is applied, so also if the client has
+/// given up or has got an error. It never sees a value or a password. Thread safe.
+/// </summary>
+public sealed class AccessLog(IAccessLogOutput output, TimeProvider time) : IRequestObserver
+{
+    private const byte LeaseDigits = 16;
+
+    private readonly PendingAuthors _authors = new(time);
+
+    // Applier only.
+    private readonly AccessLines _lines = new();
+
+    private DateTime Now => time.GetUtcNow().UtcDateTime;
+
+    /// <inheritdoc/>
+    public void Applied(in AppliedRequest request)
+    {
+        var isOfClient = _authors.TryTake(request.Id, out var author);
+        if (!request.IsCarriedOut || !(isOfClient || request.IsAwaited))
+        {
+            return;
+        }
+
+        _lines.Clear();
+        switch (request.Kind)
+        {
+            case InternalRequestKind.Put:
+                AddKeys(request, author, "Put"u8);
+                break;
+            case InternalRequestKind.DeleteRange:
+                AddKeys(request, author, "DeleteRange"u8);
+                break;
+            case InternalRequestKind.Txn:
+                AddKeys(request, author, "Txn"u8);
+                break;
+            case InternalRequestKind.LeaseRevoke:
+                AddRevocation(request, author, isOfClient ? "LeaseRevoke"u8 : "LeaseExpire"u8);
+                break;
+            case InternalRequestKind.Compaction or InternalRequestKind.LeaseGrant or InternalRequestKind.Alarm:
+                AddUpkeep(request.Kind, MessageOf(request), author);
+                break;
+            case var kind when AuthMethodOf(kind) is { IsEmpty: false } method:
+                AddAuth(kind, AuthRequestView.Parse(kind, MessageOf(request)), _lines.Begin(Now, author, method));
+                break;
+        }
+
+        if (_lines.Count > 0)
+        {
+            output.Append(_lines.Written, _lines.Count);
+        }
+    }
+
+    /// <summary>Call it before the request is proposed.</summary>
+    internal void Proposing(ulong id, in Author author) => _authors.Add(id, author);
+
+    /// <summary>Records a change that is not in the log, or that is there without its author.</summary>
+    internal void Record(in Author author, string method, MemberId member = default)
+    {
+        var line = new AccessLines().Begin(Now, author, Encoding.ASCII.GetBytes(method));
+        (member.IsNone ? line : line.Id("member"u8, member.Value, digits: 1)).End();
+        output.Append(line.Written, line.Count);
+    }
+
+    private static ReadOnlySpan<byte> MessageOf(in AppliedRequest request) =>
+        InternalRequestView.Parse(request.Data).Message;
+
+    private static ReadOnlySpan<byte> AuthMethodOf(InternalRequestKind kind) => kind switch
+    {
+        InternalRequestKind.AuthEnable => "AuthEnable"u8,
+        InternalRequestKind.AuthDisable => "AuthDisable"u8,
+        InternalRequestKind.AuthUserAdd => "UserAdd"u8,
+        InternalRequestKind.AuthUserDelete => "UserDelete"u8,
+        InternalRequestKind.AuthUserChangePassword => "UserChangePassword"u8,
+        InternalRequestKind.AuthUserGrantRole => "UserGrantRole"u8,
+        InternalRequestKind.AuthUserRevokeRole => "UserRevokeRole"u8,
+        InternalRequestKind.AuthRoleAdd => "RoleAdd"u8,
+        InternalRequestKind.AuthRoleDelete => "RoleDelete"u8,
+        InternalRequestKind.AuthRoleGrantPermission => "RoleGrantPermission"u8,
+        InternalRequestKind.AuthRoleRevokePermission => "RoleRevokePermission"u8,
+        _ => [],
+    };
+
+    private static void AddAuth(InternalRequestKind kind, in AuthRequestView request, AccessLines line)
+    {
+        if (!request.Name.IsEmpty)
+        {
+            line.Text("name"u8, request.Name);
+        }
+
+        switch (kind)
+        {
+            case InternalRequestKind.AuthUserGrantRole or InternalRequestKind.AuthUserRevokeRole:
+                line.Text("role"u8, request.Second);
+                break;
+            case InternalRequestKind.AuthRoleGrantPermission:
+                var permission = Permission.Parser.ParseFrom(request.Second);
+                line.Text("permission"u8, Encoding.ASCII.GetBytes($"{permission.PermType}".ToLowerInvariant()));
+                AddRange(line, permission.Key.Span, permission.RangeEnd.Span);
+                break;
+            case InternalRequestKind.AuthRoleRevokePermission:
+                AddRange(line, request.Second, request.Third);
+                break;
+        }
+
+        line.End();
+    }
+
+    private static void AddRange(
+        AccessLines line, ReadOnlySpan<byte> key, ReadOnlySpan<byte> end, int keyBytes = 0, int endBytes = 0)
+    {
+        line.Text("key"u8, key, keyBytes);
+        if (!end.IsEmpty)
+        {
+            line.Text("rangeEnd"u8, end, endBytes);
+        }
+    }
+
+    private void AddKeys(in AppliedRequest request, in Author author, ReadOnlySpan<byte> method)
+    {
+        var now = Now;
+        for (var i = 0; i < request.Keys.Count; i++)
+        {
+            var change = request.Keys[i];
+            _lines.Begin(now, author, method).Word("change"u8, change.Deleted == 0 ? "put"u8 : "delete"u8);
+            AddRange(_lines, change.Key, change.RangeEnd, change.KeyBytes, change.RangeEndBytes);
+            if (!change.RangeEnd.IsEmpty)
+            {
+                _lines.Number("deleted"u8, change.Deleted);
+            }
+
+            if (!change.Lease.IsNone)
+            {
+                _lines.Id("lease"u8, (ulong)change.Lease.Value, LeaseDigits);
+            }
+
+            _lines.Number("revision"u8, request.Revision).End();
+        }
+    }
+
+    private void AddRevocation(in AppliedRequest request, in Author author, ReadOnlySpan<byte> method)
+    {
+        AddKeys(request, author, method);
+        if (request.Keys.Count == 0 || request.Keys.MoreKeys > 0)
+        {
+            _lines.Begin(Now, author, method)
+                .Id("lease"u8, (ulong)LeaseIdRequest.Parse(MessageOf(request)).Value, LeaseDigits);
+            if (request.Keys.MoreKeys > 0)
+            {
+                _lines.Word("change"u8, "delete"u8).Number("moreKeys"u8, request.Keys.MoreKeys)
+                    .Number("revision"u8, request.Revision);
+            }
+
+            _lines.End();
+        }
+    }
+
+    private void AddUpkeep(InternalRequestKind kind, ReadOnlySpan<byte> message, in Author author)
+    {
+        if (kind == InternalRequestKind.Compaction)
+        {
+            _lines.Begin(Now, author, "Compact"u8)
+                .Number("compactRevision"u8, CompactionRequestView.Parse(message).Revision).End();
+        }
+        else if (kind == InternalRequestKind.LeaseGrant)
+        {
+            var grant = LeaseGrantRequestView.Parse(message);
+            _lines.Begin(Now, author, "LeaseGrant"u8).Id("lease"u8, (ulong)grant.Id.Value, LeaseDigits)
+                .Number("ttl"u8, grant.TtlSeconds).End();
+        }
+        else if (AlarmRequestView.Parse(message) is { Action: AlarmAction.Activate or AlarmAction.Deactivate } alarm)
+        {
+            _lines.Begin(Now, author, alarm.Action == AlarmAction.Activate ? "AlarmActivate"u8 : "AlarmDeactivate"u8)
+                .Text("alarm"u8, Encoding.ASCII.GetBytes($"{alarm.Alarm}".ToUpperInvariant()))
+                .Id("member"u8, alarm.Member.Value, digits: 1).End();
+        }
+    }
+}

@@ -1,0 +1,126 @@
+using System.Globalization;
+using System.IO.Compression;
+using Netcd.Base;
+using Netcd.CommandLine;
+using Netcd.Inspect.Keys;
+
+namespace Netcd.Commands.Keys;
+
+/// <summary><c>--access-log</c> of <c>history</c>: the files that name the authors of changes.</summary>
+internal static class AccessLogFlag
+{
+    private const string Name = "access-log";
+    private const string Compressed = ".gz";
+    private const string TimeFormat = "yyyy-MM-ddTHH-mm-ss.fff";
+
+    public static Command AddTo(Command command)
+    {
+        command.Flags.List(Name, [], "access logs of the members, to show authors; their rotated files are read too");
+        return command;
+    }
+
+    /// <summary>Null without the flag.</summary>
+    public static async Task<KeyAuthors?> ReadAsync(
+        Invocation invocation, ReadOnlyMemory<byte> key, CancellationToken cancellation)
+    {
+        if (!invocation.Changed(Name))
+        {
+            return null;
+        }
+
+        var (authors, console, names) = (new KeyAuthors(key), invocation.Console, invocation.List(Name));
+        if (names.Count == 0 || names.Contains(""))
+        {
+            throw new ExitException(ExitCodes.BadArguments, $"empty string is passed to --{Name} option");
+        }
+
+        // The present file comes first. If it is rotated meanwhile, the listing then has it.
+        HashSet<string> read = new(StringComparer.Ordinal);
+        foreach (var path in names.SelectMany(static name => Rotated(name).Prepend(name)))
+        {
+            if (read.Add(Path.GetFullPath(path)))
+            {
+                await ReadAsync(console, authors, path, isGiven: names.Contains(path), cancellation);
+            }
+        }
+
+        if (authors.DroppedLines > 0)
+        {
+            console.WriteErrorLine($"Warning: members have dropped {authors.DroppedLines} lines of these logs");
+        }
+
+        return authors;
+    }
+
+    private static async Task ReadAsync(
+        ProgramConsole console, KeyAuthors authors, string path, bool isGiven, CancellationToken cancellation)
+    {
+        string? warning;
+        try
+        {
+            if (console.IsErrorTerminal)
+            {
+                console.ShowProgress($"Reading {VisibleText.Of(path)}");
+            }
+
+            await using var file = new FileStream(
+                path, FileMode.Open, FileAccess.Read, FileShare.ReadWrite | FileShare.Delete, bufferSize: 0);
+            await using var log = path.EndsWith(Compressed, StringComparison.Ordinal)
+                ? new GZipStream(file, CompressionMode.Decompress)
+                : (Stream)file;
+            warning = await authors.ReadAsync(log, cancellation) ? null : "has no line of an access log";
+        }
+        catch (FileNotFoundException) when (!isGiven)
+        {
+            warning = "was deleted meanwhile";
+        }
+        catch (InvalidDataException)
+        {
+            warning = "is damaged, so a part of it was not read";
+        }
+        catch (Exception problem) when (problem is IOException or UnauthorizedAccessException)
+        {
+            throw new ExitException(ExitCodes.Io, VisibleText.Of(FileErrors.Text("open", path, problem)));
+        }
+        finally
+        {
+            console.HideProgress();
+        }
+
+        if (warning is not null)
+        {
+            console.WriteErrorLine($"Warning: {VisibleText.Of(path)} {warning}");
+        }
+    }
+
+    // access.log has become access-2026-11-27T14-03-59.123.log, which someone may have compressed.
+    private static IEnumerable<string> Rotated(string path)
+    {
+        var (stem, extension) = ($"{Path.GetFileNameWithoutExtension(path)}-", Path.GetExtension(path));
+        var directory = Path.GetDirectoryName(Path.GetFullPath(path)) ?? "/";
+        foreach (var found in FilesIn(directory))
+        {
+            var name = Path.GetFileName(found);
+            var end = stem.Length + TimeFormat.Length;
+            if (name.StartsWith(stem, StringComparison.Ordinal) && name.Length >= end
+                && (name[end..] == extension || name[end..] == extension + Compressed)
+                && DateTime.TryParseExact(
+                    name[stem.Length..end], TimeFormat, CultureInfo.InvariantCulture, default, out _))
+            {
+                yield return found;
+            }
+        }
+    }
+
+    private static string[] FilesIn(string directory)
+    {
+        try
+        {
+            return Directory.GetFiles(directory);
+        }
+        catch (Exception problem) when (problem is IOException or UnauthorizedAccessException)
+        {
+            throw new ExitException(ExitCodes.Io, VisibleText.Of(FileErrors.Text("open", directory, problem)));
+        }
+    }
+}

@@ -1,0 +1,117 @@
+using System.Text;
+using System.Text.Json;
+using Netcd.Inspect.Reading;
+
+namespace Netcd.Inspect.Keys;
+
+/// <summary>The authors of one key's changes, from access logs. docs/formats/access-log.md has their format.</summary>
+public sealed class KeyAuthors(ReadOnlyMemory<byte> key)
+{
+    // A line of the access log has at most about 100 kB.
+    private const int LineBytesMax = 1 << 20;
+
+    private readonly Dictionary<(long Revision, bool IsDeletion), KeyAuthor> _authors = [];
+
+    /// <summary>The number of lines that the logs say were dropped.</summary>
+    public long DroppedLines { get; private set; }
+
+    public KeyAuthor? Of(KeyChange change) => _authors.GetValueOrDefault((change.Revision, change.IsDeletion));
+
+    /// <summary>
+    /// Reads a log, and skips other lines and text before a line's JSON, as in the log of a container. Returns false if
+    /// there are only other lines.
+    /// </summary>
+    public async Task<bool> ReadAsync(Stream log, CancellationToken cancellation)
+    {
+        var (buffer, kept, isEmpty, isLog) = (new byte[LineBytesMax], 0, true, false);
+        while (await log.ReadAsync(buffer.AsMemory(kept), cancellation) is > 0 and var read)
+        {
+            var rest = buffer.AsMemory(0, kept + read);
+            for (int end; (end = rest.Span.IndexOf((byte)'\n')) >= 0; rest = rest[(end + 1)..])
+            {
+                isLog |= Read(rest[..end]);
+            }
+
+            kept = rest.Length < buffer.Length ? rest.Length : 0;
+            rest[..kept].CopyTo(buffer);
+            isEmpty = false;
+        }
+
+        return Read(buffer.AsMemory(0, kept)) || isLog || isEmpty;
+    }
+
+    private static string Text(JsonElement line, string name) =>
+        Bytes(line, name) is { } bytes ? Encoding.UTF8.GetString(bytes) : "";
+
+    private static byte[]? Bytes(JsonElement line, string name) =>
+        line.TryGetProperty(name, out var text) ? Encoding.UTF8.GetBytes(text.GetString() ?? "")
+        : line.TryGetProperty(name + "Base64", out text) ? text.GetBytesFromBase64()
+        : null;
+
+    private bool Read(ReadOnlyMemory<byte> line)
+    {
+        line = line[Math.Max(0, line.Span.IndexOf((byte)'{'))..];
+        var text = line.Span;
+        var isLoss = text.IndexOf("\"dropped\":"u8) >= 0;
+        if (!isLoss && text.IndexOf("\"method\":"u8) < 0)
+        {
+            return false;
+        }
+
+        // Parsing takes most of the time. These are all the ways in which a line can mean the key.
+        if (isLoss || text.IndexOf(key.Span) >= 0 || text.Contains((byte)'\\') || text.IndexOf("\"rangeEnd"u8) >= 0
+            || text.IndexOf("\"keyB"u8) >= 0 || text.IndexOf("\"moreKeys"u8) >= 0)
+        {
+            try
+            {
+                using var document = JsonDocument.Parse(line);
+                Add(document.RootElement);
+            }
+            catch (Exception problem) when (problem is JsonException or InvalidOperationException or FormatException
+                or KeyNotFoundException)
+            {
+                // A kill or a full disk has cut the line, or another program has written it.
+            }
+        }
+
+        return true;
+    }
+
+    private void Add(JsonElement line)
+    {
+        var time = line.GetProperty("time").GetDateTimeOffset();
+        if (line.TryGetProperty("dropped", out var dropped))
+        {
+            DroppedLines += dropped.GetInt64();
+        }
+        else if (Text(line, "change") is ("put" or "delete") and var change && Covers(line))
+        {
+            // After a restore, a revision is used again, and the later line is that of today's store.
+            var place = (line.GetProperty("revision").GetInt64(), change == "delete");
+            if (!(_authors.GetValueOrDefault(place)?.Time > time))
+            {
+                _authors[place] = new KeyAuthor(
+                    time, Text(line, "user"), Text(line, "certificate"), Text(line, "address"), Text(line, "method"),
+                    Text(line, "lease"));
+            }
+        }
+    }
+
+    private bool Covers(JsonElement line)
+    {
+        if (Bytes(line, "key") is not { } first)
+        {
+            return line.TryGetProperty("moreKeys", out _);
+        }
+
+        if (Bytes(line, "rangeEnd") is not { } end)
+        {
+            return line.TryGetProperty("keyBytes", out var length)
+                ? key.Length == length.GetInt32() && key.Span.StartsWith(first)
+                : key.Span.SequenceEqual(first);
+        }
+
+        return key.Span.SequenceCompareTo(first) >= 0 && (end is [0] || key.Span.SequenceCompareTo(end) < 0
+            || (line.TryGetProperty("rangeEndBytes", out _) && key.Span.StartsWith(end)));
+    }
+}

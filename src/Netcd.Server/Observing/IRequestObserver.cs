@@ -1,0 +1,8 @@
+namespace Netcd.Server.Observing;
+
+/// <summary>Is told of each request in the log that this member applies, before anybody gets its answer.</summary>
+public interface IRequestObserver
+{
+    /// <summary>Called by the applier, so it must not block or throw.</summary>
+    void Applied(in AppliedRequest request);
+}

@@ -1,0 +1,73 @@
+using System.Text;
+using System.Text.Json.Nodes;
+using Netcd.Api.Auditing;
+using Netcd.Base;
+using Netcd.Server.Observing;
+using Netcd.Server.Requests;
+using Netcd.TestKit;
+
+namespace Netcd.Api.Tests.Auditing;
+
+public sealed class AccessLogTests : IAccessLogOutput
+{
+    private readonly ManualTime _time = new();
+    private readonly StringBuilder _written = new();
+
+    [Theory]
+    [InlineData("/plain key",           "\"key\":\"/plain key\"")]
+    [InlineData("a\nb\r\t\0",           "\"key\":\"a\\nb\\u000d\\u0009\\u0000\"")]
+    [InlineData("\",\"user\":\"root\\", "\"key\":\"\\\",\\\"user\\\":\\\"root\\\\\"")]
+    [InlineData("\u001b[2J\u007f\u009b", "\"key\":\"\\u001b[2J\\u007f\\u009b\"")]
+    [InlineData("\u0085\u2028\u202e",   "\"key\":\"\\u0085\\u2028\\u202e\"")]
+    [InlineData("größe/鍵🔑\U000E0041",  "\"key\":\"größe/鍵🔑\\udb40\\udc41\"")]
+    public void A_text_is_escaped(string key, string field) =>
+        Assert.Equal("," + field, Encoding.UTF8.GetString(new AccessLines().Text("key"u8, Encoding.UTF8.GetBytes(key)).Written));
+
+    [Fact]
+    public void Any_bytes_make_one_line_without_control_characters_from_which_they_can_be_read()
+    {
+        var random = new Random(64);
+        byte[][] parts = [[0x0A], [0x22], [0x5C], [0x1B], [0xFF], [0xC3], "é"u8.ToArray(), "\u2029"u8.ToArray(), "🔑"u8.ToArray(), [0x61]];
+        for (var round = 0; round < 3000; round++)
+        {
+            var isText = random.Next(2) == 0;
+            var key = Enumerable.Range(0, 1 + random.Next(1 << random.Next(13))).Select(_ => parts[random.Next(parts.Length)]).Where(part => !isText || part is not [>= 0x80])
+                .SelectMany(part => part).ToArray();
+            var lines = new AccessLines();
+            lines.Begin(DateTime.UnixEpoch, default, "Put"u8).Text("key"u8, key).End();
+
+            var text = new UTF8Encoding(false, throwOnInvalidBytes: true).GetString(lines.Written);
+            Assert.Equal(text[..^1] + "\n", VisibleText.Of(text[..^1]) + text[^1]);
+            var line = JsonNode.Parse(text)!;
+            Assert.Equal(key.Take(4096), (string?)line["key"] is { } plain ? Encoding.UTF8.GetBytes(plain) : Convert.FromBase64String((string)line["keyBase64"]!));
+            Assert.Equal(key.Length > 4096 ? key.Length : null, (int?)line["keyBytes"]);
+        }
+    }
+
+    [Theory]
+    [InlineData(0,                                  true)]
+    [InlineData(PendingAuthors.GenerationMax,       true)]
+    [InlineData(PendingAuthors.GenerationMax * 2,   false)]
+    public void A_request_that_is_applied_after_its_timeout_has_its_author_unless_very_many_were_lost_since(int lost, bool isLogged)
+    {
+        var log = new AccessLog(this, _time);
+        log.Proposing(1, new Author("ada"u8.ToArray(), null));
+        _time.Advance(TimeSpan.FromMinutes(2));
+        for (var id = 0ul; id < (ulong)lost; id++)
+        {
+            log.Proposing(id + 2, default);
+        }
+
+        var data = InternalRequestEncoder.Encode(InternalRequestKind.Compaction, [0x08, 0x05], 1, [], 0);
+        var request = new AppliedRequest
+        {
+            Id = 1, Kind = InternalRequestKind.Compaction, Data = data, IsAwaited = false, IsCarriedOut = true, Revision = 9, Keys = new WrittenKeys(),
+        };
+        log.Applied(request);
+        log.Applied(request);
+        Assert.Equal(
+            isLogged ? "{\"time\":\"1970-01-01T00:02:00.0000000Z\",\"user\":\"ada\",\"method\":\"Compact\",\"compactRevision\":5}\n" : "", _written.ToString());
+    }
+
+    void IAccessLogOutput.Append(ReadOnlySpan<byte> lines, int count) => _written.Append(Encoding.UTF8.GetString(lines));
+}
