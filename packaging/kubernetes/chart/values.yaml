@@ -1,15 +1,19 @@
-# The number of members: 1, 3, 5 or 7. It cannot be changed after the installation.
+# The number of members: 1, 3, 5 or 7. An upgrade can change it.
 members: 3
+# Without Helm's view of the cluster, as with Argo CD, set this to the first number of members before you change that.
+installedMembers: 0
 
 image:
   repository: localhost/netcd
   # The default is the chart's version with "-shell". The start script needs the image with a shell.
   tag: ""
+  # sha256:..., which then decides instead of the tag.
+  digest: ""
   pullPolicy: IfNotPresent
   # Names of Secrets.
   pullSecrets: []
 
-# The volume of each member. Give it three times the quota: the log and a defragmentation need room too.
+# The volume of each member. Give it three times the quota. The chart refuses less than twice the quota and 512Mi.
 storage:
   size: 8Gi
   # Empty for the default class.
@@ -19,8 +23,37 @@ storage:
 quotaBytes: 2147483648
 # How long old revisions are kept. Set "0" if a client compacts, as the API server of Kubernetes does.
 compactionRetention: 1h
+# Members shrink their files by themselves, one at a time. Empty values and 0 mean the defaults of etcd's flags.
+autoDefrag:
+  enabled: true
+  freePercent: 0
+  freeMegabytes: 0
+  # In UTC, such as "22:30-04:00".
+  window: ""
+  interval: ""
+
 # More flags of etcd, each as --name=value.
 extraArgs: []
+# Additions to the members' container and pod, as in their specification.
+extraEnv: []
+extraEnvFrom: []
+extraVolumes: []
+extraVolumeMounts: []
+
+# Only members reach the peer port. The lists have the items of a NetworkPolicy's "from".
+networkPolicy:
+  enabled: false
+  # Who reaches the client port. Empty means the pods of this namespace.
+  clients: []
+  # Who reaches the metrics. Empty means everybody.
+  monitoring: []
+
+# For all pods, unless the backup or the restore names another. They get no token for the API of Kubernetes.
+serviceAccount:
+  create: false
+  # The default is the release's name if the chart creates it, and otherwise the namespace's default account.
+  name: ""
+  annotations: {}
 
 tls:
   # Who makes the Secrets NAME-server, NAME-peer and NAME-client: helm, cert-manager, or you (secrets).
@@ -54,6 +87,9 @@ backup:
   recipients: []
   # More flags, such as --keep=30d.
   extraArgs: []
+  extraEnv: []
+  extraVolumes: []
+  extraVolumeMounts: []
   metricsPort: 2382
   resources:
     requests: {cpu: 50m, memory: 128Mi}
@@ -89,6 +125,9 @@ antiAffinity: required
 nodeSelector: {}
 tolerations: []
 priorityClassName: ""
+# For all objects and pods, but not the members' volumes.
+commonLabels: {}
+podLabels: {}
 podAnnotations: {}
 resources:
   requests: {cpu: 100m, memory: 256Mi}

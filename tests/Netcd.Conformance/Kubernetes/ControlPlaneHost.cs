@@ -29,11 +29,15 @@ internal sealed class ControlPlaneHost : IAsyncDisposable
 
     /// <param name="etc">The folder that is mounted on <c>/etc</c>.</param>
     /// <param name="addresses">The number of IP addresses.</param>
-    public static async Task<ControlPlaneHost> CreateAsync(string etc, int addresses)
+    public static async Task<ControlPlaneHost> CreateAsync(string etc, int addresses, bool keepsNames = false)
     {
         Needs.Root();
         var number = Interlocked.Increment(ref _made);
-        await File.WriteAllTextAsync(Path.Combine(etc, "hosts"), "127.0.0.1 localhost\n");
+        if (!keepsNames)
+        {
+            await File.WriteAllTextAsync(Path.Combine(etc, "hosts"), "127.0.0.1 localhost\n");
+        }
+
         var start = new ProcessStartInfo(
             "setsid", ["unshare", "--net", "--mount", "--propagation=private", "sh", "-c", Enter, "sh", etc])
         {

@@ -1,9 +1,11 @@
 # Starts a member with the command in the arguments. A member with data just starts. A member without data joins the
 # running cluster, or starts a new one if no member has data. Otherwise it waits: with an empty log under its old id, it
 # could help to elect a leader that lacks acknowledged writes.
-# MEMBERS has the names of all pods, and DOMAIN the end of their DNS names. With RESTORE_FROM, a new cluster starts from
-# that continuous backup.
+# The file "members" beside this script has the names of all pods, and DOMAIN the end of their DNS names. That file changes
+# while pods run, so that scaling restarts none of them. With RESTORE_FROM, a new cluster starts from that continuous backup.
+# With the argument "leave", this takes the running member of its pod out of the cluster instead.
 set -eu
+pods_file=$(dirname "$0")/members
 volume=$(dirname "$ETCD_DATA_DIR")
 # The operator creates these files to ask for a recovery at the next start.
 backup=$volume/restore.db
@@ -12,6 +14,8 @@ restore_id=$volume/restore.id
 forced=$volume/force-new-cluster
 # This file exists until a member that joins has a vote.
 joining=$volume/joining
+# This file keeps a member that has left from joining again, for as long as its pod exists.
+left=/tmp/left
 
 say() { echo "start: $*" >&2; }
 
@@ -22,6 +26,18 @@ cluster_of() { # names...
   for name in "$@"; do pairs=$pairs,$name=$(peer_url "$name"); done
   echo "${pairs#,}"
 }
+
+# Sets $pods and $others.
+read_pods() {
+  local name
+  read -r pods < "$pods_file" || [ -n "$pods" ]
+  others=""
+  for name in $pods; do
+    [ "$name" = "$ETCD_NAME" ] || others="$others $name"
+  done
+}
+
+is_pod() { case " $pods " in *" $1 "*) ;; *) return 1 ;; esac; }
 
 has_data() { ls "$ETCD_DATA_DIR"/member/wal/*.wal > /dev/null 2>&1; }
 
@@ -86,7 +102,7 @@ others_have_no_data() {
   for name in $others; do
     [ "$(page "$name" no-data)" = "$name" ] ||
       [ "$(page "$name" metrics | grep -cx -e "etcd_debugging_mvcc_current_revision $revision" \
-        -e "etcd_server_proposals_committed_total $(echo "$MEMBERS" | wc -w)")" = 2 ] || return 1
+        -e "etcd_server_proposals_committed_total $(echo "$pods" | wc -w)")" = 2 ] || return 1
   done
 }
 
@@ -102,6 +118,68 @@ ask() { # pod, arguments of etcdctl...
   local endpoint="https://$1.$DOMAIN:2379"
   shift
   ETCDCTL_ENDPOINTS=$endpoint etcdctl "$@"
+}
+
+briefly() ( # command...
+  export ETCDCTL_DIAL_TIMEOUT=1s ETCDCTL_COMMAND_TIMEOUT=2s
+  "$@" 2> /dev/null
+)
+
+# Succeeds if another member knows the present members, and none lists this one. It asks each only if it has a suspicion.
+is_removed() {
+  local name list endpoints=""
+  for name in $others; do endpoints=$endpoints,https://$name.$DOMAIN:2379; done
+  list=$(briefly env ETCDCTL_ENDPOINTS="${endpoints#,}" etcdctl member list) || return 1
+  for name in $others; do
+    list=$list$(briefly ask "$name" member list || true)
+    case $list in *"$own_url"*) return 1 ;; esac
+  done
+}
+
+# Only the last such data is kept, or scaling up and down would fill the volume.
+set_removed_data_aside() {
+  rm -rf "$volume/removed"
+  mv "$ETCD_DATA_DIR" "$volume/removed"
+  sync "$volume"
+  say "this member was removed; its data is now in $volume/removed"
+}
+
+leave() {
+  local id
+  id=$(etcdctl member list | awk -F', ' -v url="$own_url" '$4 == url { print $1 }')
+  [ -n "$id" ] || { say "cannot find $ETCD_NAME among the members"; exit 1; }
+  touch "$left"
+  etcdctl member remove "$id"
+}
+
+# Removes the members of pods that scaling has ended. Each pod does so, because any may be the first to get the new list.
+# An old list lacks new pods too, so a member that answers is never removed. Sets $suspects to those that did not answer.
+remove_ended_members() {
+  local list id name silent=""
+  list=$(briefly ask "$ETCD_NAME" member list) || return 1
+  for name in $(echo "$list" | awk -F', ' '{ split($4, parts, "[/.]"); print parts[3] }'); do
+    id=$(echo "$list" | awk -F', ' -v url="$(peer_url "$name")" '$4 == url { print $1 }')
+    if [ -z "$id" ] || is_pod "$name" || briefly ask "$name" endpoint status > /dev/null; then continue; fi
+    silent="$silent $name"
+    case "$suspects " in
+      *" $name "*) briefly ask "$ETCD_NAME" member remove "$id" > /dev/null && say "removed $name, whose pod has ended" ;;
+    esac
+  done
+  suspects=$silent
+  [ -z "$suspects" ]
+}
+
+# It asks the cluster after each change of the list, and once a minute for a change that it has missed.
+follow_scaling() {
+  local seen="" round=0
+  suspects=""
+  while sleep 2; do
+    read_pods || continue
+    round=$(((round + 1) % 30))
+    if [ "$pods" != "$seen" ] || [ "$round" = 0 ]; then
+      if remove_ended_members; then seen=$pods; else seen=""; fi
+    fi
+  done
 }
 
 # Each step may be repeated after a failure. The columns of the list are id, status, name, peer URLs, client URLs, and
@@ -144,10 +222,12 @@ find_cluster() {
   echo ok > /tmp/pages/livez
   busybox httpd -f -p 2381 -h /tmp/pages &
   server=$!
-  until others_have_no_data || { find_leader && join_cluster; }; do
+  until is_pod "$ETCD_NAME" && { others_have_no_data || { find_leader && join_cluster; }; }; do
     [ $((round % 60)) != 0 ] || say "no data here; waiting until the cluster has a leader, or all pods run without data"
     round=$((round + 1))
     sleep 0.5
+    read_pods
+    ETCD_INITIAL_CLUSTER=$(cluster_of $pods)
   done
   [ -z "${RESTORE_FROM:-}" ] || [ "${ETCD_INITIAL_CLUSTER_STATE:-}" = existing ] || restore_continuous_backup
   kill -KILL "$server"
@@ -157,13 +237,11 @@ find_cluster() {
 # The first process of a container ignores signals that it does not handle.
 trap 'exit 143' TERM
 
-case " $MEMBERS " in
-  *" $ETCD_NAME "*) ;;
-  *) say "$ETCD_NAME is not one of $MEMBERS: the number of members cannot be changed"; exit 1 ;;
-esac
-others=$(printf '%s\n' $MEMBERS | grep -vx "$ETCD_NAME" || true)
 own_url=$(peer_url "$ETCD_NAME")
-export ETCD_INITIAL_CLUSTER="$(cluster_of $MEMBERS)"
+[ "$1" != leave ] || { leave; exit; }
+read_pods
+is_pod "$ETCD_NAME" || { say "$ETCD_NAME is not one of $pods: scale with the chart's value members"; exit 1; }
+export ETCD_INITIAL_CLUSTER="$(cluster_of $pods)"
 
 [ ! -e "$backup" ] || restore
 if [ -e "$forced" ]; then
@@ -171,13 +249,19 @@ if [ -e "$forced" ]; then
   sync "$volume"
   if has_data; then
     say "starting a new cluster with the data of this member"
+    follow_scaling &
     exec "$@" --force-new-cluster
   fi
   say "ignoring $forced, because this member has no data"
+fi
+if [ -n "$others" ] && has_data && is_removed; then
+  [ ! -e "$left" ] || { say "this member has left; lower the number of members, or delete the pod to join again"; exit 1; }
+  set_removed_data_aside
 fi
 if [ -n "$others${RESTORE_FROM:-}" ] && ! has_data; then
   set_data_aside
   find_cluster
 fi
 if [ -e "$joining" ]; then become_voter & fi
+follow_scaling &
 exec "$@"

@@ -29,4 +29,7 @@
     app.kubernetes.io/instance: {{ quote .Release.Name }}
     app.kubernetes.io/version: {{ quote .Chart.AppVersion }}
     app.kubernetes.io/managed-by: {{ .Release.Service }}
+    {{- range $key, $value := omit (.Values.commonLabels | default dict) "app.kubernetes.io/version" "app.kubernetes.io/managed-by" }}
+    {{ quote $key }}: {{ quote $value }}
+    {{- end }}
 {{- end }}

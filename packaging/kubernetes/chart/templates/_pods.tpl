@@ -2,6 +2,35 @@
 
 {{- define "netcd.image" -}}
 {{ .Values.image.repository }}:{{ .Values.image.tag | default (print .Chart.AppVersion "-shell") }}
+{{- with .Values.image.digest }}@{{ . }}{{ end }}
+{{- end }}
+
+{{/* Takes the root and the name of the selector. */}}
+{{- define "netcd.pod.labels" -}}
+{{- $root := first . -}}
+{{ merge (include (last .) $root | fromYaml) ($root.Values.podLabels | default dict) ($root.Values.commonLabels | default dict) | toJson }}
+{{- end }}
+
+{{/* Empty for the namespace's default account. */}}
+{{- define "netcd.account" -}}
+{{- $account := .Values.serviceAccount | default dict -}}
+{{ $account.name | default (ternary (include "netcd.name" .) "" (not (not $account.create))) }}
+{{- end }}
+
+{{/* These are variables, which an older image ignores. etcd refuses a variable beside its flag, so a flag replaces it. */}}
+{{- define "netcd.defrag.env" }}
+{{- $rule := .Values.autoDefrag | default dict }}
+{{- $settings := dict "" (dig "enabled" true $rule) "-window" $rule.window "-interval" $rule.interval }}
+{{- $_ := set $settings "-free-percent" (int $rule.freePercent) }}
+{{- $_ := set $settings "-free-megabytes" (int $rule.freeMegabytes) }}
+{{- range $ending, $value := $settings }}
+{{- $variable := print "ETCD_AUTO_DEFRAG" ($ending | upper | replace "-" "_") }}
+{{- $isGiven := regexMatch (printf "(?m)^--auto-defrag%s(=|$)" $ending) (join "\n" $.Values.extraArgs) }}
+{{- range $.Values.extraEnv }}{{ $isGiven = or $isGiven (eq .name $variable) }}{{ end }}
+{{- if and $value (not $isGiven) }}
+        - {name: {{ $variable }}, value: {{ quote $value }}}
+{{- end }}
+{{- end }}
 {{- end }}
 
 {{- define "netcd.pod" }}

@@ -21,11 +21,11 @@ spec:
     matchLabels: {{ include "netcd.backup.selector" . }}
   template:
     metadata:
-      labels: {{ include "netcd.backup.selector" . }}
+      labels: {{ include "netcd.pod.labels" (list . "netcd.backup.selector") }}
       annotations: {{ toJson .Values.podAnnotations }}
     spec:
       {{- include "netcd.pod" . }}
-      {{- with $backup.serviceAccountName }}
+      {{- with $backup.serviceAccountName | default (include "netcd.account" .) }}
       serviceAccountName: {{ quote . }}
       {{- end }}
       containers:
@@ -47,6 +47,9 @@ spec:
         env:
         - {name: ETCDCTL_ENDPOINTS, value: {{ join "," $endpoints | quote }}}
         {{- include "netcd.client.env" . }}
+        {{- range $backup.extraEnv }}
+        - {{ toJson . }}
+        {{- end }}
         {{- with $backup.s3Secret }}
         envFrom: [{secretRef: {name: {{ quote . }}}}]
         {{- end }}
@@ -65,7 +68,13 @@ spec:
         {{- if not $backup.to }}
         - {name: data, mountPath: /var/lib/etcd}
         {{- end }}
+        {{- range $backup.extraVolumeMounts }}
+        - {{ toJson . }}
+        {{- end }}
       volumes:
+      {{- range $backup.extraVolumes }}
+      - {{ toJson . }}
+      {{- end }}
       - {name: tmp, emptyDir: {}}
       - {name: client, secret: {secretName: {{ $name }}-client, defaultMode: 0440}}
       {{- if not $backup.to }}

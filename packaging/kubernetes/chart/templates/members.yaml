@@ -1,20 +1,16 @@
 {{- $name := include "netcd.name" . }}
 {{- $count := int .Values.members }}
-{{- $pods := list }}
-{{- range until $count }}{{ $pods = append $pods (printf "%s-%d" $name .) }}{{ end }}
 {{- $roles := list "server" "peer" "client" }}
 
-{{- /* The volumes remain after an uninstallation, and their data says who the members are. */}}
-{{- $claim := lookup "v1" "PersistentVolumeClaim" .Release.Namespace (printf "data-%s-0" $name) }}
-{{- $installed := dig "metadata" "annotations" "netcd/members" $count $claim | int }}
-{{- if ne $installed $count }}
-{{- fail (printf "members cannot change from %d to %d: install a new release and restore a backup" $installed $count) }}
-{{- end }}
-{{- range .Values.extraArgs }}
-{{- if regexMatch "^--(name|data-dir|wal-dir|config-file|force-new-cluster|initial-cluster(-state)?)(=|$)" . }}
-{{- fail (printf "extraArgs cannot have %s, because the chart manages the members and their data" .) }}
-{{- end }}
-{{- end }}
+{{- $installed := lookup "apps/v1" "StatefulSet" .Release.Namespace $name }}
+{{- include "netcd.check.shrinking" (list . $installed) }}
+{{- include "netcd.check.quota" (list . $installed) }}
+
+{{- /* Kubernetes refuses any change of the template for volumes, which has the number of members at the installation. */}}
+{{- $first := dig "spec" "volumeClaimTemplates" (list dict) $installed | first }}
+{{- $firstCount := dig "metadata" "annotations" "netcd/members" (.Values.installedMembers | default $count) $first }}
+
+{{- include "netcd.check.settings" . }}
 
 {{- $restore := .Values.restore | default dict }}
 {{- if and $restore.from (not $restore.revision) }}
@@ -45,11 +41,11 @@ spec:
     matchLabels: {{ include "netcd.selector" . }}
   template:
     metadata:
-      labels: {{ include "netcd.selector" . }}
+      labels: {{ include "netcd.pod.labels" (list . "netcd.selector") }}
       annotations: {{ toJson .Values.podAnnotations }}
     spec:
       {{- include "netcd.pod" . }}
-      {{- with and $restore.from $restore.serviceAccountName }}
+      {{- with and $restore.from $restore.serviceAccountName | default (include "netcd.account" .) }}
       serviceAccountName: {{ quote . }}
       {{- end }}
       affinity:
@@ -100,10 +96,14 @@ spec:
         env:
         - {name: ETCD_NAME, valueFrom: {fieldRef: {fieldPath: metadata.name}}}
         - {name: ETCD_DATA_DIR, value: /var/lib/etcd/data}
-        - {name: MEMBERS, value: {{ join " " $pods }}}
         - {name: DOMAIN, value: {{ include "netcd.domain" . }}}
         - {name: ETCDCTL_ENDPOINTS, value: "https://127.0.0.1:2379"}
         {{- include "netcd.client.env" . }}
+        {{- include "netcd.defrag.env" . }}
+        {{- range .Values.extraEnv }}
+        - {{ toJson . }}
+        {{- end }}
+        {{- $sources := .Values.extraEnvFrom | default list }}
         {{- with $restore.from }}
         - {name: RESTORE_FROM, value: {{ ternary "/var/backups/backup" . (eq . "volume") | quote }}}
         - {name: RESTORE_REVISION, value: "{{ int64 $restore.revision }}"}
@@ -117,8 +117,11 @@ spec:
         - {name: RESTORE_IDENTITY, value: /etc/netcd/identity/key}
         {{- end }}
         {{- with $restore.s3Secret }}
-        envFrom: [{secretRef: {name: {{ quote . }}}}]
+        {{- $sources = append $sources (dict "secretRef" (dict "name" .)) }}
         {{- end }}
+        {{- end }}
+        {{- with $sources }}
+        envFrom: {{ toJson . }}
         {{- end }}
         ports:
         - {name: client, containerPort: 2379}
@@ -152,7 +155,13 @@ spec:
         {{- if and $restore.from $restore.identitySecret }}
         - {name: identity, mountPath: /etc/netcd/identity, readOnly: true}
         {{- end }}
+        {{- range .Values.extraVolumeMounts }}
+        - {{ toJson . }}
+        {{- end }}
       volumes:
+      {{- range .Values.extraVolumes }}
+      - {{ toJson . }}
+      {{- end }}
       {{- with $restoreClaim }}
       - {name: backup, persistentVolumeClaim: {claimName: {{ quote . }}, readOnly: true}}
       {{- end }}
@@ -169,7 +178,7 @@ spec:
     kind: PersistentVolumeClaim
     metadata:
       name: data
-      annotations: {netcd/members: "{{ $count }}"}
+      annotations: {netcd/members: "{{ int $firstCount }}"}
     spec:
       accessModes: [ReadWriteOnce]
       {{- with .Values.storage.className }}

@@ -1,6 +1,6 @@
 {{- define "netcd.monitoring.metadata" }}
-  {{- include "netcd.metadata" . }}
-    {{- with .Values.monitoring.labels }}{{ toYaml . | nindent 4 }}{{ end }}
+  {{- $labels := merge dict (.Values.monitoring.labels | default dict) (.Values.commonLabels | default dict) }}
+  {{- include "netcd.metadata" (dict "Release" .Release "Chart" .Chart "Values" (dict "commonLabels" $labels)) }}
 {{- end }}
 {{- $name := include "netcd.name" . }}
 {{- $job := print .Release.Namespace "/" $name }}

@@ -55,6 +55,8 @@ internal sealed class MemberPod : IAsyncDisposable
     /// <summary>The output since the last start.</summary>
     public string Log => _process!.ReadLog();
 
+    public bool HasExited => _process!.HasExited;
+
     private JsonNode Spec => _pod["containers"]![0]!;
 
     public string VolumeOf(string name) => _directory.File(name);
@@ -69,13 +71,18 @@ internal sealed class MemberPod : IAsyncDisposable
             foreach (var (key, value) in found!["data"]!.AsObject())
             {
                 var file = Path.Combine(VolumeOf($"{volume["name"]}"), key);
+
+                // Like a kubelet, replace each file at once, because a script may be reading it.
                 await File.WriteAllBytesAsync(
-                    file, volume["secret"] is null ? Encoding.UTF8.GetBytes($"{value}") : Convert.FromBase64String($"{value}"));
-                await Host.RunAsync("chmod", Convert.ToString((int)source["defaultMode"]!, 8), file);
+                    file + ".new", volume["secret"] is null ? Encoding.UTF8.GetBytes($"{value}") : Convert.FromBase64String($"{value}"));
+                await Host.RunAsync(
+                    "install", "-m", Convert.ToString((int)source["defaultMode"]!, 8), "-g", $"{_pod["securityContext"]!["fsGroup"]}", file + ".new", file + ".next");
+                File.Move(file + ".next", file, overwrite: true);
+                File.Delete(file + ".new");
             }
         }
 
-        await Host.RunAsync("chgrp", "-R", $"{_pod["securityContext"]!["fsGroup"]}", _directory.Path);
+        await Host.RunAsync("chgrp", [$"{_pod["securityContext"]!["fsGroup"]}", .. Directory.GetDirectories(_directory.Path)]);
         await Host.RunAsync("chmod", "g+ws", VolumeOf("data"), VolumeOf("tmp"));
     }
 
@@ -101,7 +108,16 @@ internal sealed class MemberPod : IAsyncDisposable
     }
 
     /// <summary>Runs a command that must succeed, like <c>kubectl exec</c>.</summary>
-    public async Task<string> ExecAsync(string command) => (await _container.RunAsync(Host, "sh", "-ec", command)).Success;
+    public async Task<string> ExecAsync(string command) => (await TryExecAsync(command)).Success;
+
+    public Task<ProcessResult> TryExecAsync(string command) => _container.RunAsync(Host, "sh", "-ec", command);
+
+    /// <summary>Ends the pod. Only its persistent volume is left for the next one of its name.</summary>
+    public async Task DeleteAsync()
+    {
+        await StopAsync();
+        await Host.RunAsync("find", VolumeOf("tmp"), "-mindepth", "1", "-delete");
+    }
 
     /// <param name="kind">One of startup, liveness and readiness.</param>
     public async Task<bool> ProbeAsync(string kind)
