@@ -2,7 +2,6 @@ using System.Buffers;
 using System.Buffers.Text;
 using System.Globalization;
 using System.Text;
-using System.Text.Unicode;
 using Netcd.Api.Clients;
 using Netcd.Grpc.Counting;
 using Netcd.Server.Observing;
@@ -16,6 +15,9 @@ internal sealed class AccessLines
 {
     // The longest number or time.
     private const int ValueBytesMax = 32;
+
+    // An escape takes up to six times the bytes, and Base64 only a third more.
+    private const int EscapesMax = 64;
 
     private static readonly SearchValues<byte> Plain = SearchValues.Create(
         [.. Enumerable.Range(' ', 0x7F - ' ').Where(static one => one is not ('"' or '\\')).Select(one => (byte)one)]);
@@ -83,7 +85,7 @@ internal sealed class AccessLines
     }
 
     /// <summary>Adds any bytes of a client.</summary>
-    /// <param name="name">The field. It ends in Base64 if the bytes are not UTF-8.</param>
+    /// <param name="name">The field. It ends in Base64 if the bytes are no text.</param>
     /// <param name="bytes">If they are long, they are cut, and a field that ends in Bytes has their length.</param>
     /// <param name="length">Their length, if they are cut already.</param>
     public AccessLines Text(ReadOnlySpan<byte> name, ReadOnlySpan<byte> bytes, int length = 0)
@@ -94,7 +96,7 @@ internal sealed class AccessLines
         {
             Word(name, bytes);
         }
-        else if (Utf8.IsValid(bytes))
+        else if (IsText(bytes))
         {
             Name(name, "\":\""u8);
             Escape(bytes);
@@ -106,6 +108,25 @@ internal sealed class AccessLines
         }
 
         return length > bytes.Length ? Number([.. name, .. "Bytes"u8], length) : this;
+    }
+
+    private static bool IsHidden(Rune rune) => Rune.GetUnicodeCategory(rune) is UnicodeCategory.Control
+        or UnicodeCategory.Format or UnicodeCategory.LineSeparator or UnicodeCategory.ParagraphSeparator;
+
+    private static bool IsText(ReadOnlySpan<byte> bytes)
+    {
+        for (var escapes = 0; bytes.IndexOfAnyExcept(Plain) is >= 0 and var at;)
+        {
+            if (Rune.DecodeFromUtf8(bytes[at..], out var rune, out var length) != OperationStatus.Done
+                || ((rune.IsAscii || IsHidden(rune)) && ++escapes > EscapesMax))
+            {
+                return false;
+            }
+
+            bytes = bytes[(at + length)..];
+        }
+
+        return true;
     }
 
     private static byte[] Describe(ConnectionUsage connection)
@@ -129,25 +150,27 @@ internal sealed class AccessLines
     // JSON needs fewer escapes. The others keep a terminal or an editor from showing anything but the line.
     private void Escape(ReadOnlySpan<byte> text)
     {
-        while (!text.IsEmpty)
+        while (text.IndexOfAnyExcept(Plain) is >= 0 and var at)
         {
-            Rune.DecodeFromUtf8(text, out var rune, out var length);
+            Rune.DecodeFromUtf8(text[at..], out var rune, out var length);
+            _bytes.Write(text[..at]);
             if (rune.Value is '"' or '\\' or '\n')
             {
                 _bytes.Write([(byte)'\\', (byte)(rune.Value == '\n' ? 'n' : rune.Value)]);
             }
-            else if (Rune.GetUnicodeCategory(rune) is UnicodeCategory.Control or UnicodeCategory.Format
-                or UnicodeCategory.LineSeparator or UnicodeCategory.ParagraphSeparator)
+            else if (IsHidden(rune))
             {
                 EscapeUnits(rune);
             }
             else
             {
-                _bytes.Write(text[..length]);
+                _bytes.Write(text.Slice(at, length));
             }
 
-            text = text[length..];
+            text = text[(at + length)..];
         }
+
+        _bytes.Write(text);
     }
 
     private void EscapeUnits(Rune rune)

@@ -1,8 +1,8 @@
 using System.Text;
 using Netcd.Base;
-using Netcd.Proto.Auth;
 using Netcd.Server.Observing;
 using Netcd.Server.Requests;
+using Netcd.Store.Auth;
 
 namespace Netcd.Api.Auditing;
 
@@ -22,10 +22,12 @@ public sealed class AccessLog(IAccessLogOutput output, TimeProvider time) : IReq
     private DateTime Now => time.GetUtcNow().UtcDateTime;
 
     /// <inheritdoc/>
+    public void ProposingOwn(ulong id) => _authors.Add(id, new Author { IsMember = true });
+
+    /// <inheritdoc/>
     public void Applied(in AppliedRequest request)
     {
-        var isOfClient = _authors.TryTake(request.Id, out var author);
-        if (!request.IsCarriedOut || !(isOfClient || request.IsAwaited))
+        if (!_authors.TryTake(request.Id, out var author) || !request.IsCarriedOut)
         {
             return;
         }
@@ -43,7 +45,7 @@ public sealed class AccessLog(IAccessLogOutput output, TimeProvider time) : IReq
                 AddKeys(request, author, "Txn"u8);
                 break;
             case InternalRequestKind.LeaseRevoke:
-                AddRevocation(request, author, isOfClient ? "LeaseRevoke"u8 : "LeaseExpire"u8);
+                AddRevocation(request, author, author.IsMember ? "LeaseExpire"u8 : "LeaseRevoke"u8);
                 break;
             case InternalRequestKind.Compaction or InternalRequestKind.LeaseGrant or InternalRequestKind.Alarm:
                 AddUpkeep(request.Kind, MessageOf(request), author);
@@ -102,9 +104,9 @@ public sealed class AccessLog(IAccessLogOutput output, TimeProvider time) : IReq
                 line.Text("role"u8, request.Second);
                 break;
             case InternalRequestKind.AuthRoleGrantPermission:
-                var permission = Permission.Parser.ParseFrom(request.Second);
-                line.Text("permission"u8, Encoding.ASCII.GetBytes($"{permission.PermType}".ToLowerInvariant()));
-                AddRange(line, permission.Key.Span, permission.RangeEnd.Span);
+                var permission = AuthRecord.DecodePermission(request.Second);
+                line.Text("permission"u8, Encoding.ASCII.GetBytes($"{permission.Type}".ToLowerInvariant()));
+                AddRange(line, permission.Key, permission.RangeEnd);
                 break;
             case InternalRequestKind.AuthRoleRevokePermission:
                 AddRange(line, request.Second, request.Third);

@@ -3,6 +3,7 @@ using System.IO.Compression;
 using Netcd.Base;
 using Netcd.CommandLine;
 using Netcd.Inspect.Keys;
+using Netcd.Inspect.Reading;
 
 namespace Netcd.Commands.Keys;
 
@@ -21,18 +22,22 @@ internal static class AccessLogFlag
 
     /// <summary>Null without the flag.</summary>
     public static async Task<KeyAuthors?> ReadAsync(
-        Invocation invocation, ReadOnlyMemory<byte> key, CancellationToken cancellation)
+        Invocation invocation, IStoreReader store, ReadOnlyMemory<byte> key, CancellationToken cancellation)
     {
         if (!invocation.Changed(Name))
         {
             return null;
         }
 
-        var (authors, console, names) = (new KeyAuthors(key), invocation.Console, invocation.List(Name));
+        var (console, names) = (invocation.Console, invocation.List(Name));
         if (names.Count == 0 || names.Contains(""))
         {
             throw new ExitException(ExitCodes.BadArguments, $"empty string is passed to --{Name} option");
         }
+
+        var compacted = (await store.GetStateAsync(cancellation)).CompactRevision;
+        var oldest = compacted > 0 ? await store.FindAsync(key, compacted, cancellation) : null;
+        var authors = new KeyAuthors(key, revision => revision > compacted || revision == oldest?.ModRevision);
 
         // The present file comes first. If it is rotated meanwhile, the listing then has it.
         HashSet<string> read = new(StringComparer.Ordinal);

@@ -32,7 +32,8 @@ public static class HistoryCommand
         return InspectionRun.RunAsync(invocation, open, async (reader, cancellation) =>
         {
             var report = Report.Create(invocation);
-            var output = new HistoryOutput(report, await AccessLogFlag.ReadAsync(invocation, key, cancellation));
+            var authors = await AccessLogFlag.ReadAsync(invocation, reader, key, cancellation);
+            var output = new HistoryOutput(report, authors);
             await foreach (var change in HistoryQuery.ReadAsync(reader, key, cancellation))
             {
                 output.Add(change);

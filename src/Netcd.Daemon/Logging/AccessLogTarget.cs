@@ -1,3 +1,4 @@
+using Microsoft.Win32.SafeHandles;
 using Netcd.Base;
 using Netcd.Base.GoSyntax;
 using Netcd.Disk;
@@ -23,7 +24,7 @@ internal sealed class AccessLogTarget(Stream stream, string? file) : IDisposable
     {
         if (name is "stdout" or "stderr")
         {
-            return new(name == "stdout" ? Console.OpenStandardOutput() : Console.OpenStandardError(), file: null);
+            return new(OpenStandard(isOutput: name == "stdout"), file: null);
         }
 
         var path = SystemPath.Of(name);
@@ -58,4 +59,17 @@ internal sealed class AccessLogTarget(Stream stream, string? file) : IDisposable
     }
 
     public void Dispose() => stream.Dispose();
+
+    // The console's streams hide that a pipe is closed. A FileStream would write to a file at an offset of its own.
+    private static Stream OpenStandard(bool isOutput)
+    {
+        var direct = new FileStream(new SafeFileHandle(isOutput ? 1 : 2, ownsHandle: false), FileAccess.Write, 0);
+        if (!direct.CanSeek)
+        {
+            return direct;
+        }
+
+        direct.Dispose();
+        return isOutput ? Console.OpenStandardOutput() : Console.OpenStandardError();
+    }
 }

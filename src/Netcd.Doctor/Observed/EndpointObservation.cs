@@ -32,8 +32,14 @@ public sealed record EndpointObservation
 
     public ProbeFailure? MetricsFailure { get; set; }
 
-    /// <summary>The busiest clients, and those that lag most; null unless a member of netcd has listed them.</summary>
+    /// <summary>The clients with the most requests; null unless a member of netcd has listed them.</summary>
     public IReadOnlyList<SeenClient>? Clients { get; set; }
+
+    /// <summary>The same for writes.</summary>
+    public IReadOnlyList<SeenClient>? Writers { get; set; }
+
+    /// <summary>The same for the lag of watchers.</summary>
+    public IReadOnlyList<SeenClient>? Laggards { get; set; }
 
     public HashSample? Hash { get; set; }
 

@@ -81,7 +81,7 @@ internal static class LoadRules
             Consequence = "Their clients act on old data. After the next compaction they must read all keys again.",
             Next =
             [
-                member.Seen.Clients is null
+                member.Seen.Laggards is null
                     ? new(
                         $"On the machine of {member}, find the clients with a long Send-Q. Restart them, or give them "
                         + "CPU time.",

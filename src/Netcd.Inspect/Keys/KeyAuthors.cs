@@ -5,17 +5,24 @@ using Netcd.Inspect.Reading;
 namespace Netcd.Inspect.Keys;
 
 /// <summary>The authors of one key's changes, from access logs. docs/formats/access-log.md has their format.</summary>
-public sealed class KeyAuthors(ReadOnlyMemory<byte> key)
+/// <param name="key">The key.</param>
+/// <param name="isWanted">Whether the store may still have a revision. Logs reach much further back.</param>
+public sealed class KeyAuthors(ReadOnlyMemory<byte> key, Func<long, bool> isWanted)
 {
     // A line of the access log has at most about 100 kB.
     private const int LineBytesMax = 1 << 20;
 
-    private readonly Dictionary<(long Revision, bool IsDeletion), KeyAuthor> _authors = [];
+    private readonly Dictionary<(long Revision, bool IsDeletion), KeyAuthor[]> _authors = [];
+    private readonly HashSet<string> _texts = new(StringComparer.Ordinal);
 
     /// <summary>The number of lines that the logs say were dropped.</summary>
     public long DroppedLines { get; private set; }
 
-    public KeyAuthor? Of(KeyChange change) => _authors.GetValueOrDefault((change.Revision, change.IsDeletion));
+    /// <summary>
+    /// After a restore, a revision is used again. Then the line nearest to the change's time counts, or the latest.
+    /// </summary>
+    public KeyAuthor? Of(KeyChange change) => _authors.GetValueOrDefault((change.Revision, change.IsDeletion))?.MinBy(
+        author => (author.Time - (change.Time ?? DateTimeOffset.MaxValue)).Duration());
 
     /// <summary>
     /// Reads a log, and skips other lines and text before a line's JSON, as in the log of a container. Returns false if
@@ -39,9 +46,6 @@ public sealed class KeyAuthors(ReadOnlyMemory<byte> key)
 
         return Read(buffer.AsMemory(0, kept)) || isLog || isEmpty;
     }
-
-    private static string Text(JsonElement line, string name) =>
-        Bytes(line, name) is { } bytes ? Encoding.UTF8.GetString(bytes) : "";
 
     private static byte[]? Bytes(JsonElement line, string name) =>
         line.TryGetProperty(name, out var text) ? Encoding.UTF8.GetBytes(text.GetString() ?? "")
@@ -84,17 +88,22 @@ public sealed class KeyAuthors(ReadOnlyMemory<byte> key)
         {
             DroppedLines += dropped.GetInt64();
         }
-        else if (Text(line, "change") is ("put" or "delete") and var change && Covers(line))
+        else if (Text(line, "change") is ("put" or "delete") and var change
+            && line.GetProperty("revision").GetInt64() is var revision && isWanted(revision) && Covers(line))
         {
-            // After a restore, a revision is used again, and the later line is that of today's store.
-            var place = (line.GetProperty("revision").GetInt64(), change == "delete");
-            if (!(_authors.GetValueOrDefault(place)?.Time > time))
-            {
-                _authors[place] = new KeyAuthor(
-                    time, Text(line, "user"), Text(line, "certificate"), Text(line, "address"), Text(line, "method"),
-                    Text(line, "lease"));
-            }
+            var author = new KeyAuthor(
+                time, Text(line, "user"), Text(line, "certificate"), Text(line, "address"), Text(line, "method"),
+                Text(line, "lease"));
+            var known = _authors.GetValueOrDefault((revision, change == "delete"), []);
+            _authors[(revision, change == "delete")] = known.Contains(author) ? known : [.. known, author];
         }
+    }
+
+    // Most lines repeat the texts of others.
+    private string Text(JsonElement line, string name)
+    {
+        var text = Bytes(line, name) is { } bytes ? Encoding.UTF8.GetString(bytes) : "";
+        return _texts.Add(text) || !_texts.TryGetValue(text, out var known) ? text : known;
     }
 
     private bool Covers(JsonElement line)

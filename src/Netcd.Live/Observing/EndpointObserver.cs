@@ -84,9 +84,8 @@ internal sealed class EndpointObserver(string endpoint, bool isGiven, Examinatio
         var answers = await Task.WhenAll(orders.Select(order => Line.AskAsync(
             (client, token) => new ClientQuery(sample, ClientsMax, order).AskAsync(client, endpoint, token),
             _clock.LastRound)));
-        Seen.Clients = answers[0].Answer is null
-            ? null
-            : [.. answers.SelectMany(static one => one.Answer?.Clients ?? []).DistinctBy(static one => $"{one}")];
+        (Seen.Clients, Seen.Writers, Seen.Laggards) =
+            (answers[0].Answer?.Clients, answers[1].Answer?.Clients, answers[2].Answer?.Clients);
     }
 
     // An election that happens to run at the end of the sample is no lost quorum.

@@ -151,8 +151,7 @@ public sealed class MemberDefragmenter
             await new StoreLog(_core.Options.Log, _store).DefragmentAsync(_core.Layout.Database, time);
             took = time.GetElapsedTime(began);
         }
-        catch (Exception problem) when (problem is IOException or UnauthorizedAccessException or CorruptionException
-            or ObjectDisposedException)
+        catch (Exception problem)
         {
             // The old file stays in use, unless a snapshot has replaced it. The next attempt waits for the interval.
             _core.Log(RaftLogLevel.Warning, "failed auto defragmentation", ("error", problem.Message));

@@ -74,7 +74,6 @@ internal sealed class EffectHandler(
                 Id = id,
                 Kind = effects.Request,
                 Data = entry.Data.Span,
-                IsAwaited = isAwaited,
                 IsCarriedOut = effects.Refusal == Refusal.None || effects.Kind == EffectKind.QuotaExceeded,
                 Revision = store.CurrentRevision,
                 Keys = keys,

@@ -14,9 +14,6 @@ public readonly ref struct AppliedRequest
     /// <summary>The entry's data: an InternalRaftRequest.</summary>
     public required ReadOnlySpan<byte> Data { get; init; }
 
-    /// <summary>Whether this member has proposed it, and still waits for it.</summary>
-    public required bool IsAwaited { get; init; }
-
     /// <summary>Whether it took effect. One that exceeds the quota does, although its client gets an error.</summary>
     public required bool IsCarriedOut { get; init; }
 

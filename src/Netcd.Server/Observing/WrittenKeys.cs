@@ -11,12 +11,15 @@ public sealed class WrittenKeys
     /// <summary>Longer keys are cut.</summary>
     public const int KeyBytesMax = 4096;
 
+    // A revocation is a short request, and must not cost the applier much more than a long one.
+    private const int ListedLeaseBytesMax = 256 * 1024;
+
     private readonly ArrayBufferWriter<byte> _bytes = new();
     private readonly List<Place> _items = [];
 
     public int Count => _items.Count;
 
-    /// <summary>The keys of a revoked lease beyond <see cref="ListedLeaseKeysMax"/>.</summary>
+    /// <summary>The keys of a revoked lease that are not listed.</summary>
     public long MoreKeys { get; private set; }
 
     // A lease may have millions of keys. Kubernetes gives one at most 1000.
@@ -43,7 +46,7 @@ public sealed class WrittenKeys
 
     internal void AddRevoked(ReadOnlySpan<byte> key, LeaseId lease)
     {
-        if (_items.Count < ListedLeaseKeysMax)
+        if (_items.Count < ListedLeaseKeysMax && _bytes.WrittenCount < ListedLeaseBytesMax)
         {
             Add(key, [], lease, deleted: 1);
         }

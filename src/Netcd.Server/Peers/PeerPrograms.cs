@@ -44,8 +44,8 @@ internal sealed class PeerPrograms(ILeaderHost host, IPeerClient? peers, TimeSpa
         Task.WhenAll(Others().Select(async member => (member.Id, await AskAsync(
             member, (client, url, limit) => client.DefragmentStateAsync(url, member.Id, limit)))));
 
-    private IEnumerable<ClusterMember> Others() =>
-        host.Members.Where(member => member.Id != host.Id && member.Name.Length > 0);
+    private IEnumerable<ClusterMember> Others() => host.Members.Where(
+        member => member.Id != host.Id && (member.Name.Length > 0 || member.ClientUrls.Count > 0));
 
     private Task<T?[]> AskAllAsync<T>(Func<IPeerClient, string, CancellationToken, Task<T?>> question)
         where T : struct =>

@@ -38,7 +38,7 @@ internal sealed class RequestIntake(MemberCore core, Func<AuthState> currentAuth
     /// <param name="encode">Encodes the request with the given id.</param>
     internal Task<Refusal> ProposeAsync(Func<ulong, byte[]> encode)
     {
-        var (id, waiter) = (core.Ids.Next(), new TaskWaiter());
+        var (id, waiter) = (NextOwnId(), new TaskWaiter());
         Propose(id, encode(id), waiter);
         return waiter.Result;
     }
@@ -51,7 +51,7 @@ internal sealed class RequestIntake(MemberCore core, Func<AuthState> currentAuth
     internal bool ProposeAsLeader(InternalRequestKind kind, byte[] request, Term term, Action<Refusal> done)
     {
         // A lease may have keys of any user, so the leader revokes it with the rights of root.
-        var id = core.Ids.Next();
+        var id = NextOwnId();
         var auth = currentAuth();
         var data = auth.IsEnabled
             ? InternalRequestEncoder.Encode(kind, request, id, AuthUser.Root, auth.Revision)
@@ -103,7 +103,7 @@ internal sealed class RequestIntake(MemberCore core, Func<AuthState> currentAuth
         writer.Int64(1, (long)AlarmAction.Activate);
         writer.UInt64(2, member.Value);
         writer.Int64(3, (long)alarm);
-        var id = core.Ids.Next();
+        var id = NextOwnId();
         var encoded = InternalRequestEncoder.Encode(InternalRequestKind.Alarm, request, id, [], 0);
         Propose(id, encoded, new CallbackWaiter(done));
     }
@@ -176,6 +176,13 @@ internal sealed class RequestIntake(MemberCore core, Func<AuthState> currentAuth
         {
             return null;
         }
+    }
+
+    private ulong NextOwnId()
+    {
+        var id = core.Ids.Next();
+        core.Options.RequestObserver?.ProposingOwn(id);
+        return id;
     }
 
     private Refusal AddPending(ulong requestId, InternalRequestKind kind, IProposalWaiter waiter, int bytes)

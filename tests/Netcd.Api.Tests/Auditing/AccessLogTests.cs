@@ -61,12 +61,46 @@ public sealed class AccessLogTests : IAccessLogOutput
         var data = InternalRequestEncoder.Encode(InternalRequestKind.Compaction, [0x08, 0x05], 1, [], 0);
         var request = new AppliedRequest
         {
-            Id = 1, Kind = InternalRequestKind.Compaction, Data = data, IsAwaited = false, IsCarriedOut = true, Revision = 9, Keys = new WrittenKeys(),
+            Id = 1, Kind = InternalRequestKind.Compaction, Data = data, IsCarriedOut = true, Revision = 9, Keys = new WrittenKeys(),
         };
         log.Applied(request);
         log.Applied(request);
         Assert.Equal(
             isLogged ? "{\"time\":\"1970-01-01T00:02:00.0000000Z\",\"user\":\"ada\",\"method\":\"Compact\",\"compactRevision\":5}\n" : "", _written.ToString());
+    }
+
+    [Fact]
+    public void An_expiry_is_logged_however_late_it_is_applied_and_its_lines_are_limited()
+    {
+        var (log, keys) = (new AccessLog(this, _time), new WrittenKeys());
+        log.ProposingOwn(1);
+        _time.Advance(TimeSpan.FromHours(1));
+        for (var i = 0; i < 1000; i++)
+        {
+            keys.AddRevoked(Enumerable.Repeat((byte)1, 5000).ToArray(), new LeaseId(5));
+        }
+
+        var data = InternalRequestEncoder.Encode(InternalRequestKind.LeaseRevoke, [0x08, 0x05], 1, [], 0);
+        log.Applied(new AppliedRequest { Id = 1, Kind = InternalRequestKind.LeaseRevoke, Data = data, IsCarriedOut = true, Revision = 9, Keys = keys });
+        Assert.InRange(_written.Length, 1, 400_000);
+        Assert.EndsWith(
+            "\"method\":\"LeaseExpire\",\"lease\":\"0000000000000005\",\"change\":\"delete\",\"moreKeys\":936,\"revision\":9}\n", _written.ToString(), StringComparison.Ordinal);
+    }
+
+    /// <summary>The generated parsers refuse nesting that etcd accepts, and an exception would end the member.</summary>
+    [Fact]
+    public void A_permission_with_deeply_nested_unknown_fields_is_logged()
+    {
+        byte[] permission = [0x12, 0x01, (byte)'k', .. Enumerable.Repeat((byte)0x7B, 200), .. Enumerable.Repeat((byte)0x7C, 200)];
+        byte[] grant = [0x0A, 0x01, (byte)'r', 0x12, (byte)(permission.Length | 0x80), (byte)(permission.Length >> 7), .. permission];
+        var log = new AccessLog(this, _time);
+        log.Proposing(1, default);
+        var data = InternalRequestEncoder.Encode(InternalRequestKind.AuthRoleGrantPermission, grant, 1, [], 0);
+        log.Applied(new AppliedRequest
+        {
+            Id = 1, Kind = InternalRequestKind.AuthRoleGrantPermission, Data = data, IsCarriedOut = true, Revision = 9, Keys = new WrittenKeys(),
+        });
+        Assert.EndsWith("\"name\":\"r\",\"permission\":\"read\",\"key\":\"k\"}\n", _written.ToString(), StringComparison.Ordinal);
     }
 
     void IAccessLogOutput.Append(ReadOnlySpan<byte> lines, int count) => _written.Append(Encoding.UTF8.GetString(lines));

@@ -104,6 +104,12 @@ public sealed class AccessLogFlagTests
         var record = (await ProcessRunner.RunAsync(Programs.NetcdCtl, [.. history, "-w", "json"])).Success.Split('\n')[1];
         Assert.Equal("DeleteRange", (string?)JsonNode.Parse(record)!["author"]!["method"]);
 
+        // The value that a compaction leaves is older than the compaction.
+        await first.Client.CompactAsync((await first.Client.PutAsync("/a/j", "v")).Header.Revision);
+        await first.Client.CompactAsync((await first.Client.PutAsync("/a/other", "v")).Header.Revision);
+        var kept = (await ProcessRunner.RunAsync(Programs.NetcdCtl, ["history", "/a/j", .. history[2..]])).Success;
+        Assert.Contains(" by kube-apiserver-etcd-client from ", kept, StringComparison.Ordinal);
+
         var missing = await ProcessRunner.RunAsync(Programs.NetcdCtl, [.. history, $"--access-log={cluster.PathOf("no/such.log")}"]);
         Assert.Equal((6, ""), (missing.ExitCode, missing.Output));
     }
@@ -140,6 +146,21 @@ public sealed class AccessLogFlagTests
         await WriteLinesAsync(client, megabytes: 20);
         Assert.InRange(await MetricAsync(server, "netcd_access_log_dropped_lines_total"), 256, 20 * 256);
         await server.StopAsync();
+    }
+
+    [Fact]
+    public async Task Lines_for_a_closed_standard_output_count_as_dropped()
+    {
+        using var directory = new TemporaryDirectory();
+        var (url, peer) = ($"http://127.0.0.1:{FreePorts.Take()}", $"http://127.0.0.1:{FreePorts.Take()}");
+        await using var server = EtcdServer.LaunchUnder(
+            ["bash", "-c", "exec > >(:); wait $!; exec \"$@\"", "bash"], ServerKind.Netcd, url,
+            $"--data-dir={directory.File("data")}", "--access-log=stdout", $"--listen-client-urls={url}", $"--advertise-client-urls={url}", $"--listen-peer-urls={peer}");
+        await server.WaitReadyAsync();
+        using var client = new V3Client(url);
+        await client.PutAsync("k", "v");
+        await server.WaitForLogAsync("dropped lines of the access log", TimeSpan.FromMinutes(1));
+        Assert.Equal((0, 1), (await MetricAsync(server, "netcd_access_log_lines_total"), await MetricAsync(server, "netcd_access_log_dropped_lines_total")));
     }
 
     [Fact]

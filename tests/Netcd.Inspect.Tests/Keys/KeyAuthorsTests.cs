@@ -45,13 +45,21 @@ public sealed class KeyAuthorsTests
         var later = line.Replace("2030", "2031", StringComparison.Ordinal).Replace("ada", "bob", StringComparison.Ordinal);
         var authors = await ReadAsync(line + new string('x', 3 << 20) + "\n" + later + line + "{\"time\":\"2030-01-01T00:00:00Z\",\"dropped\":4}\n");
         Assert.Equal(("bob", 4L), (Find(authors, 7, true), authors.DroppedLines));
+
+        // A continuous backup knows on which side of a restore the change was.
+        var recorded = new KeyChange(7, IsDeletion: true, null!) { Time = new DateTimeOffset(2030, 1, 1, 0, 0, 1, TimeSpan.Zero) };
+        Assert.Equal("ada", authors.Of(recorded)?.User);
     }
+
+    [Fact]
+    public async Task Lines_of_compacted_revisions_are_not_kept() =>
+        Assert.Null(Find(await ReadAsync($"{Head.Replace(":7", ":6", StringComparison.Ordinal)}\"key\":\"/b\"}}"), 6, isDeletion: true));
 
     private static string? Find(KeyAuthors authors, long revision, bool isDeletion) => authors.Of(new KeyChange(revision, isDeletion, null!))?.User;
 
     private static async Task<KeyAuthors> ReadAsync(string log)
     {
-        var authors = new KeyAuthors("/b"u8.ToArray());
+        var authors = new KeyAuthors("/b"u8.ToArray(), revision => revision != 6);
         Assert.True(await authors.ReadAsync(new MemoryStream(Encoding.UTF8.GetBytes(log)), CancellationToken.None));
         return authors;
     }
