@@ -51,7 +51,7 @@ public static class FilePurger
             {
                 disk.DeleteFile(path);
             }
-            else if (!TryDeleteUnlocked(disk, path))
+            else if (!TryDeleteUnlocked(disk, directory, path, freesInSteps: isGradual && count == 1))
             {
                 break;
             }
@@ -62,7 +62,7 @@ public static class FilePurger
         return deleted;
     }
 
-    private static bool TryDeleteUnlocked(IDisk disk, string path)
+    private static bool TryDeleteUnlocked(IDisk disk, string directory, string path, bool freesInSteps)
     {
         using var file = disk.Open(path, DiskOpenMode.ReadWrite);
         if (!file.TryLock(DiskLock.OpenFileDescription))
@@ -71,6 +71,17 @@ public static class FilePurger
         }
 
         disk.DeleteFile(path);
+        if (freesInSteps && file.Length > OrphanFile.StepBytes)
+        {
+            // Closing it would free all blocks at once, and the log's syncs would wait for that. A crash must not bring
+            // back a shortened segment, because a start reads all of them.
+            disk.SyncDirectory(directory);
+            while (OrphanFile.TryShrink(file))
+            {
+                // Other syncs get their turn between two steps.
+            }
+        }
+
         return true;
     }
 }
