@@ -3,6 +3,11 @@ members: 3
 # Without Helm's view of the cluster, as with Argo CD, set this to the first number of members before you change that.
 installedMembers: 0
 
+# Turns off the chart's refusals of a scale-down that may lose the quorum, and of a quota that does not fit.
+checks:
+  shrinking: true
+  quota: true
+
 image:
   repository: localhost/netcd
   # The default is the chart's version with "-shell". The start script needs the image with a shell.

@@ -16,6 +16,8 @@ forced=$volume/force-new-cluster
 joining=$volume/joining
 # This file keeps a member that has left from joining again, for as long as its pod exists.
 left=/tmp/left
+# The script reads the columns of etcdctl.
+unset ETCDCTL_WRITE_OUT ETCDCTL_HEX
 
 say() { echo "start: $*" >&2; }
 
@@ -101,8 +103,8 @@ others_have_no_data() {
   [ -z "${RESTORE_FROM:-}" ] || revision='.*'
   for name in $others; do
     [ "$(page "$name" no-data)" = "$name" ] ||
-      [ "$(page "$name" metrics | grep -cx -e "etcd_debugging_mvcc_current_revision $revision" \
-        -e "etcd_server_proposals_committed_total $(echo "$pods" | wc -w)")" = 2 ] || return 1
+      [ "$(page "$name" metrics | grep -cx -e "etcd_debugging_mvcc_current_revision $revision" -e 'etcd_server_has_leader 0' \
+        -e "etcd_server_proposals_committed_total $(echo "$pods" | wc -w)")" = 3 ] || return 1
   done
 }
 
@@ -125,20 +127,39 @@ briefly() ( # command...
   "$@" 2> /dev/null
 )
 
-# Succeeds if another member knows the present members, and none lists this one. It asks each only if it has a suspicion.
+# Succeeds if another member lists the present members, and none lists this one. Members with old data answer nothing
+# without a quorum, so it asks each, and all at once.
 is_removed() {
-  local name list endpoints=""
-  for name in $others; do endpoints=$endpoints,https://$name.$DOMAIN:2379; done
-  list=$(briefly env ETCDCTL_ENDPOINTS="${endpoints#,}" etcdctl member list) || return 1
-  for name in $others; do
-    list=$list$(briefly ask "$name" member list || true)
-    case $list in *"$own_url"*) return 1 ;; esac
-  done
+  local name lists
+  lists=$(for name in $others; do briefly ask "$name" member list & done; wait)
+  is_listed=""
+  case $lists in
+    "") return 1 ;;
+    *"$own_url"*) is_listed=yes; return 1 ;;
+  esac
 }
 
-# Only the last such data is kept, or scaling up and down would fill the volume.
+# A pod that returns after a scale-down may have the data of a cluster that no longer exists, and must not form it again
+# with others like it. DNS and network policies may not know a new pod yet, so it waits 30 seconds for any other pod.
+# The first pod outlives every scale-down.
+is_removed_at_start() {
+  local name deadline
+  if is_removed; then return 0; fi
+  [ -z "$is_listed" ] && [ "$ETCD_NAME" != "${pods%% *}" ] || return 1
+  deadline=$(($(date +%s) + 30))
+  while [ "$(date +%s)" -lt "$deadline" ]; do
+    for name in $others; do
+      if page "$name" livez > /dev/null; then break 2; fi
+    done
+    sleep 0.5
+  done
+  is_removed
+}
+
+# It stays for a day, in case the wrong member was kept. Then the volume may need the room.
 set_removed_data_aside() {
   rm -rf "$volume/removed"
+  touch "$ETCD_DATA_DIR"
   mv "$ETCD_DATA_DIR" "$volume/removed"
   sync "$volume"
   say "this member was removed; its data is now in $volume/removed"
@@ -149,35 +170,55 @@ leave() {
   id=$(etcdctl member list | awk -F', ' -v url="$own_url" '$4 == url { print $1 }')
   [ -n "$id" ] || { say "cannot find $ETCD_NAME among the members"; exit 1; }
   touch "$left"
-  etcdctl member remove "$id"
+  for _ in 1 2 3 4 5 6 7 8 9 10; do
+    # A cluster refuses changes for some seconds after the last one.
+    if etcdctl member remove "$id"; then return; fi
+    sleep 1
+  done
+  rm "$left"
+  exit 1
 }
 
-# Removes the members of pods that scaling has ended. Each pod does so, because any may be the first to get the new list.
-# An old list lacks new pods too, so a member that answers is never removed. Sets $suspects to those that did not answer.
+# Removes the members that have no pod in the list and do not answer. Each pod does so, because any may be the first to get
+# the new list. An old list lacks new pods too, so a pod that was never in $known gets five minutes.
+# $silences has NAME=SECOND for each such member, with the time since which it is silent. Fails while there are any.
 remove_ended_members() {
-  local list id name silent=""
+  local list id name now since patience silent=""
   list=$(briefly ask "$ETCD_NAME" member list) || return 1
+  now=$(date +%s)
   for name in $(echo "$list" | awk -F', ' '{ split($4, parts, "[/.]"); print parts[3] }'); do
     id=$(echo "$list" | awk -F', ' -v url="$(peer_url "$name")" '$4 == url { print $1 }')
     if [ -z "$id" ] || is_pod "$name" || briefly ask "$name" endpoint status > /dev/null; then continue; fi
-    silent="$silent $name"
-    case "$suspects " in
-      *" $name "*) briefly ask "$ETCD_NAME" member remove "$id" > /dev/null && say "removed $name, whose pod has ended" ;;
-    esac
+    since=$(printf '%s\n' $silences | sed -n "s/^$name=//p")
+    silent="$silent $name=${since:=$now}"
+    case "$known " in *" $name "*) patience=2 ;; *) patience=300 ;; esac
+    if [ $((now - since)) -ge "$patience" ] && briefly ask "$ETCD_NAME" member remove "$id" > /dev/null; then
+      say "removed $name, whose pod has ended"
+    fi
   done
-  suspects=$silent
-  [ -z "$suspects" ]
+  silences=$silent
+  [ -n "$silences" ] || known=" $pods"
+  [ -z "$silences" ]
 }
 
-# It asks the cluster after each change of the list, and once a minute for a change that it has missed.
+# It asks the cluster after each change of the list, and once a minute for a change that it has missed. It also ends a
+# member whose removal could not be learned at its start, so that the next start moves the old data aside.
 follow_scaling() {
   local seen="" round=0
-  suspects=""
+  silences="" known=" $pods"
   while sleep 2; do
     read_pods || continue
     round=$(((round + 1) % 30))
-    if [ "$pods" != "$seen" ] || [ "$round" = 0 ]; then
-      if remove_ended_members; then seen=$pods; else seen=""; fi
+    [ "$pods" != "$seen" ] || [ "$round" = 0 ] || continue
+    for name in $pods; do
+      case "$known " in *" $name "*) ;; *) known="$known $name" ;; esac
+    done
+    if remove_ended_members; then
+      seen=$pods
+      if [ -n "$(find "$volume/removed" -maxdepth 0 -mmin +1440 2> /dev/null)" ]; then rm -rf "$volume/removed"; fi
+    else
+      seen=""
+      if [ -z "$silences" ] && ! briefly ask "$ETCD_NAME" member list > /dev/null && is_removed; then kill "$$"; fi
     fi
   done
 }
@@ -240,7 +281,7 @@ trap 'exit 143' TERM
 own_url=$(peer_url "$ETCD_NAME")
 [ "$1" != leave ] || { leave; exit; }
 read_pods
-is_pod "$ETCD_NAME" || { say "$ETCD_NAME is not one of $pods: scale with the chart's value members"; exit 1; }
+is_pod "$ETCD_NAME" || has_data || { say "$ETCD_NAME is not one of $pods: scale with the chart's value members"; exit 1; }
 export ETCD_INITIAL_CLUSTER="$(cluster_of $pods)"
 
 [ ! -e "$backup" ] || restore
@@ -254,8 +295,8 @@ if [ -e "$forced" ]; then
   fi
   say "ignoring $forced, because this member has no data"
 fi
-if [ -n "$others" ] && has_data && is_removed; then
-  [ ! -e "$left" ] || { say "this member has left; lower the number of members, or delete the pod to join again"; exit 1; }
+if [ -n "$others" ] && has_data && is_removed_at_start; then
+  [ ! -e "$left" ] || { say "this member has left; lower the number of members, or delete the pod to join again"; exit 75; }
   set_removed_data_aside
 fi
 if [ -n "$others${RESTORE_FROM:-}" ] && ! has_data; then

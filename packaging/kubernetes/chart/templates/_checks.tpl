@@ -7,21 +7,32 @@
 {{- $count := int $root.Values.members }}
 {{- $before := dig "spec" "replicas" 0 (last .) | int }}
 {{- $leaving := list }}
+{{- $unready := list }}
+{{- $hasPods := false }}
 {{- range $number := until (ternary $before 0 (gt $before $count)) }}
 {{- $pod := lookup "v1" "Pod" $root.Release.Namespace (printf "%s-%d" $name $number) }}
+{{- $hasPods = or $hasPods (not (empty $pod)) }}
 {{- $isReady := false }}
 {{- range dig "status" "conditions" list $pod }}
 {{- $isReady = or $isReady (and (eq .type "Ready") (eq .status "True")) }}
 {{- end }}
-{{- if and (lt $number $count) $pod (not $isReady) }}
-{{- fail (printf "%s-%d is not ready: members can go from %d to %d only while the remaining pods are" $name $number $before $count) }}
-{{- else if and (ge $number $count) $isReady }}
+{{- /* The start script ends with 75 in a pod that has left. A pod that is merely down may still have a vote. */}}
+{{- $hasLeft := false }}
+{{- range dig "status" "containerStatuses" list $pod }}
+{{- $hasLeft = or $hasLeft (eq 75 (dig "state" "terminated" "exitCode" (dig "lastState" "terminated" "exitCode" 0 .) . | int)) }}
+{{- end }}
+{{- if and (lt $number $count) (not $isReady) }}
+{{- $unready = append $unready (printf "%s-%d" $name $number) }}
+{{- else if and (ge $number $count) (or $isReady (not $hasLeft)) }}
 {{- $leaving = append $leaving (printf "%s-%d" $name $number) }}
 {{- end }}
 {{- end }}
+{{- if and $hasPods $unready }}
+{{- fail (printf "%s is not ready: members can go from %d to %d only while the remaining pods are" (first $unready) $before $count) }}
+{{- end }}
 {{- if ge (len $leaving) $count }}
 {{- $command := printf "kubectl -n %s exec POD -- sh /etc/netcd/start/start.sh leave" $root.Release.Namespace }}
-{{- fail (printf "going from %d members to %d would lose the quorum: first run '%s' for %s" $before $count $command (join ", " $leaving)) }}
+{{- fail (printf "going from %d members to %d would lose the quorum: take smaller steps, or first run '%s' for %s. If they never joined, set checks.shrinking=false" $before $count $command (join ", " $leaving)) }}
 {{- end }}
 {{- end }}
 
@@ -39,7 +50,7 @@
 {{- $largest := div (sub $bytes 536870912) 2 }}
 {{- /* An installed release may keep its quota. */}}
 {{- if and (gt $quota $largest) (gt $quota $before) }}
-{{- fail (printf "a quota of %d bytes does not fit a volume of %s, which must hold twice the quota and 512Mi: raise storage.size, or lower quotaBytes to %d" $quota $size (max $largest 0)) }}
+{{- fail (printf "a quota of %d bytes does not fit a volume of %s, which must hold twice the quota and 512Mi: give a new release a larger storage.size, lower quotaBytes to %d, or set checks.quota=false" $quota $size (max $largest 0)) }}
 {{- end }}
 {{- end }}
 

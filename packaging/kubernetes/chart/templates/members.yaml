@@ -3,8 +3,9 @@
 {{- $roles := list "server" "peer" "client" }}
 
 {{- $installed := lookup "apps/v1" "StatefulSet" .Release.Namespace $name }}
-{{- include "netcd.check.shrinking" (list . $installed) }}
-{{- include "netcd.check.quota" (list . $installed) }}
+{{- range $check := list "shrinking" "quota" }}
+{{- if dig $check true ($.Values.checks | default dict) }}{{ include (print "netcd.check." $check) (list $ $installed) }}{{ end }}
+{{- end }}
 
 {{- /* Kubernetes refuses any change of the template for volumes, which has the number of members at the installation. */}}
 {{- $first := dig "spec" "volumeClaimTemplates" (list dict) $installed | first }}

@@ -40,7 +40,11 @@ public sealed class ChartScalingTests(BuiltImages images, ImagePlane plane, ITes
         // The volumes still have the data of removed members. A rollback renders nothing, so no hook could help it.
         await ScaleAsync(pods, 5);
         Assert.Equal("data\nremoved\n", await pods[4].ExecAsync("ls -d data removed"));
+        await pods[0].Host.RunAsync("touch", "--date=25 hours ago", Path.Combine(pods[4].VolumeOf("data"), "removed"));
         await HelmAsync("rollback", "netcd");
+        await pods.FillVolumesAsync();
+        await ControlPlane.UntilAsync("old data stays", async () => await pods[4].ExecAsync("ls") == "data\n");
+        Assert.Equal("data\nremoved\n", await pods[3].ExecAsync("ls"));
         await FollowAsync(pods, 3);
 
         await File.WriteAllTextAsync(plane.PathOf("stop-writing"), "");
@@ -55,6 +59,18 @@ public sealed class ChartScalingTests(BuiltImages images, ImagePlane plane, ITes
 
         await LeaveAsync(pods);
         Assert.Empty(results[false].Except((await pods[0].ExecAsync("etcdctl get /written/ --prefix --print-value-only")).Split('\n')));
+        await GrowAfterRestoreAsync(pods);
+    }
+
+    // The two old volumes are of the cluster before the restore, so no member tells them that they were removed.
+    private async Task GrowAfterRestoreAsync(MemberPods pods)
+    {
+        await pods[0].ExecAsync("etcdctl put color blue; etcdctl snapshot save restore.db; echo 1 > restore.id");
+        await pods[0].StopAsync();
+        pods[0].Start();
+        await pods[0].WaitReadyAsync();
+        await ScaleAsync(pods, 3);
+        Assert.Equal("color\nblue\n", await pods[2].ExecAsync("etcdctl get color --command-timeout=60s"));
     }
 
     private static async Task<string> IdOfAsync(MemberPods pods, string name) =>
@@ -82,7 +98,9 @@ public sealed class ChartScalingTests(BuiltImages images, ImagePlane plane, ITes
     private async Task ScaleAsync(MemberPods pods, int members)
     {
         var template = $"{(await plane.GetAsync(Space, "statefulset/netcd"))["spec"]!["template"]}";
-        await HelmAsync("upgrade", "netcd", plane.Chart, $"--set=members={members}");
+
+        // The chart learns from the Pods that members have left, and this API server has none. ChartTests has that check.
+        await HelmAsync("upgrade", "netcd", plane.Chart, $"--set=members={members},checks.shrinking={(members > 1 ? "true" : "false")}");
 
         // So Kubernetes restarts no pod.
         Assert.Equal(template, $"{(await plane.GetAsync(Space, "statefulset/netcd"))["spec"]!["template"]}");

@@ -105,6 +105,12 @@ public sealed class ChartTests(BuiltImages images, ImagePlane plane)
         await RefusesAsync("members=3", "netcd-1 is not ready");
         await SetReadyAsync(1, "True");
         await RefusesAsync("members=1", "start.sh leave' for netcd-1, netcd-2, netcd-3, netcd-4");
+
+        // A pod that is down may still have a vote, unless it has left.
+        const string HasLeft = """--patch={"status": {"containerStatuses": [{"name": "etcd", "lastState": {"terminated": {"exitCode": 75}}}]}}""";
+        await Task.WhenAll(SetReadyAsync(3, "False"), SetReadyAsync(4, "False"));
+        await plane.Kubectl.OkAsync("patch", "pod/netcd-4", $"--namespace={Space}", "--subresource=status", HasLeft);
+        await RefusesAsync("members=1", "start.sh leave' for netcd-1, netcd-2, netcd-3. ");
         _ = (await UpgradeAsync("members=3")).Success;
 
         // A volume that was enlarged counts, and a release may keep a quota that an older chart has accepted.
@@ -120,6 +126,7 @@ public sealed class ChartTests(BuiltImages images, ImagePlane plane)
         await plane.Kubectl.OkAsync("patch", "pvc/data-netcd-0", $"--namespace={Space}", """--patch={"metadata": {"finalizers": null}}""");
         _ = (await UpgradeAsync("quotaBytes=5000000000")).Success;
         await RefusesAsync("quotaBytes=5000000001", "does not fit a volume of 8Gi");
+        _ = (await UpgradeAsync("quotaBytes=5000000001,checks.quota=false")).Success;
     }
 
     [KubernetesFact]
