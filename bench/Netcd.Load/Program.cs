@@ -13,6 +13,7 @@ const string Usage =
            netcd-load compare [--option=value ...]      loads netcd and Go etcd in turn and prints a table
            netcd-load capacity [--option=value ...]     finds the largest cluster of Kubernetes that each carries
            netcd-load lease-flood [--option=value ...]  lets many leases expire together while writes continue
+           netcd-load space [--option=value ...]        lets three members grow and shrink with --auto-defrag
            netcd-load failover [--option=value ...]     measures the write outage after kill -9 of the leader
            netcd-load neighbours [--option=value ...]   measures what one greedy client costs another
 
@@ -34,9 +35,11 @@ const string Usage =
                compare: --netcd=PATH --go=PATH --rounds=3 --members=1 --tls --only='TEXT|TEXT' --scale=PERCENT
                  --before=PATH adds an older netcd as a third program; --megabytes=100 is the size to defragment
                  --bare adds a server that only moves the same bytes, as a lower bound
+                 --access-log adds netcd with an access log; --no-go leaves out Go etcd
                capacity: --netcd=PATH --go=PATH --before=PATH --members=1 --pods=30 --seconds=20 --compact-seconds=5
                  --only='etcd|before|netcd|bare' selects programs; --nodes=N tries only this size
                lease-flood: --netcd=PATH --go=PATH --leases=100000 --put-rate=1000 --only=etcd|netcd
+               space: --netcd=PATH --seconds=600 --megabytes=150 --growth=3 (MB a second) --put-rate=1000
                failover: --netcd=PATH --go=PATH --rounds=5 --tls
                neighbours: --netcd=PATH --go=PATH --no-go --rounds=1 --only='TEXT|TEXT' --list --scale=PERCENT
     """;
@@ -77,6 +80,8 @@ try
         case "lease-flood":
             await new LeaseFloodMeter(options).RunAsync();
             return 0;
+        case "space":
+            return await new SpaceMeter(options).RunAsync() ? 0 : 1;
         case "failover":
             await new FailoverMeter(options).RunAsync();
             return 0;

@@ -9,6 +9,8 @@ namespace Netcd.Load.Comparison;
 /// </summary>
 internal sealed class Comparer
 {
+    private const string Logging = "logging";
+
     private readonly LoadOptions _options;
     private readonly List<(string Name, string Path)> _programs;
     private readonly List<Scenario> _scenarios;
@@ -28,6 +30,12 @@ internal sealed class Comparer
             _programs.Insert(1, ("before", options.Required("before")));
         }
 
+        if (options.Has("access-log"))
+        {
+            _programs.Insert(_programs.Count - 1, (Logging, options.Required("netcd")));
+        }
+
+        _programs.RemoveAll(program => program.Name == "etcd" && options.Has("no-go"));
         _scenarios = SelectScenarios();
         _root = Directory.CreateTempSubdirectory("netcd-compare-").FullName;
     }
@@ -60,6 +68,15 @@ internal sealed class Comparer
         return result.Errors.Count == 0
             ? result
             : throw new LoadException($"{workload}: {string.Join("; ", result.Errors)}");
+    }
+
+    // Dropping lines would be cheap.
+    private static async Task<bool> HasLinesAsync(string data, long puts)
+    {
+        await Task.Delay(TimeSpan.FromMilliseconds(200));
+        var lines = Directory.GetFiles(data, "access*.log").SelectMany(File.ReadLines)
+            .CountBy(static line => line.Contains("\"dropped\"", StringComparison.Ordinal)).ToDictionary();
+        return !lines.ContainsKey(true) && lines.GetValueOrDefault(false) >= puts;
     }
 
     private int Members(Scenario scenario) => scenario.IsOnLeader ? Math.Max(3, _members) : _members;
@@ -120,6 +137,7 @@ internal sealed class Comparer
     {
         var tls = TlsOf(scenario);
         var flags = scenario.HasKubeadmFlags ? await KubeadmFlags.OfAsync(program, Members(scenario)) : [];
+        flags = name == Logging ? [.. flags, $"--access-log={data}/access.log"] : flags;
         using var servers = await ServersUnderLoad.StartAsync(program, data, tls, Members(scenario), flags);
         var options = _options.With([$"--endpoint={servers.Endpoints}", .. tls?.ClientOptions ?? []]);
         foreach (var (workload, more) in scenario.Prepare)
@@ -138,7 +156,11 @@ internal sealed class Comparer
 
         if (!scenario.IsOnLeader)
         {
-            return await MeasureLoadAsync(scenario, name, options, servers);
+            var measured = await MeasureLoadAsync(scenario, name, options, servers);
+            LoadException.ThrowUnless(
+                name != Logging || scenario.Workload != "put" || await HasLinesAsync(data, measured.Requests),
+                "the access log lacks lines");
+            return measured;
         }
 
         var leader = await LeaderEndpoint.FindAsync(options);

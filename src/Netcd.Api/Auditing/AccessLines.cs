@@ -1,6 +1,7 @@
 using System.Buffers;
 using System.Buffers.Text;
 using System.Globalization;
+using System.Runtime.CompilerServices;
 using System.Text;
 using Netcd.Api.Clients;
 using Netcd.Grpc.Counting;
@@ -22,24 +23,22 @@ internal sealed class AccessLines
     private static readonly SearchValues<byte> Plain = SearchValues.Create(
         [.. Enumerable.Range(' ', 0x7F - ' ').Where(static one => one is not ('"' or '\\')).Select(one => (byte)one)]);
 
-    private readonly ArrayBufferWriter<byte> _bytes = new();
+    // An ArrayBufferWriter needs three calls for each piece, which adds 3 % to a put.
+    private byte[] _bytes = new byte[256];
+    private int _length;
 
-    public ReadOnlySpan<byte> Written => _bytes.WrittenSpan;
+    public ReadOnlySpan<byte> Written => _bytes.AsSpan(0, _length);
 
     public int Count { get; private set; }
 
-    public void Clear()
-    {
-        _bytes.ResetWrittenCount();
-        Count = 0;
-    }
+    public void Clear() => (_length, Count) = (0, 0);
 
     public AccessLines Begin(DateTime time, in Author author, ReadOnlySpan<byte> method)
     {
-        _bytes.Write("{\"time\":\""u8);
-        Utf8Formatter.TryFormat(time, _bytes.GetSpan(ValueBytesMax), out var length, 'O');
-        _bytes.Advance(length);
-        _bytes.Write("\""u8);
+        Put("{\"time\":\""u8);
+        Utf8Formatter.TryFormat(time, Room(ValueBytesMax), out var length, 'O');
+        _length += length;
+        Put("\""u8);
         if (author.User is { } user)
         {
             Text("user"u8, user);
@@ -47,7 +46,7 @@ internal sealed class AccessLines
 
         if (author.Connection is { } connection)
         {
-            _bytes.Write(connection.Description ??= Describe(connection));
+            Put(connection.Description ??= Describe(connection));
         }
 
         return Word("method"u8, method);
@@ -55,7 +54,7 @@ internal sealed class AccessLines
 
     public void End()
     {
-        _bytes.Write("}\n"u8);
+        Put("}\n"u8);
         Count++;
     }
 
@@ -63,16 +62,16 @@ internal sealed class AccessLines
     public AccessLines Word(ReadOnlySpan<byte> name, ReadOnlySpan<byte> word)
     {
         Name(name, "\":\""u8);
-        _bytes.Write(word);
-        _bytes.Write("\""u8);
+        Put(word);
+        Put("\""u8);
         return this;
     }
 
     public AccessLines Number(ReadOnlySpan<byte> name, long number)
     {
         Name(name, "\":"u8);
-        Utf8Formatter.TryFormat(number, _bytes.GetSpan(ValueBytesMax), out var length);
-        _bytes.Advance(length);
+        Utf8Formatter.TryFormat(number, Room(ValueBytesMax), out var length);
+        _length += length;
         return this;
     }
 
@@ -100,7 +99,7 @@ internal sealed class AccessLines
         {
             Name(name, "\":\""u8);
             Escape(bytes);
-            _bytes.Write("\""u8);
+            Put("\""u8);
         }
         else
         {
@@ -140,11 +139,29 @@ internal sealed class AccessLines
         return [.. fields.Text("address"u8, Encoding.UTF8.GetBytes(ClientTable.AddressOf(connection.Address))).Written];
     }
 
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    private Span<byte> Room(int bytes)
+    {
+        if (_bytes.Length - _length < bytes)
+        {
+            Array.Resize(ref _bytes, 2 * (_length + bytes));
+        }
+
+        return _bytes.AsSpan(_length);
+    }
+
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    private void Put(ReadOnlySpan<byte> piece)
+    {
+        piece.CopyTo(Room(piece.Length));
+        _length += piece.Length;
+    }
+
     private void Name(ReadOnlySpan<byte> name, ReadOnlySpan<byte> after)
     {
-        _bytes.Write(",\""u8);
-        _bytes.Write(name);
-        _bytes.Write(after);
+        Put(",\""u8);
+        Put(name);
+        Put(after);
     }
 
     // JSON needs fewer escapes. The others keep a terminal or an editor from showing anything but the line.
@@ -153,10 +170,10 @@ internal sealed class AccessLines
         while (text.IndexOfAnyExcept(Plain) is >= 0 and var at)
         {
             Rune.DecodeFromUtf8(text[at..], out var rune, out var length);
-            _bytes.Write(text[..at]);
+            Put(text[..at]);
             if (rune.Value is '"' or '\\' or '\n')
             {
-                _bytes.Write([(byte)'\\', (byte)(rune.Value == '\n' ? 'n' : rune.Value)]);
+                Put([(byte)'\\', (byte)(rune.Value == '\n' ? 'n' : rune.Value)]);
             }
             else if (IsHidden(rune))
             {
@@ -164,13 +181,13 @@ internal sealed class AccessLines
             }
             else
             {
-                _bytes.Write(text.Slice(at, length));
+                Put(text.Slice(at, length));
             }
 
             text = text[(at + length)..];
         }
 
-        _bytes.Write(text);
+        Put(text);
     }
 
     private void EscapeUnits(Rune rune)
@@ -178,9 +195,9 @@ internal sealed class AccessLines
         Span<char> units = stackalloc char[2];
         foreach (var unit in units[..rune.EncodeToUtf16(units)])
         {
-            _bytes.Write("\\u"u8);
-            Utf8Formatter.TryFormat((int)unit, _bytes.GetSpan(4), out var length, new StandardFormat('x', 4));
-            _bytes.Advance(length);
+            Put("\\u"u8);
+            Utf8Formatter.TryFormat((int)unit, Room(4), out var length, new StandardFormat('x', 4));
+            _length += length;
         }
     }
 }

@@ -60,7 +60,10 @@ public sealed class WrittenKeys
     {
         _items.Add(new Place(_bytes.WrittenCount, key.Length, rangeEnd.Length, lease, deleted));
         _bytes.Write(key[..Math.Min(key.Length, KeyBytesMax)]);
-        _bytes.Write(rangeEnd[..Math.Min(rangeEnd.Length, KeyBytesMax)]);
+        if (!rangeEnd.IsEmpty)
+        {
+            _bytes.Write(rangeEnd[..Math.Min(rangeEnd.Length, KeyBytesMax)]);
+        }
     }
 
     /// <summary>A put, or a deletion of a key or a range.</summary>
