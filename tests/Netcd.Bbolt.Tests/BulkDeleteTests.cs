@@ -106,8 +106,8 @@ public sealed class BulkDeleteTests
     {
         var disk = TestDatabase.NewDisk();
         var waits = new List<(long Offset, long End, int Writes)>();
-        disk.OnWaitForWrites = (offset, length) => waits.Add((offset, offset + length, disk.Calls(SimCall.Write)));
         using var database = Filled(8, 30_000, disk);
+        disk.OnWaitForWrites = (offset, length) => waits.Add((offset, offset + length, disk.Calls(SimCall.Write)));
         DeleteEach(40, first: 0);
         Assert.Empty(waits);
 
@@ -126,6 +126,23 @@ public sealed class BulkDeleteTests
 
         void DeleteEach(int step, int first) => database.Update(transaction => transaction.CreateBucket("key"u8).Delete(
             new KeyList([.. Enumerable.Range(0, 30_000 / step).Select(i => first + (i * step))], 8)));
+    }
+
+    [Fact]
+    public void A_commit_of_adjacent_pages_waits_for_the_device_after_each_4_MB()
+    {
+        var disk = TestDatabase.NewDisk();
+        var waits = new List<(long Offset, long End)>();
+        disk.OnWaitForWrites = (offset, length) => waits.Add((offset, offset + length));
+
+        // 14 MB of pages.
+        using var database = Filled(8, 35_000, disk);
+
+        Assert.Equal(3, waits.Count);
+        Assert.All(waits, wait => Assert.InRange(wait.End - wait.Offset, 4 << 20, 5 << 20));
+        Assert.All(waits.Zip(waits.Skip(1)), pair => Assert.Equal(pair.First.End, pair.Second.Offset));
+        using var reader = database.BeginRead();
+        Assert.Equal(35_000, Numbers(reader).Count);
     }
 
     private static BboltDatabase Filled(int keyBytes, int count, SimDisk? disk = null)

@@ -17,6 +17,9 @@ internal sealed class PageWriter(IDiskFile file, int pageSizeBytes, bool syncs)
     // log would wait behind them. So after this many writes, the commit waits until the device has taken them.
     private static int WritesBetweenWaits => Knob.Of(128, least: 1);
 
+    // The same for long writes: deleting small records rewrites the large values in their leaves, 150 MB in one commit.
+    private static int BytesBetweenWaits => Knob.Of(4 << 20, least: FirstBufferBytes);
+
     // Enough for the commits of an idle member.
     private const int FirstBufferBytes = 32 << 10;
 
@@ -27,8 +30,9 @@ internal sealed class PageWriter(IDiskFile file, int pageSizeBytes, bool syncs)
     private long _offset;
     private bool _beginsSync;
 
-    // The writes since the last wait, and where the first of them begins.
+    // The writes since the last wait, their length, and where the first of them begins.
     private int _writes;
+    private long _writtenBytes;
     private long _firstOffset;
 
     /// <param name="space">Has the pages.</param>
@@ -46,7 +50,7 @@ internal sealed class PageWriter(IDiskFile file, int pageSizeBytes, bool syncs)
         }
 
         var previousEnd = 2;
-        (_filled, _writes) = (0, 0);
+        (_filled, _writes, _writtenBytes) = (0, 0, 0);
         foreach (ref readonly var dirty in CollectionsMarshal.AsSpan(space.Dirty))
         {
             Invariant.Check(dirty.PageId >= previousEnd, $"page {dirty.PageId} is written twice or is a meta");
@@ -90,9 +94,10 @@ internal sealed class PageWriter(IDiskFile file, int pageSizeBytes, bool syncs)
             }
 
             _firstOffset = _writes++ == 0 ? _offset : _firstOffset;
-            if (syncs && _writes == WritesBetweenWaits)
+            _writtenBytes += _filled;
+            if (syncs && (_writes == WritesBetweenWaits || (_writtenBytes >= BytesBetweenWaits && !_beginsSync)))
             {
-                _writes = 0;
+                (_writes, _writtenBytes) = (0, 0);
                 file.WaitForWrites(_firstOffset, _offset + _filled - _firstOffset);
             }
 
