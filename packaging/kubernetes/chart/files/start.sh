@@ -179,25 +179,32 @@ leave() {
   exit 1
 }
 
+is_known() { case "$known " in *" $1 "*) ;; *) return 1 ;; esac; }
+
 # Removes the members that have no pod in the list and do not answer. Each pod does so, because any may be the first to get
 # the new list. An old list lacks new pods too, so a pod that was never in $known gets five minutes.
 # $silences has NAME=SECOND for each such member, with the time since which it is silent. Fails while there are any.
+# $ending has the known ones that still answer, because the list may arrive before their pods end.
 remove_ended_members() {
   local list id name now since patience silent=""
   list=$(briefly ask "$ETCD_NAME" member list) || return 1
-  now=$(date +%s)
+  now=$(date +%s) ending=""
   for name in $(echo "$list" | awk -F', ' '{ split($4, parts, "[/.]"); print parts[3] }'); do
     id=$(echo "$list" | awk -F', ' -v url="$(peer_url "$name")" '$4 == url { print $1 }')
-    if [ -z "$id" ] || is_pod "$name" || briefly ask "$name" endpoint status > /dev/null; then continue; fi
+    if [ -z "$id" ] || is_pod "$name"; then continue; fi
+    if briefly ask "$name" endpoint status > /dev/null; then
+      if is_known "$name"; then ending="$ending $name"; fi
+      continue
+    fi
     since=$(printf '%s\n' $silences | sed -n "s/^$name=//p")
     silent="$silent $name=${since:=$now}"
-    case "$known " in *" $name "*) patience=2 ;; *) patience=300 ;; esac
+    if is_known "$name"; then patience=2; else patience=300; fi
     if [ $((now - since)) -ge "$patience" ] && briefly ask "$ETCD_NAME" member remove "$id" > /dev/null; then
       say "removed $name, whose pod has ended"
     fi
   done
   silences=$silent
-  [ -n "$silences" ] || known=" $pods"
+  [ -n "$silences" ] || known=" $pods$ending"
   [ -z "$silences" ]
 }
 
@@ -211,10 +218,10 @@ follow_scaling() {
     round=$(((round + 1) % 30))
     [ "$pods" != "$seen" ] || [ "$round" = 0 ] || continue
     for name in $pods; do
-      case "$known " in *" $name "*) ;; *) known="$known $name" ;; esac
+      is_known "$name" || known="$known $name"
     done
     if remove_ended_members; then
-      seen=$pods
+      if [ -z "$ending" ]; then seen=$pods; else seen=""; fi
       if [ -n "$(find "$volume/removed" -maxdepth 0 -mmin +1440 2> /dev/null)" ]; then rm -rf "$volume/removed"; fi
     else
       seen=""

@@ -40,10 +40,20 @@ public sealed class ChartScalingTests(BuiltImages images, ImagePlane plane, ITes
         // The volumes still have the data of removed members. A rollback renders nothing, so no hook could help it.
         await ScaleAsync(pods, 5);
         Assert.Equal("data\nremoved\n", await pods[4].ExecAsync("ls -d data removed"));
-        await pods[0].Host.RunAsync("touch", "--date=25 hours ago", Path.Combine(pods[4].VolumeOf("data"), "removed"));
+
+        // Pods read the list every 2 s. Those that never see five names would wait five minutes with the removal.
+        await Task.Delay(TimeSpan.FromSeconds(8));
+
+        // This time the pods get the new list before any ends. Each deletes old data once it has acted on the list.
+        MemberPod[] tidying = [pods[0], pods[1], pods[2], pods[4]];
         await HelmAsync("rollback", "netcd");
+        await pods[0].Host.RunAsync("touch", ["--date=25 hours ago", .. tidying.Select(pod => Path.Combine(pod.VolumeOf("data"), "removed"))]);
         await pods.FillVolumesAsync();
-        await ControlPlane.UntilAsync("old data stays", async () => await pods[4].ExecAsync("ls") == "data\n");
+        foreach (var pod in tidying)
+        {
+            await ControlPlane.UntilAsync("old data stays", async () => await pod.ExecAsync("ls") == "data\n");
+        }
+
         Assert.Equal("data\nremoved\n", await pods[3].ExecAsync("ls"));
         await FollowAsync(pods, 3);
 
