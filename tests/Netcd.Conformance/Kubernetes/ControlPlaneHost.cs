@@ -17,6 +17,7 @@ internal sealed class ControlPlaneHost : IAsyncDisposable
 
     private readonly Process _holder;
     private readonly string _subnet;
+    private string? _link;
 
     private ControlPlaneHost(Process holder, string subnet)
     {
@@ -68,6 +69,12 @@ internal sealed class ControlPlaneHost : IAsyncDisposable
 
     public async ValueTask DisposeAsync()
     {
+        // Closing sockets keep the namespace and its link for minutes, and the next run may need the same name.
+        if (Interlocked.Exchange(ref _link, null) is { } link)
+        {
+            await ProcessRunner.RunAsync("ip", ["link", "delete", link]);
+        }
+
         if (!_holder.HasExited)
         {
             _holder.Kill();
@@ -80,6 +87,7 @@ internal sealed class ControlPlaneHost : IAsyncDisposable
     private async Task ConnectAsync(string link, int addresses)
     {
         await IpAsync($"link add {link} type veth peer name eth0 netns {_holder.Id}");
+        _link = link;
         await IpAsync($"addr add {_subnet}.1/24 dev {link}");
         await IpAsync($"link set {link} up");
         for (var number = 1; number <= addresses; number++)
