@@ -11,7 +11,7 @@ internal sealed class LoadOptions
         "key-size", "key-space-size", "keys-only", "leases", "limit", "members", "netcd", "only", "prefix", "prevkv",
         "put-rate", "puts", "rounds", "scale", "streams", "tls", "total", "txn-ops", "val-size", "watchers-per-stream",
         "before", "compact-seconds", "idle-seconds", "megabytes", "nodes", "pid", "seconds", "sync-file",
-        "bare", "etcdctl", "varied", "list", "no-go", "memory-seconds", "pods", "access-log", "growth",
+        "bare", "etcdctl", "varied", "list", "no-go", "memory-seconds", "pods", "access-log", "growth", "mixed",
     };
 
     private readonly Dictionary<string, string> _values = new(StringComparer.Ordinal);

@@ -39,7 +39,7 @@ const string Usage =
                capacity: --netcd=PATH --go=PATH --before=PATH --members=1 --pods=30 --seconds=20 --compact-seconds=5
                  --only='etcd|before|netcd|bare' selects programs; --nodes=N tries only this size
                lease-flood: --netcd=PATH --go=PATH --leases=100000 --put-rate=1000 --only=etcd|netcd
-               space: --netcd=PATH --seconds=600 --megabytes=150 --growth=3 (MB a second) --put-rate=1000
+               space: --netcd=PATH --seconds=600 --megabytes=150 --growth=3 (MB a second) --put-rate=1000 --mixed
                failover: --netcd=PATH --go=PATH --rounds=5 --tls
                neighbours: --netcd=PATH --go=PATH --no-go --rounds=1 --only='TEXT|TEXT' --list --scale=PERCENT
     """;

@@ -23,6 +23,7 @@ internal sealed class SpaceMeter(LoadOptions options)
     // The defaults of the rule, except that rounds come sooner than once an hour.
     private static readonly string[] Rule = ["--auto-defrag", "--auto-defrag-interval=20s"];
     private static readonly TimeSpan ShrinkLimit = TimeSpan.FromMinutes(1);
+    private static readonly TimeSpan LastWait = TimeSpan.FromSeconds(10);
 
     private readonly long _growth = (long)options.Positive("megabytes", 150) << 20;
     private readonly long _growthPerSecond = (long)options.Positive("growth", 3) << 20;
@@ -50,6 +51,7 @@ internal sealed class SpaceMeter(LoadOptions options)
             (TimeSpan.FromSeconds(number) / rate, new Func<Task>(() =>
                 PutAsync(connections[number % Members], $"steady/{number % SmallKeys}", _small)))));
         await rounds;
+        Print($"In the {LastWait.TotalSeconds} s after the last round: {TakeLatencies()}.");
         Array.ForEach(connections, static connection => connection.Dispose());
         Print($"The longest put took {_longest:f0} ms; the goal is {PutMillisecondsMax} ms.");
         return _longest <= PutMillisecondsMax;
@@ -71,6 +73,11 @@ internal sealed class SpaceMeter(LoadOptions options)
         while (clock.Elapsed.TotalSeconds < options.Positive("seconds", 600))
         {
             await GrowAsync(control, "grown/", _growth);
+            if (options.Has("mixed"))
+            {
+                await GrowAsync(control, "kept/", _growth / 3);
+            }
+
             var (largest, growing, began) = (Files(), TakeLatencies(), clock.Elapsed);
             var deletion = new DeleteRangeRequest
             {
@@ -85,12 +92,14 @@ internal sealed class SpaceMeter(LoadOptions options)
                 await Task.Delay(TimeSpan.FromMilliseconds(100));
             }
 
-            // The last member still frees its old file.
+            // The members still free their old files. If that takes longer, the next round's puts show it.
             var (smallest, took) = (Megabytes(Files()), (clock.Elapsed - began).TotalSeconds);
             await Task.Delay(TimeSpan.FromSeconds(3));
             var (now, shrinking) = (clock.Elapsed.TotalSeconds, TakeLatencies());
             Print($"| {now:f0} | {Megabytes(largest)} | {smallest} | {took:f1} | {growing} | {shrinking} |");
         }
+
+        await Task.Delay(LastWait);
     }
 
     private Task GrowAsync(GoConnection connection, string prefix, long bytes) => OpenLoop.RunAsync(

@@ -148,7 +148,8 @@ public sealed class MemberDefragmenter
         _observers.ForEach(static observer => observer.Started());
         try
         {
-            await new StoreLog(_core.Options.Log, _store).DefragmentAsync(_core.Layout.Database, time);
+            await new StoreLog(_core.Options.Log, _store)
+                .DefragmentAsync(_core.Layout.Database, time, freesSlowly: true);
             took = time.GetElapsedTime(began);
         }
         catch (Exception problem)

@@ -8,6 +8,9 @@ namespace Netcd.Store.Storage;
 /// <summary>The backend's side of a <see cref="DefragmentJob"/>.</summary>
 public sealed partial class Backend
 {
+    // With less room on the disk, the old file is freed without pauses.
+    private const long AmpleFreeBytes = 1L << 30;
+
     private readonly IWorkLane _defragmentLane;
     private readonly IWorkLane _freeingLane;
 
@@ -23,11 +26,12 @@ public sealed partial class Backend
     /// Rewrites the file densely, after the defragmentations that were requested earlier. After a failure the old file
     /// stays in use, and the temporary one is deleted.
     /// </summary>
+    /// <param name="freesSlowly">Whether the old file may take minutes to go, as long as the disk has room.</param>
     /// <exception cref="IOException">The disk failed or is full; nothing changed.</exception>
     /// <exception cref="ObjectDisposedException">The backend was retired before the end.</exception>
-    public Task DefragmentAsync()
+    public Task DefragmentAsync(bool freesSlowly = false)
     {
-        var job = new DefragmentJob(this);
+        var job = new DefragmentJob(this, freesSlowly);
         Invariant.Check(_defragmentLane.TryRun(job), $"a lane without a limit is full");
         return job.Finished;
     }
@@ -35,7 +39,7 @@ public sealed partial class Backend
     /// <summary>Runs the steps of <see cref="DefragmentAsync"/> on this thread. No other may be in progress.</summary>
     public void Defragment()
     {
-        var job = new DefragmentJob(this);
+        var job = new DefragmentJob(this, freesSlowly: false);
         while (job.Step().Kind != NextStepKind.Ended)
         {
             // The job never pauses.
@@ -114,9 +118,9 @@ public sealed partial class Backend
     }
 
     /// <summary>Begins to free the old file. Views that are still open keep its map.</summary>
-    internal void Free(BboltDatabase replaced)
+    internal void Free(BboltDatabase replaced, bool slowly)
     {
-        Replaced = new ReplacedDatabase(replaced);
+        Replaced = new ReplacedDatabase(replaced, () => slowly && HasAmpleRoom());
         Invariant.Check(_freeingLane.TryRun(Replaced), $"a lane without a limit is full");
     }
 
@@ -165,6 +169,18 @@ public sealed partial class Backend
         }
 
         job?.Cancel(RetiredFailure());
+    }
+
+    private bool HasAmpleRoom()
+    {
+        try
+        {
+            return _disk.FreeBytes(DirectoryOf(_path)) >= AmpleFreeBytes;
+        }
+        catch (Exception problem) when (problem is IOException or UnauthorizedAccessException)
+        {
+            return false;
+        }
     }
 
     private string TemporaryPath()

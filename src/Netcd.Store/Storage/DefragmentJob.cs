@@ -11,7 +11,7 @@ namespace Netcd.Store.Storage;
 /// Changes made in the meantime are copied afterwards, in rounds. Only the last and smallest round delays commits, and
 /// it does not delay writers. The new file then takes the old one's name.
 /// </summary>
-internal sealed class DefragmentJob(Backend backend) : ILoop
+internal sealed class DefragmentJob(Backend backend, bool freesSlowly) : ILoop
 {
     // Held for a step, and by whoever cancels the job. Guards all fields.
     private readonly Lock _step = new();
@@ -100,7 +100,7 @@ internal sealed class DefragmentJob(Backend backend) : ILoop
             default:
                 var replaced = backend.SwapTo(_copy, _copier, _temporary);
                 (_temporary, _copy) = (null, null);
-                backend.Free(replaced);
+                backend.Free(replaced, freesSlowly);
                 backend.ForgetDefragmentation(this, temporary: null);
                 _finished.TrySetResult(true);
                 return Stage.Ended;

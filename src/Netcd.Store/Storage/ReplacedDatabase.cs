@@ -7,8 +7,14 @@ namespace Netcd.Store.Storage;
 /// A job that frees the old file of a defragmentation. That takes a sync for every few megabytes, and <c>etcdctl</c>
 /// waits only five seconds for its answer.
 /// </summary>
-internal sealed class ReplacedDatabase(BboltDatabase database) : ILoop, IDisposable
+/// <param name="database">The old file.</param>
+/// <param name="mayPause">Whether nobody needs the space at the moment.</param>
+internal sealed class ReplacedDatabase(BboltDatabase database, Func<bool> mayPause) : ILoop, IDisposable
 {
+    // Makes 40 MB a second. Freeing has costs that no sync waits for. A virtual machine returns the cached pages to its
+    // host seconds later, and its disk stood still for 120 ms after three files of 300 MB.
+    private static readonly TimeSpan StepPause = TimeSpan.FromMilliseconds(100);
+
     // Readers of the old file get a second to finish, so that it can be freed gradually. Only slow clients need longer.
     // The last of them then frees all blocks at once.
     private const int PausesMax = 50;
@@ -32,7 +38,7 @@ internal sealed class ReplacedDatabase(BboltDatabase database) : ILoop, IDisposa
             }
             else if (!_isEnded && database.TryShrinkReplaced())
             {
-                return NextStep.Disk;
+                return mayPause() ? NextStep.Pause(StepPause) : NextStep.Disk;
             }
 
             Dispose();

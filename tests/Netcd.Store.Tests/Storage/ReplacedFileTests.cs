@@ -10,7 +10,7 @@ namespace Netcd.Store.Tests;
 /// <summary>What happens to the old file after a defragmentation, on the real disk.</summary>
 public sealed class ReplacedFileTests : IDisposable
 {
-    private const int Values = 10;
+    private const int Values = 13;
     private const int ValueBytes = 1 << 20;
 
     private readonly TemporaryDirectory _directory = new();
@@ -97,6 +97,28 @@ public sealed class ReplacedFileTests : IDisposable
         Assert.Equal((1, 0), (steps, _disk.OpenFiles));
     }
 
+    [Theory]
+    [InlineData(true,  1L << 30,       true)]
+    [InlineData(true,  (1L << 30) - 1, false)]
+    [InlineData(true,  null,           false)]
+    [InlineData(false, 1L << 30,       false)]
+    public async Task The_steps_pause_only_on_request_and_while_the_disk_has_room(bool freesSlowly, long? laterRoom, bool keepsPausing)
+    {
+        List<double> steps = [];
+        _disk.Shrinking = _ =>
+        {
+            steps.Add(_scheduler.Now.TotalMilliseconds);
+            _disk.Room = steps.Count == 1 ? 1L << 30 : laterRoom;
+        };
+        var finished = _backend.DefragmentAsync(freesSlowly);
+        _scheduler.RunFor(TimeSpan.FromSeconds(2));
+        await finished;
+
+        Assert.Equal(freesSlowly ? 100 : 0, steps[1] - steps[0]);
+        Assert.Equal(keepsPausing ? 100 : 0, steps[2] - steps[1]);
+        Assert.Equal(1, _disk.OpenFiles);
+    }
+
     private void DefragmentAndFree()
     {
         _backend.Defragment();
@@ -110,6 +132,8 @@ public sealed class ReplacedFileTests : IDisposable
         public Action<long>? Shrinking { get; set; }
 
         public bool IsRenameDurable { get; private set; }
+
+        public long? Room { get; set; } = 1L << 30;
 
         public int OpenFiles { get; set; }
 
@@ -137,7 +161,7 @@ public sealed class ReplacedFileTests : IDisposable
 
         public bool DirectoryExists(string path) => Real.DirectoryExists(path);
 
-        public long FreeBytes(string directory) => Real.FreeBytes(directory);
+        public long FreeBytes(string directory) => Room ?? throw new IOException("statfs: input/output error");
 
         public IReadOnlyList<string> List(string directory) => Real.List(directory);
 
