@@ -14,7 +14,7 @@ namespace Netcd.Api.Auditing;
 /// </summary>
 internal sealed class AccessLines
 {
-    // The longest number or time.
+    // The longest number.
     private const int ValueBytesMax = 32;
 
     // An escape takes up to six times the bytes, and Base64 only a third more.
@@ -23,7 +23,11 @@ internal sealed class AccessLines
     private static readonly SearchValues<byte> Plain = SearchValues.Create(
         [.. Enumerable.Range(' ', 0x7F - ' ').Where(static one => one is not ('"' or '\\')).Select(one => (byte)one)]);
 
-    // An ArrayBufferWriter needs three calls for each piece, which adds 3 % to a put.
+    // The last time as text, and the ticks at which its millisecond began.
+    private readonly byte[] _time = "0001-01-01T00:00:00.0000000Z"u8.ToArray();
+    private long _millisecond;
+
+    // An ArrayBufferWriter needs three calls for each piece, which adds 3 % to a put. Inlined, a constant needs none.
     private byte[] _bytes = new byte[256];
     private int _length;
 
@@ -36,8 +40,7 @@ internal sealed class AccessLines
     public AccessLines Begin(DateTime time, in Author author, ReadOnlySpan<byte> method)
     {
         Put("{\"time\":\""u8);
-        Utf8Formatter.TryFormat(time, Room(ValueBytesMax), out var length, 'O');
-        _length += length;
+        PutTime(time);
         Put("\""u8);
         if (author.User is { } user)
         {
@@ -59,6 +62,7 @@ internal sealed class AccessLines
     }
 
     /// <summary>Adds a text that needs no escapes.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public AccessLines Word(ReadOnlySpan<byte> name, ReadOnlySpan<byte> word)
     {
         Name(name, "\":\""u8);
@@ -67,10 +71,11 @@ internal sealed class AccessLines
         return this;
     }
 
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public AccessLines Number(ReadOnlySpan<byte> name, long number)
     {
         Name(name, "\":"u8);
-        Utf8Formatter.TryFormat(number, Room(ValueBytesMax), out var length);
+        number.TryFormat(Room(ValueBytesMax), out var length, provider: CultureInfo.InvariantCulture);
         _length += length;
         return this;
     }
@@ -157,6 +162,24 @@ internal sealed class AccessLines
         _length += piece.Length;
     }
 
+    private void PutTime(DateTime utc)
+    {
+        if ((ulong)(utc.Ticks - _millisecond) >= TimeSpan.TicksPerMillisecond)
+        {
+            Utf8Formatter.TryFormat(utc, _time, out _, 'O');
+            _millisecond = utc.Ticks - (utc.Ticks % TimeSpan.TicksPerMillisecond);
+        }
+
+        // The four digits before the Z.
+        Put(_time);
+        var ticks = (uint)(utc.Ticks - _millisecond);
+        for (var at = _length - 2; at > _length - 6; at--, ticks /= 10)
+        {
+            _bytes[at] = (byte)('0' + (ticks % 10));
+        }
+    }
+
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private void Name(ReadOnlySpan<byte> name, ReadOnlySpan<byte> after)
     {
         Put(",\""u8);

@@ -44,10 +44,40 @@ public sealed class AccessLogTests : IAccessLogOutput
         }
     }
 
+    [Fact]
+    public void Each_line_has_its_exact_time_also_if_the_clock_goes_back()
+    {
+        var (random, lines) = (new Random(64), new AccessLines());
+        var newYear = new DateTime(2027, 1, 1, 0, 0, 0, DateTimeKind.Utc);
+        long[] edges = [-1, 0, 9999, 10_000, 9999, 0, -1, -10_000, -10_001];
+        foreach (var ticks in edges.Concat(Enumerable.Range(0, 3000).Select(_ => random.NextInt64(1L << random.Next(40)) - 5000)))
+        {
+            lines.Clear();
+            lines.Begin(newYear.AddTicks(ticks), default, "Put"u8).End();
+            Assert.Equal($"{{\"time\":\"{newYear.AddTicks(ticks):O}\",\"method\":\"Put\"}}\n", Encoding.UTF8.GetString(lines.Written));
+        }
+    }
+
+    [Fact]
+    public void Requests_that_overtake_each_other_keep_their_authors()
+    {
+        const ulong OtherMember = 1UL << 48;
+        var (random, authors, model) = (new Random(64), new PendingAuthors(_time), new Dictionary<ulong, Author>());
+        Assert.False(authors.TryTake(0, out _));
+        for (var id = 10_000UL; id < 30_000; id++)
+        {
+            authors.Add(id, model[id] = new Author([1], null));
+            var taken = id - (ulong)random.Next(1 << random.Next(14));
+            Assert.False(authors.TryTake(taken | OtherMember, out _));
+            Assert.Equal(model.Remove(taken, out var expected), authors.TryTake(taken, out var author));
+            Assert.Same(expected.User, author.User);
+        }
+    }
+
     [Theory]
-    [InlineData(0,                                  true)]
-    [InlineData(PendingAuthors.GenerationMax,       true)]
-    [InlineData(PendingAuthors.GenerationMax * 2,   false)]
+    [InlineData(0,                                         true)]
+    [InlineData(PendingAuthors.GenerationMax,              true)]
+    [InlineData((PendingAuthors.GenerationMax * 2) + 2048, false)]
     public void A_request_that_is_applied_after_its_timeout_has_its_author_unless_very_many_were_lost_since(int lost, bool isLogged)
     {
         var log = new AccessLog(this, _time);
