@@ -8,14 +8,18 @@ using Netcd.Store.Storage;
 namespace Netcd.Store.Mvcc;
 
 /// <summary>
-/// One accepted compaction. It removes dead revisions from the index, one slice at a time, and queues the deletion of
-/// their records. If a hash is wanted, further slices compute it. The last slice records that the compaction is
-/// finished, so there is a commit after the hash has released its pages. The compaction gate guards the slices.
+/// One accepted compaction, in slices. It drops all dead revisions from the index, and then queues the deletion of
+/// their records in the order of the file. If a hash is wanted, further slices compute it. The last slice records that
+/// the compaction is finished, so there is a commit after the hash has released its pages. The compaction gate guards
+/// the slices.
 /// </summary>
 internal sealed class CompactionJob
 {
     // Takes about two thirds of a millisecond.
     private static long HashedBytesPerSlice => Knob.Of(4 << 20, least: 1);
+
+    // Writers wait for such a slice. Its list stays below the size of a large object.
+    private static int DroppedPerSlice => Knob.Of(3000, least: 1);
 
     private readonly StoreState _state;
     private readonly long _revision;
@@ -30,9 +34,7 @@ internal sealed class CompactionJob
     // Set when all revisions are removed and the hash remains to be computed.
     private StoreHasher? _hasher;
     private RemovedRevision[] _slice = [];
-
-    // Whether no slice is left, because all have run or the job was abandoned.
-    private bool _isDone;
+    private Stage _stage;
 
     public CompactionJob(StoreState state, long revision, long previousRevision, bool keepsHash)
     {
@@ -40,6 +42,17 @@ internal sealed class CompactionJob
         _revision = revision;
         _previousRevision = previousRevision;
         _removed = keepsHash ? [] : null;
+    }
+
+    private enum Stage
+    {
+        Accepted,
+        Dropping,
+        Deleting,
+        Hashing,
+
+        // No slice is left, because all have run or the job was abandoned.
+        Done,
     }
 
     /// <summary>Main revision. Records that only reads at older revisions could see are removed.</summary>
@@ -56,8 +69,8 @@ internal sealed class CompactionJob
     /// <inheritdoc cref="HashResult.IsAmbiguous"/>
     public bool IsHashAmbiguous { get; private set; }
 
-    /// <summary>Whether only the hash remains to be computed.</summary>
-    public bool IsHashing => _hasher is not null;
+    /// <summary>Whether it is at work on the index or the hash, which writes nothing to the disk.</summary>
+    public bool WritesNothing => _stage is Stage.Dropping or Stage.Hashing;
 
     /// <summary>Runs one slice. True when it was the last one, or the compaction was abandoned.</summary>
     public bool RunSlice(int recordsMax, out int removed)
@@ -65,15 +78,14 @@ internal sealed class CompactionJob
         removed = 0;
         lock (_state.CompactionGate)
         {
-            _isDone = _isDone || RunSliceHeld(recordsMax, out removed);
-            return _isDone;
+            return _stage == Stage.Done || RunSliceHeld(recordsMax, out removed);
         }
     }
 
     /// <summary>Completes the task, once the last slice is committed.</summary>
     public void Finish()
     {
-        Invariant.Check(_isDone, $"compaction {_revision} is finished before its last slice");
+        Invariant.Check(_stage == Stage.Done, $"compaction {_revision} is finished before its last slice");
         _finished.TrySetResult(true);
     }
 
@@ -82,7 +94,7 @@ internal sealed class CompactionJob
     {
         lock (_state.CompactionGate)
         {
-            _isDone = true;
+            _stage = Stage.Done;
             _before?.Release();
             _before = null;
         }
@@ -94,7 +106,22 @@ internal sealed class CompactionJob
     {
         Invariant.Check(!_state.Backend.IsWriting, $"a slice of compaction runs inside a write section");
         count = 0;
-        if ((_hasher is null && !Remove(recordsMax, out count)) || !AddToHash())
+        if (_stage == Stage.Accepted)
+        {
+            Begin();
+        }
+
+        if (_stage == Stage.Dropping)
+        {
+            DropFromIndex();
+        }
+
+        if (_stage == Stage.Deleting)
+        {
+            count = DeleteRecords(recordsMax);
+        }
+
+        if (_stage != Stage.Hashing || !AddToHash())
         {
             return false;
         }
@@ -106,6 +133,7 @@ internal sealed class CompactionJob
             Failpoint.Hit("compactAfterSetFinishedCompact");
         }
 
+        _stage = Stage.Done;
         return true;
     }
 
@@ -132,30 +160,26 @@ internal sealed class CompactionJob
         return true;
     }
 
-    // True if no revision is left to remove.
-    private bool Remove(int recordsMax, out int count)
+    private void Begin()
     {
-        var backend = _state.Backend;
-        if (_slice.Length != recordsMax)
-        {
-            _slice = new RemovedRevision[recordsMax];
-        }
-
-        if (_removed is not null)
-        {
-            _before ??= backend.AcquireView();
-        }
-
         Invariant.Check(_revision >= _state.RemovedRevision, $"compaction {_revision} runs after a later one");
+        Invariant.Check(_state.Dead.IsEmpty, $"compaction {_revision} begins before the last one has ended");
+        _before = _removed is null ? null : Backend.AcquireView();
         _state.RemovedRevision = _revision;
-        using (backend.EnterWrite())
+        _stage = Stage.Dropping;
+    }
+
+    private void DropFromIndex()
+    {
+        var dropped = SliceOf(DroppedPerSlice);
+        using (Backend.EnterWrite())
         {
             Invariant.Check(_revision <= _state.CompactRevision, $"readers do not know of compaction {_revision}");
-            count = _state.Index.Compact(_revision, _slice);
-            backend.DeleteRevisions(_slice.AsSpan(0, count));
+            dropped = dropped[.._state.Index.Compact(_revision, dropped)];
         }
 
-        foreach (ref readonly var removed in _slice.AsSpan(0, count))
+        _state.Dead.Add(dropped);
+        foreach (ref readonly var removed in dropped)
         {
             if (removed.Revision.Main <= _previousRevision)
             {
@@ -163,6 +187,25 @@ internal sealed class CompactionJob
             }
         }
 
-        return count < _slice.Length;
+        _stage = dropped.Length < DroppedPerSlice ? Stage.Deleting : _stage;
+    }
+
+    private int DeleteRecords(int recordsMax)
+    {
+        var slice = SliceOf(recordsMax);
+        var count = _state.Dead.Take(slice);
+        using (Backend.EnterWrite())
+        {
+            Backend.DeleteRevisions(slice[..count]);
+        }
+
+        _stage = count < recordsMax ? Stage.Hashing : _stage;
+        return count;
+    }
+
+    private Span<RemovedRevision> SliceOf(int length)
+    {
+        _slice = _slice.Length < length ? new RemovedRevision[length] : _slice;
+        return _slice.AsSpan(0, length);
     }
 }

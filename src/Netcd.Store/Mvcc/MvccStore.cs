@@ -80,7 +80,8 @@ public sealed class MvccStore : IWatchHistory
     /// <summary>The pause before the next slice of compaction.</summary>
     internal TimeSpan CompactionPause =>
         _waitsForWatchers
-        || (_compactions.First is { IsHashing: true } && _options.CompactionSlicePause > StoreOptions.ShortSlicePause)
+        || (_compactions.First is { WritesNothing: true }
+            && _options.CompactionSlicePause > StoreOptions.ShortSlicePause)
             ? StoreOptions.ShortSlicePause
             : _options.CompactionSlicePause;
 
@@ -407,8 +408,8 @@ public sealed class MvccStore : IWatchHistory
     }
 
     // Collects records at or below the compact revision that are missing in upstream's keep set, and those that
-    // compaction has taken from the index while their deletion waits in a buffer. With an empty keep set, no existing
-    // record is skipped.
+    // compaction has taken from the index but not yet from the file. With an empty keep set, no existing record is
+    // skipped.
     private static void CollectSkipped(
         StoreState state, BackendView view, long revision, long compactRevision, bool hasKeys,
         HashSet<Revision> skipped)
@@ -418,6 +419,7 @@ public sealed class MvccStore : IWatchHistory
             state.Index.CollectNotKept(revision, compactRevision, skipped);
         }
 
+        state.Dead.CopyTo(skipped);
         foreach (var removed in view.Frozen?.Deletes ?? [])
         {
             skipped.Add(removed.Revision);

@@ -7,9 +7,9 @@ namespace Netcd.Store.Mvcc;
 public sealed record StoreOptions
 {
     /// <summary>
-    /// The longest pause after a slice that blocks no writer: one that waits for the watchers, or one of the hash. The
-    /// hash has a slice for every few megabytes, so a long <see cref="CompactionSlicePause"/> would make it last for
-    /// minutes.
+    /// The longest pause after a slice that deletes no records: one that waits for the watchers, or one of the index or
+    /// the hash. The hash has a slice for every few megabytes, so a long <see cref="CompactionSlicePause"/> would make
+    /// it last for minutes.
     /// </summary>
     internal static readonly TimeSpan ShortSlicePause = TimeSpan.FromMilliseconds(1);
 

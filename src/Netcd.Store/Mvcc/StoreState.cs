@@ -36,6 +36,8 @@ internal sealed class StoreState(Backend backend, KeyIndex index, OrphanedKeys o
     /// </summary>
     public Lock CompactionGate { get; } = new();
 
+    public DeadRevisions Dead { get; } = new();
+
     /// <summary>The checkpoint that the backend names. After the start, it belongs to the checkpointer.</summary>
     public Checkpoint? Checkpoint { get; set; }
 

@@ -21,7 +21,7 @@ internal sealed class SeedKnobs(ulong seed, RunSetup setup)
     private static readonly (Theme Theme, string[] Knobs)[] Favored =
     [
         (Theme.CatchUp, ["MemorySnapshotEntries", "SpareEntriesMax", "SpareBytesMax", "SnapshotReleaseDelay"]),
-        (Theme.History, ["IndexLeafSlots", "LeavesBetweenSearches", "SlicesPerCommitMax", "DirtyDeletesMax", "CheckpointRestMilliseconds"]),
+        (Theme.History, ["IndexLeafSlots", "LeavesBetweenSearches", "SlicesPerCommitMax", "DirtyDeletesMax", "DroppedPerSlice", "CheckpointRestMilliseconds"]),
         (Theme.Load, ["ForwardWindowMessages", "ForwardedBytesMax", "StreamFlushBytes"]),
         (Theme.Space, ["HeldBytesMin", "DatabaseGrowthBytes"]),
         (Theme.Leases, ["LeaseCheckpointMilliseconds"]),

@@ -1,0 +1,96 @@
+using System.Buffers;
+using Netcd.Base;
+using Netcd.Base.Protobuf;
+using Netcd.Store.Indexing;
+
+namespace Netcd.Store.Mvcc;
+
+/// <summary>
+/// Sorts the revisions that a compaction has dropped from the index, until it deletes their records. The compaction
+/// gate guards it.
+/// </summary>
+/// <remarks>
+/// The index drops revisions in the order in which they were superseded. Deleted in that order, a leaf of the file
+/// would be rewritten by one commit after the other, with all its large values, and the copies would grow the file.
+/// Each slice of the index is kept as a run of varints: distance to the previous main revision, then 2 * sub revision +
+/// tombstone. That takes about 3 bytes for a revision, for which the index has freed 56.
+/// </remarks>
+internal sealed class DeadRevisions
+{
+    private const int RevisionBytesMax = 20;
+
+    // By their first revision. None is empty.
+    private readonly PriorityQueue<Run, Revision> _runs = new();
+
+    public bool IsEmpty => _runs.Count == 0;
+
+    public void Add(ReadOnlySpan<RemovedRevision> ascending)
+    {
+        var buffer = ArrayPool<byte>.Shared.Rent(ascending.Length * RevisionBytesMax);
+        var writer = new ProtoWriter(buffer);
+        var previous = default(Revision);
+        foreach (var (revision, isTombstone) in ascending)
+        {
+            Invariant.Check(previous <= revision, $"dead revision {revision} follows {previous}");
+            writer.Varint((ulong)(revision.Main - previous.Main));
+            writer.Varint(((ulong)revision.Sub << 1) | (isTombstone ? 1UL : 0));
+            previous = revision;
+        }
+
+        var run = new Run(buffer[..writer.Position]);
+        ArrayPool<byte>.Shared.Return(buffer);
+        if (run.MoveNext())
+        {
+            _runs.Enqueue(run, run.First.Revision);
+        }
+    }
+
+    /// <summary>Removes the lowest revisions, and returns their number.</summary>
+    public int Take(Span<RemovedRevision> ascending)
+    {
+        var count = 0;
+        while (count < ascending.Length && _runs.TryPeek(out var run, out _))
+        {
+            ascending[count++] = run.First;
+            _ = run.MoveNext() ? _runs.DequeueEnqueue(run, run.First.Revision) : _runs.Dequeue();
+        }
+
+        return count;
+    }
+
+    public void CopyTo(HashSet<Revision> revisions)
+    {
+        foreach (var (run, _) in _runs.UnorderedItems)
+        {
+            var rest = run.Copy();
+            do
+            {
+                revisions.Add(rest.First.Revision);
+            }
+            while (rest.MoveNext());
+        }
+    }
+
+    private sealed class Run(byte[] bytes)
+    {
+        private int _offset;
+
+        public RemovedRevision First { get; private set; }
+
+        public Run Copy() => new(bytes) { _offset = _offset, First = First };
+
+        public bool MoveNext()
+        {
+            if (_offset == bytes.Length)
+            {
+                return false;
+            }
+
+            var reader = new ProtoReader(bytes.AsSpan(_offset));
+            var (main, sub) = (First.Revision.Main + (long)reader.ReadVarint(), reader.ReadVarint());
+            First = new RemovedRevision(new Revision(main, (long)(sub >> 1)), IsTombstone: (sub & 1) == 1);
+            _offset += reader.Position;
+            return true;
+        }
+    }
+}
