@@ -109,10 +109,7 @@ public sealed class BulkDeleteTests
         using var database = Filled(8, 30_000, disk);
         disk.OnWaitForWrites = (offset, length) => waits.Add((offset, offset + length, disk.Calls(SimCall.Write)));
         DeleteEach(40, first: 0);
-
-        // Those were 3 MB of adjacent pages.
-        Assert.Equal(3, waits.Count);
-        waits.Clear();
+        Assert.Empty(waits);
 
         // These changes go to the pages that the first ones have freed.
         var before = disk.Calls(SimCall.Write);
@@ -132,7 +129,7 @@ public sealed class BulkDeleteTests
     }
 
     [Fact]
-    public void A_commit_of_adjacent_pages_waits_for_the_device_after_each_megabyte()
+    public void A_commit_of_adjacent_pages_waits_for_the_device_after_each_4_MB()
     {
         var disk = TestDatabase.NewDisk();
         var waits = new List<(long Offset, long End)>();
@@ -141,8 +138,8 @@ public sealed class BulkDeleteTests
         // 14 MB of pages.
         using var database = Filled(8, 35_000, disk);
 
-        Assert.InRange(waits.Count, 13, 14);
-        Assert.All(waits, wait => Assert.InRange(wait.End - wait.Offset, 768 << 10, 1 << 20));
+        Assert.Equal(3, waits.Count);
+        Assert.All(waits, wait => Assert.InRange(wait.End - wait.Offset, 4 << 20, 5 << 20));
         Assert.All(waits.Zip(waits.Skip(1)), pair => Assert.Equal(pair.First.End, pair.Second.Offset));
         using var reader = database.BeginRead();
         Assert.Equal(35_000, Numbers(reader).Count);

@@ -17,9 +17,8 @@ internal sealed class PageWriter(IDiskFile file, int pageSizeBytes, bool syncs)
     // log would wait behind them. So after this many writes, the commit waits until the device has taken them.
     private static int WritesBetweenWaits => Knob.Of(128, least: 1);
 
-    // The same for long writes. A sync of the log is up to three requests to the device, one after the other, and each
-    // waits behind the pages that are on their way. With 4 MB, three members on one disk had syncs of 100 ms.
-    private static int BytesBetweenWaits => Knob.Of(768 << 10, least: FirstBufferBytes);
+    // The same for long writes: deleting small records rewrites the large values in their leaves, 150 MB in one commit.
+    private static int BytesBetweenWaits => Knob.Of(4 << 20, least: FirstBufferBytes);
 
     // Enough for the commits of an idle member.
     private const int FirstBufferBytes = 32 << 10;

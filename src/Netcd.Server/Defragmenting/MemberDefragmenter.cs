@@ -98,11 +98,21 @@ public sealed class MemberDefragmenter
             : DefragmentObstacle.None;
     }
 
-    private async Task<bool> IsFreeToGoAsync(DefragmentRule rule)
+    private bool IsAllowed(DefragmentRule rule)
     {
         if (OwnObstacle(rule) is not DefragmentObstacle.None and var obstacle)
         {
             WaitFor(obstacle);
+            return false;
+        }
+
+        return true;
+    }
+
+    private async Task<bool> IsFreeToGoAsync(DefragmentRule rule)
+    {
+        if (!IsAllowed(rule))
+        {
             return false;
         }
 
@@ -126,8 +136,8 @@ public sealed class MemberDefragmenter
             {
                 WaitFor(obstacle, other.IsNone ? [] : [("member-id", other)]);
             }
-            // The answers may have taken seconds, in which the window can close, or a snapshot replace the file.
-            else if (await IsFreeToGoAsync(rule) && IsMet(rule) && !_core.Lifetime.IsStopping)
+            // The peers and the disk may take seconds, in which the window can close, or a snapshot replace the file.
+            else if (await IsFreeToGoAsync(rule) && IsAllowed(rule) && IsMet(rule) && !_core.Lifetime.IsStopping)
             {
                 await DefragmentAsync();
             }
