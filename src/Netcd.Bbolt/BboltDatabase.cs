@@ -342,7 +342,7 @@ public sealed class BboltDatabase : IDisposable
     /// write failed may still be valid on disk, while its pages would count as free here. Both therefore end all
     /// writing.
     /// </summary>
-    internal void Commit(WriteSpace space, Meta meta, UInt128 tag, bool isAtomic)
+    internal void Commit(WriteSpace space, Meta meta, UInt128 tag, bool isAtomic, Func<bool>? hasTime)
     {
         var stamp = _usedPages.Prepare(space, tag, _free, _pending);
         meta = meta with { HighWaterMark = space.HighWaterMark };
@@ -351,7 +351,7 @@ public sealed class BboltDatabase : IDisposable
             _file.Reserve(meta, _options.GrowthBytes);
         }
 
-        _pageWriter.Write(space, beginsSync: !isAtomic && !_options.NoSync);
+        _pageWriter.Write(space, beginsSync: !isAtomic && !_options.NoSync, hasTime);
         _usedPages.Write(_file.File);
         try
         {

@@ -39,6 +39,12 @@ public sealed class BboltWriteTransaction : IDisposable
     /// </summary>
     public UInt128 Tag { get; set; }
 
+    /// <summary>
+    /// Called before each write of the commit. While it returns true, the device gets small pieces, one at a time. That
+    /// takes longer, but delays the syncs of other files less.
+    /// </summary>
+    public Func<bool>? HasTime { get; set; }
+
     /// <summary>Opens a top-level bucket; null if none has this name.</summary>
     public BboltWriteBucket? Bucket(ReadOnlySpan<byte> name)
     {
@@ -130,7 +136,7 @@ public sealed class BboltWriteTransaction : IDisposable
         try
         {
             var timing = PhaseTimer.Start(_database.CommitPhases);
-            _database.Commit(_space, PrepareMeta(ref timing), Tag, isAtomic);
+            _database.Commit(_space, PrepareMeta(ref timing), Tag, isAtomic, HasTime);
             timing.Next();
             isCommitted = true;
         }

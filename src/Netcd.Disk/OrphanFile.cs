@@ -1,3 +1,5 @@
+using Netcd.Base.TestBuilds;
+
 namespace Netcd.Disk;
 
 /// <summary>
@@ -7,7 +9,7 @@ namespace Netcd.Disk;
 public static class OrphanFile
 {
     /// <summary>A step of this size delays another file's sync by about a millisecond.</summary>
-    public const long StepBytes = 4 << 20;
+    public static long StepBytes => Knob.Of(4 << 20, least: 4096, name: "OrphanStepBytes");
 
     /// <summary>
     /// Shrinks the file by one step. False if it has at most one step left, or somebody else can still read it

@@ -56,6 +56,10 @@ internal sealed class ServerUnderLoad : IDisposable
 
     public ServerUsage Usage => ServerUsage.Read(_process.Id);
 
+    /// <summary>Whether the old file of a defragmentation still takes space on the disk.</summary>
+    public bool HoldsReplacedFile => Directory.GetFiles($"/proc/{_process.Id}/fd").Any(
+        static path => new FileInfo(path).LinkTarget?.EndsWith("/db (deleted)", StringComparison.Ordinal) == true);
+
     /// <summary>Starts a member without waiting.</summary>
     public static ServerUnderLoad Launch(
         string program, string name, string dataDirectory, string peer, string cluster, BenchCertificates? tls,

@@ -10,6 +10,8 @@ internal sealed class ServersUnderLoad : IDisposable
     /// <summary>The client URLs, separated by commas.</summary>
     public string Endpoints => string.Join(',', _servers.Select(server => server.Endpoint));
 
+    public bool HoldReplacedFiles => _servers.Any(static server => server.HoldsReplacedFile);
+
     /// <summary>Time from the start of the first process to the ready line of the last one.</summary>
     public TimeSpan StartTime => _servers.Max(server => server.StartTime);
 

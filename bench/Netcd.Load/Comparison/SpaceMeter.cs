@@ -23,7 +23,6 @@ internal sealed class SpaceMeter(LoadOptions options)
     // The defaults of the rule, except that rounds come sooner than once an hour.
     private static readonly string[] Rule = ["--auto-defrag", "--auto-defrag-interval=20s"];
     private static readonly TimeSpan ShrinkLimit = TimeSpan.FromMinutes(1);
-    private static readonly TimeSpan LastWait = TimeSpan.FromSeconds(10);
 
     private readonly long _growth = (long)options.Positive("megabytes", 150) << 20;
     private readonly long _growthPerSecond = (long)options.Positive("growth", 3) << 20;
@@ -45,13 +44,13 @@ internal sealed class SpaceMeter(LoadOptions options)
         await GrowAsync(control, "kept/", _growth / 3);
         _latencies.Clear();
 
-        var rounds = RunRoundsAsync(control);
+        var rounds = RunRoundsAsync(control, servers);
         var rate = options.Positive("put-rate", 1000);
         await OpenLoop.RunAsync(Enumerable.Range(0, int.MaxValue).TakeWhile(_ => !rounds.IsCompleted).Select(number =>
             (TimeSpan.FromSeconds(number) / rate, new Func<Task>(() =>
                 PutAsync(connections[number % Members], $"steady/{number % SmallKeys}", _small)))));
         await rounds;
-        Print($"In the {LastWait.TotalSeconds} s after the last round: {TakeLatencies()}.");
+        Print($"Puts since the last round: {TakeLatencies()}.");
         Array.ForEach(connections, static connection => connection.Dispose());
         Print($"The longest put took {_longest:f0} ms; the goal is {PutMillisecondsMax} ms.");
         return _longest <= PutMillisecondsMax;
@@ -65,7 +64,7 @@ internal sealed class SpaceMeter(LoadOptions options)
     private long[] Files() =>
         [.. Enumerable.Range(1, Members).Select(number => new FileInfo($"{_root}/m{number}/member/snap/db").Length)];
 
-    private async Task RunRoundsAsync(GoConnection control)
+    private async Task RunRoundsAsync(GoConnection control, ServersUnderLoad servers)
     {
         Print($"| second | largest files, MB | then, MB | after, s | puts while growing | while shrinking |");
         Print($"|---|---|---|---|---|---|");
@@ -92,14 +91,27 @@ internal sealed class SpaceMeter(LoadOptions options)
                 await Task.Delay(TimeSpan.FromMilliseconds(100));
             }
 
-            // The members still free their old files. If that takes longer, the next round's puts show it.
+            // The members go on freeing their old files during the next round.
             var (smallest, took) = (Megabytes(Files()), (clock.Elapsed - began).TotalSeconds);
             await Task.Delay(TimeSpan.FromSeconds(3));
             var (now, shrinking) = (clock.Elapsed.TotalSeconds, TakeLatencies());
             Print($"| {now:f0} | {Megabytes(largest)} | {smallest} | {took:f1} | {growing} | {shrinking} |");
         }
 
-        await Task.Delay(LastWait);
+        await WaitForSpaceAsync(servers);
+    }
+
+    private async Task WaitForSpaceAsync(ServersUnderLoad servers)
+    {
+        var (clock, limit) = (Stopwatch.StartNew(), ShrinkLimit + TimeSpan.FromSeconds(_growth >> 20));
+        while (servers.HoldReplacedFiles)
+        {
+            LoadException.ThrowUnless(clock.Elapsed < limit, "an old file has not been freed");
+            await Task.Delay(TimeSpan.FromSeconds(1));
+        }
+
+        Print($"The disk had the space of the last old files back after {clock.Elapsed.TotalSeconds:f0} s more.");
+        await Task.Delay(TimeSpan.FromSeconds(3));
     }
 
     private Task GrowAsync(GoConnection connection, string prefix, long bytes) => OpenLoop.RunAsync(

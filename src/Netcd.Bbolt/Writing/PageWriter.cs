@@ -20,6 +20,10 @@ internal sealed class PageWriter(IDiskFile file, int pageSizeBytes, bool syncs)
     // The same for long writes: deleting small records rewrites the large values in their leaves, 150 MB in one commit.
     private static int BytesBetweenWaits => Knob.Of(4 << 20, least: FirstBufferBytes);
 
+    // The same while the commit has time. A sync of the log is up to three requests to the device, one after the other,
+    // and each waits behind the pages that are on their way. With 4 MB, three members on one disk had syncs of 100 ms.
+    private static int UnhurriedBytes => Knob.Of(256 << 10, least: 4096);
+
     // Enough for the commits of an idle member.
     private const int FirstBufferBytes = 32 << 10;
 
@@ -29,6 +33,7 @@ internal sealed class PageWriter(IDiskFile file, int pageSizeBytes, bool syncs)
     // File offset of the first byte in the buffer.
     private long _offset;
     private bool _beginsSync;
+    private Func<bool>? _hasTime;
 
     // The writes since the last wait, their length, and where the first of them begins.
     private int _writes;
@@ -37,9 +42,10 @@ internal sealed class PageWriter(IDiskFile file, int pageSizeBytes, bool syncs)
 
     /// <param name="space">Has the pages.</param>
     /// <param name="beginsSync">Whether the disk gets each long write at once, while the next is prepared.</param>
-    public void Write(WriteSpace space, bool beginsSync)
+    /// <param name="hasTime">See <see cref="BboltWriteTransaction.HasTime"/>.</param>
+    public void Write(WriteSpace space, bool beginsSync, Func<bool>? hasTime)
     {
-        _beginsSync = beginsSync;
+        (_beginsSync, _hasTime) = (beginsSync, syncs ? hasTime : null);
         space.Dirty.Sort(static (left, right) => left.PageId.CompareTo(right.PageId));
         var bufferBytes = (long)space.Dirty.Count * pageSizeBytes <= FirstBufferBytes
             ? FirstBufferBytes
@@ -85,23 +91,32 @@ internal sealed class PageWriter(IDiskFile file, int pageSizeBytes, bool syncs)
 
     private void Flush()
     {
-        if (_filled > 0)
+        for (var done = 0; done < _filled;)
         {
-            file.Write(_offset, _buffer.AsSpan(0, _filled));
-            if (_beginsSync && _filled > FirstBufferBytes)
-            {
-                file.BeginSync(_offset, _filled);
-            }
+            var limit = _hasTime?.Invoke() == true ? UnhurriedBytes : BytesBetweenWaits;
+            var room = _writtenBytes < limit ? limit - (int)_writtenBytes : limit;
+            var piece = _buffer.AsSpan(done, Math.Min(_filled - done, room));
+            WritePiece(_offset + done, piece, limit);
+            done += piece.Length;
+        }
 
-            _firstOffset = _writes++ == 0 ? _offset : _firstOffset;
-            _writtenBytes += _filled;
-            if (syncs && (_writes == WritesBetweenWaits || (_writtenBytes >= BytesBetweenWaits && !_beginsSync)))
-            {
-                (_writes, _writtenBytes) = (0, 0);
-                file.WaitForWrites(_firstOffset, _offset + _filled - _firstOffset);
-            }
+        _filled = 0;
+    }
 
-            _filled = 0;
+    private void WritePiece(long offset, ReadOnlySpan<byte> piece, int bytesBetweenWaits)
+    {
+        file.Write(offset, piece);
+        if (_beginsSync && piece.Length > FirstBufferBytes)
+        {
+            file.BeginSync(offset, piece.Length);
+        }
+
+        _firstOffset = _writes++ == 0 ? offset : _firstOffset;
+        _writtenBytes += piece.Length;
+        if (syncs && (_writes == WritesBetweenWaits || (_writtenBytes >= bytesBetweenWaits && !_beginsSync)))
+        {
+            (_writes, _writtenBytes) = (0, 0);
+            file.WaitForWrites(_firstOffset, offset + piece.Length - _firstOffset);
         }
     }
 }

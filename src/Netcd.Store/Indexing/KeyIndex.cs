@@ -190,8 +190,7 @@ public sealed class KeyIndex
     /// removed.
     /// </summary>
     /// <remarks>
-    /// The revisions of each key are dropped oldest first, so the file never has a gap in a key's history. At startup,
-    /// etcd reads version and create revision from a key's first record only, and counts from there.
+    /// The revisions of each key are dropped oldest first, so the index never has a gap in a key's history.
     /// </remarks>
     public int Compact(long compactRevision, Span<RemovedRevision> removed)
     {

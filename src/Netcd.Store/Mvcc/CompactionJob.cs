@@ -18,6 +18,9 @@ internal sealed class CompactionJob
     // Takes about two thirds of a millisecond.
     private static long HashedBytesPerSlice => Knob.Of(4 << 20, least: 1);
 
+    // A slice of the index is larger than one of deletions, so that its pauses add only a third to a compaction.
+    private const int IndexSliceFactor = 3;
+
     // Writers wait for such a slice. Its list stays below the size of a large object.
     private static int DroppedPerSlice => Knob.Of(3000, least: 1);
 
@@ -72,6 +75,9 @@ internal sealed class CompactionJob
     /// <summary>Whether it is at work on the index or the hash, which writes nothing to the disk.</summary>
     public bool WritesNothing => _stage is Stage.Dropping or Stage.Hashing;
 
+    /// <summary>Whether the next slice works on the index.</summary>
+    public bool IsAtIndex => _stage is Stage.Accepted or Stage.Dropping;
+
     /// <summary>Runs one slice. True when it was the last one, or the compaction was abandoned.</summary>
     public bool RunSlice(int recordsMax, out int removed)
     {
@@ -113,7 +119,7 @@ internal sealed class CompactionJob
 
         if (_stage == Stage.Dropping)
         {
-            DropFromIndex();
+            DropFromIndex((int)Math.Min(DroppedPerSlice, (long)IndexSliceFactor * recordsMax));
         }
 
         if (_stage == Stage.Deleting)
@@ -169,9 +175,9 @@ internal sealed class CompactionJob
         _stage = Stage.Dropping;
     }
 
-    private void DropFromIndex()
+    private void DropFromIndex(int revisionsMax)
     {
-        var dropped = SliceOf(DroppedPerSlice);
+        var dropped = SliceOf(revisionsMax);
         using (Backend.EnterWrite())
         {
             Invariant.Check(_revision <= _state.CompactRevision, $"readers do not know of compaction {_revision}");
@@ -187,7 +193,7 @@ internal sealed class CompactionJob
             }
         }
 
-        _stage = dropped.Length < DroppedPerSlice ? Stage.Deleting : _stage;
+        _stage = dropped.Length < revisionsMax ? Stage.Deleting : _stage;
     }
 
     private int DeleteRecords(int recordsMax)

@@ -12,6 +12,8 @@ namespace Netcd.Store.Mvcc;
 /// <remarks>
 /// The index drops revisions in the order in which they were superseded. Deleted in that order, a leaf of the file
 /// would be rewritten by one commit after the other, with all its large values, and the copies would grow the file.
+/// Ascending order also leaves no gap in a key's history: at startup, etcd reads version and create revision from a
+/// key's first record only, and counts from there.
 /// Each slice of the index is kept as a run of varints: distance to the previous main revision, then 2 * sub revision +
 /// tombstone. That takes about 3 bytes for a revision, for which the index has freed 56.
 /// </remarks>

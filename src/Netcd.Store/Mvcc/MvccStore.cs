@@ -77,6 +77,9 @@ public sealed class MvccStore : IWatchHistory
     /// <summary>Whether an accepted compaction is not finished yet.</summary>
     public bool IsCompacting => !_compactions.IsEmpty;
 
+    /// <inheritdoc cref="CompactionJob.IsAtIndex"/>
+    internal bool IsCompactingIndex => _compactions.First is { IsAtIndex: true };
+
     /// <summary>The pause before the next slice of compaction.</summary>
     internal TimeSpan CompactionPause =>
         _waitsForWatchers

@@ -14,7 +14,8 @@ public sealed record StoreOptions
     internal static readonly TimeSpan ShortSlicePause = TimeSpan.FromMilliseconds(1);
 
     /// <summary>
-    /// Number of records that one slice of compaction removes before requests get their turn (etcd's batch limit).
+    /// Number of records that one slice of compaction deletes (etcd's batch limit). Before that, a slice drops at most
+    /// three times as many from the index. Requests get their turn between two slices.
     /// </summary>
     public int CompactionSliceRecords { get; init; } = FlagDefaults.CompactionBatchRecords;
 

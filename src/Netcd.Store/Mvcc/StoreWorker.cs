@@ -207,10 +207,15 @@ public sealed class StoreWorker : ILoop, IDisposable
     {
         var began = _time.GetTimestamp();
         _compactionBegan = _compactionBegan == 0 ? began : _compactionBegan;
+        var isAtIndex = _store.IsCompactingIndex;
         var done = _store.CompactSlice();
         var milliseconds = _time.GetElapsedTime(began).TotalMilliseconds;
         _store.Metrics.CompactionPauseMilliseconds.Observe(milliseconds);
-        _store.Metrics.IndexCompactionPauseMilliseconds.Observe(milliseconds);
+        if (isAtIndex)
+        {
+            _store.Metrics.IndexCompactionPauseMilliseconds.Observe(milliseconds);
+        }
+
         _slices++;
         _pauseLeft = _store.CompactionPause;
         return done is null ? NextStep.Again : BeginCommit(done.Backend, done);

@@ -112,7 +112,7 @@ public sealed partial class Backend
         lock (_commitGate)
         {
             ThrowIfFailed();
-            return _pending == commit ? Advance(commit) : NextStep.Ended;
+            return _pending == commit ? Advance(commit, KeepsUp) : NextStep.Ended;
         }
     }
 
@@ -359,18 +359,21 @@ public sealed partial class Backend
         while (_pending is { } commit)
         {
             ThrowIfFailed();
-            Advance(commit);
+            Advance(commit, hasTime: null);
         }
     }
 
-    private NextStep Advance(BackendCommit commit)
+    // Whether the running commit is well ahead of the writers who fill the next buffer.
+    private bool KeepsUp() => DirtyBytes < _options.DirtyBytesMax / 2;
+
+    private NextStep Advance(BackendCommit commit, Func<bool>? hasTime)
     {
         Invariant.Check(_commitGate.IsHeldByCurrentThread && _view.Frozen == commit.Buffer);
         try
         {
             if (!commit.IsWritten)
             {
-                commit.WritePiece();
+                commit.WritePiece(hasTime);
                 return commit.IsWritten ? NextStep.Again : NextStep.Pause(DeletionPause);
             }
 

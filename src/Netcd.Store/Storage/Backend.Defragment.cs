@@ -8,7 +8,8 @@ namespace Netcd.Store.Storage;
 /// <summary>The backend's side of a <see cref="DefragmentJob"/>.</summary>
 public sealed partial class Backend
 {
-    // With less room on the disk, the old file is freed without pauses.
+    // The old file is freed without pauses until the disk has this much room beside two copies of the new one. A slow
+    // reader or an arriving snapshot may need that.
     private const long AmpleFreeBytes = 1L << 30;
 
     private readonly IWorkLane _defragmentLane;
@@ -175,7 +176,7 @@ public sealed partial class Backend
     {
         try
         {
-            return _disk.FreeBytes(DirectoryOf(_path)) >= AmpleFreeBytes;
+            return _disk.FreeBytes(DirectoryOf(_path)) >= AmpleFreeBytes + (2 * SizeBytes);
         }
         catch (Exception problem) when (problem is IOException or UnauthorizedAccessException)
         {

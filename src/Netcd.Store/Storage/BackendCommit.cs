@@ -31,7 +31,8 @@ internal sealed class BackendCommit(BboltDatabase database, WriteBuffer buffer, 
         ?? throw new CorruptionException("backend", $"bucket {id} is missing");
 
     /// <summary>Adds the next deletions to the transaction. After the last ones, commits it.</summary>
-    public void WritePiece()
+    /// <param name="hasTime">See <see cref="BboltWriteTransaction.HasTime"/>.</param>
+    public void WritePiece(Func<bool>? hasTime)
     {
         Invariant.Check(!IsWritten, $"a buffer is committed twice");
         if (_transaction is null)
@@ -69,6 +70,7 @@ internal sealed class BackendCommit(BboltDatabase database, WriteBuffer buffer, 
         Failpoint.Hit("compactBeforeCommitScheduledCompact", when: TestBuild.IsOn && SchedulesCompaction());
         Failpoint.Hit("compactBeforeCommitBatch", when: count > 0);
         Failpoint.Hit("beforeCommit");
+        _transaction.HasTime = hasTime;
         _transaction.Commit();
         Failpoint.Hit("afterCommit");
         Failpoint.Hit("compactAfterCommitScheduledCompact", when: TestBuild.IsOn && SchedulesCompaction());

@@ -8,12 +8,12 @@ namespace Netcd.Store.Storage;
 /// waits only five seconds for its answer.
 /// </summary>
 /// <param name="database">The old file.</param>
-/// <param name="mayPause">Whether nobody needs the space at the moment.</param>
+/// <param name="mayPause">Called after each step.</param>
 internal sealed class ReplacedDatabase(BboltDatabase database, Func<bool> mayPause) : ILoop, IDisposable
 {
-    // Makes 40 MB a second. Freeing has costs that no sync waits for. A virtual machine returns the cached pages to its
+    // Makes 10 MB a second. Freeing has costs that no sync waits for. A virtual machine returns the cached pages to its
     // host seconds later, and its disk stood still for 120 ms after three files of 300 MB.
-    private static readonly TimeSpan StepPause = TimeSpan.FromMilliseconds(100);
+    private static readonly TimeSpan StepPause = TimeSpan.FromMilliseconds(400);
 
     // Readers of the old file get a second to finish, so that it can be freed gradually. Only slow clients need longer.
     // The last of them then frees all blocks at once.
@@ -36,13 +36,22 @@ internal sealed class ReplacedDatabase(BboltDatabase database, Func<bool> mayPau
                     return NextStep.Pause(Pause);
                 }
             }
-            else if (!_isEnded && database.TryShrinkReplaced())
+            else if (TryShrink())
             {
                 return mayPause() ? NextStep.Pause(StepPause) : NextStep.Disk;
             }
 
             Dispose();
             return NextStep.Ended;
+        }
+    }
+
+    /// <summary>Frees the next few megabytes now; false if it cannot. Thread safe.</summary>
+    public bool TryShrink()
+    {
+        lock (_step)
+        {
+            return !_isEnded && database.OpenReadTransactions == 0 && database.TryShrinkReplaced();
         }
     }
 

@@ -35,6 +35,7 @@ internal sealed class MemberRun : IAccessLogOutput
         _log = new TraceLog(world);
         Machine = machine;
         Disk = machine.Disk;
+        Disk.ReportsOrphans = true;
         var drifts = world.Setup.Faults.Contains(FaultKind.ClockDrift);
         Process = new SimProcess(world.Scheduler, machine.Name, drifts ? 1 + (DriftMax * prng.Next(-100, 100) / 100) : 1)
         {

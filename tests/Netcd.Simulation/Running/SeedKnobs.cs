@@ -25,7 +25,7 @@ internal sealed class SeedKnobs(ulong seed, RunSetup setup)
         (Theme.Load, ["ForwardWindowMessages", "ForwardedBytesMax", "StreamFlushBytes"]),
         (Theme.Space, ["HeldBytesMin", "DatabaseGrowthBytes"]),
         (Theme.Leases, ["LeaseCheckpointMilliseconds"]),
-        (Theme.Upkeep, ["DefragmentPieceBytes", "LastRoundRecordsMax"]),
+        (Theme.Upkeep, ["DefragmentPieceBytes", "LastRoundRecordsMax", "OrphanStepBytes"]),
     ];
 
     // Names are literals, so equal ones are one object.

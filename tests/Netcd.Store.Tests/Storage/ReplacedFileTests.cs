@@ -98,25 +98,44 @@ public sealed class ReplacedFileTests : IDisposable
     }
 
     [Theory]
-    [InlineData(true,  1L << 30,       true)]
-    [InlineData(true,  (1L << 30) - 1, false)]
-    [InlineData(true,  null,           false)]
-    [InlineData(false, 1L << 30,       false)]
-    public async Task The_steps_pause_only_on_request_and_while_the_disk_has_room(bool freesSlowly, long? laterRoom, bool keepsPausing)
+    [InlineData(true,  0L,   true)]
+    [InlineData(true,  -1L,  false)]
+    [InlineData(true,  null, false)]
+    [InlineData(false, 0L,   false)]
+    public async Task The_steps_pause_only_on_request_and_while_the_disk_has_room(bool freesSlowly, long? laterSurplus, bool keepsPausing)
     {
         List<double> steps = [];
         _disk.Shrinking = _ =>
         {
             steps.Add(_scheduler.Now.TotalMilliseconds);
-            _disk.Room = steps.Count == 1 ? 1L << 30 : laterRoom;
+            _disk.Room = (1L << 30) + (2 * _backend.SizeBytes) + (steps.Count == 1 ? 0 : laterSurplus);
         };
         var finished = _backend.DefragmentAsync(freesSlowly);
-        _scheduler.RunFor(TimeSpan.FromSeconds(2));
+        _scheduler.RunFor(TimeSpan.FromSeconds(5));
         await finished;
 
-        Assert.Equal(freesSlowly ? 100 : 0, steps[1] - steps[0]);
-        Assert.Equal(keepsPausing ? 100 : 0, steps[2] - steps[1]);
+        Assert.Equal(freesSlowly ? 400 : 0, steps[1] - steps[0]);
+        Assert.Equal(keepsPausing ? 400 : 0, steps[2] - steps[1]);
         Assert.Equal(1, _disk.OpenFiles);
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task During_a_pause_the_next_defragmentation_takes_the_other_steps_and_closing_ends_them(bool closes)
+    {
+        var (left, hash) = (new FileInfo(_directory.File("db")).Length, _backend.Hash());
+        var afterOneStep = left - OrphanFile.StepBytes;
+        _disk.Shrinking = bytes => left -= bytes;
+        var finished = _backend.DefragmentAsync(freesSlowly: true);
+        _scheduler.RunFor(TimeSpan.FromMilliseconds(100));
+        await finished;
+        Assert.Equal((afterOneStep, hash), (left, _backend.Hash()));
+
+        (closes ? _backend.Dispose : (Action)_backend.Defragment)();
+        Assert.InRange(left, closes ? afterOneStep : 1, closes ? afterOneStep : OrphanFile.StepBytes);
+        _scheduler.RunFor(TimeSpan.FromSeconds(1));
+        Assert.Equal(closes ? 0 : 1, _disk.OpenFiles);
     }
 
     private void DefragmentAndFree()
@@ -133,7 +152,7 @@ public sealed class ReplacedFileTests : IDisposable
 
         public bool IsRenameDurable { get; private set; }
 
-        public long? Room { get; set; } = 1L << 30;
+        public long? Room { get; set; } = 1L << 40;
 
         public int OpenFiles { get; set; }
 

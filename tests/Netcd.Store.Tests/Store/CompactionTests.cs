@@ -180,6 +180,9 @@ public sealed class CompactionTests
     [InlineData(9)]
     [InlineData(10)]
     [InlineData(11)]
+    [InlineData(15)]
+    [InlineData(16)]
+    [InlineData(17)]
     public void A_compaction_continues_after_a_restart_wherever_it_stopped(int slices)
     {
         var disk = new SimDisk();

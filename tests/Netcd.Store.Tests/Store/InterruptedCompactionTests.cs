@@ -28,7 +28,7 @@ public sealed class InterruptedCompactionTests
             Assert.Equal(new IndexEntry(new Revision(8, 0), 4, 4), restarted.Put("k", "next").Current);
         }
 
-        Assert.Equal(5, slices);
+        Assert.Equal(6, slices);
     }
 
     [Fact]

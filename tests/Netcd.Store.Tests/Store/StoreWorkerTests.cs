@@ -35,6 +35,34 @@ public sealed class StoreWorkerTests
         Assert.Equal(2, sim.Backend.Commits);
     }
 
+    [Theory]
+    [InlineData(true,  0, 8, 9)]
+    [InlineData(true,  3, 3, 3)]
+    [InlineData(false, 0, 0, 0)]
+    public void A_background_commit_writes_small_pieces_until_the_writers_catch_up(bool isInBackground, int catchUpAt, int least, int most)
+    {
+        using var sim = new SteppedStore();
+        var value = new string('v', 2 << 20);
+        List<long> waits = [];
+        sim.Disk.SyncDirectory("/");
+        sim.Opened.Put("a", value);
+        sim.Disk.OnWaitForWrites = (_, length) =>
+        {
+            waits.Add(length);
+            if (waits.Count == catchUpAt)
+            {
+                sim.Opened.Put("b", value);
+            }
+        };
+        (isInBackground ? sim.Worker.RequestCommit : (Action)sim.Backend.Commit)();
+        sim.Scheduler.RunFor(TimeSpan.Zero);
+
+        Assert.InRange(waits.Count, least, most);
+        Assert.All(waits.Skip(1), length => Assert.Equal(256 << 10, length));
+        using var restarted = TestStore.Open(sim.Disk.CrashKeepNothing());
+        Assert.Equal([$"a={value}"], restarted.List());
+    }
+
     [Fact]
     public void A_long_compaction_pauses_between_its_slices_and_ends_with_a_commit()
     {
@@ -43,7 +71,9 @@ public sealed class StoreWorkerTests
             SteppedStore.RareCommits, new StoreOptions { CompactionSliceRecords = 10, CompactionSlicePause = pause });
         sim.PutAndCompact(1000);
         sim.FinishCompaction();
-        Assert.Equal(99 * pause, sim.Scheduler.Now);
+
+        // The index takes 30 revisions at a time, and then the file 10.
+        Assert.Equal((33 + 99) * pause, sim.Scheduler.Now);
         Assert.Equal(1, sim.Backend.Commits);
     }
 

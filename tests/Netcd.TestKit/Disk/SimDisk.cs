@@ -40,6 +40,9 @@ public sealed class SimDisk : IDisk
     /// <summary>Whether calls that make a file longer fail for lack of space.</summary>
     public bool IsFull { get; set; }
 
+    /// <summary>Whether <see cref="IDiskFile.IsOrphan"/> can be true, so that deleted files are freed in steps.</summary>
+    public bool ReportsOrphans { get; set; }
+
     /// <summary>Gets the offset and the length of each <see cref="IDiskFile.WaitForWrites"/>. It may throw.</summary>
     public Action<long, long>? OnWaitForWrites { get; set; }
 
@@ -173,7 +176,9 @@ public sealed class SimDisk : IDisk
                 file.SetLength(0);
             }
 
-            return new SimDiskFile(this, path, file, mode != DiskOpenMode.Read);
+            var opened = new SimDiskFile(this, path, file, mode != DiskOpenMode.Read);
+            file.Openers.Add(opened);
+            return opened;
         }
     }
 
@@ -354,6 +359,12 @@ public sealed class SimDisk : IDisk
             throw new IOException($"write {path}: no space left on device", 28);
         }
     }
+
+    /// <summary>The caller must hold the gate.</summary>
+    internal bool IsOrphan(SimFileNode file) => ReportsOrphans && file.Openers.Count == 1 && !Contains(_root, file);
+
+    private static bool Contains(SimNode node, SimFileNode file) =>
+        node == file || (node is SimDirectoryNode directory && directory.Names.Values.Any(inner => Contains(inner, file)));
 
     private static void Unlock(SimNode node)
     {

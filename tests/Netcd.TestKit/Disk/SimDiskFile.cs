@@ -20,6 +20,17 @@ internal sealed class SimDiskFile(SimDisk disk, string path, SimFileNode node, b
         }
     }
 
+    public bool IsOrphan
+    {
+        get
+        {
+            lock (disk.Gate)
+            {
+                return disk.IsOrphan(node);
+            }
+        }
+    }
+
     public int Read(long offset, Span<byte> buffer)
     {
         lock (disk.Gate)
@@ -135,6 +146,7 @@ internal sealed class SimDiskFile(SimDisk disk, string path, SimFileNode node, b
         lock (disk.Gate)
         {
             _closed = true;
+            node.Openers.Remove(this);
             node.Unlock(DiskLock.Flock, this);
             node.Unlock(DiskLock.SharedFlock, this);
             node.Unlock(DiskLock.OpenFileDescription, this);
@@ -145,6 +157,8 @@ internal sealed class SimDiskFile(SimDisk disk, string path, SimFileNode node, b
     {
         lock (disk.Gate)
         {
+            // A real process would get SIGBUS.
+            Base.Invariant.Check(!disk.ReportsOrphans || offset + length <= node.Content.Length, $"a map of {Path} is read beyond the file's end");
             return node.Content.Slice(offset, length);
         }
     }

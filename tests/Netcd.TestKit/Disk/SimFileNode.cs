@@ -29,6 +29,8 @@ internal sealed class SimFileNode : SimNode
 
     internal SparseBytes Content { get; }
 
+    internal HashSet<SimDiskFile> Openers { get; } = [];
+
     internal SparseBytes Synced => _synced;
 
     internal void Write(long offset, ReadOnlySpan<byte> data)
@@ -96,6 +98,7 @@ internal sealed class SimFileNode : SimNode
     {
         _locks.Clear();
         _sharers.Clear();
+        Openers.Clear();
     }
 
     internal void Unlock(DiskLock kind, SimDiskFile holder)
