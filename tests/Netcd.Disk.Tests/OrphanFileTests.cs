@@ -5,7 +5,7 @@ namespace Netcd.Disk.Tests;
 
 public sealed class OrphanFileTests : IDisposable
 {
-    private const long LengthBytes = (3 * OrphanFile.StepBytes) + 100;
+    private static readonly long LengthBytes = (3 * OrphanFile.StepBytes) + 100;
 
     private readonly TemporaryDirectory _directory = new();
     private readonly RealDisk _disk = RealDisk.Instance;
