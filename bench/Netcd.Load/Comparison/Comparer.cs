@@ -108,7 +108,8 @@ internal sealed class Comparer
         var results = _programs.Select(_ => new List<Measurement>()).ToArray();
         for (var round = 0; round < _rounds; round++)
         {
-            foreach (var (index, (name, program)) in _programs.Index())
+            // What one program leaves to the disk and the memory must not always burden the same successor.
+            foreach (var (index, (name, program)) in round % 2 == 0 ? _programs.Index() : _programs.Index().Reverse())
             {
                 var data = Path.Combine(_root, $"{name}-{round}");
                 try

@@ -36,8 +36,7 @@ public sealed class StoreMetrics
     public Histogram CompactionMilliseconds { get; } = new(Histogram.Exponential(100, 2, 14));
 
     /// <summary>
-    /// etcd_debugging_mvcc_index_compaction_pause_duration_milliseconds: index entries and records are removed
-    /// together.
+    /// etcd_debugging_mvcc_index_compaction_pause_duration_milliseconds: the slices that drop index entries.
     /// </summary>
     public Histogram IndexCompactionPauseMilliseconds { get; } = new(Histogram.Exponential(0.5, 2, 14));
 

@@ -147,6 +147,7 @@ public sealed class StoreWorker : ILoop, IDisposable
     {
         _stopping = true;
         _timer?.Dispose();
+        _store.Backend.Hurry();
         _driver.Join();
         _store.Backend.OnCommitWanted = null;
         _relief?.Stop();

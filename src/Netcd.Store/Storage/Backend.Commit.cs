@@ -37,6 +37,9 @@ public sealed partial class Backend
     // The commit whose buffer is frozen. Guarded by the commit gate.
     private BackendCommit? _pending;
 
+    // Whether somebody waits for the background loop's commit. Only a hint for its pace.
+    private volatile bool _isHurried;
+
     private volatile bool _retired;
     private volatile bool _closed;
 
@@ -77,6 +80,7 @@ public sealed partial class Backend
     public void Commit()
     {
         Invariant.Check(!_writeGate.IsHeldByCurrentThread, $"commit inside a write section");
+        Hurry();
         lock (_commitGate)
         {
             if (!_retired)
@@ -85,6 +89,9 @@ public sealed partial class Backend
             }
         }
     }
+
+    /// <summary>Lets the background loop's current commit go on at full speed. Thread safe.</summary>
+    internal void Hurry() => _isHurried = true;
 
     /// <summary>
     /// The first step of a commit: freezes the active buffer. Returns null if all changes are committed already, or if
@@ -96,6 +103,7 @@ public sealed partial class Backend
         lock (_commitGate)
         {
             FinishPending();
+            _isHurried = false;
             if (!_retired)
             {
                 Freeze();
@@ -112,7 +120,7 @@ public sealed partial class Backend
         lock (_commitGate)
         {
             ThrowIfFailed();
-            return _pending == commit ? Advance(commit, KeepsUp) : NextStep.Ended;
+            return _pending == commit ? Advance(commit, HasTime) : NextStep.Ended;
         }
     }
 
@@ -124,6 +132,7 @@ public sealed partial class Backend
     public void Retire()
     {
         Invariant.Check(!_writeGate.IsHeldByCurrentThread, $"retired inside a write section");
+        Hurry();
         lock (_commitGate)
         {
             if (!_retired)
@@ -255,6 +264,7 @@ public sealed partial class Backend
 
     private BackendView CommitAndAcquire()
     {
+        Hurry();
         lock (_commitGate)
         {
             if (!_retired)
@@ -363,8 +373,8 @@ public sealed partial class Backend
         }
     }
 
-    // Whether the running commit is well ahead of the writers who fill the next buffer.
-    private bool KeepsUp() => DirtyBytes < _options.DirtyBytesMax / 2;
+    // The running commit must stay well ahead of the writers who fill the next buffer.
+    private bool HasTime() => !_isHurried && DirtyBytes < _options.DirtyBytesMax / 2;
 
     private NextStep Advance(BackendCommit commit, Func<bool>? hasTime)
     {

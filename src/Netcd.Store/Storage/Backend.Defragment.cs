@@ -60,8 +60,13 @@ public sealed partial class Backend
             _defragmentation = job;
         }
 
-        // The copy may need the space.
-        Replaced?.Dispose();
+        Replaced?.Hurry();
+        if (!HasAmpleRoom())
+        {
+            // The copy may need the space.
+            Replaced?.Dispose();
+        }
+
         return TemporaryPath();
     }
 
@@ -121,7 +126,7 @@ public sealed partial class Backend
     /// <summary>Begins to free the old file. Views that are still open keep its map.</summary>
     internal void Free(BboltDatabase replaced, bool slowly)
     {
-        Replaced = new ReplacedDatabase(replaced, () => slowly && HasAmpleRoom());
+        Replaced = new ReplacedDatabase(replaced, () => slowly && HasAmpleRoom(), Replaced);
         Invariant.Check(_freeingLane.TryRun(Replaced), $"a lane without a limit is full");
     }
 

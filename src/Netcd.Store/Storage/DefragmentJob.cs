@@ -81,12 +81,6 @@ internal sealed class DefragmentJob(Backend backend, bool freesSlowly) : ILoop
         backend.ThrowIfRetired();
         if (_stage == Stage.Begin)
         {
-            // The last defragmentation's old file must go first, but not in one piece.
-            if (backend.Replaced?.TryShrink() == true)
-            {
-                return Stage.Begin;
-            }
-
             _temporary = backend.BeginDefragmentation(this);
             _copy = backend.OpenDatabase(_temporary);
             _copier = new BackendCopy(_copy);

@@ -9,7 +9,9 @@ namespace Netcd.Store.Storage;
 /// </summary>
 /// <param name="database">The old file.</param>
 /// <param name="mayPause">Called after each step.</param>
-internal sealed class ReplacedDatabase(BboltDatabase database, Func<bool> mayPause) : ILoop, IDisposable
+/// <param name="earlier">The job before this one in the lane. It is disposed with this one.</param>
+internal sealed class ReplacedDatabase(BboltDatabase database, Func<bool> mayPause, ReplacedDatabase? earlier)
+    : ILoop, IDisposable
 {
     // Makes 10 MB a second. Freeing has costs that no sync waits for. A virtual machine returns the cached pages to its
     // host seconds later, and its disk stood still for 120 ms after three files of 300 MB.
@@ -23,7 +25,12 @@ internal sealed class ReplacedDatabase(BboltDatabase database, Func<bool> mayPau
     // Held for a step, and while the file is closed.
     private readonly Lock _step = new();
     private volatile bool _isEnded = !database.BeginDisposeReplaced();
+    private volatile bool _isHurried;
+    private ReplacedDatabase? _earlier = earlier;
     private int _pauses;
+
+    /// <summary>Ends the pauses between steps. Thread safe.</summary>
+    public void Hurry() => _isHurried = true;
 
     public NextStep Step()
     {
@@ -36,22 +43,13 @@ internal sealed class ReplacedDatabase(BboltDatabase database, Func<bool> mayPau
                     return NextStep.Pause(Pause);
                 }
             }
-            else if (TryShrink())
+            else if (!_isEnded && database.TryShrinkReplaced())
             {
-                return mayPause() ? NextStep.Pause(StepPause) : NextStep.Disk;
+                return !_isHurried && mayPause() ? NextStep.Pause(StepPause) : NextStep.Disk;
             }
 
             Dispose();
             return NextStep.Ended;
-        }
-    }
-
-    /// <summary>Frees the next few megabytes now; false if it cannot. Thread safe.</summary>
-    public bool TryShrink()
-    {
-        lock (_step)
-        {
-            return !_isEnded && database.OpenReadTransactions == 0 && database.TryShrinkReplaced();
         }
     }
 
@@ -61,6 +59,8 @@ internal sealed class ReplacedDatabase(BboltDatabase database, Func<bool> mayPau
         _isEnded = true;
         lock (_step)
         {
+            _earlier?.Dispose();
+            _earlier = null;
             database.Dispose();
         }
     }

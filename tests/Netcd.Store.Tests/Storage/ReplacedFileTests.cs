@@ -120,22 +120,31 @@ public sealed class ReplacedFileTests : IDisposable
     }
 
     [Theory]
-    [InlineData(true)]
-    [InlineData(false)]
-    public async Task During_a_pause_the_next_defragmentation_takes_the_other_steps_and_closing_ends_them(bool closes)
+    [InlineData(true,  false)]
+    [InlineData(true,  true)]
+    [InlineData(false, false)]
+    public async Task The_next_defragmentation_ends_the_pauses_and_frees_it_at_once_only_if_room_is_short(bool hasRoom, bool closes)
     {
-        var (left, hash) = (new FileInfo(_directory.File("db")).Length, _backend.Hash());
-        var afterOneStep = left - OrphanFile.StepBytes;
-        _disk.Shrinking = bytes => left -= bytes;
+        var (steps, hash, first) = (0L, _backend.Hash(), StepsOfFile());
+        _disk.Shrinking = _ => steps++;
         var finished = _backend.DefragmentAsync(freesSlowly: true);
         _scheduler.RunFor(TimeSpan.FromMilliseconds(100));
         await finished;
-        Assert.Equal((afterOneStep, hash), (left, _backend.Hash()));
 
-        (closes ? _backend.Dispose : (Action)_backend.Defragment)();
-        Assert.InRange(left, closes ? afterOneStep : 1, closes ? afterOneStep : OrphanFile.StepBytes);
-        _scheduler.RunFor(TimeSpan.FromSeconds(1));
-        Assert.Equal(closes ? 0 : 1, _disk.OpenFiles);
+        var second = StepsOfFile();
+        _disk.Room = hasRoom ? _disk.Room : 1L << 30;
+        _backend.Defragment();
+        Assert.Equal((1, hasRoom ? 3 : 2, hash), (steps, _disk.OpenFiles, _backend.Hash()));
+        if (closes)
+        {
+            _backend.Dispose();
+            Assert.Equal(0, _disk.OpenFiles);
+        }
+
+        _scheduler.RunFor(TimeSpan.FromMilliseconds(400));
+        Assert.Equal(closes ? (1, 0) : ((hasRoom ? first : 1) + second, 1), (steps, _disk.OpenFiles));
+
+        long StepsOfFile() => (new FileInfo(_directory.File("db")).Length - 1) / OrphanFile.StepBytes;
     }
 
     private void DefragmentAndFree()

@@ -64,6 +64,25 @@ public sealed class StoreWorkerTests
     }
 
     [Fact]
+    public void A_hurry_ends_the_small_pieces_of_one_commit()
+    {
+        using var sim = new SteppedStore();
+        var waits = 0;
+        sim.Disk.OnWaitForWrites = (_, _) =>
+        {
+            waits++;
+            sim.Backend.Hurry();
+        };
+        for (var commits = 1; commits <= 2; commits++)
+        {
+            sim.Opened.Put("a", new string('v', 1 << 20));
+            sim.Worker.RequestCommit();
+            sim.Scheduler.RunFor(TimeSpan.Zero);
+            Assert.Equal(commits, waits);
+        }
+    }
+
+    [Fact]
     public void A_long_compaction_pauses_between_its_slices_and_ends_with_a_commit()
     {
         var pause = TimeSpan.FromMilliseconds(1);
