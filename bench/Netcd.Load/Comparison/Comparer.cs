@@ -62,7 +62,7 @@ internal sealed class Comparer
         }
     }
 
-    private static async Task<LoadResult> LoadAsync(string workload, LoadOptions options, UsageWindow? usage = null)
+    internal static async Task<LoadResult> LoadAsync(string workload, LoadOptions options, UsageWindow? usage = null)
     {
         var result = await WorkloadRunner.RunAsync(workload, options, usage ?? new UsageWindow("", read: null));
         return result.Errors.Count == 0
@@ -71,7 +71,7 @@ internal sealed class Comparer
     }
 
     // Dropping lines would be cheap.
-    private static async Task<bool> HasLinesAsync(string data, long puts)
+    internal static async Task<bool> HasLinesAsync(string data, long puts)
     {
         await Task.Delay(TimeSpan.FromMilliseconds(200));
         var lines = Directory.GetFiles(data, "access*.log").SelectMany(File.ReadLines)
