@@ -377,6 +377,7 @@ public sealed class Member : IMember, IDisposable
         _applier.Driver.Join();
         _upkeep.Loop.Join();
         _housekeeper.Loop.Join();
+        _housekeeper.Dispose();
         _logReader.Join();
         _core.Options.Transport?.Stop();
         _expiry.RefuseAll();

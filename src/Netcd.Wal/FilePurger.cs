@@ -14,6 +14,9 @@ public static class FilePurger
     // The share grows with the excess, so a gradual purge keeps up with any writer.
     private const int GradualShare = 32;
 
+    // With more files to go, the writer may be faster than a purge that pauses.
+    private const int UnhurriedExcessMax = 4;
+
     /// <summary>Deletes files and returns their names.</summary>
     /// <param name="disk">The disk with the files.</param>
     /// <param name="directory">The directory; a missing one counts as empty.</param>
@@ -24,7 +27,15 @@ public static class FilePurger
     /// Whether to delete only one file, or a small share of very many. The caller repeats that until none is deleted.
     /// </param>
     public static IReadOnlyList<string> Purge(
-        IDisk disk, string directory, string suffix, int max, bool onlyUnlocked, bool isGradual = false)
+        IDisk disk, string directory, string suffix, int max, bool onlyUnlocked, bool isGradual = false) =>
+        Purge(disk, directory, suffix, max, onlyUnlocked, isGradual, FreeNow);
+
+    /// <summary>
+    /// The same, but a gradual purge with little to do leaves its one file to <c>freeLater</c>, which must close it.
+    /// </summary>
+    internal static List<string> Purge(
+        IDisk disk, string directory, string suffix, int max, bool onlyUnlocked, bool isGradual,
+        Action<IDiskFile> freeLater)
     {
         var deleted = new List<string>();
         if (max == 0 || !disk.DirectoryExists(directory))
@@ -43,6 +54,7 @@ public static class FilePurger
 
         var excess = names.Count - max;
         var count = isGradual ? Math.Min(excess, 1 + (excess / GradualShare)) : excess;
+        var freeInSteps = !isGradual || count > 1 ? null : excess > UnhurriedExcessMax ? FreeNow : freeLater;
         for (var i = 0; i < count; i++)
         {
             Invariant.Check(string.CompareOrdinal(names[i], names[i + 1]) <= 0, $"{names[i]} is not the oldest file");
@@ -51,7 +63,7 @@ public static class FilePurger
             {
                 disk.DeleteFile(path);
             }
-            else if (!TryDeleteUnlocked(disk, directory, path, freesInSteps: isGradual && count == 1))
+            else if (!TryDeleteUnlocked(disk, directory, path, freeInSteps))
             {
                 break;
             }
@@ -62,26 +74,41 @@ public static class FilePurger
         return deleted;
     }
 
-    private static bool TryDeleteUnlocked(IDisk disk, string directory, string path, bool freesInSteps)
+    // Without freeInSteps, closing the file frees all blocks at once, and the log's syncs wait for that.
+    private static bool TryDeleteUnlocked(IDisk disk, string directory, string path, Action<IDiskFile>? freeInSteps)
     {
-        using var file = disk.Open(path, DiskOpenMode.ReadWrite);
-        if (!file.TryLock(DiskLock.OpenFileDescription))
+        var file = disk.Open(path, DiskOpenMode.ReadWrite);
+        try
         {
-            return false;
-        }
-
-        disk.DeleteFile(path);
-        if (freesInSteps && file.Length > OrphanFile.StepBytes)
-        {
-            // Closing it would free all blocks at once, and the log's syncs would wait for that. A crash must not bring
-            // back a shortened segment, because a start reads all of them.
-            disk.SyncDirectory(directory);
-            while (OrphanFile.TryShrink(file))
+            if (!file.TryLock(DiskLock.OpenFileDescription))
             {
-                // Other syncs get their turn between two steps.
+                return false;
             }
+
+            disk.DeleteFile(path);
+            if (freeInSteps is not null && file.Length > OrphanFile.StepBytes)
+            {
+                // A crash must not bring back a shortened segment, because a start reads all of them.
+                disk.SyncDirectory(directory);
+                freeInSteps(file);
+                file = null;
+            }
+
+            return true;
+        }
+        finally
+        {
+            file?.Dispose();
+        }
+    }
+
+    private static void FreeNow(IDiskFile file)
+    {
+        while (OrphanFile.TryShrink(file))
+        {
+            // Other syncs get their turn between two steps.
         }
 
-        return true;
+        file.Dispose();
     }
 }

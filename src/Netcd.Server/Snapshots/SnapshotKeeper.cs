@@ -16,7 +16,7 @@ namespace Netcd.Server.Snapshots;
 /// deleted. The applier decides, and the housekeeping loop saves and purges.
 /// </summary>
 internal sealed class SnapshotKeeper(
-    MemberCore core, BootResult boot, SnapshotDirectory snapshots, ChoreLoop housekeeper)
+    MemberCore core, BootResult boot, SnapshotDirectory snapshots, ChoreLoop housekeeper, LogPurger purger)
 {
     private readonly WriteAheadLog _log = boot.Log;
     private LogIndex _onDisk = boot.Snapshot.Metadata.Index;
@@ -29,8 +29,6 @@ internal sealed class SnapshotKeeper(
 
     // No follower needs the log up to here any more. Written by the raft loop, read by the housekeeper.
     private ulong _unneeded;
-
-    private volatile bool _isPurgingLog;
 
     // The newest snapshot on disk.
     private LogIndex _saved;
@@ -86,9 +84,6 @@ internal sealed class SnapshotKeeper(
             Remind?.Invoke();
         }
     }
-
-    /// <summary>Whether <see cref="PurgeLog"/> may have more to do. Thread safe.</summary>
-    internal bool IsPurgingLog => _isPurgingLog;
 
     internal bool IsDue(LogIndex applied) =>
         applied > _inMemory + MemberLimits.MemorySnapshotEntries || IsDiskSnapshotDue(applied)
@@ -172,17 +167,11 @@ internal sealed class SnapshotKeeper(
         PurgeLog();
     }
 
-    /// <summary>
-    /// Deletes some segments of the log. Freeing one can hold up the log's syncs for 40 ms, so after a burst of writes
-    /// they are not all deleted at once, unless space is short.
-    /// </summary>
+    /// <summary>Deletes some segments of the log.</summary>
     internal void PurgeLog()
     {
         housekeeper.CheckOwner();
-        var isGradual = !_log.IsShortOfSpace;
-        var deleted = FilePurger.Purge(
-            core.Options.Disk, core.Layout.Wal, ".wal", core.Options.WalFilesMax, onlyUnlocked: true, isGradual);
-        _isPurgingLog = isGradual && deleted.Count > 0;
+        purger.Purge(_log.IsShortOfSpace);
     }
 
     private void Raise(Need need)

@@ -16,11 +16,12 @@ namespace Netcd.Server.Upkeep;
 /// The background work that waits for the disk: preparing log segments, saving snapshots, purging. It has a loop of its
 /// own. Any thread may call the methods.
 /// </summary>
-internal sealed class Housekeeper
+internal sealed class Housekeeper : IDisposable
 {
     private readonly MemberCore _core;
     private readonly MvccStore _store;
     private readonly WriteAheadLog _log;
+    private readonly LogPurger _purger;
     private readonly LogIndex _storedAtStart;
 
     internal Housekeeper(MemberCore core, BootResult boot)
@@ -33,7 +34,8 @@ internal sealed class Housekeeper
             options.Disk,
             boot.Layout.Snapshots,
             new PhaseTimer(options.Time, metrics.SnapshotEncodeSeconds, null, metrics.SnapshotSyncSeconds));
-        Snapshots = new SnapshotKeeper(core, boot, SnapshotFiles, Loop);
+        _purger = new LogPurger(options.Disk, boot.Layout.Wal, options.WalFilesMax);
+        Snapshots = new SnapshotKeeper(core, boot, SnapshotFiles, Loop, _purger);
     }
 
     internal ChoreLoop Loop { get; }
@@ -42,13 +44,21 @@ internal sealed class Housekeeper
 
     internal SnapshotKeeper Snapshots { get; }
 
+    /// <summary>The loop must have ended.</summary>
+    public void Dispose() => _purger.Dispose();
+
     internal void Ticked(ulong ticks)
     {
+        if (_purger.IsFreeing)
+        {
+            Loop.PostOnce(_purger.FreeStep);
+        }
+
         if (ticks % MemberLimits.UpkeepRoundTicks == 0)
         {
             PrepareLog();
             Snapshots.RemindIfWaiting();
-            if (Snapshots.IsPurgingLog)
+            if (_purger.IsPurging)
             {
                 Loop.PostOnce(Snapshots.PurgeLog);
             }

@@ -18,6 +18,27 @@ internal sealed class Bounds(World world)
         $"{run.Machine.Name} still has {run.Member.ProposalsPending} proposals, {run.Member.Watchers.StreamCount} watch streams, "
         + $"{run.Member.Watchers.WatcherCount} watchers and {run.Member.Store.Backend.OpenReadTransactions} states of its database\n";
 
+    /// <summary>The space that deleted segments of the log still take.</summary>
+    public static long UnfreedLogBytes(MemberRun run) => run.Disk.UnfreedBytes("/data/member/wal");
+
+    /// <summary>Checks after the faults that each member goes on freeing the segment that it has deleted.</summary>
+    public async Task CheckFreeingAsync()
+    {
+        foreach (var run in world.Cluster.Running.ToList())
+        {
+            var (bytes, since) = (UnfreedLogBytes(run), world.Now);
+            while (bytes > 0 && run.IsUp && UnfreedLogBytes(run) == bytes)
+            {
+                if (world.Now - since > TimeSpan.FromSeconds(10))
+                {
+                    world.Fail("space", $"{run.Machine.Name} does not free {bytes} bytes of a deleted segment");
+                }
+
+                await world.DelayAsync(TimeSpan.FromMilliseconds(20));
+            }
+        }
+    }
+
     public void Check(MemberRun run)
     {
         var member = run.Member;

@@ -47,6 +47,7 @@ internal sealed class MemberChecks(World world, Prng prng)
     public async Task FinishAsync()
     {
         await _defragmentations.FinishAsync();
+        await _bounds.CheckFreeingAsync();
         var convergence = new Convergence(world);
         while (!convergence.IsReached() || world.Cluster.Running.Any(run => run.Member.Store.IsCompacting || !Bounds.IsAtRest(run)))
         {

@@ -165,6 +165,10 @@ internal sealed class MemberRun : IAccessLogOutput
                 _api?.Dispose();
                 Transport.Service = null;
                 _member.Dispose();
+                if (IsUp && Checks.Bounds.UnfreedLogBytes(this) > 0)
+                {
+                    _world.Fail("space", $"{Machine.Name} has stopped, but holds a deleted segment");
+                }
             }
 
             await Transport.DisposeAsync();

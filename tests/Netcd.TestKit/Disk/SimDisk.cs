@@ -52,6 +52,18 @@ public sealed class SimDisk : IDisk
     // Guards everything reachable from this disk.
     internal Lock Gate { get; } = new();
 
+    internal Dictionary<SimDiskFile, SimFileNode> OpenFiles { get; } = [];
+
+    /// <summary>The length of the files that were opened in a directory, have lost their names, and are still open.</summary>
+    public long UnfreedBytes(string directory)
+    {
+        lock (Gate)
+        {
+            return OpenFiles.Where(open => open.Key.Path.StartsWith(directory + "/", StringComparison.Ordinal) && !Contains(_root, open.Value))
+                .Select(static open => open.Value).Distinct().Sum(static file => file.Content.Length);
+        }
+    }
+
     /// <summary>Returns how often this kind of call was made.</summary>
     public int Calls(SimCall call)
     {
@@ -137,6 +149,7 @@ public sealed class SimDisk : IDisk
             ForgetFaults();
             _off = false;
             Unlock(_root);
+            OpenFiles.Clear();
         }
     }
 
@@ -178,6 +191,7 @@ public sealed class SimDisk : IDisk
 
             var opened = new SimDiskFile(this, path, file, mode != DiskOpenMode.Read);
             file.Openers.Add(opened);
+            OpenFiles[opened] = file;
             return opened;
         }
     }

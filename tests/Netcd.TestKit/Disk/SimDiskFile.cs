@@ -147,6 +147,7 @@ internal sealed class SimDiskFile(SimDisk disk, string path, SimFileNode node, b
         {
             _closed = true;
             node.Openers.Remove(this);
+            disk.OpenFiles.Remove(this);
             node.Unlock(DiskLock.Flock, this);
             node.Unlock(DiskLock.SharedFlock, this);
             node.Unlock(DiskLock.OpenFileDescription, this);

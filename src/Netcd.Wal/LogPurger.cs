@@ -1,0 +1,56 @@
+using Netcd.Disk;
+
+namespace Netcd.Wal;
+
+/// <summary>
+/// Deletes old segments of a log at a pace that its syncs hardly notice. A put waits for up to five syncs in a row, so
+/// it takes 60 ms if each of them meets a step of freeing. One thread calls the methods; any may read the properties.
+/// </summary>
+/// <param name="disk">The disk with the log.</param>
+/// <param name="directory">The log's directory.</param>
+/// <param name="filesMax">How many segments to keep; 0 means no limit.</param>
+public sealed class LogPurger(IDisk disk, string directory, int filesMax) : IDisposable
+{
+    // A segment whose deletion is durable, and which still has blocks.
+    private volatile IDiskFile? _deleted;
+    private volatile bool _isPurging;
+
+    /// <summary>Whether <see cref="Purge"/> may have more to do.</summary>
+    public bool IsPurging => _isPurging;
+
+    /// <summary>Whether <see cref="FreeStep"/> has more to do.</summary>
+    public bool IsFreeing => _deleted is not null;
+
+    /// <summary>Deletes some segments once the last one is freed. If space is short, it frees all at once.</summary>
+    public void Purge(bool isShortOfSpace)
+    {
+        if (isShortOfSpace)
+        {
+            FreeRest();
+        }
+
+        if (!IsFreeing)
+        {
+            var names = FilePurger.Purge(
+                disk, directory, ".wal", filesMax, onlyUnlocked: true, !isShortOfSpace, file => _deleted = file);
+            _isPurging = !isShortOfSpace && names.Count > 0;
+        }
+    }
+
+    /// <summary>Frees a few megabytes of the segment that was deleted last.</summary>
+    public void FreeStep()
+    {
+        if (_deleted is { } file && !OrphanFile.TryShrink(file))
+        {
+            FreeRest();
+        }
+    }
+
+    public void Dispose() => FreeRest();
+
+    private void FreeRest()
+    {
+        _deleted?.Dispose();
+        _deleted = null;
+    }
+}
