@@ -9,9 +9,6 @@ internal sealed class DefragmentChecks(World world, Prng prng)
 {
     private const long AmpleBytes = 1L << 40;
 
-    // Without faults, a member has asked the others and begun within this time.
-    private static readonly TimeSpan Decision = TimeSpan.FromSeconds(1);
-
     private readonly DefragmentRule? _rule = world.Setup.Options.AutoDefragment;
     private readonly Dictionary<MemberRun, Seen> _seen = [];
 
@@ -57,6 +54,7 @@ internal sealed class DefragmentChecks(World world, Prng prng)
         var isDue = _rule is { } rule && run.IsServing && !seen.IsRunning && WhyNot(run, rule) is null && !seen.IsShortOfRoom;
         seen.DueSince = isDue ? seen.DueSince ?? world.Now : null;
         seen.LeadsSince = run.Member.Leader == run.Member.Id ? seen.LeadsSince ?? world.Now : null;
+        seen.BusySince = run.Member.Defragmenter.State == DefragmentState.Busy ? seen.BusySince ?? world.Now : null;
 
         // The copy would fit, but the log could not go on.
         if (!seen.IsFinished)
@@ -98,7 +96,7 @@ internal sealed class DefragmentChecks(World world, Prng prng)
             {
                 world.Fail("auto-defrag", $"{name} begins while {other.Machine.Name} defragments");
             }
-            else if (!world.HasHadFault && world.Now - seen.LeadsSince > Decision && world.Now - state.DueSince > Decision)
+            else if (seen.LeadsSince < seen.BusySince && state.DueSince < seen.BusySince && WhyNot(other, rule) is null)
             {
                 world.Fail("auto-defrag", $"the leader {name} begins before {other.Machine.Name}");
             }
@@ -127,6 +125,9 @@ internal sealed class DefragmentChecks(World world, Prng prng)
         public TimeSpan? DueSince { get; set; }
 
         public TimeSpan? LeadsSince { get; set; }
+
+        /// <summary>A member becomes busy before it asks the others.</summary>
+        public TimeSpan? BusySince { get; set; }
 
         public void Started() => started();
 

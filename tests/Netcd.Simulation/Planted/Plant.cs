@@ -164,4 +164,21 @@ public enum Plant
 
     /// <summary>A stream whose token a snapshot has dropped stays open, and refuses all new watchers.</summary>
     LostTokenKeepsItsStream,
+
+    // Space and the access log.
+
+    /// <summary>A member defragments by the rule although another has answered that it does.</summary>
+    TwoDefragmentAtOnce,
+
+    /// <summary>A leader defragments although a follower waits for its turn.</summary>
+    LeaderDefragmentsFirst,
+
+    /// <summary>The rule leaves no room on the disk for the log.</summary>
+    DefragmentationIgnoresLog,
+
+    /// <summary>A deleted segment stays open, so its space never comes back.</summary>
+    DeletedSegmentNotFreed,
+
+    /// <summary>A change gets no line in the access log if many requests followed before it was applied.</summary>
+    DisplacedAuthorForgotten,
 }
