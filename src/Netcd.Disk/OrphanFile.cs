@@ -8,7 +8,7 @@ namespace Netcd.Disk;
 /// </summary>
 public static class OrphanFile
 {
-    /// <summary>A step of this size delays another file's sync by about a millisecond.</summary>
+    /// <summary>A step of this size delays another file's sync by 1 to 5 ms.</summary>
     public static long StepBytes => Knob.Of(4 << 20, least: 4096, name: "OrphanStepBytes");
 
     /// <summary>

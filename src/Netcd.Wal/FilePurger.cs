@@ -14,9 +14,6 @@ public static class FilePurger
     // The share grows with the excess, so a gradual purge keeps up with any writer.
     private const int GradualShare = 32;
 
-    // With more files to go, the writer may be faster than a purge that pauses.
-    private const int UnhurriedExcessMax = 4;
-
     /// <summary>Deletes files and returns their names.</summary>
     /// <param name="disk">The disk with the files.</param>
     /// <param name="directory">The directory; a missing one counts as empty.</param>
@@ -31,11 +28,11 @@ public static class FilePurger
         Purge(disk, directory, suffix, max, onlyUnlocked, isGradual, FreeNow);
 
     /// <summary>
-    /// The same, but a gradual purge with little to do leaves its one file to <c>freeLater</c>, which must close it.
+    /// The same, but a gradual purge of one file leaves its blocks to <c>free</c>, which must close the file.
     /// </summary>
     internal static List<string> Purge(
         IDisk disk, string directory, string suffix, int max, bool onlyUnlocked, bool isGradual,
-        Action<IDiskFile> freeLater)
+        Action<IDiskFile> free)
     {
         var deleted = new List<string>();
         if (max == 0 || !disk.DirectoryExists(directory))
@@ -54,7 +51,7 @@ public static class FilePurger
 
         var excess = names.Count - max;
         var count = isGradual ? Math.Min(excess, 1 + (excess / GradualShare)) : excess;
-        var freeInSteps = !isGradual || count > 1 ? null : excess > UnhurriedExcessMax ? FreeNow : freeLater;
+        var freeInSteps = isGradual && count == 1 ? free : null;
         for (var i = 0; i < count; i++)
         {
             Invariant.Check(string.CompareOrdinal(names[i], names[i + 1]) <= 0, $"{names[i]} is not the oldest file");

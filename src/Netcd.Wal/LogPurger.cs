@@ -1,4 +1,5 @@
 using Netcd.Disk;
+using Netcd.Wal.Segments;
 
 namespace Netcd.Wal;
 
@@ -11,6 +12,14 @@ namespace Netcd.Wal;
 /// <param name="filesMax">How many segments to keep; 0 means no limit.</param>
 public sealed class LogPurger(IDisk disk, string directory, int filesMax) : IDisposable
 {
+    private const string Suffix = ".wal";
+
+    // With more files to go, the writer may be faster than a purge that pauses.
+    private const int WaitingFilesMax = 3;
+
+    // With less, the database may need the space.
+    private const long AmpleFreeBytes = 1L << 30;
+
     // A segment whose deletion is durable, and which still has blocks.
     private volatile IDiskFile? _deleted;
     private volatile bool _isPurging;
@@ -29,11 +38,13 @@ public sealed class LogPurger(IDisk disk, string directory, int filesMax) : IDis
             FreeRest();
         }
 
+        FinishUnlessItCanWait();
         if (!IsFreeing)
         {
             var names = FilePurger.Purge(
-                disk, directory, ".wal", filesMax, onlyUnlocked: true, !isShortOfSpace, file => _deleted = file);
+                disk, directory, Suffix, filesMax, onlyUnlocked: true, !isShortOfSpace, file => _deleted = file);
             _isPurging = !isShortOfSpace && names.Count > 0;
+            FinishUnlessItCanWait();
         }
     }
 
@@ -47,6 +58,30 @@ public sealed class LogPurger(IDisk disk, string directory, int filesMax) : IDis
     }
 
     public void Dispose() => FreeRest();
+
+    private void FinishUnlessItCanWait()
+    {
+        if (IsFreeing && !CanWait())
+        {
+            while (IsFreeing)
+            {
+                FreeStep();
+            }
+        }
+    }
+
+    private bool CanWait()
+    {
+        try
+        {
+            var files = disk.List(directory).Count(static name => SegmentName.HasForm(name, Suffix));
+            return files - filesMax <= WaitingFilesMax && disk.FreeBytes(directory) >= AmpleFreeBytes;
+        }
+        catch (Exception problem) when (problem is IOException or UnauthorizedAccessException)
+        {
+            return false;
+        }
+    }
 
     private void FreeRest()
     {

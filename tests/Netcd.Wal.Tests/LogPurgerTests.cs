@@ -51,6 +51,20 @@ public sealed class LogPurgerTests : IDisposable
         Assert.True(_purger.IsPurging);
     }
 
+    [Theory]
+    [InlineData(3, 1L << 30,       4, 10)]
+    [InlineData(5, 1L << 30,       5, 0)]
+    [InlineData(3, (1L << 30) - 1, 3, 0)]
+    public void A_burst_of_writes_or_a_disk_that_fills_ends_the_pauses(int added, long room, int left, long unfreed)
+    {
+        AddSegments(2);
+        _purger.Purge(isShortOfSpace: false);
+        AddSegments(added, first: 2);
+        _disk.FreeSpaceBytes = room;
+        _purger.Purge(isShortOfSpace: false);
+        Assert.Equal((left, unfreed), State);
+    }
+
     [Fact]
     public void A_lack_of_space_frees_everything_at_once()
     {
@@ -82,9 +96,9 @@ public sealed class LogPurgerTests : IDisposable
         Assert.Equal((1, 0), State);
     }
 
-    private void AddSegments(int count)
+    private void AddSegments(int count, int first = 0)
     {
-        for (var i = 0; i < count; i++)
+        for (var i = first; i < first + count; i++)
         {
             using var file = _disk.Open($"{Wal}/{i:x16}-{i:x16}.wal", DiskOpenMode.Create);
             file.SetLength(10 << 20);

@@ -53,6 +53,9 @@ internal sealed class DefragmentChecks(World world, Prng prng)
         var seen = _seen[run];
         var isDue = _rule is { } rule && run.IsServing && !seen.IsRunning && WhyNot(run, rule) is null && !seen.IsShortOfRoom;
         seen.DueSince = isDue ? seen.DueSince ?? world.Now : null;
+
+        // A member that has found its disk full lets the leader go first, until it looks again.
+        seen.WaitsSince = isDue && run.Member.Defragmenter.Obstacle != DefragmentObstacle.Disk ? seen.WaitsSince ?? world.Now : null;
         seen.LeadsSince = run.Member.Leader == run.Member.Id ? seen.LeadsSince ?? world.Now : null;
         seen.BusySince = run.Member.Defragmenter.State == DefragmentState.Busy ? seen.BusySince ?? world.Now : null;
 
@@ -96,13 +99,13 @@ internal sealed class DefragmentChecks(World world, Prng prng)
             {
                 world.Fail("auto-defrag", $"{name} begins while {other.Machine.Name} defragments");
             }
-            else if (seen.LeadsSince < seen.BusySince && state.DueSince < seen.BusySince && WhyNot(other, rule) is null)
+            else if (seen.LeadsSince < seen.BusySince && state.WaitsSince < seen.BusySince && WhyNot(other, rule) is null)
             {
                 world.Fail("auto-defrag", $"the leader {name} begins before {other.Machine.Name}");
             }
         }
 
-        (seen.IsRunning, seen.DueSince) = (true, null);
+        (seen.IsRunning, seen.DueSince, seen.WaitsSince) = (true, null, null);
     }
 
     private void OnEnded(MemberRun run, TimeSpan? took)
@@ -123,6 +126,8 @@ internal sealed class DefragmentChecks(World world, Prng prng)
         public long? EndedAt { get; set; }
 
         public TimeSpan? DueSince { get; set; }
+
+        public TimeSpan? WaitsSince { get; set; }
 
         public TimeSpan? LeadsSince { get; set; }
 

@@ -46,8 +46,8 @@ internal sealed class MemberChecks(World world, Prng prng)
     /// <summary>Compares the members when all is quiet, and stops them in order.</summary>
     public async Task FinishAsync()
     {
-        await _defragmentations.FinishAsync();
         await _bounds.CheckFreeingAsync();
+        await _defragmentations.FinishAsync();
         var convergence = new Convergence(world);
         while (!convergence.IsReached() || world.Cluster.Running.Any(run => run.Member.Store.IsCompacting || !Bounds.IsAtRest(run)))
         {
