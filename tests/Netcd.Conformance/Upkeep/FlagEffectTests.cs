@@ -95,7 +95,7 @@ public sealed class FlagEffectTests
         string[] old;
         while ((old = Directory.GetFiles(directory.Path, "etcd-*.log")).Length == 0)
         {
-            Assert.True(clock.Elapsed < Patience, $"{new FileInfo(log).Length} bytes and no rotation");
+            Assert.True(clock.Elapsed < Patience, "the log is not rotated");
             await client.RangeAsync(range);
         }
 
