@@ -23,16 +23,10 @@ public static class FilePurger
     /// <param name="isGradual">
     /// Whether to delete only one file, or a small share of very many. The caller repeats that until none is deleted.
     /// </param>
+    /// <param name="free">If a gradual purge deletes one large segment, this gets it, and must close it.</param>
     public static IReadOnlyList<string> Purge(
-        IDisk disk, string directory, string suffix, int max, bool onlyUnlocked, bool isGradual = false) =>
-        Purge(disk, directory, suffix, max, onlyUnlocked, isGradual, FreeNow);
-
-    /// <summary>
-    /// The same, but a gradual purge of one file leaves its blocks to <c>free</c>, which must close the file.
-    /// </summary>
-    internal static List<string> Purge(
-        IDisk disk, string directory, string suffix, int max, bool onlyUnlocked, bool isGradual,
-        Action<IDiskFile> free)
+        IDisk disk, string directory, string suffix, int max, bool onlyUnlocked, bool isGradual = false,
+        Action<IDiskFile>? free = null)
     {
         var deleted = new List<string>();
         if (max == 0 || !disk.DirectoryExists(directory))
@@ -97,15 +91,5 @@ public static class FilePurger
         {
             file?.Dispose();
         }
-    }
-
-    private static void FreeNow(IDiskFile file)
-    {
-        while (OrphanFile.TryShrink(file))
-        {
-            // Other syncs get their turn between two steps.
-        }
-
-        file.Dispose();
     }
 }

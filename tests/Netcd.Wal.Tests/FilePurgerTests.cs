@@ -22,7 +22,14 @@ public sealed class FilePurgerTests
         File.WriteAllBytes(directory.File("0000000000000001-0000000000000009.wal"), []);
         using var reader = isRead ? RealDisk.Instance.Open(old, DiskOpenMode.Read) : null;
 
-        Assert.Single(FilePurger.Purge(Observe<IDisk>(RealDisk.Instance), directory.Path, ".wal", 1, onlyUnlocked: true, isGradual: true));
+        using var purger = new LogPurger(Observe<IDisk>(RealDisk.Instance), directory.Path, filesMax: 1);
+        purger.Purge(isShortOfSpace: false);
+        while (purger.IsFreeing)
+        {
+            purger.FreeStep();
+        }
+
+        Assert.NotEqual(old, Assert.Single(Directory.GetFiles(directory.Path)));
         Assert.Equal(calls, string.Join(' ', _calls.Where(name => name is "DeleteFile" or "SyncDirectory" or "SetLength")));
         Assert.Equal(isRead ? SegmentBytes : null, reader?.Length);
     }
