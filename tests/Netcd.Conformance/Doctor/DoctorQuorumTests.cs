@@ -105,7 +105,7 @@ public sealed class DoctorQuorumTests
 
         var run = await DoctorRun.OfAsync(cluster);
 
-        run.Names(1, "version-skew", "m1 runs 3.4.23", "m2 runs 3.5.30");
+        run.Names(1, "version-skew", "m1 runs 3.4.23", $"m2 runs {(await cluster.Members[1].Client.StatusAsync()).Version}");
         Assert.Equal(["backups"], run.Each("notChecked", "subject").Where(one => !one.Contains("disk", StringComparison.Ordinal)));
     }
 
