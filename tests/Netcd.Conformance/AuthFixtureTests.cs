@@ -86,8 +86,8 @@ public sealed class AuthFixtureTests
         var differences = new List<string>();
         foreach (var (path, request) in Calls)
         {
-            var expected = await AskAsync(goClient.Channel, path, request, options);
-            var given = await AskAsync(ourClient.Channel, path, request, options);
+            var expected = await AskAsync(goClient, path, request, options);
+            var given = await AskAsync(ourClient, path, request, options);
 
             // As in etcd 3.7, this needs no user.
             if (request is AuthStatusRequest && !withUnknownToken)
@@ -150,17 +150,17 @@ public sealed class AuthFixtureTests
             : new RequestOp { RequestPut = (PutRequest)request };
 
     // The responses of allowed calls have their own tests.
-    private static async Task<string> AskAsync(GrpcChannel channel, string path, IMessage request, CallOptions options)
+    private static async Task<string> AskAsync(V3Client client, string path, IMessage request, CallOptions options)
     {
         for (var attempt = 1; ; attempt++)
         {
             try
             {
-                await channel.CallAsync(path, request.ToByteArray(), options);
+                await client.Channel.CallAsync(path, request.ToByteArray(), options);
                 return "OK";
             }
             catch (GrpcException outOfTime)
-                when (Transient.IsSaidIn(outOfTime.Status.Message) && attempt < AttemptsMax)
+                when (Transient.IsSaidIn(outOfTime.Status.Message) && client.MayRepeat && attempt < AttemptsMax)
             {
                 // A call without a user changes nothing, so it can be repeated.
             }

@@ -1,3 +1,4 @@
+using Netcd.Conformance.Auth;
 using Netcd.Conformance.Clients.Stress;
 using Netcd.Conformance.Histories;
 using Netcd.Conformance.Kubernetes;
@@ -10,7 +11,7 @@ namespace Netcd.Conformance;
 
 /// <summary>
 /// The entry point of <c>tools/histories</c>, <c>tools/kubernetes</c>, <c>tools/compare-trust</c>,
-/// <c>bench/recovery</c>, <c>bench/clients</c> and <c>bench/kubernetes</c>. The first argument selects the program.
+/// <c>bench/recovery</c>, <c>bench/clients</c>, <c>bench/logins</c> and <c>bench/kubernetes</c>. The first argument selects the program.
 /// </summary>
 internal static class EntryPoint
 {
@@ -23,6 +24,7 @@ internal static class EntryPoint
             ["clients", .. var rest] => await StressProgram.RunAsync(rest),
             ["kubernetes", .. var rest] => await KubernetesProgram.RunAsync(rest),
             ["kubernetes-load", .. var rest] => await LoadProgram.RunAsync(rest),
+            ["logins"] => await LoginRateProgram.RunAsync(),
             ["trust", .. var rest] => await TrustProgram.RunAsync(rest),
             _ => await HistoryProgram.RunAsync(arguments),
         };

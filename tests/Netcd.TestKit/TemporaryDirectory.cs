@@ -7,5 +7,9 @@ public sealed class TemporaryDirectory : IDisposable
 
     public string File(string name) => System.IO.Path.Combine(Path, name);
 
-    public void Dispose() => Directory.Delete(Path, recursive: true);
+    public void Dispose()
+    {
+        TestLogs.AddFiles(Path);
+        Directory.Delete(Path, recursive: true);
+    }
 }

@@ -5,6 +5,7 @@ using Netcd.TestKit;
 namespace Netcd.Tidy;
 
 /// <summary>Checks that the planted faults stay out of the product, and tests <c>tests/plants</c>, which puts them into a copy.</summary>
+[Trait(TestGroup.Name, TestGroup.Slow)]
 public sealed partial class PlantTests : IDisposable
 {
     private const string Source = "src/Netcd.Wal/Log.cs";

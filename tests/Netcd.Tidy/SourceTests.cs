@@ -50,8 +50,8 @@ public sealed partial class SourceTests
                     or "tests/Netcd.Conformance/Scripts/LinterTheoryAttribute.cs"
                     or "tests/Netcd.Conformance/Backups/S3FactAttribute.cs"
                     or "tests/Netcd.Conformance/Kubernetes/KubernetesFactAttribute.cs"
-                    or "tests/Netcd.Kubernetes.Tests/Support/GoldenFactAttribute.cs"))
-                .Where(file => Checkout.Text(file).Contains("Skip = ", StringComparison.Ordinal)));
+                    or "tests/Netcd.Tools.Tests/Kubernetes/Support/GoldenFactAttribute.cs"))
+                .Where(file => SkipProperty().IsMatch(Checkout.Text(file))));
 
     [Fact]
     public void Unsafe_code_and_native_calls_are_in_two_folders()
@@ -60,7 +60,7 @@ public sealed partial class SourceTests
             .Where(file => !file.StartsWith("src/Netcd.Disk/Unsafe/", StringComparison.Ordinal))
             .Where(file => !file.StartsWith("src/Netcd.Native/", StringComparison.Ordinal))
             .Where(file => file is not ("bench/Netcd.Load/LoadSystemCalls.cs"
-                or "tests/Netcd.Fuzzing/Engine/LibFuzzer.cs" or "tests/Netcd.Tidy/SourceTests.cs"))
+                or "tests/Netcd.Fuzzing/Engine/LibFuzzer.cs" or "tests/Netcd.TestRunner/Orphans.cs" or "tests/Netcd.Tidy/SourceTests.cs"))
             .Where(file => UnsafeCode().IsMatch(Checkout.Text(file)));
         Assert.Empty(outside);
     }
@@ -94,6 +94,9 @@ public sealed partial class SourceTests
 
     [GeneratedRegex(@"\bunsafe\s+(class|struct|static|partial|void|fixed)|\[(Dll|Library)Import|\bUnsafe\.(As|Add|Read|Write)\b")]
     private static partial Regex UnsafeCode();
+
+    [GeneratedRegex(@"\bSkip = ")]
+    private static partial Regex SkipProperty();
 
     [GeneratedRegex("/(Models|Helpers|Utils|Common|Misc)/")]
     private static partial Regex VagueFolder();

@@ -66,14 +66,14 @@ internal sealed class AuthCalls(V3Client client)
     public Task<string> PutAsync(string key) =>
         AskAsync("KV/Put", new PutRequest { Key = V3Client.Bytes(key), Value = V3Client.Bytes("v") });
 
-    // A member without a leader, or without enough time, gives no usable result, so the call is repeated.
+    // A member without a leader, or without enough time, gives no usable result, so the call is repeated if that was expected.
     private async Task<(string Verdict, bool AskedAgain)> DecideAsync(string method, IMessage request)
     {
         var cell = new Cell($"/etcdserverpb.{method}", request);
         var verdict = await Probe.AskAsync(client, cell, Options.Metadata);
         var askedAgain = false;
         var clock = Stopwatch.StartNew();
-        while (Transient.IsSaidIn(verdict) && clock.Elapsed < RetryLimit)
+        while (Transient.IsSaidIn(verdict) && client.MayRepeat && clock.Elapsed < RetryLimit)
         {
             await Task.Delay(RetryPause);
             verdict = await Probe.AskAsync(client, cell, Options.Metadata);

@@ -125,6 +125,7 @@ public sealed class AuthClusterTests
         await ExpectAsync("first");
 
         // The sockets of a paused member take thousands of entries, but a new leader sends it only one.
+        cluster.ExpectFailures();
         await ProcessRunner.RunAsync("kill", ["-STOP", $"{laggard.Server.ProcessId}"]);
         await auth.AskAsync("Maintenance/MoveLeader", new MoveLeaderRequest { TargetID = nextId });
         await auth.AddRoleAsync("unrelated");

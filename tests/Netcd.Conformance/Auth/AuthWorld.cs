@@ -116,7 +116,7 @@ internal sealed class AuthWorld : IAsyncDisposable
         while (true)
         {
             var answer = await Probe.AskAsync(ClientOf(identity), cell, await MetadataAsync(identity));
-            if (Transient.IsSaidIn(answer) && repetitions < RepetitionsMax)
+            if (Transient.IsSaidIn(answer) && Plain.MayRepeat && repetitions < RepetitionsMax)
             {
                 // It is unknown whether the call was carried out, so the next result may be that of a repetition.
                 repetitions++;

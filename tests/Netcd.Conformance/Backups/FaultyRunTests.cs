@@ -1,5 +1,6 @@
 using Netcd.Conformance.Cluster;
 using Netcd.Conformance.Infrastructure;
+using Netcd.TestKit;
 using Xunit.Abstractions;
 
 namespace Netcd.Conformance.Backups;
@@ -24,18 +25,21 @@ public static class FaultyRunTests
             TimeSpan.FromMinutes(1));
     }
 
+    [StartsEarly]
     public sealed class NetcdToS3(ITestOutputHelper output)
     {
         [S3Fact]
         public Task Random_moments_equal_the_model() => WithS3Async(ServerKind.Netcd, output);
     }
 
+    [StartsEarly]
     public sealed class GoToS3(ITestOutputHelper output)
     {
         [S3Fact]
         public Task Random_moments_equal_the_model() => WithS3Async(ServerKind.Go, output);
     }
 
+    [StartsEarly]
     public sealed class NetcdToDirectory(ITestOutputHelper output)
     {
         [Fact]

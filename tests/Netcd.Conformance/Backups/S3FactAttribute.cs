@@ -8,7 +8,7 @@ internal sealed class S3FactAttribute : FactAttribute
     {
         if (!File.Exists(S3Server.Program))
         {
-            Skip = "left out (SeaweedFS is missing: install micromamba, then run ./test)";
+            Skip = "left out (SeaweedFS is missing: install micromamba, then run ./test --all)";
         }
     }
 }

@@ -7,6 +7,7 @@ using Netcd.TestKit;
 namespace Netcd.Conformance.Backups;
 
 /// <summary>What makes a backup take a snapshot, begin a new timeline, or refuse.</summary>
+[StartsEarly]
 public sealed class TimelineTests
 {
     /// <summary>The restored cluster has the same ID and ports, and writes past the end of the backup.</summary>

@@ -2,10 +2,12 @@ using System.Collections.Concurrent;
 using System.Diagnostics;
 using Netcd.Client;
 using Netcd.Conformance.Infrastructure;
+using Netcd.TestKit;
 
 namespace Netcd.Conformance.ClientLibrary;
 
 /// <summary>Locks and elections between clients of the library, with real etcdctl, and with holders that die.</summary>
+[StartsEarly]
 public sealed class ClientLockTests
 {
     // The TTL of sessions that die, because the test waits for their expiry. A holder that gets no CPU time for this

@@ -14,10 +14,13 @@ internal sealed record ClusterOptions(params ServerKind[] Kinds)
     /// <summary>Additional flags for every member.</summary>
     public string[] Flags { get; init; } = [];
 
+    /// <summary>Returns additional flags for a member by its number.</summary>
+    public Func<int, string[]>? FlagsOf { get; init; }
+
     /// <summary>How many of the last members the test starts itself, later.</summary>
     public int LateMembers { get; init; }
 
-    /// <summary>The network of the members; null for the loopback interface.</summary>
+    /// <summary>The network of the members, whose faults may fail any call; null for the loopback interface.</summary>
     public IClusterNetwork? Network { get; init; }
 
     /// <summary>A command to put in front of every member's program. It must replace itself with the program.</summary>

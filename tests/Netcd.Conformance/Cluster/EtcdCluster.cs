@@ -20,6 +20,9 @@ internal sealed class EtcdCluster : IAsyncDisposable
     private readonly TestCertificates? _certificates;
     private int _named;
 
+    // Each member and its changes when the cluster was last found healthy; null after another planned fault.
+    private volatile (ManagedMember Member, int Changes)[]? _calm;
+
     private EtcdCluster(ClusterOptions options)
     {
         _options = options;
@@ -33,6 +36,8 @@ internal sealed class EtcdCluster : IAsyncDisposable
 
     /// <summary>Returns a path for a file of the test, which is deleted with the cluster.</summary>
     public string PathOf(string name) => _directory.File(name);
+
+    public TestCertificates Certificates => _certificates ?? throw new InvalidOperationException("the cluster has no TLS");
 
     /// <summary>The flags that etcdctl needs to connect.</summary>
     public string[] ClientFlags => _certificates?.ClientFlags(ClientName) ?? [];
@@ -85,10 +90,12 @@ internal sealed class EtcdCluster : IAsyncDisposable
         var member = new ManagedMember(
             name, _options.DataDirectoryOf?.Invoke(number) ?? _directory.File(name),
             network?.HostOf(number) ?? "127.0.0.1", [.. network?.RunnerOf(number) ?? [], .. _options.Runner],
-            _certificates?.ClientOptions(ClientName), [.. _certificates?.MutualTlsFlags ?? [], .. _options.Flags])
+            _certificates?.ClientOptions(ClientName), [.. _certificates?.MutualTlsFlags ?? [], .. _options.Flags, .. _options.FlagsOf?.Invoke(number) ?? []])
         {
             Kind = kind,
+            ExpectsFailures = () => network is not null || _calm?.All(one => one.Member.Changes == one.Changes) != true,
         };
+        ExpectFailures();
         _members.Add(member);
         return member;
     }
@@ -98,6 +105,7 @@ internal sealed class EtcdCluster : IAsyncDisposable
     /// </summary>
     public async Task DropAsync(ManagedMember member)
     {
+        ExpectFailures();
         await member.DisposeAsync();
         _members.Remove(member);
     }
@@ -120,13 +128,22 @@ internal sealed class EtcdCluster : IAsyncDisposable
                 .Select(one => one.Member)
                 .FirstOrDefault();
             return leader is not null;
-        });
+        }, describe: () => DescribeAsync(members));
         return leader!;
     }
 
     /// <summary>Waits until every running member reports the same leader and serves a linearizable read.</summary>
-    public Task WaitHealthyAsync(TimeSpan? limit = null) =>
-        UntilAsync("the cluster is not healthy", IsHealthyAsync, limit);
+    public async Task WaitHealthyAsync(TimeSpan? limit = null)
+    {
+        await UntilAsync("the cluster is not healthy", IsHealthyAsync, limit, () => DescribeAsync(Running));
+        _calm = [.. _members.Select(member => (member, member.Changes))];
+    }
+
+    /// <summary>
+    /// Announces a fault that may cost the leader or stall calls. Clients repeat such calls until the next
+    /// <see cref="WaitHealthyAsync"/> has ended. Adding, starting or ending a member does this by itself.
+    /// </summary>
+    public void ExpectFailures() => _calm = null;
 
     /// <summary>Transfers the leadership to a member, and waits until all members know it.</summary>
     public async Task MoveLeaderAsync(ManagedMember target)
@@ -141,7 +158,7 @@ internal sealed class EtcdCluster : IAsyncDisposable
             }
 
             return await LeaderAsync() == target && await IsHealthyAsync();
-        });
+        }, describe: () => DescribeAsync(Running));
     }
 
     /// <summary>
@@ -175,14 +192,19 @@ internal sealed class EtcdCluster : IAsyncDisposable
                 hashes is null || hashes.Select(hash => hash.Hash).Distinct().Count() == 1,
                 $"hashes differ: {string.Join("; ", hashes ?? [])}");
             return hashes is not null;
-        });
+        }, describe: () => DescribeAsync(among ?? Running));
 
-    public static async Task UntilAsync(string problem, Func<Task<bool>> condition, TimeSpan? limit = null)
+    public static async Task UntilAsync(
+        string problem, Func<Task<bool>> condition, TimeSpan? limit = null, Func<Task<string>>? describe = null)
     {
         var clock = Stopwatch.StartNew();
         while (!await condition())
         {
-            Assert.True(clock.Elapsed < (limit ?? SettleLimit), $"{problem} after {clock.Elapsed}");
+            if (clock.Elapsed >= (limit ?? SettleLimit))
+            {
+                Assert.Fail($"{problem} after {clock.Elapsed}\n{(describe is null ? "" : await describe())}");
+            }
+
             await Task.Delay(PollPause);
         }
     }
@@ -218,6 +240,9 @@ internal sealed class EtcdCluster : IAsyncDisposable
                 return (member, null);
             }
         }));
+
+    private static async Task<string> DescribeAsync(IEnumerable<ManagedMember> members) =>
+        string.Join('\n', (await StatusesAsync(members)).Select(one => $"{one.Member}: {one.Status?.ToString() ?? "no answer"}"));
 
     private static async Task TryMoveAsync(ManagedMember leader, ulong target)
     {

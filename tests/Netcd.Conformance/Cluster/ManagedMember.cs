@@ -51,11 +51,17 @@ internal sealed class ManagedMember : IAsyncDisposable
 
     public ServerKind Kind { get; set; }
 
+    /// <summary>Whether the test has caused an election or a stall, so that calls may fail.</summary>
+    public Func<bool>? ExpectsFailures { get; init; }
+
+    /// <summary>Counts the times that the test has started or ended the process.</summary>
+    public int Changes { get; private set; }
+
     public bool IsRunning => _server is { HasExited: false };
 
     public EtcdServer Server => _server ?? throw new InvalidOperationException($"{Name} was never started");
 
-    /// <summary>A client for this member only. It waits while there is no leader.</summary>
+    /// <summary>A client for this member only. It repeats calls while <see cref="ExpectsFailures"/> holds.</summary>
     public V3Client Client
     {
         get
@@ -85,7 +91,9 @@ internal sealed class ManagedMember : IAsyncDisposable
     public void Launch()
     {
         Assert.False(IsRunning, $"{Name} runs already");
+        Changes++;
         _server = EtcdServer.LaunchUnder(_runner, Kind, ClientUrl, Arguments);
+        Transient.Register(ClientUrl, Kind, ExpectsFailures);
     }
 
     public async Task StartAsync()
@@ -97,6 +105,7 @@ internal sealed class ManagedMember : IAsyncDisposable
     /// <summary>Stops the process with SIGTERM, and waits until it has ended.</summary>
     public async Task StopAsync()
     {
+        Changes++;
         await Server.StopAsync();
         ForgetConnections();
     }
@@ -104,6 +113,7 @@ internal sealed class ManagedMember : IAsyncDisposable
     /// <summary>Kills the process with SIGKILL, and waits until it has ended.</summary>
     public async Task KillAsync()
     {
+        Changes++;
         await Server.KillAsync();
         ForgetConnections();
     }

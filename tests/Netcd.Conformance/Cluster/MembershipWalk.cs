@@ -110,6 +110,7 @@ internal sealed partial class MembershipWalk : IAsyncDisposable
         _transcript.Add($"# removes the leader, which is {_cluster.Members[2].Name} now");
         leader = _cluster.Members[2];
         var other = _cluster.Members[0];
+        _cluster.ExpectFailures();
         await RecordAsync(other, "member", "remove", IdOf(_names, leader));
         _transcript.Add($"# its process ends with {await leader.Server.WaitForExitAsync()}");
         await _cluster.LeaderAsync();
@@ -196,7 +197,7 @@ internal sealed partial class MembershipWalk : IAsyncDisposable
         await EtcdCluster.UntilAsync(string.Join(' ', arguments), async () =>
         {
             result = await _cluster.Ctl(through).RunAsync(arguments);
-            return !Transient.IsSaidIn(result.Error)
+            return !(Transient.IsSaidIn(result.Error) && through.Client.MayRepeat)
                 && !transient.Any(text => result.Error.Contains(text, StringComparison.Ordinal));
         });
         return result!;

@@ -21,6 +21,7 @@ public sealed class PauseTests
             var leader = await cluster.LeaderAsync();
             var others = cluster.Members.Where(member => member != leader).ToList();
             await leader.Client.PutAsync("k", $"before {round}");
+            cluster.ExpectFailures();
             await SignalAsync(leader, "STOP");
 
             // Write a key that the paused leader does not know, and request it before it continues. It must not answer

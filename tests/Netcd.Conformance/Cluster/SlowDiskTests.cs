@@ -34,7 +34,7 @@ public sealed class SlowDiskTests(ITestOutputHelper output)
             }
 
             var before = (await leader.Client.StatusAsync()).RaftTerm;
-            await leader.Server.KillAsync();
+            await leader.KillAsync();
             var next = await cluster.LeaderAmongAsync(others);
             await next.Client.PutAsync("k", "v");
 

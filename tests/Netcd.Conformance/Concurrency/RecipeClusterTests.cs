@@ -19,7 +19,6 @@ public sealed class RecipeClusterTests
 {
     private const string Lock = "/v3lockpb.Lock/Lock";
     private const string Campaign = "/v3electionpb.Election/Campaign";
-    private const int AttemptsMax = 5;
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
 
     [Fact]
@@ -30,34 +29,17 @@ public sealed class RecipeClusterTests
         Assert.Equal(string.Join('\n', expected), string.Join('\n', given));
     }
 
-    // If a busy machine loses a leader in addition to the planned change, the answers differ. In that case the test
-    // starts again.
+    // With the long election timeout, a busy machine causes no other change of the leader than the planned one.
     private static async Task<List<string>> RecordAsync(ServerKind kind)
     {
-        for (var attempt = 1; ; attempt++)
-        {
-            await using var cluster = await EtcdCluster.StartAsync(ClusterOptions.Of(kind, 3));
-            var leader = await cluster.LeaderAsync();
-            var auth = new AuthCalls(leader.Client);
-            var term = await TermAsync(leader, auth);
-            try
-            {
-                var record = await RecordAsync(cluster, leader, auth);
-                if (await TermAsync(leader, auth) == term + 1 && !record.Exists(Transient.IsSaidIn))
-                {
-                    return record;
-                }
-
-                Assert.True(attempt < AttemptsMax, string.Join('\n', record));
-            }
-            catch (Exception) when (attempt < AttemptsMax)
-            {
-                if (await TermAsync(leader, auth) == term)
-                {
-                    throw;
-                }
-            }
-        }
+        await using var cluster = await EtcdCluster.StartAsync(ClusterOptions.Of(kind, 3) with { Flags = ["--election-timeout=5000"] });
+        var leader = await cluster.LeaderAsync();
+        var auth = new AuthCalls(leader.Client);
+        var term = await TermAsync(leader, auth);
+        var record = await RecordAsync(cluster, leader, auth);
+        Assert.Equal(term + 1, await TermAsync(leader, auth));
+        Assert.DoesNotContain(record, Transient.IsSaidIn);
+        return record;
     }
 
     private static async Task<ulong> TermAsync(ManagedMember member, AuthCalls auth) =>

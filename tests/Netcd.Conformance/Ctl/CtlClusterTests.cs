@@ -9,7 +9,6 @@ namespace Netcd.Conformance.Ctl;
 /// <summary>Commands that need several members or a name server.</summary>
 public sealed partial class CtlClusterTests
 {
-    private const int AttemptsMax = 10;
     private const string Domain = "cluster.test";
 
     // A name server must use its standard port, so it has a loopback address that nothing else uses.
@@ -82,19 +81,12 @@ public sealed partial class CtlClusterTests
 
     private static async Task<string> MoveAsync(EtcdCluster cluster, CtlTool tool, string[] flags)
     {
-        var said = "";
-        for (var attempt = 0; attempt < AttemptsMax && !said.StartsWith("0:", StringComparison.Ordinal); attempt++)
-        {
-            // On a busy machine, there may be an election in between. Then the results cannot be compared yet.
-            var leader = await cluster.LeaderAsync();
-            var target = cluster.Members.First(member => member != leader);
-            var id = (await target.Client.StatusAsync()).Header.MemberId;
-            var result = await tool.RunAsync([.. flags, "move-leader", id.ToString("x")]);
-            said = Id().Replace($"{result.ExitCode}: {result.Output}{result.Error}", "ID");
-            await cluster.WaitHealthyAsync();
-        }
-
-        return said;
+        var leader = await cluster.LeaderAsync();
+        var target = cluster.Members.First(member => member != leader);
+        var id = (await target.Client.StatusAsync()).Header.MemberId;
+        var result = await tool.RunAsync([.. flags, "move-leader", id.ToString("x")]);
+        await cluster.WaitHealthyAsync();
+        return Id().Replace($"{result.ExitCode}: {result.Output}{result.Error}", "ID");
     }
 
     private static async Task<string> MoveByFollowerAsync(EtcdCluster cluster, CtlTool tool)

@@ -10,6 +10,7 @@ using Xunit.Abstractions;
 namespace Netcd.Conformance.Differential;
 
 /// <summary>Both programs answer the same random requests with the same fields, error texts and codes.</summary>
+[StartsEarly]
 public sealed class DifferentialTests(ITestOutputHelper output)
 {
     private const int RequestsDefault = 20_000;
@@ -61,10 +62,14 @@ public sealed class DifferentialTests(ITestOutputHelper output)
             var goAnswer = Answer.AskAsync(goClient.Channel, path, request);
             var ours = await Answer.AskAsync(ourClient.Channel, path, request);
             var expected = await goAnswer;
-            if (Transient.IsSaidIn(expected.Text) || Transient.IsSaidIn(ours.Text))
+            if (Transient.IsSaidIn(expected.Text) && !Transient.IsSaidIn(ours.Text))
             {
                 undecided++;
-                expected = await CarryOutAsync(goClient, ourClient, expected, ours);
+
+                // Go etcd timed out waiting for the disk. It applies its proposals before it serves a read. After this one,
+                // both have the same state again, which the revisions of all later answers show.
+                await goClient.RangeAsync(new RangeRequest { Key = ByteString.CopyFrom(0) });
+                expected = ours;
             }
             else
             {
@@ -108,7 +113,7 @@ public sealed class DifferentialTests(ITestOutputHelper output)
         async Task<Answer> RefuseAsync(V3Client client)
         {
             var answer = new Answer("", 0);
-            for (var attempt = 0; attempt == 0 || (attempt < RefusalsMax && Transient.IsSaidIn(answer.Text)); attempt++)
+            for (var attempt = 0; attempt == 0 || (attempt < RefusalsMax && client.MayRepeat && Transient.IsSaidIn(answer.Text)); attempt++)
             {
                 answer = await Answer.AskAsync(
                     client.Channel, "/etcdserverpb.KV/Compact",
@@ -117,18 +122,6 @@ public sealed class DifferentialTests(ITestOutputHelper output)
 
             return answer;
         }
-    }
-
-    /// <summary>
-    /// A server timed out waiting for the disk. It applies its proposals as soon as it can, and before it serves a
-    /// read. After this read, both have the same state again, which the revisions of all later answers show.
-    /// </summary>
-    private static async Task<Answer> CarryOutAsync(V3Client go, V3Client netcd, Answer goAnswer, Answer ourAnswer)
-    {
-        var key = ByteString.CopyFrom(0);
-        await go.RangeAsync(new RangeRequest { Key = key });
-        await netcd.RangeAsync(new RangeRequest { Key = key });
-        return Transient.IsSaidIn(goAnswer.Text) ? ourAnswer : goAnswer;
     }
 
     private static ulong Setting(string name, ulong fallback) =>

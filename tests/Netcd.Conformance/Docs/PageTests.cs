@@ -9,6 +9,7 @@ namespace Netcd.Conformance.Docs;
 /// The commands in the README and in docs/ work as their pages show them. Each page is one shell session in an unchanged
 /// checkout, from its first command to its last.
 /// </summary>
+[StartsEarly]
 public sealed class PageTests(ITestOutputHelper log)
 {
     private static readonly TimeSpan RetryLimit = TimeSpan.FromMinutes(1);
@@ -30,8 +31,13 @@ public sealed class PageTests(ITestOutputHelper log)
     [MemberData(nameof(PagesWithCommands))]
     public async Task Commands_print_what_the_page_shows(string page)
     {
-        var differences = new List<string>();
         await using var session = ShellSession.Start();
+        await AssertCommandsAsync(session, page);
+    }
+
+    internal static async Task AssertCommandsAsync(ShellSession session, string page)
+    {
+        var differences = new List<string>();
         foreach (var command in Read(page).Commands)
         {
             var place = $"{page}:{command.Line}: $ {command.Text}";

@@ -1,8 +1,10 @@
 using System.Net;
 using System.Net.Sockets;
+using System.Text.RegularExpressions;
 using System.Threading.Channels;
 using Netcd.Conformance.Cluster;
 using Netcd.Conformance.Infrastructure;
+using Netcd.TestKit;
 
 namespace Netcd.Conformance.Doctor;
 
@@ -34,7 +36,16 @@ internal sealed class DelayingProxy : IAsyncDisposable
 
         // The others keep their streams to the old URL until they break.
         await member.StopAsync();
+        var others = cluster.Running.Select(other => (other.Server, From: other.Server.Log.Length)).ToList();
         await member.StartAsync();
+
+        // Until they have new ones, the member posts its messages to them, past the proxy.
+        foreach (var (server, from) in others)
+        {
+            await Eventually.MatchesAsync(() => server.Log[from..], seen => Regex.IsMatch(
+                seen, $"established TCP streaming connection.*\"stream-reader-type\":\"stream Message\".*\"{id:x}\""));
+        }
+
         await cluster.WaitHealthyAsync();
         return proxy;
     }

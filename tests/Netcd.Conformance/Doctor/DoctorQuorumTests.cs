@@ -1,10 +1,12 @@
 using Netcd.Conformance.Cluster;
 using Netcd.Conformance.Infrastructure;
 using Netcd.Conformance.Takeover;
+using Netcd.TestKit;
 
 namespace Netcd.Conformance.Doctor;
 
 /// <summary>Clusters whose members are stopped, or do not form one cluster.</summary>
+[StartsEarly]
 public sealed class DoctorQuorumTests
 {
     [Theory]

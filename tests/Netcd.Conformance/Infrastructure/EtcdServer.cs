@@ -132,11 +132,11 @@ internal sealed class EtcdServer : IAsyncDisposable
             start.ArgumentList.Add(argument);
         }
 
-        // The programs must not need any environment variables, just as in a container runtime.
-        start.Environment.Clear();
-        start.Environment["PATH"] = Environment.GetEnvironmentVariable("PATH");
+        ProcessRunner.ClearEnvironment(start);
         var process = new Process { StartInfo = start, EnableRaisingEvents = true };
         var server = new EtcdServer(process, clientUrl);
+        Transient.Register(clientUrl, kind);
+        TestLogs.Add($"{kind}-{clientUrl.Split(':')[^1]}", () => $"$ {string.Join(' ', command)}\n{server.Log}");
         process.OutputDataReceived += (_, line) => server.OnLine(line.Data);
         process.ErrorDataReceived += (_, line) => server.OnLine(line.Data);
         process.Exited += (_, _) => server._ready.TrySetException(new InvalidOperationException("the process ended"));

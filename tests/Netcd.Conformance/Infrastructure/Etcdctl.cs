@@ -30,14 +30,14 @@ internal sealed class Etcdctl(string endpoint, params string[] globalFlags)
             new Dictionary<string, string>(StringComparer.Ordinal) { ["ETCDCTL_API"] = "3" });
 
     /// <summary>
-    /// Runs a command that must succeed and returns its output. Repeats the command if the member timed out, so running
-    /// it twice must have the same effect as running it once.
+    /// Runs a command that must succeed and returns its output. Repeats the command after an error that
+    /// <see cref="Transient"/> excuses, so running it twice must have the same effect as running it once.
     /// </summary>
     public async Task<string> OkAsync(params string[] arguments)
     {
         var clock = Stopwatch.StartNew();
         var result = await RunAsync(arguments);
-        while (result.ExitCode != 0 && Transient.IsSaidIn(result.Error) && clock.Elapsed < RetryLimit)
+        while (result.ExitCode != 0 && Transient.IsSaidIn(result.Error) && Transient.IsExcusedAt(endpoint) && clock.Elapsed < RetryLimit)
         {
             await Task.Delay(RetryPause);
             result = await RunAsync(arguments);

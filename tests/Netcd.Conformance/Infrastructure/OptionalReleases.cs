@@ -6,8 +6,13 @@ namespace Netcd.Conformance.Infrastructure;
 /// </summary>
 internal static class OptionalReleases
 {
-    /// <summary>The folder of netcd as released at commit d163c43.</summary>
-    public static string Released => Path.Combine(Programs.Peers, "netcd-d163c43");
+    /// <summary>The folder of a release of netcd; null for other programs.</summary>
+    public static string? Released(ServerKind kind) => kind switch
+    {
+        ServerKind.NetcdD163c43 => Path.Combine(Programs.Peers, "netcd-d163c43"),
+        ServerKind.NetcdLastRelease => Path.Combine(Programs.Peers, "netcd-26d14d98"),
+        _ => null,
+    };
 
     /// <summary>The newest etcd that this machine has, which benchmarks compare with.</summary>
     public static ServerKind NewestGo =>
@@ -25,9 +30,9 @@ internal static class OptionalReleases
     /// </summary>
     public static string? LeftOut(params ServerKind[] needed)
     {
-        if (needed.Contains(ServerKind.NetcdD163c43) && !Directory.Exists(Released))
+        if (needed.Select(Released).OfType<string>().FirstOrDefault(folder => !Directory.Exists(folder)) is { } absent)
         {
-            return "left out (NETCD_PEERS has no netcd of d163c43: run tools/get-released)";
+            return $"left out (NETCD_PEERS has no {Path.GetFileName(absent)}: run tools/get-released)";
         }
 
         var missing = needed.Order().Select(NameOf).OfType<string>().Where(name => FolderOf(name) is null).ToList();

@@ -30,6 +30,8 @@ internal static class Programs
         ServerKind.NetcdOnRuntime => Require(
             Path.Combine(Fixtures.RepositoryRoot, "artifacts", "on-runtime", "etcd"),
             "NETCD_NATIVE=no NETCD_OUTPUT=artifacts/on-runtime ./publish etcd"),
+        ServerKind.NetcdBuilt => Require(
+            Path.Combine(Fixtures.RepositoryRoot, "src/Netcd.Daemon/bin/Release/net10.0/etcd"), "dotnet build src/Netcd.Daemon -c Release"),
         _ => Of(kind, "etcd"),
     };
 
@@ -41,7 +43,7 @@ internal static class Programs
         ServerKind.Go => Peer(name),
         ServerKind.Go36 => Optional("3.6", name),
         ServerKind.Go37 => Optional("3.7", name),
-        ServerKind.NetcdD163c43 => Require(Path.Combine(OptionalReleases.Released, name), "tools/get-released"),
+        _ when OptionalReleases.Released(kind) is { } folder => Require(Path.Combine(folder, name), "tools/get-released"),
         _ => Own(name),
     };
 

@@ -12,7 +12,7 @@ namespace Netcd.Conformance.Infrastructure;
 /// </summary>
 internal sealed class TestCertificates
 {
-    // An RSA key takes a tenth of a second to make, so certificates with the same file name share one. Each CA has its own.
+    // An RSA key is slow to make, so certificates with the same file name share one. CAs do if their folders have the same name.
     private static readonly ConcurrentDictionary<string, byte[]> Keys = new(StringComparer.Ordinal);
 
     private readonly string _directory;
@@ -21,7 +21,7 @@ internal sealed class TestCertificates
     public TestCertificates(string directory, string caName = "etcd-ca")
     {
         _directory = Directory.CreateDirectory(directory).FullName;
-        using var key = RSA.Create(2048);
+        using var key = KeyOf($"{Path.GetFileName(_directory)}/{caName}");
         var request = new CertificateRequest($"CN={caName}", key, HashAlgorithmName.SHA256, RSASignaturePadding.Pkcs1);
         request.CertificateExtensions.Add(new X509BasicConstraintsExtension(true, false, 0, true));
         const X509KeyUsageFlags Usage =
@@ -103,8 +103,7 @@ internal sealed class TestCertificates
     public void Issue(
         string name, string commonName, bool server, bool client, DateTimeOffset? notAfter = null)
     {
-        using var key = RSA.Create(2048);
-        key.ImportRSAPrivateKey(Keys.GetOrAdd(name, static (_, fresh) => fresh.ExportRSAPrivateKey(), key), out _);
+        using var key = KeyOf(name);
         var request = new CertificateRequest(
             $"CN={commonName}", key, HashAlgorithmName.SHA256, RSASignaturePadding.Pkcs1);
         request.CertificateExtensions.Add(
@@ -134,5 +133,12 @@ internal sealed class TestCertificates
         File.WriteAllText(CertFile(name), certificate.ExportCertificatePem());
         File.WriteAllText(KeyFile(name), key.ExportRSAPrivateKeyPem());
         File.SetUnixFileMode(KeyFile(name), UnixFileMode.UserRead | UnixFileMode.UserWrite);
+    }
+
+    private static RSA KeyOf(string name)
+    {
+        var key = RSA.Create(2048);
+        key.ImportRSAPrivateKey(Keys.GetOrAdd(name, static (_, fresh) => fresh.ExportRSAPrivateKey(), key), out _);
+        return key;
     }
 }

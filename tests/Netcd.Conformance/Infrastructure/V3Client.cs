@@ -12,7 +12,7 @@ namespace Netcd.Conformance.Infrastructure;
 /// <param name="tls">The TLS settings; null for plaintext.</param>
 /// <param name="timeLimit">The timeout of each call.</param>
 /// <param name="insists">
-/// Whether to repeat a call if the member had no leader or timed out. Not for tests that count the results of calls.
+/// Whether to repeat a call after an error that <see cref="Transient"/> excuses. Not for tests that count the results of calls.
 /// </param>
 internal sealed class V3Client(
     string url, SslClientAuthenticationOptions? tls = null, TimeSpan? timeLimit = null, bool insists = true)
@@ -27,6 +27,9 @@ internal sealed class V3Client(
     private CallOptions Limited { get; } = new() { Timeout = timeLimit ?? TimeSpan.FromSeconds(90) };
 
     public GrpcChannel Channel { get; } = new(new Uri(url), tls);
+
+    /// <summary>Whether a call may now be repeated if the member has no leader or times out.</summary>
+    public bool MayRepeat => insists && Transient.IsExcusedAt(url);
 
     public static ByteString Bytes(string text) => ByteString.CopyFromUtf8(text);
 
@@ -119,7 +122,7 @@ internal sealed class V3Client(
 
     public void Dispose() => Channel.Dispose();
 
-    /// <summary>Makes a unary call, and repeats it until its result is certain.</summary>
+    /// <summary>Makes a unary call, and repeats it while <see cref="MayRepeat"/> allows that.</summary>
     public async Task<T> CallAsync<T>(
         string path, IMessage request, MessageParser<T> parser,
         IReadOnlyList<KeyValuePair<string, string>>? metadata = null)
@@ -129,12 +132,13 @@ internal sealed class V3Client(
         var clock = Stopwatch.StartNew();
         while (true)
         {
+            var couldRepeat = MayRepeat;
             using var limit = new CancellationTokenSource(Limited.Timeout!.Value + Grace); // Set above.
             try
             {
                 return await Channel.CallAsync(path, request, parser, options, limit.Token);
             }
-            catch (GrpcException problem) when (insists && IsWithoutLeader(problem.Status)
+            catch (GrpcException problem) when ((couldRepeat || MayRepeat) && IsWithoutLeader(problem.Status)
                 && clock.Elapsed < Limited.Timeout)
             {
                 await Task.Delay(PauseWithoutLeader);

@@ -56,8 +56,7 @@ internal sealed class Component : IAsyncDisposable
             program, .. arguments,
         ];
         var start = new ProcessStartInfo(command[0], command[1..]);
-        start.Environment.Clear();
-        start.Environment["PATH"] = Environment.GetEnvironmentVariable("PATH");
+        ProcessRunner.ClearEnvironment(start);
         return new Component(Process.Start(start)!, logFile);
     }
 

@@ -106,7 +106,9 @@ internal sealed class ControlPlane : IAsyncDisposable
         while (!await condition())
         {
             Assert.True(clock.Elapsed < ReadyLimit, $"{problem} after {clock.Elapsed}");
-            await Task.Delay(PollPause);
+
+            // Most conditions start a program, which takes the processor from what they wait for.
+            await Task.Delay(PollPause * Math.Min(2 + (2 * clock.Elapsed.TotalSeconds), 10));
         }
     }
 

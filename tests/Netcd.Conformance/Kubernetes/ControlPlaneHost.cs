@@ -32,7 +32,7 @@ internal sealed class ControlPlaneHost : IAsyncDisposable
     /// <param name="addresses">The number of IP addresses.</param>
     public static async Task<ControlPlaneHost> CreateAsync(string etc, int addresses, bool keepsNames = false)
     {
-        Needs.Root();
+        Needs.OwnNetwork();
         var number = Interlocked.Increment(ref _made);
         if (!keepsNames)
         {

@@ -1,10 +1,12 @@
 using Netcd.Conformance.Infrastructure;
+using Netcd.TestKit;
 
 namespace Netcd.Conformance.Kubernetes;
 
 /// <summary>
 /// Killing and replacing etcd members under a running API server loses no acknowledged object and ends no watch.
 /// </summary>
+[StartsEarly]
 public sealed class DisturbedControlPlaneTests
 {
     [KubernetesFact]

@@ -24,10 +24,11 @@ internal static class KubernetesProgram
         using var interrupt = PosixSignalRegistration.Create(PosixSignal.SIGINT, Stop);
         using var terminate = PosixSignalRegistration.Create(PosixSignal.SIGTERM, Stop);
         await using var plane = await ControlPlane.StartAsync(new ControlPlaneOptions(kind.Value));
+        var enter = $"nsenter --target={Environment.ProcessId} --net";
         Console.WriteLine($"""
             The control plane is ready. Ctrl-C stops it and deletes its data and logs, which are in {plane.Folder}
-            kubectl:  {Kubectl.Program} --kubeconfig={plane.KubeconfigFile} get all --all-namespaces
-            etcdctl:  {Programs.GoEtcdctl} --endpoints={plane.ClientUrl(1)} {string.Join(' ', plane.EtcdctlFlags)} get /registry --prefix --keys-only
+            kubectl:  {enter} {Kubectl.Program} --kubeconfig={plane.KubeconfigFile} get all --all-namespaces
+            etcdctl:  {enter} {Programs.GoEtcdctl} --endpoints={plane.ClientUrl(1)} {string.Join(' ', plane.EtcdctlFlags)} get /registry --prefix --keys-only
             """);
         await stop.Task;
         return 0;

@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using System.Text.RegularExpressions;
 using Netcd.Conformance.Ctl;
 using Netcd.Conformance.Infrastructure;
+using Netcd.TestKit;
 
 namespace Netcd.Conformance.Proxy;
 
@@ -9,6 +10,7 @@ namespace Netcd.Conformance.Proxy;
 /// Runs the same commands of real etcdctl through Go's grpc-proxy with Go's etcd, through netcd's with netcd, and in
 /// mixed combinations. Output, exit codes and errors must be the same.
 /// </summary>
+[StartsEarly]
 public sealed partial class ProxyScriptTests
 {
     // The results with only real programs. Each script runs only once.

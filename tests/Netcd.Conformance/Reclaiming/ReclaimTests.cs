@@ -6,10 +6,12 @@ using Netcd.Conformance.Proxy;
 using Netcd.Conformance.Takeover;
 using Netcd.Grpc.Client;
 using Netcd.Proto.EtcdServer;
+using Netcd.TestKit;
 
 namespace Netcd.Conformance.Reclaiming;
 
 /// <summary><c>etcdctl reclaim</c> on clusters that writes have driven into the NOSPACE alarm.</summary>
+[StartsEarly]
 public sealed class ReclaimTests
 {
     private const string Root = "--user=root:secret";

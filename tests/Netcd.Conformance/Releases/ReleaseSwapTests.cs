@@ -1,6 +1,7 @@
 using Netcd.Conformance.Cluster;
 using Netcd.Conformance.Cluster.Load;
 using Netcd.Conformance.Infrastructure;
+using Netcd.TestKit;
 using Xunit.Abstractions;
 
 namespace Netcd.Conformance.Releases;
@@ -8,6 +9,7 @@ namespace Netcd.Conformance.Releases;
 /// <summary>
 /// Clusters with mutual TLS move from release to release under writes, member by member. Each new member leads once.
 /// </summary>
+[StartsEarly]
 public sealed class ReleaseSwapTests(ITestOutputHelper output)
 {
     [ReleaseTheory(ServerKind.Go37)]
@@ -16,13 +18,13 @@ public sealed class ReleaseSwapTests(ITestOutputHelper output)
     public Task A_cluster_moves_to_netcd_and_on_to_etcd_3_7(ServerKind first, string version) =>
         SwapAsync(first, (ServerKind.Netcd, version), (ServerKind.Go37, "3.7.0"));
 
-    [ReleaseTheory(ServerKind.NetcdD163c43)]
-    [InlineData("3.5")]
-    [InlineData("3.6")]
-    public Task A_cluster_of_released_netcd_moves_to_this_one_and_back(string highest) => SwapAsync(
-        ServerKind.NetcdD163c43,
-        [$"--max-cluster-version={highest}"],
-        [(ServerKind.Netcd, highest + ".0"), (ServerKind.NetcdD163c43, highest + ".0")]);
+    [ReleaseTheory(ServerKind.NetcdD163c43, ServerKind.NetcdLastRelease)]
+    [InlineData(ServerKind.NetcdD163c43,     "3.5")]
+    [InlineData(ServerKind.NetcdD163c43,     "3.6")]
+    [InlineData(ServerKind.NetcdLastRelease, "3.5")]
+    [InlineData(ServerKind.NetcdLastRelease, "3.7")]
+    public Task A_cluster_of_released_netcd_moves_to_this_one_and_back(ServerKind released, string highest) =>
+        SwapAsync(released, [$"--max-cluster-version={highest}"], [(ServerKind.Netcd, highest + ".0"), (released, highest + ".0")]);
 
     [ReleaseFact(ServerKind.NetcdD163c43, ServerKind.Go37)]
     public Task A_cluster_of_released_netcd_moves_to_etcd_3_7_through_this_one() =>
@@ -33,8 +35,8 @@ public sealed class ReleaseSwapTests(ITestOutputHelper output)
     {
         await using var cluster = await EtcdCluster.StartAsync(ClusterOptions.Of(ServerKind.Go37, 3) with { Tls = true });
         await UntilVersionAsync(cluster, "3.7.0");
-        var load = new WriteLoad(cluster, writersPerMember: 1);
-        load.Start();
+        var load = new WriteLoad(cluster, writersPerMember: 0);
+        load.StartSteadily(TimeSpan.FromMilliseconds(20));
         await MoveAsync(cluster, load, ServerKind.Netcd, "3.7.0");
         await DowngradeAsync(cluster, "enable", "3.6");
         await UntilVersionAsync(cluster, "3.6.0");
@@ -80,8 +82,8 @@ public sealed class ReleaseSwapTests(ITestOutputHelper output)
     {
         await using var cluster = await EtcdCluster.StartAsync(ClusterOptions.Of(first, 3) with { Tls = true, Flags = flags });
         await UntilVersionAsync(cluster, steps[0].Version);
-        var load = new WriteLoad(cluster, writersPerMember: 1);
-        load.Start();
+        var load = new WriteLoad(cluster, writersPerMember: 0);
+        load.StartSteadily(TimeSpan.FromMilliseconds(20));
         foreach (var (kind, version) in steps)
         {
             await MoveAsync(cluster, load, kind, version);

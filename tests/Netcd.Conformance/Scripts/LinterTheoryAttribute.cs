@@ -10,7 +10,7 @@ internal sealed class LinterTheoryAttribute : TheoryAttribute
     {
         if (!File.Exists(Path.Combine(Programs.Peers, "linters", "bin", "mypy")))
         {
-            Skip = "left out (the linters are missing: install micromamba, then run ./test)";
+            Skip = "left out (the linters are missing: install micromamba, then run ./test --all)";
         }
     }
 }

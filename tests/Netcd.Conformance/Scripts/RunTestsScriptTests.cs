@@ -20,7 +20,6 @@ public sealed class RunTestsScriptTests : IDisposable
 
     public RunTestsScriptTests()
     {
-        Write("tools/run-tests", File.ReadAllText(Path.Combine(Fixtures.RepositoryRoot, "tools/run-tests")));
         Write(Assembly("One"), "");
         Write(Assembly("Two"), "");
         WriteDotnet("");
@@ -136,8 +135,9 @@ public sealed class RunTestsScriptTests : IDisposable
         {
             ["PATH"] = $"{_repository.File("bin")}:{Environment.GetEnvironmentVariable("PATH")}",
         };
+        var runner = Path.Combine(Fixtures.RepositoryRoot, "tests/Netcd.TestRunner/bin/Release/net10.0/Netcd.TestRunner.dll");
         var result = await ProcessRunner.RunAsync(
-            "python3", [_repository.File("tools/run-tests"), "src/One.Tests", "src/Two.Tests"],
+            "env", [$"--chdir={_repository.Path}", Environment.ProcessPath!, runner, "src/One.Tests", "src/Two.Tests"],
             environment: environment);
         Assert.True(result.ExitCode == exitCode, $"{result.ExitCode}: {result.Output}{result.Error}");
         var lines = result.Output.TrimEnd('\n').Split('\n');

@@ -28,6 +28,10 @@ public sealed class StepsScriptTests
     [InlineData("lack a why; summarize good",                   0,   "   a (why)|== 1 left out (why):|   A.B|5 passed, 0 failed")]
     [InlineData("download 1m a false; summarize good",          0,   "is above)|== 1 left out (why):|   A.B|5 passed, 0 failed")]
     [InlineData("summarize good bad",                           1,   "== 1 failed:|   C.D|7 passed, 1 failed")]
+    [InlineData("check 1m a false; summarize good",             1,   "== steps that failed:|   a|5 passed, 1 failed")]
+    [InlineData("in_background check 1m a false; wait; summarize", 1, "   a|0 passed, 1 failed")]
+    [InlineData("advice=more; summarize good",                  0,   "more|5 passed, 0 failed")]
+    [InlineData("step 1m a true",                               0,   " s, 0 s of CPU")]
     [InlineData("summarize good cut",                           1,   "5 passed, 1 failed")]
     public async Task A_run_ends_with_its_result_and_leaves_no_process(string script, int exitCode, string end)
     {

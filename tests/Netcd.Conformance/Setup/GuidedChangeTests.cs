@@ -1,8 +1,10 @@
 using Netcd.Conformance.Infrastructure;
+using Netcd.TestKit;
 using Xunit.Abstractions;
 
 namespace Netcd.Conformance.Setup;
 
+[StartsEarly]
 public sealed class GuidedChangeTests(ITestOutputHelper log)
 {
     // Go etcd drops the writes that reach its leader during a hand-over, and they time out.

@@ -1,9 +1,11 @@
 using Netcd.Conformance.Cluster;
 using Netcd.Conformance.Infrastructure;
+using Netcd.TestKit;
 using Xunit.Abstractions;
 
 namespace Netcd.Conformance.Setup;
 
+[StartsEarly]
 public sealed class LostQuorumTests(ITestOutputHelper log)
 {
     [Theory]

@@ -6,6 +6,12 @@ namespace Netcd.Conformance.Trust;
 /// <summary>Tests renewals with <c>tools/make-certs</c>.</summary>
 public sealed class MakeCertsTests
 {
+    private static readonly string MakeCerts = Path.Combine(Fixtures.RepositoryRoot, "tools/make-certs");
+
+    // Five RSA keys take seconds, so each test unpacks the same first issue: a tar file in base 64.
+    private static readonly Lazy<Task<ProcessResult>> FirstIssue = new(static () =>
+        RunAsync("\"$0\" . node-1.example 10.0.0.11 fd00::1 > /dev/null; tar -c . | base64"));
+
     [Theory]
     [InlineData("cp peer.key ca.key", "", "ca.key belongs to no certificate in ca.crt")]
     [InlineData("rm ca.key", "", "ca.key is missing")]
@@ -63,15 +69,13 @@ public sealed class MakeCertsTests
         Assert.Equal("signal\n", result.Success);
     }
 
-    private static async Task<ProcessResult> RunAfterFirstIssueAsync(string script)
+    private static async Task<ProcessResult> RunAfterFirstIssueAsync(string script) =>
+        await RunAsync($"base64 -d | tar -xp\n{script}", (await FirstIssue.Value).Success);
+
+    private static async Task<ProcessResult> RunAsync(string script, string input = "")
     {
         Needs.Programs("openssl");
         using var directory = new TemporaryDirectory();
-        return await ProcessRunner.RunAsync(
-            "bash",
-            [
-                "-ec", $"\"$0\" \"$1\" node-1.example 10.0.0.11 fd00::1 > /dev/null; cd \"$1\"\n{script}",
-                Path.Combine(Fixtures.RepositoryRoot, "tools/make-certs"), directory.File("pki"),
-            ]);
+        return await ProcessRunner.RunAsync("bash", ["-ec", $"cd \"$1\"\n{script}", MakeCerts, directory.Path], input);
     }
 }

@@ -87,7 +87,8 @@ public sealed class AccessLogFlagTests
             && all.Contains("LeaseExpire", StringComparison.Ordinal));
         var id = (await second.Client.StatusAsync()).Header.MemberId;
         await cluster.Ctl(first).OkAsync("member", "update", $"{id:x}", $"--peer-urls={second.PeerUrl}");
-        await Eventually.TrueAsync(() => File.ReadAllText(logs[0]).Contains($"\"MemberUpdate\",\"member\":\"{id:x}\"", StringComparison.Ordinal));
+        await Eventually.MatchesAsync(
+            () => File.ReadAllText(logs[0]), seen => seen.Contains($"\"MemberUpdate\",\"member\":\"{id:x}\"", StringComparison.Ordinal));
 
         string[] history = ["history", "/a/k", $"--endpoints={first.ClientUrl}", $"--access-log={string.Join(',', logs)}", .. cluster.ClientFlags];
         var output = (await ProcessRunner.RunAsync(Programs.NetcdCtl, history)).Success;

@@ -23,7 +23,7 @@ public sealed class AutoDefragTests
         await using var cluster = await EtcdCluster.StartAsync(ClusterOptions.Of(ServerKind.Netcd, 3) with { Tls = true });
         await RestartWithRuleAsync(cluster, cluster.Members);
         var leader = await cluster.LeaderAsync();
-        await FillAndEmptyAsync(leader.Client);
+        await FillAndEmptyAsync(leader.Client, cluster.Members.Select(member => member.Client));
         foreach (var member in cluster.Members)
         {
             await member.Server.WaitForLogAsync(Finished, Limit);
@@ -51,17 +51,17 @@ public sealed class AutoDefragTests
         var (netcd, absent) = (cluster.Members[0], cluster.Members[2]);
         await RestartWithRuleAsync(cluster, [netcd]);
         await absent.StopAsync();
-        await FillAndEmptyAsync((await cluster.LeaderAsync()).Client);
+        await FillAndEmptyAsync((await cluster.LeaderAsync()).Client, netcd.Client);
         await netcd.Server.WaitForLogAsync("a member does not answer", Limit);
         Assert.Contains("netcd_auto_defrag_delayed{reason=\"unreachable\"} 1\n", await MetricsAsync(netcd.ClientUrl), StringComparison.Ordinal);
         Assert.DoesNotContain("starting auto defragmentation", netcd.Server.Log, StringComparison.Ordinal);
 
         await absent.StartAsync();
-        await Eventually.TrueAsync(async () =>
-            (await MetricsAsync(netcd.ClientUrl)).Contains("netcd_auto_defrag_total{result=\"done\"} 1\n", StringComparison.Ordinal));
+        await Eventually.MatchesAsync(
+            () => MetricsAsync(netcd.ClientUrl), seen => seen.Contains("netcd_auto_defrag_total{result=\"done\"} 1\n", StringComparison.Ordinal));
         Assert.InRange((await netcd.Client.StatusAsync()).DbSize, 1, FilledBytes / 3);
-        await Eventually.TrueAsync(async () =>
-            (await MetricsAsync(netcd.ClientUrl)).Contains("etcd_disk_backend_defrag_duration_seconds_count 1\n", StringComparison.Ordinal));
+        await Eventually.MatchesAsync(
+            () => MetricsAsync(netcd.ClientUrl), seen => seen.Contains("etcd_disk_backend_defrag_duration_seconds_count 1\n", StringComparison.Ordinal));
     }
 
     [Fact]
@@ -90,7 +90,7 @@ public sealed class AutoDefragTests
     }
 
     // Nothing is written after the compaction, so its pages must count as free without a further commit.
-    private static async Task FillAndEmptyAsync(V3Client client)
+    private static async Task FillAndEmptyAsync(V3Client client, params IEnumerable<V3Client> others)
     {
         var value = ByteString.CopyFrom(new byte[512 << 10]);
         await client.PutAsync("other", "kept");
@@ -99,10 +99,14 @@ public sealed class AutoDefragTests
             await client.PutAsync(new PutRequest { Key = V3Client.Bytes("k"), Value = value });
         }
 
-        await Eventually.TrueAsync(async () => (await client.StatusAsync()).DbSize >= FilledBytes);
+        // Values that are compacted before a member has written them never reach its file. A hash of the file makes it commit.
+        foreach (var member in others.Append(client))
+        {
+            await member.RangeAsync(new RangeRequest { Key = V3Client.Bytes("other") });
+            await member.CallAsync("/etcdserverpb.Maintenance/Hash", new HashRequest(), HashResponse.Parser);
+            await Eventually.MatchesAsync(member.StatusAsync, seen => seen.DbSize >= FilledBytes);
+        }
 
-        // Every member writes its file within this time. Values that are compacted sooner never reach it.
-        await Task.Delay(TimeSpan.FromSeconds(3));
         await client.DeleteAsync("k");
         await client.CompactAsync((await client.PutAsync("other", "kept")).Header.Revision);
     }

@@ -55,7 +55,8 @@ public sealed class LogFileTests
         }
 
         var stopping = server.StopAsync();
-        await Eventually.TrueAsync(() => server.Log.Contains("closed etcd server", StringComparison.Ordinal));
+        await Eventually.MatchesAsync(
+            () => server.Log, seen => seen.Contains("closed etcd server", StringComparison.Ordinal));
         var text = await pipe.ReadToEndAsync(TestTimeout.Token());
         await stopping;
         Assert.Equal(Requests, text.Split("cannot be excluded").Length - 1);

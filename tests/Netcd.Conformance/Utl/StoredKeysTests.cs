@@ -44,7 +44,7 @@ public sealed class StoredKeysTests : IDisposable
         {
             using var client = new V3Client(server.ClientUrl, insists: false);
             var writers = acknowledged.Select((_, writer) => WriteAsync(client, writer, acknowledged)).ToArray();
-            await Eventually.TrueAsync(() => acknowledged.Sum() >= WritesMin);
+            await Eventually.MatchesAsync(() => acknowledged.Sum(), seen => seen >= WritesMin);
             await server.KillAsync();
             await Task.WhenAll(writers);
         }

@@ -2,6 +2,7 @@ using Netcd.Client;
 using Netcd.Live.Reclaiming;
 using Netcd.Proto.EtcdServer;
 using Netcd.Testing;
+using Netcd.TestKit;
 
 namespace Netcd.Live.Tests.Reclaiming;
 
@@ -67,6 +68,7 @@ public sealed class ReclaimerTests
     }
 
     [Fact]
+    [Trait(TestGroup.Name, TestGroup.Slow)]
     public async Task A_cluster_without_a_quorum_is_refused()
     {
         await using var cluster = await StartAsync(2);

@@ -36,6 +36,15 @@ public static class Needs
         Programs("ip");
     }
 
+    /// <summary>Needs a network in which links and subnets cannot collide with those of the machine.</summary>
+    public static void OwnNetwork()
+    {
+        Root();
+        That(
+            Environment.GetEnvironmentVariable("NETCD_OWN_NETWORK") == new FileInfo("/proc/self/ns/net").LinkTarget,
+            "needs a network of its own: use tools/run-tests or tools/checks/own-network");
+    }
+
     /// <summary>Needs programs in PATH.</summary>
     public static void Programs(params string[] names)
     {

@@ -72,7 +72,7 @@ internal sealed class WriteLoad(EtcdCluster cluster, int writersPerMember, TimeS
         {
             first = Acknowledged.FirstOrDefault(write => write.Began >= from);
             return Task.FromResult(first is not null);
-        });
+        }, describe: () => Task.FromResult($"{Acknowledged.Count} were before; the last failure: {Failed.LastOrDefault()}"));
         return first!.Ended - from;
     }
 

@@ -30,7 +30,7 @@ internal sealed class NamespaceNetwork : IClusterNetwork, IAsyncDisposable
 
     public static async Task<NamespaceNetwork> CreateAsync(int size)
     {
-        Needs.Root();
+        Needs.OwnNetwork();
         Needs.Programs("nft");
         var network = new NamespaceNetwork(size);
         try

@@ -6,6 +6,7 @@ using Netcd.TestKit;
 namespace Netcd.Conformance.Kubernetes.Recovery;
 
 /// <summary>Deleted namespaces come back from a continuous backup, while the real controllers run.</summary>
+[StartsEarly]
 public sealed class NamespaceRecoveryTests
 {
     private const string Applied = "applied";
@@ -47,14 +48,15 @@ public sealed class NamespaceRecoveryTests
             async () => await kubectl.OkAsync("get", "namespace", Applied, ServerSide, Restored, "--ignore-not-found") == "");
         await backup.CatchUpAsync();
 
+        // First, because applied services get random addresses and ports, which may be the ones that these had.
+        string[] restore = ["k8s", "restore", "-n", Restored, $"--endpoints={plane.ClientUrl(1)}", .. plane.EtcdctlFlags];
+        Assert.EndsWith("use --yes to restore.\n", (await place.CtlAsync(restore)).Success, StringComparison.Ordinal);
+        Assert.Matches(@"\nrestored (\d+) of \1 objects\n$", (await place.CtlAsync([.. restore, "--yes"])).Success);
         var keys = $"--encryption-config={plane.Folder}/etc/kubernetes/encryption.yaml";
         await kubectl.ApplyAsync((await place.UtlAsync("k8s", "export", "-n", Applied, keys)).Success);
         var export = (await place.UtlAsync("k8s", "export", "-n", ServerSide, keys)).Success;
         await kubectl.ApplyOnServerAsync(export);
         await kubectl.ApplyOnServerAsync(export);
-        string[] restore = ["k8s", "restore", "-n", Restored, $"--endpoints={plane.ClientUrl(1)}", .. plane.EtcdctlFlags];
-        Assert.EndsWith("use --yes to restore.\n", (await place.CtlAsync(restore)).Success, StringComparison.Ordinal);
-        Assert.Matches(@"\nrestored (\d+) of \1 objects\n$", (await place.CtlAsync([.. restore, "--yes"])).Success);
         await rollouts.BringBackAsync(place, [$"--endpoints={plane.ClientUrl(1)}", .. plane.EtcdctlFlags]);
         await Task.Delay(Patience);
 

@@ -17,6 +17,7 @@ public sealed class ChartScalingTests(BuiltImages images, ImagePlane plane, ITes
         while [ ! -e "$stop" ]; do
           number=$((number + 1))
           if "$@" put "/written/$number" "$number" > /dev/null 2>&1; then echo "$number"; else echo failed; fi
+          sleep 0.1
         done
         """;
 

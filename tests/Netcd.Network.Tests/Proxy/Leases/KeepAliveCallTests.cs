@@ -1,0 +1,113 @@
+using Google.Protobuf;
+using Netcd.Base.Buffers;
+using Netcd.Client;
+using Netcd.Grpc;
+using Netcd.Proto.EtcdServer;
+using Netcd.Proxy.Calls;
+using Netcd.Proxy.Leases;
+using Netcd.Proxy.Tests.Support;
+using Netcd.Testing;
+using Netcd.TestKit;
+
+namespace Netcd.Proxy.Tests.Leases;
+
+public sealed class KeepAliveCallTests
+{
+    [Fact]
+    public async Task A_lease_expires_if_the_client_stops_renewing_it_and_keeps_its_stream()
+    {
+        await using var cluster = await EtcdTestCluster.StartAsync();
+        var lease = (await cluster.Client.Leases.GrantAsync(2)).ID;
+        using var over = new CancellationTokenSource();
+        var call = new KeepAliveCall(cluster.Client, new Output().Call(), TimeProvider.System, over);
+        call.OnMessage(new LeaseKeepAliveRequest { ID = lease }.ToByteArray());
+        await Eventually.EqualAsync(0, async () => (await cluster.Client.Leases.LeasesAsync()).Leases.Count);
+        call.OnClosed(StreamCloseReason.Canceled);
+    }
+
+    [Fact]
+    public async Task The_call_waits_for_the_next_renewal_of_a_lease_of_a_year()
+    {
+        await using var cluster = await EtcdTestCluster.StartAsync();
+        var lease = (await cluster.Client.Leases.GrantAsync(365 * 24 * 3600)).ID;
+        var (output, time) = (new Output(), new CountingTime());
+        await using var client = new EtcdClient(new EtcdClientOptions { Endpoints = cluster.Endpoints });
+        using var over = new CancellationTokenSource();
+        var call = new KeepAliveCall(client, output.Call(), time, over);
+        call.OnMessage(new LeaseKeepAliveRequest { ID = lease }.ToByteArray());
+        await Eventually.EqualAsync(1, () => output.Answers);
+        await Eventually.MatchesAsync(() => time.Timers, seen => seen > 0);
+        call.OnClosed(StreamCloseReason.Canceled);
+    }
+
+    [Fact]
+    public async Task Answers_for_living_and_missing_leases_have_the_cluster_ID()
+    {
+        await using var cluster = await EtcdTestCluster.StartAsync();
+        var lease = await cluster.Client.Leases.GrantAsync(60);
+
+        // The header is field 1 of every response.
+        var output = new RecordedOutput();
+        using var over = new CancellationTokenSource();
+        var call = new KeepAliveCall(cluster.Client, output.Call(), TimeProvider.System, over);
+        call.OnMessage(new LeaseKeepAliveRequest { ID = lease.ID }.ToByteArray());
+        call.OnMessage(new LeaseKeepAliveRequest { ID = 5 }.ToByteArray());
+        await Eventually.EqualAsync(2, () => output.Taken.Count);
+        Assert.All(output.Taken, answer => Assert.Equal(lease.Header.ClusterId, answer.Header.ClusterId));
+        call.OnClosed(StreamCloseReason.Canceled);
+    }
+
+    [Fact]
+    public async Task Closing_the_call_does_not_end_its_leases_on_the_socket_thread()
+    {
+        await using var cluster = await EtcdTestCluster.StartAsync();
+        using var over = new CancellationTokenSource();
+        using var isClosing = new ThreadLocal<bool>();
+        var wasInline = new TaskCompletionSource<bool>(TaskCreationOptions.RunContinuationsAsynchronously);
+        over.Token.Register(() => wasInline.SetResult(isClosing.Value));
+        var call = new KeepAliveCall(cluster.Client, new Output().Call(), TimeProvider.System, over);
+        isClosing.Value = true;
+        call.OnClosed(StreamCloseReason.Canceled);
+        isClosing.Value = false;
+        Assert.False(await wasInline.Task);
+    }
+
+    [Fact]
+    public async Task Streams_that_need_a_leader_are_served_again_after_an_election_while_auth_is_on()
+    {
+        await using var cluster = await EtcdTestCluster.StartAsync(
+            new() { Members = 2, Flags = ["--heartbeat-interval=20", "--election-timeout=200"] });
+        await cluster.Client.Auth.UserAddAsync("root", "pw");
+        await cluster.Client.Auth.UserGrantRoleAsync("root", "root");
+        await cluster.Client.Auth.EnableAsync();
+        await using var client = new EtcdClient(cluster.Members[0].Endpoint);
+        await using var probe = new LeaderProbe(client, TimeProvider.System);
+        await cluster.Members[1].StopAsync();
+        await Eventually.TrueAsync(IsRefused);
+        await cluster.Members[1].StartAsync();
+        await Eventually.TrueAsync(() => !IsRefused());
+
+        bool IsRefused()
+        {
+            var output = new Output();
+            probe.EndWhenLost(output.Call(), new CancellationToken(true));
+            return output.IsEnded;
+        }
+    }
+
+    private sealed class Output : StreamOut
+    {
+        private int _answers;
+
+        public int Answers => Volatile.Read(ref _answers);
+
+        public bool IsEnded { get; private set; }
+
+        public CallOutput Call() =>
+            new(this, new ProxyMethodCounters(new CallCounters(), "etcdserverpb.Lease", "LeaseKeepAlive", "bidi_stream"));
+
+        public override bool TryWrite(ReadOnlySpan<byte> head, SharedBytes? body) => Interlocked.Increment(ref _answers) > 0;
+
+        public override void Finish(Status status) => IsEnded = true;
+    }
+}
