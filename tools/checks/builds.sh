@@ -55,6 +55,9 @@ publish_for_groups() {
 }
 
 build_releases() {
-  # A shallow clone lacks them, and the tests then say so.
-  if git cat-file -e d163c43 2> /dev/null; then download 20m "earlier releases" tools/get-released; fi
+  if git cat-file -e d163c43 2> /dev/null; then
+    download 20m "earlier releases" tools/get-released
+  else
+    lack "earlier releases" "they need the whole git history"
+  fi
 }

@@ -35,8 +35,7 @@ logged() { # time limit, name, command whose last line counts its tests...
 }
 
 run_tests() { # name, options of tools/run-tests...
-  # The runtime would optimize nothing while new methods keep coming, which in a test host they always do.
-  DOTNET_TC_CallCountingDelayMs=0 logged 65m "$1" tools/run-tests "--results=artifacts/tests/$1" "${@:2}"
+  logged 65m "$1" tools/run-tests "--results=artifacts/tests/$1" "${@:2}"
 }
 
 simulate() { # first seed, count
@@ -106,6 +105,7 @@ group_console() {
 group_benchmarks() {
   local go row=(--rounds=1 --scale=2 "--only=put 256 B, 1000")
   if ! go=$(tools/go-program etcd 2> /dev/null); then
+    [ "$chosen" != benchmarks ] || refuse "real etcd is missing"
     lack "benchmarks and crash states" "real etcd is missing"
     return
   fi
@@ -129,6 +129,5 @@ run_program_groups() {
     fi
   done
   if wants conformance; then any="Group!=core$none"; fi
-  # Programs in Go need less CPU if they seldom collect garbage, and wake no second thread on a busy machine.
-  GOGC=400 GOMAXPROCS=1 run_tests programs "--filter=${any#|}" --slowest=10 tests/Netcd.Conformance
+  run_tests programs "--filter=${any#|}" --slowest=10 tests/Netcd.Conformance
 }

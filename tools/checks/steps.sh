@@ -59,7 +59,8 @@ download() { # as attempt; after a failure, the tests that need the download are
 lack() { # as leave_out, for something that ./test can fetch: a strict run fails
   if [ "$strict" = yes ]; then
     echo "== $1 cannot be left out with --strict ($2)"
-    give_up
+    echo "   $1 ($2)" >> "$failed_steps"
+    return
   fi
   leave_out "$@"
 }

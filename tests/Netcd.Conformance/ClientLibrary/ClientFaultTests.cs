@@ -42,11 +42,9 @@ public sealed class ClientFaultTests(ITestOutputHelper output)
         var watchers = await Task.WhenAll(Enumerable.Range(0, Watchers).Select(_ => client.Watch.OpenAsync(
             "w/", new WatchOptions { IsPrefix = true, IsFragmented = true }, limit.Token)));
         var seen = watchers.Select(watcher => CollectAsync(watcher, limit.Token)).ToList();
-        var lease = await Repeated.AskAsync(
-            () => patient.Leases.GrantAsync(LeaseSeconds, cancellationToken: limit.Token));
+        var lease = await patient.Leases.GrantAsync(LeaseSeconds, cancellationToken: limit.Token);
         await using var keepAlive = client.Leases.KeepAlive(lease.ID);
-        await Repeated.AskAsync(
-            () => patient.Kv.PutAsync("leased", "x", new PutOptions { Lease = lease.ID }, limit.Token));
+        await patient.Kv.PutAsync("leased", "x", new PutOptions { Lease = lease.ID }, limit.Token);
 
         var writes = new Writes(client);
         using var stopWriting = new CancellationTokenSource();
@@ -85,8 +83,7 @@ public sealed class ClientFaultTests(ITestOutputHelper output)
         await using var client = NewClient(victims);
         using var limit = new CancellationTokenSource(SettleLimit);
         var patient = client.WithTimeout(PatientLimit);
-        var lease = await Repeated.AskAsync(
-            () => patient.Leases.GrantAsync(LeaseSeconds, cancellationToken: limit.Token));
+        var lease = await patient.Leases.GrantAsync(LeaseSeconds, cancellationToken: limit.Token);
         await using var keepAlive = client.Leases.KeepAlive(lease.ID);
         foreach (var victim in victims)
         {

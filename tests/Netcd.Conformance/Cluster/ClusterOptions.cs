@@ -6,6 +6,9 @@ namespace Netcd.Conformance.Cluster;
 /// <param name="Kinds">The program of each member.</param>
 internal sealed record ClusterOptions(params ServerKind[] Kinds)
 {
+    /// <summary>With this flag, a busy machine causes no election that the test has not planned.</summary>
+    public const string SteadyLeader = "--election-timeout=5000";
+
     /// <summary>
     /// Whether to use mutual TLS for clients and peers, as kubeadm configures it, instead of plaintext.
     /// </summary>

@@ -29,10 +29,9 @@ public sealed class RecipeClusterTests
         Assert.Equal(string.Join('\n', expected), string.Join('\n', given));
     }
 
-    // With the long election timeout, a busy machine causes no other change of the leader than the planned one.
     private static async Task<List<string>> RecordAsync(ServerKind kind)
     {
-        await using var cluster = await EtcdCluster.StartAsync(ClusterOptions.Of(kind, 3) with { Flags = ["--election-timeout=5000"] });
+        await using var cluster = await EtcdCluster.StartAsync(ClusterOptions.Of(kind, 3) with { Flags = [ClusterOptions.SteadyLeader] });
         var leader = await cluster.LeaderAsync();
         var auth = new AuthCalls(leader.Client);
         var term = await TermAsync(leader, auth);

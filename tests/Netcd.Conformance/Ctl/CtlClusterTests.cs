@@ -19,7 +19,7 @@ public sealed partial class CtlClusterTests
     [InlineData(ServerKind.Netcd)]
     public async Task Moving_the_leader_prints_the_same_as_real_etcdctl(ServerKind kind)
     {
-        await using var cluster = await EtcdCluster.StartAsync(ClusterOptions.Of(kind, 3));
+        await using var cluster = await EtcdCluster.StartAsync(ClusterOptions.Of(kind, 3) with { Flags = [ClusterOptions.SteadyLeader] });
         var endpoints = $"--endpoints={string.Join(',', cluster.Members.Select(member => member.ClientUrl))}";
         var words = new List<string>();
         foreach (var format in new[] { "simple", "json", "fields" })

@@ -57,6 +57,7 @@ public sealed class DiskGateTests : IDisposable
     private async Task<Task> StallPutAsync(ManagedMember member)
     {
         await member.Client.PutAsync("k", "before");
+        Transient.Register(member.ClientUrl, member.Kind, isExpected: () => true);
         _gate.Stall(member);
         var put = member.Client.PutAsync("k", "stalled");
         await Task.Delay(StallTime);

@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using System.Text.RegularExpressions;
 using Netcd.Conformance.Infrastructure;
 using Netcd.TestKit;
 using Xunit.Abstractions;
@@ -38,15 +39,23 @@ public sealed class PageTests(ITestOutputHelper log)
     internal static async Task AssertCommandsAsync(ShellSession session, string page)
     {
         var differences = new List<string>();
-        foreach (var command in Read(page).Commands)
+        var commands = Read(page).Commands;
+
+        // A single member is ready from its first answer until the next start. Members of a cluster come and go.
+        var hasCluster = commands.Any(command => Regex.IsMatch(command.Text, "cluster|member"));
+        var isStarting = true;
+        foreach (var command in commands)
         {
+            isStarting |= command.IsInBackground;
             var place = $"{page}:{command.Line}: $ {command.Text}";
             try
             {
-                if (await FindDifferenceAsync(session, command) is { } difference)
+                if (await FindDifferenceAsync(session, command, mayRepeat: isStarting || hasCluster) is { } difference)
                 {
                     differences.Add($"{place}\n{difference}");
                 }
+
+                isStarting &= command.Output is not ["OK"];
             }
             catch (Exception problem) when (problem is TimeoutException or InvalidOperationException)
             {
@@ -66,7 +75,7 @@ public sealed class PageTests(ITestOutputHelper log)
         Assert.Empty(Pages().SelectMany(page => Read(page).Mistakes.Select(block => $"{page}:{block}")));
     }
 
-    private static async Task<string?> FindDifferenceAsync(ShellSession session, ShellCommand command)
+    private static async Task<string?> FindDifferenceAsync(ShellSession session, ShellCommand command, bool mayRepeat)
     {
         var clock = Stopwatch.StartNew();
         while (true)
@@ -81,7 +90,7 @@ public sealed class PageTests(ITestOutputHelper log)
 
             var isReady = !Transient.IsSaidIn(text)
                 && !NotReady.Any(message => text.Contains(message, StringComparison.Ordinal));
-            if (isReady || clock.Elapsed > RetryLimit)
+            if (!mayRepeat || isReady || clock.Elapsed > RetryLimit)
             {
                 return $"{difference}\nwhole output:\n{text}";
             }

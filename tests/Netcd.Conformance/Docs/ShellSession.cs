@@ -16,6 +16,7 @@ internal sealed partial class ShellSession : IAsyncDisposable
     // Writes to the checkout go to an in-memory file system, which disappears with the last process.
     private const string Enter = """
         set -e
+        exec 2>&1
         ip link set lo up
         exec 3< "$1" 4< "$2" # These folders may be below /mnt.
         [ ! -d "$3" ] || { exec 5< "$3"; has_peers=yes; }
@@ -32,7 +33,7 @@ internal sealed partial class ShellSession : IAsyncDisposable
         cd /tmp/netcd
         unset TMPDIR
         export HOME=/tmp NETCD_PEERS=/mnt/peers NETCD_BIN="$PWD/artifacts/bin" PATH="$PWD/artifacts/bin:$PATH"
-        exec bash --noprofile --norc 2>&1
+        exec bash --noprofile --norc
         """;
 
     private readonly Process _process;
@@ -64,6 +65,9 @@ internal sealed partial class ShellSession : IAsyncDisposable
         {
             RedirectStandardInput = true,
             RedirectStandardOutput = true,
+
+            // unshare complains when its child is killed.
+            RedirectStandardError = true,
         };
         foreach (var argument in new[]
         {

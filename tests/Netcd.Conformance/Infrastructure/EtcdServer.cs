@@ -132,7 +132,9 @@ internal sealed class EtcdServer : IAsyncDisposable
             start.ArgumentList.Add(argument);
         }
 
-        ProcessRunner.ClearEnvironment(start);
+        // The programs must not need any environment variables, just as in a container runtime.
+        start.Environment.Clear();
+        start.Environment["PATH"] = Environment.GetEnvironmentVariable("PATH");
         var process = new Process { StartInfo = start, EnableRaisingEvents = true };
         var server = new EtcdServer(process, clientUrl);
         Transient.Register(clientUrl, kind);

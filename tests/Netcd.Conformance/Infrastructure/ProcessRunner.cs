@@ -47,18 +47,6 @@ internal static class ProcessRunner
         return new ProcessResult(process.ExitCode, await output, await error);
     }
 
-    /// <summary>
-    /// Servers must not need any environment variables, just as in a container runtime. They keep only the path, and
-    /// the settings with which <c>./test</c> makes programs in Go cheaper.
-    /// </summary>
-    public static void ClearEnvironment(ProcessStartInfo start)
-    {
-        foreach (var name in start.Environment.Keys.Except(["PATH", "GOGC", "GOMAXPROCS"], StringComparer.Ordinal).ToList())
-        {
-            start.Environment.Remove(name);
-        }
-    }
-
     // A program may reject its flags and exit before it receives its input.
     private static async Task FeedAsync(Process process, string input)
     {

@@ -8,6 +8,7 @@ using Netcd.TestKit;
 namespace Netcd.Conformance.Inspection;
 
 /// <summary>The commands that show the contents of a store print the same for every server.</summary>
+[StartsEarly]
 public sealed class InspectionTests
 {
     [Theory]

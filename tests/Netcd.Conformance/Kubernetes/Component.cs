@@ -56,7 +56,8 @@ internal sealed class Component : IAsyncDisposable
             program, .. arguments,
         ];
         var start = new ProcessStartInfo(command[0], command[1..]);
-        ProcessRunner.ClearEnvironment(start);
+        start.Environment.Clear();
+        start.Environment["PATH"] = Environment.GetEnvironmentVariable("PATH");
         return new Component(Process.Start(start)!, logFile);
     }
 

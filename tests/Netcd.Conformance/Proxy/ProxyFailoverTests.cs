@@ -19,9 +19,9 @@ public sealed class ProxyFailoverTests
             ServerKind.Netcd,
             string.Join(',', cluster.Members.Select(member => new Uri(member.ClientUrl).Authority)));
         await using var client = new EtcdClient(proxy.ClientUrl);
-        var lease = await Repeated.AskAsync(() => client.Leases.GrantAsync(30));
+        var lease = await client.Leases.GrantAsync(30);
         await using var alive = client.Leases.KeepAlive(lease.ID);
-        await Repeated.AskAsync(() => client.Kv.PutAsync("alive", "", new PutOptions { Lease = lease.ID }));
+        await client.Kv.PutAsync("alive", "", new PutOptions { Lease = lease.ID });
         await using var watcher = await client.Watch.OpenAsync("n", new WatchOptions { IsPrefix = true });
         var seen = SeeAsync(watcher, 30);
         for (var i = 0; i < 30; i++)
@@ -33,7 +33,7 @@ public sealed class ProxyFailoverTests
 
             // A write fails if its member exits. Each has its own key, so it can be repeated.
             var key = $"n{i}";
-            await Repeated.AskAsync(() => client.Kv.PutAsync(key, ""));
+            await (i < 10 ? client.Kv.PutAsync(key, "") : Repeated.AskAsync(() => client.Kv.PutAsync(key, "")));
         }
 
         Assert.Equal(30, await seen);

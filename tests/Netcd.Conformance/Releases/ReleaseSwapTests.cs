@@ -35,8 +35,8 @@ public sealed class ReleaseSwapTests(ITestOutputHelper output)
     {
         await using var cluster = await EtcdCluster.StartAsync(ClusterOptions.Of(ServerKind.Go37, 3) with { Tls = true });
         await UntilVersionAsync(cluster, "3.7.0");
-        var load = new WriteLoad(cluster, writersPerMember: 0);
-        load.StartSteadily(TimeSpan.FromMilliseconds(20));
+        var load = new WriteLoad(cluster, writersPerMember: 1);
+        load.Start();
         await MoveAsync(cluster, load, ServerKind.Netcd, "3.7.0");
         await DowngradeAsync(cluster, "enable", "3.6");
         await UntilVersionAsync(cluster, "3.6.0");
@@ -80,10 +80,12 @@ public sealed class ReleaseSwapTests(ITestOutputHelper output)
 
     private async Task SwapAsync(ServerKind first, string[] flags, (ServerKind Kind, string Version)[] steps)
     {
-        await using var cluster = await EtcdCluster.StartAsync(ClusterOptions.Of(first, 3) with { Tls = true, Flags = flags });
+        // Released servers run on the .NET runtime, and end before optimizing pays off.
+        await using var cluster = await EtcdCluster.StartAsync(
+            ClusterOptions.Of(first, 3) with { Tls = true, Flags = flags, Runner = ["env", "DOTNET_TC_CallCountThreshold=0x1000"] });
         await UntilVersionAsync(cluster, steps[0].Version);
-        var load = new WriteLoad(cluster, writersPerMember: 0);
-        load.StartSteadily(TimeSpan.FromMilliseconds(20));
+        var load = new WriteLoad(cluster, writersPerMember: 1);
+        load.Start();
         foreach (var (kind, version) in steps)
         {
             await MoveAsync(cluster, load, kind, version);

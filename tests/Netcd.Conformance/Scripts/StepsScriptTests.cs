@@ -24,7 +24,7 @@ public sealed class StepsScriptTests
     [InlineData("in_background hang; started; step 1m a false", 1,   "a failed with status 1|0 passed, 1 failed")]
     [InlineData("in_background hang; started; kill $$",         143, "== hang")]
     [InlineData("strict=yes; download 1m a false",              1,   "a failed with status 1|0 passed, 1 failed")]
-    [InlineData("strict=yes; lack a why",                       1,   "with --strict (why)|0 passed, 1 failed")]
+    [InlineData("strict=yes; lack a why; summarize good",       1,   "== steps that failed:|   a (why)|5 passed, 1 failed")]
     [InlineData("lack a why; summarize good",                   0,   "   a (why)|== 1 left out (why):|   A.B|5 passed, 0 failed")]
     [InlineData("download 1m a false; summarize good",          0,   "is above)|== 1 left out (why):|   A.B|5 passed, 0 failed")]
     [InlineData("summarize good bad",                           1,   "== 1 failed:|   C.D|7 passed, 1 failed")]

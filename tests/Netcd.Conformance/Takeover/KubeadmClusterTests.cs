@@ -24,8 +24,8 @@ public sealed class KubeadmClusterTests
                 first, await MemberSteps.JoinAsync(cluster, first, ServerKind.Go3516, isLearner: true));
         }
 
-        var load = new WriteLoad(cluster, writersPerMember: 0, AnswerLimit);
-        load.StartSteadily(TimeSpan.FromMilliseconds(20));
+        var load = new WriteLoad(cluster, writersPerMember: 1, AnswerLimit);
+        load.Start();
         foreach (var kind in new[] { ServerKind.Netcd, ServerKind.Go })
         {
             foreach (var member in cluster.Members)

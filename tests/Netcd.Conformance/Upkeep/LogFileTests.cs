@@ -1,3 +1,4 @@
+using System.Text.RegularExpressions;
 using Netcd.Conformance.Infrastructure;
 using Netcd.TestKit;
 
@@ -32,7 +33,10 @@ public sealed class LogFileTests
         await using var server = await EtcdServer.StartAsync(
             kind, directory.File("data"), "--enable-log-rotation", $"--log-outputs=stderr,{log}");
         await server.StopAsync();
-        Assert.Equal(server.Log, await File.ReadAllTextAsync(log));
+
+        // In Go etcd, gRPC may write a warning straight to standard error while the member stops.
+        var logged = kind == ServerKind.Go ? Regex.Replace(server.Log, @"(?m)^[\d/]+ [\d:]+ WARNING: .*\n", "") : server.Log;
+        Assert.Equal(logged, await File.ReadAllTextAsync(log));
     }
 
     [Fact]

@@ -3,6 +3,7 @@ using Netcd.TestKit;
 
 namespace Netcd.Disk.Tests;
 
+[Collection(nameof(StartsProcesses))]
 public sealed class OrphanFileTests : IDisposable
 {
     private static readonly long LengthBytes = (3 * OrphanFile.StepBytes) + 100;

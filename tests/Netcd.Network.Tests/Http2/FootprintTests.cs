@@ -1,4 +1,5 @@
 using System.Buffers;
+using Netcd.Network.Tests;
 using static Netcd.Http2.Tests.Wire;
 
 namespace Netcd.Http2.Tests;

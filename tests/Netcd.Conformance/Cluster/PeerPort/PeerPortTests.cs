@@ -25,20 +25,13 @@ public sealed partial class PeerPortTests(ITestOutputHelper output)
     [InlineData(ServerKind.Go)]
     public async Task Invalid_peer_requests_are_answered_like_by_etcd(ServerKind kind)
     {
-        await using var cluster = await EtcdCluster.StartAsync(ClusterOptions.Of(kind, 3));
+        await using var cluster = await EtcdCluster.StartAsync(ClusterOptions.Of(kind, 3) with { Flags = [ClusterOptions.SteadyLeader] });
         var ids = await ReadIdsAsync(cluster) with { Removed = await RemoveOneAsync(cluster) };
         var memory = new MemorySampler(cluster.Members[0].Server.ProcessId);
-        List<string> wrong = [];
-        await EtcdCluster.UntilAsync("no leader stays what it is", async () =>
-        {
-            await cluster.MoveLeaderAsync(cluster.Members[1]);
-            var term = (await cluster.Members[1].Client.StatusAsync()).RaftTerm;
-            wrong = await AskAllAsync(cluster.Members[0], ids);
 
-            // Some answers depend on the member being a follower. If there was an election in the meantime, as on a
-            // busy machine, repeat all requests.
-            return wrong.Count == 0 || (await cluster.Members[0].Client.StatusAsync()).RaftTerm == term;
-        });
+        // Some answers depend on the member being a follower.
+        await cluster.MoveLeaderAsync(cluster.Members[1]);
+        var wrong = await AskAllAsync(cluster.Members[0], ids);
         Assert.True(wrong.Count == 0, string.Join('\n', wrong));
         await CheckAliveAsync(cluster, memory);
     }

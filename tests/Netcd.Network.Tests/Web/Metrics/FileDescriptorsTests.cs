@@ -1,10 +1,12 @@
+using Netcd.Network.Tests;
 using Netcd.Web.Metrics;
 
 namespace Netcd.Web.Tests.Metrics;
 
+[Collection(AloneCollection.Name)]
 public sealed class FileDescriptorsTests
 {
-    // Other tests open and close a few files at the same time.
+    // Earlier tests may still close a few files.
     [Fact]
     public void The_count_follows_the_open_files()
     {

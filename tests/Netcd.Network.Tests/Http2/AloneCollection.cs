@@ -1,8 +1,0 @@
-namespace Netcd.Http2.Tests;
-
-/// <summary>Tests that measure the memory of the process. No other test runs at the same time.</summary>
-[CollectionDefinition(Name, DisableParallelization = true)]
-public sealed class AloneCollection
-{
-    public const string Name = "alone";
-}
