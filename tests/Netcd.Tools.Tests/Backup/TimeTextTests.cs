@@ -1,9 +1,13 @@
 using System.Globalization;
+using Netcd.TestKit;
 
 namespace Netcd.Backup.Tests;
 
+[Trait(TestGroup.Name, TestGroup.Slow)]
 public sealed class TimeTextTests
 {
+    public TimeTextTests() => Needs.That(File.Exists("/usr/share/zoneinfo/Europe/Berlin"), "tzdata is missing");
+
     [Theory]
     [InlineData("2026-12-26 14:05",                        "2026-12-26T13:05:00Z")]
     [InlineData("2026-07-01 14:05",                        "2026-07-01T12:05:00Z")]
