@@ -6,6 +6,8 @@ namespace Netcd.TestRunner;
 /// <summary>Collects the results of <c>dotnet test</c>, and judges them.</summary>
 internal sealed class TestReport
 {
+    private const int LineLengthMax = 300;
+
     private static readonly XNamespace Trx = "http://microsoft.com/schemas/VisualStudio/TeamTest/2010";
 
     private readonly List<Result> _results = [];
@@ -28,7 +30,7 @@ internal sealed class TestReport
         var results = run.Elements(Trx + "Results").Elements().Select(one => new Result(
             Text(one, "testName"), assemblies[Text(one, "testId")].First(), Text(one, "outcome"),
             TimeSpan.Parse(one.Attribute("duration")?.Value ?? "0", CultureInfo.InvariantCulture),
-            one.Element(Trx + "Output")?.Value.Trim() ?? "")).ToList();
+            one.Element(Trx + "Output")?.Value.Trim() ?? "", one.Descendants(Trx + "ErrorInfo").FirstOrDefault())).ToList();
         _results.AddRange(results);
 
         // xunit also reports each failed test as an error of the run.
@@ -63,7 +65,7 @@ internal sealed class TestReport
             List(reason.Key, [.. reason.Select(result => result.Name)]);
         }
 
-        List<string> failed = [.. ran.Where(result => result.Outcome != "Passed").Select(result => result.Name), .. Problems];
+        List<string> failed = [.. ran.Where(result => result.Outcome != "Passed").Select(Describe), .. Problems];
         if (ran.Count == 0)
         {
             failed.Add("no test ran");
@@ -72,6 +74,18 @@ internal sealed class TestReport
         List("failed", failed);
         Console.WriteLine($"{ran.Count(result => result.Outcome == "Passed")} passed, {failed.Count} failed");
         return failed.Count == 0;
+    }
+
+    // Often only the end of a long output is kept, so the list repeats how and where each test failed.
+    private static string Describe(Result result)
+    {
+        var details = result.Outcome == "Failed"
+            ? Lines("Message").Take(8).Concat(Lines("StackTrace").Where(line => line.Contains(":line ", StringComparison.Ordinal)).Take(4))
+            : [];
+        return string.Join("\n      ", details.Select(line => line[..Math.Min(line.Length, LineLengthMax)]).Prepend(result.Name));
+
+        string[] Lines(string element) =>
+            result.Error?.Element(Trx + element)?.Value.Split('\n', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries) ?? [];
     }
 
     private static string Text(XElement? element, string attribute) => element?.Attribute(attribute)?.Value ?? "";
@@ -84,7 +98,7 @@ internal sealed class TestReport
         }
     }
 
-    private sealed record Result(string Name, string Assembly, string Outcome, TimeSpan Time, string Output)
+    private sealed record Result(string Name, string Assembly, string Outcome, TimeSpan Time, string Output, XElement? Error)
     {
         // A test may be skipped only if its reason begins like this.
         public bool IsLeftOut => Outcome == "NotExecuted" && Output.StartsWith("left out ", StringComparison.Ordinal);

@@ -60,6 +60,31 @@ public sealed class PeerStreamTests
     }
 
     [Fact]
+    public async Task A_dial_that_came_before_the_peer_knew_the_member_is_repeated_by_the_clock()
+    {
+        var time = new ManualTime();
+        await using var a = await TestPeer.StartAsync(1, options: new PeerOptions { Time = time });
+        await using var b = await TestPeer.StartAsync(2);
+        a.Add(b);
+
+        // The refused request has told b where a is.
+        await Eventually.TrueAsync(() =>
+        {
+            b.Transport.Send([Heartbeat(2, 1, 1)]);
+            return a.Host.Received.Reader.TryRead(out _);
+        });
+        b.Add(a);
+        await Eventually.EqualAsync(2, () => a.Transport.FindPeer(b.Host.Id)?.OutgoingStreams.Count());
+        Assert.False(a.Transport.FindPeer(b.Host.Id)?.IsWhole);
+
+        await Eventually.TrueAsync(() =>
+        {
+            time.Advance(PeerLimits.RedialInterval);
+            return a.Transport.FindPeer(b.Host.Id) is { IsWhole: true };
+        });
+    }
+
+    [Fact]
     public async Task A_member_that_was_suspended_keeps_its_streams()
     {
         var time = new ManualTime();
@@ -316,8 +341,9 @@ public sealed class PeerStreamTests
 
     internal static async Task ConnectAsync(TestPeer a, TestPeer b)
     {
-        a.Add(b);
+        // A dial to a member that does not know the caller is refused and repeated later. The clock of a may stand still.
         b.Add(a);
+        a.Add(b);
 
         // Appends and other messages use different streams; a direction is connected once both exist.
         await Eventually.TrueAsync(() => a.Transport.FindPeer(b.Host.Id) is { IsWhole: true }
