@@ -29,11 +29,18 @@ public static class Eventually
         [CallerArgumentExpression(nameof(read))] string what = "", [CallerArgumentExpression(nameof(isRight))] string expected = "")
     {
         var clock = Stopwatch.StartNew();
-        for (var seen = await read(); !isRight(seen); seen = await read())
+        while (true)
         {
+            var answers = Seen.Begin();
+            var seen = await read();
+            if (isRight(seen))
+            {
+                return;
+            }
+
             if (clock.Elapsed >= (limit ?? TestTimeout.Limit))
             {
-                throw new TimeoutException($"waited {clock.Elapsed.TotalSeconds:f0} s for {what}\nexpected: {expected}\nlast saw: {seen}");
+                throw new TimeoutException($"waited {clock.Elapsed.TotalSeconds:f0} s for {what}\nexpected: {expected}\nlast saw: {seen}{answers}");
             }
 
             await Task.Delay(5);

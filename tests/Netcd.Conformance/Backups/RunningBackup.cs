@@ -1,6 +1,7 @@
 using System.Globalization;
 using Netcd.Conformance.Cluster;
 using Netcd.Conformance.Infrastructure;
+using Netcd.TestKit;
 
 namespace Netcd.Conformance.Backups;
 
@@ -42,7 +43,7 @@ internal sealed class RunningBackup : IAsyncDisposable
         try
         {
             await EtcdCluster.UntilAsync($"the backup's {metric} time is behind", async () => time
-                < (reached = DateTimeOffset.FromUnixTimeMilliseconds((long)(await MetricAsync($"{metric}_timestamp_seconds") * 1000))));
+                < (reached = DateTimeOffset.FromUnixTimeMilliseconds((long)(Seen.Note(await MetricAsync($"{metric}_timestamp_seconds")) * 1000))));
         }
         catch (Xunit.Sdk.TrueException problem)
         {

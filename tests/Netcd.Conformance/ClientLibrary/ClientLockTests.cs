@@ -57,7 +57,7 @@ public sealed class ClientLockTests
         using var stop = new CancellationTokenSource();
         var waiting = other.LockAsync(stop.Token);
         await UntilAsync(async () =>
-            (await one.Client.Kv.GetAsync("l/", new GetOptions { IsPrefix = true, CountOnly = true })).Count == 2);
+            Seen.Note((await one.Client.Kv.GetAsync("l/", new GetOptions { IsPrefix = true, CountOnly = true })).Count) == 2);
         await stop.CancelAsync();
         await Assert.ThrowsAnyAsync<OperationCanceledException>(() => waiting);
         Assert.Equal(1, (await one.Client.Kv.GetAsync("l/", new GetOptions { IsPrefix = true, CountOnly = true })).Count);
@@ -79,7 +79,7 @@ public sealed class ClientLockTests
         Assert.True(await leaders.MoveNextAsync());
         var next = leaders.MoveNextAsync().AsTask();
         await UntilAsync(async () =>
-            (await one.Client.Kv.GetAsync("l/", new GetOptions { IsPrefix = true, CountOnly = true })).Count == 2);
+            Seen.Note((await one.Client.Kv.GetAsync("l/", new GetOptions { IsPrefix = true, CountOnly = true })).Count) == 2);
 
         var last = await one.Client.Kv.PutAsync("other", "1");
         last = await one.Client.Kv.PutAsync("other", "2");
@@ -109,14 +109,14 @@ public sealed class ClientLockTests
         {
             var printed = ctl.StandardOutput.ReadLineAsync(limit.Token).AsTask();
             await UntilAsync(async () =>
-                (await one.Client.Kv.GetAsync("shared/", new GetOptions { IsPrefix = true, CountOnly = true })).Count == 2);
+                Seen.Note((await one.Client.Kv.GetAsync("shared/", new GetOptions { IsPrefix = true, CountOnly = true })).Count) == 2);
             Assert.False(printed.IsCompleted);
             await mutex.UnlockAsync(limit.Token);
             Assert.StartsWith("shared/", await printed, StringComparison.Ordinal);
 
             var again = mutex.LockAsync(limit.Token);
             await UntilAsync(async () =>
-                (await one.Client.Kv.GetAsync("shared/", new GetOptions { IsPrefix = true, CountOnly = true })).Count == 2);
+                Seen.Note((await one.Client.Kv.GetAsync("shared/", new GetOptions { IsPrefix = true, CountOnly = true })).Count) == 2);
             Assert.False(again.IsCompleted);
 
             // A killed holder releases nothing. The next client gets the lock when the lease has expired.
@@ -167,15 +167,15 @@ public sealed class ClientLockTests
         await leader.CampaignAsync("one", limit.Token);
 
         // Only the latest leader is certain to be reported, so wait until the observer has seen this one.
-        await UntilAsync(() => Task.FromResult(seen.Count == 1));
+        await UntilAsync(() => Task.FromResult(Seen.Note(seen.Count) == 1));
         var campaign = other.CampaignAsync("two", limit.Token);
         await leader.ProclaimAsync("one again", limit.Token);
         Assert.Equal("one again", (await other.LeaderAsync(limit.Token)).Kvs[0].Value.ToStringUtf8());
         Assert.False(campaign.IsCompleted);
-        await UntilAsync(() => Task.FromResult(seen.Count == 2));
+        await UntilAsync(() => Task.FromResult(Seen.Note(seen.Count) == 2));
         await leader.ResignAsync(limit.Token);
         await campaign;
-        await UntilAsync(() => Task.FromResult(seen.Count == 3));
+        await UntilAsync(() => Task.FromResult(Seen.Note(seen.Count) == 3));
         await Assert.ThrowsAsync<EtcdElectionException>(() => leader.ProclaimAsync("too late"));
 
         // Real etcdctl takes over from a leader that dies.
@@ -185,7 +185,7 @@ public sealed class ClientLockTests
         {
             Assert.StartsWith("e/", await ctl.StandardOutput.ReadLineAsync(limit.Token), StringComparison.Ordinal);
             Assert.Equal("three", await ctl.StandardOutput.ReadLineAsync(limit.Token));
-            await UntilAsync(() => Task.FromResult(seen.Count == 4));
+            await UntilAsync(() => Task.FromResult(Seen.Note(seen.Count) == 4));
             Assert.Equal(["one", "one again", "two", "three"], seen);
             await stop.CancelAsync();
             await observing;

@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using Netcd.Conformance.Infrastructure;
+using Netcd.Grpc;
 using Netcd.Grpc.Client;
 using Netcd.Proto.EtcdServer;
 using Netcd.TestKit;
@@ -128,14 +129,14 @@ internal sealed class EtcdCluster : IAsyncDisposable
                 .Select(one => one.Member)
                 .FirstOrDefault();
             return leader is not null;
-        }, describe: () => DescribeAsync(members));
+        });
         return leader!;
     }
 
     /// <summary>Waits until every running member reports the same leader and serves a linearizable read.</summary>
     public async Task WaitHealthyAsync(TimeSpan? limit = null)
     {
-        await UntilAsync("the cluster is not healthy", IsHealthyAsync, limit, () => DescribeAsync(Running));
+        await UntilAsync("the cluster is not healthy", IsHealthyAsync, limit);
         _calm = [.. _members.Select(member => (member, member.Changes))];
     }
 
@@ -158,16 +159,17 @@ internal sealed class EtcdCluster : IAsyncDisposable
             }
 
             return await LeaderAsync() == target && await IsHealthyAsync();
-        }, describe: () => DescribeAsync(Running));
+        });
     }
 
     /// <summary>
     /// Returns the HashKV of all running members at a revision that all have. Returns null if there was a compaction in
-    /// the meantime, or if a member could not answer.
+    /// the meantime, or if a member could not answer during a planned fault.
     /// </summary>
     public async Task<IReadOnlyList<HashKVResponse>?> HashesAsync(IReadOnlyList<ManagedMember>? among = null)
     {
         var members = among ?? Running.ToList();
+        var couldFail = members.Any(member => member.Client.MayRepeat);
         try
         {
             var statuses = await Task.WhenAll(members.Select(member => member.Client.StatusAsync()));
@@ -175,7 +177,8 @@ internal sealed class EtcdCluster : IAsyncDisposable
             var hashes = await Task.WhenAll(members.Select(member => member.Client.HashKvAsync(revision)));
             return hashes.Select(hash => hash.CompactRevision).Distinct().Count() == 1 ? hashes : null;
         }
-        catch (Exception problem) when (IsLost(problem))
+        catch (Exception problem) when (problem is GrpcException { Status.Code: StatusCode.OutOfRange }
+            || (IsLost(problem) && (couldFail || members.Any(member => member.Client.MayRepeat))))
         {
             return null;
         }
@@ -192,17 +195,16 @@ internal sealed class EtcdCluster : IAsyncDisposable
                 hashes is null || hashes.Select(hash => hash.Hash).Distinct().Count() == 1,
                 $"hashes differ: {string.Join("; ", hashes ?? [])}");
             return hashes is not null;
-        }, describe: () => DescribeAsync(among ?? Running));
+        });
 
-    public static async Task UntilAsync(
-        string problem, Func<Task<bool>> condition, TimeSpan? limit = null, Func<Task<string>>? describe = null)
+    public static async Task UntilAsync(string problem, Func<Task<bool>> condition, TimeSpan? limit = null)
     {
         var clock = Stopwatch.StartNew();
-        while (!await condition())
+        for (var seen = Seen.Begin(); !await condition(); seen = Seen.Begin())
         {
             if (clock.Elapsed >= (limit ?? SettleLimit))
             {
-                Assert.Fail($"{problem} after {clock.Elapsed}\n{(describe is null ? "" : await describe())}");
+                Assert.Fail($"{problem} after {clock.Elapsed}{seen}");
             }
 
             await Task.Delay(PollPause);
@@ -241,16 +243,14 @@ internal sealed class EtcdCluster : IAsyncDisposable
             }
         }));
 
-    private static async Task<string> DescribeAsync(IEnumerable<ManagedMember> members) =>
-        string.Join('\n', (await StatusesAsync(members)).Select(one => $"{one.Member}: {one.Status?.ToString() ?? "no answer"}"));
-
     private static async Task TryMoveAsync(ManagedMember leader, ulong target)
     {
         try
         {
             await leader.Client.MoveLeaderAsync(target);
         }
-        catch (GrpcException)
+        catch (GrpcException problem) when (leader.Client.MayRepeat
+            || problem.Status.Message == "etcdserver: not leader" || Transient.IsSaidIn(problem.Status.Message))
         {
             // The member is no longer the leader, or did not learn in time that the other one has taken over.
         }

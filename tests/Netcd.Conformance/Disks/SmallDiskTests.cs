@@ -41,7 +41,7 @@ public sealed class SmallDiskTests : IAsyncLifetime, IDisposable
 
         Assert.ThrowsAny<IOException>(() => disk.Fill());
         Assert.ThrowsAny<IOException>(() => Directory.CreateDirectory(disk.File("data/member")));
-        await EtcdCluster.UntilAsync("the image is still in use", () => Task.FromResult(_beneath.FreeBytes == BeneathBytes));
+        await EtcdCluster.UntilAsync("the image is still in use", () => Task.FromResult(Seen.Note(_beneath.FreeBytes) == BeneathBytes));
     }
 
     [Fact]
@@ -60,7 +60,7 @@ public sealed class SmallDiskTests : IAsyncLifetime, IDisposable
     {
         await using var disk = await MountAsync("tmpfs");
         await File.WriteAllTextAsync($"/proc/{disk.HolderId}/fd/0", $"{2 * SizeBytes}\n");
-        await EtcdCluster.UntilAsync("the disk has not grown", () => Task.FromResult(disk.FreeBytes == 2 * SizeBytes));
+        await EtcdCluster.UntilAsync("the disk has not grown", () => Task.FromResult(Seen.Note(disk.FreeBytes) == 2 * SizeBytes));
         disk.Fill();
         Assert.Equal(SizeBytes, disk.FreeBytes);
     }

@@ -183,12 +183,14 @@ internal sealed class Takeover(HistoryCluster cluster, Prng random, bool keepsOr
         await AgreeAsync($"{situation}, each voter has written");
     }
 
-    // With an alarm, both programs reject writes. On a busy machine, the leader may change at any time.
+    // With an alarm, both programs reject writes. The election timeout is short, so on a busy machine the leader may change
+    // at any time. Nothing else excuses a write that netcd leaves unanswered.
     private static async Task WriteThroughAsync(HistoryMember member)
     {
         var clock = Stopwatch.StartNew();
         while (true)
         {
+            var before = await LeadershipAsync(member);
             try
             {
                 await member.Client.Kv.PutAsync($"written by {member.Name}", "x");
@@ -200,9 +202,20 @@ internal sealed class Takeover(HistoryCluster cluster, Prng random, bool keepsOr
             }
             catch (EtcdException problem) when (Transient.IsSaidIn(problem.Description) && clock.Elapsed < MatchLimit)
             {
+                if (member.Kind == ServerKind.Netcd && before.Leader != 0 && before == await LeadershipAsync(member))
+                {
+                    throw new DifferenceException($"a put through {member} failed although its leader stayed: {problem.Description}");
+                }
+
                 await Task.Delay(PauseMin);
             }
         }
+    }
+
+    private static async Task<(ulong Leader, ulong Term)> LeadershipAsync(HistoryMember member)
+    {
+        var status = await member.Client.Maintenance.StatusAsync(member.ClientUrl);
+        return (status.Leader, status.RaftTerm);
     }
 
     // Adds a learner and removes it again. All members must apply this, whichever program proposes and leads.
@@ -217,6 +230,7 @@ internal sealed class Takeover(HistoryCluster cluster, Prng random, bool keepsOr
         }
         catch (EtcdException problem) when (problem.Is(EtcdErrors.TooManyLearners) || Transient.IsSaidIn(problem.Description))
         {
+            await AgreeAsync($"{situation}, {through} has answered a new learner with: {problem.Description}");
             return;
         }
 

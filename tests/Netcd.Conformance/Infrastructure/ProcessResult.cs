@@ -12,4 +12,7 @@ internal sealed record ProcessResult(int ExitCode, string Output, string Error)
             return Output;
         }
     }
+
+    // The generated text would read Success, which may throw.
+    public override string ToString() => $"ExitCode = {ExitCode}, Output = {Output}, Error = {Error}";
 }

@@ -44,7 +44,7 @@ internal static class ProcessRunner
             throw new TimeoutException($"{program} {string.Join(' ', arguments)} did not end: {await error}", problem);
         }
 
-        return new ProcessResult(process.ExitCode, await output, await error);
+        return Seen.Note(new ProcessResult(process.ExitCode, await output, await error), $"{program} {string.Join(' ', start.ArgumentList)}");
     }
 
     // A program may reject its flags and exit before it receives its input.

@@ -4,6 +4,7 @@ using Google.Protobuf;
 using Netcd.Grpc;
 using Netcd.Grpc.Client;
 using Netcd.Proto.EtcdServer;
+using Netcd.TestKit;
 
 namespace Netcd.Conformance.Infrastructure;
 
@@ -136,12 +137,17 @@ internal sealed class V3Client(
             using var limit = new CancellationTokenSource(Limited.Timeout!.Value + Grace); // Set above.
             try
             {
-                return await Channel.CallAsync(path, request, parser, options, limit.Token);
+                return Seen.Note(await Channel.CallAsync(path, request, parser, options, limit.Token), url + path);
             }
             catch (GrpcException problem) when ((couldRepeat || MayRepeat) && IsWithoutLeader(problem.Status)
                 && clock.Elapsed < Limited.Timeout)
             {
                 await Task.Delay(PauseWithoutLeader);
+            }
+            catch (Exception problem)
+            {
+                Seen.Note(problem.Message, url + path);
+                throw;
             }
         }
     }

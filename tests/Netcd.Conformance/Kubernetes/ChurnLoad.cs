@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using System.Diagnostics;
+using Netcd.TestKit;
 
 namespace Netcd.Conformance.Kubernetes;
 
@@ -34,7 +35,7 @@ internal sealed class ChurnLoad : IAsyncDisposable
     {
         var wanted = Succeeded + commands;
         return ControlPlane.UntilAsync(
-            "no more objects are written", () => Task.FromResult(Succeeded >= wanted || _writing.IsFaulted));
+            "no more objects are written", () => Task.FromResult(Seen.Note(Succeeded) >= wanted || _writing.IsFaulted));
     }
 
     public async ValueTask DisposeAsync()

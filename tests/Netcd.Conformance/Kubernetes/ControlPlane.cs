@@ -103,9 +103,9 @@ internal sealed class ControlPlane : IAsyncDisposable
     public static async Task UntilAsync(string problem, Func<Task<bool>> condition)
     {
         var clock = Stopwatch.StartNew();
-        while (!await condition())
+        for (var seen = Seen.Begin(); !await condition(); seen = Seen.Begin())
         {
-            Assert.True(clock.Elapsed < ReadyLimit, $"{problem} after {clock.Elapsed}");
+            Assert.True(clock.Elapsed < ReadyLimit, $"{problem} after {clock.Elapsed}{seen}");
 
             // Most conditions start a program, which takes the processor from what they wait for.
             await Task.Delay(PollPause * Math.Min(2 + (2 * clock.Elapsed.TotalSeconds), 10));

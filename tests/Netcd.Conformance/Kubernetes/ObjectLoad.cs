@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using Netcd.TestKit;
 
 namespace Netcd.Conformance.Kubernetes;
 
@@ -39,7 +40,7 @@ internal sealed class ObjectLoad : IAsyncDisposable
     {
         var wanted = _acknowledged.Count + BatchSize + 1;
         return ControlPlane.UntilAsync(
-            "no more objects are created", () => Task.FromResult(_acknowledged.Count >= wanted || _writing.IsFaulted));
+            "no more objects are created", () => Task.FromResult(Seen.Note(_acknowledged.Count) >= wanted || _writing.IsFaulted));
     }
 
     /// <summary>

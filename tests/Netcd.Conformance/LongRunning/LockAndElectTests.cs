@@ -27,7 +27,7 @@ public sealed class LockAndElectTests
         var key = await holder.ReadLineAsync();
         Assert.StartsWith("l/", key, StringComparison.Ordinal);
         await using var waiter = new RunningTool(RunningTool.PathOf(second), one.Url, "lock", "l", Ttl);
-        await OneMember.UntilAsync(async () => (await one.KeysAsync("l/")).Count == 2);
+        await OneMember.UntilAsync(async () => Seen.Note((await one.KeysAsync("l/")).Count) == 2);
         Assert.Equal(key, (await one.Client.Kv.GetAsync("l/", Client.GetOptions.FirstCreated)).Kvs[0].Key.ToStringUtf8());
 
         holder.Kill();
@@ -75,7 +75,7 @@ public sealed class LockAndElectTests
         // starts.
         await SeeAsync(watcher, "first");
         await using var next = new RunningTool(RunningTool.PathOf(second), one.Url, "elect", "e", "second");
-        await OneMember.UntilAsync(async () => (await one.KeysAsync("e/")).Count == 2);
+        await OneMember.UntilAsync(async () => Seen.Note((await one.KeysAsync("e/")).Count) == 2);
 
         // The session of elect has a TTL of one minute, so the test revokes the killed leader's lease instead of
         // waiting.

@@ -18,6 +18,30 @@ public sealed class FailureReportTests
     }
 
     [Fact]
+    public async Task A_wait_that_fails_shows_the_last_answers_of_programs_and_members()
+    {
+        using var directory = new TemporaryDirectory();
+        await using var server = await EtcdServer.StartAsync(ServerKind.Netcd, directory.File("data"));
+        using var client = new V3Client(server.ClientUrl);
+
+        var failure = await Assert.ThrowsAsync<Xunit.Sdk.FailException>(() => EtcdCluster.UntilAsync("no luck", async () =>
+        {
+            for (var i = 0; i < 20; i++)
+            {
+                await client.PutAsync("k", "v");
+            }
+
+            await Assert.ThrowsAsync<GrpcException>(() => client.RevokeAsync(7));
+            return (await ProcessRunner.RunAsync("sh", ["-c", "seq -s , 9999 >&2; exit 3"])).ExitCode == 0;
+        }, TimeSpan.Zero));
+
+        var lines = failure.Message.Split('\n');
+        Assert.Matches("/Put: .*\"revision\": \"14\"", lines[1]);
+        Assert.Matches("/LeaseRevoke: .*requested lease not found", lines[9]);
+        Assert.Matches(@"^sh -c seq .*ExitCode = 3, .*1,2,3,.{1,1000} \.\.\. .{1,1000},9999$", lines[10]);
+    }
+
+    [Fact]
     public async Task The_logs_of_a_test_outlast_its_members_and_files()
     {
         using var saved = new TemporaryDirectory();

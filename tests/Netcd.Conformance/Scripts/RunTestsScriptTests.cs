@@ -17,6 +17,7 @@ public sealed class RunTestsScriptTests : IDisposable
 
     // The output of each test, or the reason if it was skipped.
     private string _output = "";
+    private string _errorInfo = "";
 
     public RunTestsScriptTests()
     {
@@ -37,6 +38,25 @@ public sealed class RunTestsScriptTests : IDisposable
             """
             == 1 failed:
                Case.Works
+            1 passed, 1 failed
+            """,
+            await RunAsync(exitCode: 1));
+    }
+
+    [Fact]
+    public async Task The_list_of_failed_tests_says_how_and_where_each_failed()
+    {
+        _errorInfo = "<ErrorInfo><Message>expected 1\n0 passed, 9 failed</Message>"
+            + "<StackTrace>at Library()\n  at Works() in Case.cs:line 7</StackTrace></ErrorInfo>";
+        Results("", ("One", Failed), ("Two", Passed));
+
+        Assert.Equal(
+            """
+            == 1 failed:
+               Case.Works
+                  expected 1
+                  0 passed, 9 failed
+                  at Works() in Case.cs:line 7
             1 passed, 1 failed
             """,
             await RunAsync(exitCode: 1));
@@ -167,7 +187,7 @@ public sealed class RunTestsScriptTests : IDisposable
         var results = tests.Select(test =>
             $"""
             <UnitTestResult testId="{test.Project}" testName="Case.Works" outcome="{test.Outcome}">
-              <Output><StdOut>{_output}</StdOut></Output>
+              <Output><StdOut>{_output}</StdOut>{_errorInfo}</Output>
             </UnitTestResult>
             """);
         var definitions = tests.Select(test =>

@@ -1,6 +1,7 @@
 using System.Text.RegularExpressions;
 using Netcd.Conformance.Backups;
 using Netcd.Conformance.Cluster;
+using Netcd.TestKit;
 
 namespace Netcd.Conformance.Setup;
 
@@ -18,7 +19,7 @@ internal sealed partial class GuidedCommand(string[] shellArguments) : IAsyncDis
     {
         try
         {
-            await EtcdCluster.UntilAsync("no such output", () => Task.FromResult(Text.Contains(text, StringComparison.Ordinal) || _process.HasExited));
+            await EtcdCluster.UntilAsync("no such output", () => Task.FromResult(Seen.Note(Text).Contains(text, StringComparison.Ordinal) || _process.HasExited));
             _ = _process.HasExited ? await _process.WaitForExitAsync() : 0;
         }
         finally

@@ -2,6 +2,7 @@ using System.Text.RegularExpressions;
 using Netcd.Conformance.Cluster;
 using Netcd.Conformance.Infrastructure;
 using Netcd.Grpc.Client;
+using Netcd.TestKit;
 
 namespace Netcd.Conformance.Takeover;
 
@@ -32,7 +33,7 @@ public sealed partial class LearnerAgreementTests
         await netcd.Client.PutAsync("k", "v");
         await EtcdCluster.UntilAsync(
             "the members count different voters",
-            () => Task.FromResult(cluster.Members.Select(ConfigurationOf).Distinct().Count() == 1));
+            () => Task.FromResult(cluster.Members.Select(member => Seen.Note(ConfigurationOf(member))).Distinct().Count() == 1));
         await MemberSteps.AssertListedAsync(cluster, another);
     }
 

@@ -2,6 +2,7 @@ using System.Net.Security;
 using Netcd.Conformance.Cluster;
 using Netcd.Conformance.Infrastructure;
 using Netcd.Proto.EtcdServer;
+using Netcd.TestKit;
 
 namespace Netcd.Conformance.Trust;
 
@@ -35,7 +36,7 @@ internal sealed class RotationLoad : IAsyncDisposable
     {
         var target = Rounds + 3;
         await EtcdCluster.UntilAsync(
-            $"{_member} does not answer", () => Task.FromResult(Rounds >= target || _running.IsCompleted));
+            $"{_member} does not answer", () => Task.FromResult(Seen.Note(Rounds) >= target || _running.IsCompleted));
         if (_running.IsCompleted)
         {
             await _running;

@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using Netcd.Conformance.Infrastructure;
 using Netcd.Proto.EtcdServer;
+using Netcd.TestKit;
 
 namespace Netcd.Conformance.Cluster.Load;
 
@@ -32,7 +33,7 @@ internal sealed class RequestMix(EtcdCluster cluster, int workers, int seed)
         try
         {
             await EtcdCluster.UntilAsync(
-                $"{count} requests are not answered", () => Task.FromResult(_answered >= count || work.Any(IsOver)),
+                $"{count} requests are not answered", () => Task.FromResult(Seen.Note(_answered) >= count || work.Any(IsOver)),
                 TimeSpan.FromMinutes(10));
             await disturbance;
         }

@@ -4,6 +4,7 @@ using Google.Protobuf;
 using Netcd.Conformance.Durability;
 using Netcd.Conformance.Infrastructure;
 using Netcd.Proto.EtcdServer;
+using Netcd.TestKit;
 
 namespace Netcd.Conformance.Cluster.Load;
 
@@ -71,8 +72,9 @@ internal sealed class WriteLoad(EtcdCluster cluster, int writersPerMember, TimeS
         await EtcdCluster.UntilAsync("no write was acknowledged", () =>
         {
             first = Acknowledged.FirstOrDefault(write => write.Began >= from);
+            Seen.Note(Failed.LastOrDefault());
             return Task.FromResult(first is not null);
-        }, describe: () => Task.FromResult($"{Acknowledged.Count} were before; the last failure: {Failed.LastOrDefault()}"));
+        });
         return first!.Ended - from;
     }
 
