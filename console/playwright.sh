@@ -5,7 +5,8 @@ refuse() { echo "console/${0##*/}: $*" >&2; exit 2; }
 playwright() { # options of "playwright test"
   local root
   root=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)
-  NETCD_CHROMIUM=$(command -v "${NETCD_CHROMIUM:-chromium}") ||
+  # The headless shell has the same engine, and needs half the time.
+  NETCD_CHROMIUM=$(command -v "${NETCD_CHROMIUM:-chromium-headless-shell}" || command -v "${NETCD_CHROMIUM:-chromium}") ||
     refuse "Chromium is missing: install it, or set NETCD_CHROMIUM"
   NETCD_BIN=$(realpath -m "${NETCD_BIN:-$root/artifacts/bin}")
   [ -x "$NETCD_BIN/etcdctl" ] || refuse "$NETCD_BIN has no programs: run ./publish"

@@ -38,7 +38,7 @@ make_layer() { # name, arguments of fill_NAME...
   mkdir "$work/$1"
   (cd "$work/$1"; "fill_$1" "${@:2}")
   pack "$work/$1" > "$work/$1.tar"
-  gzip --no-name --keep "$work/$1.tar"
+  gzip "-${NETCD_GZIP_LEVEL:-6}" --no-name --keep "$work/$1.tar"
   digest "$work/$1.tar" > "$work/$1.id"
 }
 

@@ -68,7 +68,7 @@ public sealed class OutsideProjects : IAsyncLifetime, IDisposable
             Add("ManyStarts", ["Netcd.Testing"], File.ReadAllText($"{Programs}/ManyStarts.cs"), SettingsFor("net10.0")),
         ];
         Write("projects/All.slnx", $"<Solution>{string.Concat(projects.Select(path => $"<Project Path='{path}' />"))}</Solution>");
-        await RunAsync("dotnet", "build", "projects/All.slnx", "-v", "q", "--disable-build-servers");
+        await BuildAllAsync();
     }
 
     public Task<string> RunProjectAsync(string name, params string[] arguments) => RunAsync(_root.File($"projects/{name}/out/{name}"), arguments);
@@ -99,6 +99,22 @@ public sealed class OutsideProjects : IAsyncLifetime, IDisposable
     // The SDK has no runtime of .NET 8, so those programs bring their own.
     private static string SettingsFor(string framework) => $"<TargetFramework>{framework}</TargetFramework>"
         + (framework == "net8.0" ? $"<SelfContained>true</SelfContained><RuntimeIdentifier>{Machine}</RuntimeIdentifier>" : "");
+
+    // Starting the compiler takes longer than compiling one of these projects, so they share one.
+    private async Task BuildAllAsync()
+    {
+        var pipe = $"netcd-{Guid.NewGuid():N}";
+        var sdk = (await RunAsync("dotnet", "msbuild", "projects/ManyStarts", "-getProperty:MSBuildToolsPath")).Trim();
+        try
+        {
+            await RunAsync(
+                "dotnet", "build", "projects/All.slnx", "-v", "q", "-m:1", "-p:UseSharedCompilation=true", $"-p:SharedCompilationId={pipe}");
+        }
+        finally
+        {
+            await RunAsync("dotnet", $"{sdk}/Roslyn/bincore/VBCSCompiler.dll", $"-pipename:{pipe}", "-shutdown");
+        }
+    }
 
     // Restores a project with these settings, and without our packages, with the user's own sources and cache.
     private Task<string> FetchPacksAsync(string settings, string sdk = WebSdk)

@@ -7,6 +7,8 @@ namespace Netcd.Simulation.Tests;
 
 public sealed class SimulatorTests
 {
+    private static readonly Lazy<Task<SimulatorOutput>> TwelveSeeds = new(static () => SimulatorOutput.RunAsync("--seeds=1..12 --trace", processors: 24));
+
     [Fact]
     public async Task A_thousand_seeds_pass_every_check()
     {
@@ -30,7 +32,7 @@ public sealed class SimulatorTests
         using var folder = new TemporaryDirectory();
         var state = $"--state={folder.Path}/state";
 
-        var whole = (await SimulatorOutput.RunAsync("--seeds=1..12 --trace", processors: 24)).With(0);
+        var whole = (await TwelveSeeds.Value).With(0);
         (await SimulatorOutput.RunAsync($"--seeds=1..5 {state}")).With(0);
         var resumed = (await SimulatorOutput.RunAsync($"--seeds=1..12 {state}")).With(0);
 
@@ -93,7 +95,7 @@ public sealed class SimulatorTests
     [Fact]
     public async Task The_patches_change_no_run_unless_a_fault_is_planted()
     {
-        var released = (await SimulatorOutput.RunAsync("--seeds=1..12")).With(0);
+        var released = (await TwelveSeeds.Value).With(0);
         var patched = (await SimulatorOutput.RunPlantedAsync("--seeds=1..12")).With(0);
 
         Assert.Equal(released.Hash, patched.Hash);

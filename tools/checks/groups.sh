@@ -113,7 +113,7 @@ group_benchmarks() {
   check 5m "load generator" bench/compare --bare "${row[@]}"
   check 5m "load of a cluster" bench/compare --members=3 "${row[@]}"
   check 5m "fail-over" bench/failover --rounds=1
-  check 5m "logins" bench/logins
+  check 5m "logins" env NETCD_LOGIN_SECONDS=1 bench/logins
   check 5m "crash states" tools/crash-states --count=5 --simulator=$simulator --etcd="$go"
 }
 

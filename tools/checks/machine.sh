@@ -17,7 +17,7 @@ console_lacks() { # prints why the console cannot be tested in a browser, if it 
     echo "Node.js is missing or too old: install release 24, or micromamba"
   elif ! has_console_library @playwright/test; then
     echo "Playwright is missing: run console/build --with-checks"
-  elif ! has "${NETCD_CHROMIUM:-chromium}"; then
+  elif ! has "${NETCD_CHROMIUM:-chromium-headless-shell}" && ! has "${NETCD_CHROMIUM:-chromium}"; then
     echo "Chromium is missing: install it, or set NETCD_CHROMIUM"
   fi
 }

@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Globalization;
 using System.Text;
 using System.Text.Json;
@@ -16,6 +17,8 @@ internal sealed partial class CtlRun
     // Every run uses the same URL, because the cluster ID and member ID are derived from it. Nothing listens there. The
     // member's ID is ffff224ed586e107, so lists have it after every added member, whose IDs are random.
     private const string AdvertisedPeerUrl = "http://127.0.0.1:62767";
+
+    private static readonly ConcurrentDictionary<(string Name, bool IsTls), Lazy<Task<List<string>>>> OfGo = new();
 
     private readonly CtlTool _tool;
     private readonly string _endpoint;
@@ -55,6 +58,7 @@ internal sealed partial class CtlRun
             $"{scheme}://127.0.0.1:{port}",
             [.. certificates?.ServerFlags ?? [],
             "--name=m1",
+            "--bcrypt-cost=4",
             $"--data-dir={directory.Path}/data",
             $"--listen-client-urls={scheme}://127.0.0.1:{port}",
             $"--advertise-client-urls={scheme}://127.0.0.1:{port}",
@@ -73,6 +77,10 @@ internal sealed partial class CtlRun
 
         return results;
     }
+
+    /// <summary>The results of real etcdctl with real etcd. Each script runs only once.</summary>
+    public static Task<List<string>> OfGoAsync(string name, bool isTls = false) =>
+        OfGo.GetOrAdd((name, isTls), static key => new(() => RunAsync(CtlScript.Read(key.Name), CtlTool.Go, ServerKind.Go, key.IsTls))).Value;
 
     public static void AssertSame(List<string> expected, List<string> results)
     {

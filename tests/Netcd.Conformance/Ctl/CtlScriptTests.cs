@@ -1,4 +1,3 @@
-using System.Collections.Concurrent;
 using Netcd.Conformance.Infrastructure;
 
 namespace Netcd.Conformance.Ctl;
@@ -9,10 +8,6 @@ namespace Netcd.Conformance.Ctl;
 /// </summary>
 public abstract class CtlScriptTests(CtlTool tool, ServerKind server)
 {
-    // The results of real etcdctl with real etcd. Each script runs only once.
-    private static readonly ConcurrentDictionary<string, Lazy<Task<List<string>>>> Expected =
-        new(StringComparer.Ordinal);
-
     public static TheoryData<string> Scripts => [.. CtlScript.Names()];
 
     [Theory]
@@ -20,8 +15,7 @@ public abstract class CtlScriptTests(CtlTool tool, ServerKind server)
     public async Task The_results_of_a_script_equal_those_of_real_etcdctl_and_etcd(string name)
     {
         var script = CtlScript.Read(name);
-        var expected = await Expected.GetOrAdd(
-            name, _ => new Lazy<Task<List<string>>>(() => CtlRun.RunAsync(script, CtlTool.Go, ServerKind.Go))).Value;
+        var expected = await CtlRun.OfGoAsync(name);
         CtlRun.AssertSame(expected, await CtlRun.RunAsync(script, tool, server));
     }
 }

@@ -14,7 +14,7 @@ public sealed class CtlTlsScriptTests
         string name, CtlTool tool, ServerKind server)
     {
         var script = CtlScript.Read(name);
-        var expected = await CtlRun.RunAsync(script, CtlTool.Go, ServerKind.Go, isTls: true);
+        var expected = await CtlRun.OfGoAsync(name, isTls: true);
         CtlRun.AssertSame(expected, await CtlRun.RunAsync(script, tool, server, isTls: true));
     }
 }

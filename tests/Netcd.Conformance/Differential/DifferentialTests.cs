@@ -71,11 +71,9 @@ public sealed class DifferentialTests(ITestOutputHelper output)
                 await goClient.RangeAsync(new RangeRequest { Key = ByteString.CopyFrom(0) });
                 expected = ours;
             }
-            else
+            else if (expected.Text != ours.Text)
             {
-                Assert.True(
-                    expected.Text == ours.Text,
-                    $"seed {seed}, request {number}, {path}\n{request}\nGo:    {expected.Text}\nnetcd: {ours.Text}");
+                Assert.Fail($"seed {seed}, request {number}, {path}\n{request}\nGo:    {expected.Text}\nnetcd: {ours.Text}");
             }
 
             generator.Revision = Math.Max(generator.Revision, expected.Revision);
@@ -180,9 +178,9 @@ public sealed class DifferentialTests(ITestOutputHelper output)
             var clock = Stopwatch.StartNew();
             foreach (var (go, netcd) in _logs)
             {
-                while (go.Text != netcd.Text)
+                while (WatchLog.Match(go, netcd) is { } difference)
                 {
-                    Assert.True(clock.Elapsed < limit, Difference(where, go.Text.Split('\n'), netcd.Text.Split('\n')));
+                    Assert.True(clock.Elapsed < limit, $"{where}: watch logs differ\n{difference}");
                     await Task.Delay(20);
                 }
             }
@@ -195,13 +193,6 @@ public sealed class DifferentialTests(ITestOutputHelper output)
                 await go.DisposeAsync();
                 await netcd.DisposeAsync();
             }
-        }
-
-        private static string Difference(string where, string[] go, string[] netcd)
-        {
-            var at = go.Zip(netcd).TakeWhile(pair => pair.First == pair.Second).Count();
-            return $"{where}: watch logs differ at line {at} ({go.Length} and {netcd.Length} lines)\n"
-                + $"Go:    {go.ElementAtOrDefault(at)}\nnetcd: {netcd.ElementAtOrDefault(at)}";
         }
     }
 }

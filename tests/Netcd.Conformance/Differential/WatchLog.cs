@@ -5,13 +5,15 @@ using Netcd.Proto.EtcdServer;
 namespace Netcd.Conformance.Differential;
 
 /// <summary>
-/// The events that one watch stream delivered. Their grouping into responses depends on timing, but not their order and
-/// contents, nor the life cycle of each watcher.
+/// The events that a stream with one watcher delivered. Their grouping into responses depends on timing, but not their
+/// order and contents, nor the life cycle of the watcher.
 /// </summary>
 internal sealed class WatchLog : IAsyncDisposable
 {
     private readonly StreamingCall<WatchResponse> _call;
-    private readonly Dictionary<long, List<string>> _byWatcher = [];
+
+    // Each entry is an event, or a text about the life cycle.
+    private readonly List<(long Watcher, object Entry)> _entries = [];
     private readonly Task _reader;
     private volatile bool _isSynced;
 
@@ -37,15 +39,19 @@ internal sealed class WatchLog : IAsyncDisposable
         }
     }
 
-    /// <summary>The events so far, by watcher.</summary>
-    public string Text
+    /// <summary>Drops the entries with which both logs begin. Returns the first that differs; null if none is left.</summary>
+    public static string? Match(WatchLog go, WatchLog netcd)
     {
-        get
+        lock (go._entries)
         {
-            lock (_byWatcher)
+            lock (netcd._entries)
             {
-                return string.Join(
-                    '\n', _byWatcher.OrderBy(pair => pair.Key).SelectMany(pair => pair.Value.Select(line => $"{pair.Key} {line}")));
+                var equal = go._entries.Zip(netcd._entries).TakeWhile(pair => pair.First.Equals(pair.Second)).Count();
+                go._entries.RemoveRange(0, equal);
+                netcd._entries.RemoveRange(0, equal);
+                return go._entries.Count + netcd._entries.Count == 0
+                    ? null
+                    : $"Go:    {go._entries.FirstOrDefault()}\nnetcd: {netcd._entries.FirstOrDefault()}";
             }
         }
     }
@@ -73,21 +79,17 @@ internal sealed class WatchLog : IAsyncDisposable
                 continue;
             }
 
-            lock (_byWatcher)
+            lock (_entries)
             {
-                if (!_byWatcher.TryGetValue(response.WatchId, out var lines))
-                {
-                    _byWatcher[response.WatchId] = lines = [];
-                }
-
                 if (response.Created || response.Canceled)
                 {
-                    lines.Add(
+                    _entries.Add((
+                        response.WatchId,
                         $"created={response.Created} canceled={response.Canceled} compact={response.CompactRevision} "
-                        + $"reason={response.CancelReason}");
+                        + $"reason={response.CancelReason}"));
                 }
 
-                lines.AddRange(response.Events.Select(change => change.ToString()));
+                _entries.AddRange(response.Events.Select(change => (response.WatchId, (object)change)));
             }
         }
     }

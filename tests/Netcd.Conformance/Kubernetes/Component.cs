@@ -58,6 +58,12 @@ internal sealed class Component : IAsyncDisposable
         var start = new ProcessStartInfo(command[0], command[1..]);
         start.Environment.Clear();
         start.Environment["PATH"] = Environment.GetEnvironmentVariable("PATH");
+        if (Path.GetFileName(program).StartsWith("kube-", StringComparison.Ordinal))
+        {
+            // tools/run-tests sets it, and the benchmarks do not.
+            start.Environment["GOGC"] = Environment.GetEnvironmentVariable("GOGC");
+        }
+
         return new Component(Process.Start(start)!, logFile);
     }
 

@@ -19,12 +19,12 @@ public sealed class ReleaseSwapTests(ITestOutputHelper output)
         SwapAsync(first, (ServerKind.Netcd, version), (ServerKind.Go37, "3.7.0"));
 
     [ReleaseTheory(ServerKind.NetcdD163c43, ServerKind.NetcdLastRelease)]
-    [InlineData(ServerKind.NetcdD163c43,     "3.5")]
-    [InlineData(ServerKind.NetcdD163c43,     "3.6")]
-    [InlineData(ServerKind.NetcdLastRelease, "3.5")]
-    [InlineData(ServerKind.NetcdLastRelease, "3.7")]
-    public Task A_cluster_of_released_netcd_moves_to_this_one_and_back(ServerKind released, string highest) =>
-        SwapAsync(released, [$"--max-cluster-version={highest}"], [(ServerKind.Netcd, highest + ".0"), (released, highest + ".0")]);
+    [InlineData(ServerKind.NetcdD163c43,     "3.5", 20)]
+    [InlineData(ServerKind.NetcdD163c43,     "3.6", 20)]
+    [InlineData(ServerKind.NetcdLastRelease, "3.5", 0)]
+    [InlineData(ServerKind.NetcdLastRelease, "3.7", 20)]
+    public Task A_cluster_of_released_netcd_moves_to_this_one_and_back(ServerKind released, string highest, int pauseMs) =>
+        SwapAsync(released, [$"--max-cluster-version={highest}"], [(ServerKind.Netcd, highest + ".0"), (released, highest + ".0")], pauseMs);
 
     [ReleaseFact(ServerKind.NetcdD163c43, ServerKind.Go37)]
     public Task A_cluster_of_released_netcd_moves_to_etcd_3_7_through_this_one() =>
@@ -78,13 +78,13 @@ public sealed class ReleaseSwapTests(ITestOutputHelper output)
 
     private Task SwapAsync(ServerKind first, params (ServerKind Kind, string Version)[] steps) => SwapAsync(first, [], steps);
 
-    private async Task SwapAsync(ServerKind first, string[] flags, (ServerKind Kind, string Version)[] steps)
+    private async Task SwapAsync(ServerKind first, string[] flags, (ServerKind Kind, string Version)[] steps, int pauseMs = 0)
     {
         // Released servers run on the .NET runtime, and end before optimizing pays off.
-        await using var cluster = await EtcdCluster.StartAsync(
-            ClusterOptions.Of(first, 3) with { Tls = true, Flags = flags, Runner = ["env", "DOTNET_TC_CallCountThreshold=0x1000"] });
+        string[] runner = ["env", "DOTNET_TC_CallCountThreshold=0x1000", "DOTNET_EnableWriteXorExecute=0"];
+        await using var cluster = await EtcdCluster.StartAsync(ClusterOptions.Of(first, 3) with { Tls = true, Flags = flags, Runner = runner });
         await UntilVersionAsync(cluster, steps[0].Version);
-        var load = new WriteLoad(cluster, writersPerMember: 1);
+        var load = new WriteLoad(cluster, writersPerMember: 1) { Pause = TimeSpan.FromMilliseconds(pauseMs) };
         load.Start();
         foreach (var (kind, version) in steps)
         {

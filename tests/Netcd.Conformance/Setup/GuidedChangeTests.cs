@@ -17,7 +17,8 @@ public sealed class GuidedChangeTests(ITestOutputHelper log)
     {
         await using var cluster = new FolderCluster(kind);
         await cluster.InitAsync("abc");
-        await using var load = new ClientLoad(cluster.NewClient("abcde"), writers: 4, TimeSpan.FromMilliseconds(5));
+        var pause = TimeSpan.FromMilliseconds(kind == ServerKind.Go ? 40 : 5);
+        await using var load = new ClientLoad(cluster.NewClient("abcde"), writers: 4, pause);
         await load.WaitForWritesAsync(100);
 
         load.Phase = "replace";

@@ -32,6 +32,9 @@ internal sealed class WriteLoad(EtcdCluster cluster, int writersPerMember, TimeS
 
     public ConcurrentQueue<FailedWrite> Failed { get; } = new();
 
+    /// <summary>How long a writer rests after each answer. Without a pause, the load takes all the CPU that it gets.</summary>
+    public TimeSpan Pause { get; init; }
+
     /// <summary>The time since the load was created, which the records use.</summary>
     public TimeSpan Now => _clock.Elapsed;
 
@@ -121,10 +124,7 @@ internal sealed class WriteLoad(EtcdCluster cluster, int writersPerMember, TimeS
         using var client = member.NewClient(answerLimit ?? AnswerLimit);
         while (!_isStopping)
         {
-            if (!await WriteOnceAsync(member, client))
-            {
-                await Task.Delay(PauseAfterFailure);
-            }
+            await Task.Delay(await WriteOnceAsync(member, client) ? Pause : PauseAfterFailure);
         }
     }
 

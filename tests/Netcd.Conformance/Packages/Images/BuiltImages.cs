@@ -25,7 +25,7 @@ public sealed class BuiltImages : IAsyncLifetime, IDisposable
         ProcessRunner.RunAsync(
             "sh",
             [
-                "-c", $"umask {umask}; SOURCE_DATE_EPOCH=1700000000 exec \"$@\"", "sh",
+                "-c", $"umask {umask}; SOURCE_DATE_EPOCH=1700000000 NETCD_GZIP_LEVEL=1 exec \"$@\"", "sh",
                 Path.Combine(Fixtures.RepositoryRoot, "packaging", kind, "build"), bin, folder, version,
             ]);
 
