@@ -1,6 +1,9 @@
 namespace Netcd.Network.Tests;
 
-/// <summary>Tests that measure the memory or the open files of the process. No other test runs at the same time.</summary>
+/// <summary>
+/// No other test runs beside these. They measure the whole process, or start a child, which holds the files, locks and
+/// sockets of all tests for a moment.
+/// </summary>
 [CollectionDefinition(Name, DisableParallelization = true)]
 public sealed class AloneCollection
 {

@@ -77,10 +77,11 @@ public sealed partial class PlantTests : IDisposable
     {
         using var limit = new CancellationTokenSource(TimeSpan.FromMinutes(2));
         using var process = Process.Start(
-            new ProcessStartInfo("python3", [$"{root}/tests/plants", command]) { RedirectStandardError = true })!; // Null only with a shell.
+            new ProcessStartInfo("python3", [$"{root}/tests/plants", command]) { RedirectStandardOutput = true, RedirectStandardError = true })!; // Null only with a shell.
+        var output = process.StandardOutput.ReadToEndAsync(limit.Token);
         var errors = await process.StandardError.ReadToEndAsync(limit.Token);
         await process.WaitForExitAsync(limit.Token);
-        Assert.True(process.ExitCode == status, $"status {process.ExitCode}\n{errors}");
+        Assert.True(process.ExitCode == status, $"status {process.ExitCode}\n{await output}{errors}");
         return errors;
     }
 

@@ -45,7 +45,7 @@ internal sealed class RunningBackup : IAsyncDisposable
             await EtcdCluster.UntilAsync($"the backup's {metric} time is behind", async () => time
                 < (reached = DateTimeOffset.FromUnixTimeMilliseconds((long)(Seen.Note(await MetricAsync($"{metric}_timestamp_seconds")) * 1000))));
         }
-        catch (Xunit.Sdk.TrueException problem)
+        catch (Xunit.Sdk.FailException problem)
         {
             throw new TimeoutException($"{problem.Message}\n{Process.Log}", problem);
         }

@@ -169,19 +169,14 @@ internal sealed class EtcdCluster : IAsyncDisposable
     public async Task<IReadOnlyList<HashKVResponse>?> HashesAsync(IReadOnlyList<ManagedMember>? among = null)
     {
         var members = among ?? Running.ToList();
-        var couldFail = members.Any(member => member.Client.MayRepeat);
-        try
-        {
-            var statuses = await Task.WhenAll(members.Select(member => member.Client.StatusAsync()));
-            var revision = statuses.Min(status => status.Header.Revision);
-            var hashes = await Task.WhenAll(members.Select(member => member.Client.HashKvAsync(revision)));
-            return hashes.Select(hash => hash.CompactRevision).Distinct().Count() == 1 ? hashes : null;
-        }
-        catch (Exception problem) when (problem is GrpcException { Status.Code: StatusCode.OutOfRange }
-            || (IsLost(problem) && (couldFail || members.Any(member => member.Client.MayRepeat))))
+        if (await AskAllAsync(members, client => client.StatusAsync()) is not { } statuses)
         {
             return null;
         }
+
+        var revision = statuses.Min(status => status.Header.Revision);
+        var hashes = await AskAllAsync(members, client => client.HashKvAsync(revision));
+        return hashes?.Select(hash => hash.CompactRevision).Distinct().Count() == 1 ? hashes : null;
     }
 
     /// <summary>
@@ -242,6 +237,26 @@ internal sealed class EtcdCluster : IAsyncDisposable
                 return (member, null);
             }
         }));
+
+    // Null if a member lacks the revision, or has failed with an excuse of its own.
+    private static async Task<T[]?> AskAllAsync<T>(IEnumerable<ManagedMember> members, Func<V3Client, Task<T>> ask)
+        where T : class
+    {
+        var answers = await Task.WhenAll(members.Select(async member =>
+        {
+            var couldFail = member.Client.MayRepeat;
+            try
+            {
+                return await ask(member.Client);
+            }
+            catch (Exception problem) when (problem is GrpcException { Status.Code: StatusCode.OutOfRange }
+                || (IsLost(problem) && (couldFail || member.Client.MayRepeat)))
+            {
+                return null;
+            }
+        }));
+        return answers.Contains(null) ? null : [.. answers.OfType<T>()];
+    }
 
     private static async Task TryMoveAsync(ManagedMember leader, ulong target)
     {

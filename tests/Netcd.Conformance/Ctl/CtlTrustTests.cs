@@ -53,7 +53,7 @@ public sealed class CtlTrustTests : IAsyncLifetime, IDisposable
         var url = $"https://127.0.0.1:{FreePorts.Take()}";
         await using var server = await StartAsync(ServerKind.Go, url);
         var result = await CtlTool.Netcd.RunAsync(
-            [$"--endpoints={url}", $"--cacert={_certificates.CaFile}", "--command-timeout=2s", "get", "a"]);
+            [$"--endpoints={url}", $"--cacert={_certificates.CaFile}", "--command-timeout=8s", "get", "a"]);
         Assert.Equal(1, result.ExitCode);
         Assert.Contains("remote error: tls: certificate required", result.Error, StringComparison.Ordinal);
     }

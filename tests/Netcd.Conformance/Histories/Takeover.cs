@@ -190,9 +190,10 @@ internal sealed class Takeover(HistoryCluster cluster, Prng random, bool keepsOr
         var clock = Stopwatch.StartNew();
         while (true)
         {
-            var before = await LeadershipAsync(member);
+            (ulong Leader, ulong Term) before = default;
             try
             {
+                before = await LeadershipAsync(member);
                 await member.Client.Kv.PutAsync($"written by {member.Name}", "x");
                 return;
             }

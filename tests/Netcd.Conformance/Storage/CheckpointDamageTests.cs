@@ -26,9 +26,13 @@ public sealed class CheckpointDamageTests
         var text = Encoding.Latin1.GetString(await File.ReadAllBytesAsync(path));
         await File.WriteAllBytesAsync(path, Encoding.Latin1.GetBytes(text.Replace("*\u0003pie", "*\u0070pie", StringComparison.Ordinal)));
         await using var second = await EtcdServer.StartAsync(ServerKind.Netcd, data, Always);
-        await ProcessRunner.RunAsync(
-            Programs.GoEtcdctl, [$"--endpoints={second.ClientUrl}", "--command-timeout=1s", .. command.Split(' '), "apple"]);
-        await EtcdCluster.UntilAsync("the checkpoint stays", () => Task.FromResult(Directory.GetFiles(data + "/member").Length == 0));
+        await EtcdCluster.UntilAsync("the checkpoint stays", async () =>
+        {
+            // On a busy machine, the time may end before the request is sent.
+            await ProcessRunner.RunAsync(
+                Programs.GoEtcdctl, [$"--endpoints={second.ClientUrl}", "--command-timeout=1s", .. command.Split(' '), "apple"]);
+            return Directory.GetFiles(data + "/member").Length == 0;
+        });
         await second.KillAsync();
 
         var url = $"http://127.0.0.1:{FreePorts.Take()}";

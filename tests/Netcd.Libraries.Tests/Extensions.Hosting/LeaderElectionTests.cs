@@ -96,11 +96,15 @@ public sealed class LeaderElectionTests : IAsyncLifetime
         var time = new ManualTime();
         await StartAsync("a", time);
         var lead = await NextAsync();
-        for (var seconds = 0; seconds < 1500; seconds += 2)
+        for (var seconds = 0; seconds < 1500; seconds += 200)
         {
-            time.Advance(TimeSpan.FromSeconds(2));
-            await _cluster.Client.Kv.GetAsync("pause");
-            await Task.Delay(1);
+            // A renewal is due after a third of the TTL. Its answer moves the end of the lead to four fifths.
+            time.Advance(TimeSpan.FromSeconds(200));
+            await Eventually.TrueAsync(() =>
+            {
+                time.Advance(TimeSpan.FromMilliseconds(1));
+                return time.HasTimerIn(TimeSpan.FromSeconds(470), TimeSpan.FromSeconds(480));
+            });
         }
 
         Assert.False(lead.Token.IsCancellationRequested);

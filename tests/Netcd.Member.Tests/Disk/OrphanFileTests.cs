@@ -1,9 +1,10 @@
 using System.Diagnostics;
+using Netcd.Network.Tests;
 using Netcd.TestKit;
 
 namespace Netcd.Disk.Tests;
 
-[Collection(nameof(StartsProcesses))]
+[Collection(AloneCollection.Name)]
 public sealed class OrphanFileTests : IDisposable
 {
     private static readonly long LengthBytes = (3 * OrphanFile.StepBytes) + 100;

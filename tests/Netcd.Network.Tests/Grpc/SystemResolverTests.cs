@@ -3,9 +3,11 @@ using System.Net;
 using System.Net.Sockets;
 using Netcd.Grpc.Dialing;
 using Netcd.Native.Sockets;
+using Netcd.Network.Tests;
 
 namespace Netcd.Grpc.Tests;
 
+[Collection(AloneCollection.Name)]
 public sealed class SystemResolverTests
 {
     // Otherwise a peer certificate for this machine's name would be valid from each of its interfaces.

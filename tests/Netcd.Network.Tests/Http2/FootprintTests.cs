@@ -26,14 +26,14 @@ public class FootprintTests
         var opening = Join(Hello, HeadersRaw(1, IndexingBlock, EndHeaders), Data(1, 12, EndStream));
         new Http2Connection(settings, handler, output).Process(opening, 0);
         var connections = new Http2Connection[Connections];
-        var before = GC.GetTotalMemory(forceFullCollection: true);
+        var before = GC.GetAllocatedBytesForCurrentThread();
         for (var i = 0; i < Connections; i++)
         {
             connections[i] = new Http2Connection(settings, handler, output);
             connections[i].Process(opening, 0);
         }
 
-        var each = (GC.GetTotalMemory(forceFullCollection: true) - before) / Connections;
+        var each = (GC.GetAllocatedBytesForCurrentThread() - before) / Connections;
         Assert.InRange(each, 1, 8 * 1024);
         Assert.All(connections, connection => Assert.False(connection.IsClosed));
     }
@@ -45,14 +45,14 @@ public class FootprintTests
         var connection = new Http2Connection(new Http2Settings(), new EchoHandler(), new RingWriter());
         connection.Process(Join(Hello, HeadersRaw(1, IndexingBlock, EndHeaders)), 0);
         var request = HeadersRaw(3, IndexedBlock, EndHeaders);
-        var before = GC.GetTotalMemory(forceFullCollection: true);
+        var before = GC.GetAllocatedBytesForCurrentThread();
         for (var i = 0; i < Streams; i++)
         {
             SetStream(request, 0, 3 + (2 * i));
             connection.Process(request, 0);
         }
 
-        var each = (GC.GetTotalMemory(forceFullCollection: true) - before) / Streams;
+        var each = (GC.GetAllocatedBytesForCurrentThread() - before) / Streams;
         Assert.Equal(Streams + 1, connection.OpenStreams);
         Assert.InRange(each, 1, 500);
     }

@@ -58,6 +58,15 @@ public sealed class ManualTime : TimeProvider
         }
     }
 
+    /// <summary>Whether a timer is due after a time in this range. A test can wait for that before it advances the clock.</summary>
+    public bool HasTimerIn(TimeSpan least, TimeSpan most)
+    {
+        lock (_lock)
+        {
+            return _timers.Exists(timer => timer.Due - _now >= least && timer.Due - _now <= most);
+        }
+    }
+
     private TimeSpan Read()
     {
         lock (_lock)

@@ -1,10 +1,12 @@
 using System.Runtime.CompilerServices;
 using Netcd.Base.Buffers;
 using Netcd.Daemon.Process;
+using Netcd.Network.Tests;
 using Netcd.TestKit;
 
 namespace Netcd.Daemon.Tests.Process;
 
+[Collection(AloneCollection.Name)]
 public sealed class MemoryReturnTests
 {
     [Fact]

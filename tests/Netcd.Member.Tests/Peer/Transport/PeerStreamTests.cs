@@ -408,6 +408,7 @@ public sealed class PeerStreamTests
             + $"X-Etcd-Cluster-Id: {peer.Host.ClusterId:x}\r\nX-Min-Cluster-Version: 3.0.0\r\n"
             + $"X-Server-From: {from:x}\r\nX-Server-Version: 3.5.30\r\n\r\n"));
         Assert.StartsWith("HTTP/1.1 200 OK", await ReadHeadAsync(client.GetStream()), StringComparison.Ordinal);
+        await Eventually.TrueAsync(() => peer.Transport.OutgoingStreams.Any());
         return client;
     }
 

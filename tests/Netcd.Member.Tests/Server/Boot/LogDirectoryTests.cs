@@ -1,12 +1,12 @@
 using Netcd.Disk;
-using Netcd.Disk.Tests;
+using Netcd.Network.Tests;
 using Netcd.TestKit;
 using Netcd.Wal;
 
 namespace Netcd.Server.Tests.Boot;
 
 /// <summary>What <c>--wal-dir</c> does to the directory that it names, on a real file system.</summary>
-[Collection(nameof(StartsProcesses))]
+[Collection(AloneCollection.Name)]
 public sealed class LogDirectoryTests : IDisposable
 {
     private readonly TemporaryDirectory _directory = new();

@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using System.Net.Security;
 using Netcd.Grpc.Server.Tests.Support;
 using Netcd.Grpc.Server.Tests.Tls;
@@ -46,12 +45,13 @@ public sealed class GrpcKeepaliveTests : IDisposable
             KeepAliveInterval = TimeSpan.FromMilliseconds(500),
             KeepAliveTimeout = TimeSpan.FromMilliseconds(500),
         };
-        await using var server = await TestServer.StartAsync(limits);
+        var time = new ManualTime();
+        await using var server = await TestServer.StartAsync(limits, time: time);
         await using var client = await RawHttp2.OpenAsync(server, (InitialWindowSize, int.MaxValue));
         await client.OpenWindowAsync(0, int.MaxValue - 65_535);
         await client.CallAsync(1, "Large", BitConverter.GetBytes(1_000_000_000L));
 
-        for (var took = Stopwatch.StartNew(); took.Elapsed < TimeSpan.FromSeconds(4);)
+        while (time.GetElapsedTime(0) < TimeSpan.FromSeconds(4))
         {
             var frame = await client.ReadAsync();
             Assert.NotNull(frame);
@@ -60,6 +60,7 @@ public sealed class GrpcKeepaliveTests : IDisposable
             {
                 await (opensWindow ? client.OpenWindowAsync(1, 1) : Task.CompletedTask);
                 await Task.Delay(20);
+                time.Advance(TimeSpan.FromMilliseconds(20));
             }
         }
     }

@@ -1,10 +1,12 @@
 using System.Diagnostics;
 using Netcd.Backup.Age;
 using Netcd.Base;
+using Netcd.Network.Tests;
 using Netcd.TestKit;
 
 namespace Netcd.Backup.Tests.Age;
 
+[Collection(AloneCollection.Name)]
 public sealed class AgeFormatTests
 {
     private const int Chunk = 64 << 10;

@@ -155,7 +155,7 @@ public sealed class S3LockTests
             serve(request) is var answer && request.Method == "PUT" && answer.Status == 200 && server.Log.Count == 1
                 ? S3Answer.Error(500, "InternalError")
                 : answer;
-        using var store = server.Open();
+        using var store = server.Open(new FastTime { MeasuresRealTime = true });
         await using var held = await store.LockAsync("first", TestTimeout.Token());
         Assert.Contains(server.Log, static one => one.Status == 500);
     }

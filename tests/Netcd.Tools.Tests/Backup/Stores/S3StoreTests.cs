@@ -37,7 +37,7 @@ public sealed class S3StoreTests
         await using var server = new S3StandIn();
         server.Rule = (request, serve) =>
             server.Log.Count % 3 == 2 ? serve(request) : status == 0 ? S3Answer.Silence : S3Answer.Error(status, code);
-        using var store = server.Open();
+        using var store = server.Open(new FastTime { MeasuresRealTime = true });
         await store.PutAsync("timeline-0001/long", Long);
         await store.PutAsync("timeline-0001/short", Long[..10]);
         Assert.Equal(2, (await store.ListAsync(TestTimeout.Token())).Count);
@@ -71,7 +71,7 @@ public sealed class S3StoreTests
         {
             SentBytesMax = 25_000 * (kind == "ignored ranges" ? server.Log.Count + 1 : 1),
         };
-        using var store = server.Open();
+        using var store = server.Open(new FastTime { MeasuresRealTime = true });
         await using var download = await store.OpenAsync("file", TestTimeout.Token());
         using var copy = new MemoryStream();
         await (isSynchronous ? Task.Run(() => download.CopyTo(copy)) : download.CopyToAsync(copy));
@@ -84,7 +84,7 @@ public sealed class S3StoreTests
     {
         await using var server = new S3StandIn { Objects = { ["file"] = Long } };
         server.Rule = static (request, serve) => serve(request) with { SentBytesMax = 0 };
-        using var store = server.Open(settings: new S3Settings { AttemptsMax = 3 });
+        using var store = server.Open(new FastTime { MeasuresRealTime = true }, new S3Settings { AttemptsMax = 3 });
         await Assert.ThrowsAsync<StoreAwayException>(() => store.ReadAsync("file"));
         Assert.Equal(3, server.Log.Count);
     }
@@ -102,7 +102,7 @@ public sealed class S3StoreTests
             server.Objects["file"] = Long[^length..];
             return server.Log.IsEmpty ? answer with { SentBytesMax = 1000 } : answer;
         };
-        using var store = server.Open();
+        using var store = server.Open(new FastTime { MeasuresRealTime = true });
         Assert.Equal(Long[^length..], await store.ReadAsync("file"));
     }
 
@@ -113,7 +113,7 @@ public sealed class S3StoreTests
         var date = $"Date: {DateTimeOffset.UtcNow.AddHours(1):R}\r\n";
         server.Rule = (request, serve) =>
             server.Log.IsEmpty ? S3Answer.Error(403, "RequestTimeTooSkewed") with { Headers = date } : serve(request);
-        using var store = server.Open();
+        using var store = server.Open(new FastTime { MeasuresRealTime = true });
         Assert.Null(await store.LengthAsync("file", TestTimeout.Token()));
         Assert.Equal([403, 200], server.Log.Select(static one => one.Status));
     }
@@ -140,7 +140,7 @@ public sealed class S3StoreTests
         await using var server = new S3StandIn();
         server.Rule = (request, serve) =>
             refusesPaths && request.IsPathStyle ? S3Answer.Error(403, "SecondLevelDomainForbidden") : serve(request);
-        using var store = server.Open(settings: new S3Settings { IsPathStyle = isPathStyle, Region = "far-1" });
+        using var store = server.Open(new FastTime { MeasuresRealTime = true }, new S3Settings { IsPathStyle = isPathStyle, Region = "far-1" });
         await store.PutAsync("file", Long[..10]);
         Assert.Equal(Long[..10], await store.ReadAsync("file"));
         Assert.Equal(styles, string.Join(' ', server.Log.Select(static one => one.Request.IsPathStyle ? "path" : "host")));
