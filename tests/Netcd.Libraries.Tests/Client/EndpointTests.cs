@@ -1,4 +1,5 @@
 using Netcd.Client.Endpoints;
+using Netcd.TestKit;
 
 namespace Netcd.Client.Tests;
 
@@ -81,7 +82,7 @@ public sealed class EndpointTests
     [Fact]
     public void Healthy_endpoints_are_used_in_turn_and_others_are_skipped()
     {
-        using var set = new EndpointSet(new EtcdClientOptions { Endpoints = ["a:1", "b:1", "c:1"] });
+        using var set = new EndpointSet(new EtcdClientOptions { Endpoints = ["a:1", "b:1", "c:1"], Time = new ManualTime() });
         Assert.Equal(3, Enumerable.Range(0, 3).Select(_ => Next(set)).Distinct().Count());
         var failing = set.Next(null, out _);
         set.Failed(failing);
@@ -93,7 +94,7 @@ public sealed class EndpointTests
     [Fact]
     public void The_wait_grows_while_no_endpoint_can_be_reached()
     {
-        using var set = new EndpointSet(new EtcdClientOptions { Endpoints = ["a:1"] });
+        using var set = new EndpointSet(new EtcdClientOptions { Endpoints = ["a:1"], Time = new ManualTime() });
         var last = TimeSpan.Zero;
         for (var i = 0; i < 5; i++)
         {
