@@ -11,9 +11,6 @@ internal sealed class Blowfish
     private const int Rounds = 16;
     private const int SubkeyCount = Rounds + 2;
 
-    private static readonly Lazy<uint[]> Initial =
-        new(static () => PiDigits.Words(SubkeyCount + (4 * SubstitutionBox.Length)));
-
     private readonly uint[] _subkeys = new uint[SubkeyCount];
     private SubstitutionBox _first;
     private SubstitutionBox _second;
@@ -22,7 +19,7 @@ internal sealed class Blowfish
 
     public Blowfish()
     {
-        var digits = Initial.Value.AsSpan();
+        var digits = PiDigits.Words;
         digits[..SubkeyCount].CopyTo(_subkeys);
         digits = digits[SubkeyCount..];
         digits[..256].CopyTo(_first);
