@@ -25,7 +25,12 @@ public interface IMember
 
     MemberId Id { get; }
 
-    Term Term { get; }
+    /// <summary>
+    /// The term of the last applied entry, which clients get in every header, as in etcd. Raft's own term is ahead of
+    /// it while the member is behind. Patroni takes an answer with the newest term for current, so a read must get the
+    /// term before it reads the store.
+    /// </summary>
+    Term AppliedTerm { get; }
 
     /// <summary>The leader, or <see cref="MemberId.None"/>.</summary>
     MemberId Leader { get; }

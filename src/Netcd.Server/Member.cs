@@ -79,7 +79,7 @@ public sealed class Member : IMember, IDisposable
         (_state, _applier) = NewApplier(primacy);
         _housekeeper.Snapshots.Remind = _applier.RemindOfSnapshot;
         _housekeeper.Snapshots.ForcedSaved = _upkeep.VersionsMayChange;
-        _raft = NewRaftLoop(new RaftObserver(_core, Watchers, primacy, leaders, _upkeep, _housekeeper));
+        _raft = NewRaftLoop(new RaftObserver(_core, primacy, leaders, _upkeep, _housekeeper));
         _core.Raft.Owner = options.Runtime.NewLoop("raft", _raft, lifetime.Fail);
         _expiry = new RequestExpiry(_core, _raft.Stall);
         var proof = new LeadershipProof(cluster, options.Time, options.ElectionTimeout);
@@ -115,8 +115,11 @@ public sealed class Member : IMember, IDisposable
     /// <inheritdoc/>
     public MemberId Id => _core.Id;
 
-    /// <inheritdoc/>
+    /// <summary>Raft's current term.</summary>
     public Term Term => _core.Status.Term;
+
+    /// <inheritdoc/>
+    public Term AppliedTerm => _core.Status.AppliedTerm;
 
     /// <inheritdoc/>
     public MemberId Leader => _core.Status.Leader;

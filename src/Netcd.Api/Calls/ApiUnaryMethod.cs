@@ -4,6 +4,7 @@ using Netcd.Api.Errors;
 using Netcd.Api.Inner;
 using Netcd.Api.Responses;
 using Netcd.Api.Wire;
+using Netcd.Base;
 using Netcd.Base.Buffers;
 using Netcd.Base.Protobuf;
 using Netcd.Grpc;
@@ -104,9 +105,12 @@ internal abstract class ApiUnaryMethod : IUnaryHandler
     /// Replies to a pending call with a header and further fields. Revision 0 means the current one. The caller
     /// flushes.
     /// </summary>
-    public void Complete(CallTicket ticket, long revision, ReadOnlySpan<byte> body)
+    public void Complete(CallTicket ticket, long revision, ReadOnlySpan<byte> body) =>
+        Complete(ticket, revision, Api.Member.AppliedTerm, body);
+
+    /// <summary>Does the same for a read, which has taken its term before its data.</summary>
+    public void Complete(CallTicket ticket, long revision, Term term, ReadOnlySpan<byte> body)
     {
-        var term = Api.Member.Term;
         revision = revision == 0 ? Api.Member.Store.CurrentRevision : revision;
         var message = SharedBytes.Rent(Api.Header.Size(revision, term) + body.Length);
         var writer = new ProtoWriter(message.Span);
@@ -119,7 +123,7 @@ internal abstract class ApiUnaryMethod : IUnaryHandler
     /// Replies to a pending call with a header and long fields, which it takes over. The caller flushes.
     /// </summary>
     public void Complete(CallTicket ticket, long revision, LongBody body) =>
-        Complete(ticket, new LongBodySource(Api, revision, body));
+        Complete(ticket, new LongBodySource(Api, revision, Api.Member.AppliedTerm, body));
 
     /// <summary>Replies to a pending call with a complete message. The caller flushes.</summary>
     public void Complete(CallTicket ticket, SharedBytes message)
@@ -234,9 +238,12 @@ internal abstract class ApiUnaryMethod : IUnaryHandler
     }
 
     /// <summary>Replies at once with a header and further fields.</summary>
-    protected CallStep Answer(ref ReplyWriter reply, long revision, ReadOnlySpan<byte> body)
+    protected CallStep Answer(ref ReplyWriter reply, long revision, ReadOnlySpan<byte> body) =>
+        Answer(ref reply, revision, Api.Member.AppliedTerm, body);
+
+    /// <summary>Does the same for a read, which has taken its term before its data.</summary>
+    protected CallStep Answer(ref ReplyWriter reply, long revision, Term term, ReadOnlySpan<byte> body)
     {
-        var term = Api.Member.Term;
         var length = Api.Header.Size(revision, term) + body.Length;
         if (length > IReplySink.InlineBytesMax)
         {

@@ -85,7 +85,7 @@ internal abstract class MessageMethod<TRequest>(
     {
         ClusterId = Api.Member.ClusterId,
         MemberId = Api.Member.Id.Value,
-        RaftTerm = Api.Member.Term.Value,
+        RaftTerm = Api.Member.AppliedTerm.Value,
         Revision = revision,
     };
 

@@ -3,6 +3,7 @@ using Netcd.Api.Calls;
 using Netcd.Api.Errors;
 using Netcd.Api.Validation;
 using Netcd.Api.Wire;
+using Netcd.Base;
 using Netcd.Base.Buffers;
 using Netcd.Grpc;
 using Netcd.Server;
@@ -46,6 +47,7 @@ internal sealed class RangeMethod(ApiContext api)
             return true;
         }
 
+        var term = Api.Member.AppliedTerm;
         if (Select(message, request, judged, times, isBrief, out var selection) is { } problem)
         {
             Complete(ticket, problem);
@@ -57,11 +59,10 @@ internal sealed class RangeMethod(ApiContext api)
             return false;
         }
 
-        var term = Api.Member.Term;
         var length = SelectionSource.LengthOf(Api, selection, term);
         if (length > CopiedBytesMax)
         {
-            Complete(ticket, OpenSource(selection));
+            Complete(ticket, OpenSource(selection, term));
             return true;
         }
 
@@ -107,6 +108,7 @@ internal sealed class RangeMethod(ApiContext api)
             return RefuseCaller(ref reply, refusal);
         }
 
+        var term = Api.Member.AppliedTerm;
         if (Select(message, request, judged, default, isBrief: true, out var selection) is { } problem)
         {
             return Refuse(ref reply, problem);
@@ -117,7 +119,7 @@ internal sealed class RangeMethod(ApiContext api)
             return new ReadCall<RangeMethod>(Api, this, ticket, message).WaitForWorker(caller, ref reply);
         }
 
-        return AnswerWith(selection, ref reply);
+        return AnswerWith(selection, term, ref reply);
     }
 
     // The check has taken far less time than the first bucket holds.
@@ -127,13 +129,12 @@ internal sealed class RangeMethod(ApiContext api)
         return Refuse(ref reply, refusal);
     }
 
-    private CallStep AnswerWith(RangeSelection selection, ref ReplyWriter reply)
+    private CallStep AnswerWith(RangeSelection selection, Term term, ref ReplyWriter reply)
     {
-        var term = Api.Member.Term;
         var length = SelectionSource.LengthOf(Api, selection, term);
         if (length > IReplySink.InlineBytesMax)
         {
-            return Answer(ref reply, OpenSource(selection));
+            return Answer(ref reply, OpenSource(selection, term));
         }
 
         try
@@ -201,9 +202,9 @@ internal sealed class RangeMethod(ApiContext api)
         return null;
     }
 
-    private SelectionSource OpenSource(RangeSelection selection)
+    private SelectionSource OpenSource(RangeSelection selection, Term term)
     {
         selection.StreamSlowly();
-        return new SelectionSource(Api, selection);
+        return new SelectionSource(Api, selection, term);
     }
 }

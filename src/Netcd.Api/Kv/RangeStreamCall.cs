@@ -35,6 +35,7 @@ internal sealed class RangeStreamCall : PumpedCall, IReadWaiter
     private CallerIdentity _caller;
     private long _revision;
     private long _headerRevision;
+    private Term _headerTerm;
     private long _chunkKeys = FirstChunkKeys;
     private long _sent;
     private bool _isAdmitted;
@@ -115,6 +116,7 @@ internal sealed class RangeStreamCall : PumpedCall, IReadWaiter
             Revision = _revision,
             Limit = Math.Min(_chunkKeys, limit - _sent),
         };
+        _headerTerm = _headerRevision == 0 ? Api.Member.AppliedTerm : _headerTerm;
         var status = Api.Member.Store.Range(query, out var selection);
         if (status != StoreStatus.Ok || selection is null)
         {
@@ -177,15 +179,14 @@ internal sealed class RangeStreamCall : PumpedCall, IReadWaiter
 
     private void Offer(RangeSelection selection, int kvs, long count)
     {
-        var term = Api.Member.Term;
         var tailSize = _isEnded ? ProtoSize.Bool(MoreField, selection.More) + ProtoSize.Int64(CountField, count) : 0;
-        var headerSize = _isEnded ? Api.Header.Size(_headerRevision, term) : 0;
+        var headerSize = _isEnded ? Api.Header.Size(_headerRevision, _headerTerm) : 0;
         Span<byte> head = stackalloc byte[96];
         var writer = new ProtoWriter(head);
         writer.DelimitedHeader(RangeResponseField, headerSize + kvs + tailSize);
         if (_isEnded)
         {
-            Api.Header.Write(ref writer, _headerRevision, term);
+            Api.Header.Write(ref writer, _headerRevision, _headerTerm);
         }
 
         var body = SharedBytes.Rent(kvs + tailSize);

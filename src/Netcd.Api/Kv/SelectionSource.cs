@@ -22,10 +22,9 @@ internal sealed class SelectionSource : IReplySource
     private int _tailPosition;
 
     /// <summary>Creates a source, which takes over the selection.</summary>
-    public SelectionSource(ApiContext api, RangeSelection selection)
+    public SelectionSource(ApiContext api, RangeSelection selection, Term term)
     {
         _selection = selection;
-        var term = api.Member.Term;
         _head = new byte[api.Header.Size(selection.HeaderRevision, term)];
         var head = new ProtoWriter(_head);
         api.Header.Write(ref head, selection.HeaderRevision, term);

@@ -33,6 +33,7 @@ internal sealed class TxnMethod(ApiContext api)
             return true;
         }
 
+        var term = Api.Member.AppliedTerm;
         var body = Run(message, judged, times, out var problem, out var revision);
         if (problem is not null)
         {
@@ -40,11 +41,11 @@ internal sealed class TxnMethod(ApiContext api)
         }
         else if (body.IsLong)
         {
-            Complete(ticket, revision, body.TakeLong());
+            Complete(ticket, new LongBodySource(Api, revision, term, body.TakeLong()));
         }
         else
         {
-            Complete(ticket, revision, body.Written);
+            Complete(ticket, revision, term, body.Written);
         }
 
         body.Clear();
@@ -142,12 +143,13 @@ internal sealed class TxnMethod(ApiContext api)
 
     private CallStep Read(ReadOnlySpan<byte> message, AuthState judged, ref ReplyWriter reply)
     {
+        var term = Api.Member.AppliedTerm;
         var body = Run(message, judged, default, out var problem, out var revision);
         try
         {
             return problem is not null ? Refuse(ref reply, problem)
-                : body.IsLong ? Answer(ref reply, new LongBodySource(Api, revision, body.TakeLong()))
-                : Answer(ref reply, revision, body.Written);
+                : body.IsLong ? Answer(ref reply, new LongBodySource(Api, revision, term, body.TakeLong()))
+                : Answer(ref reply, revision, term, body.Written);
         }
         finally
         {

@@ -196,7 +196,8 @@ internal sealed class LeaseKeepAliveCall : ApiStreamCall
     {
         // Read the revision for the header before the renewal. A client must never see a keep-alive succeed at a
         // revision at which the lease was already revoked.
-        var renewal = new LeaseRenewal(lease, requests, Api.Member.Store.CurrentRevision, Api.Member.Term);
+        var term = Api.Member.AppliedTerm;
+        var renewal = new LeaseRenewal(lease, requests, Api.Member.Store.CurrentRevision, term);
         _begun.Enqueue(renewal);
 
         // The renewal is not canceled with the call, because it rarely waits long, and then nobody needs the answer.

@@ -33,7 +33,7 @@ internal sealed class StatusMethod(ApiContext api)
             Leader = member.Leader.Value,
             RaftIndex = member.CommittedIndex.Value,
             RaftAppliedIndex = member.AppliedIndex.Value,
-            RaftTerm = member.Term.Value,
+            RaftTerm = member.AppliedTerm.Value,
             IsLearner = member.IsLearner,
             StorageVersion = member.StorageVersion,
             DowngradeInfo = new DowngradeInfo

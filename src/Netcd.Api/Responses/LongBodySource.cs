@@ -1,5 +1,6 @@
 using Netcd.Api.Calls;
 using Netcd.Api.Errors;
+using Netcd.Base;
 using Netcd.Base.Protobuf;
 using Netcd.Grpc;
 using Netcd.Server.KeyValues;
@@ -15,9 +16,8 @@ internal sealed class LongBodySource : IReplySource
     private int _headPosition;
 
     /// <summary>Creates a source that disposes the body.</summary>
-    public LongBodySource(ApiContext api, long revision, LongBody body)
+    public LongBodySource(ApiContext api, long revision, Term term, LongBody body)
     {
-        var term = api.Member.Term;
         _head = new byte[api.Header.Size(revision, term)];
         var head = new ProtoWriter(_head);
         api.Header.Write(ref head, revision, term);

@@ -26,7 +26,6 @@ internal sealed class StateMachine
     private readonly ClusterLog? _log;
     private readonly int _learnersMax;
     private readonly MemberId _self;
-    private Term _appliedTerm;
 
     // The membership in the form that snapshots have; null after it has changed.
     private byte[]? _snapshotData;
@@ -54,6 +53,8 @@ internal sealed class StateMachine
     /// <summary>The last applied entry. While the log is replayed after a start, the backend is ahead of it.</summary>
     internal LogIndex Applied { get; private set; }
 
+    internal Term AppliedTerm { get; private set; }
+
     /// <summary>The change of members between <see cref="BeginChange"/> and <see cref="FinishChange"/>.</summary>
     internal ConfChangeRequest? Change { get; private set; }
 
@@ -70,7 +71,7 @@ internal sealed class StateMachine
             _snapshotData = null;
         }
 
-        (Applied, _appliedTerm) = (entry.Index, entry.Term);
+        (Applied, AppliedTerm) = (entry.Index, entry.Term);
         return effects;
     }
 
@@ -121,7 +122,7 @@ internal sealed class StateMachine
             _isOvertaken || configuration.Voters.SequenceEqual(_parts.Cluster.Configuration.Voters.Order()),
             $"raft counts other voters than the membership after entry {entry.Index}");
         Invariant.Check(_parts.Backend.ConsistentIndex >= entry.Index, $"change {entry.Index} is not stored");
-        (Applied, _appliedTerm, Change, _snapshotData) = (entry.Index, entry.Term, null, null);
+        (Applied, AppliedTerm, Change, _snapshotData) = (entry.Index, entry.Term, null, null);
         return request;
     }
 
@@ -148,15 +149,15 @@ internal sealed class StateMachine
     {
         Invariant.Check(IsWhole, $"a snapshot of entry {Applied} is made from a mixed state");
         _snapshotData ??= V2Tree.Write(_parts.Cluster.View);
-        return new SnapshotSource(Applied, _appliedTerm, _parts.Cluster.Configuration, _snapshotData);
+        return new SnapshotSource(Applied, AppliedTerm, _parts.Cluster.Configuration, _snapshotData);
     }
 
     private void CheckIsNext(in Entry entry) => Invariant.Check(
-        entry.Index == Applied.Next && entry.Term >= _appliedTerm && Change is null,
-        $"entry {entry.Index} of term {entry.Term} after applied {Applied} of term {_appliedTerm}");
+        entry.Index == Applied.Next && entry.Term >= AppliedTerm && Change is null,
+        $"entry {entry.Index} of term {entry.Term} after applied {Applied} of term {AppliedTerm}");
 
     private void Reach(SnapshotMetadata metadata) =>
-        (Applied, _appliedTerm, _isOvertaken, _snapshotData) = (metadata.Index, metadata.Term, false, null);
+        (Applied, AppliedTerm, _isOvertaken, _snapshotData) = (metadata.Index, metadata.Term, false, null);
 
     // The release that the log names may have been upgraded while no netcd member ran. If a joining member has found
     // newer ones, it takes their rule, which gives the larger quorum.

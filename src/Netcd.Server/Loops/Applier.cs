@@ -46,6 +46,7 @@ internal sealed class Applier : ILoop, IApplier
         _watch = watch;
         _snapshots = new SnapshotRequests(core, parts.Store);
         _inbox.Owner = core.Options.Runtime.NewLoop("apply", this, core.Lifetime.Fail, MemberLimits.ApplierStackBytes);
+        effects.ShowTerm(state.AppliedTerm);
         effects.Advance(state.Applied);
     }
 
@@ -173,7 +174,7 @@ internal sealed class Applier : ILoop, IApplier
                 Invariant.Check(_work.TryPeek(out var work) && work.Batch is not null, $"no entries are being applied");
                 ref readonly var entry = ref work.Batch.Entries.Span[_position++];
                 _core.Options.OnApplying?.Invoke(entry);
-                _effects.ChangeApplied(_state.FinishChange(entry, configuration, input.IsOvertaken));
+                _effects.ChangeApplied(_state.FinishChange(entry, configuration, input.IsOvertaken), entry.Term);
             }
             else if (input.SnapshotRequest is { } request)
             {

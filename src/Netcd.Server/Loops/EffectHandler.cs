@@ -45,6 +45,7 @@ internal sealed class EffectHandler(
 
     internal Outcome EntryApplied(in Entry entry, EntryEffects effects)
     {
+        ShowTerm(entry.Term);
         if (effects.Kind != EffectKind.None)
         {
             Tell(entry, effects);
@@ -102,9 +103,10 @@ internal sealed class EffectHandler(
     }
 
     /// <summary>The change is in force in raft, store and membership.</summary>
-    internal void ChangeApplied(ConfChangeRequest request)
+    internal void ChangeApplied(ConfChangeRequest request, Term term)
     {
         core.CheckApplier();
+        ShowTerm(term);
         upkeep.MembersChanged();
         if (request.IsAmbiguous
             || request.Change.Change is { Type: not ConfChangeType.RemoveNode, Context.IsEmpty: true })
@@ -182,6 +184,7 @@ internal sealed class EffectHandler(
         }
 
         Invariant.Check(old.IsRetired && old != store.Backend, $"the old database is in use after snapshot {index}");
+        ShowTerm(snapshot.Metadata.Term);
         Advance(index);
         housekeeper.Snapshots.Installed(index);
         watchers.Reset(store.CurrentRevision);
@@ -203,6 +206,17 @@ internal sealed class EffectHandler(
         }
 
         _ready.Clear();
+    }
+
+    /// <summary>Sets the term for headers. The store must already show an entry of that term.</summary>
+    internal void ShowTerm(Term term)
+    {
+        if (term != core.Status.AppliedTerm)
+        {
+            Invariant.Check(term > core.Status.AppliedTerm, $"term {term} is applied after {core.Status.AppliedTerm}");
+            core.Status.AppliedTerm = term;
+            watchers.RaftTerm = term;
+        }
     }
 
     internal void Flush()

@@ -4,14 +4,12 @@ using Netcd.Server.Leasing;
 using Netcd.Server.Peers;
 using Netcd.Server.Shared;
 using Netcd.Server.Upkeep;
-using Netcd.Store.Watch;
 
 namespace Netcd.Server.Loops;
 
 /// <summary>Acts on the raft loop's ticks and leaders. Its state belongs to that loop.</summary>
 internal sealed class RaftObserver(
     MemberCore core,
-    WatchHub watchers,
     LeasePrimacy primacy,
     LeaderLookup leaders,
     MemberUpkeep upkeep,
@@ -25,7 +23,6 @@ internal sealed class RaftObserver(
     public void LeaderChanged(MemberId before, MemberId leader, bool isLeader, Term term)
     {
         core.CheckRaftLoop();
-        watchers.RaftTerm = term;
         if (!isLeader)
         {
             primacy.Demote();

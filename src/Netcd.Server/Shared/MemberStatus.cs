@@ -9,6 +9,7 @@ namespace Netcd.Server.Shared;
 internal sealed class MemberStatus
 {
     private ulong _term;
+    private ulong _appliedTerm;
     private ulong _leader;
     private ulong _committed;
     private ulong _withheld;
@@ -31,6 +32,13 @@ internal sealed class MemberStatus
     {
         get => new(Volatile.Read(ref _term));
         set => Volatile.Write(ref _term, value.Value);
+    }
+
+    /// <summary>The term of the last entry that the store shows. Written by the applier, before it answers.</summary>
+    internal Term AppliedTerm
+    {
+        get => new(Volatile.Read(ref _appliedTerm));
+        set => Volatile.Write(ref _appliedTerm, value.Value);
     }
 
     /// <summary>Written by the raft loop.</summary>

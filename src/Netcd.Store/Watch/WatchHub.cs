@@ -63,7 +63,7 @@ public sealed class WatchHub : ILoop, IDisposable
             Timeout.InfiniteTimeSpan);
     }
 
-    /// <summary>Raft term for response headers. Thread safe.</summary>
+    /// <summary>The term of the last applied entry, for response headers. Thread safe.</summary>
     public Term RaftTerm
     {
         get => new(Volatile.Read(ref _raftTerm));

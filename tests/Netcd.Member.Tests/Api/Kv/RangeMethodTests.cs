@@ -17,7 +17,7 @@ public sealed class RangeMethodTests
         var response = await api.GetAsync("foo");
         Assert.Equal(api.Member.ClusterId, response.Header.ClusterId);
         Assert.Equal(api.Member.Id.Value, response.Header.MemberId);
-        Assert.Equal(api.Member.Term.Value, response.Header.RaftTerm);
+        Assert.Equal(api.Member.AppliedTerm.Value, response.Header.RaftTerm);
         Assert.Equal(revision, response.Header.Revision);
         var kv = Assert.Single(response.Kvs);
         Assert.Equal(("foo", "bar", 1L), (kv.Key.ToStringUtf8(), kv.Value.ToStringUtf8(), kv.Version));

@@ -66,7 +66,7 @@ internal sealed class MemberProxy(IMember member) : IMember
 
     public MemberId Id => member.Id;
 
-    public Term Term => member.Term;
+    public Term AppliedTerm => member.AppliedTerm;
 
     public MemberId Leader => LeaderIs ?? member.Leader;
 

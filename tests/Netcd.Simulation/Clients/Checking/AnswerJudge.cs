@@ -20,6 +20,8 @@ internal sealed class AnswerJudge(World world, EtcdModel model)
     private TimeSpan _disturbedAt = -Aftermath;
     private int _disturbances;
 
+    public TermCheck Terms { get; } = new(model);
+
     /// <summary>Whether members may reach their quota.</summary>
     public bool IsQuotaSmall => world.Setup.Options.QuotaBytes < FlagDefaults.QuotaBytes;
 
@@ -133,6 +135,11 @@ internal sealed class AnswerJudge(World world, EtcdModel model)
         }
 
         Require(header.MemberId == call.Link.Id && header.ClusterId == call.Link.Run.Member.ClusterId, call, "the header names another member");
+        if (Terms.FindProblem(call, header) is { } problem)
+        {
+            Fail("term", call, problem);
+        }
+
         if (header.Revision == 0)
         {
             return;

@@ -37,6 +37,7 @@ internal sealed class LogCheck(World world, EtcdModel model, AnswerJudge judge, 
         {
             var data = entry.Data.ToArray();
             _entries.Add((entry.Term.Value, entry.Type, data));
+            judge.Terms.Add(entry.Term.Value);
             leases.LastTerm = entry.Term.Value;
             Apply(entry.Type, data);
         }

@@ -37,6 +37,9 @@ internal sealed class MemberLink
 
     public int AppliedIndex => (int)Run.Member.AppliedIndex.Value;
 
+    /// <summary>The last entry that the store shows, or that this process has begun to apply.</summary>
+    public int StoredIndex => Math.Max(_lastApplied, (int)Run.Member.Store.Backend.ConsistentIndex.Value);
+
     /// <summary>The room below the quota. Changes that are not in the file yet fill its free pages first.</summary>
     public long FreeBytes => Run.Member.Quota.LimitBytes - Run.Member.Store.Backend.SizeBytes - Growth(Run.Member.Store.Backend);
 
