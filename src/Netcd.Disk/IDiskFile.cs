@@ -14,6 +14,12 @@ public interface IDiskFile : IDisposable
     /// </summary>
     bool IsOrphan => false;
 
+    /// <summary>
+    /// An offset from which on the file has only zeros, because that space was never written. It is the length if the
+    /// file system does not tell.
+    /// </summary>
+    long DataEnd() => Length;
+
     /// <summary>Reads until the buffer is full or the file ends; returns the bytes read.</summary>
     int Read(long offset, Span<byte> buffer);
 

@@ -20,6 +20,8 @@ internal sealed class RealDiskFile(string path, FileDescriptor descriptor, bool 
 
     internal FileDescriptor Descriptor => descriptor;
 
+    public long DataEnd() => descriptor.DataEnd();
+
     public int Read(long offset, Span<byte> buffer)
     {
         if (_isDirect)

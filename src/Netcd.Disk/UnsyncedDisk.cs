@@ -39,6 +39,8 @@ public sealed class UnsyncedDisk(IDisk disk) : IDisk
 
         public long Length => file.Length;
 
+        public long DataEnd() => file.DataEnd();
+
         public int Read(long offset, Span<byte> buffer) => file.Read(offset, buffer);
 
         public void Write(long offset, ReadOnlySpan<byte> data) => file.Write(offset, data);

@@ -127,7 +127,16 @@ internal sealed partial class RaftCore
 
     private StepResult HandleHeartbeat(Message message)
     {
-        if (message.Commit > Log.LastIndex)
+        if (LostEntries is not null)
+        {
+            // The leader may count on entries that are gone. If they had replaced others, those are back in their
+            // place. So only appends, which compare the logs, may commit anything.
+            if (IsStuckWithLeader(message.Commit))
+            {
+                return StepResult.Accepted;
+            }
+        }
+        else if (message.Commit > Log.LastIndex)
         {
             // A leader sends the commit index only up to the entries that this member has acknowledged, so this member
             // has lost some. Upstream ends the process here, which would let any peer's message do so.
@@ -135,8 +144,11 @@ internal sealed partial class RaftCore
             WarnOfLostLog();
             return StepResult.Malformed;
         }
+        else
+        {
+            Log.CommitTo(message.Commit);
+        }
 
-        Log.CommitTo(message.Commit);
         Send(new Message
         {
             Type = MessageType.HeartbeatResp,
@@ -146,6 +158,31 @@ internal sealed partial class RaftCore
             Context = message.Context,
         });
         return StepResult.Accepted;
+    }
+
+    // A leader never sends entries again that it has seen acknowledged, but the next leader will. So after an election
+    // timeout without them, this member asks for a transfer to each other voter in turn. It also stops answering, so
+    // that a leader whose quorum needs this member steps down.
+    private bool IsStuckWithLeader(LogIndex commit)
+    {
+        _overestimatedSince = commit <= Log.Committed ? 0 : _overestimatedSince == 0 ? _ticks : _overestimatedSince;
+        if (_overestimatedSince == 0 || _ticks - _overestimatedSince < (ulong)_options.ElectionTicks)
+        {
+            return false;
+        }
+
+        var others = Tracker.Config.Voters.Union().List.Where(id => id != Id && id != Leader).ToList();
+        if (others.Count > 0 && _ticks >= _nextTransferRequest)
+        {
+            var target = others[_transferRequests++ % others.Count];
+            _nextTransferRequest = _ticks + (RaftLimits.TransferRequestTimeouts * (ulong)_options.ElectionTicks);
+            _logger.Write(
+                RaftLogLevel.Warning,
+                $"{Id} asks leader {Leader} to hand over to {target}: only a new leader sends lost entries again");
+            Send(new Message { Type = MessageType.TransferLeader, To = Leader, From = target, Term = Term });
+        }
+
+        return true;
     }
 
     // Heartbeats come ten times a second and with every read, so do not warn every time.
@@ -303,8 +340,10 @@ internal sealed partial class RaftCore
             return;
         }
 
-        if (IsLogLost)
+        if (IsLogLost || LostEntries is not null)
         {
+            // Otherwise it would keep its lease on a leader that is gone, and ignore all candidates.
+            Leader = MemberId.None;
             _logger.Write(RaftLogLevel.Error, $"{Id} cannot campaign: it lacks entries that it has acknowledged");
             return;
         }
@@ -398,7 +437,8 @@ internal sealed partial class RaftCore
             return;
         }
 
-        var granted = canVote && !IsLogLost && Log.IsUpToDate(new EntryId(message.LogTerm, message.Index));
+        var granted = canVote && !IsLogLost && Log.IsUpToDate(new EntryId(message.LogTerm, message.Index))
+            && LostEntries?.AreIn(message.LogTerm, message.Index) != false;
         _logger.Write(
             RaftLogLevel.Information,
             $"{Id} [logterm: {last.Term}, index: {last.Index}, vote: {Vote}] {(granted ? "cast" : "rejected")} "
@@ -465,10 +505,18 @@ internal sealed partial class RaftCore
         var previous = new EntryId(message.LogTerm, message.Index);
         if (Log.TryAppend(previous, message.Entries, message.Commit, out var last))
         {
+            NoteMatch(last);
             AcknowledgeAppend(message.From, last);
             return;
         }
 
+        // A leader that counts on lost entries answers each rejection with the same append at once.
+        if ((IsLogLost || LostEntries is not null) && _lastRejection == (message.Index, _ticks))
+        {
+            return;
+        }
+
+        _lastRejection = (message.Index, _ticks);
         Log.TryTerm(message.Index, out var ownTerm);
         _logger.Write(
             RaftLogLevel.Debug,
@@ -489,6 +537,18 @@ internal sealed partial class RaftCore
             RejectHint = hint.Index,
             LogTerm = hint.Term,
         });
+    }
+
+    // An append begins after all entries that its leader has seen acknowledged. If it reaches that leader's term, the
+    // log also has everything that earlier leaders have committed.
+    private void NoteMatch(LogIndex last)
+    {
+        _overestimatedSince = 0;
+        if (LostEntries is not null && Log.MatchesTerm(new EntryId(Term, last)))
+        {
+            LostEntries = null;
+            _logger.Write(RaftLogLevel.Information, $"{Id} has the lost entries of its log again, and votes again");
+        }
     }
 
     private void AcknowledgeAppend(MemberId leader, LogIndex index) =>

@@ -41,6 +41,13 @@ internal sealed partial class RaftCore
     // some, and its vote could elect a leader without them. It therefore does not vote until it has them again.
     private LogIndex _acknowledgedIndex;
 
+    // While entries are lost: since which tick the leader counts on acknowledgements from before the start; 0 if it
+    // does not. How often this member has asked for another leader, and the first tick at which it may ask again.
+    private ulong _overestimatedSince;
+    private int _transferRequests;
+    private ulong _nextTransferRequest;
+    private (LogIndex Index, ulong Tick) _lastRejection;
+
     // Ticks since the start, and the tick of the last warning about lost entries; 0 for never.
     private ulong _ticks = 1;
     private ulong _lostLogWarning;
@@ -58,6 +65,7 @@ internal sealed partial class RaftCore
         _options = options;
         _random = random;
         _logger = logger;
+        LostEntries = options.LostEntries;
         _uncommittedBytesMax = options.UncommittedSizeBytesMax == 0 ? ulong.MaxValue : options.UncommittedSizeBytesMax;
         _failOver = new FailOver(options.ElectionTicks);
         Tracker = new ProgressTracker(options.InflightMessagesMax, options.InflightBytesMax);
@@ -113,6 +121,9 @@ internal sealed partial class RaftCore
     /// Index of the last snapshot received from a leader. The configuration in force is at least as new.
     /// </summary>
     public LogIndex RestoredIndex { get; private set; }
+
+    /// <summary>What the log had before the start; null if nothing was lost, or a leader has sent it again.</summary>
+    public LostEntries? LostEntries { get; private set; }
 
     /// <summary>Messages to send at once.</summary>
     public List<Message> Messages { get; private set; } = [];
@@ -373,6 +384,7 @@ internal sealed partial class RaftCore
             Term = term;
             Vote = MemberId.None;
             _leaderOfTerm = MemberId.None;
+            _overestimatedSince = 0;
         }
 
         Leader = MemberId.None;

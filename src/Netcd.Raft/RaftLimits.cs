@@ -23,4 +23,10 @@ internal static class RaftLimits
 
     /// <summary>Ticks between two warnings about missing entries: a minute with the usual tick.</summary>
     public const ulong LostLogWarningTicks = 600;
+
+    /// <summary>
+    /// Election timeouts between two requests for another leader by a member that has lost entries. A transfer to a
+    /// member that is down stops proposals for one timeout.
+    /// </summary>
+    public const ulong TransferRequestTimeouts = 10;
 }

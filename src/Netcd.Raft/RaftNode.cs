@@ -83,6 +83,12 @@ public sealed class RaftNode
     /// </summary>
     public bool HasUnappliedChange => _core.HasUnappliedChange;
 
+    /// <summary>
+    /// True from a start with <see cref="RaftOptions.LostEntries"/> until the log is complete again. That is durable
+    /// once the appends that are due have been written.
+    /// </summary>
+    public bool LacksLostEntries => _core.LostEntries is not null;
+
     internal RaftCore Core => _core;
 
     /// <summary>

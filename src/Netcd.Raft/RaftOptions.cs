@@ -1,3 +1,4 @@
+using Netcd.Raft.Elections;
 using Netcd.Raft.Messages;
 
 namespace Netcd.Raft;
@@ -69,6 +70,9 @@ public sealed record RaftOptions
     /// them.
     /// </summary>
     public bool JoinMessages { get; init; } = true;
+
+    /// <summary>Set if the log has lost entries that this member may have acknowledged.</summary>
+    public LostEntries? LostEntries { get; init; }
 
     /// <summary>Returns why these settings cannot work; null if they can.</summary>
     public string? Problem()

@@ -12,6 +12,7 @@ using Netcd.Server.Compaction;
 using Netcd.Server.Defragmenting;
 using Netcd.Server.Leasing;
 using Netcd.Server.Loops;
+using Netcd.Server.Opening;
 using Netcd.Server.Peers;
 using Netcd.Server.Proposals;
 using Netcd.Server.Requests;
@@ -439,7 +440,10 @@ public sealed class Member : IMember, IDisposable
         var retention = new LogRetention(_boot.Storage, _boot.Log, loopOptions, snapshots.Release);
         var links = new RaftLinks(
             _core.Raft, _core.Status, _core.Pending, _peerIntake, outbox, _applier, observer, _upkeep.Learners,
-            _core.FlushAnswers);
+            _core.FlushAnswers)
+        {
+            LogCompleted = () => LossMark.Delete(options.Disk, _core.Layout),
+        };
         return new RaftLoop(node, _boot.Storage, retention, loopOptions, reads, logWriter, links);
     }
 

@@ -17,7 +17,7 @@ public sealed class LockedLog : IDisposable
 
     public WalContent Content { get; }
 
-    /// <summary>Cuts off a torn end, and opens the log for appending. The caller owns the result.</summary>
+    /// <summary>Cuts off what follows the records, and opens the log for appending. The caller owns it.</summary>
     public WriteAheadLog Open()
     {
         Invariant.Check(_close is not null, $"the log is opened twice");

@@ -13,7 +13,12 @@ internal sealed class LogReplay(WalSnapshot start)
 {
     private readonly List<Entry> _entries = [];
     private readonly List<WalSnapshot> _snapshots = [];
+    private readonly List<WrongLength> _wrongLengths = [];
     private byte[]? _metadata;
+    private LogDamage? _damage;
+
+    // Whether the segment that was read last has its metadata, which is synced before the segment gets its name.
+    private bool _hasHead;
     private HardState _state;
     private bool _foundSnapshot;
     private (Term Term, LogIndex Index) _lastEntry;
@@ -36,8 +41,8 @@ internal sealed class LogReplay(WalSnapshot start)
     /// <summary>End of the valid records in the segment that was read last.</summary>
     internal long Offset { get; private set; }
 
-    /// <summary>Whether the segment that was read last ends in a torn write.</summary>
-    internal bool IsTorn { get; private set; }
+    /// <summary>Whether anything but zeros follows the records. Known after <see cref="ReadTail"/>.</summary>
+    internal bool HasTail { get; private set; }
 
     /// <summary>Index of the last recorded entry or snapshot, which may be lower than earlier ones.</summary>
     internal LogIndex LastIndex { get; private set; }
@@ -48,27 +53,27 @@ internal sealed class LogReplay(WalSnapshot start)
     internal List<WalSnapshot> ValidSnapshots() =>
         _snapshots.FindAll(snapshot => snapshot.Index <= _state.Commit);
 
-    internal WalContent Content(bool repaired)
+    internal WalContent Content()
     {
         Invariant.Check(!SkipsEntries);
         Invariant.Check(_entries.Count == 0 || _entries[^1].Index <= LastIndex);
-        return new(_metadata, _state, _entries, _foundSnapshot, repaired, _ambiguousIndex)
+        return new(_metadata, _state, _entries, _foundSnapshot, HasTail, _ambiguousIndex)
         {
             LastIndexAtSnapshot = _lastIndexAtSnapshot,
+            Damage = _damage,
+            WrongLengths = _wrongLengths,
         };
     }
 
     internal void Read(Segment segment, bool isLast)
     {
-        Invariant.Check(!IsTorn, $"{segment.Path} is read after a torn write");
         var reader = new SegmentReader(segment.File, isLast, Crc);
-        while (true)
+        _hasHead = false;
+        while (reader.Next() == RecordStep.Record)
         {
-            var step = reader.Next();
-            if (step != RecordStep.Record)
+            if (reader.WrongLength is { } wrong)
             {
-                IsTorn = step == RecordStep.Torn;
-                break;
+                _wrongLengths.Add(wrong);
             }
 
             try
@@ -83,6 +88,17 @@ internal sealed class LogReplay(WalSnapshot start)
 
         Crc = reader.Crc;
         Offset = reader.Offset;
+    }
+
+    /// <summary>Looks behind the records of the last segment, which has been read.</summary>
+    internal void ReadTail(Segment segment)
+    {
+        var tail = SegmentTail.Read(segment.File, Offset, LastIndex);
+        HasTail = tail is not null;
+        if (tail?.FindDamage(segment.File, Crc) is { } damage)
+        {
+            _damage = _hasHead ? damage : throw damage.ToException();
+        }
     }
 
     private void Take(SegmentReader reader)
@@ -104,6 +120,7 @@ internal sealed class LogReplay(WalSnapshot start)
                 }
 
                 _metadata ??= reader.Data.ToArray();
+                _hasHead = true;
                 break;
             case RecordType.Crc:
                 break;

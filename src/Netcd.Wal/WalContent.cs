@@ -11,7 +11,7 @@ namespace Netcd.Wal;
 /// may not be committed.
 /// </param>
 /// <param name="FoundSnapshot">Whether the log contains the record of the snapshot at which reading began.</param>
-/// <param name="Repaired">Whether opening the log cuts off a torn end.</param>
+/// <param name="Repaired">Whether opening the log cuts something off: a torn write, or what follows damage.</param>
 /// <param name="AmbiguousIndex">
 /// Up to here, the segments may hold different entries with the same index and term, which <see cref="EntryReader"/>
 /// cannot tell apart. --force-new-cluster writes such entries. Zero if there are none.
@@ -26,4 +26,10 @@ public sealed record WalContent(
 {
     /// <summary>The end of the log at the time when the snapshot was recorded.</summary>
     public LogIndex LastIndexAtSnapshot { get; init; }
+
+    /// <summary>Set if the entries and the state are only those before a damaged place.</summary>
+    public LogDamage? Damage { get; init; }
+
+    /// <summary>Damaged lengths that have cost no record.</summary>
+    public IReadOnlyList<WrongLength> WrongLengths { get; init; } = [];
 }

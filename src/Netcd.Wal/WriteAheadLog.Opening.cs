@@ -1,6 +1,5 @@
 using Netcd.Base;
 using Netcd.Base.Records;
-using Netcd.Base.TestBuilds;
 using Netcd.Disk;
 using Netcd.Wal.Records;
 using Netcd.Wal.Segments;
@@ -86,8 +85,8 @@ public sealed partial class WriteAheadLog
     }
 
     /// <summary>
-    /// Reads a log from a snapshot on and opens it for appending. A torn end is cut off once; the damaged segment is
-    /// kept as <c>.broken</c>.
+    /// Reads a log from a snapshot on and opens it for appending. A torn end is cut off, after the segment was
+    /// copied to <c>.broken</c>.
     /// </summary>
     /// <exception cref="CorruptionException">Damage that no torn write explains, with file and offset.</exception>
     /// <exception cref="IOException">A segment is locked by another process, or the disk failed.</exception>
@@ -101,10 +100,13 @@ public sealed partial class WriteAheadLog
     {
         using var locked = Examine(disk, directory, start, options, substitute);
         content = locked.Content;
-        return locked.Open();
+        return content.Damage is { } damage ? throw damage.ToException() : locked.Open();
     }
 
-    /// <summary>Does the part of <see cref="Open"/> that changes nothing: locks the segments and reads them.</summary>
+    /// <summary>
+    /// Does the part of <see cref="Open"/> that changes nothing: locks the segments and reads them. The caller must
+    /// decide what <see cref="WalContent.Damage"/> means for the member.
+    /// </summary>
     /// <inheritdoc cref="Open" path="/exception"/>
     public static LockedLog Examine(
         IDisk disk, string directory, WalSnapshot start, WalOptions? options = null, EntrySubstitute? substitute = null)
@@ -114,8 +116,9 @@ public sealed partial class WriteAheadLog
         {
             var replay = new LogReplay(start) { Substitute = substitute };
             ReadSegments(segments, replay);
+            replay.ReadTail(segments[^1]);
             return new LockedLog(
-                replay.Content(repaired: replay.IsTorn),
+                replay.Content(),
                 () => Continue(disk, directory, options ?? WalOptions.Default, segments, replay),
                 () => CloseAll(segments));
         }
@@ -143,7 +146,9 @@ public sealed partial class WriteAheadLog
                 Substitute = (in Entry entry) => keepsData?.Invoke(entry) == false ? [] : null,
             };
             ReadSegments(segments, replay);
-            return replay.Content(repaired: false);
+            replay.ReadTail(segments[^1]);
+            var content = replay.Content();
+            return content.Damage is { } damage ? throw damage.ToException() : content with { Repaired = false };
         }
         finally
         {
@@ -187,22 +192,20 @@ public sealed partial class WriteAheadLog
     private static WriteAheadLog Continue(
         IDisk disk, string directory, WalOptions options, List<Segment> segments, LogReplay replay)
     {
-        if (replay.IsTorn)
+        var content = replay.Content();
+        foreach (var wrong in content.WrongLengths)
         {
-            Repair(disk, segments[^1], replay.Offset);
-            replay = new LogReplay(replay.Start) { Substitute = static (in _) => [] };
-            ReadSegments(segments, replay);
-            if (replay.IsTorn)
-            {
-                throw new CorruptionException(
-                    $"{segments[^1].Path}: offset {replay.Offset}", "unexpected EOF after a repair");
-            }
+            segments.Single(segment => segment.Path == wrong.Path).Correct(wrong);
+        }
+
+        if (replay.HasTail)
+        {
+            BrokenCopy.Keep(disk, directory, segments[^1]);
         }
 
         // After a crash, some of this may be in the page cache only. Sync it before anything depends on it.
         segments[^1].ZeroToEnd(replay.Offset, options.SegmentSizeBytes);
-        var metadata = replay.Content(repaired: false).Metadata.ToArray();
-        return new WriteAheadLog(disk, directory, options, segments, replay, metadata);
+        return new WriteAheadLog(disk, directory, options, segments, replay, content.Metadata.ToArray());
     }
 
     private static void ReadSegments(List<Segment> segments, LogReplay replay)
@@ -240,29 +243,6 @@ public sealed partial class WriteAheadLog
         }
 
         return segments;
-    }
-
-    // Keeps the damaged file for inspection, then cuts the original at its last valid record.
-    private static void Repair(IDisk disk, Segment segment, long offset)
-    {
-        using (var broken = disk.Open(segment.Path + ".broken", DiskOpenMode.Create))
-        {
-            var chunk = new byte[Knob.Of(1024 * 1024, least: 512, name: "WalRepairChunkBytes")];
-            for (long position = 0; ;)
-            {
-                var read = segment.File.Read(position, chunk);
-                if (read == 0)
-                {
-                    break;
-                }
-
-                broken.Write(position, chunk.AsSpan(0, read));
-                position += read;
-            }
-        }
-
-        segment.File.SetLength(offset);
-        segment.Sync();
     }
 
     private static void CloseAll(List<Segment> segments)

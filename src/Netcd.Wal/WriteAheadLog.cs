@@ -49,7 +49,6 @@ public sealed partial class WriteAheadLog : IDisposable
     private WriteAheadLog(
         IDisk disk, string directory, WalOptions options, List<Segment> segments, LogReplay replay, byte[] metadata)
     {
-        Invariant.Check(!replay.IsTorn, $"{segments[^1].Path} is continued after a torn write");
         _disk = disk;
         _directory = directory;
         _options = options;

@@ -23,6 +23,7 @@ internal sealed class World
         Cluster = new SimCluster(this, Prng.Fork());
         Landmarks = new Landmarks(this);
         OtherReleases = new OtherReleases(this, new Prng(~seed));
+        LogDamages = new LogDamages(this, new Prng(~seed).Fork());
     }
 
     public ulong Seed { get; }
@@ -50,6 +51,11 @@ internal sealed class World
     public Landmarks Landmarks { get; }
 
     public OtherReleases OtherReleases { get; }
+
+    public LogDamages LogDamages { get; }
+
+    /// <summary>Whether operators add or remove members in this run.</summary>
+    public bool ChangesMembers { get; set; }
 
     /// <summary>True time since the start.</summary>
     public TimeSpan Now => Scheduler.Now;

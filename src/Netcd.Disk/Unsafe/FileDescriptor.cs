@@ -199,6 +199,29 @@ internal sealed class FileDescriptor : SafeHandleZeroOrMinusOneIsInvalid
         return length >= 0 ? length : throw NativeError.Last("lseek", _path);
     }
 
+    /// <inheritdoc cref="IDiskFile.DataEnd"/>
+    internal long DataEnd()
+    {
+        const int NoMoreData = 6; // ENXIO
+        using var use = new Use(this);
+        for (var end = 0L; ;)
+        {
+            var data = NativeMethods.Seek(use.Descriptor, end, NativeMethods.SeekData);
+            if (data < 0 && Marshal.GetLastPInvokeError() == NoMoreData)
+            {
+                return end;
+            }
+
+            var hole = data < 0 ? -1 : NativeMethods.Seek(use.Descriptor, data, NativeMethods.SeekHole);
+            if (hole <= end)
+            {
+                return Length();
+            }
+
+            end = hole;
+        }
+    }
+
     /// <summary>Whether the file has no name left; false if that is unknown.</summary>
     internal bool IsUnlinked()
     {

@@ -41,6 +41,8 @@ internal static partial class NativeMethods
         RuntimeInformation.ProcessArchitecture == Architecture.Arm64 ? 0x10000 : 0x4000;
 
     internal const int SeekEnd = 2;
+    internal const int SeekData = 3;
+    internal const int SeekHole = 4;
 
     internal const int LockShared = 1;
     internal const int LockExclusive = 2;

@@ -15,6 +15,8 @@ public static class DirectoryDoctor
         StateRules.CorruptAlarm,
         StateRules.NoSpaceAlarm,
         StateRules.Voters,
+        RepairRules.LostEntries,
+        RepairRules.WrongLengths,
         RepairRules.RebuiltDatabase,
         RepairRules.SkippedSnapshots,
         RepairRules.TornWrite,

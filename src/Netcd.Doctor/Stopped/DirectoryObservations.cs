@@ -36,4 +36,10 @@ public sealed record DirectoryObservations(string DataDirectory, string? WalDire
     public IReadOnlyList<string> VoterDifferences { get; init; } = [];
 
     public bool HasTornWrite { get; init; }
+
+    /// <summary>Damaged lengths in the log that the start corrects.</summary>
+    public IReadOnlyList<string> WrongLengths { get; init; } = [];
+
+    /// <summary>Why the log may lack entries that the member has acknowledged; null if nothing says so.</summary>
+    public string? LostEntries { get; init; }
 }

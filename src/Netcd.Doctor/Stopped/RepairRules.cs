@@ -25,6 +25,35 @@ internal static class RepairRules
         }
     }
 
+    public static IEnumerable<RuleResult> LostEntries(DirectoryObservations seen)
+    {
+        // The rule log-behind reports a readable log that is older than the database.
+        if (seen.LostEntries is { } reason && !(seen.Database?.Applied.Index > seen.Log?.Last.Index))
+        {
+            yield return new Finding("lost-entries", Severity.Warning, "The log has lost entries.")
+            {
+                Evidence = [reason],
+                Consequence = "netcd abstains until a leader has sent them again. Do not start Go etcd on these files: "
+                    + "it would vote at once, and could elect a leader that lacks acknowledged writes.",
+                Next = [new("Before you start it, check that the others accept writes.", "etcdctl doctor")],
+            };
+        }
+    }
+
+    public static IEnumerable<RuleResult> WrongLengths(DirectoryObservations seen)
+    {
+        if (seen.WrongLengths.Count > 0)
+        {
+            yield return new Finding("damaged-length", Severity.Warning, "The length of a log record is damaged.")
+            {
+                Evidence = seen.WrongLengths,
+                Consequence = "The record is whole, and netcd corrects the length at its start. Go etcd would refuse "
+                    + "the log, or cut it there and lose the later entries.",
+                Next = [new("Start the member with netcd, and look for errors of the disk.")],
+            };
+        }
+    }
+
     public static IEnumerable<RuleResult> TornWrite(DirectoryObservations seen)
     {
         if (seen.HasTornWrite)

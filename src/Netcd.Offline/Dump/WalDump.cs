@@ -3,6 +3,7 @@ using Netcd.Base.Protobuf;
 using Netcd.Base.Records;
 using Netcd.Disk;
 using Netcd.Server.Boot;
+using Netcd.Wal;
 using Netcd.Wal.Records;
 using Netcd.Wal.Segments;
 
@@ -16,6 +17,9 @@ public sealed class WalDump(OfflineTools tools, WalDumpOptions options, TextWrit
 {
     private readonly LogEntryText _requests = new(new DumpText(options.IsFull));
     private readonly List<string> _damage = [];
+
+    // The last entry that was read; the highest index before the first.
+    private LogIndex _last = new(ulong.MaxValue);
 
     // Whether the user selects certain entries. Other types of records are then omitted, unless the user names their
     // types.
@@ -71,8 +75,16 @@ public sealed class WalDump(OfflineTools tools, WalDumpOptions options, TextWrit
                 switch (reader.Next())
                 {
                     case RecordStep.Record:
+                        if (reader.WrongLength is not null)
+                        {
+                            AddDamage($"{path}: offset {offset}", "wrong length, which netcd corrects when it starts");
+                        }
+
                         Show(path, offset, reader);
                         continue;
+                    case var _ when SegmentTail.Read(file, offset, _last)?.FindDamage(file, reader.Crc) is { } damage:
+                        AddDamage(damage.Place, LogDamage.Problem);
+                        return;
                     case RecordStep.Torn:
                         AddDamage($"{path}: offset {offset}", "torn write, which a member removes when it starts");
                         return;
@@ -144,6 +156,7 @@ public sealed class WalDump(OfflineTools tools, WalDumpOptions options, TextWrit
         {
             case RecordType.Entry:
                 var entry = RecordCodec.ReadEntry(reader.Data);
+                _last = entry.Index;
                 return new WalDumpRecord(type, _requests.Describe(entry), entry);
             case RecordType.State:
                 var state = RecordCodec.ReadHardState(reader.Data);

@@ -1,5 +1,6 @@
 using Netcd.Raft;
 using Netcd.Server;
+using Netcd.Server.Opening;
 
 namespace Netcd.Offline.Observing;
 
@@ -9,6 +10,11 @@ internal sealed class TrialLog : IMemberLog
     internal List<string> SkippedSnapshots { get; } = [];
 
     internal List<string> VoterDifferences { get; } = [];
+
+    internal List<string> WrongLengths { get; } = [];
+
+    /// <summary>Why the member would abstain.</summary>
+    internal string? LostEntries { get; private set; }
 
     internal bool HasRepairedLog { get; private set; }
 
@@ -27,7 +33,13 @@ internal sealed class TrialLog : IMemberLog
             case "the listed voters and raft's voters differ":
                 VoterDifferences.Add(Field(fields, "differences"));
                 break;
-            case "repaired the log: its last write was torn":
+            case LogLoss.LengthMessage:
+                WrongLengths.Add(Field(fields, "damage"));
+                break;
+            case LogLoss.AbstainingMessage:
+                LostEntries = Field(fields, "reason");
+                break;
+            case LogLoss.TornMessage:
                 HasRepairedLog = true;
                 break;
             case "Recovering from snapshot backend":

@@ -68,6 +68,8 @@ internal static class TrialStart
             SkippedSnapshots = log.SkippedSnapshots,
             VoterDifferences = log.VoterDifferences,
             HasTornWrite = log.HasRepairedLog,
+            WrongLengths = log.WrongLengths,
+            LostEntries = log.LostEntries,
         };
     }
 

@@ -104,7 +104,7 @@ internal sealed partial class ArchiveContents(string archive, UnpackedFiles file
     // The names that members give to their files, except for the empty segment that is prepared as N.tmp.
     [GeneratedRegex(
         @"(^|/)(?<below>snap/(db|(db\.tmp\.|tmp)[0-9]+|[0-9a-f]{16}(\.snap\.db|-[0-9a-f]{16}\.snap(\.broken)?))"
-            + @"|wal/[0-9a-f]{16}-[0-9a-f]{16}\.wal(\.broken)?)\z",
+            + @"|wal/[0-9a-f]{16}-[0-9a-f]{16}\.wal((\.[0-9]+)?\.broken)?)\z",
         RegexOptions.ExplicitCapture,
         matchTimeoutMilliseconds: 10_000)]
     private static partial Regex MemberFile();

@@ -1,6 +1,7 @@
 using Netcd.Base;
 using Netcd.Base.Records;
 using Netcd.Raft;
+using Netcd.Raft.Elections;
 using Netcd.Raft.Log;
 using Netcd.Server.Shared;
 using Netcd.Wal;
@@ -26,6 +27,9 @@ internal sealed record BootResult(
 {
     /// <summary>Whether etcd needs a new snapshot: the present one has no file, or the wrong voters.</summary>
     public bool NeedsSnapshot { get; init; }
+
+    /// <inheritdoc cref="RaftOptions.LostEntries"/>
+    public LostEntries? LostEntries { get; init; }
 
     /// <inheritdoc cref="Membership.MembershipHistory.Ambiguous"/>
     public IReadOnlySet<LogIndex> AmbiguousChanges { get; init; } = new HashSet<LogIndex>();
@@ -53,6 +57,7 @@ internal sealed record BootResult(
                 ElectionTicks = options.ElectionTicks,
                 PreVote = options.PreVote,
                 Applied = Snapshot.Metadata.Index,
+                LostEntries = LostEntries,
                 MessageSizeBytesMax = MemberLimits.AppendBytesMax,
                 InflightMessagesMax = MemberLimits.InflightMessagesMax,
                 InflightBytesMax = Math.Max(MemberLimits.InflightBytesMax, MemberLimits.AppendBytesMax),

@@ -55,6 +55,7 @@ internal sealed class MemberBoot(MemberOptions options, Action<Exception> onFata
             var parts = StateRecovery.Open(WithCheckpoints(metadata), backend, new MembershipView(), LogIndex.Zero);
             parts.Checks.FoundAtJoin = formation.OldestEtcd;
             _layout.DeleteDownloads(options.Disk);
+            LossMark.Delete(options.Disk, _layout);
 
             // A joining member has an empty log, which the leader fills.
             var (state, entries) = formation.IsNew ? FirstBatch(formation.Members) : (default(HardState), []);
@@ -137,10 +138,13 @@ internal sealed class MemberBoot(MemberOptions options, Action<Exception> onFata
         Invariant.Check(history.Index <= database.ConsistentIndex, $"the members are ahead of the database");
         var metadata = WalMetadata.Decode(content.Metadata.Span, _layout.Wal);
         var self = metadata.MemberId;
+        var loss = new LogLoss(options, _layout, content);
+        loss.Judge(self, start.Record, database, committed.View);
         var first = snapshot.IsEmpty && content.State.IsEmpty ? FirstMembersOf(metadata) : null;
         var (state, entries, added) = first is not null ? Again(first)
             : options.ForceNewCluster ? ForcedCluster.Plan(content, start, database, self, options.LearnersMax)
             : (content.State, content.Entries, null);
+        state = loss.Restore(state, self);
         var storage = Storage(snapshot, state, entries);
         Invariant.Check(added is null || state.Commit == storage.LastIndex, $"the start adds uncommitted entries");
         storage.AppliedConfState = history.View.Configuration;
@@ -159,7 +163,7 @@ internal sealed class MemberBoot(MemberOptions options, Action<Exception> onFata
         {
             var parts = StateRecovery.Open(WithCheckpoints(metadata), backend, history.View, history.Index);
             _report.EndPhase("open-database");
-            log = Open(locked, state, added);
+            log = Open(locked, loss, state, added);
             CleanUp(snapshots);
             _report.EndPhase("open-log");
             _report.Log(backend.SizeBytes, parts.Store.KeyCount);
@@ -168,6 +172,7 @@ internal sealed class MemberBoot(MemberOptions options, Action<Exception> onFata
             return new BootResult(_layout, self, metadata.ClusterId, log, storage, snapshot, parts)
             {
                 NeedsSnapshot = start.LacksFile || history.IsCorrected,
+                LostEntries = loss.Entries,
                 AmbiguousChanges = history.Ambiguous,
                 Peers = first ?? (options.ForceNewCluster ? [] : parts.Cluster.Members),
             };
@@ -230,17 +235,14 @@ internal sealed class MemberBoot(MemberOptions options, Action<Exception> onFata
         }
     }
 
-    private WriteAheadLog Open(LockedLog locked, HardState state, Entry[]? added)
+    private static WriteAheadLog Open(LockedLog locked, LogLoss loss, HardState state, Entry[]? added)
     {
+        loss.Save();
         var log = locked.Open();
         try
         {
-            if (locked.Content.Repaired)
-            {
-                Warn("repaired the log: its last write was torn", "path", _layout.Wal);
-            }
-
-            if (added is not null)
+            loss.Report();
+            if (added is not null || state != locked.Content.State)
             {
                 log.Append(state, added);
                 log.Sync();

@@ -24,4 +24,8 @@ internal sealed record RaftLinks(
     IApplier Applier,
     IRaftObserver Observer,
     IChangeRules Rules,
-    Action FlushAnswers);
+    Action FlushAnswers)
+{
+    /// <summary>Called once, in a write, when a log that had lost entries is complete and durable again.</summary>
+    public Action? LogCompleted { get; init; }
+}

@@ -48,6 +48,9 @@ internal sealed class RaftLoop : ILoop
     private bool _hasTicked;
     private Phase _phase;
 
+    // Set for as long as the log lacks entries that it has lost.
+    private Action? _logCompleted;
+
     // What the loop waits for while it sleeps.
     private (int Reads, int Patience) _turn;
 
@@ -65,6 +68,7 @@ internal sealed class RaftLoop : ILoop
     {
         (_inbox, _status, var pending, _intake, _outbox, _applier, _observer, var rules, _flushAnswers) = links;
         _node = node;
+        _logCompleted = node.LacksLostEntries ? links.LogCompleted : null;
         _storage = storage;
         _retention = retention;
         _reads = reads;
@@ -191,6 +195,12 @@ internal sealed class RaftLoop : ILoop
     private void Write()
     {
         var written = _logWriter.Persist();
+        if (_logCompleted is { } completed && !_node.LacksLostEntries)
+        {
+            _logCompleted = null;
+            completed();
+        }
+
         Stall.EndWrite();
         if (_held is { } ready)
         {

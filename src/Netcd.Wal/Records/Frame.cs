@@ -12,6 +12,9 @@ internal static class Frame
 {
     internal const int HeaderBytes = 8;
 
+    /// <summary>A disk writes this many bytes completely or not at all.</summary>
+    internal const int SectorBytes = 512;
+
     private const int LengthBits = 56;
 
     internal static int Padding(int recordBytes) => -recordBytes & 7;
@@ -21,6 +24,10 @@ internal static class Frame
         var padding = Padding(recordBytes);
         return (uint)recordBytes | (padding == 0 ? 0 : (0x80UL | (uint)padding) << LengthBits);
     }
+
+    /// <summary>Whether a release can have written this value. The oldest ones did not pad records.</summary>
+    internal static bool IsWellFormed(ulong lengthField) =>
+        lengthField <= int.MaxValue || lengthField == LengthField((int)lengthField);
 
     internal static (long RecordBytes, int Padding) Parse(ulong lengthField)
     {

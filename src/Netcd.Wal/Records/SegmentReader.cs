@@ -15,8 +15,6 @@ namespace Netcd.Wal.Records;
 /// </summary>
 internal sealed class SegmentReader
 {
-    private const int SectorBytes = 512;
-
     // Small enough to stay in the processor's cache between the read and the checksum.
     private static int WalWindowBytes => Knob.Of(256 * 1024, least: 512);
 
@@ -56,6 +54,9 @@ internal sealed class SegmentReader
 
     internal RecordType Type { get; private set; }
 
+    /// <summary>Set if the record's frame is damaged. Its own length and its checksum have proved it whole.</summary>
+    internal WrongLength? WrongLength { get; private set; }
+
     internal ReadOnlySpan<byte> Data => _buffer.AsSpan(_dataStart, _dataLength);
 
     /// <summary>Decodes the record as an entry, whose data is valid until the next step.</summary>
@@ -79,42 +80,66 @@ internal sealed class SegmentReader
             return Torn("unexpected EOF in the length of a record");
         }
 
+        WrongLength = null;
         var lengthField = BinaryPrimitives.ReadUInt64LittleEndian(_buffer.AsSpan(_position));
-        if (lengthField == 0)
+        if (lengthField != 0 && Frame.IsWellFormed(lengthField) && TryTake(lengthField, out _, out _))
         {
-            return RecordStep.End;
+            return RecordStep.Record;
         }
 
-        var (recordBytes, padding) = Frame.Parse(lengthField);
-        var bodyBytes = recordBytes + padding;
-        if (bodyBytes > _fileBytes - Offset - Frame.HeaderBytes)
+        // A torn write can lose a length at the end of a sector, and keep its record in the next one.
+        var mayBeUnwritten = lengthField == 0 && (Offset + Frame.HeaderBytes) % Frame.SectorBytes == 0;
+        var (offset, head) = (Offset, Fill(Frame.HeaderBytes + RecordHead.BytesMax) - Frame.HeaderBytes);
+        if (!mayBeUnwritten && RecordHead.Read(_buffer.AsSpan(_position + Frame.HeaderBytes, head)) is { } own
+            && own.LengthField != lengthField && TryTake(own.LengthField, out _, out _))
         {
-            return Torn($"unexpected EOF: record of {recordBytes} bytes in a file of {_fileBytes}");
+            WrongLength = new WrongLength(_file.Path, offset, lengthField, own.LengthField);
+            return RecordStep.Record;
         }
 
-        var frameBytes = Frame.HeaderBytes + (int)bodyBytes;
-        if (Fill(frameBytes) < frameBytes)
-        {
-            return Torn("unexpected EOF in a record");
-        }
-
-        var body = _buffer.AsSpan(_position + Frame.HeaderBytes, (int)bodyBytes);
-        if (Check(body[..(int)recordBytes]) is { } problem)
-        {
-            return IsTorn(body) ? RecordStep.Torn : ThrowCorrupt(problem);
-        }
-
-        _dataStart += _position + Frame.HeaderBytes;
-        _position += frameBytes;
-        Offset += frameBytes;
-        Invariant.Check(Offset == _filledTo - (_filled - _position), $"the window has lost offset {Offset}");
-        return RecordStep.Record;
+        return lengthField == 0 ? RecordStep.End
+            : TryTake(lengthField, out var problem, out var mayBeTorn) ? RecordStep.Record
+            : mayBeTorn ? Torn(problem) : ThrowCorrupt(problem);
     }
 
     /// <summary>Reports damage at the record read last.</summary>
     [DoesNotReturn]
     internal RecordStep ThrowCorrupt(string problem) =>
         throw new CorruptionException($"{_file.Path}: offset {Offset}", problem);
+
+    // Reads the next record as if its frame had this length, and advances if it passes its checks.
+    private bool TryTake(ulong lengthField, [NotNullWhen(false)] out string? problem, out bool mayBeTorn)
+    {
+        mayBeTorn = true;
+        var (recordBytes, padding) = Frame.Parse(lengthField);
+        var bodyBytes = recordBytes + padding;
+        if (bodyBytes > Math.Min(_fileBytes - Offset, Array.MaxLength) - Frame.HeaderBytes)
+        {
+            problem = $"unexpected EOF: record of {recordBytes} bytes in a file of {_fileBytes}";
+            return false;
+        }
+
+        var frameBytes = Frame.HeaderBytes + (int)bodyBytes;
+        if (Fill(frameBytes) < frameBytes)
+        {
+            problem = "unexpected EOF in a record";
+            return false;
+        }
+
+        var body = _buffer.AsSpan(_position + Frame.HeaderBytes, (int)bodyBytes);
+        problem = Check(body[..(int)recordBytes]);
+        if (problem is not null)
+        {
+            mayBeTorn = LacksSector(body);
+            return false;
+        }
+
+        _dataStart += _position + Frame.HeaderBytes;
+        _position += frameBytes;
+        Offset += frameBytes;
+        Invariant.Check(Offset == _filledTo - (_filled - _position), $"the window has lost offset {Offset}");
+        return true;
+    }
 
     // Parses and checks the record and advances the checksum chain. Returns the problem, if there is one. Leaves
     // _dataStart relative to the record.
@@ -186,17 +211,12 @@ internal sealed class SegmentReader
 
     // Sectors reach the disk one by one, and unwritten space is zero. If the record has only zeros between two sector
     // boundaries, that sector was not written.
-    private bool IsTorn(ReadOnlySpan<byte> body)
+    private bool LacksSector(ReadOnlySpan<byte> body)
     {
-        if (!_isLast)
-        {
-            return false;
-        }
-
         var offset = Offset + Frame.HeaderBytes;
         while (!body.IsEmpty)
         {
-            var length = (int)Math.Min(SectorBytes - (offset % SectorBytes), body.Length);
+            var length = (int)Math.Min(Frame.SectorBytes - (offset % Frame.SectorBytes), body.Length);
             if (!body[..length].ContainsAnyExcept((byte)0))
             {
                 return true;

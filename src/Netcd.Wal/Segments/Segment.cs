@@ -1,3 +1,4 @@
+using System.Buffers.Binary;
 using Netcd.Base;
 using Netcd.Base.TestBuilds;
 using Netcd.Disk;
@@ -132,6 +133,15 @@ internal sealed class Segment(SegmentName name, string path, IDiskFile file, lon
             File.SetLength(length);
         }
 
+        Sync();
+    }
+
+    /// <summary>Writes the right length over a damaged one, so that etcd can read the segment too.</summary>
+    internal void Correct(WrongLength wrong)
+    {
+        Span<byte> field = stackalloc byte[sizeof(ulong)];
+        BinaryPrimitives.WriteUInt64LittleEndian(field, wrong.Right);
+        File.Write(wrong.Offset, field);
         Sync();
     }
 

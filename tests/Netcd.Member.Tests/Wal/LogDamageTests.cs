@@ -109,9 +109,8 @@ public sealed class LogDamageTests
             {
                 var content = WriteAheadLog.Read(DiskWith(damaged), WalPath, WalSnapshot.Start);
 
-                // A changed length looks like a torn write and leaves a prefix. Padding and unknown fields carry no
-                // data.
-                Assert.StartsWith(Text(content.Entries), whole);
+                // A record states its length twice. Padding and unknown fields carry no data.
+                Assert.Equal(whole, Text(content.Entries));
             }
             catch (CorruptionException corruption)
             {
@@ -178,7 +177,7 @@ public sealed class LogDamageTests
     {
         var (bytes, ends) = TenEntries();
         BinaryPrimitives.WriteUInt64LittleEndian(bytes.AsSpan(ends[4]), length);
-        var disk = DiskWith(bytes);
+        var disk = DiskWith(bytes.AsSpan(0, ends[5] - 16));
         Assert.Equal(5, WriteAheadLog.Read(disk, WalPath, WalSnapshot.Start).Entries.Count);
         using (WriteAheadLog.Open(disk, WalPath, WalSnapshot.Start, out var content, SmallSegments))
         {
@@ -190,10 +189,30 @@ public sealed class LogDamageTests
     }
 
     [Fact]
-    public void Remains_of_a_torn_write_after_a_zero_length_are_not_read_later()
+    public void Any_bad_bit_in_any_length_is_corrected_and_costs_no_record()
     {
         var (bytes, ends) = TenEntries();
-        bytes.AsSpan(ends[4], 8).Clear();
+        foreach (var offset in ends.SkipLast(1).Prepend(0))
+        {
+            for (var bit = 0; bit < 64; bit++)
+            {
+                var damaged = new byte[4096];
+                bytes.CopyTo(damaged, 0);
+                damaged[offset + (bit / 8)] ^= (byte)(1 << (bit % 8));
+                var disk = DiskWith(damaged);
+                WriteAheadLog.Open(disk, WalPath, WalSnapshot.Start, out var content, SmallSegments).Dispose();
+                Assert.Equal((10, false), (content.Entries.Count, content.Repaired));
+                Assert.Equal(offset, Assert.Single(content.WrongLengths).Offset);
+                Assert.Equal(bytes, Content(disk.CrashKeepNothing()));
+            }
+        }
+    }
+
+    [Fact]
+    public void Remains_of_a_torn_write_after_a_zero_length_are_kept_and_not_read_later()
+    {
+        var (bytes, ends) = TenEntries();
+        bytes.AsSpan(ends[4], 512 - (ends[4] % 512)).Clear();
         var disk = DiskWith(bytes);
         using (var log = WriteAheadLog.Open(disk, WalPath, WalSnapshot.Start, out var content, SmallSegments))
         {
@@ -202,6 +221,126 @@ public sealed class LogDamageTests
         }
 
         Assert.Equal("1/1 1/2 1/3 1/4 1/5 1/6", Text(WriteAheadLog.Read(disk, WalPath, WalSnapshot.Start).Entries));
+        Assert.Equal(bytes, Content(disk.CrashKeepNothing(), FirstSegment + ".broken"));
+    }
+
+    [Fact]
+    public void A_second_cut_leaves_the_copy_of_the_first()
+    {
+        var (bytes, ends) = TenEntries();
+        var disk = DiskWith(bytes.AsSpan(0, ends[8] - 16));
+        WriteAheadLog.Open(disk, WalPath, WalSnapshot.Start, out _, SmallSegments).Dispose();
+        using (var file = disk.Open(FirstSegment, DiskOpenMode.ReadWrite))
+        {
+            file.SetLength(ends[2] - 16);
+        }
+
+        WriteAheadLog.Open(disk, WalPath, WalSnapshot.Start, out _, SmallSegments).Dispose();
+        Assert.Equal(bytes[..(ends[8] - 16)], Content(disk, FirstSegment + ".broken"));
+        Assert.Equal(bytes[..(ends[2] - 16)], Content(disk, FirstSegment + ".1.broken"));
+    }
+
+    [Theory]
+    [InlineData(0)]
+    [InlineData(0xA5)]
+    public void A_sector_that_is_lost_before_the_last_writes_is_damage(byte filler)
+    {
+        var disk = NewDisk();
+        var beforeLastTwo = 0L;
+        using (var log = WriteAheadLog.Create(disk, WalPath, "m"u8))
+        {
+            for (ulong index = 1; index <= 40; index++)
+            {
+                beforeLastTwo = index == 39 ? log.Offset : beforeLastTwo;
+                AppendAndPersist(log, NewState(index - 1, term: 3), NewEntry(index, term: 3, bytes: (int)(index * 7)));
+            }
+        }
+
+        var bytes = Content(disk);
+        for (var sector = 512; sector + 512 <= beforeLastTwo; sector += 512)
+        {
+            var damaged = new byte[16384];
+            bytes.CopyTo(damaged, 0);
+            damaged.AsSpan(sector, 512).Fill(filler);
+            var copy = DiskWith(damaged);
+            Assert.Throws<CorruptionException>(() => WriteAheadLog.Read(copy, WalPath, WalSnapshot.Start));
+            Assert.Throws<CorruptionException>(() => WriteAheadLog.Open(copy, WalPath, WalSnapshot.Start, out _));
+            if (filler == 0)
+            {
+                using var locked = WriteAheadLog.Examine(copy, WalPath, WalSnapshot.Start);
+                Assert.Equal((new Term(3), new LogIndex(40)), locked.Content.Damage?.Last);
+            }
+        }
+    }
+
+    [Fact]
+    public void Records_after_megabytes_of_zeros_are_found()
+    {
+        var disk = NewDisk();
+        using (var log = WriteAheadLog.Create(disk, WalPath, "m"u8))
+        {
+            for (ulong index = 1; index <= 9; index++)
+            {
+                AppendAndPersist(log, NewState(index - 1), NewEntry(index, bytes: 1 << 20));
+            }
+        }
+
+        using (var file = disk.Open(FirstSegment, DiskOpenMode.ReadWrite))
+        {
+            file.Write(4096, new byte[6 << 20]);
+        }
+
+        using var locked = WriteAheadLog.Examine(disk, WalPath, WalSnapshot.Start);
+        Assert.Equal((new Term(1), new LogIndex(9)), locked.Content.Damage?.Last);
+    }
+
+    [Fact]
+    public void The_end_of_a_log_with_damage_and_a_torn_write_is_unknown()
+    {
+        var disk = NewDisk();
+        using (var log = WriteAheadLog.Create(disk, WalPath, "m"u8))
+        {
+            for (ulong index = 1; index <= 6; index++)
+            {
+                AppendAndPersist(log, NewState(index - 1), NewEntry(index, bytes: 1500));
+            }
+        }
+
+        var bytes = Content(disk);
+        bytes.AsSpan(1024, 512).Clear();
+        using var locked = WriteAheadLog.Examine(DiskWith(bytes.AsSpan(..^600)), WalPath, WalSnapshot.Start);
+        Assert.NotNull(locked.Content.Damage);
+        Assert.Null(locked.Content.Damage.Last);
+    }
+
+    [Fact]
+    public void No_power_cut_looks_like_damage()
+    {
+        var prng = new Prng(82);
+        for (var round = 0; round < 2000; round++)
+        {
+            var disk = NewDisk();
+            var log = WriteAheadLog.Create(disk, WalPath, "m"u8, SmallSegments with { SegmentSizeBytes = 16384 });
+            disk.CutPowerAtChange(disk.Changes + prng.Next(40));
+            var (last, commit) = (0UL, 0UL);
+            Assert.Throws<PowerCutException>(void () =>
+            {
+                while (true)
+                {
+                    // Without entries, a write is not synced.
+                    var entries = Enumerable.Range(0, prng.Next(3) * prng.Next(6)).Select(_ => NewEntry(++last, bytes: prng.Next(700))).ToArray();
+                    commit = Math.Min(last, commit + (ulong)prng.Next(4));
+                    log.Append(NewState(commit), entries);
+                    if (prng.Next(8) > 0 || last == 0 || !log.SaveSnapshot(NewSnapshot(commit = Math.Min(last, commit + 1))))
+                    {
+                        log.Persist();
+                    }
+                }
+            });
+            using var locked = WriteAheadLog.Examine(disk.Crash(prng), WalPath, WalSnapshot.Start);
+            Assert.Null(locked.Content.Damage);
+            Assert.Empty(locked.Content.WrongLengths);
+        }
     }
 
     [Fact]
@@ -241,9 +380,9 @@ public sealed class LogDamageTests
         return (Content(disk)[..ends[^1]], ends);
     }
 
-    private static byte[] Content(SimDisk disk)
+    private static byte[] Content(SimDisk disk, string path = FirstSegment)
     {
-        using var file = disk.Open(FirstSegment, DiskOpenMode.Read);
+        using var file = disk.Open(path, DiskOpenMode.Read);
         var content = new byte[16384];
         file.Read(0, content);
         var end = content.Length;

@@ -15,6 +15,7 @@ internal sealed class DurableLog(SimDisk disk)
 {
     private const string Folder = "/data/member/wal";
     private const int EntryRecord = 2, StateRecord = 3, CrcRecord = 4, SnapshotRecord = 5;
+    private const int RecordBytesMax = 16 << 20;
 
     private readonly Dictionary<LogIndex, Term> _terms = [];
 
@@ -71,13 +72,18 @@ internal sealed class DurableLog(SimDisk disk)
         _uncommittedSnapshots.RemoveAll(index => index <= Snapshot);
     }
 
-    // It stops in front of a torn record, which the next process overwrites.
+    // It stops in front of a torn record or a damaged length, which the next process overwrites.
     private void ReadSegment(string path)
     {
         Span<byte> head = stackalloc byte[sizeof(ulong)];
         while (disk.ReadSynced(path, _offset, head) == head.Length && BinaryPrimitives.ReadUInt64LittleEndian(head) is > 0 and var field)
         {
             var (length, padding) = Frame.Parse(field);
+            if (!Frame.IsWellFormed(field) || length > RecordBytesMax)
+            {
+                return;
+            }
+
             var frame = new byte[length + padding];
             if (disk.ReadSynced(path, _offset + head.Length, frame) < frame.Length || !TryAdd(frame.AsSpan(0, (int)length)))
             {

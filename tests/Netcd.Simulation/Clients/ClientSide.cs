@@ -22,6 +22,7 @@ internal sealed class ClientSide
         World = world;
         Prng = prng;
         Plan = new ClientPlan(world.Setup, prng.Fork());
+        world.ChangesMembers = Plan.Has(ClientAction.ChangeMembers);
         Network = new ClientNetwork(world, prng.Fork());
         Judge = new AnswerJudge(world, Model);
         Reads = new ReadCheck(Model, Judge);

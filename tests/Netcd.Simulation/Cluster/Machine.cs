@@ -34,6 +34,9 @@ internal sealed class Machine(World world, int index, Prng prng)
         }
     }
 
+    /// <summary>The log as it was before damage last cost it entries. What it promised still counts.</summary>
+    public DurableLog? LostLog { get; set; }
+
     /// <summary>The process that is up; null if there is none.</summary>
     public MemberRun? Run { get; private set; }
 
@@ -147,7 +150,7 @@ internal sealed class Machine(World world, int index, Prng prng)
         }
     }
 
-    private void ReplaceDisk(SimDisk disk)
+    internal void ReplaceDisk(SimDisk disk)
     {
         disk.IsFull = Disk.IsFull;
         Disk = disk;
@@ -161,6 +164,7 @@ internal sealed class Machine(World world, int index, Prng prng)
             return;
         }
 
+        world.LogDamages.BeforeStart(this);
         HasPower = true;
         world.Network.PoweredOn(this);
         Run = new MemberRun(world, this, prng.Fork());

@@ -61,6 +61,7 @@ internal sealed class SeedRun(World world, CapturedPool pool)
         {
             world.Landmarks.Start();
             world.OtherReleases.Start();
+            world.LogDamages.Start();
             world.Cluster.Found();
             workload.Start();
             faults.Start();

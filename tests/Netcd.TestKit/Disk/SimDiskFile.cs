@@ -31,6 +31,14 @@ internal sealed class SimDiskFile(SimDisk disk, string path, SimFileNode node, b
         }
     }
 
+    public long DataEnd()
+    {
+        lock (disk.Gate)
+        {
+            return node.Content.DataEnd;
+        }
+    }
+
     public int Read(long offset, Span<byte> buffer)
     {
         lock (disk.Gate)

@@ -13,6 +13,8 @@ internal sealed class SparseBytes
 
     internal long Length { get; private set; }
 
+    internal long DataEnd => _chunks.Count == 0 ? 0 : Math.Min(Length, (_chunks.Keys.Max() + 1) * ChunkBytes);
+
     internal SparseBytes Clone()
     {
         var copy = new SparseBytes { Length = Length };

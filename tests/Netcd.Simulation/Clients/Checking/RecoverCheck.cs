@@ -78,7 +78,7 @@ internal sealed class RecoverCheck(World world, EtcdModel model, NewClusterCheck
 
     private void CopyDisk()
     {
-        var machines = world.Cluster.Machines.Where(static one => one is { WasMember: true, HasPower: true }).ToList();
+        var machines = world.Cluster.Machines.Where(one => one is { WasMember: true, HasPower: true } && !world.LogDamages.HasLostEntries(one)).ToList();
         if (machines.Count > 0 && prng.Pick(machines) is var machine && machine.Disk.CrashKeepNothing() is var disk
             && Wal.WriteAheadLog.Exists(disk, Layout.Wal))
         {

@@ -1,0 +1,123 @@
+using Netcd.Base;
+using Netcd.Base.Records;
+using Netcd.Disk;
+using Netcd.Raft;
+using Netcd.Raft.Elections;
+using Netcd.Server.Boot;
+using Netcd.Server.Membership;
+using Netcd.Store.Schema;
+using Netcd.Wal;
+
+namespace Netcd.Server.Opening;
+
+/// <summary>
+/// Decides at a start whether the log may have lost entries that the member has acknowledged, and what follows from
+/// that. The signs are valid records behind damage, a database that is ahead of the log, and an earlier start's mark.
+/// </summary>
+internal sealed class LogLoss(MemberOptions options, DataLayout layout, WalContent content)
+{
+    internal const string TornMessage = "repaired the log: its last write was torn";
+    internal const string LengthMessage = "corrected a damaged length in the log; no entry is lost, but check the disk";
+    internal const string AbstainingMessage =
+        "the log has lost entries that this member may have acknowledged; it does not campaign, and votes for no "
+        + "member that may lack them, until a leader has sent them again";
+
+    private LossMark? _mark;
+    private string _reason = "an earlier start has cut the log";
+
+    /// <summary>For Raft; null if the member may vote as usual.</summary>
+    internal LostEntries? Entries => _mark?.Entries;
+
+    /// <summary>Changes no file.</summary>
+    /// <param name="self">This member.</param>
+    /// <param name="start">The snapshot after which the log was read.</param>
+    /// <param name="database">The database.</param>
+    /// <param name="committed">The members as of the log's last committed entry.</param>
+    /// <exception cref="CorruptionException">Entries are lost, and no other member can have them.</exception>
+    internal void Judge(MemberId self, WalSnapshot start, DatabaseOutline database, MembershipView committed)
+    {
+        // With these flags the operator has accepted the loss.
+        if (options.ForceNewCluster || options.Disk is UnsyncedDisk)
+        {
+            return;
+        }
+
+        // The lost entries may have added voters, which only the database would know.
+        var last = content.Entries.Count > 0 ? content.Entries[^1].Index : start.Index;
+        var isBehind = database.ConsistentIndex > last;
+        if (committed.Configuration.Voters.SequenceEqual([self])
+            && !(isBehind && MembershipStore.Read(database).Members.Any(one => one.Id != self && !one.IsLearner)))
+        {
+            if (content.Damage is { } fatal)
+            {
+                throw fatal.ToException();
+            }
+
+            return;
+        }
+
+        _mark = LossMark.Read(options.Disk, layout);
+        if (content.Damage is { } damage)
+        {
+            var entries = damage.Last is var (term, index) ? new LostEntries(term, index) : LostEntries.Unknown;
+            _mark = new LossMark(damage.Term, entries).With(_mark);
+            _reason = $"{damage.Place}: {LogDamage.Problem}";
+        }
+
+        // A mark that reaches as far as the database explains why the log is behind it.
+        if (isBehind && (_mark is null || _mark.Entries.Index < database.ConsistentIndex))
+        {
+            _mark = new LossMark(database.ConsistentTerm, LostEntries.Unknown).With(_mark);
+            _reason = $"the log ends at entry {last}, but the database has applied entry {database.ConsistentIndex}";
+        }
+    }
+
+    /// <summary>
+    /// Returns the state to start with. The member may have voted in the mark's term, so it must not vote in it again,
+    /// nor follow the leader of an earlier one. A follower's vote for itself is never counted.
+    /// </summary>
+    internal HardState Restore(HardState state, MemberId self) =>
+        _mark is { Term: var term } && term > Term.Zero
+            && (term > state.Term || (term == state.Term && state.Vote.IsNone))
+            ? state with { Term = term, Vote = self }
+            : state;
+
+    /// <summary>Call it before the log is cut.</summary>
+    internal void Save()
+    {
+        if (_mark is null)
+        {
+            LossMark.Delete(options.Disk, layout);
+        }
+        else
+        {
+            _mark.Write(options.Disk, layout);
+        }
+    }
+
+    /// <summary>Logs what opening the log has done.</summary>
+    internal void Report()
+    {
+        foreach (var wrong in content.WrongLengths)
+        {
+            Log(RaftLogLevel.Warning, LengthMessage, "damage", wrong.ToString());
+        }
+
+        if (content is { Repaired: true, Damage: null })
+        {
+            Log(RaftLogLevel.Warning, TornMessage, "path", layout.Wal);
+        }
+
+        if (_mark is not null)
+        {
+            Log(RaftLogLevel.Error, AbstainingMessage, "reason", _reason);
+        }
+        else if (content.Damage is { } damage)
+        {
+            Log(RaftLogLevel.Error, "cut off a damaged log; the entries after the damage are lost", "at", damage.Place);
+        }
+    }
+
+    private void Log(RaftLogLevel level, string message, string field, string value) =>
+        options.Log?.Log(level, message, new KeyValuePair<string, object?>(field, value));
+}

@@ -1,0 +1,161 @@
+using System.Buffers.Binary;
+using Netcd.Base;
+using Netcd.Base.Protobuf;
+using Netcd.Base.Records;
+using Netcd.Base.TestBuilds;
+using Netcd.Disk;
+
+namespace Netcd.Wal.Records;
+
+/// <summary>
+/// Looks at what follows the last readable record of a log, and tells damage from a torn write. Both can leave valid
+/// records there, because the sectors of one write reach the disk in any order. docs/formats/wal.md has the rules.
+/// </summary>
+internal sealed class SegmentTail
+{
+    // A record may end in zeros that the file system keeps as a hole. This covers the longest usual request.
+    private const int ZerosAfterDataBytes = 2 * 1024 * 1024;
+
+    private readonly byte[] _bytes;
+    private readonly long _offset;
+    private readonly LogIndex _lastIndex;
+
+    // Whether the tail is known to have held an entry before the present record.
+    private bool _hasEntry;
+    private bool _hasValidRecord;
+    private bool _hasLaterWrite;
+    private Term _term;
+
+    // What the present run of records without a gap says about the end of the log.
+    private (Term Term, LogIndex Index)? _last;
+    private bool _hasState;
+
+    private SegmentTail(byte[] bytes, long offset, LogIndex lastIndex) =>
+        (_bytes, _offset, _lastIndex) = (bytes, offset, lastIndex);
+
+    private static int WalTailChunkBytes => Knob.Of(64 * 1024, least: 512);
+
+    /// <summary>Returns null if only zeros follow the offset.</summary>
+    /// <param name="file">The last segment.</param>
+    /// <param name="offset">Where its readable records end.</param>
+    /// <param name="lastIndex">The last entry or snapshot in those records.</param>
+    internal static SegmentTail? Read(IDiskFile file, long offset, LogIndex lastIndex)
+    {
+        var end = file.DataEnd();
+        var chunk = new byte[Math.Clamp(end - offset, 0, WalTailChunkBytes)];
+        for (var position = offset; position < end; position += chunk.Length)
+        {
+            if (chunk.AsSpan(0, file.Read(position, chunk)).ContainsAnyExcept((byte)0))
+            {
+                end = Math.Min(file.Length, end + ZerosAfterDataBytes);
+                var bytes = new byte[Math.Clamp(end - offset, 0, Array.MaxLength)];
+                file.Read(offset, bytes);
+                return new SegmentTail(bytes, offset, lastIndex);
+            }
+        }
+
+        return null;
+    }
+
+    /// <summary>Returns null if a torn write explains the tail.</summary>
+    /// <param name="file">The segment.</param>
+    /// <param name="crc">The checksum chain at the end of its readable records.</param>
+    internal LogDamage? FindDamage(IDiskFile file, uint crc)
+    {
+        var isEndKnown = TakeRecords();
+        var isDamaged = _hasLaterWrite || (_hasValidRecord && !BeginsLikeTornWrite());
+
+        // A running member may have written all this since its records were read.
+        return isDamaged && new SegmentReader(file, isLast: true, crc, _offset).Next() != RecordStep.Record
+            ? new LogDamage($"{file.Path}: offset {_offset}", _term, isEndKnown ? _last : null)
+            : null;
+    }
+
+    // Returns whether the last run of records has the member's last state, and only zeros follow it.
+    private bool TakeRecords()
+    {
+        var (position, runEnd) = ((int)(-_offset & 7), 0);
+        var end = _bytes.AsSpan().LastIndexOfAnyExcept((byte)0) + 1;
+        var (previous, endsWrite) = (default(RecordHead?), false);
+        while (position < end)
+        {
+            if (FrameAt(position) is not { } head)
+            {
+                (position, previous) = (position + Frame.HeaderBytes, null);
+                continue;
+            }
+
+            // The first record after a gap cannot be checked, because the chain is lost. The next one continues from
+            // the checksum that it states.
+            var data = _bytes.AsMemory(position + Frame.HeaderBytes + head.DataStart, head.DataBytes);
+            if (previous is { } before && Crc32C.Update(before.Crc, data.Span) == head.Crc)
+            {
+                _hasValidRecord = true;
+                _hasLaterWrite |= endsWrite && head.Type != RecordType.Snapshot;
+                Take(head.Type, data);
+            }
+            else
+            {
+                (_last, _hasState) = (null, false);
+            }
+
+            // A write has one state after its entries, and then at most a snapshot. A sync follows it.
+            _hasEntry |= head.Type == RecordType.Entry;
+            endsWrite = head.Type == RecordType.State && _hasEntry;
+            (previous, position) = (head, position + head.FrameBytes);
+            runEnd = position;
+        }
+
+        return _hasState && runEnd >= end;
+    }
+
+    private RecordHead? FrameAt(int position)
+    {
+        var rest = _bytes.AsSpan(position);
+        return rest.Length > Frame.HeaderBytes && RecordHead.Read(rest[Frame.HeaderBytes..]) is { } head
+            && head.LengthField == BinaryPrimitives.ReadUInt64LittleEndian(rest) && head.FrameBytes <= rest.Length
+            ? head
+            : null;
+    }
+
+    private void Take(RecordType type, ReadOnlyMemory<byte> data)
+    {
+        try
+        {
+            switch (type)
+            {
+                case RecordType.Entry:
+                    var entry = RecordCodec.ReadOwnedEntry(data);
+                    (_last, _term) = ((entry.Term, entry.Index), Later(entry.Term));
+                    break;
+                case RecordType.State:
+                    var state = RecordCodec.ReadHardState(data.Span);
+                    (_hasState, _term) = (true, Later(state.Term));
+                    _hasEntry |= state.Commit > _lastIndex;
+                    break;
+                case RecordType.Snapshot:
+                    var snapshot = WalSnapshotCodec.Read(data.Span);
+                    _last = _last is { } last && (snapshot.Index > last.Index || snapshot.Term > last.Term)
+                        ? (snapshot.Term, snapshot.Index)
+                        : _last;
+                    break;
+            }
+        }
+        catch (ProtoException)
+        {
+            (_last, _hasState) = (null, false);
+        }
+    }
+
+    private Term Later(Term term) => term > _term ? term : _term;
+
+    // A torn write leaves a length that is zero or right. The record's own length may lie in the next, lost sector.
+    private bool BeginsLikeTornWrite()
+    {
+        var length = BinaryPrimitives.ReadUInt64LittleEndian(_bytes);
+        var next = (int)(Frame.SectorBytes - (_offset % Frame.SectorBytes));
+        return length == 0 || RecordHead.Read(_bytes.AsSpan(Frame.HeaderBytes))?.LengthField == length
+            || (next < Frame.HeaderBytes + RecordHead.BytesMax
+                && BinaryPrimitives.ReadUInt64LittleEndian(_bytes.AsSpan(next)) == 0);
+    }
+}
