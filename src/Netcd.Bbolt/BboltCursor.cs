@@ -70,6 +70,13 @@ public ref struct BboltCursor
         }
     }
 
+    internal readonly PageSource Source => _source;
+
+    internal readonly PageView Leaf => _leaf;
+
+    /// <summary>The branch above the leaf; the default value if the leaf is the root.</summary>
+    internal readonly CursorLevel Parent => _depth > 0 ? _path[_depth - 1] : default;
+
     /// <summary>Returns <see cref="ValueOffset"/> and <see cref="ValueBytes"/> in one step.</summary>
     public readonly long ValueLocation(out int valueBytes) =>
         _leaf.EntryLocation(CheckedIndex(), out var keySize, out valueBytes) + keySize;

@@ -42,6 +42,7 @@ public sealed class BboltDatabase : IDisposable
     private FreePages _free;
     private bool _knowsFreePages;
     private long _freePages;
+    private long _freeRunPages;
     private long _pendingPages;
     private long _heldPages;
 
@@ -68,6 +69,9 @@ public sealed class BboltDatabase : IDisposable
 
     /// <summary>Bytes in pages that the next write transaction can reuse, as of the last one.</summary>
     public long FreeBytes => Interlocked.Read(ref _freePages) * PageSizeBytes;
+
+    /// <summary>Bytes in the longest run of free pages.</summary>
+    public long FreeRunBytes => Interlocked.Read(ref _freeRunPages) * PageSizeBytes;
 
     /// <summary>Size minus free pages (etcd's "db size in use").</summary>
     public long SizeInUseBytes => SizeBytes - FreeBytes;
@@ -431,6 +435,7 @@ public sealed class BboltDatabase : IDisposable
 
     private void UpdateFreeCount()
     {
+        Interlocked.Exchange(ref _freeRunPages, _free.LongestRun);
         Interlocked.Exchange(ref _freePages, _free.Count);
         Interlocked.Exchange(ref _pendingPages, _pending.Count);
     }

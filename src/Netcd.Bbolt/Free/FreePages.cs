@@ -40,6 +40,9 @@ internal sealed class FreePages
     /// <summary>Number of free pages.</summary>
     public long Count { get; private set; }
 
+    /// <summary>Number of pages in the longest free run.</summary>
+    public int LongestRun => _longest[1];
+
     /// <summary>
     /// Returns all pages from 2 to below <paramref name="pages"/> that are not in <paramref name="reachable"/>.
     /// </summary>

@@ -5,7 +5,6 @@ using Netcd.Store.Indexing;
 using Netcd.Store.Leases;
 using Netcd.Store.Mvcc;
 using Netcd.Store.Opening;
-using Netcd.Store.Readers;
 using Netcd.Store.Schema;
 using Netcd.Store.Storage;
 
@@ -50,7 +49,7 @@ internal sealed class DeferredScan : IEntryVisitor, IDisposable
 
     /// <summary>Whether the pages that it keeps make the file grow towards a quota that is near.</summary>
     public bool IsInTheWay =>
-        _state.Backend is var backend && SlowReaders.MustYield(backend)
+        _state.Backend is var backend && backend.Budget.MustReadersYield
         && (backend.SizeBytes > _view.Pages.SizeBytes
             || backend.SizeBytes - backend.SizeInUseBytes < backend.Options.DirtyBytesLimit);
 

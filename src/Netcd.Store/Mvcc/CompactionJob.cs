@@ -1,5 +1,6 @@
 using Netcd.Base;
 using Netcd.Base.TestBuilds;
+using Netcd.Bbolt.Writing;
 using Netcd.Scheduling;
 using Netcd.Store.Indexing;
 using Netcd.Store.Schema;
@@ -8,10 +9,9 @@ using Netcd.Store.Storage;
 namespace Netcd.Store.Mvcc;
 
 /// <summary>
-/// One accepted compaction, in slices. It drops all dead revisions from the index, and then queues the deletion of
-/// their records in the order of the file. If a hash is wanted, further slices compute it. The last slice records that
-/// the compaction is finished, so there is a commit after the hash has released its pages. The compaction gate guards
-/// the slices.
+/// One accepted compaction, in slices. It drops all dead revisions from the index, computes the hash if one is wanted,
+/// and then queues the deletion of the records in the order of the file. It keeps no state of the backend between two
+/// slices. The last slice records that the compaction is finished. The compaction gate guards the slices.
 /// </summary>
 internal sealed class CompactionJob
 {
@@ -29,13 +29,13 @@ internal sealed class CompactionJob
     private readonly long _previousRevision;
     private readonly Completion<bool> _finished = new();
 
-    // For the hash: the records before the compaction, and the removed revisions that it leaves out, which are those
-    // up to the previous compaction. Null if no hash is wanted.
+    // The removed revisions that the hash leaves out, which are those up to the previous compaction. Null if no hash is
+    // wanted, or it is complete.
     private HashSet<Revision>? _removed;
-    private BackendView? _before;
-
-    // Set when all revisions are removed and the hash remains to be computed.
     private StoreHasher? _hasher;
+
+    // Deletions since the last full batch. The budget may cut a batch into several slices.
+    private int _deletedInBatch;
     private RemovedRevision[] _slice = [];
     private Stage _stage;
 
@@ -51,8 +51,8 @@ internal sealed class CompactionJob
     {
         Accepted,
         Dropping,
-        Deleting,
         Hashing,
+        Deleting,
 
         // No slice is left, because all have run or the job was abandoned.
         Done,
@@ -72,8 +72,11 @@ internal sealed class CompactionJob
     /// <inheritdoc cref="HashResult.IsAmbiguous"/>
     public bool IsHashAmbiguous { get; private set; }
 
-    /// <summary>Whether it is at work on the index or the hash, which writes nothing to the disk.</summary>
-    public bool WritesNothing => _stage is Stage.Dropping or Stage.Hashing;
+    /// <summary>Whether it is at work on the index or the hash, or in the middle of a batch of deletions.</summary>
+    public bool IsWithinBatch => _stage is Stage.Dropping or Stage.Hashing || _deletedInBatch > 0;
+
+    /// <summary>Whether the next slice deletes records.</summary>
+    public bool IsDeleting => _stage == Stage.Deleting;
 
     /// <summary>Whether the next slice works on the index.</summary>
     public bool IsAtIndex => _stage is Stage.Accepted or Stage.Dropping;
@@ -101,8 +104,6 @@ internal sealed class CompactionJob
         lock (_state.CompactionGate)
         {
             _stage = Stage.Done;
-            _before?.Release();
-            _before = null;
         }
 
         Finish();
@@ -122,12 +123,12 @@ internal sealed class CompactionJob
             DropFromIndex((int)Math.Min(DroppedPerSlice, (long)IndexSliceFactor * recordsMax));
         }
 
-        if (_stage == Stage.Deleting)
+        if (_stage == Stage.Hashing && AddToHash())
         {
-            count = DeleteRecords(recordsMax);
+            _stage = Stage.Deleting;
         }
 
-        if (_stage != Stage.Hashing || !AddToHash())
+        if (_stage != Stage.Deleting || !DeleteRecords(recordsMax, out count))
         {
             return false;
         }
@@ -143,24 +144,31 @@ internal sealed class CompactionJob
         return true;
     }
 
-    // True if the hash is complete or not wanted.
+    // True if the hash is complete or not wanted. Each slice may read another state of the backend, because the records
+    // up to the revision do not change until this job deletes them.
     private bool AddToHash()
     {
-        if (_removed is null || _before is null)
+        if (_removed is null)
         {
             return true;
         }
 
         _hasher ??= new StoreHasher(_previousRevision, _revision, _removed);
-        if (!_hasher.AddSlice(_before, HashedBytesPerSlice))
+        var view = Backend.AcquireView();
+        try
         {
-            return false;
+            if (!_hasher.AddSlice(view, HashedBytesPerSlice))
+            {
+                return false;
+            }
+        }
+        finally
+        {
+            view.Release();
         }
 
         Hash = _hasher.Result;
         IsHashAmbiguous = _previousRevision > 0 && !_state.Index.KeepsAny(_revision);
-        _before.Release();
-        _before = null;
         _removed = null;
         _hasher = null;
         return true;
@@ -170,7 +178,6 @@ internal sealed class CompactionJob
     {
         Invariant.Check(_revision >= _state.RemovedRevision, $"compaction {_revision} runs after a later one");
         Invariant.Check(_state.Dead.IsEmpty, $"compaction {_revision} begins before the last one has ended");
-        _before = _removed is null ? null : Backend.AcquireView();
         _state.RemovedRevision = _revision;
         _stage = Stage.Dropping;
     }
@@ -193,19 +200,62 @@ internal sealed class CompactionJob
             }
         }
 
-        _stage = dropped.Length < revisionsMax ? Stage.Deleting : _stage;
+        _stage = dropped.Length < revisionsMax ? Stage.Hashing : _stage;
     }
 
-    private int DeleteRecords(int recordsMax)
+    // True if no record is left.
+    private bool DeleteRecords(int recordsMax, out int count)
     {
-        var slice = SliceOf(recordsMax);
-        var count = _state.Dead.Take(slice);
-        using (Backend.EnterWrite())
+        var slice = SliceOf(recordsMax)[_deletedInBatch..];
+        var view = Backend.AcquireView();
+        RewriteCost cost;
+        try
         {
-            Backend.DeleteRevisions(slice[..count]);
+            count = TakeWithinBudget(view, slice, out cost);
+        }
+        finally
+        {
+            view.Release();
         }
 
-        _stage = count < recordsMax ? Stage.Hashing : _stage;
+        using (Backend.EnterWrite())
+        {
+            Backend.DeleteRevisions(slice[..count], cost);
+        }
+
+        var isDone = count < slice.Length && _state.Dead.IsEmpty;
+        _deletedInBatch = isDone ? 0 : (_deletedInBatch + count) % recordsMax;
+        return isDone;
+    }
+
+    // Takes the records of at least one leaf, because a leaf may be larger than the whole allowance.
+    private int TakeWithinBudget(BackendView view, Span<RemovedRevision> slice, out RewriteCost cost)
+    {
+        var (allowance, spent) = (Backend.Budget.Rewrites, Backend.DirtyRewrites);
+        var meter = new DeletionMeter(view.Pages.Bucket(BucketId.Key));
+        Span<byte> key = stackalloc byte[RevisionKey.TombstoneLengthBytes];
+        var count = 0;
+        cost = default;
+        while (count < slice.Length && !_state.Dead.IsEmpty)
+        {
+            var (revision, isTombstone) = _state.Dead.First;
+            var costsMore = meter.MoveTo(key[..RevisionKey.Write(key, revision, isTombstone)]);
+            if (view.Frozen is { } frozen && frozen.Revisions.IndexOf(revision) >= 0)
+            {
+                // Another thread is writing this record, so its leaf is unknown. At worst, that commit is copied.
+                (cost, costsMore) = (new RewriteCost(0, frozen.DirtyBytes), true);
+            }
+
+            if (costsMore && count > 0 && allowance.IsSpentBy(spent.Plus(cost).Plus(meter.Cost)))
+            {
+                break;
+            }
+
+            meter.Delete();
+            count += _state.Dead.Take(slice.Slice(count, 1));
+        }
+
+        cost = cost.Plus(meter.Finish());
         return count;
     }
 

@@ -26,6 +26,9 @@ internal sealed class DeadRevisions
 
     public bool IsEmpty => _runs.Count == 0;
 
+    /// <summary>The lowest revision. There must be one.</summary>
+    public RemovedRevision First => _runs.Peek().First;
+
     public void Add(ReadOnlySpan<RemovedRevision> ascending)
     {
         var buffer = ArrayPool<byte>.Shared.Rent(ascending.Length * RevisionBytesMax);

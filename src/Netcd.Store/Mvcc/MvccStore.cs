@@ -80,10 +80,13 @@ public sealed class MvccStore : IWatchHistory
     /// <inheritdoc cref="CompactionJob.IsAtIndex"/>
     internal bool IsCompactingIndex => _compactions.First is { IsAtIndex: true };
 
+    /// <inheritdoc cref="CompactionJob.IsDeleting"/>
+    internal bool IsDeletingRecords => _compactions.First is { IsDeleting: true };
+
     /// <summary>The pause before the next slice of compaction.</summary>
     internal TimeSpan CompactionPause =>
         _waitsForWatchers
-        || (_compactions.First is { WritesNothing: true }
+        || (_compactions.First is { IsWithinBatch: true }
             && _options.CompactionSlicePause > StoreOptions.ShortSlicePause)
             ? StoreOptions.ShortSlicePause
             : _options.CompactionSlicePause;
@@ -242,6 +245,8 @@ public sealed class MvccStore : IWatchHistory
     /// <summary>Ends a compaction whose last slice is committed; false if it was abandoned.</summary>
     internal bool TryFinishCompaction(CompactionJob job)
     {
+        // A caller that waits for the compaction sees its effect on the size in use.
+        job.Backend.ReleasePages();
         var isCurrent = _compactions.TryFinish(job);
         job.Finish();
         return isCurrent;

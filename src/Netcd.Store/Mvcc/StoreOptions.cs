@@ -7,9 +7,9 @@ namespace Netcd.Store.Mvcc;
 public sealed record StoreOptions
 {
     /// <summary>
-    /// The longest pause after a slice that deletes no records: one that waits for the watchers, or one of the index or
-    /// the hash. The hash has a slice for every few megabytes, so a long <see cref="CompactionSlicePause"/> would make
-    /// it last for minutes.
+    /// The longest pause after a slice that ends no batch of deletions: one that waits for the watchers, one of the
+    /// index or the hash, or one that the budget cuts short. There may be such a slice for every few megabytes, so a
+    /// long <see cref="CompactionSlicePause"/> would make a compaction last for minutes.
     /// </summary>
     internal static readonly TimeSpan ShortSlicePause = TimeSpan.FromMilliseconds(1);
 
@@ -26,7 +26,7 @@ public sealed record StoreOptions
 
     /// <summary>
     /// Whether a compaction computes the hash that members compare (etcd's --compact-hash-check-enabled). This reads
-    /// the whole key bucket, while the compaction itself reads nothing.
+    /// the whole key bucket, while the compaction itself reads only the leaves of dead records.
     /// </summary>
     public bool CompactionHashEnabled { get; init; }
 

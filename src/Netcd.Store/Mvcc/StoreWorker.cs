@@ -19,6 +19,9 @@ public sealed class StoreWorker : ILoop, IDisposable
     // interval, the limit on slices comes first.
     private static readonly TimeSpan PausesPerCommitMax = TimeSpan.FromMilliseconds(100);
 
+    // How often a compaction that waits for readers checks whether they have released their pages.
+    private static readonly TimeSpan ReadersPause = TimeSpan.FromMilliseconds(10);
+
     private readonly MvccStore _store;
     private readonly TimeProvider _time;
     private readonly Action<Exception> _onFatal;
@@ -77,7 +80,9 @@ public sealed class StoreWorker : ILoop, IDisposable
     private static int DirtyDeletesMax =>
         Knob.Of(SegmentPool.DeletesKeptMax - FlagDefaults.CompactionBatchRecords, least: 1);
 
-    private bool HasManyDeletes => _store.Backend.DirtyDeletes >= DirtyDeletesMax;
+    private bool HasManyDeletes =>
+        _store.Backend is { DirtyDeletes: > 0, IsRetired: false } backend
+        && (backend.DirtyDeletes >= DirtyDeletesMax || backend.Budget.AreRewritesSpent);
 
     /// <summary>Starts the loop.</summary>
     public void Start()
@@ -119,7 +124,7 @@ public sealed class StoreWorker : ILoop, IDisposable
         backend.OnCommitWanted = _requestCommit;
         var isCompacting = _store.IsCompacting;
         if (!isCompacting || _slices >= SlicesPerCommitMax || _paused >= PausesPerCommitMax
-            || (_slices > 0 && HasManyDeletes))
+            || HasManyDeletes)
         {
             (_slices, _paused) = (0, TimeSpan.Zero);
             if (IsCommitDue(backend))
@@ -134,6 +139,12 @@ public sealed class StoreWorker : ILoop, IDisposable
         {
             (_pauseLeft, _compactionBegan) = (TimeSpan.Zero, 0);
             return NextStep.Idle;
+        }
+
+        if (_pauseLeft == TimeSpan.Zero && WaitsForReaders(backend))
+        {
+            StartRelief(backend);
+            _pauseLeft = ReadersPause;
         }
 
         return _pauseLeft > TimeSpan.Zero ? PauseCompaction() : CompactSlice();
@@ -175,12 +186,7 @@ public sealed class StoreWorker : ILoop, IDisposable
         _commit = null;
 
         // Also after a compaction's commit, because there is hardly another while compactions follow each other.
-        if (_relief is not { IsEnded: false } && _store.SlowReaders.FindRelief(commit.Backend, _onFatal) is { } relief)
-        {
-            _relief = relief;
-            Invariant.Check(_copyLane.TryRun(relief), $"a lane without a limit is full");
-        }
-
+        StartRelief(commit.Backend);
         if (commit.Compaction is { } compaction)
         {
             FinishCompaction(compaction);
@@ -193,6 +199,27 @@ public sealed class StoreWorker : ILoop, IDisposable
 
         // Whoever wanted another commit in the meantime has woken the loop.
         return _store.IsCompacting ? NextStep.Again : NextStep.Idle;
+    }
+
+    private void StartRelief(Backend backend)
+    {
+        if (_relief is not { IsEnded: false } && _store.SlowReaders.FindRelief(backend, _onFatal) is { } relief)
+        {
+            _relief = relief;
+            Invariant.Check(_copyLane.TryRun(relief), $"a lane without a limit is full");
+        }
+    }
+
+    // Asked before the first deletions of each commit. Only readers can leave such a commit without an allowance.
+    private bool WaitsForReaders(Backend backend)
+    {
+        if (!_store.IsDeletingRecords || backend.DirtyDeletes > 0)
+        {
+            return false;
+        }
+
+        backend.ReleasePages();
+        return backend.Budget.AreRewritesSpent;
     }
 
     // A long pause is taken in parts, so that it holds back no commit.

@@ -168,6 +168,6 @@ internal sealed class ReaderRelief(
     private bool KeepsMuch(ISlowReader reader) =>
         reader.View is { } view
         && (view.IsOfReplacedFile
-            || (SlowReaders.AreInTheWay(backend)
+            || (backend.Budget.AreReadersInTheWay
                 && backend.HeldBytesOf(view) >= backend.HeldBytes / (2 * readerCount)));
 }

@@ -12,10 +12,6 @@ internal sealed class SlowReaders(int commitsMax, long memoryBytesMax)
     // A reader also keeps the write buffer of its state. Copying a few bytes is cheaper than that.
     private static long ShortReaderBytesMax => Knob.Of(4 << 20, least: 64);
 
-    private const int QuotaShare = 16;
-    private const int LastShare = 8;
-    private static long HeldBytesMin => Knob.Of(4 << 20, least: 0);
-
     private readonly Lock _lock = new();
     private readonly HashSet<ISlowReader> _readers = [];
 
@@ -47,7 +43,7 @@ internal sealed class SlowReaders(int commitsMax, long memoryBytesMax)
                 return null;
             }
 
-            var areInTheWay = AreInTheWay(backend);
+            var areInTheWay = backend.Budget.AreReadersInTheWay;
             List<ISlowReader> old = [];
             List<ISlowReader> inTheWay = [];
             foreach (var reader in _readers)
@@ -60,7 +56,7 @@ internal sealed class SlowReaders(int commitsMax, long memoryBytesMax)
                 var age = backend.Commits - view.Sequence;
                 if (reader.IsWholeDatabase)
                 {
-                    if (areInTheWay && IsQuotaNear(backend))
+                    if (backend.Budget.MustReadersYield)
                     {
                         inTheWay.Add(reader);
                     }
@@ -88,27 +84,6 @@ internal sealed class SlowReaders(int commitsMax, long memoryBytesMax)
             return _readers.Contains(reader) && reader.TryHold();
         }
     }
-
-    /// <summary>
-    /// Whether the file would grow to the quota because of pages that readers keep. They may keep a fraction of the
-    /// quota, and no more than half of what is left of it.
-    /// </summary>
-    public static bool AreInTheWay(Backend backend)
-    {
-        var quota = backend.Options.QuotaBytes < 0 ? long.MaxValue : backend.Options.QuotaBytes;
-        var most = Math.Min(quota / QuotaShare, (quota - backend.SizeBytes) / 2);
-        return backend.HeldBytes > Math.Max(HeldBytesMin, most);
-    }
-
-    /// <summary>Whether a reader of the whole database must release its pages now.</summary>
-    public static bool MustYield(Backend backend) => AreInTheWay(backend) && IsQuotaNear(backend);
-
-    // Copying a whole database is so much work for the disk that it is postponed until it is necessary. It needs time,
-    // in which the writes continue, so it begins when readers keep as much as is left.
-    private static bool IsQuotaNear(Backend backend) =>
-        backend.Options.QuotaBytes >= 0
-        && backend.Options.QuotaBytes - backend.SizeBytes
-            < Math.Max(backend.Options.QuotaBytes / LastShare, backend.HeldBytes);
 
     // Readers of a replaced file come first.
     private static List<ISlowReader> OldestFirst(List<ISlowReader> readers) =>

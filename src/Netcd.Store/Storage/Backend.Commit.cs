@@ -62,6 +62,10 @@ public sealed partial class Backend
     /// <summary>Bytes of that size that cannot be reused only because of readers, as of the last commit.</summary>
     internal long HeldBytes => Volatile.Read(ref _database).HeldBytes;
 
+    /// <summary>Bytes that a commit can reuse, and those in the longest run of them.</summary>
+    internal (long Bytes, long RunBytes) FreeSpace =>
+        Volatile.Read(ref _database) is var database ? (database.FreeBytes, database.FreeRunBytes) : default;
+
     /// <summary>Number of readers that currently hold pages of the file.</summary>
     public int OpenReadTransactions => Volatile.Read(ref _database).OpenReadTransactions;
 
@@ -157,6 +161,23 @@ public sealed partial class Backend
     {
         Invariant.Check(!_writeGate.IsHeldByCurrentThread, $"image inside a write section");
         return new DatabaseImage(CommitAndAcquire(), readers, mayEnd);
+    }
+
+    /// <summary>
+    /// Frees the pages that no reader keeps any more, as the next commit would. That brings <see cref="HeldBytes"/>,
+    /// <see cref="FreeSpace"/> and <see cref="SizeInUseBytes"/> up to date. Writes nothing.
+    /// </summary>
+    internal void ReleasePages()
+    {
+        lock (_commitGate)
+        {
+            if (!_retired && _pending is null)
+            {
+                ThrowIfFailed();
+                _database.BeginWrite().Dispose();
+                _view.Pages.SizeInUseBytes = _database.SizeInUseBytes;
+            }
+        }
     }
 
     /// <summary>Bytes that cannot be reused because of the readers of one state.</summary>

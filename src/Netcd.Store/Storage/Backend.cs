@@ -1,10 +1,12 @@
 using Netcd.Base;
 using Netcd.Base.Records;
+using Netcd.Bbolt.Writing;
 using Netcd.Disk;
 using Netcd.Scheduling;
 using Netcd.Store.Indexing;
 using Netcd.Store.Readers;
 using Netcd.Store.Schema;
+using Netcd.Store.Space;
 
 namespace Netcd.Store.Storage;
 
@@ -51,6 +53,7 @@ public sealed partial class Backend : IDisposable
         _pool = new SegmentPool(2 * options.DirtyBytesMax);
         _defragmentLane = options.Runtime.NewLane("defragment", runningMax: 1, WorkLanes.BoundedByCallers);
         _freeingLane = options.Runtime.NewLane("free replaced file", runningMax: 1, WorkLanes.BoundedByCallers);
+        Budget = new PageBudget(this);
         ScratchFiles = new ScratchFiles(disk, DirectoryOf(path));
         if (!disk.FileExists(path))
         {
@@ -84,6 +87,14 @@ public sealed partial class Backend : IDisposable
 
     /// <summary>Number of compacted records that the next commit deletes.</summary>
     internal int DirtyDeletes => Volatile.Read(ref _active).DeleteCount;
+
+    /// <summary>The pages that those deletions rewrite.</summary>
+    internal RewriteCost DirtyRewrites => Volatile.Read(ref _active).Rewrites;
+
+    /// <summary>Size in bytes of the new records that the next commit writes.</summary>
+    internal long DirtyRecordBytes => Volatile.Read(ref _active).Revisions.SizeBytes;
+
+    internal PageBudget Budget { get; }
 
     internal ScratchFiles ScratchFiles { get; }
 
@@ -201,9 +212,12 @@ public sealed partial class Backend : IDisposable
     public void CompleteRevision() => _active.Revisions.Complete();
 
     /// <summary>Deletes compacted records with the next commit. Until then, views still contain them.</summary>
-    public void DeleteRevisions(ReadOnlySpan<RemovedRevision> ascending)
+    /// <param name="ascending">The records.</param>
+    /// <param name="cost">The pages that this rewrites, which count against the budget.</param>
+    public void DeleteRevisions(ReadOnlySpan<RemovedRevision> ascending, RewriteCost cost = default)
     {
         CheckSection();
+        _active.Rewrites = _active.Rewrites.Plus(cost);
         _active.Delete(ascending);
     }
 

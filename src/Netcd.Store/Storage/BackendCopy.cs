@@ -19,6 +19,9 @@ internal sealed class BackendCopy(BboltDatabase target)
     private readonly Queue<byte[]> _buckets = new();
     private BackendPages? _source;
 
+    // Whether that is newer than the state with which the round began.
+    private bool _hasMoved;
+
     // The key at which the first of them continues; empty for its beginning. It exists, unless it begins a round.
     private byte[] _next = [];
     private bool _isNextKnown;
@@ -27,7 +30,7 @@ internal sealed class BackendCopy(BboltDatabase target)
     private DefragmentChanges? _changes;
     private int _deleted;
 
-    // The last revision of the previous rounds.
+    // The last revision of the current round, or of the previous ones until it begins.
     private Revision _lastRevision = new(0, -1);
 
     /// <summary>Number of records that this round has copied or deleted.</summary>
@@ -43,12 +46,12 @@ internal sealed class BackendCopy(BboltDatabase target)
     private static int DefragmentPieceDeletes => Knob.Of(64 * 1024, least: 1);
 
     /// <summary>Begins a round.</summary>
-    /// <param name="source">The state to copy, which must stay pinned until the round has ended.</param>
+    /// <param name="source">The state to copy, which must stay pinned for as long as pieces read it.</param>
     /// <param name="changes">The changes since the last round's state; null in the first round.</param>
     public void Begin(BackendPages source, DefragmentChanges? changes)
     {
         Invariant.Check(_buckets.Count == 0 && _changes is null, $"a round begins before the last one has ended");
-        (_source, _changes, _deleted, Records) = (source, changes, 0, 0);
+        (_source, _hasMoved, _changes, _deleted, Records) = (source, false, changes, 0, 0);
         if (changes is null)
         {
             foreach (var name in source.Transaction.BucketNames())
@@ -68,6 +71,23 @@ internal sealed class BackendCopy(BboltDatabase target)
         {
             _lastRevision = RevisionKey.Read(cursor.Key, out _);
         }
+    }
+
+    /// <summary>
+    /// Lets the next pieces read a newer state, so that the old one need not stay pinned. That is safe because the next
+    /// round repeats every change since this one began. False if the newer state lacks the key at which the next piece
+    /// begins: a deleted key could not be told from one that damage hides.
+    /// </summary>
+    public bool TryMoveTo(BackendPages newer)
+    {
+        if (_isNextKnown
+            && !(newer.Transaction.TryGetBucket(_buckets.Peek(), out var bucket) && bucket.TryGet(_next, out _)))
+        {
+            return false;
+        }
+
+        (_source, _hasMoved) = (newer, true);
+        return true;
     }
 
     /// <summary>Commits one transaction. True if the round needs more.</summary>
@@ -93,11 +113,19 @@ internal sealed class BackendCopy(BboltDatabase target)
         var cursor = from.Cursor();
         var found = _next.Length == 0 ? cursor.First() : cursor.Seek(_next);
         CheckOrder(!_isNextKnown || (found && cursor.Key.SequenceEqual(_next)));
+        var holdsRevisions = Buckets.NameOf(BucketId.Key).SequenceEqual(name);
         using var transaction = target.BeginWrite();
         var bucket = transaction.CreateBucket(name);
         bucket.FillPercent = FillPercent;
         for (long room = DefragmentPieceBytes; found && room > 0; found = cursor.NextInScan())
         {
+            if (holdsRevisions && _hasMoved && RevisionKey.Read(cursor.Key, out _) > _lastRevision)
+            {
+                // Newer records belong to the next round.
+                found = false;
+                break;
+            }
+
             bucket.Append(cursor.Key, cursor.Value);
             room -= cursor.Key.Length + cursor.ValueBytes;
             Records++;

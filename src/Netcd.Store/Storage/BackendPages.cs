@@ -13,19 +13,29 @@ internal sealed class BackendPages
     private readonly BboltReadTransaction _transaction;
     private readonly BboltBucket _keys;
     private int _references = 1;
+    private long _sizeInUseBytes;
 
     public BackendPages(BboltDatabase database)
     {
         _transaction = database.BeginRead();
         _keys = Bucket(BucketId.Key);
         SizeBytes = _transaction.SizeBytes;
-        SizeInUseBytes = database.SizeInUseBytes;
+        _sizeInUseBytes = database.SizeInUseBytes;
         LiveBytes = database.LiveBytes;
+        ReplacedBytes = _sizeInUseBytes - LiveBytes - database.HeldBytes;
     }
 
     public long SizeBytes { get; }
 
-    public long SizeInUseBytes { get; }
+    /// <summary>Falls when the pages of earlier states are released.</summary>
+    public long SizeInUseBytes
+    {
+        get => Volatile.Read(ref _sizeInUseBytes);
+        set => Volatile.Write(ref _sizeInUseBytes, value);
+    }
+
+    /// <summary>Bytes in the pages that the commit of this state has replaced or deleted.</summary>
+    public long ReplacedBytes { get; }
 
     public long LiveBytes { get; }
 

@@ -24,7 +24,7 @@ internal sealed class DefragmentJob(Backend backend, bool freesSlowly) : ILoop
     private BboltDatabase? _copy;
     private BackendCopy? _copier;
 
-    // The state that the current round copies. Round 0 copies everything.
+    // The state that the next piece reads. Round 0 copies everything.
     private BackendView? _source;
     private int _round;
 
@@ -96,6 +96,7 @@ internal sealed class DefragmentJob(Backend backend, bool freesSlowly) : ILoop
                 _copier.Begin(_source.Pages, changes);
                 return Stage.Copy;
             case Stage.Copy:
+                RenewSource(_copier);
                 return _copier.CopyPiece() ? Stage.Copy : EndRound(_copier.Records);
             default:
                 var replaced = backend.SwapTo(_copy, _copier, _temporary);
@@ -104,6 +105,23 @@ internal sealed class DefragmentJob(Backend backend, bool freesSlowly) : ILoop
                 backend.ForgetDefragmentation(this, temporary: null);
                 _finished.TrySetResult(true);
                 return Stage.Ended;
+        }
+    }
+
+    // A state that stayed pinned for a whole round would make the old file grow by every page that commits replace.
+    private void RenewSource(BackendCopy copier)
+    {
+        var unused = backend.AcquireView();
+        try
+        {
+            if (_source is { } old && unused.Pages != old.Pages && copier.TryMoveTo(unused.Pages))
+            {
+                (_source, unused) = (unused, old);
+            }
+        }
+        finally
+        {
+            unused.Release();
         }
     }
 

@@ -1,6 +1,7 @@
 using System.Runtime.InteropServices;
 using Netcd.Base;
 using Netcd.Base.Records;
+using Netcd.Bbolt.Writing;
 using Netcd.Store.Indexing;
 using Netcd.Store.Schema;
 
@@ -56,6 +57,9 @@ internal sealed class WriteBuffer
         && ConsistentIndex == LogIndex.Zero && ConfState is null;
 
     public int DeleteCount => _deletes?.Count ?? 0;
+
+    /// <summary>The pages that those deletions rewrite. Only compaction uses it.</summary>
+    public RewriteCost Rewrites { get; set; }
 
     public BucketOverlay? OverlayOf(BucketId bucket) => Volatile.Read(ref _overlays[(int)bucket]);
 

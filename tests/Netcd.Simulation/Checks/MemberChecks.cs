@@ -24,6 +24,7 @@ internal sealed class MemberChecks(World world, Prng prng)
     public void Start()
     {
         new RaftRules(world).Start();
+        new RewriteBudget(world).Start();
         _defragmentations.Start();
         world.Cluster.Applying += _agreement.BeforeEntry;
         world.Cluster.Applying += _recovery.BeforeEntry;

@@ -23,7 +23,7 @@ internal sealed class SeedKnobs(ulong seed, RunSetup setup)
         (Theme.CatchUp, ["MemorySnapshotEntries", "SpareEntriesMax", "SpareBytesMax", "SnapshotReleaseDelay"]),
         (Theme.History, ["IndexLeafSlots", "LeavesBetweenSearches", "SlicesPerCommitMax", "DirtyDeletesMax", "DroppedPerSlice", "CheckpointRestMilliseconds"]),
         (Theme.Load, ["ForwardWindowMessages", "ForwardedBytesMax", "StreamFlushBytes"]),
-        (Theme.Space, ["HeldBytesMin", "DatabaseGrowthBytes"]),
+        (Theme.Space, ["HeldBytesMin", "RewriteBytesMin", "DatabaseGrowthBytes"]),
         (Theme.Leases, ["LeaseCheckpointMilliseconds"]),
         (Theme.Upkeep, ["DefragmentPieceBytes", "LastRoundRecordsMax", "OrphanStepBytes"]),
     ];

@@ -149,7 +149,7 @@ public sealed class SlowReadersTests
         using var opened = Open(new SimDisk(), valueBytes: 100_000);
         using var snapshot = opened.Backend.OpenImage();
         Rewrite(opened, 100_000);
-        Assert.True(SlowReaders.AreInTheWay(opened.Backend));
+        Assert.True(opened.Backend.Budget.AreReadersInTheWay);
         var reader = Begin(opened);
         opened.Put("other", "x");
         Commit(opened);

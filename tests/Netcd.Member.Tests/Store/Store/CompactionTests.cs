@@ -305,7 +305,7 @@ public sealed class CompactionTests
     }
 
     [Fact]
-    public void Pages_that_the_hash_kept_are_free_when_the_compaction_is_finished()
+    public void Pages_are_free_when_the_compaction_is_finished()
     {
         using var opened = WithLargeValues();
         var before = opened.Backend.SizeInUseBytes;
@@ -320,14 +320,14 @@ public sealed class CompactionTests
     }
 
     [Fact]
-    public void A_compaction_that_is_abandoned_during_its_hash_releases_the_file()
+    public void A_compaction_that_is_abandoned_during_its_hash_keeps_no_state_of_the_file()
     {
         using var opened = WithLargeValues();
         using var other = TestStore.Open(new SimDisk());
         opened.Compact(opened.Store.CurrentRevision);
         Assert.True(opened.Store.RunCompactionSlice());
         opened.Backend.Commit();
-        Assert.Equal(2, opened.Backend.OpenReadTransactions);
+        Assert.Equal(1, opened.Backend.OpenReadTransactions);
         opened.Store.Replace(other.Backend);
         Assert.Equal(1, opened.Backend.OpenReadTransactions);
         Assert.False(opened.Store.RunCompactionSlice());
