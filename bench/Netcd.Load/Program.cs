@@ -14,6 +14,7 @@ const string Usage =
            netcd-load capacity [--option=value ...]     finds the largest cluster of Kubernetes that each carries
            netcd-load lease-flood [--option=value ...]  lets many leases expire together while writes continue
            netcd-load space [--option=value ...]        lets three members grow and shrink with --auto-defrag
+           netcd-load peak-size [--option=value ...]    compares the peak sizes under loads with compactions
            netcd-load access-log [--option=value ...]   measures what --access-log adds to a put
            netcd-load failover [--option=value ...]     measures the write outage after kill -9 of the leader
            netcd-load neighbours [--option=value ...]   measures what one greedy client costs another
@@ -41,6 +42,7 @@ const string Usage =
                  --only='etcd|before|netcd|bare' selects programs; --nodes=N tries only this size
                lease-flood: --netcd=PATH --go=PATH --leases=100000 --put-rate=1000 --only=etcd|netcd
                space: --netcd=PATH --seconds=600 --megabytes=150 --growth=3 (MB a second) --put-rate=1000 --mixed
+               peak-size: --netcd=PATH --go=PATH --rounds=4 --only='TEXT|TEXT'
                access-log: --netcd=PATH --before=PATH --rounds=40
                failover: --netcd=PATH --go=PATH --rounds=5 --tls
                neighbours: --netcd=PATH --go=PATH --no-go --rounds=1 --only='TEXT|TEXT' --list --scale=PERCENT
@@ -84,6 +86,8 @@ try
             return 0;
         case "space":
             return await new SpaceMeter(options).RunAsync() ? 0 : 1;
+        case "peak-size":
+            return await new PeakSizeMeter(options).RunAsync() ? 0 : 1;
         case "access-log":
             return await new AccessLogMeter(options).RunAsync() ? 0 : 1;
         case "failover":
