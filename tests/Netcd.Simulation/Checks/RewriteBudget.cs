@@ -19,6 +19,8 @@ internal sealed class RewriteBudget(World world)
     // bbolt does not split a leaf with this many records.
     private const int UnsplitRecordsMax = 4;
 
+    private const int RecordOverheadBytes = 64;
+
     private readonly Dictionary<Machine, Seen> _seen = [];
 
     public void Start() => world.Cluster.Stepped += AfterStep;
@@ -26,15 +28,20 @@ internal sealed class RewriteBudget(World world)
     private static long OwnBytes(BackendView view, WriteBuffer buffer)
     {
         var sizes = Enumerable.Range(0, buffer.Revisions.Count).Select(buffer.Revisions.LengthAt).ToList();
-        var records = (2 * sizes.Sum()) + (128L * sizes.Count);
+        var records = 2L * sizes.Sum(static size => RecordOverheadBytes + size);
         var cursor = view.Pages.KeyCursor();
-        var largest = 0;
+        var (last, leafMax) = (new Queue<int>(), Backend.NewDatabasePageBytes);
         for (var found = cursor.First(); found; found = cursor.Next())
         {
-            largest = Math.Max(largest, cursor.ValueBytes);
+            last.Enqueue(RecordOverheadBytes + cursor.ValueBytes);
+            leafMax = Math.Max(leafMax, last.Sum());
+            if (last.Count == UnsplitRecordsMax)
+            {
+                last.Dequeue();
+            }
         }
 
-        return records + (FixedPages * Backend.NewDatabasePageBytes) + (ExtraLeaves * UnsplitRecordsMax * largest);
+        return records + (FixedPages * Backend.NewDatabasePageBytes) + (ExtraLeaves * leafMax);
     }
 
     private static bool ChangesOtherBuckets(WriteBuffer buffer) =>
