@@ -6,6 +6,7 @@ namespace Netcd.Store.Auth.Passwords;
 /// </summary>
 internal static class PiDigits
 {
+#pragma warning disable MA0051 // The limit on the length of methods is for code, and this is a table.
     public static ReadOnlySpan<uint> Words =>
     [
         0x243f6a88, 0x85a308d3, 0x13198a2e, 0x03707344, 0xa4093822, 0x299f31d0, 0x082efa98, 0xec4e6c89, 0x452821e6,
@@ -125,4 +126,5 @@ internal static class PiDigits
         0x85cbfe4e, 0x8ae88dd8, 0x7aaaf9b0, 0x4cf9aa7e, 0x1948c25c, 0x02fb8a8c, 0x01c36ae4, 0xd6ebe1f9, 0x90d4f869,
         0xa65cdea0, 0x3f09252d, 0xc208e69f, 0xb74e6132, 0xce77e25b, 0x578fdfe3, 0x3ac372e6,
     ];
+#pragma warning restore MA0051
 }
