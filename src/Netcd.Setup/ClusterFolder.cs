@@ -56,7 +56,8 @@ public sealed class ClusterFolder : IDisposable
     [
         ClientFolder.Admin,
         .. Files.List(FolderNames.Clients).Select(ClientFolder.Of)
-            .Where(client => Files.Has($"{client.Path}/{FolderNames.ClientPair}")),
+            .Where(client => Files.Has($"{client.Path}/{FolderNames.ClientPair}"))
+            .Select(client => client with { HasCommonName = !Files.Has(client.Marker) }),
     ];
 
     /// <summary>When a certificate that is issued now expires.</summary>
@@ -87,20 +88,29 @@ public sealed class ClusterFolder : IDisposable
         return (members, clients);
     }
 
-    public ClientFolder AddClient(string user)
+    public ClientFolder AddClient(string user, bool hasCommonName = true)
     {
         MemberHost.CheckName(user);
-        var client = ClientFolder.Of(user);
-        if (Clients.Contains(client))
+        var client = ClientFolder.Of(user) with { HasCommonName = hasCommonName };
+        if (Clients.FirstOrDefault(one => one.Path == client.Path) is { } present)
         {
-            throw new SetupException(
-                $"{Files.PathOf(client.Path)} has a certificate already. Renew it with etcdutl certs renew {user}");
+            throw new SetupException($"{Files.PathOf(client.Path)} has a certificate already. " + (present == client
+                ? $"Renew it with etcdutl certs renew {user}"
+                : "It is of the other kind: move that folder away, and run this command again"));
         }
 
         // The certificate is last, because it makes the client count.
         var issuer = IssuerOf(Plan);
         var settings = ConfigurationText.Client(Plan, Root, client);
-        Files.Write([.. issuer.TrustOf([], [client]), settings, .. issuer.PairsOf([], [client])]);
+        FolderFile[] marker = hasCommonName ? [] : [ConfigurationText.Marker(client)];
+        FolderFile[] files = [.. issuer.TrustOf([], [client]), settings, .. marker, .. issuer.PairsOf([], [client])];
+        if (hasCommonName && Files.Has(client.Marker))
+        {
+            // An interrupted command has left it, or the operator has deleted only the certificate.
+            Files.Delete(client.Marker);
+        }
+
+        Files.Write(files);
         return client;
     }
 

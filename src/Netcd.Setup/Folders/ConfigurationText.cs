@@ -107,6 +107,9 @@ internal static class ConfigurationText
             """);
     }
 
+    public static FolderFile Marker(ClientFolder client) => new(
+        client.Marker, "While this file exists, etcdutl certs gives this client certificates without a common name.\n");
+
     private static string[] Urls(ClusterPlan plan, MemberHost member)
     {
         // A listener needs an address, and only the machine knows which of its addresses has the name.

@@ -20,6 +20,9 @@ public static class FolderNames
     public const string PeerTrust = "peer-ca.crt";
     public const string Environment = "env";
 
+    /// <summary>Exists in the folder of a client whose certificates have no common name.</summary>
+    internal const string NoCommonName = "no-common-name";
+
     /// <summary>Exists while <c>init</c> writes, and lists the folders that it creates.</summary>
     internal const string Unfinished = ".init-unfinished";
 

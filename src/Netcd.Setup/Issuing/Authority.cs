@@ -46,12 +46,14 @@ internal sealed class Authority
     }
 
     /// <summary>Returns a pair with a new key, after checking it by the rules that members apply.</summary>
-    /// <param name="name">The common name.</param>
+    /// <param name="name">The name in the subject.</param>
     /// <param name="hosts">The hosts of a member; none for a client.</param>
     /// <param name="now">The start of the validity.</param>
     /// <param name="validity">It ends sooner if the CA does.</param>
+    /// <param name="hasCommonName">If not, the name is an organizational unit, which means nothing to etcd.</param>
     /// <exception cref="CryptographicException">Members would refuse the certificate.</exception>
-    public byte[] Issue(string name, IReadOnlyList<HostName> hosts, DateTimeOffset now, TimeSpan validity)
+    public byte[] Issue(
+        string name, IReadOnlyList<HostName> hosts, DateTimeOffset now, TimeSpan validity, bool hasCommonName = true)
     {
         using var key = NewKey();
         using var ownKey = ECDsa.Create();
@@ -60,7 +62,7 @@ internal sealed class Authority
 
         // A member is a client too: of its peers, and in Go etcd of itself, for the JSON gateway.
         string[] usages = hosts.Count > 0 ? [Verifier.ServerUsage, Verifier.ClientUsage] : [Verifier.ClientUsage];
-        var request = Request(name, key);
+        var request = Request(name, key, hasCommonName);
         var extensions = request.CertificateExtensions;
         extensions.Add(new X509BasicConstraintsExtension(false, false, 0, critical: true));
         extensions.Add(new X509KeyUsageExtension(X509KeyUsageFlags.DigitalSignature, critical: true));
@@ -103,10 +105,18 @@ internal sealed class Authority
 
     private static byte[] NewSerial() => [1, .. RandomNumberGenerator.GetBytes(SerialBytes)];
 
-    private static CertificateRequest Request(string name, ECDsa key)
+    private static CertificateRequest Request(string name, ECDsa key, bool hasCommonName = true)
     {
         var subject = new X500DistinguishedNameBuilder();
-        subject.AddCommonName(name);
+        if (hasCommonName)
+        {
+            subject.AddCommonName(name);
+        }
+        else
+        {
+            subject.AddOrganizationalUnitName(name);
+        }
+
         var request = new CertificateRequest(subject.Build(), key, HashAlgorithmName.SHA256);
         request.CertificateExtensions.Add(new X509SubjectKeyIdentifierExtension(request.PublicKey, critical: false));
         return request;

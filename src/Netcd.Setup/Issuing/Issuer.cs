@@ -34,8 +34,8 @@ internal sealed class Issuer(ClusterPlan plan, Func<string, LoadedFile?> read, D
     public FolderFile[] PairsOf(IEnumerable<MemberHost> members, IEnumerable<ClientFolder> clients) =>
     [
         .. members.SelectMany(PairsOf),
-        .. clients.Select(one =>
-            new FolderFile($"{one.Path}/{FolderNames.ClientPair}", Issue(ForClients, one.User, []))),
+        .. clients.Select(one => new FolderFile(
+            $"{one.Path}/{FolderNames.ClientPair}", Issue(ForClients, one.User, [], one.HasCommonName))),
     ];
 
     /// <summary>Returns the files of trusted CAs.</summary>
@@ -62,7 +62,7 @@ internal sealed class Issuer(ClusterPlan plan, Func<string, LoadedFile?> read, D
         }
     }
 
-    public byte[] Issue(string side, string name, HostName[] hosts)
+    public byte[] Issue(string side, string name, HostName[] hosts, bool hasCommonName = true)
     {
         var authority = AuthorityOf(side, plan.SigningGeneration);
         if (authority.Certificate.NotAfter <= now)
@@ -74,7 +74,7 @@ internal sealed class Issuer(ClusterPlan plan, Func<string, LoadedFile?> read, D
 
         try
         {
-            return authority.Issue(name, hosts, now, validity);
+            return authority.Issue(name, hosts, now, validity, hasCommonName);
         }
         catch (CryptographicException problem)
         {

@@ -12,6 +12,7 @@ public sealed class ClusterFolderTests
     {
         ["renew"] = folder => folder.Renew([]),
         ["add-client"] = folder => folder.AddClient("new"),
+        ["add-nameless"] = folder => folder.AddClient("new", hasCommonName: false),
         ["add-member"] = folder => folder.AddMember(MemberHost.Parse("d=10.0.0.4"), null),
         ["replace"] = folder => folder.AddMember(MemberHost.Parse("d=10.0.0.4"), "a"),
         ["move"] = folder => folder.AddMember(MemberHost.Parse("a=10.0.0.4"), "a"),
@@ -39,6 +40,41 @@ public sealed class ClusterFolderTests
             Assert.Equal(old.Extensions["2.5.29.17"]?.RawData, renewed.Extensions["2.5.29.17"]?.RawData);
             Assert.NotEqual(old.GetPublicKey(), renewed.GetPublicKey());
         }
+    }
+
+    [Theory]
+    [InlineData("renew")]
+    [InlineData("rotate rotate rotate")]
+    public void A_client_without_a_common_name_gets_none_later_even_if_its_certificate_is_damaged(string changes)
+    {
+        var disk = Sample.Initialized();
+        Change(disk, Changes["add-nameless"]);
+        Assert.Equal("OU=new", Subject(disk));
+        disk.Put("clients/new/client.pem", "damaged");
+
+        Array.ForEach(changes.Split(' '), name => Change(disk, Changes[name]));
+
+        Assert.Equal("OU=new", Subject(disk));
+        Assert.True(Sample.Trusts(disk.Text("a/client-ca.crt"), disk.Text("clients/new/client.pem")));
+        Change(disk, folder => Assert.Equal([("root", true), ("new", false)], folder.Clients.Select(one => (one.User, one.HasCommonName))));
+    }
+
+    [Theory]
+    [InlineData("add-client", "add-nameless", "OU=new")]
+    [InlineData("add-nameless", "add-client", "CN=new")]
+    public void A_client_changes_its_kind_only_when_its_certificate_is_gone(string first, string second, string subject)
+    {
+        var disk = Sample.Initialized();
+        Change(disk, Changes[first]);
+        var before = disk.Files();
+        Assert.Contains("the other kind", Assert.Throws<SetupException>(() => Change(disk, Changes[second])).Message, StringComparison.Ordinal);
+        Assert.Equal(before, disk.Files());
+
+        disk.DeleteFile($"{Sample.Root}/clients/new/client.pem");
+        Change(disk, Changes[second]);
+        Change(disk, Changes["renew"]);
+
+        Assert.Equal(subject, Subject(disk));
     }
 
     [Fact]
@@ -93,6 +129,7 @@ public sealed class ClusterFolderTests
     [Theory]
     [InlineData("renew", 0)]
     [InlineData("add-client", 0)]
+    [InlineData("add-nameless", 0)]
     [InlineData("add-member", 0)]
     [InlineData("replace", 0)]
     [InlineData("move", 0)]
@@ -250,6 +287,12 @@ public sealed class ClusterFolderTests
             ("a=https://10.0.0.1:2,c=https://[fd00::3]:2", "lb.example", 1, "/c", "/d", "t", 4, RotationStep.Reissue),
             (folder.Plan.InitialCluster, folder.Plan.ExtraHosts.Single().Text, folder.Plan.ClientPort, folder.Plan.ConfigRoot, folder.Plan.DataRoot,
                 folder.Plan.Token, folder.Plan.Generation, folder.Plan.Rotation)));
+    }
+
+    private static string Subject(SimDisk disk)
+    {
+        using var pair = Sample.Pair(disk.Text("clients/new/client.pem"));
+        return pair.Subject;
     }
 
     private static void Change(SimDisk disk, Action<ClusterFolder> change, DateTimeOffset? now = null)

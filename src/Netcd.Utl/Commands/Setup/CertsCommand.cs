@@ -11,6 +11,7 @@ namespace Netcd.Utl.Commands.Setup;
 internal static class CertsCommand
 {
     private const string Replace = "replace";
+    private const string NoCommonName = "no-common-name";
 
     internal static Command Create()
     {
@@ -23,9 +24,15 @@ internal static class CertsCommand
         command.PersistentFlags.Bool(Consent.Flag, false, "Carry out the plan of rotate-ca without asking");
         var addMember = Leaf("add-member <name=host>", "Writes the folder of a member that will join", AddMember);
         addMember.Flags.String(Replace, "", "The name of the member that it replaces, which may be its own");
+        var addClient = Leaf("add-client <user>", "Makes a certificate for a client; its name is the user", AddClient);
+        addClient.Flags.Bool(
+            NoCommonName,
+            false,
+            "For clients of the JSON API, such as Patroni, which log in with a password: with auth on, that API "
+            + "refuses certificates with a common name");
         return command.Add(
             Leaf("renew [member or client...]", "Makes new keys and certificates, by default for all", Renew),
-            Leaf("add-client <user>", "Makes a certificate for a client; its name is the user", AddClient),
+            addClient,
             addMember,
             Leaf("remove-member <name>", "Stops making certificates for a member that has left", RemoveMember),
             RotateCaCommand.Create());
@@ -61,9 +68,11 @@ internal static class CertsCommand
 
     private static void AddClient(Invocation invocation, ClusterFolder folder)
     {
-        var client = folder.AddClient(invocation.Arguments[0]);
+        var client = folder.AddClient(invocation.Arguments[0], hasCommonName: !invocation.Bool(NoCommonName));
         var path = Path.Join(folder.Root, client.Path);
-        invocation.Console.Say($"Wrote a certificate for the user {client.User}. {Validity(invocation, folder)}");
+        invocation.Console.Say(
+            $"Wrote a certificate {(client.HasCommonName ? "for the user" : "without a common name for")} "
+            + $"{client.User}. {Validity(invocation, folder)}");
         invocation.Console.Instruct(
             "Give the client its certificate, which is also its key file, and the CA:",
             $"{path}/{FolderNames.ClientPair}",
@@ -71,6 +80,9 @@ internal static class CertsCommand
         invocation.Console.Instruct(
             "Until auth is enabled, every client has all rights. To use this one with etcdctl:",
             $". {ShellText.Quote($"{path}/{FolderNames.Environment}")}");
+        invocation.Console.Instruct(client.HasCommonName
+            ? $"With auth on, the JSON API refuses this certificate. Its clients need one made with --{NoCommonName}."
+            : "With auth on, this client must log in with a user and a password. Give etcdctl --user.");
     }
 
     private static void AddMember(Invocation invocation, ClusterFolder folder)
