@@ -12,6 +12,9 @@ public sealed record OfflineTools(IDisk Disk)
     /// <summary>Receives log lines, with etcd's messages; null for no log.</summary>
     public IMemberLog? Log { get; init; }
 
+    /// <summary>The clock from which a restore takes its <see cref="Backups.RaisedTerm"/>.</summary>
+    public TimeProvider Time { get; init; } = TimeProvider.System;
+
     /// <summary>Reports the progress of long operations; null for no reports.</summary>
     public OfflineProgress? Progress { get; init; }
 

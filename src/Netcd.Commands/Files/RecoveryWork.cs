@@ -5,6 +5,7 @@ using Netcd.CommandLine.Output;
 using Netcd.Disk;
 using Netcd.Doctor.Survivors;
 using Netcd.Offline;
+using Netcd.Offline.Backups;
 using Netcd.Offline.Recovering;
 
 namespace Netcd.Commands.Files;
@@ -105,7 +106,7 @@ public sealed class RecoveryWork(Invocation invocation, string dataDirectory, st
         invocation.Console.Say(
             $"Recovered {DataDirectory} with all writes up to revision {result.Revision}. It is the only member now, "
             + $"with the ID {id}, and continues at revision {result.NextRevision}. Its earlier files are in "
-            + $"{result.Copy}.");
+            + $"{result.Copy}. {RaisedTerm.Advice}.");
         return result;
     }
 

@@ -78,8 +78,8 @@ public sealed class BackupRestore(OfflineTools tools, RestoreOptions options)
             _disk.CreateDirectory(Stage + "/snap");
             var formation = ClusterFormation.OfNew(options.Name, cluster, await write(Stage + "/snap/db"));
             cancellation.ThrowIfCancellationRequested();
-            versions = new RestoredDatabase(tools, Stage + "/snap/db").Rewrite(formation, options);
-            WriteLog(formation);
+            (versions, var term) = new RestoredDatabase(tools, Stage + "/snap/db").Rewrite(formation, options);
+            WriteLog(formation, term);
             MoveIntoPlace(existed);
         }
         catch
@@ -199,12 +199,20 @@ public sealed class BackupRestore(OfflineTools tools, RestoreOptions options)
 
     // Writes the members as the first, committed entries of the log, and a snapshot of them. The member then starts
     // like one that has already applied these entries.
-    private void WriteLog(ClusterFormation formation)
+    private void WriteLog(ClusterFormation formation, Term oldTerm)
     {
         var metadata = new WalMetadata(formation.Self, formation.ClusterId).Encode();
         var entries = FirstEntries.Of(formation.Members);
         var commit = new LogIndex((ulong)entries.Length);
         var state = new HardState(FirstTerm, formation.Members[0].Id, commit);
+        if (options.BumpRevision > 0)
+        {
+            // Each member gets another term, so the entries and the snapshot stay in the first: all logs must be equal.
+            // The members then differ only as after failed elections, and the first leader is above a quorum of them.
+            state = new HardState(RaisedTerm.Above(tools, oldTerm), MemberId.None, commit);
+            tools.Info(RaisedTerm.Advice, new KeyValuePair<string, object?>("term", state.Term.Value));
+        }
+
         var confState = new ConfState { Voters = [.. formation.Members.Select(member => member.Id)] };
         new SnapshotDirectory(_disk, Stage + "/snap").Save(
             new Snapshot(new SnapshotMetadata(commit, FirstTerm, confState), Members(formation)));

@@ -32,7 +32,7 @@ public sealed record RestoreOptions
     /// <summary>
     /// How much to increase the newest revision, so that clients of the old cluster never see it decrease. The new
     /// revision is also marked as compacted, so that watches and reads at revisions of the old cluster are refused.
-    /// With 0, neither happens.
+    /// The term is raised too. With 0, none of this happens.
     /// </summary>
     public ulong BumpRevision { get; init; }
 

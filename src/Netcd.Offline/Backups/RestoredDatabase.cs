@@ -22,9 +22,9 @@ internal sealed class RestoredDatabase(OfflineTools tools, string path)
     /// <param name="options">The bump, and whether the alarms end.</param>
     /// <param name="start">Where the log continues, for a recovery; null for a new log.</param>
     /// <param name="removed">The members to mark as removed.</param>
-    /// <returns>The versions that the backup had.</returns>
+    /// <returns>The versions that the backup had, and the term of its last entry if it states one.</returns>
     /// <exception cref="OfflineException">The file is damaged, or not a database of etcd.</exception>
-    internal StoredVersions Rewrite(
+    internal (StoredVersions Versions, Term Term) Rewrite(
         ClusterFormation formation, RestoreOptions options, SnapshotMetadata? start = null,
         IReadOnlyList<MemberId>? removed = null)
     {
@@ -62,6 +62,9 @@ internal sealed class RestoredDatabase(OfflineTools tools, string path)
             }
 
             var meta = Bucket(transaction, BucketId.Meta);
+            var term = meta.TryGet(MetaBucket.TermKey, out var old) && old.Length == sizeof(ulong)
+                ? new Term(BinaryPrimitives.ReadUInt64BigEndian(old))
+                : default;
             Span<byte> number = stackalloc byte[sizeof(ulong)];
             BinaryPrimitives.WriteUInt64BigEndian(number, start?.Index.Value ?? (ulong)formation.Members.Count);
             meta.Put(MetaBucket.ConsistentIndexKey, number);
@@ -73,7 +76,7 @@ internal sealed class RestoredDatabase(OfflineTools tools, string path)
             }
 
             transaction.Commit();
-            return versions;
+            return (versions, term);
         }
         catch (CorruptionException corruption)
         {

@@ -29,9 +29,9 @@ namespace Netcd.Offline.Recovering;
 /// <param name="walDirectory">That of the log; null if it is in the data directory.</param>
 public sealed class MemberRecovery(OfflineTools tools, string dataDirectory, string? walDirectory)
 {
-    // Clients may have seen later terms and entries at the lost members. Patroni distrusts a member with an earlier
-    // term, and etcd holds a request until it has applied the entry that its token names.
-    private const ulong Leap = 1_000_000;
+    // Clients may have seen later entries at the lost members, and etcd holds a request until it has applied the entry
+    // that its token names.
+    private const ulong IndexLeap = 1_000_000;
 
     private readonly IDisk _disk = tools.Disk;
     private readonly DataLayout _layout = new(dataDirectory, walDirectory);
@@ -101,9 +101,11 @@ public sealed class MemberRecovery(OfflineTools tools, string dataDirectory, str
         }
 
         SurvivorFiles files;
+        Term term;
         using (Lock())
         {
             files = Usable(Read());
+            term = RaisedTerm.Above(tools, files.Term);
             if (!files.IsInterrupted)
             {
                 Copy.Stage(cancellation);
@@ -123,7 +125,7 @@ public sealed class MemberRecovery(OfflineTools tools, string dataDirectory, str
         Delete(KeptCopy.IsSegment);
         var (result, view) = ApplyLog(_disk, new DataLayout(dataDirectory, Copy.Current.Wal), files, Copy.Current.Root);
         Delete(path => path != _layout.Database);
-        Rebuild(files, view, newId, (ulong)(result.NextRevision - result.Revision));
+        Rebuild(files, view, newId, term, (ulong)(result.NextRevision - result.Revision));
         GiveToOwner();
         _disk.DeleteDirectory(Barrier);
         _disk.SyncDirectory(_layout.Wal);
@@ -200,7 +202,7 @@ public sealed class MemberRecovery(OfflineTools tools, string dataDirectory, str
         Copy.FilesOf(_layout).ToList().FindAll(chooses).ForEach(_disk.DeleteFile);
 
     // The files are those of a member that has just received a snapshot.
-    private void Rebuild(SurvivorFiles files, MembershipView old, MemberId newId, ulong bump)
+    private void Rebuild(SurvivorFiles files, MembershipView old, MemberId newId, Term term, ulong bump)
     {
         Invariant.Check(files.Self is not null && !newId.IsNone && !files.UsedIds.Contains(newId), $"{newId} is used");
         var record = old.TryGet(files.Self.Id, out var published) ? published : files.Self;
@@ -209,8 +211,8 @@ public sealed class MemberRecovery(OfflineTools tools, string dataDirectory, str
         view.Set(self);
         files.UsedIds.ToList().ForEach(view.AddRemoved);
         var start = new SnapshotMetadata(
-            new LogIndex(files.Log.Last.Index + Leap),
-            new Term(files.Term.Value + Leap),
+            new LogIndex(files.Log.Last.Index + IndexLeap),
+            term,
             new ConfState { Voters = [newId] });
         var cluster = Convert.ToUInt64(files.Log.ClusterId, 16);
         new RestoredDatabase(tools with { Log = null }, _layout.Database).Rewrite(

@@ -23,7 +23,8 @@ internal static class RestoreCommand
         --from also takes a snapshot or a data directory, even in a zip, tar, gzip, zstd or age file.
 
         The revision is then raised and the old ones are marked as compacted, so that clients with caches, such as
-        those of Kubernetes, read everything again. --bump-revision=0 leaves the revision as it was.
+        those of Kubernetes, read everything again. The raft term is raised too, for Patroni. --bump-revision=0 raises
+        neither.
         """;
 
     internal static Command Create()
@@ -119,6 +120,11 @@ internal static class RestoreCommand
             console.WriteLine(
                 "If you restore again before this cluster is backed up, clients notice only with a higher "
                 + $"--{Bump}, such as {(UInt128)(ulong)revision + bump + PointRestore.BumpStep}");
+            console.WriteLine(RaisedTerm.Advice);
+        }
+        else
+        {
+            console.WriteLine("The raft term starts again. Restart clients that remember it, such as Patroni");
         }
     }
 

@@ -105,7 +105,7 @@ internal sealed partial class CtlRun
         text.Append("$ ").Append(step.Line).Append('\n');
         text.Append(Plain(AddedCommands.RemoveFromAny(result.Output), step));
         text.Append("exit code ").Append(result.ExitCode).Append('\n');
-        var errors = AddedCommands.RemoveFromAny(result.Error).Split('\n');
+        var errors = AddedCommands.RemoveFromAny(Utl.UtlPair.WithoutRaisedTerm(result.Error)).Split('\n');
         foreach (var line in errors.Where(line => !line.StartsWith("stty:", StringComparison.Ordinal)))
         {
             text.Append("stderr: ").Append(line.StartsWith('{') ? LogLine(line) : Plain(Columns(line), step)).Append('\n');

@@ -35,7 +35,20 @@ public sealed class RestoreTests
         var status = (await pair.RunGoAsync("snapshot status data/member/snap/db -w fields")).Success.Split('\n')[..3];
         Assert.Equal(status, (await RunGoOnOursAsync(pair)).Split('\n')[..3]);
         var wal = flags.Contains("--wal-dir", StringComparison.Ordinal) ? "wal" : "data/member/wal";
-        Assert.Equal(Log(pair.Go(wal)), Log(pair.Ours(wal)));
+        if (flags.Contains("--bump-revision", StringComparison.Ordinal))
+        {
+            // Only netcd raises the term, and only in the hard state. That changes the checksums of later records.
+            var (go, ours) = (await RecordsAsync(pair, pair.Go("data")), await RecordsAsync(pair, pair.Ours("data")));
+            Assert.Equal(go.Length, ours.Length);
+            var (first, raised) = Assert.Single(go.Zip(ours), records => records.First != records.Second);
+            Assert.Matches(@"state +term=1 .*commit=1\b", first);
+            Assert.Matches(@"state +term=\d{13} .*commit=1\b", raised);
+        }
+        else
+        {
+            Assert.Equal(Log(pair.Go(wal)), Log(pair.Ours(wal)));
+        }
+
         Assert.Equal(
             Directory.GetFiles(pair.Go("data/member/snap")).Select(Path.GetFileName).Order(),
             Directory.GetFiles(pair.Ours("data/member/snap")).Select(Path.GetFileName).Order());
@@ -79,11 +92,13 @@ public sealed class RestoreTests
         using var pair = new UtlPair();
         GiveSnapshot(pair);
         var (clientPort, peerPort) = (FreePorts.Take(), FreePorts.Take());
+        var before = (ulong)TimeProvider.System.GetUtcNow().ToUnixTimeMilliseconds();
         var data = await RestoreAsync(pair, restorer, peerPort, "--bump-revision=1000000 --mark-compacted");
         await using var member = await EtcdServer.StartAsync(server, data, clientPort, peerPort);
         using var client = new V3Client(member.ClientUrl);
         var all = await client.EverythingAsync();
         Assert.Equal(1_000_269, all.Header.Revision);
+        Assert.Equal(restorer == ServerKind.Netcd, all.Header.RaftTerm > before);
         Assert.Equal(241, all.Kvs.Count);
         var refused = await Assert.ThrowsAnyAsync<Exception>(() => client.EverythingAsync(revision: 269));
         Assert.Contains("required revision has been compacted", refused.Message, StringComparison.Ordinal);
@@ -218,6 +233,13 @@ public sealed class RestoreTests
 
     private static async Task<string> RunGoOnOursAsync(UtlPair pair) =>
         (await pair.RunGoAsync($"snapshot status {pair.Ours("data/member/snap/db")} -w fields")).Success;
+
+    // Without the offsets, which the longer term moves.
+    private static async Task<string[]> RecordsAsync(UtlPair pair, string data) =>
+    [
+        .. (await pair.RunOursAsync($"wal dump {data}")).Success.Split('\n').Where(line => line.StartsWith(' '))
+            .Select(line => line.TrimStart().Split(' ', 2)[1]),
+    ];
 
     private static byte[] Log(string directory) =>
         File.ReadAllBytes(Path.Combine(directory, "0000000000000000-0000000000000000.wal"));

@@ -40,10 +40,15 @@ internal sealed partial class UtlPair : IDisposable
     {
         var go = Normal(await RunGoAsync(line));
         var ours = Normal(await RunOursAsync(line));
+        ours = ours with { Error = WithoutRaisedTerm(ours.Error) };
         Assert.Equal($"{line}\n{go.Output}{go.Error}", $"{line}\n{ours.Output}{ours.Error}");
         Assert.Equal(go, ours);
         return ours;
     }
+
+    /// <summary>Removes the log line about the term, which only netcd raises together with the revision.</summary>
+    public static string WithoutRaisedTerm(string errors) =>
+        errors.Contains("\tbumping latest revision\t", StringComparison.Ordinal) ? RaisedTerm().Replace(errors, "") : errors;
 
     public void Dispose() => _directory.Dispose();
 
@@ -58,6 +63,9 @@ internal sealed partial class UtlPair : IDisposable
 
     [GeneratedRegex(@"^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(?:Z|[+-]\d\d:?\d\d)\t", RegexOptions.Multiline)]
     private static partial Regex Time();
+
+    [GeneratedRegex(@"^\S+\tinfo\t\S+\tThe raft term is raised .*\n", RegexOptions.Multiline)]
+    private static partial Regex RaisedTerm();
 
     [GeneratedRegex("\"took\": \"[^\"]*\"")]
     private static partial Regex Took();

@@ -86,7 +86,8 @@ internal sealed class RecoverCheck(World world, EtcdModel model, NewClusterCheck
         }
     }
 
-    private MemberRecovery Recovery(SimDisk disk) => new(new OfflineTools(disk), Layout.Root, null) { Segments = world.Setup.Options.Wal };
+    private MemberRecovery Recovery(SimDisk disk) =>
+        new(new OfflineTools(disk) { Time = new TestKit.ManualTime() }, Layout.Root, null) { Segments = world.Setup.Options.Wal };
 
     private string? FindFault(string name, SimDisk source)
     {
