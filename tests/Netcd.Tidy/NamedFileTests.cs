@@ -65,7 +65,7 @@ public sealed partial class NamedFileTests
     {
         var tests = string.Concat(
             Checkout.Sources.Where(file => file.StartsWith("tests/", StringComparison.Ordinal)).Select(Checkout.Text));
-        var rows = Checkout.Lines("docs/shortcuts.md")
+        var rows = Checkout.Lines("docs/internals/shortcuts.md")
             .Where(line => line.StartsWith('|') && !line.StartsWith("| shortcut |", StringComparison.Ordinal)
                 && !line.StartsWith("| ---", StringComparison.Ordinal))
             .ToList();

@@ -55,7 +55,7 @@ fetch_for_build() { # the build embeds the console's pages
 fetch_for_tests() {
   if has apt-get && { wants slow || wants_programs; }; then download 15m "real etcd" tools/get-peers; fi
   if has apt-get && wants packages; then download 10m "libraries of the images" packaging/images/get-base; fi
-  if wants conformance; then download 5m "clients" tools/get-clients --no-install; fi
+  if wants conformance; then download 10m "clients" tools/get-clients --no-install; fi
   if ! has micromamba; then
     if wants kubernetes packages && [ ! -d "$peers/kubernetes" ]; then lack "Kubernetes" "micromamba is missing"; fi
     if wants backups && [ ! -d "$peers/seaweedfs" ]; then lack "S3 server" "micromamba is missing"; fi

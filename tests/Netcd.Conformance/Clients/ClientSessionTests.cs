@@ -60,6 +60,16 @@ public sealed class ClientSessionTests
         Assert.All(shows, show => Assert.EndsWith("patroni passed\n", show.Success, StringComparison.Ordinal));
     }
 
+    [Fact]
+    public async Task Current_Patroni_keeps_its_primary_through_a_stale_member_auth_and_restores()
+    {
+        Needs.Programs("patroni", "pg_ctlcluster");
+        Needs.That(Directory.Exists(Path.Combine(Programs.Peers, "patroni")), "the current Patroni is missing");
+        var tool = Path.Combine(Fixtures.RepositoryRoot, "tools", "patroni");
+        var show = await ProcessRunner.RunAsync(tool, ["secured"], timeLimit: PatroniLimit);
+        Assert.EndsWith("patroni passed\n", show.Success, StringComparison.Ordinal);
+    }
+
     private static string Script(string name) =>
         Path.Combine(Fixtures.RepositoryRoot, "tests", "Netcd.Conformance", "Clients", name);
 
