@@ -30,6 +30,12 @@ public sealed record GrpcLimits
     public long HeldWriteBytesMax { get; init; } = 256 * 1024 * 1024;
 
     /// <summary>
+    /// Number of unary calls of one connection that the client has given up, but whose handlers are still at work. Up
+    /// to here, resets cost nothing: the client might have as many calls open.
+    /// </summary>
+    public int AbandonedCallsMax { get; init; } = Http2.Http2Limits.OpenStreamsMax;
+
+    /// <summary>
     /// Number of bytes queued for a slow reader of one stream at which <see cref="StreamOut.TryWrite"/> returns false.
     /// </summary>
     public int StreamQueueBytesMax { get; init; } = 256 * 1024;

@@ -19,4 +19,10 @@ public interface IReplySink
     {
         // Only some transports log requests.
     }
+
+    /// <inheritdoc cref="ReplyWriter.LeaveShare"/>
+    void LeaveShare()
+    {
+        // Only some transports have shares.
+    }
 }

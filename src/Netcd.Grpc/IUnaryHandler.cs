@@ -11,6 +11,12 @@ public interface IUnaryHandler
     /// <remarks>It is read once, when the <see cref="Method"/> is created.</remarks>
     bool IsWrite => false;
 
+    /// <summary>
+    /// Asked before a call of such a method waits for its connection's share. False if it will not enter the queue,
+    /// because it only reads or is refused. The message is not checked yet.
+    /// </summary>
+    bool NeedsShare(in CallHead head, ReadOnlySpan<byte> message) => true;
+
     /// <param name="head">The request headers. Valid only until the method returns.</param>
     /// <param name="message">The request message without its gRPC prefix. Valid only until the method returns.</param>
     /// <param name="reply">Receives the response if the result is <see cref="CallStep.Done"/>.</param>

@@ -29,4 +29,7 @@ public readonly ref struct ReplyWriter(IReplySink sink)
     /// it in addition to the response, or before the call is left pending. The memory must not change until then.
     /// </summary>
     public void Keep(ReadOnlyMemory<byte> request) => _sink.Keep(request);
+
+    /// <summary>Says that this call only reads, although <see cref="IUnaryHandler.IsWrite"/> is true.</summary>
+    public void LeaveShare() => _sink.LeaveShare();
 }

@@ -209,7 +209,7 @@ public sealed partial class Http2Connection
         {
             _closed.Add(streamId, ClosedBy.Us, _streams.Count);
             _output.WriteReset(streamId, Http2ErrorCode.RefusedStream);
-            ChargeReset();
+            ChargeReset(ResetCost.Full);
             return;
         }
 
@@ -388,7 +388,7 @@ public sealed partial class Http2Connection
         // Giving up after a wait is not abuse, however many calls do it: in an outage, thousands reach their deadline.
         if (!stream.HasHeadersSent && _now - stream.Began < _patienceTicks)
         {
-            ChargeReset();
+            ChargeReset(_handler.JudgeReset(stream));
         }
 
         if (!IsClosed)
@@ -542,9 +542,9 @@ public sealed partial class Http2Connection
         }
     }
 
-    private void ChargeReset()
+    private void ChargeReset(ResetCost cost)
     {
-        if (!_guard.TryReset(_now))
+        if (!_guard.TryReset(cost, _now))
         {
             Close(Http2ErrorCode.EnhanceYourCalm, "too many resets");
         }

@@ -35,8 +35,8 @@ public static class Http2Limits
     public const int OpenStreamsMax = 100_000;
 
     /// <summary>
-    /// Number of unanswered streams that a client may reset in a burst (CVE-2023-44487). A client that cancels all its
-    /// calls at once in an outage must keep its connection.
+    /// Number of unanswered streams that a client may reset in a burst at <see cref="ResetCost.Full"/> cost
+    /// (CVE-2023-44487).
     /// </summary>
     public const int ResetsBurst = 10_000;
 
@@ -44,8 +44,8 @@ public static class Http2Limits
     public const int ResetsPerSecond = 1_000;
 
     /// <summary>
-    /// After waiting this long for a response, a client may reset the stream without being charged. The abuse is
-    /// opening streams and resetting them at once.
+    /// After waiting this long for a response, a client may reset the stream without being charged, because the
+    /// limit on open streams then bounds the rate. The handler judges earlier resets.
     /// </summary>
     public static readonly TimeSpan ResetPatience = TimeSpan.FromSeconds(1);
 

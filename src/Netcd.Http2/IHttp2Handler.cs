@@ -45,6 +45,9 @@ public interface IHttp2Handler
     /// <summary>Called when the request ends with trailers.</summary>
     void OnTrailers(Http2Stream stream, Http2Headers trailers);
 
+    /// <summary>Called when the client resets an unanswered stream soon after it has opened it.</summary>
+    ResetCost JudgeReset(Http2Stream stream) => ResetCost.Full;
+
     /// <summary>
     /// Called when the stream has ended: exactly once for each <see cref="OnRequest"/>, as the last call. The
     /// connection calls it from its own loop, never from within another call to the connection. Afterwards the stream

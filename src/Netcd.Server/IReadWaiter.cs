@@ -5,6 +5,9 @@ namespace Netcd.Server;
 /// </summary>
 public interface IReadWaiter
 {
+    /// <summary>Whether the client has given up. The read may then get <see cref="Refusal.Canceled"/>.</summary>
+    bool IsAbandoned => false;
+
     /// <summary>The store now has everything that was committed when the read was requested.</summary>
     void Ready();
 

@@ -45,6 +45,9 @@ internal abstract class ApiUnaryMethod : IUnaryHandler
     /// <summary>Whether the handler gets the request's unknown fields too.</summary>
     protected virtual bool KeepsUnknownFields => false;
 
+    /// <inheritdoc/>
+    public virtual bool NeedsShare(in CallHead head, ReadOnlySpan<byte> message) => !Api.Gate.LacksLeader(head);
+
     public CallStep Invoke(in CallHead head, ReadOnlySpan<byte> message, ref ReplyWriter reply, CallTicket ticket)
     {
         // As in etcd, malformed requests are rejected before they are counted.
@@ -70,9 +73,8 @@ internal abstract class ApiUnaryMethod : IUnaryHandler
             return Refuse(ref reply, refusal);
         }
 
-        // Only transactions nest. Each level has two messages, a RequestOp and its contents. This check comes first,
-        // because everything that processes a transaction is recursive.
-        if (verdict.Depth > 2 * ApiLimits.TxnDepthMax)
+        // This check comes first, because everything that processes a transaction is recursive.
+        if (IsTooDeep(verdict))
         {
             return Refuse(ref reply, ErrorTable.TooManyOperations);
         }
@@ -192,6 +194,9 @@ internal abstract class ApiUnaryMethod : IUnaryHandler
             AnswerBatch.Flush();
         }
     }
+
+    /// <summary>Only transactions nest. Each level has two messages, a RequestOp and its contents.</summary>
+    protected static bool IsTooDeep(in WireVerdict verdict) => verdict.Depth > 2 * ApiLimits.TxnDepthMax;
 
     /// <summary>Leaves the rest of a call to a worker, because its time depends on the leases.</summary>
     protected CallStep OnWorker(CallTicket ticket, Action part)

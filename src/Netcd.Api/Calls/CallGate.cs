@@ -50,8 +50,11 @@ internal sealed class CallGate(IMember member, ApiMetrics metrics)
         }
 
         Count(version, isStream);
-        return DemandsLeader(head) && member.Leader.IsNone ? NoLeader : null;
+        return LacksLeader(head) ? NoLeader : null;
     }
+
+    /// <summary>Whether the call would be refused now, because it requires a leader.</summary>
+    public bool LacksLeader(in CallHead head) => DemandsLeader(head) && member.Leader.IsNone;
 
     /// <summary>Whether the client wants an error if the member has no leader.</summary>
     public static bool DemandsLeader(in CallHead head) =>

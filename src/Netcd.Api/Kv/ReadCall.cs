@@ -23,6 +23,8 @@ internal sealed class ReadCall<TMethod>(ApiContext api, TMethod method, CallTick
     /// <summary>Whether the read is known to be long, so that a brief one is not tried.</summary>
     public bool IsLong { get; init; }
 
+    public bool IsAbandoned => ticket.IsAbandoned;
+
     /// <summary>Waits for the read index, and identifies the caller only then.</summary>
     public CallStep WaitForReadIndex(in CallHead head, ref ReplyWriter reply)
     {
@@ -60,7 +62,9 @@ internal sealed class ReadCall<TMethod>(ApiContext api, TMethod method, CallTick
     public void Refused(Refusal refusal)
     {
         method.NoteRefused(_request, _times, RefusalText.Of(refusal));
-        method.Complete(ticket, ErrorTable.For(refusal));
+
+        // A client that still listens has passed its deadline.
+        method.Complete(ticket, refusal == Refusal.Canceled ? GrpcErrors.DeadlineExceeded : ErrorTable.For(refusal));
     }
 
     private void ReadBriefly()

@@ -52,6 +52,22 @@ internal sealed class TxnMethod(ApiContext api)
         return true;
     }
 
+    public override bool NeedsShare(in CallHead head, ReadOnlySpan<byte> message)
+    {
+        var verdict = Check(message);
+        if (!base.NeedsShare(head, message) || verdict.Problem is not null || IsTooDeep(verdict))
+        {
+            return false;
+        }
+
+        if (!verdict.IsCanonical)
+        {
+            message = CanonicalForm.Of(RequestShapes.TxnRequest, message, KeepsUnknownFields);
+        }
+
+        return !TxnClass.IsReadOnly(TxnRequestView.Parse(message), out _, out _);
+    }
+
     protected override CallStep Handle(
         in CallHead head, ReadOnlySpan<byte> message, ref ReplyWriter reply, CallTicket ticket)
     {
@@ -76,6 +92,7 @@ internal sealed class TxnMethod(ApiContext api)
             return Write(hasRevision ? NestedRead.WrapAll(message) : message, writer, ticket, ref reply);
         }
 
+        reply.LeaveShare();
         if (!isSerializable && !Api.Member.TryReadIndexNow())
         {
             return new ReadCall<TxnMethod>(Api, this, ticket, message) { IsLong = !isSmall }

@@ -144,6 +144,15 @@ internal sealed class CallDispatcher : IHttp2Handler
 
     public void OnTrailers(Http2Stream stream, Http2Headers trailers) => OnData(stream, [], endStream: true);
 
+    // In an outage, a busy client gives up all its calls at their deadlines, however short. It must keep its watches.
+    public ResetCost JudgeReset(Http2Stream stream) => stream.State switch
+    {
+        GrpcUnaryCall { HasMessage: true } => Unary.HasTooManyAbandoned ? ResetCost.Full : ResetCost.None,
+        GrpcStreamCall { HasRequest: true } => ResetCost.Request,
+        WebExchange when stream.IsRequestComplete => ResetCost.Request,
+        _ => ResetCost.Full,
+    };
+
     public void OnClosed(Http2Stream stream, StreamEnd end, Http2ErrorCode code)
     {
         switch (stream.State)
@@ -189,6 +198,7 @@ internal sealed class CallDispatcher : IHttp2Handler
             default:
                 // The call has ended.
                 item.Reply.Release();
+                Unary.OnLate(item.Kind);
                 break;
         }
 

@@ -51,6 +51,9 @@ internal sealed class GrpcUnaryCall(IDeadlineOwner owner, TimeProvider time) : I
     /// <summary>The call's place in a queue of held calls; null if it is in none.</summary>
     public LinkedListNode<HeldCall>? Place { get; set; }
 
+    /// <summary>Whether the call is a write, as far as is known yet.</summary>
+    public bool TakesShare { get; set; }
+
     /// <summary>Set while the call counts in its connection's <see cref="WriteShare"/>.</summary>
     public (int StreamId, int Bytes) RunningWrite { get; set; }
 
@@ -62,6 +65,7 @@ internal sealed class GrpcUnaryCall(IDeadlineOwner owner, TimeProvider time) : I
         Due = due;
         Subtype = head.Subtype;
         IsGzip = head.Encoding == MessageEncoding.Gzip;
+        TakesShare = method.IsWrite;
         HasMessage = false;
         IsPending = false;
         IsWatched = false;

@@ -43,6 +43,11 @@ internal sealed class UnaryCalls(
     // output afterwards.
     private byte[]? _shown;
 
+    // Calls that have ended by a reset or their deadline, and whose handlers have not replied yet.
+    private int _abandoned;
+
+    public bool HasTooManyAbandoned => _abandoned >= server.Limits.AbandonedCallsMax;
+
     public bool HoldsCalls => _waiting.MustHold || _writes.HoldsCalls;
 
     private bool HasReply => _hasBegun || _error is not null || _source is not null;
@@ -138,6 +143,9 @@ internal sealed class UnaryCalls(
         }
     }
 
+    /// <summary>Called for an item whose call has ended.</summary>
+    public void OnLate(InboxKind kind) => _abandoned -= kind == InboxKind.Reply ? 1 : 0;
+
     /// <summary>Ends a call whose deadline has passed.</summary>
     public void Expire(Http2Stream stream, GrpcUnaryCall call)
     {
@@ -145,6 +153,7 @@ internal sealed class UnaryCalls(
         _writes.OnEnded(call);
         if (call.IsPending)
         {
+            _abandoned++;
             Answer(stream, call, Reply.Error(GrpcErrors.DeadlineExceeded));
         }
         else if (call.IsWatched)
@@ -192,6 +201,7 @@ internal sealed class UnaryCalls(
         TakeView(call);
         if (call.IsPending)
         {
+            _abandoned++;
             server.Deadlines.Cancel(call.Deadline);
             Observe(call, StatusCode.Canceled, call.Request.Span);
         }
@@ -235,6 +245,12 @@ internal sealed class UnaryCalls(
         _call.Request = request;
     }
 
+    public void LeaveShare()
+    {
+        Invariant.Check(_call is not null);
+        _call.TakesShare = false;
+    }
+
     private static Span<byte> Prefixed(Span<byte> frame, int length, bool isCompressed = false)
     {
         MessagePrefix.Write(frame, length, isCompressed);
@@ -260,8 +276,13 @@ internal sealed class UnaryCalls(
 
     private void Admit(Http2Stream stream, GrpcUnaryCall call, ReadOnlySpan<byte> message)
     {
-        if (call.Method is not { IsWrite: true } || !_writes.MustHold)
+        if (!call.TakesShare || !_writes.MustHold)
         {
+            Start(stream, call, message);
+        }
+        else if (!NeedsShare(call, message))
+        {
+            call.TakesShare = false;
             Start(stream, call, message);
         }
         else if (_writes.TryHold(stream, call, message))
@@ -273,6 +294,14 @@ internal sealed class UnaryCalls(
             _waiting.Forget(call);
             Refuse(stream, call, WriteShare.TooMany);
         }
+    }
+
+    private bool NeedsShare(GrpcUnaryCall call, ReadOnlySpan<byte> message)
+    {
+        var method = call.Method;
+        Invariant.Check(method?.Unary is not null);
+        var head = new CallHead(method, call.Due, _viewed == call ? _view : call.Metadata, peer);
+        return method.Unary.NeedsShare(head, message);
     }
 
     private void Start(Http2Stream stream, GrpcUnaryCall call, ReadOnlySpan<byte> message)
@@ -316,7 +345,7 @@ internal sealed class UnaryCalls(
             if (step == CallStep.Pending)
             {
                 Await(stream, call);
-                if (method.IsWrite)
+                if (call.TakesShare)
                 {
                     _writes.OnRunning(call, stream.Id, message.Length);
                 }

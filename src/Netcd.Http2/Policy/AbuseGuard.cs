@@ -6,14 +6,16 @@ namespace Netcd.Http2.Policy;
 /// </summary>
 internal struct AbuseGuard(long frequency)
 {
+    private const int FullReset = (int)ResetCost.Full;
+
     private readonly long _frequency = frequency;
-    private LeakyBucket _resets = new(Http2Limits.ResetsBurst, Http2Limits.ResetsPerSecond);
+    private LeakyBucket _resets = new(FullReset * Http2Limits.ResetsBurst, FullReset * Http2Limits.ResetsPerSecond);
     private LeakyBucket _streamErrors = new(Http2Limits.StreamErrorsBurst, Http2Limits.StreamErrorsPerSecond);
     private LeakyBucket _nuisance =
         new(Http2Limits.NuisanceBurst, Http2Limits.NuisancePerSecond, Http2Limits.NuisanceCreditMax);
 
     /// <summary>Charges a stream that the client reset before it was answered, or that was refused.</summary>
-    public bool TryReset(long now) => _resets.TryCharge(1, now, _frequency);
+    public bool TryReset(ResetCost cost, long now) => _resets.TryCharge((int)cost, now, _frequency);
 
     /// <summary>Charges a stream that we reset because the client violated its rules.</summary>
     public bool TryStreamError(long now) => _streamErrors.TryCharge(1, now, _frequency);
@@ -23,5 +25,5 @@ internal struct AbuseGuard(long frequency)
 
     public void OnUsefulFrame() => _nuisance.Credit(Http2Limits.NuisancePerUsefulFrame);
 
-    public void OnStreamFinished() => _resets.Credit(1);
+    public void OnStreamFinished() => _resets.Credit(FullReset);
 }

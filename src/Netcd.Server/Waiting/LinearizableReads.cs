@@ -133,7 +133,7 @@ internal sealed class LinearizableReads(
         _asked.Clear();
     }
 
-    /// <summary>Counts a tick and refuses reads that have waited too long.</summary>
+    /// <summary>Counts a tick and refuses reads that have waited too long, or whose clients are gone.</summary>
     internal void Tick()
     {
         _ticks++;
@@ -149,6 +149,8 @@ internal sealed class LinearizableReads(
                 new KeyValuePair<string, object?>("timeout", timeoutTicks * tickInterval));
         }
 
+        DropAbandoned(_asked);
+        DropAbandoned(_gathering);
         if (_asked.Count == 0)
         {
             _rounds.Clear();
@@ -199,6 +201,27 @@ internal sealed class LinearizableReads(
         }
 
         reads.RemoveRange(0, count);
+    }
+
+    // Without a quorum, a client with short deadlines would otherwise pile up reads, which would all run when the
+    // quorum is back. The oldest stays, so that a round still times out and is counted.
+    private void DropAbandoned(List<(IReadWaiter Waiter, ulong Started)> reads)
+    {
+        var kept = Math.Min(1, reads.Count);
+        for (var i = kept; i < reads.Count; i++)
+        {
+            if (reads[i].Waiter.IsAbandoned)
+            {
+                reads[i].Waiter.Refused(Refusal.Canceled);
+                _answered = true;
+            }
+            else
+            {
+                reads[kept++] = reads[i];
+            }
+        }
+
+        reads.RemoveRange(kept, reads.Count - kept);
     }
 
     private void Send(RaftNode node)

@@ -7,6 +7,8 @@ internal sealed class ReplyWaiter : IProposalWaiter, IReadWaiter
 
     internal Task<MemberReply> Result => _done.Task;
 
+    public bool IsAbandoned { get; set; }
+
     public void Applied(in ApplyAnswer answer) =>
         _done.SetResult(new MemberReply(answer.Refusal, answer.Revision, answer.Body.ToArray(), IsApplied: true));
 

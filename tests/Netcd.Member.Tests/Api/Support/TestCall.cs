@@ -21,6 +21,8 @@ internal sealed class TestCall : ICallOwner, ICallState, IReplySink
     /// <summary>Whether the client has given up.</summary>
     public bool IsOver { get; init; }
 
+    public bool HasLeftShare { get; private set; }
+
     public PeerIdentity Peer { get; init; } = PeerIdentity.Unknown;
 
     public Task<CallResult> Result => _result.Task;
@@ -48,6 +50,8 @@ internal sealed class TestCall : ICallOwner, ICallState, IReplySink
         Array.Fill(_message, (byte)0xEE);
         return _message;
     }
+
+    public void LeaveShare() => HasLeftShare = true;
 
     public void Error(Status status) => _result.SetResult(new CallResult(status, []));
 

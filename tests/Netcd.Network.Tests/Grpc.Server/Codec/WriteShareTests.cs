@@ -1,3 +1,4 @@
+using System.Text;
 using System.Threading.Channels;
 using Netcd.Grpc.Server.Codec;
 using Netcd.Grpc.Server.Tests.Support;
@@ -132,8 +133,32 @@ public sealed class WriteShareTests : IUnaryHandler
         Assert.Equal("200 2 etcdserver: too many requests", answer.StatusLine);
     }
 
+    [Fact]
+    public async Task A_call_that_only_reads_neither_waits_for_the_share_nor_takes_any()
+    {
+        await using var server = await StartAsync(new GrpcLimits { RunningWritesMax = 1 });
+        await using var client = await RawHttp2.OpenAsync(server);
+        string[] calls = ["read", "write", "write", "read"];
+        for (var i = 0; i < calls.Length; i++)
+        {
+            await client.CallAsync(1 + (2 * i), "Write", Encoding.ASCII.GetBytes(calls[i]));
+        }
+
+        CallTicket[] begun = [await NextAsync(), await NextAsync(), await NextAsync()];
+        Assert.Equal([1, 3, 7], begun.Select(ticket => ticket.StreamId));
+        Answer(begun[1]);
+        Assert.Equal(5, (await NextAsync()).StreamId);
+    }
+
+    public bool NeedsShare(in CallHead head, ReadOnlySpan<byte> message) => !message.SequenceEqual("read"u8);
+
     public CallStep Invoke(in CallHead head, ReadOnlySpan<byte> message, ref ReplyWriter reply, CallTicket ticket)
     {
+        if (message.SequenceEqual("read"u8))
+        {
+            reply.LeaveShare();
+        }
+
         _begun.Writer.TryWrite(ticket);
         return CallStep.Pending;
     }
