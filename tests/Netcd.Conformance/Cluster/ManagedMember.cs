@@ -118,6 +118,10 @@ internal sealed class ManagedMember : IAsyncDisposable
         ForgetConnections();
     }
 
+    /// <summary>Sends a signal such as <c>STOP</c> or <c>CONT</c> to the process.</summary>
+    public async Task SignalAsync(string signal) =>
+        Assert.Equal(0, (await ProcessRunner.RunAsync("kill", [$"-{signal}", $"{Server.ProcessId}"])).ExitCode);
+
     /// <summary>Stops the process, and starts the other program with the same flags and data directory.</summary>
     public async Task ReplaceAsync(ServerKind kind)
     {

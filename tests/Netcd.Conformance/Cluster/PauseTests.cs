@@ -1,4 +1,3 @@
-using System.Globalization;
 using Netcd.Conformance.Infrastructure;
 using Netcd.Proto.EtcdServer;
 
@@ -22,7 +21,7 @@ public sealed class PauseTests
             var others = cluster.Members.Where(member => member != leader).ToList();
             await leader.Client.PutAsync("k", $"before {round}");
             cluster.ExpectFailures();
-            await SignalAsync(leader, "STOP");
+            await leader.SignalAsync("STOP");
 
             // Write a key that the paused leader does not know, and request it before it continues. It must not answer
             // as if it still led.
@@ -31,7 +30,7 @@ public sealed class PauseTests
             var reads = Enumerable.Range(0, 8)
                 .Select(_ => leader.Client.RangeAsync(new RangeRequest { Key = V3Client.Bytes("k") }))
                 .ToList();
-            await SignalAsync(leader, "CONT");
+            await leader.SignalAsync("CONT");
             foreach (var read in await Task.WhenAll(reads))
             {
                 Assert.Equal($"after {round}", Assert.Single(read.Kvs).Value.ToStringUtf8());
@@ -39,11 +38,5 @@ public sealed class PauseTests
         }
 
         await cluster.AssertSameHashesAsync();
-    }
-
-    private static async Task SignalAsync(ManagedMember member, string signal)
-    {
-        var id = member.Server.ProcessId.ToString(CultureInfo.InvariantCulture);
-        Assert.Equal(0, (await ProcessRunner.RunAsync("kill", [$"-{signal}", id])).ExitCode);
     }
 }

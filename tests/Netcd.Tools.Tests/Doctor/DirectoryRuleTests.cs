@@ -24,6 +24,7 @@ public sealed class DirectoryRuleTests
     {
         ["healthy"] = Healthy,
         ["torn"] = Healthy with { HasTornWrite = true },
+        ["lost entries"] = Healthy with { LostEntries = "an earlier start has cut the log" },
         ["removed"] = Healthy with { Started = State with { IsRemoved = true } },
         ["damaged page"] = Healthy with { DatabaseProblems = ["page 7: unreachable"] },
         ["corrupt"] = Healthy with { Started = State with { Alarms = [new(RaisedAlarm.Corrupt, "0")] } },
@@ -62,6 +63,7 @@ public sealed class DirectoryRuleTests
     [InlineData("only voter's old log", Severity.Critical, "log-behind takeover-unsafe")]
     [InlineData("emptied log",          Severity.Critical, "log-behind takeover-unsafe")]
     [InlineData("no database",          Severity.Warning,  "rebuilt-database takeover-yes")]
+    [InlineData("lost entries",         Severity.Warning,  "lost-entries takeover-yes")]
     [InlineData("snap file",            Severity.Warning,  "damaged-snapshot takeover-yes")]
     [InlineData("voters",               Severity.Warning,  "voters-differ takeover-yes")]
     [InlineData("3.0",                  Severity.Note,     "takeover-yes")]

@@ -8,6 +8,7 @@ internal static class RaftBytes
 {
     public const int App = 3;
     public const int Snap = 7;
+    public const int Heartbeat = 8;
     public const int HeartbeatResp = 9;
 
     private const int VarintType = 0;

@@ -18,6 +18,8 @@ public sealed class DirectoryDoctorCommandTests : IDisposable
         ["none"] = _ => { },
         ["torn log"] = data => Cut(Log(data), LogEnd - 10),
         ["damaged log"] = data => WorkFiles.Damage(Log(data), LogEnd / 2, 64),
+        ["wrong length"] = data => Write(Log(data), 20, [1]),
+        ["lost sector"] = data => Write(Log(data), 81920, new byte[512]),
         ["bucket order"] = data => Replace(Database(data), "members_removed"u8, "aembers_removed"u8),
         ["no log"] = data => Directory.Delete($"{data}/member/wal", recursive: true),
         ["no database"] = data => File.Delete(Database(data)),
@@ -49,6 +51,8 @@ public sealed class DirectoryDoctorCommandTests : IDisposable
     [InlineData(Stopped,               "damaged page",    2, "damaged-database takeover-no")]
     [InlineData(Stopped,               "bucket order",    2, "damaged-database takeover-unsafe")]
     [InlineData(Stopped,               "damaged log",     2, "damaged-log takeover-no")]
+    [InlineData(Stopped,               "lost sector",     2, "damaged-log takeover-no")]
+    [InlineData(Stopped,               "wrong length",    1, "damaged-length takeover-yes")]
     [InlineData(Stopped,               "no log",          2, "missing-log takeover-no")]
     [InlineData(Stopped,               "proxy",           2, "v2-proxy takeover-no")]
     [InlineData(Stopped,               "restore",         2, "unfinished-restore takeover-no")]
@@ -195,6 +199,12 @@ public sealed class DirectoryDoctorCommandTests : IDisposable
     {
         File.Delete(path);
         File.CreateSymbolicLink(path, target);
+    }
+
+    private static void Write(string path, long offset, byte[] bytes)
+    {
+        using var file = File.OpenHandle(path, FileMode.Open, FileAccess.Write);
+        RandomAccess.Write(file, bytes, offset);
     }
 
     private static void Cut(string path, long length)
