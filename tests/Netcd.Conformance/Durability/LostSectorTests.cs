@@ -4,7 +4,7 @@ using Netcd.Conformance.Infrastructure;
 namespace Netcd.Conformance.Durability;
 
 /// <summary>A follower whose log was damaged on a real disk gets its entries back, also from etcd.</summary>
-public sealed class DamagedLogTests
+public sealed class LostSectorTests
 {
     private const int Keys = 60;
 

@@ -7,7 +7,7 @@ using Netcd.Proto.EtcdServer;
 namespace Netcd.Api.Tests.Calls;
 
 /// <summary>Which calls wait behind the other writes of their connection.</summary>
-public sealed class WriteShareTests
+public sealed class HeldWriteTests
 {
     private static readonly RequestOp Read = new() { RequestRange = new RangeRequest { Key = TestApi.Bytes("k") } };
     private static readonly RequestOp Write = new() { RequestPut = new PutRequest { Key = TestApi.Bytes("k") } };
