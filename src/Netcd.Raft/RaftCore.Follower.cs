@@ -160,9 +160,9 @@ internal sealed partial class RaftCore
         return StepResult.Accepted;
     }
 
-    // A leader never sends entries again that it has seen acknowledged, but the next leader will. So after an election
-    // timeout without them, this member asks for a transfer to each other voter in turn. It also stops answering, so
-    // that a leader whose quorum needs this member steps down.
+    // A leader need not send entries again that it has seen acknowledged, but the next leader will. So after an
+    // election timeout without them, this member asks for a transfer to each other voter in turn. It also stops
+    // answering, so that a leader whose quorum needs this member steps down.
     private bool IsStuckWithLeader(LogIndex commit)
     {
         _overestimatedSince = commit <= Log.Committed ? 0 : _overestimatedSince == 0 ? _ticks : _overestimatedSince;
@@ -171,18 +171,29 @@ internal sealed partial class RaftCore
             return false;
         }
 
-        var others = Tracker.Config.Voters.Union().List.Where(id => id != Id && id != Leader).ToList();
-        if (others.Count > 0 && _ticks >= _nextTransferRequest)
+        if (_ticks >= _nextTransferRequest)
         {
-            var target = others[_transferRequests++ % others.Count];
             _nextTransferRequest = _ticks + (RaftLimits.TransferRequestTimeouts * (ulong)_options.ElectionTicks);
-            _logger.Write(
-                RaftLogLevel.Warning,
-                $"{Id} asks leader {Leader} to hand over to {target}: only a new leader sends lost entries again");
-            Send(new Message { Type = MessageType.TransferLeader, To = Leader, From = target, Term = Term });
+            AskForNewLeader();
         }
 
         return true;
+    }
+
+    private void AskForNewLeader()
+    {
+        _logger.Write(RaftLogLevel.Warning, $"{Id} asks for a new term, because {Leader} does not send lost entries");
+        var others = Tracker.Config.Voters.Union().List.Where(id => id != Id && id != Leader).ToList();
+        if (others.Count > 0)
+        {
+            var target = others[_transferRequests++ % others.Count];
+            Send(new Message { Type = MessageType.TransferLeader, To = Leader, From = target, Term = Term });
+        }
+        else
+        {
+            // Nobody else could lead. The answer to the next heartbeat makes the leader step down and campaign again.
+            BecomeFollower(Term.Next, MemberId.None);
+        }
     }
 
     // Heartbeats come ten times a second and with every read, so do not warn every time.
@@ -505,7 +516,7 @@ internal sealed partial class RaftCore
         var previous = new EntryId(message.LogTerm, message.Index);
         if (Log.TryAppend(previous, message.Entries, message.Commit, out var last))
         {
-            NoteMatch(last);
+            NoteMatch(last, message.Commit);
             AcknowledgeAppend(message.From, last);
             return;
         }
@@ -539,12 +550,13 @@ internal sealed partial class RaftCore
         });
     }
 
-    // An append begins after all entries that its leader has seen acknowledged. If it reaches that leader's term, the
-    // log also has everything that earlier leaders have committed.
-    private void NoteMatch(LogIndex last)
+    // A log that reaches the leader's term has everything that earlier leaders have committed, and the commit index
+    // covers the rest. A leader that runs etcd 3.5 may send less, although it has seen more acknowledged.
+    private void NoteMatch(LogIndex last, LogIndex commit)
     {
         _overestimatedSince = 0;
-        if (LostEntries is not null && Log.MatchesTerm(new EntryId(Term, last)))
+        if (LostEntries is { } lost && last >= commit && Log.MatchesTerm(new EntryId(Term, last))
+            && (lost == Elections.LostEntries.Unknown || lost.AreIn(Term, last)))
         {
             LostEntries = null;
             _logger.Write(RaftLogLevel.Information, $"{Id} has the lost entries of its log again, and votes again");

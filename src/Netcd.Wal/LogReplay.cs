@@ -93,7 +93,7 @@ internal sealed class LogReplay(WalSnapshot start)
     /// <summary>Looks behind the records of the last segment, which has been read.</summary>
     internal void ReadTail(Segment segment)
     {
-        var tail = SegmentTail.Read(segment.File, Offset, LastIndex);
+        var tail = SegmentTail.Read(segment.File, Offset, LastIndex, _state);
         HasTail = tail is not null;
         if (tail?.FindDamage(segment.File, Crc) is { } damage)
         {

@@ -20,6 +20,7 @@ public sealed class WalDump(OfflineTools tools, WalDumpOptions options, TextWrit
 
     // The last entry that was read; the highest index before the first.
     private LogIndex _last = new(ulong.MaxValue);
+    private HardState _state;
 
     // Whether the user selects certain entries. Other types of records are then omitted, unless the user names their
     // types.
@@ -82,7 +83,8 @@ public sealed class WalDump(OfflineTools tools, WalDumpOptions options, TextWrit
 
                         Show(path, offset, reader);
                         continue;
-                    case var _ when SegmentTail.Read(file, offset, _last)?.FindDamage(file, reader.Crc) is { } damage:
+                    case var _ when SegmentTail.Read(file, offset, _last, _state)?.FindDamage(file, reader.Crc)
+                        is { } damage:
                         AddDamage(damage.Place, LogDamage.Problem);
                         return;
                     case RecordStep.Torn:
@@ -159,7 +161,7 @@ public sealed class WalDump(OfflineTools tools, WalDumpOptions options, TextWrit
                 _last = entry.Index;
                 return new WalDumpRecord(type, _requests.Describe(entry), entry);
             case RecordType.State:
-                var state = RecordCodec.ReadHardState(reader.Data);
+                var state = _state = RecordCodec.ReadHardState(reader.Data);
                 return new WalDumpRecord(
                     type, $"term={state.Term} vote={state.Vote} commit={state.Commit}", null);
             case RecordType.Metadata:

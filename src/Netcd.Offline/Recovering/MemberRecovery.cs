@@ -106,6 +106,13 @@ public sealed class MemberRecovery(OfflineTools tools, string dataDirectory, str
         {
             files = Usable(Read());
             term = RaisedTerm.Above(tools, files.Term);
+            if (LossMark.Read(_disk, _layout) is not null)
+            {
+                tools.Warn(
+                    "the log of this member was damaged, and has lost its end. The result has the writes that reached "
+                    + "its database, but later acknowledged ones may be missing");
+            }
+
             if (!files.IsInterrupted)
             {
                 Copy.Stage(cancellation);

@@ -8,7 +8,6 @@ using Netcd.Server;
 using Netcd.Server.Apply;
 using Netcd.Server.Boot;
 using Netcd.Server.Membership;
-using Netcd.Server.Opening;
 using Netcd.Store.Schema;
 using Netcd.Wal;
 using Netcd.Wal.Snapshots;
@@ -49,13 +48,6 @@ public sealed record SurvivorFiles(SurvivorLog Log, bool IsAlone, bool IsInterru
         {
             history.Predict(entry, int.MaxValue);
             Note(entry.Index <= LogIndex.Max(log.State.Commit, database.ConsistentIndex));
-        }
-
-        if (!isAlone && LossMark.Read(disk, layout) is not null)
-        {
-            throw new OfflineException(
-                $"the log in {layout.Root} was damaged, and lacks entries that may have been acknowledged. Recover "
-                + $"another member, or restore a backup. To accept the loss, delete {LossMark.PathIn(layout)}");
         }
 
         var last = LastOf(start, log, database);

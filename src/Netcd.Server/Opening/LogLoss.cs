@@ -23,10 +23,14 @@ internal sealed class LogLoss(MemberOptions options, DataLayout layout, WalConte
         + "member that may lack them, until a leader has sent them again";
 
     private LossMark? _mark;
+    private bool _isOneOfTwo;
     private string _reason = "an earlier start has cut the log";
 
-    /// <summary>For Raft; null if the member may vote as usual.</summary>
-    internal LostEntries? Entries => _mark?.Entries;
+    /// <summary>
+    /// For Raft; null if the member may vote as usual. The other of two voters has every committed entry, so it gets
+    /// the vote in any case.
+    /// </summary>
+    internal LostEntries? Entries => _mark is not null && _isOneOfTwo ? default(LostEntries) : _mark?.Entries;
 
     /// <summary>Changes no file.</summary>
     /// <param name="self">This member.</param>
@@ -45,8 +49,13 @@ internal sealed class LogLoss(MemberOptions options, DataLayout layout, WalConte
         // The lost entries may have added voters, which only the database would know.
         var last = content.Entries.Count > 0 ? content.Entries[^1].Index : start.Index;
         var isBehind = database.ConsistentIndex > last;
-        if (committed.Configuration.Voters.SequenceEqual([self])
-            && !(isBehind && MembershipStore.Read(database).Members.Any(one => one.Id != self && !one.IsLearner)))
+        var voters = committed.Configuration.Voters.ToHashSet();
+        if (isBehind)
+        {
+            voters.UnionWith(MembershipStore.Read(database).Members.Where(one => !one.IsLearner).Select(one => one.Id));
+        }
+
+        if (voters.SetEquals([self]))
         {
             if (content.Damage is { } fatal)
             {
@@ -56,6 +65,8 @@ internal sealed class LogLoss(MemberOptions options, DataLayout layout, WalConte
             return;
         }
 
+        _isOneOfTwo = voters.Count == 2 && voters.Contains(self)
+            && !content.Entries.Any(entry => entry.Index > content.State.Commit && entry.Type != EntryType.Normal);
         _mark = LossMark.Read(options.Disk, layout);
         if (content.Damage is { } damage)
         {

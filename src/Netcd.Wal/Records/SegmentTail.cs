@@ -16,9 +16,12 @@ internal sealed class SegmentTail
     // A record may end in zeros that the file system keeps as a hole. This covers the longest usual request.
     private const int ZerosAfterDataBytes = 2 * 1024 * 1024;
 
+    private const ulong TermMax = 1UL << 62;
+
     private readonly byte[] _bytes;
     private readonly long _offset;
     private readonly LogIndex _lastIndex;
+    private readonly HardState _state;
 
     // Whether the tail is known to have held an entry before the present record.
     private bool _hasEntry;
@@ -30,8 +33,8 @@ internal sealed class SegmentTail
     private (Term Term, LogIndex Index)? _last;
     private bool _hasState;
 
-    private SegmentTail(byte[] bytes, long offset, LogIndex lastIndex) =>
-        (_bytes, _offset, _lastIndex) = (bytes, offset, lastIndex);
+    private SegmentTail(byte[] bytes, long offset, LogIndex lastIndex, HardState state) =>
+        (_bytes, _offset, _lastIndex, _state) = (bytes, offset, lastIndex, state);
 
     private static int WalTailChunkBytes => Knob.Of(64 * 1024, least: 512);
 
@@ -39,7 +42,8 @@ internal sealed class SegmentTail
     /// <param name="file">The last segment.</param>
     /// <param name="offset">Where its readable records end.</param>
     /// <param name="lastIndex">The last entry or snapshot in those records.</param>
-    internal static SegmentTail? Read(IDiskFile file, long offset, LogIndex lastIndex)
+    /// <param name="state">The last state in them.</param>
+    internal static SegmentTail? Read(IDiskFile file, long offset, LogIndex lastIndex, HardState state)
     {
         var end = file.DataEnd();
         var chunk = new byte[Math.Clamp(end - offset, 0, WalTailChunkBytes)];
@@ -50,7 +54,7 @@ internal sealed class SegmentTail
                 end = Math.Min(file.Length, end + ZerosAfterDataBytes);
                 var bytes = new byte[Math.Clamp(end - offset, 0, Array.MaxLength)];
                 file.Read(offset, bytes);
-                return new SegmentTail(bytes, offset, lastIndex);
+                return new SegmentTail(bytes, offset, lastIndex, state);
             }
         }
 
@@ -88,11 +92,18 @@ internal sealed class SegmentTail
             // The first record after a gap cannot be checked, because the chain is lost. The next one continues from
             // the checksum that it states.
             var data = _bytes.AsMemory(position + Frame.HeaderBytes + head.DataStart, head.DataBytes);
-            if (previous is { } before && Crc32C.Update(before.Crc, data.Span) == head.Crc)
+            var isChained = previous is { } before && Crc32C.Update(before.Crc, data.Span) == head.Crc;
+            if (Decode(head.Type, data) is not var (term, index) || !MayFollow(head.Type, term, index))
+            {
+                (position, previous) = (position + head.FrameBytes, null);
+                continue;
+            }
+
+            if (isChained)
             {
                 _hasValidRecord = true;
                 _hasLaterWrite |= endsWrite && head.Type != RecordType.Snapshot;
-                Take(head.Type, data);
+                Take(head.Type, term, index);
             }
             else
             {
@@ -100,7 +111,7 @@ internal sealed class SegmentTail
             }
 
             // A write has one state after its entries, and then at most a snapshot. A sync follows it.
-            _hasEntry |= head.Type == RecordType.Entry;
+            _hasEntry |= head.Type == RecordType.Entry || (head.Type == RecordType.State && index > _lastIndex);
             endsWrite = head.Type == RecordType.State && _hasEntry;
             (previous, position) = (head, position + head.FrameBytes);
             runEnd = position;
@@ -118,36 +129,44 @@ internal sealed class SegmentTail
             : null;
     }
 
-    private void Take(RecordType type, ReadOnlyMemory<byte> data)
+    // The index of a state is its commit index. Null for a record that cannot be in the middle of a segment.
+    private static (Term Term, LogIndex Index)? Decode(RecordType type, ReadOnlyMemory<byte> data)
     {
         try
         {
-            switch (type)
+            return type switch
             {
-                case RecordType.Entry:
-                    var entry = RecordCodec.ReadOwnedEntry(data);
-                    (_last, _term) = ((entry.Term, entry.Index), Later(entry.Term));
-                    break;
-                case RecordType.State:
-                    var state = RecordCodec.ReadHardState(data.Span);
-                    (_hasState, _term) = (true, Later(state.Term));
-                    _hasEntry |= state.Commit > _lastIndex;
-                    break;
-                case RecordType.Snapshot:
-                    var snapshot = WalSnapshotCodec.Read(data.Span);
-                    _last = _last is { } last && (snapshot.Index > last.Index || snapshot.Term > last.Term)
-                        ? (snapshot.Term, snapshot.Index)
-                        : _last;
-                    break;
-            }
+                RecordType.Entry when RecordCodec.ReadOwnedEntry(data) is var entry => (entry.Term, entry.Index),
+                RecordType.State when RecordCodec.ReadHardState(data.Span) is var state => (state.Term, state.Commit),
+                RecordType.Snapshot when WalSnapshotCodec.Read(data.Span) is var saved => (saved.Term, saved.Index),
+                _ => null,
+            };
         }
         catch (ProtoException)
         {
-            (_last, _hasState) = (null, false);
+            return null;
         }
     }
 
-    private Term Later(Term term) => term > _term ? term : _term;
+    // The value of a torn entry may be a piece of a log. No later record of this log goes back behind its last state,
+    // and terms must have room to rise.
+    private bool MayFollow(RecordType type, Term term, LogIndex index) => term.Value < TermMax && type switch
+    {
+        RecordType.Entry => index > _state.Commit,
+        RecordType.State => term >= _state.Term && index >= _state.Commit,
+        _ => true,
+    };
+
+    private void Take(RecordType type, Term term, LogIndex index)
+    {
+        _term = term > _term ? term : _term;
+        _hasState |= type == RecordType.State;
+        if (type == RecordType.Entry
+            || (type == RecordType.Snapshot && _last is { } last && (index > last.Index || term > last.Term)))
+        {
+            _last = (term, index);
+        }
+    }
 
     // A torn write leaves a length that is zero or right. The record's own length may lie in the next, lost sector.
     private bool BeginsLikeTornWrite()

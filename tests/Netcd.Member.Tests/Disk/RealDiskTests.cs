@@ -25,6 +25,25 @@ public sealed class RealDiskTests : IDisposable
         Assert.Equal(0, file.Read(15, buffer));
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void The_end_of_the_data_lies_behind_every_written_byte_also_after_holes(bool isSynced)
+    {
+        using var file = _disk.Open(_directory.File("a"), DiskOpenMode.Create);
+        file.Allocate(64 << 20);
+        foreach (var offset in new[] { 0, 5 << 20, 40 << 20, (64 << 20) - 1, 65 << 20 })
+        {
+            file.Write(offset, [1]);
+            if (isSynced)
+            {
+                file.SyncData();
+            }
+
+            Assert.InRange(file.DataEnd(), offset + 1, file.Length);
+        }
+    }
+
     [Fact]
     public void New_files_are_private_to_the_owner_and_so_are_directories()
     {

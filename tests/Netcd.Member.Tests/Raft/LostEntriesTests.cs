@@ -62,6 +62,20 @@ public sealed class LostEntriesTests
     }
 
     [Fact]
+    public void If_nobody_else_could_lead_it_makes_the_leader_begin_a_new_term()
+    {
+        var lone = Damaged(voters: 2);
+        for (var tick = 0; tick <= 10; tick++)
+        {
+            Heartbeat(lone, commit: 6);
+            lone.Tick(1);
+            lone.Drain();
+        }
+
+        Assert.Equal((new Term(4), RaftRole.Follower), (lone.Node.Term, lone.Node.Role));
+    }
+
+    [Fact]
     public void It_rejects_the_same_append_once_in_a_tick()
     {
         var lone = Damaged();
@@ -83,6 +97,24 @@ public sealed class LostEntriesTests
         Assert.False(lone.Node.LacksLostEntries);
         lone.Node.Campaign();
         Assert.Equal(RaftRole.Candidate, lone.Node.Role);
+    }
+
+    // etcd 3.5 probes below what it has seen acknowledged, and then sends one message at a time.
+    [Theory]
+    [InlineData(true,  4)]
+    [InlineData(false, 6)]
+    public void A_part_of_the_lost_entries_from_the_same_leader_is_not_enough(bool isEndKnown, ulong commit)
+    {
+        var lone = Damaged(isEndKnown);
+        foreach (var (index, isComplete) in new[] { (4UL, false), (5UL, false), (6UL, true) })
+        {
+            lone.Step(2, MessageType.App, new Message
+            {
+                Type = MessageType.App, LogTerm = new Term(index == 4 ? 2UL : 3), Index = new LogIndex(index - 1), Commit = new LogIndex(commit),
+                Entries = new[] { new Entry(new Term(3), new LogIndex(index), EntryType.Normal, default) },
+            });
+            Assert.Equal(isComplete, !lone.Node.LacksLostEntries);
+        }
     }
 
     private static LoneNode Damaged(bool isEndKnown = true, int voters = 3) => new(

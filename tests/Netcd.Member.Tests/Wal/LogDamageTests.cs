@@ -314,6 +314,46 @@ public sealed class LogDamageTests
     }
 
     [Fact]
+    public void A_state_right_behind_the_gap_counts_as_the_end_of_a_write()
+    {
+        var disk = NewDisk();
+        using (var log = WriteAheadLog.Create(disk, WalPath, "m"u8))
+        {
+            AppendAndPersist(log, NewState(1), NewEntry(1, bytes: 100), NewEntry(2, bytes: 700));
+            AppendAndPersist(log, NewState(2), NewEntry(3));
+        }
+
+        var bytes = Content(disk);
+        bytes.AsSpan(64, 600).Clear();
+        using var locked = WriteAheadLog.Examine(DiskWith(bytes), WalPath, WalSnapshot.Start);
+        Assert.Equal((new Term(1), new LogIndex(3)), locked.Content.Damage?.Last);
+    }
+
+    [Fact]
+    public void An_older_copy_of_the_log_in_the_value_of_a_torn_entry_is_no_damage()
+    {
+        for (var shift = 0; shift < 8; shift++)
+        {
+            var disk = NewDisk();
+            var synced = 0;
+            using (var log = WriteAheadLog.Create(disk, WalPath, "m"u8))
+            {
+                for (ulong index = 1; index <= 20; index++)
+                {
+                    AppendAndPersist(log, NewState(index), NewEntry(index));
+                }
+
+                synced = (int)log.Offset;
+                AppendAndPersist(log, default, NewEntry(21) with { Data = (byte[])[.. new byte[600 + shift], .. Content(disk)] });
+            }
+
+            var bytes = Content(disk);
+            bytes.AsSpan(synced, 512 - (synced % 512)).Clear();
+            Assert.Equal(20, WriteAheadLog.Read(DiskWith(bytes), WalPath, WalSnapshot.Start).Entries.Count);
+        }
+    }
+
+    [Fact]
     public void No_power_cut_looks_like_damage()
     {
         var prng = new Prng(82);

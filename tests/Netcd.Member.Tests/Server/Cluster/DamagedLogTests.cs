@@ -80,6 +80,18 @@ public sealed class DamagedLogTests
         Assert.Equal(term.Next, cluster[damaged].Member.Term);
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void One_of_two_voters_gets_an_unknown_end_back_from_the_other(bool wasLeader)
+    {
+        using var cluster = TestCluster.Found(2);
+        var damaged = wasLeader ? cluster.Leader : cluster.Follower;
+        Write(cluster);
+        cluster.Start(damaged, Damage(End(cluster, damaged, isOrderly: true), "end"));
+        AssertComplete(cluster, damaged);
+    }
+
     [Fact]
     public void A_power_cut_at_any_step_of_its_start_leaves_it_abstaining()
     {

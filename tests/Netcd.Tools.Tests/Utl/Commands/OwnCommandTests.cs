@@ -134,6 +134,22 @@ public sealed class OwnCommandTests : IDisposable
         Assert.StartsWith("Error: damaged: ", error, StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData(21,    1,   "offset 16: wrong length",         true)]
+    [InlineData(81920, 512, "damaged: valid records follow", false)]
+    public async Task Damage_that_looks_like_the_end_of_the_log_is_named(int offset, int bytes, string problem, bool isWhole)
+    {
+        var data = _files.DataDirectory("etcd-3.5.30-datadir");
+        using (var file = File.OpenHandle(data + "/member/wal/0000000000000000-0000000000000000.wal", FileMode.Open, FileAccess.Write))
+        {
+            RandomAccess.Write(file, bytes == 1 ? [1] : new byte[bytes], offset);
+        }
+
+        var (code, output, error) = await Tool.RunAsync("wal", "dump", data);
+        Assert.Equal((1, isWhole), (code, output.Contains(" index 517 ", StringComparison.Ordinal)));
+        Assert.Contains(problem, error, StringComparison.Ordinal);
+    }
+
     [Fact]
     public async Task Segments_after_a_damaged_one_are_printed()
     {
