@@ -148,8 +148,7 @@ internal sealed class CallDispatcher : IHttp2Handler
     public ResetCost JudgeReset(Http2Stream stream) => stream.State switch
     {
         GrpcUnaryCall { HasMessage: true } => Unary.HasTooManyAbandoned ? ResetCost.Full : ResetCost.None,
-        GrpcStreamCall { HasRequest: true } => ResetCost.Request,
-        WebExchange when stream.IsRequestComplete => ResetCost.Request,
+        GrpcStreamCall or WebExchange => ResetCost.Request,
         _ => ResetCost.Full,
     };
 

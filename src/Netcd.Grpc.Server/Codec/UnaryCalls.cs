@@ -276,7 +276,12 @@ internal sealed class UnaryCalls(
 
     private void Admit(Http2Stream stream, GrpcUnaryCall call, ReadOnlySpan<byte> message)
     {
-        if (!call.TakesShare || !_writes.MustHold)
+        if (_writes.LacksMemoryFor(message.Length))
+        {
+            _waiting.Forget(call);
+            Refuse(stream, call, WriteShare.TooMany);
+        }
+        else if (!call.TakesShare || !_writes.MustHold)
         {
             Start(stream, call, message);
         }
@@ -348,6 +353,10 @@ internal sealed class UnaryCalls(
                 if (call.TakesShare)
                 {
                     _writes.OnRunning(call, stream.Id, message.Length);
+                }
+                else
+                {
+                    _writes.OnKept(call, message.Length);
                 }
             }
         }

@@ -1,6 +1,7 @@
 using System.Buffers.Binary;
 using Netcd.Grpc.Server.Tests.Support;
 using Netcd.Http2;
+using Netcd.TestKit;
 
 namespace Netcd.Grpc.Server.Tests.Codec;
 
@@ -20,10 +21,18 @@ public sealed class ResetCostTests
         await using var client = await RawHttp2.OpenAsync(server);
         for (var batch = 0; batch < Batches; batch++)
         {
-            await client.WriteAsync(await GivenUpAsync("Never", batch));
-            for (var i = 0; i < Batch; i++)
+            // A call whose reset has arrived already would not reach its handler.
+            await client.WriteAsync(await FramesAsync(batch, "Never", resets: false));
+            var tickets = new List<CallTicket>();
+            while (tickets.Count < Batch)
             {
-                var ticket = await never.NextAsync();
+                tickets.Add(await never.NextAsync());
+            }
+
+            await client.WriteAsync(await FramesAsync(batch, method: null, resets: true));
+            await Eventually.TrueAsync(() => tickets[^1].IsAbandoned);
+            foreach (var ticket in tickets)
+            {
                 ticket.Complete(Reply.Error(GrpcErrors.DeadlineExceeded));
                 ticket.Owner.Flush();
             }
@@ -34,14 +43,14 @@ public sealed class ResetCostTests
     }
 
     [Fact]
-    public async Task Streams_with_a_request_may_be_reset_ten_times_as_often_as_empty_ones()
+    public async Task Streaming_calls_may_be_reset_beyond_the_burst_of_empty_calls()
     {
         await using var server = await TestServer.StartAsync(Limits, table: new MethodTable(
             [new Method(TestMethods.Service, "Silent", new SilentHandler(), clientStreaming: true, serverStreaming: true)]));
         await using var client = await RawHttp2.OpenAsync(server);
         for (var batch = 0; batch < Batches; batch++)
         {
-            await client.WriteAsync(await GivenUpAsync("Silent", batch));
+            await client.WriteAsync(await FramesAsync(batch, "Silent", resets: true));
         }
 
         await client.CallAsync(1_000_001, "Unknown", []);
@@ -54,20 +63,23 @@ public sealed class ResetCostTests
         await using var server = await TestServer.StartAsync(Limits);
         await using var client = await RawHttp2.OpenAsync(server);
         var goAway = client.ReadUntilAsync(RawHttp2.GoAway);
-        for (var batch = 0; !goAway.IsCompleted; batch++)
+        var batch = 0;
+        for (; !goAway.IsCompleted; batch++)
         {
             // The server may have closed the connection.
-            var frames = await GivenUpAsync("Never", batch);
+            var frames = await FramesAsync(batch, "Never", resets: true);
             if (await Record.ExceptionAsync(() => client.WriteAsync(frames)) is IOException)
             {
                 break;
             }
         }
 
-        Assert.Equal("too many resets", (await goAway).DebugData);
+        // A socket that is closed with unread input may lose its last output.
+        Assert.True(await Record.ExceptionAsync(() => goAway) is IOException || (await goAway).DebugData == "too many resets");
+        Assert.True(batch * Batch >= Limits.AbandonedCallsMax + Http2Limits.ResetsBurst, $"closed after {batch} batches");
     }
 
-    private static async Task<byte[]> GivenUpAsync(string method, int batch)
+    private static async Task<byte[]> FramesAsync(int batch, string? method, bool resets)
     {
         using var frames = new MemoryStream();
         await using var recorder = RawHttp2.Recording(frames);
@@ -75,8 +87,8 @@ public sealed class ResetCostTests
         BinaryPrimitives.WriteInt32BigEndian(cancel, (int)Http2ErrorCode.Cancel);
         foreach (var id in Enumerable.Range(batch * Batch, Batch).Select(number => 1 + (2 * number)))
         {
-            await recorder.CallAsync(id, method, []);
-            await recorder.WriteFrameAsync(RawHttp2.Reset, 0, id, cancel);
+            await (method is null ? Task.CompletedTask : recorder.CallAsync(id, method, []));
+            await (resets ? recorder.WriteFrameAsync(RawHttp2.Reset, 0, id, cancel) : Task.CompletedTask);
         }
 
         return frames.ToArray();

@@ -150,6 +150,27 @@ public sealed class WriteShareTests : IUnaryHandler
         Assert.Equal(5, (await NextAsync()).StreamId);
     }
 
+    [Fact]
+    public async Task Long_reads_that_wait_are_refused_beyond_the_limit_on_memory_until_some_end()
+    {
+        await using var server = await StartAsync(new GrpcLimits { RunningWriteBytesMax = 10_000, HeldWriteBytesMax = 20_000 });
+        await using var client = await RawHttp2.OpenAsync(server);
+        for (var id = 1; id <= 5; id += 2)
+        {
+            await client.CallAsync(id, "Read", new byte[10_000]);
+        }
+
+        Assert.Equal(RawHttp2.Headers, (await client.ReadStreamAsync(5))[^1].Type);
+        await client.CallAsync(7, "Read", []);
+        CallTicket[] begun = [await _reads.NextAsync(), await _reads.NextAsync(), await _reads.NextAsync()];
+        Assert.Equal([1, 3, 7], begun.Select(ticket => ticket.StreamId));
+
+        Answer(begun[0]);
+        await client.ReadStreamAsync(1);
+        await client.CallAsync(9, "Read", new byte[10_000]);
+        Assert.Equal(9, (await _reads.NextAsync()).StreamId);
+    }
+
     public bool NeedsShare(in CallHead head, ReadOnlySpan<byte> message) => !message.SequenceEqual("read"u8);
 
     public CallStep Invoke(in CallHead head, ReadOnlySpan<byte> message, ref ReplyWriter reply, CallTicket ticket)
