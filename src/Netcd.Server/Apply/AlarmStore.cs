@@ -21,6 +21,7 @@ internal sealed class AlarmStore
     {
         _backend = backend;
         _all = Read(backend);
+        TellBudget();
     }
 
     /// <summary>The raised alarms; a new list after each change.</summary>
@@ -72,6 +73,8 @@ internal sealed class AlarmStore
                 Add(answer, alarm);
                 break;
         }
+
+        TellBudget();
     }
 
     /// <summary>Switches to the content of another backend. Called by the applier.</summary>
@@ -80,6 +83,7 @@ internal sealed class AlarmStore
     {
         _all = Read(backend);
         _backend = backend;
+        TellBudget();
     }
 
     private static List<Alarm> Read(Backend backend)
@@ -92,6 +96,8 @@ internal sealed class AlarmStore
 
         return alarms;
     }
+
+    private void TellBudget() => _backend.NoteSpaceAlarm(Has(AlarmType.NoSpace));
 
     private bool Contains(Alarm alarm)
     {

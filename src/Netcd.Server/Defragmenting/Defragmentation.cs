@@ -11,8 +11,8 @@ internal static class Defragmentation
     internal static async Task RunAsync(MemberCore core, MvccStore store, CancellationToken cancellation)
     {
         // Operators compact, then defragment at once, and expect the file to shrink. A compaction works in the
-        // background, and whatever it has yet to remove would be copied. The wait is limited, because a long compaction
-        // has freed most of the space by then.
+        // background, and whatever it has yet to remove would be copied. The wait is limited, because a compaction can
+        // last longer than any client waits.
         try
         {
             await store.WhenCompactedAsync().WaitAsync(core.Options.RequestTimeout, core.Options.Time, cancellation);

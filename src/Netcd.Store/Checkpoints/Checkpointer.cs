@@ -274,7 +274,7 @@ internal sealed class Checkpointer : ILoop, IDisposable
         }
 
         var began = _time.GetTimestamp();
-        if (_scan?.Scan.IsInTheWay == true)
+        if (_scan?.Scan.IsInTheWay(_store.IsDeletingRecords) == true)
         {
             EndScan();
             _scanRest = (began, _scanRest.Length == TimeSpan.Zero ? 10 * RestMin : 2 * _scanRest.Length);

@@ -47,16 +47,16 @@ internal sealed class DeferredScan : IEntryVisitor, IDisposable
     /// <summary>Whether a defragmentation or a snapshot has replaced the file that it reads.</summary>
     public bool IsOutdated => _view.IsOfReplacedFile || _state.Backend.IsRetired;
 
-    /// <summary>Whether the pages that it keeps make the file grow towards a quota that is near.</summary>
-    public bool IsInTheWay =>
-        _state.Backend is var backend && backend.Budget.MustReadersYield
-        && (backend.SizeBytes > _view.Pages.SizeBytes
-            || backend.SizeBytes - backend.SizeInUseBytes < backend.Options.DirtyBytesLimit);
-
     /// <summary>False after a later compaction, because the index no longer knows the keys of this state.</summary>
     public bool ComparesKeys => _state.CompactRevision <= _revision;
 
     private static int DeferredScanStepBytes => Knob.Of(1 << 20, least: 1);
+
+    /// <summary>Whether the pages that it keeps stop a compaction, or make the file grow to a near quota.</summary>
+    public bool IsInTheWay(bool isDeleting) =>
+        _state.Backend is var backend && backend.Budget.MustReadersYield
+        && (isDeleting || backend.SizeBytes > _view.Pages.SizeBytes
+            || backend.SizeBytes - backend.SizeInUseBytes < backend.Options.DirtyBytesLimit);
 
     /// <summary>Returns false when it has read everything.</summary>
     /// <exception cref="CorruptionException">The file is damaged, or differs from the index.</exception>

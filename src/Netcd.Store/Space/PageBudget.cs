@@ -20,6 +20,15 @@ internal sealed class PageBudget(Backend backend)
     private const int FileShare = 64;
     private const int RoomShare = 4;
 
+    private volatile bool _isAlarmRaised;
+
+    /// <summary>Whether the NOSPACE alarm is raised, which may be so while some room is left.</summary>
+    public bool IsAlarmRaised
+    {
+        get => _isAlarmRaised;
+        set => _isAlarmRaised = value;
+    }
+
     /// <summary>
     /// Whether the file would grow to the quota because of pages that readers keep. They may keep a fraction of the
     /// quota, and no more than half of what is left of it.
@@ -52,8 +61,8 @@ internal sealed class PageBudget(Backend backend)
             var written = backend.DirtyRecordBytes;
             var growth = Math.Max(RewriteBytesMin, backend.SizeBytes / FileShare) + written;
 
-            // Beyond the quota, the alarm is raised already, and the operator waits for the compaction.
-            if (RoomBytes > 0)
+            // Once writes are refused, there is no room left to protect, and the operator waits for the compaction.
+            if (RoomBytes > 0 && !IsAlarmRaised)
             {
                 growth = Math.Min(growth, Math.Max(RoomBytes / RoomShare, RewriteBytesMin / 16));
             }

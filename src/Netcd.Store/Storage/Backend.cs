@@ -96,6 +96,9 @@ public sealed partial class Backend : IDisposable
 
     internal PageBudget Budget { get; }
 
+    /// <summary>Tells the budget for background work whether the NOSPACE alarm is raised. Thread safe.</summary>
+    public void NoteSpaceAlarm(bool isRaised) => Budget.IsAlarmRaised = isRaised;
+
     internal ScratchFiles ScratchFiles { get; }
 
     /// <summary>Whether the calling thread is inside a <see cref="WriteSection"/>.</summary>

@@ -1,3 +1,4 @@
+using Netcd.Store.Checkpoints;
 using Netcd.Store.Mvcc;
 using Netcd.Store.Storage;
 
@@ -88,11 +89,14 @@ public sealed class PageBudgetTests
         Assert.InRange(sim.Backend.SizeBytes, 0, quota - 1);
     }
 
-    [Fact]
-    public void A_compaction_beyond_the_quota_finishes_in_few_commits()
+    [Theory]
+    [InlineData(-Megabyte, false)]
+    [InlineData(250_000,   true)]
+    public void A_compaction_beyond_the_quota_or_under_the_alarm_finishes_in_few_commits(int roomBytes, bool hasAlarm)
     {
-        using var sim = new SteppedStore(SteppedStore.RareCommits with { QuotaBytes = Megabyte }, Hashing);
+        using var sim = new SteppedStore(SteppedStore.RareCommits with { QuotaBytes = SizeOfFilled() + roomBytes }, Hashing);
         Fill(sim, 3000);
+        sim.Backend.NoteSpaceAlarm(hasAlarm);
         var commits = sim.Backend.Commits;
         Compact(sim);
         sim.FinishCompaction();
@@ -118,6 +122,37 @@ public sealed class PageBudgetTests
         view.Release();
         sim.FinishCompaction();
         Assert.InRange(sim.Backend.SizeBytes, 0, quota - (4 * Megabyte));
+    }
+
+    [Fact]
+    public void The_deferred_scan_is_in_the_way_of_a_compaction_that_waits_for_it_although_the_file_does_not_grow()
+    {
+        using var twin = new SteppedStore();
+        var quota = FillAfterFreePages(twin) + (2 * Megabyte);
+        using var sim = new SteppedStore(SteppedStore.RareCommits with { QuotaBytes = quota, DirtyBytesMax = Megabyte, DirtyBytesLimit = Megabyte });
+        FillAfterFreePages(sim);
+        using var scan = new DeferredScan(sim.Opened.Store.State, lessor: null);
+        Compact(sim);
+        sim.Scheduler.RunFor(TimeSpan.FromSeconds(10));
+
+        Assert.False(scan.IsInTheWay(isDeleting: false));
+        Assert.True(scan.IsInTheWay(sim.Opened.Store.IsDeletingRecords));
+
+        static long FillAfterFreePages(SteppedStore sim)
+        {
+            var revision = 0L;
+            for (var i = 0; i < 24; i++)
+            {
+                sim.Opened.Put("large", new string('v', Megabyte));
+                sim.Backend.Commit();
+                revision = sim.Opened.Store.CurrentRevision;
+            }
+
+            Fill(sim, 3000);
+            sim.Opened.Compact(revision);
+            sim.Opened.FinishCompaction();
+            return sim.Backend.SizeBytes;
+        }
     }
 
     [Fact]
