@@ -181,4 +181,15 @@ public enum Plant
 
     /// <summary>A change gets no line in the access log if many requests followed before it was applied.</summary>
     DisplacedAuthorForgotten,
+
+    /// <summary>A compaction queues its deletions without regard to the pages that their commit copies.</summary>
+    RewritesUnbounded,
+
+    // Stale members and damaged logs.
+
+    /// <summary>Headers have Raft's term instead of that of the last applied entry.</summary>
+    HeaderShowsRaftTerm,
+
+    /// <summary>A member that has lost entries votes as if it had never had them.</summary>
+    VotesWithoutLostEntries,
 }
