@@ -26,7 +26,7 @@ public sealed record GrpcLimits
     /// <summary>The same for the length of their requests.</summary>
     public int RunningWriteBytesMax { get; init; } = 8 * 1024 * 1024;
 
-    /// <summary>Size of the writes and long reads that may wait in the whole host. Further ones are refused.</summary>
+    /// <summary>Size of the writes that may wait like that in the whole host. Further ones are refused.</summary>
     public long HeldWriteBytesMax { get; init; } = 256 * 1024 * 1024;
 
     /// <summary>

@@ -184,14 +184,15 @@ internal sealed partial class RaftCore
     {
         _logger.Write(RaftLogLevel.Warning, $"{Id} asks for a new term, because {Leader} does not send lost entries");
         var others = Tracker.Config.Voters.Union().List.Where(id => id != Id && id != Leader).ToList();
-        if (others.Count > 0)
+        var turn = _transferRequests++ % (others.Count + 1);
+        if (turn < others.Count)
         {
-            var target = others[_transferRequests++ % others.Count];
-            Send(new Message { Type = MessageType.TransferLeader, To = Leader, From = target, Term = Term });
+            Send(new Message { Type = MessageType.TransferLeader, To = Leader, From = others[turn], Term = Term });
         }
         else
         {
-            // Nobody else could lead. The answer to the next heartbeat makes the leader step down and campaign again.
+            // The other voters are down, or the lost entries have replaced them. The answer to the next heartbeat makes
+            // the leader step down.
             BecomeFollower(Term.Next, MemberId.None);
         }
     }

@@ -57,9 +57,6 @@ internal sealed class GrpcUnaryCall(IDeadlineOwner owner, TimeProvider time) : I
     /// <summary>Set while the call counts in its connection's <see cref="WriteShare"/>.</summary>
     public (int StreamId, int Bytes) RunningWrite { get; set; }
 
-    /// <summary>The length of a request that counts towards the memory of <see cref="WriteShare"/> only.</summary>
-    public int KeptBytes { get; set; }
-
     public ref MessageReader Reader => ref _reader;
 
     public void Begin(Method method, in RequestHead head, int receiveBytesMax, long due)

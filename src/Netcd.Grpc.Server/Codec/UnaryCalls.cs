@@ -276,12 +276,7 @@ internal sealed class UnaryCalls(
 
     private void Admit(Http2Stream stream, GrpcUnaryCall call, ReadOnlySpan<byte> message)
     {
-        if (_writes.LacksMemoryFor(message.Length))
-        {
-            _waiting.Forget(call);
-            Refuse(stream, call, WriteShare.TooMany);
-        }
-        else if (!call.TakesShare || !_writes.MustHold)
+        if (!call.TakesShare || !_writes.MustHold)
         {
             Start(stream, call, message);
         }
@@ -353,10 +348,6 @@ internal sealed class UnaryCalls(
                 if (call.TakesShare)
                 {
                     _writes.OnRunning(call, stream.Id, message.Length);
-                }
-                else
-                {
-                    _writes.OnKept(call, message.Length);
                 }
             }
         }

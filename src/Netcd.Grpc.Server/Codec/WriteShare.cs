@@ -4,8 +4,7 @@ namespace Netcd.Grpc.Server.Codec;
 
 /// <summary>
 /// A connection's share of the queue of writes that all clients use. Writes beyond it wait here, in order. Their client
-/// still gets credit, because its renewals need the same window. Other pending calls take no share, but their long
-/// requests count towards the same limit on memory. Used only by the connection's owner.
+/// still gets credit, because its renewals need the same window. Used only by the connection's owner.
 /// </summary>
 internal sealed class WriteShare(CodecServer server)
 {
@@ -27,9 +26,6 @@ internal sealed class WriteShare(CodecServer server)
 
     public bool MustHold => HoldsCalls || IsFull;
 
-    private bool KeepsTooMuch =>
-        _heldBytes >= server.Limits.RunningWriteBytesMax && server.HeldWriteBytes >= server.Limits.HeldWriteBytesMax;
-
     private bool IsFull =>
         _running >= server.Limits.RunningWritesMax || _runningBytes >= server.Limits.RunningWriteBytesMax;
 
@@ -38,19 +34,6 @@ internal sealed class WriteShare(CodecServer server)
         call.RunningWrite = (streamId, bytes);
         _running++;
         _runningBytes += bytes;
-    }
-
-    /// <summary>Whether a request is long, and too much waits. The limit on streams bounds short ones.</summary>
-    public bool LacksMemoryFor(int bytes) => bytes > CallBytes && KeepsTooMuch;
-
-    /// <summary>Counts the request of a pending call that takes no share, until the call ends.</summary>
-    public void OnKept(GrpcUnaryCall call, int bytes)
-    {
-        if (bytes > CallBytes)
-        {
-            call.KeptBytes = bytes;
-            Count(bytes, 1);
-        }
     }
 
     /// <summary>Called for each reply of a handler. Returns whether that has made room for calls that wait.</summary>
@@ -77,12 +60,6 @@ internal sealed class WriteShare(CodecServer server)
     public void OnEnded(GrpcUnaryCall call)
     {
         Uncount(_held.Remove(call));
-        if (call.KeptBytes > 0)
-        {
-            Count(call.KeptBytes, -1);
-            call.KeptBytes = 0;
-        }
-
         if (call.RunningWrite is (not 0 and var streamId, var bytes))
         {
             (_ended ??= []).Add(streamId, bytes);
@@ -93,7 +70,8 @@ internal sealed class WriteShare(CodecServer server)
     /// <summary>Returns false if too much waits in the whole host, and a share of it at this connection.</summary>
     public bool TryHold(Http2Stream stream, GrpcUnaryCall call, ReadOnlySpan<byte> message)
     {
-        if (KeepsTooMuch)
+        var limits = server.Limits;
+        if (_heldBytes >= limits.RunningWriteBytesMax && server.HeldWriteBytes >= limits.HeldWriteBytesMax)
         {
             return false;
         }

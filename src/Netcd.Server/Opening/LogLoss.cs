@@ -23,14 +23,13 @@ internal sealed class LogLoss(MemberOptions options, DataLayout layout, WalConte
         + "member that may lack them, until a leader has sent them again";
 
     private LossMark? _mark;
-    private bool _isOneOfTwo;
     private string _reason = "an earlier start has cut the log";
 
     /// <summary>
-    /// For Raft; null if the member may vote as usual. The other of two voters has every committed entry, so it gets
-    /// the vote in any case.
+    /// For Raft; null if the member may vote as usual. One of two voters is no exception, because the lost entries may
+    /// have added a third.
     /// </summary>
-    internal LostEntries? Entries => _mark is not null && _isOneOfTwo ? default(LostEntries) : _mark?.Entries;
+    internal LostEntries? Entries => _mark?.Entries;
 
     /// <summary>Changes no file.</summary>
     /// <param name="self">This member.</param>
@@ -65,8 +64,6 @@ internal sealed class LogLoss(MemberOptions options, DataLayout layout, WalConte
             return;
         }
 
-        _isOneOfTwo = voters.Count == 2 && voters.Contains(self)
-            && !content.Entries.Any(entry => entry.Index > content.State.Commit && entry.Type != EntryType.Normal);
         _mark = LossMark.Read(options.Disk, layout);
         if (content.Damage is { } damage)
         {

@@ -61,11 +61,13 @@ public sealed class LostEntriesTests
         Assert.Equal([(2UL, 3UL), (2UL, 4UL)], sent.Where(one => one.Type == MessageType.TransferLeader).Select(one => (one.To.Value, one.From.Value)));
     }
 
-    [Fact]
-    public void If_nobody_else_could_lead_it_makes_the_leader_begin_a_new_term()
+    [Theory]
+    [InlineData(2, 10)]
+    [InlineData(3, 110)]
+    public void If_no_other_voter_takes_over_it_makes_the_leader_begin_a_new_term(int voters, int ticks)
     {
-        var lone = Damaged(voters: 2);
-        for (var tick = 0; tick <= 10; tick++)
+        var lone = Damaged(voters: voters);
+        for (var tick = 0; tick <= ticks; tick++)
         {
             Heartbeat(lone, commit: 6);
             lone.Tick(1);

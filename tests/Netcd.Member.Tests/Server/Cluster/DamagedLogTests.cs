@@ -80,16 +80,26 @@ public sealed class DamagedLogTests
         Assert.Equal(term.Next, cluster[damaged].Member.Term);
     }
 
-    [Theory]
-    [InlineData(true)]
-    [InlineData(false)]
-    public void One_of_two_voters_gets_an_unknown_end_back_from_the_other(bool wasLeader)
+    [Fact]
+    public void One_of_two_voters_gets_a_known_end_back_from_the_other()
     {
         using var cluster = TestCluster.Found(2);
-        var damaged = wasLeader ? cluster.Leader : cluster.Follower;
+        var damaged = cluster.Follower;
+        Write(cluster);
+        cluster.Start(damaged, Damage(End(cluster, damaged, isOrderly: true), "sector"));
+        AssertComplete(cluster, damaged);
+    }
+
+    // The lost entries may have added a third voter, with which it has committed what the other one lacks.
+    [Fact]
+    public void One_of_two_voters_with_an_unknown_end_elects_nobody()
+    {
+        using var cluster = TestCluster.Found(2);
+        var damaged = cluster.Follower;
         Write(cluster);
         cluster.Start(damaged, Damage(End(cluster, damaged, isOrderly: true), "end"));
-        AssertComplete(cluster, damaged);
+        cluster.Pass(TimeSpan.FromSeconds(30));
+        Assert.Equal(-1, cluster.Leader);
     }
 
     [Fact]
