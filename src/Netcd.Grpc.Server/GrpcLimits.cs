@@ -29,6 +29,9 @@ public sealed record GrpcLimits
     /// <summary>Size of the writes that may wait like that in the whole host. Further ones are refused.</summary>
     public long HeldWriteBytesMax { get; init; } = 256 * 1024 * 1024;
 
+    /// <summary>Size of one connection's unanswered long reads at which further ones are refused.</summary>
+    public long KeptRequestBytesMax { get; init; } = 64 * 1024 * 1024;
+
     /// <summary>
     /// Number of unary calls of one connection that the client has given up, but whose handlers are still at work. Up
     /// to here, resets cost nothing: the client might have as many calls open.

@@ -1,5 +1,6 @@
 using Netcd.Base;
 using Netcd.Base.Buffers;
+using Netcd.Grpc.Server.Calls;
 using Netcd.Grpc.Wire;
 using Netcd.Http2;
 
@@ -25,6 +26,7 @@ internal sealed class UnaryCalls(
     private readonly Stack<GrpcUnaryCall> _pool = new();
     private readonly WaitingCalls _waiting = new(server, connection);
     private readonly WriteShare _writes = new(server);
+    private readonly KeptRequests _kept = new(server.Limits.KeptRequestBytesMax);
 
     // The last call, until its handler starts. Its metadata is still in the codec, and is copied only if other headers
     // arrive before its message.
@@ -137,6 +139,7 @@ internal sealed class UnaryCalls(
     /// <summary>Called after each reply of a handler, also if its call has ended.</summary>
     public void OnReplied(int streamId, GrpcUnaryCall? call)
     {
+        _kept.OnReplied(streamId);
         if (_writes.OnReplied(streamId, call))
         {
             Resume();
@@ -276,16 +279,17 @@ internal sealed class UnaryCalls(
 
     private void Admit(Http2Stream stream, GrpcUnaryCall call, ReadOnlySpan<byte> message)
     {
-        if (!call.TakesShare || !_writes.MustHold)
+        var lacksRoom = _kept.LacksRoomFor(message.Length);
+        if (call.TakesShare && (lacksRoom || _writes.MustHold))
+        {
+            call.TakesShare = NeedsShare(call, message);
+        }
+
+        if (call.TakesShare ? !_writes.MustHold : !lacksRoom)
         {
             Start(stream, call, message);
         }
-        else if (!NeedsShare(call, message))
-        {
-            call.TakesShare = false;
-            Start(stream, call, message);
-        }
-        else if (_writes.TryHold(stream, call, message))
+        else if (call.TakesShare && _writes.TryHold(stream, call, message))
         {
             _waiting.Watch(stream, call);
         }
@@ -348,6 +352,10 @@ internal sealed class UnaryCalls(
                 if (call.TakesShare)
                 {
                     _writes.OnRunning(call, stream.Id, message.Length);
+                }
+                else
+                {
+                    _kept.Add(stream.Id, message.Length);
                 }
             }
         }

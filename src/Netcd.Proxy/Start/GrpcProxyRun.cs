@@ -175,6 +175,7 @@ internal sealed class GrpcProxyRun(Invocation invocation, ProxyParts parts, Time
                 ReceiveBytesMax = ProxyLimits.ReceiveBytesMax,
                 HeaderBytesMax = ProxyLimits.HeaderBytesMax,
                 StreamQueueBytesMax = ProxyLimits.StreamQueueBytesMax,
+                KeptRequestBytesMax = long.MaxValue, // Its writes are pending calls too, and the members judge them.
                 StreamsPerConnectionMax = invocation.Unsigned("max-concurrent-streams") is > 0 and var streams
                     ? (uint)streams
                     : uint.MaxValue,

@@ -151,24 +151,26 @@ public sealed class WriteShareTests : IUnaryHandler
     }
 
     [Fact]
-    public async Task Long_reads_that_wait_are_refused_beyond_the_limit_on_memory_until_some_end()
+    public async Task Long_reads_are_refused_beyond_the_limit_on_memory_until_handlers_reply()
     {
-        await using var server = await StartAsync(new GrpcLimits { RunningWriteBytesMax = 10_000, HeldWriteBytesMax = 20_000 });
+        await using var server = await StartAsync(new GrpcLimits { KeptRequestBytesMax = 20_000 });
         await using var client = await RawHttp2.OpenAsync(server);
-        for (var id = 1; id <= 5; id += 2)
-        {
-            await client.CallAsync(id, "Read", new byte[10_000]);
-        }
+        await client.CallAsync(1, "Read", new byte[10_000]);
+        await client.CallAsync(3, "Read", new byte[10_000]);
+        CallTicket[] begun = [await _reads.NextAsync(), await _reads.NextAsync()];
 
+        // A canceled read still has its request. Short reads and writes have limits of their own.
+        await client.WriteFrameAsync(RawHttp2.Reset, 0, 1, [0, 0, 0, 8]);
+        await client.CallAsync(5, "Read", new byte[10_000]);
         Assert.Equal(RawHttp2.Headers, (await client.ReadStreamAsync(5))[^1].Type);
         await client.CallAsync(7, "Read", []);
-        CallTicket[] begun = [await _reads.NextAsync(), await _reads.NextAsync(), await _reads.NextAsync()];
-        Assert.Equal([1, 3, 7], begun.Select(ticket => ticket.StreamId));
+        await client.CallAsync(9, "Write", new byte[10_000]);
+        Assert.Equal((7, 9), ((await _reads.NextAsync()).StreamId, (await NextAsync()).StreamId));
 
-        Answer(begun[0]);
-        await client.ReadStreamAsync(1);
-        await client.CallAsync(9, "Read", new byte[10_000]);
-        Assert.Equal(9, (await _reads.NextAsync()).StreamId);
+        Answer(begun[1]);
+        await client.ReadStreamAsync(3);
+        await client.CallAsync(11, "Read", new byte[10_000]);
+        Assert.Equal(11, (await _reads.NextAsync()).StreamId);
     }
 
     public bool NeedsShare(in CallHead head, ReadOnlySpan<byte> message) => !message.SequenceEqual("read"u8);
