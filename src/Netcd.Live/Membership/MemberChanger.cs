@@ -10,6 +10,8 @@ namespace Netcd.Live.Membership;
 /// </summary>
 public sealed class MemberChanger : IAsyncDisposable
 {
+    private const int PollsPerEntry = 5;
+
     private static readonly TimeSpan PollPause = TimeSpan.FromMilliseconds(200);
 
     // etcd refuses changes until its peers have been connected for 5 s. An election takes a few seconds more.
@@ -88,7 +90,8 @@ public sealed class MemberChanger : IAsyncDisposable
         {
             roll = await RepeatAsync(
                 roll, $"add {joiner}", now => now.Find(joiner) is not null,
-                now => Cluster(now).MemberAddAsync(joiner.PeerUrls, isLearner: true, cancellation), cancellation);
+                now => Leader(now).Cluster.MemberAddAsync(joiner.PeerUrls, isLearner: true, cancellation),
+                cancellation);
             _guide.Say($"Added {joiner.Name} as the learner {roll.Find(joiner)?.Id:x}.");
         }
 
@@ -109,7 +112,7 @@ public sealed class MemberChanger : IAsyncDisposable
         roll = await RepeatAsync(
             roll, $"promote {joiner}", now => (now.Find(learner.Id) ?? throw Gone(joiner)).IsVoter,
             now => now.Find(learner.Id) is { Works: true }
-                ? Cluster(now).MemberPromoteAsync(learner.Id, cancellation)
+                ? Leader(now).Cluster.MemberPromoteAsync(learner.Id, cancellation)
                 : throw new EtcdException(StatusCode.Unavailable, "it does not answer"),
             cancellation);
         _guide.Say($"Promoted {joiner.Name}. The cluster has {roll.Voters.Count} voters.");
@@ -120,6 +123,7 @@ public sealed class MemberChanger : IAsyncDisposable
     private async Task<MemberRoll> CatchUpAsync(
         MemberRoll roll, ulong id, NewMember joiner, CancellationToken cancellation)
     {
+        var polls = 0;
         for (var goal = ulong.MaxValue; ; roll = await PauseAndPollAsync(roll, cancellation))
         {
             var learner = roll.Find(id) ?? throw Gone(joiner);
@@ -140,6 +144,10 @@ public sealed class MemberChanger : IAsyncDisposable
             }
 
             goal = committed ?? ulong.MaxValue;
+            if (++polls % PollsPerEntry == 0)
+            {
+                await AppendEntryAsync(roll, cancellation);
+            }
         }
     }
 
@@ -211,7 +219,24 @@ public sealed class MemberChanger : IAsyncDisposable
 
     private static MembershipException Gone(NewMember joiner) => new($"somebody has removed {joiner} meanwhile");
 
-    private ClusterClient Cluster(MemberRoll roll) => _links.Of(roll.Endpoint).Cluster;
+    // A follower forwards a promotion without the user of a certificate, and the leader then refuses it.
+    private EtcdClient Leader(MemberRoll roll) => _links.Of(
+        roll.Members.Where(static one => one.IsLeader).MaxBy(static one => one.Status?.RaftTerm)?.Endpoint
+        ?? roll.Endpoint);
+
+    // After a snapshot, Go etcd believes that it has applied nothing until the next entry arrives. If the log is long,
+    // it refuses its own publication as "too many requests". Listing the alarms makes an entry, and changes nothing.
+    private async Task AppendEntryAsync(MemberRoll roll, CancellationToken cancellation)
+    {
+        try
+        {
+            await Leader(roll).Maintenance.AlarmListAsync(cancellation);
+        }
+        catch (Exception problem) when (MemberLinks.IsFailure(problem))
+        {
+            // The next poll shows what is wrong, and a later one tries again.
+        }
+    }
 
     private async Task<MemberRoll> PauseAndPollAsync(MemberRoll last, CancellationToken cancellation)
     {

@@ -121,6 +121,30 @@ public sealed class GuidedChangeTests(ITestOutputHelper log)
     }
 
     [Fact]
+    public async Task An_unfinished_replacement_comes_first_and_a_repeated_one_removes_nobody()
+    {
+        await using var cluster = new FolderCluster(ServerKind.Netcd);
+        await cluster.InitAsync("abc");
+        await cluster.KillAsync("c");
+        await cluster.WaitHealthyAsync("ab");
+        await using (var first = cluster.Guide("member", "replace", "c", "--yes"))
+        {
+            // A learner of Go etcd needs an entry after its snapshot, also in an idle cluster.
+            await first.WaitForAsync("Start c now");
+            await using var client = cluster.NewClient("a");
+            var before = await client.Maintenance.StatusAsync();
+            await Cluster.EtcdCluster.UntilAsync("no new entries", async () => (await client.Maintenance.StatusAsync()).RaftIndex > before.RaftIndex + 1);
+            Assert.Equal(before.Header.Revision, (await client.Maintenance.StatusAsync()).Header.Revision);
+        }
+
+        await using var second = cluster.Guide("member", "replace", "b", "--yes");
+        await cluster.StartWhenAskedAsync(second, 'c');
+        await second.WaitForAsync("works, so it may have been replaced already");
+        Assert.Equal("a b c", await cluster.MembersAsync());
+        Assert.Contains("replaced already", (await cluster.CtlAsync("member", "replace", "c", "--yes")).Error, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task Wrong_credentials_are_not_taken_for_a_lost_member()
     {
         await using var cluster = new FolderCluster(ServerKind.Go);

@@ -1,5 +1,6 @@
-using Netcd.Base;
+using Netcd.Base.GoSyntax;
 using Netcd.CommandLine;
+using Netcd.CommandLine.Output;
 using Netcd.Ctl.Session;
 using Netcd.Doctor.Observed;
 using Netcd.Live.Membership;
@@ -17,12 +18,12 @@ internal static class MemberReplaceCommand
         when it has caught up. The command says when and how to start it.
 
         A working member leaves last, if its successor has other peer URLs. Any other member leaves first.
-        After an interruption, run the same command again.
+        After an interruption, run the same command again. An unfinished replacement of another member comes first.
         """;
 
     public static Command Create()
     {
-        var command = new Command("replace <memberID> [options]", "Replaces a member without risking the quorum")
+        var command = new Command("replace <name or ID> [options]", "Replaces a member without risking the quorum")
         {
             IsAddition = true,
             Description = Description,
@@ -36,38 +37,62 @@ internal static class MemberReplaceCommand
 
     private static Task RunAsync(Invocation invocation)
     {
-        var id = MemberArgument.Read(invocation);
+        var given = invocation.Arguments is [{ Length: > 0 } only]
+            ? only
+            : throw Arguments.Bad("member ID is not provided. Give the name or the ID of one member");
         return MemberSession.RunAsync(invocation, async session =>
         {
             var roll = await session.Changes.SurveyAsync(invocation.Cancellation);
-            var unfinished = new UnfinishedChange(invocation.Console, $"replace-{roll.ClusterId:x}-{id:x}");
-            var old = roll.Find(id);
-            var resumed = unfinished.Read();
-            var known = resumed is ([var saved], _) ? saved
-                : old is { Listed: var row } ? new ListedMember("", row.Name, row.PeerURLs, [], row.IsLearner)
-                : throw Unknown(roll, invocation.Arguments[0]);
-            var joiner = Successor(invocation, known);
-            await session.RunAsync(
-                old is null
-                    ? ChangePlan.Join(roll, joiner)
-                    : ChangePlan.Replace(roll, old, joiner, resumed is not null),
-                () => unfinished.Write([known with { Name = joiner.Name, PeerUrls = joiner.PeerUrls }]));
-            unfinished.Delete();
+            var begun = ReadBegun(invocation.Console, roll).ToList();
+            var found = Replacement.Find(roll, given, begun);
+            var wanted = found with { Successor = Successor(invocation, found.Successor) };
+            var old = roll.Find(wanted.OldId);
+            var superseded = begun.FindAll(one => one != found && old?.HasUrlsOf(one.Successor) == true);
+            foreach (var other in begun.Except([found, .. superseded]).Where(one => one.IsHalfDone(roll)))
+            {
+                invocation.Console.Say($"The replacement by {other.Successor} is unfinished, so it comes first.");
+                await ReplaceAsync(other, []);
+                roll = await session.Changes.SurveyAsync(invocation.Cancellation);
+            }
+
+            await ReplaceAsync(wanted, superseded);
+
+            async Task ReplaceAsync(Replacement change, List<Replacement> ended)
+            {
+                var (name, urls, staysLearner) = change.Successor;
+                await session.RunAsync(change.Plan(roll, given), () =>
+                {
+                    FileOf(change).Write([new ListedMember("", name, urls, [], staysLearner)], change.OldName);
+                    ended.FindAll(one => roll.Find(one.OldId) is null).ForEach(one => FileOf(one).Delete());
+                });
+                FileOf(change).Delete();
+            }
+
+            UnfinishedChange FileOf(Replacement change) => new(invocation.Console, $"{Prefix(roll)}{change.OldId:x}");
         });
     }
 
-    private static NewMember Successor(Invocation invocation, ListedMember known)
+    private static string Prefix(MemberRoll roll) => $"replace-{roll.ClusterId:x}-";
+
+    private static IEnumerable<Replacement> ReadBegun(ProgramConsole console, MemberRoll roll)
+    {
+        foreach (var file in UnfinishedChange.List(console, Prefix(roll)).Order(StringComparer.Ordinal))
+        {
+            if (GoNumber.TryParseUInt64(file[Prefix(roll).Length..], 16, out var id, out _)
+                && new UnfinishedChange(console, file).Read() is ([var saved], var oldName))
+            {
+                yield return new Replacement(
+                    id, oldName, new NewMember(saved.Name, saved.PeerUrls, saved.IsLearner), IsResumed: true);
+            }
+        }
+    }
+
+    private static NewMember Successor(Invocation invocation, NewMember known)
     {
         var name = invocation.Changed(Name) ? invocation.Text(Name)
             : known.Name.Length > 0 ? known.Name
             : throw Arguments.Bad($"that member has never started, so give its successor a --{Name}");
         var urls = invocation.Changed(PeerUrls) ? invocation.Text(PeerUrls) : string.Join(',', known.PeerUrls);
-        return MemberSession.Joiner(name, urls) with { StaysLearner = known.IsLearner };
+        return MemberSession.Joiner(name, urls) with { StaysLearner = known.StaysLearner };
     }
-
-    private static ExitException Unknown(MemberRoll roll, string given) => new(
-        ExitCodes.Error,
-        VisibleText.Of(
-            $"no member has the ID {given}. The members are {string.Join(", ", roll.Members)}. If it was removed "
-            + "already, add its successor with etcdctl member add NAME --peer-urls=URLS --learner --promote"));
 }
