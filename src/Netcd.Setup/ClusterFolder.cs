@@ -1,6 +1,7 @@
 using Netcd.Base;
 using Netcd.Disk;
 using Netcd.Setup.Folders;
+using Netcd.Setup.Inheriting;
 using Netcd.Setup.Issuing;
 using Netcd.Setup.Plans;
 
@@ -16,15 +17,16 @@ public sealed class ClusterFolder : IDisposable
     public const string Variable = "NETCD_CLUSTER_DIR";
 
     private readonly IDiskFile _lock;
+    private readonly bool _recordsDays;
 
     /// <param name="disk">The disk.</param>
     /// <param name="root">The folder's absolute path.</param>
     /// <param name="now">The present time.</param>
-    /// <param name="validity">How long new certificates last.</param>
+    /// <param name="validity">How long new certificates last; null for the folder's own validity.</param>
     /// <exception cref="SetupException">It is no such folder, or another command uses it.</exception>
-    public ClusterFolder(IDisk disk, string root, DateTimeOffset now, TimeSpan validity)
+    public ClusterFolder(IDisk disk, string root, DateTimeOffset now, TimeSpan? validity)
     {
-        (Files, Now, Validity) = (new FolderDisk(disk, root), now, validity);
+        (Files, Now) = (new FolderDisk(disk, root), now);
         if (Files.Has(FolderNames.Unfinished))
         {
             throw new SetupException($"etcdutl init has not finished writing {root}. Run it again");
@@ -39,6 +41,9 @@ public sealed class ClusterFolder : IDisposable
         try
         {
             Plan = PlanFile.Read(Files.PathOf(FolderNames.Plan), Files.Read(FolderNames.Plan).Contents);
+            _recordsDays = Plan.Days is not null;
+            var days = Plan.Days ?? IssuedValidity.DaysOf(Files, Plan);
+            (Plan, Validity) = (Plan with { Days = days }, validity ?? TimeSpan.FromDays(days));
         }
         catch
         {
@@ -63,11 +68,14 @@ public sealed class ClusterFolder : IDisposable
     /// <summary>When a certificate that is issued now expires.</summary>
     public DateTimeOffset ValidUntil => IssuerOf(Plan).ValidUntil;
 
+    public TimeSpan Validity { get; }
+
+    /// <summary>The edits that were carried over to the members and clients added through this object.</summary>
+    public Inheritance Inherited { get; } = new();
+
     internal FolderDisk Files { get; }
 
     internal DateTimeOffset Now { get; }
-
-    private TimeSpan Validity { get; }
 
     /// <summary>Gives members and clients new keys and certificates, with the same names and hosts.</summary>
     /// <param name="names">Their names, or those of their folders; none for all.</param>
@@ -84,7 +92,10 @@ public sealed class ClusterFolder : IDisposable
         ClientFolder[] clients =
             [.. Clients.Where(one => names.Count == 0 || names.Contains(one.User) || names.Contains(one.Path))];
         var issuer = IssuerOf(Plan);
-        Files.Write([.. issuer.TrustOf(members, clients), .. issuer.PairsOf(members, clients)]);
+
+        // The renewal replaces the certificates from which the validity was inferred.
+        FolderFile[] record = _recordsDays ? [] : [new(FolderNames.Plan, PlanFile.Write(Plan))];
+        Files.Write([.. record, .. issuer.TrustOf(members, clients), .. issuer.PairsOf(members, clients)]);
         return (members, clients);
     }
 
@@ -103,7 +114,11 @@ public sealed class ClusterFolder : IDisposable
         var issuer = IssuerOf(Plan);
         var settings = ConfigurationText.Client(Plan, Root, client);
         FolderFile[] marker = hasCommonName ? [] : [ConfigurationText.Marker(client)];
-        FolderFile[] files = [.. issuer.TrustOf([], [client]), settings, .. marker, .. issuer.PairsOf([], [client])];
+        var trust = new SharedTrust(Files, issuer, Inherited).Extend(
+            issuer.TrustOf([], [client])[0],
+            Plan.Members.Select(static one => one.Name),
+            Clients.Select(static one => one.Path));
+        FolderFile[] files = [trust, settings, .. marker, .. issuer.PairsOf([], [client])];
         if (hasCommonName && Files.Has(client.Marker))
         {
             // An interrupted command has left it, or the operator has deleted only the certificate.
@@ -117,19 +132,20 @@ public sealed class ClusterFolder : IDisposable
     /// <summary>Writes the folder of a member that joins the running cluster.</summary>
     /// <param name="member">The new member.</param>
     /// <param name="replaced">The name of the member whose place it takes, which may be its own; null for none.</param>
-    public void AddMember(MemberHost member, string? replaced)
+    /// <param name="hasJoined">Whether it is in the cluster already, so that a folder of its name is its own.</param>
+    public void AddMember(MemberHost member, string? replaced, bool hasJoined = false)
     {
-        var configuration = $"{member.Name}/{FolderNames.Configuration}";
         var present = Plan.Members.FirstOrDefault(one => one.Name == member.Name);
+        var isComplete = Files.Has($"{member.Name}/{FolderNames.Configuration}");
 
-        // The plan is written before the member's files, so a repeated command finds the member in it.
-        var isRepeated = present == member && !Files.Has(configuration);
-        if (replaced is not null && !isRepeated)
-        {
-            _ = Find(replaced);
-        }
-
-        if (replaced != member.Name && !isRepeated && (present is not null || Files.IsTaken(member.Name)))
+        // The plan is written before the member's files, so a repeated command finds the member in it, and its
+        // predecessor among the former members.
+        var former = present == member ? Plan.FormerMembers.LastOrDefault(one => one.Name == replaced) : null;
+        former = replaced == member.Name || Plan.Members.All(one => one.Name != replaced) ? former : null;
+        var isRepeated = present == member && (!isComplete || hasJoined || former is not null);
+        var predecessor = replaced is null ? null : isRepeated ? former : Find(replaced);
+        var isTaken = present is not null || (!hasJoined && Files.IsTaken(member.Name));
+        if (replaced != member.Name && !isRepeated && isTaken)
         {
             throw new SetupException(present is null
                 ? $"{Files.PathOf(member.Name)} exists, but is no member's folder. Move it away, or use another name"
@@ -145,24 +161,25 @@ public sealed class ClusterFolder : IDisposable
         var plan = Plan with
         {
             Members = [.. Plan.Members.Where(one => one.Name != replaced && one.Name != member.Name), member],
+            FormerMembers =
+            [
+                .. Plan.FormerMembers.Where(one => one.Name != member.Name || one == former)
+                    .Union(Plan.Members.Where(one => one.Name == replaced && one != member)),
+            ],
         };
         plan.Check();
-        var issuer = IssuerOf(plan);
-        var unit = ConfigurationText.Unit(plan, member);
+
+        // A member that is joining, or has joined, keeps its configuration, which is the last of its files.
+        var own = NewMemberFiles.Of(this, plan, member, predecessor, Inherited);
 
         // Until its successor has joined, the only member is the only way to the cluster. A repeated command no longer
-        // knows that member, so the endpoints are written first, and then left alone.
+        // lists that member, so the endpoints are written first, and then left alone.
         var reachable = plan.Members.Count > 1 ? plan : plan with { Members = [.. Plan.Members.Union(plan.Members)] };
         Files.Write(
         [
             .. reachable.Members.Count > 1 ? Endpoints(reachable) : [],
             new FolderFile(FolderNames.Plan, PlanFile.Write(plan)),
-            .. issuer.TrustOf([member], []),
-            .. issuer.PairsOf([member], []),
-            .. Files.Has(unit.Path) ? [] : new[] { unit },
-            Files.Has(configuration)
-                ? Edited(member, ConfigurationText.Moved(plan, member))
-                : ConfigurationText.Member(plan, member, joins: true),
+            .. isComplete && replaced != member.Name ? own[..^1] : own,
         ]);
         Plan = plan;
     }
@@ -170,7 +187,12 @@ public sealed class ClusterFolder : IDisposable
     /// <summary>Stops issuing certificates for a member. Its folder stays.</summary>
     public void RemoveMember(string name)
     {
-        var plan = Plan with { Members = [.. Plan.Members.Except([Find(name)])] };
+        var member = Find(name);
+        var plan = Plan with
+        {
+            Members = [.. Plan.Members.Except([member])],
+            FormerMembers = [.. Plan.FormerMembers, member],
+        };
         plan.Check();
         Files.Write(Endpoints(plan));
         Save(plan);

@@ -90,7 +90,7 @@ public static class ClusterInit
             .. plan.Members.Select(member => ConfigurationText.Unit(plan, member)),
             .. plan.Members.Select(member => ConfigurationText.Member(plan, member, joins: false)),
             ConfigurationText.Client(plan, root, ClientFolder.Admin),
-            new FolderFile(FolderNames.Plan, PlanFile.Write(plan)),
+            new FolderFile(FolderNames.Plan, PlanFile.Write(plan with { Days = Math.Max(1, validity.Days) })),
         ];
     }
 

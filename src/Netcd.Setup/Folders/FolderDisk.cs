@@ -25,6 +25,9 @@ internal sealed class FolderDisk(IDisk disk, string root)
 
     public IReadOnlyList<string> List(string name) => HasFolder(name) ? disk.List(PathOf(name)) : [];
 
+    /// <summary>Returns null if there is no such file.</summary>
+    public LoadedFile? Find(string name) => disk.FileExists(PathOf(name)) ? Read(name) : null;
+
     public LoadedFile Read(string name)
     {
         using var file = disk.Open(PathOf(name), DiskOpenMode.Read);

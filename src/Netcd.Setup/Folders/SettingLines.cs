@@ -35,7 +35,7 @@ internal static class SettingLines
                 lines.AddRange(isSet ? [] : [setting]);
                 (isSet, isInValue) = (true, true);
             }
-            else if (line.Trim() is "" or ['#', ..] || !(isInValue &= line is [' ' or '\t', ..]))
+            else if (line.Trim() is "" or ['#', ..] || !(isInValue &= line is [' ' or '\t', ..] or ['-', ' ', ..]))
             {
                 lines.Add(line);
             }

@@ -1,6 +1,7 @@
 using System.Security.Cryptography;
 using Netcd.Setup.Folders;
 using Netcd.Setup.Plans;
+using Netcd.Tls.Certificates;
 using Netcd.Tls.Files;
 
 namespace Netcd.Setup.Issuing;
@@ -45,6 +46,11 @@ internal sealed class Issuer(ClusterPlan plan, Func<string, LoadedFile?> read, D
         .. members.Select(static one => one.Name).Concat(clients.Select(static one => one.Path))
             .Select(path => Trust($"{path}/{FolderNames.ClientTrust}", ForClients)),
     ];
+
+    /// <summary>Returns the CAs that the operator has added to a file. Ours have the token in their names.</summary>
+    public IEnumerable<Certificate> AddedTo(string path) =>
+        CertificateFile.ReadAll(read(path)?.Contents).Select(CertificateFile.TryParse).OfType<Certificate>()
+            .Where(one => !one.CommonName.StartsWith($"{plan.Token} ", StringComparison.Ordinal));
 
     /// <exception cref="SetupException">The CA's file is missing or damaged.</exception>
     public Authority AuthorityOf(string side, int generation)
@@ -93,11 +99,10 @@ internal sealed class Issuer(ClusterPlan plan, Func<string, LoadedFile?> read, D
             Issue(ForPeers, $"member {member.Name}", [member.Host, .. plan.ExtraHosts, .. Loopback])),
     ];
 
-    // CAs that the operator has added stay. Ours have the token in their names.
+    // CAs that the operator has added stay.
     private FolderFile Trust(string path, string side)
     {
-        var foreign = CertificateFile.ReadAll(read(path)?.Contents).Where(raw =>
-            CertificateFile.TryParse(raw)?.CommonName.StartsWith($"{plan.Token} ", StringComparison.Ordinal) == false);
+        var foreign = AddedTo(path).Select(static one => one.Raw.ToArray());
         var all = plan.Trusted.Select(one => AuthorityOf(side, one).Certificate.Raw.ToArray()).Concat(foreign);
         return new(path, string.Concat(all.Select(static raw => PemEncoding.WriteString("CERTIFICATE", raw) + "\n")));
     }

@@ -7,11 +7,19 @@ public sealed record ClusterPlan
 {
     public const int UsualClientPort = 2379;
     public const int UsualPeerPort = 2380;
+    public const int UsualDays = 365;
+    public const int DaysMax = 36500;
 
     // Far above the seven members that etcd recommends, and low enough for a quick answer.
     private const int MembersMax = 255;
 
     public required IReadOnlyList<MemberHost> Members { get; init; }
+
+    /// <summary>Those replaced or removed in the folder since the last rotation. They may still be running.</summary>
+    public IReadOnlyList<MemberHost> FormerMembers { get; init; } = [];
+
+    /// <summary>How long new certificates last. Null if the folder does not record it.</summary>
+    public int? Days { get; init; }
 
     public int ClientPort { get; init; } = UsualClientPort;
 
@@ -73,6 +81,7 @@ public sealed record ClusterPlan
                 ? $"other machines cannot reach {Members.First(static one => one.Host.IsLoopback)}"
             : ClientPort is < 1 or > ushort.MaxValue || PeerPort is < 1 or > ushort.MaxValue
                 ? $"a port is a number from 1 to {ushort.MaxValue}"
+            : Days is < 1 or > DaysMax ? $"\"days\" is a number from 1 to {DaysMax}"
             : ClientPort == PeerPort ? "the client port and the peer port must differ"
             : PathProblem(ConfigRoot) ?? PathProblem(DataRoot)
                 ?? (ConfigRoot.TrimEnd('/') == DataRoot.TrimEnd('/')

@@ -25,6 +25,12 @@ internal static class PlanFile
             json.WriteString("token", plan.Token);
             json.WriteNumber("generation", plan.Generation);
             json.WriteNumber("rotation", (int)plan.Rotation);
+            WriteList(json, "former-members", plan.FormerMembers);
+            if (plan.Days is { } days)
+            {
+                json.WriteNumber("days", days);
+            }
+
             json.WriteEndObject();
         }
 
@@ -67,6 +73,10 @@ internal static class PlanFile
             Token = Text(Field("token")),
             Generation = Field("generation").GetInt32(),
             Rotation = (RotationStep)Field("rotation").GetInt32(),
+            FormerMembers = root.TryGetProperty("former-members", out var former)
+                ? [.. former.EnumerateArray().Select(Text).Select(MemberHost.Parse)]
+                : [],
+            Days = root.TryGetProperty("days", out var days) ? days.GetInt32() : null,
         };
         return plan is { Generation: > 0, Rotation: >= RotationStep.None and <= RotationStep.DropOld }
             ? plan

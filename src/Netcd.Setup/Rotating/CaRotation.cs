@@ -16,7 +16,8 @@ public sealed class CaRotation(ClusterFolder folder)
         : folder.Plan.Rotation + 1;
 
     /// <summary>Asks the members whether they use the files of the last step, as the next one requires.</summary>
-    public async Task<IReadOnlyList<PortFinding>> CheckAsync(CancellationToken cancellation)
+    public async Task<IReadOnlyList<PortFinding>> CheckAsync(
+        IEnumerable<MemberHost> members, CancellationToken cancellation)
     {
         var plan = folder.Plan;
         if (plan.Rotation is not (RotationStep.TrustBoth or RotationStep.Reissue))
@@ -27,12 +28,12 @@ public sealed class CaRotation(ClusterFolder folder)
         var issuer = folder.IssuerOf(plan with { Rotation = RotationStep.Reissue });
         (string, int)[] ports = [(Issuer.ForClients, plan.ClientPort), (Issuer.ForPeers, plan.PeerPort)];
         var probes = new List<Task<PortFinding>>();
-        foreach (var member in plan.Members)
+        foreach (var member in members)
         {
             foreach (var (side, port) in ports)
             {
                 // Go etcd wants a peer to connect from a host that its certificate names, unless it names none.
-                var probe = new PortProbe(member, side, port, issuer.Issue(side, "rotation check", []));
+                var probe = new PortProbe(member, side, port, issuer.Issue(side, $"member {member.Name}", []));
                 int[] expected = Next == RotationStep.DropOld ? [plan.Generation + 1] : plan.Trusted;
                 probes.Add(probe.RunAsync([.. expected.Select(one => issuer.AuthorityOf(side, one))], cancellation));
             }
@@ -64,7 +65,8 @@ public sealed class CaRotation(ClusterFolder folder)
         {
             files.Delete(FolderNames.Authority(Issuer.ForClients, plan.Generation));
             files.Delete(FolderNames.Authority(Issuer.ForPeers, plan.Generation));
-            folder.Save(plan with { Generation = plan.Generation + 1, Rotation = RotationStep.None });
+            folder.Save(
+                plan with { Generation = plan.Generation + 1, Rotation = RotationStep.None, FormerMembers = [] });
         }
     }
 }

@@ -13,7 +13,7 @@ namespace Netcd.Setup.Rotating;
 /// <summary>Connects to one port of a member with a certificate of the new CA, and asks for its version.</summary>
 internal sealed class PortProbe(MemberHost member, string side, int port, byte[] pair)
 {
-    private static readonly TimeSpan TimeLimit = TimeSpan.FromSeconds(5);
+    public static readonly TimeSpan TimeLimit = TimeSpan.FromSeconds(5);
 
     /// <param name="issuers">One of them must have signed the member's certificate.</param>
     /// <param name="cancellation">Stops the probe.</param>
@@ -34,13 +34,10 @@ internal sealed class PortProbe(MemberHost member, string side, int port, byte[]
         }
     }
 
-    private async Task<PortState> AskAsync(Socket socket, Authority[] issuers, CancellationToken cancellation)
+    public static SslClientAuthenticationOptions Options(
+        MemberHost member, X509Certificate2 own, Func<X509Certificate, bool> accepts)
     {
-        var text = Encoding.ASCII.GetString(pair);
-        using var own = X509Certificate2.CreateFromPem(text, text);
-        var refusal = PortState.Unreachable;
-        await using var stream = new SslStream(new NetworkStream(socket));
-        var options = new SslClientAuthenticationOptions
+        return new SslClientAuthenticationOptions
         {
             TargetHost = member.Host.Text,
             ClientCertificateContext = SslStreamCertificateContext.Create(own, null, offline: true),
@@ -49,13 +46,34 @@ internal sealed class PortProbe(MemberHost member, string side, int port, byte[]
                 DisableCertificateDownloads = true,
                 RevocationMode = X509RevocationMode.NoCheck,
             },
-            RemoteCertificateValidationCallback = (_, shown, _, _) =>
-            {
-                var isExpected = shown is not null && IsIssuedBy(issuers, shown.GetRawCertData());
-                refusal = isExpected ? PortState.RefusesNewCa : PortState.ShowsOtherCertificate;
-                return isExpected;
-            },
+            RemoteCertificateValidationCallback = (_, shown, _, _) => shown is not null && accepts(shown),
         };
+    }
+
+    public static bool IsIssuedBy(Authority[] issuers, byte[] raw)
+    {
+        try
+        {
+            return issuers.Any(issuer => issuer.HasIssued(new Certificate(raw)));
+        }
+        catch (CryptographicException)
+        {
+            return false;
+        }
+    }
+
+    private async Task<PortState> AskAsync(Socket socket, Authority[] issuers, CancellationToken cancellation)
+    {
+        var text = Encoding.ASCII.GetString(pair);
+        using var own = X509Certificate2.CreateFromPem(text, text);
+        var refusal = PortState.Unreachable;
+        await using var stream = new SslStream(new NetworkStream(socket));
+        var options = Options(member, own, shown =>
+        {
+            var isExpected = IsIssuedBy(issuers, shown.GetRawCertData());
+            refusal = isExpected ? PortState.RefusesNewCa : PortState.ShowsOtherCertificate;
+            return isExpected;
+        });
         try
         {
             // In TLS 1.3, a client learns only from the first answer whether its certificate was accepted.
@@ -71,18 +89,6 @@ internal sealed class PortProbe(MemberHost member, string side, int port, byte[]
             return refusal == PortState.Unreachable && problem is AuthenticationException
                 ? PortState.RefusesNewCa
                 : refusal;
-        }
-    }
-
-    private static bool IsIssuedBy(Authority[] issuers, byte[] raw)
-    {
-        try
-        {
-            return issuers.Any(issuer => issuer.HasIssued(new Certificate(raw)));
-        }
-        catch (CryptographicException)
-        {
-            return false;
         }
     }
 }

@@ -289,6 +289,42 @@ public sealed class ClusterFolderTests
                 folder.Plan.Token, folder.Plan.Generation, folder.Plan.Rotation)));
     }
 
+    [Fact]
+    public void The_optional_fields_of_format_1_are_read()
+    {
+        var disk = Sample.Initialized();
+        disk.Put("ca/cluster.json", """
+            {"format": 1, "members": ["a=10.0.0.1"], "extra-hosts": [], "client-port": 1, "peer-port": 2, "config-root": "/c",
+             "data-root": "/d", "token": "t", "generation": 1, "rotation": 0, "former-members": ["b=10.0.0.2"], "days": 90}
+            """);
+
+        Change(disk, folder => Assert.Equal((90, "b=10.0.0.2"), (folder.Plan.Days, folder.Plan.FormerMembers.Single().ToString())));
+    }
+
+    [Theory]
+    [InlineData(30, true)]
+    [InlineData(30, false)]
+    [InlineData(3000, false)]
+    public void The_validity_of_init_outlasts_one_renewal_with_another(int days, bool isRecorded)
+    {
+        var disk = new SimDisk();
+        ClusterInit.Run(disk, Sample.Root, Sample.Plan(), Sample.Now, TimeSpan.FromDays(days));
+        disk.Put("ca/cluster.json", disk.Text("ca/cluster.json").Replace("days", isRecorded ? "days" : "unknown", StringComparison.Ordinal));
+        disk.Put("a/peer.pem", "damaged");
+        Change(disk, Changes["renew"]);
+
+        foreach (var name in "renew add-client add-member rotate rotate".Split(' '))
+        {
+            using var folder = new ClusterFolder(disk, Sample.Root, Sample.Now, null);
+            Changes[name](folder);
+            foreach (var (_, text) in disk.Files().Where(file => Path.GetFileName(file.Key) is "peer.pem" or "server.pem" or "client.pem"))
+            {
+                using var pair = Sample.Pair(text);
+                Assert.Equal(Sample.Now.AddDays(days).UtcDateTime, pair.NotAfter.ToUniversalTime());
+            }
+        }
+    }
+
     private static string Subject(SimDisk disk)
     {
         using var pair = Sample.Pair(disk.Text("clients/new/client.pem"));

@@ -11,6 +11,7 @@ namespace Netcd.Utl.Commands.Setup;
 internal static class CertsCommand
 {
     private const string Replace = "replace";
+    private const string Joined = "joined";
     private const string NoCommonName = "no-common-name";
 
     internal static Command Create()
@@ -24,6 +25,7 @@ internal static class CertsCommand
         command.PersistentFlags.Bool(Consent.Flag, false, "Carry out the plan of rotate-ca without asking");
         var addMember = Leaf("add-member <name=host>", "Writes the folder of a member that will join", AddMember);
         addMember.Flags.String(Replace, "", "The name of the member that it replaces, which may be its own");
+        addMember.Flags.Bool(Joined, false, "The member is in the cluster already, and only this folder lacks it");
         var addClient = Leaf("add-client <user>", "Makes a certificate for a client; its name is the user", AddClient);
         addClient.Flags.Bool(
             NoCommonName,
@@ -53,7 +55,7 @@ internal static class CertsCommand
                 run(invocation, folder);
             }),
         };
-        SetupWork.AddValidity(command);
+        SetupWork.AddOtherValidity(command);
         return command;
     }
 
@@ -62,7 +64,15 @@ internal static class CertsCommand
         var (members, clients) = folder.Renew(invocation.Arguments);
         var names = members.Select(static one => one.Name).Concat(clients.Select(static one => one.Path));
         invocation.Console.Say(
-            $"Renewed the certificates of {string.Join(", ", names)}. {Validity(invocation, folder)}");
+            $"Renewed the certificates of {string.Join(", ", names)}. {Validity(folder)}");
+        foreach (var former in folder.Plan.FormerMembers.Where(one => invocation.Arguments.Count == 0
+            && !names.Contains(one.Name) && Directory.Exists(Path.Join(folder.Root, one.Name))))
+        {
+            invocation.Console.Say(
+                $"Not renewed: {former}, which was replaced or removed here. If it is still in the cluster, take it "
+                + $"back with add-member --{Joined}. Otherwise you may delete its folder.");
+        }
+
         SetupWork.PrintCopies(invocation.Console, folder, members, clients, "Members need no restart.");
     }
 
@@ -72,7 +82,8 @@ internal static class CertsCommand
         var path = Path.Join(folder.Root, client.Path);
         invocation.Console.Say(
             $"Wrote a certificate {(client.HasCommonName ? "for the user" : "without a common name for")} "
-            + $"{client.User}. {Validity(invocation, folder)}");
+            + $"{client.User}. {Validity(folder)}");
+        PrintInherited(invocation.Console, folder);
         invocation.Console.Instruct(
             "Give the client its certificate, which is also its key file, and the CA:",
             $"{path}/{FolderNames.ClientPair}",
@@ -89,17 +100,28 @@ internal static class CertsCommand
     {
         var member = MemberHost.Parse(invocation.Arguments[0]);
         var replaced = invocation.Changed(Replace) ? invocation.Text(Replace) : null;
-        folder.AddMember(member, replaced);
+        var keepsUrl = folder.Plan.Members.Any(one => one.Name == replaced && one.Host == member.Host);
+        folder.AddMember(member, replaced, invocation.Bool(Joined));
         var url = ShellText.Quote(folder.Plan.PeerUrl(member));
-        invocation.Console.Say($"Wrote the folder of {member}. {Validity(invocation, folder)}");
+        invocation.Console.Say($"Wrote the folder of {member}. {Validity(folder)}");
+        PrintInherited(invocation.Console, folder);
+        if (invocation.Bool(Joined))
+        {
+            SetupWork.PrintCopies(
+                invocation.Console, folder, [member], [],
+                $"First check that {member.Name}/{FolderNames.Configuration} has the settings with which it runs.");
+            return;
+        }
+
         invocation.Console.Instruct(
             replaced is null
                 ? "Add the member to the cluster. That command says when to start it:"
-                : $"Replace {replaced}, with its ID from etcdctl member list. That says when to start the new one:",
+                : (keepsUrl ? $"Stop {replaced} if it still runs, and replace it. " : $"Replace {replaced}. ")
+                    + "That command says when to start the new member:",
             SetupWork.ReadSettings(folder.Root),
             replaced is null
                 ? $"etcdctl member add {member.Name} --peer-urls={url} --learner --promote"
-                : $"etcdctl member replace ID --name={member.Name} --peer-urls={url}");
+                : $"etcdctl member replace {replaced} --name={member.Name} --peer-urls={url}");
     }
 
     private static void RemoveMember(Invocation invocation, ClusterFolder folder)
@@ -111,9 +133,23 @@ internal static class CertsCommand
             + "expire or you run rotate-ca. If it is still in the cluster, run etcdctl member remove.");
     }
 
-    private static string Validity(Invocation invocation, ClusterFolder folder) =>
+    private static void PrintInherited(ProgramConsole console, ClusterFolder folder)
+    {
+        // The dashes tell these lines from commands.
+        if (folder.Inherited.Carried.Count > 0)
+        {
+            console.Instruct("Carried over:", folder.Inherited.Carried.Select(static one => $"- {one}"));
+        }
+
+        if (folder.Inherited.Open.Count > 0)
+        {
+            console.Instruct("Check these before you go on:", folder.Inherited.Open.Select(static one => $"- {one}"));
+        }
+    }
+
+    private static string Validity(ClusterFolder folder) =>
         $"Valid until {folder.ValidUntil:yyyy-MM-dd}"
-        + (folder.ValidUntil < TimeProvider.System.GetUtcNow() + SetupWork.Validity(invocation) - TimeSpan.FromDays(1)
+        + (folder.ValidUntil < TimeProvider.System.GetUtcNow() + folder.Validity - TimeSpan.FromDays(1)
             ? ", when the CA expires: replace it with rotate-ca."
             : ".");
 }

@@ -1,4 +1,3 @@
-using Netcd.Base;
 using Netcd.CommandLine;
 using Netcd.CommandLine.Output;
 using Netcd.Setup;
@@ -12,7 +11,6 @@ internal static class RotateCaCommand
 {
     private const string Step = "step";
     private const string AllSteps = "all-steps";
-    private const string SkipCheck = "skip-check";
 
     private const string Description = """
         Replaces the CAs for clients and for peers while the cluster runs. Each run takes one of three steps, and says
@@ -22,7 +20,8 @@ internal static class RotateCaCommand
           2. Give all members and clients new keys, with certificates of the new CAs.
           3. Trust only the new CAs, and delete the old ones.
 
-        Before steps 2 and 3 it connects to the members, and refuses if one lacks the files of the step before.
+        Before each step it connects to the members. It refuses if the folder lacks one of them, if one lacks the files
+        of the step before, or if it cannot tell.
         """;
 
     internal static Command Create()
@@ -36,8 +35,9 @@ internal static class RotateCaCommand
         command.Flags.Int(Step, 0, "The step to take, so that a repeated command goes no further (default: the next)");
         command.Flags.Bool(
             AllSteps, false, "Take all steps at once, for an expired CA. Old and new files refuse each other");
-        command.Flags.Bool(SkipCheck, false, "Do not ask the members whether they have the files of the step before");
-        SetupWork.AddValidity(command);
+        command.Flags.Bool(RotationCheck.SkipCheck, false, "Do not compare the folder with the running members");
+        command.Flags.List(RotationCheck.SkipMembers, [], "Go on even if the members with these names do not answer");
+        SetupWork.AddOtherValidity(command);
         return command;
     }
 
@@ -54,7 +54,7 @@ internal static class RotateCaCommand
         var first = rotation.Next;
         if (invocation.Changed(Step) && (RotationStep)invocation.Number(Step) is var asked && asked != first)
         {
-            Repeat(console, folder, asked, first);
+            Repeat(invocation, folder, asked, first);
             return;
         }
 
@@ -67,9 +67,13 @@ internal static class RotateCaCommand
         {
             console.Say("Members and clients with the old files and those with the new ones will refuse each other.");
         }
-        else if (!invocation.Bool(SkipCheck))
+
+        // Of an interrupted last step, only the deletion of the old CAs is left.
+        if (folder.Plan.Rotation != RotationStep.DropOld)
         {
-            Judge(console, await rotation.CheckAsync(invocation.Cancellation), first);
+            var again = Line(invocation, folder, isAll ? AllSteps : $"{Step}={(int)first}")
+                + (invocation.Bool(Consent.Flag) ? $" --{Consent.Flag}" : "");
+            await new RotationCheck(invocation, folder, again).RunAsync(isAll);
         }
 
         Consent.Require(invocation);
@@ -79,7 +83,7 @@ internal static class RotateCaCommand
         }
 
         console.Say($"Step {(int)last} of 3 is done.");
-        PrintNext(console, folder, last);
+        PrintNext(invocation, folder, last);
     }
 
     private static string Describe(RotationStep step) => step switch
@@ -89,7 +93,7 @@ internal static class RotateCaCommand
         _ => "Trust only the new CAs, and delete the old ones with their keys.",
     };
 
-    private static void Repeat(ProgramConsole console, ClusterFolder folder, RotationStep asked, RotationStep next)
+    private static void Repeat(Invocation invocation, ClusterFolder folder, RotationStep asked, RotationStep next)
     {
         var done = folder.Plan is { Rotation: RotationStep.None, Generation: > 1 } ? RotationStep.DropOld : next - 1;
         if (asked != done)
@@ -97,49 +101,26 @@ internal static class RotateCaCommand
             throw new SetupException($"the next step is {(int)next}, not {(int)asked}");
         }
 
-        console.Say($"Step {(int)done} of 3 is done already.");
-        PrintNext(console, folder, done);
+        invocation.Console.Say($"Step {(int)done} of 3 is done already.");
+        PrintNext(invocation, folder, done);
     }
 
-    private static void Judge(ProgramConsole console, IReadOnlyList<PortFinding> findings, RotationStep step)
-    {
-        foreach (var (member, side, state) in findings.Where(static one => one.State != PortState.Ready))
-        {
-            console.Say(state switch
-            {
-                PortState.Unreachable => $"Not checked: the {side} port of {member} does not answer from here.",
-                PortState.RefusesNewCa => $"Not ready: the {side} port of {member} does not trust the new CA.",
-                _ => $"Not ready: the {side} port of {member} has a certificate of another CA.",
-            });
-        }
+    // Only the second step issues certificates, so --days is passed on.
+    private static string Line(Invocation invocation, ClusterFolder folder, string flag) =>
+        $"{SetupWork.Certs(folder, "rotate-ca")} --{flag}"
+        + (invocation.Changed(SetupWork.Days) ? $" --{SetupWork.Days}={folder.Validity.Days}" : "");
 
-        if (findings.Any(static one => one.State is not (PortState.Ready or PortState.Unreachable)))
-        {
-            throw new SetupException(
-                $"some members do not use the files of step {(int)step - 1}. Copy their folders, and restart members "
-                + $"of Go etcd one at a time. --{Step}={(int)step - 1} prints the commands again");
-        }
-
-        if (findings.Count > 0)
-        {
-            console.Say(
-                $"{findings.Count(static one => one.State == PortState.Ready)} of {findings.Count} ports are ready. "
-                + $"Clients cannot be checked: those without the files of step {(int)step - 1} will be locked out.");
-        }
-    }
-
-    private static void PrintNext(ProgramConsole console, ClusterFolder folder, RotationStep done)
+    private static void PrintNext(Invocation invocation, ClusterFolder folder, RotationStep done)
     {
         SetupWork.PrintCopies(
-            console, folder, folder.Plan.Members, folder.Clients,
+            invocation.Console, folder, folder.Plan.Members, folder.Clients,
             done == RotationStep.Reissue
                 ? "Members need no restart."
                 : "Members of netcd need no restart. Restart those of Go etcd, one at a time.");
         if (done != RotationStep.DropOld)
         {
-            console.Instruct(
-                "Then take the next step:",
-                $"etcdutl certs rotate-ca --{SetupWork.Dir}={ShellText.Quote(folder.Root)} --{Step}={(int)done + 1}");
+            invocation.Console.Instruct(
+                "Then take the next step:", Line(invocation, folder, $"{Step}={(int)done + 1}"));
         }
     }
 }

@@ -13,13 +13,20 @@ namespace Netcd.Utl.Commands.Setup;
 internal static class SetupWork
 {
     public const string Dir = "dir";
+    public const string Days = "days";
 
-    private const string Days = "days";
-    private const int UsualDays = 365;
-    private const int DaysMax = 36500;
+    private const int DaysMax = ClusterPlan.DaysMax;
 
     public static void AddValidity(Command command) => command.Flags.Int(
-        Days, UsualDays, "How many days new certificates are valid, but no longer than their CA (10 years)");
+        Days, ClusterPlan.UsualDays,
+        "How many days new certificates are valid, but no longer than their CA (10 years)");
+
+    public static void AddOtherValidity(Command command) => command.Flags.Int(
+        Days, 0, "How many days the certificates of this command are valid (default: as given to init)");
+
+    /// <summary>Returns a command line of <c>certs</c> that works in any shell and directory.</summary>
+    public static string Certs(ClusterFolder folder, string arguments) =>
+        $"etcdutl certs {arguments} --{Dir}={ShellText.Quote(folder.Root)}";
 
     public static TimeSpan Validity(Invocation invocation) => invocation.Number(Days) is > 0 and <= DaysMax and var days
         ? TimeSpan.FromDays(days)
@@ -42,7 +49,8 @@ internal static class SetupWork
             : invocation.Console.Environment.GetValueOrDefault(ClusterFolder.Variable) is { Length: > 0 } named
                 ? Path.TrimEndingDirectorySeparator(Path.GetFullPath(named))
                 : Directory.GetCurrentDirectory();
-        return new ClusterFolder(RealDisk.Instance, root, TimeProvider.System.GetUtcNow(), Validity(invocation));
+        TimeSpan? validity = invocation.Changed(Days) ? Validity(invocation) : null;
+        return new ClusterFolder(RealDisk.Instance, root, TimeProvider.System.GetUtcNow(), validity);
     }
 
     /// <summary>Runs the body of a command, and ends the program with an error if it is refused or fails.</summary>
