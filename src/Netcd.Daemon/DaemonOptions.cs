@@ -85,6 +85,8 @@ internal sealed class DaemonOptions
 
     public string InitialClusterToken => _values.Text("initial-cluster-token");
 
+    public string StartMarksDirectory => _values.Text("start-marks-dir");
+
     public DiscoveryOptions Discovery { get; }
 
     public bool ForceNewCluster => _values.Bool("force-new-cluster");

@@ -219,6 +219,7 @@ public sealed class Member : IMember, IDisposable
         }
 
         lifetime.Failed = member.OnFailed;
+        StartMarks.Of(options)?.Write(member.Id);
         return member;
     }
 
@@ -266,7 +267,8 @@ public sealed class Member : IMember, IDisposable
         var options = _core.Options;
         if (options.Transport is { } transport)
         {
-            new PeerEntrance(_core, _peerIntake, _leaving).Start(transport, _boot.Remotes);
+            var claim = new RemovalClaim(_core, _leaving, () => _intake.ReadIndexAsync());
+            new PeerEntrance(_core, _peerIntake, claim).Start(transport, _boot.Remotes);
             _roster?.Become(_boot.Peers);
         }
 

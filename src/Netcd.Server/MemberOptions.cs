@@ -35,6 +35,9 @@ public sealed record MemberOptions
 
     public string InitialClusterToken { get; init; } = FlagDefaults.ClusterToken;
 
+    /// <summary>--start-marks-dir as an absolute path; null for none.</summary>
+    public string? StartMarksDirectory { get; init; }
+
     /// <summary>--initial-cluster-state: true for <c>new</c>.</summary>
     public bool IsNewCluster { get; init; } = true;
 

@@ -16,6 +16,13 @@ public sealed class StartCommands(ClusterPlan plan, string root)
         : $"rsync -a --chown=etcd:etcd {Source(member)} "
             + ShellText.Quote($"root@{member.Host.InUrl}:{plan.ConfigRoot}/");
 
+    /// <summary>Copies a member's start marks to its folder, from which a machine is installed again.</summary>
+    public string FetchMarks(MemberHost member) => "rsync -r "
+        + ShellText.Quote(
+            $"{(member.Host.IsLoopback ? "" : $"root@{member.Host.InUrl}:")}{plan.ConfigFolder(member)}/"
+            + ConfigurationText.Marks)
+        + $" {Source(member)}";
+
     /// <summary>Returns the copy, if one is needed, and the start.</summary>
     public IEnumerable<string> CopyAndStart(MemberHost member) =>
         IsInPlace ? [Start(member)] : [Copy(member), Start(member)];

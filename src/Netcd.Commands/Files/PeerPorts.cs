@@ -11,24 +11,28 @@ internal static class PeerPorts
 
     private static readonly TimeSpan TimeLimit = TimeSpan.FromSeconds(2);
 
-    public static async Task<bool> AcceptsAsync(string peerUrl)
-    {
-        using var limit = new CancellationTokenSource(TimeLimit);
-        using var socket = new Socket(SocketType.Stream, ProtocolType.Tcp);
-        try
-        {
-            if (!Uri.TryCreate(peerUrl, UriKind.Absolute, out var url) || url.Scheme is not ("http" or "https"))
-            {
-                return false;
-            }
+    // A member that fails at its start, and is restarted again and again, opens its port for a moment each time.
+    private static readonly TimeSpan SecondLook = TimeSpan.FromMilliseconds(700);
 
-            await socket.ConnectAsync(url.IdnHost, url.Port, limit.Token);
-            return true;
-        }
-        catch (Exception problem) when (problem is SocketException or OperationCanceledException or ArgumentException)
+    /// <summary>Adds the members whose peer ports are open, and doubts about those out of reach.</summary>
+    /// <param name="census">What is known so far.</param>
+    /// <param name="gone">The names or IDs of members that are switched off.</param>
+    public static async Task<Census> ProbeAsync(Census census, IReadOnlyList<string> gone)
+    {
+        var found = await Task.WhenAll(census.Members.Where(static one => !one.Runs).Select(async member =>
         {
-            return false;
-        }
+            // A firewall may refuse the peer port alone. A shared client URL, such as a load balancer's, tells nothing.
+            var own = member.Listed.ClientUrls.Except(
+                census.Members.Where(one => one != member).SelectMany(static one => one.Listed.ClientUrls));
+            var clients = Task.WhenAll(own.Select(ConnectTwiceAsync));
+            var peers = await Task.WhenAll(member.Listed.PeerUrls.Select(ConnectTwiceAsync));
+            var serves = (await clients).Any(static one => one.IsOpen);
+            var doubt = peers.Select(static one => one.Doubt).FirstOrDefault(static one => one.Length > 0)
+                ?? (serves ? "only its client port is open" : "");
+            return (member.Listed.Id, IsOpen: peers.Any(static one => one.IsOpen), Doubt: doubt);
+        }));
+        return census.WithRunning([.. found.Where(static one => one.IsOpen).Select(static one => one.Id)]).WithDoubts(
+            found.DistinctBy(static one => one.Id).ToDictionary(static one => one.Id, static one => one.Doubt), gone);
     }
 
     /// <summary>
@@ -56,6 +60,43 @@ internal static class PeerPorts
             or InvalidOperationException or KeyNotFoundException or FormatException)
         {
             return false;
+        }
+    }
+
+    private static async Task<(bool IsOpen, string Doubt)> ConnectTwiceAsync(string address)
+    {
+        if (await ConnectAsync(address) is { IsOpen: false } closed)
+        {
+            return closed;
+        }
+
+        await Task.Delay(SecondLook);
+        return await ConnectAsync(address);
+    }
+
+    // Only a refusal shows that the machine is there, and that the member does not run.
+    private static async Task<(bool IsOpen, string Doubt)> ConnectAsync(string address)
+    {
+        using var limit = new CancellationTokenSource(TimeLimit);
+        using var socket = new Socket(SocketType.Stream, ProtocolType.Tcp);
+        try
+        {
+            if (!Uri.TryCreate(address, UriKind.Absolute, out var url) || url.Scheme is not ("http" or "https"))
+            {
+                return (false, "it has no TCP address");
+            }
+
+            await socket.ConnectAsync(url.IdnHost, url.Port, limit.Token);
+            return (true, "");
+        }
+        catch (Exception problem) when (problem is SocketException or OperationCanceledException or ArgumentException)
+        {
+            return (false, problem switch
+            {
+                SocketException { SocketErrorCode: SocketError.ConnectionRefused } => "",
+                OperationCanceledException => "no answer",
+                _ => problem.Message.TrimEnd('.'),
+            });
         }
     }
 }

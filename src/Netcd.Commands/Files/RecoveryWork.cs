@@ -17,6 +17,8 @@ namespace Netcd.Commands.Files;
 public sealed class RecoveryWork(Invocation invocation, string dataDirectory, string walDirectory)
 {
     public const string Lost = "lost";
+    public const string Gone = "gone";
+    public const string Expect = "expect";
     public const string Bump = "bump-revision";
 
     public string DataDirectory { get; } = Absolute(dataDirectory);
@@ -26,80 +28,96 @@ public sealed class RecoveryWork(Invocation invocation, string dataDirectory, st
     public static void AddFlags(Command command)
     {
         command.Flags.List(Lost, [], "Names or IDs of members that count as lost although their ports answer");
+        command.Flags.List(Gone, [], "Names or IDs of members that cannot be reached, and that stay switched off");
         command.Flags.UInt64(
             Bump, 0, "How much to raise the revision. A second attempt needs more (default: to the next billion)");
     }
 
-    /// <summary>Adds the members whose peer ports accept connections, and takes away those of <c>--lost</c>.</summary>
+    /// <summary>Ends the command if there is an objection.</summary>
+    public static void Refuse(Objection? objection)
+    {
+        if (objection is not null)
+        {
+            throw new ExitException(ExitCodes.Error, $"{objection}");
+        }
+    }
+
+    /// <summary>Returns those of the flags that were given, each after a space, and quoted for a shell.</summary>
+    public static string Repeat(Invocation invocation, string[] lists, params string[] others)
+    {
+        // The items of a list are read as CSV.
+        static string Item(string text) =>
+            text.AsSpan().ContainsAny(",\"") ? $"\"{text.Replace("\"", "\"\"", StringComparison.Ordinal)}\"" : text;
+        return string.Concat(lists.Concat(others).Where(invocation.Changed).Select(flag =>
+            $" --{flag}=" + ShellText.Quote(
+                lists.Contains(flag) ? string.Join(',', invocation.List(flag).Select(Item)) : invocation.Text(flag))));
+    }
+
+    /// <summary>Adds what the members' ports tell, and takes away the members of <c>--lost</c>.</summary>
     public static async Task<Census> CompleteAsync(Invocation invocation, Census census)
     {
-        var lost = invocation.List(Lost);
-        if (lost.FirstOrDefault(name => !census.Members.Any(one => one.IsNamed(name))) is { } unknown)
+        foreach (var flag in new[] { Lost, Gone })
         {
-            throw new ExitException(
-                ExitCodes.BadArguments,
-                VisibleText.Of($"--{Lost}: {unknown} is none of the members {string.Join(", ", census.Members)}"));
-        }
-
-        var open = await Task.WhenAll(census.Members.Where(static one => !one.Runs).SelectMany(static one =>
-            one.Listed.PeerUrls.Select(async url => await PeerPorts.AcceptsAsync(url) ? one.Listed.Id : "")));
-        return census.WithRunning(open).Without(lost);
-    }
-
-    /// <summary>Ends the command if a recovery is not needed, because it could only lose writes.</summary>
-    public static void RefuseQuorum(Census census, string advice = "")
-    {
-        var voters = census.Survivors.Where(static one => !one.Listed.IsLearner).ToList();
-        var stopped = voters.Where(static one => !one.Runs).ToList();
-        advice = advice.Length > 0 ? advice
-            : stopped.Count > 0 ? $"Start {string.Join(", ", stopped)}, and nothing is lost"
-            : "Run etcdctl doctor";
-        if (census.CouldHaveQuorum)
-        {
-            throw Refusal(
-                $"a quorum lives: it needs {census.Quorum} of {census.Voters} voters, and {string.Join(", ", voters)} "
-                + $"survive. {advice}. If one of them is beyond repair, name it with --{Lost}. If one is recovered "
-                + "already, do not recover another: add it to that cluster");
-        }
-    }
-
-    /// <summary>Finds the other members that run, and ends the command if they must not be left behind.</summary>
-    public async Task<Census> CheckOthersAsync(SurvivorFiles files)
-    {
-        var log = files.Log;
-        MemberFate[] listed = [.. log.Members.Select(static one => new MemberFate(one, Runs: false, Last: null))];
-        var census = await CompleteAsync(invocation, new Census(log.ClusterId, HasQuorum: false, listed));
-        foreach (var url in log.Members.SelectMany(static one => one.PeerUrls).Where(IsWorthAsking))
-        {
-            if (await PeerPorts.IsRecoveredAsync(url, log))
+            if (invocation.List(flag).FirstOrDefault(name => !census.Members.Any(one => one.IsNamed(name))) is { } odd)
             {
-                throw Refusal($"the cluster is recovered already, at {url}. Add this member to it, without its data");
+                throw new ExitException(
+                    ExitCodes.BadArguments,
+                    VisibleText.Of($"--{flag}: {odd} is none of the members {string.Join(", ", census.Members)}"));
             }
         }
 
-        // A member whose recovery has begun cannot start, so it adds nothing to the others.
-        RefuseQuorum(
-            files.IsInterrupted ? census.Without([log.MemberId]) : census.With([log]),
-            files.IsInterrupted ? $"Leave this recovery, and run etcdctl member replace {log.MemberId}" : "");
-        return census.With([log]);
+        return (await PeerPorts.ProbeAsync(census, invocation.List(Gone))).Without(invocation.List(Lost));
+    }
 
-        bool IsWorthAsking(string url) => census.Members.Any(one => one.Listed.PeerUrls.Contains(url)
-            && (one.Runs || invocation.List(Lost).Any(one.IsNamed)));
+    /// <summary>Returns the members of a log, with what their ports tell. The log's own member is not asked.</summary>
+    public async Task<Census> FindOthersAsync(SurvivorLog log) => (await CompleteAsync(
+        invocation,
+        new Census(
+            log.ClusterId,
+            HasQuorum: false,
+            [.. log.Members.Select(one => new MemberFate(one, Runs: one.Id == log.MemberId, Last: null))])))
+        .With([log]);
+
+    /// <summary>Ends the command unless these are the chosen files, and the others may be left behind.</summary>
+    public async Task<Census> CheckAsync(SurvivorLog log, Choice? choice, RecoveryAdvice advice)
+    {
+        Refuse(choice is null ? null : DirectoryRules.FindMismatch(choice, log));
+        var census = await FindOthersAsync(log);
+        foreach (var url in census.Members.Where(one => one.Listed.Id != log.MemberId && (one.Runs || IsLost(one)))
+            .SelectMany(static one => one.Listed.PeerUrls))
+        {
+            Refuse(await PeerPorts.IsRecoveredAsync(url, log)
+                ? new Objection($"the cluster is recovered already, at {url}", DirectoryRules.Compare(log, advice))
+                : null);
+        }
+
+        Refuse(DirectoryRules.Judge(census, log, choice?.Compared ?? [], advice));
+        return census;
     }
 
     public Task<SurvivorFiles> ReadAsync() => LookAsync(static recovery => recovery.Read());
 
-    public Task<RecoveredMember> TryAsync() => LookAsync(static recovery => recovery.Try());
+    /// <summary>Applies the log in memory, and ends the command if the result falls short of the choice.</summary>
+    public async Task<RecoveredMember> TryAsync(Choice? choice)
+    {
+        var trial = await LookAsync(static recovery => recovery.Try());
+        Refuse(choice is null ? null : DirectoryRules.FindShortfall(choice, trial.Revision));
+        return trial;
+    }
 
-    public async Task<RecoveredMember> RecoverAsync()
+    /// <summary>Puts the old files back, and returns their copy.</summary>
+    public Task<string> UndoAsync() => LookAsync(static recovery => recovery.Undo());
+
+    public async Task<RecoveredMember> RecoverAsync(Choice? choice, RecoveryAdvice advice)
     {
         // Members may have come back while the command waited.
-        await CheckOthersAsync(await ReadAsync());
+        var census = await CheckAsync((await ReadAsync()).Log, choice, advice);
+        string[] seen = [.. choice?.Compared ?? [], .. census.Members.Where(IsLost).Select(one => one.Listed.Id)];
         var id = new MemberId(BitConverter.ToUInt64(RandomNumberGenerator.GetBytes(sizeof(ulong))) | 1);
         var results = new List<RecoveredMember>();
         await OfflineWork.RunInterruptiblyAsync(invocation, (tools, cancellation) =>
         {
-            results.Add(Recovery(tools with { Log = new WarningLog(invocation.Console) }).Run(id, cancellation));
+            results.Add(Recovery(tools with { Log = new WarningLog(invocation.Console) }, seen).Run(id, cancellation));
             return Task.CompletedTask;
         });
         var result = results[0];
@@ -110,15 +128,16 @@ public sealed class RecoveryWork(Invocation invocation, string dataDirectory, st
         return result;
     }
 
-    private static ExitException Refusal(string text) => new(ExitCodes.Error, VisibleText.Of(text));
-
     private static string Absolute(string path) =>
         Path.TrimEndingDirectorySeparator(Path.GetFullPath(SystemPath.Of(path)));
 
-    private MemberRecovery Recovery(OfflineTools tools) =>
+    private bool IsLost(MemberFate member) => invocation.List(Lost).Any(member.IsNamed);
+
+    private MemberRecovery Recovery(OfflineTools tools, params IReadOnlyList<string> seen) =>
         new(tools, DataDirectory, walDirectory.Length > 0 ? Absolute(walDirectory) : null)
         {
             Bump = invocation.Unsigned(Bump),
+            Seen = seen,
         };
 
     // A signal ends the process as usual.

@@ -103,6 +103,9 @@ internal static class FlagTable
         },
         new("initial-cluster-token", FlagKind.String, FlagDefaults.ClusterToken, "initial-cluster-token", "Clustering",
             "Token from which the cluster's ID is derived. Clusters with different tokens never mix."),
+        new("start-marks-dir", FlagKind.String, "", "start-marks-dir", "Clustering",
+            "Directory, apart from the data, in which the member notes that it has started. After a loss of its data, "
+            + "it then refuses to found its cluster again. Go etcd does not have this flag."),
         new("advertise-client-urls", FlagKind.UrlList, FlagDefaults.ClientUrl, "advertise-client-urls", "Clustering",
             "Client URLs of this member that clients connect to. Required if --listen-client-urls is set."),
         new("discovery", FlagKind.String, "", "discovery", "Clustering",

@@ -95,6 +95,9 @@ internal static class MemberSettings
         DataDirectory = data,
         WalDirectory = wal,
         IsNewCluster = options.InitialClusterState == "new",
+        StartMarksDirectory = options.StartMarksDirectory is { Length: > 0 } marks
+            ? Path.TrimEndingDirectorySeparator(Path.GetFullPath(marks))
+            : null,
         ForceNewCluster = options.ForceNewCluster,
         AdvertiseClientUrls = [.. options.AdvertiseClientUrls.Select(url => url.Text)],
         AdvertisePeerUrls = [.. options.AdvertisePeerUrls.Select(url => url.Text)],

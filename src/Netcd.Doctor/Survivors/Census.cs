@@ -14,6 +14,12 @@ public sealed record Census(string ClusterId, bool HasQuorum, IReadOnlyList<Memb
     /// <summary>If false, nobody has listed the members, so nothing can be decided.</summary>
     public bool IsListed { get; init; } = true;
 
+    public IReadOnlyList<SampleVerdict> Verdicts { get; init; } = [];
+
+    /// <summary>The alarms that any survivor knows. One that is behind may not have heard of the newest.</summary>
+    public IReadOnlyList<RaisedAlarm> Alarms =>
+        [.. Members.SelectMany(static one => one.State?.Alarms ?? []).Distinct()];
+
     public IReadOnlyList<MemberFate> Survivors => [.. Members.Where(static one => one.Survives)];
 
     public int Voters => Members.Count(static one => !one.Listed.IsLearner);
@@ -29,11 +35,13 @@ public sealed record Census(string ClusterId, bool HasQuorum, IReadOnlyList<Memb
 
     /// <summary>
     /// The survivors, the best first. Raft's voters compare logs in this way (section 5.4.1 of the paper). The commit
-    /// index would mislead: a follower learns of a commit after the client.
+    /// index would mislead: a follower learns of a commit after the client. Members with damaged data come last.
     /// </summary>
     public IReadOnlyList<MemberFate> Ranking =>
     [
-        .. Survivors.OrderByDescending(static one => one.Last?.Term).ThenByDescending(static one => one.Last?.Index)
+        .. Survivors.OrderBy(IsCorrupt)
+            .ThenByDescending(static one => one.Last?.Term).ThenByDescending(static one => one.Last?.Index)
+            .ThenBy(one => Alarms.Any(alarm => alarm.MemberId == one.Listed.Id))
             .ThenBy(static one => one.Listed.IsLearner).ThenBy(static one => one.Listed.Name, StringComparer.Ordinal),
     ];
 
@@ -41,6 +49,8 @@ public sealed record Census(string ClusterId, bool HasQuorum, IReadOnlyList<Memb
     public string Reason => Ranking switch
     {
         [var only] => $"{only} is the only survivor.",
+        [var best, var next, ..] when IsCorrupt(next) && !IsCorrupt(best) =>
+            $"{best} is the only survivor that the CORRUPT alarm does not name.",
         [var best, var next, ..] when best.Last == next.Last =>
             $"{best} and {next} have the same log, and no survivor has a newer one.",
         [var best, var next, ..] when best.Last?.Term != next.Last?.Term =>
@@ -64,18 +74,58 @@ public sealed record Census(string ClusterId, bool HasQuorum, IReadOnlyList<Memb
             IsListed = view.HasMemberList || stored.Count > 0,
         };
 
-        MemberFate FateOf(ListedMember member) =>
-            new(member, view.Members.Any(seen => seen.Id == member.Id && seen.Runs), LastOf(view, member.Id));
+        MemberFate FateOf(ListedMember member) => view.Answering.FirstOrDefault(one => one.Id == member.Id) is { } own
+            ? new(member, Runs: true, LastOf(own))
+            {
+                Live = StateOf(own),
+                Endpoint = own.Member.Endpoint,
+                HasQuorum = own.Member.HasQuorum,
+            }
+            : new(member, view.Members.Any(seen => seen.Id == member.Id && seen.Runs), Last: null);
     }
 
-    /// <summary>Adds what files have shown. A running member's own answer is newer than that.</summary>
-    public Census With(IEnumerable<SurvivorLog> logs) => logs.Aggregate(this, static (census, log) => census with
+    public MemberFate? Find(string id) => Members.FirstOrDefault(one => one.Listed.Id == id);
+
+    public bool IsCorrupt(MemberFate member) => Alarms.Contains(new RaisedAlarm(RaisedAlarm.Corrupt, member.Listed.Id));
+
+    /// <summary>
+    /// Adds what files have shown. A running member's own answer is newer than that, and of two reports of one member,
+    /// the one with the later end counts, or else the one that was given later.
+    /// </summary>
+    public Census With(IEnumerable<SurvivorLog> logs) => logs.OrderBy(static one => (one.Last.Term, one.Last.Index))
+        .Reverse().DistinctBy(static one => one.MemberId).Aggregate(this, static (census, log) => census with
+        {
+            Members = census.Find(log.MemberId) is { } known
+                ? [.. census.Members.Select(one => one == known ? WithLog(one, log) : one)]
+                : [.. census.Members, WithLog(new(new ListedMember(log.MemberId, "", [], [], true), false, null), log)],
+        });
+
+    /// <summary>Counts the member that an interrupted run has chosen, and has had stopped, as a survivor.</summary>
+    public Census WithChosen(Choice earlier) => this with
     {
-        Members = census.Members.Any(one => one.Listed.Id == log.MemberId)
-            ? [.. census.Members.Select(one =>
-                one.Listed.Id == log.MemberId ? one with { Last = one.Last ?? log.Last } : one)]
-            : [.. census.Members, new MemberFate(new ListedMember(log.MemberId, "", [], [], true), false, log.Last)],
-    });
+        Members =
+        [
+            .. Members.Select(one => one.Listed.Id != earlier.MemberId
+                ? one
+                : one with { Chosen = earlier, Last = earlier.Last.Term > 0 ? earlier.Last : null }),
+        ],
+    };
+
+    /// <summary>Notes that a member may have been recovered since its report was made.</summary>
+    public Census WithRecovered(string id) =>
+        Find(id)?.Stored is { } log ? With([log with { IsRecovered = true }]) : this;
+
+    /// <summary>Notes why members may run although they do not answer, unless the operator knows better.</summary>
+    /// <param name="doubts">The reasons, by ID.</param>
+    /// <param name="gone">The names or IDs of members that are switched off.</param>
+    public Census WithDoubts(IReadOnlyDictionary<string, string> doubts, IReadOnlyList<string> gone) => this with
+    {
+        Members =
+        [
+            .. Members.Select(one =>
+                one with { Doubt = gone.Any(one.IsNamed) ? "" : doubts.GetValueOrDefault(one.Listed.Id, "") }),
+        ],
+    };
 
     /// <summary>Counts members as running, because their peer ports accept connections.</summary>
     public Census WithRunning(IReadOnlyCollection<string> ids) =>
@@ -87,10 +137,30 @@ public sealed record Census(string ClusterId, bool HasQuorum, IReadOnlyList<Memb
         Members = [.. Members.Select(one => names.Any(one.IsNamed) ? new MemberFate(one.Listed, false, null) : one)],
     };
 
-    // Only netcd tells where its log ends.
-    private static LogPosition? LastOf(ClusterView view, string id) =>
-        view.Answering.FirstOrDefault(one => one.Id == id) is { } member
-        && member.Metric(MetricNames.LastIndex) is >= 0 and var index
+    // A report is outdated if its member has applied more since.
+    private static MemberFate WithLog(MemberFate member, SurvivorLog log) => member with
+    {
+        Last = member.Last ?? (member.Live?.AppliedMin > log.Last.Index ? null : log.Last),
+        Stored = log,
+    };
+
+    // A status is not one moment, so its indexes say something of its revision only while that stands still.
+    private static AppliedState StateOf(AnsweringMember member)
+    {
+        var (first, last) = (member.FirstStatus, member.Status);
+        var isSteady = !ReferenceEquals(first, last) && first.Revision == last.Revision;
+        return new AppliedState(
+            isSteady ? (ulong)first.AppliedIndex : 0,
+            isSteady ? (ulong)Math.Max(last.CommittedIndex, last.AppliedIndex) : ulong.MaxValue,
+            last.Revision)
+        {
+            Alarms = last.Alarms,
+        };
+    }
+
+    // Only netcd tells where its log ends. If the log has lost its end, the database is newer, and only the files tell.
+    private static LogPosition? LastOf(AnsweringMember member) =>
+        member.Metric(MetricNames.LastIndex) is >= 0 and var index && index >= member.FirstStatus.AppliedIndex
         && member.Metric(MetricNames.LastTerm) is >= 0 and var term
             ? new LogPosition((ulong)index, (ulong)term)
             : null;

@@ -9,7 +9,41 @@ namespace Netcd.Doctor.Survivors;
 /// <param name="Last">The last entry of its log; null if that is unknown.</param>
 public sealed record MemberFate(ListedMember Listed, bool Runs, LogPosition? Last)
 {
-    public bool Survives => Runs || Last is not null;
+    /// <summary>What it has answered; null if it gave no status.</summary>
+    public AppliedState? Live { get; init; }
+
+    /// <summary>Where it has answered.</summary>
+    public string Endpoint { get; init; } = "";
+
+    /// <summary>Whether it has confirmed a linearizable read.</summary>
+    public bool HasQuorum { get; init; }
+
+    /// <summary>What its files have shown; null if nobody has read them.</summary>
+    public SurvivorLog? Stored { get; init; }
+
+    /// <summary>Why it may run although it does not answer; empty if its machine says that it does not.</summary>
+    public string Doubt { get; init; } = "";
+
+    /// <summary>The choice of an interrupted run, if nothing else is known of it. It may be recovered by now.</summary>
+    public Choice? Chosen { get; init; }
+
+    public AppliedState? State => Live ?? Stored?.State;
+
+    public bool Survives => Runs || Last is not null || Chosen is not null;
+
+    public bool IsUnknown => !Survives && Doubt.Length > 0;
+
+    /// <summary>False if only its own files know it.</summary>
+    public bool IsListed => Listed.PeerUrls.Count + Listed.ClientUrls.Count + Listed.Name.Length > 0;
+
+    /// <summary>What names it in the list of a flag.</summary>
+    public string Word =>
+        Listed.Name.Length > 0 && Listed.Name.All(static c => char.IsAsciiLetterOrDigit(c) || c is '-' or '_' or '.')
+            ? Listed.Name
+            : Listed.Id;
+
+    public bool IsAheadOf(MemberFate other) => Last is { } own && other.Last is { } theirs
+        && (own.Term, own.Index).CompareTo((theirs.Term, theirs.Index)) > 0;
 
     public bool IsNamed(string nameOrId) => Listed.Id == nameOrId || (Listed.Name == nameOrId && nameOrId.Length > 0);
 

@@ -19,10 +19,20 @@ namespace Netcd.Doctor.Survivors;
 public sealed record SurvivorLog(
     string ClusterId, string MemberId, LogPosition Last, IReadOnlyList<ListedMember> Members)
 {
-    private const byte Format = 1;
+    private const byte Format = 2;
+    private const byte FormatWithoutState = 1;
 
     // Enough for hundreds of members with long names.
     private const int ListBytesMax = 1 << 20;
+
+    /// <summary>What its database has; null if that is unknown.</summary>
+    public AppliedState? State { get; init; }
+
+    /// <summary>Whether a recovery of these files may have begun. The other values are from before it.</summary>
+    public bool IsRecovered { get; init; }
+
+    public MemberFate Self =>
+        new(Members.FirstOrDefault(one => one.Id == MemberId) ?? new(MemberId, "", [], [], false), Runs: false, Last);
 
     private string Head => $"{ClusterId}:{MemberId}:{Last.Term}:{Last.Index}";
 
@@ -56,6 +66,8 @@ public sealed record SurvivorLog(
         using (var writer = new BinaryWriter(new DeflateStream(packed, CompressionLevel.SmallestSize, leaveOpen: true)))
         {
             writer.Write(Format);
+            writer.Write(IsRecovered);
+            WriteState(writer);
             foreach (var member in Members)
             {
                 writer.Write(ulong.Parse(member.Id, NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture));
@@ -68,6 +80,45 @@ public sealed record SurvivorLog(
 
         var list = packed.ToArray();
         return $"{Head}:{Base64Url.EncodeToString([.. list, .. ChecksumOf(list)])}";
+    }
+
+    private static AppliedState? ReadState(BinaryReader reader)
+    {
+        T[] Items<T>(Func<T> read) => [.. Enumerable.Range(0, reader.ReadUInt16()).Select(_ => read())];
+        return !reader.ReadBoolean() ? null : new(reader.ReadUInt64(), reader.ReadUInt64(), reader.ReadInt64())
+        {
+            Alarms = Items(() => new RaisedAlarm(reader.ReadString(), reader.ReadString())),
+            Samples = Items(() =>
+                new KeySample(reader.ReadBytes(reader.ReadUInt16()), reader.ReadInt64(), reader.ReadUInt16())),
+        };
+    }
+
+    private void WriteState(BinaryWriter writer)
+    {
+        writer.Write(State is not null);
+        if (State is null)
+        {
+            return;
+        }
+
+        writer.Write(State.AppliedMin);
+        writer.Write(State.AppliedMax);
+        writer.Write(State.Revision);
+        writer.Write(ushort.CreateSaturating(State.Alarms.Count));
+        foreach (var alarm in State.Alarms.Take(ushort.MaxValue))
+        {
+            writer.Write(alarm.Kind);
+            writer.Write(alarm.MemberId);
+        }
+
+        writer.Write((ushort)State.Samples.Count);
+        foreach (var sample in State.Samples)
+        {
+            writer.Write((ushort)sample.Key.Length);
+            writer.Write(sample.Key);
+            writer.Write(sample.Revision);
+            writer.Write(sample.Check);
+        }
     }
 
     private byte[] ChecksumOf(ReadOnlySpan<byte> list) =>
@@ -85,17 +136,19 @@ public sealed record SurvivorLog(
         using var reader = new BinaryReader(new MemoryStream(unpacking.ReadBytes(ListBytesMax)));
         var members = new List<ListedMember>();
         string[] Urls() => reader.ReadString().Split(',', StringSplitOptions.RemoveEmptyEntries);
-        if (reader.ReadByte() != Format)
+        var format = reader.ReadByte();
+        if (format is not (Format or FormatWithoutState))
         {
             return null;
         }
 
+        var (isRecovered, state) = format == Format ? (reader.ReadBoolean(), ReadState(reader)) : (false, null);
         while (reader.BaseStream.Position < reader.BaseStream.Length)
         {
             var (id, isLearner) = (reader.ReadUInt64(), reader.ReadBoolean());
             members.Add(new ListedMember($"{id:x}", reader.ReadString(), Urls(), Urls(), isLearner));
         }
 
-        return this with { Members = members };
+        return this with { Members = members, IsRecovered = isRecovered, State = state };
     }
 }

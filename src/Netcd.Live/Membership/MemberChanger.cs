@@ -27,18 +27,20 @@ public sealed class MemberChanger : IAsyncDisposable
     public MemberChanger(EtcdClientOptions client, TimeSpan timeout, IChangeGuide guide) =>
         (_client, _links, _guide) = (client, new MemberLinks(client, timeout, static _ => null), guide);
 
+    /// <summary>Runs again and again while the operator is to start a member. It throws to end the change.</summary>
+    public Func<CancellationToken, Task> Guard { get; set; } = static _ => Task.CompletedTask;
+
     /// <exception cref="MembershipException">No endpoint has a quorum.</exception>
     public Task<MemberRoll> SurveyAsync(CancellationToken cancellation) =>
         new MemberPoll(_links).RunAsync(_client.Endpoints, static (_, _) => true, cancellation);
 
-    /// <summary>Waits until a cluster with this ID has a quorum, and none of the former members.</summary>
+    /// <summary>Waits until a cluster with this ID has a quorum.</summary>
     /// <param name="endpoints">Where to look, besides the client's endpoints.</param>
     /// <param name="cluster">The cluster's ID.</param>
-    /// <param name="former">The IDs of the members before the recovery.</param>
     /// <param name="cancellation">Ends the wait.</param>
-    /// <exception cref="MembershipException">The former members have a quorum again.</exception>
-    public Task<MemberRoll> AwaitRecoveredAsync(
-        IEnumerable<string> endpoints, ulong cluster, IReadOnlyList<ulong> former, CancellationToken cancellation)
+    /// <exception cref="MembershipException">One of the client's endpoints is of another cluster.</exception>
+    public Task<MemberRoll> AwaitQuorumAsync(
+        IEnumerable<string> endpoints, ulong cluster, CancellationToken cancellation)
     {
         return PollAsync(
             [.. _client.Endpoints, .. endpoints], Accepts, "Waiting for the recovered member to start", cancellation);
@@ -46,12 +48,6 @@ public sealed class MemberChanger : IAsyncDisposable
         bool Accepts(string endpoint, MemberListResponse list)
         {
             var isSame = list.Header.ClusterId == cluster;
-            if (isSame && list.Members.Any(one => former.Contains(one.ID)))
-            {
-                throw new MembershipException(
-                    "the former members have a quorum again, and accept writes. To keep them, do not start a recovered "
-                    + "member, which would end them, but replace it. Otherwise stop them, and run this again");
-            }
 
             // The address of a lost member may have gone to another cluster, but the operator's endpoints are meant.
             return isSame || !_client.Endpoints.Contains(endpoint)
@@ -59,6 +55,21 @@ public sealed class MemberChanger : IAsyncDisposable
                 : throw new MembershipException(
                     $"{endpoint} is of cluster {list.Header.ClusterId:x}, but this is the recovery of {cluster:x}. "
                     + "Leave that endpoint out, or add the members to its cluster with etcdctl member add");
+        }
+    }
+
+    /// <summary>Returns a quorum at these endpoints that lists one of these members; null if there is none.</summary>
+    public async Task<MemberRoll?> FindQuorumAsync(
+        IReadOnlyList<string> endpoints, IReadOnlyList<ulong> members, CancellationToken cancellation)
+    {
+        try
+        {
+            return await new MemberPoll(_links).RunAsync(
+                endpoints, (_, list) => list.Members.Any(one => members.Contains(one.ID)), cancellation);
+        }
+        catch (MembershipException)
+        {
+            return null;
         }
     }
 
@@ -147,6 +158,7 @@ public sealed class MemberChanger : IAsyncDisposable
             if (++polls % PollsPerEntry == 0)
             {
                 await AppendEntryAsync(roll, cancellation);
+                await (learner.HasStarted ? Task.CompletedTask : Guard(cancellation));
             }
         }
     }

@@ -31,6 +31,8 @@ internal sealed class KeptCopy(OfflineTools tools, DataLayout layout)
         : throw new OfflineException(
             $"a recovery was interrupted, and its copy {layout.Root}/{Prefix}1 is gone. Put that folder back");
 
+    internal bool Exists => LastNumber > 0;
+
     internal long Bytes => FilesOf(layout).Sum(LengthOf);
 
     private int LastNumber => _disk.List(layout.Root).Select(NumberOf).DefaultIfEmpty().Max();
@@ -80,10 +82,11 @@ internal sealed class KeptCopy(OfflineTools tools, DataLayout layout)
     }
 
     /// <summary>Replaces the member's database and snapshots with those of the copy.</summary>
-    internal void PutBack()
+    /// <param name="withLog">Whether to put the log back too. Otherwise the member has none afterwards.</param>
+    internal void PutBack(bool withLog)
     {
         FilesOf(layout).ToList().ForEach(_disk.DeleteFile);
-        Copy([.. FilesOf(Current).Where(static path => !IsSegment(path))], layout, CancellationToken.None);
+        Copy([.. FilesOf(Current).Where(path => withLog || !IsSegment(path))], layout, CancellationToken.None);
     }
 
     internal static bool IsSegment(string name) => name.EndsWith(".wal", StringComparison.Ordinal);

@@ -39,6 +39,9 @@ public sealed class MemberRecovery(OfflineTools tools, string dataDirectory, str
     /// <summary>How much to raise the revision; 0 for the next billion.</summary>
     public ulong Bump { get; init; }
 
+    /// <summary>The IDs of other members that may run at the first start: compared ones, and given up ones.</summary>
+    public IReadOnlyList<string> Seen { get; init; } = [];
+
     /// <summary>The size of the new log's segment; null for the usual one.</summary>
     public WalOptions? Segments { get; init; }
 
@@ -70,11 +73,23 @@ public sealed class MemberRecovery(OfflineTools tools, string dataDirectory, str
     {
         if (IsInterrupted)
         {
-            return SurvivorFiles.Read(_disk, Copy.Current) with { IsInterrupted = true };
+            var old = SurvivorFiles.Read(_disk, Copy.Current);
+            return old with { IsInterrupted = true, Log = old.Log with { IsRecovered = true } };
         }
 
         StoppedMember.RequireFiles(_disk, _layout);
-        return SurvivorFiles.Read(_disk, _layout);
+        var files = SurvivorFiles.Read(_disk, _layout);
+
+        // If the operator has deleted the last copy, an older one must not pass for it.
+        return RecoveryMark.Read(_disk, _layout) is { } mark && mark.Index.Value == files.Log.Last.Index && Copy.Exists
+            && SurvivorFiles.Read(_disk, Copy.Current).Log is var before
+            && before.Last.Index + IndexLeap == mark.Index.Value
+                ? files with
+                {
+                    Before = before with { IsRecovered = true },
+                    Seen = [.. mark.Former.Where(static one => one.WasSeen).Select(static one => $"{one.Id}")],
+                }
+                : files;
     });
 
     /// <summary>Applies the log in memory, so that whatever would fail does so before a file changes.</summary>
@@ -93,13 +108,7 @@ public sealed class MemberRecovery(OfflineTools tools, string dataDirectory, str
     /// <exception cref="IOException">The disk failed.</exception>
     public RecoveredMember Run(MemberId newId, CancellationToken cancellation) => Refusing(() =>
     {
-        _ = Read();
-        using var turn = _disk.Open(TurnFile, DiskOpenMode.OpenOrCreate);
-        if (!turn.TryLock(DiskLock.Flock))
-        {
-            throw new OfflineException($"another recovery of {dataDirectory} is running");
-        }
-
+        using var turn = TakeTurn();
         SurvivorFiles files;
         Term term;
         using (Lock())
@@ -125,7 +134,7 @@ public sealed class MemberRecovery(OfflineTools tools, string dataDirectory, str
 
         if (files.IsInterrupted)
         {
-            Copy.PutBack();
+            Copy.PutBack(withLog: false);
         }
 
         // Only the copy of the log is read from now on, and the database may need the space.
@@ -133,11 +142,33 @@ public sealed class MemberRecovery(OfflineTools tools, string dataDirectory, str
         var (result, view) = ApplyLog(_disk, new DataLayout(dataDirectory, Copy.Current.Wal), files, Copy.Current.Root);
         Delete(path => path != _layout.Database);
         Rebuild(files, view, newId, term, (ulong)(result.NextRevision - result.Revision));
-        GiveToOwner();
-        _disk.DeleteDirectory(Barrier);
-        _disk.SyncDirectory(_layout.Wal);
-        _disk.DeleteFile(TurnFile);
+        Finish();
         return result;
+    });
+
+    /// <summary>Puts the files from before a recovery back, and returns the copy, which stays.</summary>
+    /// <exception cref="OfflineException">The member has started since, and may have new writes.</exception>
+    /// <exception cref="IOException">The disk failed.</exception>
+    public string Undo() => Refusing(() =>
+    {
+        using var turn = TakeTurn();
+        using (Lock())
+        {
+            if (!Read().CanUndo)
+            {
+                throw new OfflineException($"{dataDirectory} has no recovery that can be undone");
+            }
+
+            _disk.CreateDirectory(Barrier);
+            _disk.SyncDirectory(_layout.Wal);
+            Copy.Keep();
+        }
+
+        Copy.PutBack(withLog: true);
+        RecoveryMark.Delete(_disk, _layout);
+        Array.ForEach([_layout.Member, _layout.Snapshots, _layout.Wal], _disk.SyncDirectory);
+        Finish();
+        return Copy.Current.Root;
     });
 
     private static T Refusing<T>(Func<T> work)
@@ -150,6 +181,27 @@ public sealed class MemberRecovery(OfflineTools tools, string dataDirectory, str
         {
             throw new OfflineException(problem.Message, problem);
         }
+    }
+
+    private IDiskFile TakeTurn()
+    {
+        _ = Read();
+        var turn = _disk.Open(TurnFile, DiskOpenMode.OpenOrCreate);
+        if (!turn.TryLock(DiskLock.Flock))
+        {
+            turn.Dispose();
+            throw new OfflineException($"another recovery of {dataDirectory} is running");
+        }
+
+        return turn;
+    }
+
+    private void Finish()
+    {
+        GiveToOwner();
+        _disk.DeleteDirectory(Barrier);
+        _disk.SyncDirectory(_layout.Wal);
+        _disk.DeleteFile(TurnFile);
     }
 
     private SurvivorFiles Usable(SurvivorFiles files) => files switch
@@ -229,6 +281,9 @@ public sealed class MemberRecovery(OfflineTools tools, string dataDirectory, str
             files.UsedIds);
         new SnapshotDirectory(_disk, _layout.Snapshots).Save(new Snapshot(start, V2Tree.Write(view)));
         _disk.SyncDirectory(_layout.Snapshots);
+        var former = old.Members.Where(one => one.Id != files.Self.Id)
+            .Select(one => new FormerMember(one.Id, one.Name, one.PeerUrls, Seen.Contains($"{one.Id}")));
+        new RecoveryMark(cluster, newId, start.Index, [.. former]).Write(_disk, _layout);
 
         // No log can be opened beside the barrier, so it is written inside.
         _disk.List(Barrier).ToList().ForEach(name => _disk.DeleteFile($"{Barrier}/{name}"));
@@ -257,7 +312,8 @@ public sealed class MemberRecovery(OfflineTools tools, string dataDirectory, str
 
         var copy = Copy.Current;
         string[] folders = [copy.Root, copy.Member, copy.Snapshots, copy.Wal];
-        foreach (var path in folders.Concat(Copy.FilesOf(copy)).Concat(Copy.FilesOf(_layout)))
+        string[] files = [.. Copy.FilesOf(copy), .. Copy.FilesOf(_layout), RecoveryMark.PathIn(_layout)];
+        foreach (var path in folders.Concat(files.Where(_disk.FileExists)))
         {
             if (FileOwner.Of(path)?.User != owner.User && !owner.TryGive(path))
             {

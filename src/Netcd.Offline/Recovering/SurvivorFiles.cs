@@ -20,6 +20,14 @@ namespace Netcd.Offline.Recovering;
 /// <param name="IsInterrupted">Whether a recovery has begun. The other values are then from before it.</param>
 public sealed record SurvivorFiles(SurvivorLog Log, bool IsAlone, bool IsInterrupted)
 {
+    /// <summary>The log from before a finished recovery; null once the member has started, or without one.</summary>
+    public SurvivorLog? Before { get; init; }
+
+    /// <summary>The IDs of the members that were compared or given up in that recovery.</summary>
+    public IReadOnlyList<string> Seen { get; init; } = [];
+
+    public bool CanUndo => IsInterrupted || Before is not null;
+
     /// <summary>The member's record. If its log ends with its own removal, the record from before that.</summary>
     internal ClusterMember? Self { get; private init; }
 
@@ -27,6 +35,9 @@ public sealed record SurvivorFiles(SurvivorLog Log, bool IsAlone, bool IsInterru
     internal IReadOnlyList<MemberId> UsedIds { get; private init; } = [];
 
     internal Term Term { get; private init; }
+
+    /// <summary>Whether the cluster of these files has had a member with this ID.</summary>
+    public bool HasHad(string id) => UsedIds.Any(one => $"{one}" == id);
 
     /// <exception cref="OfflineException">The files are missing, or no cluster can be made of them.</exception>
     /// <exception cref="CorruptionException">They are damaged.</exception>
@@ -51,8 +62,11 @@ public sealed record SurvivorFiles(SurvivorLog Log, bool IsAlone, bool IsInterru
         }
 
         var last = LastOf(start, log, database);
-        return new SurvivorFiles(
-            new SurvivorLog($"{cluster:x}", $"{self}", last, StoredFacts.Listed(history.View.Members)), isAlone, false)
+        var report = new SurvivorLog($"{cluster:x}", $"{self}", last, StoredFacts.Listed(history.View.Members))
+        {
+            State = StoredState.Read(disk, layout.Database),
+        };
+        return new SurvivorFiles(report, isAlone, IsInterrupted: false)
         {
             Self = isRemoved ? null : record,
             UsedIds = [.. used.Concat(history.View.Removed).Distinct().Order()],

@@ -125,7 +125,7 @@ internal sealed class AlarmStore
         return bytes;
     }
 
-    private static Alarm Decode(ReadOnlySpan<byte> key)
+    internal static Alarm Decode(ReadOnlySpan<byte> key)
     {
         try
         {

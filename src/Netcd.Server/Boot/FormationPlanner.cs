@@ -1,5 +1,6 @@
 using System.Net;
 using Netcd.Raft;
+using Netcd.Server.Opening;
 using Netcd.Server.Peers;
 using Netcd.Wal;
 
@@ -49,12 +50,25 @@ public sealed class FormationPlanner
                     new KeyValuePair<string, object?>("wal-dir", layout.Wal));
             }
 
+            if (_inquiry is not null)
+            {
+                await RecoveredStart.CheckAsync(_options, layout, _inquiry, cancellation);
+            }
+
             return null;
         }
 
         // Otherwise the operator would read "already bootstrapped", and might delete the data.
         MissingLog.Check(_options.Disk, layout);
-        return _options.IsNewCluster ? await NewAsync(cancellation) : await ExistingAsync(cancellation);
+        if (_options.IsNewCluster)
+        {
+            StartMarks.Of(_options)?.CheckFounding();
+            return await NewAsync(cancellation);
+        }
+
+        var joined = await ExistingAsync(cancellation);
+        StartMarks.Of(_options)?.CheckJoining(joined);
+        return joined;
     }
 
     private async Task<ClusterFormation> NewAsync(CancellationToken cancellation)
@@ -64,6 +78,8 @@ public sealed class FormationPlanner
         var formation = ClusterFormation.OfNew(_options.Name, _options.InitialCluster, token);
         if (await IsBootstrappedAsync(formation, cancellation))
         {
+            // A machine that was installed again has no marks. The peer that knows better may be stopped next time.
+            StartMarks.Of(_options)?.Write(formation.Self);
             throw new MemberStartException($"member {formation.Self} has already been bootstrapped");
         }
 

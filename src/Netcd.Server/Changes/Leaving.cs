@@ -6,11 +6,15 @@ namespace Netcd.Server.Changes;
 /// <summary>Ends a member that was removed from its cluster. Thread safe.</summary>
 internal sealed class Leaving(MemberCore core) : IDisposable
 {
-    // 1 once this member knows that it was removed.
+    // 1 once this member knows that it was removed, or is closed.
     private int _isLeaving;
     private ITimer? _leaving;
 
-    public void Dispose() => _leaving?.Dispose();
+    public void Dispose()
+    {
+        Volatile.Write(ref _isLeaving, 1);
+        _leaving?.Dispose();
+    }
 
     /// <summary>
     /// Called when this member was removed from the cluster. It continues for a second, so that the others learn of the

@@ -37,7 +37,7 @@ public interface IPeerHost
 
     /// <summary>
     /// Reports that, according to a peer, this member was removed from the cluster (410, or 403 on the pipeline). The
-    /// member then ends.
+    /// member then ends, unless a quorum shows that the peer is wrong.
     /// </summary>
     void ReportRemovedFromCluster();
 

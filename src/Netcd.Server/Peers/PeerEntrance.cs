@@ -9,7 +9,7 @@ using Netcd.Server.Snapshots;
 namespace Netcd.Server.Peers;
 
 /// <summary>The member as seen by its transport: a limited queue into the raft loop. Thread safe.</summary>
-internal sealed class PeerEntrance(MemberCore core, PeerIntake intake, Leaving leaving) : IPeerHost
+internal sealed class PeerEntrance(MemberCore core, PeerIntake intake, RemovalClaim claim) : IPeerHost
 {
     private readonly ReceivedDatabases _received = new(
         core.Options.Disk, core.Layout.Snapshots, core.Received, core.Options.Log, core.Options.Time,
@@ -76,7 +76,7 @@ internal sealed class PeerEntrance(MemberCore core, PeerIntake intake, Leaving l
     public void ReportDisconnected(MemberId id) =>
         core.Raft.Post(RaftInput.Disconnected(id));
 
-    public void ReportRemovedFromCluster() => leaving.Begin();
+    public void ReportRemovedFromCluster() => claim.Check();
 
     public IncomingSnapshot OpenIncomingSnapshot(LogIndex index) => _received.Open(index);
 }

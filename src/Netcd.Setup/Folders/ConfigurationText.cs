@@ -7,6 +7,9 @@ namespace Netcd.Setup.Folders;
 /// <summary>The files that configure a member and a client. They use only what Go etcd and netcd both read.</summary>
 internal static class ConfigurationText
 {
+    /// <summary>The member's <c>--start-marks-dir</c>, in its folder.</summary>
+    public const string Marks = "marks";
+
     public static FolderFile Member(ClusterPlan plan, MemberHost member, bool joins)
     {
         return new FolderFile($"{member.Name}/{FolderNames.Configuration}", $"""
@@ -20,6 +23,9 @@ internal static class ConfigurationText
             initial-cluster: {GoText.Quote(plan.InitialCluster)}
             initial-cluster-state: {(joins ? "existing" : "new")}
             initial-cluster-token: {GoText.Quote(plan.Token)}
+
+            # netcd notes its start here, so that it founds no empty cluster after a loss of its data.
+            start-marks-dir: {PathOf(Marks)}
 
             client-transport-security:
               cert-file: {PathOf(FolderNames.ServerPair)}
@@ -52,9 +58,15 @@ internal static class ConfigurationText
     {
         var folder = UnitWord(plan.ConfigFolder(member));
         var data = UnitWord(plan.DataDirectory(member));
+        var marks = $"{plan.ConfigFolder(member)}/{Marks}";
+        var mark = UnitWord($"{marks}/v1-cluster-{Uri.EscapeDataString(plan.Token)}");
+        var settings = UnitWord($"{plan.ConfigFolder(member)}/{FolderNames.Configuration}");
+        var guard = UnitWord(
+            "test ! -e \"$1\" || test -e \"$2/member/snap/db\" || grep -q '^initial-cluster-state:.*existing' \"$3\" "
+            + "|| { echo \"$2 has no data, but $1 exists: run etcdctl member replace, or etcdctl recover\"; exit 1; }");
 
         // Only commands expand variables.
-        var writable = UnitWord($"-{plan.DataDirectory(member)}").Replace("$$", "$", StringComparison.Ordinal);
+        string Writable(string path) => UnitWord($"-{path}").Replace("$$", "$", StringComparison.Ordinal);
         var flag = UnitWord($"--config-file={plan.ConfigFolder(member)}/{FolderNames.Configuration}");
         return new FolderFile($"{member.Name}/{FolderNames.Unit}", $"""
             [Unit]
@@ -71,6 +83,11 @@ internal static class ConfigurationText
             User=etcd
             ExecStartPre=+chown -R etcd: {folder}
             ExecStartPre=+install -d -o etcd -m 700 {data}
+            ExecStartPre=+mkdir -p {UnitWord(marks)}
+            ExecStartPre=+chown -h etcd: {UnitWord(marks)}
+            # Go etcd ignores start-marks-dir, so these two lines keep it from founding the cluster a second time.
+            ExecStartPre=sh -c {guard} - {mark} {data} {settings}
+            ExecStartPost=-touch {mark}
             ExecStart=etcd {flag}
             LimitNOFILE=65536
             # A member that was removed from its cluster exits with 0, and stays down.
@@ -78,7 +95,8 @@ internal static class ConfigurationText
             RestartSec=5s
 
             ProtectSystem=full
-            ReadWritePaths={writable}
+            ReadWritePaths={Writable(plan.DataDirectory(member))}
+            ReadWritePaths={Writable(marks)}
             CapabilityBoundingSet=
             NoNewPrivileges=yes
             PrivateDevices=yes

@@ -139,7 +139,7 @@ public static class MetaBucket
     private static long? ReadRevision(Backend backend, ReadOnlySpan<byte> key) =>
         ParseRevision(key, backend.Get(BucketId.Meta, key));
 
-    private static long? ParseRevision(ReadOnlySpan<byte> key, byte[]? bytes)
+    internal static long? ParseRevision(ReadOnlySpan<byte> key, byte[]? bytes)
     {
         if (bytes is null)
         {

@@ -11,17 +11,21 @@ namespace Netcd.Utl.Commands;
 /// <summary><c>recover</c>: the part of <c>etcdctl recover</c> that runs on a survivor's machine.</summary>
 internal static class OfflineRecoverCommand
 {
+    private const string DataDir = "data-dir";
+    private const string WalDir = "wal-dir";
+    private const string Report = "report";
+    private const string Undo = "undo";
+
     private const string Description = """
         For a cluster that has lost its quorum for good. Makes a stopped member of etcd or netcd the only one, with
         every entry of its log, and keeps a copy of its files. The revision is raised and the old ones are marked as
         compacted, so that caches such as those of Kubernetes read everything again. Lost members that come back are
         refused, and exit.
 
-        It shows its plan, and needs --yes or your answer. It refuses if enough other members run for a quorum.
-        After an interruption, the member does not start until you have run it again.
-
-        With several survivors, "etcdctl recover" chooses the best. The output begins with the flag that
-        tells it where this log ends, also for a running member.
+        It shows its plan, and needs --yes or your answer. It refuses if another member runs or cannot be reached,
+        unless "etcdctl recover" has compared them. --report prints the flag that tells that command of these files,
+        also for a running member. After an interruption, the member does not start until you have run it again.
+        Until the member has started, --undo takes the recovery back.
         """;
 
     internal static Command Create()
@@ -34,9 +38,12 @@ internal static class OfflineRecoverCommand
             Arguments = ArgumentRule.None,
             Run = RunAsync,
         };
-        command.Flags.String("data-dir", "", "The data directory of the member").IsRequired = true;
-        command.Flags.String("wal-dir", "", "The member's --wal-dir, if it has one");
+        command.Flags.String(DataDir, "", "The data directory of the member").IsRequired = true;
+        command.Flags.String(WalDir, "", "The member's --wal-dir, if it has one");
         command.Flags.Bool(Consent.Flag, false, "Carry out the plan without asking");
+        command.Flags.Bool(Report, false, "Only print the flag --survivor for etcdctl recover");
+        command.Flags.Bool(Undo, false, "Put the files from before the recovery back");
+        command.Flags.String(RecoveryWork.Expect, "", "The member and the log that etcdctl recover has chosen");
         RecoveryWork.AddFlags(command);
         return command;
     }
@@ -44,60 +51,116 @@ internal static class OfflineRecoverCommand
     private static async Task RunAsync(Invocation invocation)
     {
         var console = invocation.Console;
-        var work = invocation.Text("data-dir") is { Length: > 0 } directory
-            ? new RecoveryWork(invocation, directory, invocation.Text("wal-dir"))
-            : throw new ExitException(ExitCodes.BadArguments, "--data-dir must name a directory");
+        var work = invocation.Text(DataDir) is { Length: > 0 } directory
+            ? new RecoveryWork(invocation, directory, invocation.Text(WalDir))
+            : throw new ExitException(ExitCodes.BadArguments, $"--{DataDir} must name a directory");
+        var choice = !invocation.Changed(RecoveryWork.Expect) ? null
+            : Choice.TryParse(invocation.Text(RecoveryWork.Expect)) ?? throw new ExitException(
+                ExitCodes.BadArguments, $"--{RecoveryWork.Expect} is not the whole text of etcdctl recover");
+        var flags = RecoveryWork.Repeat(
+            invocation, [RecoveryWork.Lost, RecoveryWork.Gone], DataDir, WalDir, RecoveryWork.Expect,
+            RecoveryWork.Bump);
+        var advice = new RecoveryAdvice($"etcdutl recover{flags}", CommandText.Plain);
         var files = await work.ReadAsync();
-        var log = files.Log;
-        var self = new MemberFate(
-            log.Members.FirstOrDefault(one => one.Id == log.MemberId) ?? new(log.MemberId, "", [], [], false),
-            Runs: false,
-            log.Last);
-        if (files.IsAlone)
+        var log = files.Before ?? files.Log;
+        if (invocation.Bool(Report))
         {
-            console.Say($"{self} is the only voter, so nothing is left to recover. Start it with its usual settings.");
+            ShowLog(console, log);
+        }
+        else if (invocation.Bool(Undo))
+        {
+            await UndoAsync(invocation, work, files, advice);
+        }
+        else if (files.IsAlone)
+        {
+            await ConfirmAsync(console, work, files, choice, advice);
+        }
+        else
+        {
+            ShowLog(console, log);
+            var census = await work.CheckAsync(log, choice, advice);
+            ShowPlan(console, census, files, await work.TryAsync(choice));
+            Consent.Require(invocation);
+            ShowStart(console, log.Self, (await work.RecoverAsync(choice, advice)).Others);
+        }
+    }
+
+    // The command was repeated, or the member never needed it.
+    private static async Task ConfirmAsync(
+        ProgramConsole console, RecoveryWork work, SurvivorFiles files, Choice? choice, RecoveryAdvice advice)
+    {
+        const string Done = "is the only voter, so nothing is left to recover.";
+        if (choice is not null && (files.Before is not null || !files.HasHad(choice.MemberId)))
+        {
+            RecoveryWork.Refuse(DirectoryRules.FindMismatch(choice, files.Before ?? files.Log));
+        }
+
+        if (files.Before is not { } before)
+        {
+            console.Say($"{files.Log.Self} {Done} Start it with its usual settings.");
             return;
         }
 
-        console.Say($"The log of {self} ends at {log.Last}. For etcdctl recover:");
-        console.WriteLine($"  --survivor={log}");
-        console.Flush();
-        var census = await work.CheckOthersAsync(files);
-        ShowPlan(console, census, self, await work.TryAsync(), files.IsInterrupted);
-        Consent.Require(invocation);
-        var result = await work.RecoverAsync();
-        console.Instruct(
-            $"Start {self} with its usual settings, without --force-new-cluster. If etcdctl recover is waiting, it "
-            + "then adds the others back. Otherwise add them one at a time:",
-            result.Others.OrderBy(static one => one.IsLearner).ThenBy(static one => one.Name, StringComparer.Ordinal)
-                .Select(static one => CommandText.Plain.Etcdctl(CommandText.MemberAdd(one))));
+        RecoveryWork.Refuse(DirectoryRules.Judge(await work.FindOthersAsync(before), before, files.Seen, advice));
+        console.Say($"{files.Log.Self} {Done}");
+        ShowStart(console, before.Self, [.. before.Members.Where(one => one.Id != before.MemberId)]);
     }
 
-    private static void ShowPlan(
-        ProgramConsole console, Census census, MemberFate self, RecoveredMember trial, bool isInterrupted)
+    private static async Task UndoAsync(
+        Invocation invocation, RecoveryWork work, SurvivorFiles files, RecoveryAdvice advice)
     {
-        var others = census.Members.Where(one => one.Listed.Id != self.Listed.Id).ToList();
+        var console = invocation.Console;
+        var log = (files.Before ?? files.Log) with { IsRecovered = false };
+        if (files.CanUndo)
+        {
+            console.ShowPlan($"Put the files of {log.Self} from before the recovery back. It has not run since.");
+            Consent.Require(invocation);
+            console.Say($"{log.Self} has its old files again. Their copy stays in {await work.UndoAsync()}.");
+        }
+        else
+        {
+            RecoveryWork.Refuse(!files.IsAlone ? null : new Objection(
+                $"{log.Self} has run as the only voter, and may have new writes, or the copy of its old files is gone",
+                new Remedy("Its files stay as they are. Compare them with another member's by etcdutl diff.")));
+            console.Say($"{log.Self} has no recovery to undo.");
+        }
+
+        var next = DirectoryRules.Compare(log, advice);
+        console.Instruct(next.Text, $"{next.Command}");
+    }
+
+    private static void ShowLog(ProgramConsole console, SurvivorLog log)
+    {
+        console.Say($"The log of {log.Self} ends at {log.Last}. For etcdctl recover:");
+        console.WriteLine($"  --survivor={log}");
+        console.Flush();
+    }
+
+    private static void ShowStart(ProgramConsole console, MemberFate self, IReadOnlyList<ListedMember> others) =>
+        console.Instruct(
+            "Keep all other members stopped until they are added again. If one has run in the meantime, it may have "
+            + $"newer writes: then repeat this command with --{Undo}. "
+            + $"Start {self} with its usual settings, without --force-new-cluster. If etcdctl recover is waiting, it "
+            + "then adds the others back. Otherwise add them one at a time:",
+            others.OrderBy(static one => one.IsLearner).ThenBy(static one => one.Name, StringComparer.Ordinal)
+                .Select(static one => CommandText.Plain.Etcdctl(CommandText.MemberAdd(one))));
+
+    private static void ShowPlan(ProgramConsole console, Census census, SurvivorFiles files, RecoveredMember trial)
+    {
+        var others = census.Members.Where(one => one.Listed.Id != files.Log.MemberId).ToList();
         console.ShowPlan(
-            isInterrupted
+            files.IsInterrupted
                 ? $"Start the interrupted recovery again from the copy in {trial.Copy}."
                 : $"Copy the member's files to {trial.Copy}.",
-            $"Apply every entry of the log, which gives revision {trial.Revision}.",
+            $"Apply every entry of the log, which gives revision {trial.Revision}. If a backup has a higher one, "
+            + "restore that instead.",
             $"Remove {string.Join(", ", others)} for good. Writes that only they had are lost.",
             $"Continue at revision {trial.NextRevision}, and mark the earlier ones as compacted.");
         if (others.Where(static one => one.Runs).ToList() is [_, ..] running)
         {
-            console.Say(
-                $"Warning: these members still run: {string.Join(", ", running)}. They may have newer writes, so let "
-                + "etcdctl recover choose. If one is recovered already, a second recovery splits the cluster for "
-                + "good.");
+            console.Say($"Warning: these members still run: {string.Join(", ", running)}. Stop them.");
         }
 
-        foreach (var alarm in trial.Alarms)
-        {
-            var member = census.Members.FirstOrDefault(one => one.Listed.Id == alarm.MemberId);
-            console.Say(
-                $"Warning: the alarm {alarm.Kind} of {member?.ToString() ?? "the cluster"} is raised, and will end."
-                + (alarm.Kind == RaisedAlarm.NoSpace ? " It returns unless you then run etcdctl reclaim." : ""));
-        }
+        RecoveryRules.Warnings(census, trial.Alarms, files.Log.MemberId).ToList().ForEach(console.Say);
     }
 }

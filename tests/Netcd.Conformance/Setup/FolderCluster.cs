@@ -28,9 +28,10 @@ internal sealed class FolderCluster(ServerKind kind) : IAsyncDisposable
 
     public string DataDirectory(char name) => _directory.File($"data/{name}");
 
-    public async Task InitAsync(string names)
+    /// <summary>Returns what init has printed.</summary>
+    public async Task<string> InitAsync(string names)
     {
-        _ = (await ProcessRunner.RunAsync(
+        var printed = (await ProcessRunner.RunAsync(
             Programs.NetcdUtl,
             [
                 "init", $"--members={string.Join(',', names.Select(name => $"{name}={Host(name)}"))}", $"--out={Folder}",
@@ -38,6 +39,7 @@ internal sealed class FolderCluster(ServerKind kind) : IAsyncDisposable
                 $"--data-root={_directory.File("data")}",
             ])).Success;
         await StartAsync(names);
+        return printed;
     }
 
     /// <summary>Copies a member's folder to its machine, file by file as rsync does.</summary>

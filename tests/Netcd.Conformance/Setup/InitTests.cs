@@ -4,6 +4,27 @@ namespace Netcd.Conformance.Setup;
 
 public sealed class InitTests
 {
+    [Fact]
+    public async Task Members_that_have_lost_their_data_found_no_cluster_even_on_new_machines()
+    {
+        TestKit.Needs.Programs("rsync");
+        await using var cluster = new FolderCluster(ServerKind.Netcd);
+        var copies = (await cluster.InitAsync("abc")).Split('\n').ToLookup(line => line[..Math.Min(10, line.Length)], StringComparer.Ordinal);
+        await cluster.KillAsync("abc");
+
+        _ = (await ProcessRunner.RunAsync("sh", ["-ec", string.Join('\n', copies["  rsync -r"])])).Success;
+        Directory.Delete($"{cluster.Folder}/../machines/c", recursive: true);
+        _ = (await ProcessRunner.RunAsync("sh", ["-ec", copies["  rsync -a"].Last()])).Success;
+
+        foreach (var name in "bc")
+        {
+            Directory.Delete(cluster.DataDirectory(name), recursive: true);
+            await cluster.LaunchAsync(name);
+            Assert.Equal(1, await cluster[name].WaitForExitAsync());
+            Assert.Contains("must not found its cluster again", cluster[name].Log, StringComparison.Ordinal);
+        }
+    }
+
     [Theory]
     [InlineData(ServerKind.Netcd)]
     [InlineData(ServerKind.Go)]

@@ -52,7 +52,8 @@ public sealed class LostQuorumTests(ITestOutputHelper log)
         _ = (await cluster.RecoverAsync('a', "--yes")).Success;
         Directory.CreateDirectory($"{cluster.DataDirectory('a')}/member/wal/ffffffffffffffff-0000000000000000.wal");
         await cluster.StartAsync("bc");
-        AssertRefused("Leave this recovery", await cluster.RecoverAsync('a', "--yes"));
+        AssertRefused("a quorum lives", await cluster.RecoverAsync('a', "--yes"));
+        AssertRefused("--undo\nStart a", await cluster.CtlAsync("recover", $"--data-dir={cluster.DataDirectory('a')}"));
         await cluster.KillAsync("bc");
         await cluster.LaunchAsync('a');
         Assert.NotEqual(0, await cluster['a'].WaitForExitAsync());
@@ -65,6 +66,8 @@ public sealed class LostQuorumTests(ITestOutputHelper log)
         Assert.Equal(
             "kept\nyes\n",
             (await ProcessRunner.RunAsync(Programs.NetcdUtl, ["get", "kept", "--uncommitted", $"--from={cluster.DataDirectory('a')}/before-recover-1"])).Success);
+        await cluster.KillAsync("a");
+        AssertRefused("may have new writes", await cluster.RecoverAsync('a', "--yes", "--undo"));
     }
 
     [Fact]

@@ -38,7 +38,7 @@ internal sealed class LastRound(ClientSide side, KeyRequests requests, UpkeepOpe
         watching.ForEach(static client => client.Close());
         await UntilAsync(() => side.Network.Links.Find(static link => link.Exchanges.Count > 0) is { } link ? $"a call that {link.Name} never answers" : null);
         _unfinished = static () => "a new cluster that starts from a backup or from a member's data";
-        side.Recoveries.Finish();
+        await side.Recoveries.FinishAsync();
         await side.NewClusters.FinishAsync();
     }
 

@@ -59,6 +59,9 @@ internal sealed class MemberRun : IAccessLogOutput
 
     public PeerTransport Transport { get; }
 
+    /// <summary>The member as its transport sees it, and the time of its start; null before that.</summary>
+    public (Server.Peers.IPeerHost Peer, long Since)? Host { get; set; }
+
     public ApplierLoad Load { get; } = new();
 
     /// <summary>False once the process has ended, even in the middle of an event. Whatever it sends then is lost.</summary>

@@ -18,7 +18,11 @@ internal sealed class UnreliableTransport(SimNetwork network, MemberRun run) : I
     // A stream is full only for a moment, which a look at a random time would miss.
     private readonly Bounds? _bounds = network.World.Setup.Faults.Contains(FaultKind.TightQueues) ? new(network.World) : null;
 
-    public void Start(IPeerHost host) => run.Transport.Start(new Receiver(network, run, host));
+    public void Start(IPeerHost host)
+    {
+        run.Host = (host, run.Process.Time.GetTimestamp());
+        run.Transport.Start(new Receiver(network, run, host));
+    }
 
     public void Send(IReadOnlyList<Message> messages)
     {

@@ -2,9 +2,11 @@ using Netcd.Base;
 using Netcd.CommandLine;
 using Netcd.CommandLine.Output;
 using Netcd.Commands.Files;
+using Netcd.Ctl.Commands.Doctor;
 using Netcd.Ctl.Commands.Members;
 using Netcd.Ctl.Session;
 using Netcd.Doctor.Observed;
+using Netcd.Doctor.Results;
 using Netcd.Doctor.Survivors;
 using Netcd.Live.Membership;
 
@@ -23,12 +25,13 @@ internal sealed class RecoverCommand(Invocation invocation, MemberSession sessio
     private const string Description = """
         For a cluster that has lost its quorum for good. It asks the survivors, compares their logs, and chooses the
         best. It then says how to make that member a cluster of one with "etcdutl recover", waits for it, and adds the
-        others back as learners, one at a time. It refuses while a quorum lives.
+        others back as learners, one at a time. It refuses while a quorum lives, if the members' data does not fit
+        together, and if a member cannot be reached, until you name it with --gone.
 
         A stopped member whose disk survives may have the best log. Name its data directory with --data-dir, if that is
-        on this machine: then this command also does the work of etcdutl. Otherwise run "etcdutl recover" there, and
-        pass on the --survivor that it prints. Go etcd does not tell where its log ends, so it needs that even while it
-        runs.
+        on this machine: then this command also does the work of etcdutl. Otherwise run "etcdutl recover --report"
+        there, and pass on the --survivor that it prints. Go etcd does not tell where its log ends, so it needs that
+        even while it runs.
 
         It shows its plan, and needs --yes or your answer. After an interruption, repeat the command on this machine.
         """;
@@ -36,6 +39,22 @@ internal sealed class RecoverCommand(Invocation invocation, MemberSession sessio
     private static readonly TimeSpan PollPause = TimeSpan.FromMilliseconds(200);
 
     private ProgramConsole Console => invocation.Console;
+
+    // Without --yes, because a flag that the advice adds makes it another plan.
+    private RecoveryAdvice Advice
+    {
+        get
+        {
+            string[] lists =
+            [
+                SurvivorSearch.DataDir, SurvivorSearch.WalDir, SurvivorSearch.Survivor, RecoveryWork.Lost,
+                RecoveryWork.Gone, Add,
+            ];
+            var commands = ConnectionFlags.Read(invocation);
+            var flags = RecoveryWork.Repeat(invocation, lists, RecoveryWork.Bump, NamedBackup.Flag, Restart);
+            return new RecoveryAdvice(commands.Etcdctl($"recover{flags}"), commands);
+        }
+    }
 
     public static Command Create()
     {
@@ -53,6 +72,7 @@ internal sealed class RecoverCommand(Invocation invocation, MemberSession sessio
         SurvivorSearch.AddFlags(command);
         command.Flags.List(Add, [], "the members to add back, as NAME or NAME=PEER_URL, or \"none\" (default: all)");
         command.Flags.Bool(Restart, false, "forget the choice of an interrupted run, and choose again");
+        command.Flags.String(NamedBackup.Flag, "", "backup to compare: a directory, a snapshot or s3://BUCKET/PREFIX");
         MemberSession.AddFlags(command);
         return command;
     }
@@ -61,90 +81,97 @@ internal sealed class RecoverCommand(Invocation invocation, MemberSession sessio
     {
         var census = search.Census;
         var unfinished = new UnfinishedChange(Console, FilePrefix + census.ClusterId);
-        var earlier = invocation.Bool(Restart) ? null : unfinished.Read();
-        if (earlier is var (former, _) && search.IsRecovered(former))
+        var saved = invocation.Bool(Restart) ? null : unfinished.Read();
+        var earlier = saved is var (_, note) ? Choice.OfNote(census.ClusterId, note) : null;
+        if (saved is var (former, _) && earlier is not null && search.IsRecovered(former))
         {
             Console.Say("The cluster of one is made already.");
-            await AddBackAsync(former, needsConsent: true);
+            await AddBackAsync(former, earlier, needsConsent: true);
             unfinished.Delete();
             return;
         }
 
+        census = earlier is null ? census : census.WithRecovered(earlier.MemberId);
         if (census.HasQuorum)
         {
             // Its choice would mislead the next recovery.
             unfinished.Delete();
-            throw new ExitException(
-                ExitCodes.Error,
-                "a quorum lives, so there is nothing to recover. To replace a lost member, run etcdctl member replace");
+        }
+        else
+        {
+            census = WithEarlierChoice(await RecoveryWork.CompleteAsync(invocation, census), earlier);
+            ShowMembers(census);
         }
 
-        census = await RecoveryWork.CompleteAsync(invocation, census);
-        RecoveryWork.RefuseQuorum(census);
-        census = WithEarlierChoice(census, earlier?.Note ?? "");
-        var best = Choose(census);
+        RecoveryWork.Refuse(RecoveryRules.Judge(census, Advice));
+        var backup = await NamedBackup.ReadAsync(invocation, census.ClusterId);
+        RecoveryWork.Refuse(
+            backup is null ? null : RecoveryRules.ToNewerBackup(census, backup.Revision, backup.Source));
+        var (best, choice) = (census.Ranking[0], Choice.Of(census, backup?.Revision ?? 0));
         var members = census.Members.OrderByDescending(static one => one.Survives)
             .ThenBy(static one => one.Listed.Name, StringComparer.Ordinal).Select(static one => one.Listed).ToList();
         var work = search.WorkOn(best);
-        await ShowPlanAsync(census, best, work, Joiners(members, best.Listed.Id));
+        ShowChoice(census, backup);
+        await ShowPlanAsync(census, choice, work, Joiners(members, best.Listed.Id));
         Consent.Require(invocation);
-        var id = best.Listed.Id;
-        unfinished.Write(members, best.Last is { } last ? $"{new SurvivorLog(census.ClusterId, id, last, [])}" : id);
-        await RebuildAsync(census, best, work);
-        await AddBackAsync(members, needsConsent: false);
+        unfinished.Write(members, $"{choice}");
+        await RebuildAsync(census, choice, work);
+        await AddBackAsync(members, choice, needsConsent: false);
         unfinished.Delete();
     }
 
     // The chosen member is stopped by now, so nothing else would show that it is the best.
-    private Census WithEarlierChoice(Census census, string note)
+    private Census WithEarlierChoice(Census census, Choice? earlier)
     {
-        var log = SurvivorLog.TryParse(note);
-        var chosen = census.Members.FirstOrDefault(one => one.Listed.Id == (log?.MemberId ?? note));
-        if (chosen is not { Survives: false } || invocation.List(RecoveryWork.Lost).Any(chosen.IsNamed))
+        if (earlier is null || census.Find(earlier.MemberId) is not { Survives: false } chosen || IsGivenUp(chosen))
         {
             return census;
         }
 
         Console.Say($"An interrupted run has chosen {chosen}, so it counts as a survivor. --{Restart} forgets that.");
-        return log is null ? census.WithRunning([note]) : census.With([log]);
+        return census.WithChosen(earlier);
     }
 
-    private MemberFate Choose(Census census)
+    private bool IsGivenUp(MemberFate member) => invocation.List(RecoveryWork.Lost).Any(member.IsNamed);
+
+    private void ShowMembers(Census census)
     {
-        Console.Say($"The cluster has lost its quorum, which needs {census.Quorum} of its {census.Voters} voters.");
+        var isSure = !census.CouldHaveQuorum && !census.Members.Any(static one => one.IsUnknown);
+        Console.Say(
+            (isSure ? "The cluster has lost its" : "No member confirms a")
+            + $" quorum, which needs {census.Quorum} of its {census.Voters} voters.");
         foreach (var member in census.Members.OrderBy(static one => one.Listed.Name, StringComparer.Ordinal))
         {
-            var state = !member.Survives ? "lost"
+            var state = member.IsUnknown ? $"unknown ({member.Doubt})"
+                : !member.Survives ? "lost"
                 : member.Last is { } last ? $"survives, and its log ends at {last}"
                 : "survives";
             var role = member.Listed.IsLearner ? " (learner)" : "";
             Console.WriteLine(VisibleText.Of($"  {member}{role}: {state}"));
         }
 
-        if (census.Unread.Count > 0)
-        {
-            Console.Instruct(
-                "To compare the logs, run this on the machine of each of these members: "
-                + $"{string.Join(", ", census.Unread)}. It changes nothing, and it prints a flag --survivor.",
-                "etcdutl recover --data-dir=DIR < /dev/null");
-            throw new ExitException(
-                ExitCodes.Error,
-                $"the end of some logs is unknown. Run this again with --{SurvivorSearch.Survivor} for each");
-        }
-
-        Console.Say(census.Reason);
-        Console.Say(
-            "Writes that only the lost members had are gone. If the disk of one survives, its log may be newer: name "
-            + $"it with --{SurvivorSearch.DataDir} or --{SurvivorSearch.Survivor} first.");
-        return census.Survivors.Count > 0
-            ? census.Ranking[0]
-            : throw new ExitException(ExitCodes.Error, "no member survives");
+        Console.Flush();
     }
 
-    private async Task ShowPlanAsync(
-        Census census, MemberFate best, RecoveryWork? work, IReadOnlyList<NewMember> joiners)
+    private void ShowChoice(Census census, NamedBackup? backup)
     {
-        var trial = work is { IsInUse: false } ? await work.TryAsync() : null;
+        Console.Say(census.Reason);
+        RecoveryRules.Warnings(census, census.Alarms, census.Ranking[0].Listed.Id).ToList().ForEach(Console.Say);
+        Console.Say(
+            $"Writes that only {Phrases.List(census.Members.Except(census.Survivors))} had are gone. If the disk of "
+            + $"one survives, its log may be newer: name it with --{SurvivorSearch.DataDir} or "
+            + $"--{SurvivorSearch.Survivor} first. "
+            + (backup is null
+                ? $"A backup may be newer too: name it with --{NamedBackup.Flag}."
+                : $"The backup has revision {backup.Revision}, and the recovery is refused unless it reaches that."));
+    }
+
+    private async Task ShowPlanAsync(Census census, Choice choice, RecoveryWork? work, IReadOnlyList<NewMember> joiners)
+    {
+        var best = census.Ranking[0];
+        var files = work is null ? null : await work.ReadAsync();
+        RecoveryWork.Refuse(files is null ? null : DirectoryRules.FindMismatch(choice, files.Before ?? files.Log));
+        var trial = work is { IsInUse: false } && files is { IsAlone: false } ? await work.TryAsync(choice) : null;
         var running = census.Survivors.Where(static one => one.Runs).ToList();
         Console.ShowPlan(
         [
@@ -159,11 +186,16 @@ internal sealed class RecoverCommand(Invocation invocation, MemberSession sessio
         ]);
     }
 
-    private async Task RebuildAsync(Census census, MemberFate best, RecoveryWork? work)
+    private async Task RebuildAsync(Census census, Choice choice, RecoveryWork? work)
     {
-        if (census.Survivors.Where(static one => one.Runs).ToList() is [_, ..] running)
+        // Members without data may found an empty cluster as soon as no survivor tells them of the old one.
+        var best = census.Ranking[0];
+        var lost = Phrases.List(census.Members.Except(census.Survivors));
+        Console.Instruct($"First turn off the automatic restarts of {lost}.");
+        var running = census.Survivors.Where(static one => one.Runs).ToList();
+        if (running.Count > 0)
         {
-            Console.Instruct($"Stop {string.Join(", ", running)} now, and keep the lost members stopped.");
+            Console.Say($"Stop {string.Join(", ", running)} now, and keep the lost members stopped.");
         }
 
         if (work is null)
@@ -171,7 +203,8 @@ internal sealed class RecoverCommand(Invocation invocation, MemberSession sessio
             Console.Instruct(
                 $"On the machine of {best}, run this with its data directory, and with its --wal-dir if it has one. "
                 + "Then start it with its usual settings.",
-                $"etcdutl recover --data-dir=DIR --yes{search.OfflineFlags}");
+                $"etcdutl recover --data-dir=DIR {OfflineFlags(choice)}"
+                + RecoveryWork.Repeat(invocation, [], RecoveryWork.Bump));
             return;
         }
 
@@ -182,19 +215,33 @@ internal sealed class RecoverCommand(Invocation invocation, MemberSession sessio
                 await Task.Delay(PollPause, cancellation);
             }
         });
-        await work.RecoverAsync();
-        Console.Instruct($"Start {best} now, with its usual settings.");
+        if (!(await work.ReadAsync()).IsAlone)
+        {
+            // The files of a member that ran could not be tried for the plan.
+            _ = best.Runs ? await work.TryAsync(choice) : null;
+            await work.RecoverAsync(choice, Advice);
+        }
+
+        Console.Instruct(
+            $"Start {best} now, with its usual settings. But if a lost member has come back in the meantime, it may "
+            + "have newer writes: then press Ctrl-C first, and run this command again.");
     }
 
-    private async Task AddBackAsync(IReadOnlyList<ListedMember> former, bool needsConsent)
+    private string OfflineFlags(Choice choice) => $"--yes --{RecoveryWork.Expect}={choice}"
+        + RecoveryWork.Repeat(invocation, [RecoveryWork.Lost, RecoveryWork.Gone]);
+
+    private async Task AddBackAsync(IReadOnlyList<ListedMember> former, Choice choice, bool needsConsent)
     {
+        var watch = new RecoveryWatch(session.Changes, former, choice, Advice);
         var rolls = new List<MemberRoll>();
-        await session.WaitAsync(async cancellation => rolls.Add(await session.Changes.AwaitRecoveredAsync(
-            former.SelectMany(static one => one.ClientUrls),
-            Convert.ToUInt64(search.Census.ClusterId, 16),
-            [.. former.Select(static one => Convert.ToUInt64(one.Id, 16))],
-            cancellation)));
+        await session.WaitAsync(async cancellation => rolls.Add(await watch.AwaitQuorumAsync(cancellation)));
         var roll = rolls[0];
+        RecoveryWork.Refuse(
+            watch.FindFormerQuorum(roll)
+            ?? (IsGivenUp(watch.Chosen) ? null : watch.FindWrongMember(roll, OfflineFlags(choice))));
+        session.Changes.Guard = async cancellation =>
+            RecoveryWork.Refuse(await watch.FindSecondClusterAsync(roll, Console.Say, cancellation));
+        await session.WaitAsync(session.Changes.Guard);
         Console.Say($"The cluster has a quorum again, with {string.Join(", ", roll.Voters)}.");
 
         // A member that votes already may have got another name or URL since.

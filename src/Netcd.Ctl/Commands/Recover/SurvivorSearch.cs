@@ -6,6 +6,7 @@ using Netcd.Ctl.Commands.Members;
 using Netcd.Ctl.Session;
 using Netcd.Doctor.Observed;
 using Netcd.Doctor.Survivors;
+using Netcd.Live.Membership;
 using Netcd.Live.Observing;
 using Netcd.Offline.Recovering;
 
@@ -13,21 +14,13 @@ namespace Netcd.Ctl.Commands.Recover;
 
 /// <summary>What is left of a cluster: the members that answer, and the files and logs that the flags name.</summary>
 internal sealed class SurvivorSearch(
-    Invocation invocation, Census census, IReadOnlyList<(RecoveryWork Work, SurvivorFiles Files)> directories)
+    Census census, IReadOnlyList<(RecoveryWork Work, SurvivorFiles Files)> directories)
 {
     public const string DataDir = "data-dir";
     public const string Survivor = "survivor";
-
-    private const string WalDir = "wal-dir";
+    public const string WalDir = "wal-dir";
 
     public Census Census => census;
-
-    /// <summary>The flags that <c>etcdutl recover</c> needs too, each after a space.</summary>
-    public string OfflineFlags =>
-        (invocation.List(RecoveryWork.Lost) is { Count: > 0 } lost
-            ? $" --{RecoveryWork.Lost}={ShellText.Quote(string.Join(',', lost))}"
-            : "")
-        + (invocation.Unsigned(RecoveryWork.Bump) is > 0 and var bump ? $" --{RecoveryWork.Bump}={bump}" : "");
 
     public static void AddFlags(Command command)
     {
@@ -43,7 +36,7 @@ internal sealed class SurvivorSearch(
             ?? throw Arguments.Bad($"--{Survivor}={VisibleText.Of(text)} is not the whole text of etcdutl recover"))
             .ToList();
         var directories = await ReadAsync(invocation);
-        logs.AddRange(directories.Select(static one => one.Files.Log));
+        logs.AddRange(directories.Select(static one => one.Files.Before ?? one.Files.Log));
         var stored = logs.MaxBy(static one => (one.Last.Term, one.Last.Index));
         var client = await session.CheckedOptionsAsync();
         var options = new ObserverOptions
@@ -52,6 +45,8 @@ internal sealed class SurvivorSearch(
             Environment = invocation.Console.Environment.GetValueOrDefault,
         };
         var seen = await ClusterObserver.ObserveAsync(client, options, invocation.Cancellation);
+        seen = AnswerRules.WithoutStrangers(seen, logs, invocation.List(RecoveryWork.Lost));
+        RecoveryWork.Refuse(AnswerRules.FindSecondCluster(seen, logs));
         var census = Census.Of(seen, stored?.Members ?? []);
         var clusters = logs.Select(static one => one.ClusterId).Append(census.ClusterId).Except([""]).ToList();
         if (!census.IsListed && !invocation.Bool(RecoverCommand.Restart)
@@ -63,20 +58,18 @@ internal sealed class SurvivorSearch(
             (census, clusters) = (Census.Of(seen, former), [.. clusters.Union([cluster])]);
         }
 
-        return clusters switch
+        RecoveryWork.Refuse(clusters switch
         {
-            [_, _, ..] => throw new ExitException(
-                ExitCodes.Error,
-                $"the endpoints and survivors are of different clusters: {string.Join(", ", clusters)}"),
-            [var id] when census.IsListed || census.HasQuorum =>
-                new SurvivorSearch(invocation, census.With(logs) with { ClusterId = id }, directories),
-            _ => throw new ExitException(
-                ExitCodes.Error,
+            [_, _, ..] => new($"the endpoints and survivors are of different clusters: {string.Join(", ", clusters)}"),
+            [_] when census.IsListed || census.HasQuorum => null,
+            _ => new Objection(
                 "no endpoint lists the members. etcdctl doctor says why. A member cannot list them if it is stopped, "
-                + "is a learner, was started without a quorum, or wants a password, because a login needs a quorum. "
-                + $"Then run etcdutl recover --data-dir=DIR on each survivor, and pass on the --{Survivor} that it "
-                + "prints"),
-        };
+                + "is a learner, was started without a quorum, or wants a password, because a login needs a quorum",
+                RecoveryAdvice.Report(["each member"])),
+        });
+        census = census.With(logs) with { ClusterId = clusters[0] };
+        var verdicts = await SampleLookup.RunAsync(census, client, session.CommandTimeout, invocation.Cancellation);
+        return new SurvivorSearch(census with { Verdicts = verdicts }, directories);
     }
 
     // An interrupted run has had the operator stop the survivors.
@@ -93,14 +86,15 @@ internal sealed class SurvivorSearch(
         return found is [var only] ? only : null;
     }
 
-    /// <summary>Whether a member that none of the former ones was has a quorum, or files that give it one.</summary>
+    /// <summary>Whether a recovered member has a quorum, or has run on one of the directories.</summary>
     public bool IsRecovered(IReadOnlyList<ListedMember> former) =>
-        (census.HasQuorum && !census.Members.Any(one => one.Runs && former.Any(old => old.Id == one.Listed.Id)))
-        || directories.Any(one => one.Files.IsAlone && !former.Any(old => old.Id == one.Files.Log.MemberId));
+        (census.HasQuorum && !census.Members.Any(one => one.IsListed && former.Any(old => old.Id == one.Listed.Id)))
+        || directories.Any(one =>
+            one.Files is { IsAlone: true, Before: null } && !former.Any(old => old.Id == one.Files.Log.MemberId));
 
     /// <summary>Returns the files of a member, if they are on this machine.</summary>
     public RecoveryWork? WorkOn(MemberFate member) =>
-        directories.FirstOrDefault(one => one.Files.Log.MemberId == member.Listed.Id).Work;
+        directories.FirstOrDefault(one => (one.Files.Before ?? one.Files.Log).MemberId == member.Listed.Id).Work;
 
     private static async Task<List<(RecoveryWork Work, SurvivorFiles Files)>> ReadAsync(Invocation invocation)
     {

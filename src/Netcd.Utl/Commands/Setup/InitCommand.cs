@@ -86,5 +86,12 @@ internal static class InitCommand
             commands.IsInPlace ? "Start the members:" : "Copy each member's folder to its machine, and start it:",
             plan.Members.SelectMany(commands.CopyAndStart));
         console.Instruct("Then check the cluster:", SetupWork.ReadSettings(root), "etcdctl doctor");
+        if (!commands.IsInPlace)
+        {
+            console.Instruct(
+                "When it works, fetch the members' start marks, so that machines which you install again from this "
+                + "folder cannot found an empty cluster:",
+                plan.Members.Select(commands.FetchMarks));
+        }
     }
 }

@@ -246,6 +246,27 @@ public sealed class FormationPlannerTests
         Assert.Equal(3, formation.Members.Count);
     }
 
+    [Fact]
+    public async Task A_start_mark_keeps_an_empty_member_from_founding_its_cluster_or_voting_again()
+    {
+        var options = Options("a") with { StartMarksDirectory = "/marks" };
+        Opening.StartMarks.Of(options)?.Write(new MemberId(1));
+        _peers.Versions[UrlB] = new PeerVersions("3.5.30", "3.5.0", "");
+
+        Assert.Equal(["v1-cluster-etcd-cluster", "v1-member-1"], options.Disk.List("/marks"));
+        await Assert.ThrowsAsync<MemberStartException>(() => DecideAsync(options));
+        Assert.True((await DecideAsync(options with { InitialClusterToken = "other" })).IsNew);
+        Assert.Contains("must not vote", (await Assert.ThrowsAsync<MemberStartException>(() => JoinAsync(Member(1, UrlA)))).Message, StringComparison.Ordinal);
+        Assert.Equal(1UL, (await JoinAsync(Member(1, UrlA, isLearner: true))).Self.Value);
+        Assert.Equal(9UL, (await JoinAsync(Member(9, UrlA))).Self.Value);
+
+        Task<ClusterFormation> JoinAsync(ClusterMember self)
+        {
+            _peers.Clusters[UrlB] = Running(self, Member(2, UrlB), Member(3, UrlC));
+            return DecideAsync(options with { IsNewCluster = false });
+        }
+    }
+
     private static ClusterMember Member(ulong id, string url, bool isLearner = false) =>
         new(new MemberId(id), $"m{id}", [url], ["http://c"], isLearner);
 

@@ -68,6 +68,7 @@ internal sealed class NewClusterCheck(World world, EtcdModel model, Prng prng)
     private MemberOptions Options(string name) => world.Setup.Options with
     {
         Name = name,
+        StartMarksDirectory = "/marks",
         AutoCompaction = new(),
         AdvertisePeerUrls = [FlagDefaults.PeerUrl],
         InitialCluster = [new InitialMember(name, [FlagDefaults.PeerUrl])],
@@ -105,6 +106,13 @@ internal sealed class NewClusterCheck(World world, EtcdModel model, Prng prng)
 
         using (member)
         {
+            // Whoever has had a log must not found a cluster on an empty directory, even after a power cut.
+            var emptied = options with { Disk = ((SimDisk)options.Disk).CrashKeepNothing(), DataDirectory = "/empty" };
+            if (new Server.Boot.FormationPlanner(emptied).DecideAsync(CancellationToken.None).Exception?.InnerException?.Message.Contains("/marks/", StringComparison.Ordinal) != true)
+            {
+                world.Fail("new cluster", $"{options.Name} would found its cluster again after a loss of its data");
+            }
+
             member.Start();
             await member.Ready;
 

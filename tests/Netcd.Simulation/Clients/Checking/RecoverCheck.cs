@@ -34,6 +34,7 @@ internal sealed class RecoverCheck(World world, EtcdModel model, NewClusterCheck
 
     private readonly Dictionary<LogIndex, Term> _committed = [];
     private (string Name, SimDisk Disk)? _survivor;
+    private SimDisk? _recovered;
 
     public void Start()
     {
@@ -45,12 +46,14 @@ internal sealed class RecoverCheck(World world, EtcdModel model, NewClusterCheck
     }
 
     /// <summary>Runs when the model has all entries that the copy can have.</summary>
-    public void Finish()
+    public Task FinishAsync()
     {
         if (_survivor is var (name, disk) && FindFault(name, disk) is { } fault)
         {
             world.Fail("recover", $"from the data of {name}: {fault}");
         }
+
+        return _recovered is null ? Task.CompletedTask : new FormerMajorityCheck(world, _recovered).RunAsync();
     }
 
     private static Expected Read(MvccStore store)
@@ -105,6 +108,8 @@ internal sealed class RecoverCheck(World world, EtcdModel model, NewClusterCheck
         var steps = whole.Changes - first;
         var expected = Read(whole = whole.CrashKeepNothing());
         var fault = CompareWithModel(source, result.Revision, expected);
+        _recovered = whole.Kill();
+        fault ??= CheckUndo(source, whole);
         var isExhaustive = prng.Next(ExhaustiveShare) == 0;
         foreach (var step in isExhaustive ? Enumerable.Range(0, steps) : Enumerable.Range(0, FewCuts).Select(_ => prng.Next(steps)))
         {
@@ -122,15 +127,30 @@ internal sealed class RecoverCheck(World world, EtcdModel model, NewClusterCheck
         return fault;
     }
 
+    // The power is cut at one of its steps, and it is repeated.
+    private string? CheckUndo(SimDisk source, SimDisk recovered)
+    {
+        var whole = recovered.Kill();
+        var first = whole.Changes;
+        Recovery(whole).Undo();
+        var cut = Cut(recovered, prng.Next(whole.Changes - first), undoes: true);
+        _ = Recovery(cut).Read().CanUndo ? Recovery(cut).Undo() : null;
+        world.Tally.Add("recoveries undone");
+        return new[] { whole, cut }.Select(static disk => disk.CrashKeepNothing())
+            .All(disk => Checksums(disk, Layout).SequenceEqual(Checksums(source, Layout)) && RecoveryMark.Read(disk, Layout) is null)
+            ? null
+            : "undoing it does not give the old files";
+    }
+
     private MemberId NewId() => new(prng.NextUInt64() | 1);
 
-    private SimDisk Cut(SimDisk source, int step)
+    private SimDisk Cut(SimDisk source, int step, bool undoes = false)
     {
         var disk = source.Kill();
         disk.CutPowerAtChange(disk.Changes + step);
         try
         {
-            Recovery(disk).Run(NewId(), CancellationToken.None);
+            _ = undoes ? Recovery(disk).Undo() : Recovery(disk).Run(NewId(), CancellationToken.None).Copy;
         }
         catch (Exception) when (disk.IsOff)
         {

@@ -1,0 +1,52 @@
+using Netcd.Doctor.Results;
+
+namespace Netcd.Doctor.Survivors;
+
+/// <summary>The remedies that several rules of a recovery print. The drills run their commands.</summary>
+/// <param name="Again">The command that the operator has run, with its flags.</param>
+/// <param name="Commands">Writes other commands of etcdctl.</param>
+public sealed record RecoveryAdvice(string Again, CommandText Commands)
+{
+    private const string OwnDirectories = "with its data directory, and with its --wal-dir if it has one";
+
+    public static string Flag(string name, IEnumerable<MemberFate> members) =>
+        $" --{name}={CommandText.Quote(string.Join(',', members.Select(static one => one.Word)))}";
+
+    public static Remedy OnMachine(MemberFate member, string flags) =>
+        new($"On the machine of {member}, run this {OwnDirectories}:", $"etcdutl recover --data-dir=DIR {flags}");
+
+    public static Remedy Report(IEnumerable<object> members) => new(
+        $"For {Phrases.List(members)}: if the member has its data, run this on its machine {OwnDirectories}. It "
+        + "changes nothing. Then repeat your command with each --survivor that it prints:",
+        "etcdutl recover --data-dir=DIR --report");
+
+    /// <summary>Returns how a stopped member takes its old place again.</summary>
+    public static IEnumerable<Remedy> Start(IReadOnlyList<MemberFate> members, string outcome) =>
+    [
+        .. members.Where(static one => one.Stored?.IsRecovered == true).Select(static one => new Remedy(
+            $"If {one} is recovered, take that back first. Run this on its machine {OwnDirectories}:",
+            "etcdutl recover --data-dir=DIR --undo")),
+        new($"Start {Phrases.List(members)}{outcome}."),
+    ];
+
+    public Remedy Repeat(string text, string flag, IEnumerable<MemberFate> members) =>
+        new(text, Again + Flag(flag, members));
+
+    public Remedy Replace(string text, MemberFate member) =>
+        new(text, Commands.Etcdctl($"member replace {member.Listed.Id}"));
+
+    /// <summary>Returns the objection to members of which nobody knows whether they run; null without any.</summary>
+    public Objection? ToUnknown(Census census) =>
+        census.Members.Where(static one => one.IsUnknown).ToList() is [_, ..] unknown
+            ? new Objection(
+                $"the state of {Phrases.List(unknown)} is unknown ("
+                + string.Join("; ", unknown.Select(static one => $"{one}: {one.Doubt}"))
+                + "). A member that is only cut off may have newer writes, and may still accept more",
+                new Remedy("If the network is at fault, mend it, and repeat your command."),
+                Repeat(
+                    $"If you have made sure that {Phrases.Subject(unknown, "stays", "stay")} switched off, and you "
+                    + "give up the writes that no other member has:",
+                    "gone",
+                    unknown))
+            : null;
+}

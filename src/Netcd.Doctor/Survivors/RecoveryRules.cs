@@ -1,0 +1,164 @@
+using Netcd.Doctor.Observed;
+using Netcd.Doctor.Results;
+
+namespace Netcd.Doctor.Survivors;
+
+/// <summary>Decides whether <c>etcdctl recover</c> may rebuild a cluster from the first of the ranking.</summary>
+public static class RecoveryRules
+{
+    /// <summary>Returns null if it may.</summary>
+    public static Objection? Judge(Census census, RecoveryAdvice advice) =>
+        FindContradiction(census, advice)
+        ?? (census.HasQuorum ? ToWorkingQuorum(census, advice) : null)
+        ?? (census.CouldHaveQuorum ? ToPossibleQuorum(census, advice) : null)
+        ?? advice.ToUnknown(census)
+        ?? (census.Unread.Count > 0 ? ToUnread(census.Unread, advice) : null)
+        ?? (census.Survivors.Count == 0
+            ? new Objection("no member survives", RecoveryAdvice.Report(census.Members))
+            : null)
+        ?? FindLongerCorruptLog(census, advice);
+
+    /// <summary>Returns what the operator must know of the alarms, which end with a recovery.</summary>
+    public static IEnumerable<string> Warnings(Census census, IEnumerable<RaisedAlarm> alarms, string chosenId) =>
+        alarms.Select(alarm =>
+            $"Warning: the alarm {alarm.Kind} of {census.Find(alarm.MemberId)?.ToString() ?? "the cluster"} is raised, "
+            + "and will end."
+            + (alarm.Kind == RaisedAlarm.NoSpace ? " It returns unless you then run etcdctl reclaim."
+                : alarm.MemberId == chosenId || alarm.MemberId == "0"
+                    ? " The new cluster may get damaged values. Prefer another member's disk, or a backup."
+                : ""));
+
+    /// <summary>Returns null unless a backup surely has writes that the best survivor lacks.</summary>
+    /// <param name="census">The survivors.</param>
+    /// <param name="revision">The newest revision of the backup.</param>
+    /// <param name="source">The flags with which <c>etcdutl restore</c> reads that.</param>
+    public static Objection? ToNewerBackup(Census census, long revision, string source)
+    {
+        // An entry makes at most one revision.
+        var best = census.Ranking[0];
+        if (best.State is not { } state || revision <= state.Revision)
+        {
+            return null;
+        }
+
+        if (best.Last is not { } last)
+        {
+            return new Objection($"the backup may be newer than {best}", RecoveryAdvice.Report([best]));
+        }
+
+        var reach = state.Revision + long.CreateSaturating(last.Index - Math.Min(last.Index, state.AppliedMin));
+        var voters = census.Members.Where(static one => one.Listed is { IsLearner: false, Name.Length: > 0 }).ToList();
+        var cluster = string.Join(
+            ',', voters.SelectMany(static one => one.Listed.PeerUrls.Select(url => $"{one}={url}")));
+        return revision <= reach ? null : new Objection(
+            $"the backup is newer than every survivor: it has revision {revision}, and {best} at most {reach}",
+            [
+                new("To give up those writes, leave out --backup. To keep them, stop all members, and move their data "
+                    + "directories aside. Then restore each, and start it with its usual settings."),
+                .. voters.Select(one => new Remedy(
+                    $"On the machine of {one}, with its data directory, and with its --wal-dir if it has one:",
+                    $"etcdutl restore --data-dir=DIR {source} --name={CommandText.Quote($"{one}")} "
+                    + $"--initial-cluster={CommandText.Quote(cluster)} "
+                    + $"--initial-cluster-token=after-{census.ClusterId} "
+                    + $"--initial-advertise-peer-urls={CommandText.Quote(string.Join(',', one.Listed.PeerUrls))}")),
+            ]);
+    }
+
+    // No count of members decides this: the empty ones are the majority.
+    private static Objection? FindContradiction(Census census, RecoveryAdvice advice)
+    {
+        var sound = census.Survivors.Where(one => one.IsListed && !census.IsCorrupt(one)).ToList();
+        if (sound.Find(one => one is { Live: { } live, Stored.State: { } stored } && live.Revision < stored.Revision)
+            is { } forgetful)
+        {
+            return new Objection(
+                $"{forgetful} runs with older data than the files that you have named for it",
+                new Remedy($"Stop {forgetful}, check its --data-dir and its mounts, and repeat your command."));
+        }
+
+        foreach (var holder in sound.OrderBy(static one => one.HasQuorum))
+        {
+            if (sound.FindAll(one => one != holder && Lacks(census, one, holder)) is [_, ..] others)
+            {
+                others = [.. others.Union(sound.Where(one => one.HasQuorum && !holder.HasQuorum))];
+                var own = $"To keep the data of {Phrases.List(others)}, and give up that of {holder}:";
+                return new Objection(
+                    $"{Phrases.Subject(others, "lacks", "lack")} writes that {holder} has committed. This happens when "
+                    + "members lose their data and found an empty cluster with the old IDs, or when a disk is damaged",
+                    new Remedy("Start no member, and delete nothing, until you have looked at the keys of both sides."),
+                    advice.Repeat(
+                        $"To keep the data of {holder}, and give up that of {Phrases.List(others)}: stop "
+                        + $"{Phrases.List(others)}, turn off automatic restarts there, and run:",
+                        "lost",
+                        others),
+                    census.HasQuorum ? advice.Replace(own, holder) : advice.Repeat(own, "lost", [holder]));
+            }
+        }
+
+        return null;
+    }
+
+    // Files are read before the members are asked, so a linearizable read has seen all that they have committed.
+    private static bool Lacks(Census census, MemberFate member, MemberFate holder) =>
+        census.Verdicts.Contains(new SampleVerdict(holder.Listed.Id, member.Listed.Id, Agrees: false))
+        || (member.HasQuorum && member.Live?.Revision < holder.Stored?.State?.Revision)
+        || (member.State is { } state && holder.State is { } held && state.Lacks(held))
+        || (member.Stored?.State is { } files && holder.Stored?.State is { } stored && files.Lacks(stored));
+
+    private static Objection ToWorkingQuorum(Census census, RecoveryAdvice advice)
+    {
+        var stopped = census.Survivors.Where(static one => one is { Runs: false, IsListed: true }).ToList();
+        var doubtful = stopped.FindAll(one => one.State is not { Revision: <= 1 }
+            && !census.Verdicts.Any(verdict => verdict.StoredId == one.Listed.Id));
+        var missing = census.Members.Where(static one => !one.Survives && one.Listed.Name.Length > 0).ToList();
+        var remedies = new List<Remedy>();
+        remedies.AddRange(doubtful.Select(static one => new Remedy(
+            $"The writes of {one} could not be compared with those of the others. Copy its data directory, and check "
+            + "that the cluster has your keys, before you go on.")));
+        remedies.AddRange(stopped.Count > 0 ? RecoveryAdvice.Start(stopped, "") : []);
+        remedies.AddRange(missing.Count > 0 ? [RecoveryAdvice.Report(missing)] : []);
+        remedies.AddRange(missing.Take(1).Select(one => advice.Replace($"If {one} has lost its data:", one)));
+        remedies.AddRange(census.Survivors.Where(static one => !one.IsListed).Select(static one => one.Stored?.Self)
+            .OfType<MemberFate>()
+            .Where(one => one.IsListed && !census.Members.Any(member => member.IsNamed(one.Listed.Name)))
+            .Select(one => new Remedy(
+                $"{one} is no longer a member. To add it again, without its data:",
+                advice.Commands.Etcdctl(CommandText.MemberAdd(one.Listed)))));
+        return new Objection("a quorum lives, so there is nothing to recover", remedies);
+    }
+
+    private static Objection ToPossibleQuorum(Census census, RecoveryAdvice advice)
+    {
+        var voters = census.Survivors.Where(static one => !one.Listed.IsLearner).ToList();
+        var stopped = voters.FindAll(static one => !one.Runs);
+
+        // An open port does not show that the member behind it still has its data.
+        var unread = voters.FindAll(static one => one is { State: null, Stored: null });
+        return new Objection(
+            $"a quorum lives: it needs {census.Quorum} of {census.Voters} voters, and {Phrases.List(voters)} survive",
+            [
+                .. unread.Count > 0 ? ToUnread(unread, advice).Remedies
+                    : stopped.Count > 0 ? RecoveryAdvice.Start(stopped, ", and nothing is lost")
+                    : [],
+                new("If they all run and elect no leader, find out why. Name one that is beyond repair with --lost:",
+                    advice.Commands.Etcdctl("doctor")),
+            ]);
+    }
+
+    private static Objection ToUnread(IReadOnlyList<MemberFate> unread, RecoveryAdvice advice) => new(
+        "the end of some logs is unknown",
+        RecoveryAdvice.Report(unread),
+        new Remedy("If one of them has no data, stop it, turn off its automatic restarts, and repeat:", advice.Again));
+
+    private static Objection? FindLongerCorruptLog(Census census, RecoveryAdvice advice)
+    {
+        var best = census.Ranking[0];
+        var ahead = census.Ranking.Where(one => one.IsAheadOf(best)).ToList();
+        return ahead.Count == 0 ? null : new Objection(
+            $"the CORRUPT alarm names {Phrases.List(ahead)}, but the log of {best} is older: it ends at {best.Last}, "
+            + $"and that of {ahead[0]} at {ahead[0].Last}",
+            advice.Repeat($"To keep the sound data of {best}, and give up the later writes:", "lost", ahead),
+            advice.Repeat(
+                "To keep the later writes, with values that may be damaged:", "lost", census.Survivors.Except(ahead)));
+    }
+}

@@ -1,0 +1,62 @@
+using Netcd.Raft;
+using Netcd.Server.Shared;
+
+namespace Netcd.Server.Changes;
+
+/// <summary>
+/// Checks a peer's claim that this member was removed. A member that was recovered during a partition says that to all
+/// former members, although they may have a quorum, and the only copy of their writes. Thread safe.
+/// </summary>
+/// <param name="core">The member.</param>
+/// <param name="leaving">Ends it.</param>
+/// <param name="readIndex">Waits until a quorum has confirmed the leader, and this member has caught up.</param>
+internal sealed class RemovalClaim(MemberCore core, Leaving leaving, Func<Task<Refusal>> readIndex)
+{
+    // Lost members that are switched on long after a recovery must exit, even if they elect a leader before the first
+    // connection to the new cluster is made.
+    private const int SettledElectionTimeouts = 5;
+    private const int ReadElectionTimeouts = 2;
+
+    private readonly long _started = core.Options.Time.GetTimestamp();
+
+    internal void Check()
+    {
+        if (core.Status.Leader.IsNone || core.Cluster.IsRemoved(core.Id)
+            || core.Options.Time.GetElapsedTime(_started) < core.Options.ElectionTimeout * SettledElectionTimeouts)
+        {
+            leaving.Begin();
+        }
+        else
+        {
+            _ = AskQuorumAsync();
+        }
+    }
+
+    // A peer knows of a true removal only after its commit, so a linearizable read would have to show it.
+    private async Task AskQuorumAsync()
+    {
+        if (!await IsReadConfirmedAsync() || core.Cluster.IsRemoved(core.Id))
+        {
+            leaving.Begin();
+            return;
+        }
+
+        core.Log(
+            RaftLogLevel.Error,
+            "a peer says that this member was removed, but a quorum still lists it, so it goes on. If that peer was "
+            + "recovered, there are two clusters now: run etcdctl recover");
+    }
+
+    private async Task<bool> IsReadConfirmedAsync()
+    {
+        try
+        {
+            return await readIndex().WaitAsync(core.Options.ElectionTimeout * ReadElectionTimeouts, core.Options.Time)
+                == Refusal.None;
+        }
+        catch (TimeoutException)
+        {
+            return false;
+        }
+    }
+}
