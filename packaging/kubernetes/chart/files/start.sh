@@ -3,7 +3,8 @@
 # could help to elect a leader that lacks acknowledged writes.
 # The file "members" beside this script has the names of all pods, and DOMAIN the end of their DNS names. That file changes
 # while pods run, so that scaling restarts none of them. With RESTORE_FROM, a new cluster starts from that continuous backup.
-# With the argument "leave", this takes the running member of its pod out of the cluster instead.
+# With the argument "leave", this takes the running member of its pod out of the cluster instead. With "survivors", it
+# shows where the log of each pod ends.
 set -eu
 pods_file=$(dirname "$0")/members
 volume=$(dirname "$ETCD_DATA_DIR")
@@ -11,7 +12,11 @@ volume=$(dirname "$ETCD_DATA_DIR")
 backup=$volume/restore.db
 [ ! -e "$volume/restore.tar.gz" ] || backup=$volume/restore.tar.gz
 restore_id=$volume/restore.id
-forced=$volume/force-new-cluster
+request=$volume/recover
+request_alias=$volume/force-new-cluster
+# etcdutl recover keeps the first while it changes the member's files. The second stays until the member has started.
+unfinished=$ETCD_DATA_DIR/member/wal/ffffffffffffffff-0000000000000000.wal
+recovered=$ETCD_DATA_DIR/member/recovered
 # This file exists until a member that joins has a vote.
 joining=$volume/joining
 # This file keeps a member that has left from joining again, for as long as its pod exists.
@@ -41,7 +46,7 @@ read_pods() {
 
 is_pod() { case " $pods " in *" $1 "*) ;; *) return 1 ;; esac; }
 
-has_data() { ls "$ETCD_DATA_DIR"/member/wal/*.wal > /dev/null 2>&1; }
+has_data() { [ -d "$unfinished" ] || ls "$ETCD_DATA_DIR"/member/wal/*.wal > /dev/null 2>&1; }
 
 set_data_aside() {
   [ -e "$ETCD_DATA_DIR" ] || return 0
@@ -83,7 +88,7 @@ restore() {
     --bump-revision=1000000000 --mark-compacted; then
     set_data_aside
     mv "$volume/restored" "$ETCD_DATA_DIR"
-    rm -f "$backup" "$restore_id"
+    rm -f "$backup" "$restore_id" "$request" "$request_alias"
     say "restored $backup"
   else
     rm -rf "$volume/restored" "$restore_id"
@@ -95,6 +100,64 @@ restore() {
 
 # The wget of Debian's BusyBox crashes with its own option for a time limit.
 page() { timeout 3 wget -q -Y off -O - "http://$1.$DOMAIN:2381/$2" 2> /dev/null; }
+
+# Answers the other pods and the liveness probe until the member takes over the port. /tmp outlives the container, and
+# a page of an earlier start could deny that this pod has data.
+serve_page() { # name, text
+  rm -rf /tmp/pages
+  mkdir /tmp/pages
+  echo "$2" > "/tmp/pages/$1"
+  echo ok > /tmp/pages/livez
+  busybox httpd -f -p 2381 -h /tmp/pages &
+  server=$!
+}
+
+stop_serving() {
+  kill -KILL "$server"
+  wait "$server" 2> /dev/null || true
+}
+
+# Prints a line for each pod: its name; one of leads, runs, corrupt, recovering, empty and silent; and the term and the
+# index at which its log ends. Then it prints "ID alarm" for each member that a CORRUPT alarm names.
+survey() { # names...
+  local name
+  for name in "$@"; do
+    echo "pod $name"
+    page "$name" metrics || page "$name" recovering || page "$name" no-data || true
+    echo
+  done | awk '
+    function server_id(text) { sub(/.*server_id="/, "", text); sub(/".*/, "", text); return text }
+    $1 == "pod" { name[++n] = $2; state[n] = "silent" }
+    $0 == name[n] { state[n] = "empty" }
+    $1 == "recovering" { state[n] = $1; term[n] = $2; last[n] = $3 }
+    $1 == "netcd_log_last_term" { term[n] = $2 }
+    $1 == "netcd_log_last_index" { last[n] = $2 }
+    $1 == "etcd_server_is_leader" { state[n] = $2 == 1 ? "leads" : "runs" }
+    /^etcd_server_id[{]/ { id[n] = server_id($1) }
+    /^etcd_debugging_server_alarms[{].*CORRUPT/ { alarms[server_id($1)] = 1 }
+    END {
+      for (i = 1; i <= n; i++) {
+        if (state[i] == "runs" && (id[i] in alarms)) state[i] = "corrupt"
+        if (term[i] != "" && last[i] != "") printf "%s %s %.0f %.0f\n", name[i], state[i], term[i], last[i]
+        else print name[i], (state[i] == "runs" ? "silent" : state[i])
+      }
+      for (one in alarms) print one, "alarm"
+    }' | sort -k3,3nr -k4,4nr -k1,1
+}
+
+show_survivors() {
+  { echo POD STATE TERM INDEX; survey $pods; } | awk '$2 != "alarm" { printf "%-24s %-10s %14s %12s\n", $1, $2, $3, $4 }'
+}
+
+# Without --yes, this changes nothing.
+run_recover() { etcdutl recover --data-dir="$ETCD_DATA_DIR" "$@" < /dev/null 2>&1; }
+
+# Sets $own_id, $own_term and $own_index. If it fails, $reason says why.
+read_own_log() { # flags...
+  reason=$(run_recover "$@") || true
+  set -- $(echo "$reason" | awk -F: '/^ *--survivor=/ { print $2, $3, $4; exit }')
+  [ $# = 3 ] && own_id=$1 own_term=$2 own_index=$3
+}
 
 # Succeeds if each other pod waits in this script, or runs a member that has never had a leader. Such a member has
 # committed only its first entries, one for each member. It has no keys, unless it has just restored the same backup.
@@ -156,8 +219,22 @@ is_removed_at_start() {
   is_removed
 }
 
-# It stays for a day, in case the wrong member was kept. Then the volume may need the room.
+# A recovery or a restore raises the term to the time in milliseconds. An election adds only one.
+has_same_history() {
+  local term
+  term=$(survey $others | awk 'NR == 1 { print $3 }')
+  [ -n "$term" ] && read_own_log --report && [ "$term" -ge "$own_term" ] && [ $((term - own_term)) -lt 1000 ]
+}
+
+# It stays for a day, in case the wrong member was kept. Then the volume may need the room. Data that a recovery has left
+# behind may have writes that the cluster lacks, so only the operator deletes that.
 set_removed_data_aside() {
+  if ! has_same_history; then
+    say "this member was removed, and may have writes that the cluster lacks"
+    set_data_aside
+    sync "$volume"
+    return
+  fi
   rm -rf "$volume/removed"
   touch "$ETCD_DATA_DIR"
   mv "$ETCD_DATA_DIR" "$volume/removed"
@@ -208,6 +285,15 @@ remove_ended_members() {
   [ -z "$silences" ]
 }
 
+# The copy from before a recovery stays for a day, and until each pod has a vote again.
+delete_old_copies() {
+  local copy
+  for copy in $(find "$ETCD_DATA_DIR" -maxdepth 1 -name 'before-recover-*' -mmin +1440); do
+    [ "$(briefly ask "$ETCD_NAME" member list | grep -c ', started, .*false$')" -ge "$(echo "$pods" | wc -w)" ] || return 0
+    rm -rf "$copy" && say "deleted $copy"
+  done
+}
+
 # It asks the cluster after each change of the list, and once a minute for a change that it has missed. It also ends a
 # member whose removal could not be learned at its start, so that the next start moves the old data aside.
 follow_scaling() {
@@ -223,6 +309,7 @@ follow_scaling() {
     if remove_ended_members; then
       if [ -z "$ending" ]; then seen=$pods; else seen=""; fi
       if [ -n "$(find "$volume/removed" -maxdepth 0 -mmin +1440 2> /dev/null)" ]; then rm -rf "$volume/removed"; fi
+      delete_old_copies || true
     else
       seen=""
       if [ -z "$silences" ] && ! briefly ask "$ETCD_NAME" member list > /dev/null && is_removed; then kill "$$"; fi
@@ -263,13 +350,8 @@ become_voter() {
 }
 
 find_cluster() {
-  local server round=0
-  # These pages answer the other pods and the liveness probe until the member takes over the port.
-  mkdir -p /tmp/pages
-  echo "$ETCD_NAME" > /tmp/pages/no-data
-  echo ok > /tmp/pages/livez
-  busybox httpd -f -p 2381 -h /tmp/pages &
-  server=$!
+  local round=0
+  serve_page no-data "$ETCD_NAME"
   until is_pod "$ETCD_NAME" && { others_have_no_data || { find_leader && join_cluster; }; }; do
     [ $((round % 60)) != 0 ] || say "no data here; waiting until the cluster has a leader, or all pods run without data"
     round=$((round + 1))
@@ -278,8 +360,154 @@ find_cluster() {
     ETCD_INITIAL_CLUSTER=$(cluster_of $pods)
   done
   [ -z "${RESTORE_FROM:-}" ] || [ "${ETCD_INITIAL_CLUSTER_STATE:-}" = existing ] || restore_continuous_backup
-  kill -KILL "$server"
-  wait "$server" 2> /dev/null || true
+  stop_serving
+  if is_requested; then refuse "this pod had no data"; fi
+}
+
+is_requested() {
+  [ ! -e "$request_alias" ] || mv "$request_alias" "$request"
+  [ -e "$request" ]
+}
+
+refuse() { # reason
+  rm -f "$request"
+  echo "$1" > "$request.refused" || true
+  sync "$volume"
+  say "recovery refused: $1"
+}
+
+commas() { echo "$*" | tr ' ' ,; }
+
+is_given_up() { case " $gone " in *" $1 "*) ;; *) return 1 ;; esac; }
+
+# Fails with a $reason if this is not the pod to recover. Sets $survivors to the others that run, $sound to the best of
+# them without an alarm, $gone to the names in the request, and $awaited to the pods of which too little is known.
+compare_with_others() {
+  local lines name state term index lead
+  survivors="" sound="" awaited="" gone=""
+  if is_requested; then gone=$(tr -cs 'a-z0-9.-' ' ' < "$request"); fi
+  lines=$(survey $others)
+  name=$(echo "$lines" | awk '$2 == "leads" { print $1; exit }')
+  [ -z "$name" ] || { reason="a quorum lives, and $name is its leader"; return 1; }
+  while read -r name state term index; do
+    lead=$((${term:-0} == own_term ? ${index:-0} - own_index : ${term:-0} - own_term))
+    case $state in
+      silent) is_given_up "$name" || awaited="$awaited $name" ;;
+      alarm) [ "$name" != "$own_id" ] || is_corrupt=yes ;;
+      corrupt)
+        # Either choice loses something, so the operator makes it.
+        if [ "$lead" -gt 0 ] && ! is_given_up "$name"; then
+          reason="$name has a newer log, but a CORRUPT alarm names it. To give up its later writes: echo $(commas $gone $name) > $request"
+          return 1
+        fi
+        survivors="$survivors $name" ;;
+      runs)
+        [ "$lead" -le 0 ] || { reason="$name has a newer log. If the cluster stays without a leader, recover $name"; return 1; }
+        survivors="$survivors $name" sound=${sound:-$name} ;;
+      recovering)
+        # Neither goes on while it sees the other. The one with the older log gives way, or else the later pod.
+        [ "$lead" != 0 ] || lead=$((${ETCD_NAME##*-} - ${name##*-}))
+        [ "$lead" -le 0 ] || { reason="$name is recovering too, and its log is at least as new"; return 1; }
+        awaited="$awaited $name" ;;
+    esac
+  done << END
+$lines
+END
+}
+
+# A silent pod may have newer data, or be part of a quorum that this new pod cannot reach yet.
+await_others() {
+  local deadline=$(($(date +%s) + 60)) told=""
+  while compare_with_others; do
+    [ -n "$awaited" ] || return 0
+    reason="nothing is known of the data of$awaited. Let each pod run, or if that data is lost for good: echo $(commas $gone $awaited) > $request"
+    [ "$told" = "$awaited" ] || say "waiting, because $reason"
+    told=$awaited
+    [ -d "$unfinished" ] || [ "$(date +%s)" -lt "$deadline" ] || break
+    sleep 1
+  done
+  return 1
+}
+
+# Fails with a $reason.
+try_recovery() {
+  is_corrupt=""
+  # Without --report, this fails for the only voter, which then need not wait for the others.
+  read_own_log || return 1
+  echo "recovering $own_term $own_index" > /tmp/pages/next && mv /tmp/pages/next /tmp/pages/recovering
+  await_others || return 1
+  gone=$(commas $gone)
+  set -- ${gone:+--gone="$gone"}
+  if [ -n "$survivors" ]; then
+    # Only the log knows the voters, and with --lost etcdutl would not count the survivors among them.
+    case $(run_recover "$@" | tr -s ' \n' ' ') in
+      *"a quorum lives"*) reason="a quorum lives: this member and$survivors"; return 1 ;;
+    esac
+    set -- "$@" --lost="$(commas $survivors)"
+    # The others may not have heard of the alarm.
+    case $(run_recover "$@" | tr -s ' \n' ' ') in *"CORRUPT of $ETCD_NAME "*) is_corrupt=yes ;; esac
+    [ -z "$is_corrupt" ] || [ -z "$sound" ] || { reason="a CORRUPT alarm names this member. Recover $sound"; return 1; }
+  fi
+  say "recovering the cluster from this member, whose log ends at term $own_term, index $own_index"
+  reason=$(run_recover "$@" --yes) || { reason=${reason##*Error: }; return 1; }
+  echo "$reason" >&2
+  say "recovered; the other pods join by themselves, so run none of the commands above"
+}
+
+# The request stays until this ends, so that the next start continues if the pod is killed.
+recover() {
+  serve_page recovering "recovering 0 0"
+  rm -f "$request.refused"
+  until try_recovery; do
+    # No member starts with half-changed files. The pod stays up, so that the operator can get at its volume.
+    if [ -d "$unfinished" ] && ! run_recover --undo --yes >&2; then
+      say "cannot finish the recovery: $reason"
+      find_leader || { sleep 10; continue; }
+      set_data_aside
+    fi
+    rm -rf "$ETCD_DATA_DIR/before-recover-unfinished"
+    refuse "$reason"
+    break
+  done
+  touch -c "$ETCD_DATA_DIR"/before-recover-*
+  rm -f "$request"
+  sync "$volume"
+  stop_serving
+}
+
+recover_if_requested() {
+  if [ -d "$unfinished" ]; then
+    say "a recovery was interrupted"
+    recover
+  elif ! is_requested; then
+    return 0
+  elif [ -e "$recovered" ]; then
+    rm "$request"
+  elif ! has_data; then
+    refuse "this pod has no data. To choose another, run: sh $0 survivors"
+  elif [ -n "$(find "$request" -mmin +60)" ]; then
+    refuse "the request is more than an hour old"
+  else
+    recover
+  fi
+}
+
+# At its first start, a recovered member exits if former members are back. It would do so at every start, so this stays
+# as its parent, to put the old files back. It returns only after that.
+run_recovered() { # command...
+  local member follower status
+  follow_scaling &
+  follower=$!
+  "$@" &
+  member=$!
+  trap 'kill "$member" || true' TERM
+  # A signal ends the wait early.
+  while status=0; wait "$member" || status=$?; kill -0 "$member" 2> /dev/null; do :; done
+  trap 'exit 143' TERM
+  kill -KILL "$follower" || true
+  [ "$status" = 1 ] && [ -e "$recovered" ] || exit "$status"
+  run_recover --undo --yes >&2
+  refuse "the recovered member did not start, and has its old files again. The pod's log has its error"
 }
 
 # The first process of a container ignores signals that it does not handle.
@@ -288,20 +516,13 @@ trap 'exit 143' TERM
 own_url=$(peer_url "$ETCD_NAME")
 [ "$1" != leave ] || { leave; exit; }
 read_pods
+[ "$1" != survivors ] || { show_survivors; exit; }
 is_pod "$ETCD_NAME" || has_data || { say "$ETCD_NAME is not one of $pods: scale with the chart's value members"; exit 1; }
 export ETCD_INITIAL_CLUSTER="$(cluster_of $pods)"
 
 [ ! -e "$backup" ] || restore
-if [ -e "$forced" ]; then
-  rm "$forced"
-  sync "$volume"
-  if has_data; then
-    say "starting a new cluster with the data of this member"
-    follow_scaling &
-    exec "$@" --force-new-cluster
-  fi
-  say "ignoring $forced, because this member has no data"
-fi
+recover_if_requested
+[ ! -e "$recovered" ] || run_recovered "$@"
 if [ -n "$others" ] && has_data && is_removed_at_start; then
   [ ! -e "$left" ] || { say "this member has left; lower the number of members, or delete the pod to join again"; exit 75; }
   set_removed_data_aside
