@@ -1,0 +1,114 @@
+"""The operator's way through etcdctl recover, and through each of its refusals."""
+import re
+
+from judge import Fault
+from stage import until
+from terminal import Command
+from tired_operator import Operator, Stopped
+
+ATTEMPTS_MAX = 12
+
+
+class Refused(Exception):
+    """The tool has named a way on that needs a person's decision."""
+
+
+class Recovering(Operator):
+    def run(self):
+        self.line, self.removed = "etcdctl recover", []
+        if self.world.backup and "--backup" in self.must(Command(self.stage, "etcdctl recover --help")):
+            self.line += f" --backup={self.world.backup}"
+        for one in self.world.survivors:
+            # The plan asks for the files of stopped members that still have them.
+            if self.scenario.extra == "local-files" or not one.runs:
+                self.line += f" --data-dir={one.data}" + (f" --wal-dir={one.wal}" if one.wal else "")
+        for _ in range(ATTEMPTS_MAX):
+            text = self.follow(self.line)
+            while text:
+                try:
+                    text = self.read(text[max(0, text.find("Error: ")):], text)
+                except Stopped as stopped:
+                    text = str(stopped)
+            if self.stage.is_whole():
+                if self.errs("twice"):
+                    self.follow(self.line)
+                return
+        raise Fault("the instructions do not lead to a whole cluster")
+
+    def read(self, error, text):
+        """Takes the first way on that applies, and sets the next command. Returns a further text to read."""
+        if "two clusters accept writes" in error or "If you have named a backup, restore it" in error:
+            raise Refused(error[:100])
+        if found := re.search(r"data of (m-\d), and give up[^:]*: stop ([^«]*)«([^»]*)»[^«]*«([^»]*)»", error):
+            if b"drill/early" in self.stage[found[1]].held_bytes():
+                for one in self.named(found[2]):
+                    one.stop()
+            self.line = found[3] if b"drill/early" in self.stage[found[1]].held_bytes() else found[4]
+        elif found := re.search(r"(m-\d) was recovered, but the chosen member is (m-\d)[^«]*«([^»]*)»", error):
+            self.stage[found[1]].wipe()
+            self.start_recovered(self.recover_files(self.stage[found[2]], found[3]))
+        elif restores := re.findall(r"machine of (m-\d)[^«]*«(etcdutl restore[^»]*)»", error):
+            self.restore(restores)
+        elif found := re.search(r"(?:switched off|keep the sound data|reaches them)[^«]*«(etcdctl[^»]*)»", error):
+            self.line = found[1] + "".join(re.findall(r" --backup=\S+", self.line)[:"--backup" not in found[1]])
+        elif not self.report(error, text):
+            return self.bring_back(error)
+        return None
+
+    def report(self, error, text):
+        """Returns whether the reports have anything new."""
+        if found := re.search(r"For ([^:]*): if the member has its data[^«]*«([^»]*)»", error):
+            names, line = found[1], found[2]
+        elif "--survivor" in error and "«" not in error:
+            # The wording of 26d14d98.
+            names, line = str(self.world.survivors), "etcdutl recover --data-dir=DIR < /dev/null"
+        else:
+            return False
+        before = self.line
+        for one in self.named(names) or self.stage.machines:
+            # The operator takes the disks of lost members for gone, as long as those members do not run.
+            if one.network == "hub" and (one.runs or one in self.world.survivors):
+                command = self.paste(one, line)
+                command.succeeds()
+                self.line += "".join(f" {flag}" for flag in re.findall("«(--survivor[^»]*)»", command.text)
+                                     if flag not in self.line)
+            if "has no data, stop it" in text and not one.segments:
+                one.stop()
+        return self.line != before
+
+    def restore(self, lines):
+        for one in self.stage.machines:
+            one.wipe()
+        for name, line in lines:
+            self.must(self.paste(self.stage[name], line))
+            self.stage[name].connect("hub")
+            self.stage[name].start()
+        until(self.stage.is_whole)
+
+    def bring_back(self, error):
+        for name, line in re.findall(r"If (m-\d) is recovered, take that back[^«]*«([^»]*)»", error):
+            self.must(self.paste(self.stage[name], f"{line} --yes"))
+        if found := re.search(r"Start ((?:m-\d(?:, | and )?)+)(\.|and nothing is lost)", error):
+            for one in self.named(found[1]):
+                one.start()
+            for one in self.named(found[1]):
+                self.stage.awaits(one, 30)
+        elif found := re.search(r"has lost its data: «([^»]*)»", error):
+            return self.replace(found[1])
+        return None
+
+    def replace(self, line):
+        """As the manual says for several members that are down: removes all but one, and adds them last."""
+        while found := re.search(r"sign of that from (m-\d).*(etcdctl member remove \w+)", text := self.finish(line)):
+            until(lambda: Command(self.stage, found[2]).succeeds(), 30)
+            self.removed.append(self.stage[found[1]])
+        while self.removed and not text:
+            one = self.removed.pop()
+            text = self.finish(f"etcdctl member add {one} --peer-urls={one.peer_url} --learner --promote")
+        return text
+
+    def finish(self, line):
+        """Repeats a command after an interruption."""
+        while (text := self.follow(line)) == "":
+            pass
+        return text or ""
