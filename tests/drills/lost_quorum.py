@@ -29,7 +29,7 @@ class Recovering(Operator):
                     text = self.read(text[max(0, text.find("Error: ")):], text)
                 except Stopped as stopped:
                     text = str(stopped)
-            if self.stage.is_whole():
+            if self.stage.is_whole() and "CORRUPT" not in str(self.stage.ask(self.world.lost[0], "alarm", "list")):
                 if self.errs("twice"):
                     self.follow(self.line)
                 return
@@ -93,7 +93,7 @@ class Recovering(Operator):
                 one.start()
             for one in self.named(found[1]):
                 self.stage.awaits(one, 30)
-        elif found := re.search(r"has lost its data: «([^»]*)»", error):
+        elif found := re.search(r"(?:has lost its data|Replace it): «([^»]*)»", error):
             return self.replace(found[1])
         return None
 

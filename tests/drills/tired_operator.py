@@ -68,7 +68,11 @@ class Operator:
                     self.start_recovered(self.stage[found[1]])
                 elif guide.process.poll() is None:
                     self.join(self.stage[found[1]], re.findall("«([^»]*)»", found[2]))
-            return None if guide.succeeds() else guide.text
+            if not guide.succeeds():
+                return guide.text
+            for disarm in re.findall("If its cause is gone, run (etcdctl alarm disarm)", guide.text):
+                self.must(Command(self.stage, disarm))
+            return None
         except Stopped as stopped:
             guide.kill()
             return str(stopped)

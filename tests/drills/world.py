@@ -103,6 +103,7 @@ class World:
             if self.scenario.layout == "init":
                 raise Fault("members of init have founded their cluster again")
             self.stage.note(f"{self.lost} have founded an empty cluster")
+            self.judge.given_up -= {one.name for one in self.lost}
             self.write_elsewhere("anew", count=10 if self.scenario.first % 2 else 1)
 
     def come_back(self, moment):

@@ -56,14 +56,12 @@ public sealed class RecoveryWork(Invocation invocation, string dataDirectory, st
     /// <summary>Adds what the members' ports tell, and takes away the members of <c>--lost</c>.</summary>
     public static async Task<Census> CompleteAsync(Invocation invocation, Census census)
     {
-        foreach (var flag in new[] { Lost, Gone })
+        // A wrong name in --gone needs no check: the member that was meant stays unknown, which is refused.
+        if (invocation.List(Lost).FirstOrDefault(name => !census.Members.Any(one => one.IsNamed(name))) is { } unknown)
         {
-            if (invocation.List(flag).FirstOrDefault(name => !census.Members.Any(one => one.IsNamed(name))) is { } odd)
-            {
-                throw new ExitException(
-                    ExitCodes.BadArguments,
-                    VisibleText.Of($"--{flag}: {odd} is none of the members {string.Join(", ", census.Members)}"));
-            }
+            throw new ExitException(
+                ExitCodes.BadArguments,
+                VisibleText.Of($"--{Lost}: {unknown} is none of the members {string.Join(", ", census.Members)}"));
         }
 
         return (await PeerPorts.ProbeAsync(census, invocation.List(Gone))).Without(invocation.List(Lost));

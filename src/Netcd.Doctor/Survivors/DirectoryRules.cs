@@ -34,7 +34,7 @@ public static class DirectoryRules
                 $"this log leads to revision {revision}, but the backup or a survivor has revision {choice.Revision}",
                 new Remedy(
                     "If you have named a backup, restore it with etcdutl restore. Otherwise run etcdctl recover "
-                    + $"--restart --lost={choice.MemberId}. To give up those writes, leave out --expect."))
+                    + $"--lost={choice.MemberId}. To give up those writes, run etcdutl recover without --expect."))
             : null;
 
     /// <summary>Returns null if the other members may be left behind.</summary>

@@ -47,10 +47,17 @@ public static class RecoveryRules
         }
 
         var reach = state.Revision + long.CreateSaturating(last.Index - Math.Min(last.Index, state.AppliedMin));
+        return revision <= reach ? null : Restore(census, revision, reach, source);
+    }
+
+    /// <summary>Returns how to restore a backup whose revision is above the one that the best log can reach.</summary>
+    public static Objection Restore(Census census, long revision, long reach, string source)
+    {
+        var best = census.Ranking[0];
         var voters = census.Members.Where(static one => one.Listed is { IsLearner: false, Name.Length: > 0 }).ToList();
         var cluster = string.Join(
             ',', voters.SelectMany(static one => one.Listed.PeerUrls.Select(url => $"{one}={url}")));
-        return revision <= reach ? null : new Objection(
+        return new Objection(
             $"the backup is newer than every survivor: it has revision {revision}, and {best} at most {reach}",
             [
                 new("To give up those writes, leave out --backup. To keep them, stop all members, and move their data "
@@ -107,10 +114,11 @@ public static class RecoveryRules
 
     private static Objection ToWorkingQuorum(Census census, RecoveryAdvice advice)
     {
-        var stopped = census.Survivors.Where(static one => one is { Runs: false, IsListed: true }).ToList();
+        var corrupt = census.Members.Where(one => one.IsListed && census.IsCorrupt(one)).ToList();
+        var stopped = census.Survivors.Except(corrupt).Where(one => one is { Runs: false, IsListed: true }).ToList();
         var doubtful = stopped.FindAll(one => one.State is not { Revision: <= 1 }
             && !census.Verdicts.Any(verdict => verdict.StoredId == one.Listed.Id));
-        var missing = census.Members.Where(static one => !one.Survives && one.Listed.Name.Length > 0).ToList();
+        var missing = census.Members.Except(corrupt).Where(one => !one.Survives && one.Listed.Name.Length > 0).ToList();
         var remedies = new List<Remedy>();
         remedies.AddRange(doubtful.Select(static one => new Remedy(
             $"The writes of {one} could not be compared with those of the others. Copy its data directory, and check "
@@ -118,11 +126,16 @@ public static class RecoveryRules
         remedies.AddRange(stopped.Count > 0 ? RecoveryAdvice.Start(stopped, "") : []);
         remedies.AddRange(missing.Count > 0 ? [RecoveryAdvice.Report(missing)] : []);
         remedies.AddRange(missing.Take(1).Select(one => advice.Replace($"If {one} has lost its data:", one)));
-        remedies.AddRange(census.Survivors.Where(static one => !one.IsListed).Select(static one => one.Stored?.Self)
-            .OfType<MemberFate>()
+        remedies.AddRange(corrupt.Select(one => advice.Replace($"The CORRUPT alarm names {one}. Replace it:", one)));
+        var former = census.Survivors.Where(static one => !one.IsListed).Select(static one => one.Stored?.Self)
+            .OfType<MemberFate>().ToList();
+        remedies.AddRange(former.Select(static one => new Remedy(
+            $"These files of {one} are from before its removal, and may have writes that the cluster lacks. Keep them "
+            + "until etcdutl diff has compared them with a snapshot of the cluster.")));
+        remedies.AddRange(former
             .Where(one => one.IsListed && !census.Members.Any(member => member.IsNamed(one.Listed.Name)))
             .Select(one => new Remedy(
-                $"{one} is no longer a member. To add it again, without its data:",
+                $"{one} is no longer a member. To add it again, on a new data directory:",
                 advice.Commands.Etcdctl(CommandText.MemberAdd(one.Listed)))));
         return new Objection("a quorum lives, so there is nothing to recover", remedies);
     }

@@ -98,6 +98,9 @@ public sealed class FileReader : IStoreReader, IRawStore
     /// <inheritdoc/>
     public IEnumerable<RawFile> RawFiles(CancellationToken cancellation) => _source.RawFiles();
 
+    /// <summary>Returns the IDs of the members in the database, in hexadecimal.</summary>
+    public IEnumerable<string> ReadMemberIds() => _source.MemberIds();
+
     /// <inheritdoc/>
     public ValueTask DisposeAsync()
     {

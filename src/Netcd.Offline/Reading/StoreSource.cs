@@ -2,7 +2,9 @@ using Netcd.Disk;
 using Netcd.Inspect.Reading;
 using Netcd.Offline.Unpacking;
 using Netcd.Server.Boot;
+using Netcd.Server.Membership;
 using Netcd.Store.Mvcc;
+using Netcd.Store.Schema;
 
 namespace Netcd.Offline.Reading;
 
@@ -66,6 +68,9 @@ internal sealed class StoreSource(string path, StoreFileOptions options) : IDisp
             ? StoppedMember.Open(Disk, _path, _walDirectory, options.WithUncommitted, out uncommitted)
             : StoreFile.Open(Disk, _path);
     }
+
+    internal IEnumerable<string> MemberIds() => MembershipStore
+        .Read(DatabaseOutline.Read(Disk, Database) ?? DatabaseOutline.Empty).Members.Select(static one => $"{one.Id}");
 
     /// <summary>Lists the files as they are stored, without the changes in memory.</summary>
     internal IEnumerable<RawFile> RawFiles()

@@ -15,13 +15,13 @@ internal sealed class RemovalClaim(MemberCore core, Leaving leaving, Func<Task<R
     // Lost members that are switched on long after a recovery must exit, even if they elect a leader before the first
     // connection to the new cluster is made.
     private const int SettledElectionTimeouts = 5;
-    private const int ReadElectionTimeouts = 2;
+    private const int ReadElectionTimeouts = 4;
 
     private readonly long _started = core.Options.Time.GetTimestamp();
 
     internal void Check()
     {
-        if (core.Status.Leader.IsNone || core.Cluster.IsRemoved(core.Id)
+        if (core.Cluster.IsRemoved(core.Id)
             || core.Options.Time.GetElapsedTime(_started) < core.Options.ElectionTimeout * SettledElectionTimeouts)
         {
             leaving.Begin();
@@ -47,16 +47,27 @@ internal sealed class RemovalClaim(MemberCore core, Leaving leaving, Func<Task<R
             + "recovered, there are two clusters now: run etcdctl recover");
     }
 
+    // The claim may arrive during an election, which refuses a read.
     private async Task<bool> IsReadConfirmedAsync()
     {
+        var (time, limit) = (core.Options.Time, core.Options.ElectionTimeout * ReadElectionTimeouts);
         try
         {
-            return await readIndex().WaitAsync(core.Options.ElectionTimeout * ReadElectionTimeouts, core.Options.Time)
-                == Refusal.None;
+            for (var start = time.GetTimestamp(); limit - time.GetElapsedTime(start) is { Ticks: > 0 } left;)
+            {
+                if (await readIndex().WaitAsync(left, time) == Refusal.None)
+                {
+                    return true;
+                }
+
+                await Task.Delay(core.Options.TickInterval, time);
+            }
         }
         catch (TimeoutException)
         {
-            return false;
+            // No quorum has answered.
         }
+
+        return false;
     }
 }

@@ -63,6 +63,7 @@ internal static class ConfigurationText
         var settings = UnitWord($"{plan.ConfigFolder(member)}/{FolderNames.Configuration}");
         var guard = UnitWord(
             "test ! -e \"$1\" || test -e \"$2/member/snap/db\" || grep -q '^initial-cluster-state:.*existing' \"$3\" "
+            + "|| ! grep '^data-dir:' \"$3\" | grep -qF \"\\\"$2\\\"\" "
             + "|| { echo \"$2 has no data, but $1 exists: run etcdctl member replace, or etcdctl recover\"; exit 1; }");
 
         // Only commands expand variables.

@@ -45,7 +45,8 @@ public sealed class LostQuorumTests(ITestOutputHelper log)
         await cluster.KillAsync("b");
         AssertRefused("Start b, and nothing is lost", await cluster.CtlAsync("recover", "--yes", $"--data-dir={cluster.DataDirectory('b')}"));
         await cluster.KillAsync("a");
-        AssertRefused("add --yes", await cluster.RecoverAsync('a'));
+        AssertRefused("add --yes", await cluster.RecoverAsync('a', "--gone=never-joined"));
+        AssertRefused("of another cluster", await cluster.CtlAsync("recover", $"--data-dir={cluster.DataDirectory('a')}", $"--backup={Fixtures.Path("kube-registry.snap.gz")}"));
         Assert.Equal(["member"], Directory.GetFileSystemEntries(cluster.DataDirectory('a')).Select(Path.GetFileName));
 
         // Only the removal of the barrier is missing.
@@ -76,7 +77,7 @@ public sealed class LostQuorumTests(ITestOutputHelper log)
         await using var cluster = new FolderCluster(ServerKind.Netcd);
         await cluster.InitAsync("abcde");
         await cluster.KillAsync("cde");
-        await using (var first = cluster.Guide("recover", "--yes", "--lost=b"))
+        await using (var first = cluster.Guide("recover", "--yes", "--lost=b", "--restart"))
         {
             await first.WaitForAsync("Stop a now");
         }
@@ -84,15 +85,17 @@ public sealed class LostQuorumTests(ITestOutputHelper log)
         // Now b is the only member that answers.
         await cluster.KillAsync("a");
         Assert.Contains("An interrupted run has chosen a", (await cluster.CtlAsync("recover")).Output, StringComparison.Ordinal);
+        Assert.Contains("An interrupted run has chosen a", (await cluster.CtlAsync("recover", "--restart")).Output, StringComparison.Ordinal);
         await cluster.KillAsync("b");
         Assert.Contains("An interrupted run has chosen a", (await cluster.CtlAsync("recover")).Output, StringComparison.Ordinal);
         _ = (await cluster.RecoverAsync('a', "--yes")).Success;
         await cluster.StartAsync("a");
-        await using var second = cluster.Guide("recover", "--yes", "--add=d");
+        await using var second = cluster.Guide("recover", "--yes", "--add=d", "--restart");
         await cluster.StartWhenAskedAsync(second, 'd');
         await second.FinishAsync("The recovery is finished.");
         Assert.Equal("a d", await cluster.MembersAsync());
         AssertRefused("a quorum lives", await cluster.CtlAsync("recover", "--yes"));
+        AssertRefused("may have writes that the cluster lacks", await cluster.CtlAsync("recover", $"--data-dir={cluster.DataDirectory('c')}"));
     }
 
     [Fact]

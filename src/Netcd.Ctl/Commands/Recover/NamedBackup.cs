@@ -3,6 +3,7 @@ using Netcd.Base;
 using Netcd.CommandLine;
 using Netcd.CommandLine.Start;
 using Netcd.Commands.Files;
+using Netcd.Doctor.Survivors;
 using Netcd.Offline.Continuous;
 using Netcd.Offline.Reading;
 using Netcd.Recording.Observing;
@@ -19,7 +20,7 @@ internal sealed record NamedBackup(long Revision, string Source)
     private static readonly TimeSpan ListingLimit = TimeSpan.FromMinutes(2);
 
     /// <summary>Returns null without the flag, and ends the command if the backup cannot be compared.</summary>
-    public static async Task<NamedBackup?> ReadAsync(Invocation invocation, string clusterId)
+    public static async Task<NamedBackup?> ReadAsync(Invocation invocation, Census census)
     {
         if (invocation.Text(Flag) is not { Length: > 0 } place)
         {
@@ -30,7 +31,7 @@ internal sealed record NamedBackup(long Revision, string Source)
         using var limit = new CancellationTokenSource(ListingLimit);
         var seen = await BackupObserver.ObserveAsync(place, limit.Token);
         var problem = seen.Failure?.Text ?? (seen.Newest is null ? "it has nothing to restore"
-            : seen.ClusterId.Length > 0 && seen.ClusterId != clusterId ? $"it is of cluster {seen.ClusterId}"
+            : seen.ClusterId.Length > 0 && seen.ClusterId != census.ClusterId ? $"it is of cluster {seen.ClusterId}"
             : null);
         if (problem is not null)
         {
@@ -44,6 +45,11 @@ internal sealed record NamedBackup(long Revision, string Source)
             if (!seen.IsContinuous)
             {
                 await using var reader = FileReader.Open(tools, seen.File);
+
+                // A snapshot has no cluster ID.
+                RecoveryWork.Refuse(reader.ReadMemberIds().Any(id => census.Find(id) != null) ? null : new Objection(
+                    $"--{Flag}: {seen.File} has none of these members, so it is old, or of another cluster. Name "
+                    + "another, or leave it out"));
                 var state = await reader.GetStateAsync(cancellation);
                 found = new(state.Revision, $"--from={ShellText.Quote(seen.File)}");
                 return;

@@ -9,6 +9,7 @@ using Netcd.Doctor.Observed;
 using Netcd.Doctor.Results;
 using Netcd.Doctor.Survivors;
 using Netcd.Live.Membership;
+using Netcd.Offline.Recovering;
 
 namespace Netcd.Ctl.Commands.Recover;
 
@@ -21,6 +22,9 @@ internal sealed class RecoverCommand(Invocation invocation, MemberSession sessio
     public const string Restart = "restart";
 
     private const string Add = "add";
+
+    // Ends the note of a run with --restart.
+    private const string Restarted = " restarted";
 
     private const string Description = """
         For a cluster that has lost its quorum for good. It asks the survivors, compares their logs, and chooses the
@@ -37,6 +41,8 @@ internal sealed class RecoverCommand(Invocation invocation, MemberSession sessio
         """;
 
     private static readonly TimeSpan PollPause = TimeSpan.FromMilliseconds(200);
+
+    private NamedBackup? _backup;
 
     private ProgramConsole Console => invocation.Console;
 
@@ -81,8 +87,8 @@ internal sealed class RecoverCommand(Invocation invocation, MemberSession sessio
     {
         var census = search.Census;
         var unfinished = new UnfinishedChange(Console, FilePrefix + census.ClusterId);
-        var saved = invocation.Bool(Restart) ? null : unfinished.Read();
-        var earlier = saved is var (_, note) ? Choice.OfNote(census.ClusterId, note) : null;
+        var saved = ReadSaved(unfinished);
+        var earlier = saved is var (_, note) ? Choice.OfNote(census.ClusterId, note.Split(' ')[0]) : null;
         if (saved is var (former, _) && earlier is not null && search.IsRecovered(former))
         {
             Console.Say("The cluster of one is made already.");
@@ -104,7 +110,7 @@ internal sealed class RecoverCommand(Invocation invocation, MemberSession sessio
         }
 
         RecoveryWork.Refuse(RecoveryRules.Judge(census, Advice));
-        var backup = await NamedBackup.ReadAsync(invocation, census.ClusterId);
+        var backup = _backup = await NamedBackup.ReadAsync(invocation, census);
         RecoveryWork.Refuse(
             backup is null ? null : RecoveryRules.ToNewerBackup(census, backup.Revision, backup.Source));
         var (best, choice) = (census.Ranking[0], Choice.Of(census, backup?.Revision ?? 0));
@@ -114,10 +120,27 @@ internal sealed class RecoverCommand(Invocation invocation, MemberSession sessio
         ShowChoice(census, backup);
         await ShowPlanAsync(census, choice, work, Joiners(members, best.Listed.Id));
         Consent.Require(invocation);
-        unfinished.Write(members, $"{choice}");
+        unfinished.Write(members, $"{choice}{(invocation.Bool(Restart) ? Restarted : "")}");
         await RebuildAsync(census, choice, work);
         await AddBackAsync(members, choice, needsConsent: false);
         unfinished.Delete();
+    }
+
+    // An interrupted command is repeated with all its flags, so --restart must not forget the choice that it has made.
+    private (IReadOnlyList<ListedMember> Members, string Note)? ReadSaved(UnfinishedChange unfinished)
+    {
+        try
+        {
+            return unfinished.Read() is { } saved
+                && (!invocation.Bool(Restart) || saved.Note.EndsWith(Restarted, StringComparison.Ordinal))
+                    ? saved
+                    : null;
+        }
+        catch (ExitException) when (invocation.Bool(Restart))
+        {
+            // The file is damaged, and the next choice replaces it.
+            return null;
+        }
     }
 
     // The chosen member is stopped by now, so nothing else would show that it is the best.
@@ -128,7 +151,9 @@ internal sealed class RecoverCommand(Invocation invocation, MemberSession sessio
             return census;
         }
 
-        Console.Say($"An interrupted run has chosen {chosen}, so it counts as a survivor. --{Restart} forgets that.");
+        Console.Say(
+            $"An interrupted run has chosen {chosen}, so it counts as a survivor. If its data is gone since, name it "
+            + $"with --{RecoveryWork.Lost}.");
         return census.WithChosen(earlier);
     }
 
@@ -171,7 +196,9 @@ internal sealed class RecoverCommand(Invocation invocation, MemberSession sessio
         var best = census.Ranking[0];
         var files = work is null ? null : await work.ReadAsync();
         RecoveryWork.Refuse(files is null ? null : DirectoryRules.FindMismatch(choice, files.Before ?? files.Log));
-        var trial = work is { IsInUse: false } && files is { IsAlone: false } ? await work.TryAsync(choice) : null;
+        var trial = work is { IsInUse: false } && files is { IsAlone: false }
+            ? await TryAsync(census, choice, work)
+            : null;
         var running = census.Survivors.Where(static one => one.Runs).ToList();
         Console.ShowPlan(
         [
@@ -218,13 +245,23 @@ internal sealed class RecoverCommand(Invocation invocation, MemberSession sessio
         if (!(await work.ReadAsync()).IsAlone)
         {
             // The files of a member that ran could not be tried for the plan.
-            _ = best.Runs ? await work.TryAsync(choice) : null;
+            _ = best.Runs ? await TryAsync(census, choice, work) : null;
             await work.RecoverAsync(choice, Advice);
         }
 
         Console.Instruct(
             $"Start {best} now, with its usual settings. But if a lost member has come back in the meantime, it may "
             + "have newer writes: then press Ctrl-C first, and run this command again.");
+    }
+
+    // Only the trial tells the exact revision to which the log leads.
+    private async Task<RecoveredMember> TryAsync(Census census, Choice choice, RecoveryWork work)
+    {
+        var trial = await work.TryAsync(choice: null);
+        RecoveryWork.Refuse(_backup?.Revision > trial.Revision
+            ? RecoveryRules.Restore(census, _backup.Revision, trial.Revision, _backup.Source)
+            : DirectoryRules.FindShortfall(choice, trial.Revision));
+        return trial;
     }
 
     private string OfflineFlags(Choice choice) => $"--yes --{RecoveryWork.Expect}={choice}"
