@@ -113,4 +113,10 @@ class Stage:
         return until(lambda: has_ended() or self.serves(machine), seconds) and not has_ended()
 
     def is_whole(self):
-        return all(one.runs and one.network == "hub" for one in self.machines) and all(map(self.serves, self.machines))
+        """Whether all members serve, and in one term, which two clusters would not."""
+        terms = set()
+        for one in sorted(self.machines, key=lambda one: one.runs):
+            if one.network != "hub" or not (answer := self.serves(one)):
+                return False
+            terms.add(answer["header"]["raft_term"])
+        return len(terms) == 1

@@ -62,10 +62,10 @@ class Operator:
                         one.stop()
                 elif found.re.pattern == OFFLINE:
                     self.reach("stopped")
-                    self.start_recovered(self.recover_files(self.stage[found[1]], found[2]))
+                    self.start_recovered(self.recover_files(self.stage[found[1]], found[2]), guide)
                 elif found.re.pattern == START:
                     self.reach("stopped")
-                    self.start_recovered(self.stage[found[1]])
+                    self.start_recovered(self.stage[found[1]], guide)
                 elif guide.process.poll() is None:
                     self.join(self.stage[found[1]], re.findall("«([^»]*)»", found[2]))
             if not guide.succeeds():
@@ -96,8 +96,12 @@ class Operator:
             self.must(self.paste(chosen, line))
         return chosen
 
-    def start_recovered(self, machine):
+    def start_recovered(self, machine, guide=None):
         self.reach("recovered")
+
+        # Go etcd checks nothing itself, so its operator has to see a warning in the other terminal. netcd's does not.
+        if self.scenario.server == "go" and guide and guide.process.poll() is not None:
+            raise Stopped(guide.text)
         logged = machine.log.stat().st_size
         machine.start()
         if not self.stage.awaits(machine):

@@ -106,7 +106,7 @@ public sealed class ChartMemberTests(BuiltImages images, ImagePlane plane)
         await Task.WhenAll(pods.All.Select(pod => pod.StopAsync("KILL")));
         await pods.StartAsync();
         await CheckDataAsync(pods);
-        Assert.Equal("member\n", await pods[0].ExecAsync("ls old-*/data"));
+        Assert.Equal("before-recover-1\nmember\n", await pods[0].ExecAsync("ls old-*/data"));
     }
 
     private static async Task CheckDataAsync(MemberPods pods)
