@@ -37,6 +37,7 @@ class Judge:
 
     def check_refusal(self):
         """After a refusal, every write must still be in a member's files."""
+        self.given_up.clear()
         content = b"".join(one.held_bytes() for one in self.stage.machines)
         self.check_keys({key for key, held in self.holders.items() if key.encode() in content or "backup" in held})
 

@@ -66,9 +66,9 @@ class Machine:
                 self.process.kill()
                 self.process.wait()
 
-    def wipe(self):
+    def wipe(self, with_log=True):
         self.stop()
-        for path in filter(None, (self.data, self.wal)):
+        for path in filter(None, (self.data, with_log and self.wal)):
             shutil.rmtree(path, ignore_errors=True)
 
     def has_served(self):

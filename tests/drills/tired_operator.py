@@ -67,7 +67,7 @@ class Operator:
                     self.reach("stopped")
                     self.start_recovered(self.stage[found[1]], guide)
                 elif guide.process.poll() is None:
-                    self.join(self.stage[found[1]], re.findall("«([^»]*)»", found[2]))
+                    self.join(self.stage[found[1]], re.findall("«([^»]*)»", found[2]), "any wal-dir" in guide.text)
             if not guide.succeeds():
                 return guide.text
             for disarm in re.findall("If its cause is gone, run (etcdctl alarm disarm)", guide.text):
@@ -111,9 +111,9 @@ class Operator:
             raise Stopped(self.must(self.paste(machine, f"{undo[0]} --yes")))
         self.reach("started")
 
-    def join(self, machine, lines):
+    def join(self, machine, lines, moves_log):
         self.reach("added")
-        machine.wipe()
+        machine.wipe(with_log=moves_log)
         machine.connect("hub")
         machine.settings = dict(shlex.split(line)[0].split("=", 1) for line in lines if line.startswith("ETCD_"))
         self.deliver(lines)

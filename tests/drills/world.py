@@ -115,8 +115,11 @@ class World:
             one.start()
         if moment == "started":
             time.sleep(6)
-            if (scenario.world, scenario.server) == ("partition", "netcd") and not all(one.runs for one in back):
-                raise Fault("the recovered member has ended a working majority")
+            if (scenario.world, scenario.server) == ("partition", "netcd"):
+                # The waiting command must notice them before the operator takes their data.
+                self.judge.given_up -= {one.name for one in back}
+                if until(lambda: not all(one.runs for one in back), 30):
+                    raise Fault("the recovered member has ended a working majority")
             return
         if back == self.lost:
             self.write_elsewhere("back")

@@ -28,14 +28,15 @@ public sealed record Replacement(ulong OldId, string OldName, NewMember Successo
                         $"no member has the ID {nameOrId}, or that name. The members are "
                         + $"{string.Join(", ", roll.Members)}. If it was removed already, add its successor with "
                         + "etcdctl member add NAME --peer-urls=URLS --learner --promote"),
-                [var only] => Of(only, begun.FirstOrDefault(one => only.HasUrlsOf(one.Successor))),
+                [var only] => Of(only, begun.FirstOrDefault(one => only.HasUrlsOf(one.Successor) && one.IsHalfDone(roll))),
                 _ => throw new MembershipException($"{string.Join(" and ", named)} have the same name: give an ID"),
             };
     }
 
-    /// <summary>Whether the successor is listed, and a step is left. Other changes must then wait.</summary>
-    public bool IsHalfDone(MemberRoll roll) => roll.Find(Successor) is { } present && present.Id != OldId
-        && (roll.Find(OldId) is not null || !present.HasStarted || (!present.IsVoter && !Successor.StaysLearner));
+    /// <summary>Whether the successor waits as a learner, which blocks other changes.</summary>
+    /// <remarks>A voter in its place may have been promoted by hand, or added after this was given up.</remarks>
+    public bool IsHalfDone(MemberRoll roll) => roll.Find(Successor) is { IsVoter: false } present
+        && present.Id != OldId && (!present.HasStarted || !Successor.StaysLearner);
 
     /// <param name="roll">The present members.</param>
     /// <param name="nameOrId">How the operator has named the member.</param>
@@ -54,7 +55,7 @@ public sealed record Replacement(ulong OldId, string OldName, NewMember Successo
             : throw new MembershipException(
                 $"{old} works, so it may have been replaced already. "
                 + (old.IsVoter ? "" : $"If it only lacks its vote, run etcdctl member promote {OldId:x}. ")
-                + "To replace it all the same, stop it first, or give its ID in place of its name");
+                + $"To replace it all the same, repeat the command with its ID {OldId:x} in place of its name");
     }
 
     // A successor that has failed is replaced in its turn, but still has to get the role of its predecessor.

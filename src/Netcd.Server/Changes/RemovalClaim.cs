@@ -24,11 +24,23 @@ internal sealed class RemovalClaim(MemberCore core, Leaving leaving, Func<Task<R
         if (core.Cluster.IsRemoved(core.Id)
             || core.Options.Time.GetElapsedTime(_started) < core.Options.ElectionTimeout * SettledElectionTimeouts)
         {
-            leaving.Begin();
+            Leave();
         }
         else
         {
             _ = AskQuorumAsync();
+        }
+    }
+
+    private void Leave()
+    {
+        leaving.Begin();
+        if (!core.Cluster.IsRemoved(core.Id))
+        {
+            core.Log(
+                RaftLogLevel.Warning,
+                "only a peer has told of this removal. If the cluster was recovered, this data directory may have "
+                + "writes that the cluster lacks: move it aside, and do not delete it");
         }
     }
 
@@ -37,7 +49,7 @@ internal sealed class RemovalClaim(MemberCore core, Leaving leaving, Func<Task<R
     {
         if (!await IsReadConfirmedAsync() || core.Cluster.IsRemoved(core.Id))
         {
-            leaving.Begin();
+            Leave();
             return;
         }
 

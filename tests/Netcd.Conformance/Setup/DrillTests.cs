@@ -7,7 +7,7 @@ namespace Netcd.Conformance.Setup;
 public sealed class DrillTests
 {
     // Together they have each job, layout, world and mistake of tests/drills/scenario.py.
-    private const string Seeds = "5,15,17,18,19,25,42,56,82,90";
+    private const string Seeds = "5,15,17,18,19,42,56,82,90,300";
 
     [Fact]
     public async Task Whoever_follows_the_printed_instructions_loses_nothing()

@@ -46,7 +46,8 @@ internal sealed class ChangeGuide(ProgramConsole console) : IChangeGuide, IDispo
         {
             console.Instruct(
                 $"Start {member.Name} now, on an empty data directory, with these settings. In a --config-file, they "
-                + "are name, initial-cluster, initial-advertise-peer-urls and initial-cluster-state.");
+                + "are name, initial-cluster, initial-advertise-peer-urls and initial-cluster-state. Move an earlier "
+                + "member's data directory and any wal-dir aside.");
             console.WriteLine($"ETCD_NAME={Quote(member.Name)}");
             console.WriteLine($"ETCD_INITIAL_CLUSTER={Quote(initialCluster)}");
             console.WriteLine($"ETCD_INITIAL_ADVERTISE_PEER_URLS={Quote(string.Join(',', member.PeerUrls))}");
@@ -95,7 +96,7 @@ internal sealed class ChangeGuide(ProgramConsole console) : IChangeGuide, IDispo
             folder.SetInitialCluster(planned, initialCluster);
             console.Instruct(
                 $"Updated initial-cluster in {member.Name}/{FolderNames.Configuration}. If an earlier member has used "
-                + $"{folder.Plan.DataDirectory(planned)}, stop it and move that directory aside. "
+                + $"{folder.Plan.DataDirectory(planned)}, stop it and move that directory and any wal-dir aside. "
                 + $"Start {member.Name} now:",
                 new StartCommands(folder.Plan, folder.Root).CopyAndStart(planned));
             return true;

@@ -100,7 +100,6 @@ internal static class CertsCommand
     {
         var member = MemberHost.Parse(invocation.Arguments[0]);
         var replaced = invocation.Changed(Replace) ? invocation.Text(Replace) : null;
-        var keepsUrl = folder.Plan.Members.Any(one => one.Name == replaced && one.Host == member.Host);
         folder.AddMember(member, replaced, invocation.Bool(Joined));
         var url = ShellText.Quote(folder.Plan.PeerUrl(member));
         invocation.Console.Say($"Wrote the folder of {member}. {Validity(folder)}");
@@ -116,8 +115,7 @@ internal static class CertsCommand
         invocation.Console.Instruct(
             replaced is null
                 ? "Add the member to the cluster. That command says when to start it:"
-                : (keepsUrl ? $"Stop {replaced} if it still runs, and replace it. " : $"Replace {replaced}. ")
-                    + "That command says when to start the new member:",
+                : $"Replace {replaced}. That command says when to start the new member:",
             SetupWork.ReadSettings(folder.Root),
             replaced is null
                 ? $"etcdctl member add {member.Name} --peer-urls={url} --learner --promote"

@@ -32,6 +32,15 @@ public sealed class ReplacementTests
     }
 
     [Fact]
+    public void A_record_whose_successor_votes_no_longer_stands_for_that_member_or_comes_first()
+    {
+        var roll = Roll(Row(9, "m3", "m3"));
+        var abandoned = Begun with { OldId = 2, OldName = "m2" };
+
+        Assert.All([Begun, abandoned], record => Assert.Equal((9UL, false), (Replacement.Find(roll, "9", [record]).OldId, record.IsHalfDone(roll))));
+    }
+
+    [Fact]
     public void Only_its_ID_replaces_a_working_member_in_its_place()
     {
         var roll = Roll(Row(9, "m3", "m3"));
