@@ -28,7 +28,8 @@ public sealed record Replacement(ulong OldId, string OldName, NewMember Successo
                         $"no member has the ID {nameOrId}, or that name. The members are "
                         + $"{string.Join(", ", roll.Members)}. If it was removed already, add its successor with "
                         + "etcdctl member add NAME --peer-urls=URLS --learner --promote"),
-                [var only] => Of(only, begun.FirstOrDefault(one => only.HasUrlsOf(one.Successor) && one.IsHalfDone(roll))),
+                [var only] =>
+                    Of(only, begun.FirstOrDefault(one => only.HasUrlsOf(one.Successor) && one.IsHalfDone(roll))),
                 _ => throw new MembershipException($"{string.Join(" and ", named)} have the same name: give an ID"),
             };
     }
