@@ -12,6 +12,9 @@ public sealed class InitTests
         var copies = (await cluster.InitAsync("abc")).Split('\n').ToLookup(line => line[..Math.Min(10, line.Length)], StringComparer.Ordinal);
         await cluster.KillAsync("abc");
 
+        // A configuration file takes the place of the flag --start-marks-dir.
+        Assert.Contains("start-marks-dir:", await File.ReadAllTextAsync($"{cluster.Folder}/a/etcd.yaml"), StringComparison.Ordinal);
+
         _ = (await ProcessRunner.RunAsync("sh", ["-ec", string.Join('\n', copies["  rsync -r"])])).Success;
         Directory.Delete($"{cluster.Folder}/../machines/c", recursive: true);
         _ = (await ProcessRunner.RunAsync("sh", ["-ec", copies["  rsync -a"].Last()])).Success;
