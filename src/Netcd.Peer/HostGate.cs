@@ -18,9 +18,6 @@ internal sealed class HostGate
     private int _inside;
     private volatile bool _closed;
 
-    // 1 once the member was told that it was removed. Changed by any thread, with interlocked operations.
-    private int _isRemovalTold;
-
     /// <summary>The member; null before it has started. Its ids may be read at any time.</summary>
     public IPeerHost? Host => Volatile.Read(ref _host);
 
@@ -68,17 +65,7 @@ internal sealed class HostGate
 
     public void ReportDisconnected(MemberId id) => Tell(id, static (host, id) => host.ReportDisconnected(id));
 
-    /// <summary>Notifies the member only once, however many peers report this; true for that one time.</summary>
-    public bool TryReportRemovedFromCluster()
-    {
-        if (Interlocked.Exchange(ref _isRemovalTold, 1) != 0)
-        {
-            return false;
-        }
-
-        Tell(MemberId.None, static (host, _) => host.ReportRemovedFromCluster());
-        return true;
-    }
+    public void ReportRemovedFromCluster() => Tell(MemberId.None, static (host, _) => host.ReportRemovedFromCluster());
 
     public void ReportSnapshot(MemberId id, SnapshotDelivery status) => Tell(
         (id, status), static (host, report) => host.ReportSnapshot(report.id, report.status));

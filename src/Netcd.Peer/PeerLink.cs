@@ -34,6 +34,9 @@ internal sealed class PeerLink : IAsyncDisposable
     private long _beatAt;
     private long _doubtUntil = long.MinValue;
 
+    // Changed by any thread, with interlocked operations.
+    private bool _hasClaimedRemoval;
+
     public PeerLink(MemberId id, IReadOnlyList<string> urls, bool isRemote, PeerContext context)
     {
         Id = id;
@@ -278,6 +281,19 @@ internal sealed class PeerLink : IAsyncDisposable
 
         PeerLog.PeerGone(_context.Logger, Id);
         _context.Gate.ReportDisconnected(Id);
+    }
+
+    /// <summary>
+    /// Handles the answer that this member was removed, which every stream gets repeatedly. It is reported once for
+    /// each peer, because the member may have refuted the claim of another.
+    /// </summary>
+    public void OnRemovalClaimed()
+    {
+        if (!Interlocked.Exchange(ref _hasClaimedRemoval, true))
+        {
+            _context.Gate.ReportRemovedFromCluster();
+            PeerLog.RemovedFromCluster(_context.Logger, Id);
+        }
     }
 
     public async ValueTask DisposeAsync()

@@ -18,7 +18,7 @@ internal static class PeerAnswers
         switch ((int)response.StatusCode)
         {
             case 403:
-                OnRemoved(context, peer);
+                peer.OnRemovalClaimed();
                 return "the member has been permanently removed from the cluster";
             case 412:
                 PeerLog.RequestIgnored(
@@ -27,18 +27,6 @@ internal static class PeerAnswers
                 return text;
             case var status:
                 return $"unexpected http status {status} while posting to \"{response.RequestMessage?.RequestUri}\"";
-        }
-    }
-
-    /// <summary>
-    /// Handles a peer's answer that this member was removed. Every stream gets it, repeatedly, but it is reported only
-    /// once.
-    /// </summary>
-    public static void OnRemoved(PeerContext context, PeerLink peer)
-    {
-        if (context.Gate.TryReportRemovedFromCluster())
-        {
-            PeerLog.RemovedFromCluster(context.Logger, peer.Id);
         }
     }
 

@@ -73,7 +73,7 @@ internal sealed class IncomingStream(StreamKind kind, PeerLink peer, PeerContext
             refusals = end == PeerStreamEnd.Refused ? refusals + 1 : 0;
             if (end == PeerStreamEnd.Removed)
             {
-                PeerAnswers.OnRemoved(context, peer);
+                peer.OnRemovalClaimed();
             }
             else if (end == PeerStreamEnd.Broken)
             {

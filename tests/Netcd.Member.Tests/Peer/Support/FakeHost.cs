@@ -29,7 +29,7 @@ internal sealed class FakeHost(ulong id, ulong clusterId, IReadOnlyList<string> 
     public Channel<(MemberId Id, SnapshotDelivery Status)> SnapshotReports { get; } =
         Channel.CreateUnbounded<(MemberId, SnapshotDelivery)>();
 
-    public TaskCompletionSource RemovedFromCluster { get; } = new();
+    public Channel<bool> RemovalClaims { get; } = Channel.CreateUnbounded<bool>();
 
     public ConcurrentDictionary<MemberId, bool> Removed { get; } = new();
 
@@ -68,7 +68,7 @@ internal sealed class FakeHost(ulong id, ulong clusterId, IReadOnlyList<string> 
 
     public void ReportDisconnected(MemberId id) => Disconnected.Writer.TryWrite(id);
 
-    public void ReportRemovedFromCluster() => RemovedFromCluster.TrySetResult();
+    public void ReportRemovedFromCluster() => RemovalClaims.Writer.TryWrite(true);
 
     public IncomingSnapshot OpenIncomingSnapshot(LogIndex index) => DiskError is { } error
         ? throw new IOException(error)

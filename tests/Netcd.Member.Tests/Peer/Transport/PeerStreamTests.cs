@@ -5,6 +5,7 @@ using Netcd.Base;
 using Netcd.Base.Records;
 using Netcd.Peer.Tests.Support;
 using Netcd.Raft.Messages;
+using Netcd.Server.Peers;
 using Netcd.TestKit;
 
 namespace Netcd.Peer.Tests.Transport;
@@ -193,13 +194,22 @@ public sealed class PeerStreamTests
     }
 
     [Fact]
-    public async Task A_removed_member_is_notified()
+    public async Task A_removed_member_is_notified_once_by_each_peer()
     {
         await using var a = await TestPeer.StartAsync(1);
         await using var b = await TestPeer.StartAsync(2);
         a.Host.Removed[b.Host.Id] = true;
         b.Add(a);
-        await b.Host.RemovedFromCluster.Task.WaitAsync(TestTimeout.Token());
+        await b.Host.RemovalClaims.Reader.ReadAsync(TestTimeout.Token());
+        a.Host.Result = PeerMessageResult.RemovedMember;
+        b.Transport.Send([Heartbeat(2, 1, 1)]);
+        await b.Host.Unreachable.Reader.ReadAsync(TestTimeout.Token());
+        Assert.False(b.Host.RemovalClaims.Reader.TryRead(out _));
+
+        await using var c = await TestPeer.StartAsync(3);
+        c.Host.Removed[b.Host.Id] = true;
+        b.Add(c);
+        await b.Host.RemovalClaims.Reader.ReadAsync(TestTimeout.Token());
     }
 
     [Fact]
@@ -212,7 +222,7 @@ public sealed class PeerStreamTests
         b.Transport.Send([Heartbeat(2, 1, 1)]);
         Assert.Equal(a.Host.Id, await b.Host.Unreachable.Reader.ReadAsync(TestTimeout.Token()));
         Assert.False(a.Host.Received.Reader.TryRead(out _));
-        Assert.False(b.Host.RemovedFromCluster.Task.IsCompleted);
+        Assert.False(b.Host.RemovalClaims.Reader.TryRead(out _));
     }
 
     [Fact]
