@@ -5,10 +5,10 @@ from pathlib import Path
 
 from judge import Fault, Judge
 from lost_member import Replacing, Rotating
-from lost_quorum import Recovering, Refused
+from lost_quorum import Recovering
 from lost_volumes import WithChart
 from scenario import Scenario
-from stage import Stage
+from stage import Stage, need
 from tired_operator import Stopped
 from world import World
 
@@ -19,19 +19,17 @@ def drill(stage):
     stage.found()
     world.strike()
     jobs = {"recover": Recovering, "replace": Replacing, "certs": Rotating}
-    try:
-        (WithChart if scenario.layout == "chart" else jobs[scenario.job])(stage, judge, world).run()
-    except Refused as refusal:
-        judge.check_refusal()
-        return f"refused: {refusal}"
+    (WithChart if scenario.layout == "chart" else jobs[scenario.job])(stage, judge, world).run()
     confirmed = judge.check_cluster()
+    transcript = " ".join((stage.logs / "transcript").read_text().split())
+    need(scenario.must_print in transcript, f"reach the advice '{scenario.must_print}'")
     return f"healthy after a confirmed loss: {confirmed} writes" if confirmed else "healthy"
 
 
 if __name__ == "__main__":
     if os.getpid() != 1:
         sys.exit("this changes mounts and networks: start it with tests/drills/run")
-    chosen = Scenario(int(sys.argv[1]))
+    chosen = Scenario(sys.argv[1])
     print(chosen, flush=True)
     try:
         print(drill(Stage(chosen, *map(Path, sys.argv[2:]))))

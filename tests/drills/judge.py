@@ -4,6 +4,7 @@ import base64
 from stage import need, until
 
 VALUE = "apple-apple-apple"
+DAMAGED = "apple-apple-pears"
 
 
 class Fault(Exception):
@@ -20,6 +21,7 @@ class Judge:
 
         # The members whose writes the operator has agreed to lose.
         self.given_up = set()
+        self.values = {VALUE}
 
     def write(self, machine, prefix, count=3):
         for number in range(count):
@@ -28,18 +30,17 @@ class Judge:
             self.holders[key] = set()
             self.revision, self.term = max(self.revision, header["revision"]), max(self.term, header["raft_term"])
 
-    def count_holders(self, backup=None):
+    def count_holders(self, backup=b""):
         """Searches the bytes of the files, and so shares no code with a recovery."""
         places = {one.name: one.held_bytes() for one in self.stage.machines}
-        places["backup"] = backup.read_bytes() if backup else b""
+        places["backup"] = backup
         for key, holders in self.holders.items():
             holders.update(name for name, content in places.items() if key.encode() in content)
 
-    def check_refusal(self):
-        """After a refusal, every write must still be in a member's files."""
-        self.given_up.clear()
-        content = b"".join(one.held_bytes() for one in self.stage.machines)
-        self.check_keys({key for key, held in self.holders.items() if key.encode() in content or "backup" in held})
+    def accept_fall(self, machine):
+        """The operator has chosen the history of this member, and was told that clients have seen higher revisions."""
+        header = need(until(lambda: self.stage.serves(machine)), f"read at {machine}")["header"]
+        self.revision, self.term = header["revision"], header["raft_term"]
 
     def check_keys(self, found):
         """Returns the number of writes whose loss was confirmed."""
@@ -60,7 +61,8 @@ class Judge:
         header = ask(machines[0], "put", "last", "write")["header"]
         reads = [ask(one, "get", "--prefix", "drill/") for one in machines]
         confirmed = max(self.check_keys({base64.b64decode(pair["key"]).decode() for pair in read.get("kvs", [])
-                                         if base64.b64decode(pair["value"]).decode() == VALUE}) for read in reads)
+                                         if base64.b64decode(pair["value"]).decode() in self.values})
+                        for read in reads)
         if header["revision"] <= self.revision or header["raft_term"] < self.term:
             raise Fault(f"revision {self.revision} and term {self.term} have fallen to {header}")
         answering = sorted(read["header"]["member_id"] for read in reads)

@@ -1,16 +1,14 @@
 """The operator's way through etcdctl recover, and through each of its refusals."""
+import base64
 import re
+import shutil
 
-from judge import Fault
-from stage import until
+from judge import DAMAGED, Fault
+from stage import need, until
 from terminal import Command
 from tired_operator import Operator, Stopped
 
 ATTEMPTS_MAX = 12
-
-
-class Refused(Exception):
-    """The tool has named a way on that needs a person's decision."""
 
 
 class Recovering(Operator):
@@ -20,10 +18,12 @@ class Recovering(Operator):
             self.line += f" --backup={self.world.backup}"
         for one in self.world.survivors:
             # The plan asks for the files of stopped members that still have them.
-            if self.scenario.extra == "local-files" or not one.runs:
+            if self.scenario.extra == "local-files" or not (one.runs or self.scenario.extra == "close-backup"):
                 self.line += f" --data-dir={one.data}" + (f" --wal-dir={one.wal}" if one.wal else "")
         for _ in range(ATTEMPTS_MAX):
             text = self.follow(self.line)
+            if text == "" and self.scenario.extra == "new-laptop":
+                self.change_laptop()
             while text:
                 try:
                     text = self.read(text[max(0, text.find("Error: ")):], text)
@@ -35,11 +35,23 @@ class Recovering(Operator):
                 return
         raise Fault("the instructions do not lead to a whole cluster")
 
+    def change_laptop(self):
+        """A colleague takes over, who lacks the note of the interrupted run, but has all disks."""
+        shutil.rmtree(self.stage.root / ".local/state")
+        self.start_recovered(self.world.survivors[0])
+        text = self.follow("etcdctl recover" + "".join(f" --data-dir={one.data}" for one in self.world.lost))
+        for line in re.findall("To add it again[^«]*«([^»]*)»", text):
+            self.finish(line)
+
     def read(self, error, text):
         """Takes the first way on that applies, and sets the next command. Returns a further text to read."""
-        if "two clusters accept writes" in error or "If you have named a backup, restore it" in error:
-            raise Refused(error[:100])
-        if found := re.search(r"data of (m-\d), and give up[^:]*: stop ([^«]*)«([^»]*)»[^«]*«([^»]*)»", error):
+        if "two clusters accept writes" in error:
+            self.merge(*re.findall("«([^»]*)»", error))
+        elif self.scenario.takes_other_way and self.take_other_way(error):
+            pass
+        elif found := re.search("with this flag added: «([^»]*)»", error):
+            self.line += f" {found[1]}"
+        elif found := re.search(r"data of (m-\d), and give up[^:]*: stop ([^«]*)«([^»]*)»[^«]*«([^»]*)»", error):
             if b"drill/early" in self.stage[found[1]].held_bytes():
                 for one in self.named(found[2]):
                     one.stop()
@@ -48,12 +60,50 @@ class Recovering(Operator):
             self.stage[found[1]].wipe()
             self.start_recovered(self.recover_files(self.stage[found[2]], found[3]))
         elif restores := re.findall(r"machine of (m-\d)[^«]*«(etcdutl restore[^»]*)»", error):
-            self.restore(restores)
+            if not self.report(error, text):
+                self.restore(restores, "any wal-dir" in error)
         elif found := re.search(r"(?:switched off|keep the sound data|reaches them)[^«]*«(etcdctl[^»]*)»", error):
             self.line = found[1] + "".join(re.findall(r" --backup=\S+", self.line)[:"--backup" not in found[1]])
         elif not self.report(error, text):
             return self.bring_back(error)
         return None
+
+    def take_other_way(self, error):
+        """Returns whether the refusal has a second way."""
+        if found := re.search("with values that may be damaged: «([^»]*)»", error):
+            self.judge.values.add(DAMAGED)
+            self.line = found[1]
+        elif found := re.search(r"Or keep m-\d, and give up the writes that only (m-\d) has: «([^»]*)»", error):
+            self.judge.given_up.add(found[1])
+            self.line = found[2]
+        elif found := re.search(r"give up that of (m-\d)([^«]*)«(etcdctl member replace[^»]*)»$", error[-250:]):
+            self.judge.given_up.add(found[1])
+            if "the revision may fall" in found[2]:
+                self.judge.accept_fall(self.world.lost[0])
+            self.replace(found[3])
+        elif "run etcdutl recover without --expect" in error:
+            self.judge.given_up.add("backup")
+            self.start_recovered(self.recover_files(self.world.survivors[0], "etcdutl recover --data-dir=DIR --yes"))
+        else:
+            return False
+        return True
+
+    def merge(self, save_recovered, save_former, compare, keep_recovered, keep_former):
+        """Copies the keys that the comparison lists to one of two clusters, and ends the other."""
+        stage, sides = self.stage, [[one for one in self.world.survivors if one.runs], self.world.lost]
+        kept, ended = reversed(sides) if self.scenario.takes_other_way else sides
+        *_, listed = (self.must(Command(stage, line)) for line in (save_recovered, save_former, compare))
+        for key in re.findall(r"drill/\S+", listed):
+            for pair in need(until(lambda key=key: stage.ask(ended[0], "get", key)), f"read {key}").get("kvs", []):
+                need(stage.ask(kept[0], "put", key, base64.b64decode(pair["value"]), seconds=30), f"copy {key}")
+        for one in ended:
+            one.stop()
+        self.line = keep_recovered
+        if self.scenario.takes_other_way:
+            self.judge.accept_fall(kept[0])
+            self.line = keep_former
+            for one in ended:
+                one.wipe()
 
     def report(self, error, text):
         """Returns whether the reports have anything new."""
@@ -76,9 +126,9 @@ class Recovering(Operator):
                 one.stop()
         return self.line != before
 
-    def restore(self, lines):
+    def restore(self, lines, moves_log):
         for one in self.stage.machines:
-            one.wipe()
+            one.wipe(with_log=moves_log)
         for name, line in lines:
             self.must(self.paste(self.stage[name], line))
             self.stage[name].connect("hub")

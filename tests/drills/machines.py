@@ -1,7 +1,10 @@
 """A member on a machine of its own, in each of the layouts."""
+import contextlib
+import os
 import re
 import shlex
 import shutil
+import signal
 import subprocess
 import threading
 import time
@@ -66,6 +69,14 @@ class Machine:
                 self.process.kill()
                 self.process.wait()
 
+    def shut_down(self):
+        """Unlike a kill, this brings the database up to date."""
+        self.is_supervised = False
+        for pid in subprocess.check_output(["ip", "netns", "pids", self.name]).split():
+            with contextlib.suppress(ProcessLookupError):
+                os.kill(int(pid), signal.SIGTERM)
+        self.process.wait(60)
+
     def wipe(self, with_log=True):
         self.stop()
         for path in filter(None, (self.data, with_log and self.wal)):
@@ -127,6 +138,13 @@ class Pod(Machine):
     def __init__(self, stage, number):
         super().__init__(stage, number)
         self.volume, self.data = self.data, self.data / "data"
+        if stage.scenario.extra == "full-volume" and number == stage.scenario.first:
+            subprocess.run(["mount", "--mkdir", "-t", "tmpfs", "-o", "size=512m", "none", self.volume], check=True)
+
+    def leave_room(self, free):
+        """Resizes the volume of "full-volume"."""
+        size = shutil.disk_usage(self.volume).used + free
+        subprocess.run(["mount", "-o", f"remount,size={size}", self.volume], check=True)
 
     def variables(self):
         return ["env", f"DOMAIN={DOMAIN}", f"ETCD_NAME={self.name}", f"ETCD_DATA_DIR={self.data}",

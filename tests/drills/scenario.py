@@ -1,10 +1,12 @@
 """What a seed decides. The timing of real processes is left to chance."""
 import random
 
+from rare_cases import CASES, USUAL
+
 
 class Scenario:
     def __init__(self, seed):
-        pick = random.Random(seed).choice
+        pick = random.Random(0 if seed in CASES else int(seed)).choice
         self.layout = pick(["init", "init", "init", "kubeadm", "kubeadm", "http-port", "chart"])
         is_chart = self.layout == "chart"
         self.job = pick(["recover"] * 5 + ["replace"] + ["certs"] * (self.layout == "init"))
@@ -16,6 +18,7 @@ class Scenario:
 
         # wiped: the disks are gone. supervised: and their members are restarted. off: and the machines are silent.
         # one-returns, all-return: they come back with their disks. partition: they go on out of reach, until it heals.
+        # down, in a rare case only: they keep their disks, and stay stopped.
         worlds = ["supervised", "off", "all-return"] + ["wiped", "supervised"] * (not is_chart)
         self.world = pick(worlds + ["one-returns", "partition"] * (self.job == "recover" and not is_chart))
         self.moment = pick(["planned", "stopped", "recovered", "started"])
@@ -28,6 +31,11 @@ class Scenario:
         self.extra = pick(extras + ["backup"] * (self.world in ("wiped", "supervised", "off")))
         if is_chart or self.job != "recover":
             self.extra = "none"
+
+        self.takes_other_way, self.must_print = False, ""
+        if seed in CASES:
+            settings, self.must_print = CASES[seed]
+            vars(self).update(USUAL | settings)
 
     def __str__(self):
         comes_back = self.world in ("one-returns", "all-return", "partition") and self.job == "recover"

@@ -6,7 +6,7 @@ import time
 
 from judge import Fault
 
-TO_COPY = re.compile(r"^(?:  (?=etcd|ETCD|rsync|ssh|--survivor)|(?=ETCD_))(.*)$", re.M)
+TO_COPY = re.compile(r"^(?:  (?=etcd|ETCD|rsync|ssh|--survivor|--lost)|(?=ETCD_))(.*)$", re.M)
 
 
 class Command:

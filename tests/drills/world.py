@@ -3,8 +3,9 @@ import json
 import subprocess
 import time
 
-from judge import VALUE, Fault
+from judge import DAMAGED, VALUE, Fault
 from stage import need, until
+from terminal import Command
 
 
 class World:
@@ -13,7 +14,7 @@ class World:
         turned = stage.machines[self.scenario.first:] + stage.machines[:self.scenario.first]
         kept = self.scenario.size // 2 if self.scenario.job == "recover" else self.scenario.size - 1
         self.survivors, self.lost = turned[:kept], turned[kept:]
-        self.backup = stage.root / "backup.db" if self.scenario.extra == "backup" else None
+        self.backup = stage.root / "backup" if self.scenario.extra.endswith("backup") else None
         self.passed = set()
 
     def strike(self):
@@ -24,13 +25,20 @@ class World:
         if scenario.extra == "corrupt":
             self.corrupt(min(self.survivors, key=str))
         behind = self.survivors[:scenario.behind] if scenario.job == "recover" and scenario.extra != "corrupt" else []
+        if scenario.extra == "corrupt-ahead":
+            behind = self.survivors[:1]
+        if scenario.extra == "close-backup":
+            self.stop_with_unapplied_entries(behind[0])
+        if scenario.extra == "continuous-backup":
+            self.back_up()
         for one in behind:
             one.connect(None)
             self.reset_connections(one)
         if scenario.extra != "corrupt":
             self.judge.write(self.lost[0], "late")
-        if self.backup:
-            need(until(lambda: stage.ask(self.lost[0], "snapshot", "save", self.backup, seconds=20)), "save a backup")
+        if scenario.extra == "corrupt-ahead":
+            self.corrupt(self.survivors[-1])
+        saved = self.back_up() if self.backup else b""
         for one in self.lost:
             one.connect("island")
         for one in self.lost:
@@ -41,10 +49,30 @@ class World:
             self.write_elsewhere("apart")
         if scenario.extra == "stopped":
             self.survivors[-1].stop()
-        self.judge.count_holders(self.backup)
+        self.judge.count_holders(saved)
         for one in self.lost:
             one.is_supervised = scenario.world == "supervised"
         stage.note(f"{self.lost} are lost, and {behind} are behind")
+
+    def back_up(self):
+        """Returns bytes with the keys that the backup has."""
+        stage, source = self.stage, self.lost[0]
+        if self.scenario.extra == "continuous-backup":
+            line = f"ETCDCTL_ENDPOINTS={source.url} etcdctl backup run --once --to={self.backup}"
+            need(Command(stage, line).succeeds(), "run the backup")
+            return " ".join(self.judge.holders).encode()
+        need(until(lambda: stage.ask(source, "snapshot", "save", self.backup, seconds=20)), "save a backup")
+        return self.backup.read_bytes()
+
+    def stop_with_unapplied_entries(self, machine):
+        """They make no revision, which only a replay shows. Until then, the log seems to reach the backup."""
+        machine.shut_down()
+        older = (database := machine.data / "member/snap/db").read_bytes()
+        machine.start()
+        for _ in range(5):
+            need(until(lambda: self.stage.ask(machine, "del", "nothing")), "add an entry")
+        machine.stop()
+        database.write_bytes(older)
 
     def reset_connections(self, machine):
         """Otherwise the kernel delivers the missed writes later."""
@@ -58,10 +86,10 @@ class World:
             machine.connect(None if self.scenario.world == "off" else "hub")
 
     def corrupt(self, machine):
-        machine.process.terminate()
-        machine.process.wait(60)
+        need(self.stage.awaits(machine), f"read at {machine}")
+        machine.shut_down()
         database = machine.data / "member/snap/db"
-        database.write_bytes(database.read_bytes().replace(VALUE.encode(), VALUE[:-5].encode() + b"pears"))
+        database.write_bytes(database.read_bytes().replace(VALUE.encode(), DAMAGED.encode()))
         machine.start()
         member = need(until(lambda: self.stage.serves(machine)), "restart")["header"]["member_id"]
 
@@ -79,7 +107,8 @@ class World:
             subprocess.run(["curl", "-s", "-m5", "--http2-prior-knowledge", "-H", "content-type: application/grpc",
                             *flags, "--data-binary", "@-", f"{machine.url}/etcdserverpb.Maintenance/Alarm"],
                            input=len(body).to_bytes(5, "big") + body, env=self.stage.plain, capture_output=True)
-            return all("CORRUPT" in str(self.stage.ask(one, "endpoint", "status")) for one in self.survivors)
+            return all("CORRUPT" in str(self.stage.ask(one, "endpoint", "status"))
+                       for one in self.survivors if one.network)
 
         need(until(is_raised), "raise the alarm")
 
@@ -118,6 +147,8 @@ class World:
             if (scenario.world, scenario.server) == ("partition", "netcd"):
                 # The waiting command must notice them before the operator takes their data.
                 self.judge.given_up -= {one.name for one in back}
+                self.judge.write(next(one for one in self.survivors if one.runs), "recovered")
+                self.judge.count_holders()
                 if until(lambda: not all(one.runs for one in back), 30):
                     raise Fault("the recovered member has ended a working majority")
             return

@@ -21,7 +21,8 @@ public static class AnswerRules
     }
 
     /// <summary>Returns null if there is at most one cluster.</summary>
-    public static Objection? FindSecondCluster(Observations seen, IReadOnlyList<SurvivorLog> logs)
+    public static Objection? FindSecondCluster(
+        Observations seen, IReadOnlyList<SurvivorLog> logs, RecoveryAdvice advice)
     {
         var clusters = seen.Endpoints.Select(static one => (Id: ClusterOf(one), Place: one.Endpoint))
             .Concat(logs.Select(static one => (Id: one.ClusterId, Place: $"the files of {one.Self}")))
@@ -43,23 +44,11 @@ public static class AnswerRules
         var former = working.FindAll(one => !IdsAt(one).Intersect(IdsAt(working[0])).Any());
         return former.Count == 0
             ? null
-            : TwoClusters(working.Except(former).Select(one => one.Endpoint), former.Select(one => one.Endpoint));
+            : advice.ToTwoClusters(
+                [.. working.Except(former).Select(one => one.Endpoint)], [.. former.Select(one => one.Endpoint)]);
 
         static IEnumerable<string> IdsAt(EndpointObservation one) => one.MemberLists[^1].Select(static row => row.Id);
     }
-
-    /// <param name="recovered">Where the recovered cluster answers.</param>
-    /// <param name="former">Where the former members answer.</param>
-    public static Objection TwoClusters(IEnumerable<string> recovered, IEnumerable<string> former) => new(
-        $"two clusters accept writes: the recovered one at {Phrases.List(recovered)}, and the former members at "
-        + Phrases.List(former),
-        new Remedy(
-            "Stop the clients, and delete nothing. Save a snapshot of each cluster, and compare them with "
-            + "etcdutl diff --from=ONE --to=OTHER."),
-        new Remedy(
-            "Copy the keys that you need to the recovered cluster. Then stop the former members, and repeat your "
-            + "command. To keep the former members instead, stop the recovered ones, replace them, and restart the "
-            + "clients, which may have seen higher revisions."));
 
     private static string ClusterOf(EndpointObservation one) => one.Statuses is [.., var last] ? last.ClusterId : "";
 }

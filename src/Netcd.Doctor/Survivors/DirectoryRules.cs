@@ -33,8 +33,9 @@ public static class DirectoryRules
             ? new Objection(
                 $"this log leads to revision {revision}, but the backup or a survivor has revision {choice.Revision}",
                 new Remedy(
-                    "If you have named a backup, restore it with etcdutl restore. Otherwise run etcdctl recover "
-                    + $"--lost={choice.MemberId}. To give up those writes, run etcdutl recover without --expect."))
+                    "To keep those writes, end etcdctl recover if it waits, and repeat it with this flag added:",
+                    $"--lost={choice.MemberId}"),
+                new Remedy("To give them up, run etcdutl recover without --expect."))
             : null;
 
     /// <summary>Returns null if the other members may be left behind.</summary>

@@ -8,6 +8,8 @@ namespace Netcd.Doctor.Survivors;
 public sealed record RecoveryAdvice(string Again, CommandText Commands)
 {
     private const string OwnDirectories = "with its data directory, and with its --wal-dir if it has one";
+    private const string RecoveredSide = "split-recovered.db";
+    private const string FormerSide = "split-former.db";
 
     public static string Flag(string name, IEnumerable<MemberFate> members) =>
         $" --{name}={CommandText.Quote(string.Join(',', members.Select(static one => one.Word)))}";
@@ -29,11 +31,47 @@ public sealed record RecoveryAdvice(string Again, CommandText Commands)
         new($"Start {Phrases.List(members)}{outcome}."),
     ];
 
+    /// <summary>Returns how all voters start anew from the backup that these flags of <c>etcdutl</c> name.</summary>
+    public static IEnumerable<Remedy> Restore(string condition, Census census, string source)
+    {
+        var voters = census.Members.Where(static one => one.Listed is { IsLearner: false, Name.Length: > 0 }).ToList();
+        var cluster = string.Join(
+            ',', voters.SelectMany(static one => one.Listed.PeerUrls.Select(url => $"{one}={url}")));
+        return
+        [
+            new($"{condition}, stop all members, and move their data directories and any wal-dir aside. Then restore "
+                + "each, and start it with its usual settings."),
+            .. voters.Select(one => new Remedy(
+                $"On the machine of {one}, {OwnDirectories}:",
+                $"etcdutl restore --data-dir=DIR {source} --name={CommandText.Quote($"{one}")} "
+                + $"--initial-cluster={CommandText.Quote(cluster)} --initial-cluster-token=after-{census.ClusterId} "
+                + $"--initial-advertise-peer-urls={CommandText.Quote(string.Join(',', one.Listed.PeerUrls))}")),
+        ];
+    }
+
     public Remedy Repeat(string text, string flag, IEnumerable<MemberFate> members) =>
         new(text, Again + Flag(flag, members));
 
     public Remedy Replace(string text, MemberFate member) =>
         new(text, Commands.Etcdctl($"member replace {member.Listed.Id}"));
+
+    /// <param name="recovered">Where the recovered cluster answers.</param>
+    /// <param name="former">Where the former members answer.</param>
+    public Objection ToTwoClusters(IReadOnlyList<string> recovered, IReadOnlyList<string> former) => new(
+        $"two clusters accept writes: the recovered one at {Phrases.List(recovered)}, and the former members at "
+        + Phrases.List(former),
+        new Remedy(
+            "Stop the clients. Restart no member, and delete nothing. Save the recovered cluster:",
+            Commands.Etcdctl($"snapshot save {RecoveredSide}", recovered[0])),
+        new Remedy("Save the former members:", Commands.Etcdctl($"snapshot save {FormerSide}", former[0])),
+        new Remedy(
+            "List the keys that differ, and copy those that you need to the cluster that you keep:",
+            $"etcdutl diff --from={RecoveredSide} --to={FormerSide} --keys-only"),
+        new Remedy("To keep the recovered cluster: stop all former members, and run:", Again),
+        new Remedy(
+            "To keep the former members, all clients need a restart, because the revision falls. Stop all members of "
+            + "the recovered cluster, move their data directories and any wal-dir aside, and run:",
+            Commands.Etcdctl("recover", string.Join(',', former))));
 
     /// <summary>Returns the objection to members of which nobody knows whether they run; null without any.</summary>
     public Objection? ToUnknown(Census census) =>

@@ -6,17 +6,25 @@ namespace Netcd.Doctor.Survivors;
 /// <summary>Decides whether <c>etcdctl recover</c> may rebuild a cluster from the first of the ranking.</summary>
 public static class RecoveryRules
 {
-    /// <summary>Returns null if it may.</summary>
+    /// <summary>Returns null if no member stands in the way. There may be no survivor then.</summary>
     public static Objection? Judge(Census census, RecoveryAdvice advice) =>
         FindContradiction(census, advice)
         ?? (census.HasQuorum ? ToWorkingQuorum(census, advice) : null)
         ?? (census.CouldHaveQuorum ? ToPossibleQuorum(census, advice) : null)
         ?? advice.ToUnknown(census)
         ?? (census.Unread.Count > 0 ? ToUnread(census.Unread, advice) : null)
-        ?? (census.Survivors.Count == 0
-            ? new Objection("no member survives", RecoveryAdvice.Report(census.Members))
-            : null)
-        ?? FindLongerCorruptLog(census, advice);
+        ?? (census.Survivors.Count > 0 ? FindLongerCorruptLog(census, advice) : null);
+
+    /// <param name="census">The members, all of which count as lost.</param>
+    /// <param name="source">The flags with which <c>etcdutl restore</c> reads the backup; null without one.</param>
+    public static Objection ToNoSurvivor(Census census, string? source) => new(
+        "no member survives",
+        [
+            RecoveryAdvice.Report(census.Members),
+            .. source is null
+                ? [new Remedy("If none has its data, name a backup with --backup.")]
+                : RecoveryAdvice.Restore("If none has newer data than the backup", census, source),
+        ]);
 
     /// <summary>Returns what the operator must know of the alarms, which end with a recovery.</summary>
     public static IEnumerable<string> Warnings(Census census, IEnumerable<RaisedAlarm> alarms, string chosenId) =>
@@ -51,25 +59,9 @@ public static class RecoveryRules
     }
 
     /// <summary>Returns how to restore a backup whose revision is above the one that the best log can reach.</summary>
-    public static Objection Restore(Census census, long revision, long reach, string source)
-    {
-        var best = census.Ranking[0];
-        var voters = census.Members.Where(static one => one.Listed is { IsLearner: false, Name.Length: > 0 }).ToList();
-        var cluster = string.Join(
-            ',', voters.SelectMany(static one => one.Listed.PeerUrls.Select(url => $"{one}={url}")));
-        return new Objection(
-            $"the backup is newer than every survivor: it has revision {revision}, and {best} at most {reach}",
-            [
-                new("To give up those writes, leave out --backup. To keep them, stop all members, and move their data "
-                    + "directories aside. Then restore each, and start it with its usual settings."),
-                .. voters.Select(one => new Remedy(
-                    $"On the machine of {one}, with its data directory, and with its --wal-dir if it has one:",
-                    $"etcdutl restore --data-dir=DIR {source} --name={CommandText.Quote($"{one}")} "
-                    + $"--initial-cluster={CommandText.Quote(cluster)} "
-                    + $"--initial-cluster-token=after-{census.ClusterId} "
-                    + $"--initial-advertise-peer-urls={CommandText.Quote(string.Join(',', one.Listed.PeerUrls))}")),
-            ]);
-    }
+    public static Objection Restore(Census census, long revision, long reach, string source) => new(
+        $"the backup is newer than every survivor: it has revision {revision}, and {census.Ranking[0]} at most {reach}",
+        [.. RecoveryAdvice.Restore("To give up those writes, leave out --backup. To keep them", census, source)]);
 
     // No count of members decides this: the empty ones are the majority.
     private static Objection? FindContradiction(Census census, RecoveryAdvice advice)
@@ -88,7 +80,8 @@ public static class RecoveryRules
             if (sound.FindAll(one => one != holder && Lacks(census, one, holder)) is [_, ..] others)
             {
                 others = [.. others.Union(sound.Where(one => one.HasQuorum && !holder.HasQuorum))];
-                var own = $"To keep the data of {Phrases.List(others)}, and give up that of {holder}:";
+                var own = $"To keep the data of {Phrases.List(others)}, and give up that of {holder}: run this, and "
+                    + "restart all clients, because the revision may fall:";
                 return new Objection(
                     $"{Phrases.Subject(others, "lacks", "lack")} writes that {holder} has committed. This happens when "
                     + "members lose their data and found an empty cluster with the old IDs, or when a disk is damaged",

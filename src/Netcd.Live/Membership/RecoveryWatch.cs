@@ -53,7 +53,8 @@ public sealed class RecoveryWatch(
         var bump = (roll.Members.Max(static one => one.Status?.Header?.Revision) ?? BumpStep) + BumpStep;
         return new Objection(
             $"{wrong} was recovered, but the chosen member is {Chosen}, whose data may be newer",
-            new Remedy($"Stop {wrong}, and move its data directory aside. Writes that it has accepted stay there."),
+            new Remedy(
+                $"Stop {wrong}, and move its data directory and any wal-dir aside. Its new writes stay there."),
             RecoveryAdvice.OnMachine(Chosen, $"{flags} --bump-revision={bump}"),
             new Remedy($"Then start {Chosen}, and repeat:", advice.Again),
             advice.Repeat($"Or keep {wrong}, and give up the writes that only {Chosen} has:", "lost", [Chosen]));
@@ -74,7 +75,7 @@ public sealed class RecoveryWatch(
         await Task.Delay(ExitTime, cancellation);
         if (await changes.FindQuorumAsync(_endpoints, _ids, cancellation) is { } other)
         {
-            return AnswerRules.TwoClusters([roll.Endpoint], [other.Endpoint]);
+            return advice.ToTwoClusters([roll.Endpoint], [other.Endpoint]);
         }
 
         warn(

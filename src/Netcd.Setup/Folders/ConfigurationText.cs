@@ -4,7 +4,7 @@ using Netcd.Setup.Plans;
 
 namespace Netcd.Setup.Folders;
 
-/// <summary>The files that configure a member and a client. They use only what Go etcd and netcd both read.</summary>
+/// <summary>The files that configure a member and a client. They work with Go etcd and with netcd.</summary>
 internal static class ConfigurationText
 {
     /// <summary>The member's <c>--start-marks-dir</c>, in its folder.</summary>

@@ -6,18 +6,18 @@ namespace Netcd.Conformance.Setup;
 [StartsEarly]
 public sealed class DrillTests
 {
-    // Together they have each job, layout, world and mistake of tests/drills/scenario.py.
-    private const string Seeds = "5,15,17,18,19,42,56,82,90,300";
-
-    [Fact]
-    public async Task Whoever_follows_the_printed_instructions_loses_nothing()
+    // Together the seeds have each job, layout, world and mistake of tests/drills/scenario.py.
+    [Theory]
+    [InlineData("5,15,17,18,19,42,56,82,90,300")]
+    [InlineData("rare")]
+    public async Task Whoever_follows_the_printed_instructions_loses_nothing(string seeds)
     {
         Needs.Root();
         Needs.Programs("python3", "ip", "ss", "nsenter", "busybox", "curl");
 
         var result = await ProcessRunner.RunAsync(
             Path.Combine(Fixtures.RepositoryRoot, "tests/drills/run"),
-            [$"--seeds={Seeds}", "--parallel=2", $"--programs={Path.GetDirectoryName(Programs.Netcd)}", $"--go={Path.GetDirectoryName(Programs.GoEtcd)}"],
+            [$"--seeds={seeds}", "--parallel=2", $"--programs={Path.GetDirectoryName(Programs.Netcd)}", $"--go={Path.GetDirectoryName(Programs.GoEtcd)}"],
             timeLimit: TimeSpan.FromMinutes(30));
 
         Assert.True(result.ExitCode == 0, result.Output + result.Error);

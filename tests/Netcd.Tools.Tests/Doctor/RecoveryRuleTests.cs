@@ -59,10 +59,10 @@ public sealed class RecoveryRuleTests
     public void Answers_of_another_cluster_are_refused_unless_their_members_count_as_lost()
     {
         var cluster = new ObservedCluster();
-        Assert.Null(AnswerRules.FindSecondCluster(cluster.Observations, []));
+        Assert.Null(AnswerRules.FindSecondCluster(cluster.Observations, [], Advice));
         Array.ForEach([2, 3], member => cluster.Change(member, status => status with { ClusterId = "c2" }));
 
-        Assert.NotNull(AnswerRules.FindSecondCluster(AnswerRules.WithoutStrangers(cluster.Observations, [], ["m2"]), []));
+        Assert.NotNull(AnswerRules.FindSecondCluster(AnswerRules.WithoutStrangers(cluster.Observations, [], ["m2"]), [], Advice));
         Assert.Equal([cluster[1]], AnswerRules.WithoutStrangers(cluster.Observations, [], ["m2", "m3"]).Endpoints);
     }
 
@@ -73,7 +73,7 @@ public sealed class RecoveryRuleTests
         cluster.Change(3, status => status with { MemberId = "ff", Term = 1_000_000 });
         cluster[3].MemberLists = [[Five[2] with { Id = "ff" }]];
 
-        Assert.StartsWith("two clusters accept writes: the recovered one at https://10.0.0.3:2379,", $"{AnswerRules.FindSecondCluster(cluster.Observations, [])}", StringComparison.Ordinal);
+        Assert.StartsWith("two clusters accept writes: the recovered one at https://10.0.0.3:2379,", $"{AnswerRules.FindSecondCluster(cluster.Observations, [], Advice)}", StringComparison.Ordinal);
     }
 
     [Fact]

@@ -46,21 +46,7 @@ internal sealed class RecoverCommand(Invocation invocation, MemberSession sessio
 
     private ProgramConsole Console => invocation.Console;
 
-    // Without --yes, because a flag that the advice adds makes it another plan.
-    private RecoveryAdvice Advice
-    {
-        get
-        {
-            string[] lists =
-            [
-                SurvivorSearch.DataDir, SurvivorSearch.WalDir, SurvivorSearch.Survivor, RecoveryWork.Lost,
-                RecoveryWork.Gone, Add,
-            ];
-            var commands = ConnectionFlags.Read(invocation);
-            var flags = RecoveryWork.Repeat(invocation, lists, RecoveryWork.Bump, NamedBackup.Flag, Restart);
-            return new RecoveryAdvice(commands.Etcdctl($"recover{flags}"), commands);
-        }
-    }
+    private RecoveryAdvice Advice => AdviceFor(invocation);
 
     public static Command Create()
     {
@@ -71,7 +57,7 @@ internal sealed class RecoverCommand(Invocation invocation, MemberSession sessio
             Arguments = ArgumentRule.None,
             Run = static invocation => MemberSession.RunAsync(invocation, async session =>
             {
-                var search = await SurvivorSearch.RunAsync(invocation, session.Session);
+                var search = await SurvivorSearch.RunAsync(invocation, session.Session, AdviceFor(invocation));
                 await new RecoverCommand(invocation, session, search).RunAsync();
             }),
         };
@@ -81,6 +67,19 @@ internal sealed class RecoverCommand(Invocation invocation, MemberSession sessio
         command.Flags.String(NamedBackup.Flag, "", "backup to compare: a directory, a snapshot or s3://BUCKET/PREFIX");
         MemberSession.AddFlags(command);
         return command;
+    }
+
+    // Without --yes, because a flag that the advice adds makes it another plan.
+    private static RecoveryAdvice AdviceFor(Invocation invocation)
+    {
+        string[] lists =
+        [
+            SurvivorSearch.DataDir, SurvivorSearch.WalDir, SurvivorSearch.Survivor, RecoveryWork.Lost,
+            RecoveryWork.Gone, Add,
+        ];
+        var commands = ConnectionFlags.Read(invocation);
+        var flags = RecoveryWork.Repeat(invocation, lists, RecoveryWork.Bump, NamedBackup.Flag, Restart);
+        return new RecoveryAdvice(commands.Etcdctl($"recover{flags}"), commands);
     }
 
     private async Task RunAsync()
@@ -111,8 +110,9 @@ internal sealed class RecoverCommand(Invocation invocation, MemberSession sessio
 
         RecoveryWork.Refuse(RecoveryRules.Judge(census, Advice));
         var backup = _backup = await NamedBackup.ReadAsync(invocation, census);
-        RecoveryWork.Refuse(
-            backup is null ? null : RecoveryRules.ToNewerBackup(census, backup.Revision, backup.Source));
+        RecoveryWork.Refuse(census.Survivors.Count == 0 ? RecoveryRules.ToNoSurvivor(census, backup?.Source)
+            : backup is null ? null
+            : RecoveryRules.ToNewerBackup(census, backup.Revision, backup.Source));
         var (best, choice) = (census.Ranking[0], Choice.Of(census, backup?.Revision ?? 0));
         var members = census.Members.OrderByDescending(static one => one.Survives)
             .ThenBy(static one => one.Listed.Name, StringComparer.Ordinal).Select(static one => one.Listed).ToList();

@@ -30,7 +30,8 @@ internal sealed class SurvivorSearch(
         RecoveryWork.AddFlags(command);
     }
 
-    public static async Task<SurvivorSearch> RunAsync(Invocation invocation, CommandSession session)
+    public static async Task<SurvivorSearch> RunAsync(
+        Invocation invocation, CommandSession session, RecoveryAdvice advice)
     {
         var logs = invocation.List(Survivor).Select(static text => SurvivorLog.TryParse(text)
             ?? throw Arguments.Bad($"--{Survivor}={VisibleText.Of(text)} is not the whole text of etcdutl recover"))
@@ -46,7 +47,7 @@ internal sealed class SurvivorSearch(
         };
         var seen = await ClusterObserver.ObserveAsync(client, options, invocation.Cancellation);
         seen = AnswerRules.WithoutStrangers(seen, logs, invocation.List(RecoveryWork.Lost));
-        RecoveryWork.Refuse(AnswerRules.FindSecondCluster(seen, logs));
+        RecoveryWork.Refuse(AnswerRules.FindSecondCluster(seen, logs, advice));
         var census = Census.Of(seen, stored?.Members ?? []);
         var clusters = logs.Select(static one => one.ClusterId).Append(census.ClusterId).Except([""]).ToList();
         if (!census.IsListed && !invocation.Bool(RecoverCommand.Restart)
