@@ -46,7 +46,7 @@ class Recovering(Operator):
     def read(self, error, text):
         """Takes the first way on that applies, and sets the next command. Returns a further text to read."""
         if "two clusters accept writes" in error:
-            self.merge(*re.findall("«([^»]*)»", error))
+            self.merge(error)
         elif self.scenario.takes_other_way and self.take_other_way(error):
             pass
         elif found := re.search("with this flag added: «([^»]*)»", error):
@@ -57,7 +57,7 @@ class Recovering(Operator):
                     one.stop()
             self.line = found[3] if b"drill/early" in self.stage[found[1]].held_bytes() else found[4]
         elif found := re.search(r"(m-\d) was recovered, but the chosen member is (m-\d)[^«]*«([^»]*)»", error):
-            self.stage[found[1]].wipe()
+            self.stage[found[1]].wipe(with_log="any wal-dir" in error)
             self.start_recovered(self.recover_files(self.stage[found[2]], found[3]))
         elif restores := re.findall(r"machine of (m-\d)[^«]*«(etcdutl restore[^»]*)»", error):
             if not self.report(error, text):
@@ -88,8 +88,9 @@ class Recovering(Operator):
             return False
         return True
 
-    def merge(self, save_recovered, save_former, compare, keep_recovered, keep_former):
+    def merge(self, error):
         """Copies the keys that the comparison lists to one of two clusters, and ends the other."""
+        save_recovered, save_former, compare, keep_recovered, keep_former = re.findall("«([^»]*)»", error)
         stage, sides = self.stage, [[one for one in self.world.survivors if one.runs], self.world.lost]
         kept, ended = reversed(sides) if self.scenario.takes_other_way else sides
         *_, listed = (self.must(Command(stage, line)) for line in (save_recovered, save_former, compare))
@@ -103,7 +104,7 @@ class Recovering(Operator):
             self.judge.accept_fall(kept[0])
             self.line = keep_former
             for one in ended:
-                one.wipe()
+                one.wipe(with_log="any wal-dir" in error)
 
     def report(self, error, text):
         """Returns whether the reports have anything new."""

@@ -13,7 +13,7 @@ OTHER = {"takes_other_way": True}
 
 CASES = {
     "split-keep-recovered": (SPLIT, "two clusters accept writes"),
-    "split-keep-former": (SPLIT | OTHER, "two clusters accept writes"),
+    "split-keep-former": (SPLIT | OTHER | {"wal_dir": True}, "two clusters accept writes"),
     "corrupt-keep-sound": (CORRUPT, "To keep the sound data"),
     "corrupt-keep-later": (CORRUPT | OTHER, "may get damaged values"),
     "wrong-member-redo": (FORCED, "but the chosen member is"),

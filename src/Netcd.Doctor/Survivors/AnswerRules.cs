@@ -45,7 +45,9 @@ public static class AnswerRules
         return former.Count == 0
             ? null
             : advice.ToTwoClusters(
-                [.. working.Except(former).Select(one => one.Endpoint)], [.. former.Select(one => one.Endpoint)]);
+                [.. working.Except(former).Select(one => one.Endpoint)],
+                [.. former.Select(one => one.Endpoint)],
+                working[0].Statuses[^1].MemberId);
 
         static IEnumerable<string> IdsAt(EndpointObservation one) => one.MemberLists[^1].Select(static row => row.Id);
     }

@@ -8,8 +8,6 @@ namespace Netcd.Doctor.Survivors;
 public sealed record RecoveryAdvice(string Again, CommandText Commands)
 {
     private const string OwnDirectories = "with its data directory, and with its --wal-dir if it has one";
-    private const string RecoveredSide = "split-recovered.db";
-    private const string FormerSide = "split-former.db";
 
     public static string Flag(string name, IEnumerable<MemberFate> members) =>
         $" --{name}={CommandText.Quote(string.Join(',', members.Select(static one => one.Word)))}";
@@ -57,21 +55,26 @@ public sealed record RecoveryAdvice(string Again, CommandText Commands)
 
     /// <param name="recovered">Where the recovered cluster answers.</param>
     /// <param name="former">Where the former members answer.</param>
-    public Objection ToTwoClusters(IReadOnlyList<string> recovered, IReadOnlyList<string> former) => new(
-        $"two clusters accept writes: the recovered one at {Phrases.List(recovered)}, and the former members at "
-        + Phrases.List(former),
-        new Remedy(
-            "Stop the clients. Restart no member, and delete nothing. Save the recovered cluster:",
-            Commands.Etcdctl($"snapshot save {RecoveredSide}", recovered[0])),
-        new Remedy("Save the former members:", Commands.Etcdctl($"snapshot save {FormerSide}", former[0])),
-        new Remedy(
-            "List the keys that differ, and copy those that you need to the cluster that you keep:",
-            $"etcdutl diff --from={RecoveredSide} --to={FormerSide} --keys-only"),
-        new Remedy("To keep the recovered cluster: stop all former members, and run:", Again),
-        new Remedy(
-            "To keep the former members, all clients need a restart, because the revision falls. Stop all members of "
-            + "the recovered cluster, move their data directories and any wal-dir aside, and run:",
-            Commands.Etcdctl("recover", string.Join(',', former))));
+    /// <param name="id">Of a member of the recovered cluster, so that a later incident gets other file names.</param>
+    public Objection ToTwoClusters(IReadOnlyList<string> recovered, IReadOnlyList<string> former, string id)
+    {
+        var (recoveredFile, formerFile) = ($"split-{id}-recovered.db", $"split-{id}-former.db");
+        return new(
+            $"two clusters accept writes: the recovered one at {Phrases.List(recovered)}, and the former members at "
+            + Phrases.List(former),
+            new Remedy(
+                "Stop the clients. Restart no member, and delete nothing. Save the recovered cluster:",
+                Commands.Etcdctl($"snapshot save {recoveredFile}", recovered[0])),
+            new Remedy("Save the former members:", Commands.Etcdctl($"snapshot save {formerFile}", former[0])),
+            new Remedy(
+                "List the keys that differ, and copy those that you need to the cluster that you keep:",
+                $"etcdutl diff --from={recoveredFile} --to={formerFile} --keys-only"),
+            new Remedy("To keep the recovered cluster: stop all former members, and run:", Again),
+            new Remedy(
+                "To keep the former members, all clients need a restart, because the revision falls. Stop all members "
+                + "of the recovered cluster, move their data directories and any wal-dir aside, and run:",
+                Commands.Etcdctl("recover", string.Join(',', former))));
+    }
 
     /// <summary>Returns the objection to members of which nobody knows whether they run; null without any.</summary>
     public Objection? ToUnknown(Census census) =>

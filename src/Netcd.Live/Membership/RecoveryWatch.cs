@@ -75,7 +75,7 @@ public sealed class RecoveryWatch(
         await Task.Delay(ExitTime, cancellation);
         if (await changes.FindQuorumAsync(_endpoints, _ids, cancellation) is { } other)
         {
-            return advice.ToTwoClusters([roll.Endpoint], [other.Endpoint]);
+            return advice.ToTwoClusters([roll.Endpoint], [other.Endpoint], $"{roll.Members[0].Id:x}");
         }
 
         warn(

@@ -73,7 +73,9 @@ public sealed class RecoveryRuleTests
         cluster.Change(3, status => status with { MemberId = "ff", Term = 1_000_000 });
         cluster[3].MemberLists = [[Five[2] with { Id = "ff" }]];
 
-        Assert.StartsWith("two clusters accept writes: the recovered one at https://10.0.0.3:2379,", $"{AnswerRules.FindSecondCluster(cluster.Observations, [], Advice)}", StringComparison.Ordinal);
+        var text = $"{AnswerRules.FindSecondCluster(cluster.Observations, [], Advice)}";
+        Assert.StartsWith("two clusters accept writes: the recovered one at https://10.0.0.3:2379,", text, StringComparison.Ordinal);
+        Assert.Contains("--from=split-ff-recovered.db --to=split-ff-former.db", text, StringComparison.Ordinal);
     }
 
     [Fact]

@@ -37,6 +37,8 @@ internal sealed class FormerMajorityCheck(World world, SimDisk recovered)
         var timeout = world.Setup.Options.ElectionTimeout;
         if (serving.Find(run => run.Host is var (_, since) && run.Process.Time.GetElapsedTime(since) > timeout * 5) is { Host: var (peer, _) } told)
         {
+            // Each member of the recovered cluster says so, the second while the first claim is being checked.
+            told.Process.Post("main", peer.ReportRemovedFromCluster);
             told.Process.Post("main", peer.ReportRemovedFromCluster);
             await world.DelayAsync(TimeSpan.FromSeconds(1.5));
             world.Tally.Add("false claims of a removal");
