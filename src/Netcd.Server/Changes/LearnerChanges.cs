@@ -25,9 +25,6 @@ internal sealed class LearnerChanges(
     // The list of members that was compared with those of the others. There is a new list after each change.
     private IReadOnlyList<ClusterMember>? _compared;
 
-    // Learners that were listed again for the sake of others. A member that is behind must not cause that twice.
-    private readonly HashSet<MemberId> _repeated = [];
-
     private bool IsBesideEtcd35 => core.Releases.OldestEtcd is { IsNone: false, Is36: false };
 
     // Below cluster version 3.6, netcd accepts a learner if none is listed. etcd 3.6 counts against --max-learners, and
@@ -121,12 +118,12 @@ internal sealed class LearnerChanges(
 
         return cluster.IsLearner(id) && listings.TrueForAll(static one => one.IsLearner)
             ? Refusal.None
-            : (await ListAsync(id, static () => true, cancellation)).Refusal;
+            : (await ListAsync(id, isLearner: true, static () => true, cancellation)).Refusal;
     }
 
     /// <summary>
     /// Lists a learner again if members disagree on it. An etcd leader promotes it without asking anybody, so this
-    /// cannot wait until then.
+    /// cannot wait until then. Such a leader also appends an update that has crossed the promotion, which is corrected.
     /// </summary>
     internal async Task ListAlikeAsync()
     {
@@ -138,10 +135,15 @@ internal sealed class LearnerChanges(
 
         try
         {
+            foreach (var id in cluster.Configuration.Voters.Intersect(cluster.UpdatedAsLearners))
+            {
+                await ListAsync(
+                    id, isLearner: false, () => cluster.UpdatedAsLearners.Contains(id), CancellationToken.None);
+            }
+
             // Only older releases take a learner off their list that is on ours.
             var mayDiffer = !ReferenceEquals(members, _compared) && core.Releases.Followed.UpdatesRole;
             var isDone = true;
-            _repeated.IntersectWith(cluster.Configuration.Learners);
             foreach (var id in cluster.Configuration.Learners.Where(id => mayDiffer || !cluster.IsLearner(id)))
             {
                 isDone &= await ListAlikeAsync(id);
@@ -159,26 +161,22 @@ internal sealed class LearnerChanges(
     private async Task<bool> ListAlikeAsync(MemberId id)
     {
         var listings = await programs.ListingsAsync(id);
+
+        // After an update that lists the learner, a member that disagrees is only behind.
         bool Differs() => !listings.Exists(static one => one is { IsLearner: false, IsFixed: true })
             && (core.Cluster.IsLearner(id)
-                ? listings.Exists(static one => !one.IsLearner) && !_repeated.Contains(id)
+                ? listings.Exists(static one => !one.IsLearner) && !core.Cluster.UpdatedAsLearners.Contains(id)
                 : listings.Exists(static one => one.IsFixed));
-        if (!Differs())
-        {
-            return listings.Count > 0;
-        }
-
-        var isListed = (await ListAsync(id, Differs, CancellationToken.None)).Refusal == Refusal.None;
-        if (isListed)
-        {
-            _repeated.Add(id);
-        }
-
-        return isListed;
+        return Differs()
+            ? (await ListAsync(id, isLearner: true, Differs, CancellationToken.None)).Refusal == Refusal.None
+            : listings.Count > 0;
     }
 
     private Task<MemberChange> ListAsync(
-        MemberId id, Func<bool> isNeeded, CancellationToken cancellation) => _attempts.RunAsync(async basis =>
+        MemberId id,
+        bool isLearner,
+        Func<bool> isNeeded,
+        CancellationToken cancellation) => _attempts.RunAsync(async basis =>
     {
         // The update repeats the peer URLs, so they must be the newest. A netcd leader checks that again.
         var refusal = await intake.ReadIndexAsync().WaitAsync(cancellation);
@@ -187,12 +185,12 @@ internal sealed class LearnerChanges(
             return MemberChange.Refused(refusal != Refusal.None ? refusal : Refusal.MemberNotFound);
         }
 
-        if (!core.Cluster.Configuration.Learners.Contains(id) || !isNeeded())
+        if (core.Cluster.Configuration.Learners.Contains(id) != isLearner || !isNeeded())
         {
             return MemberChange.Refused(Refusal.MemberNotLearner);
         }
 
-        var listed = MemberJson.Write(new ClusterMember(id, string.Empty, member.PeerUrls, [], IsLearner: true));
+        var listed = MemberJson.Write(new ClusterMember(id, string.Empty, member.PeerUrls, [], isLearner));
         return await intake.ProposeChangeAsync(
             ConfChangeType.UpdateNode, id, listed, ChangeBasis.Of(basis, member.PeerUrls), cancellation);
     });

@@ -20,6 +20,7 @@ internal sealed class ClusterState : IClusterView
     private volatile bool _isVersionRestored;
     private volatile string _downgradeTarget;
     private volatile ConfState _configuration = ConfState.Empty;
+    private volatile IReadOnlyList<MemberId> _updatedAsLearners = [];
 
     internal ClusterState(MembershipStore store, MembershipView view, LogIndex index) => Restore(store, view, index);
 
@@ -41,6 +42,8 @@ internal sealed class ClusterState : IClusterView
 
     public ConfState Configuration => _configuration;
 
+    public IReadOnlyList<MemberId> UpdatedAsLearners => _updatedAsLearners;
+
     /// <summary>Switches to another backend, with the membership as of an entry. Called by the applier.</summary>
     [MemberNotNull(
         nameof(_store), nameof(View), nameof(_members), nameof(_removed), nameof(_version), nameof(_downgradeTarget))]
@@ -49,6 +52,7 @@ internal sealed class ClusterState : IClusterView
         _store = store;
         _start = index;
         View = view;
+        _updatedAsLearners = View.UpdatedAsLearners;
         _members = [.. View.Members];
         _removed = [.. View.Removed];
         _configuration = View.Configuration;
@@ -98,6 +102,7 @@ internal sealed class ClusterState : IClusterView
         }
 
         // In this order, so that a change is never checked against members older than its basis.
+        _updatedAsLearners = View.UpdatedAsLearners;
         _members = [.. View.Members];
         _configuration = View.Configuration;
     }

@@ -12,6 +12,12 @@ internal interface IClusterView
     /// <summary>Raft's configuration as of the same entry as the members: who votes and who learns.</summary>
     ConfState Configuration { get; }
 
+    /// <summary>
+    /// The members whose last change is an update that calls them learners. Older releases of etcd list them so, even
+    /// if they vote. A snapshot does not record this.
+    /// </summary>
+    IReadOnlyList<MemberId> UpdatedAsLearners { get; }
+
     /// <summary>The cluster version; empty until it is determined.</summary>
     string Version { get; }
 

@@ -29,6 +29,9 @@ internal sealed class MembershipView
 
     internal IReadOnlyCollection<MemberId> Removed => _removed;
 
+    /// <inheritdoc cref="IClusterView.UpdatedAsLearners"/>
+    internal IReadOnlyList<MemberId> UpdatedAsLearners { get; private set; } = [];
+
     /// <summary>The cluster version, or empty.</summary>
     internal string Version
     {
@@ -184,6 +187,9 @@ internal sealed class MembershipView
     internal void Apply(in MembershipChange change, bool updatesUnlist)
     {
         var id = change.Id;
+        UpdatedAsLearners = change is { Type: ConfChangeType.UpdateNode, Member.IsLearner: true }
+            ? [.. UpdatedAsLearners.Union([id])]
+            : [.. UpdatedAsLearners.Except([id])];
         switch (change.Type)
         {
             case ConfChangeType.RemoveNode:

@@ -173,15 +173,8 @@ public sealed class StaleMemberTests : IDisposable
     {
         await EtcdCluster.UntilAsync("the member ignores the heartbeat", async () =>
         {
-            using var request = new HttpRequestMessage(HttpMethod.Post, $"{member.PeerUrl}/raft")
-            {
-                Content = new ByteArrayContent(RaftBytes.Message(RaftBytes.Heartbeat, calm.Header.MemberId, calm.Leader, calm.RaftTerm + 5)),
-                Headers =
-                {
-                    { "X-Server-From", $"{calm.Leader:x}" }, { "X-Server-Version", "3.5.30" }, { "X-Min-Cluster-Version", "3.0.0" },
-                    { "X-Etcd-Cluster-ID", $"{calm.Header.ClusterId:x}" },
-                },
-            };
+            using var request = RaftBytes.Request(
+                member.PeerUrl, calm.Header.ClusterId, calm.Leader, RaftBytes.Message(RaftBytes.Heartbeat, calm.Header.MemberId, calm.Leader, calm.RaftTerm + 5));
             using var answer = (await _http.SendAsync(request)).EnsureSuccessStatusCode();
             return member.Server.Log.Contains($"became follower at term {calm.RaftTerm + 5}", StringComparison.Ordinal)
                 && (await member.Client.StatusAsync()).Leader == calm.Leader;

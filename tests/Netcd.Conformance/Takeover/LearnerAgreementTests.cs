@@ -1,5 +1,7 @@
+using System.Text.Json;
 using System.Text.RegularExpressions;
 using Netcd.Conformance.Cluster;
+using Netcd.Conformance.Cluster.PeerPort;
 using Netcd.Conformance.Infrastructure;
 using Netcd.Grpc.Client;
 using Netcd.TestKit;
@@ -35,6 +37,31 @@ public sealed partial class LearnerAgreementTests
             "the members count different voters",
             () => Task.FromResult(cluster.Members.Select(member => Seen.Note(ConfigurationOf(member))).Distinct().Count() == 1));
         await MemberSteps.AssertListedAsync(cluster, another);
+    }
+
+    [Fact]
+    public async Task Etcd_lists_a_voter_as_one_after_an_update_that_has_crossed_its_promotion()
+    {
+        await using var cluster = await MemberSteps.StartAsync(ServerKind.Netcd, ServerKind.Go);
+        var (netcd, go) = (cluster.Members[0], cluster.Members[1]);
+        var promoted = await MemberSteps.JoinAsync(cluster, go, ServerKind.Go, isLearner: true);
+        await MemberSteps.PromoteAsync(go, promoted);
+        await cluster.MoveLeaderAsync(go);
+        var (id, from) = ((await promoted.Client.StatusAsync()).Header.MemberId, (await netcd.Client.StatusAsync()).Header.MemberId);
+        var to = (await go.Client.StatusAsync()).Header;
+        var update = JsonSerializer.SerializeToUtf8Bytes(new { id, peerURLs = new[] { promoted.PeerUrl }, isLearner = true });
+
+        using var http = new HttpClient();
+        await EtcdCluster.UntilAsync("etcd does not apply the update", async () =>
+        {
+            using var request = RaftBytes.Request(go.PeerUrl, to.ClusterId, from, RaftBytes.UpdateProposal(to.MemberId, from, id, update));
+            using var answer = (await http.SendAsync(request)).EnsureSuccessStatusCode();
+            return new[] { go, promoted }.All(one => one.Server.Log.Contains("\"updated member\"", StringComparison.Ordinal));
+        });
+
+        // While a member takes itself for a learner, it refuses to list the members.
+        await EtcdCluster.UntilAsync("the voter takes itself for a learner", async () => !(await promoted.Client.StatusAsync()).IsLearner, TimeSpan.FromMinutes(1));
+        await MemberSteps.AssertListedAsync(cluster);
     }
 
     [Fact]

@@ -3,7 +3,7 @@ using Netcd.Simulation.Cluster;
 
 namespace Netcd.Simulation.Checks;
 
-/// <summary>Waits until all members serve, follow one leader, and have applied its whole log.</summary>
+/// <summary>Waits until all members serve, follow one leader, and have applied its whole log, and no update calls a voter a learner.</summary>
 internal sealed class Convergence(World world)
 {
     private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(50);
@@ -40,6 +40,7 @@ internal sealed class Convergence(World world)
             && members.Find(static member => member.Leader == member.Id) is { } leader
             && leader.Store.Backend.ConsistentTerm == leader.Term
             && members.TrueForAll(member => member.Leader == leader.Id && member.AppliedIndex == leader.CommittedIndex)
+            && !members.Exists(static member => member.Core.Cluster.UpdatedAsLearners.Any(member.Core.Cluster.Configuration.Voters.Contains))
             && leader.CommittedIndex > LogIndex.Zero;
     }
 }

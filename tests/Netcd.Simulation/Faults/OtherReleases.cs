@@ -117,20 +117,20 @@ internal sealed class OtherReleases(World world, Prng prng)
         }
 
         if (_hasEtcdHistory && run.IsUp && run.Member.Leader == run.Member.Id && world.HealedAt is null
-            && entry.Type == EntryType.ConfChange && MembershipChange.Read(entry) is { Type: ConfChangeType.AddLearnerNode } added)
+            && entry.Type == EntryType.ConfChange && MembershipChange.Read(entry) is ({ Type: ConfChangeType.AddLearnerNode } or { IsPromotion: true }) and var change)
         {
-            run.Process.Time.CreateTimer(_ => Update(run, added.Id), null, prng.WildTime(1, 300), Timeout.InfiniteTimeSpan);
+            run.Process.Time.CreateTimer(_ => Update(run, change.Id, change.IsPromotion), null, prng.WildTime(1, 300), Timeout.InfiniteTimeSpan);
         }
     }
 
-    // The basis makes sure that the update changes no URL.
-    private void Update(MemberRun run, MemberId id)
+    // The basis makes sure that the update changes no URL. An etcd leader also appends one that has crossed a promotion.
+    private void Update(MemberRun run, MemberId id, bool isLate)
     {
         var cluster = run.Member.Core.Cluster;
         if (run.IsServing && cluster.TryFind(id, out var member))
         {
-            world.Tally.Add("updates as etcd writes them");
-            var context = MemberJson.Write(new ClusterMember(id, "", member.PeerUrls, [], IsLearner: false));
+            world.Tally.Add(isLate ? "updates that cross a promotion" : "updates as etcd writes them");
+            var context = MemberJson.Write(new ClusterMember(id, "", member.PeerUrls, [], IsLearner: isLate));
             _ = run.Member.Intake.ProposeChangeAsync(
                 ConfChangeType.UpdateNode, id, context, ChangeBasis.Of(cluster.Configuration, member.PeerUrls), default);
         }

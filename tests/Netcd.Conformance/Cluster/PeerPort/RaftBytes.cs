@@ -28,6 +28,35 @@ internal static class RaftBytes
             }
         });
 
+    /// <summary>Returns the proposal in which a follower forwards the update of a member.</summary>
+    public static byte[] UpdateProposal(ulong to, ulong from, ulong member, byte[] context)
+    {
+        const int Prop = 2, EntryConfChange = 1, ConfChangeUpdateNode = 2;
+        var change = Write(output =>
+        {
+            Number(output, 2, ConfChangeUpdateNode);
+            Number(output, 3, member);
+            Bytes(output, 4, context);
+        });
+        var entry = Write(output =>
+        {
+            Number(output, 1, EntryConfChange);
+            Bytes(output, 4, change);
+        });
+        return [.. Message(Prop, to, from, 0), .. Write(output => Bytes(output, 7, entry))];
+    }
+
+    /// <summary>Returns the request in which a peer sends one message.</summary>
+    public static HttpRequestMessage Request(string peerUrl, ulong cluster, ulong from, byte[] message) => new(HttpMethod.Post, $"{peerUrl}/raft")
+    {
+        Content = new ByteArrayContent(message),
+        Headers =
+        {
+            { "X-Server-From", $"{from:x}" }, { "X-Server-Version", "3.5.30" }, { "X-Min-Cluster-Version", "3.0.0" },
+            { "X-Etcd-Cluster-ID", $"{cluster:x}" },
+        },
+    };
+
     /// <summary>Returns a raftpb.Snapshot at an index, with voters.</summary>
     public static byte[] Snapshot(ulong index, ulong term, byte[] data, params ulong[] voters)
     {

@@ -13,14 +13,40 @@ public sealed class LearnerTests
     private const string Url = "http://127.0.0.1:9";
 
     [Fact]
-    public void A_learner_that_an_older_etcd_does_not_list_is_listed_again_once_by_each_member()
+    public void A_learner_that_an_older_etcd_does_not_list_is_listed_again_at_most_once_by_each_member()
     {
         using var cluster = Start("3.5.0", _ => 1);
         cluster.ProgramVersion = "3.5.30";
         var changes = RecordChanges(cluster);
         Add(cluster, 0, Url);
         Pass(cluster, 20);
-        Assert.Equal(2, changes.Values.Count(change => change is { Type: ConfChangeType.UpdateNode, Member.IsLearner: true }));
+        Assert.InRange(changes.Values.Count(change => change is { Type: ConfChangeType.UpdateNode, Member.IsLearner: true }), 1, 2);
+    }
+
+    // Another update could cross the promotion that follows.
+    [Fact]
+    public void A_learner_is_not_listed_again_for_a_member_that_has_yet_to_apply_such_an_update()
+    {
+        using var cluster = Start("3.5.0", _ => 1);
+        var learner = UpdateBeside(cluster, "3.5.30", isListedThere: false);
+        var changes = RecordChanges(cluster);
+        Forward(cluster, ConfChangeType.UpdateNode, new ClusterMember(learner, "", [Url], [], IsLearner: true));
+        Pass(cluster, 20);
+        Assert.Single(changes);
+    }
+
+    [Fact]
+    public void An_update_that_calls_a_voter_a_learner_is_corrected_for_older_releases()
+    {
+        using var cluster = Start("3.5.0", _ => 1);
+        var voter = cluster[0].Member.Members[0];
+        var changes = RecordChanges(cluster);
+        Forward(cluster, ConfChangeType.UpdateNode, voter with { IsLearner = true });
+        Pass(cluster, 20);
+
+        var last = changes[changes.Keys.Max()].Member;
+        Assert.Equal((voter.Id, voter.PeerUrls[0], false), (last.Id, Assert.Single(last.PeerUrls), last.IsLearner));
+        Assert.InRange(changes.Count - 1, 1, cluster.Running.Count());
     }
 
     [Theory]
