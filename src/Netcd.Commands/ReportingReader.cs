@@ -15,6 +15,8 @@ internal sealed class ReportingReader(IStoreReader store, ProgressBar progress) 
 
     public IReadOnlyList<string> EarlierParts => store.EarlierParts;
 
+    public int UnconfirmedHistories => store.UnconfirmedHistories;
+
     public ValueTask<StoreSummary> GetStateAsync(CancellationToken cancellation) => store.GetStateAsync(cancellation);
 
     public async IAsyncEnumerable<StoredKey> ReadKeysAsync(

@@ -19,7 +19,6 @@ public sealed class ClusterReader : IStoreReader
     private readonly EtcdClient _client;
 
     private EtcdClient? _pageClient;
-    private bool _hasWarned;
 
     private ClusterReader(EtcdClientOptions options, ClusterReaderOptions settings, EtcdClient client)
     {
@@ -28,6 +27,8 @@ public sealed class ClusterReader : IStoreReader
     }
 
     public string Name => string.Join(',', _options.Endpoints);
+
+    public int UnconfirmedHistories { get; private set; }
 
     /// <summary>The reader's client, with the time limit of its calls.</summary>
     public EtcdClient Client { get; }
@@ -164,13 +165,14 @@ public sealed class ClusterReader : IStoreReader
         await (_pageClient?.DisposeAsync() ?? ValueTask.CompletedTask);
     }
 
-    /// <summary>Passes a warning on, unless this reader has passed one on.</summary>
-    internal void WarnOnce(string text)
+    /// <summary>Counts a history whose end is unknown, and warns of the first.</summary>
+    internal void WarnOfUnconfirmed(long revision)
     {
-        if (!_hasWarned || _settings.RepeatsWarnings)
+        if (UnconfirmedHistories++ == 0 || _settings.RepeatsWarnings)
         {
-            _hasWarned = true;
-            _settings.Warn?.Invoke(text);
+            _settings.Warn?.Invoke(
+                $"changes from revision {revision} on may be missing: this server or proxy cannot confirm that it has "
+                + "sent the whole history");
         }
     }
 

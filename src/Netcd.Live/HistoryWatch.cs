@@ -27,9 +27,8 @@ internal sealed class HistoryWatch(ClusterReader reader, KeySpan span, long firs
     // Go's servers bring a watch up to date within 100 ms unless they are busy.
     private static readonly TimeSpan Silence = TimeSpan.FromMilliseconds(100);
 
-    // The silence that ends a history if no proof is to be expected, and if one is.
+    // The silence that ends a history if no proof is to be expected.
     private const int SilencesMax = 30;
-    private const int SilencesBeforeProofMax = 300;
 
     private readonly ProgressProbe _probe = new(reader.Client, UnsafeByteOperations.UnsafeWrap(span.Start));
     private readonly CancellationTokenSource _stop = new();
@@ -189,8 +188,11 @@ internal sealed class HistoryWatch(ClusterReader reader, KeySpan span, long firs
 
     private async Task<bool> HasNextAsync(IAsyncEnumerator<WatchResponse> batches, CancellationToken cancellation)
     {
-        // A proxy with a namespace hides the revisions of other keys, so its proof may never come.
-        var limit = _hasAllKeys && _progress == ProgressSupport.Premature ? SilencesBeforeProofMax : SilencesMax;
+        // A busy Go server picks the watches that catch up at random, and rests for as long as each round took. So wait
+        // for a proof as long as the user allows, but not until the call fails: a proxy with a namespace hides the
+        // revisions of other keys, and its proof may never come.
+        var expectsProof = _hasAllKeys && _progress == ProgressSupport.Premature;
+        var limit = expectsProof ? reader.StallTimeout / 2 / Silence : SilencesMax;
         _next = batches.MoveNextAsync().AsTask();
         for (var silences = 0; silences < limit || _next.IsCompleted;)
         {
@@ -211,9 +213,7 @@ internal sealed class HistoryWatch(ClusterReader reader, KeySpan span, long firs
             }
         }
 
-        reader.WarnOnce(
-            $"changes from revision {_first} on may be missing: this server or proxy cannot confirm that it has sent "
-            + "the whole history");
+        reader.WarnOfUnconfirmed(_first);
         return false;
     }
 }

@@ -19,7 +19,7 @@ public static class HistoryQuery
             yield return new KeyChange(oldest.ModRevision, IsDeletion: false, oldest);
         }
 
-        var isEmpty = oldest is null;
+        var (isEmpty, unconfirmed) = (oldest is null, reader.UnconfirmedHistories);
         await foreach (var change in reader.ReadChangesAsync(
             KeySpan.Single(key), state.CompactRevision + 1, state.Revision, cancellation))
         {
@@ -33,6 +33,8 @@ public static class HistoryQuery
                 reader.UnreadParts() is { Length: > 0 } parts
                     ? $"the key did not exist in revisions {Math.Max(state.CompactRevision, 1)} to "
                         + $"{state.Revision}{parts}"
+                : reader.UnconfirmedHistories > unconfirmed
+                    ? "no change of the key was found, but the history may be incomplete"
                 : state.CompactRevision == 0 ? "the key never existed"
                 : $"the key has not existed since revision {state.CompactRevision}; "
                     + "older revisions have been compacted");

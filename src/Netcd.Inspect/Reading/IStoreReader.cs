@@ -19,6 +19,12 @@ public interface IStoreReader : IAsyncDisposable
     /// </summary>
     IReadOnlyList<string> EarlierParts => [];
 
+    /// <summary>
+    /// How many reads of changes have ended without the server's confirmation. Such a read does not prove that a change
+    /// never happened.
+    /// </summary>
+    int UnconfirmedHistories => 0;
+
     ValueTask<StoreSummary> GetStateAsync(CancellationToken cancellation);
 
     /// <summary>

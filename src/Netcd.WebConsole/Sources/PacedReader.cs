@@ -27,6 +27,8 @@ internal sealed class PacedReader(IStoreReader store, bool rests, Func<long, Tas
 
     public IReadOnlyList<string> EarlierParts => store.EarlierParts;
 
+    public int UnconfirmedHistories => store.UnconfirmedHistories;
+
     private bool IsDue => Stopwatch.GetElapsedTime(_began) >= _stretch;
 
     public ValueTask<StoreSummary> GetStateAsync(CancellationToken cancellation) => store.GetStateAsync(cancellation);

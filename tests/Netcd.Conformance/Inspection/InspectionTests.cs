@@ -96,12 +96,19 @@ public sealed class InspectionTests
             Filters = { WatchCreateRequest.Types.FilterType.Noput },
         };
         await Task.WhenAll(Enumerable.Range(0, 3000).Select(_ => client.Watch.OpenAsync(crowd)));
+
+        // They are picked at random, so on a busy machine ours may wait for minutes.
         var results = await Task.WhenAll(
-            RunAsync(server.ClientUrl, "history k -w json"), RunAsync(server.ClientUrl, "undelete k"));
+            RunPatientlyAsync("history", "k", "--write-out=json"), RunPatientlyAsync("undelete", "k"));
 
         Assert.Equal((Writes + 1, ""), (results[0].Success.Count(letter => letter == '\n'), results[0].Error));
         Assert.StartsWith($"k (1 B, deleted at revision {Writes + 2})", results[1].Success, StringComparison.Ordinal);
         Assert.Equal("", results[1].Error);
+
+        Task<ProcessResult> RunPatientlyAsync(params string[] line) => ProcessRunner.RunAsync(
+            CtlTool.Netcd.Path(),
+            [$"--endpoints={server.ClientUrl}", "--dial-timeout=30s", "--command-timeout=10m", .. line],
+            timeLimit: TimeSpan.FromMinutes(10));
     }
 
     [Theory]
@@ -122,6 +129,25 @@ public sealed class InspectionTests
 
         Assert.Equal((0, "revision 2: created, 1 B\n  + v\nrevision 3: deleted\n"), (result.ExitCode, result.Output));
         Assert.Equal(warning, result.Error.Split(": this")[0]);
+    }
+
+    [Theory]
+    [InlineData(ServerKind.Netcd, "history", "the key never existed")]
+    [InlineData(ServerKind.Netcd, "undelete", "no key was deleted")]
+    [InlineData(ServerKind.Go, "history", "no change of the key was found, but the history may be incomplete")]
+    [InlineData(ServerKind.Go, "undelete", "no deleted key was found, but the history may be incomplete")]
+    public async Task Only_a_confirmed_history_proves_that_a_key_never_existed(ServerKind kind, string command, string error)
+    {
+        using var directory = new TemporaryDirectory();
+        await using var server = await EtcdServer.StartAsync(ServerKind.Netcd, directory.File("data"));
+        await using var proxy = await GrpcProxy.StartAsync(
+            kind, server.ClientUrl["http://".Length..], $"--data-dir={directory.File("proxy")}", "--namespace=in/");
+        await using var client = new EtcdClient(server.ClientUrl);
+        await client.Kv.PutAsync("out", "");
+
+        var result = await RunAsync(proxy.ClientUrl, $"{command} k");
+
+        Assert.Equal((1, $"Error: {error}"), (result.ExitCode, result.Error.TrimEnd().Split('\n')[^1]));
     }
 
     [Fact]

@@ -155,6 +155,7 @@ internal sealed class UndeleteCommand(Invocation invocation, IStoreReader source
             + (source.EarlierParts.Count == 0
                 ? ""
                 : $" in revisions {Math.Max(state.CompactRevision, 1)} to {state.Revision}{source.UnreadParts()}")
+        : target.Reader.UnconfirmedHistories > 0 ? "no deleted key was found, but the history may be incomplete"
         : state.CompactRevision == 0 ? "no key was deleted"
         : $"no key was deleted since revision {state.CompactRevision}; older revisions have been compacted";
 }

@@ -16,6 +16,8 @@ public sealed class DecryptingReader(IStoreReader store, EncryptionConfig? confi
 
     public IReadOnlyList<string> EarlierParts => store.EarlierParts;
 
+    public int UnconfirmedHistories => store.UnconfirmedHistories;
+
     public ValueTask<StoreSummary> GetStateAsync(CancellationToken cancellation) => store.GetStateAsync(cancellation);
 
     public IAsyncEnumerable<StoredKey> ReadKeysAsync(
