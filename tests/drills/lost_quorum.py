@@ -13,7 +13,7 @@ ATTEMPTS_MAX = 12
 
 class Recovering(Operator):
     def run(self):
-        self.line, self.removed = "etcdctl recover", []
+        self.line, self.removed, self.saves = "etcdctl recover", [], []
         if self.world.backup and "--backup" in self.must(Command(self.stage, "etcdctl recover --help")):
             self.line += f" --backup={self.world.backup}"
         for one in self.world.survivors:
@@ -32,8 +32,18 @@ class Recovering(Operator):
             if self.stage.is_whole() and "CORRUPT" not in str(self.stage.ask(self.world.lost[0], "alarm", "list")):
                 if self.errs("twice"):
                     self.follow(self.line)
+                self.save_again()
                 return
         raise Fault("the instructions do not lead to a whole cluster")
+
+    def save_again(self):
+        """Pastes the commands once more that saved two clusters. By now their endpoints are of the same one."""
+        saved = {file: file.read_bytes() for file in self.stage.root.glob("split-*.db")}
+        need(len(saved) == len(self.saves), "find the snapshots of both clusters")
+        for line in self.saves:
+            Command(self.stage, line).succeeds()
+        if replaced := [file.name for file, content in saved.items() if file.read_bytes() != content]:
+            raise Fault(f"the repeated advice has replaced {replaced}")
 
     def change_laptop(self):
         """A colleague takes over, who lacks the note of the interrupted run, but has all disks."""
@@ -94,6 +104,7 @@ class Recovering(Operator):
         stage, sides = self.stage, [[one for one in self.world.survivors if one.runs], self.world.lost]
         kept, ended = reversed(sides) if self.scenario.takes_other_way else sides
         *_, listed = (self.must(Command(stage, line)) for line in (save_recovered, save_former, compare))
+        self.saves = [save_recovered, save_former]
         for key in re.findall(r"drill/\S+", listed):
             for pair in need(until(lambda key=key: stage.ask(ended[0], "get", key)), f"read {key}").get("kvs", []):
                 need(stage.ask(kept[0], "put", key, base64.b64decode(pair["value"]), seconds=30), f"copy {key}")

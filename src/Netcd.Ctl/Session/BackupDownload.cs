@@ -24,6 +24,9 @@ internal sealed class BackupDownload(ProgramConsole console, IDisk disk, string 
     /// <summary>The storage version that the member has sent; empty before etcd 3.6.</summary>
     public string Version { get; private set; } = "";
 
+    /// <summary>Whether to fail instead of replacing a file.</summary>
+    public bool KeepsExisting { get; init; }
+
     public async Task RunAsync(EtcdClient client, CancellationToken limit)
     {
         // etcdctl reports this only after it has downloaded the whole backup.
@@ -37,6 +40,7 @@ internal sealed class BackupDownload(ProgramConsole console, IDisk disk, string 
             throw Failed($"{path} is the database of a running member: name another file");
         }
 
+        RefuseToReplace();
         try
         {
             // Bypass the page cache: a member on this machine needs it, and a backup is rarely read soon.
@@ -45,6 +49,7 @@ internal sealed class BackupDownload(ProgramConsole console, IDisk disk, string 
                 await FetchAsync(client, file, limit);
             }
 
+            RefuseToReplace();
             Rename();
         }
         finally
@@ -93,6 +98,14 @@ internal sealed class BackupDownload(ProgramConsole console, IDisk disk, string 
         else
         {
             fields.String(Ago(took));
+        }
+    }
+
+    private void RefuseToReplace()
+    {
+        if (KeepsExisting && disk.FileExists(path))
+        {
+            throw Failed($"{path} exists, and nothing was saved: to save again, give that file another name first");
         }
     }
 

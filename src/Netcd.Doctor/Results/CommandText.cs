@@ -19,6 +19,13 @@ public sealed record CommandText(IReadOnlyList<string> Flags, string? Endpoints,
         $"member add {(member.Name is "" or ['-', ..] ? "NAME" : Quote(member.Name))} "
         + $"--peer-urls={Quote(string.Join(',', member.PeerUrls))} --learner{(member.IsLearner ? "" : " --promote")}";
 
+    /// <summary>
+    /// Returns the command that saves an endpoint's data. Pasted again later, it must not replace the only copy of data
+    /// that the endpoint no longer has.
+    /// </summary>
+    public string SaveSnapshot(string file, string endpoint) =>
+        Etcdctl($"snapshot save --no-clobber {Quote(file)}", endpoint);
+
     /// <param name="arguments">The command and its arguments, quoted already.</param>
     /// <param name="endpoints">Where to send it; null for the endpoints that the user gave.</param>
     public string Etcdctl(string arguments, string? endpoints = null)

@@ -21,8 +21,8 @@ internal static class Advice
         "journalctl -u etcd -n 500 | grep -E 'slow fdatasync|took too long|snapshot'");
 
     /// <summary>Returns the command that saves the data of an endpoint that has given its status.</summary>
-    public static string Snapshot(ClusterView cluster, EndpointObservation seen) => cluster.Commands.Etcdctl(
-        $"snapshot save {CommandText.Quote(seen.Statuses[^1].MemberId + ".db")}", seen.Endpoint);
+    public static string Snapshot(ClusterView cluster, EndpointObservation seen) =>
+        cluster.Commands.SaveSnapshot($"{seen.Statuses[^1].MemberId}.db", seen.Endpoint);
 
     /// <summary>
     /// Returns the step that moves the leadership away from slow members, if it is there and can move.

@@ -64,8 +64,8 @@ public sealed record RecoveryAdvice(string Again, CommandText Commands)
             + Phrases.List(former),
             new Remedy(
                 "Stop the clients. Restart no member, and delete nothing. Save the recovered cluster:",
-                Commands.Etcdctl($"snapshot save {recoveredFile}", recovered[0])),
-            new Remedy("Save the former members:", Commands.Etcdctl($"snapshot save {formerFile}", former[0])),
+                Commands.SaveSnapshot(recoveredFile, recovered[0])),
+            new Remedy("Save the former members:", Commands.SaveSnapshot(formerFile, former[0])),
             new Remedy(
                 "List the keys that differ, and copy those that you need to the cluster that you keep:",
                 $"etcdutl diff --from={recoveredFile} --to={formerFile} --keys-only"),

@@ -17,9 +17,11 @@ internal static partial class AddedCommands
 
     public static string RemoveFrom(string list) => Listed().Replace(OwnVersion().Replace(list, ""), "");
 
-    /// <summary>Removes the additions from the help pages of <c>member</c> and <c>member add</c>, and the tabs that align them.</summary>
+    /// <summary>Removes the additions from the help pages of Go's commands, and the tabs that align them.</summary>
     public static string WithoutAddedFlags(string page) =>
-        page.Split(" - ")[0] is "NAME:\n\tmember" or "NAME:\n\tmember add" ? AddedFlagOrTab().Replace(page, "") : page;
+        page.Split(" - ")[0] is "NAME:\n\tmember" or "NAME:\n\tmember add" or "NAME:\n\tsnapshot save"
+            ? AddedFlagOrTab().Replace(page, "")
+            : page;
 
     /// <summary>Removes them from any output or error, if that is a help page or suggests commands.</summary>
     public static string RemoveFromAny(string text) =>
@@ -28,7 +30,7 @@ internal static partial class AddedCommands
                 ? RemoveFrom(text)
                 : OwnVersion().Replace(text, "");
 
-    [GeneratedRegex(@"^ +--(?:promote|wait-timeout|yes)\W.*\n|^\treplace\t.*\n|(?<=\t)\t+", RegexOptions.Multiline)]
+    [GeneratedRegex(@"^ +--(?:no-clobber|promote|wait-timeout|yes)\W.*\n|^\treplace\t.*\n|(?<=\t)\t+", RegexOptions.Multiline)]
     private static partial Regex AddedFlagOrTab();
 
     [GeneratedRegex(@"(?<=^API version: .*\n)netcd version: .*\n", RegexOptions.Multiline)]

@@ -29,6 +29,27 @@ public sealed class CtlBadInputTests
         Assert.Equal(Good, await File.ReadAllTextAsync(directory.File("old.db")));
     }
 
+    [Fact]
+    public async Task With_no_clobber_a_backup_replaces_no_file()
+    {
+        using var directory = new TemporaryDirectory();
+        await using var server = await EtcdServer.StartAsync(ServerKind.Netcd, directory.File("data"));
+        var file = directory.File("s.db");
+        string[] save = [$"--endpoints={server.ClientUrl}", "snapshot", "save", file];
+        Assert.Equal(0, (await CtlTool.Netcd.RunAsync([.. save, "--no-clobber"])).ExitCode);
+        await File.WriteAllTextAsync(file, Good);
+
+        var refused = await CtlTool.Netcd.RunAsync([.. save, "--no-clobber"]);
+        Assert.Equal(
+            (5, $"Error: {file} exists, and nothing was saved: to save again, give that file another name first\n"),
+            (refused.ExitCode, refused.Error));
+        Assert.Equal(Good, await File.ReadAllTextAsync(file));
+        Assert.Equal([file], Directory.GetFiles(directory.Path));
+
+        Assert.Equal(0, (await CtlTool.Netcd.RunAsync(save)).ExitCode);
+        Assert.NotEqual(Good, await File.ReadAllTextAsync(file));
+    }
+
     [Theory]
     [InlineData("missing", "/nope", "Error: open /nope: no such file or directory\n")]
     [InlineData("directory", "/tmp", null)]

@@ -1,3 +1,4 @@
+using System.Text.Json.Nodes;
 using Netcd.Conformance.Cluster;
 using Netcd.Conformance.Infrastructure;
 using Netcd.Conformance.Takeover;
@@ -69,7 +70,7 @@ public sealed class DoctorQuorumTests
 
         var run = await DoctorRun.AtAsync($"{one.Members[0].ClientUrl},{other.Members[0].ClientUrl}");
 
-        run.Names(2, "different-clusters", "2 different clusters");
+        await SaveBothSidesTwiceAsync(run.Names(2, "different-clusters", "2 different clusters"));
     }
 
     [Theory]
@@ -82,7 +83,7 @@ public sealed class DoctorQuorumTests
         await cluster.Members[2].StartAsync();
         await cluster.LeaderAmongAsync(cluster.Members.Take(2));
 
-        (await DoctorRun.OfAsync(cluster)).Names(2, "different-voters", "each side has a quorum");
+        await SaveBothSidesTwiceAsync((await DoctorRun.OfAsync(cluster)).Names(2, "different-voters", "each side has a quorum"));
     }
 
     [Theory]
@@ -129,5 +130,19 @@ public sealed class DoctorQuorumTests
         Assert.DoesNotContain(before.Each("notChecked", "subject"), one => one.Contains("hash", StringComparison.Ordinal));
         after.Names(2, "no-quorum", "has no leader", " recover");
         Assert.DoesNotContain("very-secret", after.Result.Output + await File.ReadAllTextAsync(saved), StringComparison.Ordinal);
+    }
+
+    // The second time, one side may have been given up, and its file may be the only copy of its data.
+    private static async Task SaveBothSidesTwiceAsync(JsonNode finding)
+    {
+        using var directory = new TemporaryDirectory();
+        foreach (var command in finding["next"]!.AsArray().Select(step => $"{step!["command"]}").Where(text => text.Length > 0))
+        {
+            var line = $"cd '{directory.Path}' && {command}";
+            Assert.StartsWith("Snapshot saved at ", (await DoctorRun.PasteAsync(line)).Success, StringComparison.Ordinal);
+            Assert.Contains("exists, and nothing was saved", (await DoctorRun.PasteAsync(line)).Error, StringComparison.Ordinal);
+        }
+
+        Assert.Equal(2, Directory.GetFiles(directory.Path).Length);
     }
 }

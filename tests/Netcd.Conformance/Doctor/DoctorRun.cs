@@ -49,11 +49,13 @@ internal sealed record DoctorRun(ProcessResult Result)
     }
 
     /// <summary>Runs a recommended command in a shell, as an operator would paste it.</summary>
-    public static async Task FollowAsync(JsonNode step, string suffix = "") => _ = (await ProcessRunner.RunAsync(
+    public static async Task FollowAsync(JsonNode step, string suffix = "") => _ = (await PasteAsync($"{step["command"]} {suffix}")).Success;
+
+    public static Task<ProcessResult> PasteAsync(string line) => ProcessRunner.RunAsync(
         "bash",
-        ["-c", $"{step["command"]} {suffix}"],
+        ["-c", line],
         environment: new Dictionary<string, string>(StringComparer.Ordinal)
         {
             ["PATH"] = $"{Path.GetDirectoryName(Programs.NetcdCtl)}:{Environment.GetEnvironmentVariable("PATH")}",
-        })).Success;
+        });
 }

@@ -9,11 +9,17 @@ namespace Netcd.Ctl.Commands.Maintenance;
 /// <summary>Source: etcdctl/ctlv3/command/snapshot_command.go.</summary>
 internal static class SnapshotSaveCommand
 {
-    public static Command Create() =>
-        new("save <filename>", "Stores an etcd node backend snapshot to a given file")
+    private const string NoClobber = "no-clobber";
+
+    public static Command Create()
+    {
+        var command = new Command("save <filename>", "Stores an etcd node backend snapshot to a given file")
         {
             Run = RunAsync,
         };
+        command.Flags.Bool(NoClobber, false, "fail if the file exists, instead of replacing it");
+        return command;
+    }
 
     private static async Task RunAsync(Invocation invocation)
     {
@@ -79,7 +85,10 @@ internal static class SnapshotSaveCommand
                 return "";
             }
 
-            var download = new BackupDownload(session.Console, RealDisk.Instance, session.Endpoints[0], path);
+            var download = new BackupDownload(session.Console, RealDisk.Instance, session.Endpoints[0], path)
+            {
+                KeepsExisting = invocation.Bool(NoClobber),
+            };
             await download.RunAsync(client, limit.Token);
             return download.Version;
         }
