@@ -55,9 +55,24 @@ public sealed class ReclaimTests
     [InlineData(ServerKind.Go)]
     public async Task A_store_full_of_live_keys_keeps_its_alarm_until_keys_are_deleted(ServerKind kind)
     {
-        await using var cluster = await StartAsync(kind, 3);
+        // Free pages may raise the alarm of Go's etcd while live keys take less than 90 % of the quota. So the first
+        // 91 % are written under a higher one.
+        await using var cluster = await EtcdCluster.StartAsync(ClusterOptions.Of(kind, 3));
+        for (var number = 0; number < 255; number++)
+        {
+            await cluster.Members[0].Client.PutAsync($"/app/blobs/early-{number}", new string('x', 30_000));
+        }
+
+        foreach (var member in cluster.Members)
+        {
+            await member.StopAsync();
+            member.OwnFlags = Flags;
+            await member.StartAsync();
+        }
+
+        await cluster.WaitHealthyAsync();
         var client = cluster.Members[0].Client;
-        await FillAsync(cluster, static number => $"/app/blobs/{number}");
+        await RaiseAlarmAsync(cluster, static number => $"/app/blobs/{number}");
         var before = await client.EverythingAsync();
 
         var refused = await ReclaimAsync(cluster, "--yes");
@@ -198,6 +213,12 @@ public sealed class ReclaimTests
         var client = cluster.Members[0].Client;
         await client.PutAsync("/config/a", "1");
         await client.PutAsync("/config/b", "2");
+        await RaiseAlarmAsync(cluster, keyOf);
+    }
+
+    private static async Task RaiseAlarmAsync(EtcdCluster cluster, Func<int, string> keyOf)
+    {
+        var client = cluster.Members[0].Client;
         var refusal = await Assert.ThrowsAsync<GrpcException>(async () =>
         {
             for (var number = 0; number < 1000; number++)
