@@ -18,26 +18,33 @@ internal sealed class ClusterInquiry(IPeerClient client, TimeProvider time, IMem
     private static readonly (int Major, int Minor, int Patch) LowestClusterVersion = (3, 0, 0);
 
     /// <summary>
-    /// Returns the cluster as described by the first of the URLs (in their order) that answers; null if none does. All
-    /// are asked at once, because a member that is also starting accepts connections but stays silent until the time
-    /// limit.
+    /// Returns the cluster as described by each of the URLs that answers. A member that has just started without data
+    /// lists no members, or none with client URLs, so such answers come last. Otherwise they have the order of the
+    /// URLs. All are asked at once, because a member that is also starting accepts connections but may stay silent
+    /// until the time limit.
     /// </summary>
-    internal async Task<RemoteCluster?> MembersAsync(
+    internal async Task<IReadOnlyList<RemoteCluster>> MembersAsync(
         IReadOnlyList<string> urls, TimeSpan limit, bool isSilent, CancellationToken cancellation)
     {
         var questions = urls.Select(url => AskAsync(url, client.MembersAsync, limit, cancellation)).ToArray();
-        RemoteCluster? found = null;
+        var found = new List<RemoteCluster>();
         for (var i = 0; i < questions.Length; i++)
         {
-            var answer = await questions[i];
-            found ??= answer;
-            if (answer is null && !isSilent)
+            if (await questions[i] is { } answer)
+            {
+                found.Add(answer);
+            }
+            else if (!isSilent)
             {
                 Warn("failed to get cluster response", "address", urls[i] + "/members");
             }
         }
 
-        return found;
+        return
+        [
+            .. found.OrderBy(static one => one.Members.All(static member => member.ClientUrls.Count == 0))
+                .ThenBy(static one => one.Members.Count == 0),
+        ];
     }
 
     /// <summary>

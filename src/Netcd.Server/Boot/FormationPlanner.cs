@@ -98,7 +98,8 @@ public sealed class FormationPlanner
                 $"the discovery service has ID {whole.Self} for member {_options.Name}, not {formation.Self}");
     }
 
-    // A member that lost its data directory must not start a new cluster next to the old one.
+    // A member that lost its data directory must not start a new cluster next to the old one. Any peer's word
+    // counts, because another may have lost its data too.
     private async Task<bool> IsBootstrappedAsync(ClusterFormation formation, CancellationToken cancellation)
     {
         if (_inquiry is null)
@@ -108,7 +109,8 @@ public sealed class FormationPlanner
 
         var found = await _inquiry.MembersAsync(
             OtherUrls(formation.Members), _options.BootstrapTimeout, isSilent: true, cancellation);
-        return found?.Members.FirstOrDefault(member => member.Id == formation.Self) is { ClientUrls.Count: > 0 };
+        return found.SelectMany(static one => one.Members)
+            .Any(member => member.Id == formation.Self && member.ClientUrls.Count > 0);
     }
 
     private async Task<ClusterFormation> ExistingAsync(CancellationToken cancellation)
@@ -117,10 +119,10 @@ public sealed class FormationPlanner
         var inquiry = _inquiry
             ?? throw new MemberStartException("joining an existing cluster needs a peer transport");
         var local = ClusterFormation.MembersOf(_options.InitialCluster, _options.InitialClusterToken);
-        var existing = await inquiry.MembersAsync(OtherUrls(local), MembersLimit, isSilent: false, cancellation);
-        if (existing is not { Members.Count: > 0 })
+        var answers = await inquiry.MembersAsync(OtherUrls(local), MembersLimit, isSilent: false, cancellation);
+        if (answers is not [{ Members.Count: > 0 } existing, ..])
         {
-            var reason = existing is null
+            var reason = answers is []
                 ? "could not retrieve cluster information from the given URLs"
                 : "failed to get raft cluster member(s) from the given URLs";
             throw new MemberStartException($"cannot fetch cluster info from peer urls: {reason}");

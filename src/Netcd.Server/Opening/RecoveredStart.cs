@@ -25,8 +25,10 @@ internal static class RecoveredStart
 
         if (DatabaseOutline.Read(options.Disk, layout.Database)?.ConsistentIndex == mark.Index)
         {
-            var answers = await Task.WhenAll(mark.Former.Select(one =>
-                inquiry.MembersAsync(one.PeerUrls, AnswerLimit, isSilent: true, cancellation)));
+            var answers = await Task.WhenAll(mark.Former.Select(async one =>
+                await inquiry.MembersAsync(one.PeerUrls, AnswerLimit, isSilent: true, cancellation) is [var answer, ..]
+                    ? answer
+                    : null));
             if (FindObstacle(mark, answers) is { } obstacle)
             {
                 var log = options.WalDirectory is null ? "" : $" --wal-dir={ShellText.Quote(layout.Wal)}";

@@ -57,6 +57,30 @@ public sealed class FormationPlannerTests
         Assert.Equal($"member {self} has already been bootstrapped", error.Message);
     }
 
+    [Theory]
+    [InlineData("empty")]
+    [InlineData("founding")]
+    [InlineData("founded anew")]
+    public async Task A_peer_that_has_lost_its_data_too_does_not_hide_the_survivor(string first)
+    {
+        var self = new ClusterMember(ClusterIdentity.MemberIdOf([UrlA], "etcd-cluster"), "a", [UrlA], [], IsLearner: false);
+        _peers.Clusters[UrlB] = first switch { "empty" => Running(), "founding" => Running(self), _ => Running(self, Member(2, UrlB)) };
+        _peers.Clusters[UrlC] = Running(self with { ClientUrls = ["http://127.0.0.1:2379"] });
+        var error = await Assert.ThrowsAsync<MemberStartException>(() => DecideAsync(Options("a")));
+        Assert.Equal($"member {self.Id} has already been bootstrapped", error.Message);
+    }
+
+    [Theory]
+    [InlineData(0)]
+    [InlineData(1)]
+    public async Task A_joining_member_passes_over_a_peer_that_has_just_started(int listed)
+    {
+        _peers.Clusters[UrlB] = Running([.. Enumerable.Repeat(Member(1, UrlC) with { ClientUrls = [] }, listed)]);
+        _peers.Clusters[UrlC] = Running(Member(1, UrlC), Member(2, UrlB), Member(3, UrlA));
+        _peers.Versions[UrlC] = new PeerVersions("3.5.30", "3.5.0", "");
+        Assert.Equal(new MemberId(3), (await DecideAsync(Joining())).Self);
+    }
+
     [Fact]
     public async Task A_member_that_never_published_itself_may_start_again()
     {
