@@ -17,4 +17,7 @@ public interface IChangeGuide
 
     /// <summary>The member was added, and must now be started with this <c>--initial-cluster</c>.</summary>
     void AskToStart(NewMember member, string initialCluster);
+
+    /// <summary>Returns the client URL of the member's own machine; null if it is unknown.</summary>
+    string? FindOwnUrl(NewMember member);
 }

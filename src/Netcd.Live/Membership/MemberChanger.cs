@@ -21,6 +21,9 @@ public sealed class MemberChanger : IAsyncDisposable
     private readonly MemberLinks _links;
     private readonly IChangeGuide _guide;
 
+    // Of learners that do not answer at the URLs that they advertise, such as a load balancer's.
+    private readonly HashSet<string> _ownUrls = new(StringComparer.Ordinal);
+
     /// <param name="client">The credentials, and the endpoint of at least one voter.</param>
     /// <param name="timeout">The time limit of one call.</param>
     /// <param name="guide">Receives the progress.</param>
@@ -107,12 +110,13 @@ public sealed class MemberChanger : IAsyncDisposable
         }
 
         var learner = roll.Find(joiner) ?? throw Gone(joiner);
+        var ownUrl = _guide.FindOwnUrl(joiner);
         if (!learner.HasStarted)
         {
             _guide.AskToStart(joiner, roll.InitialCluster(joiner));
         }
 
-        roll = await CatchUpAsync(roll, learner.Id, joiner, cancellation);
+        roll = await CatchUpAsync(roll, learner.Id, joiner, ownUrl, cancellation);
         if (joiner.StaysLearner)
         {
             _guide.Say($"{joiner.Name} has caught up, and stays a learner.");
@@ -132,7 +136,7 @@ public sealed class MemberChanger : IAsyncDisposable
 
     // etcd is content with 90 % of the log. Here the learner must have applied what was committed a poll earlier.
     private async Task<MemberRoll> CatchUpAsync(
-        MemberRoll roll, ulong id, NewMember joiner, CancellationToken cancellation)
+        MemberRoll roll, ulong id, NewMember joiner, string? ownUrl, CancellationToken cancellation)
     {
         var polls = 0;
         for (var goal = ulong.MaxValue; ; roll = await PauseAndPollAsync(roll, cancellation))
@@ -141,6 +145,11 @@ public sealed class MemberChanger : IAsyncDisposable
             var committed = roll.Voters.Max(static one => one.Status?.RaftIndex);
             var applied = learner.Works ? learner.Status?.RaftAppliedIndex : null;
             var urls = string.Join(',', learner.Listed.ClientURLs);
+            if (learner is { HasStarted: true, Works: false } && ownUrl is not null)
+            {
+                _ownUrls.Add(ownUrl);
+            }
+
             _guide.CatchUp(
                 applied is not null ? $"Waiting for {joiner.Name} to catch up"
                     : learner.HasStarted ? $"Waiting for {joiner.Name} to answer at {urls}"
@@ -260,7 +269,7 @@ public sealed class MemberChanger : IAsyncDisposable
     private Task<MemberRoll> PollAsync(MemberRoll last, CancellationToken cancellation) => PollAsync(
         [
             last.Endpoint, .. last.Voters.Where(static one => one.Works).Select(static one => one.Endpoint),
-            .. _client.Endpoints,
+            .. _client.Endpoints, .. _ownUrls,
         ],
         (_, list) => list.Header.ClusterId == last.ClusterId && list.Members.Any(one => last.Find(one.ID) is not null),
         "Waiting for a quorum",

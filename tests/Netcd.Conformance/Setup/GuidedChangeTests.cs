@@ -145,6 +145,24 @@ public sealed class GuidedChangeTests(ITestOutputHelper log)
     }
 
     [Fact]
+    public async Task A_learner_that_advertises_another_address_is_found_through_the_folder()
+    {
+        await using var cluster = new FolderCluster(ServerKind.Netcd);
+        await cluster.InitAsync("abc");
+        _ = (await cluster.CertsAsync("add-member", "d=127.0.0.4")).Success;
+        var (path, elsewhere) = ($"{cluster.Folder}/d/etcd.yaml", $"https://127.0.0.4:{FreePorts.Take()}");
+        await File.WriteAllTextAsync(path, (await File.ReadAllTextAsync(path)).Replace(
+            $"advertise-client-urls: {cluster.ClientUrl('d')}", $"advertise-client-urls: {elsewhere}", StringComparison.Ordinal));
+
+        await using var add = new GuidedCommand(cluster.AsAdmin(
+            Programs.NetcdCtl, ["member", "add", "d", $"--peer-urls={cluster.PeerUrl('d')}", "--learner", "--promote", "--yes"], "abc"));
+        await cluster.StartWhenAskedAsync(add, 'd');
+
+        await add.FinishAsync("Promoted d. The cluster has 4 voters.");
+        Assert.Contains($"{elsewhere}, false", (await cluster.CtlAsync("member", "list")).Success, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task Wrong_credentials_are_not_taken_for_a_lost_member()
     {
         await using var cluster = new FolderCluster(ServerKind.Go);

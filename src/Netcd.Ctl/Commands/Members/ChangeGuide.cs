@@ -58,11 +58,33 @@ internal sealed class ChangeGuide(ProgramConsole console) : IChangeGuide, IDispo
         console.Flush();
     }
 
+    public string? FindOwnUrl(NewMember member)
+    {
+        try
+        {
+            using var folder = OpenFolder();
+            return folder?.Match(member.Name, member.PeerUrls) is { } planned ? folder.Plan.ClientUrl(planned) : null;
+        }
+        catch (Exception problem) when (IsOfFolder(problem))
+        {
+            // The member is still looked for at the URLs that it advertises.
+            return null;
+        }
+    }
+
     public void Dispose() => _bar.Dispose();
 
     // As member add prints it, unless a shell would expand that.
     private static string Quote(string value) =>
         value.AsSpan().ContainsAny("$`!") ? ShellText.Quote(VisibleText.Of(value)) : GoText.Quote(value);
+
+    private static bool IsOfFolder(Exception problem) =>
+        problem is SetupException or IOException or UnauthorizedAccessException;
+
+    private ClusterFolder? OpenFolder() =>
+        console.Environment.GetValueOrDefault(ClusterFolder.Variable) is { Length: > 0 } root
+            ? new ClusterFolder(RealDisk.Instance, Path.GetFullPath(root), default, default)
+            : null;
 
     // Returns how long the reason has lasted.
     private TimeSpan Begin(string reason)
@@ -79,17 +101,17 @@ internal sealed class ChangeGuide(ProgramConsole console) : IChangeGuide, IDispo
     // A member of etcdutl init ignores variables, so its configuration file must list the present members.
     private bool TryPrepareFolder(NewMember member, string initialCluster)
     {
-        if (console.Environment.GetValueOrDefault(ClusterFolder.Variable) is not { Length: > 0 } root)
-        {
-            return false;
-        }
-
         try
         {
-            using var folder = new ClusterFolder(RealDisk.Instance, Path.GetFullPath(root), default, default);
+            using var folder = OpenFolder();
+            if (folder is null)
+            {
+                return false;
+            }
+
             if (folder.Match(member.Name, member.PeerUrls) is not { } planned)
             {
-                console.Say($"{root} has no folder for {member}. etcdutl certs add-member makes one.");
+                console.Say($"{folder.Root} has no folder for {member}. etcdutl certs add-member makes one.");
                 return false;
             }
 
@@ -101,7 +123,7 @@ internal sealed class ChangeGuide(ProgramConsole console) : IChangeGuide, IDispo
                 new StartCommands(folder.Plan, folder.Root).CopyAndStart(planned));
             return true;
         }
-        catch (Exception problem) when (problem is SetupException or IOException or UnauthorizedAccessException)
+        catch (Exception problem) when (IsOfFolder(problem))
         {
             console.WriteErrorLine($"Warning: the configuration of {member.Name} was not updated: {problem.Message}");
             return false;
