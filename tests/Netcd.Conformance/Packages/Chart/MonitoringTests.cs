@@ -40,7 +40,10 @@ public sealed partial class MonitoringTests(BuiltImages images, ImagePlane plane
         foreach (var rule in rules.Where(rule => !rule.StartsWith("histogram_quantile", StringComparison.Ordinal)))
         {
             // Only the rules about latency depend on the load of this machine.
-            Assert.False(await HasDataAsync(rule), $"a healthy cluster has {rule}");
+            if (await HasDataAsync(rule))
+            {
+                Assert.Fail($"a healthy cluster has {rule}; the last scrapes: {await AskAsync("targets")}");
+            }
         }
 
         await pods.EtcdctlAsync("put", "color", "blue");
@@ -82,8 +85,10 @@ public sealed partial class MonitoringTests(BuiltImages images, ImagePlane plane
     {
         var rules = File.ReadLines(plane.PathOf("netcd-monitoring.yaml")).SkipWhile(line => line != "  groups:").TakeWhile(line => line != "---");
         await File.WriteAllLinesAsync(plane.PathOf("rendered-rules.yaml"), rules);
+
+        // The interval is also the time limit of a scrape, and a member that misses it counts as down.
         await File.WriteAllTextAsync(plane.PathOf("prometheus.yaml"), $$"""
-            global: {scrape_interval: 500ms, evaluation_interval: 500ms}
+            global: {scrape_interval: 5s, evaluation_interval: 500ms}
             rule_files: [rendered-rules.yaml]
             scrape_configs:
             - job_name: {{Job}}
