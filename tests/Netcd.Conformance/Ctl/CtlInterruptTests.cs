@@ -40,6 +40,30 @@ public sealed class CtlInterruptTests
     }
 
     [Fact]
+    public async Task With_no_clobber_a_backup_keeps_a_file_that_appears_during_the_download()
+    {
+        using var directory = new TemporaryDirectory();
+        await using var server = await EtcdServer.StartAsync(ServerKind.Netcd, directory.File("data"));
+        var put = await CtlTool.Netcd.RunAsync([$"--endpoints={server.ClientUrl}", "put", "big"], new string('x', 1_000_000));
+        Assert.Equal("OK\n", put.Success);
+        await using var relay = new StallingRelay(new Uri(server.ClientUrl).Port, PassedBytes);
+        var file = directory.File("s.db");
+
+        var saving = CtlTool.Netcd.RunAsync(
+            [$"--endpoints=127.0.0.1:{relay.Port}", "--dial-timeout=30s", "snapshot", "save", "--no-clobber", file]);
+        await Task.WhenAny(relay.Stalled, saving);
+        Assert.True(relay.Stalled.IsCompleted, "the download did not begin");
+        await File.WriteAllTextAsync(file, Good);
+        relay.Resume();
+
+        var refused = await saving;
+        Assert.Equal(5, refused.ExitCode);
+        Assert.Contains($"Error: {file} exists, and nothing was saved", refused.Error, StringComparison.Ordinal);
+        Assert.Equal(Good, await File.ReadAllTextAsync(file));
+        Assert.Equal([file], Directory.GetFiles(directory.Path));
+    }
+
+    [Fact]
     public async Task Reading_of_the_store_ends_without_a_message()
     {
         using var directory = new TemporaryDirectory();
@@ -112,12 +136,13 @@ public sealed class CtlInterruptTests
         Assert.Equal("Error: signal: user defined signal 1\n", result.Error);
     }
 
-    /// <summary>Forwards connections, but passes on only the first bytes from the server.</summary>
+    /// <summary>Forwards connections, but passes on only the first bytes from the server until it is resumed.</summary>
     private sealed class StallingRelay : IAsyncDisposable
     {
         private readonly TcpListener _listener = new(IPAddress.Loopback, 0);
         private readonly CancellationTokenSource _stop = new();
         private readonly TaskCompletionSource _stalled = new(TaskCreationOptions.RunContinuationsAsynchronously);
+        private readonly TaskCompletionSource _resumed = new(TaskCreationOptions.RunContinuationsAsynchronously);
         private readonly int _server;
         private readonly int _bytesMax;
         private readonly Task _accepting;
@@ -135,6 +160,8 @@ public sealed class CtlInterruptTests
 
         /// <summary>Ends when the server has said more than is passed on.</summary>
         public Task Stalled => _stalled.Task;
+
+        public void Resume() => _resumed.SetResult();
 
         public async ValueTask DisposeAsync()
         {
@@ -183,15 +210,14 @@ public sealed class CtlInterruptTests
                     return;
                 }
 
-                if (passed < bytesMax)
-                {
-                    passed += read;
-                    await to.WriteAsync(buffer.AsMemory(0, read), _stop.Token);
-                }
-                else
+                if (passed >= bytesMax)
                 {
                     _stalled.TrySetResult();
+                    await _resumed.Task.WaitAsync(_stop.Token);
                 }
+
+                passed += read;
+                await to.WriteAsync(buffer.AsMemory(0, read), _stop.Token);
             }
         }
     }
