@@ -21,7 +21,7 @@ public sealed class SimulatorTests
         Assert.Matches(@"\b\d{4,} watchers with a token\n", run.Text);
         Assert.Matches(@"\b[1-9]\d* recoveries cut at every step\n", run.Text);
         Assert.Matches(@"\b\d{2,} recoveries beyond the commit index\n", run.Text);
-        Assert.All(["recoveries undone", "recovered starts refused", "false claims of a removal"], name => Assert.Matches($@"\b\d{{2,}} {name}\n", run.Text));
+        Assert.All(["recoveries undone", "recovered starts refused", "false claims of a removal", "second foundings refused"], name => Assert.Matches($@"\b\d{{2,}} {name}\n", run.Text));
 
         // Such a seed skips the last checks, so it must stay rare.
         Assert.DoesNotMatch(@"\d\d +clusters that wait for a removed voter", run.Text);

@@ -1,6 +1,8 @@
 using Google.Protobuf;
+using Netcd.Base;
 using Netcd.Proto.EtcdServer;
 using Netcd.Simulation.Checks;
+using Netcd.Simulation.Clients.Checking;
 using Netcd.Simulation.Clients.Operations;
 using Netcd.Simulation.Clients.Transport;
 using Netcd.Simulation.Clients.Watching;
@@ -40,6 +42,8 @@ internal sealed class LastRound(ClientSide side, KeyRequests requests, UpkeepOpe
         _unfinished = static () => "a new cluster that starts from a backup or from a member's data";
         await side.Recoveries.FinishAsync();
         await side.NewClusters.FinishAsync();
+        _unfinished = static () => "the start of a founder that has lost its data";
+        await new WipedFoundersCheck(side.World, new Prng(side.World.Seed + 2)).RunAsync();
     }
 
     private async Task UntilAsync(Func<string?> findUnfinished, Func<Task>? help = null)

@@ -192,4 +192,7 @@ public enum Plant
 
     /// <summary>A member that has lost entries votes as if it had never had them.</summary>
     VotesWithoutLostEntries,
+
+    /// <summary>A member without data believes the first peer that answers, which may have lost its data too.</summary>
+    FirstPeerBelieved,
 }
