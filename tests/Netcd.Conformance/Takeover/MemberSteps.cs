@@ -48,7 +48,7 @@ internal static class MemberSteps
         return member;
     }
 
-    /// <summary>Promotes a learner as soon as it has caught up.</summary>
+    /// <summary>Promotes a running learner as soon as it has caught up, and waits until it knows that.</summary>
     public static async Task PromoteAsync(ManagedMember through, ManagedMember learner)
     {
         var request = new MemberPromoteRequest { ID = await IdOfAsync(through, learner) };
@@ -66,6 +66,9 @@ internal static class MemberSteps
                 return false;
             }
         });
+
+        // The answer comes from another member. Until this one has applied the change too, it refuses most requests.
+        await EtcdCluster.UntilAsync("the voter takes itself for a learner", async () => !(await learner.Client.StatusAsync()).IsLearner);
     }
 
     /// <summary>Changes the peer URL of a member in the cluster. The member uses it after its next start.</summary>
