@@ -184,6 +184,11 @@ public sealed class WatchHub : ILoop, IDisposable
     public void SkipTo(long revision)
     {
         Invariant.Check(revision >= _appended);
+        if (revision < _announced)
+        {
+            GoBackTo(revision);
+        }
+
         _changes.Skip(revision);
         Volatile.Write(ref _appended, revision);
     }
@@ -265,6 +270,18 @@ public sealed class WatchHub : ILoop, IDisposable
     }
 
     private void Wake() => _driver.Wake();
+
+    // After a start with a log that has lost its end, the database may be ahead of the leader's snapshot. The member
+    // has applied nothing and is not ready, so no client has seen the revisions that it will now apply again.
+    private void GoBackTo(long revision)
+    {
+        lock (_turn)
+        {
+            _notifier.GoBackTo(revision);
+            _round = null;
+            Volatile.Write(ref _announced, revision);
+        }
+    }
 
     // Returns whether there are watchers.
     private bool Announce(long revision)

@@ -162,6 +162,13 @@ internal sealed partial class WatchNotifier
         return true;
     }
 
+    /// <summary>Makes the revisions after this one count as new again.</summary>
+    public void GoBackTo(long revision)
+    {
+        CheckOwner();
+        Volatile.Write(ref _notified, Math.Min(_notified, revision));
+    }
+
     /// <summary>Sends the progress notifications that are due. True if there were any ticks.</summary>
     public bool Tick()
     {

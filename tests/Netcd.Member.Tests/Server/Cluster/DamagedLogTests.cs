@@ -1,6 +1,7 @@
 using Netcd.Base;
 using Netcd.Disk;
 using Netcd.Raft.Elections;
+using Netcd.Raft.Messages;
 using Netcd.Server.Boot;
 using Netcd.Server.Opening;
 using Netcd.TestKit.Disk;
@@ -78,6 +79,47 @@ public sealed class DamagedLogTests
         cluster.Start(damaged, Damage(End(cluster, damaged, isOrderly: true), damage));
         AssertComplete(cluster, damaged);
         Assert.Equal(term.Next, cluster[damaged].Member.Term);
+    }
+
+    // The next leader has the last entry, but cannot commit it before one of its followers has installed a snapshot.
+    [Fact]
+    public void It_installs_a_snapshot_that_is_older_than_its_database()
+    {
+        using var cluster = TestCluster.Found(
+            3, options => FollowerSnapshotTests.Small(options) with { CatchUpEntriesOnDisk = 0, SnapshotCount = Keys / 2 });
+        var (damaged, next) = (cluster.Leader, cluster.Follower);
+        var outdated = 3 - damaged - next;
+        cluster.Stop(outdated);
+        var early = cluster.DiskOf(damaged).Kill();
+        Write(cluster);
+        var known = cluster[next].Member.CommittedIndex;
+        cluster.Network.Filter = message => message.Commit <= known;
+        Assert.Equal(Refusal.None, cluster.Put(damaged, "last", "write").Refusal);
+        Assert.Equal(known, cluster[next].Member.CommittedIndex);
+
+        var disk = End(cluster, damaged, isOrderly: true);
+        using (var log = early.Open(Segment, DiskOpenMode.ReadWrite))
+        using (var file = disk.Open(Segment, DiskOpenMode.ReadWrite))
+        {
+            var bytes = new byte[8192];
+            log.Read(0, bytes);
+            file.Write(0, bytes);
+            file.SetLength(bytes.Length);
+            file.SyncData();
+        }
+
+        // Only the damaged member can give the leader its quorum.
+        var outdatedId = MemberId.None;
+        cluster.Network.Filter = message => message.To != outdatedId || message.Type is MessageType.PreVote or MessageType.Vote;
+        cluster.Start(outdated);
+        outdatedId = cluster[outdated].Member.Id;
+        cluster.Start(damaged, disk);
+        cluster.Until(() => cluster[damaged].Member.Ready.IsCompletedSuccessfully);
+        Assert.Equal("write", cluster[damaged].Get("last"));
+
+        cluster.Network.Filter = null;
+        cluster.Until(() => cluster[outdated].Member.Ready.IsCompletedSuccessfully);
+        cluster.UntilEqual();
     }
 
     [Fact]
