@@ -3,6 +3,7 @@ import os
 import sys
 from pathlib import Path
 
+from checkup import Checkup, scenario_of
 from judge import Fault, Judge
 from lost_member import Replacing, Rotating
 from lost_quorum import Recovering
@@ -14,6 +15,8 @@ from world import World
 
 
 def drill(stage):
+    if stage.scenario.job == "doctor":
+        return Checkup(stage).run()
     scenario, judge = stage.scenario, Judge(stage)
     world = World(stage, judge)
     stage.found()
@@ -29,7 +32,7 @@ def drill(stage):
 if __name__ == "__main__":
     if os.getpid() != 1:
         sys.exit("this changes mounts and networks: start it with tests/drills/run")
-    chosen = Scenario(sys.argv[1])
+    chosen = (scenario_of if "/" in sys.argv[1] else Scenario)(sys.argv[1])
     print(chosen, flush=True)
     try:
         print(drill(Stage(chosen, *map(Path, sys.argv[2:]))))

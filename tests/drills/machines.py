@@ -29,6 +29,8 @@ class Machine:
         self.wal = stage.root / "wal" / self.name if stage.scenario.wal_dir else None
         self.log = stage.logs / f"{self.name}.log"
         self.process, self.is_supervised, self.network, self.settings = None, False, "hub", {}
+        # More flags, and a command that runs the member, such as prlimit.
+        self.more_flags, self.wrapper = stage.scenario.flags, []
         self.turn = threading.RLock()
         self.enter = ["nsenter", f"--net=/run/netns/{self.name}"]
         ip(f"netns add {self.name}", f"link add {self.name} type veth peer name eth0 netns {self.name}",
@@ -55,7 +57,7 @@ class Machine:
         with self.turn, open(self.log, "a") as log:
             if not self.runs:
                 self.process = subprocess.Popen(
-                    self.enter + self.command(), stdout=log, stderr=log, env=self.stage.plain)
+                    self.enter + self.wrapper + self.command(), stdout=log, stderr=log, env=self.stage.plain)
 
     def supervise(self):
         with self.turn:
@@ -99,7 +101,7 @@ class Machine:
                 f"--initial-cluster={self.settings.get('ETCD_INITIAL_CLUSTER', founders)}",
                 f"--initial-cluster-state={self.settings.get('ETCD_INITIAL_CLUSTER_STATE', 'new')}",
                 "--listen-metrics-urls=http://127.0.0.1:2381", "--snapshot-count=10000", "--bcrypt-cost=4",
-                *([f"--wal-dir={self.wal}"] if self.wal else [])]
+                *([f"--wal-dir={self.wal}"] if self.wal else []), *self.more_flags]
 
     def flags(self):
         flags = [f"--advertise-client-urls={self.url}", f"--initial-advertise-peer-urls={self.peer_url}",

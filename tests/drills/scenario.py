@@ -32,10 +32,16 @@ class Scenario:
         if is_chart or self.job != "recover":
             self.extra = "none"
 
-        self.takes_other_way, self.must_print = False, ""
+        self.takes_other_way, self.must_print, self.flags = False, "", ()
         if seed in CASES:
             settings, self.must_print = CASES[seed]
             vars(self).update(USUAL | settings)
+
+    @staticmethod
+    def usual(**settings):
+        scenario = Scenario("0")
+        vars(scenario).update(USUAL | settings)
+        return scenario
 
     def __str__(self):
         comes_back = self.world in ("one-returns", "all-return", "partition") and self.job == "recover"

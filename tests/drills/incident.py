@@ -1,0 +1,50 @@
+"""An incident for doctor: how it is staged, and what doctor must say about it."""
+import dataclasses
+import importlib
+from collections.abc import Callable
+from pathlib import Path
+
+INCIDENTS = {}
+
+
+@dataclasses.dataclass
+class Incident:
+    # Gets a Checkup, whose cluster is healthy and has some keys.
+    strike: Callable
+
+    # Must match the summary or the evidence of the first finding. None: there must be no finding.
+    cause: str | None
+
+    # The public report that the incident comes from.
+    source: str = ""
+
+    # The name of the first finding, if the incident is the drill of that rule.
+    rule: str = ""
+
+    # The first one is used unless the name of the drill ends with @LAYOUT.
+    layouts: tuple = ("kubeadm",)
+    server: str = "netcd"
+    size: int = 3
+    auth: bool = False
+
+    # More flags for all members. Only the layouts kubeadm and http-port take flags.
+    flags: tuple = ()
+
+    # Whether the cluster must be healthy after the advice. It must never lose a write.
+    is_cured: bool = False
+
+
+def incident(cause, **settings):
+    def register(strike):
+        group = strike.__module__.split(".")[-1].split("_")[0]
+        INCIDENTS[f"{group}/{strike.__name__.replace('_', '-')}"] = Incident(strike, cause, **settings)
+        return strike
+
+    return register
+
+
+def load():
+    """Returns all incidents by GROUP/NAME. The group is the first word of the file's name."""
+    for path in sorted(Path(__file__).with_name("incidents").glob("*.py")):
+        importlib.import_module(f"incidents.{path.stem}")
+    return INCIDENTS
