@@ -13,20 +13,28 @@ public static class ClusterDoctor
     [
         CertificateRules.Refused,
         CertificateRules.OfPeers,
+        CertificateRules.BehindSilence,
         PeerPortRules.WrongScheme,
         IdentityRules.DifferentClusters,
+        SilenceRules.ForeignMembers,
+        LinkRules.StaleUrls,
         IdentityRules.DifferentVoters,
         QuorumRules.LostQuorum,
+        DataRules.Damage,
         DataRules.Equality,
         SpaceRules.Quota,
         QuorumRules.StalledWrites,
         ReachRules.Defragmenting,
+        SilenceRules.Descriptors,
+        SilenceRules.OutdatedMembers,
         ReachRules.Endpoints,
+        ClientPortRules.LocalUrls,
         ReachRules.Members,
         MembershipRules.NeverStarted,
         DiskRules.SlowSyncs,
         NetworkRules.RoundTrips,
         QuorumRules.CutOff,
+        LinkRules.MissingLinks,
         MembershipRules.Behind,
         TimingRules.LeaderChanges,
         TimingRules.SlowWrites,
@@ -40,31 +48,42 @@ public static class ClusterDoctor
         MembershipRules.Learners,
         MembershipRules.EvenVoters,
         MembershipRules.Versions,
+        ClientPortRules.Gateway,
         PeerPortRules.Open,
         CoverageRules.Essentials,
+        CoverageRules.LateMembers,
+        CoverageRules.Quota,
+        CoverageRules.FailedHashes,
         CoverageRules.Logins,
         CoverageRules.Metrics,
         BackupRules.Recent,
     ];
 
-    public static Diagnosis Judge(Observations observations, CommandText commands)
+    /// <param name="observations">What was seen.</param>
+    /// <param name="commands">Writes the recommended commands.</param>
+    /// <param name="accepted">The rules whose warnings the operator knows of.</param>
+    public static Diagnosis Judge(
+        Observations observations, CommandText commands, IReadOnlyCollection<string>? accepted = null)
     {
         var cluster = new ClusterView(observations, commands);
-        return new Diagnosis(Rules.SelectMany(rule => rule(cluster)), Healthy(cluster))
+        return new Diagnosis(Rules.SelectMany(rule => rule(cluster)), Healthy(cluster), accepted)
         {
             Facts = [.. cluster.Members.Select(Describe), .. ClientFacts.Busiest(cluster)],
         };
     }
 
-    private static string Healthy(ClusterView cluster) => cluster.Members.Count == 1
-        ? "The only member answers, and no check found a problem."
-        : $"All {cluster.Members.Count} members answer, and no check found a problem.";
+    private static string Healthy(ClusterView cluster) =>
+        (cluster.Answering.Count < cluster.Members.Count
+            ? $"{cluster.Answering.Count} of {cluster.Members.Count} members could be asked"
+            : cluster.Members.Count == 1 ? "The only member answers" : $"All {cluster.Members.Count} members answer")
+        + ", and no check found a problem.";
 
     private static string Describe(MemberView member) =>
         (member.Listed.Name.Length > 0 ? $"{member} ({member.Id}): " : $"{member}: ") + StateOf(member);
 
     private static string StateOf(MemberView member) => member.Status switch
     {
+        null when member.SharesUrls => $"not reached through {Phrases.List(member.Listed.ClientUrls)}",
         null => member.Seen is null ? "has not joined" : $"no answer at {member.Endpoint}",
         var status => $"{RoleOf(status)} at {member.Endpoint}, version {status.Version}, "
             + $"{Phrases.Bytes(status.SizeBytes)}, entry {status.AppliedIndex}",

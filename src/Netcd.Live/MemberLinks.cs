@@ -1,7 +1,9 @@
 using System.Collections.Concurrent;
 using System.Globalization;
 using Netcd.Client;
+using Netcd.Doctor.Observed;
 using Netcd.Grpc;
+using Netcd.Live.Observing;
 using Netcd.Proto.EtcdServer;
 
 namespace Netcd.Live;
@@ -14,6 +16,8 @@ internal sealed class MemberLinks(EtcdClientOptions options, TimeSpan timeout, F
     private const int AttemptsMax = 3;
 
     private readonly ConcurrentDictionary<(string Endpoint, bool HasUser), Lazy<EtcdClient>> _clients = new();
+
+    public MetricsAddresses Metrics { get; init; } = MetricsAddresses.Usual;
 
     private bool HasUser => options is { Username.Length: > 0 } or { Token.Length: > 0 };
 
@@ -74,10 +78,17 @@ internal sealed class MemberLinks(EtcdClientOptions options, TimeSpan timeout, F
     public Task<StatusResponse> StatusAsync(string endpoint, string login, CancellationToken cancellation) =>
         AskAsync(endpoint, login, client => client.Maintenance.StatusAsync(endpoint, cancellation));
 
-    /// <summary>Returns the page of metrics; empty if the endpoint does not serve it.</summary>
-    public async Task<string> MetricsAsync(string endpoint, CancellationToken cancellation) =>
-        await new EndpointPages(endpoint, options.Tls, environment).TryReadAsync("/metrics", cancellation)
-        ?? "";
+    /// <summary>Returns the page of metrics from a client port, or else from a member's other port; or empty.</summary>
+    public async Task<string> MetricsAsync(string endpoint, ulong memberId, CancellationToken cancellation)
+    {
+        Task<string?> ReadAsync(string url) =>
+            new EndpointPages(url, options.Tls, environment).TryReadAsync("/metrics", cancellation);
+        var usesTls = endpoint.StartsWith("https:", StringComparison.Ordinal) || options.Tls is not null;
+        return await ReadAsync(endpoint)
+            ?? (await Task.WhenAll(Metrics.Of(endpoint, usesTls).Select(ReadAsync))).FirstOrDefault(
+                page => MetricsSample.Parse(page ?? "", at: 0).MemberId() == StatusReader.Hex(memberId))
+            ?? "";
+    }
 
     public async ValueTask DisposeAsync()
     {

@@ -14,6 +14,8 @@ public sealed class Undeletion(IStoreReader source, IRestoreTarget target, KeySp
 {
     // The objects of Kubernetes among the keys, each with the revision of its deletion.
     private readonly Dictionary<ReadOnlyMemory<byte>, long> _objects = new(KeyComparer.Instance);
+    private long _leased;
+    private string? _firstLeased;
 
     /// <summary>Whether keys are written. Otherwise they are only found.</summary>
     public bool Writes { get; init; }
@@ -26,8 +28,14 @@ public sealed class Undeletion(IStoreReader source, IRestoreTarget target, KeySp
     /// </summary>
     public bool IsOneMoment { get; init; }
 
-    /// <summary>Whether objects come back that Kubernetes does not need, or that may harm it.</summary>
+    /// <summary>Whether keys come back that had a lease, and objects that Kubernetes does not need.</summary>
     public bool IsAll { get; init; }
+
+    /// <summary>Names the keys that were left out because they had a lease; null if there are none.</summary>
+    public string? LeaseNote => _leased == 0
+        ? null
+        : $"left out {_leased} {(_leased == 1 ? "key" : "keys")} that had a lease, such as {_firstLeased}. Without it "
+            + "they would never expire, and a lock would block for good. To get one back, restore that key alone";
 
     /// <summary>Whether objects of Kubernetes were found, including those that are left out.</summary>
     public bool HasObjects => _objects.Count > 0;
@@ -58,6 +66,14 @@ public sealed class Undeletion(IStoreReader source, IRestoreTarget target, KeySp
             if (await objects.TryAddAsync(key, deletedAt == 0 ? state.Revision : deletedAt - 1, cancellation))
             {
                 _objects[key.Key.ToArray()] = deletedAt;
+                continue;
+            }
+
+            // The lease itself is no help, even if it still runs: its owner has released the lock.
+            if (key.Lease != 0 && !span.IsSingle && !IsAll)
+            {
+                _leased++;
+                _firstLeased ??= VisibleText.Of(key.Key.Span);
                 continue;
             }
 

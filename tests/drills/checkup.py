@@ -1,21 +1,14 @@
 """Stages an incident, asks doctor, follows its advice, and judges both."""
 import json
 import re
-import shlex
 import subprocess
 
+from advice import Follower
 from incident import load
 from judge import Fault, Judge
 from scenario import Scenario
 from stage import need, until
 from terminal import Command
-from tired_operator import Operator
-
-# Other drills share the processors, which causes these.
-OF_A_BUSY_MACHINE = ("slow-disk", "slow-network", "slow-writes", "leader-changes", "behind")
-
-# The operator takes such a step only if the incident says that it applies.
-CONDITIONAL = r"Only if |If |Or |Otherwise "
 
 
 def scenario_of(name):
@@ -30,13 +23,22 @@ def scenario_of(name):
 class Checkup:
     def __init__(self, stage):
         self.stage, self.incident, self.judge = stage, stage.scenario.incident, Judge(stage)
-        self.machines = stage.machines
+        self.machines, self.survivors, self.lost = stage.machines, stage.machines, []
 
         # What the operator types, and where: on a member's machine, or None for the administrator's.
         self.line, self.machine = "etcdctl doctor --command-timeout=10s", None
 
-        # Matches the conditional steps that apply.
-        self.applies = None
+        # Other drills share the processors, which can cause these findings.
+        self.noise = {"slow-disk", "slow-network", "slow-writes", "leader-changes", "behind"}
+
+        # Match the conditional steps that apply, and the other steps that the operator leaves out.
+        self.applies = self.skips = None
+
+        # What the operator writes for the words in capitals.
+        self.fills = {"HOST": self.machines[0].address}
+
+        # What the operator does before and after a step, by a pattern for its text.
+        self.before, self.after = {}, {}
 
     @property
     def leader(self):
@@ -70,46 +72,33 @@ class Checkup:
         self.judge.write(self.machines[0], "early")
         self.incident.strike(self)
         self.judge.count_holders()
-        findings = self.examine()
-        text = " ".join([findings[0]["summary"], *findings[0]["evidence"]]) if findings else "no finding"
-        if findings:
-            self.follow(findings[0]["next"])
+        incident, follower = self.incident, Follower(self)
+        findings, notes = self.examine()
+        chosen = [one for one in findings + notes if one["rule"] == incident.rule] if incident.rule else findings
+        text = " ".join([chosen[0]["summary"], *chosen[0]["evidence"]]) if chosen else f"no such finding: {findings}"
+        if chosen:
+            follower.follow(chosen[0])
         self.check_disks()
-        if self.incident.cause is None:
+        if incident.cause is None:
             return f"FALSE ALARM: {text}" if findings else "healthy"
-        is_named = findings and re.search(self.incident.cause, text) and self.incident.rule in ("", findings[0]["rule"])
-        if is_named and self.incident.is_cured:
+        if not chosen or not re.search(incident.cause, text):
+            return f"missed as expected: {incident.known_miss}" if incident.known_miss else f"MISSED: {text[:400]}"
+        if chosen[0] in findings[1:] and not incident.is_effect:
+            return f"MISSED: it begins with {findings[0]['summary']}"
+        if incident.is_cured:
             self.check_cure()
-        return "named" if is_named else f"MISSED: {text[:300]}"
+        return "named"
 
     def examine(self):
-        command = Command(self.stage, f"{self.line} -w json", self.machine)
+        """Returns the findings and the notes."""
+        command = Command(self.stage, f"{self.line} -w json", self.machine, knows_cluster=True)
         command.succeeds()
-        if not (answer := re.search(r"^\{.*", command.printed, re.M)):
-            return [{"rule": "", "summary": command.text, "evidence": [], "next": []}]
-        findings = json.loads(answer[0])["findings"]
-        return [one for one in findings if one["rule"] not in OF_A_BUSY_MACHINE or self.expects(one)]
+        answer = json.loads(need(re.search(r'^\{"status.*', command.printed, re.M), f"run doctor: {command.text}")[0])
+        return [one for one in answer["findings"] if not self.is_noise(one)], answer["notes"]
 
-    def expects(self, finding):
-        return self.incident.cause and re.search(self.incident.cause, finding["summary"])
-
-    def follow(self, steps):
-        operator = Operator(self.stage, self.judge, self)
-        for step in steps:
-            is_conditional = re.match(CONDITIONAL, step["text"])
-            if "command" in step and (not is_conditional or self.applies and re.search(self.applies, step["text"])):
-                self.paste(operator, step["text"], step["command"])
-
-    def paste(self, operator, text, line):
-        named = operator.named(text)
-        if line == "systemctl restart etcd":
-            for one in named or [one for one in self.machines if not one.runs]:
-                self.restart(one, waits=False)
-        elif re.search(r"etcdctl .*\b(member replace|recover)\b", line):
-            operator.follow(line)
-        else:
-            machine = self.machine if "etcdctl " in line else next(iter(named), self.machine)
-            Command(self.stage, f"sh -c {shlex.quote(line)}", machine).succeeds()
+    def is_noise(self, finding):
+        expected = self.incident.cause and re.search(self.incident.cause, finding["summary"])
+        return finding["rule"] in self.noise and finding["rule"] != self.incident.rule and not expected
 
     def check_disks(self):
         """Whatever the advice was, a member must still have each write that one had before."""
@@ -121,5 +110,5 @@ class Checkup:
             raise Fault("the advice has not cured the cluster")
         self.judge.check_cluster()
         self.line, self.machine = "etcdctl doctor --command-timeout=10s", None
-        if not until(lambda: not self.examine(), 30):
-            raise Fault(f"after the advice, doctor still says: {self.examine()[0]['summary']}")
+        if not until(lambda: not self.examine()[0], 30):
+            raise Fault(f"after the advice, doctor still says: {self.examine()[0]}")

@@ -18,8 +18,12 @@ class Incident:
     # The public report that the incident comes from.
     source: str = ""
 
-    # The name of the first finding, if the incident is the drill of that rule.
+    # Makes it the drill of this rule, whose finding or note is judged and followed. An effect may come after its cause.
     rule: str = ""
+    is_effect: bool = False
+
+    # Why doctor does not name this cause. The drill then only checks that the advice does no harm.
+    known_miss: str = ""
 
     # The first one is used unless the name of the drill ends with @LAYOUT.
     layouts: tuple = ("kubeadm",)

@@ -29,6 +29,7 @@ class Machine:
         self.wal = stage.root / "wal" / self.name if stage.scenario.wal_dir else None
         self.log = stage.logs / f"{self.name}.log"
         self.process, self.is_supervised, self.network, self.settings = None, False, "hub", {}
+        self.servers, self.has_http_port = stage.servers, True
         # More flags, and a command that runs the member, such as prlimit.
         self.more_flags, self.wrapper = stage.scenario.flags, []
         self.turn = threading.RLock()
@@ -97,7 +98,7 @@ class Machine:
 
     def command(self):
         founders = ",".join(f"{one.name}={one.peer_url}" for one in self.stage.machines)
-        return [f"{self.stage.servers}/etcd", f"--name={self.name}", f"--data-dir={self.data}", *self.flags(),
+        return [f"{self.servers}/etcd", f"--name={self.name}", f"--data-dir={self.data}", *self.flags(),
                 f"--initial-cluster={self.settings.get('ETCD_INITIAL_CLUSTER', founders)}",
                 f"--initial-cluster-state={self.settings.get('ETCD_INITIAL_CLUSTER_STATE', 'new')}",
                 "--listen-metrics-urls=http://127.0.0.1:2381", "--snapshot-count=10000", "--bcrypt-cost=4",
@@ -108,7 +109,7 @@ class Machine:
                  f"--listen-client-urls={self.scheme}://127.0.0.1:2379,{self.scheme}://{self.address}:2379",
                  f"--listen-peer-urls={self.scheme}://{self.address}:2380"]
         if self.scheme == "http":
-            return [*flags, f"--listen-client-http-urls=http://{self.address}:2382"]
+            return flags + [f"--listen-client-http-urls=http://{self.address}:2382"] * self.has_http_port
         # kubeadm has one CA for clients and peers.
         own = self.stage.folder / self.name
         return flags + [flag for side in ("", "peer-") for flag in (

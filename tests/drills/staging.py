@@ -1,14 +1,18 @@
 """Helpers that stage incidents. All that they change ends with the namespaces of the drill."""
+import json
 import queue
 import re
+import shlex
 import shutil
 import socket
 import subprocess
 import threading
 import time
 
+from judge import DAMAGED, VALUE
 from machines import ip
 from stage import need, until
+from terminal import Command
 
 # From linux/socket.h, linux/if_packet.h and linux/if_ether.h.
 SOL_PACKET, PACKET_VNET_HDR, ETH_P_ALL = 263, 15, 3
@@ -56,6 +60,7 @@ def fail_to_start(machine):
 def examine_files(checkup, machine):
     """The member does not come up, so the operator goes to its machine."""
     checkup.line, checkup.machine = f"etcdutl doctor --data-dir={machine.data}", machine
+    checkup.fills |= {"NAME": machine.name, "PEER_URL": machine.peer_url}
 
 
 def put_large(checkup, key):
@@ -89,8 +94,9 @@ def issue(checkup, machine, usage):
     return path
 
 
-def drop_incoming(machine, port):
-    rules = f"table inet drill {{\nchain input {{\ntype filter hook input priority 0\ntcp dport {port} drop\n}}\n}}\n"
+def drop_incoming(machine, port, source="0.0.0.0/0"):
+    rules = ("table inet drill {\nchain input {\ntype filter hook input priority 0\n"
+             f"ip saddr {source} tcp dport {port} drop\n}}\n}}\n")
     subprocess.run([*machine.enter, "nft", "-f", "-"], input=rules, text=True, check=True)
 
 
@@ -140,3 +146,69 @@ def delay_link(machine, seconds):
         frames = queue.SimpleQueue()
         threading.Thread(target=receive, args=(source, frames), daemon=True).start()
         threading.Thread(target=send, args=(target, frames), daemon=True).start()
+
+
+def change_value(checkup, machine, old=VALUE, new=DAMAGED):
+    """Changes bytes in a member's database, which starts again."""
+    machine.shut_down()
+    database = machine.data / "member/snap/db"
+    need(old.encode() in (content := database.read_bytes()), "find the value")
+    database.write_bytes(content.replace(old.encode(), new.encode()))
+    machine.start()
+
+
+def make_learner(checkup, machine):
+    change_members(checkup, "remove", id_of(checkup, machine))
+    machine.wipe()
+    change_members(checkup, "add", machine.name, "--learner", f"--peer-urls={machine.peer_url}")
+    checkup.restart(machine, "--initial-cluster-state=existing", waits=False)
+    await_keys(checkup, machine)
+
+
+def await_keys(checkup, machine):
+    need(until(lambda: (checkup.stage.ask(machine, "get", "--consistency=s", "--prefix", "drill/") or {}).get("kvs")),
+         f"read at {machine}")
+
+
+def lead(checkup, machine):
+    target = id_of(checkup, machine)
+    need(until(lambda: (leader := checkup.leader) is machine or checkup.stage.ask(leader, "move-leader", target)),
+         "move the leader")
+
+
+def set_flag(checkup, machine, name, value):
+    """For the next start, in each layout but the chart."""
+    if checkup.stage.scenario.layout != "init":
+        machine.more_flags += (f"--{name}={value}",)
+        return
+    path = checkup.stage.root / "etc" / machine.name / "etcd.yaml"
+    path.write_text(re.sub(rf"(?m)^{name}:.*\n", "", path.read_text()) + f"{name}: {value}\n")
+
+
+def drop_between(machine, other):
+    rules = (f"table inet apart {{\nchain input {{\ntype filter hook input priority 0\n"
+             f"ip saddr {other.address} meta l4proto tcp reject with tcp reset\n}}\n}}\n")
+    subprocess.run([*machine.enter, "nft", "-f", "-"], input=rules, text=True, check=True)
+
+
+def delay_syncs(machine, milliseconds):
+    """Makes each fdatasync of a running member take longer."""
+    tracer = subprocess.Popen(
+        ["strace", "-f", "-o", "/dev/null", "-e", "trace=fdatasync", "-e",
+         f"inject=fdatasync:delay_enter={milliseconds}ms", "-p", str(machine.process.pid)],
+        stderr=subprocess.PIPE, text=True)
+    need("attached" in tracer.stderr.readline(), "attach strace")
+
+
+def in_background(checkup, line):
+    """Runs a line on the administrator's machine until the drill ends."""
+    return Command(checkup.stage, f"sh -c {shlex.quote(line)}")
+
+
+def alter_observations(checkup, change):
+    """For what a drill cannot stage, such as a wrong clock: doctor judges saved answers, which this has changed."""
+    path = checkup.stage.root / "seen.json"
+    Command(checkup.stage, f"{checkup.line} --save={path}").succeeds()
+    change(seen := json.loads(path.read_text()))
+    path.write_text(json.dumps(seen))
+    checkup.line = f"etcdctl doctor --from={path}"

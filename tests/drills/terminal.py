@@ -10,17 +10,18 @@ TO_COPY = re.compile(r"^(?:  (?=etcd|ETCD|rsync|ssh|--survivor|--lost)|(?=ETCD_)
 
 
 class Command:
-    def __init__(self, stage, line, machine=None):
+    def __init__(self, stage, line, machine=None, knows_cluster=False):
         """Starts a line on a member's machine, or else on the administrator's, which knows the endpoints."""
         self.stage, self.read = stage, 0
         stage.note(f"{machine or 'admin'}$ {line}")
         endpoints = {"ETCDCTL_ENDPOINTS": ",".join(one.url for one in stage.machines)}
         settings = f". {stage.folder}/admin/env; " if stage.scenario.layout == "init" and not machine else ""
+        cluster = stage.credentials | endpoints if knows_cluster or not machine else {}
         with tempfile.NamedTemporaryFile(dir=stage.root, delete=False) as out:
             self.path = out.name
             self.process = subprocess.Popen(
                 [*(machine.enter if machine else []), "sh", "-c", f"{settings}exec env {line}"], stdout=out, stderr=out,
-                env=stage.plain | ({} if machine else stage.credentials | endpoints), cwd=stage.root)
+                env=stage.plain | cluster, cwd=stage.root)
 
     @property
     def printed(self):

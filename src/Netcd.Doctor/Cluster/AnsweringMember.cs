@@ -15,7 +15,7 @@ internal sealed record AnsweringMember(MemberView Member, EndpointObservation Se
 
     /// <summary>The pages of this member, oldest first. A load balancer may have sent those of others.</summary>
     public IReadOnlyList<MetricsSample> Pages { get; } =
-        [.. Seen.Metrics.Where(page => page.Info(MetricNames.ServerId, "server_id") == Member.Id)];
+        [.. Seen.Metrics.Where(page => page.MemberId() == Member.Id)];
 
     /// <summary>Zero if it is unknown, and negative if there is none.</summary>
     public long QuotaBytes => (long?)Metric(MetricNames.Quota) ?? Status.QuotaBytes;
@@ -35,6 +35,9 @@ internal sealed record AnsweringMember(MemberView Member, EndpointObservation Se
     /// <summary>Returns by how much a series grew during the sample; null without two pages.</summary>
     public double? Growth(string series) =>
         Pages is [var first, .., var last] ? (last.Value(series) ?? 0) - (first.Value(series) ?? 0) : null;
+
+    /// <summary>Returns the bytes of a peer's messages during the sample; null without two pages.</summary>
+    public double? BytesFrom(MemberView peer) => Growth($"{MetricNames.PeerBytes}{{From=\"{peer.Id}\"}}");
 
     /// <summary>Returns the seconds since the time in a metric; null if that is unknown or zero.</summary>
     public double? SecondsSince(string name, DateTimeOffset start) => Metric(name) is > 0 and var then

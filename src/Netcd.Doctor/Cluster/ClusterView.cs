@@ -29,9 +29,12 @@ internal sealed class ClusterView
         list ??= [.. own.DistinctBy(static one => one.Statuses[^1].MemberId, StringComparer.Ordinal).Select(Unlisted)];
         Members =
         [
-            .. list.OrderBy(static member => member.Name, StringComparer.Ordinal)
-                .Select(
-                member => new MemberView(member, SeenOf(member, own, observations), PeerPortOf(member), ClusterId)),
+            .. list.OrderBy(static member => member.Name, StringComparer.Ordinal).Select(member =>
+                new MemberView(member, MemberRecord.Of(member, list, own, observations), PeerPortOf(member), ClusterId)
+                {
+                    SharesUrls = EndpointText.SharesUrls(member, list),
+                    UnlistedPeerPort = UnlistedPeerPortOf(member, list),
+                }),
         ];
         Answering = [.. Members.SelectMany(IfAnswering)];
         Voters = [.. Members.Where(static member => member.IsVoter)];
@@ -84,14 +87,14 @@ internal sealed class ClusterView
     /// member is silent on all ports: the stream to a process that hangs stays open for some seconds.
     /// </remarks>
     public bool PeersHear(MemberView member) => HasQuorum && !member.HasJustFailed
-        && (Answering.Any(
-        one => one.Member.HasQuorum && one.Growth($"{MetricNames.PeerBytes}{{From=\"{member.Id}\"}}") > 0)
+        && (Answering.Any(one => one.Member.HasQuorum && one.BytesFrom(member) > 0)
             || (Leader is not { Pages.Count: > 1 } && HasStreamTo(member)
                 && (member.Runs || member.Seen?.Failure?.Kind != FailureKind.Silent)));
 
-    public bool HasStreamTo(MemberView member) => Answering.Any(one => one.Pages is [.., var page]
-        && page.Series(MetricNames.ActivePeers)
-            .Any(series => series.Value > 0 && MetricsSample.Label(series.Key, "Remote") == member.Id));
+    /// <summary>A load balancer may have sent the page of a member that gave no status.</summary>
+    public bool HasStreamTo(MemberView member) => Answering.SelectMany(static one => one.Pages.TakeLast(1))
+        .Concat(Observations.Endpoints.Where(_ => member.SharesUrls).SelectMany(static one => one.Metrics.TakeLast(1)))
+        .Any(page => page.ActivePeers().Contains(member.Id));
 
     /// <summary>The endpoints of the members that work; null if there are none.</summary>
     public string? WorkingEndpoints => HasQuorum
@@ -113,19 +116,15 @@ internal sealed class ClusterView
     private static ListedMember Unlisted(EndpointObservation seen) =>
         new(seen.Statuses[^1].MemberId, seen.Endpoint, [], [seen.Endpoint], seen.Statuses[^1].IsLearner);
 
-    // A proxy answers in a member's name, so the member's own address is preferred.
-    private static EndpointObservation? SeenOf(ListedMember member, List<EndpointObservation> own, Observations all)
-    {
-        var addresses = member.ClientUrls.Select(EndpointText.Address).ToList();
-        bool IsAdvertised(EndpointObservation one) => addresses.Contains(EndpointText.Address(one.Endpoint));
-        return own.Where(one => one.Statuses[^1].MemberId == member.Id)
-            .OrderByDescending(static one => one.Failure is null)
-            .ThenByDescending(static one => one.Metrics.Count > 0).ThenByDescending(IsAdvertised).FirstOrDefault()
-            ?? all.Endpoints.FirstOrDefault(IsAdvertised);
-    }
-
     private bool IsOwn(PeerPortObservation port) => port.ClusterId == "" || ClusterId == ""
         || port.ClusterId == ClusterId;
+
+    // The observer guesses port 2380 beside a port 2379 that lists no members.
+    private PeerPortObservation? UnlistedPeerPortOf(ListedMember member, IReadOnlyList<ListedMember> list) =>
+        Observations.PeerPorts.FirstOrDefault(port => port.Members.Any(one => one.Id == member.Id) && IsOwn(port)
+            && member.ClientUrls.Select(EndpointText.Address).Contains($"{EndpointText.Host(port.Url)}:2379")
+            && !list.SelectMany(static one => one.PeerUrls).Select(EndpointText.Host)
+                .Contains(EndpointText.Host(port.Url)));
 
     private PeerPortObservation? PeerPortOf(ListedMember member) => Observations.PeerPorts
         .Where(port => IsOwn(port)

@@ -15,12 +15,18 @@ internal sealed class MemberView(
 
     public PeerPortObservation? PeerPort => peerPort;
 
+    /// <summary>A peer port of this cluster beside the member's client port, which is not in the list.</summary>
+    public PeerPortObservation? UnlistedPeerPort { get; init; }
+
     /// <summary>The last status; null if the member does not answer.</summary>
     public StatusSample? Status { get; } =
         seen is { Statuses: [.., var last], Failure: null or { Kind: FailureKind.Denied } }
         && last.MemberId == listed.Id && (last.ClusterId == "" || last.ClusterId == clusterId)
             ? last
             : null;
+
+    /// <summary>Whether it advertises only URLs that others advertise too.</summary>
+    public bool SharesUrls { get; init; }
 
     public bool IsVoter => !listed.IsLearner;
 
@@ -31,9 +37,13 @@ internal sealed class MemberView(
     public bool Runs => Status is not null || (!HasJustFailed
         && (peerPort is { Failure: null or { Kind: FailureKind.NeedsTls } } or { Certificate: not null }
             || seen is { Certificate: not null } or { Metrics.Count: > 0, Statuses: [] }
-                or { Failure.Kind: FailureKind.Denied }));
+                or { Failure.Kind: FailureKind.Denied }
+            || NearbyPage is not null || UnlistedPeerPort is not null));
 
     public bool HasNeverStarted => !Runs && listed is { Name: "", ClientUrls: [] };
+
+    /// <summary>A page from the metrics port of a member that gave no status.</summary>
+    public MetricsSample? NearbyPage => seen?.NearbyMetrics is { } page && page.MemberId() == Id ? page : null;
 
     public string Endpoint => seen?.Endpoint ?? "";
 

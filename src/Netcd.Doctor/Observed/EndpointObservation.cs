@@ -8,6 +8,12 @@ public sealed record EndpointObservation
     /// <summary>Whether the user named the endpoint. Otherwise a member advertises it.</summary>
     public bool IsGiven { get; set; }
 
+    /// <summary>Whether nobody named the endpoint, so that its failure says nothing.</summary>
+    public bool IsGuessed { get; set; }
+
+    /// <summary>Whether a port that stayed silent has completed a TCP handshake.</summary>
+    public bool Connects { get; set; }
+
     /// <summary>Whether it is a gRPC proxy, which answers for some member, and lists only proxies.</summary>
     public bool IsProxy { get; set; }
 
@@ -32,6 +38,9 @@ public sealed record EndpointObservation
 
     public ProbeFailure? MetricsFailure { get; set; }
 
+    /// <summary>A page from another port of the host, if this one is silent. It may be of another member.</summary>
+    public MetricsSample? NearbyMetrics { get; set; }
+
     /// <summary>The clients with the most requests; null unless a member of netcd has listed them.</summary>
     public IReadOnlyList<SeenClient>? Clients { get; set; }
 
@@ -44,6 +53,12 @@ public sealed record EndpointObservation
     public HashSample? Hash { get; set; }
 
     public ProbeFailure? HashFailure { get; set; }
+
+    /// <summary>A checksum of all keys as they were read, for a cluster with learners, which give no hash.</summary>
+    public HashSample? Checksum { get; set; }
+
+    /// <summary>The HTTP status of a call through the JSON gateway; null if there was no answer.</summary>
+    public int? GatewayStatus { get; set; }
 
     public ClockOffset? Clock { get; set; }
 

@@ -15,6 +15,17 @@ public static class EndpointText
         return address.StartsWith("localhost:", StringComparison.Ordinal) ? "127.0.0.1" + address[9..] : address;
     }
 
+    /// <summary>Whether others advertise each of a member's client URLs too, as behind a load balancer.</summary>
+    public static bool SharesUrls(ListedMember member, IReadOnlyList<ListedMember> list) => member.ClientUrls.Count > 0
+        && member.ClientUrls.All(url => list.Any(other => other.Id != member.Id
+            && other.ClientUrls.Any(shared => Address(shared) == Address(url))));
+
+    /// <summary>Returns the host, with the brackets of an IPv6 address.</summary>
+    public static string Host(string endpoint) =>
+        Address(endpoint) is var address && address.LastIndexOf(':') is var colon && colon > address.LastIndexOf(']')
+            ? address[..colon]
+            : address;
+
     /// <summary>Removes a user and a password from a URL.</summary>
     public static string WithoutCredentials(string url) => Authority(url).LastIndexOf('@') is >= 0 and var at
         ? url.Remove(AuthorityStart(url), at + 1)

@@ -40,4 +40,10 @@ public enum FailureKind
 
     /// <summary>The question was not asked, because it would burden the cluster.</summary>
     TooCostly,
+
+    /// <summary>The member has found damage in its database.</summary>
+    Damaged,
+
+    /// <summary>The question was sent too shortly before the deadline for its silence to mean anything.</summary>
+    AskedLate,
 }

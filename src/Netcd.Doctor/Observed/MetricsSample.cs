@@ -61,6 +61,13 @@ public sealed record MetricsSample(double At, IReadOnlyDictionary<string, double
         return "";
     }
 
+    /// <summary>Returns the ID of the member that has sent the page; empty if it is not a member's.</summary>
+    public string MemberId() => Info(MetricNames.ServerId, "server_id");
+
+    /// <summary>Returns the IDs of the members to which this one is connected.</summary>
+    public IEnumerable<string> ActivePeers() =>
+        Series(MetricNames.ActivePeers).Where(static one => one.Value > 0).Select(one => Label(one.Key, "Remote"));
+
     /// <summary>Returns the value of a metric without labels; null if the page has none.</summary>
     public double? Value(string name) => Values.TryGetValue(name, out var value) ? value : null;
 

@@ -3,8 +3,11 @@ namespace Netcd.Doctor.Observed;
 /// <summary>A member's status at one moment. IDs are hexadecimal, as <c>etcdctl member list</c> prints them.</summary>
 public sealed record StatusSample
 {
-    /// <summary>Seconds since the examination began.</summary>
+    /// <summary>When the answer arrived, in seconds since the examination began.</summary>
     public double At { get; set; }
+
+    /// <summary>When the question was sent; null if that is unknown. The status is of a moment between.</summary>
+    public double? SentAt { get; set; }
 
     /// <summary>Empty if the member refused its status, so that this was read from its metrics.</summary>
     public string ClusterId { get; set; } = "";
@@ -35,4 +38,7 @@ public sealed record StatusSample
     public long QuotaBytes { get; set; }
 
     public IReadOnlyList<RaisedAlarm> Alarms { get; set; } = [];
+
+    /// <summary>Returns the time that has certainly passed between an earlier status and this one.</summary>
+    internal double SecondsAfter(StatusSample earlier) => (SentAt ?? At) - earlier.At;
 }

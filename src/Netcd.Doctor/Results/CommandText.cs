@@ -11,6 +11,9 @@ public sealed record CommandText(IReadOnlyList<string> Flags, string? Endpoints,
 {
     public static CommandText Plain { get; } = new([], null, false);
 
+    /// <summary>The value of <c>--metrics-urls</c>, for the commands that have it; null if it was not used.</summary>
+    public string? MetricsUrls { get; init; }
+
     /// <summary>Quotes a word for a POSIX shell, if it needs that.</summary>
     public static string Quote(string word) => ShellText.Quote(word);
 
@@ -36,6 +39,9 @@ public sealed record CommandText(IReadOnlyList<string> Flags, string? Endpoints,
             var some when HasEndpointsVariable => $"ETCDCTL_ENDPOINTS={Quote(some)} etcdctl",
             var some => $"etcdctl --endpoints={Quote(some)}",
         };
-        return string.Join(' ', [start, .. Flags.Select(Quote), arguments]);
+        var line = string.Join(' ', [start, .. Flags.Select(Quote), arguments]);
+        return MetricsUrls is { } urls && arguments.Split(' ')[0] is "doctor" or "reclaim"
+            ? $"{line} --metrics-urls={Quote(urls)}"
+            : line;
     }
 }

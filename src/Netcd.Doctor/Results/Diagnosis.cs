@@ -5,15 +5,30 @@ public sealed record Diagnosis
 {
     /// <param name="results">The results of the rules. Among findings of one severity, causes must come first.</param>
     /// <param name="healthy">The verdict if nothing is wrong.</param>
-    public Diagnosis(IEnumerable<RuleResult> results, string healthy)
+    /// <param name="accepted">The rules whose warnings count as notes. A critical finding cannot be accepted.</param>
+    public Diagnosis(IEnumerable<RuleResult> results, string healthy, IReadOnlyCollection<string>? accepted = null)
     {
         var all = results.ToList();
         var found = all.OfType<Finding>().ToList();
+        var known = found.FindAll(one => one.Severity == Severity.Warning && accepted?.Contains(one.Rule) == true);
         Findings =
-            [.. found.Where(static one => one.Severity != Severity.Note).OrderBy(static one => -(int)one.Severity)];
-        Notes = [.. found.Where(static one => one.Severity == Severity.Note)];
+        [
+            .. found.Except(known).Where(static one => one.Severity != Severity.Note)
+                .OrderBy(static one => -(int)one.Severity),
+        ];
+        Notes =
+        [
+            .. known.Select(static one => one with { Severity = Severity.Note, Summary = $"Accepted: {one.Summary}" }),
+            .. found.Where(static one => one.Severity == Severity.Note),
+        ];
         Skipped = [.. all.OfType<SkippedCheck>().Distinct()];
-        Verdict = Findings.Count > 0 ? Findings[0].Summary : healthy;
+        Verdict = Findings.Count > 0
+            ? Findings[0].Summary
+            : healthy + Sentence("Accepted", known.Select(static one => one.Rule))
+                + Sentence("Not checked", Skipped.Where(static one => one.IsEssential).Select(one => one.Subject));
+
+        static string Sentence(string label, IEnumerable<string> items) =>
+            string.Join("; ", items.Distinct()) is { Length: > 0 } list ? $" {label}: {list}." : "";
     }
 
     /// <summary>The answer to "what is wrong?", in plain words.</summary>

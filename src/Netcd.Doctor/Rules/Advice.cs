@@ -12,6 +12,10 @@ internal static class Advice
             $"Read the last log lines on the machine of {member}. With kubeadm, crictl logs shows them.",
             "journalctl -u etcd -n 50");
 
+    public static Remedy JudgeFiles(object member) => new(
+        $"If {member} ends again at once, stop it, and examine its data directory on its machine.",
+        "etcdutl doctor --data-dir=DIR");
+
     public static Remedy CheckDisk(object member) => new(
         $"On the machine of {member}, see whether the disk hangs. The kernel's log may tell why.",
         "iostat -x 1 5; dmesg | tail");
@@ -22,7 +26,11 @@ internal static class Advice
 
     /// <summary>Returns the command that saves the data of an endpoint that has given its status.</summary>
     public static string Snapshot(ClusterView cluster, EndpointObservation seen) =>
-        cluster.Commands.SaveSnapshot($"{seen.Statuses[^1].MemberId}.db", seen.Endpoint);
+        cluster.Commands.SaveSnapshot(SnapshotName(seen), seen.Endpoint);
+
+    /// <summary>With the revision in it, the file of an earlier incident is not in the way.</summary>
+    public static string SnapshotName(EndpointObservation seen) =>
+        $"{seen.Statuses[^1].MemberId}-{seen.Statuses[^1].Revision}.db";
 
     /// <summary>
     /// Returns the step that moves the leadership away from slow members, if it is there and can move.

@@ -56,6 +56,35 @@ internal static class CertificateRules
             },
         };
 
+    /// <summary>A member without a quorum completes no handshake with clients, so nobody names the reason.</summary>
+    public static IEnumerable<RuleResult> BehindSilence(ClusterView cluster)
+    {
+        var all = cluster.Observations;
+        if (cluster.Answering.Count > 0 || all.Endpoints.Any(static one => Explains(one.Failure)))
+        {
+            yield break;
+        }
+
+        var seen = all.PeerPorts.Select(static one => (one.Certificate, Place: one.Url))
+            .Append((Certificate: all.OwnCertificate, Place: "--cert")).ToList();
+        seen.AddRange(Issuers(all, seen.Select(static one => one.Certificate)));
+        var expired = seen
+            .SelectMany(one => one.Certificate?.NotAfter < all.Time ? [(one.Certificate, one.Place)] : None).ToList();
+        if (expired is [var (_, place), ..])
+        {
+            yield return new Finding(
+                "certificate-expired",
+                Severity.Critical,
+                $"No member answers, and the certificate of {place} has expired.")
+            {
+                Evidence = [.. expired.Select(static one => $"{one.Place}: {Describe(one.Certificate)}")],
+                Consequence = "Certificates that were issued together expire together. Members with expired ones find "
+                    + "no quorum after a restart, and then serve no clients.",
+                Next = [.. Renew, .. expired.Exists(static one => one.Certificate.IsAuthority) ? RenewAuthority : []],
+            };
+        }
+    }
+
     /// <summary>Certificates of peer ports that the other members cannot accept.</summary>
     public static IEnumerable<RuleResult> OfPeers(ClusterView cluster)
     {
@@ -63,7 +92,8 @@ internal static class CertificateRules
         {
             // With --peer-auto-tls, members sign their own certificates and verify none.
             if (member.PeerPort is { Certificate: { } own } port && own.Issuer != own.Subject
-                && (cluster.HasQuorum || cluster.HasLostQuorum) && PeerFault(cluster, member, own) is { } fault)
+                && (cluster.HasQuorum || cluster.HasLostQuorum || cluster.Answering.Count == 0)
+                && PeerFault(cluster, member, own) is { } fault)
             {
                 yield return new Finding(
                     "peer-certificate",
@@ -168,16 +198,21 @@ internal static class CertificateRules
         if (cluster.Answering.Count > 0)
         {
             all.Add((cluster.Observations.OwnCertificate, "--cert"));
-            var issuers = all.Select(static one => one.Certificate?.Issuer).ToList();
-            all.AddRange(cluster.Observations.Authorities.Where(one => issuers.Contains(one.Subject))
-                .GroupBy(static one => one.Subject, StringComparer.Ordinal)
-                .Select(static renewed => (renewed.MaxBy(static one => one.NotAfter), "--cacert")));
+            all.AddRange(Issuers(cluster.Observations, all.Select(static one => one.Certificate)));
         }
 
         return [.. all.SelectMany(static one => one.Certificate is { } known ? [(known, one.Place)] : None)];
     }
 
-    private static (SeenCertificate, string)[] None => [];
+    private static List<(SeenCertificate? Certificate, string Place)> Issuers(
+        Observations all, IEnumerable<SeenCertificate?> issued) =>
+    [
+        .. all.Authorities.Where(one => issued.Any(other => other?.Issuer == one.Subject))
+            .GroupBy(static one => one.Subject, StringComparer.Ordinal)
+            .Select(static renewed => (renewed.MaxBy(static one => one.NotAfter), "--cacert")),
+    ];
+
+    private static (SeenCertificate Certificate, string Place)[] None => [];
 
     private static IEnumerable<(SeenCertificate?, string)> InMetrics(MetricsSample page, AnsweringMember member) =>
         page.Series(MetricNames.CertificateExpiry).Select(one => (

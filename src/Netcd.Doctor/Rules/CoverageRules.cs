@@ -63,6 +63,41 @@ internal static class CoverageRules
         };
     }
 
+    public static IEnumerable<RuleResult> LateMembers(ClusterView cluster) =>
+        cluster.Members.Where(static one => one.Seen?.Failure?.Kind == FailureKind.AskedLate).ToList() is [_, ..] late
+            ? [Incomplete(
+                $"{Phrases.Subject(late, "was", "were")} asked too late.",
+                late.Select(ReachRules.Why),
+                "Members may be down without a finding.",
+                new("Allow more time.", cluster.Etcdctl("doctor --command-timeout=30s")))]
+            : [];
+
+    /// <summary>Members have the same quota, so one that tells it is enough.</summary>
+    public static IEnumerable<RuleResult> Quota(ClusterView cluster) => cluster.Answering.Count > 0
+        && cluster.Answering.All(
+            static one => one is { QuotaBytes: 0, Seen.MetricsFailure: not null, Seen.IsProxy: false })
+        ? [Incomplete(
+            "no member gave its metrics, so the quota is unknown.",
+            cluster.Answering.Select(static one =>
+                $"{one} has {Phrases.Bytes(one.Status.SizeBytes)}. Its metrics: {one.Seen.MetricsFailure?.Text}."),
+            "The database may be nearly full, or a disk slow, without a finding.",
+            new(
+                "Name the members' --listen-metrics-urls or --listen-client-http-urls. If those are local addresses, "
+                + "run this on a member's machine.",
+                (cluster.Commands with { MetricsUrls = "METRICS_URL" }).Etcdctl("doctor")))]
+        : [];
+
+    /// <summary>A hash that a member could not compute may hide damage.</summary>
+    public static IEnumerable<RuleResult> FailedHashes(ClusterView cluster) => cluster.Answering
+        .Where(static one => one.Seen.HashFailure is { Kind: FailureKind.Other, Text: var text }
+            && !text.Contains("required revision", StringComparison.Ordinal)).ToList() is [_, ..] failed
+        ? [Incomplete(
+            $"the data of {Phrases.List(failed)} could not be compared.",
+            failed.Select(static one => $"{one}: {one.Seen.HashFailure?.Text}."),
+            "Its data may be damaged without a finding.",
+            Advice.ReadLog(Phrases.List(failed)))]
+        : [];
+
     public static IEnumerable<RuleResult> Metrics(ClusterView cluster) => Skipped(
         cluster.Answering.Where(static one => one.Pages.Count < 2),
         "disk, leader changes, watchers, quota and compaction",
@@ -71,7 +106,8 @@ internal static class CoverageRules
     public static IEnumerable<RuleResult> Logins(ClusterView cluster) => Skipped(
         cluster.Answering.Where(static one => one.Status.ClusterId.Length == 0),
         "cluster ID, member list and hash",
-        static one => $"{one.Seen.Failure?.Text ?? "it needs a login"}. Its metrics were used instead of its status");
+        static one => $"{one.Seen.Failure?.Text ?? "it needs a login"}. Its metrics were used instead of its status")
+        .Select(static one => one with { IsEssential = true });
 
     /// <summary>Returns one line for each reason, with the members to which it applies.</summary>
     public static IEnumerable<SkippedCheck> Skipped(
@@ -81,4 +117,10 @@ internal static class CoverageRules
 
     public static string Reason(ProbeFailure failure) =>
         failure.Kind == FailureKind.Denied ? $"{failure.Text}; use --user with the role root" : failure.Text;
+
+    private static Finding Incomplete(string reason, IEnumerable<string> evidence, string consequence, Remedy next) =>
+        new("incomplete", Severity.Warning, $"The check is incomplete: {reason}")
+        {
+            Evidence = [.. evidence], Consequence = consequence, Next = [next],
+        };
 }

@@ -1,6 +1,7 @@
 using Netcd.Doctor.Cluster;
 using Netcd.Doctor.Observed;
 using Netcd.Doctor.Results;
+using Netcd.Doctor.Survivors;
 
 namespace Netcd.Doctor.Rules;
 
@@ -8,6 +9,31 @@ namespace Netcd.Doctor.Rules;
 internal static class DataRules
 {
     private const string Subject = "the hash";
+
+    public static IEnumerable<RuleResult> Damage(ClusterView cluster)
+    {
+        var damaged = cluster.Answering.Where(IsDamaged).ToList();
+        if (damaged.Count == 0)
+        {
+            yield break;
+        }
+
+        var sound = cluster.Answering.Except(damaged).Count(static one => one.Member.HasQuorum && one.Member.IsVoter);
+        yield return new Finding(
+            "damaged-member", Severity.Critical, $"The database of {Phrases.List(damaged)} is damaged.")
+        {
+            Evidence = [.. damaged.Select(static one => $"{one} cannot hash its keys: {one.Seen.HashFailure?.Text}.")],
+            Consequence = "A member exits when a client reads a damaged page, and its backups are damaged too.",
+            Next = sound >= cluster.Quorum
+                ? Advice.Replace(cluster, [.. damaged.Select(static one => one.Member)], "Check its disk. Then")
+                :
+                [
+                    new("Too few members are sound to replace the others. Copy every data directory first."),
+                    .. cluster.Answering.Except(damaged).Select(one => Save(cluster, one)),
+                    new("Restore the cluster from the data of a sound member, or else from a backup."),
+                ],
+        };
+    }
 
     public static IEnumerable<RuleResult> Equality(ClusterView cluster)
     {
@@ -18,16 +44,26 @@ internal static class DataRules
         var sides = compared.GroupBy(static one => one.Seen.Hash?.Hash).OrderByDescending(static one => one.Count())
             .ToList();
         var lacking = cluster.Answering.SelectMany(one => Lacking(cluster, one)).ToList();
-        if (alarms.Count > 0 || sides.Count > 1 || lacking.Count > 0)
+        var learners = cluster.Answering.Where(one => IsUnequalLearner(cluster, one)).ToList();
+        if (alarms.Count > 0 || sides.Count > 1 || lacking.Count > 0 || learners.Count > 0)
         {
-            // Only a quorum that agrees shows which side is wrong.
-            List<AnsweringMember> wrong = sides is [var most, _, ..] && most.Count() >= cluster.Quorum
-                ? [.. compared.Except(most)]
-                : [];
+            // Only a quorum that agrees shows which side is wrong, and only if it has as much as the other side.
+            var agreeing = (sides.Count > 1 ? sides[0] : cluster.Answering.Except(learners))
+                .Where(one => one.Member.IsVoter && !Lacking(cluster, one).Any()).ToList();
+            List<AnsweringMember> odd = agreeing.Count < cluster.Quorum ? []
+                :
+                [
+                    .. cluster.Answering.Except(agreeing).Where(one => learners.Contains(one)
+                        || Lacking(cluster, one).Any() || sides.Skip(1).Any(side => side.Contains(one))),
+                ];
+            var fuller = cluster.Answering.Where(one => odd.Contains(one) || (odd.Count == 0 && lacking.Count > 0))
+                .Where(one => cluster.Answering.Except(odd).Any(other => other.Member.IsVoter && HasMore(one, other)))
+                .MaxBy(static one => one.Status.Revision);
             yield return new Finding(
                 alarms.Count > 0 ? "corrupt" : "unequal-data",
                 Severity.Critical,
-                (wrong.Count > 0 ? $"The data of {Phrases.List(wrong)} differs from that of the other members."
+                (fuller is not null ? $"The members' data differs: {fuller} has more than the others."
+                    : odd.Count > 0 ? $"The data of {Phrases.List(odd)} differs from that of the other members."
                     : sides.Count > 1 || lacking.Count > 0 ? "The members' data differs."
                     : "A member found that the members' data differs.")
                 + (alarms.Count > 0 ? " The CORRUPT alarm is raised." : ""))
@@ -39,21 +75,50 @@ internal static class DataRules
                     .. sides.Select(
                     static side => $"{Phrases.Subject([.. side], "has", "have")} the hash {side.Key} at "
                         + $"revision {side.First().Seen.Hash?.Revision}."),
-                    .. lacking,
+                    .. learners.Select(static one =>
+                        $"The learner {one} has other keys or values at revision {one.Seen.Checksum?.Revision}."),
+                    .. fuller is null ? lacking : cluster.Answering.Select(Holdings),
                 ],
                 Consequence = alarms.Count > 0
                     ? "The cluster refuses writes while the alarm is raised."
                     : "Clients get different answers from different members.",
-                Next = Cure(cluster, wrong, hasAlarm: alarms.Count > 0),
+                Next =
+                [
+                    .. fuller is not null ? RestoreFrom(cluster, fuller) : Cure(cluster, odd),
+                    .. alarms.Count > 0 && fuller is null
+                        ? [new Remedy("When all hashes agree, disarm the alarm.", cluster.Etcdctl("alarm disarm"))]
+                        : Array.Empty<Remedy>(),
+                ],
             };
         }
 
-        var others = cluster.Answering.Except(compared).Where(static one => one.Status.ClusterId.Length > 0);
+        var others = cluster.Answering.Except(compared).Where(one => one.Status.ClusterId.Length > 0
+            && !IsDamaged(one) && ChecksumFor(cluster, one) is null);
         foreach (var skipped in CoverageRules.Skipped(cluster.Members.Count > 1 ? others : [], Subject, Reason))
         {
-            yield return skipped;
+            yield return skipped with { IsEssential = true };
         }
     }
+
+    public static bool IsUnequalLearner(ClusterView cluster, AnsweringMember member) =>
+        ChecksumFor(cluster, member) is { } expected && expected != member.Seen.Checksum;
+
+    private static bool IsDamaged(AnsweringMember member) => member.Seen.HashFailure?.Kind == FailureKind.Damaged;
+
+    // What a voter has at the revision of a learner's checksum.
+    private static HashSample? ChecksumFor(ClusterView cluster, AnsweringMember learner) => cluster.Answering
+        .Where(one => learner.Status.IsLearner && !one.Status.IsLearner).Select(static one => one.Seen.Checksum)
+        .FirstOrDefault(one => one is not null && one.Revision == learner.Seen.Checksum?.Revision);
+
+    // In a busy cluster this may be chance, which only makes the advice more careful. A restore can raise the revision
+    // of older data, so the keys count too.
+    private static bool HasMore(AnsweringMember member, AnsweringMember other) =>
+        (member.FirstStatus.Revision > other.FirstStatus.Revision && member.Status.Revision > other.Status.Revision)
+        || (member.Pages.Count > 0 && other.Pages.Count > 0 && member.Pages.Zip(other.Pages)
+            .All(static pair => pair.First.Value(MetricNames.Keys) > pair.Second.Value(MetricNames.Keys)));
+
+    private static string Holdings(AnsweringMember member) => $"{member} is at revision {member.Status.Revision}"
+        + (member.Metric(MetricNames.Keys) is { } keys ? $", and has {Phrases.Count(keys, "key")}." : ".");
 
     // Releases disagree about deletions at the very revision of a compaction.
     private static List<AnsweringMember> Comparable(ClusterView cluster) => cluster.Answering
@@ -70,7 +135,7 @@ internal static class DataRules
     // The same entries give the same revision. This needs no hash, so it works for a store of any size.
     private static IEnumerable<string> Lacking(ClusterView cluster, AnsweringMember member) => cluster.Answering
         .Where(other => member.Status.ClusterId.Length > 0 && other.Status.ClusterId.Length > 0
-            && member.Status.At - other.FirstStatus.At >= 1 && member.Status.Revision > 0
+            && member.Status.SecondsAfter(other.FirstStatus) >= 1 && member.Status.Revision > 0
             && member.Status.AppliedIndex >= other.FirstStatus.CommittedIndex
             && member.Status.Revision < other.FirstStatus.Revision
             && member.Status.Revision == member.FirstStatus.Revision)
@@ -87,19 +152,49 @@ internal static class DataRules
         null => "no other member gave a hash for the same revisions",
     };
 
-    private static Remedy[] Cure(ClusterView cluster, List<AnsweringMember> wrong, bool hasAlarm) =>
-    [
-        .. wrong.Count > 0
-            ? Advice.Replace(cluster, [.. wrong.Select(static one => one.Member)], "Keep a copy of its directory. Then")
-            :
-            [
-                new Remedy(
-                    "Compare the hashes. If most members agree, replace the others.",
-                    cluster.Etcdctl("endpoint hashkv --cluster")),
-                new Remedy("If not, copy every data directory, decide which is right, and restore from that."),
-            ],
-        .. hasAlarm
-            ? [new Remedy("When all hashes agree, disarm the alarm.", cluster.Etcdctl("alarm disarm"))]
-            : Array.Empty<Remedy>(),
-    ];
+    private static Remedy Save(ClusterView cluster, AnsweringMember member) =>
+        new($"Save the data of {member}.", Advice.Snapshot(cluster, member.Seen));
+
+    // A learner gives no snapshot.
+    private static Remedy[] Cure(ClusterView cluster, List<AnsweringMember> wrong) => wrong.Count > 0
+        ?
+        [
+            .. wrong.Where(static one => one.Member.IsVoter).Select(one => Save(cluster, one)),
+            .. Advice.Replace(cluster, [.. wrong.Select(one => one.Member)], "Keep a copy of its directory. Then"),
+        ]
+        :
+        [
+            .. cluster.Answering.Where(static one => one.Member.IsVoter).Select(one => Save(cluster, one)),
+            new("Compare the hashes.", cluster.Etcdctl("endpoint hashkv --cluster")),
+            new("Decide which data is right, and restore every member from it. A majority can be wrong."),
+        ];
+
+    // A replaced member would get the leader's data, or a log without the keys.
+    private static Remedy[] RestoreFrom(ClusterView cluster, AnsweringMember fuller)
+    {
+        if (!fuller.Member.IsVoter)
+        {
+            return [new($"Replace no member. Stop {fuller}, copy its data directory, and restore from what is right.")];
+        }
+
+        var other = cluster.Answering.First(one => one.Member.IsVoter && HasMore(fuller, one));
+        var (kept, less) = (Advice.SnapshotName(fuller.Seen), Advice.SnapshotName(other.Seen));
+        return
+        [
+            new(
+                $"Replace no member, and stop the clients. {fuller} may have the only copy, as after a restore on one "
+                + "machine. Save its data.",
+                Advice.Snapshot(cluster, fuller.Seen)),
+            Save(cluster, other),
+            new(
+                "List the keys that differ.",
+                $"etcdutl diff --from={CommandText.Quote(less)} --to={CommandText.Quote(kept)} --keys-only"),
+            .. RecoveryAdvice.Restore(
+                $"If the data of {fuller} is right, copy {kept} to all machines",
+                cluster.Members.Select(static one => one.Listed),
+                cluster.ClusterId,
+                $"--from={CommandText.Quote(kept)}"),
+            new($"If the data of the others is right, replace {fuller}, but keep {kept}."),
+        ];
+    }
 }

@@ -32,7 +32,8 @@ internal static class IdentityRules
                 new("If an endpoint is wrong, correct it here and in every client."),
                 .. clusters.Select(group => new Remedy(
                     $"If the members should be one cluster, first save cluster {group.Key}.",
-                    cluster.Commands.SaveSnapshot($"{group.Key}.db", group.First().Endpoint))),
+                    cluster.Commands.SaveSnapshot(
+                        $"{group.Key}-{group.First().Statuses[^1].Revision}.db", group.First().Endpoint))),
                 new("Keep the cluster with the right keys. Add the other members to it, on empty data directories."),
             ],
         };

@@ -103,10 +103,14 @@ internal static class LoadRules
                 + $"{Phrases.Number(member.Metric(MetricNames.OpenFilesMax) ?? 0)}.",
             ],
             Consequence = "At the limit, new connections wait.",
-            Next =
-            [
-                new("On its machine, find a client that leaks connections, and restart it.", "ss -tnp | grep etcd"),
-                new("If there is none, raise LimitNOFILE, and restart one member at a time."),
-            ],
+            Next = FindLeak(member.Member),
         });
+
+    public static Remedy[] FindLeak(MemberView member) =>
+    [
+        new(
+            $"On the machine of {member}, find a client that leaks connections, and restart it.",
+            "ss -tnp | grep etcd"),
+        new("If there is none, raise LimitNOFILE, and restart one member at a time."),
+    ];
 }

@@ -41,8 +41,8 @@ internal static class MembershipRules
             Evidence =
             [
                 $"{member} has applied entry {member.Status.AppliedIndex}. {ahead} had committed entry "
-                + $"{ahead.FirstStatus.CommittedIndex} {Phrases.Duration(member.Status.At - ahead.FirstStatus.At)} "
-                + "before.",
+                + $"{ahead.FirstStatus.CommittedIndex} "
+                + $"{Phrases.Duration(member.Status.SecondsAfter(ahead.FirstStatus))} before.",
                 .. member.Metric(MetricNames.Defragmenting) > 0
                     ? [$"{member} is defragmenting."]
                     : Array.Empty<string>(),
@@ -63,6 +63,7 @@ internal static class MembershipRules
     public static IEnumerable<RuleResult> Learners(ClusterView cluster) => cluster.Answering
         .Where(one => one.Status is { IsLearner: true, HasLeader: true } && cluster.HasQuorum)
         .Where(one => !cluster.Answering.Any(other => IsBehind(one, other)))
+        .Where(one => !DataRules.IsUnequalLearner(cluster, one))
         .Select(learner => new Finding(
             "forgotten-learner", Severity.Warning, $"The learner {learner} has caught up, but was not promoted.")
         {
@@ -122,6 +123,6 @@ internal static class MembershipRules
     public static bool IsStuck(AnsweringMember member) => member.Status.HasLeader && IsBehind(member, member);
 
     private static bool IsBehind(AnsweringMember member, AnsweringMember ahead) =>
-        member.Status.At - ahead.FirstStatus.At >= BehindSeconds
+        member.Status.SecondsAfter(ahead.FirstStatus) >= BehindSeconds
         && member.Status.AppliedIndex < ahead.FirstStatus.CommittedIndex;
 }

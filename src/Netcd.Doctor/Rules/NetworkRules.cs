@@ -26,7 +26,8 @@ internal static class NetworkRules
         var ofLeader = cluster.Leader is { } leader ? Wait(leader) ?? 0 : 0;
         double TripOf(AnsweringMember member) => (Wait(member) ?? 0) - (member.Status.IsLeader ? 0 : ofLeader);
         var waiting = cluster.Answering.Where(one => cluster.Members.Count > 1 && TripOf(one) >= NoteSeconds).ToList();
-        var busy = waiting.FindAll(one => IsBusy(cluster) && !ProbesAgree(cluster, one));
+        var hasSlowDisk = cluster.Answering.Any(DiskRules.IsSlow);
+        var busy = waiting.FindAll(one => hasSlowDisk || (IsBusy(cluster) && !ProbesAgree(cluster, one)));
         var slow = waiting.Except(busy).ToList();
         if (slow.Count > 0)
         {
@@ -44,9 +45,9 @@ internal static class NetworkRules
             yield return Found(Severity.Note, "Round trips between some members have been slow.", past);
         }
 
-        const string Reason =
-            "reads wait there, but the cluster is so busy that this may be for the writes before them";
-        foreach (var skipped in CoverageRules.Skipped(busy, "the round trips", static _ => Reason))
+        var reason = $"reads wait there, but {(hasSlowDisk ? "a disk is so slow" : "the cluster is so busy")} that "
+            + "this may be for the writes before them";
+        foreach (var skipped in CoverageRules.Skipped(busy, "the round trips", _ => reason))
         {
             yield return skipped;
         }

@@ -22,6 +22,7 @@ internal static class QuorumRules
         [
             .. cluster.Voters.Where(static voter => voter.Status is null).Select(ReachRules.Why),
             .. cluster.Answering.Select(Symptom),
+            .. LinkRules.Blocked(cluster.Answering),
         ];
         yield return cluster.Voters.Count - missing.Count < cluster.Quorum ? TooFew(cluster, missing, evidence)
             : cluster is { HasMemberList: true, Voters: [var only] } ? Stalled(only, evidence)
@@ -38,7 +39,7 @@ internal static class QuorumRules
                 Evidence =
                     [$"The leader {leader} applied no request of this check: {leader.Seen.Proposals.Failure.Text}."],
                 Consequence = "Writes time out. Kubernetes cannot change anything.",
-                Next = [Advice.SlowLog(leader), .. Advice.MoveLeader(cluster, [leader])],
+                Next = [Advice.CheckDisk(leader), Advice.SlowLog(leader), .. Advice.MoveLeader(cluster, [leader])],
             };
         }
     }
@@ -64,7 +65,7 @@ internal static class QuorumRules
                     ? $"{Phrases.Subject(members, "has", "have")} stalled, and finished no sync of the disk."
                     : $"{Phrases.Subject(members, "is", "are")} cut off from the leader.")
             {
-                Evidence = [.. members.Select(Symptom), "Other members confirm reads."],
+                Evidence = [.. members.Select(Symptom), .. LinkRules.Blocked(members), "Other members confirm reads."],
                 Consequence = "Its clients time out, or read old data. " + Advice.Margin(cluster, cluster.Working),
                 Next = group.Key ? [disk, .. network] : [.. network, disk],
             };
@@ -94,7 +95,7 @@ internal static class QuorumRules
         {
             Evidence = evidence,
             Consequence = Stopped,
-            Next =
+            Next = missing.TrueForAll(static one => one.HasNeverStarted) ? UndoJoin(cluster) :
             [
                 new(
                     needed < missing.Count
@@ -105,6 +106,14 @@ internal static class QuorumRules
             ],
         };
     }
+
+    private static Remedy[] UndoJoin(ClusterView cluster) =>
+    [
+        new("Start the new member at its peer URL, with --initial-cluster-state=existing and an empty data directory."),
+        new(
+            "If that cannot be done, rebuild the cluster without it. The command shows its plan first.",
+            cluster.Commands.Etcdctl("recover")),
+    ];
 
     private static Remedy Recover(ClusterView cluster) => new(
         "Only if their data is gone for good: rebuild the cluster from the survivor with the best log. This loses the "
@@ -139,11 +148,11 @@ internal static class QuorumRules
             : [new("Start the members that do not run.", "systemctl restart etcd"), Recover(cluster)],
     };
 
-    private static Remedy PeerLog(AnsweringMember member) => new(
+    public static Remedy PeerLog(AnsweringMember member) => new(
         $"On the machine of {member}, see why it does not reach its peers.",
         "journalctl -u etcd -n 500 | grep -E 'unhealthy status|rejected connection|mismatch|slow fdatasync'");
 
-    private static Remedy CheckPeers(IEnumerable<MemberView> members) => new(
+    public static Remedy CheckPeers(IEnumerable<MemberView> members) => new(
         "Check the firewall and the peer certificates for "
         + $"{Phrases.List(members.SelectMany(static one => one.Listed.PeerUrls).DefaultIfEmpty("the peer ports"))}.");
 }

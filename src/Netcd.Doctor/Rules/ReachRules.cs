@@ -7,12 +7,14 @@ namespace Netcd.Doctor.Rules;
 /// <summary>Members and endpoints that do not answer.</summary>
 internal static class ReachRules
 {
-    /// <summary>The given endpoints that failed, and that belong to no known member.</summary>
+    /// <summary>The given endpoints that failed and belong to no known member, and all that want a login.</summary>
     public static IEnumerable<RuleResult> Endpoints(ClusterView cluster)
     {
         var isBlind = cluster.Answering.Count == 0;
         var failed = cluster.Observations.Endpoints
-            .Where(one => one.IsGiven && cluster.Members.All(member => !ReferenceEquals(member.Seen, one)))
+            .Where(one => cluster.Members.Any(member => member.Endpoint == one.Endpoint)
+                ? one.Failure?.Kind == FailureKind.Denied
+                : one.IsGiven)
             .Where(static one => one is not { Failure.Kind: FailureKind.Denied, Statuses.Count: > 0 })
             .Where(static one => !IsDefragmenting(one))
             .SelectMany(static one => one.Failure is { } failure ? [(one.Endpoint, Failure: failure)] : NoFailures)
@@ -40,12 +42,20 @@ internal static class ReachRules
         var missing = cluster.Members.Where(static one => one.Status is null && !one.HasNeverStarted).ToList();
         if (missing.Count > 0)
         {
-            yield return new SkippedCheck($"the state of {Phrases.List(missing)}", "no answer");
+            var isBalanced = missing.TrueForAll(static one => one.SharesUrls);
+            yield return new SkippedCheck(
+                $"the state of {Phrases.List(missing)}",
+                isBalanced ? "they have no client URLs of their own; name them in --endpoints" : "no answer")
+            {
+                IsEssential = true,
+            };
         }
 
         // The finding about the quorum names them.
         var groups = missing.Where(one => !cluster.HasLostQuorum && !CertificateRules.Explains(one.Seen?.Failure))
-            .Where(static one => !IsDefragmenting(one.Seen))
+            .Where(one => !IsDefragmenting(one.Seen) && !SilenceRules.Explains(cluster, one))
+            .Where(static one => one.Seen?.Failure?.Kind is not (FailureKind.AskedLate or FailureKind.Denied))
+            .Where(one => !(one.SharesUrls && Works(cluster, one)))
             .GroupBy(one => (IsHeard: cluster.PeersHear(one) && !Hangs(one.Seen), one.Runs));
         foreach (var group in groups)
         {
@@ -57,7 +67,7 @@ internal static class ReachRules
     public static IEnumerable<RuleResult> Defragmenting(ClusterView cluster) =>
         from seen in cluster.Observations.Endpoints
         where IsDefragmenting(seen)
-        let name = cluster.Members.FirstOrDefault(one => ReferenceEquals(one.Seen, seen))?.ToString() ?? seen.Endpoint
+        let name = cluster.Members.FirstOrDefault(one => one.Endpoint == seen.Endpoint)?.ToString() ?? seen.Endpoint
         select new Finding(
             "defragmenting", Severity.Warning, $"{name} is defragmenting, and does not answer meanwhile.")
         {
@@ -70,19 +80,27 @@ internal static class ReachRules
     /// <summary>Says why a member has no status.</summary>
     public static string Why(MemberView member) => member.Seen switch
     {
+        null when member.SharesUrls =>
+            $"{member} was not reached through {Phrases.List(member.Listed.ClientUrls)}, and no member hears it.",
         null when member.Runs => $"{member} runs at {member.PeerPort?.Url}, but has not joined yet.",
         null => $"{member} was added at {Phrases.List(member.Listed.PeerUrls)}, but has never started.",
         { Failure: { } failure } seen when member.HasJustFailed =>
             $"{member} at {seen.Endpoint} answered at first, but then: {failure.Text}.",
         var seen when Hangs(seen) => $"{member} at {seen.Endpoint} serves its metrics, but answers no request.",
         { Failure: { Kind: FailureKind.Silent or FailureKind.Refused } failure } seen when member.Runs =>
-            $"{member} answers its peers, but not at {seen.Endpoint}: {failure.Text}. After a start, a member serves "
-            + "clients only when it has reached a leader.",
+            $"{member} answers at its peer port, but not at {seen.Endpoint}: {failure.Text}. After a start, a member "
+            + "serves clients only when it has reached a leader.",
         { Failure: { } failure } seen => $"{member} at {seen.Endpoint}: {failure.Text}.",
         var seen => $"{member} at {seen.Endpoint}: another member or cluster answers there.",
     };
 
     private static (string Endpoint, ProbeFailure Failure)[] NoFailures => [];
+
+    // Which member a load balancer chooses is chance.
+    private static bool Works(ClusterView cluster, MemberView member) => cluster.PeersHear(member)
+        || cluster.Observations.Endpoints.SelectMany(static one => one.Metrics)
+            .Any(page => page.MemberId() == member.Id && page.Value(MetricNames.HasLeader) == 1)
+        || (cluster.HasQuorum && member.Runs && cluster.Observations.Endpoints.All(one => one.Metrics.Count == 0));
 
     private static bool Hangs(EndpointObservation? seen) =>
         seen is { Failure.Kind: FailureKind.Silent } && seen.Metrics.Count > seen.Statuses.Count;
@@ -101,6 +119,8 @@ internal static class ReachRules
                 ? $"{member} at {member.Endpoint}: {failure.Text}."
                 : Why(member)),
             "Other members are in contact with " + Phrases.List(members) + ".",
+            .. members.Where(static one => one.Seen?.Failure?.Kind == FailureKind.Refused).Select(static one =>
+                $"The host of {one} refuses the connection, so its --listen-client-urls probably lack that address."),
         ],
         Consequence = "Clients on this machine cannot use these URLs. The quorum is not affected.",
         Next =
@@ -132,6 +152,7 @@ internal static class ReachRules
                 members.Exists(static one => Hangs(one.Seen)) ? Advice.CheckDisk(names)
                     : run ? new("Check the way to the peer ports of the others, and the peer certificates.")
                     : new($"Start {names} again.", "systemctl restart etcd"),
+                .. run ? [] : new[] { Advice.JudgeFiles(names) },
                 .. cluster.HasQuorum && !run && !isUnsure
                 && members.TrueForAll(static one => one.Listed.Name.Length > 0)
                     ? Advice.Replace(cluster, members, "Only if its machine or its data is gone")

@@ -27,6 +27,12 @@ internal static class SpaceRules
     public static IEnumerable<RuleResult> Quota(ClusterView cluster)
     {
         var hasAlarm = HasNoSpace(cluster);
+
+        // A member that does not tell its quota usually has that of the others.
+        var usual = cluster.Answering.Select(static one => one.QuotaBytes).FirstOrDefault(static bytes => bytes != 0);
+        double Share(AnsweringMember one) => (one.QuotaBytes == 0 ? usual : one.QuotaBytes) is > 0 and var quota
+            ? (double)one.Status.SizeBytes / quota
+            : 0;
         var fullest = cluster.Answering.MaxBy(Share);
         if (fullest is null || !(hasAlarm || Share(fullest) >= WarningShare
             || (Share(fullest) >= ForecastShare && SecondsLeft(fullest) < ForecastSeconds)))
@@ -34,6 +40,7 @@ internal static class SpaceRules
             yield break;
         }
 
+        string[] forecast = hasAlarm ? [] : [Forecast(fullest)];
         var filling = IsFragmented(fullest) ? ", mostly with free pages" : "";
         yield return new Finding(
             hasAlarm ? "no-space" : "quota",
@@ -42,7 +49,7 @@ internal static class SpaceRules
                 ? "The NOSPACE alarm is raised: the database has reached its quota."
                 : $"The database has filled {Phrases.Percent(Share(fullest))} of its quota{filling}.")
         {
-            Evidence = [.. cluster.Answering.Select(Sizes), .. hasAlarm ? [] : new[] { Forecast(fullest) }],
+            Evidence = [.. cluster.Answering.Select(Sizes), .. Filling(cluster, fullest), .. forecast],
             Consequence = hasAlarm
                 ? "The cluster refuses writes. Reads and deletes still work."
                 : "At the quota, the cluster refuses writes until an operator frees space.",
@@ -112,14 +119,31 @@ internal static class SpaceRules
         }
     }
 
+    // Counts are all that is known without reading the store, so nothing is said unless they are far apart.
+    private static string[] Filling(ClusterView cluster, AnsweringMember fullest)
+    {
+        if (IsFragmented(fullest)
+            || cluster.Answering.FirstOrDefault(static one => one.Pages.Count > 0) is not { } member
+            || member.Metric(MetricNames.Keys) is not { } keys
+            || member.Metric(MetricNames.CompactRevision) is not { } compacted)
+        {
+            return [];
+        }
+
+        var revisions = member.Status.Revision - Math.Max(0, compacted);
+        var counts = $"It keeps {Phrases.Count(revisions, "revision")} for {Phrases.Count(keys, "key")}";
+        return revisions > 2 * keys
+            ? [$"{counts}, so old revisions probably fill it.{(compacted > 0 ? "" : " It was never compacted.")}"]
+            : revisions - (compacted > 0 ? 0 : keys) < keys / 10
+                ? [$"{counts}, so the live keys probably fill it, and the quota is too small for them."]
+                : [];
+    }
+
     private static Remedy Reclaim(ClusterView cluster) =>
         new("See what fills the store, and free space. It shows its plan first.", cluster.Etcdctl("reclaim"));
 
     private static bool HasNoSpace(ClusterView cluster) =>
         cluster.Answering.Any(static one => one.Status.Alarms.Any(static alarm => alarm.Kind == RaisedAlarm.NoSpace));
-
-    private static double Share(AnsweringMember member) =>
-        member.QuotaBytes > 0 ? (double)member.Status.SizeBytes / member.QuotaBytes : 0;
 
     // A member knows only the compactions since its start.
     private static double Uncompacted(ClusterView cluster, AnsweringMember member) =>
@@ -135,6 +159,7 @@ internal static class SpaceRules
 
     // The free pages are used up before the file grows.
     private static double SecondsLeft(AnsweringMember member) => BytesPerSecond(member) is > 0 and var rate
+        && member.QuotaBytes > 0
         ? Math.Max(0, member.QuotaBytes - member.Status.InUseBytes) / rate
         : double.PositiveInfinity;
 

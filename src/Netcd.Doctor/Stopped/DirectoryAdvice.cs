@@ -15,13 +15,9 @@ internal static class DirectoryAdvice
         + (seen.WalDirectory is { } wal ? $" --wal-dir={CommandText.Quote(wal)}" : "");
 
     /// <summary>The steps after a member's files have become useless.</summary>
-    public static Remedy[] Recover(DirectoryObservations seen)
-    {
-        var restore = Restore("BACKUP", seen);
-        return IsOnlyMember(seen)
-            ? [new("This is the only member, so restore a backup into a new directory.", restore)]
-            : [.. Replace(seen, "If the other members accept writes"), new("Otherwise restore a backup.", restore)];
-    }
+    public static Remedy[] Recover(DirectoryObservations seen) => IsOnlyMember(seen)
+        ? [Restore("This is the only member, so restore a backup", "BACKUP", seen)]
+        : [.. ThroughOthers(seen, "If"), Restore("Only if no member has its data, restore a backup", "BACKUP", seen)];
 
     /// <summary>The steps after the log has become useless, beginning with the one that loses least.</summary>
     /// <param name="seen">The member.</param>
@@ -29,44 +25,54 @@ internal static class DirectoryAdvice
     public static Remedy[] RecoverFromLog(DirectoryObservations seen, string lead)
     {
         var isAlone = IsOnlyMember(seen);
-        var last = isAlone ? $"{lead}," : "Otherwise";
-        var replace = isAlone ? [] : Replace(seen, $"{lead}, and the other members accept writes");
-        return seen.DatabaseProblems is not []
-            ? [.. replace, new($"{last} restore a backup.", Restore("BACKUP", seen))]
-            :
-            [
-                .. replace,
-                new(
-                    $"{last} make a new cluster of {(isAlone ? "the" : "the members' newest")} database. It may lack "
-                    + "the last writes, but a backup usually lacks more.",
-                    Restore($"--skip-hash-check {DatabasePath(seen)}", seen)),
-            ];
+        var last = isAlone ? $"{lead}," : "Only if no member has its log,";
+        return
+        [
+            .. isAlone ? [] : ThroughOthers(seen, $"{lead}, and"),
+            seen is not { DatabaseProblems: [], Database.Applied.Index: > 0 }
+                ? Restore($"{last} restore a backup", "BACKUP", seen)
+                : Restore(
+                    $"{last} take {(isAlone ? "the" : "the members' newest")} database, which may lack the last "
+                    + "writes, but usually fewer than a backup. Restore it",
+                    DatabasePath(seen),
+                    seen),
+        ];
     }
 
     public static Remedy Add(DirectoryObservations seen) => new(
         "Add it again, and start it on an empty data directory with the printed settings.",
         CommandText.Plain.Etcdctl(CommandText.MemberAdd(Self(seen) ?? new("", "", ["PEER_URL"], [], false))));
 
-    /// <param name="source">The file to restore and its flags, quoted already.</param>
-    /// <param name="seen">The member, whose name and peer URLs are kept if they are known.</param>
-    public static string Restore(string source, DirectoryObservations seen)
+    /// <summary>
+    /// Returns the step that makes a cluster of one, with this member's name and peer URLs. It raises the revision,
+    /// because clients have seen later ones.
+    /// </summary>
+    /// <param name="lead">The start of the sentence.</param>
+    /// <param name="source">The file to restore, quoted already.</param>
+    /// <param name="seen">The member.</param>
+    public static Remedy Restore(string lead, string source, DirectoryObservations seen)
     {
-        var command = $"etcdutl snapshot restore {source} --data-dir=NEW_DIRECTORY";
-        if (Self(seen) is not { Name.Length: > 0 } self)
-        {
-            return command;
-        }
-
-        var cluster = string.Join(',', self.PeerUrls.Select(url => $"{self.Name}={url}"));
-        return $"{command} --name={CommandText.Quote(self.Name)} --initial-cluster={CommandText.Quote(cluster)} "
-            + $"--initial-advertise-peer-urls={CommandText.Quote(string.Join(',', self.PeerUrls))}";
+        var name = Self(seen) is { Name.Length: > 0 } named ? named.Name : "NAME";
+        var urls = Self(seen)?.PeerUrls ?? ["PEER_URL"];
+        return new Remedy(
+            $"{lead} into a new directory, and start the member on that. Its owner must be the member's user."
+            + (seen.Members.Count > 1 ? " Do this on one machine, while all members are stopped. Then add the others "
+                + "to it, on empty directories." : ""),
+            $"etcdutl restore --from={source} --data-dir=NEW_DIRECTORY "
+            + (seen.WalDirectory is null ? "" : "--wal-dir=NEW_WAL_DIRECTORY ")
+            + $"--name={CommandText.Quote(name)} "
+            + $"--initial-cluster={CommandText.Quote(string.Join(',', urls.Select(url => $"{name}={url}")))} "
+            + $"--initial-advertise-peer-urls={CommandText.Quote(string.Join(',', urls))}");
     }
 
-    private static Remedy[] Replace(DirectoryObservations seen, string lead) =>
+    // Even without a quorum, another member has newer data than a backup.
+    private static Remedy[] ThroughOthers(DirectoryObservations seen, string lead) =>
     [
         new(
-            $"{lead}, replace this one through them. The command says when to start it on an empty directory.",
+            $"{lead} the other members accept writes, replace this one through them. The command says when to start "
+            + "it on an empty directory.",
             $"etcdctl member replace {seen.Log?.MemberId ?? Self(seen)?.Id ?? "MEMBER_ID"}"),
+        new("If they do not, rebuild the cluster from the best of them. It shows its plan first.", "etcdctl recover"),
     ];
 
     private static bool IsOnlyMember(DirectoryObservations seen) => seen.Members.Count == 1 && Self(seen) is not null;

@@ -9,6 +9,8 @@ public static class DirectoryDoctor
     private static readonly Func<DirectoryObservations, IEnumerable<RuleResult>>[] Rules =
     [
         ObstacleRules.Obstacles,
+        MachineRules.Owners,
+        MachineRules.FullDisk,
         StateRules.Removed,
         ObstacleRules.DamagedPages,
         StateRules.LogBehind,

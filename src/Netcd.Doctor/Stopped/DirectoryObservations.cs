@@ -35,6 +35,12 @@ public sealed record DirectoryObservations(string DataDirectory, string? WalDire
     /// <summary>Where the listed voters differ from raft's.</summary>
     public IReadOnlyList<string> VoterDifferences { get; init; } = [];
 
+    /// <summary>Null if the member's user is unknown, as when root owns everything.</summary>
+    public ObservedAccess? Access { get; init; }
+
+    /// <summary>The free space of the fuller one of the two directories' disks; null if it is unknown.</summary>
+    public long? FreeBytes { get; init; }
+
     public bool HasTornWrite { get; init; }
 
     /// <summary>Damaged lengths in the log that the start corrects.</summary>

@@ -47,11 +47,15 @@ internal static class ObstacleRules
             ObstacleKind.InUse => Critical(
                 "in-use", "A running member or another program uses this directory.", NotExamined,
                 new("Ask the running cluster instead.", "etcdctl doctor"),
+                new(
+                    "If no member answers, find the process that holds the lock.",
+                    $"lslocks | grep -F {DirectoryAdvice.DatabasePath(seen)}"),
                 new("Or stop the member, and try again.", again)),
             ObstacleKind.Unreadable => Critical(
                 "unreadable", "A file or folder cannot be read.", "The data may be intact, so do not delete it.",
                 new("Check the owners, the modes and the disk.", $"ls -lR {CommandText.Quote(seen.DataDirectory)}"),
                 new("Try again as the user that the member runs as.", again)),
+            ObstacleKind.MissingLog when IsEmpty(seen) => Emptied(seen, obstacle),
             ObstacleKind.MissingLog => Critical(
                 "missing-log", "The write-ahead log is missing.", NoStart,
                 [
@@ -88,6 +92,21 @@ internal static class ObstacleRules
         };
     }
 
+    private static bool IsEmpty(DirectoryObservations seen) =>
+        seen.Database is not { Applied.Index: > 0 } && seen.DatabaseProblems is not [_, ..];
+
+    private static Finding Emptied(DirectoryObservations seen, StartObstacle obstacle) => new(
+        "emptied", Severity.Critical, "The data directory has no data: it was emptied, or its disk is not mounted.")
+    {
+        Evidence = [obstacle.Message],
+        Consequence = "A member that has lost its data cannot take its old place again.",
+        Next =
+        [
+            new("If the data is elsewhere, mount its disk, and try again.", DirectoryAdvice.Etcdutl("doctor", seen)),
+            .. DirectoryAdvice.RecoverFromLog(seen, "If it is lost"),
+        ],
+    };
+
     private static Finding DamagedDatabase(
         DirectoryObservations seen, IReadOnlyList<string> problems, string consequence) =>
         new("damaged-database", Severity.Critical, "The database is damaged.")
@@ -107,7 +126,7 @@ internal static class ObstacleRules
             [] when kind == ObstacleKind.File =>
             [
                 new("If this is a backup, check it.", $"etcdutl check db {path}"),
-                new("To make a data directory of it, restore it.", DirectoryAdvice.Restore(path, seen)),
+                DirectoryAdvice.Restore("If you need a member with its data, restore it", path, seen),
             ],
             [] =>
             [

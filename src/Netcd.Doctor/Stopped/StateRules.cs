@@ -40,9 +40,7 @@ internal static class StateRules
             ? Behind(
                 Severity.Critical,
                 "The member starts, but it skips new entries up to that index, so writes time out.",
-                new Remedy(
-                    "Make a new data directory from the database.",
-                    DirectoryAdvice.Restore($"--skip-hash-check {DirectoryAdvice.DatabasePath(seen)}", seen)))
+                DirectoryAdvice.Restore("Restore the database", DirectoryAdvice.DatabasePath(seen), seen))
             : seen.Members.Count == 0
             ? Behind(
                 Severity.Critical,

@@ -77,8 +77,13 @@ internal static class SwapRules
         yield return new SkippedCheck(
             "refusals that depend on flags",
             "URLs, certificates, tokens, --force-new-cluster, the initial corrupt check");
-        yield return new SkippedCheck(
-            "the machine", "whether the member's user may write these files, and has enough space and memory");
+        if (seen.Access is null)
+        {
+            yield return new SkippedCheck(
+                "the owners of the files", "if the member does not run as root, name its user with --run-as");
+        }
+
+        yield return new SkippedCheck("the machine", "whether it has enough memory");
         if (seen.Started is { IsOnlyVoter: false, IsRemoved: false })
         {
             yield return new SkippedCheck(

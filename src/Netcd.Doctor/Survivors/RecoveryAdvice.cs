@@ -1,3 +1,4 @@
+using Netcd.Doctor.Observed;
 using Netcd.Doctor.Results;
 
 namespace Netcd.Doctor.Survivors;
@@ -30,20 +31,25 @@ public sealed record RecoveryAdvice(string Again, CommandText Commands)
     ];
 
     /// <summary>Returns how all voters start anew from the backup that these flags of <c>etcdutl</c> name.</summary>
-    public static IEnumerable<Remedy> Restore(string condition, Census census, string source)
+    public static IEnumerable<Remedy> Restore(string condition, Census census, string source) =>
+        Restore(condition, census.Members.Select(static one => one.Listed), census.ClusterId, source);
+
+    /// <inheritdoc cref="Restore(string, Census, string)"/>
+    public static IEnumerable<Remedy> Restore(
+        string condition, IEnumerable<ListedMember> members, string clusterId, string source)
     {
-        var voters = census.Members.Where(static one => one.Listed is { IsLearner: false, Name.Length: > 0 }).ToList();
+        var voters = members.Where(static one => one is { IsLearner: false, Name.Length: > 0 }).ToList();
         var cluster = string.Join(
-            ',', voters.SelectMany(static one => one.Listed.PeerUrls.Select(url => $"{one}={url}")));
+            ',', voters.SelectMany(static one => one.PeerUrls.Select(url => $"{one.Name}={url}")));
         return
         [
             new($"{condition}, stop all members, and move their data directories and any wal-dir aside. Then restore "
                 + "each, and start it with its usual settings."),
             .. voters.Select(one => new Remedy(
-                $"On the machine of {one}, {OwnDirectories}:",
-                $"etcdutl restore --data-dir=DIR {source} --name={CommandText.Quote($"{one}")} "
-                + $"--initial-cluster={CommandText.Quote(cluster)} --initial-cluster-token=after-{census.ClusterId} "
-                + $"--initial-advertise-peer-urls={CommandText.Quote(string.Join(',', one.Listed.PeerUrls))}")),
+                $"On the machine of {one.Name}, {OwnDirectories}:",
+                $"etcdutl restore --data-dir=DIR {source} --name={CommandText.Quote(one.Name)} "
+                + $"--initial-cluster={CommandText.Quote(cluster)} --initial-cluster-token=after-{clusterId} "
+                + $"--initial-advertise-peer-urls={CommandText.Quote(string.Join(',', one.PeerUrls))}")),
         ];
     }
 

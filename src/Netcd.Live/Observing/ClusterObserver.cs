@@ -42,13 +42,18 @@ public sealed class ClusterObserver
     {
         lock (_gate)
         {
-            foreach (var url in members.Where(one => one.Id != reached).SelectMany(static one => one.ClientUrls))
+            foreach (var member in members.Where(one => one.Id != reached))
             {
-                var address = EndpointText.Address(url);
-                if (_observers.Count < _examination.Client.Endpoints.Count + AdvertisedUrlsMax
-                    && !_observers.Exists(one => EndpointText.Address(one.Seen.Endpoint) == address))
+                foreach (var url in member.ClientUrls)
                 {
-                    Start(url, isGiven: false);
+                    StartOnce(url, isGuessed: false);
+                }
+
+                // A load balancer may never choose this member, which usually listens beside its peer port too.
+                if (EndpointText.SharesUrls(member, members) && member.PeerUrls is [var peer, ..])
+                {
+                    var scheme = _examination.UsesTls(member.ClientUrls[0]) ? "https" : "http";
+                    StartOnce($"{scheme}://{EndpointText.Host(peer)}:2379", isGuessed: true);
                 }
             }
         }
@@ -94,7 +99,11 @@ public sealed class ClusterObserver
                 await task;
             }
 
-            observations.Endpoints = [.. _observers.Select(static one => one.Seen)];
+            // A guess may have found nothing, or another cluster.
+            var all = _observers.Select(static one => one.Seen).ToList();
+            observations.Endpoints = all.FindAll(one => !one.IsGuessed || (one.Statuses is [var status, ..]
+                && all.Where(static other => !other.IsGuessed).SelectMany(static other => other.Statuses)
+                    .Any(known => known.ClusterId == status.ClusterId)));
             observations.PeerPorts = await Task.WhenAll(_peerPorts.Values);
             return observations;
         }
@@ -112,10 +121,21 @@ public sealed class ClusterObserver
         }
     }
 
-    private void Start(string endpoint, bool isGiven)
+    private void StartOnce(string url, bool isGuessed)
     {
-        var examination = isGiven ? _examination : _examination.ForAdvertised(endpoint);
-        var observer = new EndpointObserver(endpoint, isGiven, examination, this);
+        if (_observers.Count < _examination.Client.Endpoints.Count + AdvertisedUrlsMax
+            && !_observers.Exists(one => EndpointText.Address(one.Seen.Endpoint) == EndpointText.Address(url)))
+        {
+            Start(url, isGiven: false, isGuessed);
+        }
+    }
+
+    private void Start(string endpoint, bool isGiven, bool isGuessed = false)
+    {
+        var examination = isGiven ? _examination
+            : isGuessed ? _examination.WithoutPassword()
+            : _examination.ForAdvertised(endpoint);
+        var observer = new EndpointObserver(endpoint, isGiven, examination, this) { Seen = { IsGuessed = isGuessed } };
         _observers.Add(observer);
         observer.Start();
         _tasks.Enqueue(observer.Run);

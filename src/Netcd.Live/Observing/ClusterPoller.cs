@@ -50,6 +50,7 @@ public sealed class ClusterPoller : IAsyncDisposable
     private static async Task CloseAsync(PolledEndpoint endpoint)
     {
         endpoint.Web.Dispose();
+        endpoint.Elsewhere.Dispose();
         await endpoint.Line.DisposeAsync();
     }
 
@@ -58,7 +59,7 @@ public sealed class ClusterPoller : IAsyncDisposable
         var examination = isGiven ? _examination : _examination.ForAdvertised(endpoint);
         return new PolledEndpoint(
             endpoint, isGiven, new MemberLine(endpoint, examination.Client),
-            new WebLine(endpoint, examination, trustsAll: false));
+            new WebLine(endpoint, examination, trustsAll: false), new MetricsLine(endpoint, examination));
     }
 
     // Opens the URLs of members whose metrics no given endpoint has, and closes those that no member has any more.
@@ -73,7 +74,7 @@ public sealed class ClusterPoller : IAsyncDisposable
         }
 
         var reached = seen.SelectMany(static one => one.Metrics)
-            .Select(static page => page.Info(MetricNames.ServerId, "server_id")).ToHashSet(StringComparer.Ordinal);
+            .Select(static page => page.MemberId()).ToHashSet(StringComparer.Ordinal);
         List<PolledEndpoint> added =
         [
             .. members.Where(one => !reached.Contains(one.Id)).SelectMany(static one => one.ClientUrls)
@@ -96,7 +97,10 @@ public sealed class ClusterPoller : IAsyncDisposable
             static (client, token) => client.Cluster.MemberListAsync(isLinearizable: false, token), deadline);
         var (page, _) = await endpoint.Web.GetAsync("/metrics", deadline);
         var metrics = page is { Status: 200 } ? MetricsSample.Parse(page.Body, clock.Seconds) : null;
-        metrics = metrics?.Info(MetricNames.ServerId, "server_id") is { Length: > 0 } ? metrics : null;
+        metrics = metrics?.MemberId() is { Length: > 0 } ? metrics
+            : status?.Header is { } header
+                ? await endpoint.Elsewhere.ReadAsync(StatusReader.Hex(header.MemberId), deadline)
+            : null;
         var earlier = clock.Seconds - endpoint.Page?.At <= PageAgeSecondsMax ? endpoint.Page : null;
         endpoint.Page = metrics;
         var sample = status is not null ? StatusReader.Read(status, clock.Seconds)
@@ -117,7 +121,8 @@ public sealed class ClusterPoller : IAsyncDisposable
         };
     }
 
-    private sealed record PolledEndpoint(string Endpoint, bool IsGiven, MemberLine Line, WebLine Web)
+    private sealed record PolledEndpoint(
+        string Endpoint, bool IsGiven, MemberLine Line, WebLine Web, MetricsLine Elsewhere)
     {
         public MetricsSample? Page { get; set; }
     }

@@ -1,5 +1,6 @@
 using Netcd.Client;
 using Netcd.Doctor.Observed;
+using Netcd.Doctor.Results;
 using Netcd.Live.Clients;
 using Order = Netcd.Proto.Insight.ClientsRequest.Types.Order;
 
@@ -19,10 +20,14 @@ internal sealed class EndpointObserver(string endpoint, bool isGiven, Examinatio
     private const double ClientSampleSecondsMax = 10;
     private const int ClientsMax = 3;
 
+    // A member that was given less time is not called silent.
+    private const double PatienceSecondsMin = 1;
+
     private const string UsualClientPort = ":2379";
     private const string UsualPeerPort = ":2380";
 
     private readonly WebLine _web = new(endpoint, examination, trustsAll: false);
+    private readonly MetricsLine _elsewhere = new(endpoint, examination);
     private readonly ExaminationClock _clock = examination.Clock;
     private readonly TaskCompletionSource _firstRound = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
@@ -48,12 +53,13 @@ internal sealed class EndpointObserver(string endpoint, bool isGiven, Examinatio
     public async ValueTask DisposeAsync()
     {
         _web.Dispose();
+        _elsewhere.Dispose();
         await Line.DisposeAsync();
     }
 
     private async Task RunAsync()
     {
-        var guessing = GuessPeerPortAsync();
+        var guessing = Task.WhenAll(GuessPeerPortAsync(), ExamineSilenceAsync());
         await AskAsync();
         _firstRound.SetResult();
         if (Seen.Failure?.Kind == FailureKind.WrongPort)
@@ -64,7 +70,7 @@ internal sealed class EndpointObserver(string endpoint, bool isGiven, Examinatio
         if (Seen.Statuses is [var status])
         {
             var end = _clock.EndOfSample();
-            var listing = ListClientsAsync(end - _clock.Seconds);
+            var listing = Task.WhenAll(ListClientsAsync(end - _clock.Seconds), TryGatewayAsync(status));
             await (status.IsLearner ? Task.CompletedTask : TimeCallsAsync(status));
             await _clock.PauseAsync(end - _clock.Seconds);
             await (status.HasLeader ? WaitForElectionAsync() : Task.CompletedTask);
@@ -86,6 +92,16 @@ internal sealed class EndpointObserver(string endpoint, bool isGiven, Examinatio
             _clock.LastRound)));
         (Seen.Clients, Seen.Writers, Seen.Laggards) =
             (answers[0].Answer?.Clients, answers[1].Answer?.Clients, answers[2].Answer?.Clients);
+    }
+
+    private async Task TryGatewayAsync(StatusSample status)
+    {
+        if (Seen is { Clock: not null, IsProxy: false } && !status.IsLearner)
+        {
+            using var guess = _clock.LimitGuess();
+            var (page, _) = await _web.SendAsync("/v3/maintenance/status", "{}", guess.Token);
+            Seen.GatewayStatus = page?.Status;
+        }
     }
 
     // An election that happens to run at the end of the sample is no lost quorum.
@@ -110,42 +126,76 @@ internal sealed class EndpointObserver(string endpoint, bool isGiven, Examinatio
         }
     }
 
+    // What the rest of the host tells about a port that is slow to answer.
+    private async Task ExamineSilenceAsync()
+    {
+        await FirstRound.WaitAsync(_clock.Halfway).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        if (Seen is { Statuses: [], Metrics: [], IsGuessed: false, Failure: null or { Kind: FailureKind.Refused } })
+        {
+            using var nearby = new MetricsLine(endpoint, examination);
+            var page = nearby.ReadAsync(memberId: null, _clock.LastRound);
+            Seen.Connects = Seen.Failure is null && await PortIdentity.ConnectsAsync(endpoint, _clock.LastRound);
+            Seen.NearbyMetrics = await page;
+        }
+    }
+
+    // The other members must get their whole time, even if this one is slow with its other answers.
+    private async Task<IReadOnlyList<ListedMember>> ListAsync(bool isFirst, CancellationToken loginDeadline)
+    {
+        var (list, _) = await Line.AskAsync(
+            static (client, token) => client.Cluster.MemberListAsync(isLinearizable: false, token),
+            _clock.Deadline,
+            loginDeadline);
+
+        // A gRPC proxy lists itself, without an ID.
+        Seen.IsProxy |= list?.Members.Any(static member => member.ID == 0) == true;
+        if (list is null || Seen.IsProxy)
+        {
+            return [];
+        }
+
+        Seen.MemberLists = [.. Seen.MemberLists, [.. list.Members.Select(StatusReader.Read)]];
+        var members = isFirst && !Seen.IsGuessed ? Seen.MemberLists[0] : [];
+        cluster.Discover(members, reached: StatusReader.Hex(list.Header?.MemberId ?? 0));
+        return members;
+    }
+
     private async Task AskAsync()
     {
         var isFirst = Seen.Statuses.Count == 0;
 
         // A login without a quorum, or a page that hangs, must leave time for the later questions.
         var soon = isFirst ? _clock.Halfway : _clock.Deadline;
-        var listing = Line.AskAsync(
-            static (client, token) => client.Cluster.MemberListAsync(isLinearizable: false, token),
-            _clock.Deadline,
-            soon);
+        var listing = ListAsync(isFirst, soon);
         var scraping = ScrapeAsync(identifies: isFirst, soon);
+        var sent = _clock.Seconds;
         var (status, failure) = await Line.AskAsync(
             static (client, token) => client.Maintenance.StatusAsync(null, token), _clock.Deadline, soon);
-        var sample = status is null ? null : StatusReader.Read(status, _clock.Seconds);
-        var (list, _) = await listing;
-
-        // A gRPC proxy lists itself, without an ID.
-        Seen.IsProxy |= list?.Members.Any(static member => member.ID == 0) == true;
-        if (list is not null && !Seen.IsProxy)
+        var waited = _clock.Seconds - sent;
+        var sample = status is null ? null : StatusReader.Read(status, _clock.Seconds) with { SentAt = sent };
+        var members = await listing;
+        var (metrics, identity) = await scraping;
+        using var guess = _clock.LimitGuess();
+        if (metrics is null && (sample is not null || failure?.Kind == FailureKind.Denied)
+            && (isFirst || Seen.Metrics.Count > 0)
+            && await _elsewhere.ReadAsync(sample?.MemberId, isFirst ? guess.Token : soon) is { } found)
         {
-            Seen.MemberLists = [.. Seen.MemberLists, [.. list.Members.Select(StatusReader.Read)]];
+            (metrics, Seen.Metrics, Seen.MetricsFailure) = (found, [.. Seen.Metrics, found], null);
         }
 
-        IReadOnlyList<ListedMember> members = isFirst && Seen.MemberLists is [var first] ? first : [];
-        cluster.Discover(members, reached: sample?.MemberId);
-        var (metrics, identity) = await scraping;
-
         // A proxy or a load balancer shows other metrics, so the member is asked at its own URL too.
-        cluster.Discover(members, reached: metrics?.Info(MetricNames.ServerId, "server_id"));
+        cluster.Discover(members, reached: metrics?.MemberId());
         if (failure?.Kind == FailureKind.Denied && metrics is not null)
         {
             var (health, _) = await _web.GetAsync("/health?serializable=true", _clock.Deadline);
             sample = StatusReader.Read(metrics, health);
         }
 
-        Seen.Failure = isFirst ? Explain(failure, identity) : Excuse(failure);
+        var isLate = failure?.Kind == FailureKind.Silent && !isGiven
+            && waited < Math.Min(PatienceSecondsMin, examination.Options.Timeout.TotalSeconds / 4);
+        Seen.Failure = !isFirst ? Excuse(failure, waited)
+            : isLate ? new(FailureKind.AskedLate, $"it had only {Phrases.Duration(waited)} to answer")
+            : Explain(failure, identity);
         Seen.Statuses = sample is null ? Seen.Statuses : [.. Seen.Statuses, sample];
     }
 
@@ -158,16 +208,18 @@ internal sealed class EndpointObserver(string endpoint, bool isGiven, Examinatio
             _ => failure,
         };
 
-    // If the first answer was slow, the second may have had too little time.
-    private ProbeFailure? Excuse(ProbeFailure? failure) =>
-        failure?.Kind == FailureKind.Silent && Seen.Statuses[0].At > _clock.LastRoundSeconds ? null : failure;
+    // The second question may have had less time than the first one took.
+    private ProbeFailure? Excuse(ProbeFailure? failure, double waited) => failure?.Kind == FailureKind.Silent
+        && Seen.Statuses[0] is var first && (first.At - first.SentAt > waited / 2 || first.At > _clock.LastRoundSeconds)
+            ? null
+            : failure;
 
     private async Task<(MetricsSample? Metrics, ProbeFailure? Identity)> ScrapeAsync(
         bool identifies, CancellationToken deadline)
     {
         var (page, failure) = await _web.GetAsync("/metrics", deadline);
         var metrics = page is { Status: 200 } ? MetricsSample.Parse(page.Body, _clock.Seconds) : null;
-        if (page is not null && metrics?.Info(MetricNames.ServerId, "server_id") is { Length: > 0 })
+        if (page is not null && metrics?.MemberId() is { Length: > 0 })
         {
             Seen.Metrics = [.. Seen.Metrics, metrics];
             Seen.Clock =

@@ -11,6 +11,9 @@ internal sealed record Examination(EtcdClientOptions Client, ObserverOptions Opt
 
     /// <summary>A member may advertise a URL without TLS. A user who chose TLS wants no password sent there.</summary>
     public Examination ForAdvertised(string endpoint) => !UsesTls(endpoint) && Client.Endpoints.All(UsesTls)
-        ? this with { Client = Client with { Username = null, Password = null, Token = null } }
+        ? WithoutPassword()
         : this;
+
+    public Examination WithoutPassword() =>
+        this with { Client = Client with { Username = null, Password = null, Token = null } };
 }

@@ -9,6 +9,7 @@ internal sealed class ExaminationClock : IDisposable
 
     private readonly TimeProvider _time;
     private readonly long _began;
+    private readonly TimeSpan _guessTime;
     private readonly List<CancellationTokenSource> _sources = [];
 
     public ExaminationClock(ObserverOptions options, TimeProvider time, CancellationToken cancellation)
@@ -22,6 +23,7 @@ internal sealed class ExaminationClock : IDisposable
 
         _time = time;
         _began = time.GetTimestamp();
+        _guessTime = options.Timeout / 4;
         Start = time.GetUtcNow();
         SampleSeconds = options.Sample.TotalSeconds;
         var rest = options.Timeout - options.Sample;
@@ -54,6 +56,14 @@ internal sealed class ExaminationClock : IDisposable
 
     /// <summary>Ends all questions.</summary>
     public CancellationToken Deadline { get; }
+
+    /// <summary>Ends a question that is sent now and may get no answer, before it uses up the sample.</summary>
+    public CancellationTokenSource LimitGuess()
+    {
+        var limit = CancellationTokenSource.CreateLinkedTokenSource(LastRound);
+        limit.CancelAfter(_guessTime);
+        return limit;
+    }
 
     /// <summary>Returns when a sample ends that begins now. One that begins late still gets most of its time.</summary>
     public double EndOfSample() => Math.Max(SampleSeconds, Seconds + (SampleSeconds * LateSampleShare));

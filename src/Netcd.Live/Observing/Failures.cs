@@ -44,6 +44,8 @@ internal static class Failures
         OperationCanceledException or EtcdException { Code: StatusCode.DeadlineExceeded } =>
             Make(FailureKind.Silent, "no answer in time"),
         EtcdException problem when IsDenial(problem) => Make(FailureKind.Denied, problem.Description),
+        EtcdException { Code: StatusCode.DataLoss } problem when !problem.Is(EtcdErrors.Corrupt) =>
+            Make(FailureKind.Damaged, problem.Description),
         EtcdException { Code: StatusCode.Unimplemented } problem
             when problem.Description.Contains("service", StringComparison.Ordinal) =>
             Make(FailureKind.NotEtcd, $"a gRPC server answers: {problem.Description}"),

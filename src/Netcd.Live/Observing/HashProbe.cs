@@ -12,6 +12,8 @@ internal sealed class HashProbe(Examination examination)
     // netcd goes on serving, so only the deadline limits it.
     private const long NetcdBytesMax = 500_000_000;
 
+    private const long ReadBytesMax = 32_000_000;
+
     private long? _revision;
 
     /// <summary>
@@ -19,7 +21,8 @@ internal sealed class HashProbe(Examination examination)
     /// </summary>
     public async Task RunAsync(IReadOnlyList<(EndpointObserver Observer, StatusSample Status)> members)
     {
-        if (members.Count < 2)
+        // A hash also reads every page. netcd reports damage, but Go's etcd would exit, so alone it is not asked.
+        if (members.Count == 0 || (members is [var (only, _)] && !IsAloneNetcd(only.Seen)))
         {
             return;
         }
@@ -40,12 +43,40 @@ internal sealed class HashProbe(Examination examination)
             await Task.WhenAll(members.Select(static one => one.Observer.Run));
         }
 
-        var unasked = members.Where(static one => one.Observer.Seen is { Hash: null, HashFailure: null });
-        foreach (var turn in unasked.Chunk(pauses ? 1 : members.Count))
+        var unasked = members
+            .Where(static one => one.Observer.Seen is { Hash: null, Checksum: null, HashFailure: null })
+            .ToLookup(static one => one.Status.IsLearner);
+        foreach (var turn in unasked[false].Chunk(pauses ? 1 : members.Count))
         {
             await Task.WhenAll(turn.Select(one => HashAsync(one.Observer)));
         }
+
+        if (unasked[true].Any())
+        {
+            var voter = members.Select(static one => one.Observer).FirstOrDefault(one => one.Seen.Hash is not null);
+            await CompareLearnersAsync([.. unasked[true].Select(static one => one.Observer)], voter, bytes, revision);
+        }
     }
+
+    private async Task CompareLearnersAsync(
+        List<EndpointObserver> learners, EndpointObserver? voter, long bytes, long revision)
+    {
+        if (bytes > ReadBytesMax && !examination.Options.HashesLargeStores)
+        {
+            learners.ForEach(one => one.Seen.HashFailure = new ProbeFailure(
+                FailureKind.TooCostly, $"the store has {Phrases.Bytes(bytes)}, and a learner must send all of it"));
+        }
+        else if (voter is not null)
+        {
+            var deadline = examination.Clock.Deadline;
+            var expected = ChecksumProbe.RunAsync(voter.Line, revision, deadline);
+            await Task.WhenAll(learners.Select(async one => (one.Seen.Checksum, one.Seen.HashFailure) =
+                await ChecksumProbe.RunAsync(one.Line, revision, deadline)));
+            voter.Seen.Checksum = (await expected).Checksum;
+        }
+    }
+
+    private static bool IsAloneNetcd(EndpointObservation seen) => seen.MemberLists is [[_], ..] && IsNetcd(seen);
 
     private static bool IsNetcd(EndpointObservation seen) =>
         seen.Metrics is [var page, ..] && page.Series(MetricNames.LoopSteps).Any();

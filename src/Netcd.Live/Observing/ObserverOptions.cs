@@ -14,6 +14,9 @@ public sealed record ObserverOptions
     /// </summary>
     public bool HashesLargeStores { get; init; }
 
+    /// <summary>Where to look for metrics that a client port does not serve; null to look nowhere else.</summary>
+    public MetricsAddresses? Metrics { get; init; }
+
     /// <summary>Returns the value of a variable, for the settings of a proxy.</summary>
     public Func<string, string?> Environment { get; init; } = static _ => null;
 }

@@ -1,3 +1,5 @@
+using System.Net.Sockets;
+using Netcd.Client.Endpoints;
 using Netcd.Doctor.Observed;
 
 namespace Netcd.Live.Observing;
@@ -42,6 +44,22 @@ internal static class PortIdentity
         return page.Status is >= 502 and <= 504
             ? new ProbeFailure(FailureKind.Other, $"a proxy answers with HTTP status {page.Status}")
             : Foreign(page);
+    }
+
+    /// <summary>Whether the TCP handshake succeeds, which it does even if the program takes no connections.</summary>
+    public static async Task<bool> ConnectsAsync(string endpoint, CancellationToken deadline)
+    {
+        try
+        {
+            var url = WebAddress.Of(endpoint, hasTls: false, "/");
+            using var socket = new Socket(SocketType.Stream, ProtocolType.Tcp);
+            await socket.ConnectAsync(url.IdnHost, url.Port, deadline);
+            return true;
+        }
+        catch (Exception problem) when (Failures.IsExpected(problem) || problem is ArgumentException)
+        {
+            return false;
+        }
     }
 
     private static ProbeFailure Foreign(WebPage page) => Failures.Make(

@@ -37,7 +37,7 @@ internal static class StatusReader
         return new StatusSample
         {
             At = metrics.At,
-            MemberId = metrics.Info(MetricNames.ServerId, "server_id"),
+            MemberId = metrics.MemberId(),
             Version = metrics.Info(MetricNames.Version, "server_version"),
             HasLeader = Number(MetricNames.HasLeader) == 1,
             IsLeader = Number(MetricNames.IsLeader) == 1,

@@ -41,13 +41,22 @@ internal sealed class WebLine : IDisposable
     public SeenCertificate? Certificate { get; private set; }
 
     /// <summary>Returns the page, whatever its status, or why there is none.</summary>
-    public async Task<(WebPage? Page, ProbeFailure? Failure)> GetAsync(string path, CancellationToken cancellation)
+    public Task<(WebPage? Page, ProbeFailure? Failure)> GetAsync(string path, CancellationToken cancellation) =>
+        SendAsync(path, json: null, cancellation);
+
+    /// <summary>Does the same, but posts a body unless that is null.</summary>
+    public async Task<(WebPage? Page, ProbeFailure? Failure)> SendAsync(
+        string path, string? json, CancellationToken cancellation)
     {
         try
         {
             var sent = _clock.Now;
-            using var answer = await _client.Value.GetAsync(
-                UrlOf(path), HttpCompletionOption.ResponseHeadersRead, cancellation);
+            using var request = new HttpRequestMessage(json is null ? HttpMethod.Get : HttpMethod.Post, UrlOf(path))
+            {
+                Content = json is null ? null : new StringContent(json),
+            };
+            using var answer = await _client.Value.SendAsync(
+                request, HttpCompletionOption.ResponseHeadersRead, cancellation);
             var received = _clock.Now;
             await answer.Content.LoadIntoBufferAsync(BodyBytesMax, cancellation);
             var body = Encoding.UTF8.GetString(await answer.Content.ReadAsByteArrayAsync(cancellation));

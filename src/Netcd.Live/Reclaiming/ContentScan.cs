@@ -80,7 +80,8 @@ internal sealed class ContentScan(MemberLinks links, MemberSpace member, Reclaim
         }
 
         if ((revisions > GoRevisionsMax || member.InUseBytes > GoBytesMax)
-            && !(await links.MetricsAsync(member.Endpoint, deadline)).Contains("\nnetcd_", StringComparison.Ordinal))
+            && !(await links.MetricsAsync(member.Endpoint, member.Id, deadline))
+                .Contains("\nnetcd_", StringComparison.Ordinal))
         {
             _found = _found with
             {

@@ -1,3 +1,5 @@
+using Netcd.Live.Observing;
+
 namespace Netcd.Live.Reclaiming;
 
 /// <summary>The settings of a <see cref="Reclaimer"/>.</summary>
@@ -20,6 +22,9 @@ public sealed record ReclaimOptions
 
     /// <summary>Whether to keep the whole history.</summary>
     public bool OnlyDefragments { get; init; }
+
+    /// <summary>Where to look for the quota if neither the status nor the client port has it.</summary>
+    public MetricsAddresses Metrics { get; init; } = MetricsAddresses.Usual;
 
     /// <summary>Returns the value of a variable, for the settings of a proxy.</summary>
     public Func<string, string?> Environment { get; init; } = static _ => null;

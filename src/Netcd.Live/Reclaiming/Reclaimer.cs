@@ -10,7 +10,10 @@ namespace Netcd.Live.Reclaiming;
 /// <param name="options">The time limits, and the history to keep.</param>
 public sealed class Reclaimer(EtcdClientOptions client, ReclaimOptions options) : IAsyncDisposable
 {
-    private readonly MemberLinks _links = new(client, options.Timeout, options.Environment);
+    private readonly MemberLinks _links = new(client, options.Timeout, options.Environment)
+    {
+        Metrics = options.Metrics,
+    };
 
     /// <summary>Examines the cluster, and changes nothing.</summary>
     /// <param name="report">Receives a sentence before work that may take long.</param>

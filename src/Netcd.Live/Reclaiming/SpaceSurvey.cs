@@ -135,7 +135,7 @@ internal sealed class SpaceSurvey(MemberLinks links)
                 Revision = status.Header.Revision,
                 QuotaBytes = status.DbSizeQuota != 0 ? status.DbSizeQuota
                     : member.QuotaBytes != 0 ? member.QuotaBytes
-                    : MemberLinks.Gauge(await links.MetricsAsync(endpoint, cancellation), QuotaMetric),
+                    : MemberLinks.Gauge(await links.MetricsAsync(endpoint, member.Id, cancellation), QuotaMetric),
             };
         }
         catch (Exception problem) when (MemberLinks.IsFailure(problem))

@@ -14,11 +14,15 @@ public static class DirectoryObserver
     /// <param name="tools">The progress callback, and how long to wait for a member's lock.</param>
     /// <param name="dataDirectory">The value of the member's --data-dir.</param>
     /// <param name="walDirectory">The value of its --wal-dir; empty for none.</param>
-    public static DirectoryObservations Observe(OfflineTools tools, string dataDirectory, string walDirectory)
+    /// <param name="user">The name or number of the user that the member runs as; empty if it is unknown.</param>
+    /// <exception cref="OfflineException">There is no such user.</exception>
+    public static DirectoryObservations Observe(
+        OfflineTools tools, string dataDirectory, string walDirectory, string user = "")
     {
         var seen = new DirectoryObservations(
             Absolute(dataDirectory), walDirectory.Length > 0 ? Absolute(walDirectory) : null);
         var layout = new DataLayout(seen.DataDirectory, seen.WalDirectory);
+        var number = FileAccessCheck.NumberOf(user);
         try
         {
             using var disk = new TrialDisk(progress: null);
@@ -26,6 +30,8 @@ public static class DirectoryObserver
             {
                 return elsewhere;
             }
+
+            seen = seen with { Access = FileAccessCheck.Run(seen, number), FreeBytes = FreeBytesOf(seen) };
 
             // A member that starts in the meantime waits for this lock, so all steps see the same files.
             using var held = LockWait.Run(tools.LockTimeout, () => Lock(disk, layout.Database));
@@ -43,6 +49,9 @@ public static class DirectoryObserver
 
     private static string Absolute(string path) =>
         Path.TrimEndingDirectorySeparator(Path.GetFullPath(SystemPath.Of(path)));
+
+    private static long? FreeBytesOf(DirectoryObservations seen) => new[] { seen.DataDirectory, seen.WalDirectory }
+        .OfType<string>().Where(Directory.Exists).Min(static path => (long?)RealDisk.Instance.FreeBytes(path));
 
     private static IDiskFile? Lock(TrialDisk disk, string database)
     {

@@ -55,6 +55,13 @@ internal static class StoredFacts
                 seen = seen with { Members = Listed(stored.Members), ClusterVersion = stored.Version };
             }
         });
+        UnlessDamaged(layout, () =>
+        {
+            if (seen is { Started: null, Members.Count: 0, Log: not null })
+            {
+                seen = seen with { Members = MembersInLog(disk, layout) };
+            }
+        });
         return seen;
     }
 
@@ -63,6 +70,21 @@ internal static class StoredFacts
         .. members.Select(static member =>
             new ListedMember($"{member.Id}", member.Name, member.PeerUrls, member.ClientUrls, member.IsLearner)),
     ];
+
+    // Without a database, only the log tells the name and the peer URLs that a restore must keep.
+    private static List<ListedMember> MembersInLog(IDisk disk, DataLayout layout)
+    {
+        var snapshots = new SnapshotDirectory(disk, layout.Snapshots);
+        var start = StartingPoint.Find(disk, layout.Wal, layout.Database, snapshots, static _ => { });
+        var log = WriteAheadLog.Read(disk, layout.Wal, start.Record);
+        var history = MembershipHistory.Follow(start, log, DatabaseOutline.Empty);
+        foreach (var entry in log.Entries.Where(entry => entry.Index <= log.State.Commit))
+        {
+            history.Predict(entry, learnersMax: int.MaxValue);
+        }
+
+        return Listed(history.View.Members);
+    }
 
     private static LogPosition PositionOf(LogIndex index, WalSnapshot start, IReadOnlyList<Entry> entries)
     {

@@ -30,6 +30,7 @@ internal static class DirectoryDoctorCommand
         };
         command.Flags.String("data-dir", "", "Required. The data directory of a stopped member.");
         command.Flags.String("wal-dir", "", "The member's --wal-dir, if it has one.");
+        command.Flags.String("run-as", "", "The user that the member runs as (default: an owner of its files).");
         return command;
     }
 
@@ -55,7 +56,8 @@ internal static class DirectoryDoctorCommand
             await OfflineWork.RunAsync(invocation, tools => observed = DirectoryObserver.Observe(
                 invocation.Changed("timeout") ? tools : tools with { LockTimeout = LockTimeout },
                 directory,
-                invocation.Text("wal-dir")));
+                invocation.Text("wal-dir"),
+                invocation.Text("run-as")));
             return observed;
         });
         DiagnosisOutput.Print(report, DirectoryDoctor.Judge(seen));

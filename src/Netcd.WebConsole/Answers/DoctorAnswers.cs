@@ -22,9 +22,10 @@ internal static class DoctorAnswers
         Age,
         async () =>
         {
-            var options = new ObserverOptions { Environment = source.Environment };
+            var options = new ObserverOptions { Environment = source.Environment, Metrics = source.Metrics };
             var seen = await ClusterObserver.ObserveAsync(source.Options, options, question.Cancellation);
-            return (Json(ClusterDoctor.Judge(seen, source.Commands)), source.Command(new ShellLine("doctor")));
+            var line = new ShellLine("doctor").Flag("--accept", string.Join(',', source.Accepted));
+            return (Json(ClusterDoctor.Judge(seen, source.Commands, source.Accepted)), source.Command(line));
         },
         source.Examinations);
 

@@ -83,7 +83,10 @@ internal sealed class PulseAnswers : IAsyncDisposable
     {
         _poller ??= new ClusterPoller(
             source.Options,
-            new ObserverOptions { Sample = Patience / 2, Timeout = Patience, Environment = source.Environment });
+            new ObserverOptions
+            {
+                Sample = Patience / 2, Timeout = Patience, Environment = source.Environment, Metrics = source.Metrics,
+            });
         var seen = await _poller.PollAsync(cancellation);
         _points.Add((seen.Time, ClusterGauges.Of(seen, _points is [.., var last] ? last.Gauges.Members : [])));
         _points.RemoveRange(

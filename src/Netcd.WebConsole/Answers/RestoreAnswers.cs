@@ -122,6 +122,11 @@ internal sealed class RestoreAnswers(Question question, ClusterSource cluster)
             }
         }
 
+        if (dry.LeaseNote is { } note)
+        {
+            Note(note);
+        }
+
         // The plan has the objects. The values of other keys are read again, because they may not fit into memory.
         return async () =>
         {

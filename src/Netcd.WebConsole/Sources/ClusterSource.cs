@@ -30,6 +30,12 @@ public sealed class ClusterSource(
     /// <summary>Whether pages may bring keys back.</summary>
     public bool AllowsWrites { get; init; }
 
+    /// <summary>The rules of <c>doctor</c> whose warnings count as notes.</summary>
+    public IReadOnlyList<string> Accepted { get; init; } = [];
+
+    /// <summary>Where to look for metrics that a client port does not serve.</summary>
+    public MetricsAddresses Metrics { get; init; } = MetricsAddresses.Usual;
+
     /// <summary>A backup of the cluster, for the time machine; null if there is none. It is disposed here.</summary>
     public FileSource? Backup { get; init; }
 

@@ -42,7 +42,7 @@ public sealed class DoctorQuorumTests
         var run = await DoctorRun.AtAsync($"{first.ClientUrl},{first.PeerUrl}");
 
         // Go's etcd serves gRPC on its peer port too.
-        run.Names(2, "no-quorum", "m2 and m3 do not answer", kind == "Go" ? "m1 has no leader" : "m1 answers its peers");
+        run.Names(2, "no-quorum", "m2 and m3 do not answer", kind == "Go" ? "m1 has no leader" : "m1 answers at its peer port");
     }
 
     [Theory]

@@ -106,7 +106,8 @@ public sealed class DirectoryRuleTests
     {
         var next = DirectoryDoctor.Judge(Refused(ObstacleKind.DamagedLog)).Findings[0].Next;
         Assert.Equal("etcdctl member replace a1", next[0].Command);
-        Assert.Contains("--skip-hash-check '/var/my data/member/snap/db'", next[^1].Command, StringComparison.Ordinal);
+        Assert.Equal("etcdctl recover", next[1].Command);
+        Assert.StartsWith("etcdutl restore --from='/var/my data/member/snap/db' ", next[^1].Command, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -117,7 +118,7 @@ public sealed class DirectoryRuleTests
     public void The_only_member_is_restored_and_not_removed()
     {
         var next = DirectoryDoctor.Judge(Refused(ObstacleKind.MissingDatabase) with { Members = [Self] }).Findings[0].Next;
-        Assert.StartsWith("etcdutl snapshot restore BACKUP ", Assert.Single(next).Command, StringComparison.Ordinal);
+        Assert.StartsWith("etcdutl restore --from=BACKUP ", Assert.Single(next).Command, StringComparison.Ordinal);
     }
 
     [Theory]
@@ -126,9 +127,15 @@ public sealed class DirectoryRuleTests
     public void The_sound_database_of_the_only_member_is_preferred_to_a_backup(ObstacleKind kind)
     {
         var next = DirectoryDoctor.Judge(Refused(kind) with { Members = [Self], Log = null }).Findings[0].Next;
-        Assert.Matches("--skip-hash-check .* --initial-advertise-peer-urls=http://a:2380$", next[^1].Command);
+        Assert.Matches("^etcdutl restore --from=.*/db' .* --initial-advertise-peer-urls=http://a:2380$", next[^1].Command);
         Assert.DoesNotMatch("BACKUP|member re", string.Join('\n', next.Select(static step => step.Command)));
     }
+
+    [Fact]
+    public void A_restore_never_falls_back_to_the_default_name_or_the_default_place_of_the_log() => Assert.Equal(
+        "etcdutl restore --from=BACKUP --data-dir=NEW_DIRECTORY --wal-dir=NEW_WAL_DIRECTORY --name=NAME "
+        + "--initial-cluster=NAME=PEER_URL --initial-advertise-peer-urls=PEER_URL",
+        DirectoryDoctor.Judge(Refused(ObstacleKind.DamagedDatabase) with { Members = [], WalDirectory = "/wal" }).Findings[0].Next[^1].Command);
 
     private static DirectoryObservations Refused(ObstacleKind kind) =>
         Healthy with { Started = null, Obstacles = [new StartObstacle(kind, "the error")] };

@@ -92,7 +92,7 @@ def listens_on_loopback(checkup):
 
 
 @incident(r"(?i)gateway|JSON API|/v3\b", source="https://github.com/patroni/patroni/issues/3630", server="go",
-          flags=("--enable-grpc-gateway=false",))
+          flags=("--enable-grpc-gateway=false",), known_miss="it is only a note, because many clusters need no gateway")
 def gateway_off(checkup):
     """The JSON gateway is off, so etcdctl works while Patroni gets 404."""
     need(until(lambda: all(post(checkup, one, "/v3/cluster/member/list") == "404" for one in checkup.machines)),

@@ -21,6 +21,8 @@ internal static class ClusterConsole
     {
         var command = ConsoleCommand.Create(Subject, RunAsync);
         command.Flags.Bool(WriteFlag, false, "Let the time machine write deleted keys back");
+        AcceptFlag.AddTo(command.Flags);
+        MetricsFlag.AddTo(command.Flags);
         return command;
     }
 
@@ -51,6 +53,8 @@ internal static class ClusterConsole
         var (options, objects) = (await session.CheckedOptionsAsync(), ConsoleCommand.ReadObjectSettings(invocation));
         return new ClusterSource(options, session.CommandTimeout, ConnectionFlags.Read(invocation), objects)
         {
+            Accepted = AcceptFlag.Read(invocation),
+            Metrics = MetricsFlag.Read(invocation),
             AllowsWrites = invocation.Bool(WriteFlag),
             Backup = RestoreRun.HasSource(invocation) ? await ConsoleCommand.OpenFilesAsync(invocation, objects) : null,
             Environment = invocation.Console.Environment.GetValueOrDefault,

@@ -27,6 +27,11 @@ internal static class ConnectionFlags
             IsFlag(GlobalFlags.Endpoints)
                 ? string.Join(',', invocation.List(GlobalFlags.Endpoints).Select(EndpointText.WithoutCredentials))
                 : null,
-            IsVariable(GlobalFlags.Endpoints));
+            IsVariable(GlobalFlags.Endpoints))
+        {
+            MetricsUrls = invocation.Command.Flags.Find(MetricsFlag.Name) is not null && IsFlag(MetricsFlag.Name)
+                ? string.Join(',', invocation.List(MetricsFlag.Name))
+                : null,
+        };
     }
 }

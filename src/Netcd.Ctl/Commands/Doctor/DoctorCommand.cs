@@ -48,6 +48,8 @@ internal static class DoctorCommand
         command.Flags.Duration(SampleFlag, UsualSample, "How long to watch the members. More extends the deadline");
         command.Flags.String(SaveFlag, "", "Write the observations to this file, without values or credentials");
         command.Flags.String(FromFlag, "", "Judge the observations in this file instead of a cluster");
+        AcceptFlag.AddTo(command.Flags);
+        MetricsFlag.AddTo(command.Flags);
         return command;
     }
 
@@ -70,7 +72,8 @@ internal static class DoctorCommand
 
     private static async Task JudgeFileAsync(Invocation invocation)
     {
-        if (Array.Find([BackupFlag, HashesFlag, SampleFlag, SaveFlag], invocation.Changed) is { } flag)
+        string[] forClusters = [BackupFlag, HashesFlag, SampleFlag, SaveFlag, MetricsFlag.Name];
+        if (Array.Find(forClusters, invocation.Changed) is { } flag)
         {
             throw Arguments.Bad($"--{flag} needs a cluster, so it cannot be used with --{FromFlag}");
         }
@@ -81,7 +84,8 @@ internal static class DoctorCommand
             return Task.FromResult(Report.Create(invocation));
         });
         var observations = await SavedObservations.ReadAsync(invocation.Text(FromFlag), invocation.Console);
-        var diagnosis = ClusterDoctor.Judge(observations, CommandText.Plain);
+        var commands = ConnectionFlags.Read(invocation) with { Flags = [], Endpoints = null };
+        var diagnosis = ClusterDoctor.Judge(observations, commands, AcceptFlag.Read(invocation));
         DiagnosisOutput.Print(
             report, diagnosis with { Facts = [$"Observed at {Phrases.Time(observations.Time)}.", .. diagnosis.Facts] });
     }
@@ -94,6 +98,7 @@ internal static class DoctorCommand
             return await session.CheckedOptionsAsync();
         });
         var (report, options) = (Report.Create(invocation), OptionsOf(invocation));
+        var accepted = AcceptFlag.Read(invocation);
         var backup = ObserveBackupAsync(invocation, options.Timeout);
         var observations = await WithProgressAsync(
             invocation.Console, options, ClusterObserver.ObserveAsync(client, options, invocation.Cancellation));
@@ -105,7 +110,8 @@ internal static class DoctorCommand
             : null;
         try
         {
-            DiagnosisOutput.Print(report, ClusterDoctor.Judge(observations, ConnectionFlags.Read(invocation)));
+            DiagnosisOutput.Print(
+                report, ClusterDoctor.Judge(observations, ConnectionFlags.Read(invocation), accepted));
         }
         catch (ExitException) when (problem is not null)
         {
@@ -132,6 +138,7 @@ internal static class DoctorCommand
             Sample = sample,
             Timeout = sample > usual ? timeout + sample - usual : timeout,
             HashesLargeStores = invocation.Bool(HashesFlag),
+            Metrics = MetricsFlag.Read(invocation),
             Environment = invocation.Console.Environment.GetValueOrDefault,
         };
     }

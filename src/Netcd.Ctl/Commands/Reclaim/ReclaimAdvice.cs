@@ -57,7 +57,10 @@ internal sealed class ReclaimAdvice(CommandText commands, ReclaimPlan plan, stri
         ReclaimObstacleKind.UnknownQuota =>
         [
             new(
-                "If all files are well below the members' --quota-backend-bytes (2 GiB by default), disarm the alarm.",
+                "Name the members' --listen-metrics-urls or --listen-client-http-urls.",
+                (commands with { MetricsUrls = "METRICS_URL" }).Etcdctl(again)),
+            new(
+                "Or disarm the alarm, if all files are well below --quota-backend-bytes (2 GiB by default).",
                 commands.Etcdctl("alarm disarm")),
         ],
         ReclaimObstacleKind.KeptHistory =>

@@ -48,6 +48,7 @@ internal sealed class ReclaimCommand(Invocation invocation, Reclaimer reclaimer,
             ScanTimeout, defaults.ScanTimeout, "time for finding out what fills the database; 0 skips that");
         command.Flags.Duration(
             StepTimeout, defaults.StepTimeout, "time limit for the compaction or defragmentation of one member");
+        MetricsFlag.AddTo(command.Flags);
         return command;
     }
 
@@ -77,6 +78,7 @@ internal sealed class ReclaimCommand(Invocation invocation, Reclaimer reclaimer,
             StepTimeout = step,
             KeptRevisions = invocation.Number(KeepRevisions),
             OnlyDefragments = invocation.Bool(DefragOnly),
+            Metrics = MetricsFlag.Read(invocation),
             Environment = invocation.Console.Environment.GetValueOrDefault,
         };
     }

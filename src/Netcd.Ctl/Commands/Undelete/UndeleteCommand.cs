@@ -23,7 +23,8 @@ internal sealed class UndeleteCommand(Invocation invocation, IStoreReader source
         --to-revision or --to-time, only the keys of that moment count, with the values that they had then.
 
         Without --yes, the command only shows what it would restore. It never overwrites a key that exists.
-        Restored keys have no lease, so they stay until they are deleted.
+        Restored keys have no lease, so they stay until they are deleted. That would make a lock block for good, so
+        --prefix leaves out the keys that had a lease, unless you give --all.
 
         Objects of Kubernetes come back as they were before their deletion began, and after their owners.
         Those that the cluster does not need or that may harm it are left out, unless you give --all.
@@ -50,7 +51,8 @@ internal sealed class UndeleteCommand(Invocation invocation, IStoreReader source
         KindsFlag.AddTo(command.Flags);
         EncryptionFlag.AddTo(command.Flags);
         command.Flags.Bool(
-            RemadeObjects.AllFlag, false, "also restore objects that Kubernetes does not need, or that may harm it");
+            RemadeObjects.AllFlag, false,
+            "also restore keys that had a lease, and objects that Kubernetes does not need or that may harm it");
         return StoreFlags.AddTo(command);
     }
 
@@ -98,10 +100,17 @@ internal sealed class UndeleteCommand(Invocation invocation, IStoreReader source
             Show(key, deletedAt, notes);
         }
 
+        if (undeletion.LeaseNote is { } note)
+        {
+            invocation.Console.WriteErrorLine($"{note}. --{RemadeObjects.AllFlag} restores all of them.");
+        }
+
         if (_found == 0)
         {
             throw new StoreReadException(
-                undeletion.HasObjects ? "no key can be restored" : await ReasonAsync(state, cancellation));
+                undeletion.HasObjects || undeletion.LeaseNote is not null
+                    ? "no key can be restored"
+                    : await ReasonAsync(state, cancellation));
         }
 
         if (_writes)

@@ -68,6 +68,27 @@ public sealed class UndeleteCommandTests : IAsyncLifetime
         Assert.Equal(["good", "new"], (await Kv.GetAsync("/a/", new() { IsPrefix = true })).Kvs.Select(pair => pair.Value.ToStringUtf8()));
     }
 
+    [Theory]
+    [InlineData(true,  "/app/",     "--prefix",       "/app/config")]
+    [InlineData(false, "/app/",     "--prefix",       "/app/config")]
+    [InlineData(true,  "/app/",     "--prefix --all", "/app/config /app/lock")]
+    [InlineData(true,  "/app/lock", "--prefix",       "")]
+    [InlineData(true,  "/app/lock", "--prefix=false", "/app/lock")]
+    public async Task A_key_that_had_a_lease_comes_back_only_if_it_is_asked_for(bool hasEnded, string key, string flags, string restored)
+    {
+        var lease = (await _cluster.Client.Leases.GrantAsync(3600)).ID;
+        await Kv.PutAsync("/app/config", "v");
+        await Kv.PutAsync("/app/lock", "v", new PutOptions { Lease = lease });
+        await (hasEnded ? _cluster.Client.Leases.RevokeAsync(lease) : Task.CompletedTask);
+        await Kv.DeleteAsync("/app/", new DeleteOptions { IsPrefix = true });
+
+        var result = await RunAsync(["undelete", key, "--yes", .. flags.Split(' ')]);
+
+        Assert.Equal(restored, string.Join(' ', (await Kv.GetAsync("/app/", new() { IsPrefix = true })).Kvs.Select(pair => pair.Key.ToStringUtf8())));
+        Assert.Equal(restored.Length == 0 ? 1 : 0, result.Code);
+        Assert.Equal(flags == "--prefix", result.Error.Contains("left out 1 key that had a lease, such as /app/lock", StringComparison.Ordinal));
+    }
+
     [Fact]
     public async Task Objects_that_Kubernetes_would_delete_again_are_named()
     {

@@ -96,7 +96,7 @@ public sealed class DirectoryDoctorCommandTests : IDisposable
         var data = _files.DataDirectory(Stopped);
         var (_, output, _) = await Tool.RunAsync("doctor", "--data-dir", data, "--wal-dir", _files.Path("typo"));
         Assert.Contains($"$ etcdutl doctor --data-dir={data}\n", output, StringComparison.Ordinal);
-        Assert.DoesNotMatch("member re|snapshot restore", output);
+        Assert.DoesNotMatch("member re|restore --from|ctl recover", output);
     }
 
     [Fact]

@@ -1,0 +1,98 @@
+using Netcd.Doctor.Cluster;
+using Netcd.Doctor.Observed;
+using Netcd.Doctor.Results;
+
+namespace Netcd.Doctor.Rules;
+
+/// <summary>Whether all members reach each other. A cluster works without that until its leader fails.</summary>
+internal static class LinkRules
+{
+    public static IEnumerable<RuleResult> StaleUrls(ClusterView cluster)
+    {
+        var stale = cluster.Members.Where(one => IsStale(cluster, one)).ToList();
+        if (stale.Count == 0)
+        {
+            yield break;
+        }
+
+        yield return new Finding(
+            "peer-url",
+            cluster.HasLostQuorum ? Severity.Critical : Severity.Warning,
+            stale.TrueForAll(static one => one.PeerPort?.Failure?.Text == "no such host")
+                ? $"The host in the peer URL of {Phrases.List(stale)} does not resolve."
+                : Phrases.Subject(stale, "runs, but not at its peer URL", "run, but not at their peer URLs")
+                    + " in the list of members.")
+        {
+            Evidence =
+            [
+                .. stale.Select(static one => $"{one} answers at {one.UnlistedPeerPort?.Url ?? one.Endpoint}, but "
+                    + $"{one.PeerPort?.Url}: {one.PeerPort?.Failure?.Text}."),
+                .. Missing(cluster).Select(Describe),
+            ],
+            Consequence = "The others cannot connect to such a member, or send it a snapshot. Two of them cannot reach "
+                + "each other, so they may elect no leader.",
+            Next =
+            [
+                new(
+                    "Check --listen-peer-urls, and the names in DNS. If only this machine cannot use those URLs, "
+                    + "nothing is wrong."),
+                .. cluster.HasQuorum
+                    ? []
+                    : new[] { new Remedy("To get a quorum, make the listed peer URLs work again.") },
+                .. stale.Select(one => new Remedy(
+                    $"If {one} has moved, write its new peer URL into the list.",
+                    cluster.Etcdctl($"member update {CommandText.Quote(one.Id)} --peer-urls=PEER_URL"))),
+            ],
+        };
+    }
+
+    public static IEnumerable<RuleResult> MissingLinks(ClusterView cluster)
+    {
+        var missing = Missing(cluster)
+            .Where(link => !IsStale(cluster, link.One.Member) && !IsStale(cluster, link.Other.Member)).ToList();
+        if (missing is [var (one, other), ..])
+        {
+            yield return new Finding(
+                "missing-link", Severity.Warning, $"{one} and {other} reach the leader, but not each other.")
+            {
+                Evidence = [.. missing.Select(Describe)],
+                Consequence = "If the leader fails, they may not be able to elect another.",
+                Next = [QuorumRules.PeerLog(one), QuorumRules.CheckPeers([one.Member, other.Member])],
+            };
+        }
+    }
+
+    /// <summary>Evidence about members without a quorum that reach no peer, and whose peer ports are silent.</summary>
+    public static IEnumerable<string> Blocked(IEnumerable<AnsweringMember> members) => members
+        .Where(static one => one.Member.PeerPort?.Failure?.Kind == FailureKind.Silent
+            && !one.Pages.TakeLast(1).Any(static page => page.ActivePeers().Any()))
+        .Select(static one => $"{one} answers clients, but not at {one.Member.PeerPort?.Url}, as when a firewall drops "
+            + "what comes to that port.");
+
+    private static string Describe((AnsweringMember One, AnsweringMember Other) link) =>
+        $"{link.One} and {link.Other} have no connection to each other.";
+
+    // The peer ports may be on a network that the observer cannot use, so one failure alone says nothing. A member that
+    // answers at the URL that it advertises is at least not behind a tunnel.
+    private static bool IsStale(ClusterView cluster, MemberView member) =>
+        cluster.Members.Count > 1 && member.PeerPort?.Failure?.Kind is FailureKind.Refused or FailureKind.NoRoute
+        && (member.Status is null
+            ? member.UnlistedPeerPort is not null && !cluster.PeersHear(member)
+            : cluster.Members.Any(static one => one.PeerPort is { Failure: null } or { Certificate: not null })
+                || ((!member.Status.HasLeader || Missing(cluster).Any(link => Joins(link, member)))
+                    && member.Listed.ClientUrls.Select(EndpointText.Address)
+                        .Contains(EndpointText.Address(member.Endpoint))));
+
+    private static bool Joins((AnsweringMember One, AnsweringMember Other) link, MemberView member) =>
+        link.One.Member == member || link.Other.Member == member;
+
+    private static IEnumerable<(AnsweringMember One, AnsweringMember Other)> Missing(ClusterView cluster) =>
+        from first in cluster.Answering.Index()
+        from other in cluster.Answering.Skip(first.Index + 1)
+        where Lacks(first.Item, other) && Lacks(other, first.Item)
+        select (first.Item, other);
+
+    private static bool Lacks(AnsweringMember member, AnsweringMember peer) =>
+        member is { Pages.Count: > 1, Member.HasQuorum: true } && member.Pages.All(
+            page => page.ActivePeers().Any() && !page.ActivePeers().Contains(peer.Id));
+}

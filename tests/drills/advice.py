@@ -1,0 +1,95 @@
+"""Follows the steps of a finding, and notes which commands were printed and which have run."""
+import re
+import shlex
+
+from judge import Fault
+from terminal import Command
+from tired_operator import Operator
+
+# The operator takes such a step only if the incident says that it applies, or if it changes nothing.
+CONDITIONAL = r"Only if |If |Or |Otherwise |With "
+READS_ONLY = r"\b(doctor|journalctl|endpoint|check db|ls|ss|df|lslocks)\b"
+PLACEHOLDER = r"(?<![\w/])(?!ETCD)[A-Z][A-Z_]{2,}\b(?!=[a-z0-9'])|(?<==)NAME(?==)"
+
+# The machines have no systemd and no kubeadm, and the kernel's log is not theirs.
+STAND_INS = {
+    "journalctl": 'cat "$MEMBER_LOG"',
+    **dict.fromkeys(["systemctl", "timedatectl", "kubeadm", "dmesg", "iostat"], "true"),
+    "ping": 'exec busybox ping -i 0.1 "$@"',
+}
+
+
+def shape_of(line):
+    """The program and its subcommand, such as "etcdctl member replace"."""
+    program, *rest = [word for word in shlex.split(line) if not re.match(r"-|\w+=", word)]
+    if program not in ("etcd", "etcdctl", "etcdutl", "systemctl"):
+        return program
+    has_two = rest[0] in ("member", "alarm", "endpoint", "snapshot", "backup", "certs", "check", "downgrade")
+    return " ".join([program, *rest[:1 + has_two]])
+
+
+class Follower:
+    def __init__(self, checkup):
+        self.checkup, self.stage = checkup, checkup.stage
+        self.operator = Operator(self.stage, checkup.judge, checkup)
+        (folder := self.stage.root / "start").mkdir(exist_ok=True)
+        for name, script in STAND_INS.items():
+            (folder / name).write_text(f"#!/bin/sh\n{script}\n")
+            (folder / name).chmod(0o755)
+
+    def note(self, what, name):
+        with open(self.stage.logs / "remedies", "a") as file:
+            print(what, name, sep="\t", file=file)
+
+    def follow(self, finding):
+        checkup = self.checkup
+        self.note("rule", f"{'directory' if 'etcdutl doctor' in checkup.line else 'cluster'} {finding['rule']}")
+        for step in finding["next"]:
+            text, line = step["text"], step.get("command")
+            if line:
+                self.note("printed", shape_of(line))
+            if self.is_taken(text, line):
+                self.act(checkup.before, text)
+                if line:
+                    self.paste(text, line)
+                    self.note("ran", shape_of(line))
+                self.act(checkup.after, text)
+
+    def is_taken(self, text, line):
+        checkup = self.checkup
+        if checkup.skips and re.search(checkup.skips, text):
+            return False
+        if not re.match(CONDITIONAL, text) or checkup.applies and re.search(checkup.applies, text):
+            return True
+        return line and re.search(READS_ONLY, line) and not self.lacks(line)
+
+    def lacks(self, line):
+        return set(re.findall(PLACEHOLDER, line)) - {"DIR", *self.checkup.fills}
+
+    @staticmethod
+    def act(actions, text):
+        for pattern, action in actions.items():
+            if re.search(pattern, text):
+                action()
+
+    def paste(self, text, line):
+        checkup, named = self.checkup, self.operator.named(text)
+        if lacking := self.lacks(line):
+            raise RuntimeError(f"the incident has no words for {lacking} in: {line}")
+        machine = checkup.machine if "etcdctl " in line else next(iter(named), checkup.machine)
+        fills = {"DIR": (machine or checkup.machines[0]).data} | checkup.fills
+        line = re.sub(PLACEHOLDER, lambda word: str(fills[word[0]]), line)
+        if line == "systemctl restart etcd":
+            for one in named or [one for one in checkup.machines if not one.runs]:
+                one.stop()
+                one.start()
+        elif shape_of(line) in ("etcdctl member replace", "etcdctl member add", "etcdctl recover"):
+            if failure := self.operator.follow(line):
+                raise Fault(f"{line} has failed: {failure[-400:]}")
+        else:
+            log = (machine or checkup.machines[0]).log
+            command = Command(self.stage, f"MEMBER_LOG={log} sh -c {shlex.quote(line)}", machine, knows_cluster=True)
+            # These tell in their exit codes what they have found.
+            reports = re.search(r"\b(doctor|grep|reclaim|verify)\b", line)
+            if not command.succeeds() and (not reports or command.text.startswith("Error:")):
+                raise Fault(f"{line} has failed: {command.text[-400:]}")

@@ -1,0 +1,124 @@
+"""Members whose data differs or is damaged."""
+import shutil
+
+from incident import incident
+from judge import VALUE
+from stage import need, until
+from staging import await_keys, change_value, make_learner, put_large
+from terminal import Command
+from world import World
+
+LAYOUTS = ("kubeadm", "init", "http-port")
+
+
+def restore(checkup, machine, backup, *flags):
+    founders = ",".join(f"{one}={one.peer_url}" for one in checkup.machines)
+    need(Command(checkup.stage, " ".join([
+        f"etcdutl snapshot restore {backup} --data-dir={machine.data} --name={machine} --initial-cluster={founders}",
+        f"--initial-advertise-peer-urls={machine.peer_url}", *flags])).succeeds(), "restore")
+
+
+@incident("m-0 has more than the others", rule="unequal-data", server="go", layouts=("kubeadm", "http-port"),
+          is_cured=True)
+def restored_on_one_member(checkup):
+    """The others start empty. They are the majority, but only the first has the keys."""
+    stage, backup = checkup.stage, checkup.stage.root / "backup.db"
+    need(stage.ask(checkup.machines[0], "snapshot", "save", backup, seconds=20), "save a backup")
+    for one in checkup.machines:
+        one.wipe()
+    restore(checkup, checkup.machines[0], backup)
+    checkup.judge.revision = checkup.judge.term = 0
+    for one in checkup.machines:
+        one.start()
+    need(until(stage.is_whole), "start the members")
+    checkup.applies = "data of m-0 is right"
+    checkup.before["data of m-0 is right"] = lambda: [one.wipe() for one in checkup.machines]
+    checkup.after["On the machine of m-2"] = lambda: [one.start() for one in checkup.machines]
+
+
+@incident("The data of m-1 differs", rule="unequal-data", layouts=LAYOUTS, is_cured=True)
+def changed_value_through_loopback(checkup):
+    """The operator is on that machine, and names 127.0.0.1, as under kubeadm."""
+    member = checkup.machines[1]
+    await_keys(checkup, member)
+    change_value(checkup, member)
+    need(checkup.stage.awaits(member), "restart")
+    checkup.machine = member
+    checkup.line = f"ETCDCTL_ENDPOINTS={member.scheme}://127.0.0.1:2379 {checkup.line}"
+
+
+@incident("The data of m-2 differs", rule="unequal-data", layouts=("kubeadm", "http-port"))
+def changed_value_on_learner(checkup):
+    """A promotion would make the damage a voter's."""
+    member = checkup.machines[2]
+    make_learner(checkup, member)
+    change_value(checkup, member)
+    await_keys(checkup, member)
+
+
+@incident("The CORRUPT alarm is raised", rule="corrupt", is_cured=True)
+def corrupt_alarm(checkup):
+    """The periodic check has found a changed value."""
+    world = World(checkup.stage, checkup.judge)
+    world.corrupt(checkup.machines[1])
+
+
+@incident("The database of m-1 is damaged", rule="damaged-member", layouts=LAYOUTS, is_cured=True)
+def damaged_page(checkup):
+    """A page is overwritten while the member runs."""
+    member = checkup.machines[1]
+    for number in range(8):
+        checkup.stage.ask(member, "put", f"pad/{number}", f"{VALUE}-pad" * 100)
+    put_large(checkup, "large")
+    checkup.restart(member)
+    with open(member.data / "member/snap/db", "r+b") as file:
+        content = file.read()
+        for start in range(8192, len(content), 4096):
+            if b"pad/3" in content[start:start + 4096]:
+                file.seek(start)
+                file.write(b"\xff" * 64)
+
+
+@incident("m-2", rule="foreign-member", server="go", layouts=("kubeadm", "http-port"), is_cured=True)
+def foreign_cluster_id(checkup):
+    """One member was restored with another token."""
+    member, backup = checkup.machines[2], checkup.stage.root / "backup.db"
+    need(checkup.stage.ask(member, "snapshot", "save", backup, seconds=20), "save a backup")
+    member.wipe()
+    restore(checkup, member, backup, "--initial-cluster-token=other")
+    member.start()
+    need(until(lambda: "cluster ID mismatch" in member.log.read_text()), "make the members refuse it")
+    need(until(lambda: checkup.stage.serves(checkup.machines[0])), "keep the quorum")
+    checkup.applies = "Otherwise"
+
+
+@incident("m-2 .* outdated", rule="outdated-member", layouts=(*LAYOUTS, "chart"), is_cured=True)
+def outdated_directory(checkup):
+    """A machine was put back to an earlier image."""
+    member, old = checkup.machines[2], checkup.stage.root / "old"
+    member.shut_down()
+    shutil.copytree(member.data, old)
+    checkup.restart(member)
+    checkup.judge.write(member, "late")
+    member.stop()
+    shutil.rmtree(member.data)
+    shutil.copytree(old, member.data)
+    member.start()
+    need(until(lambda: "is out of range" in member.log.read_text(), 20), "make it notice the loss")
+    checkup.applies = "Only if its log"
+
+
+@incident("2 different clusters", rule="different-clusters", server="go")
+def founded_alone(checkup):
+    """A member has lost its data, and founded a cluster of its own."""
+    member = checkup.machines[2]
+    member.wipe()
+    checkup.restart(member, f"--initial-cluster={member}={member.peer_url}")
+    checkup.applies = "first save"
+
+
+@incident("each side has a quorum", rule="different-voters", server="go")
+def forced_new_cluster(checkup):
+    """One member was started with --force-new-cluster, while the others went on."""
+    checkup.restart(checkup.machines[2], "--force-new-cluster", "--listen-peer-urls=https://127.0.0.1:2390")
+    need(until(lambda: all(map(checkup.stage.serves, checkup.machines))), "get two quorums")

@@ -1,0 +1,174 @@
+"""Full stores, slow disks and links, and clients that burden the cluster."""
+import http.client
+import json
+import os
+import signal
+
+from incident import incident
+from stage import need, until
+from staging import alter_observations, delay_link, delay_syncs, in_background, lead, put_large, status
+from terminal import Command
+
+QUOTA = 4 << 20
+SMALL = (f"--quota-backend-bytes={QUOTA}", "--backend-batch-limit=1")
+
+
+def fill(checkup, share):
+    while status(checkup, checkup.machines[0]).get("dbSize", 0) < share * QUOTA and put_large(checkup, "large"):
+        pass
+
+
+def write_often(checkup, puts, size):
+    link = http.client.HTTPConnection(checkup.machines[0].address, 2382)
+    for _ in range(puts):
+        link.request("POST", "/v3/kv/put", json.dumps({"key": "aw==", "value": "AAAA" * (size // 3)}))
+        link.getresponse().read()
+
+
+@incident("of its quota", rule="quota", server="go", layouts=("http-port", "kubeadm"), flags=SMALL)
+def nearly_full(checkup):
+    """With a separate HTTP port, only the metrics there have the quota."""
+    fill(checkup, 0.85)
+
+
+@incident("quota is unknown", rule="incomplete", server="go", layouts=("http-port",),
+          flags=("--listen-client-http-urls=http://127.0.0.1:2382", "--listen-metrics-urls=http://0.0.0.0:2399"))
+def metrics_elsewhere(checkup):
+    """The metrics are on an unusual port."""
+    def is_complete():
+        checkup.line += " --metrics-urls=http://:2399"
+        need(not checkup.examine()[0], "complete the check")
+
+    checkup.fills["METRICS_URL"], checkup.after["Name the members"] = "http://:2399", is_complete
+
+
+@incident("NOSPACE", rule="no-space", server="go", layouts=("http-port",), flags=SMALL, is_cured=True)
+def full(checkup):
+    """Old revisions have filled the quota."""
+    fill(checkup, 2)
+    checkup.after["free space"] = lambda: need(Command(checkup.stage, "etcdctl reclaim --yes").succeeds(), "reclaim")
+
+
+@incident("never been compacted", rule="no-compaction", layouts=("http-port",), size=1, flags=SMALL)
+def no_compaction(checkup):
+    """Nobody compacts."""
+    write_often(checkup, 1200, 1000)
+
+
+@incident("mostly free pages", rule="fragmentation", server="go", flags=SMALL)
+def fragmented(checkup):
+    """A compaction has freed most pages."""
+    fill(checkup, 0.6)
+    member = checkup.machines[0]
+    checkup.stage.ask(member, "compact", "--physical", str(status(checkup, member)["header"]["revision"]))
+    need(until(lambda: checkup.stage.ask(member, "put", "k", "v") and status(checkup, member)["dbSizeInUse"] < 1e6),
+         "free the pages")
+
+
+@incident("The key hot", rule="hot-key", size=1, flags=("--quota-backend-bytes=200000000",))
+def hot_key(checkup):
+    """A client rewrites one key all the time."""
+    in_background(checkup, f"while {checkup.stage.go}/etcdctl put hot $(printf %0100000d 0); do :; done >/dev/null")
+    checkup.line += " --sample=6s"
+
+
+@incident("Watchers of m-0", rule="slow-watchers", layouts=("http-port",), size=1)
+def slow_watcher(checkup):
+    """A client no longer reads its watch."""
+    watch = Command(checkup.stage, f"{checkup.stage.go}/etcdctl watch k")
+    need(until(lambda: checkup.stage.ask(checkup.machines[0], "put", "k", "first") and "first" in watch.printed),
+         "watch")
+    os.kill(watch.process.pid, signal.SIGSTOP)
+    write_often(checkup, 400, 100_000)
+
+
+@incident("The disk of m-0 is slow", rule="slow-disk", layouts=("kubeadm", "init", "http-port"))
+def slow_disk(checkup):
+    """The leader's syncs take 0.15 s. The network is not to blame."""
+    lead(checkup, checkup.machines[0])
+    delay_syncs(checkup.machines[0], 150)
+    checkup.noise.remove("slow-network")
+    need(all(one["rule"] != "slow-network" for one in checkup.examine()[0]), "keep the network out of it")
+
+
+@incident("Writes are slow", rule="slow-writes", is_effect=True, size=1)
+def slow_writes(checkup):
+    """The only disk takes 0.6 s for a sync."""
+    delay_syncs(checkup.machines[0], 600)
+    checkup.line += " --sample=4s"
+
+
+@incident("Writes do not finish", rule="writes-stall", size=1)
+def hanging_disk(checkup):
+    """A sync does not return."""
+    delay_syncs(checkup.machines[0], 100_000)
+    checkup.stage.ask(checkup.machines[0], "put", "k", "v")
+
+
+@incident("m-2 has stalled", rule="stalled")
+def hanging_follower(checkup):
+    """A sync of a follower does not return."""
+    lead(checkup, checkup.machines[0])
+    delay_syncs(checkup.machines[2], 100_000)
+    checkup.judge.write(checkup.machines[0], "late")
+
+
+@incident("m-0 is defragmenting", rule="defragmenting")
+def defragmenting(checkup):
+    """A defragmentation that outlasts the check would need gigabytes."""
+    def change(seen):
+        member = seen["endpoints"][0]
+        member.update(statuses=[], memberLists=[], failure={"kind": "Silent", "text": "no answer in time"})
+        member["metrics"][-1]["values"]["etcd_disk_defrag_inflight"] = 1
+
+    alter_observations(checkup, change)
+
+
+@incident("m-2 is behind", rule="behind")
+def behind(checkup):
+    """A member that stays behind for a whole check would need a heavy load."""
+    def change(seen):
+        for one in seen["endpoints"][2]["statuses"]:
+            one.update(appliedIndex=1, committedIndex=1)
+
+    alter_observations(checkup, change)
+
+
+@incident("Round trips between m-2 and the leader", rule="slow-network", layouts=("http-port",))
+def distant_member(checkup):
+    """One member is far away."""
+    lead(checkup, checkup.machines[0])
+    member = checkup.machines[2]
+    member.shut_down()
+    delay_link(member, 0.08)
+    checkup.restart(member)
+
+    # From its own machine, the operator does not share the delay.
+    checkup.machine = member
+
+
+@incident("keeps changing", rule="leader-changes")
+def restless_leader(checkup):
+    """The leader has moved five times."""
+    for one in checkup.machines * 2:
+        lead(checkup, one)
+
+
+@incident("There is no backup", rule="backup", size=1)
+def no_backup(checkup):
+    """The folder for backups is empty."""
+    (place := checkup.stage.root / "backups").mkdir()
+    checkup.line += f" --backup={place}"
+    checkup.fills["PLACE"] = f"{place} --once"
+    checkup.after["Repair the job"] = lambda: need(not checkup.examine()[0], "find the backup")
+
+
+@incident("missing or damaged", rule="backup", size=1)
+def damaged_backup(checkup):
+    """A file of a continuous backup is gone."""
+    place = checkup.stage.root / "backups"
+    for prefix in "abcd":
+        checkup.judge.write(checkup.machines[0], prefix)
+        need(Command(checkup.stage, f"etcdctl backup run --once --to={place}").succeeds(), "back up")
+    sorted(place.rglob("*.seg"))[-2].unlink()
+    checkup.line += f" --backup={place}"
