@@ -25,9 +25,16 @@ internal static class Frame
         return (uint)recordBytes | (padding == 0 ? 0 : (0x80UL | (uint)padding) << LengthBits);
     }
 
-    /// <summary>Whether a release can have written this value. The oldest ones did not pad records.</summary>
-    internal static bool IsWellFormed(ulong lengthField) =>
-        lengthField <= int.MaxValue || lengthField == LengthField((int)lengthField);
+    /// <summary>
+    /// Whether the value is that of a padded record. Any other needs a second look: a length that damage has raised by
+    /// two takes in the start of the next frame, which can pass for an unknown field.
+    /// </summary>
+    internal static bool IsUsual(ulong lengthField) =>
+        (int)lengthField >= 0 && lengthField == LengthField((int)lengthField);
+
+    /// <summary>Whether a release can have written the value for a record. The oldest ones did not pad.</summary>
+    internal static bool Fits(ulong lengthField, ulong padded) =>
+        lengthField == padded || lengthField == (ulong)Parse(padded).RecordBytes;
 
     internal static (long RecordBytes, int Padding) Parse(ulong lengthField)
     {

@@ -82,7 +82,7 @@ internal sealed class SegmentReader
 
         WrongLength = null;
         var lengthField = BinaryPrimitives.ReadUInt64LittleEndian(_buffer.AsSpan(_position));
-        if (lengthField != 0 && Frame.IsWellFormed(lengthField) && TryTake(lengthField, out _, out _))
+        if (lengthField != 0 && Frame.IsUsual(lengthField) && TryTake(lengthField, out _, out _))
         {
             return RecordStep.Record;
         }
@@ -91,7 +91,7 @@ internal sealed class SegmentReader
         var mayBeUnwritten = lengthField == 0 && (Offset + Frame.HeaderBytes) % Frame.SectorBytes == 0;
         var (offset, head) = (Offset, Fill(Frame.HeaderBytes + RecordHead.BytesMax) - Frame.HeaderBytes);
         if (!mayBeUnwritten && RecordHead.Read(_buffer.AsSpan(_position + Frame.HeaderBytes, head)) is { } own
-            && own.LengthField != lengthField && TryTake(own.LengthField, out _, out _))
+            && !Frame.Fits(lengthField, own.LengthField) && TryTake(own.LengthField, out _, out _))
         {
             WrongLength = new WrongLength(_file.Path, offset, lengthField, own.LengthField);
             return RecordStep.Record;

@@ -208,6 +208,24 @@ public sealed class LogDamageTests
         }
     }
 
+    // The next length begins with two bytes such as 20 00, which are a valid field of a record.
+    [Fact]
+    public void A_length_that_takes_in_the_start_of_the_next_frame_is_corrected()
+    {
+        for (var size = 0; size < 40; size++)
+        {
+            var (bytes, ends) = TenEntries(size);
+            foreach (var offset in ends.SkipLast(2))
+            {
+                var damaged = new byte[4096];
+                bytes.CopyTo(damaged, 0);
+                damaged[offset] ^= 2;
+                WriteAheadLog.Open(DiskWith(damaged), WalPath, WalSnapshot.Start, out var content, SmallSegments).Dispose();
+                Assert.Equal((10, offset), (content.Entries.Count, Assert.Single(content.WrongLengths).Offset));
+            }
+        }
+    }
+
     [Fact]
     public void Remains_of_a_torn_write_after_a_zero_length_are_kept_and_not_read_later()
     {
@@ -404,7 +422,7 @@ public sealed class LogDamageTests
         }
     }
 
-    private static (byte[] Bytes, List<int> Ends) TenEntries()
+    private static (byte[] Bytes, List<int> Ends) TenEntries(int entryBytes = EntryBytes)
     {
         var disk = NewDisk();
         var ends = new List<int>();
@@ -412,7 +430,7 @@ public sealed class LogDamageTests
         {
             for (ulong index = 1; index <= 10; index++)
             {
-                AppendAndPersist(log, default, NewEntry(index, bytes: EntryBytes));
+                AppendAndPersist(log, default, NewEntry(index, bytes: entryBytes));
                 ends.Add((int)log.Offset);
             }
         }

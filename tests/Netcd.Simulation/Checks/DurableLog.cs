@@ -79,7 +79,7 @@ internal sealed class DurableLog(SimDisk disk)
         while (disk.ReadSynced(path, _offset, head) == head.Length && BinaryPrimitives.ReadUInt64LittleEndian(head) is > 0 and var field)
         {
             var (length, padding) = Frame.Parse(field);
-            if (!Frame.IsWellFormed(field) || length > RecordBytesMax)
+            if (!Frame.IsUsual(field) || length > RecordBytesMax)
             {
                 return;
             }

@@ -58,7 +58,12 @@ internal sealed class WatchingClient(ClientSide side, SimClient client, KeyReque
         }
 
         var before = _open;
-        var call = client.NewCall(new WatchRequest());
+
+        // A learner serves no watch, and may never be promoted.
+        var voter = side.IsWindingDown && before?.Call.Link.Run.Member.IsLearner == true
+            ? side.Serving.FirstOrDefault(static link => !link.Run.Member.IsLearner)
+            : null;
+        var call = client.NewCall(new WatchRequest(), link: voter);
         call.Patience = null;
         var check = new WatchStreamCheck(side, call);
         var open = _open = new Connection(call, new SimStreamCall(side.Network, call, check.OnMessage), check);
