@@ -86,7 +86,12 @@ class Follower:
         elif shape_of(line) in ("etcdctl member replace", "etcdctl member add", "etcdctl recover"):
             if failure := self.operator.follow(line):
                 raise Fault(f"{line} has failed: {failure[-400:]}")
+        elif shape_of(line) == "etcd gateway":
+            # It runs until the drill ends.
+            Command(self.stage, line, machine)
         else:
+            # The operator agrees to the plan.
+            line += " --yes" * (shape_of(line) == "etcdutl recover")
             log = (machine or checkup.machines[0]).log
             command = Command(self.stage, f"MEMBER_LOG={log} sh -c {shlex.quote(line)}", machine, knows_cluster=True)
             # These tell in their exit codes what they have found.
