@@ -6,7 +6,7 @@ public static class EndpointText
     /// <summary>Returns the host and the port, so that spellings of one endpoint are equal.</summary>
     public static string Address(string endpoint)
     {
-        if (endpoint.StartsWith("unix", StringComparison.Ordinal) && endpoint.Contains(":/", StringComparison.Ordinal))
+        if (IsSocket(endpoint))
         {
             return endpoint;
         }
@@ -14,6 +14,9 @@ public static class EndpointText
         var address = Authority(WithoutCredentials(endpoint)).ToLowerInvariant();
         return address.StartsWith("localhost:", StringComparison.Ordinal) ? "127.0.0.1" + address[9..] : address;
     }
+
+    public static bool IsSocket(string endpoint) =>
+        endpoint.StartsWith("unix", StringComparison.Ordinal) && endpoint.Contains(":/", StringComparison.Ordinal);
 
     /// <summary>Whether others advertise each of a member's client URLs too, as behind a load balancer.</summary>
     public static bool SharesUrls(ListedMember member, IReadOnlyList<ListedMember> list) => member.ClientUrls.Count > 0

@@ -11,7 +11,10 @@ internal static class ClientPortRules
     public static IEnumerable<RuleResult> LocalUrls(ClusterView cluster)
     {
         var hosts = cluster.Members.SelectMany(static one => one.Listed.PeerUrls.Take(1)).Where(one => !IsLocal(one));
-        var local = cluster.Members.Where(static one => one.Listed.ClientUrls is [_, ..] urls && urls.All(IsLocal))
+
+        // Ports that are mapped to one machine, as with Docker, lead to each member at its own URL.
+        var local = cluster.Members.Where(static one => one.Listed.ClientUrls is [_, ..] urls && urls.All(IsLocal)
+            && (one.SharesUrls || !urls.Select(EndpointText.Address).Contains(EndpointText.Address(one.Endpoint))))
             .ToList();
         if (local.Count > 0 && hosts.Select(EndpointText.Host).Distinct(StringComparer.Ordinal).Count() > 1)
         {

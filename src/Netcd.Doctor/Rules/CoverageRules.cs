@@ -73,10 +73,13 @@ internal static class CoverageRules
             : [];
 
     /// <summary>Members have the same quota, so one that tells it is enough.</summary>
-    public static IEnumerable<RuleResult> Quota(ClusterView cluster) => cluster.Answering.Count > 0
-        && cluster.Answering.All(
-            static one => one is { QuotaBytes: 0, Seen.MetricsFailure: not null, Seen.IsProxy: false })
-        ? [Incomplete(
+    public static IEnumerable<RuleResult> Quota(ClusterView cluster) => cluster.Answering.Count == 0
+        || !cluster.Answering.All(static one => one is { QuotaBytes: 0, Seen.MetricsFailure: not null })
+        ? []
+        : cluster.Answering.All(static one => one.Seen.IsProxy || EndpointText.IsSocket(one.Seen.Endpoint))
+        ? [new SkippedCheck("the quota", "the endpoint has no metrics; name them with --metrics-urls")
+            { IsEssential = true }]
+        : [Incomplete(
             "no member gave its metrics, so the quota is unknown.",
             cluster.Answering.Select(static one =>
                 $"{one} has {Phrases.Bytes(one.Status.SizeBytes)}. Its metrics: {one.Seen.MetricsFailure?.Text}."),
@@ -84,8 +87,7 @@ internal static class CoverageRules
             new(
                 "Name the members' --listen-metrics-urls or --listen-client-http-urls. If those are local addresses, "
                 + "run this on a member's machine.",
-                (cluster.Commands with { MetricsUrls = "METRICS_URL" }).Etcdctl("doctor")))]
-        : [];
+                (cluster.Commands with { MetricsUrls = "METRICS_URL" }).Etcdctl("doctor")))];
 
     /// <summary>A hash that a member could not compute may hide damage.</summary>
     public static IEnumerable<RuleResult> FailedHashes(ClusterView cluster) => cluster.Answering

@@ -12,25 +12,38 @@ internal static class DataRules
 
     public static IEnumerable<RuleResult> Damage(ClusterView cluster)
     {
-        var damaged = cluster.Answering.Where(IsDamaged).ToList();
+        // Only a learner's keys are read, and a member exits when a client reads a damaged page.
+        var damaged = cluster.Members.Where(static one => one.Seen?.HashFailure?.Kind is { } kind
+            && (kind == FailureKind.Damaged
+                || (kind == FailureKind.Other && one is { IsVoter: false, HasJustFailed: true }))).ToList();
         if (damaged.Count == 0)
         {
             yield break;
         }
 
-        var sound = cluster.Answering.Except(damaged).Count(static one => one.Member.HasQuorum && one.Member.IsVoter);
+        var sick = cluster.Answering.Where(one => damaged.Contains(one.Member)).ToList();
+        var voters = cluster.Answering.Except(sick).Where(static one => one.Member.IsVoter).ToList();
+        var sound = voters.Where(one => one.Member.HasQuorum && !sick.Exists(other => HasMore(other, one)))
+            .CountBy(static one => one.Seen.Hash?.Hash ?? 0).Select(static one => one.Value).DefaultIfEmpty().Max();
         yield return new Finding(
-            "damaged-member", Severity.Critical, $"The database of {Phrases.List(damaged)} is damaged.")
+            "damaged-member",
+            Severity.Critical,
+            $"The database of {Phrases.List(damaged)} is {(sick.Count == 0 ? "probably " : "")}damaged.")
         {
-            Evidence = [.. damaged.Select(static one => $"{one} cannot hash its keys: {one.Seen.HashFailure?.Text}.")],
+            Evidence =
+            [
+                .. damaged.Select(static one => one.HasJustFailed
+                    ? $"{one} has ended while this check read its keys."
+                    : $"{one} cannot hash its keys: {one.Seen?.HashFailure?.Text}."),
+            ],
             Consequence = "A member exits when a client reads a damaged page, and its backups are damaged too.",
             Next = sound >= cluster.Quorum
-                ? Advice.Replace(cluster, [.. damaged.Select(static one => one.Member)], "Check its disk. Then")
+                ? Advice.Replace(cluster, damaged, "Check its disk, and keep a copy of its directory. Then")
                 :
                 [
-                    new("Too few members are sound to replace the others. Copy every data directory first."),
-                    .. cluster.Answering.Except(damaged).Select(one => Save(cluster, one)),
-                    new("Restore the cluster from the data of a sound member, or else from a backup."),
+                    new("Replace no member: too few others are sound and have all data. Copy every data directory."),
+                    .. voters.Select(one => Save(cluster, one)),
+                    new("Restore the cluster from a sound member that has all data, or else from a backup."),
                 ],
         };
     }
@@ -93,8 +106,9 @@ internal static class DataRules
         }
 
         var others = cluster.Answering.Except(compared).Where(one => one.Status.ClusterId.Length > 0
-            && !IsDamaged(one) && ChecksumFor(cluster, one) is null);
-        foreach (var skipped in CoverageRules.Skipped(cluster.Members.Count > 1 ? others : [], Subject, Reason))
+            && !IsDamaged(one) && ChecksumFor(cluster, one) is null
+            && (cluster.Members.Count > 1 || one.Seen.HashFailure is not null));
+        foreach (var skipped in CoverageRules.Skipped(others, Subject, Reason))
         {
             yield return skipped with { IsEssential = true };
         }

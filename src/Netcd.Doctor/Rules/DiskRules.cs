@@ -49,7 +49,8 @@ internal static class DiskRules
 
     /// <summary>Whether reads may have waited for its disk, even if there were too few syncs for a finding.</summary>
     public static bool IsSlow(AnsweringMember member) => member.Pages.Count > 1
-        && (Slowness(member) is not null || Recent(member, MetricNames.Syncs).MeanSeconds > SyncSecondsMax);
+        && (Slowness(member) is not null
+            || Recent(member, MetricNames.Syncs) is { Count: < SyncsMin, MeanSeconds: > SyncSecondsMax });
 
     private static Durations Recent(AnsweringMember member, string metric) =>
         Durations.Of(metric, member.Pages[^1], member.Pages[0]);

@@ -78,10 +78,16 @@ internal static class LinkRules
         cluster.Members.Count > 1 && member.PeerPort?.Failure?.Kind is FailureKind.Refused or FailureKind.NoRoute
         && (member.Status is null
             ? member.UnlistedPeerPort is not null && !cluster.PeersHear(member)
-            : cluster.Members.Any(static one => one.PeerPort is { Failure: null } or { Certificate: not null })
+            : (cluster.Members.Any(static one => one.PeerPort is { Failure: null } or { Certificate: not null })
+                    && !HasLinkToLike(cluster, member))
                 || ((!member.Status.HasLeader || Missing(cluster).Any(link => Joins(link, member)))
                     && member.Listed.ClientUrls.Select(EndpointText.Address)
                         .Contains(EndpointText.Address(member.Endpoint))));
+
+    // If two members whose ports both fail are connected, at least one of the ports works for members.
+    private static bool HasLinkToLike(ClusterView cluster, MemberView member) => cluster.Answering.Any(
+        one => one.Member.PeerPort?.Failure?.Kind is FailureKind.Refused or FailureKind.NoRoute
+            && one.Pages.Count > 0 && one.Pages.All(page => page.ActivePeers().Contains(member.Id)));
 
     private static bool Joins((AnsweringMember One, AnsweringMember Other) link, MemberView member) =>
         link.One.Member == member || link.Other.Member == member;

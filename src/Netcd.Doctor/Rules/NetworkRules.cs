@@ -26,8 +26,12 @@ internal static class NetworkRules
         var ofLeader = cluster.Leader is { } leader ? Wait(leader) ?? 0 : 0;
         double TripOf(AnsweringMember member) => (Wait(member) ?? 0) - (member.Status.IsLeader ? 0 : ofLeader);
         var waiting = cluster.Answering.Where(one => cluster.Members.Count > 1 && TripOf(one) >= NoteSeconds).ToList();
-        var hasSlowDisk = cluster.Answering.Any(DiskRules.IsSlow);
-        var busy = waiting.FindAll(one => hasSlowDisk || (IsBusy(cluster) && !ProbesAgree(cluster, one)));
+        var slowDisks = cluster.Answering.Where(DiskRules.IsSlow).ToList();
+
+        // A follower waits for itself and the leader, and the leader for any follower that its quorum needs.
+        bool WaitsForDisk(AnsweringMember one) =>
+            slowDisks.Exists(disk => disk == one || disk.Status.IsLeader || one.Status.IsLeader);
+        var busy = waiting.FindAll(one => WaitsForDisk(one) || (IsBusy(cluster) && !ProbesAgree(cluster, one)));
         var slow = waiting.Except(busy).ToList();
         if (slow.Count > 0)
         {
@@ -45,8 +49,8 @@ internal static class NetworkRules
             yield return Found(Severity.Note, "Round trips between some members have been slow.", past);
         }
 
-        var reason = $"reads wait there, but {(hasSlowDisk ? "a disk is so slow" : "the cluster is so busy")} that "
-            + "this may be for the writes before them";
+        var reason = $"reads wait there, but {(slowDisks.Count > 0 ? "a disk is so slow" : "the cluster is so busy")} "
+            + "that this may be for the writes before them";
         foreach (var skipped in CoverageRules.Skipped(busy, "the round trips", _ => reason))
         {
             yield return skipped;

@@ -97,10 +97,10 @@ internal static class ReachRules
     private static (string Endpoint, ProbeFailure Failure)[] NoFailures => [];
 
     // Which member a load balancer chooses is chance.
-    private static bool Works(ClusterView cluster, MemberView member) => cluster.PeersHear(member)
-        || cluster.Observations.Endpoints.SelectMany(static one => one.Metrics)
-            .Any(page => page.MemberId() == member.Id && page.Value(MetricNames.HasLeader) == 1)
-        || (cluster.HasQuorum && member.Runs && cluster.Observations.Endpoints.All(one => one.Metrics.Count == 0));
+    private static bool Works(ClusterView cluster, MemberView member) => member.Seen is null
+        && (cluster.PeersHear(member) || cluster.Observations.Endpoints.Any(one => one.Metrics is [.., var page]
+                && page.MemberId() == member.Id && page.Value(MetricNames.HasLeader) == 1)
+            || (cluster.HasQuorum && member.Runs && cluster.Observations.Endpoints.All(one => one.Metrics.Count == 0)));
 
     private static bool Hangs(EndpointObservation? seen) =>
         seen is { Failure.Kind: FailureKind.Silent } && seen.Metrics.Count > seen.Statuses.Count;

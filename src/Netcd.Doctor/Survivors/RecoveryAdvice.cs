@@ -48,7 +48,8 @@ public sealed record RecoveryAdvice(string Again, CommandText Commands)
             .. voters.Select(one => new Remedy(
                 $"On the machine of {one.Name}, {OwnDirectories}:",
                 $"etcdutl restore --data-dir=DIR {source} --name={CommandText.Quote(one.Name)} "
-                + $"--initial-cluster={CommandText.Quote(cluster)} --initial-cluster-token=after-{clusterId} "
+                + $"--initial-cluster={CommandText.Quote(cluster)} "
+                + $"--initial-cluster-token={CommandText.Quote($"after-{clusterId}")} "
                 + $"--initial-advertise-peer-urls={CommandText.Quote(string.Join(',', one.PeerUrls))}")),
         ];
     }

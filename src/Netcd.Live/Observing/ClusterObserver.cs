@@ -90,7 +90,7 @@ public sealed class ClusterObserver
 
         try
         {
-            _tasks.Enqueue(ProbeHashesAsync());
+            _tasks.Enqueue(_examination.Options.ComparesData ? ProbeHashesAsync() : Task.CompletedTask);
             _tasks.Enqueue(ProbeWritesAsync(observations));
 
             // A task starts those for the members that it finds before it ends.
@@ -99,11 +99,7 @@ public sealed class ClusterObserver
                 await task;
             }
 
-            // A guess may have found nothing, or another cluster.
-            var all = _observers.Select(static one => one.Seen).ToList();
-            observations.Endpoints = all.FindAll(one => !one.IsGuessed || (one.Statuses is [var status, ..]
-                && all.Where(static other => !other.IsGuessed).SelectMany(static other => other.Statuses)
-                    .Any(known => known.ClusterId == status.ClusterId)));
+            observations.Endpoints = [.. Meant().Select(static one => one.Seen)];
             observations.PeerPorts = await Task.WhenAll(_peerPorts.Values);
             return observations;
         }
@@ -119,6 +115,15 @@ public sealed class ClusterObserver
         {
             return [.. _observers];
         }
+    }
+
+    // A guess may have found nothing, or another cluster.
+    private List<EndpointObserver> Meant()
+    {
+        var all = Observers();
+        var clusters = all.Where(static one => !one.Seen.IsGuessed).SelectMany(static one => one.Seen.Statuses)
+            .Select(static status => status.ClusterId).ToList();
+        return [.. all.Where(one => !one.Seen.IsGuessed || one.Seen.Statuses.Any(s => clusters.Contains(s.ClusterId)))];
     }
 
     private void StartOnce(string url, bool isGuessed)
@@ -165,7 +170,7 @@ public sealed class ClusterObserver
     }
 
     // One entry for each member that has answered, in the cluster with the most answers.
-    private List<(EndpointObserver Observer, StatusSample Status)> Answering() => Observers()
+    private List<(EndpointObserver Observer, StatusSample Status)> Answering() => Meant()
         .Where(static one => one.Seen.Statuses is [{ ClusterId.Length: > 0 }, ..])
         .Select(static one => (Observer: one, Status: one.Seen.Statuses[0]))
         .OrderByDescending(static one => one.Observer.Seen.Metrics.Count > 0)

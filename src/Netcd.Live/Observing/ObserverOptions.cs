@@ -9,6 +9,9 @@ public sealed record ObserverOptions
     /// <summary>The one deadline for all questions. It must be longer than <see cref="Sample"/>.</summary>
     public TimeSpan Timeout { get; init; } = TimeSpan.FromSeconds(4);
 
+    /// <summary>Whether to compare the members' data. Reading all of it can end a damaged member.</summary>
+    public bool ComparesData { get; init; } = true;
+
     /// <summary>
     /// Whether to compare the hashes of a large store too. Go's etcd applies no writes while it hashes.
     /// </summary>

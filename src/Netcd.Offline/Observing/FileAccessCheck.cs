@@ -20,10 +20,13 @@ internal static class FileAccessCheck
     {
         var member = Path.Combine(seen.DataDirectory, "member");
         string[] folders = [member, Path.Combine(member, "snap"), seen.WalDirectory ?? Path.Combine(member, "wal")];
-        var paths = folders.Where(Directory.Exists).SelectMany(UsedIn).Prepend(seen.DataDirectory).ToList();
-        var parent = Path.GetDirectoryName(seen.DataDirectory) ?? "/";
-        var sample = paths.Find(static path => FileOwner.Of(path)?.User > 0)
-            ?? (FileOwner.Of(parent)?.User is > 0 and < FirstPerson ? parent : null);
+        var inside = folders.Where(Directory.Exists).SelectMany(UsedIn).ToList();
+        var paths = inside.Prepend(seen.DataDirectory);
+
+        // A person may have made the directory for a member that runs as root.
+        var sample = inside.Find(static path => FileOwner.Of(path)?.User > 0) ?? Array.Find(
+            [seen.DataDirectory, Path.GetDirectoryName(seen.DataDirectory) ?? "/"],
+            static path => FileOwner.Of(path)?.User is > 0 and < FirstPerson);
         if ((named ?? (sample is null ? null : FileOwner.Of(sample)?.User)) is not { } user)
         {
             return null;

@@ -10,14 +10,23 @@ public sealed class DrillTests
     [Theory]
     [InlineData("5,15,17,18,19,42,56,82,90,300")]
     [InlineData("rare")]
-    public async Task Whoever_follows_the_printed_instructions_loses_nothing(string seeds)
+    public Task Whoever_follows_the_printed_instructions_loses_nothing(string seeds) => RunAsync($"--seeds={seeds}");
+
+    [Fact]
+    public Task Doctor_names_each_cause_and_all_of_its_advice_runs()
+    {
+        Needs.Programs("nft", "strace", "haproxy", "openssl", "prlimit");
+        return RunAsync("--seeds=sick/@all,healthy/@all,public/", "--complete");
+    }
+
+    private static async Task RunAsync(params string[] flags)
     {
         Needs.Root();
         Needs.Programs("python3", "ip", "ss", "nsenter", "busybox", "curl");
 
         var result = await ProcessRunner.RunAsync(
             Path.Combine(Fixtures.RepositoryRoot, "tests/drills/run"),
-            [$"--seeds={seeds}", "--parallel=2", $"--programs={Path.GetDirectoryName(Programs.Netcd)}", $"--go={Path.GetDirectoryName(Programs.GoEtcd)}"],
+            [.. flags, "--parallel=2", $"--programs={Path.GetDirectoryName(Programs.Netcd)}", $"--go={Path.GetDirectoryName(Programs.GoEtcd)}"],
             timeLimit: TimeSpan.FromMinutes(30));
 
         Assert.True(result.ExitCode == 0, result.Output + result.Error);

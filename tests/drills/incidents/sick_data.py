@@ -63,20 +63,32 @@ def corrupt_alarm(checkup):
     world.corrupt(checkup.machines[1])
 
 
-@incident("The database of m-1 is damaged", rule="damaged-member", layouts=LAYOUTS, is_cured=True)
-def damaged_page(checkup):
-    """A page is overwritten while the member runs."""
-    member = checkup.machines[1]
+def damage_page(checkup, member):
     for number in range(8):
-        checkup.stage.ask(member, "put", f"pad/{number}", f"{VALUE}-pad" * 100)
+        checkup.stage.ask(checkup.machines[0], "put", f"pad/{number}", f"{VALUE}-pad" * 100)
     put_large(checkup, "large")
-    checkup.restart(member)
+    need(until(lambda: (checkup.stage.ask(member, "get", "--consistency=s", "large") or {}).get("kvs")), "catch up")
+    checkup.restart(member, waits=False)
+    await_keys(checkup, member)
     with open(member.data / "member/snap/db", "r+b") as file:
         content = file.read()
         for start in range(8192, len(content), 4096):
             if b"pad/3" in content[start:start + 4096]:
                 file.seek(start)
                 file.write(b"\xff" * 64)
+
+
+@incident("The database of m-2 is probably damaged", rule="damaged-member")
+def damaged_learner(checkup):
+    """It exits when its keys are read."""
+    make_learner(checkup, checkup.machines[2])
+    damage_page(checkup, checkup.machines[2])
+
+
+@incident("The database of m-1 is damaged", rule="damaged-member", layouts=LAYOUTS, is_cured=True)
+def damaged_page(checkup):
+    """A page is overwritten while the member runs."""
+    damage_page(checkup, checkup.machines[1])
 
 
 @incident("m-2", rule="foreign-member", server="go", layouts=("kubeadm", "http-port"), is_cured=True)

@@ -43,6 +43,7 @@ internal sealed class SurvivorSearch(
         var options = new ObserverOptions
         {
             Timeout = session.CommandTimeout + new ObserverOptions().Sample,
+            ComparesData = false,
             Environment = invocation.Console.Environment.GetValueOrDefault,
         };
         var seen = await ClusterObserver.ObserveAsync(client, options, invocation.Cancellation);

@@ -51,6 +51,8 @@ public sealed class DoctorCommandTests : IDisposable
     [InlineData(128, "takes no arguments", "127.0.0.1:2379")]
     [InlineData(128, "cannot be used with --from", "--from=a", "--save=b")]
     [InlineData(128, "empty string", "--from=")]
+    [InlineData(128, "no finding is called", "--accept=even_voters")]
+    [InlineData(128, "takes URLs such as", "--metrics-urls=2381")]
     [InlineData(128, "between 1s and 1h", "--sample=0s")]
     [InlineData(128, "between 1s and 1h", "--command-timeout=1000000h")]
     [InlineData(3, "cannot read the observations", "--from=/")]
