@@ -92,6 +92,7 @@ class Follower:
         else:
             # The operator agrees to the plan.
             line += " --yes" * (shape_of(line) == "etcdutl recover")
+            line = f"PATH={self.stage.go}:$PATH {line}" if "etcdctl of Go" in text else line
             log = (machine or checkup.machines[0]).log
             command = Command(self.stage, f"MEMBER_LOG={log} sh -c {shlex.quote(line)}", machine, knows_cluster=True)
             # These tell in their exit codes what they have found.

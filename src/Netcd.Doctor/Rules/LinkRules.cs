@@ -62,10 +62,10 @@ internal static class LinkRules
         }
     }
 
-    /// <summary>Evidence about members without a quorum that reach no peer, and whose peer ports are silent.</summary>
-    public static IEnumerable<string> Blocked(IEnumerable<AnsweringMember> members) => members
-        .Where(static one => one.Member.PeerPort?.Failure?.Kind == FailureKind.Silent
-            && !one.Pages.TakeLast(1).Any(static page => page.ActivePeers().Any()))
+    /// <summary>Evidence about members that do not hear each other, and whose peer ports are silent.</summary>
+    public static IEnumerable<string> Blocked(IReadOnlyList<AnsweringMember> members) => members
+        .Where(one => one.Member.PeerPort?.Failure?.Kind == FailureKind.Silent
+            && !members.Any(peer => one.BytesFrom(peer.Member) > 0))
         .Select(static one => $"{one} answers clients, but not at {one.Member.PeerPort?.Url}, as when a firewall drops "
             + "what comes to that port.");
 

@@ -19,6 +19,19 @@ internal static class DirectoryAdvice
         ? [Restore("This is the only member, so restore a backup", "BACKUP", seen)]
         : [.. ThroughOthers(seen, "If"), Restore("Only if no member has its data, restore a backup", "BACKUP", seen)];
 
+    /// <summary>The steps after the database has become useless. A complete log has more than any backup.</summary>
+    public static Remedy[] RecoverFromDatabase(DirectoryObservations seen) =>
+        IsOnlyMember(seen) && seen.Log is { IsComplete: true }
+        && !seen.Obstacles.Any(static one => one.Kind == ObstacleKind.DamagedLog)
+            ?
+            [
+                new(
+                    "The log still has every entry. Move the database aside, and start the member, which rebuilds it.",
+                    $"mv --backup=numbered {DatabasePath(seen)} {DatabasePath(seen)}.damaged"),
+                Restore("Only if that fails, restore a backup", "BACKUP", seen),
+            ]
+            : Recover(seen);
+
     /// <summary>The steps after the log has become useless, beginning with the one that loses least.</summary>
     /// <param name="seen">The member.</param>
     /// <param name="lead">The start of the first sentence, which says when the log counts as lost.</param>

@@ -78,7 +78,9 @@ internal static class ObstacleRules
             ObstacleKind.V2Keys => Critical(
                 "v2-keys", "Clients wrote keys with the version 2 API, which netcd does not serve.",
                 "netcd refuses to start, so that these keys are not lost unnoticed.",
-                new("If you need them, start etcd again, and copy them.", "ETCDCTL_API=2 etcdctl ls --recursive /"),
+                new(
+                    "If you need them, start etcd again, and copy them with the etcdctl of Go's etcd 3.4 or 3.5.",
+                    "ETCDCTL_API=2 etcdctl ls --recursive /"),
                 new("To discard them for good, start netcd with --v2-deprecation=write-only-skip-check.")),
             ObstacleKind.V2Proxy => Critical(
                 "v2-proxy", "This directory belongs to a version 2 proxy.", "netcd has no such proxy.",
@@ -88,7 +90,8 @@ internal static class ObstacleRules
                 new Remedy(
                     "Start that release again, and lower the cluster version one release at a time.",
                     "etcdctl downgrade enable VERSION")),
-            _ => Critical("refused", "The start refuses these files.", NoStart, DirectoryAdvice.Recover(seen)),
+            _ => Critical("refused", "The start refuses these files.", NoStart,
+                DirectoryAdvice.RecoverFromLog(seen, "If you have no sound copy of them")),
         };
     }
 
@@ -115,7 +118,7 @@ internal static class ObstacleRules
                 ? problems
                 : [.. problems.Take(EvidenceMax), $"The check found {Phrases.Number(problems.Count)} problems in all."],
             Consequence = consequence,
-            Next = DirectoryAdvice.Recover(seen),
+            Next = DirectoryAdvice.RecoverFromDatabase(seen),
         };
 
     private static Remedy[] Elsewhere(DirectoryObservations seen, ObstacleKind kind)

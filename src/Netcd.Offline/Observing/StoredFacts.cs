@@ -38,7 +38,10 @@ internal static class StoredFacts
             seen = seen with
             {
                 Log = new ObservedLog(
-                    $"{metadata.MemberId}", $"{metadata.ClusterId:x}", position(last), position(log.State.Commit)),
+                    $"{metadata.MemberId}", $"{metadata.ClusterId:x}", position(last), position(log.State.Commit))
+                {
+                    IsComplete = start.Index == LogIndex.Zero && last > LogIndex.Zero,
+                },
             };
         });
         UnlessDamaged(layout, () =>

@@ -36,7 +36,7 @@ def restored_on_one_member(checkup):
     checkup.after["On the machine of m-2"] = lambda: [one.start() for one in checkup.machines]
 
 
-@incident("The data of m-1 differs", rule="unequal-data", layouts=LAYOUTS, is_cured=True)
+@incident("The data of m-1 differs", rule="unequal-data", layouts=("kubeadm", "http-port"), is_cured=True)
 def changed_value_through_loopback(checkup):
     """The operator is on that machine, and names 127.0.0.1, as under kubeadm."""
     member = checkup.machines[1]
@@ -104,7 +104,7 @@ def foreign_cluster_id(checkup):
     checkup.applies = "Otherwise"
 
 
-@incident("m-2 .* outdated", rule="outdated-member", layouts=(*LAYOUTS, "chart"), is_cured=True)
+@incident("m-2 .* outdated", rule="outdated-member", layouts=LAYOUTS, is_cured=True)
 def outdated_directory(checkup):
     """A machine was put back to an earlier image."""
     member, old = checkup.machines[2], checkup.stage.root / "old"

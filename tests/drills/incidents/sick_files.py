@@ -175,7 +175,15 @@ def only_database_damaged(checkup):
     save_backup(checkup)
     member = stop_and_examine(checkup)
     damage_database(member)
-    restore(checkup, member)
+    restore(checkup, member, "Only if that fails")
+    checkup.skips = "Move the database"
+
+
+@incident("database is damaged", rule="damaged-database", size=1, is_cured=True)
+def only_database_rebuilt(checkup):
+    """The log is complete, so no write is lost although there is no backup."""
+    damage_database(member := stop_and_examine(checkup))
+    checkup.after["Move the database"] = lambda: start(checkup, member)
 
 
 @incident("database is missing", rule="missing-database", size=1, flags=SNAPSHOTS, is_cured=True)
@@ -239,7 +247,6 @@ def empty_snap_file(checkup):
 def snap_file_without_members(checkup):
     """The checksum of the newest .snap file is right, but its content is not."""
     await_snapshot(checkup)
-    save_backup(checkup)
     member = stop_and_examine(checkup)
     path = max(member.data.glob("member/snap/*.snap"))
     head, data = re.fullmatch(rb"(?s)\x08[\x80-\xff]*.(\x12[\x80-\xff]*.)(.*)", path.read_bytes()).groups()
@@ -247,7 +254,7 @@ def snap_file_without_members(checkup):
     crc = crc32c(data)
     varint = bytes(crc >> shift & 0x7f | 0x80 * (shift < 28) for shift in range(0, 32, 7))
     path.write_bytes(b"\x08" + varint + head + data)
-    restore(checkup, member)
+    restore(checkup, member, "no sound copy")
 
 
 def crc32c(data):
