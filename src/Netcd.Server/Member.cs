@@ -232,7 +232,7 @@ public sealed class Member : IMember, IDisposable
     /// </remarks>
     public Task<bool> IsSoundAtStartAsync() =>
         _core.Options.Corruption.ChecksAtStart && Store.Backend.ConsistentIndex != LogIndex.Zero
-            && !(Store.KeyCount == 0 && Store.IsCompacting)
+            && !Store.HashAwaitsCompaction
             ? _upkeep.IsSoundAtStartAsync()
             : Task.FromResult(true);
 

@@ -77,6 +77,9 @@ public sealed class MvccStore : IWatchHistory
     /// <summary>Whether an accepted compaction is not finished yet.</summary>
     public bool IsCompacting => !_compactions.IsEmpty;
 
+    /// <summary>Whether the newest hash would wait for a compaction. Ask only while none makes progress.</summary>
+    public bool HashAwaitsCompaction => IsCompacting && !_state.Index.KeepsAny(CurrentRevision);
+
     /// <inheritdoc cref="CompactionJob.IsAtIndex"/>
     internal bool IsCompactingIndex => _compactions.First is { IsAtIndex: true };
 

@@ -82,6 +82,8 @@ public sealed class CtlSavedInputTests
         _ = (await RunAsync(CtlTool.Go, server, "--user=root:secret get k", "/dev/null")).Success;
     }
 
+    // A login counts as dialing, and on a busy machine its hash takes more than the usual two seconds.
     private static Task<ProcessResult> RunAsync(CtlTool tool, EtcdServer server, string command, string input) =>
-        ProcessRunner.RunAsync("bash", ["-c", $"'{tool.Path()}' --endpoints={server.ClientUrl} {command} < '{input}'"]);
+        ProcessRunner.RunAsync(
+            "bash", ["-c", $"'{tool.Path()}' --endpoints={server.ClientUrl} --dial-timeout=30s --command-timeout=30s {command} < '{input}'"]);
 }

@@ -8,14 +8,21 @@ namespace Netcd.Server.Tests.Corruption;
 
 public sealed class InitialCheckTests
 {
-    [Fact]
-    public async Task A_member_without_keys_starts_in_the_middle_of_a_compaction()
+    // For the hash, a key does not count if the last revision has deleted it and created it again.
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_member_without_keys_starts_in_the_middle_of_a_compaction(bool isCreatedAgain)
     {
         var disk = new SimDisk();
         using (var one = await TestMember.StartAsync(disk))
         {
             await one.PutAsync("k", "v");
-            await one.AskAsync(InternalRequestKind.DeleteRange, Messages.Of((1, "k")));
+            var delete = Messages.Operation(3, Messages.Of((1, "k")));
+            await one.AskAsync(
+                InternalRequestKind.Txn,
+                isCreatedAgain ? Messages.Of((2, delete), (2, Messages.Operation(2, Messages.Put("k", "v")))) : Messages.Of((2, delete)));
+            Assert.Equal(isCreatedAgain ? 1 : 0, one.Member.Store.KeyCount);
         }
 
         var path = TestMember.DataDirectory + "/member/snap/db";
