@@ -6,15 +6,20 @@ import signal
 
 from incident import incident
 from stage import need, until
-from staging import alter_observations, delay_link, delay_syncs, in_background, lead, put_large, status
+from staging import alter_observations, delay_link, delay_syncs, in_background, lead, put_large, restart_all, status
 from terminal import Command
 
 QUOTA = 4 << 20
 SMALL = (f"--quota-backend-bytes={QUOTA}", "--backend-batch-limit=1")
 
 
+def largest_file(checkup):
+    """Go's members free their pages at different times, so their files differ."""
+    return max(need(until(lambda one=one: status(checkup, one)), f"ask {one}")["dbSize"] for one in checkup.machines)
+
+
 def fill(checkup, share):
-    while status(checkup, checkup.machines[0]).get("dbSize", 0) < share * QUOTA and put_large(checkup, "large"):
+    while largest_file(checkup) < share * QUOTA and put_large(checkup, "large"):
         pass
 
 
@@ -25,10 +30,12 @@ def write_often(checkup, puts, size):
         link.getresponse().read()
 
 
-@incident("of its quota", rule="quota", server="go", layouts=("http-port", "kubeadm"), flags=SMALL)
+@incident("of its quota", rule="quota", server="go", layouts=("http-port", "kubeadm"), flags=SMALL[1:])
 def nearly_full(checkup):
     """With a separate HTTP port, only the metrics there have the quota."""
-    fill(checkup, 0.85)
+    fill(checkup, 0.5)
+    restart_all(checkup)
+    restart_all(checkup, f"--quota-backend-bytes={int(largest_file(checkup) / 0.85)}")
 
 
 @incident("quota is unknown", rule="incomplete", server="go", layouts=("http-port",),
@@ -58,7 +65,7 @@ def no_compaction(checkup):
 @incident("mostly free pages", rule="fragmentation", server="go", flags=SMALL)
 def fragmented(checkup):
     """A compaction has freed most pages."""
-    fill(checkup, 0.6)
+    fill(checkup, 0.5)
     member = checkup.machines[0]
     checkup.stage.ask(member, "compact", "--physical", str(status(checkup, member)["header"]["revision"]))
     need(until(lambda: checkup.stage.ask(member, "put", "k", "v") and status(checkup, member)["dbSizeInUse"] < 1e6),
