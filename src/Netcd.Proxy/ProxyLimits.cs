@@ -3,6 +3,11 @@ namespace Netcd.Proxy;
 /// <summary>Limits of the proxies, each with its reason.</summary>
 internal static class ProxyLimits
 {
+    /// <summary>
+    /// How long a cached response is used, and so how long a change that bypasses the proxy can stay unnoticed.
+    /// </summary>
+    public static readonly TimeSpan CacheAgeMax = TimeSpan.FromSeconds(3);
+
     /// <summary>Maximum number of responses in the cache, as in etcd (cache.DefaultMaxEntries).</summary>
     public const int CacheEntriesMax = 2048;
 

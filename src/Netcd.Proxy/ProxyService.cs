@@ -19,7 +19,7 @@ namespace Netcd.Proxy;
 /// </summary>
 internal sealed class ProxyService : IAsyncDisposable
 {
-    private readonly RangeCache _cache = new();
+    private readonly RangeCache _cache;
     private readonly EtcdClient _spaced;
     private readonly ProxyServiceOptions _options;
     private readonly ProxyLog _log;
@@ -38,6 +38,7 @@ internal sealed class ProxyService : IAsyncDisposable
         _options = options;
         _log = log;
         _time = time;
+        _cache = new RangeCache(time);
         _spaced = options.Namespace.Length > 0 ? client.InNamespace(options.Namespace) : client;
         _leader = new LeaderProbe(_spaced, time);
         Metrics = new ProxyMetrics(() => _cache.Count, time);

@@ -10,7 +10,7 @@ internal sealed class KeptLease(long id)
     /// <summary>The timestamp at which the lease counts as lost if no further answer arrives.</summary>
     public long Deadline { get; set; }
 
-    /// <summary>The timestamp of the next renewal. Only an answer changes it.</summary>
+    /// <summary>The timestamp of the next renewal. Only an answer postpones it.</summary>
     public long RenewAt { get; set; }
 
     /// <summary>

@@ -85,6 +85,8 @@ internal sealed class LeaseKeeper : IAsyncDisposable
                 };
             }
 
+            // A new holder must not wait a third of the TTL for its first answer.
+            lease.RenewAt = Math.Min(lease.RenewAt, _time.GetTimestamp());
             lease.Holders.Add(holder);
             if (!_isRunning)
             {

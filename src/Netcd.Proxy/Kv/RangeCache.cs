@@ -5,10 +5,12 @@ namespace Netcd.Proxy.Kv;
 
 /// <summary>
 /// Caches responses to range requests, for serializable reads. A response is removed when a write through this proxy
-/// changes one of its keys, or when more recently used responses need the space. As in etcd's proxy, writes that bypass
-/// this proxy are not noticed (server/proxy/grpcproxy/cache/store.go). Thread safe.
+/// changes one of its keys, or when more recently used responses need the space. The proxy does not learn of other
+/// changes: writes that bypass it, the end of a lease, <c>auth enable</c> or a restore. So, unlike etcd's proxy
+/// (server/proxy/grpcproxy/cache/store.go), it uses what it knows only for <see cref="ProxyLimits.CacheAgeMax"/>.
+/// Thread safe.
 /// </summary>
-internal sealed class RangeCache
+internal sealed class RangeCache(TimeProvider clock)
 {
     private readonly Lock _lock = new();
 
@@ -26,6 +28,7 @@ internal sealed class RangeCache
     private long _writeCount;
     private long _bytes;
     private long _compactedRevision = -1;
+    private long _compactedAt;
 
     public int Count
     {
@@ -62,7 +65,7 @@ internal sealed class RangeCache
 
         lock (_lock)
         {
-            if (request.Revision > 0 && request.Revision < _compactedRevision)
+            if (request.Revision > 0 && request.Revision < CompactedRevision())
             {
                 if (_byRequest.TryGetValue(key, out var old))
                 {
@@ -74,6 +77,12 @@ internal sealed class RangeCache
 
             if (!_byRequest.TryGetValue(key, out var found))
             {
+                return CacheVerdict.Miss;
+            }
+
+            if (IsOld(found.Value.AddedAt))
+            {
+                Remove(found);
                 return CacheVerdict.Miss;
             }
 
@@ -104,13 +113,13 @@ internal sealed class RangeCache
             }
 
             if (answer.Length > ProxyLimits.CacheAnswerBytesMax
-                || (request.Revision == 0 ? WasWritten(interval, time) : request.Revision <= _compactedRevision))
+                || (request.Revision == 0 ? WasWritten(interval, time) : request.Revision <= CompactedRevision()))
             {
                 return;
             }
 
             var isPresent = request.Revision == 0;
-            _byRequest[key] = _entries.AddFirst(new Entry(key, interval, isPresent, answer));
+            _byRequest[key] = _entries.AddFirst(new Entry(key, interval, isPresent, answer, clock.GetTimestamp()));
             _bytes += key.Length + answer.Length;
             if (isPresent)
             {
@@ -171,7 +180,8 @@ internal sealed class RangeCache
     {
         lock (_lock)
         {
-            _compactedRevision = Math.Max(_compactedRevision, revision);
+            _compactedRevision = Math.Max(CompactedRevision(), revision);
+            _compactedAt = clock.GetTimestamp();
         }
     }
 
@@ -211,6 +221,10 @@ internal sealed class RangeCache
         stale.Serializable = true;
         return stale.ToByteString();
     }
+
+    private bool IsOld(long timestamp) => clock.GetElapsedTime(timestamp) >= ProxyLimits.CacheAgeMax;
+
+    private long CompactedRevision() => IsOld(_compactedAt) ? -1 : _compactedRevision;
 
     private bool WasWritten(KeyInterval interval, long since)
     {
@@ -287,5 +301,5 @@ internal sealed class RangeCache
         }
     }
 
-    private sealed record Entry(ByteString Request, KeyInterval Interval, bool IsPresent, byte[] Answer);
+    private sealed record Entry(ByteString Request, KeyInterval Interval, bool IsPresent, byte[] Answer, long AddedAt);
 }

@@ -10,7 +10,8 @@ namespace Netcd.Proxy.Leases;
 /// <summary>
 /// A LeaseKeepAlive call. The proxy renews each lease at its own interval, as long as the client sends requests for it
 /// within the lease's TTL. The next renewal answers the request. Answers to a client that does not read are held back,
-/// but the renewals continue until the TTL has passed.
+/// but the renewals continue until the TTL has passed. A client that closes its side gets its remaining answers without
+/// waiting for the interval, and then the status OK, as from a member.
 /// </summary>
 /// <param name="client">The members' client with the caller's metadata.</param>
 /// <param name="output">Receives the answers.</param>
@@ -22,13 +23,18 @@ internal sealed class KeepAliveCall(
     // Timers refuse to wait for more than 49 days. To stop renewing sooner than that does a longer lease no harm.
     private const long UnaskedSecondsMax = 24 * 60 * 60;
 
+    // The pause before a request for a missing lease is answered again, if the client had no room for the answer.
+    private static readonly TimeSpan GonePause = TimeSpan.FromMilliseconds(100);
+
     private static readonly MessageParser<LeaseKeepAliveRequest> Requests =
         LeaseKeepAliveRequest.Parser.WithDiscardUnknownFields(true);
 
     private readonly Lock _lock = new();
 
-    // The leases of the call. Guarded by _lock.
+    // The lock guards the fields below.
     private readonly Dictionary<long, Asked> _leases = [];
+    private long _unanswered;
+    private bool _isHalfClosed;
 
     public void OnMessage(ReadOnlySpan<byte> message)
     {
@@ -46,6 +52,7 @@ internal sealed class KeepAliveCall(
 
         lock (_lock)
         {
+            _unanswered++;
             if (_leases.TryGetValue(request.ID, out var asked))
             {
                 asked.Count++;
@@ -63,7 +70,18 @@ internal sealed class KeepAliveCall(
         }
     }
 
-    public void OnHalfClose() => output.Finish(CallStatus.Canceled);
+    public void OnHalfClose()
+    {
+        lock (_lock)
+        {
+            _isHalfClosed = true;
+        }
+
+        if (!TryFinish())
+        {
+            _ = HurryAsync();
+        }
+    }
 
     public void OnWritable()
     {
@@ -83,10 +101,9 @@ internal sealed class KeepAliveCall(
         try
         {
             await Task.Yield();
-            var keepAlive = client.Leases.KeepAlive(id);
-            await using (keepAlive)
+            while (await RenewAsync(id, asked) && !await AnswerGoneAsync(id, asked))
             {
-                await RenewAsync(id, asked, keepAlive);
+                await Task.Delay(GonePause, time, over.Token);
             }
         }
         catch (OperationCanceledException)
@@ -99,8 +116,47 @@ internal sealed class KeepAliveCall(
         }
     }
 
-    private async Task RenewAsync(long id, Asked asked, LeaseKeepAlive keepAlive)
+    // The members' client renews a lease at once when it gets another holder.
+    private async Task HurryAsync()
     {
+        await Task.Yield();
+        long[] waiting;
+        lock (_lock)
+        {
+            waiting = [.. _leases.Where(static one => one.Value.Count > 0).Select(static one => one.Key)];
+        }
+
+        try
+        {
+            foreach (var id in waiting)
+            {
+                await client.Leases.KeepAlive(id).DisposeAsync();
+            }
+        }
+        catch (ObjectDisposedException)
+        {
+            output.Finish(CallStatus.Canceled);
+        }
+    }
+
+    private bool TryFinish()
+    {
+        lock (_lock)
+        {
+            if (!_isHalfClosed || _unanswered > 0)
+            {
+                return false;
+            }
+        }
+
+        output.Finish(Status.OK);
+        return true;
+    }
+
+    // Returns true if the lease is gone, and false if the client no longer needs it.
+    private async Task<bool> RenewAsync(long id, Asked asked)
+    {
+        await using var keepAlive = client.Leases.KeepAlive(id);
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(over.Token);
         var answers = keepAlive.ReadAllAsync(stop.Token).GetAsyncEnumerator(stop.Token);
         var next = answers.MoveNextAsync().AsTask();
@@ -117,7 +173,7 @@ internal sealed class KeepAliveCall(
                     // The client has sent no request for the lease during its whole TTL, so it no longer needs it.
                     if (TryForget(id, asked))
                     {
-                        return;
+                        return false;
                     }
 
                     limit = Timeout.InfiniteTimeSpan;
@@ -126,8 +182,7 @@ internal sealed class KeepAliveCall(
 
                 if (!await next)
                 {
-                    await AnswerGoneAsync(id, asked);
-                    return;
+                    return true;
                 }
 
                 var answer = answers.Current;
@@ -189,26 +244,25 @@ internal sealed class KeepAliveCall(
         lock (_lock)
         {
             asked.Count -= sent;
+            _unanswered -= sent;
         }
 
+        TryFinish();
         return waiting > 0;
     }
 
     // The lease has expired, or no member has answered for too long. Sends the client the members' answer for the
-    // lease.
-    private async Task AnswerGoneAsync(long id, Asked asked)
+    // lease. Returns false if requests still wait.
+    private async Task<bool> AnswerGoneAsync(long id, Asked asked)
     {
-        lock (_lock)
+        if (TryForget(id, asked))
         {
-            _leases.Remove(id);
-            if (asked.Count == 0)
-            {
-                return;
-            }
+            return true;
         }
 
         var left = await client.Leases.TimeToLiveAsync(id, cancellationToken: over.Token);
         Answer(asked, new LeaseKeepAliveResponse { Header = left.Header, ID = left.ID, TTL = left.TTL });
+        return TryForget(id, asked);
     }
 
     /// <summary>The number of unanswered requests for a lease. Guarded by the call's lock.</summary>

@@ -31,7 +31,7 @@ internal sealed class LeasingKeyValues : IKeyValues, IAsyncDisposable
         _members = members;
         _keys = new LeasedKeys(time);
         _requests = new LeasingRequests(prefix);
-        _session = new LeasingSession(client, _keys, time);
+        _session = new LeasingSession(client, prefix, _keys, time);
         _ownership = new Ownership(client, members, _keys, _session, _requests, time);
         _txn = new LeasingTxn(members, _keys, _session, _ownership, _requests);
     }

@@ -4,13 +4,17 @@ namespace Netcd.Proxy.Leasing;
 
 /// <summary>
 /// The session whose lease all owned keys have. It is opened again when it is lost. Source: monitorSession in
-/// client/v3/leasing/kv.go. Thread safe.
+/// client/v3/leasing/kv.go. Unlike there, it also ends when the members no longer let the proxy read, as after
+/// <c>auth enable</c>, because answers from memory would bypass their checks. Thread safe.
 /// </summary>
 internal sealed class LeasingSession : IAsyncDisposable
 {
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(100);
+    private static readonly TimeSpan ProbeLimit = TimeSpan.FromSeconds(1);
+    private static readonly GetOptions Probe = new() { IsSerializable = true, CountOnly = true };
 
     private readonly EtcdClient _client;
+    private readonly string _prefix;
     private readonly LeasedKeys _keys;
     private readonly TimeProvider _time;
     private readonly CancellationTokenSource _stop = new();
@@ -22,10 +26,11 @@ internal sealed class LeasingSession : IAsyncDisposable
     private EtcdSession? _session;
     private TaskCompletionSource _abandoned = NewSource();
 
-    public LeasingSession(EtcdClient client, LeasedKeys keys, TimeProvider time)
+    public LeasingSession(EtcdClient client, string prefix, LeasedKeys keys, TimeProvider time)
     {
         // Fail fast, because disposing a lost session would otherwise wait for a member to revoke its lease.
         _client = client.WithFailFast();
+        _prefix = prefix;
         _keys = keys;
         _time = time;
         Stopping = _stop.Token;
@@ -80,6 +85,7 @@ internal sealed class LeasingSession : IAsyncDisposable
         {
             try
             {
+                await ThrowIfDeniedAsync();
                 await using var session = await EtcdSession.OpenAsync(_client, cancellationToken: _stop.Token);
                 var abandoned = NewSource();
                 lock (_lock)
@@ -90,11 +96,15 @@ internal sealed class LeasingSession : IAsyncDisposable
 
                 _started.TrySetResult();
                 using var ended = CancellationTokenSource.CreateLinkedTokenSource(session.Lost, _stop.Token);
-                await abandoned.Task.WaitAsync(ended.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+                while (await LastsAsync(abandoned.Task, ended.Token))
+                {
+                    await ThrowIfDeniedAsync();
+                }
             }
             catch (EtcdException)
             {
-                // No member answers, or there is no leader. Until there is a session, all reads go to the members.
+                // No member answers, there is no leader, or the proxy may not read. Until there is a session, all reads
+                // go to the members.
             }
             catch (Exception problem) when (problem is OperationCanceledException or ObjectDisposedException)
             {
@@ -103,6 +113,27 @@ internal sealed class LeasingSession : IAsyncDisposable
 
             Forget();
             await Task.Delay(Pause, _time, _stop.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+    }
+
+    // Waits for the next check. Returns false if the session has ended before it.
+    private async Task<bool> LastsAsync(Task abandoned, CancellationToken ended)
+    {
+        await abandoned.WaitAsync(ProxyLimits.CacheAgeMax, _time, ended)
+            .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        return !abandoned.IsCompleted && !ended.IsCancellationRequested;
+    }
+
+    private async Task ThrowIfDeniedAsync()
+    {
+        try
+        {
+            await _client.WithTimeout(ProbeLimit).Kv.GetAsync(_prefix, Probe, _stop.Token);
+        }
+        catch (EtcdException problem)
+            when (!problem.Is(EtcdErrors.UserEmpty) && !problem.Is(EtcdErrors.PermissionDenied))
+        {
+            // Owned keys are served while the members are away, as long as the lease lasts.
         }
     }
 

@@ -88,7 +88,10 @@ internal sealed class ProxyWatchCall : IStreamCall
         }
     }
 
-    public void OnHalfClose() => _call.Finish(CallStatus.Canceled);
+    public void OnHalfClose()
+    {
+        // As at a member, the watches go on until the client cancels the call.
+    }
 
     public void OnWritable()
     {

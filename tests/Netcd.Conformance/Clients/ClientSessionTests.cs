@@ -1,4 +1,5 @@
 using Netcd.Conformance.Infrastructure;
+using Netcd.Conformance.Proxy;
 using Netcd.TestKit;
 
 namespace Netcd.Conformance.Clients;
@@ -10,29 +11,33 @@ public sealed class ClientSessionTests
     private static readonly TimeSpan PatroniLimit = TimeSpan.FromMinutes(25);
 
     [Theory]
-    [InlineData(ServerKind.Go)]
-    [InlineData(ServerKind.Netcd)]
-    public async Task Python_etcd3_works(ServerKind kind)
+    [InlineData(ServerKind.Go, false)]
+    [InlineData(ServerKind.Netcd, false)]
+    [InlineData(ServerKind.Netcd, true)]
+    public async Task Python_etcd3_works(ServerKind kind, bool isProxied)
     {
         Needs.PythonModule("etcd3");
         using var directory = new TemporaryDirectory();
         await using var server = await EtcdServer.StartAsync(kind, directory.File("data"));
-        var session = await ProcessRunner.RunAsync("/usr/bin/python3", [Script("session.py"), Port(server)]);
+        await using var proxy = isProxied ? await GrpcProxy.StartAsync(kind, server.ClientUrl) : null;
+        var session = await ProcessRunner.RunAsync("/usr/bin/python3", [Script("session.py"), Port(proxy ?? server)]);
         Assert.Equal("session passed\n", session.Success);
     }
 
     [Theory]
-    [InlineData(ServerKind.Go)]
-    [InlineData(ServerKind.Netcd)]
-    public async Task Npm_etcd3_works(ServerKind kind)
+    [InlineData(ServerKind.Go, false)]
+    [InlineData(ServerKind.Netcd, false)]
+    [InlineData(ServerKind.Netcd, true)]
+    public async Task Npm_etcd3_works(ServerKind kind, bool isProxied)
     {
         var modules = Path.Combine(Programs.Peers, "node", "node_modules");
         Needs.That(Directory.Exists(modules), "npm's etcd3 is missing");
         using var directory = new TemporaryDirectory();
         await using var server = await EtcdServer.StartAsync(kind, directory.File("data"));
+        await using var proxy = isProxied ? await GrpcProxy.StartAsync(kind, server.ClientUrl) : null;
         var session = await ProcessRunner.RunAsync(
             "node",
-            [Script("session.js"), Port(server)],
+            [Script("session.js"), Port(proxy ?? server)],
             environment: new Dictionary<string, string>(StringComparer.Ordinal) { ["NODE_PATH"] = modules });
         Assert.Equal("session passed\n", session.Success);
     }

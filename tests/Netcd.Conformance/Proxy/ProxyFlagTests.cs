@@ -205,20 +205,52 @@ public sealed class ProxyFlagTests
         await using var client = new EtcdClient(proxy.ClientUrl);
         await using var outside = new EtcdClient(server.ClientUrl);
         var stale = new GetOptions { IsSerializable = true };
-        await client.Kv.PutAsync("k", "1");
-        Assert.Equal("1", (await client.Kv.GetAsync("k", stale)).Kvs[0].Value.ToStringUtf8());
-        await outside.Kv.PutAsync("k", "2");
-        Assert.Equal("1", (await client.Kv.GetAsync("k", stale)).Kvs[0].Value.ToStringUtf8());
-        Assert.Equal("2", (await client.Kv.GetAsync("k")).Kvs[0].Value.ToStringUtf8());
-        Assert.Equal("2", (await client.Kv.GetAsync("k", stale)).Kvs[0].Value.ToStringUtf8());
-        await client.Kv.PutAsync("k", "3");
-        Assert.Equal("3", (await client.Kv.GetAsync("k", stale)).Kvs[0].Value.ToStringUtf8());
-        Assert.Equal(
-            2, await GrpcProxy.MetricAsync($"{metrics}/proxy/metrics", "etcd_grpc_proxy_cache_hits_total"));
-        Assert.Equal(
-            2, await GrpcProxy.MetricAsync($"{metrics}/proxy/metrics", "etcd_grpc_proxy_cache_misses_total"));
+
+        // An answer is cached for 3 s. If a busy machine needs longer for a round, the next one begins.
+        var round = 0;
+        await Eventually.EqualAsync("1 1 2 2 3, 2 hits, 2 misses", async () =>
+        {
+            var (key, hits, misses) = ($"k{round++}", await CountAsync("hits"), await CountAsync("misses"));
+            await client.Kv.PutAsync(key, "1");
+            var seen = await ReadAsync(key, stale);
+            await outside.Kv.PutAsync(key, "2");
+            seen += $" {await ReadAsync(key, stale)} {await ReadAsync(key, null)} {await ReadAsync(key, stale)}";
+            await client.Kv.PutAsync(key, "3");
+            seen += $" {await ReadAsync(key, stale)}";
+            return $"{seen}, {await CountAsync("hits") - hits} hits, {await CountAsync("misses") - misses} misses";
+        });
         using var http = new HttpClient();
         Assert.Contains("goroutine", await http.GetStringAsync(new Uri($"{proxy.ClientUrl}/debug/pprof/")));
+
+        async Task<string> ReadAsync(string key, GetOptions? options) =>
+            (await client.Kv.GetAsync(key, options)).Kvs[0].Value.ToStringUtf8();
+
+        Task<double> CountAsync(string what) =>
+            GrpcProxy.MetricAsync($"{metrics}/proxy/metrics", $"etcd_grpc_proxy_cache_{what}_total");
+    }
+
+    [Fact]
+    public async Task The_cache_forgets_what_a_member_has_changed_or_no_longer_allows()
+    {
+        using var directory = new TemporaryDirectory();
+        await using var server = await EtcdServer.StartAsync(ServerKind.Netcd, directory.File("data"));
+        await using var proxy = await GrpcProxy.StartAsync(ServerKind.Netcd, server.ClientUrl);
+        await using var client = new EtcdClient(proxy.ClientUrl);
+        await using var outside = new EtcdClient(server.ClientUrl);
+        var lease = (await client.Leases.GrantAsync(600)).ID;
+        await client.Kv.PutAsync("k", "1");
+        Assert.Equal("1", await ReadAsync());
+        await outside.Kv.PutAsync("k", "2", new PutOptions { Lease = lease });
+        await Eventually.EqualAsync("2", ReadAsync);
+        await client.Leases.RevokeAsync(lease);
+        await Eventually.EqualAsync("none", ReadAsync);
+        await outside.Auth.UserAddAsync("root", "pw");
+        await outside.Auth.UserGrantRoleAsync("root", "root");
+        await outside.Auth.EnableAsync();
+        await Eventually.EqualAsync(EtcdErrors.UserEmpty, async () => (await Record.ExceptionAsync(ReadAsync))?.Message);
+
+        async Task<string> ReadAsync() => (await client.Kv.GetAsync("k", new GetOptions { IsSerializable = true }))
+            .Kvs.FirstOrDefault()?.Value.ToStringUtf8() ?? "none";
     }
 
     // etcd's proxy exits if it cannot reach its advertised address.

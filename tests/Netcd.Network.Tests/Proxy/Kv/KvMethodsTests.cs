@@ -5,6 +5,7 @@ using Netcd.Proxy.Calls;
 using Netcd.Proxy.Kv;
 using Netcd.Proxy.Tests.Support;
 using Netcd.Testing;
+using Netcd.TestKit;
 
 namespace Netcd.Proxy.Tests.Kv;
 
@@ -13,7 +14,7 @@ public sealed class KvMethodsTests
     private static readonly RangeRequest Get = new() { Key = ByteString.CopyFromUtf8("a") };
     private static readonly RangeRequest CachedGet = new() { Key = Get.Key, Serializable = true };
 
-    private readonly RangeCache _cache = new();
+    private readonly RangeCache _cache = new(new ManualTime());
 
     [Fact]
     public async Task A_read_that_was_cached_from_a_transaction_has_the_whole_header()

@@ -1,12 +1,41 @@
 using Google.Protobuf;
 using Netcd.Proto.EtcdServer;
 using Netcd.Proxy.Kv;
+using Netcd.TestKit;
 
 namespace Netcd.Proxy.Tests.Kv;
 
 public sealed class RangeCacheTests
 {
-    private readonly RangeCache _cache = new();
+    private readonly ManualTime _time = new();
+    private readonly RangeCache _cache;
+
+    public RangeCacheTests() => _cache = new RangeCache(_time);
+
+    [Theory]
+    [InlineData(0)]
+    [InlineData(7)]
+    public void A_response_is_used_for_three_seconds_however_often_it_is_read(long revision)
+    {
+        var request = new RangeRequest { Key = Bytes("a"), Serializable = true, Revision = revision };
+        Add(request, "1");
+        _time.Advance(TimeSpan.FromMilliseconds(2999));
+        Assert.Equal("1", Look(request));
+        _time.Advance(TimeSpan.FromMilliseconds(1));
+        Assert.Null(Look(request));
+        Assert.Equal(0, _cache.Count);
+    }
+
+    [Fact]
+    public void A_compaction_is_forgotten_because_a_restore_may_undo_it()
+    {
+        var request = new RangeRequest { Key = Bytes("a"), Serializable = true, Revision = 7 };
+        _cache.Compact(9);
+        Assert.Equal(CacheVerdict.Compacted, _cache.Look(request, out _));
+        _time.Advance(TimeSpan.FromSeconds(3));
+        _cache.Compact(5);
+        Assert.Equal(CacheVerdict.Miss, _cache.Look(request, out _));
+    }
 
     [Fact]
     public void A_linearizable_response_also_serves_serializable_reads()

@@ -40,6 +40,52 @@ public sealed class KeepAliveCallTests
         call.OnClosed(StreamCloseReason.Canceled);
     }
 
+    // With this TTL, an answer that waited for the next regular renewal would take hours.
+    [Theory]
+    [InlineData(0)]
+    [InlineData(1)]
+    [InlineData(2)]
+    public async Task A_half_closed_call_gets_all_answers_and_then_OK(int earlierRequests)
+    {
+        await using var cluster = await EtcdTestCluster.StartAsync();
+        var lease = (await cluster.Client.Leases.GrantAsync(24 * 3600)).ID;
+        await using var other = cluster.Client.Leases.KeepAlive(lease);
+        await other.ReadAllAsync().FirstAsync();
+        var output = new Output();
+        using var over = new CancellationTokenSource();
+        var call = new KeepAliveCall(cluster.Client, output.Call(), TimeProvider.System, over);
+        for (var i = 0; i < earlierRequests; i++)
+        {
+            call.OnMessage(new LeaseKeepAliveRequest { ID = lease }.ToByteArray());
+            await Eventually.EqualAsync(1, () => output.Answers);
+        }
+
+        call.OnMessage(new LeaseKeepAliveRequest { ID = lease }.ToByteArray());
+        call.OnMessage(new LeaseKeepAliveRequest { ID = 5 }.ToByteArray());
+        call.OnHalfClose();
+        await Eventually.EqualAsync(StatusCode.OK, () => output.End?.Code);
+        Assert.Equal(earlierRequests + 2, output.Answers);
+        call.OnClosed(StreamCloseReason.Finished);
+    }
+
+    [Fact]
+    public async Task A_half_closed_call_ends_only_when_a_slow_client_has_its_answers()
+    {
+        await using var cluster = await EtcdTestCluster.StartAsync();
+        var (output, time) = (new RecordedOutput { Room = 1 }, new CountingTime());
+        using var over = new CancellationTokenSource();
+        var call = new KeepAliveCall(cluster.Client, output.Call(), time, over);
+        call.OnMessage(new LeaseKeepAliveRequest { ID = 5 }.ToByteArray());
+        call.OnMessage(new LeaseKeepAliveRequest { ID = 5 }.ToByteArray());
+        call.OnHalfClose();
+        await Eventually.MatchesAsync(() => time.Timers, seen => seen > 1);
+        Assert.Null(output.End);
+        output.Room = 1;
+        await Eventually.EqualAsync(StatusCode.OK, () => output.End?.Code);
+        Assert.Equal(2, output.Taken.Count);
+        call.OnClosed(StreamCloseReason.Finished);
+    }
+
     [Fact]
     public async Task Answers_for_living_and_missing_leases_have_the_cluster_ID()
     {
@@ -101,13 +147,15 @@ public sealed class KeepAliveCallTests
 
         public int Answers => Volatile.Read(ref _answers);
 
-        public bool IsEnded { get; private set; }
+        public Status? End { get; private set; }
+
+        public bool IsEnded => End is not null;
 
         public CallOutput Call() =>
             new(this, new ProxyMethodCounters(new CallCounters(), "etcdserverpb.Lease", "LeaseKeepAlive", "bidi_stream"));
 
         public override bool TryWrite(ReadOnlySpan<byte> head, SharedBytes? body) => Interlocked.Increment(ref _answers) > 0;
 
-        public override void Finish(Status status) => IsEnded = true;
+        public override void Finish(Status status) => End ??= status;
     }
 }

@@ -17,6 +17,23 @@ public sealed class LeasingKeyValuesTests
     private static readonly RangeRequest Get = new() { Key = Key };
     private static readonly ForwardedCaller Nobody = ForwardedCaller.Nobody;
 
+    [Fact]
+    public async Task Owned_keys_are_not_served_after_auth_was_enabled_at_a_member()
+    {
+        await using var cluster = await EtcdTestCluster.StartAsync();
+        await using var proxy = new LeasingKeyValues(
+            cluster.Client, new Members(cluster.Client), "owners/", TimeProvider.System);
+        await PutAsync(proxy, "1");
+        await proxy.RangeAsync(Get, Nobody, default);
+        Assert.NotNull(await cluster.Client.Kv.GetStringAsync("owners/k"));
+        await cluster.Client.Auth.UserAddAsync("root", "pw");
+        await cluster.Client.Auth.UserGrantRoleAsync("root", "root");
+        await cluster.Client.Auth.EnableAsync();
+        await Eventually.EqualAsync(
+            EtcdErrors.UserEmpty,
+            async () => (await Record.ExceptionAsync(() => proxy.RangeAsync(Get, Nobody, default)))?.Message);
+    }
+
     [Theory]
     [InlineData(false)]
     [InlineData(true)]

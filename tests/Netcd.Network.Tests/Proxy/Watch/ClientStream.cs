@@ -62,6 +62,8 @@ internal sealed class ClientStream
         _call.OnWritable();
     }
 
+    public void HalfClose() => _call.OnHalfClose();
+
     public void Close() => _call.OnClosed(StreamCloseReason.Canceled);
 
     public List<long> Revisions(long id) =>

@@ -9,6 +9,20 @@ public sealed class WatchAnswerTests
     private const string Duplicate = "mvcc: duplicate watch ID provided on the WatchStream";
 
     [Fact]
+    public async Task A_half_closed_call_keeps_its_watches()
+    {
+        await using var proxy = await WatchedProxy.StartAsync();
+        var stream = proxy.Open();
+        stream.Create("k");
+        stream.HalfClose();
+        await stream.SeesAsync(1);
+        var revision = await proxy.PutAsync("k");
+        await stream.SeesAsync(2);
+        Assert.Equal([revision], stream.Revisions(0));
+        Assert.Null(stream.Output.End);
+    }
+
+    [Fact]
     public async Task Requested_IDs_are_used_duplicates_refused_and_taken_ones_skipped_in_the_order_of_the_requests()
     {
         await using var proxy = await WatchedProxy.StartAsync();
