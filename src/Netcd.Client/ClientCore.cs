@@ -31,7 +31,8 @@ internal sealed class ClientCore : IAsyncDisposable
         Options = options;
         Endpoints = new EndpointSet(options);
         _token = new Token(options, Endpoints);
-        Caller = new RetryingCaller(options, Endpoints, _token, _ended.Token);
+        var monitor = new EndpointMonitor(Endpoints, _token, options.Time, _ended.Token);
+        Caller = new RetryingCaller(options, Endpoints, monitor, _token, _ended.Token);
         _sync = options.EndpointSyncInterval is { } interval && TimeLimits.IsLimit(interval)
             ? SyncAsync(interval)
             : Task.CompletedTask;
@@ -161,7 +162,7 @@ internal sealed class ClientCore : IAsyncDisposable
 
     private async Task SyncAsync(TimeSpan interval)
     {
-        var client = new EtcdClient(this).WithTimeout(TimeSpan.FromSeconds(5));
+        var client = new EtcdClient(this).WithFailover().WithTimeout(TimeSpan.FromSeconds(5));
         while (!_ended.IsCancellationRequested)
         {
             try

@@ -94,6 +94,9 @@ public sealed class EtcdClient : IEtcdClient
     public IReadOnlyList<string> Endpoints => _core.Endpoints.Endpoints;
 
     /// <inheritdoc/>
+    public IReadOnlyList<string> Warnings => _core.Endpoints.Warnings;
+
+    /// <inheritdoc/>
     public EtcdClientOptions Options => _core.Options;
 
     internal ClientCore Core => _core;
@@ -130,6 +133,10 @@ public sealed class EtcdClient : IEtcdClient
 
     /// <inheritdoc cref="IEtcdClient.WithRequireLeader"/>
     public EtcdClient WithRequireLeader() => View(Settings with { RequireLeader = true });
+
+    /// <inheritdoc cref="IEtcdClient.WithFailover"/>
+    public EtcdClient WithFailover(FailoverOptions? options = null) =>
+        View(Settings with { Failover = options ?? Settings.Failover ?? new FailoverOptions() });
 
     /// <inheritdoc cref="IEtcdClient.WithFailFast"/>
     public EtcdClient WithFailFast() => View(Settings with { FailsFast = true });
@@ -209,6 +216,8 @@ public sealed class EtcdClient : IEtcdClient
     IEtcdClient IEtcdClient.WithTimeout(TimeSpan? timeout) => WithTimeout(timeout);
 
     IEtcdClient IEtcdClient.WithRequireLeader() => WithRequireLeader();
+
+    IEtcdClient IEtcdClient.WithFailover(FailoverOptions? options) => WithFailover(options);
 
     IEtcdClient IEtcdClient.WithFailFast() => WithFailFast();
 

@@ -18,6 +18,9 @@ public sealed class EtcdCache : IDistributedCache
     // A write that is canceled gets this long to finish, because its steps would leave leases behind.
     private static readonly TimeSpan Grace = TimeSpan.FromSeconds(1);
 
+    // This outlasts an election, and the program can still answer its own caller.
+    private static readonly FailoverOptions Failover = new() { QuorumTimeout = TimeSpan.FromSeconds(5) };
+
     // It refuses half of a surrogate pair. Replacing that would give different keys the same entry.
     private static readonly UTF8Encoding Utf8 = new(encoderShouldEmitUTF8Identifier: false, throwOnInvalidBytes: true);
 
@@ -29,7 +32,9 @@ public sealed class EtcdCache : IDistributedCache
     {
         ArgumentNullException.ThrowIfNull(client);
         ArgumentException.ThrowIfNullOrEmpty(prefix);
-        (_client, _prefix) = (client, prefix);
+
+        // A mock would return another mock as its view.
+        (_client, _prefix) = (client is EtcdClient real ? real.WithFailover(Failover) : client, prefix);
     }
 
     private DateTimeOffset Now => _client.Options.Time.GetUtcNow();
@@ -71,17 +76,17 @@ public sealed class EtcdCache : IDistributedCache
     }
 
     /// <inheritdoc/>
-    public byte[]? Get(string key) => GetAsync(key).GetAwaiter().GetResult();
+    public byte[]? Get(string key) => BlockingWait.For(GetAsync(key));
 
     /// <inheritdoc/>
-    public void Refresh(string key) => RefreshAsync(key).GetAwaiter().GetResult();
+    public void Refresh(string key) => BlockingWait.For(RefreshAsync(key));
 
     /// <inheritdoc/>
     public void Set(string key, byte[] value, DistributedCacheEntryOptions options) =>
-        SetAsync(key, value, options).GetAwaiter().GetResult();
+        BlockingWait.For(SetAsync(key, value, options));
 
     /// <inheritdoc/>
-    public void Remove(string key) => RemoveAsync(key).GetAwaiter().GetResult();
+    public void Remove(string key) => BlockingWait.For(RemoveAsync(key));
 
     private async Task WithGraceAsync(Func<CancellationToken, Task> write, CancellationToken token)
     {

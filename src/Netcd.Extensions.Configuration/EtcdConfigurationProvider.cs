@@ -1,5 +1,6 @@
 using Microsoft.Extensions.Configuration;
 using Netcd.Client;
+using Netcd.Client.Endpoints;
 
 namespace Netcd.Extensions.Configuration;
 
@@ -18,6 +19,11 @@ internal sealed class EtcdConfigurationProvider(EtcdConfigurationSource source) 
         {
             ObjectDisposedException.ThrowIf(_isDisposed, this);
             var reader = new PrefixReader(source, Update, Report);
+            foreach (var warning in reader.Warnings)
+            {
+                Report(new InvalidOperationException(warning));
+            }
+
             SettingKeys? keys = null;
             try
             {
@@ -58,7 +64,8 @@ internal sealed class EtcdConfigurationProvider(EtcdConfigurationSource source) 
         }
     }
 
-    public override string ToString() => $"'{source.Prefix}' in etcd at {string.Join(',', source.Client.Endpoints)}";
+    public override string ToString() =>
+        $"'{source.Prefix}' in etcd at {string.Join(',', source.Client.Endpoints.Select(ShownEndpoint.Of))}";
 
     private void Update(PrefixReader reader, SettingKeys keys)
     {

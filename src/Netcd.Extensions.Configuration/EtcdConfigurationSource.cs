@@ -40,8 +40,8 @@ public sealed class EtcdConfigurationSource : IConfigurationSource
     public TimeSpan RefreshInterval { get; init; } = TimeSpan.FromMinutes(5);
 
     /// <summary>
-    /// Receives the errors that are not thrown: failed reads and watches, and exceptions of change listeners. The
-    /// settings keep their last values.
+    /// Receives the errors that are not thrown: failed reads and watches, exceptions of change listeners, and the
+    /// client's <see cref="EtcdClient.Warnings"/>. The settings keep their last values.
     /// </summary>
     public Action<Exception>? OnError { get; init; }
 

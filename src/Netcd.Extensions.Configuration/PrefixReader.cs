@@ -26,10 +26,14 @@ internal sealed class PrefixReader : IDisposable
         _changed = changed;
         _failed = failed;
         _client = new EtcdClient(source.Client with { CommandTimeout = source.LoadTimeout });
+        var failover = _client.WithFailover();
         _keys = source.Prefix.Length == 0
-            ? _client
-            : _client.InNamespace(source.Prefix.EndsWith('/') ? source.Prefix : source.Prefix + "/");
+            ? failover
+            : failover.InNamespace(source.Prefix.EndsWith('/') ? source.Prefix : source.Prefix + "/");
     }
+
+    /// <inheritdoc cref="EtcdClient.Warnings"/>
+    public IReadOnlyList<string> Warnings => _client.Warnings;
 
     public async Task<SettingKeys> ListAsync() =>
         new(await _keys.Kv.GetAsync("", new GetOptions { IsPrefix = true }, _stop.Token).ConfigureAwait(false));
@@ -87,7 +91,7 @@ internal sealed class PrefixReader : IDisposable
         using var end = CancellationTokenSource.CreateLinkedTokenSource(refresh.Token, _stop.Token);
         var options = new WatchOptions { IsPrefix = true, StartRevision = keys.ListRevision + 1 };
 
-        // Require a leader, because a member that is cut off from the others would keep a silent watch open.
+        // Without a leader the watch ends instead of waiting, so that the program hears of it.
         var batches = _keys.WithRequireLeader().Watch.WatchAsync("", options, end.Token);
         await foreach (var batch in batches.ConfigureAwait(false))
         {

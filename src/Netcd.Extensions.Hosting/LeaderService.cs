@@ -50,7 +50,7 @@ internal sealed class LeaderService(
         using var ended = CancellationTokenSource.CreateLinkedTokenSource(stopping, guard.Doubt);
         var election = new EtcdElection(guard.Session, name);
         await election.CampaignAsync(options.Candidate, ended.Token);
-        guard.Follow(election.Key, election.Revision);
+        await guard.FollowAsync(election.Key, election.Revision, ended.Token);
         ended.Token.ThrowIfCancellationRequested();
         LeaderLog.Won(logger, name);
         try

@@ -19,6 +19,12 @@ internal sealed class CallCourse(string path, RetryClass retry, CallSettings set
     /// <summary>The span of the call; null if nobody listens.</summary>
     public Activity? Span { get; init; }
 
+    /// <summary>Null for a call without failover.</summary>
+    public QuorumGuard? Guard { get; init; }
+
+    /// <summary>Number of attempts that a member without a leader has refused, if the call waits for one.</summary>
+    public int Refusals { get; set; }
+
     /// <summary>Number of attempts that reached a server.</summary>
     public int Attempts { get; set; }
 

@@ -9,6 +9,15 @@ internal sealed record CallSettings
     /// <summary>Whether calls fail at once if the member has no leader.</summary>
     public bool RequireLeader { get; init; }
 
+    /// <summary>
+    /// If set, calls and watches leave a member that cannot reach a quorum. They wait for a leader, unless
+    /// <see cref="RequireLeader"/> is set too.
+    /// </summary>
+    public FailoverOptions? Failover { get; init; }
+
+    /// <summary>Whether a member's "no leader" means trying again.</summary>
+    public bool WaitsForLeader => Failover is not null && !RequireLeader;
+
     /// <summary>Whether calls fail at once if no endpoint can be reached.</summary>
     public bool FailsFast { get; init; }
 

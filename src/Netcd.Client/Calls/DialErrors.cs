@@ -14,7 +14,9 @@ internal static class DialErrors
 {
     public static string TextOf(Endpoint endpoint, Exception? problem)
     {
-        var (network, address) = endpoint.UnixPath is { } path ? ("unix", path) : ("tcp", endpoint.Address.Authority);
+        var (network, address) = endpoint.UnixPath is { } path
+            ? ("unix", endpoint.MayHaveSecret ? endpoint.Shown : path)
+            : ("tcp", endpoint.Address.Authority);
         for (var inner = problem; inner is not null; inner = inner.InnerException)
         {
             switch (inner)

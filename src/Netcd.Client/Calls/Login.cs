@@ -22,11 +22,16 @@ internal sealed class Login(EtcdClientOptions options, EndpointSet endpoints, Re
         }
 
         GrpcException? last = null;
-        for (var attempt = 1; ; attempt++)
+        for (var (attempt, refusals) = (1, 0); ; attempt++)
         {
             try
             {
-                return await AskAsync(TimeOf(attempt), limit.Token).ConfigureAwait(false);
+                if (last?.Status.Message == EtcdErrors.NoLeader)
+                {
+                    await caller.PauseForLeaderAsync(++refusals, new CallSettings(), limit.Token).ConfigureAwait(false);
+                }
+
+                return await AskAsync(TimeOf(attempt - refusals), limit.Token).ConfigureAwait(false);
             }
             catch (GrpcException problem) when (problem.Status.Message == EtcdErrors.AuthNotEnabled)
             {
@@ -70,8 +75,13 @@ internal sealed class Login(EtcdClientOptions options, EndpointSet endpoints, Re
         {
             // Only clients with a user get here, so both are set.
             var request = new AuthenticateRequest { Name = options.Username!, Password = options.Password! };
-            var answer = await state.Channel.CallAsync(
-                Path, request, AuthenticateResponse.Parser, new CallOptions { Timeout = time }, limit.Token)
+
+            // A member that is cut off would use up all the time of the first login.
+            var call = new CallOptions
+            {
+                Timeout = time, Metadata = endpoints.Count > 1 ? CallMetadata.Of("", requiresLeader: true) : [],
+            };
+            var answer = await state.Channel.CallAsync(Path, request, AuthenticateResponse.Parser, call, limit.Token)
                 .ConfigureAwait(false);
             endpoints.Succeeded(state);
             return answer.Token;
@@ -81,10 +91,11 @@ internal sealed class Login(EtcdClientOptions options, EndpointSet endpoints, Re
             if (problem.Code != StatusCode.Unavailable)
             {
                 options.AttemptFailed?.Invoke(
-                    new FailedAttempt(state.Endpoint.Text, Path, 0, problem.Code, problem.Message));
+                    new FailedAttempt(state.Endpoint.Shown, Path, 0, problem.Code, problem.Message));
             }
 
-            if (IsOfMember(problem))
+            caller.Refused(state, problem);
+            if (IsOfMember(problem) && problem.Status.Message != EtcdErrors.NoLeader)
             {
                 endpoints.Failed(state);
             }

@@ -49,6 +49,15 @@ internal sealed class OutageLimit : IDisposable
             ? new OutageLimit(endpoints, only, limit, options.Time, call)
             : null;
 
+    public static EtcdException FailureOf(EndpointSet endpoints, string? only, TimeSpan limit)
+    {
+        var (state, problem) = endpoints.LastProblem(only);
+        return new EtcdException(
+            StatusCode.Unavailable,
+            $"no member could be reached for {GoDuration.Format(limit)}: {DialErrors.TextOf(state.Endpoint, problem)}",
+            problem);
+    }
+
     public void Dispose()
     {
         lock (_lock)
@@ -77,11 +86,7 @@ internal sealed class OutageLimit : IDisposable
                 return;
             }
 
-            var (endpoint, problem) = _endpoints.LastProblem(_only);
-            Failure = new EtcdException(
-                StatusCode.Unavailable,
-                $"no member could be reached for {GoDuration.Format(_limit)}: {DialErrors.TextOf(endpoint, problem)}",
-                problem);
+            Failure = FailureOf(_endpoints, _only, _limit);
 
             // The callbacks run on another thread, outside the lock.
             _ = _call.CancelAsync();

@@ -9,16 +9,20 @@ namespace Netcd.Client.Calls;
 /// Thread safe.
 /// </summary>
 internal sealed class RetryingCaller(
-    EtcdClientOptions options, EndpointSet endpoints, Token token, CancellationToken ended)
+    EtcdClientOptions options, EndpointSet endpoints, EndpointMonitor monitor, Token token, CancellationToken ended)
 {
     private const double JitterShare = 0.1;
 
-    private readonly Dialer _dialer = new(options, endpoints);
+    private readonly Dialer _dialer = new(options, endpoints, monitor);
+
+    // Without a leader, the pause grows by this much with each round of the endpoints, up to half a second.
+    private const int LeaderPausesMax = 10;
+    private static readonly TimeSpan LeaderPause = TimeSpan.FromMilliseconds(50);
 
     // If a server resets a call this close to the deadline, it did so because the deadline has passed by its own clock.
     private static readonly TimeSpan DeadlineSlack = TimeSpan.FromMilliseconds(100);
 
-    private const string ApiVersion = "3.6";
+    public EndpointMonitor Monitor => monitor;
 
     public async Task<TResponse> CallAsync<TResponse>(
         ClientMethod<TResponse> rpc, IMessage request, CallSettings settings, CancellationToken cancellationToken)
@@ -39,6 +43,10 @@ internal sealed class RetryingCaller(
     /// <summary>Cancels a source when no member could be reached for too long. Null if there is no limit.</summary>
     public OutageLimit? LimitOutage(CallSettings settings, CancellationTokenSource call) =>
         OutageLimit.Begin(options, endpoints, settings.Endpoint, call);
+
+    /// <summary>Cancels a source when there was no quorum for too long. Null for a call without failover.</summary>
+    public QuorumGuard? Guard(CallSettings settings, CancellationTokenSource call) =>
+        settings.Failover is null ? null : new QuorumGuard(options, endpoints, monitor, settings, call);
 
     /// <summary>Waits for something that needs a member, unless none can be reached for too long.</summary>
     public async Task<T> UnlessOutageAsync<T>(
@@ -63,6 +71,7 @@ internal sealed class RetryingCaller(
         using var span = CallSpan.Start(path);
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, ended);
         using var outage = settings.Timeout is null ? LimitOutage(settings, limit) : null;
+        using var guard = Guard(settings, limit);
         var deadline = long.MaxValue;
         if (settings.Timeout is { } timeout)
         {
@@ -74,7 +83,7 @@ internal sealed class RetryingCaller(
             TimeLimits.CancelAfter(limit, timeout);
         }
 
-        var course = new CallCourse(path, retry, settings, deadline) { Span = span };
+        var course = new CallCourse(path, retry, settings, deadline) { Span = span, Guard = guard };
         try
         {
             return await RepeatAsync(course, request, limit.Token).ConfigureAwait(false);
@@ -83,7 +92,7 @@ internal sealed class RetryingCaller(
         {
             ObjectDisposedException.ThrowIf(ended.IsCancellationRequested, typeof(EtcdClient));
             TellDeadline(course);
-            var failure = outage?.Failure
+            var failure = outage?.Failure ?? guard?.Failure
                 ?? EtcdException.DeadlineExceeded(course.Last ?? endpoints.LastUnreachable?.Problem);
             span?.Fail(failure);
             throw failure;
@@ -115,13 +124,44 @@ internal sealed class RetryingCaller(
     /// <summary>Marks the endpoint of a stream as failed if the stream ended because of the connection.</summary>
     public void Ended(EndpointState state, GrpcException problem)
     {
-        options.Observer?.StreamFailed(state.Endpoint.Text, problem);
+        if (!IsKnownLeaderless(state, problem))
+        {
+            options.Observer?.StreamFailed(state.Endpoint.Shown, problem);
+        }
+
+        Refused(state, problem);
         state.Problem = problem.IsUnsent ? problem : state.Problem;
         if (problem.IsUnsent || (problem.Code == StatusCode.Unavailable && problem.InnerException is not null))
         {
             endpoints.Failed(state);
         }
     }
+
+    /// <summary>Sets an endpoint aside, or has it checked, if an error suggests that it lacks a quorum.</summary>
+    public void Refused(EndpointState state, GrpcException problem)
+    {
+        if (problem.Status.Message == EtcdErrors.NoLeader)
+        {
+            endpoints.SetAside(state);
+        }
+        else if (problem.Status.Message.StartsWith(EtcdErrors.TimedOut, StringComparison.Ordinal))
+        {
+            monitor.Suspect(state);
+        }
+    }
+
+    /// <summary>Waits before the next attempt of a call that needs a leader, once all endpoints have refused.</summary>
+    public Task PauseForLeaderAsync(int refusals, CallSettings settings, CancellationToken cancellationToken)
+    {
+        var (rounds, rest) = Math.DivRem(refusals, settings.Endpoint is null ? endpoints.Count : 1);
+        return rest != 0
+            ? Task.CompletedTask
+            : Task.Delay(Jittered(LeaderPause * Math.Min(rounds, LeaderPausesMax)), options.Time, cancellationToken);
+    }
+
+    /// <summary>The error of an attempt whose endpoint was abandoned. A write may have been made, or still be.</summary>
+    public static GrpcException LeftAt(EndpointState state) => new(new Status(
+        StatusCode.Unavailable, $"{state.Endpoint.Shown} does not reach the quorum that another member has"));
 
     /// <summary>
     /// Whether a stream that failed before its first answer may be opened again: the member was unavailable, something
@@ -175,15 +215,15 @@ internal sealed class RetryingCaller(
         {
             var state = await NextAsync(course, cancellationToken).ConfigureAwait(false);
             course.Span?.Attempt(state.Endpoint);
+            course.Guard?.Attempt(state);
             var isHarmless = true;
             try
             {
                 var metadata = await MetadataAsync(course.Settings, renewToken: false, cancellationToken)
                     .ConfigureAwait(false);
                 isHarmless = course.Retry == RetryClass.Repeatable;
-                var answer = await state.Channel.CallAsync(
-                    course.Path, request, new CallOptions { Metadata = metadata, Timeout = TimeLeft(course) },
-                    cancellationToken).ConfigureAwait(false);
+                var answer = await AttemptAsync(course, state, request, metadata, cancellationToken)
+                    .ConfigureAwait(false);
                 endpoints.Succeeded(state);
                 return answer;
             }
@@ -210,10 +250,15 @@ internal sealed class RetryingCaller(
                     continue;
                 }
 
-                options.Observer?.AttemptFailed(state.Endpoint.Text, course.Path, problem);
-                options.AttemptFailed?.Invoke(
-                    new FailedAttempt(
-                        state.Endpoint.Text, course.Path, course.Attempts, problem.Code, problem.Message));
+                Report(course, state, problem);
+                if (course.Settings.WaitsForLeader && problem.Status.Message == EtcdErrors.NoLeader)
+                {
+                    // The member has refused the call before it proposed anything.
+                    await PauseForLeaderAsync(++course.Refusals, course.Settings, cancellationToken)
+                        .ConfigureAwait(false);
+                    continue;
+                }
+
                 if (!await MayRepeatAsync(course, problem, isHarmless, cancellationToken).ConfigureAwait(false))
                 {
                     throw Translated(problem);
@@ -222,6 +267,48 @@ internal sealed class RetryingCaller(
 
             await PauseAsync(++course.Attempts, cancellationToken).ConfigureAwait(false);
         }
+    }
+
+    private async Task<byte[]> AttemptAsync(
+        CallCourse course, EndpointState state, byte[] request, KeyValuePair<string, string>[] metadata,
+        CancellationToken cancellationToken)
+    {
+        using var movable = course.Guard is not null && course.Settings.Endpoint is null
+            ? CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, state.Abandoned)
+            : null;
+        try
+        {
+            return await state.Channel.CallAsync(
+                course.Path, request, new CallOptions { Metadata = metadata, Timeout = TimeLeft(course) },
+                movable?.Token ?? cancellationToken).ConfigureAwait(false);
+        }
+        catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested && movable is not null)
+        {
+            throw LeftAt(state);
+        }
+        catch (Exception problem) when (problem is OperationCanceledException or GrpcException
+            && TimeLeft(course) < DeadlineSlack)
+        {
+            // The call's time is over, and the next one may get the same endpoint.
+            monitor.Suspect(state);
+            throw;
+        }
+    }
+
+    // While there is no leader, every attempt fails. The first one has been reported.
+    private static bool IsKnownLeaderless(EndpointState state, GrpcException problem) =>
+        state.IsAside && problem.Status.Message == EtcdErrors.NoLeader;
+
+    private void Report(CallCourse course, EndpointState state, GrpcException problem)
+    {
+        if (course.Refusals < endpoints.Count || problem.Status.Message != EtcdErrors.NoLeader)
+        {
+            options.Observer?.AttemptFailed(state.Endpoint.Shown, course.Path, problem);
+            options.AttemptFailed?.Invoke(
+                new FailedAttempt(state.Endpoint.Shown, course.Path, course.Attempts, problem.Code, problem.Message));
+        }
+
+        Refused(state, problem);
     }
 
     // Reports the attempt that was waiting for a connection or an answer when the call timed out.
@@ -238,8 +325,8 @@ internal sealed class RetryingCaller(
             : "context deadline exceeded";
         tell(
             new FailedAttempt(
-                course.LastState?.Endpoint.Text ?? course.Settings.Endpoint ?? endpoints.Endpoints[0], course.Path,
-                course.Attempts, StatusCode.DeadlineExceeded,
+                ShownEndpoint.Of(course.LastState?.Endpoint.Text ?? course.Settings.Endpoint ?? endpoints.Endpoints[0]),
+                course.Path, course.Attempts, StatusCode.DeadlineExceeded,
                 $"rpc error: code = DeadlineExceeded desc = {text}"));
     }
 
@@ -320,14 +407,6 @@ internal sealed class RetryingCaller(
     {
         var text = settings.Token
             ?? await token.GetAsync(this, renewToken, cancellationToken).ConfigureAwait(false);
-        var version = KeyValuePair.Create("client-api-version", ApiVersion);
-        var leader = KeyValuePair.Create("hasleader", "true");
-        return (text.Length > 0, settings.RequireLeader) switch
-        {
-            (false, false) => [version],
-            (false, true) => [version, leader],
-            (true, false) => [version, KeyValuePair.Create("token", text)],
-            (true, true) => [version, KeyValuePair.Create("token", text), leader],
-        };
+        return CallMetadata.Of(text, settings.RequireLeader || settings.Failover is not null);
     }
 }

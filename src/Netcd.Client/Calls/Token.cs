@@ -14,6 +14,9 @@ internal sealed class Token(EtcdClientOptions options, EndpointSet endpoints) : 
     private string? _text = options.Token;
     private int _generation;
 
+    /// <summary>The token that the client has now; empty for none.</summary>
+    public string Current => _text ?? "";
+
     /// <summary>Whether an error text means that the call should be repeated with a new token.</summary>
     public bool IsRefused(string description) =>
         options.Token is null

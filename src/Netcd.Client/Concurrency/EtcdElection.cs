@@ -58,7 +58,7 @@ public sealed class EtcdElection
     /// <exception cref="EtcdElectionException">The session was lost while waiting.</exception>
     public async Task CampaignAsync(EtcdBytes value, CancellationToken cancellationToken = default)
     {
-        var client = _session.Client;
+        var client = _session.Failover;
         var key = KeyWaits.KeyOf(_prefix, _session.Lease);
         await _session.Claims.EnterAsync(key, cancellationToken).ConfigureAwait(false);
         lock (_lock)
@@ -130,7 +130,7 @@ public sealed class EtcdElection
         }
 
         Header = await KeyWaits.DeleteAsync(
-            _session.Client, key, revision, created => created == revision, cancellationToken).ConfigureAwait(false);
+            _session.Failover, key, revision, created => created == revision, cancellationToken).ConfigureAwait(false);
         Forget(key, revision);
     }
 
@@ -138,7 +138,7 @@ public sealed class EtcdElection
     /// <exception cref="EtcdElectionException">There is no leader.</exception>
     public async Task<RangeResponse> LeaderAsync(CancellationToken cancellationToken = default)
     {
-        var answer = await _session.Client.Kv.GetAsync(_prefix, GetOptions.FirstCreated, cancellationToken)
+        var answer = await _session.Failover.Kv.GetAsync(_prefix, GetOptions.FirstCreated, cancellationToken)
             .ConfigureAwait(false);
         return answer.Kvs.Count > 0 ? answer : throw new EtcdElectionException("election: no leader");
     }
@@ -148,16 +148,16 @@ public sealed class EtcdElection
     /// faster than they are read, only the latest one is certain to be returned.
     /// </summary>
     public IAsyncEnumerable<RangeResponse> ObserveAsync(CancellationToken cancellationToken = default) =>
-        ObservePrefixAsync(_session.Client, _prefix, cancellationToken);
+        ObservePrefixAsync(_session.Failover, _prefix, cancellationToken);
 
     /// <summary>Returns the current leader and each new one, without being a candidate.</summary>
     public static IAsyncEnumerable<RangeResponse> ObserveAsync(
         EtcdClient client, EtcdBytes name, CancellationToken cancellationToken = default) =>
-        ObservePrefixAsync(client, KeyWaits.PrefixOf(name), cancellationToken);
+        ObservePrefixAsync(client.WithFailover(), KeyWaits.PrefixOf(name), cancellationToken);
 
     private async Task ProclaimAsync(EtcdBytes key, long revision, EtcdBytes value, CancellationToken cancellationToken)
     {
-        var answer = await _session.Client.Kv.Txn()
+        var answer = await _session.Failover.Kv.Txn()
             .If(Cmp.CreateRevision(key).EqualTo(revision))
             .Then(Op.Put(key, value, new PutOptions { Lease = _session.Lease }))
             .CommitAsync(cancellationToken).ConfigureAwait(false);

@@ -55,7 +55,7 @@ public sealed class EtcdLock : IAsyncDisposable
         try
         {
             var (revision, header) = await AcquireAsync(key, cancellationToken).ConfigureAwait(false);
-            header ??= await KeyWaits.UntilOldestAsync(_session.Client, _prefix, key, revision, cancellationToken)
+            header ??= await KeyWaits.UntilOldestAsync(_session.Failover, _prefix, key, revision, cancellationToken)
                 .ConfigureAwait(false);
             Hold(key, revision, header ?? throw new EtcdLockException("mutex: session is expired"));
         }
@@ -97,12 +97,12 @@ public sealed class EtcdLock : IAsyncDisposable
             try
             {
                 await KeyWaits.DeleteAsync(
-                    _session.Client, key, revision, created => created > owned, cancellationToken)
+                    _session.Failover, key, revision, created => created > owned, cancellationToken)
                     .ConfigureAwait(false);
             }
             catch
             {
-                await KeyWaits.TryDeleteAsync(_session.Client, key, owned).ConfigureAwait(false);
+                await KeyWaits.TryDeleteAsync(_session.Failover, key, owned).ConfigureAwait(false);
                 throw;
             }
         }
@@ -119,7 +119,7 @@ public sealed class EtcdLock : IAsyncDisposable
         }
 
         // If this object has lost the lock, the key may by now be that of another task of the session.
-        await KeyWaits.DeleteAsync(_session.Client, key, revision, created => created == revision, cancellationToken)
+        await KeyWaits.DeleteAsync(_session.Failover, key, revision, created => created == revision, cancellationToken)
             .ConfigureAwait(false);
         _session.Claims.Release(key, revision);
         Forget(revision);
@@ -160,7 +160,7 @@ public sealed class EtcdLock : IAsyncDisposable
 
         // This is sent only once, because a late copy would create the key again after its release. A key that exists
         // is written too, so that no earlier deletion can remove it any more.
-        var answer = await _session.Client.Kv.Txn()
+        var answer = await _session.Failover.Kv.Txn()
             .If(Cmp.CreateRevision(key).EqualTo(0))
             .Then(Op.Put(key, EtcdBytes.Empty, new PutOptions { Lease = _session.Lease }), owner)
             .Else(

@@ -1,4 +1,5 @@
 using Netcd.Base;
+using Netcd.Client.Concurrency;
 
 namespace Netcd.Client;
 
@@ -25,6 +26,7 @@ public sealed class EtcdSession : IAsyncDisposable
     private EtcdSession(EtcdClient client, LeaseKeepAlive keepAlive, long ttlSeconds)
     {
         Client = client;
+        Failover = ClaimGuard.FailoverOf(client, ttlSeconds);
         _keepAlive = keepAlive;
         _ttlSeconds = ttlSeconds;
     }
@@ -37,6 +39,9 @@ public sealed class EtcdSession : IAsyncDisposable
 
     /// <summary>Canceled when the lease has expired or is no longer kept alive.</summary>
     public CancellationToken Lost => _keepAlive.Lost;
+
+    /// <summary>The view of the client for the calls and watches of locks and elections.</summary>
+    internal EtcdClient Failover { get; }
 
     /// <summary>The keys of the session's locks and elections, which all of its tasks share.</summary>
     internal KeyClaims<EtcdBytes> Claims { get; } = new(remembersOwners: true);
@@ -52,7 +57,7 @@ public sealed class EtcdSession : IAsyncDisposable
         ArgumentOutOfRangeException.ThrowIfNegativeOrZero(ttlSeconds);
         if (lease == 0)
         {
-            var answer = await client.Leases.GrantAsync(ttlSeconds, cancellationToken: cancellationToken)
+            var answer = await client.WithFailover().Leases.GrantAsync(ttlSeconds, cancellationToken: cancellationToken)
                 .ConfigureAwait(false);
             lease = answer.ID;
         }
@@ -79,7 +84,7 @@ public sealed class EtcdSession : IAsyncDisposable
         try
         {
             var limit = TimeSpan.FromSeconds(Math.Min(_ttlSeconds, EndSecondsMax));
-            await Client.WithTimeout(limit).Leases.RevokeAsync(Lease)
+            await Failover.WithTimeout(limit).Leases.RevokeAsync(Lease)
                 .ConfigureAwait(false);
         }
         catch (Exception problem) when (problem is EtcdException or ObjectDisposedException)

@@ -3,6 +3,8 @@ namespace Netcd.Client.Concurrency;
 /// <summary>A lock with a session of its own. Revoking the session's lease releases it.</summary>
 internal sealed class HeldLock(ClaimGuard guard, Compare isOwner) : IHeldLock
 {
+    private const int SessionsMax = 3;
+
     public CancellationToken Lost => guard.Doubt;
 
     public Compare IsOwner => isOwner.Clone();
@@ -11,7 +13,27 @@ internal sealed class HeldLock(ClaimGuard guard, Compare isOwner) : IHeldLock
     public static async Task<IHeldLock?> TakeAsync(
         EtcdClient client, EtcdBytes name, long ttlSeconds, bool waits, CancellationToken cancellationToken)
     {
-        var guard = await ClaimGuard.OpenAsync(client, name, ttlSeconds, cancellationToken).ConfigureAwait(false);
+        for (var sessions = 1; ; sessions++)
+        {
+            var guard = await ClaimGuard.OpenAsync(client, name, ttlSeconds, cancellationToken).ConfigureAwait(false);
+            try
+            {
+                return await TakeAsync(guard, name, waits, cancellationToken).ConfigureAwait(false);
+            }
+            catch (EtcdException problem) when (problem.Code == StatusCode.Unavailable && waits
+                && sessions < SessionsMax)
+            {
+                // A member may still create the key, but not after its lease has ended. So a new session is safe.
+            }
+        }
+    }
+
+    public ValueTask DisposeAsync() => guard.DisposeAsync();
+
+    private static async Task<IHeldLock?> TakeAsync(
+        ClaimGuard guard, EtcdBytes name, bool waits, CancellationToken cancellationToken)
+    {
+        var client = guard.Session.Client;
         var mutex = new EtcdLock(guard.Session, name);
         HeldLock? held = null;
         try
@@ -26,8 +48,8 @@ internal sealed class HeldLock(ClaimGuard guard, Compare isOwner) : IHeldLock
                 return null;
             }
 
+            await guard.FollowAsync(mutex.Key, mutex.IsOwner.CreateRevision, stop.Token).ConfigureAwait(false);
             stop.Token.ThrowIfCancellationRequested();
-            guard.Follow(mutex.Key, mutex.IsOwner.CreateRevision);
             return held = new HeldLock(guard, mutex.IsOwner);
         }
         catch (OperationCanceledException)
@@ -44,6 +66,4 @@ internal sealed class HeldLock(ClaimGuard guard, Compare isOwner) : IHeldLock
             }
         }
     }
-
-    public ValueTask DisposeAsync() => guard.DisposeAsync();
 }

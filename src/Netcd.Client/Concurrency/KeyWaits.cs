@@ -27,7 +27,7 @@ internal static class KeyWaits
     /// Also called after creating the key has failed, because the server may have created it all the same.
     /// </summary>
     public static Task LeaveAsync(EtcdSession session, EtcdBytes key) =>
-        session.Claims.GiveUpAsync(key, owned => TryDeleteAsync(session.Client, key, owned));
+        session.Claims.GiveUpAsync(key, owned => TryDeleteAsync(session.Failover, key, owned));
 
     /// <summary>Deletes a key if it was created after a revision. Gives up after a short time.</summary>
     public static async Task TryDeleteAsync(EtcdClient client, EtcdBytes key, long revision)

@@ -34,7 +34,7 @@ public sealed class Stm
 
     private Stm(IEtcdClient client, StmIsolation isolation, CancellationToken cancellationToken)
     {
-        _client = client;
+        _client = client is EtcdClient real ? real.WithFailover() : client;
         _isolation = isolation;
         _cancellationToken = cancellationToken;
     }

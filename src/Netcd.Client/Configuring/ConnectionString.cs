@@ -16,9 +16,7 @@ internal static class ConnectionString
 
     /// <summary>Whether a text is more than one endpoint. The path of a Unix socket may have commas.</summary>
     public static bool IsOne(string text) =>
-        text.StartsWith("unix:", StringComparison.Ordinal) || text.StartsWith("unixs:", StringComparison.Ordinal)
-            ? HasLaterKey(text)
-            : text.AsSpan().ContainsAny(',', ';') || HasKey(text);
+        Endpoint.IsUnix(text) ? ShownEndpoint.Of(text) != text : text.AsSpan().ContainsAny(',', ';') || HasKey(text);
 
     /// <exception cref="FormatException">The text is invalid.</exception>
     public static EtcdClientOptions Parse(string text)
@@ -65,10 +63,6 @@ internal static class ConnectionString
     private static IEnumerable<string> PartsOf(string text) =>
         text.Split(';').Select(static part => string.Concat(part.Where(static one => !char.IsWhiteSpace(one))))
             .Select(static part => part.ToLowerInvariant());
-
-    // Whether an equals sign follows a separator. It may be that of a password.
-    private static bool HasLaterKey(string text) =>
-        text.AsSpan().IndexOfAny(";, ") is >= 0 and var separator && text.IndexOf('=', separator) >= 0;
 
     private static bool HasKey(string text) =>
         text.IndexOf('=') is >= 0 and var end && !text.AsSpan(0, end).Contains(':');
@@ -118,9 +112,7 @@ internal static class ConnectionString
         try
         {
             var endpoint = Endpoint.Parse(text, hasTls: false);
-            return endpoint.UnixPath is not null
-                ? !HasLaterKey(text)
-                : endpoint.Address.UserInfo.Length == 0 && !text.Any(static one => one is '=' or <= ' ');
+            return !endpoint.MayHaveSecret && (endpoint.UnixPath is not null || !text.Any(static one => one <= ' '));
         }
         catch (UriFormatException)
         {

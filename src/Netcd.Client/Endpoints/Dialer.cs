@@ -8,7 +8,7 @@ namespace Netcd.Client.Endpoints;
 /// interval. A long-lived client later connects to the other endpoints too, and spreads its calls over all of them.
 /// Thread safe.
 /// </summary>
-internal sealed class Dialer(EtcdClientOptions options, EndpointSet endpoints)
+internal sealed class Dialer(EtcdClientOptions options, EndpointSet endpoints, EndpointMonitor monitor)
 {
     // Time that an endpoint gets to connect before the next one is tried as well.
     private static readonly TimeSpan Moment = TimeSpan.FromMilliseconds(100);
@@ -56,7 +56,8 @@ internal sealed class Dialer(EtcdClientOptions options, EndpointSet endpoints)
     }
 
     // Returns the next endpoint that is connected and healthy, or null. Then there may be an endpoint to connect to,
-    // and a doubtful one: connected, but its last call failed. Members that hang keep their connections open.
+    // and a doubtful one: connected, but its last call failed, or it is set aside. Members that hang keep their
+    // connections open.
     private EndpointState? TryTake(
         EndpointState? avoid, out EndpointState? unconnected, out EndpointState? doubtful)
     {
@@ -78,9 +79,14 @@ internal sealed class Dialer(EtcdClientOptions options, EndpointSet endpoints)
                 continue;
             }
 
-            if (state == avoid || state.Pause != TimeSpan.Zero)
+            if (state.IsAside)
             {
-                doubtful ??= state;
+                monitor.Check(state);
+            }
+
+            if (state == avoid || state.Pause != TimeSpan.Zero || state.IsAside)
+            {
+                doubtful = doubtful is null || (doubtful.IsAside && !state.IsAside) ? state : doubtful;
                 continue;
             }
 

@@ -8,10 +8,18 @@ namespace Netcd.Client.Endpoints;
 /// </summary>
 internal sealed record Endpoint(string Text, Uri Address, string ServerName, bool IsTls, string? UnixPath)
 {
+    /// <summary>The text for messages.</summary>
+    public string Shown { get; } = ShownEndpoint.Of(Text);
+
+    public bool MayHaveSecret => Shown != Text;
+
+    public static bool IsUnix(string text) =>
+        text.StartsWith("unix:", StringComparison.Ordinal) || text.StartsWith("unixs:", StringComparison.Ordinal);
+
     /// <exception cref="UriFormatException">The endpoint is malformed.</exception>
     public static Endpoint Parse(string text, bool hasTls)
     {
-        if (text.StartsWith("unix:", StringComparison.Ordinal) || text.StartsWith("unixs:", StringComparison.Ordinal))
+        if (IsUnix(text))
         {
             return ParseUnix(text, hasTls);
         }
@@ -81,5 +89,5 @@ internal sealed record Endpoint(string Text, Uri Address, string ServerName, boo
     }
 
     private static UriFormatException Malformed(string text, string reason) =>
-        new($"malformed endpoint: {text}{reason}");
+        new($"malformed endpoint: {ShownEndpoint.Of(text)}{reason}");
 }

@@ -60,6 +60,9 @@ internal sealed class EndpointSet : IDisposable
     /// <summary>The endpoint that was last found unreachable; null if there was none.</summary>
     public EndpointState? LastUnreachable { get; private set; }
 
+    /// <summary>What the client ignores of the current endpoints.</summary>
+    public IReadOnlyList<string> Warnings { get; private set; } = [];
+
     public int Count
     {
         get
@@ -71,30 +74,22 @@ internal sealed class EndpointSet : IDisposable
         }
     }
 
+    private bool HasTls => _tls is not null || _options.TlsAuthentication is not null;
+
     public void Set(IEnumerable<string> endpoints)
     {
+        List<string> warnings = [];
+        var valid = EndpointCheck.Parse(endpoints, HasTls, warnings);
+        IReadOnlyList<string> known;
         lock (_lock)
         {
-            var next = new List<EndpointState>();
-            UriFormatException? malformed = null;
-            foreach (var endpoint in endpoints.Distinct(StringComparer.Ordinal))
-            {
-                try
-                {
-                    next.Add(StateOf(endpoint));
-                }
-                catch (UriFormatException problem)
-                {
-                    // Skip malformed endpoints if there is a valid one: "a:2379," is split into two endpoints, one of
-                    // them empty.
-                    malformed ??= problem;
-                }
-            }
+            _current = [.. valid.Select(StateOf)];
+            (known, Warnings) = (Warnings, warnings);
+        }
 
-            _current = next.Count > 0
-                ? [.. next]
-                : throw malformed ?? (Exception)new ArgumentException(
-                    "at least one Endpoint is required in client config", nameof(endpoints));
+        foreach (var warning in warnings.Except(known, StringComparer.Ordinal))
+        {
+            _options.Observer?.Warn(warning);
         }
     }
 
@@ -120,13 +115,41 @@ internal sealed class EndpointSet : IDisposable
 
     /// <summary>Returns an endpoint, and the error of the last attempt to connect to it if there is one.</summary>
     /// <param name="only">The only endpoint that counts; null for any.</param>
-    public (Endpoint Endpoint, GrpcException? Problem) LastProblem(string? only)
+    public (EndpointState State, GrpcException? Problem) LastProblem(string? only)
     {
         lock (_lock)
         {
             var usable = Usable(only);
             var state = LastUnreachable is { } last && usable.Contains(last) ? last : usable[0];
-            return (state.Endpoint, state.Problem);
+            return (state, state.Problem);
+        }
+    }
+
+    /// <summary>Changes whenever a member has shown that it reaches a quorum.</summary>
+    /// <param name="only">The only endpoint that counts; null for any.</param>
+    public long Confirmations(string? only)
+    {
+        lock (_lock)
+        {
+            return Usable(only).Sum(static state => (long)state.Confirmations);
+        }
+    }
+
+    public EndpointState[] Others(EndpointState state)
+    {
+        lock (_lock)
+        {
+            return Array.FindAll(_current, other => other != state);
+        }
+    }
+
+    /// <summary>See <see cref="EndpointState.IsAside"/>.</summary>
+    public void SetAside(EndpointState state)
+    {
+        if (!state.IsAside && Count > 1)
+        {
+            state.IsAside = true;
+            _options.Observer?.SetAside(state.Endpoint.Shown);
         }
     }
 
@@ -180,7 +203,7 @@ internal sealed class EndpointSet : IDisposable
     {
         if (problem is not null)
         {
-            _options.Observer?.ConnectionFailed(state.Endpoint.Text, problem);
+            _options.Observer?.ConnectionFailed(state.Endpoint.Shown, problem);
         }
 
         lock (_lock)
@@ -250,7 +273,15 @@ internal sealed class EndpointSet : IDisposable
     {
         try
         {
-            return StateOf(text);
+            if (_all.TryGetValue(text, out var known))
+            {
+                return known;
+            }
+
+            List<string> warnings = [];
+            var state = StateOf(EndpointCheck.Parse([text], HasTls, warnings)[0]);
+            warnings.ForEach(warning => _options.Observer?.Warn(warning));
+            return state;
         }
         catch (UriFormatException problem)
         {
@@ -258,12 +289,11 @@ internal sealed class EndpointSet : IDisposable
         }
     }
 
-    private EndpointState StateOf(string text)
+    private EndpointState StateOf(Endpoint endpoint)
     {
-        if (!_all.TryGetValue(text, out var state))
+        if (!_all.TryGetValue(endpoint.Text, out var state))
         {
-            var endpoint = Endpoint.Parse(text, _tls is not null || _options.TlsAuthentication is not null);
-            _all[text] = state = new EndpointState(endpoint, Connect(endpoint));
+            _all[endpoint.Text] = state = new EndpointState(endpoint, Connect(endpoint));
         }
 
         return state;

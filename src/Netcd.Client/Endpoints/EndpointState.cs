@@ -1,3 +1,4 @@
+using System.Diagnostics.CodeAnalysis;
 using Netcd.Grpc.Client;
 
 namespace Netcd.Client.Endpoints;
@@ -5,10 +6,17 @@ namespace Netcd.Client.Endpoints;
 /// <summary>
 /// An endpoint with its channel and health. The lock of its <see cref="EndpointSet"/> guards the health.
 /// </summary>
+[SuppressMessage("Design", "CA1001", Justification = "A source without a timer holds nothing to release.")]
 internal sealed class EndpointState(Endpoint endpoint, GrpcChannel channel)
 {
     private long _retryAt;
     private Task _connecting = Task.CompletedTask;
+    private volatile bool _isAside;
+
+    // The timestamp from which the next check may begin; the largest number during a check.
+    private long _checkAt = long.MinValue;
+    private int _confirmations;
+    private CancellationTokenSource _abandoned = new();
 
     public Endpoint Endpoint { get; } = endpoint;
 
@@ -31,6 +39,39 @@ internal sealed class EndpointState(Endpoint endpoint, GrpcChannel channel)
     public Task Connecting => Volatile.Read(ref _connecting);
 
     public bool IsConnecting => !Connecting.IsCompleted;
+
+    /// <summary>
+    /// Whether the member accepts calls but cannot serve them. It is used only if there is no other, until a probe
+    /// succeeds. Other answers prove nothing: a member without a leader creates watches and serves stale reads.
+    /// </summary>
+    public bool IsAside
+    {
+        get => _isAside;
+        set => _isAside = value;
+    }
+
+    /// <summary>Canceled when the calls and streams that wait at this endpoint now should move to another.</summary>
+    public CancellationToken Abandoned => Volatile.Read(ref _abandoned).Token;
+
+    /// <summary>Changes whenever the member has shown that it reaches a quorum.</summary>
+    public int Confirmations => Volatile.Read(ref _confirmations);
+
+    public void Confirm()
+    {
+        Interlocked.Increment(ref _confirmations);
+        IsAside = false;
+    }
+
+    public void Abandon() => _ = Interlocked.Exchange(ref _abandoned, new CancellationTokenSource()).CancelAsync();
+
+    /// <summary>Whether a check runs now.</summary>
+    public bool IsChecked => Volatile.Read(ref _checkAt) == long.MaxValue;
+
+    public bool TryBeginCheck(long now) =>
+        Volatile.Read(ref _checkAt) is var due && due <= now
+        && Interlocked.CompareExchange(ref _checkAt, long.MaxValue, due) == due;
+
+    public void EndCheck(long nextAt) => Volatile.Write(ref _checkAt, nextAt);
 
     /// <summary>Connects without making a call, and reports the result to the set.</summary>
     public void BeginConnecting(EndpointSet endpoints)

@@ -18,6 +18,6 @@ public static class WebAddress
         var parsed = Endpoint.Parse(endpoint, hasTls);
         return parsed.UnixPath is null
             ? new Uri(parsed.Address, path)
-            : throw new UriFormatException($"a Unix socket has no URL: {endpoint}");
+            : throw new UriFormatException($"a Unix socket has no URL: {parsed.Shown}");
     }
 }

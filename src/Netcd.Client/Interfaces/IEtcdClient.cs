@@ -30,6 +30,12 @@ public interface IEtcdClient : IAsyncDisposable, IDisposable
     /// <summary>The endpoints in use.</summary>
     IReadOnlyList<string> Endpoints { get; }
 
+    /// <summary>
+    /// What the client ignores of its endpoints and their settings, such as certificates for <c>http://</c>. A client
+    /// with logging logs these.
+    /// </summary>
+    IReadOnlyList<string> Warnings => [];
+
     /// <summary>The options that the client was created with.</summary>
     EtcdClientOptions Options { get; }
 
@@ -53,6 +59,13 @@ public interface IEtcdClient : IAsyncDisposable, IDisposable
     /// <see cref="EtcdErrors.NoLeader"/> if their member has no leader.
     /// </summary>
     IEtcdClient WithRequireLeader();
+
+    /// <summary>
+    /// Returns the same client for calls and watches that must not wait at a member that is cut off or paused. They
+    /// move to a member that reaches a quorum, and wait for an election. A write that such a member may have received
+    /// fails with Unavailable after about three seconds. Locks, elections and the other packages use this view.
+    /// </summary>
+    IEtcdClient WithFailover(FailoverOptions? options = null) => this;
 
     /// <summary>
     /// Returns the same client with <see cref="EtcdClientOptions.FailsFast"/> on: calls fail at once with Unavailable

@@ -18,6 +18,9 @@ internal sealed class KeptLease(long id)
     /// </summary>
     public object? AskedOn { get; set; }
 
+    /// <summary>When the requests on that stream were sent that have no answer yet. The oldest comes first.</summary>
+    public Queue<long> AskedAt { get; } = new();
+
     /// <summary>
     /// The timestamp from which the request may be repeated on the same stream if it was not answered.
     /// </summary>

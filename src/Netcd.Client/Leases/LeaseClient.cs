@@ -64,6 +64,7 @@ public sealed class LeaseClient : ILeaseClient
         using var outage = _client.Settings.Timeout is null
             ? _client.Core.Caller.LimitOutage(_client.Settings, limit)
             : null;
+        using var guard = _client.Core.Caller.Guard(_client.Settings, limit);
         if (_client.Settings.Timeout is { } timeout)
         {
             TimeLimits.CancelAfter(limit, timeout);
@@ -78,7 +79,7 @@ public sealed class LeaseClient : ILeaseClient
             {
                 try
                 {
-                    var answer = await AskOnceAsync(id, settings, limit.Token).ConfigureAwait(false);
+                    var answer = await AskOnceAsync(id, settings, guard, limit.Token).ConfigureAwait(false);
                     return answer.TTL > 0
                         ? answer
                         : throw new EtcdException(StatusCode.NotFound, EtcdErrors.LeaseNotFound);
@@ -103,7 +104,7 @@ public sealed class LeaseClient : ILeaseClient
         catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
         {
             ObjectDisposedException.ThrowIf(_client.Core.Ended.IsCancellationRequested, typeof(EtcdClient));
-            throw outage?.Failure ?? EtcdException.DeadlineExceeded(last);
+            throw outage?.Failure ?? guard?.Failure ?? EtcdException.DeadlineExceeded(last);
         }
     }
 
@@ -127,16 +128,19 @@ public sealed class LeaseClient : ILeaseClient
     ILeaseKeepAlive ILeaseClient.KeepAlive(long id) => KeepAlive(id);
 
     private async Task<LeaseKeepAliveResponse> AskOnceAsync(
-        long id, CallSettings settings, CancellationToken cancellationToken)
+        long id, CallSettings settings, QuorumGuard? guard, CancellationToken cancellationToken)
     {
         var (call, endpoint) = await _client.Core.Caller.OpenAsync(
             LeaseKeeper.Path, LeaseKeepAliveResponse.Parser, settings, cancellationToken).ConfigureAwait(false);
+        guard?.Attempt(endpoint);
+        using var movable = CancellationTokenSource.CreateLinkedTokenSource(
+            cancellationToken, settings.Endpoint is null ? endpoint.Abandoned : default);
         using (call)
         {
             try
             {
-                await call.WriteAsync(new LeaseKeepAliveRequest { ID = id }, cancellationToken).ConfigureAwait(false);
-                await foreach (var answer in call.ReadAllAsync(cancellationToken).ConfigureAwait(false))
+                await call.WriteAsync(new LeaseKeepAliveRequest { ID = id }, movable.Token).ConfigureAwait(false);
+                await foreach (var answer in call.ReadAllAsync(movable.Token).ConfigureAwait(false))
                 {
                     return answer;
                 }
@@ -147,6 +151,10 @@ public sealed class LeaseClient : ILeaseClient
             {
                 _client.Core.Caller.Ended(endpoint, problem);
                 throw;
+            }
+            catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
+            {
+                throw RetryingCaller.LeftAt(endpoint);
             }
         }
     }

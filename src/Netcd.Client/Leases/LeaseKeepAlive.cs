@@ -26,9 +26,12 @@ public sealed class LeaseKeepAlive : ILeaseKeepAlive
         Channel.CreateBounded<LeaseKeepAliveResponse>(
             new BoundedChannelOptions(AnswersMax) { FullMode = BoundedChannelFullMode.DropOldest });
 
+    private long _deadline;
+
     internal LeaseKeepAlive(LeaseKeeper keeper, long id)
     {
         _keeper = keeper;
+        _deadline = keeper.Time.GetTimestamp();
         Id = id;
         Lost = _lost.Token;
     }
@@ -38,6 +41,15 @@ public sealed class LeaseKeepAlive : ILeaseKeepAlive
 
     /// <inheritdoc/>
     public CancellationToken Lost { get; }
+
+    /// <summary>
+    /// How long the lease lasts at least, unless it is revoked. The TTL counts from the sending of the last renewal
+    /// that was answered. It is zero before the first answer.
+    /// </summary>
+    public TimeSpan TimeLeft =>
+        _keeper.Time.GetElapsedTime(_keeper.Time.GetTimestamp(), Volatile.Read(ref _deadline)) is { Ticks: > 0 } left
+            ? left
+            : TimeSpan.Zero;
 
     /// <inheritdoc/>
     public IAsyncEnumerable<LeaseKeepAliveResponse> ReadAllAsync(CancellationToken cancellationToken = default) =>
@@ -51,7 +63,11 @@ public sealed class LeaseKeepAlive : ILeaseKeepAlive
         return ValueTask.CompletedTask;
     }
 
-    internal void Answered(LeaseKeepAliveResponse answer) => _answers.Writer.TryWrite(answer);
+    internal void Answered(LeaseKeepAliveResponse answer, long deadline)
+    {
+        Volatile.Write(ref _deadline, deadline);
+        _answers.Writer.TryWrite(answer);
+    }
 
     internal void End()
     {

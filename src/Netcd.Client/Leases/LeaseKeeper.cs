@@ -1,4 +1,5 @@
 using Netcd.Client.Calls;
+using Netcd.Client.Endpoints;
 using Netcd.Client.Telemetry;
 using Netcd.Grpc.Client;
 
@@ -22,6 +23,7 @@ internal sealed class LeaseKeeper : IAsyncDisposable
     // Applies until the first answer returns the lease's TTL.
     private static readonly TimeSpan FirstAnswerLimit = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan SendPause = TimeSpan.FromMilliseconds(500);
+    private static readonly TimeSpan SuspectAfter = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan ReopenPause = TimeSpan.FromMilliseconds(100);
 
     private readonly RetryingCaller _caller;
@@ -39,6 +41,7 @@ internal sealed class LeaseKeeper : IAsyncDisposable
     private Task _send = Task.CompletedTask;
     private Task _check = Task.CompletedTask;
     private StreamingCall<LeaseKeepAliveResponse>? _stream;
+    private volatile EndpointState? _endpoint;
     private bool _isRunning;
 
     public LeaseKeeper(RetryingCaller caller, EtcdClientOptions options, string? token)
@@ -67,6 +70,8 @@ internal sealed class LeaseKeeper : IAsyncDisposable
             }
         }
     }
+
+    public TimeProvider Time => _time;
 
     public LeaseKeepAlive Add(long id)
     {
@@ -140,15 +145,17 @@ internal sealed class LeaseKeeper : IAsyncDisposable
                 var (call, endpoint) = await _caller.OpenAsync(
                     Path, LeaseKeepAliveResponse.Parser, _settings, _stop.Token).ConfigureAwait(false);
                 using (call)
+                using (endpoint.Abandoned.Register(call.Dispose))
                 {
                     try
                     {
+                        _endpoint = endpoint;
                         Volatile.Write(ref _stream, call);
                         Wake();
                         await foreach (var answer in call.ReadAllAsync(_stop.Token).ConfigureAwait(false))
                         {
                             _caller.Succeeded(endpoint);
-                            Take(answer);
+                            Take(answer, call);
                         }
                     }
                     catch (GrpcException problem)
@@ -157,7 +164,7 @@ internal sealed class LeaseKeeper : IAsyncDisposable
                     }
                     catch (OperationCanceledException) when (!_stop.IsCancellationRequested)
                     {
-                        // The check loop closed the stream because the member did not answer.
+                        // The stream was closed because the member did not answer.
                         _caller.Stalled(endpoint);
                     }
                     finally
@@ -229,6 +236,11 @@ internal sealed class LeaseKeeper : IAsyncDisposable
             {
                 stream.Dispose();
             }
+
+            if (_endpoint is { } endpoint && IsOverdue())
+            {
+                _caller.Monitor.Suspect(endpoint);
+            }
         }
         while (!await StoppedWithinAsync(SendPause).ConfigureAwait(false));
     }
@@ -246,9 +258,10 @@ internal sealed class LeaseKeeper : IAsyncDisposable
         }
     }
 
-    private void Take(LeaseKeepAliveResponse answer)
+    private void Take(LeaseKeepAliveResponse answer, object stream)
     {
         LeaseKeepAlive[] holders;
+        long deadline;
         lock (_lock)
         {
             if (!_leases.TryGetValue(answer.ID, out var lease))
@@ -256,18 +269,21 @@ internal sealed class LeaseKeeper : IAsyncDisposable
                 return;
             }
 
+            // The TTL began at some time after the request was sent. The answer may have been delayed for seconds.
+            // Without a request, it is for a former holder of the lease, and of unknown age.
+            if (lease.AskedOn != stream || !lease.AskedAt.TryDequeue(out var asked))
+            {
+                return;
+            }
+
             holders = [.. lease.Holders];
+            var ttl = TimeSpan.FromSeconds(answer.TTL);
+            lease.Deadline = deadline = After(asked, ttl);
+            lease.RenewAt = After(asked, ttl / RenewalsPerTtl);
+            lease.StalledAt = After(asked, ttl * StallShare);
             if (answer.TTL <= 0)
             {
                 _leases.Remove(answer.ID);
-            }
-            else
-            {
-                var now = _time.GetTimestamp();
-                var ttl = TimeSpan.FromSeconds(answer.TTL);
-                lease.Deadline = After(now, ttl);
-                lease.RenewAt = After(now, ttl / RenewalsPerTtl);
-                lease.StalledAt = After(now, ttl * StallShare);
             }
         }
 
@@ -279,7 +295,7 @@ internal sealed class LeaseKeeper : IAsyncDisposable
             }
             else
             {
-                holder.Answered(answer);
+                holder.Answered(answer, deadline);
             }
         }
     }
@@ -295,7 +311,13 @@ internal sealed class LeaseKeeper : IAsyncDisposable
             {
                 if (lease.RenewAt <= now && (lease.AskedOn != stream || lease.AskAgainAt <= now))
                 {
+                    if (lease.AskedOn != stream)
+                    {
+                        lease.AskedAt.Clear();
+                    }
+
                     lease.AskedOn = stream;
+                    lease.AskedAt.Enqueue(now);
                     lease.AskAgainAt = After(now, SendPause);
                     due.Add(lease.Id);
                 }
@@ -303,6 +325,15 @@ internal sealed class LeaseKeeper : IAsyncDisposable
         }
 
         return due;
+    }
+
+    private bool IsOverdue()
+    {
+        lock (_lock)
+        {
+            return _leases.Values.Any(
+                lease => lease.AskedAt.TryPeek(out var asked) && _time.GetElapsedTime(asked) >= SuspectAfter);
+        }
     }
 
     private bool IsStalled()

@@ -20,4 +20,10 @@ internal static partial class ClientLog
 
     [LoggerMessage(5, LogLevel.Warning, "Lease {Lease:x16} has ended, or could not be renewed in time")]
     public static partial void LeaseLost(ILogger logger, long lease);
+
+    [LoggerMessage(6, LogLevel.Warning, "{Endpoint} does not reach a quorum. Calls avoid it until it does")]
+    public static partial void SetAside(ILogger logger, string endpoint);
+
+    [LoggerMessage(7, LogLevel.Warning, "{Warning}")]
+    public static partial void Ignored(ILogger logger, string warning);
 }

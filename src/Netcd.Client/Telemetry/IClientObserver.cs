@@ -18,5 +18,9 @@ internal interface IClientObserver
 
     void StreamFailed(string endpoint, GrpcException problem);
 
+    void SetAside(string endpoint);
+
+    void Warn(string warning);
+
     void LeaseLost(long lease);
 }

@@ -72,6 +72,10 @@ internal sealed class TelemetryObserver(ILogger logger, Meter meter) : IClientOb
         ClientLog.StreamFailed(logger, endpoint, problem.Message);
     });
 
+    public void SetAside(string endpoint) => Report(() => ClientLog.SetAside(logger, endpoint));
+
+    public void Warn(string warning) => Report(() => ClientLog.Ignored(logger, warning));
+
     public void LeaseLost(long lease) => Report(() =>
     {
         _leases.Add(1);

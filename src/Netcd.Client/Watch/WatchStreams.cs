@@ -110,7 +110,7 @@ internal sealed class WatchStreams(
 
     private async Task RunAsync()
     {
-        var pauses = new StreamPauses();
+        var (pauses, refusals) = (new StreamPauses(), 0);
         while (!_stop.IsCancellationRequested)
         {
             try
@@ -131,6 +131,11 @@ internal sealed class WatchStreams(
                         break;
                     }
 
+                    if (problem?.Status.Message == EtcdErrors.NoLeader)
+                    {
+                        await caller.PauseForLeaderAsync(++refusals, settings, _stop.Token).ConfigureAwait(false);
+                    }
+
                     var pause = pauses.After(options.Time.GetElapsedTime(began));
                     await Task.Delay(pause, options.Time, _stop.Token).ConfigureAwait(false);
                 }
@@ -149,13 +154,13 @@ internal sealed class WatchStreams(
 
     // As in etcd's client, a watch survives only the loss of its member. Learners and members that have just started
     // reject every watch, and some releases do so with a misleading code.
-    private static bool IsFinal(GrpcException problem) =>
+    private bool IsFinal(GrpcException problem) =>
         problem.Status.Message is not (EtcdErrors.NotSupportedForLearner or EtcdErrors.NotCapable)
         && (problem.Code is not (StatusCode.Unavailable or StatusCode.Internal)
-            || problem.Status.Message == EtcdErrors.NoLeader);
+            || (problem.Status.Message == EtcdErrors.NoLeader && !settings.WaitsForLeader));
 
-    /// <summary>Opens a stream and serves it until it ends. Returns null if it ended without an error or because the
-    /// last watcher left.</summary>
+    /// <summary>Opens a stream and serves it until it ends. Returns null if it ended without an error, because the
+    /// last watcher left, or because its endpoint was abandoned.</summary>
     private async Task<GrpcException?> ServeAsync()
     {
         using var stream = CancellationTokenSource.CreateLinkedTokenSource(_stop.Token);
@@ -170,7 +175,12 @@ internal sealed class WatchStreams(
 
             var (call, endpoint) = await caller.OpenAsync(Path, WatchResponse.Parser, settings, stream.Token)
                 .ConfigureAwait(false);
+            var isMovable = settings.Endpoint is null;
             using (call)
+            using (isMovable ? endpoint.Abandoned.Register(stream.Cancel) : default)
+            using (isMovable && settings.Failover is { WatchCheckInterval: var interval }
+                ? caller.Monitor.SuspectEvery(interval, endpoint)
+                : null)
             {
                 _table.Attach(outgoing.Writer);
                 sending = SendAsync(call, outgoing.Reader, stream.Token);

@@ -164,6 +164,15 @@ internal sealed class CommandSession : IAsyncDisposable
             throw new ExitException(ExitCodes.BadArguments, problem.Message);
         }
 
+        // Go's etcdctl prints no such warning, and scripts may read the error output.
+        if (_clients.Count == 0 && _invocation.Console.IsErrorTerminal)
+        {
+            foreach (var warning in client.Warnings)
+            {
+                _invocation.Console.WriteErrorLine($"Warning: {warning}");
+            }
+        }
+
         _clients.Add(client);
         if (options is { Username.Length: > 0, Password.Length: > 0 })
         {

@@ -34,6 +34,11 @@ internal sealed class GrpcProxyRun(Invocation invocation, ProxyParts parts, Time
         var listen = await ListenAsync();
         var server = TlsServerOf(tls);
         await using var client = MembersOf(await EndpointsAsync());
+        foreach (var warning in client.Warnings)
+        {
+            _log.Warn(warning);
+        }
+
         await using var self = SelfOf(tls);
         await using var service = new ProxyService(client, ServiceOptions(), _log, time);
         var toMembers = MemberConnection.TlsClientOf(invocation, client.Options.Tls, time);

@@ -62,6 +62,14 @@ public sealed class LeaseKeeperTests
         {
         }
 
+        public void SetAside(string endpoint)
+        {
+        }
+
+        public void Warn(string warning)
+        {
+        }
+
         public void LeaseLost(long lease)
         {
         }

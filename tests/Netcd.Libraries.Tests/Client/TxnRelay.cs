@@ -5,7 +5,7 @@ using Netcd.Proto.EtcdServer;
 
 namespace Netcd.Client.Tests;
 
-/// <summary>Forwards connections to a member, and can break one instead of forwarding a transaction.</summary>
+/// <summary>Forwards connections to a member, and can break one instead of forwarding a transaction, or hold answers back.</summary>
 internal sealed class TxnRelay : IDisposable
 {
     private const int FrameHeaderBytes = 9;
@@ -24,6 +24,12 @@ internal sealed class TxnRelay : IDisposable
     }
 
     public string Endpoint => _listener.LocalEndpoint.ToString()!; // Not null, because it is listening.
+
+    /// <summary>What the member sends waits for this task.</summary>
+    public Task Answers { get; set; } = Task.CompletedTask;
+
+    /// <summary>The number of messages that clients have sent.</summary>
+    public int Requests { get; private set; }
 
     /// <summary>Shows transactions to a function until it returns true. That one's connection is broken.</summary>
     public void TakeOne(Func<TxnRequest, Task<bool>> takes) => Volatile.Write(ref _takes, takes);
@@ -69,8 +75,18 @@ internal sealed class TxnRelay : IDisposable
             client.NoDelay = true;
             await member.ConnectAsync(IPAddress.Loopback, _memberPort);
             await Task.WhenAny(
-                member.GetStream().CopyToAsync(client.GetStream()),
+                AnswerAsync(member.GetStream(), client.GetStream()),
                 ForwardAsync(client.GetStream(), member.GetStream()));
+        }
+    }
+
+    private async Task AnswerAsync(Stream member, Stream client)
+    {
+        var buffer = new byte[64 * 1024];
+        while (await member.ReadAsync(buffer) is > 0 and var length)
+        {
+            await Answers;
+            await client.WriteAsync(buffer.AsMemory(0, length));
         }
     }
 
@@ -85,6 +101,7 @@ internal sealed class TxnRelay : IDisposable
             await client.ReadExactlyAsync(header);
             var payload = new byte[(header[0] << 16) | (header[1] << 8) | header[2]];
             await client.ReadExactlyAsync(payload);
+            Requests += header[3] == 0 && payload.Length > 0 ? 1 : 0;
             if (Volatile.Read(ref _takes) is { } takes && TxnOf(header, payload) is { } txn && await takes(txn))
             {
                 Volatile.Write(ref _takes, null);

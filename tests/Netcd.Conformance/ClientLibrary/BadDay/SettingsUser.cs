@@ -1,0 +1,61 @@
+using Microsoft.Extensions.Configuration;
+using Netcd.Client;
+using Netcd.Conformance.Cluster;
+using Netcd.Conformance.Proxy;
+using Netcd.Extensions.Configuration;
+
+namespace Netcd.Conformance.ClientLibrary.BadDay;
+
+/// <summary>Follows a setting. It must start before anything else watches.</summary>
+internal sealed class SettingsUser(Scene scene) : IPackageUser
+{
+    private readonly EtcdClient _writer = new(scene.Options with
+    {
+        Endpoints = [.. scene.Options.Endpoints.Except([scene.Victim.ClientUrl])], CommandTimeout = TimeSpan.FromSeconds(1),
+    });
+
+    private readonly List<ConfigurationRoot> _programs = [];
+    private int _value;
+
+    // Each program begins at a random member.
+    public async Task StartAsync()
+    {
+        await WriteAsync();
+        await EtcdCluster.UntilAsync("no program watches at the member", async () =>
+        {
+            _programs.Add((ConfigurationRoot)new ConfigurationBuilder().AddEtcd("shop/", scene.ConnectionString).Build());
+            await Task.Delay(100);
+            return await GrpcProxy.MetricAsync($"{scene.Victim.ClientUrl}/metrics", "etcd_debugging_mvcc_watcher_total") > 0;
+        });
+    }
+
+    public async Task GoesOnAsync()
+    {
+        await WriteAsync();
+        await EtcdCluster.UntilAsync("a program misses the change", () => Task.FromResult(HaveAll()));
+    }
+
+    public async Task StopsAsync()
+    {
+        await Assert.ThrowsAsync<InvalidOperationException>(() => Task.Run(() => new ConfigurationBuilder()
+            .Add(new EtcdConfigurationSource { Client = scene.Options, Prefix = "shop/", LoadTimeout = TimeSpan.FromSeconds(5) })
+            .Build()));
+        Assert.True(HaveAll());
+    }
+
+    public ValueTask DisposeAsync()
+    {
+        _programs.ForEach(program => program.Dispose());
+        return _writer.DisposeAsync();
+    }
+
+    private bool HaveAll() => _programs.TrueForAll(program => program["Port"] == $"{_value}");
+
+    private Task WriteAsync()
+    {
+        var value = $"{++_value}";
+        return EtcdCluster.UntilAsync(
+            "the setting cannot be written",
+            async () => await Record.ExceptionAsync(() => _writer.Kv.PutAsync("shop/Port", value)) is null);
+    }
+}
