@@ -135,8 +135,12 @@ public sealed class EtcdClient : IEtcdClient
     public EtcdClient WithRequireLeader() => View(Settings with { RequireLeader = true });
 
     /// <inheritdoc cref="IEtcdClient.WithFailover"/>
-    public EtcdClient WithFailover(FailoverOptions? options = null) =>
-        View(Settings with { Failover = options ?? Settings.Failover ?? new FailoverOptions() });
+    public EtcdClient WithFailover(FailoverOptions? options = null)
+    {
+        options ??= Settings.Failover ?? new FailoverOptions();
+        var limit = options.QuorumTimeout ?? Settings.Failover?.QuorumTimeout;
+        return View(Settings with { Failover = options with { QuorumTimeout = limit } });
+    }
 
     /// <inheritdoc cref="IEtcdClient.WithFailFast"/>
     public EtcdClient WithFailFast() => View(Settings with { FailsFast = true });

@@ -10,8 +10,8 @@ public sealed record FailoverOptions
 {
     /// <summary>
     /// A call fails with Unavailable when no member has reached a quorum for this long, rounded up to whole seconds.
-    /// Null means <see cref="EtcdClientOptions.ConnectTimeout"/>, unless the call has a time limit. Watches wait as
-    /// long as it takes.
+    /// Null keeps the value of the view, or means <see cref="EtcdClientOptions.ConnectTimeout"/> unless the call has a
+    /// time limit. Watches wait as long as it takes.
     /// </summary>
     public TimeSpan? QuorumTimeout { get; init; }
 

@@ -168,6 +168,7 @@ internal sealed class DaemonMember : IAsyncDisposable
             _options, _transport, _transport.Client, peerTls, new MemberLog(provider), accessLog, _logger, _owner,
             cancellation);
         _member = member;
+        accessLog?.Opened(member);
         _owner.Opened?.Invoke(member);
         _transport.Service = member.PeerService;
         _tracing = Tracing.Start(_options, _logger);

@@ -33,4 +33,8 @@ public static class AppendedFile
         file.Dispose();
         throw problem;
     }
+
+    /// <summary>Whether an open file still has its path. <c>logrotate</c> renames it, and later deletes it.</summary>
+    public static bool IsAt(FileStream file, string path) =>
+        FileStatus.IsAt((int)file.SafeFileHandle.DangerousGetHandle(), path);
 }

@@ -1,6 +1,7 @@
 using System.Runtime.CompilerServices;
 using Google.Protobuf;
 using Netcd.Client;
+using Netcd.Client.Endpoints;
 using Netcd.Grpc;
 using Netcd.Inspect.Reading;
 using Netcd.Proto.EtcdServer;
@@ -26,7 +27,7 @@ public sealed class ClusterReader : IStoreReader
         Client = client.WithTimeout(settings.Timeout);
     }
 
-    public string Name => string.Join(',', _options.Endpoints);
+    public string Name => string.Join(',', _options.Endpoints.Select(ShownEndpoint.Of));
 
     public int UnconfirmedHistories { get; private set; }
 
@@ -82,7 +83,7 @@ public sealed class ClusterReader : IStoreReader
         var (probe, revision) = await FindProbeAsync(cancellation);
         var compacted = await FindCompactRevisionAsync(probe, revision, cancellation);
         CompactRevision = compacted;
-        return new StoreSummary(revision, compacted, await FindDatabaseBytesAsync(cancellation));
+        return new StoreSummary(revision, compacted, await FindDatabaseBytesAsync(cancellation)) { IsRunning = true };
     }
 
     public async IAsyncEnumerable<StoredKey> ReadKeysAsync(

@@ -1,6 +1,7 @@
 using Netcd.Backup;
 using Netcd.Backup.Format;
 using Netcd.Client;
+using Netcd.Client.Endpoints;
 using Netcd.Grpc;
 using Netcd.Live;
 using Netcd.Recording.Proving;
@@ -48,7 +49,7 @@ internal sealed class ClusterFollower(
                 {
                     if (parts.Snapshots.Failure is { } failure)
                     {
-                        throw new BackupException(isDamaged ? $"{endpoint}: {failure}" : failure);
+                        throw new BackupException(isDamaged ? $"{ShownEndpoint.Of(endpoint)}: {failure}" : failure);
                     }
 
                     return;
@@ -56,7 +57,7 @@ internal sealed class ClusterFollower(
 
                 if (isDamaged)
                 {
-                    parts.Report.Warn($"{endpoint}: {parts.Snapshots.Failure}");
+                    parts.Report.Warn($"{ShownEndpoint.Of(endpoint)}: {parts.Snapshots.Failure}");
                     _attempt++;
                 }
 
@@ -74,7 +75,8 @@ internal sealed class ClusterFollower(
             catch (EtcdException problem) when (IsTooLong(problem) && Timeline?.Snapshot is not null)
             {
                 // A gRPC proxy sends no fragments.
-                await EndTimelineAsync($"{endpoint} cannot send the next changes: {problem.Message}", cancellation);
+                await EndTimelineAsync(
+                    $"{ShownEndpoint.Of(endpoint)} cannot send the next changes: {problem.Message}", cancellation);
             }
             catch (EtcdException problem)
             {
@@ -123,7 +125,9 @@ internal sealed class ClusterFollower(
                 {
                     _hasBegun = true;
                     parts.Report.Succeeded(FailureSource.Cluster, "The cluster answers again");
-                    parts.Report.Info($"Recording timeline {timeline.Number} after revision {start} from {endpoint}");
+                    parts.Report.Info(
+                        $"Recording timeline {timeline.Number} after revision {start} "
+                        + $"from {ShownEndpoint.Of(endpoint)}");
                 },
                 cancellation);
             return recording.IsDamaged;
@@ -155,7 +159,7 @@ internal sealed class ClusterFollower(
 
     private void Failed(string endpoint, EtcdException problem)
     {
-        var text = $"cannot record from {endpoint}: {problem.Message}";
+        var text = $"cannot record from {ShownEndpoint.Of(endpoint)}: {problem.Message}";
         if (!_hasBegun
             && problem.Code is StatusCode.PermissionDenied or StatusCode.Unauthenticated or StatusCode.InvalidArgument)
         {

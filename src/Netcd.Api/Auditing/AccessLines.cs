@@ -4,6 +4,7 @@ using System.Globalization;
 using System.Runtime.CompilerServices;
 using System.Text;
 using Netcd.Api.Clients;
+using Netcd.Base;
 using Netcd.Grpc.Counting;
 using Netcd.Server.Observing;
 
@@ -86,6 +87,15 @@ internal sealed class AccessLines
         Span<byte> text = stackalloc byte[ValueBytesMax];
         Utf8Formatter.TryFormat(id, text, out var length, new StandardFormat('x', digits));
         return Word(name, text[..length]);
+    }
+
+    public AccessLines Lease(LeaseId lease) => Id("lease"u8, (ulong)lease.Value, digits: 16);
+
+    /// <summary>Adds a key, and the end of its range if it has one. The lengths are as in <see cref="Text"/>.</summary>
+    public AccessLines Range(ReadOnlySpan<byte> key, ReadOnlySpan<byte> end, int keyBytes = 0, int endBytes = 0)
+    {
+        Text("key"u8, key, keyBytes);
+        return end.IsEmpty ? this : Text("rangeEnd"u8, end, endBytes);
     }
 
     /// <summary>Adds any bytes of a client.</summary>

@@ -1,5 +1,8 @@
 using System.Text;
+using Netcd.Api.Errors;
 using Netcd.Base;
+using Netcd.Grpc;
+using Netcd.Server;
 using Netcd.Server.Observing;
 using Netcd.Server.Requests;
 using Netcd.Store.Auth;
@@ -7,14 +10,14 @@ using Netcd.Store.Auth;
 namespace Netcd.Api.Auditing;
 
 /// <summary>
-/// Records who has changed what through this member. It writes a change when it is applied, so also if the client has
-/// given up or has got an error. It never sees a value or a password. Thread safe.
+/// Records who has changed what through this member, who has logged in or taken a snapshot, and who was denied that. It
+/// writes a change when it is applied, so also if the client has given up or has got an error. It never writes a value
+/// or a password. Thread safe.
 /// </summary>
 public sealed class AccessLog(IAccessLogOutput output, TimeProvider time) : IRequestObserver
 {
-    private const byte LeaseDigits = 16;
-
     private readonly PendingAuthors _authors = new(time);
+    private readonly DeniedLines _denied = new(output, time);
 
     // Applier only.
     private readonly AccessLines _lines = new();
@@ -27,8 +30,14 @@ public sealed class AccessLog(IAccessLogOutput output, TimeProvider time) : IReq
     /// <inheritdoc/>
     public void Applied(in AppliedRequest request)
     {
-        if (!_authors.TryTake(request.Id, out var author) || !request.IsCarriedOut)
+        if (!_authors.TryTake(request.Id, out var author))
         {
+            return;
+        }
+
+        if (!request.IsCarriedOut)
+        {
+            Deny(author, request.Kind, MessageOf(request), ErrorTable.For(request.Refusal));
             return;
         }
 
@@ -61,6 +70,21 @@ public sealed class AccessLog(IAccessLogOutput output, TimeProvider time) : IReq
         }
     }
 
+    /// <summary>
+    /// Call it before the member starts. After a restore, revisions may be used a second time, and a reader must know
+    /// from where on. Only a restored member has keys after no more entries than one for each member.
+    /// </summary>
+    public void Opened(IMember member)
+    {
+        if (member.Store.CurrentRevision is > 1 and var revision
+            && member.Store.Backend.ConsistentIndex.Value <= (ulong)member.Members.Count)
+        {
+            Write(new AccessLines().Begin(Now, default, "Restore"u8).Number("restoredRevision"u8, revision));
+        }
+    }
+
+    internal static bool IsOfAuth(InternalRequestKind kind) => !AuthMethodOf(kind).IsEmpty;
+
     /// <summary>Call it before the request is proposed.</summary>
     internal void Proposing(ulong id, in Author author) => _authors.Add(id, author);
 
@@ -68,9 +92,39 @@ public sealed class AccessLog(IAccessLogOutput output, TimeProvider time) : IReq
     internal void Record(in Author author, string method, MemberId member = default)
     {
         var line = new AccessLines().Begin(Now, author, Encoding.ASCII.GetBytes(method));
-        (member.IsNone ? line : line.Id("member"u8, member.Value, digits: 1)).End();
-        output.Append(line.Written, line.Count);
+        Write(member.IsNone ? line : line.Id("member"u8, member.Value, digits: 1));
     }
+
+    /// <summary>Records a refused request that would have changed something, if the reason was its caller.</summary>
+    internal void Deny(in Author author, InternalRequestKind kind, ReadOnlySpan<byte> message, Status status)
+    {
+        var call = kind switch
+        {
+            InternalRequestKind.Put => "Put"u8,
+            InternalRequestKind.DeleteRange => "DeleteRange"u8,
+            InternalRequestKind.Txn => "Txn"u8,
+            InternalRequestKind.Compaction => "Compact"u8,
+            InternalRequestKind.LeaseGrant => "LeaseGrant"u8,
+            InternalRequestKind.LeaseRevoke => "LeaseRevoke"u8,
+            InternalRequestKind.Alarm when AlarmRequestView.Parse(message).Action != AlarmAction.Get => "Alarm"u8,
+            _ => AuthMethodOf(kind),
+        };
+        if (!call.IsEmpty)
+        {
+            _denied.Add(author, call, status, kind, message);
+        }
+    }
+
+    /// <summary>The same for a method that proposes no request.</summary>
+    internal void Deny(in Author author, string method, Status status) =>
+        _denied.Add(author, Encoding.ASCII.GetBytes(method), status, InternalRequestKind.None, []);
+
+    /// <param name="author">The caller.</param>
+    /// <param name="name">Null if there is no such user, because then it may be a password in the wrong place.</param>
+    /// <param name="status">The answer.</param>
+    internal void DenyLogin(in Author author, byte[]? name, Status status) => _denied.Add(
+        author, "Authenticate"u8, status, name is null ? InternalRequestKind.None : InternalRequestKind.Authenticate,
+        name);
 
     private static ReadOnlySpan<byte> MessageOf(in AppliedRequest request) =>
         InternalRequestView.Parse(request.Data).Message;
@@ -106,24 +160,20 @@ public sealed class AccessLog(IAccessLogOutput output, TimeProvider time) : IReq
             case InternalRequestKind.AuthRoleGrantPermission:
                 var permission = AuthRecord.DecodePermission(request.Second);
                 line.Text("permission"u8, Encoding.ASCII.GetBytes($"{permission.Type}".ToLowerInvariant()));
-                AddRange(line, permission.Key, permission.RangeEnd);
+                line.Range(permission.Key, permission.RangeEnd);
                 break;
             case InternalRequestKind.AuthRoleRevokePermission:
-                AddRange(line, request.Second, request.Third);
+                line.Range(request.Second, request.Third);
                 break;
         }
 
         line.End();
     }
 
-    private static void AddRange(
-        AccessLines line, ReadOnlySpan<byte> key, ReadOnlySpan<byte> end, int keyBytes = 0, int endBytes = 0)
+    private void Write(AccessLines line)
     {
-        line.Text("key"u8, key, keyBytes);
-        if (!end.IsEmpty)
-        {
-            line.Text("rangeEnd"u8, end, endBytes);
-        }
+        line.End();
+        output.Append(line.Written, line.Count);
     }
 
     private void AddKeys(in AppliedRequest request, in Author author, ReadOnlySpan<byte> method)
@@ -133,7 +183,7 @@ public sealed class AccessLog(IAccessLogOutput output, TimeProvider time) : IReq
         {
             var change = request.Keys[i];
             _lines.Begin(now, author, method).Word("change"u8, change.Deleted == 0 ? "put"u8 : "delete"u8);
-            AddRange(_lines, change.Key, change.RangeEnd, change.KeyBytes, change.RangeEndBytes);
+            _lines.Range(change.Key, change.RangeEnd, change.KeyBytes, change.RangeEndBytes);
             if (!change.RangeEnd.IsEmpty)
             {
                 _lines.Number("deleted"u8, change.Deleted);
@@ -141,7 +191,7 @@ public sealed class AccessLog(IAccessLogOutput output, TimeProvider time) : IReq
 
             if (!change.Lease.IsNone)
             {
-                _lines.Id("lease"u8, (ulong)change.Lease.Value, LeaseDigits);
+                _lines.Lease(change.Lease);
             }
 
             _lines.Number("revision"u8, request.Revision).End();
@@ -153,8 +203,7 @@ public sealed class AccessLog(IAccessLogOutput output, TimeProvider time) : IReq
         AddKeys(request, author, method);
         if (request.Keys.Count == 0 || request.Keys.MoreKeys > 0)
         {
-            _lines.Begin(Now, author, method)
-                .Id("lease"u8, (ulong)LeaseIdRequest.Parse(MessageOf(request)).Value, LeaseDigits);
+            _lines.Begin(Now, author, method).Lease(LeaseIdRequest.Parse(MessageOf(request)));
             if (request.Keys.MoreKeys > 0)
             {
                 _lines.Word("change"u8, "delete"u8).Number("moreKeys"u8, request.Keys.MoreKeys)
@@ -175,8 +224,7 @@ public sealed class AccessLog(IAccessLogOutput output, TimeProvider time) : IReq
         else if (kind == InternalRequestKind.LeaseGrant)
         {
             var grant = LeaseGrantRequestView.Parse(message);
-            _lines.Begin(Now, author, "LeaseGrant"u8).Id("lease"u8, (ulong)grant.Id.Value, LeaseDigits)
-                .Number("ttl"u8, grant.TtlSeconds).End();
+            _lines.Begin(Now, author, "LeaseGrant"u8).Lease(grant.Id).Number("ttl"u8, grant.TtlSeconds).End();
         }
         else if (AlarmRequestView.Parse(message) is { Action: AlarmAction.Activate or AlarmAction.Deactivate } alarm)
         {

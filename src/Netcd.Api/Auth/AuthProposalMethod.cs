@@ -27,7 +27,7 @@ internal sealed class AuthProposalMethod(ApiContext api, Rpc rpc, MessageShape s
             return Refuse(ref reply, ErrorTable.For(Refusal.InvalidAuthManagement));
         }
 
-        if (Admit(head, out var caller) is { } refusal)
+        if (Admit(head, message, ticket, out var caller) is { } refusal)
         {
             return Refuse(ref reply, refusal);
         }

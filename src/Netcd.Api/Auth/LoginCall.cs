@@ -161,6 +161,7 @@ internal sealed class LoginCall(
         }
 
         Array.Clear(password);
+        api.Options.AccessLog?.Record(api.AuthorOf(default, ticket) with { User = name }, method.Method.Name);
         var body = new byte[ProtoSize.Bytes(TokenField, token.Length)];
         var writer = new ProtoWriter(body);
         writer.Bytes(TokenField, token);
@@ -173,6 +174,8 @@ internal sealed class LoginCall(
     {
         var status = ErrorTable.For(refusal);
         api.Access.Passwords.Refused(name, ErrorTable.OwnText(status));
+        api.Options.AccessLog?.DenyLogin(
+            api.AuthorOf(default, ticket), api.Member.Auth.FindUser(name) is null ? null : name, status);
         Finish(status);
     }
 

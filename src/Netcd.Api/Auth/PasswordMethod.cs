@@ -41,7 +41,7 @@ internal sealed class PasswordMethod(ApiContext api, Rpc rpc, MessageShape shape
             return Refuse(ref reply, ErrorTable.PasswordTooLong);
         }
 
-        if (Admit(head, out var caller) is { } refusal)
+        if (Admit(head, message, ticket, out var caller) is { } refusal)
         {
             return Refuse(ref reply, refusal);
         }
@@ -84,7 +84,7 @@ internal sealed class PasswordMethod(ApiContext api, Rpc rpc, MessageShape shape
             }
             else
             {
-                Complete(ticket, refusal);
+                Complete(ticket, Denied(message, caller, ticket, refusal));
             }
         }));
         AnswerBatch.Flush();

@@ -48,6 +48,18 @@ internal abstract class MessageMethod<TRequest>(
     protected void Record(in CallerIdentity caller, CallTicket ticket, MemberId member) =>
         Api.Options.AccessLog?.Record(Api.AuthorOf(caller, ticket), Method.Name, member);
 
+    /// <summary>Admits the caller of a change. The access log gets a refusal.</summary>
+    protected Status? AdmitChange(in CallHead head, CallTicket ticket, out CallerIdentity caller)
+    {
+        var refusal = Admit(head, out caller);
+        if (refusal is not null)
+        {
+            Api.Options.AccessLog?.Deny(Api.AuthorOf(caller, ticket), Method.Name, refusal);
+        }
+
+        return refusal;
+    }
+
     /// <summary>Replies at once.</summary>
     protected CallStep Answer(ref ReplyWriter reply, IMessage response)
     {

@@ -39,6 +39,18 @@ internal abstract class ProposalMethod(
     /// <summary>Whether the cluster still has members that cannot apply this request.</summary>
     protected bool IsTooNew => !RequestSupport.IsUnderstood(Kind, Api.Member.ClusterVersion);
 
+    /// <summary>Admits the caller of a request that is to be proposed. The access log gets a refusal.</summary>
+    protected Status? Admit(
+        in CallHead head, ReadOnlySpan<byte> message, CallTicket ticket, out CallerIdentity caller) =>
+        Admit(head, out caller) is { } refusal ? Denied(message, caller, ticket, refusal) : null;
+
+    /// <summary>Tells the access log of a refusal, and returns it.</summary>
+    protected Status Denied(ReadOnlySpan<byte> message, in CallerIdentity caller, CallTicket ticket, Status refusal)
+    {
+        Api.Options.AccessLog?.Deny(Api.AuthorOf(caller, ticket), Kind, message, refusal);
+        return refusal;
+    }
+
     protected CallStep Propose(ReadOnlySpan<byte> message, in CallerIdentity caller, CallTicket ticket)
     {
         if (Api.Member.MustJudge)
@@ -99,7 +111,7 @@ internal abstract class ProposalMethod(
         }
         else
         {
-            Complete(ticket, ErrorTable.For(refusal));
+            Complete(ticket, Denied(message, caller, ticket, ErrorTable.For(refusal)));
         }
     }
 }

@@ -22,7 +22,7 @@ internal abstract class MembershipMethod<TRequest>(
     protected override CallStep Handle(in CallHead head, TRequest request, ref ReplyWriter reply, CallTicket ticket)
     {
         CallerIdentity caller = default;
-        if ((Check(request) ?? Admit(head, out caller)) is { } refusal)
+        if ((Check(request) ?? AdmitChange(head, ticket, out caller)) is { } refusal)
         {
             return Refuse(ref reply, refusal);
         }

@@ -15,5 +15,7 @@ internal sealed class CompactMethod(ApiContext api)
 {
     protected override CallStep Handle(
         in CallHead head, ReadOnlySpan<byte> message, ref ReplyWriter reply, CallTicket ticket) =>
-        Admit(head, out var caller) is { } refusal ? Refuse(ref reply, refusal) : Propose(message, caller, ticket);
+        Admit(head, message, ticket, out var caller) is { } refusal
+            ? Refuse(ref reply, refusal)
+            : Propose(message, caller, ticket);
 }

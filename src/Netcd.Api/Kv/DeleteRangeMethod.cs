@@ -15,7 +15,8 @@ internal sealed class DeleteRangeMethod(ApiContext api)
         in CallHead head, ReadOnlySpan<byte> message, ref ReplyWriter reply, CallTicket ticket)
     {
         var caller = default(CallerIdentity);
-        var refusal = RequestRules.Check(DeleteRangeRequestView.Parse(message)) ?? Admit(head, out caller);
+        var refusal = RequestRules.Check(DeleteRangeRequestView.Parse(message))
+            ?? Admit(head, message, ticket, out caller);
         return refusal is null ? Propose(message, caller, ticket, ref reply) : Refuse(ref reply, refusal);
     }
 }

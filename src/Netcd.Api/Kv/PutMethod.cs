@@ -19,7 +19,7 @@ internal sealed class PutMethod(ApiContext api)
         }
 
         var caller = default(CallerIdentity);
-        var refusal = RequestRules.Check(PutRequestView.Parse(message)) ?? Admit(head, out caller);
+        var refusal = RequestRules.Check(PutRequestView.Parse(message)) ?? Admit(head, message, ticket, out caller);
         return refusal is null ? Propose(message, caller, ticket, ref reply) : Refuse(ref reply, refusal);
     }
 }

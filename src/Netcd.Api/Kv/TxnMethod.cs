@@ -84,7 +84,7 @@ internal sealed class TxnMethod(ApiContext api)
 
         if (!TxnClass.IsReadOnly(request, out var isSerializable, out var isSmall))
         {
-            if (Admit(head, out var writer) is { } refusal)
+            if (Admit(head, message, ticket, out var writer) is { } refusal)
             {
                 return Refuse(ref reply, refusal);
             }

@@ -25,7 +25,7 @@ internal sealed class LeaseGrantMethod(ApiContext api)
             return CallStep.Pending;
         }
 
-        if (Admit(head, out var caller) is { } refusal)
+        if (Admit(head, message, ticket, out var caller) is { } refusal)
         {
             return Refuse(ref reply, refusal);
         }

@@ -23,7 +23,7 @@ internal sealed class AlarmMethod(ApiContext api)
             ?? (request.Action == AlarmAction.Get ? null : Api.Callers.RequireRoot(caller));
         if (refusal is not null)
         {
-            return Refuse(ref reply, refusal);
+            return Refuse(ref reply, Denied(message, caller, ticket, refusal));
         }
 
         var isSafe = request.Action is AlarmAction.Get or AlarmAction.Deactivate

@@ -15,7 +15,7 @@ internal sealed class DefragmentMethod(ApiContext api)
     protected override CallStep Handle(
         in CallHead head, DefragmentRequest request, ref ReplyWriter reply, CallTicket ticket)
     {
-        if (Admit(head, out var caller) is { } refusal)
+        if (AdmitChange(head, ticket, out var caller) is { } refusal)
         {
             return Refuse(ref reply, refusal);
         }

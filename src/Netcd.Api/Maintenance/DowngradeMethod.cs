@@ -23,7 +23,7 @@ internal sealed class DowngradeMethod(ApiContext api)
     protected override CallStep Handle(
         in CallHead head, DowngradeRequest request, ref ReplyWriter reply, CallTicket ticket)
     {
-        if (Admit(head, out var caller) is { } userStatus)
+        if (AdmitChange(head, ticket, out var caller) is { } userStatus)
         {
             return Refuse(ref reply, userStatus);
         }

@@ -17,7 +17,7 @@ internal sealed class MoveLeaderMethod(ApiContext api)
     protected override CallStep Handle(
         in CallHead head, MoveLeaderRequest request, ref ReplyWriter reply, CallTicket ticket)
     {
-        if (Admit(head, out var caller) is { } userStatus)
+        if (AdmitChange(head, ticket, out var caller) is { } userStatus)
         {
             return Refuse(ref reply, userStatus);
         }

@@ -1,6 +1,7 @@
 using System.Security.Cryptography;
 using System.Text;
 using Microsoft.Extensions.Logging;
+using Netcd.Api.Auditing;
 using Netcd.Api.Calls;
 using Netcd.Api.Errors;
 using Netcd.Api.Wire;
@@ -21,11 +22,13 @@ namespace Netcd.Api.Maintenance;
 /// </summary>
 internal sealed class SnapshotCall : PumpedCall
 {
+    private const string Name = "Snapshot";
     private const int RemainingField = 2;
     private const int BlobField = 3;
     private const int VersionField = 4;
 
     private readonly byte[] _version;
+    private Author _author;
     private DatabaseImage? _snapshot;
     private IncrementalHash? _hash;
     private long _began;
@@ -38,8 +41,11 @@ internal sealed class SnapshotCall : PumpedCall
 
     protected override void Receive(ReadOnlySpan<byte> message)
     {
-        if (Admit(out _) is { } refusal)
+        var refusal = Admit(out var caller);
+        _author = new Author(Api.Member.Auth.IsEnabled ? caller.Name : null, Usage);
+        if (refusal is not null)
         {
+            Api.Options.AccessLog?.Deny(_author, Name, refusal);
             Finish(refusal);
             return;
         }
@@ -66,6 +72,9 @@ internal sealed class SnapshotCall : PumpedCall
         {
             _began = Api.Time.GetTimestamp();
             _snapshot = Api.Member.Store.OpenImage(mayEnd: true);
+
+            // A client that stops before the end has still got a part of the data.
+            Api.Options.AccessLog?.Record(_author, Name);
             Api.Logger.LogInformation(
                 "sending database snapshot to client {TotalBytes} {Size}",
                 _snapshot.LengthBytes,

@@ -159,7 +159,7 @@ internal sealed class RetryingCaller(
             : Task.Delay(Jittered(LeaderPause * Math.Min(rounds, LeaderPausesMax)), options.Time, cancellationToken);
     }
 
-    /// <summary>The error of an attempt whose endpoint was abandoned. A write may have been made, or still be.</summary>
+    /// <summary>The error of an attempt whose endpoint was abandoned. A write may still be made.</summary>
     public static GrpcException LeftAt(EndpointState state) => new(new Status(
         StatusCode.Unavailable, $"{state.Endpoint.Shown} does not reach the quorum that another member has"));
 

@@ -84,7 +84,7 @@ internal sealed class Dialer(EtcdClientOptions options, EndpointSet endpoints, E
                 monitor.Check(state);
             }
 
-            if (state == avoid || state.Pause != TimeSpan.Zero || state.IsAside)
+            if (state == avoid || state.Pause != TimeSpan.Zero || (state.IsAside && !state.IsLikeAll))
             {
                 doubtful = doubtful is null || (doubtful.IsAside && !state.IsAside) ? state : doubtful;
                 continue;

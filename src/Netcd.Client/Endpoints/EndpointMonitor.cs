@@ -83,7 +83,8 @@ internal sealed class EndpointMonitor(EndpointSet endpoints, Token token, TimePr
 
             // Meanwhile a slow answer of the member itself counts too.
             var others = endpoints.Others(state).Select(other => RepeatProbeAsync(other, over.Token));
-            if (!await SucceedsWithinAsync(AnyAsync([own, .. others]), SearchLimit).ConfigureAwait(false))
+            state.IsLikeAll = !await SucceedsWithinAsync(AnyAsync([own, .. others]), SearchLimit).ConfigureAwait(false);
+            if (state.IsLikeAll)
             {
                 return;
             }

@@ -12,6 +12,7 @@ internal sealed class EndpointState(Endpoint endpoint, GrpcChannel channel)
     private long _retryAt;
     private Task _connecting = Task.CompletedTask;
     private volatile bool _isAside;
+    private volatile bool _isLikeAll;
 
     // The timestamp from which the next check may begin; the largest number during a check.
     private long _checkAt = long.MinValue;
@@ -50,6 +51,16 @@ internal sealed class EndpointState(Endpoint endpoint, GrpcChannel channel)
         set => _isAside = value;
     }
 
+    /// <summary>
+    /// Whether the last check found no member with a quorum. Then this one is as good as any for calls that need none,
+    /// such as serializable reads.
+    /// </summary>
+    public bool IsLikeAll
+    {
+        get => _isLikeAll;
+        set => _isLikeAll = value;
+    }
+
     /// <summary>Canceled when the calls and streams that wait at this endpoint now should move to another.</summary>
     public CancellationToken Abandoned => Volatile.Read(ref _abandoned).Token;
 
@@ -59,7 +70,7 @@ internal sealed class EndpointState(Endpoint endpoint, GrpcChannel channel)
     public void Confirm()
     {
         Interlocked.Increment(ref _confirmations);
-        IsAside = false;
+        (IsAside, IsLikeAll) = (false, false);
     }
 
     public void Abandon() => _ = Interlocked.Exchange(ref _abandoned, new CancellationTokenSource()).CancelAsync();

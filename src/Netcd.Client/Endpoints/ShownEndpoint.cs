@@ -13,7 +13,7 @@ public static class ShownEndpoint
 {
     private const string Hidden = "***";
 
-    private static readonly SearchValues<char> Ends = SearchValues.Create(";=?# \t\n");
+    private static readonly SearchValues<char> Ends = SearchValues.Create(";=?#");
 
     /// <summary>
     /// Returns the endpoint with stars for all that may be a secret: a user before an at sign, a port that is no

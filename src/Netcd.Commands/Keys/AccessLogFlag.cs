@@ -35,9 +35,13 @@ internal static class AccessLogFlag
             throw new ExitException(ExitCodes.BadArguments, $"empty string is passed to --{Name} option");
         }
 
-        var compacted = (await store.GetStateAsync(cancellation)).CompactRevision;
+        var state = await store.GetStateAsync(cancellation);
+        var compacted = state.CompactRevision;
         var oldest = compacted > 0 ? await store.FindAsync(key, compacted, cancellation) : null;
-        var authors = new KeyAuthors(key, revision => revision > compacted || revision == oldest?.ModRevision);
+        var authors = new KeyAuthors(key, revision => revision > compacted || revision == oldest?.ModRevision)
+        {
+            IsOfRunningCluster = state.IsRunning,
+        };
 
         // The present file comes first. If it is rotated meanwhile, the listing then has it.
         HashSet<string> read = new(StringComparer.Ordinal);
@@ -75,6 +79,11 @@ internal static class AccessLogFlag
                 : (Stream)file;
             warning = await authors.ReadAsync(log, cancellation) ? null : "has no line of an access log";
         }
+        catch (FileNotFoundException) when (isGiven && Rotated(path).Any())
+        {
+            // logrotate has renamed it, and there was no line since.
+            warning = null;
+        }
         catch (FileNotFoundException) when (!isGiven)
         {
             warning = "was deleted meanwhile";
@@ -98,23 +107,23 @@ internal static class AccessLogFlag
         }
     }
 
-    // access.log has become access-2026-11-27T14-03-59.123.log, which someone may have compressed.
+    // The member renames access.log to access-2026-11-27T14-03-59.123.log, and logrotate to access.log.1 or
+    // access.log-20261127. Any of them may be compressed.
     private static IEnumerable<string> Rotated(string path)
     {
         var (stem, extension) = ($"{Path.GetFileNameWithoutExtension(path)}-", Path.GetExtension(path));
-        var directory = Path.GetDirectoryName(Path.GetFullPath(path)) ?? "/";
-        foreach (var found in FilesIn(directory))
-        {
-            var name = Path.GetFileName(found);
-            var end = stem.Length + TimeFormat.Length;
-            if (name.StartsWith(stem, StringComparison.Ordinal) && name.Length >= end
-                && (name[end..] == extension || name[end..] == extension + Compressed)
-                && DateTime.TryParseExact(
-                    name[stem.Length..end], TimeFormat, CultureInfo.InvariantCulture, default, out _))
-            {
-                yield return found;
-            }
-        }
+        var (whole, end) = (Path.GetFileName(path), stem.Length + TimeFormat.Length);
+        return FilesIn(Path.GetDirectoryName(Path.GetFullPath(path)) ?? "/")
+            .Where(found => Path.GetFileName(found) is var name && (IsOfMember(name) || IsOfLogrotate(name)));
+
+        bool IsOfMember(string name) =>
+            name.StartsWith(stem, StringComparison.Ordinal) && name.Length >= end
+            && (name[end..] == extension || name[end..] == extension + Compressed)
+            && DateTime.TryParseExact(name[stem.Length..end], TimeFormat, CultureInfo.InvariantCulture, default, out _);
+
+        bool IsOfLogrotate(string name) =>
+            name.StartsWith(whole, StringComparison.Ordinal)
+            && name[whole.Length..] is ['.' or '-', >= '0' and <= '9', ..];
     }
 
     private static string[] FilesIn(string directory)

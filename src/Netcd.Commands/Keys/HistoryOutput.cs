@@ -88,6 +88,7 @@ internal sealed class HistoryOutput(Report report, KeyAuthors? authors)
     {
         var origin = authors is null ? When(change)
             : authors.Of(change) is { } author ? $" at {Text(author.Time)} by {Who(author)}"
+            : authors.HasLine(change) ? $"{When(change)} (author unknown: a restore may have repeated this revision)"
             : $"{When(change)} (not in the access log)";
         var text = new StringBuilder($"revision {change.Revision}{origin}: ");
         if (change.IsDeletion)

@@ -2,6 +2,7 @@ using System.Diagnostics;
 using Netcd.Base;
 using Netcd.Base.GoSyntax;
 using Netcd.Client;
+using Netcd.Client.Endpoints;
 using Netcd.CommandLine;
 using Netcd.CommandLine.Output;
 using Netcd.Disk;
@@ -63,7 +64,8 @@ internal sealed class BackupDownload(ProgramConsole console, IDisk disk, string 
         var start = Stopwatch.GetTimestamp();
         Log("snapshot/v3_snapshot.go:65", "created temporary db file", fields => fields.Name("path").String(_part));
         Log("v3/maintenance.go:212", "opened snapshot stream; downloading", null);
-        Log("snapshot/v3_snapshot.go:73", "fetching snapshot", fields => fields.Name("endpoint").String(endpoint));
+        Log("snapshot/v3_snapshot.go:73", "fetching snapshot",
+            fields => fields.Name("endpoint").String(ShownEndpoint.Of(endpoint)));
         using var progress = new ProgressBar(console, TimeProvider.System, TimeSpan.Zero);
         await using var writer = new BackupFileWriter(
             file, isUncached: true, isHashed: true, BackupFileWriter.TrailerBytes, sharesDisk: true);
@@ -90,7 +92,8 @@ internal sealed class BackupDownload(ProgramConsole console, IDisk disk, string 
 
     private void Describe(GoJsonWriter fields, long bytes, TimeSpan took)
     {
-        fields.Name("endpoint").String(endpoint).Name("size").String(HumanBytes.Format((ulong)bytes)).Name("took");
+        fields.Name("endpoint").String(ShownEndpoint.Of(endpoint))
+            .Name("size").String(HumanBytes.Format((ulong)bytes)).Name("took");
         if (ToolsRelease.Of(console).HasNewMessages)
         {
             fields.String(GoDuration.Format(took)).Name("etcd-version").String(Version);

@@ -4,7 +4,8 @@ namespace Netcd.Daemon.Logging;
 
 /// <summary>
 /// A log file that is renamed when it is full, with the time in its new name, and then created again with the same mode
-/// and owner. Its directory is created if it does not exist. Supports one writer at a time.
+/// and owner. If another program renames or deletes it, the next write goes to the path again. Its directory is
+/// created if it does not exist. Supports one writer at a time.
 /// </summary>
 /// <remarks>
 /// <code>
@@ -17,6 +18,9 @@ internal sealed class RotatingFile : LogStream
 {
     private const UnixFileMode NewFileMode =
         UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.GroupRead | UnixFileMode.OtherRead;
+
+    // logrotate renames the file and then creates the next one, and complains if that exists already.
+    private static readonly TimeSpan ReplacementTime = TimeSpan.FromMilliseconds(100);
 
     private readonly string _path;
     private readonly LogRotation _rotation;
@@ -55,6 +59,12 @@ internal sealed class RotatingFile : LogStream
 
     public override void Write(ReadOnlySpan<byte> buffer)
     {
+        if (!_isSpecial && _file is not null && !AppendedFile.IsAt(_file, _path))
+        {
+            CloseFile();
+            Thread.Sleep(File.Exists(_path) ? TimeSpan.Zero : ReplacementTime);
+        }
+
         if (!_isSpecial && _file is { Length: > 0 } file && file.Length + buffer.Length > _rotation.MaxBytes)
         {
             CloseFile();
@@ -89,7 +99,17 @@ internal sealed class RotatingFile : LogStream
 
     private FileStream Open(UnixFileMode mode)
     {
-        Directory.CreateDirectory(Path.GetDirectoryName(_path) ?? "/");
+        // A private file gets private directories. One of them may be the data directory, which does not exist yet.
+        var directory = Path.GetDirectoryName(_path) ?? "/";
+        if (_mode.HasFlag(UnixFileMode.OtherRead))
+        {
+            Directory.CreateDirectory(directory);
+        }
+        else if (!Directory.Exists(directory))
+        {
+            RealDisk.Instance.CreateDirectory(directory);
+        }
+
         return AppendedFile.Open(_path, mode);
     }
 

@@ -35,6 +35,21 @@ internal static class FileStatus
             : Missing;
     }
 
+    /// <summary>Whether a path leads to an open file; true also if the system does not say.</summary>
+    internal static bool IsAt(int descriptor, string path)
+    {
+        // AT_EMPTY_PATH, STATX_INO, and the places of the inode's and the device's numbers.
+        const int EmptyPath = 0x1000;
+        const uint Inode = 0x100;
+        var (inode, device) = (32..40, 136..144);
+        Span<byte> open = stackalloc byte[256];
+        Span<byte> named = stackalloc byte[256];
+        byte empty = 0;
+        return NativeMethods.Status(descriptor, in empty, EmptyPath, Inode, ref open[0]) != 0
+            || (NativeMethods.Status(NativeMethods.CurrentDirectory, path, 0, Inode, ref named[0]) == 0
+                && open[inode].SequenceEqual(named[inode]) && open[device].SequenceEqual(named[device]));
+    }
+
     /// <summary>Number of names of an open file; null if the system does not say.</summary>
     internal static uint? LinksOf(int descriptor)
     {

@@ -12,17 +12,37 @@ public sealed class KeyAuthors(ReadOnlyMemory<byte> key, Func<long, bool> isWant
     // A line of the access log has at most about 100 kB.
     private const int LineBytesMax = 1 << 20;
 
+    // The clocks of a member and of a backup's recorder may differ by this much.
+    private static readonly TimeSpan ClockSlack = TimeSpan.FromMinutes(1);
+
+    // Lines of one request may have times that differ by this much.
+    private static readonly TimeSpan RequestSlack = TimeSpan.FromMilliseconds(100);
+
+    private readonly LoggedRestores _restores = new();
     private readonly Dictionary<(long Revision, bool IsDeletion), KeyAuthor[]> _authors = [];
     private readonly HashSet<string> _texts = new(StringComparer.Ordinal);
 
     /// <summary>The number of lines that the logs say were dropped.</summary>
     public long DroppedLines { get; private set; }
 
-    /// <summary>
-    /// After a restore, a revision is used again. Then the line nearest to the change's time counts, or the latest.
-    /// </summary>
-    public KeyAuthor? Of(KeyChange change) => _authors.GetValueOrDefault((change.Revision, change.IsDeletion))?.MinBy(
-        author => (author.Time - (change.Time ?? DateTimeOffset.MaxValue)).Duration());
+    /// <summary>Whether the store is a running cluster, which lies after every restore in the logs.</summary>
+    public bool IsOfRunningCluster { get; init; }
+
+    /// <summary>Whether a line has the revision of a change, and covers its key.</summary>
+    public bool HasLine(KeyChange change) => _authors.ContainsKey((change.Revision, change.IsDeletion));
+
+    /// <summary>Null without a line, or if a restore may have given the revision to another change.</summary>
+    public KeyAuthor? Of(KeyChange change)
+    {
+        var lines = _authors.GetValueOrDefault((change.Revision, change.IsDeletion), []);
+        var restores = lines.Length == 0 ? [] : _restores.Before(change.Revision);
+        if (lines is [var only] && (restores.Count == 0 || IsAfterAllRestores(only, change)))
+        {
+            return only;
+        }
+
+        return Array.FindAll(lines, line => IsAtTimeOf(change, line, restores)) is [var recorded] ? recorded : null;
+    }
 
     /// <summary>
     /// Reads a log, and skips other lines and text before a line's JSON, as in the log of a container. Returns false if
@@ -31,6 +51,7 @@ public sealed class KeyAuthors(ReadOnlyMemory<byte> key, Func<long, bool> isWant
     public async Task<bool> ReadAsync(Stream log, CancellationToken cancellation)
     {
         var (buffer, kept, isEmpty, isLog) = (new byte[LineBytesMax], 0, true, false);
+        _restores.BeginFile();
         while (await log.ReadAsync(buffer.AsMemory(kept), cancellation) is > 0 and var read)
         {
             var rest = buffer.AsMemory(0, kept + read);
@@ -47,10 +68,30 @@ public sealed class KeyAuthors(ReadOnlyMemory<byte> key, Func<long, bool> isWant
         return Read(buffer.AsMemory(0, kept)) || isLog || isEmpty;
     }
 
+    // A continuous backup knows when a change was made.
+    private static bool IsAtTimeOf(KeyChange change, KeyAuthor line, List<DateTimeOffset> restores)
+    {
+        if (change.Time is not { } last)
+        {
+            return false;
+        }
+
+        var first = change.NotBefore ?? last;
+        DateTimeOffset[] times = [first, last, line.Time];
+        return first - line.Time <= ClockSlack && line.Time - last <= ClockSlack
+            && !restores.Exists(restore => restore > times.Min() && restore <= times.Max());
+    }
+
     private static byte[]? Bytes(JsonElement line, string name) =>
         line.TryGetProperty(name, out var text) ? Encoding.UTF8.GetBytes(text.GetString() ?? "")
         : line.TryGetProperty(name + "Base64", out text) ? text.GetBytesFromBase64()
         : null;
+
+    // Whether that holds for both the line and the change in the store. A later restore to a higher revision counts
+    // too, because it may have brought the first use of the revision back.
+    private bool IsAfterAllRestores(KeyAuthor line, KeyChange change) =>
+        _restores.Before(long.MaxValue).Max() is var last && line.Time >= last
+        && (IsOfRunningCluster || _restores.StayBelow(change.Revision, last));
 
     private bool Read(ReadOnlyMemory<byte> line)
     {
@@ -61,6 +102,8 @@ public sealed class KeyAuthors(ReadOnlyMemory<byte> key, Func<long, bool> isWant
         {
             return false;
         }
+
+        _restores.Read(text);
 
         // Parsing takes most of the time. These are all the ways in which a line can mean the key.
         if (isLoss || text.IndexOf(key.Span) >= 0 || text.Contains((byte)'\\') || text.IndexOf("\"rangeEnd"u8) >= 0
@@ -95,7 +138,9 @@ public sealed class KeyAuthors(ReadOnlyMemory<byte> key, Func<long, bool> isWant
                 time, Text(line, "user"), Text(line, "certificate"), Text(line, "address"), Text(line, "method"),
                 Text(line, "lease"));
             var known = _authors.GetValueOrDefault((revision, change == "delete"), []);
-            _authors[(revision, change == "delete")] = known.Contains(author) ? known : [.. known, author];
+            var isKnown = Array.Exists(
+                known, one => (one.Time - time).Duration() <= RequestSlack && one with { Time = time } == author);
+            _authors[(revision, change == "delete")] = isKnown ? known : [.. known, author];
         }
     }
 

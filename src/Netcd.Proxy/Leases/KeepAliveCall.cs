@@ -23,9 +23,6 @@ internal sealed class KeepAliveCall(
     // Timers refuse to wait for more than 49 days. To stop renewing sooner than that does a longer lease no harm.
     private const long UnaskedSecondsMax = 24 * 60 * 60;
 
-    // The pause before a request for a missing lease is answered again, if the client had no room for the answer.
-    private static readonly TimeSpan GonePause = TimeSpan.FromMilliseconds(100);
-
     private static readonly MessageParser<LeaseKeepAliveRequest> Requests =
         LeaseKeepAliveRequest.Parser.WithDiscardUnknownFields(true);
 
@@ -35,6 +32,12 @@ internal sealed class KeepAliveCall(
     private readonly Dictionary<long, Asked> _leases = [];
     private long _unanswered;
     private bool _isHalfClosed;
+
+    // Completes when the client has room again. Answers for missing leases wait for that.
+    private TaskCompletionSource? _room;
+
+    // Those answers wait in a line, so that room wakes only one of them.
+    private Task _lastGone = Task.CompletedTask;
 
     public void OnMessage(ReadOnlySpan<byte> message)
     {
@@ -55,7 +58,7 @@ internal sealed class KeepAliveCall(
             _unanswered++;
             if (_leases.TryGetValue(request.ID, out var asked))
             {
-                asked.Count++;
+                (asked.Count, asked.LastAt) = (asked.Count + 1, time.GetTimestamp());
                 return;
             }
 
@@ -65,7 +68,7 @@ internal sealed class KeepAliveCall(
                 return;
             }
 
-            _leases[request.ID] = asked = new Asked { Count = 1 };
+            _leases[request.ID] = asked = new Asked { Count = 1, LastAt = time.GetTimestamp() };
             _ = KeepAsync(request.ID, asked);
         }
     }
@@ -85,7 +88,12 @@ internal sealed class KeepAliveCall(
 
     public void OnWritable()
     {
-        // The next renewal answers the requests that wait.
+        // For a lease that exists, the next renewal answers the requests that wait.
+        lock (_lock)
+        {
+            _room?.TrySetResult();
+            _room = null;
+        }
     }
 
     public void OnClosed(StreamCloseReason reason)
@@ -103,7 +111,7 @@ internal sealed class KeepAliveCall(
             await Task.Yield();
             while (await RenewAsync(id, asked) && !await AnswerGoneAsync(id, asked))
             {
-                await Task.Delay(GonePause, time, over.Token);
+                // Another request has come meanwhile, and the lease may have been granted again.
             }
         }
         catch (OperationCanceledException)
@@ -187,7 +195,7 @@ internal sealed class KeepAliveCall(
 
                 var answer = answers.Current;
                 next = answers.MoveNextAsync().AsTask();
-                if (Answer(asked, answer))
+                if (Answer(asked, answer, TimeSpan.FromSeconds(answer.TTL) - keepAlive.TimeLeft).Waiting > 0)
                 {
                     limit = TimeSpan.FromSeconds(Math.Min(answer.TTL, UnaskedSecondsMax));
                     answered = time.GetTimestamp();
@@ -224,13 +232,19 @@ internal sealed class KeepAliveCall(
         }
     }
 
-    // Returns false if there was no request to answer.
-    private bool Answer(Asked asked, LeaseKeepAliveResponse answer)
+    // Returns how many requests were waiting, and how many of them the client had room for.
+    private (int Waiting, int Sent) Answer(Asked asked, LeaseKeepAliveResponse answer, TimeSpan age)
     {
         int waiting;
         lock (_lock)
         {
+            // A client counts the TTL from its request, but a renewal that was delayed may be older than that.
             waiting = asked.Count;
+            if ((long)(age - time.GetElapsedTime(asked.LastAt)).TotalSeconds is > 0 and var early && answer.TTL > 0)
+            {
+                answer = answer.Clone();
+                answer.TTL = Math.Max(1, answer.TTL - early);
+            }
         }
 
         // Write without the lock, because the socket thread needs it, and the client decides how many requests wait.
@@ -248,7 +262,7 @@ internal sealed class KeepAliveCall(
         }
 
         TryFinish();
-        return waiting > 0;
+        return (waiting, sent);
     }
 
     // The lease has expired, or no member has answered for too long. Sends the client the members' answer for the
@@ -261,13 +275,44 @@ internal sealed class KeepAliveCall(
         }
 
         var left = await client.Leases.TimeToLiveAsync(id, cancellationToken: over.Token);
-        Answer(asked, new LeaseKeepAliveResponse { Header = left.Header, ID = left.ID, TTL = left.TTL });
+        var answer = new LeaseKeepAliveResponse { Header = left.Header, ID = left.ID, TTL = left.TTL };
+        Task sending;
+        lock (_lock)
+        {
+            sending = _lastGone = SendAfterAsync(_lastGone, asked, answer);
+        }
+
+        await sending;
         return TryForget(id, asked);
+    }
+
+    private async Task SendAfterAsync(Task earlier, Asked asked, LeaseKeepAliveResponse answer)
+    {
+        await earlier.ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
+        while (true)
+        {
+            // The task exists before the write, so that room which comes right after a refusal is noticed.
+            Task room;
+            lock (_lock)
+            {
+                room = (_room ??= new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously)).Task;
+            }
+
+            if (Answer(asked, answer, TimeSpan.Zero) is var (waiting, sent) && sent == waiting)
+            {
+                return;
+            }
+
+            await room.WaitAsync(over.Token);
+        }
     }
 
     /// <summary>The number of unanswered requests for a lease. Guarded by the call's lock.</summary>
     private sealed class Asked
     {
         public int Count { get; set; }
+
+        /// <summary>The timestamp of the last request.</summary>
+        public long LastAt { get; set; }
     }
 }

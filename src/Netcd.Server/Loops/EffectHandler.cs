@@ -76,6 +76,7 @@ internal sealed class EffectHandler(
                 Kind = effects.Request,
                 Data = entry.Data.Span,
                 IsCarriedOut = effects.Refusal == Refusal.None || effects.Kind == EffectKind.QuotaExceeded,
+                Refusal = effects.Refusal,
                 Revision = store.CurrentRevision,
                 Keys = keys,
             });

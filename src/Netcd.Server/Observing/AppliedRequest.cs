@@ -17,6 +17,9 @@ public readonly ref struct AppliedRequest
     /// <summary>Whether it took effect. One that exceeds the quota does, although its client gets an error.</summary>
     public required bool IsCarriedOut { get; init; }
 
+    /// <summary>The error that its client gets, if any.</summary>
+    public Refusal Refusal { get; init; }
+
     /// <summary>The store's revision after it.</summary>
     public required long Revision { get; init; }
 

@@ -1,6 +1,7 @@
 using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
 using Google.Protobuf;
+using Netcd.Client;
 using Netcd.Conformance.Cluster;
 using Netcd.Conformance.Infrastructure;
 using Netcd.Grpc.Client;
@@ -49,6 +50,7 @@ public sealed class AccessLogFlagTests
             {"method":"UserGrantRole","name":"root","role":"root"}
             {"method":"AuthEnable"}
             {"user":"root","method":"Put","change":"put","key":"a\nb\u001b[2J","revision":3}
+            {"user":"ada","method":"Denied","call":"Put","key":"denied","reason":"etcdserver: permission denied"}
             {"user":"root","method":"Txn","change":"put","key":"x","revision":4}
             {"user":"root","method":"Txn","change":"put","key":"y","revision":4}
             {"user":"root","method":"DeleteRange","change":"delete","key":"x","rangeEnd":"z","deleted":2,"revision":5}
@@ -59,10 +61,140 @@ public sealed class AccessLogFlagTests
             {"user":"root","method":"Defragment","member":"ID"}
 
             """,
-            Regex.Replace(
-                Regex.Replace(await File.ReadAllTextAsync(log), @"""time"":""[\d-]{10}T[\d:.]{16}Z"",(""user"":""\w+"",)?""address"":""127\.0\.0\.1:\d+"",", "$1"),
-                "(?<=\"member\":\")[0-9a-f]+", "ID"));
+            Regex.Replace(await LinesAsync(log), ".*\"method\":\"Authenticate\".*\n", ""));
         Assert.Equal(UnixFileMode.UserRead | UnixFileMode.UserWrite, File.GetUnixFileMode(log));
+    }
+
+    [Fact]
+    public async Task Logins_snapshots_and_denied_changes_have_lines_but_denied_reads_do_not()
+    {
+        using var directory = new TemporaryDirectory();
+        var log = directory.File("access.log");
+        await using var server = await EtcdServer.StartAsync(
+            ServerKind.Netcd, directory.File("data"), $"--access-log={log}", "--bcrypt-cost=4");
+        await using var anybody = new EtcdClient(server.ClientUrl);
+        await anybody.Auth.UserAddAsync("root", "SECRET");
+        await anybody.Auth.UserGrantRoleAsync("root", "root");
+        await anybody.Auth.UserAddAsync("ada", "SECRET");
+        await anybody.Auth.EnableAsync();
+        EtcdClient As(string user, string password) => new($"{server.ClientUrl};Username={user};Password={password};DialTimeout=60");
+        await using EtcdClient root = As("root", "SECRET"), ada = As("ada", "SECRET"), wrong = As("ada", "WRONG"), swapped = As("SECRET", "ada");
+        await root.Kv.PutAsync("leased", "SECRET", new PutOptions { Lease = (await root.Leases.GrantAsync(600, 0xab)).ID });
+        Func<Task>[] denied =
+        [
+            () => wrong.LogInAsync(), () => swapped.LogInAsync(), () => anybody.Kv.PutAsync("k", "SECRET"),
+            () => anybody.Leases.GrantAsync(5), () => ada.Kv.DeleteAsync("/a/", new DeleteOptions { IsPrefix = true }),
+            () => ada.Kv.Txn().Then(Op.Get("r")).Else(Op.Put("w", "SECRET")).CommitAsync(), () => ada.Leases.RevokeAsync(0xab),
+            () => ada.Kv.CompactAsync(1), () => ada.Auth.UserChangePasswordAsync("root", "SECRET"), () => ada.Auth.UserDeleteAsync("root"),
+            () => ada.Cluster.MemberRemoveAsync(1), () => ada.Maintenance.SnapshotAsync().FirstAsync().AsTask(),
+            () => ada.Kv.GetAsync("r"), () => ada.Auth.UserListAsync(),
+        ];
+        foreach (var call in denied)
+        {
+            await Assert.ThrowsAsync<EtcdException>(call);
+        }
+
+        await root.Maintenance.SnapshotAsync().FirstAsync();
+        await server.StopAsync();
+        Assert.Equal(
+            """
+            {"user":"root","method":"Authenticate"}
+            {"user":"root","method":"LeaseGrant","lease":"00000000000000ab","ttl":600}
+            {"user":"root","method":"Put","change":"put","key":"leased","lease":"00000000000000ab","revision":2}
+            {"method":"Denied","call":"Authenticate","name":"ada","reason":"etcdserver: authentication failed, invalid user ID or password"}
+            {"method":"Denied","call":"Authenticate","reason":"etcdserver: authentication failed, invalid user ID or password"}
+            {"method":"Denied","call":"Put","key":"k","reason":"etcdserver: user name is empty"}
+            {"method":"Denied","call":"LeaseGrant","reason":"etcdserver: user name is empty"}
+            {"user":"ada","method":"Authenticate"}
+            {"user":"ada","method":"Denied","call":"DeleteRange","key":"/a/","rangeEnd":"/a0","reason":"etcdserver: permission denied"}
+            {"user":"ada","method":"Denied","call":"Txn","key":"w","reason":"etcdserver: permission denied"}
+            {"user":"ada","method":"Denied","call":"LeaseRevoke","lease":"00000000000000ab","reason":"etcdserver: permission denied"}
+            {"user":"ada","method":"Denied","call":"Compact","reason":"etcdserver: permission denied"}
+            {"user":"ada","method":"Denied","call":"UserChangePassword","name":"root","reason":"etcdserver: permission denied"}
+            {"user":"ada","method":"Denied","call":"UserDelete","name":"root","reason":"etcdserver: permission denied"}
+            {"user":"ada","method":"Denied","call":"MemberRemove","reason":"etcdserver: permission denied"}
+            {"user":"ada","method":"Authenticate"}
+            {"user":"ada","method":"Denied","call":"Snapshot","reason":"etcdserver: permission denied"}
+            {"user":"root","method":"Authenticate"}
+            {"user":"root","method":"Snapshot"}
+
+            """,
+            (await LinesAsync(log)).Split("\"AuthEnable\"}\n")[1]);
+    }
+
+    [Theory]
+    [InlineData("create\ncompress")]
+    [InlineData("nocreate\ncompress\ndelaycompress")]
+    [InlineData("copytruncate\ncompress")]
+    [InlineData("create\ndateext\ndateformat -%Y%m%d-%s")]
+    public async Task After_logrotate_the_member_writes_to_the_named_file_and_history_reads_all(string directives)
+    {
+        Needs.Programs("logrotate");
+        using var directory = new TemporaryDirectory();
+        var log = directory.File("data/logs/access.log");
+        await using var server = await EtcdServer.StartAsync(ServerKind.Netcd, directory.File("data"), $"--access-log={log}");
+        Assert.Equal(UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute, File.GetUnixFileMode(directory.File("data")));
+        await File.WriteAllTextAsync(directory.File("rotate.conf"), $"{log} {{\nrotate 5\n{directives}\n}}\n");
+        File.SetUnixFileMode(directory.File("rotate.conf"), UnixFileMode.UserRead);
+        using var client = new V3Client(server.ClientUrl);
+        for (var round = 0; round < 3; round++)
+        {
+            var revision = (await client.PutAsync("k", "v")).Header.Revision;
+            await Eventually.TrueAsync(() => File.Exists(log) && File.ReadAllText(log).Contains($"\"revision\":{revision}}}", StringComparison.Ordinal));
+
+            // Names with a date differ only after a second.
+            await Task.Delay(directives.Contains("dateext", StringComparison.Ordinal) ? 1100 : 0);
+            _ = (await ProcessRunner.RunAsync("logrotate", ["--force", $"--state={directory.File("state")}", directory.File("rotate.conf")])).Success;
+        }
+
+        var output = (await ProcessRunner.RunAsync(Programs.NetcdCtl, ["history", "k", $"--endpoints={server.ClientUrl}", $"--access-log={log}"])).Success;
+        Assert.Equal(3, Regex.Count(output, @" by 127\.0\.0\.1:"));
+    }
+
+    [Fact]
+    public async Task History_names_no_author_of_a_revision_that_a_restore_has_repeated()
+    {
+        await using var cluster = await EtcdCluster.StartAsync(ClusterOptions.Of(ServerKind.Netcd, 3));
+        var (first, second) = (cluster.Members[0], cluster.Members[1]);
+        var log = cluster.PathOf("access.log");
+        first.OwnFlags = [$"--access-log={log}"];
+        await first.ReplaceAsync(ServerKind.Netcd);
+        await cluster.WaitHealthyAsync();
+        await first.Client.PutAsync("k", "kept");
+        await cluster.Ctl(first).OkAsync("snapshot", "save", cluster.PathOf("early.db"));
+        await first.Client.PutAsync("k", "lost");
+        await first.Client.PutAsync("k", "lost");
+        await cluster.Ctl(first).OkAsync("snapshot", "save", cluster.PathOf("late.db"));
+        foreach (var member in cluster.Members)
+        {
+            await member.StopAsync();
+            member.LoseDisk();
+            _ = (await ProcessRunner.RunAsync(
+                Programs.NetcdUtl,
+                [
+                    "snapshot", "restore", cluster.PathOf("early.db"), $"--name={member.Name}", $"--data-dir={member.DataDirectory}",
+                    $"--initial-cluster={member.InitialCluster}", $"--initial-advertise-peer-urls={member.PeerUrl}",
+                ])).Success;
+        }
+
+        // The second member has no access log.
+        await Task.WhenAll(cluster.Members.Select(member => member.StartAsync()));
+        await cluster.WaitHealthyAsync();
+        await second.Client.PutAsync("k", "again");
+        await first.Client.PutAsync("k", "again");
+        await first.Client.PutAsync("k", "new");
+        await first.ReplaceAsync(ServerKind.Netcd);
+        await cluster.WaitHealthyAsync();
+        await first.KillAsync();
+        await first.StartAsync();
+        await cluster.WaitHealthyAsync();
+        Assert.Equal("\"Restore\",\"restoredRevision\":2}", Assert.Single(Regex.Matches(await File.ReadAllTextAsync(log), "\"Restore\".*")).Value);
+        Assert.Equal("2 by, 3 unknown, 4 unknown, 5 by", await AuthorsAsync(Programs.NetcdCtl, $"--endpoints={first.ClientUrl}"));
+        Assert.Equal("2 by, 3 unknown, 4 unknown", await AuthorsAsync(Programs.NetcdUtl, $"--from={cluster.PathOf("late.db")}"));
+
+        async Task<string> AuthorsAsync(string program, string store) => string.Join(", ", Regex.Matches(
+            (await ProcessRunner.RunAsync(program, ["history", "k", store, $"--access-log={log}"])).Success,
+            @"(?m)^revision (\d+) .*?\b(by|unknown|not)\b").Select(match => $"{match.Groups[1]} {match.Groups[2]}"));
     }
 
     [Fact]
@@ -195,6 +327,11 @@ public sealed class AccessLogFlagTests
         Assert.Contains("cannot open --access-log=", result.Error.TrimEnd().Split('\n')[^1], StringComparison.Ordinal);
         Assert.False(Directory.Exists(directory.File("data/member")));
     }
+
+    // Without times, addresses and IDs of members.
+    private static async Task<string> LinesAsync(string log) => Regex.Replace(
+        Regex.Replace(await File.ReadAllTextAsync(log), @"""time"":""[\d-]{10}T[\d:.]{16}Z"",(""user"":""\w+"",)?""address"":""127\.0\.0\.1:\d+"",", "$1"),
+        "(?<=\"member\":\")[0-9a-f]+", "ID");
 
     private static async Task WriteLinesAsync(V3Client client, int megabytes)
     {

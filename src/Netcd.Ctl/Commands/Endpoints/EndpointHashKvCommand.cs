@@ -1,4 +1,5 @@
 using Netcd.Client;
+using Netcd.Client.Endpoints;
 using Netcd.CommandLine;
 using Netcd.Ctl.Printing;
 using Netcd.Ctl.Session;
@@ -28,12 +29,14 @@ internal static class EndpointHashKvCommand
             try
             {
                 rows.Add(new HashRow(
-                    endpoint, await client.Maintenance.HashKvAsync(endpoint, invocation.Number("rev"))));
+                    ShownEndpoint.Of(endpoint),
+                    await client.Maintenance.HashKvAsync(endpoint, invocation.Number("rev"))));
             }
             catch (EtcdException problem)
             {
                 failure = problem;
-                session.Console.WriteErrorLine($"Failed to get the hash of endpoint {endpoint} ({problem.Message})");
+                session.Console.WriteErrorLine(
+                    $"Failed to get the hash of endpoint {ShownEndpoint.Of(endpoint)} ({problem.Message})");
             }
         }
 

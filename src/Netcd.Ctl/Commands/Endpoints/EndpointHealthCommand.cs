@@ -1,10 +1,11 @@
+using System.Diagnostics;
 using Netcd.Base.GoSyntax;
 using Netcd.Client;
+using Netcd.Client.Endpoints;
 using Netcd.CommandLine;
 using Netcd.Ctl.Printing;
 using Netcd.Ctl.Session;
 using Netcd.Proto.EtcdServer;
-using System.Diagnostics;
 
 namespace Netcd.Ctl.Commands.Endpoints;
 
@@ -45,7 +46,7 @@ internal static class EndpointHealthCommand
         }
         catch (ExitException problem)
         {
-            return new HealthRow(endpoint, false, "", problem.Message);
+            return new HealthRow(ShownEndpoint.Of(endpoint), false, "", problem.Message);
         }
 
         var start = Stopwatch.GetTimestamp();
@@ -66,7 +67,7 @@ internal static class EndpointHealthCommand
         var took = GoDuration.FormatNanoseconds(
             (Stopwatch.GetTimestamp() - start) * 1_000_000_000m / Stopwatch.Frequency);
         error = error.Length == 0 ? await AlarmsAsync(client) : error;
-        return new HealthRow(endpoint, error.Length == 0, took, error);
+        return new HealthRow(ShownEndpoint.Of(endpoint), error.Length == 0, took, error);
     }
 
     private static async Task<string> AlarmsAsync(EtcdClient client)

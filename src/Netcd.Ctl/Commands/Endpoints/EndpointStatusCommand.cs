@@ -1,4 +1,5 @@
 using Netcd.Client;
+using Netcd.Client.Endpoints;
 using Netcd.CommandLine;
 using Netcd.Ctl.Printing;
 using Netcd.Ctl.Session;
@@ -27,13 +28,13 @@ internal static class EndpointStatusCommand
         {
             try
             {
-                rows.Add(new StatusRow(endpoint, await client.Maintenance.StatusAsync(endpoint)));
+                rows.Add(new StatusRow(ShownEndpoint.Of(endpoint), await client.Maintenance.StatusAsync(endpoint)));
             }
             catch (EtcdException problem)
             {
                 hasFailed = true;
                 session.Console.WriteErrorLine(
-                    $"Failed to get the status of endpoint {endpoint} ({problem.Message})");
+                    $"Failed to get the status of endpoint {ShownEndpoint.Of(endpoint)} ({problem.Message})");
             }
         }
 

@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using Netcd.Base.GoSyntax;
 using Netcd.Client;
+using Netcd.Client.Endpoints;
 using Netcd.CommandLine;
 using Netcd.Commands.Files;
 using Netcd.Ctl.Session;
@@ -50,14 +51,15 @@ internal static class DefragCommand
             {
                 await client.Maintenance.DefragmentAsync(endpoint);
                 session.Console.WriteLine(
-                    $"Finished defragmenting etcd member[{endpoint}]{Took(invocation, start, "")}");
+                    $"Finished defragmenting etcd member[{ShownEndpoint.Of(endpoint)}]{Took(invocation, start, "")}");
                 session.Console.Flush();
             }
             catch (EtcdException problem)
             {
                 hasFailed = true;
                 session.Console.WriteErrorLine(
-                    $"Failed to defragment etcd member[{endpoint}]{Took(invocation, start, ".")} ({problem.Message})");
+                    $"Failed to defragment etcd member[{ShownEndpoint.Of(endpoint)}]{Took(invocation, start, ".")} "
+                    + $"({problem.Message})");
             }
         }
 

@@ -1,4 +1,5 @@
 using Netcd.Client;
+using Netcd.Client.Endpoints;
 using Netcd.CommandLine;
 using Netcd.CommandLine.Start;
 using Netcd.Ctl.Session;
@@ -36,7 +37,7 @@ internal static class SnapshotSaveCommand
             {
                 if (session.Endpoints.Count != 1)
                 {
-                    var all = string.Join(' ', session.Endpoints);
+                    var all = string.Join(' ', session.Endpoints.Select(ShownEndpoint.Of));
                     throw new ExitException(
                         ExitCodes.Interrupted,
                         $"snapshot must be requested to one selected node, not multiple [{all}]");

@@ -1,4 +1,5 @@
 using Netcd.Base.GoSyntax;
+using Netcd.Client.Endpoints;
 using Netcd.CommandLine;
 using Netcd.Ctl.Session;
 
@@ -41,7 +42,8 @@ internal static class MoveLeaderCommand
                 }
             }
 
-            throw Arguments.Bad($"no leader endpoint given at [{string.Join(' ', session.Endpoints)}]");
+            throw Arguments.Bad(
+                $"no leader endpoint given at [{string.Join(' ', session.Endpoints.Select(ShownEndpoint.Of))}]");
         });
     }
 }

@@ -57,7 +57,7 @@ public sealed class BadDayTests(ITestOutputHelper output)
         await using var network = await NamespaceNetwork.CreateAsync(3);
         await using var cluster = await EtcdCluster.StartAsync(ClusterOptions.Of(kind, 3) with { Network = network });
         var leader = await cluster.LeaderAsync();
-        var scene = new Scene(cluster, role == "leader" ? leader : cluster.Members.First(member => member != leader));
+        var scene = new FaultScene(cluster, role == "leader" ? leader : cluster.Members.First(member => member != leader));
         await using IPackageUser settings = new SettingsUser(scene), cache = new CacheUser(scene),
             service = new ServiceUser(scene), election = new LeaderUser(scene), locks = new LockUser(scene);
         IPackageUser[] users = [settings, cache, service, election, locks];
@@ -99,7 +99,7 @@ public sealed class BadDayTests(ITestOutputHelper output)
             output.WriteLine(line);
 
             // Configuration has no lease, and checks its member every ten seconds.
-            var limit = user is SettingsUser ? 15 : Scene.TtlSeconds;
+            var limit = user is SettingsUser ? 15 : FaultScene.TtlSeconds;
             Assert.True(!isLimited || clock.Elapsed.TotalSeconds < limit, line);
         }));
 }

@@ -7,7 +7,7 @@ using Netcd.TestKit;
 namespace Netcd.Conformance.ClientLibrary.BadDay;
 
 /// <summary>Writes and reads a session.</summary>
-internal sealed class CacheUser(Scene scene) : IPackageUser
+internal sealed class CacheUser(FaultScene scene) : IPackageUser
 {
     private static readonly DistributedCacheEntryOptions Session = new() { SlidingExpiration = TimeSpan.FromMinutes(20) };
 
@@ -22,7 +22,7 @@ internal sealed class CacheUser(Scene scene) : IPackageUser
         scene.Spread(_client);
     }
 
-    public Task GoesOnAsync() => Scene.UntilSteadyAsync(async () =>
+    public Task GoesOnAsync() => FaultScene.UntilSteadyAsync(async () =>
     {
         var value = $"{++_writes}";
         await Cache.SetStringAsync("cart", value, Session, TestTimeout.Token());

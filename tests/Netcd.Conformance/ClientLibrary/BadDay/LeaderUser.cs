@@ -8,7 +8,7 @@ using Netcd.TestKit;
 namespace Netcd.Conformance.ClientLibrary.BadDay;
 
 /// <summary>Three instances of a program, of which the leader leaves when the member has failed.</summary>
-internal sealed class LeaderUser(Scene scene) : IPackageUser
+internal sealed class LeaderUser(FaultScene scene) : IPackageUser
 {
     private readonly Exclusion _section = new();
     private readonly List<IHost> _hosts = [];
@@ -21,7 +21,7 @@ internal sealed class LeaderUser(Scene scene) : IPackageUser
             var builder = Host.CreateEmptyApplicationBuilder(null);
             builder.Services.AddSingleton(_section).AddSingleton(_leading)
                 .AddEtcdClient(_ => scene.Options with { Endpoints = [scene.Victim.ClientUrl] })
-                .AddEtcdLeader<Work>("job", new LeaderOptions { TtlSeconds = Scene.TtlSeconds });
+                .AddEtcdLeader<Work>("job", new LeaderOptions { TtlSeconds = FaultScene.TtlSeconds });
             _hosts.Add(builder.Build());
             await _hosts[^1].StartAsync();
             var client = ClientOf(_hosts[^1]);

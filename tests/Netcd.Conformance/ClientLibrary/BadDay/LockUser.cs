@@ -5,7 +5,7 @@ using Netcd.TestKit;
 namespace Netcd.Conformance.ClientLibrary.BadDay;
 
 /// <summary>Three clients take turns with a lock.</summary>
-internal sealed class LockUser(Scene scene) : IPackageUser
+internal sealed class LockUser(FaultScene scene) : IPackageUser
 {
     private readonly EtcdClient[] _clients = [scene.AtVictim(), scene.AtVictim(), scene.AtVictim()];
     private readonly Exclusion _section = new();
@@ -51,7 +51,7 @@ internal sealed class LockUser(Scene scene) : IPackageUser
         {
             try
             {
-                await using var held = await _clients[number].LockAsync("turns", Scene.TtlSeconds, _stop.Token);
+                await using var held = await _clients[number].LockAsync("turns", FaultScene.TtlSeconds, _stop.Token);
                 await _section.StayAsync(TimeSpan.FromMilliseconds(50), held.Lost);
                 Interlocked.Increment(ref _turns[number]);
             }

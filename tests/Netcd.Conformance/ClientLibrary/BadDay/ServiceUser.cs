@@ -10,10 +10,10 @@ namespace Netcd.Conformance.ClientLibrary.BadDay;
 /// <summary>A service of Aspire that makes plain calls, without failover, and has a health check.</summary>
 internal sealed class ServiceUser : IPackageUser
 {
-    private readonly Scene _scene;
+    private readonly FaultScene _scene;
     private readonly IHost _host;
 
-    public ServiceUser(Scene scene)
+    public ServiceUser(FaultScene scene)
     {
         var builder = Host.CreateEmptyApplicationBuilder(null);
         builder.AddEtcdClient("etcd", settings => settings.ConnectionString = $"{scene.ConnectionString};CommandTimeout=2");
@@ -27,7 +27,7 @@ internal sealed class ServiceUser : IPackageUser
     {
         await UntilHealthAsync(HealthStatus.Healthy);
         var client = _host.Services.GetRequiredService<IEtcdClient>();
-        await Scene.UntilSteadyAsync(() => client.Kv.PutAsync("order", _scene.Victim.Name));
+        await FaultScene.UntilSteadyAsync(() => client.Kv.PutAsync("order", _scene.Victim.Name));
     }
 
     public Task StopsAsync() => UntilHealthAsync(HealthStatus.Unhealthy);

@@ -7,7 +7,7 @@ using Netcd.Extensions.Configuration;
 namespace Netcd.Conformance.ClientLibrary.BadDay;
 
 /// <summary>Follows a setting. It must start before anything else watches.</summary>
-internal sealed class SettingsUser(Scene scene) : IPackageUser
+internal sealed class SettingsUser(FaultScene scene) : IPackageUser
 {
     private readonly EtcdClient _writer = new(scene.Options with
     {

@@ -1,11 +1,12 @@
 using Netcd.Conformance.Cluster;
 using Netcd.Conformance.Infrastructure;
+using Netcd.Conformance.Proxy;
 
 namespace Netcd.Conformance.Clients.Stress;
 
 /// <summary>
-/// Runs five client libraries with a cluster of three members. Each connects directly and through a load balancer with
-/// TLS, while members are restarted and frozen, and connections are cut.
+/// Runs five client libraries with a cluster of three members. Each connects directly, through a load balancer with TLS and
+/// through the gRPC proxy, while members are restarted and frozen, and connections are cut.
 /// </summary>
 internal static class StressRun
 {
@@ -25,7 +26,8 @@ internal static class StressRun
     {
         await using var cluster = await EtcdCluster.StartAsync(ClusterOptions.Of(kind, Size));
         await using var balancer = await LoadBalancer.StartAsync(cluster);
-        var sessions = NewSessions(cluster, balancer);
+        await using var proxy = await GrpcProxy.StartAsync(kind, string.Join(',', cluster.Members.Select(member => member.ClientUrl)));
+        var sessions = NewSessions(cluster, balancer, proxy.ClientUrl);
         try
         {
             sessions.ForEach(session => session.Start());
@@ -38,13 +40,14 @@ internal static class StressRun
         }
     }
 
-    private static List<StressSession> NewSessions(EtcdCluster cluster, LoadBalancer balancer)
+    private static List<StressSession> NewSessions(EtcdCluster cluster, LoadBalancer balancer, string proxy)
     {
         var sessions = new List<StressSession>();
         List<string> direct = [.. cluster.Members.Select(member => member.ClientUrl)];
         foreach (var (route, endpoints, pki) in new[]
         {
             ("direct", direct, (TestCertificates?)null), ("HAProxy", [balancer.Url], balancer.Certificates),
+            ("gRPC proxy", [proxy], null),
         })
         {
             var ca = pki?.CaFile;

@@ -22,7 +22,7 @@ public sealed class EndpointCheckTests
     [InlineData("http://root:12;34@a:2379",                 "http://***")]
     [InlineData("http://a:2379;Password=hunter2",           "http://a:2379;***")]
     [InlineData("http://a:2379;Password=hun@ter2",          "http://***")]
-    [InlineData("http://a:2379 Password=hunter2",           "http://a:2379 ***")]
+    [InlineData("http://a:2379 Password=hunter2",           "http://a:***")]
     [InlineData("http://a:2379/?password=hunter2",          "http://a:2379/?***")]
     [InlineData("Password=hunter2://x",                     "Password=***")]
     [InlineData("unix:///run/etcd.sock;Password=hunter2",   "unix:///run/etcd.sock;***")]

@@ -1,7 +1,9 @@
 using System.Text;
 using System.Text.Json.Nodes;
 using Netcd.Api.Auditing;
+using Netcd.Api.Errors;
 using Netcd.Base;
+using Netcd.Server;
 using Netcd.Server.Observing;
 using Netcd.Server.Requests;
 using Netcd.TestKit;
@@ -131,6 +133,33 @@ public sealed class AccessLogTests : IAccessLogOutput
             Id = 1, Kind = InternalRequestKind.AuthRoleGrantPermission, Data = data, IsCarriedOut = true, Revision = 9, Keys = new WrittenKeys(),
         });
         Assert.EndsWith("\"name\":\"r\",\"permission\":\"read\",\"key\":\"k\"}\n", _written.ToString(), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void A_flood_of_denied_calls_is_counted_and_displaces_no_change()
+    {
+        var log = new AccessLog(this, _time);
+        var denied = ErrorTable.For(Refusal.PermissionDenied);
+        for (var i = 0; i < 20_000; i++)
+        {
+            log.Deny(default, InternalRequestKind.Put, [0x0A, 0x01, (byte)'k', 0x12, 0x01, (byte)'v'], denied);
+        }
+
+        var lines = _written.ToString().Count(one => one == '\n');
+        Assert.InRange(_written.Length, DeniedLines.BurstBytes, DeniedLines.BurstBytes + 200);
+        _written.Clear();
+        log.Record(default, "Snapshot");
+        _time.Advance(TimeSpan.FromSeconds(1));
+        log.Deny(default, "Defragment", denied);
+        log.Deny(default, "Defragment", ErrorTable.For(Refusal.NoLeader));
+        log.Deny(default, InternalRequestKind.AuthUserList, [], denied);
+        Assert.Equal(
+            $$"""
+            {"time":"1970-01-01T00:00:00.0000000Z","method":"Snapshot"}
+            {"time":"1970-01-01T00:00:01.0000000Z","method":"Denied","call":"Defragment","reason":"etcdserver: permission denied","skipped":{{20_000 - lines}}}
+
+            """,
+            _written.ToString());
     }
 
     void IAccessLogOutput.Append(ReadOnlySpan<byte> lines, int count) => _written.Append(Encoding.UTF8.GetString(lines));

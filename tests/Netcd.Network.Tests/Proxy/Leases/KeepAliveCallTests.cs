@@ -72,18 +72,48 @@ public sealed class KeepAliveCallTests
     public async Task A_half_closed_call_ends_only_when_a_slow_client_has_its_answers()
     {
         await using var cluster = await EtcdTestCluster.StartAsync();
-        var (output, time) = (new RecordedOutput { Room = 1 }, new CountingTime());
+        var output = new RecordedOutput { Room = 1 };
         using var over = new CancellationTokenSource();
-        var call = new KeepAliveCall(cluster.Client, output.Call(), time, over);
+        var call = new KeepAliveCall(cluster.Client, output.Call(), TimeProvider.System, over);
         call.OnMessage(new LeaseKeepAliveRequest { ID = 5 }.ToByteArray());
         call.OnMessage(new LeaseKeepAliveRequest { ID = 5 }.ToByteArray());
         call.OnHalfClose();
-        await Eventually.MatchesAsync(() => time.Timers, seen => seen > 1);
+        await Eventually.EqualAsync(1, () => output.Taken.Count);
+        await Task.Delay(500);
         Assert.Null(output.End);
+
+        // The answer is kept: waiting for room must not cause calls at the members.
+        await cluster.Members[0].StopAsync();
         output.Room = 1;
+        call.OnWritable();
         await Eventually.EqualAsync(StatusCode.OK, () => output.End?.Code);
         Assert.Equal(2, output.Taken.Count);
         call.OnClosed(StreamCloseReason.Finished);
+    }
+
+    [Fact]
+    public async Task A_renewal_that_is_older_than_the_request_shortens_the_TTL_in_its_answer()
+    {
+        await using var cluster = await EtcdTestCluster.StartAsync();
+        var lease = (await cluster.Client.Leases.GrantAsync(300)).ID;
+        var (output, time) = (new Output(), new ManualTime());
+        await using var client = new EtcdClient(new EtcdClientOptions { Endpoints = cluster.Endpoints, Time = time });
+        using var over = new CancellationTokenSource();
+        var call = new KeepAliveCall(client, output.Call(), time, over);
+
+        // The proxy stands still in its first answer, while the next renewal is answered and ages.
+        using var gate = new SemaphoreSlim(0);
+        output.Writing = () => gate.Wait(TestTimeout.Token());
+        call.OnMessage(new LeaseKeepAliveRequest { ID = lease }.ToByteArray());
+        await Eventually.EqualAsync(1, () => output.Answers);
+        await using var other = client.Leases.KeepAlive(lease);
+        time.Advance(TimeSpan.FromSeconds(1));
+        await other.ReadAllAsync(TestTimeout.Token()).FirstAsync();
+        time.Advance(TimeSpan.FromSeconds(70));
+        call.OnMessage(new LeaseKeepAliveRequest { ID = lease }.ToByteArray());
+        gate.Release(2);
+        await Eventually.MatchesAsync(() => output.LastTtl, ttl => ttl is 229 or 230);
+        call.OnClosed(StreamCloseReason.Canceled);
     }
 
     [Fact]
@@ -154,7 +184,17 @@ public sealed class KeepAliveCallTests
         public CallOutput Call() =>
             new(this, new ProxyMethodCounters(new CallCounters(), "etcdserverpb.Lease", "LeaseKeepAlive", "bidi_stream"));
 
-        public override bool TryWrite(ReadOnlySpan<byte> head, SharedBytes? body) => Interlocked.Increment(ref _answers) > 0;
+        public Action? Writing { get; set; }
+
+        public long LastTtl { get; private set; }
+
+        public override bool TryWrite(ReadOnlySpan<byte> head, SharedBytes? body)
+        {
+            LastTtl = LeaseKeepAliveResponse.Parser.ParseFrom(head).TTL;
+            Interlocked.Increment(ref _answers);
+            Writing?.Invoke();
+            return true;
+        }
 
         public override void Finish(Status status) => End ??= status;
     }

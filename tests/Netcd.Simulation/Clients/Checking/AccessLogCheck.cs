@@ -9,14 +9,24 @@ using Netcd.Simulation.Model;
 
 namespace Netcd.Simulation.Clients.Checking;
 
-/// <summary>The lines of a revision name exactly its changes, at one member, and an acknowledged put has its line with the right author.</summary>
+/// <summary>The lines of a revision name exactly its changes, at one member, and an acknowledged put has its line with the right author. So has every login, snapshot and denied write.</summary>
 internal sealed class AccessLogCheck(World world, EtcdModel model)
 {
     private readonly Dictionary<long, (MemberRun Run, JsonNode Line)> _revisions = [];
 
+    // The lines without a revision that no answered call has been counted for.
+    private readonly Dictionary<(MemberRun? Run, string Text), int> _unclaimed = [];
+
     public void OnLines(MemberRun run, string text)
     {
-        var lines = text.Split('\n')[..^1].Select(static line => JsonNode.Parse(line)!).Where(static line => line["revision"] is not null).ToList();
+        var all = text.Split('\n')[..^1].Select(static line => JsonNode.Parse(line)!).ToList();
+        foreach (var line in all.Where(static line => (string?)line["method"] is "Denied" or "Authenticate" or "Snapshot"))
+        {
+            var key = (run, $"{line["address"]} {line["method"]} {line["call"]}".TrimEnd());
+            _unclaimed[key] = _unclaimed.GetValueOrDefault(key) + 1;
+        }
+
+        var lines = all.FindAll(static line => line["revision"] is not null);
         if (lines.Count == 0 || !run.IsUp)
         {
             return;
@@ -40,6 +50,16 @@ internal sealed class AccessLogCheck(World world, EtcdModel model)
 
     public void OnAnswered(ClientCall call)
     {
+        if (world.Setup.HasAccessLog && MethodOf(call) is { } method)
+        {
+            world.Tally.Add("checked logins, snapshots and denials in the access log");
+            var key = (call.Link.Run, $"{call.Link.PeerOf(call.Caller).Usage.Address} {method}");
+            if ((_unclaimed[key] = _unclaimed.GetValueOrDefault(key) - 1) < 0)
+            {
+                world.Fail("access log", $"{call.Link.Name} has no line {method} for a call{call.Caller}");
+            }
+        }
+
         if (!world.Setup.HasAccessLog || call is not { Request: PutRequest, Status.IsOK: true, Header.Revision: var revision })
         {
             return;
@@ -53,6 +73,16 @@ internal sealed class AccessLogCheck(World world, EtcdModel model)
             world.Fail("access log", $"revision {revision} was written{call.Caller} at {call.Link.Name}, but its line is {line?.ToJsonString() ?? "missing"}");
         }
     }
+
+    private static string? MethodOf(ClientCall call) => (call.Request, call.Status) switch
+    {
+        (AuthenticateRequest, { IsOK: true }) => "Authenticate",
+        (SnapshotRequest, { IsOK: true }) => "Snapshot",
+        (PutRequest, { Code: Grpc.StatusCode.PermissionDenied }) => "Denied Put",
+        (DeleteRangeRequest, { Code: Grpc.StatusCode.PermissionDenied }) => "Denied DeleteRange",
+        (LeaseRevokeRequest, { Code: Grpc.StatusCode.PermissionDenied }) => "Denied LeaseRevoke",
+        _ => null,
+    };
 
     private static ByteString Cut(ByteString key) => ByteString.CopyFrom(key.Span[..Math.Min(key.Length, 4096)]);
 

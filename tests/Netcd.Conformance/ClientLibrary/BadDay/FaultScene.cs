@@ -4,7 +4,7 @@ using Netcd.Conformance.Cluster;
 namespace Netcd.Conformance.ClientLibrary.BadDay;
 
 /// <summary>What the programs know of a cluster.</summary>
-internal sealed record Scene(EtcdCluster Cluster, ManagedMember Victim)
+internal sealed record FaultScene(EtcdCluster Cluster, ManagedMember Victim)
 {
     public const int TtlSeconds = 10;
 

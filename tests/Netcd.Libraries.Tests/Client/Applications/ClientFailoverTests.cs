@@ -7,7 +7,7 @@ using Netcd.TestKit;
 namespace Netcd.Client.Tests.Applications;
 
 /// <summary>Members that accept calls but cannot serve them. The tests of whole programs have real partitions.</summary>
-public sealed class FailoverTests
+public sealed class ClientFailoverTests
 {
     [Fact]
     public async Task A_late_answer_to_a_renewal_does_not_lengthen_the_lease()
@@ -113,6 +113,28 @@ public sealed class FailoverTests
         Assert.Equal((StatusCode.Unavailable, "no member has reached a quorum for 5s"), (problem.Code, problem.Description));
         problem = await Assert.ThrowsAsync<EtcdException>(() => client.WithRequireLeader().WithFailover().Kv.PutAsync("k", "v"));
         Assert.Equal(EtcdErrors.NoLeader, problem.Description);
+    }
+
+    [Fact]
+    public async Task Without_a_quorum_serializable_reads_still_reach_a_member_that_was_set_aside()
+    {
+        await using var lone = await StartLeaderlessAsync();
+        using var silent = new FakeMember(FakeConduct.GoesSilent);
+        await using var client = new EtcdClient($"{lone.Endpoints[0]},{silent.Endpoint};KeepAliveTime=0;CommandTimeout=0.5");
+        await Assert.ThrowsAsync<EtcdException>(() => client.ForEndpoint(silent.Endpoint).Kv.GetAsync("k"));
+        await Eventually.EqualAsync(
+            EtcdErrors.NoLeader,
+            async () => (await Record.ExceptionAsync(() => client.ForEndpoint(lone.Endpoints[0]).WithRequireLeader().Kv.PutAsync("k", "v")))?.Message);
+        await Eventually.EqualAsync(
+            true, async () => await Record.ExceptionAsync(() => client.Kv.GetAsync("k", new GetOptions { IsSerializable = true })) is null);
+    }
+
+    [Fact]
+    public async Task A_lock_keeps_the_quorum_timeout_of_its_view()
+    {
+        await using var lone = await StartLeaderlessAsync();
+        var view = lone.Client.ForEndpoint(lone.Endpoints[0]).WithFailover(new() { QuorumTimeout = TimeSpan.FromSeconds(2) });
+        Assert.EndsWith("a quorum for 2s", (await Assert.ThrowsAsync<EtcdException>(() => view.LockAsync("jobs"))).Description);
     }
 
     // Its first member runs.
