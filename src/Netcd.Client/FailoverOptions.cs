@@ -9,7 +9,7 @@ namespace Netcd.Client;
 public sealed record FailoverOptions
 {
     /// <summary>
-    /// A call fails with Unavailable when no member has reached a quorum for this long, rounded up to whole seconds.
+    /// A call fails with Unavailable when no member has reached a quorum for this long, but at least three seconds.
     /// Null keeps the value of the view, or means <see cref="EtcdClientOptions.ConnectTimeout"/> unless the call has a
     /// time limit. Watches wait as long as it takes.
     /// </summary>

@@ -69,8 +69,8 @@ internal sealed class QuorumGuard : IDisposable
             _waited = confirmations == (_confirmations ?? confirmations) ? _waited + Tick : TimeSpan.Zero;
             _confirmations = confirmations;
 
-            // The first tick only starts the first check.
-            if (_limit is { } limit && _waited >= limit && _waited > Tick)
+            // The first tick starts a check, which asks the other members at the second.
+            if (_limit is { } limit && _waited >= limit && _waited > 2 * Tick)
             {
                 Failure = _endpoints.IsConnected(_only)
                     ? new EtcdException(

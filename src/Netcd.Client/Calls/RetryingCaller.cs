@@ -286,10 +286,10 @@ internal sealed class RetryingCaller(
         {
             throw LeftAt(state);
         }
-        catch (Exception problem) when (problem is OperationCanceledException or GrpcException
-            && TimeLeft(course) < DeadlineSlack)
+        catch (Exception problem) when (problem is OperationCanceledException
+            || (problem is GrpcException && TimeLeft(course) < DeadlineSlack))
         {
-            // The call's time is over, and the next one may get the same endpoint.
+            // The call's time or its caller's is over, and the next one may get the same endpoint.
             monitor.Suspect(state);
             throw;
         }

@@ -83,8 +83,9 @@ internal sealed class EndpointMonitor(EndpointSet endpoints, Token token, TimePr
 
             // Meanwhile a slow answer of the member itself counts too.
             var others = endpoints.Others(state).Select(other => RepeatProbeAsync(other, over.Token));
-            state.IsLikeAll = !await SucceedsWithinAsync(AnyAsync([own, .. others]), SearchLimit).ConfigureAwait(false);
-            if (state.IsLikeAll)
+            var hasQuorum = await SucceedsWithinAsync(AnyAsync([own, .. others]), SearchLimit).ConfigureAwait(false);
+            state.IsLikeAll = !hasQuorum && own.IsCompleted;
+            if (!hasQuorum)
             {
                 return;
             }

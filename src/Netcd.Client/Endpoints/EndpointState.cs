@@ -52,8 +52,8 @@ internal sealed class EndpointState(Endpoint endpoint, GrpcChannel channel)
     }
 
     /// <summary>
-    /// Whether the last check found no member with a quorum. Then this one is as good as any for calls that need none,
-    /// such as serializable reads.
+    /// Whether the last check found no member with a quorum, and this one did not hang. Then it is as good as any for
+    /// calls that need none, such as serializable reads.
     /// </summary>
     public bool IsLikeAll
     {

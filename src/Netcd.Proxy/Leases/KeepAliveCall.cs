@@ -9,9 +9,9 @@ namespace Netcd.Proxy.Leases;
 
 /// <summary>
 /// A LeaseKeepAlive call. The proxy renews each lease at its own interval, as long as the client sends requests for it
-/// within the lease's TTL. The next renewal answers the request. Answers to a client that does not read are held back,
-/// but the renewals continue until the TTL has passed. A client that closes its side gets its remaining answers without
-/// waiting for the interval, and then the status OK, as from a member.
+/// within the lease's TTL. A request brings the next renewal forward, which answers all requests that wait. Answers to
+/// a client that does not read are held back, but the renewals continue until the TTL has passed. A client that closes
+/// its side gets its remaining answers, and then the status OK, as from a member.
 /// </summary>
 /// <param name="client">The members' client with the caller's metadata.</param>
 /// <param name="output">Receives the answers.</param>
@@ -59,6 +59,11 @@ internal sealed class KeepAliveCall(
             if (_leases.TryGetValue(request.ID, out var asked))
             {
                 (asked.Count, asked.LastAt) = (asked.Count + 1, time.GetTimestamp());
+                if (asked.Count == 1)
+                {
+                    _ = HurryAsync(request.ID);
+                }
+
                 return;
             }
 
@@ -80,10 +85,7 @@ internal sealed class KeepAliveCall(
             _isHalfClosed = true;
         }
 
-        if (!TryFinish())
-        {
-            _ = HurryAsync();
-        }
+        FinishIfAnswered();
     }
 
     public void OnWritable()
@@ -124,22 +126,13 @@ internal sealed class KeepAliveCall(
         }
     }
 
-    // The members' client renews a lease at once when it gets another holder.
-    private async Task HurryAsync()
+    // The members' client renews a lease at once when it gets another holder, but at most twice a second.
+    private async Task HurryAsync(long id)
     {
         await Task.Yield();
-        long[] waiting;
-        lock (_lock)
-        {
-            waiting = [.. _leases.Where(static one => one.Value.Count > 0).Select(static one => one.Key)];
-        }
-
         try
         {
-            foreach (var id in waiting)
-            {
-                await client.Leases.KeepAlive(id).DisposeAsync();
-            }
+            await client.Leases.KeepAlive(id).DisposeAsync();
         }
         catch (ObjectDisposedException)
         {
@@ -147,21 +140,20 @@ internal sealed class KeepAliveCall(
         }
     }
 
-    private bool TryFinish()
+    private void FinishIfAnswered()
     {
         lock (_lock)
         {
             if (!_isHalfClosed || _unanswered > 0)
             {
-                return false;
+                return;
             }
         }
 
         output.Finish(Status.OK);
-        return true;
     }
 
-    // Returns true if the lease is gone, and false if the client no longer needs it.
+    // Returns false if the client no longer needs the lease, and true if the renewals end with requests unanswered.
     private async Task<bool> RenewAsync(long id, Asked asked)
     {
         await using var keepAlive = client.Leases.KeepAlive(id);
@@ -184,6 +176,12 @@ internal sealed class KeepAliveCall(
                         return false;
                     }
 
+                    // A client that neither reads nor sends must not keep its lease.
+                    if (time.GetElapsedTime(Waiting(asked).LastAt) >= limit)
+                    {
+                        return true;
+                    }
+
                     limit = Timeout.InfiniteTimeSpan;
                     continue;
                 }
@@ -195,7 +193,14 @@ internal sealed class KeepAliveCall(
 
                 var answer = answers.Current;
                 next = answers.MoveNextAsync().AsTask();
-                if (Answer(asked, answer, TimeSpan.FromSeconds(answer.TTL) - keepAlive.TimeLeft).Waiting > 0)
+                var (waiting, lastAt) = Waiting(asked);
+                var sent = Answer(asked, waiting, CountedFrom(lastAt, answer, keepAlive.TimeLeft));
+                if (sent == waiting && Waiting(asked).Count > 0)
+                {
+                    _ = HurryAsync(id);
+                }
+
+                if (sent > 0 || (waiting > 0 && limit == Timeout.InfiniteTimeSpan))
                 {
                     limit = TimeSpan.FromSeconds(Math.Min(answer.TTL, UnaskedSecondsMax));
                     answered = time.GetTimestamp();
@@ -232,21 +237,24 @@ internal sealed class KeepAliveCall(
         }
     }
 
-    // Returns how many requests were waiting, and how many of them the client had room for.
-    private (int Waiting, int Sent) Answer(Asked asked, LeaseKeepAliveResponse answer, TimeSpan age)
+    private (int Count, long LastAt) Waiting(Asked asked)
     {
-        int waiting;
         lock (_lock)
         {
-            // A client counts the TTL from its request, but a renewal that was delayed may be older than that.
-            waiting = asked.Count;
-            if ((long)(age - time.GetElapsedTime(asked.LastAt)).TotalSeconds is > 0 and var early && answer.TTL > 0)
-            {
-                answer = answer.Clone();
-                answer.TTL = Math.Max(1, answer.TTL - early);
-            }
+            return (asked.Count, asked.LastAt);
         }
+    }
 
+    // A client counts the TTL from its request, but a renewal that was delayed may be older than that.
+    private LeaseKeepAliveResponse CountedFrom(long requestedAt, LeaseKeepAliveResponse answer, TimeSpan left)
+    {
+        var early = (long)(answer.TTL - (left + time.GetElapsedTime(requestedAt)).TotalSeconds);
+        return early > 0 ? new LeaseKeepAliveResponse(answer) { TTL = Math.Max(1, answer.TTL - early) } : answer;
+    }
+
+    // Returns how many of the waiting requests the client had room for.
+    private int Answer(Asked asked, int waiting, LeaseKeepAliveResponse answer)
+    {
         // Write without the lock, because the socket thread needs it, and the client decides how many requests wait.
         var message = answer.ToByteArray();
         var sent = 0;
@@ -261,12 +269,12 @@ internal sealed class KeepAliveCall(
             _unanswered -= sent;
         }
 
-        TryFinish();
-        return (waiting, sent);
+        FinishIfAnswered();
+        return sent;
     }
 
-    // The lease has expired, or no member has answered for too long. Sends the client the members' answer for the
-    // lease. Returns false if requests still wait.
+    // The lease has expired, no member has answered for too long, or the client does not read. Sends the client the
+    // members' answer for the lease. Returns false if requests still wait.
     private async Task<bool> AnswerGoneAsync(long id, Asked asked)
     {
         if (TryForget(id, asked))
@@ -274,19 +282,20 @@ internal sealed class KeepAliveCall(
             return true;
         }
 
+        var waiting = Waiting(asked).Count;
         var left = await client.Leases.TimeToLiveAsync(id, cancellationToken: over.Token);
         var answer = new LeaseKeepAliveResponse { Header = left.Header, ID = left.ID, TTL = left.TTL };
         Task sending;
         lock (_lock)
         {
-            sending = _lastGone = SendAfterAsync(_lastGone, asked, answer);
+            sending = _lastGone = SendAfterAsync(_lastGone, asked, waiting, answer);
         }
 
         await sending;
         return TryForget(id, asked);
     }
 
-    private async Task SendAfterAsync(Task earlier, Asked asked, LeaseKeepAliveResponse answer)
+    private async Task SendAfterAsync(Task earlier, Asked asked, int waiting, LeaseKeepAliveResponse answer)
     {
         await earlier.ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
         while (true)
@@ -298,7 +307,8 @@ internal sealed class KeepAliveCall(
                 room = (_room ??= new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously)).Task;
             }
 
-            if (Answer(asked, answer, TimeSpan.Zero) is var (waiting, sent) && sent == waiting)
+            waiting -= Answer(asked, waiting, answer);
+            if (waiting == 0)
             {
                 return;
             }

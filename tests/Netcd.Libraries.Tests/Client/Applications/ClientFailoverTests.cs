@@ -130,6 +130,22 @@ public sealed class ClientFailoverTests
     }
 
     [Fact]
+    public async Task Plain_calls_that_their_caller_cancels_set_a_silent_member_aside()
+    {
+        await using var sound = await EtcdTestCluster.StartAsync();
+        using var silent = new FakeMember(FakeConduct.GoesSilent);
+        await using var client = new EtcdClient($"{silent.Endpoint};KeepAliveTime=0");
+        using var stop = new CancellationTokenSource();
+        var read = client.Kv.GetAsync("k", null, stop.Token);
+        var state = client.Core.Endpoints.Next(null, out _);
+        client.SetEndpoints([silent.Endpoint, sound.Endpoints[0]]);
+        await client.ForEndpoint(sound.Endpoints[0]).Kv.GetAsync("k");
+        await stop.CancelAsync();
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => read);
+        await Eventually.TrueAsync(() => state.IsAside);
+    }
+
+    [Fact]
     public async Task A_lock_keeps_the_quorum_timeout_of_its_view()
     {
         await using var lone = await StartLeaderlessAsync();

@@ -26,6 +26,18 @@ public sealed class KeepAliveCallTests
     }
 
     [Fact]
+    public async Task A_lease_expires_if_the_client_neither_reads_nor_sends()
+    {
+        await using var cluster = await EtcdTestCluster.StartAsync();
+        var lease = (await cluster.Client.Leases.GrantAsync(2)).ID;
+        using var over = new CancellationTokenSource();
+        var call = new KeepAliveCall(cluster.Client, new RecordedOutput { Room = 0 }.Call(), TimeProvider.System, over);
+        call.OnMessage(new LeaseKeepAliveRequest { ID = lease }.ToByteArray());
+        await Eventually.EqualAsync(0, async () => (await cluster.Client.Leases.LeasesAsync()).Leases.Count);
+        call.OnClosed(StreamCloseReason.Canceled);
+    }
+
+    [Fact]
     public async Task The_call_waits_for_the_next_renewal_of_a_lease_of_a_year()
     {
         await using var cluster = await EtcdTestCluster.StartAsync();
@@ -57,7 +69,7 @@ public sealed class KeepAliveCallTests
         for (var i = 0; i < earlierRequests; i++)
         {
             call.OnMessage(new LeaseKeepAliveRequest { ID = lease }.ToByteArray());
-            await Eventually.EqualAsync(1, () => output.Answers);
+            await Eventually.EqualAsync(i + 1, () => output.Answers);
         }
 
         call.OnMessage(new LeaseKeepAliveRequest { ID = lease }.ToByteArray());
@@ -79,7 +91,7 @@ public sealed class KeepAliveCallTests
         call.OnMessage(new LeaseKeepAliveRequest { ID = 5 }.ToByteArray());
         call.OnHalfClose();
         await Eventually.EqualAsync(1, () => output.Taken.Count);
-        await Task.Delay(500);
+        await Eventually.TrueAsync(() => output.Refusals > 0);
         Assert.Null(output.End);
 
         // The answer is kept: waiting for room must not cause calls at the members.
@@ -101,7 +113,7 @@ public sealed class KeepAliveCallTests
         using var over = new CancellationTokenSource();
         var call = new KeepAliveCall(client, output.Call(), time, over);
 
-        // The proxy stands still in its first answer, while the next renewal is answered and ages.
+        // The proxy stands still in its first answer, while the next renewal is answered and ages. No other follows.
         using var gate = new SemaphoreSlim(0);
         output.Writing = () => gate.Wait(TestTimeout.Token());
         call.OnMessage(new LeaseKeepAliveRequest { ID = lease }.ToByteArray());
@@ -109,6 +121,7 @@ public sealed class KeepAliveCallTests
         await using var other = client.Leases.KeepAlive(lease);
         time.Advance(TimeSpan.FromSeconds(1));
         await other.ReadAllAsync(TestTimeout.Token()).FirstAsync();
+        await cluster.Members[0].StopAsync();
         time.Advance(TimeSpan.FromSeconds(70));
         call.OnMessage(new LeaseKeepAliveRequest { ID = lease }.ToByteArray());
         gate.Release(2);

@@ -25,6 +25,9 @@ internal sealed class RecordedOutput : StreamOut
         }
     }
 
+    /// <summary>Number of messages for which it had no room.</summary>
+    public int Refusals { get; private set; }
+
     public Status? End { get; private set; }
 
     public List<WatchResponse> Taken
@@ -56,6 +59,7 @@ internal sealed class RecordedOutput : StreamOut
         {
             if (Room == 0)
             {
+                Refusals++;
                 body?.Release();
                 return false;
             }
