@@ -2,11 +2,13 @@ using System.Diagnostics;
 using Netcd.Conformance.Auth;
 using Netcd.Conformance.Cluster;
 using Netcd.Conformance.Infrastructure;
+using Netcd.Conformance.Proxy;
 using Netcd.Grpc.Client;
 using Netcd.Proto.Auth;
 using Netcd.Proto.Election;
 using Netcd.Proto.EtcdServer;
 using Netcd.Proto.Lock;
+using Netcd.TestKit;
 
 namespace Netcd.Conformance.Concurrency;
 
@@ -116,6 +118,10 @@ public sealed class RecipeClusterTests
         var candidate = user[2].AskAsync(
             Campaign, new CampaignRequest { Name = V3Client.Bytes("e"), Lease = 2000, Value = V3Client.Bytes("2") });
         await LineAsync(root, "e/", 2);
+
+        // A waiter reads before it watches, and Go etcd fails a read that a change of the leader interrupts.
+        await Eventually.EqualAsync(3, async () => (await Task.WhenAll(members.Select(
+            member => GrpcProxy.MetricAsync($"{member.ClientUrl}/metrics", "etcd_debugging_mvcc_watcher_total")))).Sum());
 
         // The leader changes during the wait, and the waiters keep waiting.
         var moved = await root.AskAsync(
