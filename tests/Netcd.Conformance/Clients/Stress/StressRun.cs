@@ -6,7 +6,7 @@ namespace Netcd.Conformance.Clients.Stress;
 
 /// <summary>
 /// Runs five client libraries with a cluster of three members. Each connects directly, through a load balancer with TLS and
-/// through the gRPC proxy, while members are restarted and frozen, and connections are cut.
+/// perhaps through the gRPC proxy, while members are restarted and frozen, and connections are cut.
 /// </summary>
 internal static class StressRun
 {
@@ -22,12 +22,16 @@ internal static class StressRun
     /// <param name="kind">The program of all members.</param>
     /// <param name="duration">How long the clients work. The disturbances are repeated until then.</param>
     /// <param name="pause">The time between two disturbances.</param>
-    public static async Task<IReadOnlyList<StressCounts>> RunAsync(ServerKind kind, TimeSpan duration, TimeSpan pause)
+    /// <param name="hasProxy">Whether the clients also connect through the gRPC proxy.</param>
+    public static async Task<IReadOnlyList<StressCounts>> RunAsync(
+        ServerKind kind, TimeSpan duration, TimeSpan pause, bool hasProxy = false)
     {
         await using var cluster = await EtcdCluster.StartAsync(ClusterOptions.Of(kind, Size));
         await using var balancer = await LoadBalancer.StartAsync(cluster);
-        await using var proxy = await GrpcProxy.StartAsync(kind, string.Join(',', cluster.Members.Select(member => member.ClientUrl)));
-        var sessions = NewSessions(cluster, balancer, proxy.ClientUrl);
+        await using var proxy = hasProxy
+            ? await GrpcProxy.StartAsync(kind, string.Join(',', cluster.Members.Select(member => member.ClientUrl)))
+            : null;
+        var sessions = NewSessions(cluster, balancer, proxy?.ClientUrl);
         try
         {
             sessions.ForEach(session => session.Start());
@@ -40,15 +44,17 @@ internal static class StressRun
         }
     }
 
-    private static List<StressSession> NewSessions(EtcdCluster cluster, LoadBalancer balancer, string proxy)
+    private static List<StressSession> NewSessions(EtcdCluster cluster, LoadBalancer balancer, string? proxy)
     {
         var sessions = new List<StressSession>();
         List<string> direct = [.. cluster.Members.Select(member => member.ClientUrl)];
-        foreach (var (route, endpoints, pki) in new[]
+        List<(string, List<string>, TestCertificates?)> routes = [("direct", direct, null), ("HAProxy", [balancer.Url], balancer.Certificates)];
+        if (proxy is not null)
         {
-            ("direct", direct, (TestCertificates?)null), ("HAProxy", [balancer.Url], balancer.Certificates),
-            ("gRPC proxy", [proxy], null),
-        })
+            routes.Add(("gRPC proxy", [proxy], null));
+        }
+
+        foreach (var (route, endpoints, pki) in routes)
         {
             var ca = pki?.CaFile;
             sessions.Add(new($"grpc-js, {route}", ScriptClient.StartNode(endpoints, ca), Writers, CallPause));

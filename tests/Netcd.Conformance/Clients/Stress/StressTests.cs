@@ -16,7 +16,7 @@ public sealed class StressTests
         Needs.Root();
         Needs.Programs("haproxy", "node", "npm");
         Needs.PythonModule("etcd3");
-        var counts = await StressRun.RunAsync(ServerKind.Netcd, Duration, Pause);
+        var counts = await StressRun.RunAsync(ServerKind.Netcd, Duration, Pause, hasProxy: true);
         Assert.All(counts, one => Assert.True(one is { EventsLost: 0, WrongReads: 0 } && one.Calls > one.Failed, $"{one}"));
     }
 }
