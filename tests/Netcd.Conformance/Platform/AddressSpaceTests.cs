@@ -35,16 +35,15 @@ public sealed class AddressSpaceTests : IDisposable
             await client.DefragmentAsync();
 
             // Its threads and buffers must exist before the test lowers the limit, so that only the database needs
-            // more.
+            // more. Beside these values, one gigabyte has room for only one more thread, and a busy machine adds some.
+            await LimitAsync(member.ProcessId, $"{2L << 30}:");
             for (; acknowledged < PutsBefore; acknowledged++)
             {
                 await client.PutAsync($"{acknowledged:d3}", new string('x', ValueBytes));
             }
 
             // Less than the 16 MiB by which the file grows, but as much as possible for everything else.
-            var limit = await AddressSpaceAsync(member.ProcessId) + (15L << 20);
-            var lowered = await ProcessRunner.RunAsync("prlimit", [$"--pid={member.ProcessId}", $"--as={limit}"]);
-            Assert.Empty(lowered.Success);
+            await LimitAsync(member.ProcessId, $"{await AddressSpaceAsync(member.ProcessId) + (15L << 20)}");
             try
             {
                 for (; acknowledged < PutsMax; acknowledged++)
@@ -95,6 +94,9 @@ public sealed class AddressSpaceTests : IDisposable
         Assert.Equal(1, await refused.WaitForExitAsync());
         Assert.Contains("the system provides no more memory or threads", refused.Log, StringComparison.Ordinal);
     }
+
+    private static async Task LimitAsync(int processId, string limit) =>
+        Assert.Empty((await ProcessRunner.RunAsync("prlimit", [$"--pid={processId}", $"--as={limit}"])).Success);
 
     private static async Task<long> AddressSpaceAsync(int processId)
     {
