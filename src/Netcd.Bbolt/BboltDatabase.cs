@@ -131,6 +131,19 @@ public sealed class BboltDatabase : IDisposable
         return NewDatabase.IsWanted(file, pageSizeBytes);
     }
 
+    /// <summary>
+    /// Call it after renaming the file, so that errors have its new name. Must not run during a write transaction.
+    /// </summary>
+    public void NoteRename(string path)
+    {
+        lock (_lock)
+        {
+            Invariant.Check(!_isWriting, $"renaming {Path} during a write transaction");
+            _file.File.NoteRename(path);
+            _current = new PageSource(_file.Map, Path, _current.Meta);
+        }
+    }
+
     /// <summary>Begins a read transaction on the newest committed state. Thread safe.</summary>
     public BboltReadTransaction BeginRead()
     {

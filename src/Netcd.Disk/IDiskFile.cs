@@ -57,6 +57,14 @@ public interface IDiskFile : IDisposable
     /// </summary>
     void SyncData();
 
+    /// <summary>
+    /// Call it after renaming the file while it is open. <see cref="Path"/> and later errors then have the new name.
+    /// </summary>
+    void NoteRename(string path)
+    {
+        // Only a file on a real disk has a name that an operator looks for.
+    }
+
     /// <summary>Tries to lock the whole file without waiting; false if another process holds it.</summary>
     bool TryLock(DiskLock kind);
 

@@ -12,7 +12,7 @@ internal sealed class RealDiskFile(string path, FileDescriptor descriptor, bool 
     // Changes only from true to false, with _cached held.
     private volatile bool _isDirect = isUncached && descriptor.IsDirect;
 
-    public string Path { get; } = path;
+    public string Path { get; private set; } = path;
 
     public long Length => descriptor.Length();
 
@@ -69,6 +69,8 @@ internal sealed class RealDiskFile(string path, FileDescriptor descriptor, bool 
     public void WaitForWrites(long offset, long length) => descriptor.WaitForWrites(offset, length);
 
     public void SyncData() => descriptor.SyncData();
+
+    public void NoteRename(string path) => Path = descriptor.Path = path;
 
     public bool TryLock(DiskLock kind) => kind switch
     {

@@ -59,6 +59,8 @@ public sealed class UnsyncedDisk(IDisk disk) : IDisk
             // Syncs are disabled.
         }
 
+        public void NoteRename(string path) => file.NoteRename(path);
+
         public bool TryLock(DiskLock kind) => file.TryLock(kind);
 
         public void Unlock(DiskLock kind) => file.Unlock(kind);

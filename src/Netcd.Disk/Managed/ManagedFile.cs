@@ -28,7 +28,7 @@ internal sealed class ManagedFile : IDiskFile
         }
     }
 
-    public string Path { get; }
+    public string Path { get; private set; }
 
     public long Length => Shared.Length;
 
@@ -69,6 +69,8 @@ internal sealed class ManagedFile : IDiskFile
     }
 
     public void SyncData() => Shared.Sync();
+
+    public void NoteRename(string path) => Path = path;
 
     public bool TryLock(DiskLock kind)
     {

@@ -9,21 +9,24 @@ namespace Netcd.Disk.Unsafe;
 /// An owned descriptor with the calls that IDiskFile needs. The handle counts references, so a call never uses a
 /// descriptor number that was closed and assigned to another file.
 /// </summary>
+/// <remarks>
+/// Interrupted calls are repeated, as in Go. That includes syncs: EINTR means that the outcome is still open, while
+/// every other error of a sync is reported and final.
+/// </remarks>
 internal sealed class FileDescriptor : SafeHandleZeroOrMinusOneIsInvalid
 {
     private const int AllocationTriesMax = 10;
 
-    // Interrupted calls are repeated, as in Go. That includes syncs: EINTR means that the outcome is still open, while
-    // every other error of a sync is reported and final.
-    private readonly string _path;
-
     private FileDescriptor(string path, int descriptor, bool isDirect)
         : base(ownsHandle: true)
     {
-        _path = path;
+        Path = path;
         IsDirect = isDirect;
         SetHandle(descriptor);
     }
+
+    /// <summary>The file's name in errors.</summary>
+    internal string Path { get; set; }
 
     /// <summary>Whether the file was opened for writes that bypass the page cache.</summary>
     internal bool IsDirect { get; }
@@ -155,7 +158,7 @@ internal sealed class FileDescriptor : SafeHandleZeroOrMinusOneIsInvalid
             || NativeMethods.Control(
                 use.Descriptor, NativeMethods.SetStatusFlags, flags & ~NativeMethods.OpenDirect) != 0)
         {
-            throw NativeError.Last("fcntl", _path);
+            throw NativeError.Last("fcntl", Path);
         }
     }
 
@@ -174,7 +177,7 @@ internal sealed class FileDescriptor : SafeHandleZeroOrMinusOneIsInvalid
             && Marshal.GetLastPInvokeError()
                 is not (Errno.NotImplemented or Errno.NotSupported or Errno.InvalidArgument or Errno.NoPermission))
         {
-            throw NativeError.Last("sync_file_range", _path);
+            throw NativeError.Last("sync_file_range", Path);
         }
     }
 
@@ -196,7 +199,7 @@ internal sealed class FileDescriptor : SafeHandleZeroOrMinusOneIsInvalid
     {
         using var use = new Use(this);
         var length = NativeMethods.Seek(use.Descriptor, 0, NativeMethods.SeekEnd);
-        return length >= 0 ? length : throw NativeError.Last("lseek", _path);
+        return length >= 0 ? length : throw NativeError.Last("lseek", Path);
     }
 
     /// <inheritdoc cref="IDiskFile.DataEnd"/>
@@ -312,7 +315,7 @@ internal sealed class FileDescriptor : SafeHandleZeroOrMinusOneIsInvalid
         using var use = new Use(this);
         if (NativeMethods.Lock(use.Descriptor, NativeMethods.LockUnlock) != 0)
         {
-            throw NativeError.Last("flock", _path);
+            throw NativeError.Last("flock", Path);
         }
     }
 
@@ -380,7 +383,7 @@ internal sealed class FileDescriptor : SafeHandleZeroOrMinusOneIsInvalid
     }
 
     [DoesNotReturn]
-    private void Throw(string call, int error) => throw NativeError.Exception(call, _path, error);
+    private void Throw(string call, int error) => throw NativeError.Exception(call, Path, error);
 
     /// <summary>Keeps the descriptor open for the duration of one call.</summary>
     private readonly ref struct Use

@@ -115,6 +115,7 @@ public sealed partial class Backend
                 throw;
             }
 
+            copy.NoteRename(_path);
             var old = _database;
             _database = copy;
             _defragmentChanges = null;

@@ -147,6 +147,7 @@ internal sealed class Segment(SegmentName name, string path, IDiskFile file, lon
 
     internal Segment Renamed(SegmentName name, string path)
     {
+        File.NoteRename(path);
         lock (_zeroing)
         {
             return new Segment(name, path, File, _zeroedTo) { _end = _end, _isDirty = _isDirty };

@@ -92,17 +92,20 @@ public sealed class DiskFaultTests(ITestOutputHelper output)
         Assert.Contains($"= -1 {error} ", await File.ReadAllTextAsync(directory.File("trace")), StringComparison.Ordinal);
     }
 
-    // strace counts the calls of each thread, so the number counts only the log's syncs.
+    // strace counts the calls of each thread, so the number counts only the log's syncs. The last one is in the second
+    // segment, which was opened under a temporary name.
     [Theory]
     [InlineData(1)]
     [InlineData(10)]
     [InlineData(200)]
+    [InlineData(1100)]
     public async Task A_member_exits_after_a_failed_sync_without_an_acknowledgement(int number)
     {
         using var directory = new TemporaryDirectory();
         var trace = directory.File("trace");
         var client = $"http://127.0.0.1:{FreePorts.Take()}";
         var acknowledged = new List<(string Key, long Revision)>();
+        string log;
         await using (var server = LaunchUnder(
             [
                 "strace", "-D", "-f", "-qq", "-y", "-o", trace, "-e", "trace=fdatasync",
@@ -115,14 +118,18 @@ public sealed class DiskFaultTests(ITestOutputHelper output)
             await Task.WhenAny(server.WaitForLogAsync("serving client traffic", TimeSpan.FromMinutes(2)));
             await FillAsync(v3, 0, acknowledged);
             Assert.Equal(1, await server.WaitForExitAsync());
-            Assert.Contains("input/output error", server.Log, StringComparison.OrdinalIgnoreCase);
+            log = server.Log;
         }
 
         var syncs = SyncsOf(await File.ReadAllLinesAsync(trace));
-        var failed = syncs.Find(sync => sync.Text.Contains("(INJECTED)", StringComparison.Ordinal));
+        var failures = syncs.FindAll(sync => sync.Text.Contains("(INJECTED)", StringComparison.Ordinal));
+        var failed = failures.FirstOrDefault();
         Assert.True(failed.Text is not null, "no sync failed");
         var file = FileOf(failed.Text);
         Assert.NotEmpty(file);
+        Assert.Contains(
+            failures.Select(sync => $"/{Path.GetFileName(FileOf(sync.Text))}: input/output error"),
+            error => log.Contains(error, StringComparison.OrdinalIgnoreCase));
         Assert.DoesNotContain(syncs, sync => sync.Begun > failed.Ended && FileOf(sync.Text) == file);
         Assert.True(
             acknowledged.Count <= syncs.Count(sync => FileOf(sync.Text).EndsWith(".wal", StringComparison.Ordinal)

@@ -1,4 +1,5 @@
 using System.Globalization;
+using System.Text.RegularExpressions;
 using Netcd.Conformance.Infrastructure;
 using Netcd.TestKit;
 
@@ -35,7 +36,7 @@ public sealed class AddressSpaceTests : IDisposable
             await client.DefragmentAsync();
 
             // Its threads and buffers must exist before the test lowers the limit, so that only the database needs
-            // more. Beside these values, one gigabyte has room for only one more thread, and a busy machine adds some.
+            // more. One gigabyte may be too little for these values: on a busy machine they take more pages and threads.
             await LimitAsync(member.ProcessId, $"{2L << 30}:");
             for (; acknowledged < PutsBefore; acknowledged++)
             {
@@ -58,7 +59,7 @@ public sealed class AddressSpaceTests : IDisposable
 
             Assert.NotInRange(acknowledged, PutsMax, int.MaxValue);
             Assert.Equal(1, await member.WaitForExitAsync());
-            Assert.Contains(NoRoom, member.Log, StringComparison.Ordinal);
+            Assert.Matches($@"/snap/db: \d+ bytes {Regex.Escape(NoRoom)}", member.Log);
         }
 
         await using var restarted = await EtcdServer.StartAsync(ServerKind.Netcd, Data);

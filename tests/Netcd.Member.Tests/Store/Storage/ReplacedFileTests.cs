@@ -61,6 +61,20 @@ public sealed class ReplacedFileTests : IDisposable
     }
 
     [Fact]
+    public void Damage_in_its_successor_is_reported_under_the_name_of_the_database()
+    {
+        DefragmentAndFree();
+        using (var file = RealDisk.Instance.Open(_directory.File("db"), DiskOpenMode.ReadWrite))
+        {
+            var metaBytes = 2 * Environment.SystemPageSize;
+            file.Write(metaBytes, new byte[file.Length - metaBytes]);
+        }
+
+        var damage = Assert.Throws<CorruptionException>(() => _backend.Hash());
+        Assert.Contains($"{_directory.File("db")}: page ", damage.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void It_stays_whole_for_a_reader()
     {
         _disk.Shrinking = _ => Assert.Fail("the file is being read");
@@ -235,6 +249,8 @@ public sealed class ReplacedFileTests : IDisposable
         public void BeginSync(long offset, long length) => file.BeginSync(offset, length);
 
         public void SyncData() => file.SyncData();
+
+        public void NoteRename(string path) => file.NoteRename(path);
 
         public bool TryLock(DiskLock kind) => file.TryLock(kind);
 
