@@ -68,6 +68,20 @@ public sealed class CtlTerminalTests
     });
 
     [Fact]
+    public async Task Ignored_tls_flags_get_a_warning_only_on_a_terminal() => await WithServerAsync(async endpoint =>
+    {
+        string[] put = [$"--endpoints=http://{endpoint}", "--insecure-skip-tls-verify", "put", "k", "v"];
+        var shown = await Terminal.RunAsync(
+            [CtlTool.Netcd.Path(), .. put],
+            null,
+            $"expect Warning: the TLS settings have no effect on \"http://{endpoint}\"", "expect OK");
+        Assert.EndsWith("[exit 0]\n", shown, StringComparison.Ordinal);
+        var quiet = await CtlTool.Netcd.RunAsync(put);
+        Assert.Equal("OK\n", quiet.Success + quiet.Error);
+        return "";
+    });
+
+    [Fact]
     public async Task Bash_completes_commands_and_flags()
     {
         var folder = Path.GetDirectoryName(CtlTool.Netcd.Path())!; // Not null: the path of a file.
