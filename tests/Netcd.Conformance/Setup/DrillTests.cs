@@ -29,6 +29,7 @@ public sealed class DrillTests
             [.. flags, "--parallel=2", $"--programs={Path.GetDirectoryName(Programs.Netcd)}", $"--go={Path.GetDirectoryName(Programs.GoEtcd)}"],
             timeLimit: TimeSpan.FromMinutes(30));
 
-        Assert.True(result.ExitCode == 0, result.Output + result.Error);
+        // The failures come first, because the summary of ./test keeps only the first lines.
+        Assert.True(result.ExitCode == 0, result.Error + result.Output);
     }
 }

@@ -3,10 +3,12 @@ import http.client
 import json
 import os
 import signal
+import threading
+import time
 
 from incident import incident
 from stage import need, until
-from staging import alter_observations, delay_link, delay_syncs, in_background, lead, put_large, restart_all, status
+from staging import alter_observations, delay_link, delay_syncs, lead, put_large, restart_all, status
 from terminal import Command
 
 QUOTA = 4 << 20
@@ -23,11 +25,14 @@ def fill(checkup, share):
         pass
 
 
-def write_often(checkup, puts, size):
+def write_often(checkup, puts, size, pause=0):
+    """Writes the key k over one connection. A busy machine starts too few etcdctl processes a second."""
     link = http.client.HTTPConnection(checkup.machines[0].address, 2382)
+    body = json.dumps({"key": "aw==", "value": "eHh4" * (size // 3)})
     for _ in range(puts):
-        link.request("POST", "/v3/kv/put", json.dumps({"key": "aw==", "value": "AAAA" * (size // 3)}))
+        link.request("POST", "/v3/kv/put", body)
         link.getresponse().read()
+        time.sleep(pause)
 
 
 @incident("of its quota", rule="quota", server="go", layouts=("http-port", "kubeadm"), flags=SMALL[1:])
@@ -72,10 +77,10 @@ def fragmented(checkup):
          "free the pages")
 
 
-@incident("The key hot", rule="hot-key", size=1, flags=("--quota-backend-bytes=200000000",))
+@incident("The key k is", rule="hot-key", layouts=("http-port",), size=1, flags=("--quota-backend-bytes=200000000",))
 def hot_key(checkup):
     """A client rewrites one key all the time."""
-    in_background(checkup, f"while {checkup.stage.go}/etcdctl put hot $(printf %0100000d 0); do :; done >/dev/null")
+    threading.Thread(target=write_often, args=(checkup, 900, 100_000, 0.05), daemon=True).start()
     checkup.line += " --sample=6s"
 
 
