@@ -86,10 +86,14 @@ internal sealed class ClusterView
     /// Only the leader gets messages from every member. If it cannot be asked, an open stream must do, unless the
     /// member is silent on all ports: the stream to a process that hangs stays open for some seconds.
     /// </remarks>
-    public bool PeersHear(MemberView member) => HasQuorum && !member.HasJustFailed
+    public bool PeersHear(MemberView member) => HasQuorum && !member.HasJustFailed && !HasJustLeft(member)
         && (Answering.Any(one => one.Member.HasQuorum && one.BytesFrom(member) > 0)
             || (Leader is not { Pages.Count: > 1 } && HasStreamTo(member)
                 && (member.Runs || member.Seen?.Failure?.Kind != FailureKind.Silent)));
+
+    /// <summary>Whether its peers heard it during the sample, and then lost it, as when it stops.</summary>
+    public bool HasJustLeft(MemberView member) => !HasStreamTo(member)
+        && Answering.Any(one => one.BytesFrom(member) > 0 && one.Pages[0].ActivePeers().Contains(member.Id));
 
     /// <summary>A load balancer may have sent the page of a member that gave no status.</summary>
     public bool HasStreamTo(MemberView member) => Answering.SelectMany(static one => one.Pages.TakeLast(1))

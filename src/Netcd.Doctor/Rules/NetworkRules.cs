@@ -29,13 +29,14 @@ internal static class NetworkRules
         var slowDisks = cluster.Answering.Where(DiskRules.IsSlow).ToList();
 
         // A follower waits for itself and the leader, and the leader for any follower that its quorum needs.
-        bool WaitsForDisk(AnsweringMember one) =>
-            slowDisks.Exists(disk => disk == one || disk.Status.IsLeader || one.Status.IsLeader);
-        var busy = waiting.FindAll(one => WaitsForDisk(one) || (IsBusy(cluster) && !ProbesAgree(cluster, one)));
+        static bool WaitsFor(AnsweringMember one, AnsweringMember disk) =>
+            disk == one || disk.Status.IsLeader || one.Status.IsLeader;
+        var busy = waiting.FindAll(one =>
+            slowDisks.Exists(disk => WaitsFor(one, disk)) || (IsBusy(cluster) && !ProbesAgree(cluster, one)));
         var slow = waiting.Except(busy).ToList();
         if (slow.Count > 0)
         {
-            yield return Found(
+            var finding = Found(
                 slow.Max(TripOf) >= RoundTripSecondsMax ? Severity.Warning : Severity.Note,
                 slow.Exists(static one => one.Status.IsLeader)
                     ? "Round trips between the members are slow."
@@ -43,6 +44,8 @@ internal static class NetworkRules
                 slow.Select(
                     one => $"Even the fastest linearizable read at {one} waited {Phrases.Duration(TripOf(one))} "
                     + $"for the way to {(one.Status.IsLeader ? "a quorum" : "the leader")} and back."));
+            yield return WithDoubt(finding, [.. cluster.Answering
+                .Where(disk => disk.Pages.Count < 2 && slow.Exists(one => WaitsFor(one, disk)))]);
         }
         else if (cluster.Answering.SelectMany(member => Past(cluster, member)).ToList() is [_, ..] past)
         {
@@ -56,6 +59,18 @@ internal static class NetworkRules
             yield return skipped;
         }
     }
+
+    private static Finding WithDoubt(Finding finding, List<AnsweringMember> unmeasured) => unmeasured.Count == 0
+        ? finding
+        : finding with
+        {
+            Evidence =
+            [
+                .. finding.Evidence,
+                $"The disk of {Phrases.List(unmeasured)} could not be measured. A slow disk delays reads too.",
+            ],
+            Next = [.. finding.Next, Advice.SlowLog(Phrases.List(unmeasured))],
+        };
 
     // The fastest of several reads is free of the delays that come and go.
     private static double? Wait(AnsweringMember member) =>

@@ -56,7 +56,9 @@ internal static class ReachRules
             .Where(one => !IsDefragmenting(one.Seen) && !SilenceRules.Explains(cluster, one))
             .Where(static one => one.Seen?.Failure?.Kind is not (FailureKind.AskedLate or FailureKind.Denied))
             .Where(one => !(one.SharesUrls && Works(cluster, one)))
-            .GroupBy(one => (IsHeard: cluster.PeersHear(one) && !Hangs(one.Seen), one.Runs));
+            .GroupBy(one => (
+                IsHeard: cluster.PeersHear(one) && !Hangs(one.Seen),
+                Runs: one.Runs && (Hangs(one.Seen) || !cluster.HasJustLeft(one))));
         foreach (var group in groups)
         {
             yield return group.Key.IsHeard ? OnlyForPeers([.. group]) : Missing(cluster, [.. group], group.Key.Runs);
@@ -142,7 +144,12 @@ internal static class ReachRules
                 ? $"{Phrases.Subject(members, "runs, but serves", "run, but serve")} no clients."
                 : $"{Phrases.Subject(members, "does", "do")} not answer.")
         {
-            Evidence = [.. members.Select(Why)],
+            Evidence =
+            [
+                .. members.Select(Why),
+                .. members.Where(cluster.HasJustLeft).Select(static one =>
+                    $"The other members lost their connections to {one} during this check."),
+            ],
             Consequence = !cluster.HasQuorum || isUnsure ? "Clients on this machine cannot use these URLs."
                 : members.Exists(static one => one.IsVoter) ? Advice.Margin(cluster, cluster.Working)
                 : "A learner that is down does not catch up.",

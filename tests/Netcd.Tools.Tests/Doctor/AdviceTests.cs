@@ -168,4 +168,25 @@ public sealed class AdviceTests
         Assert.Equal("m1 and m3 take part in the cluster, but cannot be reached from here.", finding.Summary);
         Assert.All(finding.Next, step => Assert.Null(step.Command));
     }
+
+    [Theory]
+    [InlineData(1, "m3 takes part in the cluster, but cannot be reached from here.", "The quorum is not affected.")]
+    [InlineData(0, "m3 does not answer.", "One more failure stops the cluster.")]
+    public void A_member_that_refuses_clients_counts_as_working_only_if_its_streams_outlast_the_check(int streamsAtEnd, string summary, string consequence)
+    {
+        var cluster = ObservedCluster.Saved();
+        cluster.Fail(3, new ProbeFailure(FailureKind.Refused, "connection refused"));
+        foreach (var peer in new[] { 1, 2 })
+        {
+            var (id, other) = (cluster[peer].Statuses[0].MemberId, cluster[3 - peer].Statuses[0].MemberId);
+            cluster.SetMetric(peer, $$"""{{MetricNames.ActivePeers}}{Local="{{id}}",Remote="{{other}}"}""", 1);
+            cluster.SetMetric(peer, $$"""{{MetricNames.ActivePeers}}{Local="{{id}}",Remote="{{Third}}"}""", 1, streamsAtEnd);
+            cluster.SetMetric(peer, $$"""{{MetricNames.PeerBytes}}{From="{{Third}}"}""", 1000, 1200);
+        }
+
+        var finding = cluster.Expect(Severity.Warning, "unreachable");
+
+        Assert.Equal(summary, finding.Summary);
+        Assert.EndsWith(consequence, finding.Consequence, StringComparison.Ordinal);
+    }
 }

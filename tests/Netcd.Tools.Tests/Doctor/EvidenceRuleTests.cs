@@ -80,6 +80,21 @@ public sealed class EvidenceRuleTests
     }
 
     [Theory]
+    [InlineData(1, true)]
+    [InlineData(2, false)]
+    [InlineData(3, true)]
+    public void A_slow_link_is_in_doubt_if_the_reads_also_wait_for_a_disk_that_was_not_measured(int unmeasured, bool isInDoubt)
+    {
+        _cluster[unmeasured].Metrics = [];
+        (_cluster[3].LocalReads, _cluster[3].QuorumReads) = (new TimedCalls([0]), new TimedCalls([0.3, 0.32]));
+
+        var finding = _cluster.Expect(Severity.Warning, "slow-network");
+
+        Assert.Equal(isInDoubt, finding.Evidence.Contains($"The disk of m{unmeasured} could not be measured. A slow disk delays reads too."));
+        Assert.Equal(isInDoubt, finding.Next.Any(step => step.Command?.Contains("slow fdatasync", StringComparison.Ordinal) == true));
+    }
+
+    [Theory]
     [InlineData(true, "client-url")]
     [InlineData(false, "")] // Docker maps a port of this machine to each member.
     public void A_local_client_URL_is_wrong_unless_it_leads_to_its_member(bool isShared, string rules)
