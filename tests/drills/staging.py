@@ -1,4 +1,5 @@
 """Helpers that stage incidents. All that they change ends with the namespaces of the drill."""
+import contextlib
 import json
 import queue
 import re
@@ -8,6 +9,7 @@ import socket
 import subprocess
 import threading
 import time
+from pathlib import Path
 
 from judge import DAMAGED, VALUE
 from machines import ip
@@ -16,6 +18,8 @@ from terminal import Command
 
 # From linux/socket.h, linux/if_packet.h and linux/if_ether.h.
 SOL_PACKET, PACKET_VNET_HDR, ETH_P_ALL = 263, 15, 3
+
+SYNCING_THREADS = ("raft", "apply", "store", "housekeeping")
 
 
 def all_of(*patterns):
@@ -192,12 +196,24 @@ def drop_between(machine, other):
 
 
 def delay_syncs(machine, milliseconds):
-    """Makes each fdatasync of a running member take longer."""
+    """Makes each fdatasync of a running netcd member take longer.
+
+    strace stops a thread at each system call, which takes long on a busy machine. So it leaves alone the threads that
+    do not sync, and the member answers as fast as it would with a slow disk.
+    """
+    threads = [task.name for task in Path(f"/proc/{machine.process.pid}/task").iterdir()
+               if name_of(task) in SYNCING_THREADS]
+    need(len(threads) == len(SYNCING_THREADS), "find the threads that sync")
     tracer = subprocess.Popen(
-        ["strace", "-f", "-o", "/dev/null", "-e", "trace=fdatasync", "-e",
-         f"inject=fdatasync:delay_enter={milliseconds}ms", "-p", str(machine.process.pid)],
-        stderr=subprocess.PIPE, text=True)
-    need("attached" in tracer.stderr.readline(), "attach strace")
+        ["strace", "-o", "/dev/null", "-e", "trace=fdatasync", "-e", f"inject=fdatasync:delay_enter={milliseconds}ms",
+         "-p", ",".join(threads)], stderr=subprocess.PIPE, text=True)
+    need(all("attached" in tracer.stderr.readline() for _ in threads), "attach strace")
+
+
+def name_of(task):
+    """None if the thread has ended."""
+    with contextlib.suppress(FileNotFoundError, ProcessLookupError):
+        return (task / "comm").read_text().strip()
 
 
 def in_background(checkup, line):

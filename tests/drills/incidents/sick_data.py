@@ -1,5 +1,7 @@
 """Members whose data differs or is damaged."""
+import os
 import shutil
+import signal
 
 from incident import incident
 from judge import VALUE
@@ -70,12 +72,17 @@ def damage_page(checkup, member):
     need(until(lambda: (checkup.stage.ask(member, "get", "--consistency=s", "large") or {}).get("kvs")), "catch up")
     checkup.restart(member, waits=False)
     await_keys(checkup, member)
+
+    # Otherwise a commit could reuse a free page between the search and the damage, such as for the root of the file.
+    member.process.send_signal(signal.SIGSTOP)
+    os.waitid(os.P_PID, member.process.pid, os.WSTOPPED)
     with open(member.data / "member/snap/db", "r+b") as file:
         content = file.read()
         for start in range(8192, len(content), 4096):
             if b"pad/3" in content[start:start + 4096]:
                 file.seek(start)
                 file.write(b"\xff" * 64)
+    member.process.send_signal(signal.SIGCONT)
 
 
 @incident("The database of m-2 is probably damaged", rule="damaged-member")
