@@ -12,6 +12,9 @@ internal sealed class OverlayImage : IFileImage
     // Address space for files that grow. Reserving it uses no memory.
     private const long ReserveBytesMin = 64L << 30;
 
+    // Each one splits the mapping, and Linux allows a process about 65,000 mappings.
+    private const int HolesMax = 1024;
+
     private readonly string _path;
     private readonly AddressRange _range;
     private long _lengthBytes;
@@ -31,6 +34,7 @@ internal sealed class OverlayImage : IFileImage
         if (below is not null && length > 0)
         {
             _range.MapCopied(below.Descriptor, path, 0, length);
+            CoverHoles(below, length);
         }
 
         _lengthBytes = length;
@@ -96,6 +100,21 @@ internal sealed class OverlayImage : IFileImage
     {
         _range.Dispose();
         Below?.Dispose();
+    }
+
+    // tmpfs allocates a page of a hole when a mapping touches it, even a private one. If it is full, the process dies
+    // of SIGBUS. The last holes matter most, because a database grows into them.
+    private void CoverHoles(RealDiskFile below, long length)
+    {
+        foreach (var hole in below.Descriptor.Holes().TakeLast(HolesMax))
+        {
+            var start = WholePages(hole.Start);
+            var end = hole.End >= length ? WholePages(length) : hole.End - (hole.End % Environment.SystemPageSize);
+            if (start < end)
+            {
+                _range.MapZeros(_path, start, end - start);
+            }
+        }
     }
 
     private static long WholePages(long length)

@@ -203,26 +203,38 @@ internal sealed class FileDescriptor : SafeHandleZeroOrMinusOneIsInvalid
     }
 
     /// <inheritdoc cref="IDiskFile.DataEnd"/>
-    internal long DataEnd()
+    internal long DataEnd() => Holes() is [.., var last] && last.End == Length() ? last.Start : Length();
+
+    /// <summary>Returns the parts that were never written, in order; none if the file system does not tell.</summary>
+    internal List<(long Start, long End)> Holes()
     {
         const int NoMoreData = 6; // ENXIO
         using var use = new Use(this);
-        for (var end = 0L; ;)
+        var holes = new List<(long Start, long End)>();
+        var length = Length();
+        for (var start = 0L; start < length;)
         {
-            var data = NativeMethods.Seek(use.Descriptor, end, NativeMethods.SeekData);
+            var data = NativeMethods.Seek(use.Descriptor, start, NativeMethods.SeekData);
             if (data < 0 && Marshal.GetLastPInvokeError() == NoMoreData)
             {
-                return end;
+                return [.. holes, (start, length)];
             }
 
-            var hole = data < 0 ? -1 : NativeMethods.Seek(use.Descriptor, data, NativeMethods.SeekHole);
-            if (hole <= end)
+            var next = data < 0 ? -1 : NativeMethods.Seek(use.Descriptor, data, NativeMethods.SeekHole);
+            if (next <= start)
             {
-                return Length();
+                return [];
             }
 
-            end = hole;
+            if (data > start)
+            {
+                holes.Add((start, data));
+            }
+
+            start = next;
         }
+
+        return holes;
     }
 
     /// <summary>Whether the file has no name left; false if that is unknown.</summary>

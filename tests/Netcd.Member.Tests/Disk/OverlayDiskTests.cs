@@ -42,6 +42,34 @@ public sealed class OverlayDiskTests : IDisposable
         Assert.Equal("\0\0\0", Text(file, (2 * PageBytes) - 2, 3));
     }
 
+    [Theory]
+    [InlineData(0, 0)]
+    [InlineData(3, 0)]
+    [InlineData(3, (2 * PageBytes) + 7)]
+    [InlineData(1100, PageBytes)] // More holes than get a mapping of their own.
+    public void A_sparse_file_keeps_its_data_between_the_holes(int holes, int tailBytes)
+    {
+        var path = Write("a", "");
+        var expected = new byte[(holes * 2 * PageBytes) + tailBytes];
+        using (var sparse = File.OpenHandle(path, FileMode.Open, FileAccess.Write))
+        {
+            RandomAccess.SetLength(sparse, expected.Length);
+            for (var offset = PageBytes; offset < holes * 2 * PageBytes; offset += 2 * PageBytes)
+            {
+                expected.AsSpan(offset, PageBytes).Fill((byte)'x');
+                RandomAccess.Write(sparse, expected.AsSpan(offset, PageBytes), offset);
+            }
+        }
+
+        using var file = _disk.Open(path, DiskOpenMode.ReadWrite);
+        var actual = new byte[expected.Length];
+        Assert.Equal(expected.Length, file.Read(0, actual));
+        Assert.True(expected.AsSpan().SequenceEqual(actual));
+        file.Write(0, "in a hole"u8);
+        Assert.Equal("in a hole", Text(file, 0, 9));
+        Assert.True(expected.AsSpan().SequenceEqual(File.ReadAllBytes(path)));
+    }
+
     [Fact]
     public void A_map_shows_later_writes_and_new_bytes_once_it_has_grown()
     {

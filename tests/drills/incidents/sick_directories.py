@@ -16,7 +16,7 @@ from incidents.sick_files import (
     stop_and_examine,
 )
 from stage import need
-from staging import examine_files, fail_to_start, move_to_volume
+from staging import examine_files, fail_to_start, move_to_volume, put_large
 from terminal import Command
 
 USER = 4711
@@ -66,6 +66,26 @@ def stopped_on_full_disk(checkup):
     """Another program's file has filled the volume."""
     member = stop_and_examine(checkup)
     move_to_volume(member, 256)
+    fill_volume(checkup, member)
+
+
+@incident("disk of this member is full", rule="disk-full", server="go", size=1, is_cured=True,
+          flags=("--backend-batch-interval=1h",))
+def killed_on_full_disk(checkup):
+    """Entries are only in the log, and the end of the database, where they belong, has no blocks yet."""
+    member = checkup.machines[0]
+    need(put_large(checkup, "large"), "write a large value")
+    member.stop()
+    move_to_volume(member, 256)
+
+    # The copy has filled the holes.
+    os.truncate(database(member), 32 << 20)
+    subprocess.run(["fallocate", "--dig-holes", database(member)], check=True)
+    examine_files(checkup, member)
+    fill_volume(checkup, member)
+
+
+def fill_volume(checkup, member):
     with open(other := member.data / "other.log", "wb") as file:
         os.posix_fallocate(file.fileno(), 0, shutil.disk_usage(member.data).free)
     checkup.after["Free space"] = prints(checkup, "100%")
