@@ -48,6 +48,7 @@ internal sealed record RunnerOptions(string[] Assemblies, string Filter, bool In
     }
 
     private static IEnumerable<string> AllProjects() => Directory.GetDirectories("tests")
+        .SelectMany(folder => Directory.GetDirectories(folder).Prepend(folder))
         .Where(folder => Path.GetExtension(folder) is ".Tests" or ".Conformance" or ".Tidy")
         .Where(folder => Directory.GetFiles(folder, "*.csproj").Length > 0);
 

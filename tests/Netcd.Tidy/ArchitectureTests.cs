@@ -8,7 +8,7 @@ public sealed partial class ArchitectureTests
     private static readonly Dictionary<string, string[]?> Allowed = ReadTable();
 
     public static TheoryData<string> Projects() =>
-        [.. Checkout.Files.Where(file => ProjectFile().IsMatch(file)).Select(file => file.Split('/')[1])];
+        [.. Checkout.Files.Where(file => ProjectFile().IsMatch(file)).Select(Checkout.ProjectOf)];
 
     [Theory]
     [MemberData(nameof(Projects))]
@@ -27,8 +27,7 @@ public sealed partial class ArchitectureTests
 
     [Fact]
     public void Every_project_in_the_table_exists() =>
-        Assert.Empty(Allowed.Keys.Where(project => !new[] { "src", "tests" }.Any(folder =>
-            File.Exists(Path.Combine(Checkout.Root, folder, project, project + ".csproj")))));
+        Assert.Empty(Allowed.Keys.Except(Checkout.Files.Where(file => ProjectFile().IsMatch(file)).Select(Checkout.ProjectOf), StringComparer.Ordinal));
 
     [Fact]
     public void The_picture_of_layers_has_every_project_above_those_that_it_refers_to()
@@ -39,7 +38,7 @@ public sealed partial class ArchitectureTests
             .ToDictionary(project => project.Name, project => project.Depth, StringComparer.Ordinal);
 
         Assert.Equal(
-            Directory.GetFiles(Path.Combine(Checkout.Root, "src"), "*.csproj", new EnumerationOptions { RecurseSubdirectories = true, MaxRecursionDepth = 1 })
+            Directory.GetFiles(Path.Combine(Checkout.Root, "src"), "*.csproj", new EnumerationOptions { RecurseSubdirectories = true, MaxRecursionDepth = 2 })
                 .Select(Path.GetFileNameWithoutExtension).Order(StringComparer.Ordinal),
             layerOf.Keys.Order(StringComparer.Ordinal));
         Assert.Empty(
@@ -47,6 +46,22 @@ public sealed partial class ArchitectureTests
             from target in Allowed[project.Key] ?? []
             where layerOf[target] < project.Value
             select $"{project.Key} refers to {target}");
+    }
+
+    [Fact]
+    public void Each_project_is_in_the_folder_of_its_column_in_the_picture()
+    {
+        var text = Checkout.Text("ARCHITECTURE.md");
+        var rows = text[text.IndexOf('┌', text.IndexOf("## Projects", StringComparison.Ordinal))..].Split('└')[0].Split('\n').Select(row => row.Split('│'));
+        string[] columns = ["member", "network", "tools", "dotnet"];
+        var files = (
+            from row in rows
+            from cell in row.Index().Skip(1)
+            from name in Capitalized().Matches(cell.Item)
+            select $"src/{(row[0].Trim() == "base" ? "base" : columns[cell.Index - 1])}/Netcd.{name}/Netcd.{name}.csproj").ToList();
+
+        Assert.NotEmpty(files);
+        Assert.Empty(files.Except(Checkout.Files, StringComparer.Ordinal));
     }
 
     // A project also gets what the projects that it refers to have, so this follows the table to its end.
@@ -63,14 +78,14 @@ public sealed partial class ArchitectureTests
     [Fact]
     public void Sources_and_queries_do_not_use_the_terminal() => Assert.Empty(
         from file in Checkout.Sources
-        where file.Split('/') is ["src", "Netcd.Inspect" or "Netcd.Live" or "Netcd.Offline" or "Netcd.Backup" or "Netcd.Recording", ..]
+        where file.Split('/') is ["src", "tools", "Netcd.Inspect" or "Netcd.Live" or "Netcd.Offline" or "Netcd.Backup" or "Netcd.Recording", ..]
         where Terminal().IsMatch(Checkout.Text(file))
         select file);
 
     [Fact]
     public void No_part_of_a_member_refers_back_to_it() => Assert.Empty(
         from file in Checkout.Sources
-        where file.StartsWith("src/Netcd.Server/", StringComparison.Ordinal) && file != "src/Netcd.Server/Member.cs"
+        where file.StartsWith("src/member/Netcd.Server/", StringComparison.Ordinal) && file != "src/member/Netcd.Server/Member.cs"
         where MemberAsType().IsMatch(Checkout.Text(file))
         select file);
 
@@ -78,7 +93,7 @@ public sealed partial class ArchitectureTests
     [Fact]
     public void Only_the_listed_parts_of_a_member_get_the_writable_store()
     {
-        const string Server = "src/Netcd.Server/";
+        const string Server = "src/member/Netcd.Server/";
         string[] allowed =
         [
             // They create it, and hand it out.
@@ -160,6 +175,6 @@ public sealed partial class ArchitectureTests
     [GeneratedRegex("""<ProjectReference Include="[^"]*/([\w.]+)\.csproj""")]
     private static partial Regex Reference();
 
-    [GeneratedRegex(@"^(?:src|tests)/(Netcd\.[\w.]+)/\1\.csproj$(?<!(?:Tests|Conformance|Fuzzing|Tidy)\.csproj)")]
+    [GeneratedRegex(@"^(?:src|tests)/(?:[a-z]+/)?(Netcd\.[\w.]+)/\1\.csproj$(?<!(?:Tests|Conformance|Fuzzing|Tidy)\.csproj)")]
     private static partial Regex ProjectFile();
 }

@@ -16,6 +16,10 @@ internal static class Checkout
     public static IEnumerable<string> Documents =>
         Files.Where(file => file.EndsWith(".md", StringComparison.Ordinal));
 
+    /// <summary>Returns the name of the project folder that holds a file.</summary>
+    public static string ProjectOf(string file) =>
+        file.Split('/').FirstOrDefault(part => part.StartsWith("Netcd.", StringComparison.Ordinal)) ?? file.Split('/')[1];
+
     public static string Text(string file) => File.ReadAllText(Path.Combine(Root, file));
 
     public static string[] Lines(string file) => File.ReadAllLines(Path.Combine(Root, file));

@@ -13,7 +13,7 @@ public sealed partial class NameTests
     {
         var declared = Checkout.Sources
             .SelectMany(file => TypeName().Matches(Checkout.Text(file))
-                .Select(match => (Name: match.Groups["name"].Value, Project: string.Join('/', file.Split('/')[..2]))))
+                .Select(match => (Name: match.Groups["name"].Value, Project: Checkout.ProjectOf(file))))
             .ToLookup(type => type.Name, type => type.Project);
         Assert.True(declared.Count > 1000);
         Assert.Empty(declared
@@ -25,8 +25,8 @@ public sealed partial class NameTests
     [Fact]
     public void Namespaces_follow_folders() => Assert.Empty(
         from file in Checkout.Sources
-        where file.StartsWith("src/", StringComparison.Ordinal) && !file.StartsWith("src/Netcd.Client/", StringComparison.Ordinal)
-        let folder = string.Join('.', file.Split('/')[1..^1])
+        where file.StartsWith("src/", StringComparison.Ordinal) && !file.StartsWith("src/dotnet/Netcd.Client/", StringComparison.Ordinal)
+        let folder = string.Join('.', file.Split('/')[2..^1])
         from line in Checkout.Text(file).Split('\n')
         where line.StartsWith("namespace ", StringComparison.Ordinal)
         where line != $"namespace {(folder == "Netcd.Tls.Released" ? "Netcd.Grpc.Tls" : folder)};"
@@ -38,7 +38,7 @@ public sealed partial class NameTests
     {
         var isReleased = Checkout.Sources
             .Where(file => file.StartsWith("src/", StringComparison.Ordinal))
-            .ToLookup(file => file.StartsWith("src/Netcd.Tls/Released/", StringComparison.Ordinal));
+            .ToLookup(file => file.StartsWith("src/network/Netcd.Tls/Released/", StringComparison.Ordinal));
         Assert.NotEmpty(isReleased[true]);
         Assert.Empty(
             from file in isReleased[true]
@@ -47,7 +47,7 @@ public sealed partial class NameTests
             where !text[..type.Index].EndsWith("[EditorBrowsable(EditorBrowsableState.Never)]\n", StringComparison.Ordinal)
             select $"{file}: {type.Groups["name"].Value}");
         Assert.Equal(
-            ["src/Netcd.Grpc/ForwardedTypes.cs"],
+            ["src/network/Netcd.Grpc/ForwardedTypes.cs"],
             isReleased[false].Where(file => ReleasedNamespace().IsMatch(HiddenMember().Replace(Checkout.Text(file), ""))));
     }
 
@@ -61,7 +61,7 @@ public sealed partial class NameTests
     public void A_glossary_word_names_no_type_or_method_where_its_meaning_does_not_apply(string word, params string[] projects)
     {
         var files = Checkout.Sources
-            .Where(file => projects.Any(project => file.StartsWith($"src/Netcd.{project}/", StringComparison.Ordinal)))
+            .Where(file => projects.Any(project => Checkout.ProjectOf(file) == $"Netcd.{project}"))
             .ToList();
         Assert.NotEmpty(files);
         Assert.Empty(

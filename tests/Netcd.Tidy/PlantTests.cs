@@ -8,7 +8,7 @@ namespace Netcd.Tidy;
 [Trait(TestGroup.Name, TestGroup.Slow)]
 public sealed partial class PlantTests : IDisposable
 {
-    private const string Source = "src/Netcd.Wal/Log.cs";
+    private const string Source = "src/member/Netcd.Wal/Log.cs";
     private const string Copy = $"artifacts/planted/{Source}";
     private const string Sync = "        Sync();\n";
     private const string Fault = "        if (!Plants.IsOn(Plant.NoSync)) Sync();\n";
@@ -52,11 +52,11 @@ public sealed partial class PlantTests : IDisposable
     public async Task A_fault_is_missed_until_it_has_followed_its_code_to_another_file()
     {
         await PlantAsync();
-        File.Move($"{_root.Path}/{Source}", $"{_root.Path}/src/Netcd.Wal/Moved.cs");
+        File.Move($"{_root.Path}/{Source}", $"{_root.Path}/src/member/Netcd.Wal/Moved.cs");
         await RunAsync(_root.Path, "edit", 0);
         Assert.Contains("no patch plants NoSync", await RunAsync(_root.Path, "save", 1), StringComparison.Ordinal);
 
-        Write("artifacts/planted/src/Netcd.Wal/Moved.cs", Log(save: Fault, close: Sync));
+        Write("artifacts/planted/src/member/Netcd.Wal/Moved.cs", Log(save: Fault, close: Sync));
 
         await RunAsync(_root.Path, "save", 0);
     }

@@ -50,15 +50,15 @@ public sealed partial class SourceTests
                     or "tests/Netcd.Conformance/Scripts/LinterTheoryAttribute.cs"
                     or "tests/Netcd.Conformance/Backups/S3FactAttribute.cs"
                     or "tests/Netcd.Conformance/Kubernetes/KubernetesFactAttribute.cs"
-                    or "tests/Netcd.Tools.Tests/Kubernetes/Support/GoldenFactAttribute.cs"))
+                    or "tests/tools/Netcd.Tools.Tests/Kubernetes/Support/GoldenFactAttribute.cs"))
                 .Where(file => SkipProperty().IsMatch(Checkout.Text(file))));
 
     [Fact]
     public void Unsafe_code_and_native_calls_are_in_two_folders()
     {
         var outside = Checkout.Sources
-            .Where(file => !file.StartsWith("src/Netcd.Disk/Unsafe/", StringComparison.Ordinal))
-            .Where(file => !file.StartsWith("src/Netcd.Native/", StringComparison.Ordinal))
+            .Where(file => !file.StartsWith("src/base/Netcd.Disk/Unsafe/", StringComparison.Ordinal))
+            .Where(file => !file.StartsWith("src/base/Netcd.Native/", StringComparison.Ordinal))
             .Where(file => file is not ("bench/Netcd.Load/LoadSystemCalls.cs"
                 or "tests/Netcd.Fuzzing/Engine/LibFuzzer.cs" or "tests/Netcd.TestRunner/Orphans.cs" or "tests/Netcd.Tidy/SourceTests.cs"))
             .Where(file => UnsafeCode().IsMatch(Checkout.Text(file)));
@@ -68,7 +68,7 @@ public sealed partial class SourceTests
     [Fact]
     public void Only_the_projects_with_native_calls_allow_unsafe_code() =>
         Assert.Equal(
-            ["src/Netcd.Disk/Netcd.Disk.csproj", "src/Netcd.Native/Netcd.Native.csproj", "tests/Netcd.Fuzzing/Netcd.Fuzzing.csproj"],
+            ["src/base/Netcd.Disk/Netcd.Disk.csproj", "src/base/Netcd.Native/Netcd.Native.csproj", "tests/Netcd.Fuzzing/Netcd.Fuzzing.csproj"],
             Checkout.Files.Where(file => file.EndsWith(".csproj", StringComparison.Ordinal))
                 .Where(file => Checkout.Text(file).Contains("<AllowUnsafeBlocks>true", StringComparison.Ordinal))
                 .Order(StringComparer.Ordinal));

@@ -37,7 +37,7 @@ publish() { # program...; where a C compiler works, a native build that fails mu
 publish_changed() { # after a build of the programs
   local pair program changed=()
   [ -z "${NETCD_BIN:-}" ] || return 0
-  for pair in etcd:Netcd.Daemon etcdctl:Netcd.Ctl etcdutl:Netcd.Utl; do
+  for pair in etcd:member/Netcd.Daemon etcdctl:tools/Netcd.Ctl etcdutl:tools/Netcd.Utl; do
     program=artifacts/bin/${pair%:*}
     if [ ! -x "$program" ] ||
       [ -n "$(find "src/${pair#*:}/bin/Release/net10.0" -maxdepth 1 -name '*.dll' -newer "$program" -print -quit)" ]; then

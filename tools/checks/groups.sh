@@ -7,7 +7,7 @@ declare -A folder_of=([kubernetes]=Kubernetes [packages]=Packages [backups]=Back
 program_groups=(kubernetes packages backups releases manual conformance)
 all_groups=(core lint slow nuget simulation console benchmarks "${program_groups[@]}")
 
-unit_projects=(--without=tests/Netcd.{Conformance,NuGet.Tests,Simulation.Tests})
+unit_projects=(--without=tests/{Netcd.Conformance,dotnet/Netcd.NuGet.Tests,Netcd.Simulation.Tests})
 simulator=tests/Netcd.Simulation/bin/Release/net10.0/Netcd.Simulation
 logs=artifacts/tests/logs
 
@@ -53,7 +53,7 @@ group_core() {
 
 group_slow() { run_tests slow --filter=Group=slow "${unit_projects[@]}"; }
 
-group_nuget() { run_tests nuget tests/Netcd.NuGet.Tests; }
+group_nuget() { run_tests nuget tests/dotnet/Netcd.NuGet.Tests; }
 
 group_lint() {
   local linter

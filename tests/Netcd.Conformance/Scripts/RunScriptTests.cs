@@ -25,19 +25,19 @@ public sealed class RunScriptTests : IDisposable
     [Fact]
     public async Task Run_starts_the_published_program_unless_sources_are_newer_and_then_builds_them()
     {
-        const string Project = "src/Netcd.Daemon/Netcd.Daemon.csproj";
-        const string Source = "src/Netcd.Daemon/Program.cs";
+        const string Project = "src/member/Netcd.Daemon/Netcd.Daemon.csproj";
+        const string Source = "src/member/Netcd.Daemon/Program.cs";
         const string Published = "artifacts/bin/etcd";
         ProgramFile.Install(Path.Combine(Fixtures.RepositoryRoot, "run"), _repository.File("run"));
         File.Copy(Path.Combine(Fixtures.RepositoryRoot, "global.json"), _repository.File("global.json"));
         Write("Directory.Build.props", "<Project />");
         Write("src/Programs.slnf", File.ReadAllText(Path.Combine(Fixtures.RepositoryRoot, "src/Programs.slnf")));
         var projects = "";
-        foreach (var (name, program) in new[] { ("Daemon", "etcd"), ("Ctl", "etcdctl"), ("Utl", "etcdutl") })
+        foreach (var (folder, name, program) in new[] { ("member", "Daemon", "etcd"), ("tools", "Ctl", "etcdctl"), ("tools", "Utl", "etcdutl") })
         {
-            var project = $"src/Netcd.{name}/Netcd.{name}.csproj";
+            var project = $"src/{folder}/Netcd.{name}/Netcd.{name}.csproj";
             projects += $"<Project Path=\"{project}\" />";
-            Write($"src/Netcd.{name}/Program.cs", SourceThatPrints(program));
+            Write($"src/{folder}/Netcd.{name}/Program.cs", SourceThatPrints(program));
             Write(project, $"""
                 <Project Sdk="Microsoft.NET.Sdk">
                   <PropertyGroup>

@@ -1,0 +1,34 @@
+using System.Text.RegularExpressions;
+using Netcd.Doctor.Results;
+using Netcd.TestKit;
+
+namespace Netcd.Doctor.Tests;
+
+/// <summary>The drills must reach each name in <see cref="RuleNames"/>, so no rule may be missing there.</summary>
+public sealed partial class RuleNameTests
+{
+    // Texts of the rules that look like names.
+    private static readonly string[] Words =
+    [
+        "advertise", "advertises", "are", "backups", "ca", "defrag", "do", "doctor", "does", "expired", "file", "has", "have", "http",
+        "https", "is", "key", "kind", "learner", "list", "lists", "need", "needs", "next", "quorum", "reclaim", "recover", "refuse",
+        "refuses", "revision", "run", "runs", "serial", "subject", "take", "takes", "the", "timedatectl", "voter", "was", "watcher", "were",
+        "write",
+    ];
+
+    [Theory]
+    [InlineData("Rules")]
+    [InlineData("Stopped")]
+    public void The_list_has_the_names_that_the_rules_use(string folder)
+    {
+        var names = folder == "Rules" ? RuleNames.OfClusters : RuleNames.OfDirectories;
+        var texts = Directory.GetFiles(Path.Combine(Fixtures.RepositoryRoot, "src", "tools", "Netcd.Doctor", folder))
+            .SelectMany(path => Name().Matches(File.ReadAllText(path))).Select(match => match.Groups["name"].Value).ToHashSet();
+
+        Assert.Equal("", string.Join(' ', texts.Except(names).Except(Words).Order()));
+        Assert.Empty(names.Except(texts));
+    }
+
+    [GeneratedRegex("(?<!name=)\"(?<name>[a-z][a-z0-9-]*)\"", RegexOptions.None, matchTimeoutMilliseconds: 10_000)]
+    private static partial Regex Name();
+}
