@@ -15,7 +15,7 @@ take() { # package, patterns of paths...
 fill_base() {
   # Scanners need the release of Debian, and the copyright files refer to the common licences.
   take base-files etc/debian_version etc/os-release usr/lib/os-release usr/share/common-licenses
-  # docs/installing.md lists these libraries.
+  # docs/guides/installing.md lists these libraries.
   take libc6 'lib*/ld-linux-*' 'lib/*/'{'ld-linux-*',libc.so.6,libm.so.6,libdl.so.2,libpthread.so.0,librt.so.1}
   take libssl3 'usr/lib/*/'{libssl.so.3,libcrypto.so.3}
 

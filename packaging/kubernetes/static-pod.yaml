@@ -1,6 +1,6 @@
 # The first member of a control plane, with kubeadm's paths and flags. Replace NODE_NAME and NODE_ADDRESS, and save this as
 # /etc/kubernetes/manifests/etcd.yaml. If that file exists already, keep it and change only its image.
-# If kubeadm upgrades this control plane, use the image for kubeadm (docs/migrating.md).
+# If kubeadm upgrades this control plane, use the image for kubeadm (docs/guides/migrating.md).
 apiVersion: v1
 kind: Pod
 metadata:

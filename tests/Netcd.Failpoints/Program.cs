@@ -3,7 +3,7 @@ using System.Reflection;
 using Netcd.Base.TestBuilds;
 using Netcd.Failpoints;
 
-// etcd with failpoints: docs/testing.md. The server sets this variable too, but our socket comes first.
+// etcd with failpoints: docs/developers/testing.md. The server sets this variable too, but our socket comes first.
 Environment.SetEnvironmentVariable("DOTNET_SYSTEM_NET_SOCKETS_INLINE_COMPLETIONS", "1");
 
 var table = new FailpointTable();

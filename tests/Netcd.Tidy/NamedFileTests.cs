@@ -65,7 +65,7 @@ public sealed partial class NamedFileTests
     {
         var tests = string.Concat(
             Checkout.Sources.Where(file => file.StartsWith("tests/", StringComparison.Ordinal)).Select(Checkout.Text));
-        var rows = Checkout.Lines("docs/internals/shortcuts.md")
+        var rows = Checkout.Lines("docs/developers/shortcuts.md")
             .Where(line => line.StartsWith('|') && !line.StartsWith("| shortcut |", StringComparison.Ordinal)
                 && !line.StartsWith("| ---", StringComparison.Ordinal))
             .ToList();
@@ -84,8 +84,8 @@ public sealed partial class NamedFileTests
     public void The_index_lists_every_page()
     {
         var index = Checkout.Text(Index);
-        var pages = Checkout.Documents.Where(file => Path.GetDirectoryName(file) == "docs" && file != Index);
-        Assert.All(pages, page => Assert.Contains($"]({Path.GetFileName(page)})", index, StringComparison.Ordinal));
+        var pages = Checkout.Documents.Where(file => Path.GetDirectoryName(file) is "docs" or "docs/guides" or "docs/reference" or "docs/developers" && file != Index);
+        Assert.All(pages, page => Assert.Contains($"]({page["docs/".Length..]})", index, StringComparison.Ordinal));
     }
 
     [Fact]

@@ -10,7 +10,7 @@ from tired_operator import Operator
 
 class Replacing(Operator):
     def run(self):
-        manual = (self.stage.checkout / "docs/troubleshooting.md").read_text()
+        manual = (self.stage.checkout / "docs/guides/troubleshooting.md").read_text()
         line = re.search(r"^\$ (etcdctl member replace .*) --yes$", manual, re.M)[1]
         if self.errs("wrong-machine"):
             self.follow(line.replace("m3", self.world.survivors[0].name))

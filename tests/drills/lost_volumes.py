@@ -22,7 +22,7 @@ class WithChart(Operator):
 
     def recover(self):
         stage, world = self.stage, self.world
-        manual = (stage.checkout / "docs/helm-chart.md").read_text().split("## Most volumes are lost")[1]
+        manual = (stage.checkout / "docs/guides/helm-chart.md").read_text().split("## Most volumes are lost")[1]
         lines = re.findall(r"^\$ kubectl (.*)", manual, re.M)
         best = world.survivors[-1]
         if lines[0].endswith("survivors"):

@@ -18,7 +18,7 @@ using Netcd.Wal;
 namespace Netcd.Server;
 
 /// <summary>
-/// Settings of a member. The defaults are those of etcd 3.6; docs/configuration.md explains the flags.
+/// Settings of a member. The defaults are those of etcd 3.6; docs/reference/configuration.md explains the flags.
 /// </summary>
 public sealed record MemberOptions
 {

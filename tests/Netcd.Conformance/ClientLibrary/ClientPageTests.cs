@@ -8,7 +8,7 @@ using Netcd.TestKit;
 namespace Netcd.Conformance.ClientLibrary;
 
 /// <summary>
-/// The examples of docs/client.md. Each is a part of a test here, so it compiles and works. After a change of an example,
+/// The examples of docs/guides/client.md. Each is a part of a test here, so it compiles and works. After a change of an example,
 /// change it in both files.
 /// </summary>
 public sealed partial class ClientPageTests
@@ -19,7 +19,7 @@ public sealed partial class ClientPageTests
     public void Every_example_of_the_page_is_part_of_a_test()
     {
         var tests = Indentation().Replace(Read(Source), "");
-        var examples = Example().Matches(Read("docs/client.md")).Select(match => match.Groups["code"].Value).ToList();
+        var examples = Example().Matches(Read("docs/guides/client.md")).Select(match => match.Groups["code"].Value).ToList();
         Assert.NotEmpty(examples);
         Assert.All(examples, code => Assert.Contains(Indentation().Replace(code, ""), tests, StringComparison.Ordinal));
     }

@@ -6,13 +6,13 @@ using Netcd.TestKit;
 namespace Netcd.Conformance.Containers;
 
 /// <summary>
-/// A root directory with the three programs and the libraries listed in docs/installing.md, and nothing else. Programs
+/// A root directory with the three programs and the libraries listed in docs/guides/installing.md, and nothing else. Programs
 /// run in it as a container runtime runs them for a numeric user: without HOME and /etc/passwd, with /proc and /dev
 /// from outside, and read-only except for /data.
 /// </summary>
 internal sealed partial class SmallImage : IDisposable
 {
-    private const string Document = "docs/installing.md";
+    private const string Document = "docs/guides/installing.md";
     private const string User = "54321";
 
     // The mounts disappear with the last process in the namespace. The member replaces the shell, so it has the shell's

@@ -2,7 +2,7 @@ using Netcd.TestKit;
 
 namespace Netcd.Conformance.Docs;
 
-/// <summary>Runs the steps of docs/certificates.md on two members that are reached by a host name.</summary>
+/// <summary>Runs the steps of docs/guides/certificates.md on two members that are reached by a host name.</summary>
 public sealed class CertificateStepsTests
 {
     // Each member and the client have their own copy of the files, and get the new ones one after the other. Open
@@ -60,7 +60,7 @@ public sealed class CertificateStepsTests
 
     private static IEnumerable<string> StepsOf(string heading)
     {
-        var section = File.ReadLines(Path.Combine(Fixtures.RepositoryRoot, "docs/certificates.md"))
+        var section = File.ReadLines(Path.Combine(Fixtures.RepositoryRoot, "docs/guides/certificates.md"))
             .SkipWhile(line => line != $"### {heading}").Skip(1)
             .TakeWhile(static line => !line.StartsWith("##", StringComparison.Ordinal));
         return ConsoleBlocks.Read([.. section]).Commands.Select(static command => command.Text)

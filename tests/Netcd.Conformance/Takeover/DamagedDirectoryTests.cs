@@ -6,7 +6,7 @@ namespace Netcd.Conformance.Takeover;
 
 /// <summary>
 /// Damaged and incomplete data directories of etcd 3.5.30. netcd starts if etcd does, with the same keys, and otherwise
-/// refuses to start (docs/refusals.md).
+/// refuses to start (docs/reference/refusals.md).
 /// </summary>
 public sealed class DamagedDirectoryTests(DamagedDirectoryTests.SoundDirectory sound)
     : IClassFixture<DamagedDirectoryTests.SoundDirectory>

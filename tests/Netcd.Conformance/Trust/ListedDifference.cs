@@ -4,7 +4,7 @@ using Netcd.Conformance.Trust.Probes;
 namespace Netcd.Conformance.Trust;
 
 /// <summary>A known case that Go accepts and netcd treats differently.</summary>
-/// <param name="Words">Words of its item under "Differences from Go's TLS" in <c>docs/differences.md</c>.</param>
+/// <param name="Words">Words of its item under "Differences from Go's TLS" in <c>docs/reference/differences.md</c>.</param>
 /// <param name="Reason">Why netcd differs.</param>
 /// <param name="Covers">Whether a difference is this one.</param>
 internal sealed record ListedDifference(string Words, string Reason, Func<TrustResult, bool> Covers)

@@ -53,7 +53,7 @@ public sealed class TrustComparisonTests(ITestOutputHelper output)
     [Fact]
     public void Every_known_difference_is_documented()
     {
-        var page = File.ReadAllText(Path.Combine(Fixtures.RepositoryRoot, "docs", "differences.md"));
+        var page = File.ReadAllText(Path.Combine(Fixtures.RepositoryRoot, "docs", "reference", "differences.md"));
         var section = Assert.Single(page.Split("\n#"), part => part.TrimStart('#', ' ').StartsWith("Differences from Go"));
 
         Assert.All(ListedDifference.All, listed => Assert.Contains(listed.Words, section));

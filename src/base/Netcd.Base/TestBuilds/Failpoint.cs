@@ -4,7 +4,8 @@ namespace Netcd.Base.TestBuilds;
 
 /// <summary>
 /// A place where a test build can be told to crash or to sleep. It has the name of the same place in etcd, so that
-/// etcd's robustness suite can drive it (docs/testing.md). A released program has neither the call nor the name.
+/// etcd's robustness suite can drive it (docs/developers/testing.md). A released program has neither the call nor
+/// the name.
 /// </summary>
 public static class Failpoint
 {

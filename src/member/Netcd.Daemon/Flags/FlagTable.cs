@@ -7,7 +7,7 @@ namespace Netcd.Daemon.Flags;
 /// <summary>
 /// Every flag of the server, with its default, its key in the configuration file and its help text. Names, kinds and
 /// defaults must equal etcd's; source: server/embed/config.go and server/etcdmain/{config,help}.go. The help texts are
-/// ours. docs/configuration.md is made from this table: run tools/make-configuration-page after a change.
+/// ours. docs/reference/configuration.md is made from this table: run tools/make-configuration-page after a change.
 /// </summary>
 internal static class FlagTable
 {

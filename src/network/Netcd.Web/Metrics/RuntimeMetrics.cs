@@ -4,7 +4,7 @@ namespace Netcd.Web.Metrics;
 
 /// <summary>
 /// The metrics of the .NET runtime, with the names that Prometheus' Go collector uses for Go's, because dashboards show
-/// those. Names without a counterpart in .NET are omitted; docs/monitoring.md lists them.
+/// those. Names without a counterpart in .NET are omitted; docs/guides/monitoring.md lists them.
 /// </summary>
 internal static class RuntimeMetrics
 {

@@ -8,7 +8,7 @@ namespace Netcd.Web.Profiles;
 /// <summary>
 /// <c>/debug/pprof/</c>: serves .NET's counterparts of Go's profiles under the same names. Pages are text. Recordings
 /// are <c>.nettrace</c> files for PerfView, Visual Studio, speedscope (after dotnet-trace convert) or dotnet-trace
-/// report. docs/profiles.md describes each of them.
+/// report. docs/guides/profiling.md describes each of them.
 /// </summary>
 public sealed class ProfileEndpoints
 {

@@ -2,7 +2,7 @@ using Netcd.Doctor.Results;
 
 namespace Netcd.Doctor.Stopped;
 
-/// <summary>What an operator must know before netcd replaces etcd. Source: docs/migrating.md.</summary>
+/// <summary>What an operator must know before netcd replaces etcd. Source: docs/guides/migrating.md.</summary>
 internal static class SwapRules
 {
     public static IEnumerable<RuleResult> Versions(DirectoryObservations seen)

@@ -8,7 +8,7 @@ using Netcd.Server.Opening;
 
 namespace Netcd.Offline.Observing;
 
-/// <summary>Sorts the errors of a start as docs/refusals.md does. The kind only selects the advice.</summary>
+/// <summary>Sorts the errors of a start as docs/reference/refusals.md does. The kind only selects the advice.</summary>
 internal static class StartErrors
 {
     private static readonly (string Start, ObstacleKind Kind)[] Refusals =

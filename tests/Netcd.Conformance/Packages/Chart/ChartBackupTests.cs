@@ -4,7 +4,7 @@ using Netcd.Conformance.Packages.Images;
 
 namespace Netcd.Conformance.Packages.Chart;
 
-/// <summary>A Helm release backs itself up, and comes back from that backup, as docs/restoring.md describes.</summary>
+/// <summary>A Helm release backs itself up, and comes back from that backup, as docs/guides/restoring.md describes.</summary>
 [Collection(nameof(SharedImages))]
 public sealed class ChartBackupTests(BuiltImages images, ImagePlane plane)
 {

@@ -3,7 +3,7 @@ using Netcd.Conformance.Packages.Images;
 
 namespace Netcd.Conformance.Packages.Chart;
 
-/// <summary>The members of a Helm release keep their data in the situations of docs/helm-chart.md.</summary>
+/// <summary>The members of a Helm release keep their data in the situations of docs/guides/helm-chart.md.</summary>
 [Collection(nameof(SharedImages))]
 public sealed class ChartMemberTests(BuiltImages images, ImagePlane plane)
 {

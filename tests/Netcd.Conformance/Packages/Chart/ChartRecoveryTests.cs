@@ -4,7 +4,7 @@ using Netcd.Conformance.Packages.Images;
 
 namespace Netcd.Conformance.Packages.Chart;
 
-/// <summary>"Most volumes are lost" of docs/helm-chart.md, with the mistakes of a tired operator.</summary>
+/// <summary>"Most volumes are lost" of docs/guides/helm-chart.md, with the mistakes of a tired operator.</summary>
 [Collection(nameof(SharedImages))]
 public sealed class ChartRecoveryTests(BuiltImages images, ImagePlane plane)
 {

@@ -110,7 +110,7 @@ internal sealed class AnswerJudge(World world, EtcdModel model)
         }
         else if (status.Message.EndsWith("was read too slowly, so its space was reclaimed", StringComparison.Ordinal))
         {
-            // See docs/limits.md: there was no room for a copy.
+            // See docs/reference/limits.md: there was no room for a copy.
             Justify(call, status, IsQuotaSmall || HasDiskFaults);
         }
         else if (status.Message.StartsWith("netcd: a snapshot has ended the token", StringComparison.Ordinal))
@@ -197,7 +197,7 @@ internal sealed class AnswerJudge(World world, EtcdModel model)
     {
         Count(call);
 
-        // docs/limits.md: a slow reader ends if its pages are needed, and there is no room for a copy.
+        // docs/reference/limits.md: a slow reader ends if its pages are needed, and there is no room for a copy.
         var lacksRoom = world.Setup.Options.QuotaBytes < FlagDefaults.QuotaBytes || call.Link.Run.Disk is { Failures: > 0 }
             || world.Setup.Faults.Contains(FaultKind.DiskFull);
         if (!hasReason && !(lacksRoom && status?.Message.EndsWith("its space was reclaimed", StringComparison.Ordinal) == true))

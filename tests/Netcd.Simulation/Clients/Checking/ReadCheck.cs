@@ -70,7 +70,7 @@ internal sealed class ReadCheck(EtcdModel model, AnswerJudge judge)
             : model.Read(call.Request, header.Revision, model[Math.Max(call.FirstIndex, model.IndexOf(header.Revision))].CompactRevision);
     }
 
-    // A read in several steps fails if compactions pass the revision at which it began (docs/internals/limits.md).
+    // A read in several steps fails if compactions pass the revision at which it began (docs/developers/internal-limits.md).
     private void CheckError(ClientCall call, bool mayBeOvertaken)
     {
         IMessage request = call.Request;

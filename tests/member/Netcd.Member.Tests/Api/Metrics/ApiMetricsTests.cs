@@ -34,7 +34,7 @@ public sealed class ApiMetricsTests
         await api.GetAsync("a");
         var page = (await api.WebAsync("/metrics")).Body;
 
-        // docs/monitoring.md lists those of Go's runtime that .NET has no counterpart for. The daemon adds the known peers.
+        // docs/guides/monitoring.md lists those of Go's runtime that .NET has no counterpart for. The daemon adds the known peers.
         var missing = Etcd37Records.Lines("metrics/3.7.1.txt")
             .Where(line => !line.StartsWith("go_", StringComparison.Ordinal) && line != "etcd_network_known_peers gauge")
             .Where(line => !page.Contains($"# TYPE {line}\n", StringComparison.Ordinal));

@@ -4,7 +4,7 @@ using Netcd.Daemon.Flags;
 
 namespace Netcd.Daemon.Tests.Flags;
 
-/// <summary>Creates the tables of docs/configuration.md from the flag table.</summary>
+/// <summary>Creates the tables of docs/reference/configuration.md from the flag table.</summary>
 internal static partial class ConfigurationPage
 {
     private const string Begin = "<!-- The tables are generated: run tools/make-configuration-page. -->\n";
@@ -15,7 +15,7 @@ internal static partial class ConfigurationPage
     {
         var begin = page.IndexOf(Begin, StringComparison.Ordinal);
         var end = page.IndexOf(End, StringComparison.Ordinal);
-        Assert.True(begin >= 0 && end > begin, "docs/configuration.md has lost the marks around its tables");
+        Assert.True(begin >= 0 && end > begin, "docs/reference/configuration.md has lost the marks around its tables");
         return page[..(begin + Begin.Length)] + Tables() + page[end..];
     }
 

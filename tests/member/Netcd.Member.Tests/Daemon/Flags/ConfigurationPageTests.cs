@@ -3,10 +3,10 @@ using Netcd.TestKit;
 
 namespace Netcd.Daemon.Tests.Flags;
 
-/// <summary>docs/configuration.md must describe exactly the flags of the server.</summary>
+/// <summary>docs/reference/configuration.md must describe exactly the flags of the server.</summary>
 public sealed class ConfigurationPageTests
 {
-    private static readonly string Page = Path.Combine(Fixtures.RepositoryRoot, "docs", "configuration.md");
+    private static readonly string Page = Path.Combine(Fixtures.RepositoryRoot, "docs", "reference", "configuration.md");
 
     /// <summary>
     /// If <c>UPDATE_TESTDATA=1</c> is set, as in tools/make-configuration-page, this writes the tables.
@@ -22,7 +22,7 @@ public sealed class ConfigurationPageTests
             return;
         }
 
-        Assert.True(expected == actual, "docs/configuration.md is outdated: run tools/make-configuration-page");
+        Assert.True(expected == actual, "docs/reference/configuration.md is outdated: run tools/make-configuration-page");
     }
 
     [Fact]
