@@ -8,6 +8,7 @@ using Netcd.Bbolt.Stamps;
 using Netcd.Bbolt.Walking;
 using Netcd.Bbolt.Writing;
 using Netcd.Disk;
+using Netcd.Disk.Background;
 
 namespace Netcd.Bbolt;
 

@@ -1,5 +1,6 @@
 using Netcd.Base;
 using Netcd.Disk;
+using Netcd.Disk.Background;
 using Netcd.Wal.Segments;
 
 namespace Netcd.Wal;
@@ -77,7 +78,7 @@ public static class FilePurger
             }
 
             disk.DeleteFile(path);
-            if (freeInSteps is not null && file.Length > OrphanFile.StepBytes)
+            if (freeInSteps is not null && file.Length > DiskPolicy.OrphanStepBytes)
             {
                 // A crash must not bring back a shortened segment, because a start reads all of them.
                 disk.SyncDirectory(directory);

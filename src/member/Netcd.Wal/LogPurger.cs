@@ -1,4 +1,5 @@
 using Netcd.Disk;
+using Netcd.Disk.Background;
 using Netcd.Wal.Segments;
 
 namespace Netcd.Wal;
@@ -13,12 +14,6 @@ namespace Netcd.Wal;
 public sealed class LogPurger(IDisk disk, string directory, int filesMax) : IDisposable
 {
     private const string Suffix = ".wal";
-
-    // With more files to go, the writer may be faster than a purge that pauses.
-    private const int WaitingFilesMax = 3;
-
-    // With less, the database may need the space.
-    private const long AmpleFreeBytes = 1L << 30;
 
     // A segment whose deletion is durable, and which still has blocks.
     private volatile IDiskFile? _deleted;
@@ -75,7 +70,7 @@ public sealed class LogPurger(IDisk disk, string directory, int filesMax) : IDis
         try
         {
             var files = disk.List(directory).Count(static name => SegmentName.HasForm(name, Suffix));
-            return files - filesMax <= WaitingFilesMax && disk.FreeBytes(directory) >= AmpleFreeBytes;
+            return DiskPolicy.PurgeHasTime(disk, directory, waitingSegments: files - filesMax);
         }
         catch (Exception problem) when (problem is IOException or UnauthorizedAccessException)
         {

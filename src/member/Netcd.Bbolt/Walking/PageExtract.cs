@@ -4,6 +4,7 @@ using Netcd.Base;
 using Netcd.Base.TestBuilds;
 using Netcd.Bbolt.Pages;
 using Netcd.Disk;
+using Netcd.Disk.Background;
 
 namespace Netcd.Bbolt.Walking;
 
@@ -20,9 +21,6 @@ public sealed class PageExtract(IDisk disk, IDiskFile scratch, IValueShortener s
 {
     // Marks the locations of the extract's pages.
     private const long LocationFlag = 1L << 60;
-
-    // Beside the rest of the file, the log needs room.
-    private const long FreeBytesMin = 1L << 30;
     private const int FileBytesPerByteMin = 3;
 
     // For each page of the file, the offset of its copy; -1 if there is none. A copy follows its length.
@@ -209,9 +207,10 @@ public sealed class PageExtract(IDisk disk, IDiskFile scratch, IValueShortener s
         }
 
         var arrivedBytes = (long)_offsets.Count * _pageSizeBytes;
+        var missingBytes = _fileBytes - arrivedBytes;
         try
         {
-            if (disk.FreeBytes(Path.GetDirectoryName(scratch.Path) ?? "/") < _fileBytes - arrivedBytes + FreeBytesMin)
+            if (!DiskPolicy.HasRoomForScratch(disk, Path.GetDirectoryName(scratch.Path) ?? "/", missingBytes))
             {
                 Drop();
             }

@@ -2,6 +2,7 @@ using System.Runtime.InteropServices;
 using Netcd.Base;
 using Netcd.Base.TestBuilds;
 using Netcd.Disk;
+using Netcd.Disk.Background;
 
 namespace Netcd.Bbolt.Writing;
 
@@ -12,17 +13,6 @@ namespace Netcd.Bbolt.Writing;
 internal sealed class PageWriter(IDiskFile file, int pageSizeBytes, bool syncs)
 {
     private static int PageBufferBytes => Knob.Of(1 << 20, least: FirstBufferBytes);
-
-    // A compaction changes pages all over the file. If one sync sent thousands of them to the device, the syncs of the
-    // log would wait behind them. So after this many writes, the commit waits until the device has taken them.
-    private static int WritesBetweenWaits => Knob.Of(128, least: 1);
-
-    // The same for long writes: deleting small records rewrites the large values in their leaves, 150 MB in one commit.
-    private static int BytesBetweenWaits => Knob.Of(4 << 20, least: FirstBufferBytes);
-
-    // The same while the commit has time. A sync of the log is up to three requests to the device, one after the other,
-    // and each waits behind the pages that are on their way. With 4 MB, three members on one disk had syncs of 100 ms.
-    private static int UnhurriedBytes => Knob.Of(256 << 10, least: 4096);
 
     // Enough for the commits of an idle member.
     private const int FirstBufferBytes = 32 << 10;
@@ -93,7 +83,7 @@ internal sealed class PageWriter(IDiskFile file, int pageSizeBytes, bool syncs)
     {
         for (var done = 0; done < _filled;)
         {
-            var limit = _hasTime?.Invoke() == true ? UnhurriedBytes : BytesBetweenWaits;
+            var limit = DiskPolicy.BytesBetweenWaits(_hasTime?.Invoke() == true);
             var room = _writtenBytes < limit ? limit - (int)_writtenBytes : limit;
             var piece = _buffer.AsSpan(done, Math.Min(_filled - done, room));
             WritePiece(_offset + done, piece, limit);
@@ -113,7 +103,7 @@ internal sealed class PageWriter(IDiskFile file, int pageSizeBytes, bool syncs)
 
         _firstOffset = _writes++ == 0 ? offset : _firstOffset;
         _writtenBytes += piece.Length;
-        if (syncs && (_writes == WritesBetweenWaits || (_writtenBytes >= bytesBetweenWaits && !_beginsSync)))
+        if (syncs && (_writes == DiskPolicy.WritesBetweenWaits || (_writtenBytes >= bytesBetweenWaits && !_beginsSync)))
         {
             (_writes, _writtenBytes) = (0, 0);
             file.WaitForWrites(_firstOffset, offset + piece.Length - _firstOffset);

@@ -2,6 +2,7 @@ using System.Globalization;
 using Netcd.Base;
 using Netcd.Base.Records;
 using Netcd.Disk;
+using Netcd.Disk.Background;
 using Netcd.Raft;
 using Netcd.Raft.Messages;
 using Netcd.Server.Membership;

@@ -4,6 +4,7 @@ using Netcd.Base.Buffers;
 using Netcd.Base.Protobuf;
 using Netcd.Base.TestBuilds;
 using Netcd.Disk;
+using Netcd.Disk.Background;
 
 namespace Netcd.Store.Checkpoints;
 

@@ -1,4 +1,5 @@
 using Netcd.Disk;
+using Netcd.Disk.Background;
 using Netcd.Store.Leases;
 using Netcd.Store.Mvcc;
 
@@ -7,9 +8,6 @@ namespace Netcd.Store.Checkpoints;
 /// <summary>Writes one checkpoint in steps, and then has the database name it.</summary>
 internal sealed class CheckpointWriter : IDisposable
 {
-    // The log must be able to begin a segment, and the database to grow.
-    private const long FreeBytesMin = 128 << 20;
-
     private readonly StoreState _state;
     private readonly CheckpointOptions _options;
     private readonly Checkpoint _checkpoint;
@@ -40,9 +38,10 @@ internal sealed class CheckpointWriter : IDisposable
     public bool Continue()
     {
         ObjectDisposedException.ThrowIf(_state.Backend.IsRetired, _state.Backend);
-        if (_options.Disk.FreeBytes(_options.Directory) < FreeBytesMin)
+        if (_options.Disk.FreeBytes(_options.Directory) < DiskPolicy.CheckpointReserveBytes)
         {
-            throw new IOException($"less than {FreeBytesMin >> 20} MiB are free in {_options.Directory}");
+            throw new IOException(
+                $"less than {DiskPolicy.CheckpointReserveBytes >> 20} MiB are free in {_options.Directory}");
         }
 
         if (_output is not var (file, blocks))

@@ -1,5 +1,5 @@
-using Netcd.Base.TestBuilds;
 using Netcd.Disk;
+using Netcd.Disk.Background;
 using Netcd.Store.Storage;
 
 namespace Netcd.Store.Readers;
@@ -9,16 +9,13 @@ namespace Netcd.Store.Readers;
 /// </summary>
 internal sealed class ScratchFiles(IDisk disk, string directory)
 {
-    // Space that stays free on the disk, because the log needs some and the backend's file may have to grow.
-    private static long ScratchReserveBytes => Knob.Of(1L << 30, least: 0);
-
     private int _count;
 
     /// <summary>Opens a file for this many bytes; null if the disk would then be short of space.</summary>
     /// <exception cref="IOException">The disk failed.</exception>
     public IDiskFile? TryOpen(long bytes)
     {
-        if (disk.FreeBytes(directory) - bytes < ScratchReserveBytes)
+        if (!DiskPolicy.HasRoomForScratch(disk, directory, bytes))
         {
             return null;
         }

@@ -3,6 +3,7 @@ using Netcd.Base;
 using Netcd.Base.TestBuilds;
 using Netcd.Bbolt;
 using Netcd.Disk;
+using Netcd.Disk.Background;
 using Netcd.Scheduling;
 using Netcd.Store.Readers;
 using Netcd.Store.Schema;
@@ -38,7 +39,7 @@ public sealed partial class Backend
     private BackendCommit? _pending;
 
     // Whether somebody waits for the background loop's commit. Only a hint for its pace.
-    private volatile bool _isHurried;
+    private volatile bool _isCommitAwaited;
 
     private volatile bool _retired;
     private volatile bool _closed;
@@ -95,7 +96,7 @@ public sealed partial class Backend
     }
 
     /// <summary>Lets the background loop's current commit go on at full speed. Thread safe.</summary>
-    internal void Hurry() => _isHurried = true;
+    internal void Hurry() => _isCommitAwaited = true;
 
     /// <summary>
     /// The first step of a commit: freezes the active buffer. Returns null if all changes are committed already, or if
@@ -107,7 +108,7 @@ public sealed partial class Backend
         lock (_commitGate)
         {
             FinishPending();
-            _isHurried = false;
+            _isCommitAwaited = false;
             if (!_retired)
             {
                 Freeze();
@@ -394,8 +395,7 @@ public sealed partial class Backend
         }
     }
 
-    // The running commit must stay well ahead of the writers who fill the next buffer.
-    private bool HasTime() => !_isHurried && DirtyBytes < _options.DirtyBytesMax / 2;
+    private bool HasTime() => DiskPolicy.CommitHasTime(_isCommitAwaited, DirtyBytes, _options.DirtyBytesMax);
 
     private NextStep Advance(BackendCommit commit, Func<bool>? hasTime)
     {

@@ -1,6 +1,7 @@
 using Netcd.Base;
 using Netcd.Base.TestBuilds;
 using Netcd.Bbolt;
+using Netcd.Disk.Background;
 using Netcd.Scheduling;
 
 namespace Netcd.Store.Storage;
@@ -8,10 +9,6 @@ namespace Netcd.Store.Storage;
 /// <summary>The backend's side of a <see cref="DefragmentJob"/>.</summary>
 public sealed partial class Backend
 {
-    // The old file is freed without pauses until the disk has this much room beside two copies of the new one. A slow
-    // reader or an arriving snapshot may need that.
-    private const long AmpleFreeBytes = 1L << 30;
-
     private readonly IWorkLane _defragmentLane;
     private readonly IWorkLane _freeingLane;
 
@@ -19,6 +16,7 @@ public sealed partial class Backend
     // Guarded by the commit gate.
     private DefragmentJob? _defragmentation;
     private DefragmentChanges? _defragmentChanges;
+    private volatile int _defragmentationsBegun;
 
     /// <summary>The old file of the last defragmentation, which may still be being freed.</summary>
     internal ReplacedDatabase? Replaced { get; private set; }
@@ -58,10 +56,10 @@ public sealed partial class Backend
             ThrowIfRetired();
             Invariant.Check(_defragmentation is null, $"two defragmentations run at once");
             _defragmentation = job;
+            _defragmentationsBegun++;
         }
 
-        Replaced?.Hurry();
-        if (!HasAmpleRoom())
+        if (!MayKeepOldFile())
         {
             // The copy may need the space.
             Replaced?.Dispose();
@@ -127,7 +125,9 @@ public sealed partial class Backend
     /// <summary>Begins to free the old file. Views that are still open keep its map.</summary>
     internal void Free(BboltDatabase replaced, bool slowly)
     {
-        Replaced = new ReplacedDatabase(replaced, () => slowly && HasAmpleRoom(), Replaced);
+        // The pauses end when the next defragmentation begins, so that old files do not pile up.
+        var begun = _defragmentationsBegun;
+        Replaced = new(replaced, () => slowly && begun == _defragmentationsBegun && MayKeepOldFile(), Replaced);
         Invariant.Check(_freeingLane.TryRun(Replaced), $"a lane without a limit is full");
     }
 
@@ -178,17 +178,7 @@ public sealed partial class Backend
         job?.Cancel(RetiredFailure());
     }
 
-    private bool HasAmpleRoom()
-    {
-        try
-        {
-            return _disk.FreeBytes(DirectoryOf(_path)) >= AmpleFreeBytes + (2 * SizeBytes);
-        }
-        catch (Exception problem) when (problem is IOException or UnauthorizedAccessException)
-        {
-            return false;
-        }
-    }
+    private bool MayKeepOldFile() => DiskPolicy.MayKeepOldDatabase(_disk, DirectoryOf(_path), SizeBytes);
 
     private string TemporaryPath()
     {

@@ -1,6 +1,7 @@
 using Netcd.Base;
 using Netcd.Base.TestBuilds;
 using Netcd.Bbolt;
+using Netcd.Disk.Background;
 using Netcd.Store.Schema;
 
 namespace Netcd.Store.Storage;
@@ -38,10 +39,6 @@ internal sealed class BackendCopy(BboltDatabase target)
 
     /// <summary>The <see cref="BboltWriteTransaction.Tag"/> for the end of the last round.</summary>
     public UInt128 Tag { get; set; }
-
-    // Size of one transaction. A sync of the log may wait until the disk has written it. With twice the size, or
-    // without a sync for each, the copy is a sixth shorter, but the p99 of puts is a quarter to a half longer.
-    private static int DefragmentPieceBytes => Knob.Of(4 << 20, least: 64);
 
     private static int DefragmentPieceDeletes => Knob.Of(64 * 1024, least: 1);
 
@@ -117,7 +114,7 @@ internal sealed class BackendCopy(BboltDatabase target)
         using var transaction = target.BeginWrite();
         var bucket = transaction.CreateBucket(name);
         bucket.FillPercent = FillPercent;
-        for (long room = DefragmentPieceBytes; found && room > 0; found = cursor.NextInScan())
+        for (long room = DiskPolicy.DefragmentPieceBytes; found && room > 0; found = cursor.NextInScan())
         {
             if (holdsRevisions && _hasMoved && RevisionKey.Read(cursor.Key, out _) > _lastRevision)
             {

@@ -1,4 +1,5 @@
 using Netcd.Bbolt;
+using Netcd.Disk.Background;
 using Netcd.Scheduling;
 
 namespace Netcd.Store.Storage;
@@ -13,10 +14,6 @@ namespace Netcd.Store.Storage;
 internal sealed class ReplacedDatabase(BboltDatabase database, Func<bool> mayPause, ReplacedDatabase? earlier)
     : ILoop, IDisposable
 {
-    // Makes 10 MB a second. Freeing has costs that no sync waits for. A virtual machine returns the cached pages to its
-    // host seconds later, and its disk stood still for 120 ms after three files of 300 MB.
-    private static readonly TimeSpan StepPause = TimeSpan.FromMilliseconds(400);
-
     // Readers of the old file get a second to finish, so that it can be freed gradually. Only slow clients need longer.
     // The last of them then frees all blocks at once.
     private const int PausesMax = 50;
@@ -25,12 +22,8 @@ internal sealed class ReplacedDatabase(BboltDatabase database, Func<bool> mayPau
     // Held for a step, and while the file is closed.
     private readonly Lock _step = new();
     private volatile bool _isEnded = !database.BeginDisposeReplaced();
-    private volatile bool _isHurried;
     private ReplacedDatabase? _earlier = earlier;
     private int _pauses;
-
-    /// <summary>Ends the pauses between steps. Thread safe.</summary>
-    public void Hurry() => _isHurried = true;
 
     public NextStep Step()
     {
@@ -45,7 +38,7 @@ internal sealed class ReplacedDatabase(BboltDatabase database, Func<bool> mayPau
             }
             else if (!_isEnded && database.TryShrinkReplaced())
             {
-                return !_isHurried && mayPause() ? NextStep.Pause(StepPause) : NextStep.Disk;
+                return mayPause() ? NextStep.Pause(DiskPolicy.FreeingPause) : NextStep.Disk;
             }
 
             Dispose();

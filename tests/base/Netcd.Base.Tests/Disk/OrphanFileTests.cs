@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using Netcd.Disk.Background;
 using Netcd.Network.Tests;
 using Netcd.TestKit;
 
@@ -7,7 +8,7 @@ namespace Netcd.Disk.Tests;
 [Collection(AloneCollection.Name)]
 public sealed class OrphanFileTests : IDisposable
 {
-    private static readonly long LengthBytes = (3 * OrphanFile.StepBytes) + 100;
+    private static readonly long LengthBytes = (3 * DiskPolicy.OrphanStepBytes) + 100;
 
     private readonly TemporaryDirectory _directory = new();
     private readonly RealDisk _disk = RealDisk.Instance;

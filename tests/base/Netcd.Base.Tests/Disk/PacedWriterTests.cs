@@ -1,3 +1,4 @@
+using Netcd.Disk.Background;
 using Netcd.TestKit;
 
 namespace Netcd.Disk.Tests;

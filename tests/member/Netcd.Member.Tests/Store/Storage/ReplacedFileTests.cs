@@ -1,5 +1,6 @@
 using Netcd.Base;
 using Netcd.Disk;
+using Netcd.Disk.Background;
 using Netcd.Store.Mvcc;
 using Netcd.Store.Ranges;
 using Netcd.Store.Storage;
@@ -55,7 +56,7 @@ public sealed class ReplacedFileTests : IDisposable
         };
         DefragmentAndFree();
         Assert.True(steps.Count >= 2);
-        Assert.All(steps, bytes => Assert.Equal(OrphanFile.StepBytes, bytes));
+        Assert.All(steps, bytes => Assert.Equal(DiskPolicy.OrphanStepBytes, bytes));
         Assert.Equal(1, _disk.OpenFiles);
         Assert.Equal(hash, _backend.Hash());
     }
@@ -158,7 +159,7 @@ public sealed class ReplacedFileTests : IDisposable
         _scheduler.RunFor(TimeSpan.FromMilliseconds(400));
         Assert.Equal(closes ? (1, 0) : ((hasRoom ? first : 1) + second, 1), (steps, _disk.OpenFiles));
 
-        long StepsOfFile() => (new FileInfo(_directory.File("db")).Length - 1) / OrphanFile.StepBytes;
+        long StepsOfFile() => (new FileInfo(_directory.File("db")).Length - 1) / DiskPolicy.OrphanStepBytes;
     }
 
     private void DefragmentAndFree()

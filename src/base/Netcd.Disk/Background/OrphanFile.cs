@@ -1,6 +1,4 @@
-using Netcd.Base.TestBuilds;
-
-namespace Netcd.Disk;
+namespace Netcd.Disk.Background;
 
 /// <summary>
 /// Frees the blocks of a deleted or replaced file in small steps. Closing it would free them all at once, and the disk
@@ -8,9 +6,6 @@ namespace Netcd.Disk;
 /// </summary>
 public static class OrphanFile
 {
-    /// <summary>A step of this size delays another file's sync by 1 to 5 ms.</summary>
-    public static long StepBytes => Knob.Of(4 << 20, least: 4096, name: "OrphanStepBytes");
-
     /// <summary>
     /// Shrinks the file by one step. False if it has at most one step left, or somebody else can still read it
     /// (<see cref="IDiskFile.IsOrphan"/>). The loss of its name must be durable, and its maps must no longer be read.
@@ -19,7 +14,7 @@ public static class OrphanFile
     {
         try
         {
-            var length = file.Length - StepBytes;
+            var length = file.Length - DiskPolicy.OrphanStepBytes;
             if (length <= 0 || !file.IsOrphan)
             {
                 return false;

@@ -1,4 +1,4 @@
-namespace Netcd.Disk;
+namespace Netcd.Disk.Background;
 
 /// <summary>
 /// Appends to a new file at the speed of the disk, with a few pieces on their way. Left to the page cache,
@@ -6,10 +6,8 @@ namespace Netcd.Disk;
 /// </summary>
 public sealed class PacedWriter(IDiskFile file)
 {
-    private const int PieceBytes = 1 << 20;
-
-    // Lets the writer go on while the disk serves somebody else's sync.
-    private const int AheadBytes = 6 * PieceBytes;
+    private const int PieceBytes = DiskPolicy.StreamPieceBytes;
+    private const int AheadBytes = DiskPolicy.StreamAheadBytes;
 
     // Writing has begun for the bytes before this.
     private long _begunBytes;

@@ -1,0 +1,102 @@
+using Netcd.Base.TestBuilds;
+
+namespace Netcd.Disk.Background;
+
+/// <summary>
+/// Decides when a member's background work pauses and when it hurries. Every put waits for a sync of the log, and that
+/// sync waits behind whatever else the disk has been given. So background work goes in small steps, with pauses. It
+/// hurries only if somebody waits for it, if it falls behind, or if the disk is short of space.
+/// See docs/adr/0023-background-disk-work-yields-to-the-log.md.
+/// </summary>
+public static class DiskPolicy
+{
+    /// <summary>A checkpoint gives up with less free space, so that the log can still begin a segment.</summary>
+    public const long CheckpointReserveBytes = 128 << 20;
+
+    /// <summary>A long new file goes to the disk in pieces of this size.</summary>
+    public const int StreamPieceBytes = 1 << 20;
+
+    /// <summary>How much of it may be on its way, so that its writer goes on during somebody else's sync.</summary>
+    public const int StreamAheadBytes = 6 * StreamPieceBytes;
+
+    /// <summary>
+    /// The pause between steps that free the old file of an automatic defragmentation, which makes 10 MB a second.
+    /// Freeing has costs that no sync waits for: a virtual machine returns the cached pages to its host seconds later.
+    /// On one such machine, the disk stood still for 120 ms after three files of 300 MB were freed without pauses.
+    /// </summary>
+    public static readonly TimeSpan FreeingPause = TimeSpan.FromMilliseconds(400);
+
+    /// <summary>The pause between two blocks of a checkpoint.</summary>
+    public static readonly TimeSpan CheckpointBlockPause = TimeSpan.FromMilliseconds(1);
+
+    // The disk is short of space with less than this free, because the log and the database must be able to grow.
+    private const long ReserveBytes = 1L << 30;
+
+    // With more old segments waiting, the log may be growing faster than a purge that pauses can delete it.
+    private const int WaitingSegmentsMax = 3;
+
+    private static readonly TimeSpan ScanPauseMin = TimeSpan.FromMilliseconds(10);
+
+    /// <summary>A step that frees this much of a deleted file delays another file's sync by 1 to 5 ms.</summary>
+    public static long OrphanStepBytes => Knob.Of(4 << 20, least: 4096);
+
+    /// <summary>
+    /// The size of one transaction of a defragmentation. With twice the size, or without a sync for each, the copy is
+    /// a sixth shorter, but the p99 of puts is a quarter to a half longer.
+    /// </summary>
+    public static int DefragmentPieceBytes => Knob.Of(4 << 20, least: 64);
+
+    /// <summary>
+    /// A compaction changes thousands of pages all over the file. After this many writes, a backend commit waits until
+    /// the device has taken them.
+    /// </summary>
+    public static int WritesBetweenWaits => Knob.Of(128, least: 1);
+
+    /// <summary>
+    /// The same limit in bytes, because a commit that deletes small records next to large values can write 150 MB.
+    /// With 4 MB, three members on one disk had syncs of 100 ms, so a commit takes smaller steps while it has time.
+    /// </summary>
+    public static int BytesBetweenWaits(bool hasTime) =>
+        hasTime ? Knob.Of(256 << 10, least: 4096, "UnhurriedBytes") : Knob.Of(4 << 20, least: 32 << 10);
+
+    /// <summary>A backend commit hurries if it is awaited, or if writers have half filled the next buffer.</summary>
+    public static bool CommitHasTime(bool isAwaited, long dirtyBytes, long dirtyBytesMax) =>
+        !isAwaited && dirtyBytes < dirtyBytesMax / 2;
+
+    /// <summary>Whether a deleted segment of the log may be freed with one step in each tick.</summary>
+    public static bool PurgeHasTime(IDisk disk, string directory, int waitingSegments) =>
+        waitingSegments <= WaitingSegmentsMax && HasFree(disk, directory, ReserveBytes);
+
+    /// <summary>
+    /// Whether the old file of a defragmentation may keep its space for now. A slow reader and an arriving snapshot may
+    /// each need room for a copy of the database.
+    /// </summary>
+    public static bool MayKeepOldDatabase(IDisk disk, string directory, long databaseBytes) =>
+        HasFree(disk, directory, ReserveBytes + (2 * databaseBytes));
+
+    /// <summary>Whether a scratch file may be written, if this many bytes are still to come.</summary>
+    public static bool HasRoomForScratch(IDisk disk, string directory, long bytes) =>
+        HasFree(disk, directory, bytes + Knob.Of(ReserveBytes, least: 0, "ScratchReserveBytes"));
+
+    /// <summary>The rest after a checkpoint, so that checkpoints take at most a hundredth of a processor.</summary>
+    public static TimeSpan CheckpointRest(TimeSpan work) => TimeSpan.FromTicks(100 * work.Ticks);
+
+    /// <summary>
+    /// The pause after a step of the scan that checks a checkpoint. The scan takes at most a quarter of the time, and
+    /// reads at most 100 MB a second.
+    /// </summary>
+    public static TimeSpan ScanPause(TimeSpan work) => TimeSpan.FromTicks(Math.Max(ScanPauseMin.Ticks, 3 * work.Ticks));
+
+    // A disk that cannot report its free space counts as full.
+    private static bool HasFree(IDisk disk, string directory, long bytes)
+    {
+        try
+        {
+            return disk.FreeBytes(directory) >= bytes;
+        }
+        catch (Exception problem) when (problem is IOException or UnauthorizedAccessException)
+        {
+            return false;
+        }
+    }
+}
