@@ -7,11 +7,11 @@ internal sealed class LoadOptions
 {
     private static readonly HashSet<string> Names = new(StringComparer.Ordinal)
     {
-        "cacert", "cert", "cert-key", "clients", "conns", "consistency", "count-only", "endpoint", "go", "key",
-        "key-size", "key-space-size", "keys-only", "leases", "limit", "members", "netcd", "only", "prefix", "prevkv",
-        "put-rate", "puts", "rounds", "scale", "streams", "tls", "total", "txn-ops", "val-size", "watchers-per-stream",
-        "before", "compact-seconds", "idle-seconds", "megabytes", "nodes", "pid", "seconds", "sync-file",
-        "bare", "etcdctl", "varied", "list", "no-go", "memory-seconds", "pods", "access-log", "growth", "mixed",
+        "bare", "before", "cacert", "cert", "cert-key", "clients", "compact-seconds", "conns", "endpoint", "etcdctl",
+        "go", "growth", "idle-seconds", "key", "key-size", "key-space-size", "leases", "limit", "list", "megabytes",
+        "members", "memory-seconds", "netcd", "no-go", "nodes", "only", "pid", "pods", "prefix", "put-rate", "puts",
+        "rounds", "scale", "seconds", "streams", "sync-file", "tls", "total", "txn-ops", "val-size", "varied",
+        "watchers-per-stream",
     };
 
     private readonly Dictionary<string, string> _values = new(StringComparer.Ordinal);
@@ -32,8 +32,7 @@ internal sealed class LoadOptions
                 throw new LoadException($"unknown option: --{name}");
             }
 
-            var value = equals < 0 ? "true" : argument[(equals + 1)..];
-            _values[name] = name == "only" && Has(name) ? $"{_values[name]}|{value}" : value;
+            _values[name] = equals < 0 ? "true" : argument[(equals + 1)..];
         }
     }
 
@@ -41,7 +40,7 @@ internal sealed class LoadOptions
     public Uri[] Endpoints =>
         [.. Text("endpoint", "http://127.0.0.1:2379").Split(',').Select(endpoint => new Uri(endpoint))];
 
-    /// <summary>The alternatives of <c>--only</c>: the option may be repeated, or separate them with bars.</summary>
+    /// <summary>The alternatives of <c>--only</c>, which are separated by bars.</summary>
     public string[] Only => Text("only", "").Split('|', StringSplitOptions.RemoveEmptyEntries);
 
     public int Connections => Number("conns", 100);

@@ -9,23 +9,17 @@ using Netcd.Load.Workloads;
 
 const string Usage =
     """
-    usage: netcd-load WORKLOAD [--option=value ...]     loads one endpoint
-           netcd-load compare [--option=value ...]      loads netcd and Go etcd in turn and prints a table
-           netcd-load capacity [--option=value ...]     finds the largest cluster of Kubernetes that each carries
-           netcd-load lease-flood [--option=value ...]  lets many leases expire together while writes continue
-           netcd-load space [--option=value ...]        lets three members grow and shrink with --auto-defrag
-           netcd-load peak-size [--option=value ...]    compares the peak sizes under loads with compactions
-           netcd-load access-log [--option=value ...]   measures what --access-log adds to a put
-           netcd-load failover [--option=value ...]     measures the write outage after kill -9 of the leader
-           netcd-load neighbours [--option=value ...]   measures what one greedy client costs another
+    usage: netcd-load WORKLOAD [--option=value ...]
+
+    Loads a server that is already running. For the benchmarks that start their own servers, see bench/run.
 
     workloads: put, range, list, txn-put, fill, watch, kubernetes, handshake, keep-alive, idle-watch,
                compact, defragment, steady, etcdctl
     options:   --endpoint=http://127.0.0.1:2379[,...] --conns=100 --clients=1000 --total=100000 --key-size=8
-               --val-size=256 --key-space-size=100000 --prefix= --key=foo --consistency=l|s --limit=0
-               --count-only --keys-only --cacert= --cert= --cert-key=
+               --val-size=256 --key-space-size=100000 --prefix= --key=foo --limit=0
+               --cacert= --cert= --cert-key=
                --pid=PID also reports the CPU time and memory of that process
-               watch: --streams=100 --watchers-per-stream=100 --puts=50 --put-rate=5 --prevkv
+               watch: --streams=100 --watchers-per-stream=100 --puts=50 --put-rate=5
                kubernetes: --nodes=1000 --pods=2 (on each node) --seconds=10 --compact-seconds=5. It leaves its keys
                  and compacts the server. From 20 seconds on, it prints the server's memory over time.
                handshake: --total=2000
@@ -34,18 +28,6 @@ const string Usage =
                idle-watch: --conns=2000 --idle-seconds=2
                put: --varied gives each request another value
                compact, defragment, steady: --put-rate=1000; steady: --seconds=10
-               compare: --netcd=PATH --go=PATH --rounds=3 --members=1 --tls --only='TEXT|TEXT' --scale=PERCENT
-                 --before=PATH adds an older netcd as a third program; --megabytes=100 is the size to defragment
-                 --bare adds a server that only moves the same bytes, as a lower bound
-                 --access-log adds netcd with an access log; --no-go leaves out Go etcd
-               capacity: --netcd=PATH --go=PATH --before=PATH --members=1 --pods=30 --seconds=20 --compact-seconds=5
-                 --only='etcd|before|netcd|bare' selects programs; --nodes=N tries only this size
-               lease-flood: --netcd=PATH --go=PATH --leases=100000 --put-rate=1000 --only=etcd|netcd
-               space: --netcd=PATH --seconds=600 --megabytes=150 --growth=3 (MB a second) --put-rate=1000 --mixed
-               peak-size: --netcd=PATH --go=PATH --rounds=4 --only='TEXT|TEXT'
-               access-log: --netcd=PATH --before=PATH --rounds=40
-               failover: --netcd=PATH --go=PATH --rounds=5 --tls
-               neighbours: --netcd=PATH --go=PATH --no-go --rounds=1 --only='TEXT|TEXT' --list --scale=PERCENT
     """;
 
 if (args.Length == 0 || args.Any(argument => argument is "-h" or "--help"))

@@ -1,4 +1,4 @@
-// The browser's part of bench/console. usage: node steps.js URL
+// The browser's part of bench/run console. usage: node steps.js URL
 // Each line of the input is a step: a JSON array with its name and its argument. Its answer is a line of JSON.
 import { createInterface } from "node:readline";
 import { chromium } from "@playwright/test";
@@ -9,7 +9,7 @@ const timeLimit = 600_000;
 /** These requests go on for as long as their page is open. */
 const endless = /\/api\/(pulse|recent)/;
 
-const browser = await chromium.launch({ executablePath: process.env.NETCD_CHROMIUM ?? "/usr/bin/chromium" });
+const browser = await chromium.launch({ executablePath: process.env.NETCD_CHROMIUM });
 const page = await browser.newPage({ viewport: { width: 1280, height: 800 } });
 page.setDefaultTimeout(timeLimit);
 const devtools = await page.context().newCDPSession(page);

@@ -10,8 +10,8 @@ using Netcd.TestKit;
 namespace Netcd.Conformance;
 
 /// <summary>
-/// The entry point of <c>tools/histories</c>, <c>tools/kubernetes</c>, <c>tools/compare-trust</c>,
-/// <c>bench/recovery</c>, <c>bench/clients</c>, <c>bench/logins</c> and <c>bench/kubernetes</c>. The first argument selects the program.
+/// The entry point of <c>tools/histories</c>, <c>tools/kubernetes</c>, <c>tools/compare-trust</c> and four benchmarks
+/// of <c>bench/run</c>. The first argument selects the program.
 /// </summary>
 internal static class EntryPoint
 {

@@ -110,10 +110,14 @@ group_benchmarks() {
     return
   fi
   local -x NETCD_BUILT=yes
-  check 5m "load generator" bench/compare --bare "${row[@]}"
-  check 5m "load of a cluster" bench/compare --members=3 "${row[@]}"
-  check 5m "fail-over" bench/failover --rounds=1
-  check 5m "logins" env NETCD_LOGIN_SECONDS=1 bench/logins
+  # shellcheck disable=SC2016
+  local help='list=$(bench/run); for name in $(awk "/^  [a-z]/ && rows++ { print \$1 }" <<< "$list"); do
+    bench/run "$name" --help > /dev/null; done; [ -n "$name" ]'
+  check 1m "help of the benchmarks" bash -ec "$help"
+  check 5m "load generator" bench/run compare --bare "${row[@]}"
+  check 5m "load of a cluster" bench/run compare --members=3 "${row[@]}"
+  check 5m "fail-over" bench/run failover --rounds=1
+  check 5m "logins" env NETCD_LOGIN_SECONDS=1 bench/run logins
   check 5m "crash states" tools/crash-states --count=5 --simulator=$simulator --etcd="$go"
 }
 

@@ -27,13 +27,22 @@ internal sealed class AccessLogMeter(LoadOptions options)
 
         var seconds = await TakeTurnsAsync(before is null ? [off, on] : [off, on, before]);
         LoadException.ThrowUnless(
-            await Comparer.HasLinesAsync(root, (long)_rounds * PutsPerTurn), "the access log lacks lines");
+            await HasLinesAsync(root, (long)_rounds * PutsPerTurn), "the access log lacks lines");
         if (before is not null)
         {
             Report("off, beside the older program", seconds[0], seconds[2]);
         }
 
         return Report("on, beside off", seconds[1], seconds[0]) <= AddedShareMax;
+    }
+
+    // Dropping lines would be cheap.
+    private static async Task<bool> HasLinesAsync(string data, long puts)
+    {
+        await Task.Delay(TimeSpan.FromMilliseconds(200));
+        var lines = Directory.GetFiles(data, "access*.log").SelectMany(File.ReadLines)
+            .CountBy(static line => line.Contains("\"dropped\"", StringComparison.Ordinal)).ToDictionary();
+        return !lines.ContainsKey(true) && lines.GetValueOrDefault(false) >= puts;
     }
 
     // Returns the CPU seconds of each server in each round, with the work that it does after its turn.

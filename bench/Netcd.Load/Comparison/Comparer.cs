@@ -9,8 +9,6 @@ namespace Netcd.Load.Comparison;
 /// </summary>
 internal sealed class Comparer
 {
-    private const string Logging = "logging";
-
     private readonly LoadOptions _options;
     private readonly List<(string Name, string Path)> _programs;
     private readonly List<Scenario> _scenarios;
@@ -24,18 +22,13 @@ internal sealed class Comparer
         _options = options;
         _members = options.Positive("members", 1);
         _rounds = options.Positive("rounds", 3);
-        _programs = [("etcd", options.Required("go")), ("netcd", options.Required("netcd"))];
+        _programs = options.Has("no-go") ? [] : [("etcd", options.Required("go"))];
         if (options.Has("before"))
         {
-            _programs.Insert(1, ("before", options.Required("before")));
+            _programs.Add(("before", options.Required("before")));
         }
 
-        if (options.Has("access-log"))
-        {
-            _programs.Insert(_programs.Count - 1, (Logging, options.Required("netcd")));
-        }
-
-        _programs.RemoveAll(program => program.Name == "etcd" && options.Has("no-go"));
+        _programs.Add(("netcd", options.Required("netcd")));
         _scenarios = SelectScenarios();
         _root = Directory.CreateTempSubdirectory("netcd-compare-").FullName;
     }
@@ -70,16 +63,7 @@ internal sealed class Comparer
             : throw new LoadException($"{workload}: {string.Join("; ", result.Errors)}");
     }
 
-    // Dropping lines would be cheap.
-    internal static async Task<bool> HasLinesAsync(string data, long puts)
-    {
-        await Task.Delay(TimeSpan.FromMilliseconds(200));
-        var lines = Directory.GetFiles(data, "access*.log").SelectMany(File.ReadLines)
-            .CountBy(static line => line.Contains("\"dropped\"", StringComparison.Ordinal)).ToDictionary();
-        return !lines.ContainsKey(true) && lines.GetValueOrDefault(false) >= puts;
-    }
-
-    private int Members(Scenario scenario) => scenario.IsOnLeader ? Math.Max(3, _members) : _members;
+    private int Members(Scenario scenario) => scenario.Target is null ? _members : Math.Max(3, _members);
 
     private List<Scenario> SelectScenarios()
     {
@@ -138,7 +122,6 @@ internal sealed class Comparer
     {
         var tls = TlsOf(scenario);
         var flags = scenario.HasKubeadmFlags ? await KubeadmFlags.OfAsync(program, Members(scenario)) : [];
-        flags = name == Logging ? [.. flags, $"--access-log={data}/access.log"] : flags;
         using var servers = await ServersUnderLoad.StartAsync(program, data, tls, Members(scenario), flags);
         var options = _options.With([$"--endpoint={servers.Endpoints}", .. tls?.ClientOptions ?? []]);
         foreach (var (workload, more) in scenario.Prepare)
@@ -155,17 +138,14 @@ internal sealed class Comparer
                 return await RestartAsync(program, data, tls);
         }
 
-        if (!scenario.IsOnLeader)
+        if (scenario.Target is not { } role)
         {
-            var measured = await MeasureLoadAsync(scenario, name, options, servers);
-            LoadException.ThrowUnless(
-                name != Logging || scenario.Workload != "put" || await HasLinesAsync(data, measured.Requests),
-                "the access log lacks lines");
-            return measured;
+            return await MeasureLoadAsync(scenario, name, options, servers);
         }
 
         var leader = await LeaderEndpoint.FindAsync(options);
-        var result = await MeasureLoadAsync(scenario, name, options.With($"--endpoint={leader.Endpoint}"), servers);
+        var target = options.Endpoints.First(endpoint => (endpoint == leader.Endpoint) == (role == MemberRole.Leader));
+        var result = await MeasureLoadAsync(scenario, name, options.With($"--endpoint={target}"), servers);
         LoadException.ThrowUnless(leader == await LeaderEndpoint.FindAsync(options), "the leader changed");
         return result;
     }

@@ -14,8 +14,8 @@ internal sealed record Scenario(
     /// <summary>Whether the row uses mutual TLS even without <c>--tls</c>.</summary>
     public bool NeedsTls { get; init; }
 
-    /// <summary>Whether only the leader gets the load. Such a row has three members unless more are given.</summary>
-    public bool IsOnLeader { get; init; }
+    /// <summary>The only member that gets the load, if any. Such a row has at least three members.</summary>
+    public MemberRole? Target { get; init; }
 
     /// <summary>Whether the servers get <see cref="KubeadmFlags"/>.</summary>
     public bool HasKubeadmFlags { get; init; }

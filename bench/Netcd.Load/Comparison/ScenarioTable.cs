@@ -12,6 +12,10 @@ internal sealed class ScenarioTable(LoadOptions options)
     private static (string Workload, string[] Options) Fill(params string[] more) =>
         ("fill", ["--conns=1", "--clients=4", .. more]);
 
+    private static Scenario OnMember(string name, MemberRole role, string workload, string total) =>
+        new($"{name}, 1000 clients", [("put", ["--conns=1", "--clients=1", "--total=1"])], workload, total,
+            "--key=00000000") { Target = role };
+
     private Scenario[] Basic()
     {
         string[] oneClient = ["--conns=1", "--clients=1"];
@@ -21,10 +25,8 @@ internal sealed class ScenarioTable(LoadOptions options)
             new("put 256 B, 1 client", [], "put", [.. oneClient, Total(5_000)]) { Bare = EchoKind.OnePut },
             new("range 1 key linearizable, 1000 clients", [("put", [.. oneClient, "--total=1"])], "range",
                 Total(200_000), "--key=00000000") { Bare = EchoKind.ManyRanges },
-            new("range 1 key serializable, 1000 clients", [("put", [.. oneClient, "--total=1"])], "range",
-                Total(200_000), "--key=00000000", "--consistency=s") { Bare = EchoKind.ManyRanges },
             new("range 1 key linearizable, 1 client", [("put", [.. oneClient, "--total=1"])], "range",
-                [.. oneClient, Total(10_000), "--key=00000000"]) { Bare = EchoKind.OneRange },
+                [.. oneClient, Total(10_000), "--key=00000000"]),
             new("txn compare+put 256 B, 1000 clients", [], "txn-put", Total(100_000)) { Bare = EchoKind.ManyPuts },
             new("list 10k keys of 1 KB, 5 clients",
                 [Fill("--total=200", "--txn-ops=50", "--val-size=1024", "--prefix=l/", "--key-size=32")],
@@ -81,8 +83,9 @@ internal sealed class ScenarioTable(LoadOptions options)
                 [Fill($"--total={megabytes * 20}", "--txn-ops=25", "--val-size=1900", "--key-size=64",
                     $"--key-space-size={int.MaxValue}")],
                 "defragment"),
-            new("range on the leader, 1000 clients", [("put", ["--conns=1", "--clients=1", "--total=1"])], "range",
-                Total(200_000), "--key=00000000") { IsOnLeader = true },
+            OnMember("put on the leader", MemberRole.Leader, "put", Total(100_000)),
+            OnMember("range on the leader", MemberRole.Leader, "range", Total(200_000)),
+            OnMember("range on a follower", MemberRole.Follower, "range", Total(200_000)),
             new($"{Scaled(2_000)} idle TLS connections with a watch", [], "idle-watch", $"--conns={Scaled(2_000)}")
             {
                 NeedsTls = true,

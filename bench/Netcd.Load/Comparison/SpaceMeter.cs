@@ -52,7 +52,7 @@ internal sealed class SpaceMeter(LoadOptions options)
         await rounds;
         Print($"Puts since the last round: {TakeLatencies()}.");
         Array.ForEach(connections, static connection => connection.Dispose());
-        Print($"The longest put took {_longest:f0} ms; the goal is {PutMillisecondsMax} ms.");
+        Print($"The longest put took {_longest:f0} ms; the limit is {PutMillisecondsMax} ms.");
         return _longest <= PutMillisecondsMax;
     }
 
@@ -72,11 +72,6 @@ internal sealed class SpaceMeter(LoadOptions options)
         while (clock.Elapsed.TotalSeconds < options.Positive("seconds", 600))
         {
             await GrowAsync(control, "grown/", _growth);
-            if (options.Has("mixed"))
-            {
-                await GrowAsync(control, "kept/", _growth / 3);
-            }
-
             var (largest, growing, began) = (Files(), TakeLatencies(), clock.Elapsed);
             var deletion = new DeleteRangeRequest
             {

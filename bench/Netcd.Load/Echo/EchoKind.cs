@@ -6,8 +6,6 @@ internal sealed record EchoKind(params EchoStep[][] Calls)
 {
     public static EchoKind OnePut => Of(new(300, 75, EchoWork.Sync));
 
-    public static EchoKind OneRange => Of(new(45, 350));
-
     public static EchoKind ManyPuts => Of(new(3000, 750, EchoWork.Sync)) with { Connections = 100, Requests = 10 };
 
     public static EchoKind ManyRanges => Of(new(450, 3500)) with { Connections = 100, Requests = 10 };

@@ -9,8 +9,7 @@ namespace Netcd.Load.Workloads;
 
 /// <summary>
 /// Measures how long it takes until each of many watchers of one key has received each event. Options:
-/// <c>--streams</c>, <c>--watchers-per-stream</c>, <c>--puts</c>, <c>--put-rate</c>, <c>--val-size</c>,
-/// <c>--prevkv</c>.
+/// <c>--streams</c>, <c>--watchers-per-stream</c>, <c>--puts</c>, <c>--put-rate</c>, <c>--val-size</c>.
 /// </summary>
 internal sealed class WatchFanOut(LoadOptions options)
 {
@@ -76,10 +75,7 @@ internal sealed class WatchFanOut(LoadOptions options)
 
     private void OpenStream(LoadConnection connection)
     {
-        var create = new WatchCreateRequest
-        {
-            Key = ByteString.CopyFromUtf8(WatchedKey), PrevKv = options.Has("prevkv"),
-        };
+        var create = new WatchCreateRequest { Key = ByteString.CopyFromUtf8(WatchedKey) };
         var message = new WatchRequest { CreateRequest = create }.ToByteArray();
         var call = new WatchCall(this);
         connection.Start("/etcdserverpb.Watch/Watch", message, call, endStream: false);

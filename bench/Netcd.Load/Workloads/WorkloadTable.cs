@@ -46,11 +46,7 @@ internal static class WorkloadTable
 
     private static LoadRequests Range(LoadOptions options)
     {
-        var request = new RangeRequest
-        {
-            Key = ByteString.CopyFromUtf8(options.Text("key", "foo")),
-            Serializable = options.Text("consistency", "l") == "s",
-        }.ToByteArray();
+        var request = new RangeRequest { Key = ByteString.CopyFromUtf8(options.Text("key", "foo")) }.ToByteArray();
         return new LoadRequests(KvRange, _ => request);
     }
 
@@ -64,9 +60,6 @@ internal static class WorkloadTable
             Key = prefix,
             RangeEnd = ByteString.CopyFrom(end),
             Limit = options.Number("limit", 0),
-            CountOnly = options.Has("count-only"),
-            KeysOnly = options.Has("keys-only"),
-            Serializable = options.Text("consistency", "l") == "s",
         }.ToByteArray();
         return new LoadRequests(KvRange, _ => request);
     }

@@ -9,7 +9,7 @@ namespace Netcd.Conformance.Auth;
 /// <summary>
 /// Measures the logins per second of a user whose password was already found correct, with the default cost of bcrypt,
 /// compared with etcd in the same run. Also measures how other requests are affected while failing logins keep bcrypt
-/// busy. This is <c>bench/logins</c>. NETCD_LOGIN_SECONDS sets the duration.
+/// busy. This is <c>bench/run logins</c>. NETCD_LOGIN_SECONDS sets the duration.
 /// </summary>
 internal static class LoginRateProgram
 {

@@ -4,7 +4,7 @@ using Xunit.Sdk;
 
 namespace Netcd.Conformance.Recovery;
 
-/// <summary>Implements <c>bench/recovery</c>: runs each disturbance on each cluster, in turn.</summary>
+/// <summary>Implements <c>bench/run recovery</c>: runs each disturbance on each cluster, in turn.</summary>
 internal static class RecoveryProgram
 {
     private static readonly Dictionary<string, ServerKind[]> Clusters = new(StringComparer.Ordinal)

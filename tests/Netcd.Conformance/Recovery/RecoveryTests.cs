@@ -4,7 +4,7 @@ using Xunit.Abstractions;
 
 namespace Netcd.Conformance.Recovery;
 
-/// <summary>Runs the shortest disturbances of <c>bench/recovery</c>.</summary>
+/// <summary>Runs the shortest disturbances of <c>bench/run recovery</c>.</summary>
 public sealed class RecoveryTests(ITestOutputHelper output)
 {
     // One election is necessary. On a busy machine, votes may be split or a heartbeat may arrive too late.

@@ -8,7 +8,7 @@ namespace Netcd.Conformance.Upkeep;
 
 /// <summary>
 /// Many leases that expire at the same time are all revoked during writes, and faster than by etcd, which revokes a
-/// thousand per second. <c>bench/lease-flood</c> uses the full number.
+/// thousand per second. <c>bench/run lease-flood</c> uses the full number.
 /// </summary>
 public sealed class LeaseFloodTests
 {

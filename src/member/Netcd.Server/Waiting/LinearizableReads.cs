@@ -15,7 +15,7 @@ namespace Netcd.Server.Waiting;
 /// A round costs the three members of a cluster a hundred microseconds, however many reads it has. With many readers, a
 /// round should therefore include most of them. After a round, the next one waits until three quarters of the reads
 /// seen before are waiting again, but for no more than about a millisecond. With this, a thousand clients that read
-/// from a follower cost 0.6 s of CPU for 100k reads instead of 1.0 s, at 1.5 times the rate (bench/compare-cluster).
+/// from a follower cost 0.6 s of CPU for 100k reads instead of 1.0 s, at 1.5 times the rate (bench/run compare).
 /// </remarks>
 internal sealed class LinearizableReads(
     RequestIds ids,

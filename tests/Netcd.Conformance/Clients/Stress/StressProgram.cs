@@ -3,7 +3,7 @@ using Netcd.Conformance.Infrastructure;
 namespace Netcd.Conformance.Clients.Stress;
 
 /// <summary>
-/// The command of <c>bench/clients</c>: runs the same load with clusters of netcd and Go etcd in turn.
+/// The command of <c>bench/run clients</c>: runs the same load with clusters of netcd and Go etcd in turn.
 /// </summary>
 internal static class StressProgram
 {

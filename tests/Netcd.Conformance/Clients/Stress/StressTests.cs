@@ -3,7 +3,7 @@ using Netcd.TestKit;
 
 namespace Netcd.Conformance.Clients.Stress;
 
-/// <summary>A short version of <c>bench/clients</c>.</summary>
+/// <summary>A short version of <c>bench/run clients</c>.</summary>
 public sealed class StressTests
 {
     // Long enough for one disturbance of each kind.

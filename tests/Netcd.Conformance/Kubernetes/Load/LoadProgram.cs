@@ -2,7 +2,7 @@ using Netcd.Conformance.Infrastructure;
 
 namespace Netcd.Conformance.Kubernetes.Load;
 
-/// <summary>Implements <c>bench/kubernetes</c>: runs the same load on Go etcd and on netcd, in turn.</summary>
+/// <summary>Implements <c>bench/run kubernetes</c>: runs the same load on Go etcd and on netcd, in turn.</summary>
 internal static class LoadProgram
 {
     public static async Task<int> RunAsync(string[] arguments)
