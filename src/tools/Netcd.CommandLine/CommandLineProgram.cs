@@ -28,6 +28,9 @@ public sealed class CommandLineProgram
     /// <summary>Whether an error in the command line is printed a second time at the end.</summary>
     public bool RepeatsErrors { get; init; } = true;
 
+    /// <summary>Creates the help for netcd's own commands. It is called only when help is shown.</summary>
+    public Func<OwnHelp>? OwnHelp { get; init; }
+
     /// <summary>Runs the program that <paramref name="create"/> returns for the selected release of etcd.</summary>
     public static Task<int> RunToolAsync(
         IReadOnlyList<string> arguments, ProgramConsole console, Func<ToolsRelease, CommandLineProgram> create)
@@ -165,7 +168,8 @@ public sealed class CommandLineProgram
             _console.Write($"{command.Summary}\n\n");
         }
 
-        _console.Write(_style == HelpStyle.Etcd ? EtcdPage.Of(command, _version) : CobraPage.Of(command));
+        var own = OwnHelp?.Invoke();
+        _console.Write(_style == HelpStyle.Etcd ? EtcdPage.Of(command, _version, own) : CobraPage.Of(command, own));
         _console.Flush();
     }
 

@@ -33,6 +33,9 @@ internal static class EtcdctlProgram
             LaterAdditions.Show(root, release);
         }
 
-        return new CommandLineProgram(root, version, console) { RepeatsErrors = !release.HasNewMessages };
+        return new CommandLineProgram(root, version, console)
+        {
+            RepeatsErrors = !release.HasNewMessages, OwnHelp = CtlHelp.Create,
+        };
     }
 }

@@ -18,7 +18,7 @@ internal static class UtlProgram
         CommandLineProgram.RunToolAsync(arguments, console, release =>
         {
             var version = release.Version ?? new ProgramVersion(ServerVersion.Text, ServerVersion.Api);
-            return new CommandLineProgram(Tree(version, release), version, console, HelpStyle.Cobra);
+            return new(Tree(version, release), version, console, HelpStyle.Cobra) { OwnHelp = UtlHelp.Create };
         });
 
     private static Command Tree(ProgramVersion version, ToolsRelease release)

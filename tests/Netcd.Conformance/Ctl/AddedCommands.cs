@@ -15,7 +15,7 @@ internal static partial class AddedCommands
     public static IEnumerable<string> In(string list) =>
         Listed().Matches(list).Select(line => line.Groups["name"].Value).Distinct();
 
-    public static string RemoveFrom(string list) => Listed().Replace(OwnVersion().Replace(list, ""), "");
+    public static string RemoveFrom(string list) => Listed().Replace(OwnVersion().Replace(OwnSections().Replace(list, ""), ""), "");
 
     /// <summary>Removes the additions from the help pages of Go's commands, and the tabs that align them.</summary>
     public static string WithoutAddedFlags(string page) =>
@@ -32,6 +32,9 @@ internal static partial class AddedCommands
 
     [GeneratedRegex(@"^ +--(?:no-clobber|promote|wait-timeout|yes)\W.*\n|^\treplace\t.*\n|(?<=\t)\t+", RegexOptions.Multiline)]
     private static partial Regex AddedFlagOrTab();
+
+    [GeneratedRegex(@"^(?:NETCD|.+ \(netcd\)):\n(?:\t.*\n)+\n", RegexOptions.Multiline)]
+    private static partial Regex OwnSections();
 
     [GeneratedRegex(@"(?<=^API version: .*\n)netcd version: .*\n", RegexOptions.Multiline)]
     private static partial Regex OwnVersion();

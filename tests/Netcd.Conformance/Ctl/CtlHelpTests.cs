@@ -45,7 +45,7 @@ public sealed class CtlHelpTests
     public async Task Help_lists_the_additional_commands()
     {
         var page = (await CtlTool.Netcd.RunAsync(["--help"])).Success;
-        Assert.Equal(AddedCommands.Names, AddedCommands.In(page));
+        Assert.Equal(AddedCommands.Names, AddedCommands.In(page).Order(StringComparer.Ordinal));
     }
 
     [Theory]

@@ -9,9 +9,18 @@ public static class CobraPage
 {
     private const int NameColumnsMin = 11;
 
-    public static string Of(Command command)
+    /// <param name="command">The command.</param>
+    /// <param name="own">Adds descriptions, examples and groups of netcd's commands; null for none.</param>
+    public static string Of(Command command, OwnHelp? own = null)
     {
-        var page = new StringBuilder("Usage:");
+        own ??= OwnHelp.None;
+        var page = new StringBuilder();
+        if (own.IsOwn(command))
+        {
+            page.Append($"{command.Summary}.\n\n{command.Description}".TrimEnd()).Append("\n\n");
+        }
+
+        page.Append("Usage:");
         var hasCommands = command.Children.Any(child => child.IsAvailable);
         if (command.Run is not null)
         {
@@ -20,15 +29,29 @@ public static class CobraPage
 
         if (hasCommands)
         {
-            page.Append("\n  ").Append(command.Path).Append(" [command]\n\nAvailable Commands:");
-            var columns = Math.Max(NameColumnsMin, command.Children.Max(child => child.Name.Length));
-            foreach (var child in command.Children)
-            {
-                if (child.IsAvailable || child.Name == BuiltInCommands.HelpName)
-                {
-                    page.Append("\n  ").Append(child.Name.PadRight(columns)).Append(' ').Append(child.Summary);
-                }
-            }
+            page.Append("\n  ").Append(command.Path).Append(" [command]");
+            var listed = command.Children.Where(child => command.Parent is not null || !own.IsOwn(child)).ToList();
+            AppendCommands(
+                page,
+                "Available Commands",
+                listed.Max(child => child.Name.Length),
+                listed.Where(child => child.IsAvailable || child.Name == BuiltInCommands.HelpName)
+                    .Select(child => (child.Name, child.Summary)));
+        }
+
+        if (command.Parent is null && own.Note.Length > 0)
+        {
+            page.Append("\n\nnetcd:\n  ").Append(own.Note.ReplaceLineEndings("\n  "));
+        }
+
+        foreach (var group in own.GroupsOf(command))
+        {
+            AppendCommands(page, $"{group.Key} (netcd)", group.Max(one => one.Name.Length), group);
+        }
+
+        if (own.ExampleLines(command).Any())
+        {
+            page.Append("\n\nExamples:\n  ").AppendJoin("\n  ", own.ExampleLines(command));
         }
 
         AppendFlags(page, "Flags", command.LocalFlags());
@@ -49,6 +72,11 @@ public static class CobraPage
         var columns = lines.Max(line => line.Name.Length);
         return string.Concat(lines.Select(line => $"\n{line.Name.PadRight(columns)}   {line.Usage}".TrimEnd()));
     }
+
+    private static void AppendCommands(
+        StringBuilder page, string title, int columns, IEnumerable<(string Name, string Summary)> commands) =>
+        page.Append("\n\n").Append(title).Append(":\n  ").AppendJoin(
+            "\n  ", commands.Select(one => $"{one.Name.PadRight(Math.Max(NameColumnsMin, columns))} {one.Summary}"));
 
     private static void AppendFlags(StringBuilder page, string title, FlagSet flags)
     {

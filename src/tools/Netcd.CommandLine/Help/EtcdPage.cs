@@ -7,8 +7,9 @@ namespace Netcd.CommandLine.Help;
 /// <summary>Formats the help page of a command in the layout of etcd's tools (pkg/cobrautl/help.go).</summary>
 public static class EtcdPage
 {
-    public static string Of(Command command, ProgramVersion version)
+    public static string Of(Command command, ProgramVersion version, OwnHelp? own = null)
     {
+        own ??= OwnHelp.None;
         var page = new StringBuilder();
         var isRoot = command.Parent is null;
         Section(page, "NAME", $"{(isRoot ? command.Name : NameBelow(command, command.Root))} - {command.Summary}");
@@ -25,18 +26,19 @@ public static class EtcdPage
             page.Append('\n');
             Section(page, "API VERSION", version.ApiVersion);
             page.Append("\n\nCOMMANDS:\n");
-            AppendCommands(page, command, command);
+            AppendCommands(page, command, command, isRoot ? own : OwnHelp.None);
         }
 
-        if (command.Description.Length > 0)
+        AppendLines(page, "NETCD", isRoot && own.Note.Length > 0 ? own.Note.Split('\n') : []);
+        foreach (var group in own.GroupsOf(command))
         {
-            page.Append("\nDESCRIPTION:\n");
-            foreach (var line in command.Description.Trim('\n', '\t', ' ').Split('\n'))
-            {
-                page.Append('\t').Append(line).Append('\n');
-            }
+            string[] lines = [.. group.Select(static one => $"{one.Name}\t{one.Summary}")];
+            AppendLines(page, $"{group.Key.ToUpperInvariant()} (netcd)", lines);
         }
 
+        var description = command.Description.Trim('\n', '\t', ' ');
+        AppendLines(page, "DESCRIPTION", description.Length > 0 ? description.Split('\n') : []);
+        AppendLines(page, "EXAMPLES", [.. own.ExampleLines(command)]);
         AppendFlags(page, "OPTIONS", command.LocalFlags());
         AppendFlags(page, "GLOBAL OPTIONS", command.InheritedFlags());
         return TabWriter.Align(page.Append('\n').ToString());
@@ -45,22 +47,30 @@ public static class EtcdPage
     private static void Section(StringBuilder page, string title, string line) =>
         page.Append(title).Append(":\n\t").Append(line).Append('\n');
 
+    private static void AppendLines(StringBuilder page, string title, string[] lines)
+    {
+        if (lines.Length > 0)
+        {
+            Section(page.Append('\n'), title, string.Join("\n\t", lines));
+        }
+    }
+
     private static string NameBelow(Command command, Command start) =>
         command.Parent is null || command.Parent == start
             ? command.Name
             : $"{NameBelow(command.Parent, start)} {command.Name}";
 
-    private static void AppendCommands(StringBuilder page, Command command, Command start)
+    private static void AppendCommands(StringBuilder page, Command command, Command start, OwnHelp leftOut)
     {
         foreach (var child in command.Children)
         {
             // For a group, list its subcommands. If a command has subcommands, list the command itself as well.
-            if (child.Run is not null && !child.IsHidden)
+            if (child.Run is not null && !child.IsHidden && !leftOut.IsOwn(child))
             {
                 page.Append('\t').Append(NameBelow(child, start)).Append('\t').Append(child.Summary).Append('\n');
             }
 
-            AppendCommands(page, child, start);
+            AppendCommands(page, child, start, leftOut);
         }
     }
 

@@ -16,6 +16,7 @@ public static class StoredGet
     {
         var command = new Command("get [options] <key> [range_end]", "Gets the key or a range of keys from files")
         {
+            Description = "Works like etcdctl get, but on a snapshot, a backup or the files of a stopped member.",
             IsAddition = true,
             Complete = static (_, _) => [],
             Run = RunAsync,

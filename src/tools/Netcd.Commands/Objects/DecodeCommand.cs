@@ -12,11 +12,6 @@ internal static class DecodeCommand
 {
     private const string KeyFlag = "etcd-key";
 
-    private const string Description = """
-        Reads one value from standard input, as the API server stores it, and prints the object:
-        etcdctl get KEY --print-value-only | etcdctl k8s decode
-        """;
-
     // The envelope around protobuf ends with an empty content type. If a newline follows, etcdctl get has added it.
     private static ReadOnlySpan<byte> EndOfEnvelope => [0x22, 0, (byte)'\n'];
 
@@ -24,7 +19,7 @@ internal static class DecodeCommand
     {
         var command = new Command("decode", "Prints a stored value from standard input as YAML")
         {
-            Description = Description,
+            Description = "Reads one value from standard input, as the API server stores it, and prints the object.",
             Arguments = ArgumentRule.None,
             Run = Run,
         };

@@ -16,8 +16,8 @@ internal static class EncodeCommand
     private const string CborName = "cbor";
 
     private const string Description = """
-        Reads an object as YAML or JSON from standard input, and writes the bytes that the API server would store:
-        etcdctl k8s encode < pod.yaml | etcdctl put /registry/pods/default/web
+        Reads an object as YAML or JSON from standard input, and writes the bytes that the API server would store.
+        Pipe them into "etcdctl put KEY" to write the object.
         It does not check the object as the API server would, so prefer kubectl apply whenever it works.
         """;
 

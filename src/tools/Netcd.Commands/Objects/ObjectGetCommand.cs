@@ -22,6 +22,7 @@ internal static class ObjectGetCommand
     {
         var command = new Command("get KIND [NAME...]", "Shows Kubernetes objects as kubectl get does")
         {
+            Description = "Works without the API server. KIND is a name of kubectl, or several with commas.",
             Arguments = ArgumentRule.AtLeastOne,
             Run = invocation => KubernetesRun.RunAsync(
                 invocation, open, (registry, cancellation) => RunAsync(invocation, registry, time, cancellation)),

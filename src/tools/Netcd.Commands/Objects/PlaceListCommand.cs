@@ -12,6 +12,7 @@ internal static class PlaceListCommand
     {
         var command = new Command("ls [KIND [NAME...]]", "Lists the resources in the registry, or a resource's keys")
         {
+            Description = "With KIND, it lists the key, size and revision of each object of that kind.",
             Run = invocation => KubernetesRun.RunAsync(
                 invocation, open, (registry, cancellation) => invocation.Arguments.Count == 0
                     ? ListResourcesAsync(invocation, registry, cancellation)

@@ -12,6 +12,7 @@ internal static class TourCommand
     {
         var command = new Command("tour", "Shows a Kubernetes cluster on one screen")
         {
+            Description = "Sums up the cluster's objects. Start here if you do not know a store or a backup.",
             Arguments = ArgumentRule.None,
             Run = invocation => KubernetesRun.RunAsync(
                 invocation,

@@ -53,7 +53,7 @@ internal static class BackupRunCommand
         flags.String(Hashes, "10m", "Time between the hashes of the cluster that prove the backup; 0 asks for none");
         flags.String(
             Keep, "",
-            "How far back any moment stays restorable; 0 keeps everything. The place remembers it (at first: 7d)");
+            "How much history to keep; 0 keeps all. The backup stores this setting, and a new one keeps 7d");
         flags.List(Recipient, [], "Encrypt for this public key of age (age1...)");
         flags.List(RecipientsFile, [], "Encrypt for the public keys in this file, one a line");
         flags.String(Metrics, "", "Serve /metrics and /health at this URL, such as http://127.0.0.1:2382");

@@ -29,8 +29,8 @@ internal sealed class RecoverCommand(Invocation invocation, MemberSession sessio
     private const string Description = """
         For a cluster that has lost its quorum for good. It asks the survivors, compares their logs, and chooses the
         best. It then says how to make that member a cluster of one with "etcdutl recover", waits for it, and adds the
-        others back as learners, one at a time. It refuses while a quorum lives, if the members' data does not fit
-        together, and if a member cannot be reached, until you name it with --gone.
+        others back as learners, one at a time. It refuses if the cluster still has a quorum, if the members' data does
+        not fit together, and if a member cannot be reached, until you name it with --gone.
 
         A stopped member whose disk survives may have the best log. Name its data directory with --data-dir, if that is
         on this machine: then this command also does the work of etcdutl. Otherwise run "etcdutl recover --report"

@@ -44,6 +44,7 @@ internal static class CertsCommand
     {
         var command = new Command(use, summary)
         {
+            Description = "It changes only files in the folder of \"etcdutl init\", and prints what to do next.",
             Run = invocation => SetupWork.RunAsync(() =>
             {
                 if (use.EndsWith('>') && invocation.Arguments.Count != 1)
