@@ -9,6 +9,8 @@ export interface Member {
   role: "leader" | "follower" | "learner" | "no leader" | "no answer" | "not started";
   failure: string | null;
   version: string | null;
+  /** With its own version, such as "netcd 0.2.0". Only the member's metrics show it. */
+  program: string | null;
   lag: number | null;
   revision: number | null;
   size: number | null;

@@ -13,7 +13,13 @@ export interface View {
 export const pod = "/registry/pods/logging/fluentd-x7k2p";
 
 export const views: View[] = [
-  { name: "overview", path: "/", shows: ["1 of 1 answer", "etcd-1 leads"], fileShows: ["is a snapshot", "241", "269"] },
+  {
+    name: "overview",
+    path: "/",
+    shows: ["1 of 1 answer", "etcd-1 leads", "netcd 0."],
+    goShows: ["1 of 1 answer", "etcd-1 leads", "Go etcd 3."],
+    fileShows: ["is a snapshot", "241", "269"],
+  },
   { name: "keys", path: "/keys?prefix=/registry/", shows: ["clusterroles/ 71"] },
   { name: "keys-search", path: "/keys?text=fluentd", shows: [pod, "found"] },
   { name: "key-yaml", path: `/keys?key=${pod}`, shows: ["nodeName: logging.machine.vm", "revision 265"] },

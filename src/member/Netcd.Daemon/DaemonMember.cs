@@ -182,6 +182,8 @@ internal sealed class DaemonMember : IAsyncDisposable
         PeerPage.Add(page, _transport.Metrics);
         PeerPage.AddKnown(page, member);
         CertificateMetrics.Add(page, _expiry);
+        page.AddGauges(
+            "netcd_build_info", "Version of netcd.", () => [(MetricsPage.Labels(("version", ProductVersion.Own)), 1)]);
         _api = new ApiServer(
             member, HostSettings.Api(_options, tokens, provider) with { AccessLog = accessLog }, page,
             TimeProvider.System, loggers.CreateLogger("Netcd.Api.Etcd"), _calls, failure =>

@@ -86,7 +86,8 @@ public static class ClusterDoctor
         null when member.SharesUrls => $"not reached through {Phrases.List(member.Listed.ClientUrls)}",
         null => member.Seen is null ? "has not joined" : $"no answer at {member.Endpoint}",
         var status => $"{RoleOf(status)} at {member.Endpoint}, version {status.Version}, "
-            + $"{Phrases.Bytes(status.SizeBytes)}, entry {status.AppliedIndex}",
+            + $"{Phrases.Bytes(status.SizeBytes)}, entry {status.AppliedIndex}"
+            + (member.Program is { } program ? $", runs {program}" : ""),
     };
 
     private static string RoleOf(StatusSample status) => status switch

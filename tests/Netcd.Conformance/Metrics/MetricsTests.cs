@@ -17,6 +17,7 @@ public sealed class MetricsTests
 {
     // The only metrics that a member without TLS adds to etcd's.
     private const string LongestStep = "netcd_loop_longest_step_seconds";
+    private const string Build = "netcd_build_info";
     private const string LastIndex = "netcd_log_last_index";
     private const string LastTerm = "netcd_log_last_term";
 
@@ -61,11 +62,12 @@ public sealed class MetricsTests
         }
 
         Compare(LongestStep, "gauge", "loop,step", null, given, problems);
+        Compare(Build, "gauge", "version", null, given, problems);
         Compare(LastIndex, "gauge", "", null, given, problems);
         Compare(LastTerm, "gauge", "", null, given, problems);
         problems.AddRange(Watched.Where(name => !given.Families.ContainsKey(name)).Select(name => $"{name} is watched"));
         problems.AddRange(given.Families.Keys
-            .Where(name => name is not (LongestStep or LastIndex or LastTerm) && !KnownMetric.All.Any(known => known.Name == name))
+            .Where(name => name is not (LongestStep or Build or LastIndex or LastTerm) && !KnownMetric.All.Any(known => known.Name == name))
             .Select(name => $"{name} is not etcd's"));
         Assert.True(problems.Count == 0, string.Join('\n', problems.Distinct(StringComparer.Ordinal)));
     }

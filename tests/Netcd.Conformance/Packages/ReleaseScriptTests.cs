@@ -13,6 +13,7 @@ public sealed class ReleaseScriptTests
         unset "${!GIT_@}" "${!NETCD_@}"
         export GIT_CONFIG_GLOBAL=/dev/null NETCD_NATIVE=no PATH=$2:$PATH
         commit() { git -c user.name=test -c user.email=test@example.org commit -q --allow-empty -m change; }
+        release() { touch CHANGELOG.md; printf '## %s (today)\n%s\n' "$1" "$(cat CHANGELOG.md)" > CHANGELOG.md; git add CHANGELOG.md; commit; }
         cat > "$2/dotnet" << 'END'
         #!/bin/bash
         for program in artifacts/bin/etcd{,ctl,utl}; do
@@ -48,6 +49,12 @@ public sealed class ReleaseScriptTests
     [InlineData("commit; git tag v1.3.0-rc.1; commit",            @"1\.3\.0-rc\.1\.dev\.1\+g\w{12}")]
     [InlineData("commit; git tag v1.3.0-rc.1; git tag v1.3.0",    @"1\.3\.0")]
     [InlineData("git tag -d v1.2.3 >&2",                          @"0\.1\.1-dev\.1\+g\w{12}")]
+    [InlineData("release 1.3.0",                                  @"1\.3\.0")]
+    [InlineData("git tag -d v1.2.3 >&2; release 0.2.0",           @"0\.2\.0")]
+    [InlineData("release 1.3.0; release Unreleased; commit",      @"1\.3\.1-dev\.2\+g\w{12}")]
+    [InlineData("release 1.3.0; commit; git tag v1.3.0",          @"1\.3\.0")]
+    [InlineData("release 1.3.0; commit; git tag v1.4.0; commit",  @"1\.4\.1-dev\.1\+g\w{12}")]
+    [InlineData("release 0.1.0",                                  @"1\.2\.4-dev\.1\+g\w{12}")]
     [InlineData("rm -rf .git",                                    @"0\.0\.0-unknown")]
     [InlineData("rm -rf .git; export NETCD_VERSION=2.0.0",        @"2\.0\.0")]
     public async Task Publish_passes_the_version_from_git_tags_to_the_build(string change, string version) =>

@@ -1,5 +1,6 @@
 using Netcd.Conformance.Cluster;
 using Netcd.Conformance.Cluster.Load;
+using Netcd.Conformance.Doctor;
 using Netcd.Conformance.Infrastructure;
 using Netcd.TestKit;
 using Xunit.Abstractions;
@@ -29,6 +30,24 @@ public sealed class ReleaseSwapTests(ITestOutputHelper output)
     [ReleaseFact(ServerKind.NetcdD163c43, ServerKind.Go37)]
     public Task A_cluster_of_released_netcd_moves_to_etcd_3_7_through_this_one() =>
         SwapAsync(ServerKind.NetcdD163c43, (ServerKind.Netcd, "3.5.0"), (ServerKind.Go37, "3.7.0"));
+
+    [ReleaseFact(ServerKind.NetcdD163c43)]
+    public async Task Doctor_names_the_program_of_each_member_during_an_upgrade()
+    {
+        await using var cluster = await EtcdCluster.StartAsync(ClusterOptions.Of(ServerKind.Go, 3) with { Tls = true });
+        await cluster.Members[1].ReplaceAsync(ServerKind.NetcdD163c43);
+        await cluster.Members[2].ReplaceAsync(ServerKind.Netcd);
+        var own = (await ProcessRunner.RunAsync(Programs.Netcd, ["--version"])).Success.Split('\n')[1].Split(' ')[^1];
+        string[] programs = ["Go etcd 3.5.30", "netcd before 0.2.0", $"netcd {own}"];
+
+        // A busy machine can make doctor miss a member's metrics.
+        await Eventually.EqualAsync(string.Join('\n', programs), async () =>
+        {
+            var facts = (await DoctorRun.OfAsync(cluster)).Json["facts"]!.AsArray().Select(fact => (string)fact!).ToList();
+            return string.Join('\n', cluster.Members.Select(member =>
+                facts.Find(fact => fact.StartsWith($"{member.Name} ", StringComparison.Ordinal))?.Split(", runs ")[^1]));
+        });
+    }
 
     [ReleaseFact(ServerKind.Go36, ServerKind.Go37)]
     public async Task A_cluster_of_etcd_3_7_goes_back_to_3_6_and_3_5_through_netcd()

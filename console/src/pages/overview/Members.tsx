@@ -33,7 +33,7 @@ export function Members({ query }: { query: Query<Pulse> }) {
   );
 }
 
-function cells({ id, name, endpoint, role, failure, version, lag, size, inUse, quota, alarms }: Member) {
+function cells({ id, name, endpoint, role, failure, version, program, lag, size, inUse, quota, alarms }: Member) {
   return [
     <strong title={id}>{name || id}</strong>,
     <>
@@ -48,7 +48,7 @@ function cells({ id, name, endpoint, role, failure, version, lag, size, inUse, q
       ))}
     </>,
     <code>{endpoint}</code>,
-    version ?? "–",
+    program === null ? (version ?? "–") : <span title={`${program}, reports ${version ?? ""}`}>{program.split("+")[0]}</span>,
     lag === null ? "–" : count(lag),
     size === null ? "–" : bytes(size),
     inUse === null ? "–" : bytes(inUse),

@@ -45,6 +45,9 @@ internal sealed class MemberView(
     /// <summary>A page from the metrics port of a member that gave no status.</summary>
     public MetricsSample? NearbyPage => seen?.NearbyMetrics is { } page && page.MemberId() == Id ? page : null;
 
+    /// <summary>Null without the member's metrics: in its status, netcd gives a version of etcd.</summary>
+    public string? Program => seen?.Metrics.LastOrDefault(page => page.MemberId() == Id)?.Program();
+
     public string Endpoint => seen?.Endpoint ?? "";
 
     public bool HasQuorum => Status is { HasLeader: true } && seen?.QuorumReads?.Works() == true;

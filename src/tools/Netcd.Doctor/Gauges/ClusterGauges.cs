@@ -34,6 +34,7 @@ public sealed record ClusterGauges(IReadOnlyList<MemberGauge> Members)
             .. cluster.Members.Select(one => new MemberGauge(one.Id, one.Listed.Name, one.Endpoint, one.Status)
             {
                 Failure = one.Status is null ? one.Seen?.Failure : null,
+                Program = one.Status is null ? null : one.Program,
                 Lag = applied - (one.Status?.AppliedIndex ?? applied),
                 QuotaBytes = cluster.Answering.FirstOrDefault(other => other.Id == one.Id)?.QuotaBytes ?? 0,
             }),

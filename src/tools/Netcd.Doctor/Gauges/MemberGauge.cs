@@ -12,6 +12,9 @@ public sealed record MemberGauge(string Id, string Name, string Endpoint, Status
     /// <summary>Why there was no answer; null if there was one.</summary>
     public ProbeFailure? Failure { get; init; }
 
+    /// <summary>Its program with the version; null if its metrics could not be read.</summary>
+    public string? Program { get; init; }
+
     /// <summary>The entries that it has applied fewer than the most advanced member.</summary>
     public long Lag { get; init; }
 

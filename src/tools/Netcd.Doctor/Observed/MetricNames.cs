@@ -5,6 +5,8 @@ public static class MetricNames
 {
     public const string ServerId = "etcd_server_id";
     public const string Version = "etcd_server_version";
+    public const string Runtime = "etcd_server_go_version";
+    public const string Build = "netcd_build_info";
     public const string HasLeader = "etcd_server_has_leader";
     public const string IsLeader = "etcd_server_is_leader";
     public const string IsLearner = "etcd_server_is_learner";
@@ -44,7 +46,7 @@ public static class MetricNames
         ServerId, Version, HasLeader, IsLeader, IsLearner, Committed, Applied, LeaderChanges, Quota, Size, InUse,
         Keys, Revision, CompactRevision, LastCompaction, SlowWatchers, Watchers, Syncs, Commits, Defragmenting,
         RoundTrips, PeerBytes, ProcessStart, OpenFiles, OpenFilesMax, CertificateExpiry, CertificateStart, AuthRevision,
-        ActivePeers, LoopSteps, Puts, Deletes, Ranges, LastIndex, LastTerm,
+        ActivePeers, LoopSteps, Puts, Deletes, Ranges, LastIndex, LastTerm, Runtime, Build,
     ];
 
     /// <summary>The names of a histogram's series begin with the metric's name.</summary>

@@ -64,6 +64,16 @@ public sealed record MetricsSample(double At, IReadOnlyDictionary<string, double
     /// <summary>Returns the ID of the member that has sent the page; empty if it is not a member's.</summary>
     public string MemberId() => Info(MetricNames.ServerId, "server_id");
 
+    /// <summary>Returns the program that has sent the page, with its version; null if that is unknown.</summary>
+    public string? Program() =>
+        (Info(MetricNames.Build, "version"), Info(MetricNames.Runtime, "server_go_version")) switch
+        {
+            ({ Length: > 0 } version, _) => $"netcd {version}",
+            (_, var runtime) when runtime.StartsWith("dotnet", StringComparison.Ordinal) => "netcd before 0.2.0",
+            (_, { Length: > 0 }) => $"Go etcd {Info(MetricNames.Version, "server_version")}",
+            _ => null,
+        };
+
     /// <summary>Returns the IDs of the members to which this one is connected.</summary>
     public IEnumerable<string> ActivePeers() =>
         Series(MetricNames.ActivePeers).Where(static one => one.Value > 0).Select(one => Label(one.Key, "Remote"));

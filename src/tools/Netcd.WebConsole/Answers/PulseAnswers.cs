@@ -71,6 +71,7 @@ internal sealed class PulseAnswers : IAsyncDisposable
         },
         ["failure"] = member.Failure?.Text,
         ["version"] = member.Status?.Version,
+        ["program"] = member.Program,
         ["lag"] = member.Status is null ? null : member.Lag,
         ["revision"] = member.Status?.Revision,
         ["size"] = member.Status?.SizeBytes,

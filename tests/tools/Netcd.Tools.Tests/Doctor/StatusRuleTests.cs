@@ -117,6 +117,20 @@ public sealed class StatusRuleTests
         Assert.Equal(isBehind ? ["behind"] : [], cluster.Judge().Findings.Select(finding => finding.Rule));
     }
 
+    [Theory]
+    [InlineData("0.2.1-dev.5+g0a", "dotnet10.0.1", ", runs netcd 0.2.1-dev.5+g0a")]
+    [InlineData(null,              "dotnet10.0.1", ", runs netcd before 0.2.0")]
+    [InlineData(null,              "go1.25.1",     ", runs Go etcd 3.5.30")]
+    [InlineData(null,              null,           "")]
+    public void A_member_is_shown_with_the_program_that_its_metrics_name(string? build, string? runtime, string end)
+    {
+        var cluster = ObservedCluster.Saved();
+        cluster.SetMetric(2, $"netcd_build_info{{version=\"{build}\"}}", build is null ? 0 : 1);
+        cluster.SetMetric(2, $"etcd_server_go_version{{server_go_version=\"{runtime}\"}}", runtime is null ? 0 : 1);
+
+        Assert.Equal(["", end, ""], cluster.Judge().Facts.Take(3).Select(fact => fact.Split("entry 19")[1]));
+    }
+
     [Fact]
     public void Versions_and_an_even_number_of_voters_are_warnings()
     {
