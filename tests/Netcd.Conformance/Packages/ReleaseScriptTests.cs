@@ -54,6 +54,8 @@ public sealed class ReleaseScriptTests
     [InlineData("release 1.3.0; release Unreleased; commit",      @"1\.3\.1-dev\.2\+g\w{12}")]
     [InlineData("release 1.3.0; commit; git tag v1.3.0",          @"1\.3\.0")]
     [InlineData("release 1.3.0; commit; git tag v1.4.0; commit",  @"1\.4\.1-dev\.1\+g\w{12}")]
+    [InlineData("release 1.3.0; sed -i s/today/now/ CHANGELOG.md; git add -u; commit", @"1\.3\.1-dev\.1\+g\w{12}")]
+    [InlineData("release 1.3.0; commit; git clone -q --depth=1 file://$PWD ../part; cd ../part", @"0\.1\.1-dev\.1\+g\w{12}")]
     [InlineData("release 0.1.0",                                  @"1\.2\.4-dev\.1\+g\w{12}")]
     [InlineData("rm -rf .git",                                    @"0\.0\.0-unknown")]
     [InlineData("rm -rf .git; export NETCD_VERSION=2.0.0",        @"2\.0\.0")]
