@@ -36,7 +36,7 @@ internal static class CtlHelp
                 ("backup verify", "Prove that a backup restores", "etcdctl backup verify --from=backups --restore"),
                 ("undelete", "See which deleted keys can come back; --yes writes them",
                     "etcdctl undelete --prefix /app/"),
-                ("undelete", "Take them from a backup, if the cluster has compacted its history",
+                ("undelete", "See which can come back from a backup, if the cluster has compacted its history",
                     "etcdctl undelete --prefix /app/ --from=backups"),
             ]),
             shared.Keys(("edit", "Change a value in $EDITOR", "etcdctl edit /app/config")),

@@ -47,7 +47,7 @@ public sealed class CertificateStepsTests
 
         await RunAsync($"{Functions}\n{Assert.Single(StepsOf("Make kubeadm's files"))}");
         Assert.Equal("OK", await RunAsync("copy old; copy 1; copy 2; copy client; start 1; start 2; put 1 healthcheck"));
-        foreach (var step in StepsOf("Replace their CA").Append(Assert.Single(StepsOf("Renew them"))))
+        foreach (var step in StepsOf("Replace your own CA").Append(Assert.Single(StepsOf("Renew your own certificates"))))
         {
             var output = await RunAsync($"{{ {step}\n}} > /dev/null && roll_out");
             Assert.True(output == "OK OK OK OK OK OK", $"after {step}: {output}");

@@ -16,7 +16,7 @@ public static class DiskPolicy
     /// <summary>A long new file goes to the disk in pieces of this size.</summary>
     public const int StreamPieceBytes = 1 << 20;
 
-    /// <summary>How much of it may be on its way, so that its writer goes on during somebody else's sync.</summary>
+    /// <summary>This much of such a file may be in flight, so that its writer goes on during another sync.</summary>
     public const int StreamAheadBytes = 6 * StreamPieceBytes;
 
     /// <summary>
@@ -45,6 +45,9 @@ public static class DiskPolicy
     /// a sixth shorter, but the p99 of puts is a quarter to a half longer.
     /// </summary>
     public static int DefragmentPieceBytes => Knob.Of(4 << 20, least: 64);
+
+    /// <summary>The scan that checks a checkpoint reads this much between two pauses.</summary>
+    public static int DeferredScanStepBytes => Knob.Of(1 << 20, least: 1);
 
     /// <summary>
     /// A compaction changes thousands of pages all over the file. After this many writes, a backend commit waits until

@@ -8,7 +8,7 @@ using Netcd.Store.Mvcc;
 
 namespace Netcd.Server.Defragmenting;
 
-/// <summary>Defragments the database when a client asks, and by the rule if there is one. Thread safe.</summary>
+/// <summary>Defragments the database when a client asks, and by the rule of --auto-defrag. Thread safe.</summary>
 public sealed class MemberDefragmenter
 {
     private readonly MemberCore _core;

@@ -5,8 +5,9 @@ using Netcd.Store.Mvcc;
 namespace Netcd.Store.Checkpoints;
 
 /// <summary>
-/// Writes a checkpoint whenever the last one has become too old to shorten a start. It waits until one
-/// <see cref="IsDue"/>, then <see cref="IsWriting"/>, and then takes a <see cref="Rest"/>.
+/// Writes a checkpoint if a large database has none, after a compaction, or when so many records have followed the last
+/// one that a start would be slow. It waits until one <see cref="IsDue"/>, then <see cref="IsWriting"/>, and then takes
+/// a <see cref="Rest"/>.
 /// </summary>
 internal sealed class CheckpointSchedule(MvccStore store, CheckpointOptions options, TimeProvider time, Action onBegin)
     : IDisposable
@@ -29,7 +30,8 @@ internal sealed class CheckpointSchedule(MvccStore store, CheckpointOptions opti
             return false;
         }
 
-        // One written after a compaction stays ahead of the next: Kubernetes compacts up to the last one's time.
+        // A compaction past a checkpoint's revision makes it useless. Kubernetes compacts up to the revision at the
+        // time of its last compaction, so a checkpoint from after that time survives the next one.
         return state.Checkpoint is not { } last
             || (state.CompactRevision != last.CompactRevision && state.CurrentRevision > last.Revision)
             || state.Backend.RecordCost - last.RecordCost

@@ -1,6 +1,6 @@
 using Netcd.Base;
-using Netcd.Base.TestBuilds;
 using Netcd.Bbolt.Walking;
+using Netcd.Disk.Background;
 using Netcd.Store.Indexing;
 using Netcd.Store.Leases;
 using Netcd.Store.Mvcc;
@@ -37,8 +37,8 @@ internal sealed class DeferredScan : IEntryVisitor, IDisposable
         {
             Bucket = Buckets.NameOf(BucketId.Key).ToArray(),
             Visitor = this,
-            ReadAheadBytes = DeferredScanStepBytes,
-            ExtraBytesMax = 4L * DeferredScanStepBytes,
+            ReadAheadBytes = DiskPolicy.DeferredScanStepBytes,
+            ExtraBytesMax = 4L * DiskPolicy.DeferredScanStepBytes,
         });
     }
 
@@ -49,8 +49,6 @@ internal sealed class DeferredScan : IEntryVisitor, IDisposable
 
     /// <summary>False after a later compaction, because the index no longer knows the keys of this state.</summary>
     public bool ComparesKeys => _state.CompactRevision <= _revision;
-
-    private static int DeferredScanStepBytes => Knob.Of(1 << 20, least: 1);
 
     /// <summary>Whether the pages that it keeps stop a compaction, or make the file grow to a near quota.</summary>
     public bool IsInTheWay(bool isDeleting) =>
@@ -70,7 +68,7 @@ internal sealed class DeferredScan : IEntryVisitor, IDisposable
             _liveKeys = _state.Index.Count([], [0], _revision);
         }
 
-        if (_walk.Continue(DeferredScanStepBytes))
+        if (_walk.Continue(DiskPolicy.DeferredScanStepBytes))
         {
             return true;
         }
