@@ -48,7 +48,9 @@ function cells({ id, name, endpoint, role, failure, version, program, lag, size,
       ))}
     </>,
     <code>{endpoint}</code>,
-    program === null ? (version ?? "–") : <span title={`${program}, reports ${version ?? ""}`}>{program.split("+")[0]}</span>,
+    <span title={program === null ? undefined : `${program}, reports ${version ?? ""}`}>
+      {program?.split("+")[0] ?? version ?? "–"}
+    </span>,
     lag === null ? "–" : count(lag),
     size === null ? "–" : bytes(size),
     inUse === null ? "–" : bytes(inUse),
