@@ -88,7 +88,7 @@ internal sealed class SmallDisk : IAsyncDisposable
     /// <summary>Uses all free space but the given amount. Never writes more than the size of the disk.</summary>
     public void Fill(long leftBytes = 0)
     {
-        using var filler = System.IO.File.OpenHandle(Filler, FileMode.CreateNew, FileAccess.Write);
+        using var filler = System.IO.File.OpenHandle(Filler, FileMode.CreateNew, FileAccess.Write, FileShare.ReadWrite);
 
         // A disk that refuses a large write may still accept small ones.
         foreach (var zeros in new[] { new byte[Megabyte], new byte[BlockBytes] })
@@ -113,7 +113,17 @@ internal sealed class SmallDisk : IAsyncDisposable
     }
 
     /// <summary>Returns the space that <see cref="Fill"/> took.</summary>
-    public void Free() => System.IO.File.Delete(Filler);
+    public void Free()
+    {
+        // A deleted file keeps its space while it is open anywhere. A child that another test started during the fill
+        // has it open until that child's exec.
+        using (var filler = System.IO.File.OpenHandle(Filler, FileMode.Open, FileAccess.Write, FileShare.ReadWrite))
+        {
+            RandomAccess.SetLength(filler, 0);
+        }
+
+        System.IO.File.Delete(Filler);
+    }
 
     public async ValueTask DisposeAsync()
     {

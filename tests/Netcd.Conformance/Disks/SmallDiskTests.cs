@@ -29,6 +29,16 @@ public sealed class SmallDiskTests : IAsyncLifetime, IDisposable
         await File.WriteAllBytesAsync(disk.File("file"), new byte[8192]);
     }
 
+    [Fact]
+    public async Task Freeing_returns_the_space_while_the_filler_is_still_open()
+    {
+        await using var disk = await MountAsync("tmpfs");
+        disk.Fill();
+        using var open = File.OpenHandle(disk.File("filler"), share: FileShare.ReadWrite);
+        disk.Free();
+        Assert.Equal(SizeBytes, disk.FreeBytes);
+    }
+
     [Theory]
     [InlineData("tmpfs")]
     [InlineData("ext4")]
