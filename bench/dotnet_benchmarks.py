@@ -48,6 +48,9 @@ SCALE = Option("--scale", 100, "percentage of the usual sizes")
 MEMBERS = Option("--members", 1, "size of the cluster")
 PUT_RATE = Option("--put-rate", 1000, "timed puts a second")
 COMPACT_SECONDS = Option("--compact-seconds", 5, "time between the compactions of the imitated API server")
+LIST_SECONDS = Option("--list-seconds", 300, "time between its lists of all pods and nodes")
+SYNC_MS = Option("--sync-ms", None, "milliseconds to add to each sync of each member")
+ROUND_TRIP_MS = Option("--round-trip-ms", None, "milliseconds to add to each round trip between members")
 LOGS = Option("--logs", None, "folder in which the logs are kept", os.path.abspath)
 
 ALL = [
@@ -59,19 +62,27 @@ have at least three members. The row "Kubernetes" imitates an API server.""", [
         Option("--bare", False, "add a server that only moves the same bytes, as a lower bound for one member"),
         Option("--megabytes", None, "size of the database to defragment (default: 100, scaled)"),
         Option("--nodes", None, "nodes of the imitated API server (default: 1000, scaled)"),
-        Option("--pods", 2, "pods on each node"), COMPACT_SECONDS,
+        Option("--pods", 2, "pods on each node"), COMPACT_SECONDS, LIST_SECONDS, SYNC_MS, ROUND_TRIP_MS,
         Option("--seconds", 10, "duration of the imitation; from 20 on, it prints the memory over time"),
     ], load("compare")),
     Benchmark("capacity", "the most Kubernetes nodes that each program carries", "Go etcd", """\
 An imitated API server tries one size after another. By default, the search takes under 15 minutes.""", [
         Option("--only", None, "only these programs: 'etcd|before|netcd|bare'", str), MEMBERS, GO, BEFORE,
         Option("--nodes", None, "try only this size"), Option("--pods", 30, "pods on each node"), COMPACT_SECONDS,
-        Option("--seconds", None, "duration of each trial (default: 20)"),
+        Option("--seconds", None, "duration of each trial (default: 20)"), LIST_SECONDS, SYNC_MS, ROUND_TRIP_MS,
+        Option("--leases-only", False, "send only the updates of Lease objects, one for each node in 10 seconds"),
     ], load("capacity")),
+    Benchmark("slow-disks", "puts and reads on three members with slow disks", "Go etcd, Linux 5.19", """\
+First all disks are slow, and then only the leader's. Five puts arrive during a sync, at random times. By default, a
+round trip between members takes a fifth of a sync in the first scene.""", [
+        SYNC_MS._replace(default=10), ROUND_TRIP_MS, GO, NO_GO, BEFORE,
+        Option("--seconds", 4, "duration of each scene; after 5 seconds, a slow leader of netcd may hand over"),
+    ], load("slow-disks")),
     Benchmark("kubernetes", "the CPU time under a real control plane", "Go etcd, root, tools/get-kubernetes", """\
 It creates, updates, reads and lists config maps and pods while 50 clients watch, and renews the leases of nodes. For
 each step, it prints the latency, the API server's calls to etcd, and the CPU time of both processes.""", [
         Option("--objects", 2000, "number of config maps, and of pods"), LOGS,
+        Option("--list-minutes", None, "then list all pods every 3 s for so long, and count the reads from netcd"),
     ], conformance("kubernetes-load", OWN_NETWORK)),
     Benchmark("failover", "the time without writes after kill -9 of the leader", "Go etcd", """\
 A client writes to three members every 5 ms.""", [

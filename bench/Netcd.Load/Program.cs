@@ -3,6 +3,7 @@ using System.Runtime.InteropServices;
 using Netcd.Load;
 using Netcd.Load.Capacity;
 using Netcd.Load.Comparison;
+using Netcd.Load.Delays;
 using Netcd.Load.Echo;
 using Netcd.Load.Neighbours;
 using Netcd.Load.Workloads;
@@ -74,6 +75,9 @@ try
             return await new AccessLogMeter(options).RunAsync() ? 0 : 1;
         case "failover":
             await new FailoverMeter(options).RunAsync();
+            return 0;
+        case "slow-disks":
+            await new SlowDiskMeter(options).RunAsync();
             return 0;
         case "neighbours":
             return new NeighbourMeter(options).Run() ? 0 : 1;

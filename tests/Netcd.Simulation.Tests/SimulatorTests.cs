@@ -23,6 +23,10 @@ public sealed class SimulatorTests
         Assert.Matches(@"\b\d{2,} recoveries beyond the commit index\n", run.Text);
         Assert.All(["recoveries undone", "recovered starts refused", "false claims of a removal", "second foundings refused"], name => Assert.Matches($@"\b\d{{2,}} {name}\n", run.Text));
 
+        Assert.All(
+            ["hand-overs because of the disk", "steps with commits that the leader's disk lacks", "steps at the limit of unwritten entries"],
+            name => Assert.Matches($@"\b\d{{2,}} {name}\n", run.Text));
+
         // Such a seed skips the last checks, so it must stay rare.
         Assert.DoesNotMatch(@"\d\d +clusters that wait for a removed voter", run.Text);
     }
@@ -85,7 +89,7 @@ public sealed class SimulatorTests
         [
             Plant.AnswerBeforeSync, Plant.OldReadIndexAnswersNewRead, Plant.NegativeLeaseNotRestored, Plant.ProgressOvertakesEvents,
             Plant.FilterSwallowsProposals, Plant.SnapshotBeforeCommit, Plant.OpenWatchChecksOneKey, Plant.WaitingCallEndsTheMember,
-            Plant.StaleCheckpointUsed,
+            Plant.StaleCheckpointUsed, Plant.AcknowledgementBeforeSync, Plant.LeaderCountsUnsyncedEntry,
         ];
 
         var search = (await SimulatorOutput.RunPlantedAsync($"--find-plants={string.Join(',', plants)} --seeds=1..1000")).With(0);

@@ -19,7 +19,7 @@ from terminal import Command
 # From linux/socket.h, linux/if_packet.h and linux/if_ether.h.
 SOL_PACKET, PACKET_VNET_HDR, ETH_P_ALL = 263, 15, 3
 
-SYNCING_THREADS = ("raft", "apply", "store", "housekeeping")
+SYNCING_THREADS = ("raft", "log writer", "apply", "store", "housekeeping")
 
 
 def all_of(*patterns):

@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using Netcd.Load.Comparison;
+using Netcd.Load.Delays;
 using Netcd.Load.Kubernetes;
 using Netcd.Load.Polling;
 
@@ -17,14 +18,17 @@ internal sealed class CapacityMeter(LoadOptions options)
     private const long MemberBytesMax = 16L << 30;
 
     private readonly int _members = options.Positive("members", 1);
-    private readonly int _pods = options.Positive("pods", 30);
+    private readonly int _pods = options.Has("leases-only") ? 0 : options.Positive("pods", 30);
     private readonly Dictionary<string, CapacitySearch> _searches = [];
     private readonly Stopwatch _clock = new();
 
     /// <summary>Returns false if a program carries no size.</summary>
     public async Task<bool> RunAsync()
     {
-        string[] all = [Go, .. options.Has("before") ? ["before"] : (string[])[], Ours, Bare];
+        // The bare server has no delays, and cannot spread a load over members.
+        var hasBare = ClusterDelays.Of(options) == ClusterDelays.None && !options.Has("leases-only");
+        string[] all = [Go, .. options.Has("before") ? ["before"] : (string[])[], Ours];
+        all = hasBare ? [.. all, Bare] : all;
         var names = options.Only is [] ? all : all.Intersect(options.Only).ToArray();
         LoadException.ThrowUnless(!options.Only.Except(all).Any(), $"--only takes {string.Join(", ", all)}");
         var root = Directory.CreateTempSubdirectory("netcd-capacity-").FullName;
@@ -32,7 +36,7 @@ internal sealed class CapacityMeter(LoadOptions options)
         var tls = new BenchCertificates(Path.Combine(root, "pki"));
         await Console.Out.WriteLineAsync(
             $"{_members} member(s), {_pods} pods on each node, {Environment.ProcessorCount} processors. "
-            + $"etcd is {options.Required("go")}\n\n{CapacityTrial.Head}");
+            + $"{ClusterDelays.Of(options)}. etcd is {options.Required("go")}\n\n{CapacityTrial.Head}");
         _clock.Start();
         foreach (var name in names)
         {
@@ -55,7 +59,7 @@ internal sealed class CapacityMeter(LoadOptions options)
     private int LargestSize(string root)
     {
         var room = Math.Min(new DriveInfo(root).AvailableFreeSpace / 2, GC.GetGCMemoryInfo().TotalAvailableMemoryBytes);
-        return (int)(Math.Min(room / _members, MemberBytesMax) / (DiskBytesOfPod * (_pods + 2)));
+        return (int)(Math.Min(room / _members, MemberBytesMax) / (DiskBytesOfPod * (_pods == 0 ? 1 : _pods + 2)));
     }
 
     private async Task SearchAsync(string name, string data, BenchCertificates tls, int largest)
@@ -63,7 +67,7 @@ internal sealed class CapacityMeter(LoadOptions options)
         // Each program begins near its likely result. No trial begins after its deadline, so that all take 15 minutes.
         var (first, growth, minutes) = name switch
         {
-            Go => (3200 / _members, 1.25, 5.5),
+            Go => ((_pods == 0 ? 60_000 : 6000) / _members, 1.25, 5.5),
             Bare => (Math.Max(1000, Carried(Ours) * 6 / 5), 1.2, 13),
             _ => (Math.Max(1000, Carried(Go) * 5), 1.2, 11.5),
         };
@@ -84,7 +88,7 @@ internal sealed class CapacityMeter(LoadOptions options)
         using var servers = program is null
             ? await ServersUnderLoad.StartBareAsync(data, tls)
             : await ServersUnderLoad.StartAsync(
-                program, data, tls, _members, await KubeadmFlags.OfAsync(program, _members));
+                program, data, tls, _members, ClusterDelays.Of(options), await KubeadmFlags.OfAsync(program, _members));
         var load = options.With(
             [$"--endpoint={servers.Endpoints}", $"--nodes={nodes}", $"--pods={_pods}", .. tls.ClientOptions]);
         try

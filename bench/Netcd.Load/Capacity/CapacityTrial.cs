@@ -28,7 +28,7 @@ internal sealed class CapacityTrial(
     private const int BacklogSeconds = 3;
 
     private readonly int _seconds = options.Positive("seconds", 20);
-    private readonly double _callsPerSecond = ImitatedCluster.CallsOfNode * options.Positive("nodes", 1);
+    private readonly double _callsPerSecond = cluster.CallsOfNode * options.Positive("nodes", 1);
     private readonly TimeSpan _listLimit =
         TimeSpan.FromSeconds(CompactionsOfListMax * options.Positive("compact-seconds", 5));
 

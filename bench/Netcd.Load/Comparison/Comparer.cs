@@ -1,3 +1,4 @@
+using Netcd.Load.Delays;
 using Netcd.Load.Echo;
 using Netcd.Load.Workloads;
 
@@ -68,7 +69,7 @@ internal sealed class Comparer
     private List<Scenario> SelectScenarios()
     {
         var all = new ScenarioTable(_options).All()
-            .Where(scenario => _members == 1 || scenario.Workload is "put" or "range").ToList();
+            .Where(scenario => _members == 1 || scenario.Workload is "put" or "range" or "kubernetes").ToList();
         var only = _options.Only;
         if (Array.Find(only, text => !all.Exists(scenario => Matches(scenario, text))) is { } unknown)
         {
@@ -122,7 +123,8 @@ internal sealed class Comparer
     {
         var tls = TlsOf(scenario);
         var flags = scenario.HasKubeadmFlags ? await KubeadmFlags.OfAsync(program, Members(scenario)) : [];
-        using var servers = await ServersUnderLoad.StartAsync(program, data, tls, Members(scenario), flags);
+        using var servers = await ServersUnderLoad.StartAsync(
+            program, data, tls, Members(scenario), ClusterDelays.Of(_options), flags);
         var options = _options.With([$"--endpoint={servers.Endpoints}", .. tls?.ClientOptions ?? []]);
         foreach (var (workload, more) in scenario.Prepare)
         {

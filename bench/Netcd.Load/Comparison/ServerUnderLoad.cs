@@ -60,20 +60,21 @@ internal sealed class ServerUnderLoad : IDisposable
     public bool HoldsReplacedFile => Directory.GetFiles($"/proc/{_process.Id}/fd").Any(
         static path => new FileInfo(path).LinkTarget?.EndsWith("/db (deleted)", StringComparison.Ordinal) == true);
 
-    /// <summary>Starts a member without waiting.</summary>
+    /// <summary>Starts a member without waiting. The command ends with the program.</summary>
     public static ServerUnderLoad Launch(
-        string program, string name, string dataDirectory, string peer, string cluster, BenchCertificates? tls,
-        string[] flags)
+        string[] command, string name, string dataDirectory, (string Listened, string Shown) peer, string cluster,
+        BenchCertificates? tls, string[] flags)
     {
         var client = NewUrl(tls);
         string[] arguments =
         [
-            $"--name={name}", $"--data-dir={dataDirectory}", $"--listen-client-urls={client}",
-            $"--advertise-client-urls={client}", $"--listen-peer-urls={peer}", $"--initial-advertise-peer-urls={peer}",
+            .. command[1..], $"--name={name}", $"--data-dir={dataDirectory}", $"--listen-client-urls={client}",
+            $"--advertise-client-urls={client}", $"--listen-peer-urls={peer.Listened}",
+            $"--initial-advertise-peer-urls={peer.Shown}",
             $"--initial-cluster={cluster}", "--snapshot-count=10000", "--quota-backend-bytes=8589934592",
             .. tls?.ServerFlags ?? [], .. flags,
         ];
-        return new ServerUnderLoad(program, arguments, client);
+        return new ServerUnderLoad(command[0], arguments, client);
     }
 
     /// <summary>Starts a gRPC proxy in front of a member, without waiting. It has no ready line.</summary>

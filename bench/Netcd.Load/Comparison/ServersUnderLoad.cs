@@ -1,9 +1,12 @@
+using Netcd.Load.Delays;
+
 namespace Netcd.Load.Comparison;
 
 /// <summary>The members of a cluster, one or several, which are measured together.</summary>
 internal sealed class ServersUnderLoad : IDisposable
 {
     private readonly List<ServerUnderLoad> _servers;
+    private readonly List<DelayedLink> _links = [];
 
     private ServersUnderLoad(List<ServerUnderLoad> servers) => _servers = servers;
 
@@ -27,8 +30,13 @@ internal sealed class ServersUnderLoad : IDisposable
         }
     }
 
+    public static Task<ServersUnderLoad> StartAsync(
+        string program, string dataDirectory, BenchCertificates? tls, int count, params string[] flags) =>
+        StartAsync(program, dataDirectory, tls, count, ClusterDelays.None, flags);
+
     public static async Task<ServersUnderLoad> StartAsync(
-        string program, string dataDirectory, BenchCertificates? tls, int count, params string[] flags)
+        string program, string dataDirectory, BenchCertificates? tls, int count, ClusterDelays delays,
+        params string[] flags)
     {
         Directory.CreateDirectory(dataDirectory);
         var servers = new List<ServerUnderLoad>();
@@ -40,8 +48,16 @@ internal sealed class ServersUnderLoad : IDisposable
             for (var index = 0; index < count; index++)
             {
                 var name = $"m{index + 1}";
+                var (shown, listened) = (peers[index], peers[index]);
+                if (delays.RoundTrip > TimeSpan.Zero)
+                {
+                    listened = ServerUnderLoad.NewUrl(tls);
+                    all._links.Add(new DelayedLink(new Uri(shown).Port, new Uri(listened).Port, delays.RoundTrip / 2));
+                }
+
                 servers.Add(ServerUnderLoad.Launch(
-                    program, name, Path.Combine(dataDirectory, name), peers[index], cluster, tls, flags));
+                    delays.CommandOf(program, index), name, Path.Combine(dataDirectory, name), (listened, shown),
+                    cluster, tls, flags));
             }
 
             await Task.WhenAll(servers.Select(server => server.WaitReadyAsync()));
@@ -65,5 +81,9 @@ internal sealed class ServersUnderLoad : IDisposable
     /// <summary>Kills a member with kill -9.</summary>
     public void Kill(int index) => _servers[index].Dispose();
 
-    public void Dispose() => _servers.ForEach(server => server.Dispose());
+    public void Dispose()
+    {
+        _servers.ForEach(server => server.Dispose());
+        _links.ForEach(link => link.Dispose());
+    }
 }

@@ -10,15 +10,20 @@ namespace Netcd.Load.Kubernetes;
 /// </summary>
 internal sealed class ImitatedCluster(PollLoop loop, LoadOptions options)
 {
-    /// <summary>The calls that a node causes in a second, without pages of lists.</summary>
-    public const double CallsOfNode = 0.44;
-
     // Event objects and the compactor use two more connections.
     private const int ResourceTypes = 68;
     private const int WatchedTypes = 60;
     private const double WarmUpSeconds = 2.5;
 
+    // A kubelet renews its Lease object every 10 seconds.
+    private const double RenewalsOfThousandNodes = 100;
+
+    // An API server answers lists from its cache. It reads all objects of a resource only at this interval, to check
+    // that cache: see "bench/run kubernetes --list-minutes".
+    private const int ListSeconds = 300;
+
     private readonly int _nodes = options.Positive("nodes", 1000);
+    private readonly bool _hasOnlyLeases = options.Has("leases-only");
     private readonly List<ImitatedResource> _resources = [];
     private readonly ActivitySchedule _schedule = new();
     private ImitatedLister[] _listed = [];
@@ -27,10 +32,13 @@ internal sealed class ImitatedCluster(PollLoop loop, LoadOptions options)
 
     public ImitatedStorage Storage { get; } = new(loop, options);
 
+    /// <summary>The calls that a node causes in a second, without pages of lists.</summary>
+    public double CallsOfNode => _hasOnlyLeases ? RenewalsOfThousandNodes / 1000 : 0.44;
+
     public ActivityRunner Runner => field ??= new(Storage);
 
     /// <inheritdoc cref="ImitatedLister.Longest"/>
-    public TimeSpan LongestList => _listed.Max(lister => lister.Longest);
+    public TimeSpan LongestList => _listed.Select(lister => lister.Longest).DefaultIfEmpty().Max();
 
     /// <summary>Runs the workload <c>kubernetes</c>.</summary>
     public static Task<LoadResult> RunAsync(LoadOptions options, UsageWindow usage)
@@ -44,11 +52,15 @@ internal sealed class ImitatedCluster(PollLoop loop, LoadOptions options)
     public async Task PrepareAsync()
     {
         _ = Storage.EndOverdueCallsAsync();
-        await AddResourcesAsync();
+        await (_hasOnlyLeases ? AddLeasesAsync() : AddResourcesAsync());
         var events = new ImitatedEvents(Storage);
         var compactor = new ImitatedCompactor(Storage);
         await Task.WhenAll(events.GrantAsync(), compactor.StepAsync());
-        PerThousandNodes(40, _ => events.CreateAsync());
+        if (!_hasOnlyLeases)
+        {
+            PerThousandNodes(40, _ => events.CreateAsync());
+        }
+
         _schedule.Every(1, events.GrantAsync);
         _schedule.Every(options.Positive("compact-seconds", 5), compactor.StepAsync);
         _verifyOthers = () => Task.WhenAll(events.VerifyAsync(), compactor.VerifyAsync());
@@ -68,6 +80,9 @@ internal sealed class ImitatedCluster(PollLoop loop, LoadOptions options)
         Storage.RepeatedLists = 0;
         Array.ForEach(_listed, lister => lister.ResetLongest());
         onBegin();
+
+        // Most runs are shorter than the time between two lists, so each run begins with them.
+        await Runner.StartAllAsync([(TimeSpan.Zero, ListAsync)], givesUp);
         await Runner.StartAllAsync(_schedule.Take(seconds), givesUp);
     }
 
@@ -105,10 +120,10 @@ internal sealed class ImitatedCluster(PollLoop loop, LoadOptions options)
             await resource.WatchAsync();
         }
 
-        // A kubelet renews its Lease object every 10 seconds, and reports its status every 5 minutes. The other rates
-        // are our choice for a cluster that is rolling out pods.
+        // A kubelet reports its status every 5 minutes. The later rates are our choice for a cluster that is rolling
+        // out pods.
         var nextNode = 0;
-        PerThousandNodes(100, _ => heartbeats.UpdateAsync(nextNode++));
+        PerThousandNodes(RenewalsOfThousandNodes, _ => heartbeats.UpdateAsync(nextNode++));
         PerThousandNodes(3.3, nodes.UpdateAsync);
         PerThousandNodes(20, pods.ReplaceAsync);
         PerThousandNodes(70, pods.UpdateAsync);
@@ -120,9 +135,23 @@ internal sealed class ImitatedCluster(PollLoop loop, LoadOptions options)
         PerThousandNodes(20, number => _resources[number % WatchedTypes].ReadCacheAsync());
         _schedule.PerSecond(ResourceTypes / 60.0, number => _resources[number % ResourceTypes].Lister.CountAsync());
         _listed = [pods.Lister, nodes.Lister];
-        _schedule.Every(3.3, () => pods.Lister.ListAsync(_stop));
-        _schedule.Every(7.7, () => nodes.Lister.ListAsync(_stop));
+        _schedule.Every(options.Positive("list-seconds", ListSeconds), ListAsync);
     }
+
+    // The kubelets are spread over one API server for each member, and each of those watches its own share.
+    private async Task AddLeasesAsync()
+    {
+        var shares = options.Endpoints.Length;
+        while (_resources.Count < shares)
+        {
+            var leases = await AddAsync($"leases{_resources.Count}", Math.Max(1, _nodes / shares), valueBytes: 500);
+            await leases.WatchAsync();
+            var nextNode = 0;
+            PerThousandNodes(RenewalsOfThousandNodes / shares, _ => leases.UpdateAsync(nextNode++));
+        }
+    }
+
+    private Task ListAsync() => Task.WhenAll(_listed.Select(lister => lister.ListAsync(_stop)));
 
     private async Task<ImitatedResource> AddAsync(string name, int count, int valueBytes)
     {

@@ -50,7 +50,7 @@ internal sealed class Scene(NeighbourRow row, int size) : IDisposable
         _metrics = row.HasMetricsPort ? new Uri(ServerUnderLoad.NewUrl(null)) : null;
         string[] metrics = _metrics is null ? [] : [$"--listen-metrics-urls={_metrics.OriginalString}"];
         _servers.Add(ServerUnderLoad.Launch(
-            program, "one", Path.Combine(_directory, "member"), peer, $"one={peer}", null,
+            [program], "one", Path.Combine(_directory, "member"), (peer, peer), $"one={peer}", null,
             ["--bcrypt-cost=4", .. metrics, .. row.Flags]));
         LoadException.ThrowUnless(_servers[0].WaitReadyAsync().Wait(StartLimit), "the member does not start");
         if (row.IsProxied)

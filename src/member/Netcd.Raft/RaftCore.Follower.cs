@@ -50,7 +50,7 @@ internal sealed partial class RaftCore
             return;
         }
 
-        var wait = PlaceAfter(id);
+        var wait = _options.CampaignsLast ? _failOver.WindowTicks : PlaceAfter(id);
         if (!_failOver.TryBegin(wait))
         {
             return;

@@ -391,7 +391,8 @@ internal sealed partial class RaftCore
         Transferee = MemberId.None;
         _electionElapsed = 0;
         _heartbeatElapsed = 0;
-        _randomizedElectionTicks = _options.ElectionTicks + _random.Next(_options.ElectionTicks);
+        _randomizedElectionTicks = _options.ElectionTicks + _random.Next(_options.ElectionTicks)
+            + (_options.CampaignsLast ? _options.ElectionTicks : 0);
         Tracker.ResetVotes();
         var last = Log.LastIndex;
         for (var i = 0; i < Tracker.Progress.Count; i++)

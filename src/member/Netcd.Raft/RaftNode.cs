@@ -74,6 +74,9 @@ public sealed class RaftNode
     /// <summary>The last entry of the log, even if it is not durable yet.</summary>
     public LogIndex LastIndex => _core.Log.LastIndex;
 
+    /// <summary>The last entry that is reported as durable here, and has not been replaced since.</summary>
+    public LogIndex DurableIndex => _core.Log.Unstable.Offset.Previous;
+
     /// <summary>The configuration in force.</summary>
     public ConfState ConfState => _core.Tracker.Config.ToConfState();
 
@@ -310,6 +313,22 @@ public sealed class RaftNode
     public LogIndex MatchOf(MemberId id) =>
         Role == RaftRole.Leader && _core.Tracker.Progress.TryGet(id, out var progress) ? progress.Match : LogIndex.Zero;
 
+    /// <summary>The other voter that has the most entries, and its last one. None unless this member leads.</summary>
+    public (MemberId Id, LogIndex Match) FurthestVoter(MemberId except = default)
+    {
+        var (members, furthest) = (_core.Tracker.Progress, (Id: MemberId.None, Match: LogIndex.Zero));
+        for (var i = 0; Role == RaftRole.Leader && i < members.Count; i++)
+        {
+            var (id, progress) = (members.IdAt(i), members.At(i));
+            if (id != Id && id != except && !progress.IsLearner && progress.Match > furthest.Match)
+            {
+                furthest = (id, progress.Match);
+            }
+        }
+
+        return furthest;
+    }
+
     /// <summary>Returns the state of this member and, if it leads, the progress of the others. Allocates.</summary>
     public RaftStatus Status() => RaftStatus.Of(_core);
 
@@ -353,7 +372,11 @@ public sealed class RaftNode
             }
         }
 
-        ReleaseStable(append);
+        // Several appends can name the same last entry, and the first has released it.
+        if (append.Snapshot is not null || append.StableTo.Index >= _core.Log.Unstable.Offset)
+        {
+            ReleaseStable(append);
+        }
     }
 
     private IReadOnlyList<Message> PeerMessages(IReadOnlyList<Message> messages)

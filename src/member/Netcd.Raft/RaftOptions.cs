@@ -47,6 +47,9 @@ public sealed record RaftOptions
     /// </summary>
     public bool PreVote { get; init; } = true;
 
+    /// <summary>Whether this member campaigns only after the others have had their time to do so.</summary>
+    public bool CampaignsLast { get; init; }
+
     public ReadOnlyOption ReadOnlyOption { get; init; } = ReadOnlyOption.Safe;
 
     /// <summary>Whether followers drop proposals instead of forwarding them.</summary>

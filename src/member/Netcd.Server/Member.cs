@@ -92,7 +92,8 @@ public sealed class Member : IMember, IDisposable
         Changes = new MemberChanges(_core, _intake, _upkeep.Learners, leaders, () => Auth);
         var peers = new PeerPrograms(cluster, options.PeerClient, options.ElectionTimeout, options.Time);
         Defragmenter = new MemberDefragmenter(_core, store, Parts.Alarms.Has, new DefragmentTurns(cluster, peers));
-        PeerService = new PeerService(_core, cluster, _leases, Changes, Defragmenter, () => StorageVersion);
+        PeerService = new PeerService(
+            _core, cluster, _leases, Changes, Defragmenter, _upkeep.Priority, () => StorageVersion);
     }
 
     /// <summary>Answers the requests that arrive on the peer routes.</summary>
@@ -254,6 +255,7 @@ public sealed class Member : IMember, IDisposable
         member {Id}, leader {Leader}, term {Term.Value}, committed {CommittedIndex}, applied {AppliedIndex}
         {ProposalsPending} requests wait for their result
         raft: {_raft.State}
+        log writer: {_raft.Writes.Loop.State}
         apply: {_applier.State}
         upkeep: {_upkeep.Loop.State}
         housekeeping: {_housekeeper.Loop.State}
@@ -282,6 +284,7 @@ public sealed class Member : IMember, IDisposable
         _storeWorker.Start();
         Watchers.NotifyUpTo(Store.CurrentRevision);
         Watchers.Start(_core.Lifetime.Fail);
+        _raft.Writes.Loop.Driver.Start();
         _core.Raft.Owner.Start();
         _applier.Driver.Start();
         _housekeeper.Loop.Start();
@@ -342,7 +345,11 @@ public sealed class Member : IMember, IDisposable
         new LeaderTransfer(_core).MoveAsync(target, cancellation);
 
     /// <inheritdoc cref="LeaderTransfer.HandOverAsync"/>
-    public Task HandOverAsync(CancellationToken cancellation) => new LeaderTransfer(_core).HandOverAsync(cancellation);
+    public Task HandOverAsync(CancellationToken cancellation)
+    {
+        _upkeep.Priority.Retire();
+        return new LeaderTransfer(_core).HandOverAsync(cancellation);
+    }
 
     /// <inheritdoc/>
     public Task DefragmentAsync(CancellationToken cancellation) => Defragmenter.RunAsync(cancellation);
@@ -379,6 +386,7 @@ public sealed class Member : IMember, IDisposable
         _leaving.Dispose();
         _upkeep.Dispose();
         CloseInboxes();
+        _raft.Writes.Loop.Driver.Join();
         _core.Raft.Owner.Join();
         _applier.Driver.Join();
         _upkeep.Loop.Join();
@@ -394,6 +402,7 @@ public sealed class Member : IMember, IDisposable
         {
             if (Failure is null && _ticks is not null)
             {
+                _raft.Writes.FlushHere();
                 _housekeeper.Snapshots.SaveAtStop(_state);
             }
         }
@@ -446,7 +455,9 @@ public sealed class Member : IMember, IDisposable
         {
             LogCompleted = () => LossMark.Delete(options.Disk, _core.Layout),
         };
-        return new RaftLoop(node, _boot.Storage, retention, loopOptions, reads, logWriter, links);
+        var logLoop = new LogLoop(logWriter, _core.Raft, options.Runtime, _core.Lifetime.Fail);
+        var writes = new PendingWrites(logWriter, logLoop, options.Time);
+        return new RaftLoop(node, _boot.Storage, retention, loopOptions, reads, writes, links);
     }
 
     // The loops end, and the requests that they hold are not answered as done. The process is told to end.
@@ -463,6 +474,7 @@ public sealed class Member : IMember, IDisposable
     private void CloseInboxes()
     {
         _core.Raft.Close();
+        _raft.Writes.Loop.Close();
         _applier.Close();
         _upkeep.Loop.Close();
         _housekeeper.Loop.Close();

@@ -45,10 +45,40 @@ internal static class MemberLimits
     internal static long PendingBytesMax => Knob.Of(256L * 1024 * 1024, least: 1024 * 1024);
 
     /// <summary>
-    /// Maximum size of the proposals that a leader writes in one round. Heartbeats and reads wait for that write. A
-    /// single proposal always fits.
+    /// Maximum size of the proposals that a leader takes in one round, so that other inputs get their turn. A single
+    /// proposal always fits.
     /// </summary>
     internal static long RoundBytesMax => Knob.Of(8L * 1024 * 1024, least: 4096);
+
+    /// <summary>
+    /// With this many bytes waiting for the log loop, the raft loop takes no inputs. It is twice what a leader of netcd
+    /// sends without an acknowledgement.
+    /// </summary>
+    internal static long UnwrittenBytesMax => Knob.Of(64L * 1024 * 1024, least: 4096);
+
+    /// <summary>It takes none either after so many election timeouts without a finished write.</summary>
+    internal const int OverdueWriteTimeouts = 3;
+
+    /// <summary>A leader stops taking proposals much sooner, so that its heartbeats and reads go on.</summary>
+    internal static long UnwrittenProposalBytesMax => UnwrittenBytesMax / 4;
+
+    /// <summary>
+    /// During a write, proposals are passed on once in this time, on average. Each batch costs messages to all members,
+    /// and their disks are likely to be busy too.
+    /// </summary>
+    internal static readonly TimeSpan ProposalSpacing = TimeSpan.FromMilliseconds(1);
+
+    /// <summary>After a quiet time so many more batches may pass at once, so that a light load never waits.</summary>
+    internal static int ProposalBurst => Knob.Of(4, least: 0);
+
+    /// <summary>The least time between two rounds of reads, if the first has no answer yet.</summary>
+    internal static readonly TimeSpan ReadRoundSpacing = TimeSpan.FromMilliseconds(1);
+
+    /// <summary>
+    /// That time is at least the age of the oldest unanswered round divided by this. So there are few rounds in flight
+    /// at any distance, and about 60 if none is ever answered.
+    /// </summary>
+    internal const int ReadRoundSpacingDivisor = 8;
 
     /// <summary>
     /// Stack of the applier's thread. Only the part in use takes memory, but all of it takes address space. An etcd

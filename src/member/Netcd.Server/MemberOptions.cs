@@ -105,6 +105,9 @@ public sealed record MemberOptions
     /// <summary>--max-learners.</summary>
     public int LearnersMax { get; init; } = FlagDefaults.LearnersMax;
 
+    /// <summary>--leader-priority: the lead moves to a voter with a higher one.</summary>
+    public int LeaderPriority { get; init; }
+
     /// <summary>--strict-reconfig-check.</summary>
     public bool StrictReconfigCheck { get; init; } = true;
 

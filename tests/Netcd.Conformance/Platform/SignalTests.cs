@@ -53,7 +53,7 @@ public sealed class SignalTests
         await using var server = await EtcdServer.StartAsync(ServerKind.Netcd, directory.File("data"));
         Assert.Equal(0, (await ProcessRunner.RunAsync("kill", ["-QUIT", $"{server.ProcessId}"])).ExitCode);
         await server.WaitForExitAsync();
-        foreach (var loop in new[] { "raft", "apply", "upkeep", "housekeeping", "log reader" })
+        foreach (var loop in new[] { "raft", "log writer", "apply", "upkeep", "housekeeping", "log reader" })
         {
             Assert.Matches($"\n{loop}: (waiting for work after|working; )", server.Log);
         }

@@ -19,6 +19,7 @@ internal sealed class MemberChecks(World world, Prng prng)
     private readonly Bounds _bounds = new(world);
     private readonly CrashStates _crashStates = new(world);
     private readonly DefragmentChecks _defragmentations = new(world, new Prng(world.Seed + 1));
+    private readonly HandOverChecks _handOvers = new(world);
     private TimeSpan _nextAudit;
 
     public void Start()
@@ -26,6 +27,7 @@ internal sealed class MemberChecks(World world, Prng prng)
         new RaftRules(world).Start();
         new RewriteBudget(world).Start();
         _defragmentations.Start();
+        _handOvers.Start();
         world.Cluster.Applying += _agreement.BeforeEntry;
         world.Cluster.Applying += _recovery.BeforeEntry;
         world.Landmarks.Reached += AuditSoon;
@@ -50,7 +52,8 @@ internal sealed class MemberChecks(World world, Prng prng)
         await _bounds.CheckFreeingAsync();
         await _defragmentations.FinishAsync();
         var convergence = new Convergence(world);
-        while (!convergence.IsReached() || world.Cluster.Running.Any(run => run.Member.Store.IsCompacting || !Bounds.IsAtRest(run)))
+        while (!convergence.IsReached() || !_handOvers.IsBestLeading()
+            || world.Cluster.Running.Any(run => run.Member.Store.IsCompacting || !Bounds.IsAtRest(run)))
         {
             await world.DelayAsync(TimeSpan.FromMilliseconds(100));
         }
@@ -78,6 +81,7 @@ internal sealed class MemberChecks(World world, Prng prng)
     /// <summary>Says what <see cref="FinishAsync"/> still waits for.</summary>
     public string DescribeUnfinished() => string.Concat(
         _defragmentations.DescribeUnfinished(),
+        _handOvers.DescribeUnfinished(),
         string.Concat(world.Cluster.Running.Where(static run => !Bounds.IsAtRest(run)).Select(Bounds.DescribeUse)),
         new Convergence(world).Describe());
 

@@ -1,4 +1,5 @@
 using Netcd.Base;
+using Netcd.Base.Records;
 using Netcd.Raft;
 using Netcd.Raft.Messages;
 using Netcd.Simulation.Cluster;
@@ -22,6 +23,7 @@ internal sealed class RaftRules(World world)
         world.Cluster.Opened += run => _machines[run.Member.Id] = run.Machine;
         world.Cluster.Sending += OnSending;
         world.Cluster.Stepped += AfterStep;
+        world.Cluster.Applying += BeforeApply;
     }
 
     private void OnSending(MemberRun run, Message message)
@@ -51,10 +53,19 @@ internal sealed class RaftRules(World world)
         }
     }
 
+    private void BeforeApply(MemberRun run, Entry entry)
+    {
+        if (run.IsUp && !run.Machine.Log.Has(entry.Index, entry.Term))
+        {
+            world.Fail("durable entries", $"{run.Machine.Name} applies entry {entry.Index} of term {entry.Term}, but has synced {run.Machine.Log}");
+        }
+    }
+
     private void AfterStep(MemberRun run)
     {
         var node = run.Member.RaftLoop.Node;
         CheckLastEntry(run);
+        CountOverlap(run);
         if (node.Role != RaftRole.Leader)
         {
             return;
@@ -79,9 +90,22 @@ internal sealed class RaftRules(World world)
     {
         var (index, term) = run.Member.LastEntry;
         var (log, last) = (run.Machine.Log, run.Member.RaftLoop.Node.LastIndex);
-        if (index == last ? index > LogIndex.Zero && !log.Has(index, term) : !run.Member.RaftLoop.IsWriting)
+        var isOnDisk = index == LogIndex.Zero || log.Has(index, term);
+
+        // The write may have replaced the entry with one of a later leader.
+        if (run.Member.RaftLoop.Writes is { IsBusy: false, HasFresh: false } ? index != last || !isOnDisk : !isOnDisk && log.State.Term <= term)
         {
             world.Fail("last entry", $"{run.Machine.Name} shows entry {index} of term {term}, has {last}, and its disk has {log}");
+        }
+    }
+
+    private void CountOverlap(MemberRun run)
+    {
+        if (run.Member.RaftLoop is { Writes: { IsBusy: true } writes, Node: var node })
+        {
+            world.Tally.Add("steps during a write of the log loop");
+            world.Tally.Add("steps with commits that the leader's disk lacks", node.Role == RaftRole.Leader && node.CommitIndex > node.DurableIndex ? 1 : 0);
+            world.Tally.Add("steps at the limit of unwritten entries", writes.IsFull ? 1 : 0);
         }
     }
 

@@ -25,6 +25,7 @@ internal sealed class ClientSide
         world.ChangesMembers = Plan.Has(ClientAction.ChangeMembers);
         Network = new ClientNetwork(world, prng.Fork());
         Judge = new AnswerJudge(world, Model);
+        world.Cluster.Sending += Judge.NoteHandOver;
         Reads = new ReadCheck(Model, Judge);
         Leases = new LeaseCheck(world, Model, Judge, Network);
         _writes = new WriteCheck(Model, Judge, prng.Fork());

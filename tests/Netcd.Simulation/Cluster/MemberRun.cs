@@ -201,6 +201,7 @@ internal sealed class MemberRun : IAccessLogOutput
             AdvertisePeerUrls = Machine.Founders is null && self is not null ? self.PeerUrls : [Machine.PeerUrls[0]],
             AdvertiseClientUrls = [$"http://10.0.0.{Machine.Index + 1}:2379"],
             Backend = shared.Backend with { QuotaBytes = shared.QuotaBytes },
+            LeaderPriority = _world.Setup.LeaderPriorities[Machine.Index % _world.Setup.LeaderPriorities.Count],
             Disk = Disk,
             Time = Process.Time,
             Runtime = Process,

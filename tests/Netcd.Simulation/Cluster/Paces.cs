@@ -11,7 +11,7 @@ internal static class Paces
     // Loops and lanes that can fall behind the others.
     private static readonly string[] Names =
     [
-        "raft", "apply", "housekeeping", "upkeep", "log reader", "store", "watch", "pool", "socket", "long reads",
+        "raft", "log writer", "apply", "housekeeping", "upkeep", "log reader", "store", "watch", "pool", "socket", "long reads",
         "disk calls", "received snapshots", "defragment", "hash", "copy for readers", "free replaced file", "free space",
     ];
 
@@ -44,7 +44,7 @@ internal static class Paces
         DeclinedPercent = prng.Percent(70) ? 100 : pace.DeclinedPercent,
         SlowTurns = new Dictionary<string, TimeSpan>(pace.SlowTurns, StringComparer.Ordinal)
         {
-            [prng.Percent(70) ? prng.Pick(["apply", "raft"]) : prng.Pick(Names)] = prng.WildTime(100, 2000),
+            [prng.Percent(70) ? prng.Pick(["apply", "apply", "raft", "raft", "log writer"]) : prng.Pick(Names)] = prng.WildTime(100, 2000),
         },
     };
 

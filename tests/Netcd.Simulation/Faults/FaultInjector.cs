@@ -150,6 +150,13 @@ internal sealed class FaultInjector(World world, Prng prng)
                 break;
             case FaultKind.DiskHang when machine.Run is { } run:
                 run.Process.DiskHangsUntil = world.Now + time;
+
+                // A leader then learns of its successor while its own entries are still being written.
+                if (_kinds.Contains(FaultKind.Partition) && prng.Percent(40))
+                {
+                    Disturb(FaultKind.Partition, machine, time / 2);
+                }
+
                 break;
             case FaultKind.DiskError:
                 machine.Disk.FailCall(prng.Pick(FailingCalls), prng.Wild(1, 20), prng.Percent(50) ? InputOutputError : NoSpace);

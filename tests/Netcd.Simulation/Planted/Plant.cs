@@ -195,4 +195,24 @@ public enum Plant
 
     /// <summary>A member without data believes the first peer that answers, which may have lost its data too.</summary>
     FirstPeerBelieved,
+
+    // The log's own loop.
+
+    /// <summary>The log loop sends an acknowledgement before it has synced the entries.</summary>
+    AcknowledgementBeforeSync,
+
+    /// <summary>A leader counts its own copy of an entry that it has not synced.</summary>
+    LeaderCountsUnsyncedEntry,
+
+    /// <summary>The end of an earlier write makes entries count as durable that have replaced its own.</summary>
+    LateCompletionReleasesEntries,
+
+    /// <summary>A candidate goes on while its vote is written, and can win with the votes of others alone.</summary>
+    CandidateWinsBeforeSync,
+
+    /// <summary>The answer to one round of reads also serves those that wait for a later one.</summary>
+    EarlierRoundAnswersLaterRead,
+
+    /// <summary>A leader whose disk hangs keeps the lead.</summary>
+    HungLeaderStays,
 }

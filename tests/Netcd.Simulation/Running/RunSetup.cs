@@ -28,13 +28,14 @@ internal sealed class RunSetup
         (Theme.Upkeep, 20, [FaultKind.Kill]),
         (Theme.Space, 6, []),
         (Theme.Downgrade, 12, [FaultKind.Kill, FaultKind.PowerCut]),
+        (Theme.Disks, 14, [FaultKind.DiskHang, FaultKind.DiskHang, FaultKind.SlowDisk, FaultKind.Partition, FaultKind.PowerCut]),
     ];
 
     public RunSetup(Prng prng, int? members)
     {
         var themes = ThemeChoices.Where(choice => prng.Percent(choice.Percent)).ToList();
         Themes = [.. themes.Select(static choice => choice.Theme)];
-        var drawn = Has(Theme.CatchUp) || Has(Theme.Load) ? prng.Pick([3, 3, 3, 3, 3, 3, 3, 3, 4, 5])
+        var drawn = Has(Theme.CatchUp) || Has(Theme.Load) || Has(Theme.Disks) ? prng.Pick([3, 3, 3, 3, 3, 3, 3, 3, 4, 5])
             : Has(Theme.Members) ? prng.Pick([1, 1, 1, 2, 2, 3])
             : prng.Percent(3) ? prng.Next(6, 7) : prng.Pick(Sizes);
         Members = members ?? drawn;
@@ -53,6 +54,7 @@ internal sealed class RunSetup
         Options = Options with { CheckpointFromBytes = prng.Percent(35) ? -1 : prng.Percent(75) ? 0 : prng.Wild(16L << 10, 256 << 10) };
         Options = Options with { AutoDefragment = prng.Percent(Has(Theme.Upkeep) ? 60 : 8) ? DrawDefragmentRule(prng) : null };
         HasAccessLog = prng.Percent(30);
+        LeaderPriorities = prng.Percent(Has(Theme.Disks) ? 25 : 6) ? [.. Enumerable.Range(0, 5).Select(_ => prng.Next(-2, 2))] : [0];
     }
 
     public IReadOnlyList<Theme> Themes { get; }
@@ -76,6 +78,9 @@ internal sealed class RunSetup
     public bool IsLogging { get; }
 
     public bool HasAccessLog { get; }
+
+    /// <summary>The values of --leader-priority, which the machines take in turn.</summary>
+    public IReadOnlyList<int> LeaderPriorities { get; }
 
     public bool Has(Theme theme) => Themes.Contains(theme);
 

@@ -33,4 +33,7 @@ internal enum Theme
 
     /// <summary>The cluster version is lowered, and members crash while they save the snapshot for that.</summary>
     Downgrade,
+
+    /// <summary>Slow and hanging disks, so that Raft goes on during long writes, and leaders hand over.</summary>
+    Disks,
 }

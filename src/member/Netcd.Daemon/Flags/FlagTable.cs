@@ -36,6 +36,9 @@ internal static class FlagTable
             + "five times the heartbeat interval, and at most 50000."),
         new("initial-election-tick-advance", FlagKind.Bool, "true", "initial-election-tick-advance", "Member",
             "Shorten the first election timeout after a start, for a faster first election."),
+        new("leader-priority", FlagKind.Int, "0", "leader-priority", "Member",
+            "Leadership moves to a healthy voter with a higher priority. Use -1 for a distant member. Members that "
+            + "run etcd have 0."),
         new("listen-peer-urls", FlagKind.UrlList, FlagDefaults.PeerUrl, "listen-peer-urls", "Member",
             "URLs to listen on for other members."),
         new("listen-client-urls", FlagKind.UrlList, FlagDefaults.ClientUrl, "listen-client-urls", "Member",

@@ -104,6 +104,7 @@ internal static class MemberSettings
         TickInterval = options.HeartbeatInterval,
         ElectionTicks = (int)(options.ElectionTimeout / options.HeartbeatInterval),
         PreVote = options.PreVote,
+        LeaderPriority = options.LeaderPriority,
         InitialElectionTickAdvance = options.InitialElectionTickAdvance,
         SnapshotCount = options.SnapshotCount,
         SnapshotCatchUpEntries = (ulong)options.SnapshotCatchUpEntries,

@@ -4,6 +4,7 @@ using System.Text.Json;
 using Netcd.Base;
 using Netcd.Peer.Connections;
 using Netcd.Server;
+using Netcd.Server.Changes;
 using Netcd.Server.Defragmenting;
 using Netcd.Server.Peers;
 using Netcd.Store.Mvcc;
@@ -81,6 +82,18 @@ internal sealed class PeerClient(PeerHttp http) : IPeerClient
             // etcd, and builds of netcd without this route, never defragment by themselves while they serve.
             404 => DefragmentState.Idle,
             200 => DefragmentText.TryRead(answer.Text, id),
+            _ => null,
+        };
+    }
+
+    public async Task<LeaderStanding?> LeaderStandingAsync(string peerUrl, MemberId id, CancellationToken cancellation)
+    {
+        var answer = await AskAsync(
+            HttpMethod.Get, peerUrl, "/members/leader-priority", null, PeerLimits.ErrorBytesMax, cancellation);
+        return answer?.Status switch
+        {
+            404 => default(LeaderStanding),
+            200 => StandingText.TryRead(answer.Text, id),
             _ => null,
         };
     }

@@ -29,6 +29,7 @@ internal sealed class MemberRoutes(PeerContext context)
         "/members/counted-learners" => Answers.WriteAsync(http, 200, "text/plain", "true"u8.ToArray()),
         "/members/defragmentation" => DefragmentationAsync(http, service),
         "/members/hashkv" => HashAsync(http, service),
+        "/members/leader-priority" => LeaderPriorityAsync(http, service),
         _ when path.StartsWith(PromotePrefix, StringComparison.Ordinal) =>
             PromoteAsync(http, path[PromotePrefix.Length..], service),
         _ => Answers.ErrorAsync(http, 404, "404 page not found"),
@@ -75,6 +76,15 @@ internal sealed class MemberRoutes(PeerContext context)
         {
             var (id, state) = service.Defragmentation;
             await Answers.WriteAsync(http, 200, "text/plain", Encoding.UTF8.GetBytes(DefragmentText.Of(id, state)));
+        }
+    }
+
+    private static async Task LeaderPriorityAsync(HttpContext http, IPeerService service)
+    {
+        if (await TryBeginAsync(http, "GET", service.ClusterId))
+        {
+            var (id, standing) = service.Leading;
+            await Answers.WriteAsync(http, 200, "text/plain", Encoding.UTF8.GetBytes(StandingText.Of(id, standing)));
         }
     }
 

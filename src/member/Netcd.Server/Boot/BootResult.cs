@@ -56,6 +56,7 @@ internal sealed record BootResult(
                 Id = MemberId,
                 ElectionTicks = options.ElectionTicks,
                 PreVote = options.PreVote,
+                CampaignsLast = options.LeaderPriority < 0,
                 Applied = Snapshot.Metadata.Index,
                 LostEntries = LostEntries,
                 MessageSizeBytesMax = MemberLimits.AppendBytesMax,

@@ -9,6 +9,7 @@ internal sealed class LeasePrimacy(MemberCore core, Lessor lessor)
 {
     // Without it, the applier could promote the lessor just after the raft loop has demoted it.
     private readonly Lock _gate = new();
+    private Term _promoted;
 
     /// <summary>Called after the status shows the new leader.</summary>
     internal void Demote()
@@ -20,14 +21,17 @@ internal sealed class LeasePrimacy(MemberCore core, Lessor lessor)
         }
     }
 
-    /// <summary>Called with the first entry of a term. False if this member does not lead in it.</summary>
+    /// <summary>
+    /// Called with each empty entry. False if this member does not lead in its term, or if it is not the first: a
+    /// promotion extends all leases.
+    /// </summary>
     internal bool TryPromote(Term term)
     {
         core.CheckApplier();
         var (status, timeout) = (core.Status, core.Options.ElectionTimeout);
         lock (_gate)
         {
-            if (status.Leader != core.Id || status.Term != term)
+            if (status.Leader != core.Id || status.Term != term || _promoted == term)
             {
                 return false;
             }
@@ -35,6 +39,7 @@ internal sealed class LeasePrimacy(MemberCore core, Lessor lessor)
             // A leader that runs Go etcd and was cut off renews leases for up to two election timeouts after it last
             // heard from a quorum, and another one can be elected at once: ADR 4. The only voter knows that there is
             // no other leader.
+            _promoted = term;
             lessor.Promote(status.SoleLeaderTerm == term ? timeout : 2 * timeout);
             return true;
         }

@@ -3,6 +3,7 @@ using Netcd.Base.Metrics;
 using Netcd.Base.Records;
 using Netcd.Base.TestBuilds;
 using Netcd.Raft;
+using Netcd.Raft.Messages;
 using Netcd.Server.Peers;
 using Netcd.Server.Shared;
 using Netcd.Wal;
@@ -10,9 +11,8 @@ using Netcd.Wal;
 namespace Netcd.Server.Loops;
 
 /// <summary>
-/// Makes appends durable. Everything that the raft loop has collected goes into one write and one sync, and the
-/// messages that depend on it are sent only afterwards. The raft loop itself calls this, because a separate thread
-/// would cost two hand-overs per batch (ADR 5). Whatever arrives in the meantime is the next batch.
+/// Makes appends durable. Many go into one write and one sync, and the messages that depend on them are sent only
+/// afterwards. The log loop and the raft loop both call it, and <see cref="PendingWrites"/> lets only one at a time.
 /// </summary>
 internal sealed class LogWriter(
     WriteAheadLog log,
@@ -30,85 +30,45 @@ internal sealed class LogWriter(
     // The log zeroes blocks ahead of the writer, and is notified after this many bytes.
     private static long PrepareBytes => Knob.Of(1024 * 1024, least: 2048);
 
-    private readonly List<StorageAppend> _appends = [];
     private long _preparedAt;
 
-    // The last commit index that was added, and the last entry that may be a change of members.
-    private LogIndex _commit;
-    private LogIndex _lastChange;
+    // A state whose commit index alone has changed. It is written with the next entries, or by Flush.
+    private HardState? _state;
 
-    // Whether the current batch needs a sync.
-    private bool _mustSync;
+    /// <summary>Whether <see cref="Flush"/> has something to write.</summary>
+    internal bool HasUnwrittenState => _state is not null;
 
-    /// <summary>Whether the queued appends need a sync.</summary>
-    internal bool HasSyncAhead => _appends.Exists(static append => append.MustSync);
-
-    /// <summary>
-    /// Whether the queued appends may commit a change of members. They must then be written before any member acts on
-    /// it. Otherwise the last of two members could forget the removal of the other, and wait for its vote for ever.
-    /// </summary>
-    internal bool CommitsChange { get; private set; }
-
-    /// <summary>Takes the state of the log at the start. Any of its uncommitted entries may be a change.</summary>
-    internal void Begin(LogIndex commit, LogIndex last) => (_commit, _lastChange) = (commit, last);
-
-    internal void Add(StorageAppend append)
+    /// <summary>Writes one batch from the beginning of the appends, and returns how many it has.</summary>
+    /// <param name="appends">Consecutive appends.</param>
+    /// <param name="syncsCommit">Whether a new commit index alone must be synced too.</param>
+    internal int Write(ReadOnlySpan<StorageAppend> appends, bool syncsCommit)
     {
-        Invariant.Check(_appends.Count == 0 || append.Id == _appends[^1].Id + 1, $"append {append.Id} is out of order");
-        Invariant.Check(append.MustSync || (append.Entries.IsEmpty && append.Snapshot is null));
-        Invariant.Check(append.Entries.IsEmpty || append.Entries.Span[0].Index > _commit, $"overwrites {_commit}");
-        Invariant.Check(append.Snapshot is null || append.Snapshot.Metadata.Index > _commit);
-        Invariant.Check((append.HardState?.Commit ?? _commit) >= _commit, $"the commit index falls below {_commit}");
-        _appends.Add(append);
-        foreach (ref readonly var entry in append.Entries.Span)
+        Invariant.Check(!appends.IsEmpty, $"a write has no appends");
+        var count = Append(appends, out var mustSync);
+        Failpoint.Hit("raftBeforeSave");
+        if (mustSync || syncsCommit)
         {
-            if (entry.Type != EntryType.Normal)
-            {
-                _lastChange = LogIndex.Max(_lastChange, entry.Index);
-            }
+            WriteBatch(syncsCommit);
+            Prepare();
         }
 
-        if (append.HardState is { } state && state.Commit > _commit)
-        {
-            CommitsChange |= _commit < _lastChange;
-            _commit = state.Commit;
-        }
+        Failpoint.Hit("raftAfterSave");
+        SendMessages(appends[..count]);
+        return count;
     }
 
-    /// <summary>Writes the queued appends and returns the last one's id.</summary>
-    internal ulong Persist()
+    /// <summary>Writes a commit index that nothing followed, without a sync.</summary>
+    internal void Flush()
     {
-        Invariant.Check(_appends.Count > 0, $"a write has no appends");
-        var lastId = _appends[^1].Id;
-        for (var first = 0; first < _appends.Count;)
-        {
-            var end = Append(first);
-            Failpoint.Hit("raftBeforeSave");
-            WriteBatch();
-            Failpoint.Hit("raftAfterSave");
-            SendMessages(first, end);
-            first = end;
-        }
-
-        _appends.Clear();
-        CommitsChange = false;
-        Prepare();
-        return lastId;
+        AppendState();
+        log.Persist();
     }
 
-    /// <summary>Writes what may be written lazily: a commit index that nothing followed.</summary>
-    internal void Flush() => log.Persist();
-
-    // A new commit index alone stays in the buffer. It is written with the next entries, or when the log is flushed.
-    private void WriteBatch()
+    private void WriteBatch(bool syncsCommit)
     {
-        if (!_mustSync && !CommitsChange)
-        {
-            return;
-        }
-
+        AppendState();
         var began = time.GetTimestamp();
-        if (CommitsChange)
+        if (syncsCommit)
         {
             log.Sync();
         }
@@ -127,50 +87,69 @@ internal sealed class LogWriter(
                 new("took", took),
                 new("expected-duration", MemberLimits.SlowSync));
         }
-
-        _mustSync = false;
     }
 
     // Sends them together, so that the last of several acknowledgements to one leader is enough.
-    private void SendMessages(int first, int end)
+    private void SendMessages(ReadOnlySpan<StorageAppend> appends)
     {
-        var messages = _appends[first].PeerMessages;
-        for (var i = first + 1; i < end; i++)
+        var messages = appends[0].PeerMessages;
+        if (appends.Length > 1)
         {
-            var more = _appends[i].PeerMessages;
-            messages = messages.Count == 0 ? more : more.Count == 0 ? messages : [.. messages, .. more];
+            List<Message> all = [];
+            foreach (var append in appends)
+            {
+                all.AddRange(append.PeerMessages);
+            }
+
+            messages = all;
         }
 
         Failpoint.Hit("raftBeforeFollowerSend", when: TestBuild.IsOn && messages.Count > 0);
         outbox?.Send(messages);
     }
 
-    private int Append(int first)
+    // Without a sync ahead it does not touch the log, whose lock is held while a snapshot's record is synced.
+    private int Append(ReadOnlySpan<StorageAppend> appends, out bool mustSync)
     {
-        var bytes = 0L;
-        var next = first;
-        while (next < _appends.Count && bytes < LogBatchBytesMax)
+        var (count, bytes) = (0, 0L);
+        mustSync = false;
+        while (count < appends.Length && bytes < LogBatchBytesMax)
         {
-            var append = _appends[next++];
+            var append = appends[count++];
             if (append.Snapshot is { } snapshot)
             {
+                AppendState();
                 Save(snapshot, append.HardState);
                 Invariant.Check(append.Entries.IsEmpty || append.Entries.Span[0].Index == snapshot.Metadata.Index.Next);
             }
 
-            _mustSync |= append.MustSync;
-            var entries = append.Entries.Span;
-
-            // Go etcd's --force-new-cluster drops entries that the log does not mark as committed.
-            var areCommitted = entries.Length > 0 && entries[^1].Term == status.SoleLeaderTerm;
-            log.Append(append.HardState ?? default, entries, areCommitted);
-            foreach (ref readonly var entry in entries)
+            _state = append.HardState ?? _state;
+            if (append.MustSync)
             {
-                bytes += entry.Data.Length;
+                mustSync = true;
+                var entries = append.Entries.Span;
+
+                // Go etcd's --force-new-cluster drops entries that the log does not mark as committed.
+                var areCommitted = entries.Length > 0 && entries[^1].Term == status.SoleLeaderTerm;
+                log.Append(_state ?? default, entries, areCommitted);
+                _state = null;
+                foreach (ref readonly var entry in entries)
+                {
+                    bytes += entry.Data.Length;
+                }
             }
         }
 
-        return next;
+        return count;
+    }
+
+    private void AppendState()
+    {
+        if (_state is { } state)
+        {
+            log.Append(state, []);
+            _state = null;
+        }
     }
 
     // A start uses a snapshot only if a commit index covers it, and the log writes its state after its entries. So the

@@ -20,6 +20,10 @@ internal sealed class LoopInbox<T>
     // While the owner sleeps: the number of posts that wakes it, and whether it will wake by itself.
     private int _wakeAt;
     private bool _isTimed;
+    private bool _isDeferring;
+
+    // The number of waiting items that may be deferred. They do not count as patient ones.
+    private int _deferrable;
     private bool _closed;
     private long _posts;
 
@@ -96,7 +100,35 @@ internal sealed class LoopInbox<T>
             }
 
             Add(item);
-            wake = _sleeping && _posted.Count >= _wakeAt;
+            wake = _sleeping && _posted.Count - _deferrable >= _wakeAt;
+            _sleeping &= !wake;
+        }
+
+        if (wake)
+        {
+            _owner?.Wake();
+        }
+
+        return true;
+    }
+
+    /// <summary>
+    /// Posts an item that wakes the owner, unless that asked to defer such items when it fell asleep. False if the
+    /// inbox is closed.
+    /// </summary>
+    internal bool PostDeferrable(T item)
+    {
+        bool wake;
+        lock (_gate)
+        {
+            if (_closed)
+            {
+                return false;
+            }
+
+            Add(item);
+            _deferrable++;
+            wake = _sleeping && !_isDeferring;
             _sleeping &= !wake;
         }
 
@@ -151,18 +183,21 @@ internal sealed class LoopInbox<T>
 
     /// <summary>
     /// Does the same, but leaves patient posts until there are enough of them or the given milliseconds have passed.
-    /// The list may then be empty.
+    /// The list may then be empty. With <paramref name="defers"/>, it leaves deferrable posts for that time too.
     /// </summary>
-    internal bool TryTakeAll(ref List<T> emptied, int atLeast, int patience, out bool hasWaited, out NextStep rest)
+    internal bool TryTakeAll(
+        ref List<T> emptied, int atLeast, int patience, out bool hasWaited, out NextStep rest, bool defers = false)
     {
         lock (_gate)
         {
             // Whoever wakes the owner clears the flag, so here the time has woken it.
             hasWaited = _sleeping && _isTimed;
-            if (_isDue || _closed || hasWaited || _posted.Count >= atLeast)
+            if (_isDue || _closed || hasWaited || _posted.Count - _deferrable >= atLeast
+                || (_deferrable > 0 && !defers))
             {
                 (_posted, emptied) = (emptied, _posted);
                 _isDue = false;
+                _deferrable = 0;
                 _sleeping = false;
                 rest = NextStep.Ended;
                 return !_closed || emptied.Count > 0;
@@ -170,6 +205,7 @@ internal sealed class LoopInbox<T>
 
             _sleeping = true;
             _wakeAt = atLeast;
+            _isDeferring = defers;
             _isTimed = patience >= 0;
             rest = _isTimed ? NextStep.IdleFor(TimeSpan.FromMilliseconds(patience)) : NextStep.Idle;
             return false;
@@ -181,6 +217,8 @@ internal sealed class LoopInbox<T>
     {
         lock (_gate)
         {
+            // The counts no longer fit, so the rest is due.
+            _isDue = true;
             _posted.RemoveAll(item =>
             {
                 if (!isWanted(item))

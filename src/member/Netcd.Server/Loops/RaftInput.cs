@@ -34,6 +34,8 @@ internal readonly struct RaftInput
 
     internal static RaftInput Campaign { get; } = new(RaftInputKind.Campaign);
 
+    internal static RaftInput Written { get; } = new(RaftInputKind.Written);
+
     internal RaftInputKind Kind { get; }
 
     /// <summary>The encoded request of a proposal, or the basis of a conf change.</summary>

@@ -27,6 +27,9 @@ internal enum RaftInputKind
     /// <summary>The applier has applied a batch, and sometimes made the source of a snapshot.</summary>
     Applied,
 
+    /// <summary>The log loop has completed a write.</summary>
+    Written,
+
     /// <summary>The applier has validated a committed conf change: put it into force.</summary>
     ApplyConfChange,
 

@@ -6,6 +6,7 @@ using Netcd.Raft;
 using Netcd.Raft.Log;
 using Netcd.Scheduling;
 using Netcd.Server.CatchUp;
+using Netcd.Server.Changes;
 using Netcd.Server.Peers;
 using Netcd.Server.Proposals;
 using Netcd.Server.Shared;
@@ -15,8 +16,9 @@ using Netcd.Server.Waiting;
 namespace Netcd.Server.Loops;
 
 /// <summary>
-/// Owns the Raft state machine. A round takes all posted inputs, passes on Raft's output, and writes the log. Each
-/// write is a step of its own, and no input is taken until the round is over.
+/// Owns the Raft state machine. A round takes all posted inputs, and passes on Raft's output. The log loop writes what
+/// must become durable, while this loop goes on. In the cases of <see cref="MayGoOn"/> and
+/// <see cref="PendingWrites.PostFresh"/>, this loop writes instead, and takes no input until that is done (ADR 5).
 /// </summary>
 internal sealed class RaftLoop : ILoop
 {
@@ -27,19 +29,21 @@ internal sealed class RaftLoop : ILoop
     private readonly LinearizableReads _reads;
     private readonly PeerIntake _intake;
     private readonly PeerOutbox? _outbox;
-    private readonly LogWriter _logWriter;
+    private readonly PendingWrites _writes;
     private readonly IApplier _applier;
     private readonly IRaftObserver _observer;
     private readonly Action _flushAnswers;
 
-    // Appends to be written, oldest first. Their entries are added to the storage once they are durable.
-    private readonly Queue<StorageAppend> _appends = new();
-
+    // Appends that have just become durable, on their way into the storage.
+    private readonly List<StorageAppend> _durable = [];
     private readonly LogRetention _retention;
     private readonly ForwardedProposals _forwarded;
     private readonly Proposer _proposals;
     private readonly ChangeProposer _changes;
     private readonly PeerProposer _peerProposals;
+    private readonly ProposalPace _pace;
+    private readonly SlowDiskHandOver _handOver;
+    private readonly TimeSpan _electionTimeout;
     private List<RaftInput> _inputs = [];
     private LogIndex _snapshotIndex;
     private ulong _ticks;
@@ -63,7 +67,7 @@ internal sealed class RaftLoop : ILoop
         LogRetention retention,
         RaftLoopOptions options,
         LinearizableReads reads,
-        LogWriter logWriter,
+        PendingWrites writes,
         RaftLinks links)
     {
         (_inbox, _status, var pending, _intake, _outbox, _applier, _observer, var rules, _flushAnswers) = links;
@@ -72,13 +76,16 @@ internal sealed class RaftLoop : ILoop
         _storage = storage;
         _retention = retention;
         _reads = reads;
-        _logWriter = logWriter;
+        _writes = writes;
         _forwarded = new ForwardedProposals(pending, lostAfterTicks: options.RequestTimeoutTicks / 3);
         _proposals = new Proposer(node, pending, _forwarded, options.ProposalsFailed);
         _changes = new ChangeProposer(node, pending, _forwarded, rules);
-        _peerProposals = new PeerProposer(node, _intake, rules, options.Time, options.PeerProposalWaitMax);
+        _peerProposals = new PeerProposer(node, _intake, rules, options.Time, options.ElectionTimeout);
+        _electionTimeout = options.ElectionTimeout;
+        _pace = new ProposalPace(writes, options.Time);
+        _handOver = new SlowDiskHandOver(node, _status, options.Time, options.ElectionTimeout, options.Log);
         Invariant.Check(storage.LastIndex == node.LastIndex, $"raft starts with entries that are not durable");
-        logWriter.Begin(node.CommitIndex, node.LastIndex);
+        writes.Begin(node.CommitIndex, node.LastIndex);
         Stall = new StallGuard(_inbox, reads, pending);
         _snapshotIndex = storage.FirstIndex.Previous;
         _status.Term = node.Term;
@@ -90,19 +97,28 @@ internal sealed class RaftLoop : ILoop
     {
         Starting,
         Waiting,
+        StandingStill,
         Writing,
         Flushing,
     }
 
-    internal string State => Stall.IsWriting ? $"writing the log or applying; {_inbox.State}" : _inbox.State;
+    internal string State => Stall.IsWriting ? $"waiting for the disk; {_inbox.State}" : _inbox.State;
 
     internal StallGuard Stall { get; }
 
     /// <summary>For checks between two steps. Not thread safe.</summary>
     internal RaftNode Node => _node;
 
-    /// <summary>For checks between two steps: whether the next step writes the log.</summary>
-    internal bool IsWriting => _phase == Phase.Writing;
+    /// <summary>For checks between two steps.</summary>
+    internal PendingWrites Writes => _writes;
+
+    // Whether Raft may go on during a write. The only voter has nothing to do meanwhile, and saves two hand-overs. A
+    // candidate could win with the votes of others, lose its own in a crash, and lead the same term again. A log that
+    // has lost entries counts as complete only when it is durable.
+    private bool MayGoOn => _outbox is not null && _status.SoleLeaderTerm == Term.Zero
+        && _node.Role is RaftRole.Leader or RaftRole.Follower && _logCompleted is null;
+
+    private bool HasWaitingProposals => _proposals.IsWaiting || _changes.IsWaiting || _peerProposals.IsWaiting;
 
     public NextStep Step()
     {
@@ -113,18 +129,28 @@ internal sealed class RaftLoop : ILoop
                 CampaignIfAlone();
                 break;
             case Phase.Waiting:
-                if (!_inbox.TryTakeAll(ref _inputs, _turn.Reads, _turn.Patience, out var hasWaited, out var rest))
+                if (!_inbox.TryTakeAll(
+                    ref _inputs, _turn.Reads, _turn.Patience, out var hasWaited, out var rest, _pace.IsHolding))
                 {
                     return rest;
                 }
 
                 HandleInputs(hasWaited);
                 break;
+            case Phase.StandingStill:
+                if (!_writes.HasCompleted)
+                {
+                    return _writes.Loop.HasFailed ? NextStep.Ended : NextStep.Idle;
+                }
+
+                Stall.EndWrite();
+                CollectWrites();
+                break;
             case Phase.Writing:
                 Write();
                 break;
             case Phase.Flushing:
-                _logWriter.Flush();
+                _writes.FlushHere();
                 Stall.EndWrite();
                 break;
         }
@@ -136,13 +162,15 @@ internal sealed class RaftLoop : ILoop
 
     private void HandleInputs(bool hasWaited)
     {
-        Invariant.Check(_appends.Count == 0 && _held is null, $"inputs are taken before the round is written");
+        Invariant.Check(!_writes.HasFresh && _held is null, $"inputs are taken before the round is written");
+        Invariant.Check(!_writes.IsFull, $"inputs are taken while {_writes.Bytes} bytes wait for the disk");
         if (hasWaited)
         {
             _reads.EndGathering();
         }
 
-        _hasTicked = false;
+        CollectWrites();
+        _hasTicked &= _writes.IsBusy && _node.Role != RaftRole.Leader;
         foreach (ref readonly var input in CollectionsMarshal.AsSpan(_inputs))
         {
             Handle(input);
@@ -152,10 +180,10 @@ internal sealed class RaftLoop : ILoop
         Propose();
     }
 
-    // Passes on Raft's output up to the next write, or to the end of the round.
+    // Passes on Raft's output up to the next write of this loop, or to the end of the round.
     private NextStep Advance()
     {
-        while (_held is null && (_node.HasReady || (_hasNewLeader && _appends.Count == 0)))
+        while (_held is null && (_node.HasReady || (_hasNewLeader && !_writes.HasFresh)))
         {
             if (_node.HasReady)
             {
@@ -174,27 +202,54 @@ internal sealed class RaftLoop : ILoop
             _flushAnswers();
         }
 
-        if (_appends.Count > 0)
+        if (_writes.IsBusy && (_writes.HasFresh || _writes.IsFull || _writes.IsOverdue))
         {
-            _phase = Phase.Writing;
-            Stall.BeginWrite();
-            return _logWriter.HasSyncAhead || _logWriter.CommitsChange ? NextStep.Disk : NextStep.Again;
+            _writes.Loop.Note(LogLoop.Interest.StandsStill);
+            return BeginWrite(Phase.StandingStill, NextStep.Again);
         }
 
-        if (_ticks - _flushedAt >= MemberLimits.UpkeepRoundTicks)
+        if (_writes.HasFresh)
         {
-            (_phase, _flushedAt) = (Phase.Flushing, _ticks);
-            Stall.BeginWrite();
-            return NextStep.Disk;
+            return BeginWrite(Phase.Writing, _writes.HasSyncAhead ? NextStep.Disk : NextStep.Again);
         }
 
-        (_phase, _turn) = (Phase.Waiting, _proposals.HasMore ? (0, 0) : _reads.NextTurn());
+        if (_ticks - _flushedAt >= MemberLimits.UpkeepRoundTicks && _writes.NeedsFlush)
+        {
+            _flushedAt = _ticks;
+            if (!MayGoOn || !_writes.TryPostFlush())
+            {
+                return BeginWrite(Phase.Flushing, NextStep.Disk);
+            }
+        }
+
+        PrepareToSleep();
         return NextStep.Again;
+    }
+
+    private NextStep BeginWrite(Phase phase, NextStep next)
+    {
+        _phase = phase;
+        Stall.BeginWrite();
+        return next;
+    }
+
+    private void PrepareToSleep()
+    {
+        _phase = Phase.Waiting;
+        _turn = _pace.IsHolding ? _pace.Limit(_reads.NextTurn()) : _proposals.HasMore ? (0, 0) : _reads.NextTurn();
+        if (_writes.IsBusy)
+        {
+            // Usually a write ends before another member has the entries, and that member's message wakes this loop.
+            var (_, matched) = _node.FurthestVoter();
+            var isAwaited = _pace.IsHolding || !MayGoOn
+                || LogIndex.Max(matched, _node.CommitIndex) > _node.DurableIndex;
+            _writes.Loop.Note(isAwaited ? LogLoop.Interest.Now : LogLoop.Interest.Later);
+        }
     }
 
     private void Write()
     {
-        var written = _logWriter.Persist();
+        _writes.WriteHere(_durable);
         if (_logCompleted is { } completed && !_node.LacksLostEntries)
         {
             _logCompleted = null;
@@ -208,8 +263,17 @@ internal sealed class RaftLoop : ILoop
             PassOn(ready);
         }
 
-        CompleteAppends(written);
-        ShowLastEntry();
+        CompleteAppends();
+    }
+
+    private void CollectWrites()
+    {
+        if (_writes.HasCompleted)
+        {
+            _writes.Collect(_durable);
+            _hasTicked = false;
+            CompleteAppends();
+        }
     }
 
     private void ShowLastEntry()
@@ -226,7 +290,7 @@ internal sealed class RaftLoop : ILoop
             $"applied {applied}, snapshot {_snapshotIndex}, committed {committed}, last {last}");
         Invariant.Check(_status.Committed <= committed, $"committed {committed}, but {_status.Committed} was shown");
         Invariant.Check(
-            _phase == Phase.Writing || _storage.LastIndex == last,
+            _writes.HasFresh || _writes.IsBusy || (_storage.LastIndex == last && _node.DurableIndex == last),
             $"the log ends at {last}, but is durable up to {_storage.LastIndex}, and no write follows");
     }
 
@@ -258,6 +322,9 @@ internal sealed class RaftLoop : ILoop
                 break;
             case RaftInputKind.Applied:
                 CompleteApply(input.AppliedBatch, input.SnapshotSource);
+                break;
+            case RaftInputKind.Written:
+                // It has woken the loop, which collects the writes before all inputs.
                 break;
             case RaftInputKind.ApplyConfChange:
                 Apply(input.ValidatedChange);
@@ -295,9 +362,9 @@ internal sealed class RaftLoop : ILoop
         }
     }
 
-    // Ticks that passed during a sync of the disk all arrive at once. For raft they count as one: the heartbeats from
+    // Ticks that passed while this loop stood still all arrive at once. For raft they count as one: the heartbeats from
     // that time are still to be handled, and a member that counted all ticks first would campaign against a healthy
-    // leader.
+    // leader. A follower's ticks during one write also count as one, so that it does not campaign with a hung disk.
     private void Tick()
     {
         _ticks++;
@@ -305,8 +372,10 @@ internal sealed class RaftLoop : ILoop
         {
             _hasTicked = true;
             _node.Tick();
+            _handOver.Tick(_writes.IsBusy ? _writes.BusySince : null);
         }
 
+        _writes.Tick(_electionTimeout);
         _retention.Tick(_node, _snapshotIndex, _ticks);
         _reads.Tick();
         _forwarded.Prune();
@@ -317,18 +386,26 @@ internal sealed class RaftLoop : ILoop
     private void Propose()
     {
         _hasNewLeader = false;
-        _peerProposals.Propose();
-        _changes.Propose(_ticks);
-        _proposals.Propose(_ticks);
-        _status.HasWaitingProposals = _proposals.IsWaiting || _changes.IsWaiting || _peerProposals.IsWaiting;
+        if (_pace.Admits(HasWaitingProposals, isLeader: _node.Role == RaftRole.Leader))
+        {
+            _peerProposals.Propose();
+            _changes.Propose(_ticks);
+            _proposals.Propose(_ticks);
+        }
+
+        _status.HasWaitingProposals = HasWaitingProposals;
         _reads.Ask(_node);
     }
 
-    private void CompleteAppends(ulong id)
+    private void CompleteAppends()
     {
-        while (_appends.TryPeek(out var append) && append.Id <= id)
+        if (_durable.Count == 0)
         {
-            _appends.Dequeue();
+            return;
+        }
+
+        foreach (var append in _durable)
+        {
             if (append.Snapshot is { } snapshot)
             {
                 Invariant.Check(snapshot.Metadata.Index > _node.AppliedIndex, $"a snapshot undoes applied entries");
@@ -343,8 +420,10 @@ internal sealed class RaftLoop : ILoop
             _storage.Append(append.Entries);
         }
 
-        Invariant.Check(_appends.Count == 0, $"{_appends.Count} appends are left after write {id}");
-        _node.AppendCompleted(id);
+        _node.AppendCompleted(_durable[^1].Id);
+        _durable.Clear();
+        ShowLastEntry();
+        _handOver.Written();
     }
 
     private void CompleteApply(ulong id, SnapshotSource? source)
@@ -443,13 +522,17 @@ internal sealed class RaftLoop : ILoop
             if (_node.Role == RaftRole.Leader)
             {
                 _status.Revocations.Note(append.Entries.Span);
+                _handOver.Appended(append);
             }
 
-            _appends.Enqueue(append);
-            _logWriter.Add(append);
+            _writes.Add(append);
+            if (MayGoOn)
+            {
+                _writes.PostFresh();
+            }
         }
 
-        if (_logWriter.CommitsChange)
+        if (_writes.CommitsChange)
         {
             _held = ready;
         }
@@ -461,8 +544,11 @@ internal sealed class RaftLoop : ILoop
 
     private void PassOn(Ready ready)
     {
-        Invariant.Check(!_logWriter.CommitsChange, $"a change of members is passed on before its commit is synced");
-        Invariant.Check(ready.Apply is null || ready.Apply.Entries.Span[^1].Index <= _storage.LastIndex);
+        Invariant.Check(!_writes.CommitsChange, $"a change of members is passed on before its commit is synced");
+        Invariant.Check(
+            ready.Apply is not { Entries.Span: [.., var last] }
+            || (_storage.TryGetTerm(last.Index, out var term) && term == last.Term),
+            $"entries are applied before they are durable");
         Failpoint.Hit("raftBeforeLeaderSend", when: _node.Role == RaftRole.Leader);
         if (ready.Messages.Count > 0)
         {
@@ -476,11 +562,11 @@ internal sealed class RaftLoop : ILoop
         }
     }
 
-    // If there are entries to write, the applier's thread works while this one waits for the disk. Applying may read
-    // the database file, so it can hang like a write.
+    // If this loop has entries to write, the applier's thread works while this one waits for the disk. Applying may
+    // read the database file, so it can hang like a write.
     private bool TryApplyHere(StorageApply batch)
     {
-        if (_logWriter.HasSyncAhead)
+        if (_writes.HasSyncAhead)
         {
             return false;
         }

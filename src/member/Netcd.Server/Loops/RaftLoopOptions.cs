@@ -20,8 +20,9 @@ internal sealed record RaftLoopOptions(
 {
     internal TimeProvider Time { get; init; } = MemberOptions.RealTime;
 
-    /// <summary>How long a proposal of another member may wait here.</summary>
-    internal TimeSpan PeerProposalWaitMax { get; init; }
+    internal TimeSpan ElectionTimeout { get; init; } = TimeSpan.FromSeconds(1);
+
+    internal IMemberLog? Log { get; init; }
 
     internal Counter ProposalsFailed { get; init; } = new();
 
@@ -36,7 +37,8 @@ internal sealed record RaftLoopOptions(
         (ulong)(MemberLimits.SnapshotReleaseDelay / options.TickInterval))
     {
         Time = options.Time,
-        PeerProposalWaitMax = options.ElectionTimeout,
+        ElectionTimeout = options.ElectionTimeout,
+        Log = options.Log,
         ProposalsFailed = options.Metrics.ProposalsFailed,
     };
 }

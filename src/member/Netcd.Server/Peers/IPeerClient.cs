@@ -1,4 +1,5 @@
 using Netcd.Base;
+using Netcd.Server.Changes;
 using Netcd.Server.Defragmenting;
 
 namespace Netcd.Server.Peers;
@@ -26,6 +27,10 @@ public interface IPeerClient
     /// <summary>GET /members/defragmentation. Null if another member than <paramref name="id"/> answers.</summary>
     Task<DefragmentState?> DefragmentStateAsync(string peerUrl, MemberId id, CancellationToken cancellation) =>
         Task.FromResult<DefragmentState?>(null);
+
+    /// <summary>GET /members/leader-priority. Null if another member than <paramref name="id"/> answers.</summary>
+    Task<LeaderStanding?> LeaderStandingAsync(string peerUrl, MemberId id, CancellationToken cancellation) =>
+        Task.FromResult<LeaderStanding?>(null);
 
     /// <summary>GET /downgrade/enabled.</summary>
     Task<bool?> IsDowngradeEnabledAsync(string peerUrl, CancellationToken cancellation);

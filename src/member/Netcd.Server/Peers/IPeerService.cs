@@ -1,4 +1,5 @@
 using Netcd.Base;
+using Netcd.Server.Changes;
 using Netcd.Server.Defragmenting;
 
 namespace Netcd.Server.Peers;
@@ -19,6 +20,9 @@ public interface IPeerService
 
     /// <summary>GET /members/defragmentation.</summary>
     (MemberId Id, DefragmentState State) Defragmentation { get; }
+
+    /// <summary>GET /members/leader-priority.</summary>
+    (MemberId Id, LeaderStanding Standing) Leading { get; }
 
     /// <summary>
     /// Whether there is a downgrade in progress, as of a linearizable read (GET /downgrade/enabled). A refusal is the

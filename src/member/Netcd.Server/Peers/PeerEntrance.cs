@@ -56,7 +56,7 @@ internal sealed class PeerEntrance(MemberCore core, PeerIntake intake, RemovalCl
             return PeerMessageResult.Accepted;
         }
 
-        if (!core.Raft.Post(input))
+        if (!(input.Kind == RaftInputKind.PeerProposal ? core.Raft.PostDeferrable(input) : core.Raft.Post(input)))
         {
             intake.Return(input);
             return PeerMessageResult.Refused;

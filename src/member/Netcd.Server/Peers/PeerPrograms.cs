@@ -1,5 +1,6 @@
 using System.Runtime.InteropServices;
 using Netcd.Base;
+using Netcd.Server.Changes;
 using Netcd.Server.Defragmenting;
 using Netcd.Server.Versions;
 
@@ -43,6 +44,10 @@ internal sealed class PeerPrograms(ILeaderHost host, IPeerClient? peers, TimeSpa
     internal Task<(MemberId Id, DefragmentState? State)[]> DefragmentStatesAsync() =>
         Task.WhenAll(Others().Select(async member => (member.Id, await AskAsync(
             member, (client, url, limit) => client.DefragmentStateAsync(url, member.Id, limit)))));
+
+    /// <summary>What a member says about leading; null if it does not answer.</summary>
+    internal Task<LeaderStanding?> StandingAsync(ClusterMember member) =>
+        AskAsync(member, (client, url, limit) => client.LeaderStandingAsync(url, member.Id, limit));
 
     private IEnumerable<ClusterMember> Others() => host.Members.Where(
         member => member.Id != host.Id && (member.Name.Length > 0 || member.ClientUrls.Count > 0));

@@ -12,7 +12,7 @@ namespace Netcd.Server.Peers;
 /// <summary>Answers the requests of other members while this member runs.</summary>
 internal sealed class PeerService(
     MemberCore core, ClusterHost host, LeaseService leases, MemberChanges changes, MemberDefragmenter defragmenter,
-    Func<string> storageVersion) : IPeerService
+    LeaderPriority priority, Func<string> storageVersion) : IPeerService
 {
     public ulong ClusterId => core.ClusterId;
 
@@ -24,6 +24,8 @@ internal sealed class PeerService(
         storageVersion() is { Length: > 0 } storage ? storage : PeerVersions.UnknownStorage);
 
     public (MemberId Id, DefragmentState State) Defragmentation => (core.Id, defragmenter.State);
+
+    public (MemberId Id, LeaderStanding Standing) Leading => (core.Id, priority.Standing);
 
     public async Task<PeerDowngrade> IsDowngradeEnabledAsync(CancellationToken cancellation)
     {

@@ -19,12 +19,14 @@ namespace Netcd.Server.Proposals;
 internal sealed class PeerProposer(
     RaftNode node, PeerIntake intake, IChangeRules rules, TimeProvider time, TimeSpan waitMax)
 {
+    // Those that raft has not been offered yet, and those that it has refused.
+    private readonly List<Waiting> _fresh = [];
     private readonly Queue<Waiting> _requests = new();
 
     // Separate, because a change that waits for the previous one must not hold up other requests.
     private readonly Queue<Waiting> _changes = new();
 
-    internal bool IsWaiting => _requests.Count > 0 || _changes.Count > 0;
+    internal bool IsWaiting => _fresh.Count > 0 || _requests.Count > 0 || _changes.Count > 0;
 
     internal void Add(in RaftInput input)
     {
@@ -35,24 +37,33 @@ internal sealed class PeerProposer(
             var basis = message.Context.IsEmpty ? ChangeBasis.Of(node.ConfState) : message.Context;
             _changes.Enqueue(new Waiting(input, time.GetTimestamp(), basis));
         }
-        else if (_requests.Count == 0 && TryStep(message))
-        {
-            intake.Return(input);
-        }
         else
         {
-            _requests.Enqueue(new Waiting(input, time.GetTimestamp(), default));
+            _fresh.Add(new Waiting(input, time.GetTimestamp(), default));
         }
     }
 
     /// <summary>Passes on as many waiting proposals as raft accepts now, and drops those that are too old.</summary>
     internal void Propose()
     {
-        while (_requests.TryPeek(out var request) && (IsTooOld(request) || TryStep(request.Input.Message)))
+        while (_requests.TryPeek(out var oldest) && (IsTooOld(oldest) || TryStep(oldest.Input.Message)))
         {
             intake.Return(_requests.Dequeue().Input);
         }
 
+        foreach (var request in _fresh)
+        {
+            if (_requests.Count == 0 && TryStep(request.Input.Message))
+            {
+                intake.Return(request.Input);
+            }
+            else
+            {
+                _requests.Enqueue(request);
+            }
+        }
+
+        _fresh.Clear();
         while (_changes.TryPeek(out var change) && (IsTooOld(change) || TryProposeChange(change)))
         {
             intake.Return(_changes.Dequeue().Input);

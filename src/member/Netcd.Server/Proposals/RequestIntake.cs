@@ -192,9 +192,9 @@ internal sealed class RequestIntake(MemberCore core, Func<AuthState> currentAuth
             return Refusal.Stopped;
         }
 
-        // Read in this order, the difference is never negative.
+        // Entries that wait for this member's disk are not the applier's fault, and have a limit of their own.
         var applied = core.Waiters.Applied;
-        var committed = core.Status.Committed;
+        var committed = LogIndex.Min(core.Status.Committed, core.Status.LastEntry.Index);
         var unappliedMax = kind == InternalRequestKind.LeaseRevoke && core.Options.PrioritizesRevocations
             ? MemberLimits.UnappliedEntriesForPriorityMax
             : MemberLimits.UnappliedEntriesMax;
@@ -206,7 +206,7 @@ internal sealed class RequestIntake(MemberCore core, Func<AuthState> currentAuth
 
     private void Post(in RaftInput input)
     {
-        if (!core.Raft.Post(input) && core.Pending.TryTake(input.RequestId, out var pending))
+        if (!core.Raft.PostDeferrable(input) && core.Pending.TryTake(input.RequestId, out var pending))
         {
             pending.Waiter.Refused(Refusal.Stopped);
         }

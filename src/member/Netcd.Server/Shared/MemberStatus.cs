@@ -23,6 +23,8 @@ internal sealed class MemberStatus
     private long _leaderSince;
     private long _lastTick;
     private bool _hasWaitingProposals;
+    private int _slowDiskHandOvers;
+    private long _slowDiskAt;
 
     /// <summary>Written by the raft loop while it leads.</summary>
     internal LoggedRevocations Revocations { get; } = new();
@@ -63,7 +65,7 @@ internal sealed class MemberStatus
         }
     }
 
-    /// <summary>The last entry on disk. Written by the raft loop, between its writes.</summary>
+    /// <summary>The last entry on disk. Written by the raft loop, when it hears of a write.</summary>
     internal (LogIndex Index, Term Term) LastEntry
     {
         get => (new LogIndex(Volatile.Read(ref _lastIndex)), new Term(Volatile.Read(ref _lastTerm)));
@@ -106,6 +108,19 @@ internal sealed class MemberStatus
     {
         get => Volatile.Read(ref _lastTick);
         set => Volatile.Write(ref _lastTick, value);
+    }
+
+    /// <summary>How often this member has tried to give up the lead because of its disk.</summary>
+    internal int SlowDiskHandOvers => Volatile.Read(ref _slowDiskHandOvers);
+
+    /// <summary>The timestamp of the last such attempt.</summary>
+    internal long SlowDiskAt => Volatile.Read(ref _slowDiskAt);
+
+    /// <summary>Called by the raft loop.</summary>
+    internal void NoteSlowDisk(long timestamp)
+    {
+        Volatile.Write(ref _slowDiskAt, timestamp);
+        Interlocked.Increment(ref _slowDiskHandOvers);
     }
 
     /// <summary>Called by the raft loop after each change of role or members, before it sends anything.</summary>

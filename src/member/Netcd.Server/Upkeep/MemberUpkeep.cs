@@ -56,11 +56,14 @@ internal sealed class MemberUpkeep : IDisposable
         _corruption = new CorruptionChecker(cluster, options.RequestTimeout, options.Log);
         var programs = new PeerPrograms(cluster, options.PeerClient, options.ElectionTimeout, options.Time);
         Learners = new LearnerChanges(core, intake, programs, _versions);
+        Priority = new LeaderPriority(core, intake, programs);
     }
 
     internal ChoreLoop Loop { get; }
 
     internal LearnerChanges Learners { get; }
+
+    internal LeaderPriority Priority { get; }
 
     /// <inheritdoc cref="Member.Ready"/>
     internal Task Ready => _ready.Task;
@@ -96,6 +99,7 @@ internal sealed class MemberUpkeep : IDisposable
         Repeat(
             defragmenter.CheckInterval,
             () => Ready.IsCompletedSuccessfully ? defragmenter.CheckAsync() : Task.CompletedTask);
+        Repeat(Priority.Interval, () => Ready.IsCompletedSuccessfully ? Priority.LookAsync() : Task.CompletedTask);
     }
 
     internal void Ticked(ulong ticks)

@@ -1,4 +1,5 @@
 using System.Buffers.Binary;
+using System.Runtime.InteropServices;
 using Netcd.Base;
 using Netcd.Raft;
 using Netcd.Server.Loops;
@@ -7,9 +8,9 @@ using Netcd.Server.SlowRequests;
 namespace Netcd.Server.Waiting;
 
 /// <summary>
-/// Linearizable reads. One read index round serves all reads that are waiting when it begins; later ones are collected
-/// for the next round. Raft may lose a round, so it is repeated with another id. Used by the raft loop, or by the
-/// thread that <see cref="StallGuard"/> admits.
+/// Linearizable reads. A read index round serves all reads that arrived before it began. Several rounds may be in
+/// flight, and an answer also serves the earlier ones. Raft may lose a round, so it is repeated with another id. Used
+/// by the raft loop, or by the thread that <see cref="StallGuard"/> admits.
 /// </summary>
 /// <remarks>
 /// A round costs the three members of a cluster a hundred microseconds, however many reads it has. With many readers, a
@@ -27,14 +28,18 @@ internal sealed class LinearizableReads(
     TimeSpan tickInterval = default,
     IMemberLog? log = null)
 {
-    private readonly List<ulong> _rounds = [];
-    private List<(IReadWaiter Waiter, ulong Started)> _asked = [];
-    private List<(IReadWaiter Waiter, ulong Started)> _gathering = [];
+    // Unanswered rounds, and the reads with and without a round; all oldest first.
+    private readonly List<Round> _rounds = [];
+    private readonly List<Read> _asked = [];
+    private readonly List<Read> _gathering = [];
+    private ulong _lastRound;
     private ulong _ticks;
+
+    // The tick of the last progress: a first round, an answer, or a repetition.
     private ulong _askedAt;
 
-    // Timestamp of the beginning of the round.
-    private long _started;
+    // Without a leader, further rounds would only be dropped.
+    private bool _hasLeader;
 
     // How many reads the next round should have, and how often the loop may still sleep to wait for them.
     private int _wanted;
@@ -43,7 +48,19 @@ internal sealed class LinearizableReads(
 
     private bool IsGathering => _restsLeft > 0 && _gathering.Count < _wanted;
 
-    internal void Add(IReadWaiter waiter) => _gathering.Add((waiter, _ticks));
+    // How long the next round must still wait, while others are in flight.
+    private TimeSpan SpacingLeft
+    {
+        get
+        {
+            var now = time.GetTimestamp();
+            var share = time.GetElapsedTime(_rounds[0].Began, _rounds[^1].Began) / MemberLimits.ReadRoundSpacingDivisor;
+            var spacing = share > MemberLimits.ReadRoundSpacing ? share : MemberLimits.ReadRoundSpacing;
+            return spacing - time.GetElapsedTime(_rounds[^1].Began, now);
+        }
+    }
+
+    internal void Add(IReadWaiter waiter) => _gathering.Add(new Read(waiter, _ticks, FirstRound: _lastRound + 1));
 
     /// <summary>
     /// What the raft loop waits for if it has nothing to do except reads: the number of further reads, and the maximum
@@ -51,9 +68,9 @@ internal sealed class LinearizableReads(
     /// </summary>
     internal (int Reads, int Patience) NextTurn()
     {
-        if (_asked.Count > 0)
+        if (_rounds.Count > 0 && !_hasLeader)
         {
-            // The answer to the round, or a tick, wakes the loop.
+            // A message or a tick wakes the loop.
             return (int.MaxValue, Timeout.Infinite);
         }
 
@@ -63,46 +80,65 @@ internal sealed class LinearizableReads(
             return (_wanted - _gathering.Count, MemberLimits.ReadGatheringMilliseconds);
         }
 
-        return _gathering.Count > 0 ? (0, 0) : (1, Timeout.Infinite);
+        if (_gathering.Count == 0)
+        {
+            return (1, Timeout.Infinite);
+        }
+
+        return _rounds.Count > 0 && SpacingLeft is { Ticks: > 0 } left
+            ? (int.MaxValue, (int)Math.Ceiling(left.TotalMilliseconds))
+            : (0, 0);
     }
 
     /// <summary>Ends the wait for more reads, so that a round begins with those that are there.</summary>
     internal void EndGathering() => _restsLeft = 0;
 
-    /// <summary>Begins a round if there is none and reads are waiting.</summary>
+    /// <summary>Begins a round if new reads are due, or earlier ones have had no answer for too long.</summary>
     internal void Ask(RaftNode node)
     {
-        if (_asked.Count == 0 && _gathering.Count > 0 && !IsGathering)
+        _hasLeader = !node.Leader.IsNone;
+        if (_rounds.Count > 0 && _ticks - _askedAt >= retryTicks)
         {
-            (_asked, _gathering) = (_gathering, _asked);
-            _restsLeft = 0;
-            _started = time.GetTimestamp();
+            log?.Log(
+                RaftLogLevel.Warning,
+                "waiting for ReadIndex response took too long, retrying",
+                new("sent-request-id", _rounds[^1].Id),
+                new("retry-timeout", retryTicks * tickInterval));
+            _askedAt = _ticks;
             Send(node);
         }
-        else if (_asked.Count > 0 && (_rounds.Count == 0 || _ticks - _askedAt >= retryTicks))
+        else if (_rounds.Count == 0 && (_asked.Count > 0 || (_gathering.Count > 0 && !IsGathering)))
+        {
+            _askedAt = _ticks;
+            Send(node);
+        }
+        else if (_gathering.Count > 0 && !IsGathering && _hasLeader && SpacingLeft <= TimeSpan.Zero)
         {
             Send(node);
         }
     }
 
     /// <summary>Handles the confirmation of a round: its reads now wait until the index is applied.</summary>
-    internal void Answer(ulong round, LogIndex index)
+    internal void Answer(ulong id, LogIndex index)
     {
-        if (!_rounds.Contains(round))
+        var position = PositionOf(id);
+        if (position < 0)
         {
             return;
         }
 
         Watch(index);
-        var waiting = _asked.Count + _gathering.Count;
+        var count = CountServedBy(_rounds[position].Number);
+        var waiting = count + _gathering.Count;
         if (waiting >= MemberLimits.ReadersGatheredMin)
         {
             _wanted = waiting * 3 / 4;
             _restsLeft = MemberLimits.ReadGatheringRests;
         }
 
-        foreach (var (waiter, _) in _asked)
+        for (var i = 0; i < count; i++)
         {
+            var waiter = _asked[i].Waiter;
             if (waiter is TaskReadWaiter { WaitsForApplier: false } || !applied.TryAdd(index, waiter))
             {
                 waiter.Ready();
@@ -110,11 +146,15 @@ internal sealed class LinearizableReads(
             }
         }
 
-        _asked.Clear();
-        _rounds.Clear();
+        _asked.RemoveRange(0, count);
+        _rounds.RemoveRange(0, _asked.Count == 0 ? _rounds.Count : position + 1);
+        _askedAt = _ticks;
     }
 
-    /// <summary>Handles a new leader, which does not answer the rounds sent to the old one.</summary>
+    /// <summary>
+    /// Handles a new leader, which does not answer the rounds sent to the old one. As in etcd, the reads of the oldest
+    /// round are refused, and the later ones are asked for again.
+    /// </summary>
     internal void LeaderChanged(MemberId before)
     {
         _rounds.Clear();
@@ -124,13 +164,14 @@ internal sealed class LinearizableReads(
         }
 
         metrics.ReadIndexesFailed.Increment();
-        foreach (var (waiter, _) in _asked)
+        var count = CountServedBy(_asked[0].FirstRound);
+        for (var i = 0; i < count; i++)
         {
-            waiter.Refused(Refusal.LeaderChanged);
+            _asked[i].Waiter.Refused(Refusal.LeaderChanged);
             _answered = true;
         }
 
-        _asked.Clear();
+        _asked.RemoveRange(0, count);
     }
 
     /// <summary>Counts a tick and refuses reads that have waited too long, or whose clients are gone.</summary>
@@ -151,9 +192,9 @@ internal sealed class LinearizableReads(
 
         DropAbandoned(_asked);
         DropAbandoned(_gathering);
-        if (_asked.Count == 0)
+        while (_rounds.Count > 0 && (_asked.Count == 0 || _rounds[0].Number < _asked[0].FirstRound))
         {
-            _rounds.Clear();
+            _rounds.RemoveAt(0);
         }
     }
 
@@ -168,7 +209,7 @@ internal sealed class LinearizableReads(
     /// <summary>Refuses all reads at the end.</summary>
     internal void Close()
     {
-        foreach (var (waiter, _) in _asked.Concat(_gathering))
+        foreach (var (waiter, _, _) in _asked.Concat(_gathering))
         {
             waiter.Refused(Refusal.Stopped);
         }
@@ -182,7 +223,7 @@ internal sealed class LinearizableReads(
     {
         if (log is not null)
         {
-            var round = new ReadRound(time, log, _started, time.GetTimestamp(), index, applied.Applied);
+            var round = new ReadRound(time, log, _rounds[0].Began, time.GetTimestamp(), index, applied.Applied);
             if (!applied.TryAdd(index, round))
             {
                 round.Ready();
@@ -190,7 +231,7 @@ internal sealed class LinearizableReads(
         }
     }
 
-    private void Expire(List<(IReadWaiter Waiter, ulong Started)> reads)
+    private void Expire(List<Read> reads)
     {
         // The oldest are first.
         var count = 0;
@@ -205,7 +246,7 @@ internal sealed class LinearizableReads(
 
     // Without a quorum, a client with short deadlines would otherwise pile up reads, which would all run when the
     // quorum is back. The oldest stays, so that a round still times out and is counted.
-    private void DropAbandoned(List<(IReadWaiter Waiter, ulong Started)> reads)
+    private void DropAbandoned(List<Read> reads)
     {
         var kept = Math.Min(1, reads.Count);
         for (var i = kept; i < reads.Count; i++)
@@ -224,22 +265,48 @@ internal sealed class LinearizableReads(
         reads.RemoveRange(kept, reads.Count - kept);
     }
 
-    private void Send(RaftNode node)
+    private int PositionOf(ulong id)
     {
-        if (_rounds.Count > 0)
+        var position = _rounds.Count - 1;
+        while (position >= 0 && _rounds[position].Id != id)
         {
-            log?.Log(
-                RaftLogLevel.Warning,
-                "waiting for ReadIndex response took too long, retrying",
-                new("sent-request-id", _rounds[^1]),
-                new("retry-timeout", retryTicks * tickInterval));
+            position--;
         }
 
-        var round = ids.Next();
+        return position;
+    }
+
+    private int CountServedBy(ulong round)
+    {
+        var count = 0;
+        while (count < _asked.Count && _asked[count].FirstRound <= round)
+        {
+            count++;
+        }
+
+        return count;
+    }
+
+    private void Send(RaftNode node)
+    {
+        _asked.AddRange(_gathering);
+        _gathering.Clear();
+        _restsLeft = 0;
+        var round = new Round(ids.Next(), ++_lastRound, time.GetTimestamp());
         var context = new byte[sizeof(ulong)];
-        BinaryPrimitives.WriteUInt64BigEndian(context, round);
+        BinaryPrimitives.WriteUInt64BigEndian(context, round.Id);
         _rounds.Add(round);
-        _askedAt = _ticks;
         node.ReadIndex(context);
     }
+
+    /// <param name="Waiter">Who waits.</param>
+    /// <param name="Started">The tick of its arrival.</param>
+    /// <param name="FirstRound">The number of the first round that begins after it.</param>
+    private readonly record struct Read(IReadWaiter Waiter, ulong Started, ulong FirstRound);
+
+    /// <param name="Id">What Raft knows it by.</param>
+    /// <param name="Number">Counts the rounds.</param>
+    /// <param name="Began">A timestamp, which only spaces the rounds.</param>
+    [StructLayout(LayoutKind.Auto)]
+    private readonly record struct Round(ulong Id, ulong Number, long Began);
 }

@@ -28,10 +28,6 @@ internal sealed class Segment(SegmentName name, string path, IDiskFile file, lon
     private long _end;
     private volatile bool _isDirty;
 
-    // Held during a sync. It guards the failure of the first one that failed.
-    private readonly Lock _syncing = new();
-    private Exception? _syncFailure;
-
     internal SegmentName Name { get; } = name;
 
     internal string Path { get; } = path;
@@ -68,58 +64,39 @@ internal sealed class Segment(SegmentName name, string path, IDiskFile file, lon
     }
 
     /// <summary>
-    /// Syncs the file, unless an earlier sync has failed. The kernel reports lost data only once. So if the sync of
-    /// zeros got that error, the appender's sync would succeed although its records are lost.
+    /// Only the appender may call it. The kernel reports lost data only once, so another thread's sync could take the
+    /// error that the appender must get.
     /// </summary>
     internal void Sync()
     {
-        lock (_syncing)
-        {
-            if (_syncFailure is { } earlier)
-            {
-                throw new IOException($"an earlier sync failed: {earlier.Message}", earlier);
-            }
-
-            try
-            {
-                File.SyncData();
-                _isDirty = false;
-            }
-            catch (Exception failure)
-            {
-                _syncFailure = failure;
-                throw;
-            }
-        }
+        File.SyncData();
+        _isDirty = false;
     }
 
     /// <summary>
-    /// Writes the next zeros if fewer than <paramref name="aheadBytes"/> are zeroed ahead of the write position; false
-    /// if there was nothing to do. The last step syncs them, so that the appender's sync does not have to.
+    /// Writes the next zeros if a whole step is missing of <paramref name="aheadBytes"/> ahead of the write position;
+    /// false if there was nothing to do. It only starts them on their way to the disk. A sync of its own would delay
+    /// the appender's, and so would a few zeros after each record.
     /// </summary>
     internal bool ZeroStep(long writePosition, long aheadBytes)
     {
+        long start, length;
         lock (_zeroing)
         {
             // Negative by far once the segment is closed.
-            var missing = Math.Min(writePosition + aheadBytes, File.Length) - _zeroedTo;
-            if (missing <= 0)
+            start = _zeroedTo;
+            length = Math.Min(Math.Min(WalZeroStepBytes, aheadBytes), File.Length - start);
+            if (length <= 0 || start + length > writePosition + aheadBytes)
             {
                 return false;
             }
 
-            Invariant.Check(_zeroedTo >= Volatile.Read(ref _end), $"zeros at {_zeroedTo} would erase records");
-            var length = (int)Math.Min(WalZeroStepBytes, missing);
-            File.Write(_zeroedTo, Zeros.AsSpan(0, length));
+            Invariant.Check(start >= Volatile.Read(ref _end), $"zeros at {start} would erase records");
+            File.Write(start, Zeros.AsSpan(0, (int)length));
             _zeroedTo += length;
-            if (length < missing)
-            {
-                File.BeginSync(_zeroedTo - length, length);
-                return true;
-            }
         }
 
-        Sync();
+        File.BeginSync(start, length);
         return true;
     }
 

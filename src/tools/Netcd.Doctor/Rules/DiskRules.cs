@@ -80,8 +80,8 @@ internal static class DiskRules
         IEnumerable<string> evidence) => new("slow-disk", severity, summary)
         {
             Evidence = [.. evidence],
-            Consequence = "Every write waits until most members have synced it. A leader with a slow disk misses "
-                + "heartbeats, and is voted out.",
+            Consequence = "Every write waits until most members have synced it. A leader with a slow disk can lose "
+                + "its leadership.",
             Next =
             [
                 .. severity == Severity.Note ? [] : Advice.MoveLeader(cluster, members),

@@ -7,7 +7,7 @@ internal static class LoadProgram
 {
     public static async Task<int> RunAsync(string[] arguments)
     {
-        var objects = 2000;
+        var (objects, listMinutes) = (2000, 0);
         string? logs = null;
         foreach (var argument in arguments)
         {
@@ -15,11 +15,13 @@ internal static class LoadProgram
             {
                 case ["--objects", var text] when int.TryParse(text, out objects) && objects > 0:
                     break;
+                case ["--list-minutes", var text] when int.TryParse(text, out listMinutes) && listMinutes > 0:
+                    break;
                 case ["--logs", var folder]:
                     logs = folder;
                     break;
                 default:
-                    await Console.Error.WriteLineAsync("usage: [--objects=2000] [--logs=DIR]");
+                    await Console.Error.WriteLineAsync("usage: [--objects=2000] [--list-minutes=N] [--logs=DIR]");
                     return 2;
             }
         }
@@ -47,6 +49,12 @@ internal static class LoadProgram
             ends.Add(
                 $"{kind}: {etcd.ProcessorTime.TotalSeconds:f1} s CPU of etcd since its start, peak memory "
                 + $"{etcd.PeakMemoryBytes >> 20} MB, {run.Events} events delivered, {run.EndedWatches} watches ended");
+            if (listMinutes > 0 && kind == ServerKind.Netcd)
+            {
+                var (lists, fetched) = await run.CountListsAsync(TimeSpan.FromMinutes(listMinutes));
+                ends.Add($"For {lists} lists of {objects} pods in {listMinutes} minutes, the API server read {fetched} pods from netcd");
+            }
+
             if (logs is not null)
             {
                 await KeepAsync(plane, Path.Combine(logs, kind.ToString()), await api.GetAsync("/metrics"));

@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using System.Diagnostics;
+using System.Globalization;
 
 namespace Netcd.Conformance.Kubernetes.Load;
 
@@ -57,6 +58,24 @@ internal sealed class LoadRun(ControlPlane plane, KubernetesApi api, int objects
         await watches;
         return steps;
     }
+
+    /// <summary>Lists all pods in pages, again and again. Also returns how many pods the API server has read from etcd.</summary>
+    public async Task<(int Lists, double Fetched)> CountListsAsync(TimeSpan duration)
+    {
+        var (lists, before) = (0, await FetchedPodsAsync());
+        for (var clock = Stopwatch.StartNew(); clock.Elapsed < duration; lists++)
+        {
+            await Task.WhenAll(ListAsync("/api/v1/pods"), Task.Delay(TimeSpan.FromSeconds(3)));
+        }
+
+        return (lists, await FetchedPodsAsync() - before);
+    }
+
+    private async Task<double> FetchedPodsAsync() => (await api.GetAsync("/metrics")).Split('\n')
+        .Where(static line => line.StartsWith("apiserver_storage_list_fetched_objects_total{", StringComparison.Ordinal)
+            && line.Contains("resource=\"pods\"", StringComparison.Ordinal))
+        .Select(static line => double.Parse(line.Split(' ')[^1], CultureInfo.InvariantCulture))
+        .Single();
 
     private static string ConfigMap(int number) =>
         $$$"""{"metadata":{"name":"c{{{number}}}"},"data":{"text":"{{{Text}}}"}}""";

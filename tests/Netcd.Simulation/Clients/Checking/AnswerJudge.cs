@@ -33,6 +33,16 @@ internal sealed class AnswerJudge(World world, EtcdModel model)
     /// <summary>Notes something that may cost the cluster its leader for a while.</summary>
     public void Disturb() => _disturbedAt = world.Now;
 
+    /// <summary>Does the same if members move the lead by themselves.</summary>
+    public void NoteHandOver(MemberRun run, Raft.Messages.Message message)
+    {
+        if (message.Type == Raft.Messages.MessageType.TimeoutNow
+            && (run.Member.Core.Status.SlowDiskHandOvers > 0 || world.Setup.LeaderPriorities.Count > 1))
+        {
+            Disturb();
+        }
+    }
+
     /// <summary>Does the same for as long as a call is open, and afterwards unless it was refused.</summary>
     public async Task DisturbAsync(ClientCall call, Task making)
     {

@@ -42,6 +42,7 @@ public sealed class MemberSettingsTests
 
     [Fact]
     public void Flags_set_the_rule_for_defragmenting() => Check(
+        ("--leader-priority=-3", member => member.LeaderPriority, -3),
         ("--auto-defrag", member => member.AutoDefragment, new DefragmentRule()),
         ("--auto-defrag --auto-defrag-free-percent=7", member => member.AutoDefragment?.FreePercent, 7),
         ("--auto-defrag --auto-defrag-free-megabytes=3", member => member.AutoDefragment?.FreeBytes, 3145728L),

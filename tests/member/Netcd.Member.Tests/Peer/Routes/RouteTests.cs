@@ -4,6 +4,7 @@ using Netcd.Peer.Tests.Support;
 using Netcd.Peer.Tests.Transport;
 using Netcd.Raft.Messages;
 using Netcd.Server;
+using Netcd.Server.Changes;
 using Netcd.Server.Defragmenting;
 using Netcd.Server.Peers;
 using Netcd.TestKit;
@@ -264,6 +265,8 @@ public sealed class RouteTests
         Assert.Equal(true, await client.AcceptsCountedLearnersAsync(peer.Url, cancellation));
         Assert.Equal(DefragmentState.Waiting, await client.DefragmentStateAsync(peer.Url, new MemberId(0xab), cancellation));
         Assert.Null(await client.DefragmentStateAsync(peer.Url, new MemberId(0xa), cancellation));
+        Assert.Equal(new LeaderStanding(-2, Declines: true), await client.LeaderStandingAsync(peer.Url, new MemberId(0xab), cancellation));
+        Assert.Null(await client.LeaderStandingAsync(peer.Url, new MemberId(0xa), cancellation));
         Assert.Equal(false, await client.IsDowngradeEnabledAsync(peer.Url, cancellation));
         Assert.Equal(
             new PeerLeaseRenewal(Refusal.None, 600),

@@ -1,5 +1,6 @@
 using Netcd.Base;
 using Netcd.Server;
+using Netcd.Server.Changes;
 using Netcd.Server.Defragmenting;
 using Netcd.Server.Peers;
 using Netcd.Store.Mvcc;
@@ -20,6 +21,8 @@ internal sealed class FakeService : IPeerService
     public PeerVersions Versions { get; set; } = new("3.6.14", "3.6.0", "3.6.0");
 
     public (MemberId Id, DefragmentState State) Defragmentation => (new MemberId(0xab), DefragmentState.Waiting);
+
+    public (MemberId Id, LeaderStanding Standing) Leading => (new MemberId(0xab), new LeaderStanding(-2, Declines: true));
 
     /// <summary>The refusal with which it answers every request.</summary>
     public Refusal Refusal { get; set; }

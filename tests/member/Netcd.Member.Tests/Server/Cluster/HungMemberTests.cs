@@ -21,13 +21,18 @@ public sealed class HungMemberTests
         Assert.Equal(Refusal.Timeout, cluster.ReadIndex(follower).Refusal);
         Assert.Equal(Refusal.Timeout, cluster.Until(put).Refusal);
         Assert.Equal(leader, cluster.Leader);
+
+        // The follower has forwarded the put, but shows nothing that its disk lacks.
+        Assert.Equal("1", cluster[leader].Get("b"));
+        Assert.Null(cluster[follower].Get("b"));
+        Assert.Equal(Refusal.None, cluster.Put(leader, "b", "2").Refusal);
         Assert.Equal(Refusal.None, cluster.Put(leader, "a", "2").Refusal);
 
         cluster.ProcessOf(follower).DiskHangsUntil = TimeSpan.Zero;
         cluster.UntilEqual();
         Assert.Equal(Refusal.None, cluster.ReadIndex(follower).Refusal);
         Assert.Equal(Refusal.None, cluster.Put(follower, "c", "1").Refusal);
-        Assert.Null(cluster[follower].Get("b"));
+        Assert.Equal("2", cluster[follower].Get("b"));
     }
 
     [Fact]

@@ -1,4 +1,5 @@
 using Netcd.Base;
+using Netcd.Server.Changes;
 using Netcd.Server.Peers;
 
 namespace Netcd.Server.Tests.Cluster;
@@ -30,6 +31,9 @@ internal sealed class MemoryPeerClient(
 
     public Task<bool?> IsNetcdAsync(string peerUrl, CancellationToken cancellation) =>
         Task.FromResult<bool?>(find(peerUrl) is null ? null : program() is null);
+
+    public Task<LeaderStanding?> LeaderStandingAsync(string peerUrl, MemberId id, CancellationToken cancellation) =>
+        Task.FromResult(find(peerUrl)?.Leading.Standing);
 
     public async Task<bool?> IsDowngradeEnabledAsync(string peerUrl, CancellationToken cancellation) =>
         find(peerUrl) is { } peer && await peer.IsDowngradeEnabledAsync(cancellation) is { Refusal: Refusal.None } told

@@ -60,6 +60,21 @@ public sealed class InboxTests : ILoopDriver
     }
 
     [Fact]
+    public void Deferrable_posts_wait_only_while_the_owner_asks_for_that()
+    {
+        Assert.Equal("Idle", Take(atLeast: 2, Timeout.Infinite, defers: true));
+        _inbox.PostDeferrable(1);
+        _inbox.PostDeferrable(2);
+        _inbox.PostPatiently(3);
+        Assert.Equal((0, "Idle"), (_wakes, Take(atLeast: 2, Timeout.Infinite, defers: true)));
+        Assert.Equal("1 2 3", Take(atLeast: 2, Timeout.Infinite));
+
+        Assert.Equal("Idle", Take(int.MaxValue, Timeout.Infinite));
+        _inbox.PostDeferrable(4);
+        Assert.Equal((1, "4"), (_wakes, Take(int.MaxValue, Timeout.Infinite)));
+    }
+
+    [Fact]
     public void A_closed_inbox_delivers_its_posts_and_accepts_no_more()
     {
         _inbox.PostPatiently(1);
@@ -77,10 +92,10 @@ public sealed class InboxTests : ILoopDriver
 
     void ILoopDriver.Join() => throw new NotSupportedException();
 
-    private string Take(int atLeast, int patience)
+    private string Take(int atLeast, int patience, bool defers = false)
     {
         List<int> taken = [];
-        return _inbox.TryTakeAll(ref taken, atLeast, patience, out var hasWaited, out var rest)
+        return _inbox.TryTakeAll(ref taken, atLeast, patience, out var hasWaited, out var rest, defers)
             ? string.Join(' ', taken) + (hasWaited ? ", waited" : "")
             : $"{rest.Kind}";
     }

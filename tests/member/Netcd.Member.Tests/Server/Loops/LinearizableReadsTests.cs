@@ -1,6 +1,8 @@
+using System.Buffers.Binary;
 using Netcd.Base;
 using Netcd.Raft;
 using Netcd.Raft.Log;
+using Netcd.Raft.Messages;
 using Netcd.Server.Waiting;
 using Netcd.TestKit;
 
@@ -118,7 +120,87 @@ public sealed class LinearizableReadsTests
             log.Of("timed out waiting for read index response (local node might have slow network)"));
     }
 
+    [Fact]
+    public void A_round_begins_a_millisecond_after_an_unanswered_one_and_its_answer_serves_both()
+    {
+        var (queue, time) = WithLeader();
+        var (first, second, third) = (new ReplyWaiter(), new ReplyWaiter(), new ReplyWaiter());
+        queue.Add(first);
+        var firstId = Assert.Single(RoundsOf(queue));
+        Assert.Equal(AnyRead, queue.NextTurn());
+        queue.Add(second);
+        Assert.Empty(RoundsOf(queue));
+        Assert.Equal((int.MaxValue, 1), queue.NextTurn());
+        time.Advance(MemberLimits.ReadRoundSpacing);
+        var secondId = Assert.Single(RoundsOf(queue));
+        queue.Add(third);
+        time.Advance(MemberLimits.ReadRoundSpacing);
+        var thirdId = Assert.Single(RoundsOf(queue));
+
+        queue.Answer(secondId, LogIndex.Zero);
+        queue.Answer(firstId, LogIndex.Zero);
+        Assert.Equal([true, true, false], new[] { first, second, third }.Select(read => read.Result.IsCompleted));
+        queue.Answer(thirdId, LogIndex.Zero);
+        Assert.True(third.Result.IsCompleted);
+    }
+
+    [Fact]
+    public void Rounds_that_get_no_answer_become_rarer()
+    {
+        var (queue, time) = WithLeader();
+        var rounds = 0;
+        for (var millisecond = 1; millisecond <= 20_000; millisecond++)
+        {
+            queue.Add(new ReplyWaiter());
+            rounds += RoundsOf(queue).Count;
+            time.Advance(TimeSpan.FromMilliseconds(1));
+            if (millisecond % 100 == 0)
+            {
+                queue.Tick();
+            }
+        }
+
+        Assert.InRange(rounds, 60, 130);
+    }
+
+    [Fact]
+    public async Task A_new_leader_refuses_the_reads_of_the_oldest_round_and_gets_the_others()
+    {
+        var (queue, time) = WithLeader();
+        var (first, second) = (new ReplyWaiter(), new ReplyWaiter());
+        queue.Add(first);
+        RoundsOf(queue);
+        queue.Add(second);
+        time.Advance(MemberLimits.ReadRoundSpacing);
+        var old = Assert.Single(RoundsOf(queue));
+
+        queue.LeaderChanged(before: new MemberId(3));
+        queue.Answer(old, LogIndex.Zero);
+        Assert.Equal(Refusal.LeaderChanged, (await first.Result).Refusal);
+        Assert.False(second.Result.IsCompleted);
+        queue.Answer(Assert.Single(RoundsOf(queue)), LogIndex.Zero);
+        Assert.Equal(Refusal.None, (await second.Result).Refusal);
+    }
+
     private static RequestIds NewIds() => new(new MemberId(1), DateTimeOffset.UnixEpoch);
+
+    private (LinearizableReads Queue, ManualTime Time) WithLeader()
+    {
+        _node.Step(new Message { Type = MessageType.Heartbeat, From = new MemberId(2), Term = new Term(1) });
+        var time = new ManualTime();
+        return (new LinearizableReads(_ids, new AppliedWaiters(), 5, 70, new MemberMetrics(), time), time);
+    }
+
+    // Returns the ids of the rounds that begin now.
+    private List<ulong> RoundsOf(LinearizableReads queue)
+    {
+        queue.Ask(_node);
+        return
+        [
+            .. _node.TakeReady().Messages.Where(message => message.Type == MessageType.ReadIndex)
+                .Select(message => BinaryPrimitives.ReadUInt64BigEndian(message.Entries.Span[0].Data.Span)),
+        ];
+    }
 
     private List<ReplyWaiter> Add(int count)
     {

@@ -23,6 +23,7 @@ public sealed class RaftLoopTests : IApplier, IRaftObserver, IChangeRules, IDisp
 {
     private readonly SimDisk _disk = new();
     private readonly LoopInbox<RaftInput> _inbox = new();
+    private readonly SimProcess _process = new(new SimScheduler(new Prng(1)), "member");
     private readonly WriteAheadLog _log;
     private readonly List<long> _logBytesAtFlush = [];
 
@@ -164,7 +165,12 @@ public sealed class RaftLoopTests : IApplier, IRaftObserver, IChangeRules, IDisp
         var links = new RaftLinks(
             _inbox, status, pending, new PeerIntake(), outbox, this, this, this,
             () => _logBytesAtFlush.Add(_log.Offset));
-        return new RaftLoop(node, storage, retention, loopOptions, reads, writer, links);
+        var writes = new PendingWrites(writer, new LogLoop(writer, _inbox, _process, Fail), new ManualTime());
+        var loop = new RaftLoop(node, storage, retention, loopOptions, reads, writes, links);
+        _inbox.Owner = _process.NewLoop("raft", loop, Fail);
+        return loop;
+
+        static void Fail(Exception failure) => Assert.Fail($"{failure}");
     }
 
     private void RunToEnd(RaftLoop loop)
@@ -173,6 +179,12 @@ public sealed class RaftLoopTests : IApplier, IRaftObserver, IChangeRules, IDisp
         while (loop.Step() != NextStep.Ended)
         {
             // A closed inbox never lets the loop sleep.
+        }
+
+        loop.Writes.Loop.Close();
+        while (loop.Writes.Loop.Step() != NextStep.Ended)
+        {
+            // Nor this one.
         }
     }
 

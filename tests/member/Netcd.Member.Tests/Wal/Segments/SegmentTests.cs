@@ -24,7 +24,7 @@ public sealed class SegmentTests
     }
 
     [Fact]
-    public void Records_do_not_count_as_synced_after_the_sync_of_zeros_has_lost_them()
+    public void Zeroing_never_syncs_so_the_error_of_a_sync_reaches_the_appender()
     {
         var disk = new SimDisk();
         var file = disk.Open("/segment", DiskOpenMode.Create);
@@ -33,8 +33,23 @@ public sealed class SegmentTests
         segment.Write(0, "records"u8);
         disk.FailCall(SimCall.SyncData, 1, error: 5);
 
-        Assert.ThrowsAny<IOException>(() => segment.ZeroStep(7, aheadBytes: 5_000));
+        Assert.True(segment.ZeroStep(7, aheadBytes: 5_000));
         Assert.ThrowsAny<IOException>(segment.Sync);
+        Assert.False(segment.IsSynced);
+    }
+
+    [Fact]
+    public void Zeros_are_written_in_whole_steps_and_up_to_the_end_of_the_file()
+    {
+        const int Step = 256 << 10, Ahead = 4 * Step, Length = (6 * Step) + 100;
+        var file = new SimDisk().Open("/segment", DiskOpenMode.Create);
+        file.Allocate(Length);
+        using var segment = new Segment(new SegmentName(0, LogIndex.Zero), "/segment", file, zeroedTo: 0);
+
+        Assert.Equal([4, 0, 1, 0, 2, 0], new[] { 0, Step - 1, Step, Step + 1, 3 * Step, Length }.Select(StepsAt));
+        Assert.Equal(Length, file.Length);
+
+        int StepsAt(int position) => Enumerable.Range(0, 10).Count(_ => segment.ZeroStep(position, Ahead));
     }
 
     [Theory]

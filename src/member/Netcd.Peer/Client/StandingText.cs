@@ -1,0 +1,21 @@
+using System.Globalization;
+using Netcd.Base;
+using Netcd.Server.Changes;
+
+namespace Netcd.Peer.Client;
+
+/// <summary>The answer of /members/leader-priority: the member's id in hex, its priority, and a word.</summary>
+internal static class StandingText
+{
+    private const string Ready = "ready";
+
+    public static string Of(MemberId id, LeaderStanding standing) => string.Create(
+        CultureInfo.InvariantCulture, $"{id} {standing.Priority} {(standing.Declines ? "declines" : Ready)}");
+
+    /// <summary>Null if the text is malformed or another member's. An unknown word declines.</summary>
+    public static LeaderStanding? TryRead(string text, MemberId id) =>
+        text.Split(' ') is [var member, var number, var word, ..] && member == $"{id}"
+        && int.TryParse(number, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out var priority)
+            ? new LeaderStanding(priority, Declines: word != Ready)
+            : null;
+}

@@ -1,0 +1,111 @@
+using Netcd.Base;
+using Netcd.Base.TestBuilds;
+using Netcd.Raft;
+using Netcd.Server.Loops;
+using Netcd.Server.Peers;
+using Netcd.Server.Proposals;
+using Netcd.Server.Shared;
+
+namespace Netcd.Server.Changes;
+
+/// <summary>
+/// Moves the lead to a voter with a higher --leader-priority (ADR 24). A member above 0 asks for the lead, and one
+/// below 0 gives it away. So members with 0 do nothing, and may run etcd. One call of <see cref="LookAsync"/> runs at a
+/// time; the rest is thread safe.
+/// </summary>
+internal sealed class LeaderPriority(MemberCore core, RequestIntake intake, PeerPrograms peers)
+{
+    private const int DoublingsMax = 6;
+
+    // After so many election timeouts without an attempt, the next one does not wait.
+    private const int ForgottenTimeouts = 600;
+
+    private volatile bool _isRetired;
+
+    // A transfer that fails holds up all writes for an election timeout, so each attempt doubles the pause.
+    private int _attempts;
+    private long _attemptedAt;
+
+    /// <summary>The time between two looks; zero if there is nothing to do.</summary>
+    internal TimeSpan Interval => core.Options.LeaderPriority == 0 ? TimeSpan.Zero : core.Options.ElectionTimeout;
+
+    internal LeaderStanding Standing => new(core.Options.LeaderPriority, Declines: _isRetired || RestsForDisk);
+
+    // A member that has given up the lead because of its disk leaves it to others for so many election timeouts, and
+    // for twice as many after each further time.
+    private static int SlowDiskRestTimeouts => Knob.Of(60, least: 2);
+
+    // A member keeps up if it has all committed entries within this time.
+    private TimeSpan KeepUpTime => core.Options.ElectionTimeout / 2;
+
+    private bool RestsForDisk => core.Status.SlowDiskHandOvers is > 0 and var count
+        && !HavePassed(SlowDiskRestTimeouts << Math.Min(count - 1, DoublingsMax), core.Status.SlowDiskAt);
+
+    /// <summary>Called before a stop, so that the lead does not come back.</summary>
+    internal void Retire() => _isRetired = true;
+
+    internal async Task LookAsync()
+    {
+        _attempts = HavePassed(ForgottenTimeouts, _attemptedAt) ? 0 : _attempts;
+        var (leader, term) = (core.Status.Leader, core.Status.Term);
+        if (leader.IsNone || (_attempts > 0 && !HavePassed(1 << Math.Min(_attempts, DoublingsMax), _attemptedAt)))
+        {
+            return;
+        }
+
+        var target = leader == core.Id ? await SuccessorAsync() : await WantsLeadAsync(leader) ? core.Id : default;
+        if (!target.IsNone && (core.Status.Leader, core.Status.Term) == (leader, term) && !_isRetired)
+        {
+            (_attempts, _attemptedAt) = (_attempts + 1, core.Options.Time.GetTimestamp());
+            core.Log(
+                RaftLogLevel.Information,
+                "transferring leadership to a member with a higher --leader-priority",
+                ("local-member-id", core.Id),
+                ("current-leader-member-id", leader),
+                ("transferee-member-id", target));
+            core.Raft.Post(RaftInput.TransferLeader(target));
+        }
+    }
+
+    private async Task<bool> WantsLeadAsync(MemberId leader)
+    {
+        if (Standing is not { Priority: > 0, Declines: false } own
+            || !core.Cluster.Configuration.Voters.Contains(core.Id)
+            || !core.Cluster.TryFind(leader, out var member)
+            || await peers.StandingAsync(member) is not { } theirs || theirs.Priority >= own.Priority)
+        {
+            return false;
+        }
+
+        // A quick linearizable read shows that this member keeps up.
+        var asked = core.Options.Time.GetTimestamp();
+        return await intake.ReadIndexAsync() == Refusal.None && core.Options.Time.GetElapsedTime(asked) < KeepUpTime;
+    }
+
+    // The voter with the highest priority above this one's that keeps up; none if there is no such voter.
+    private async Task<MemberId> SuccessorAsync()
+    {
+        var best = (Id: MemberId.None, Priority: core.Options.LeaderPriority);
+        if (best.Priority >= 0)
+        {
+            return best.Id;
+        }
+
+        var committed = core.Status.Committed;
+        await Task.Delay(KeepUpTime, core.Options.Time);
+        foreach (var voter in (await intake.StatusAsync())?.Progress ?? [])
+        {
+            if (voter.Match >= committed && voter.Id != core.Id && !voter.IsLearner
+                && core.Cluster.TryFind(voter.Id, out var member)
+                && await peers.StandingAsync(member) is { Declines: false } theirs && theirs.Priority > best.Priority)
+            {
+                best = (voter.Id, theirs.Priority);
+            }
+        }
+
+        return best.Id;
+    }
+
+    private bool HavePassed(int timeouts, long since) =>
+        core.Options.Time.GetElapsedTime(since) >= timeouts * core.Options.ElectionTimeout;
+}

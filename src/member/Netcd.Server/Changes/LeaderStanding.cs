@@ -1,0 +1,9 @@
+using System.Runtime.InteropServices;
+
+namespace Netcd.Server.Changes;
+
+/// <summary>What a member says about leading. The default stands for a program without --leader-priority.</summary>
+/// <param name="Priority">Its --leader-priority.</param>
+/// <param name="Declines">Whether it does not want the lead now, because it stops or its disk was slow.</param>
+[StructLayout(LayoutKind.Auto)]
+public readonly record struct LeaderStanding(int Priority, bool Declines);

@@ -1,0 +1,71 @@
+using Netcd.Conformance.Disks;
+using Netcd.Conformance.Infrastructure;
+using Netcd.TestKit;
+
+namespace Netcd.Conformance.Cluster;
+
+/// <summary>A member of netcd moves the lead by itself, also if the other members run Go etcd.</summary>
+public sealed class HandOverTests
+{
+    [Theory]
+    [InlineData(ServerKind.Netcd)]
+    [InlineData(ServerKind.Go)]
+    public async Task Followers_write_without_a_leader_whose_disk_hangs_and_then_one_of_them_leads(ServerKind others)
+    {
+        using var directory = new TemporaryDirectory();
+        using var gate = new DiskGate(directory.File("gate"));
+        await using var cluster = await EtcdCluster.StartAsync(
+            new ClusterOptions(ServerKind.Netcd, others, others) { Runner = gate.Runner, Flags = [ClusterOptions.SteadyLeader] });
+        var (hung, follower) = (cluster.Members[0], cluster.Members[1]);
+        cluster.ExpectFailures();
+        await cluster.MoveLeaderAsync(hung);
+        await hung.Client.PutAsync("k", "before");
+        var before = await hung.Client.StatusAsync();
+
+        gate.Stall(hung);
+        await follower.Client.PutAsync("k", "during");
+        await EtcdCluster.UntilAsync("the member with the hung disk still leads", async () =>
+            await cluster.LeaderAmongAsync(cluster.Members.Skip(1)) != hung);
+        await follower.Client.PutAsync("k", "after");
+        await hung.Server.WaitForLogAsync("the disk of the leader hangs; transferring leadership", TimeSpan.FromMinutes(1));
+        Assert.Equal(before.Header.Revision, (await hung.Client.StatusAsync()).Header.Revision);
+
+        gate.ResumeAll();
+        await cluster.WaitHealthyAsync();
+        await cluster.AssertSameHashesAsync();
+    }
+
+    [Theory]
+    [InlineData(ServerKind.Netcd)]
+    [InlineData(ServerKind.Go)]
+    public async Task The_lead_leaves_a_member_with_a_low_priority(ServerKind others)
+    {
+        await using var cluster = await StartAsync(others, "--leader-priority=-1");
+        var distant = cluster.Members[0];
+        await AskToLeadAsync(cluster, distant);
+        await distant.Server.WaitForLogAsync("a member with a higher --leader-priority", TimeSpan.FromMinutes(2));
+        await EtcdCluster.UntilAsync("the distant member still leads", async () => await cluster.LeaderAsync() != distant);
+    }
+
+    [Theory]
+    [InlineData(ServerKind.Netcd)]
+    [InlineData(ServerKind.Go)]
+    public async Task A_member_with_a_high_priority_takes_the_lead(ServerKind others)
+    {
+        await using var cluster = await StartAsync(others, "--leader-priority=1");
+        var preferred = cluster.Members[0];
+        await AskToLeadAsync(cluster, cluster.Members[1]);
+        await preferred.Server.WaitForLogAsync("a member with a higher --leader-priority", TimeSpan.FromMinutes(2));
+        await EtcdCluster.UntilAsync("the preferred member does not lead", async () => await cluster.LeaderAsync() == preferred);
+    }
+
+    private static Task<EtcdCluster> StartAsync(ServerKind others, string flag) => EtcdCluster.StartAsync(
+        new ClusterOptions(ServerKind.Netcd, others, others) { FlagsOf = number => number == 1 ? [flag] : [] });
+
+    // The lead may move on at any time, and calls may fail meanwhile.
+    private static Task AskToLeadAsync(EtcdCluster cluster, ManagedMember target)
+    {
+        cluster.ExpectFailures();
+        return cluster.MoveLeaderAsync(target);
+    }
+}

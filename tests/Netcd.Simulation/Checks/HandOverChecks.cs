@@ -1,0 +1,76 @@
+using Netcd.Base;
+using Netcd.Raft;
+using Netcd.Simulation.Cluster;
+
+namespace Netcd.Simulation.Checks;
+
+/// <summary>A leader whose disk hangs gives up the lead, a leader with a quick disk keeps it, and priorities win in the end.</summary>
+internal sealed class HandOverChecks(World world)
+{
+    private static readonly TimeSpan BusyFollowersMax = TimeSpan.FromSeconds(2.5);
+    private static readonly TimeSpan CommitGapMax = TimeSpan.FromMilliseconds(150);
+
+    // A hand-over needs entries that reach the leader's disk at least 5 ms late.
+    private static readonly TimeSpan LagMin = TimeSpan.FromMilliseconds(4);
+
+    private readonly Dictionary<MemberRun, Seen> _seen = [];
+
+    public void Start() => world.Cluster.Stepped += AfterStep;
+
+    /// <summary>Whether no voter that is ready to lead has a higher priority than the leader.</summary>
+    public bool IsBestLeading() => Unpreferred() is null;
+
+    public string DescribeUnfinished() =>
+        Unpreferred() is { } leader ? $"{leader.Machine.Name} leads, although a voter has a higher priority\n" : "";
+
+    private MemberRun? Unpreferred() => world.Cluster.Running.FirstOrDefault(leader => leader.Member.Leader == leader.Member.Id
+        && world.Cluster.Running.Any(other => leader.Member.Core.Cluster.Configuration.Voters.Contains(other.Member.Id)
+            && other.Member.PeerService.Leading.Standing is { Declines: false } standing
+            && standing.Priority > leader.Member.Core.Options.LeaderPriority));
+
+    private void AfterStep(MemberRun run)
+    {
+        var seen = _seen.TryGetValue(run, out var known) ? known : _seen[run] = new Seen();
+        var (node, handOvers) = (run.Member.RaftLoop.Node, run.Member.Core.Status.SlowDiskHandOvers);
+        seen.HasLagged |= world.Now - seen.BehindSince >= LagMin;
+        seen.BehindSince = node.Role == RaftRole.Leader && node.CommitIndex > node.DurableIndex ? seen.BehindSince ?? world.Now : null;
+        if (handOvers > seen.HandOvers)
+        {
+            world.Tally.Add("hand-overs because of the disk");
+            if (!seen.HasLagged)
+            {
+                world.Fail("hand-over", $"{run.Machine.Name} hands over, although its disk was never behind its followers");
+            }
+        }
+
+        if (seen.BehindSince is null || node.DurableIndex != seen.Durable || handOvers > seen.HandOvers || world.Now - seen.CommitAt > CommitGapMax)
+        {
+            seen.OutrunSince = world.Now;
+        }
+
+        seen.CommitAt = node.CommitIndex > seen.Commit ? world.Now : seen.CommitAt;
+        (seen.Commit, seen.Durable, seen.HandOvers) = (node.CommitIndex, node.DurableIndex, handOvers);
+        if (world.Now - seen.OutrunSince > BusyFollowersMax)
+        {
+            world.Fail("hand-over", $"{run.Machine.Name} still leads, although only its followers have written since {seen.OutrunSince}");
+        }
+    }
+
+    private sealed class Seen
+    {
+        public LogIndex Commit { get; set; }
+
+        public LogIndex Durable { get; set; }
+
+        public int HandOvers { get; set; }
+
+        public bool HasLagged { get; set; }
+
+        public TimeSpan CommitAt { get; set; }
+
+        public TimeSpan? BehindSince { get; set; }
+
+        /// <summary>Since when the followers have committed steadily, and this leader has written nothing.</summary>
+        public TimeSpan OutrunSince { get; set; }
+    }
+}

@@ -1,0 +1,194 @@
+using Netcd.Base;
+using Netcd.Server.Tests.Cluster;
+using Netcd.TestKit;
+
+namespace Netcd.Server.Tests.Leading;
+
+/// <summary>Raft goes on while disks are slow, and a leader hands over if its own is the slow one.</summary>
+public sealed class SlowDiskTests
+{
+    private static readonly TimeSpan Long = TimeSpan.FromHours(1);
+
+    [Fact]
+    public void Two_followers_commit_and_read_without_the_disk_of_the_leader()
+    {
+        using var cluster = TestCluster.Found(3);
+        var (leader, follower) = (cluster.Leader, cluster.Follower);
+        cluster.ProcessOf(leader).DiskHangsUntil = Long;
+
+        var (own, forwarded) = (cluster[leader].Put("a", "1"), cluster[follower].Put("b", "1"));
+        cluster.Pass(Milliseconds(5));
+        var read = cluster[follower].ReadIndex();
+        cluster.Settle();
+
+        Assert.True(forwarded.Result.IsCompleted && read.Result.IsCompleted);
+        Assert.Equal((Refusal.None, Refusal.None), (cluster.Until(forwarded).Refusal, cluster.Until(read).Refusal));
+        Assert.Equal(("1", null), (cluster[follower].Get("a"), cluster[leader].Get("a")));
+        Assert.False(own.Result.IsCompleted);
+        cluster.ProcessOf(leader).DiskHangsUntil = TimeSpan.Zero;
+        Assert.Equal(Refusal.None, cluster.Until(own).Refusal);
+        Assert.Equal(leader, cluster.Leader);
+    }
+
+    [Fact]
+    public void Reads_go_on_for_three_election_timeouts_while_all_disks_hang_and_the_leader_stays()
+    {
+        using var cluster = TestCluster.Found(3);
+        var (leader, term) = (cluster.Leader, TermOf(cluster));
+        Hang(cluster, Long, 0, 1, 2);
+        var put = cluster[leader].Put("a", "1");
+        cluster.Pass(TimeSpan.FromSeconds(2.9));
+
+        Assert.All(Enumerable.Range(0, 3), member => Assert.Equal(Refusal.None, cluster.ReadIndex(member).Refusal));
+        Assert.False(put.Result.IsCompleted);
+        cluster.Pass(TimeSpan.FromSeconds(0.3));
+        Assert.All(Enumerable.Range(0, 3), member => Assert.Equal(Refusal.Timeout, cluster.ReadIndex(member).Refusal));
+
+        Hang(cluster, TimeSpan.Zero, 0, 1, 2);
+        Assert.Equal(Refusal.None, cluster.Put(leader, "b", "1").Refusal);
+        Assert.Equal(term, TermOf(cluster));
+    }
+
+    [Theory]
+    [InlineData(3)]
+    [InlineData(5)]
+    public void A_leader_whose_disk_hangs_hands_over_within_an_election_timeout_and_loses_no_forwarded_put(int size)
+    {
+        using var cluster = TestCluster.Found(size);
+        var (old, follower) = (cluster.Leader, cluster.Follower);
+        cluster.ProcessOf(old).DiskHangsUntil = Long;
+        var began = cluster.Time.GetTimestamp();
+
+        var puts = PutFor(cluster, follower, TimeSpan.FromSeconds(1), every: Milliseconds(0.7));
+        Assert.NotEqual(old, cluster.Leader);
+        Assert.NotEqual(-1, cluster.Leader);
+        Assert.All(puts, put => Assert.Equal(Refusal.None, cluster.Until(put).Refusal));
+        Assert.InRange(cluster.Time.GetElapsedTime(began).TotalSeconds, 1, 1.2);
+    }
+
+    [Fact]
+    public void A_leader_whose_disk_hangs_tries_another_follower_if_the_first_does_not_take_over()
+    {
+        using var cluster = TestCluster.Found(5);
+        var old = cluster.Leader;
+        cluster.ProcessOf(old).DiskHangsUntil = Long;
+        _ = cluster[old].Put("a", "1");
+        cluster.Pass(Milliseconds(700));
+        var first = cluster[old].Member.RaftLoop.Node.FurthestVoter().Id;
+        var lost = Enumerable.Range(0, 5).Single(member => cluster[member].Member.Id == first);
+        cluster.ProcessOf(lost).Pause(TimeSpan.FromSeconds(10), stopsClock: false);
+
+        cluster.Pass(TimeSpan.FromSeconds(2));
+        Assert.DoesNotContain(cluster.Leader, new[] { old, lost, -1 });
+        Assert.Equal(2, cluster[old].Member.Core.Status.SlowDiskHandOvers);
+    }
+
+    [Fact]
+    public void A_leader_stays_if_its_followers_only_finished_a_write_just_before_their_disks_stalled_too()
+    {
+        using var cluster = TestCluster.Found(3);
+        var (leader, term) = (cluster.Leader, TermOf(cluster));
+        cluster.ProcessOf(leader).DiskHangsUntil = Long;
+        Assert.Equal(Refusal.None, cluster.Put(cluster.Follower, "a", "1").Refusal);
+        Hang(cluster, Long, 0, 1, 2);
+        cluster.Pass(TimeSpan.FromSeconds(3));
+        Hang(cluster, TimeSpan.Zero, 0, 1, 2);
+
+        cluster.UntilEqual();
+        var committed = cluster[leader].Member.CommittedIndex;
+        cluster.Pass(TimeSpan.FromSeconds(10));
+        Assert.Equal((term, committed), (TermOf(cluster), cluster[leader].Member.CommittedIndex));
+    }
+
+    [Fact]
+    public void The_entry_that_tries_the_followers_does_not_extend_leases()
+    {
+        using var cluster = TestCluster.Found(3);
+        var leader = cluster.Leader;
+        cluster.Until(cluster[leader].Ask(Requests.InternalRequestKind.LeaseGrant, Messages.LeaseGrant(1, 5)));
+        var committed = cluster[leader].Member.CommittedIndex;
+        cluster.Pass(TimeSpan.FromSeconds(3));
+        cluster.ProcessOf(leader).DiskHangsUntil = Long;
+        _ = cluster[leader].Put("a", "1");
+        cluster.Pass(Milliseconds(600));
+        cluster.ProcessOf(leader).DiskHangsUntil = TimeSpan.Zero;
+        Assert.Equal(committed + 2, cluster[leader].Member.CommittedIndex);
+
+        cluster.Pass(TimeSpan.FromSeconds(1.7));
+        Assert.Equal(0, cluster[leader].Member.Lessor.Count);
+    }
+
+    [Theory]
+    [InlineData(50, 1, true)]
+    [InlineData(200, 10, true)]
+    [InlineData(1, 0.1, false)] // Too little to gain.
+    [InlineData(20, 10, false)]
+    [InlineData(10, 10, false)]
+    [InlineData(300, 300, false)]
+    public void A_leader_hands_over_only_if_its_disk_stays_far_slower(double own, double others, bool handsOver)
+    {
+        using var cluster = TestCluster.Found(3);
+        var (leader, term) = (cluster.Leader, TermOf(cluster));
+        for (var member = 0; member < 3; member++)
+        {
+            cluster.ProcessOf(member).Pace = new SimPace { Disk = Milliseconds(member == leader ? own : others) };
+        }
+
+        var puts = PutFor(cluster, cluster.Follower, TimeSpan.FromSeconds(25), every: Milliseconds(20));
+
+        Assert.Equal(handsOver ? term.Next : term, TermOf(cluster));
+        Assert.All(puts, put => Assert.Equal(Refusal.None, cluster.Until(put).Refusal));
+    }
+
+    [Fact]
+    public void A_follower_whose_disk_hangs_does_not_campaign()
+    {
+        using var cluster = TestCluster.Found(3, static options => options with { PreVote = false });
+        var (leader, hung, term) = (cluster.Leader, cluster.Follower, TermOf(cluster));
+        cluster.ProcessOf(hung).DiskHangsUntil = Long;
+        cluster.Put(leader, "a", "1");
+        cluster.ProcessOf(leader).Pause(TimeSpan.FromSeconds(10), stopsClock: true);
+        cluster.ProcessOf(3 - leader - hung).Pause(TimeSpan.FromSeconds(10), stopsClock: true);
+
+        cluster.Pass(TimeSpan.FromSeconds(9));
+        Assert.Equal(term, cluster[hung].Member.Term);
+    }
+
+    [Fact]
+    public void Unwritten_entries_stop_at_their_limits_and_are_written_when_the_disks_are_back()
+    {
+        const int Megabyte = 1 << 20;
+        using var cluster = TestCluster.Found(3);
+        var (leader, follower, value) = (cluster.Leader, cluster.Follower, new string('v', Megabyte));
+        Hang(cluster, Long, 0, 1, 2);
+        var puts = Enumerable.Range(0, 40).Select(_ => cluster[leader].Put("k", value)).ToList();
+        cluster.Pass(TimeSpan.FromSeconds(2));
+
+        // The leader takes no more proposals, but still confirms reads.
+        var limit = MemberLimits.UnwrittenProposalBytesMax;
+        Assert.InRange(cluster[leader].Member.RaftLoop.Writes.Bytes, limit, limit + MemberLimits.RoundBytesMax + Megabyte);
+        Assert.Equal(Refusal.None, cluster.ReadIndex(follower).Refusal);
+        Hang(cluster, TimeSpan.Zero, 0, 1, 2);
+        Assert.All(puts, put => Assert.Equal(Refusal.None, cluster.Until(put).Refusal));
+        cluster.UntilEqual();
+    }
+
+    private static TimeSpan Milliseconds(double count) => TimeSpan.FromMilliseconds(count);
+
+    private static Term TermOf(TestCluster cluster) => cluster.Running.Max(member => member.Member.Term);
+
+    private static void Hang(TestCluster cluster, TimeSpan until, params int[] members) =>
+        Array.ForEach(members, member => cluster.ProcessOf(member).DiskHangsUntil = until);
+
+    private static List<ReplyWaiter> PutFor(TestCluster cluster, int member, TimeSpan time, TimeSpan every)
+    {
+        List<ReplyWaiter> puts = [];
+        while (puts.Count < time / every)
+        {
+            puts.Add(cluster[member].Put("k", "v"));
+            cluster.Pass(every);
+        }
+
+        return puts;
+    }
+}
