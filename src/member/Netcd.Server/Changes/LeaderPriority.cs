@@ -86,24 +86,33 @@ internal sealed class LeaderPriority(MemberCore core, RequestIntake intake, Peer
     private async Task<MemberId> SuccessorAsync()
     {
         var best = (Id: MemberId.None, Priority: core.Options.LeaderPriority);
-        if (best.Priority >= 0)
+        foreach (var voter in best.Priority < 0 ? core.Cluster.Configuration.Voters : [])
         {
-            return best.Id;
-        }
-
-        var committed = core.Status.Committed;
-        await Task.Delay(KeepUpTime, core.Options.Time);
-        foreach (var voter in (await intake.StatusAsync())?.Progress ?? [])
-        {
-            if (voter.Match >= committed && voter.Id != core.Id && !voter.IsLearner
-                && core.Cluster.TryFind(voter.Id, out var member)
-                && await peers.StandingAsync(member) is { Declines: false } theirs && theirs.Priority > best.Priority)
+            if (voter != core.Id && core.Cluster.TryFind(voter, out var member)
+                && await peers.StandingAsync(member) is { Declines: false } theirs && theirs.Priority > best.Priority
+                && await KeepsUpAsync(voter))
             {
-                best = (voter.Id, theirs.Priority);
+                best = (voter, theirs.Priority);
             }
         }
 
         return best.Id;
+    }
+
+    private async Task<bool> KeepsUpAsync(MemberId voter)
+    {
+        var (committed, time) = (core.Status.Committed, core.Options.Time);
+        for (var asked = time.GetTimestamp(); time.GetElapsedTime(asked) < KeepUpTime;)
+        {
+            if ((await intake.StatusAsync())?.Progress.Any(one => one.Id == voter && one.Match >= committed) == true)
+            {
+                return true;
+            }
+
+            await Task.Delay(KeepUpTime / 10, time);
+        }
+
+        return false;
     }
 
     private bool HavePassed(int timeouts, long since) =>

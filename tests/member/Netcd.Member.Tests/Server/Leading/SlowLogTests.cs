@@ -5,7 +5,7 @@ using Netcd.TestKit;
 namespace Netcd.Server.Tests.Leading;
 
 /// <summary>Raft goes on while disks are slow, and a leader hands over if its own is the slow one.</summary>
-public sealed class SlowDiskTests
+public sealed class SlowLogTests
 {
     private static readonly TimeSpan Long = TimeSpan.FromHours(1);
 
