@@ -103,16 +103,19 @@ public sealed class LeaderPriorityTests
     public void A_preferred_member_whose_disk_hangs_does_not_hold_up_writes(int own, int others)
     {
         using var cluster = Found(own, others, others);
-        MoveTo(cluster, 1);
+        cluster.Until(() => cluster.Leader == 0);
+        var term = cluster[0].Member.Term;
         cluster.ProcessOf(0).DiskHangsUntil = TimeSpan.FromHours(1);
-        for (var round = 0; round < 200; round++)
+
+        // It hands over, and its minute of rest passes.
+        for (var round = 0; round < 900; round++)
         {
             var put = cluster[1].Put("k", "v");
             cluster.Pass(TimeSpan.FromMilliseconds(100));
             Assert.True(put.Result.IsCompleted, $"put {round} waits");
         }
 
-        Assert.Equal(1, cluster.Leader);
+        Assert.Equal(term.Next, cluster[1].Member.Term);
     }
 
     [Theory]
