@@ -50,7 +50,7 @@ internal sealed partial class RaftCore
             return;
         }
 
-        var wait = _options.CampaignsLast ? _failOver.WindowTicks : PlaceAfter(id);
+        var wait = PlaceAfter(id) + (_options.CampaignsLast ? Tracker.Progress.Count : 0);
         if (!_failOver.TryBegin(wait))
         {
             return;
@@ -467,6 +467,12 @@ internal sealed partial class RaftCore
             Term = granted ? message.Term : Term,
             Reject = !granted,
         });
+        // Without pre-votes, a candidate that cannot win would restart the longer wait of this member for ever.
+        if (_options.CampaignsLast && !Log.IsUpToDate(new EntryId(message.LogTerm, message.Index)))
+        {
+            _randomizedElectionTicks = Math.Min(_randomizedElectionTicks, _options.ElectionTicks);
+        }
+
         if (granted && message.Type == MessageType.Vote)
         {
             _electionElapsed = 0;

@@ -31,9 +31,9 @@ internal sealed class HandOverChecks(World world)
     private void AfterStep(MemberRun run)
     {
         var seen = _seen.TryGetValue(run, out var known) ? known : _seen[run] = new Seen();
-        var (node, handOvers) = (run.Member.RaftLoop.Node, run.Member.Core.Status.SlowDiskHandOvers);
+        var (node, handOvers) = (run.Member.RaftLoop.Node, run.Member.Core.Status.SlowDisk.Attempts);
         seen.HasLagged |= world.Now - seen.BehindSince >= LagMin;
-        seen.BehindSince = node.Role == RaftRole.Leader && node.CommitIndex > node.DurableIndex ? seen.BehindSince ?? world.Now : null;
+        seen.BehindSince = node.Role == RaftRole.Leader && node.FurthestVoter().Match > node.DurableIndex ? seen.BehindSince ?? world.Now : null;
         if (handOvers > seen.HandOvers)
         {
             world.Tally.Add("hand-overs because of the disk");

@@ -8,7 +8,7 @@ import time
 
 from incident import incident
 from stage import need, until
-from staging import alter_observations, delay_link, delay_syncs, lead, put_large, restart_all, status
+from staging import alter_observations, delay_link, delay_syncs, lead, put_large, restart_all, set_flag, status
 from terminal import Command
 
 QUOTA = 4 << 20
@@ -97,6 +97,9 @@ def slow_watcher(checkup):
 @incident("The disk of m-0 is slow", rule="slow-disk", layouts=("kubeadm", "init", "http-port"))
 def slow_disk(checkup):
     """The leader's syncs take 0.15 s. The network is not to blame."""
+    # With the usual timeout, a leader of netcd would hand over by itself before the advice is tried.
+    set_flag(checkup, checkup.machines[0], "election-timeout", 20000)
+    checkup.restart(checkup.machines[0])
     lead(checkup, checkup.machines[0])
     delay_syncs(checkup.machines[0], 150)
     checkup.noise.remove("slow-network")

@@ -29,7 +29,8 @@ internal sealed class LeaderPriority(MemberCore core, RequestIntake intake, Peer
     /// <summary>The time between two looks; zero if there is nothing to do.</summary>
     internal TimeSpan Interval => core.Options.LeaderPriority == 0 ? TimeSpan.Zero : core.Options.ElectionTimeout;
 
-    internal LeaderStanding Standing => new(core.Options.LeaderPriority, Declines: _isRetired || RestsForDisk);
+    internal LeaderStanding Standing =>
+        new(core.Options.LeaderPriority, Declines: _isRetired || RestsForDisk || !ReachesAllVoters);
 
     // A member that has given up the lead because of its disk leaves it to others for so many election timeouts, and
     // for twice as many after each further time.
@@ -38,8 +39,12 @@ internal sealed class LeaderPriority(MemberCore core, RequestIntake intake, Peer
     // A member keeps up if it has all committed entries within this time.
     private TimeSpan KeepUpTime => core.Options.ElectionTimeout / 2;
 
-    private bool RestsForDisk => core.Status.SlowDiskHandOvers is > 0 and var count
-        && !HavePassed(SlowDiskRestTimeouts << Math.Min(count - 1, DoublingsMax), core.Status.SlowDiskAt);
+    private bool RestsForDisk => core.Status.SlowDisk is { Terms: > 0 } record
+        && !HavePassed(SlowDiskRestTimeouts << Math.Min(record.Terms - 1, DoublingsMax), record.At);
+
+    // A member that reaches only the leader would depose it and then lose the election, or cut another member off.
+    private bool ReachesAllVoters => core.Cluster.Configuration.Voters.All(
+        voter => voter == core.Id || core.Options.Transport?.ActiveSince(voter) is not null);
 
     /// <summary>Called before a stop, so that the lead does not come back.</summary>
     internal void Retire() => _isRetired = true;

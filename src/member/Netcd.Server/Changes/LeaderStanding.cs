@@ -4,6 +4,6 @@ namespace Netcd.Server.Changes;
 
 /// <summary>What a member says about leading. The default stands for a program without --leader-priority.</summary>
 /// <param name="Priority">Its --leader-priority.</param>
-/// <param name="Declines">Whether it does not want the lead now, because it stops or its disk was slow.</param>
+/// <param name="Declines">Whether it stops, had a slow disk, or does not reach all voters.</param>
 [StructLayout(LayoutKind.Auto)]
 public readonly record struct LeaderStanding(int Priority, bool Declines);

@@ -57,7 +57,7 @@ internal sealed class LeaderTransfer(MemberCore core)
             return;
         }
 
-        await TransferAsync(transferee, cancellation);
+        await TransferAsync(transferee, cancellation, acceptsAny: true);
     }
 
     private MemberId? LongestActiveVoter()
@@ -76,7 +76,8 @@ internal sealed class LeaderTransfer(MemberCore core)
         return longest;
     }
 
-    private async Task<Refusal> TransferAsync(MemberId target, CancellationToken cancellation)
+    // A member with a higher priority may take the lead instead of the target.
+    private async Task<Refusal> TransferAsync(MemberId target, CancellationToken cancellation, bool acceptsAny = false)
     {
         var started = core.Options.Time.GetTimestamp();
         core.Log(
@@ -86,7 +87,8 @@ internal sealed class LeaderTransfer(MemberCore core)
             ("current-leader-member-id", core.Id),
             ("transferee-member-id", target));
         core.Raft.Post(RaftInput.TransferLeader(target));
-        while (core.Status.Leader != target)
+        while (core.Status.Leader is var leader && leader != target
+            && !(acceptsAny && !leader.IsNone && leader != core.Id))
         {
             var isLate = cancellation.CanBeCanceled
                 ? cancellation.IsCancellationRequested
@@ -109,7 +111,7 @@ internal sealed class LeaderTransfer(MemberCore core)
             "leadership transfer finished",
             ("local-member-id", core.Id),
             ("old-leader-member-id", core.Id),
-            ("new-leader-member-id", target),
+            ("new-leader-member-id", acceptsAny ? core.Status.Leader : target),
             ("took", core.Options.Time.GetElapsedTime(started)));
         return Refusal.None;
     }

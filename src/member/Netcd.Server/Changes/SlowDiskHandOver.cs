@@ -7,8 +7,8 @@ namespace Netcd.Server.Changes;
 
 /// <summary>
 /// Makes a leader hand over if its disk hangs, or stays far slower than those of its followers. It only compares how
-/// long the same entry takes here and at a quorum of the others, so it works with followers that run etcd, and does
-/// nothing if all disks are slow (ADR 24). Part of the raft loop.
+/// long the same entry takes here and at the others, so it works with followers that run etcd, and does nothing if all
+/// disks are slow (ADR 24). Part of the raft loop.
 /// </summary>
 internal sealed class SlowDiskHandOver(
     RaftNode node, MemberStatus status, TimeProvider time, TimeSpan electionTimeout, IMemberLog? log)
@@ -16,9 +16,16 @@ internal sealed class SlowDiskHandOver(
     // With equal disks an entry takes at most twice as long at one member, which has just begun another sync.
     private const int SlowFactor = 4;
     private const int SlowPercentMin = 90;
-    private const int SamplesMin = 8;
-    private const int WindowTimeouts = 5;
-    private const int WindowDoublingsMax = 8;
+
+    // A verdict needs so many timed entries, of which an election timeout has at most a few.
+    private const int SamplesMin = 20;
+    private const int SamplesInTimeoutMax = 4;
+    private const int DoublingsMax = 6;
+
+    // The times below count election timeouts. The first is a little less than followers wait for a silent leader.
+    private const double HungTimeouts = 0.8;
+    private const double HungAgainTimeouts = 1.5;
+    private const int ForgottenTimeouts = 7200;
 
     // A transfer is given up after one election timeout, and clients get the rest of this time.
     private const double RetryTimeouts = 1.5;
@@ -26,53 +33,55 @@ internal sealed class SlowDiskHandOver(
     // A smaller difference is not worth an election.
     private static readonly TimeSpan SlowExcessMin = TimeSpan.FromMilliseconds(5);
 
-    // A little less than the followers would wait for a silent leader.
-    private readonly TimeSpan _hung = electionTimeout * 0.8;
-
     private Term _term;
 
-    // The entry that is being timed, and how long the followers took if they were first.
-    private Probe? _sample;
+    // The last entry that was timed, and how long a quorum of the followers took if it was first.
+    private Probe _sample;
+    private bool _isTiming;
     private TimeSpan? _followersTook;
-    private (long Since, int Samples, int Slow) _window;
-    private int _doublings;
+    private (int Samples, int Slow) _window;
 
     // The last entry that was proposed to try the followers' disks during a long write.
     private Probe _trial;
     private TimeSpan? _trialTook;
 
-    private (MemberId Target, long At)? _attempt;
+    // The receiver of the last attempt in this term.
+    private MemberId _target;
+
+    // Each change of leader extends all leases. So a member that has handed over lately needs more evidence.
+    private int EarlierTerms => status.SlowDisk is var record && HavePassed(ForgottenTimeouts, record.At) ? 0
+        : record.Terms - (_target.IsNone ? 0 : 1);
 
     /// <summary>Called with each of the leader's appends, before it is written.</summary>
     internal void Appended(StorageAppend append)
     {
         if (_term != node.Term)
         {
-            (_term, _sample, _trial, _attempt) = (node.Term, null, default, null);
-            _window = (time.GetTimestamp(), 0, 0);
+            (_term, _sample, _isTiming, _window) = (node.Term, default, false, default);
+            (_trial, _target) = (default, MemberId.None);
         }
 
-        if (_sample is { } sample)
+        // A commit beyond this member's durable entries means that a quorum of the others has them.
+        if (_isTiming && node.CommitIndex >= _sample.Index)
         {
-            _followersTook ??= TimeAtFollowers(sample);
+            _followersTook ??= time.GetElapsedTime(_sample.Since);
         }
-        else if (append.Entries.Span is [.., var last] && status.SoleLeaderTerm == Term.Zero)
+        else if (!_isTiming && status.SoleLeaderTerm == Term.Zero && append.Entries.Span is [.., var last]
+            && HavePassed(1.0 / SamplesInTimeoutMax, _sample.Since))
         {
-            (_sample, _followersTook) = (new Probe(last.Index, time.GetTimestamp()), null);
+            (_sample, _isTiming, _followersTook) = (new Probe(last.Index, time.GetTimestamp()), true, null);
         }
-
-        _trialTook ??= TimeAtFollowers(_trial);
     }
 
     /// <summary>Called when appends have become durable.</summary>
     internal void Written()
     {
-        if (_sample is { } sample && node.DurableIndex >= sample.Index)
+        if (_isTiming && node.DurableIndex >= _sample.Index)
         {
-            var took = time.GetElapsedTime(sample.Since);
+            var took = time.GetElapsedTime(_sample.Since);
             _window.Samples++;
             _window.Slow += took > SlowFactor * _followersTook && took > _followersTook + SlowExcessMin ? 1 : 0;
-            _sample = null;
+            _isTiming = false;
         }
     }
 
@@ -80,7 +89,7 @@ internal sealed class SlowDiskHandOver(
     internal void Tick(long? busySince)
     {
         if (node.Role != RaftRole.Leader || node.Term != _term
-            || (_attempt is var (_, at) && time.GetElapsedTime(at) < RetryTimeouts * electionTimeout))
+            || (!_target.IsNone && !HavePassed(RetryTimeouts, status.SlowDisk.At)))
         {
             return;
         }
@@ -91,34 +100,34 @@ internal sealed class SlowDiskHandOver(
         }
         else if (StaysSlow())
         {
-            _doublings = Math.Min(_doublings + 1, WindowDoublingsMax);
             HandOver("the disk of the leader is far slower than those of its followers; transferring leadership");
         }
     }
 
-    // A commit beyond this member's durable entries means that a quorum of the others has them.
-    private TimeSpan? TimeAtFollowers(Probe probe) => node.CommitIndex >= probe.Index && node.DurableIndex < probe.Index
-        ? time.GetElapsedTime(probe.Since)
-        : null;
-
-    // Disks that share their storage stall together, and the followers may only have finished just in time. So they
-    // must write one more entry, which is proposed in the middle of the stall.
+    // Disks that share their storage stall together, and a follower may only have finished just in time. So it must
+    // write one more entry, which is proposed in the middle of the stall. One follower is enough, because the others
+    // may be waiting for a snapshot from this disk.
     private bool IsHung(long since)
     {
-        var stalled = time.GetElapsedTime(since);
-        if (stalled < _hung / 2 || node.CommitIndex <= node.DurableIndex)
+        var (stalled, matched) = (time.GetElapsedTime(since), node.FurthestVoter().Match);
+        var limit = (EarlierTerms > 0 ? HungAgainTimeouts : HungTimeouts) * electionTimeout;
+        if (stalled < limit / 2 || matched <= node.DurableIndex)
         {
             return false;
         }
 
         var isTried = _trial.Index > node.DurableIndex && _trial.Since > since;
-        if (isTried && stalled > SlowFactor * _trialTook)
+        if (isTried && matched >= _trial.Index)
         {
-            return stalled >= _hung;
+            _trialTook ??= time.GetElapsedTime(_trial.Since);
+            if (stalled > SlowFactor * _trialTook)
+            {
+                return stalled >= limit;
+            }
         }
 
         // The followers may recover from a slow trial. But the write of a trial must not cause the next, for ever.
-        var isDue = isTried ? _trialTook > _hung / SlowFactor : node.LastIndex > _trial.Index;
+        var isDue = isTried ? _trialTook > electionTimeout / 2 : node.LastIndex > _trial.Index;
         if (isDue && node.Propose(ReadOnlyMemory<byte>.Empty) == StepResult.Accepted)
         {
             (_trial, _trialTook) = (new Probe(node.LastIndex, time.GetTimestamp()), null);
@@ -127,32 +136,33 @@ internal sealed class SlowDiskHandOver(
         return false;
     }
 
-    // The time doubles with each hand-over, in case it is leading that makes a disk slow.
     private bool StaysSlow()
     {
-        var (since, samples, slow) = _window;
-        if (samples < SamplesMin || time.GetElapsedTime(since) < (WindowTimeouts << _doublings) * electionTimeout)
+        var (samples, slow) = _window;
+        if (samples < SamplesMin << Math.Min(EarlierTerms, DoublingsMax))
         {
             return false;
         }
 
-        _window = (time.GetTimestamp(), 0, 0);
-        return 100L * slow >= (long)SlowPercentMin * samples;
+        _window = default;
+        return 100 * slow >= SlowPercentMin * samples;
     }
 
     private void HandOver(string reason)
     {
-        var (target, match) = node.FurthestVoter(except: _attempt?.Target ?? MemberId.None);
-        if (match < node.CommitIndex)
+        var (target, match) = node.FurthestVoter(except: _target);
+        if (match < node.CommitIndex || target.IsNone)
         {
             (target, _) = node.FurthestVoter();
         }
 
-        _attempt = (target, time.GetTimestamp());
-        status.NoteSlowDisk(time.GetTimestamp());
+        status.SlowDisk = new SlowDiskRecord(status.SlowDisk.Attempts + 1, EarlierTerms + 1, time.GetTimestamp());
+        _target = target;
         log?.Log(RaftLogLevel.Warning, reason, new("local-member-id", node.Id), new("transferee-member-id", target));
         node.TransferLeader(target);
     }
+
+    private bool HavePassed(double timeouts, long since) => time.GetElapsedTime(since) >= timeouts * electionTimeout;
 
     [StructLayout(LayoutKind.Auto)]
     private readonly record struct Probe(LogIndex Index, long Since);

@@ -3,6 +3,7 @@ using Netcd.Base.Metrics;
 using Netcd.Base.Protobuf;
 using Netcd.Server.Requests;
 using Netcd.Server.Shared;
+using Netcd.Server.Waiting;
 using Netcd.Store.Leases;
 
 namespace Netcd.Server.Leasing;
@@ -13,6 +14,7 @@ namespace Netcd.Server.Leasing;
 /// </summary>
 /// <param name="lessor">Provides what is due, while this member leads.</param>
 /// <param name="status">Provides the term.</param>
+/// <param name="waiters">Provides the applied index.</param>
 /// <param name="isCheckpointing">Whether to write checkpoints.</param>
 /// <param name="propose">
 /// Proposes a request that only the leader of a term may make, and calls the action with the result. False if the
@@ -22,6 +24,7 @@ namespace Netcd.Server.Leasing;
 internal sealed class LeaseExpirer(
     Lessor lessor,
     MemberStatus status,
+    AppliedWaiters waiters,
     bool isCheckpointing,
     Func<InternalRequestKind, byte[], Term, Action<Refusal>, bool> propose,
     Counter expired)
@@ -38,7 +41,7 @@ internal sealed class LeaseExpirer(
     // latest, and only that leader may revoke them.
     internal void Work()
     {
-        var term = status.Term;
+        var (term, applied) = (status.Term, waiters.Applied);
         if (!lessor.IsPrimary)
         {
             return;
@@ -47,6 +50,13 @@ internal sealed class LeaseExpirer(
         lessor.TakeExpired(_expired, Math.Max(0, MemberLimits.RevocationsPendingMax - Volatile.Read(ref _pending)));
         foreach (var lease in _expired)
         {
+            // While this member's disk is behind, its followers may have revoked the lease and granted its ID again.
+            // If the lease is still there later, the lessor offers it again.
+            if (status.Revocations.LastFor(lease) > applied)
+            {
+                continue;
+            }
+
             var request = new byte[ProtoSize.Int64(1, lease.Value)];
             var writer = new ProtoWriter(request);
             writer.Int64(1, lease.Value);

@@ -144,6 +144,7 @@ internal sealed class RaftLoop : ILoop
                 }
 
                 Stall.EndWrite();
+                _proposals.Prune();
                 CollectWrites();
                 break;
             case Phase.Writing:
@@ -236,7 +237,9 @@ internal sealed class RaftLoop : ILoop
     private void PrepareToSleep()
     {
         _phase = Phase.Waiting;
-        _turn = _pace.IsHolding ? _pace.Limit(_reads.NextTurn()) : _proposals.HasMore ? (0, 0) : _reads.NextTurn();
+        _turn = _pace.IsHolding ? _pace.Limit(_reads.NextTurn())
+            : _proposals.HasMore || _peerProposals.HasMore ? (0, 0)
+            : _reads.NextTurn();
         if (_writes.IsBusy)
         {
             // Usually a write ends before another member has the entries, and that member's message wakes this loop.

@@ -28,6 +28,9 @@ internal sealed class PeerProposer(
 
     internal bool IsWaiting => _fresh.Count > 0 || _requests.Count > 0 || _changes.Count > 0;
 
+    /// <summary>Whether proposals wait only because a round takes no more.</summary>
+    internal bool HasMore => _fresh.Count > 0;
+
     internal void Add(in RaftInput input)
     {
         var message = input.Message;
@@ -51,11 +54,15 @@ internal sealed class PeerProposer(
             intake.Return(_requests.Dequeue().Input);
         }
 
-        foreach (var request in _fresh)
+        // Only a leader writes them, and it takes as much in a round as of its own.
+        var (count, room) = (0, node.Role == RaftRole.Leader ? MemberLimits.RoundBytesMax : long.MaxValue);
+        for (; count < _fresh.Count && room > 0; count++)
         {
+            var request = _fresh[count];
             if (_requests.Count == 0 && TryStep(request.Input.Message))
             {
                 intake.Return(request.Input);
+                room -= request.Input.MessageBytes;
             }
             else
             {
@@ -63,7 +70,7 @@ internal sealed class PeerProposer(
             }
         }
 
-        _fresh.Clear();
+        _fresh.RemoveRange(0, count);
         while (_changes.TryPeek(out var change) && (IsTooOld(change) || TryProposeChange(change)))
         {
             intake.Return(_changes.Dequeue().Input);

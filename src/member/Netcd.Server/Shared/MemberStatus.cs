@@ -23,8 +23,7 @@ internal sealed class MemberStatus
     private long _leaderSince;
     private long _lastTick;
     private bool _hasWaitingProposals;
-    private int _slowDiskHandOvers;
-    private long _slowDiskAt;
+    private volatile SlowDiskRecord _slowDisk = new(0, 0, 0);
 
     /// <summary>Written by the raft loop while it leads.</summary>
     internal LoggedRevocations Revocations { get; } = new();
@@ -110,17 +109,11 @@ internal sealed class MemberStatus
         set => Volatile.Write(ref _lastTick, value);
     }
 
-    /// <summary>How often this member has tried to give up the lead because of its disk.</summary>
-    internal int SlowDiskHandOvers => Volatile.Read(ref _slowDiskHandOvers);
-
-    /// <summary>The timestamp of the last such attempt.</summary>
-    internal long SlowDiskAt => Volatile.Read(ref _slowDiskAt);
-
-    /// <summary>Called by the raft loop.</summary>
-    internal void NoteSlowDisk(long timestamp)
+    /// <summary>Written by the raft loop.</summary>
+    internal SlowDiskRecord SlowDisk
     {
-        Volatile.Write(ref _slowDiskAt, timestamp);
-        Interlocked.Increment(ref _slowDiskHandOvers);
+        get => _slowDisk;
+        set => _slowDisk = value;
     }
 
     /// <summary>Called by the raft loop after each change of role or members, before it sends anything.</summary>

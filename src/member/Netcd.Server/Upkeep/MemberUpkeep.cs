@@ -46,7 +46,8 @@ internal sealed class MemberUpkeep : IDisposable
         Loop = new ChoreLoop("upkeep", options.Runtime, core.Lifetime.Fail, waitsForDisk: false);
         _publisher = new Publisher(core, intake, Loop, SettleVersions);
         _leases = new LeaseExpirer(
-            lessor, core.Status, options.LeaseCheckpoints, intake.ProposeAsLeader, options.Metrics.LeasesExpired);
+            lessor, core.Status, core.Waiters, options.LeaseCheckpoints, intake.ProposeAsLeader,
+            options.Metrics.LeasesExpired);
         var isKnown = Release.TryParse(options.MaxClusterVersion, out var highest);
         Invariant.Check(isKnown, $"'{options.MaxClusterVersion}' is not a cluster version");
         _versions = new VersionMonitor(

@@ -110,7 +110,7 @@ internal sealed class SegmentTail
                 (_last, _hasState) = (null, false);
             }
 
-            // A write has one state after its entries, and then at most a snapshot. A sync follows it.
+            // A write ends with the state after its entries, unless a snapshot follows, which may bring another state.
             _hasEntry |= head.Type == RecordType.Entry || (head.Type == RecordType.State && index > _lastIndex);
             endsWrite = head.Type == RecordType.State && _hasEntry;
             (previous, position) = (head, position + head.FrameBytes);

@@ -41,7 +41,7 @@ internal static class Advice
             ?
             [
                 new(
-                    $"Let {target} lead instead of {leader}.",
+                    $"If {leader} still leads, let {target} lead instead. A higher --leader-priority undoes this.",
                     cluster.Commands.Etcdctl($"move-leader {CommandText.Quote(target.Id)}", leader.Seen.Endpoint)),
             ]
             : [];

@@ -178,18 +178,24 @@ public sealed class MemberChanger : IAsyncDisposable
         {
             roll = await RepeatAsync(
                 roll, $"move the leadership away from {old}", now => now.Find(old.Id) is not { IsLeader: true },
-                now => _links.Of(now.Find(old.Id)?.Endpoint ?? old.Endpoint).Maintenance
-                    .MoveLeaderAsync(Staying(now, old).Id, cancellationToken: cancellation),
-                cancellation);
+                MoveLeaderAsync, cancellation);
             _guide.Say($"Moved the leadership away from {old}.");
         }
 
-        // The member that is removed may exit before it answers.
+        // The member that is removed may exit before it answers. With --leader-priority, it may lead again by now.
         roll = await RepeatAsync(
             roll, $"remove {old}", now => now.Find(old.Id) is null,
-            now => _links.Of(Staying(now, old).Endpoint).Cluster.MemberRemoveAsync(old.Id, cancellation), cancellation);
+            async now =>
+            {
+                await (now.Find(old.Id) is { IsLeader: true } ? MoveLeaderAsync(now) : Task.CompletedTask);
+                await _links.Of(Staying(now, old).Endpoint).Cluster.MemberRemoveAsync(old.Id, cancellation);
+            },
+            cancellation);
         _guide.Say($"Removed {old}.");
         return roll;
+
+        Task MoveLeaderAsync(MemberRoll now) => _links.Of(now.Find(old.Id)?.Endpoint ?? old.Endpoint).Maintenance
+            .MoveLeaderAsync(Staying(now, old).Id, cancellationToken: cancellation);
     }
 
     private static PolledMember Staying(MemberRoll roll, PolledMember old)

@@ -60,10 +60,13 @@ public sealed class LeaderPriorityTests
         }
     }
 
-    [Fact]
-    public void A_member_with_a_negative_priority_leads_if_only_its_log_is_complete()
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void A_member_with_a_negative_priority_leads_if_only_its_log_is_complete(bool preVote)
     {
-        using var cluster = Found(-1, 0, 0);
+        using var cluster = TestCluster.Found(
+            3, options => options with { LeaderPriority = options.Name == "m0" ? -1 : 0, PreVote = preVote });
         var (leader, behind) = (cluster.Leader, 3 - cluster.Leader);
         cluster.Stop(behind);
         Assert.Equal(Refusal.None, cluster.Put(leader, "a", "1").Refusal);
@@ -71,8 +74,24 @@ public sealed class LeaderPriorityTests
         cluster.Start(behind);
 
         cluster.Until(() => cluster.Leader == 0);
-        cluster.Until(() => cluster.Leader == behind);
-        Assert.Equal("1", cluster[behind].Get("a"));
+        var term = cluster[0].Member.Term;
+
+        // Nobody wants the lead while a voter is out of reach.
+        cluster.Pass(TimeSpan.FromSeconds(20));
+        Assert.Equal((term, "1"), (cluster[0].Member.Term, cluster[behind].Get("a")));
+        cluster.Start(leader);
+        cluster.Until(() => cluster.Leader > 0);
+    }
+
+    [Fact]
+    public void Members_with_a_negative_priority_replace_a_killed_leader_within_an_election_timeout()
+    {
+        using var cluster = Found(0, -1, -1);
+        cluster.Until(() => cluster.Leader == 0);
+        cluster.Stop(0);
+        cluster.Running.ToList().ForEach(member => cluster.HostOf(member).ReportDisconnected(member.Member.Leader));
+        cluster.Pass(TimeSpan.FromSeconds(0.5));
+        Assert.InRange(cluster.Leader, 1, 2);
     }
 
     [Theory]

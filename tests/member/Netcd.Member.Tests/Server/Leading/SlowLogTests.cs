@@ -80,7 +80,7 @@ public sealed class SlowLogTests
 
         cluster.Pass(TimeSpan.FromSeconds(2));
         Assert.DoesNotContain(cluster.Leader, new[] { old, lost, -1 });
-        Assert.Equal(2, cluster[old].Member.Core.Status.SlowDiskHandOvers);
+        Assert.Equal(2, cluster[old].Member.Core.Status.SlowDisk.Attempts);
     }
 
     [Fact]
@@ -98,6 +98,97 @@ public sealed class SlowLogTests
         var committed = cluster[leader].Member.CommittedIndex;
         cluster.Pass(TimeSpan.FromSeconds(10));
         Assert.Equal((term, committed), (TermOf(cluster), cluster[leader].Member.CommittedIndex));
+    }
+
+    [Fact]
+    public void A_hung_leader_hands_over_in_time_although_nothing_commits_without_its_disk()
+    {
+        using var cluster = TestCluster.Found(3);
+        var (old, current) = (cluster.Leader, cluster.Follower);
+        cluster.ProcessOf(3 - old - current).Pause(Milliseconds(850), stopsClock: true);
+        cluster.ProcessOf(old).DiskHangsUntil = Long;
+        var put = cluster[current].Put("a", "1");
+
+        cluster.Pass(Milliseconds(950));
+        Assert.Equal(current, cluster.Leader);
+        Assert.Equal(Refusal.None, cluster.Until(put).Refusal);
+    }
+
+    [Fact]
+    public void Short_stalls_of_each_leader_stop_moving_the_lead_and_are_forgotten_after_hours()
+    {
+        using var cluster = TestCluster.Found(3);
+        var term = TermOf(cluster);
+        for (var stall = 0; stall < 10; stall++)
+        {
+            StallLeader(cluster);
+        }
+
+        Assert.InRange(TermOf(cluster).Value - term.Value, 2UL, 3UL);
+        term = TermOf(cluster);
+        Enumerable.Range(0, 3).ToList().ForEach(member => cluster.ProcessOf(member).Pause(2 * Long, stopsClock: false));
+        cluster.Pass((2 * Long) + TimeSpan.FromSeconds(1));
+        StallLeader(cluster);
+        Assert.Equal(term.Next, TermOf(cluster));
+
+        static void StallLeader(TestCluster cluster)
+        {
+            var leader = cluster.Leader;
+            Hang(cluster, 10 * Long, leader);
+            PutFor(cluster, cluster.Follower, Milliseconds(1000), every: Milliseconds(100));
+            Hang(cluster, TimeSpan.Zero, leader);
+            cluster.Pass(TimeSpan.FromSeconds(2));
+        }
+    }
+
+    [Fact]
+    public void One_slow_burst_after_a_quiet_time_moves_nothing()
+    {
+        using var cluster = TestCluster.Found(3);
+        var term = TermOf(cluster);
+        cluster.Pass(TimeSpan.FromSeconds(30));
+        cluster.ProcessOf(cluster.Leader).Pace = new SimPace { Disk = Milliseconds(30) };
+        PutFor(cluster, cluster.Follower, TimeSpan.FromSeconds(4), every: Milliseconds(5));
+        cluster.Pass(TimeSpan.FromSeconds(30));
+        Assert.Equal(term, TermOf(cluster));
+    }
+
+    [Fact]
+    public void A_leader_whose_disk_is_behind_does_not_expire_a_lease_that_its_followers_have_granted_again()
+    {
+        using var cluster = TestCluster.Found(3);
+        var (leader, follower) = (cluster.Leader, cluster.Follower);
+        cluster.Until(cluster[follower].Ask(Requests.InternalRequestKind.LeaseGrant, Messages.LeaseGrant(1, 5)));
+        cluster.Pass(TimeSpan.FromSeconds(4.7));
+        Hang(cluster, Long, leader);
+        Assert.Equal(Refusal.None, cluster.Until(cluster[follower].Ask(Requests.InternalRequestKind.LeaseRevoke, [8, 1])).Refusal);
+        Assert.Equal(Refusal.None, cluster.Until(cluster[follower].Ask(Requests.InternalRequestKind.LeaseGrant, Messages.LeaseGrant(1, 60))).Refusal);
+        cluster.Pass(Milliseconds(500));
+        Hang(cluster, TimeSpan.Zero, leader);
+
+        cluster.Pass(TimeSpan.FromSeconds(10));
+        Assert.All(cluster.Running, member => Assert.Equal(1, member.Member.Lessor.Count));
+    }
+
+    [Fact]
+    public void A_leader_takes_forwarded_proposals_in_rounds_too()
+    {
+        const int Megabyte = 1 << 20;
+        using var cluster = TestCluster.Found(5);
+        var (leader, value) = (cluster.Leader, new string('v', Megabyte));
+        Hang(cluster, Long, 0, 1, 2, 3, 4);
+        var puts = Enumerable.Range(0, 80).Where(put => put % 5 != leader).Select(put => cluster[put % 5].Put("k", value)).ToList();
+        var most = 0L;
+        cluster.Pass(TimeSpan.FromSeconds(1));
+        Hang(cluster, TimeSpan.Zero, 0, 1, 2, 3, 4);
+
+        cluster.StepUntil(() =>
+        {
+            most = Math.Max(most, cluster[leader].Member.RaftLoop.Writes.Bytes);
+            return puts.TrueForAll(put => put.Result.IsCompleted);
+        });
+        Assert.InRange(most, Megabyte, MemberLimits.UnwrittenProposalBytesMax + MemberLimits.RoundBytesMax + Megabyte);
+        Assert.All(puts, put => Assert.Equal(Refusal.None, cluster.Until(put).Refusal));
     }
 
     [Fact]
