@@ -18,9 +18,9 @@ internal sealed class ImitatedCluster(PollLoop loop, LoadOptions options)
     // A kubelet renews its Lease object every 10 seconds.
     private const double RenewalsOfThousandNodes = 100;
 
-    // An API server answers lists from its cache. It reads all objects of a resource only at this interval, to check
-    // that cache: see "bench/run kubernetes --list-minutes".
-    private const int ListSeconds = 300;
+    // An API server answers most lists from its cache. If its clients list all pods every 3 seconds, it reads as many
+    // from etcd as one list at this interval has: see "bench/run kubernetes --list-minutes".
+    private const int ListSeconds = 30;
 
     private readonly int _nodes = options.Positive("nodes", 1000);
     private readonly bool _hasOnlyLeases = options.Has("leases-only");

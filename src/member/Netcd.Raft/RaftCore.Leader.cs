@@ -535,7 +535,7 @@ internal sealed partial class RaftCore
         // A single voter needs no confirmation, but it must be this member. A leader that was removed continues until
         // it is stopped, and that single voter may have replaced it long ago.
         var isSingleVoter = Tracker.Config.Voters.IsSingleton && Tracker.Config.Incoming.Contains(Id);
-        if (isSingleVoter || _options.ReadOnlyOption == ReadOnlyOption.LeaseBased)
+        if (isSingleVoter || IsQuorumWith(message.From) || _options.ReadOnlyOption == ReadOnlyOption.LeaseBased)
         {
             AnswerRead(message, Log.Committed);
             return;
@@ -550,6 +550,15 @@ internal sealed partial class RaftCore
         _reads.Acknowledge(Id, _reads.HeartbeatContext().Span);
         BroadcastHeartbeat();
     }
+
+    /// <summary>
+    /// Whether this leader and the member that reads are a quorum. That member ignores the answer if it has entered a
+    /// later term. So an answer that it accepts proves what its answer to a heartbeat would: when the read began,
+    /// neither of the two had voted for a successor.
+    /// </summary>
+    private bool IsQuorumWith(MemberId reader) =>
+        _options.CountsReadingFollower && reader != Id && !Tracker.Config.IsJoint
+        && Tracker.Config.Incoming is { Count: <= 3 } voters && voters.Contains(Id) && voters.Contains(reader);
 
     private void ReleasePostponedReads()
     {

@@ -52,6 +52,12 @@ public sealed record RaftOptions
 
     public ReadOnlyOption ReadOnlyOption { get; init; } = ReadOnlyOption.Safe;
 
+    /// <summary>
+    /// Whether a leader answers a follower's read at once if the two are a quorum. If off, it sends heartbeats first,
+    /// as upstream does.
+    /// </summary>
+    public bool CountsReadingFollower { get; init; }
+
     /// <summary>Whether followers drop proposals instead of forwarding them.</summary>
     public bool DisableProposalForwarding { get; init; }
 

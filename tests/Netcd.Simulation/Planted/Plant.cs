@@ -213,6 +213,9 @@ public enum Plant
     /// <summary>The answer to one round of reads also serves those that wait for a later one.</summary>
     EarlierRoundAnswersLaterRead,
 
+    /// <summary>A follower accepts a read index from a former leader, which had counted on that follower.</summary>
+    FormerLeaderConfirmsRead,
+
     /// <summary>A leader whose disk hangs keeps the lead.</summary>
     HungLeaderStays,
 }

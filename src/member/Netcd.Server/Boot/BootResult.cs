@@ -56,6 +56,7 @@ internal sealed record BootResult(
                 Id = MemberId,
                 ElectionTicks = options.ElectionTicks,
                 PreVote = options.PreVote,
+                CountsReadingFollower = true,
                 CampaignsLast = options.LeaderPriority < 0,
                 Applied = Snapshot.Metadata.Index,
                 LostEntries = LostEntries,

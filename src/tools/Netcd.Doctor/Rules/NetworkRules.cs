@@ -22,7 +22,7 @@ internal static class NetworkRules
 
     public static IEnumerable<RuleResult> RoundTrips(ClusterView cluster)
     {
-        // A follower's read goes to the leader, which then waits for a round trip of its own.
+        // A follower's read goes to the leader, which may then wait for a round trip of its own.
         var ofLeader = cluster.Leader is { } leader ? Wait(leader) ?? 0 : 0;
         double TripOf(AnsweringMember member) => (Wait(member) ?? 0) - (member.Status.IsLeader ? 0 : ofLeader);
         var waiting = cluster.Answering.Where(one => cluster.Members.Count > 1 && TripOf(one) >= NoteSeconds).ToList();
