@@ -110,6 +110,12 @@ internal sealed partial class RaftCore
             BecomeFollower(message.Term, message.From);
         }
 
+        // It has refused a candidate, but the leader is still there.
+        if (_options.CampaignsLast && _randomizedElectionTicks == _options.ElectionTicks)
+        {
+            _randomizedElectionTicks *= 2;
+        }
+
         _electionElapsed = 0;
         FollowLeader(message.From);
         switch (message.Type)

@@ -126,7 +126,7 @@ public sealed class AuthClusterTests
 
         // The sockets of a paused member take thousands of entries, but a new leader sends it only one.
         cluster.ExpectFailures();
-        await ProcessRunner.RunAsync("kill", ["-STOP", $"{laggard.Server.ProcessId}"]);
+        await laggard.SignalAsync("STOP");
         await auth.AskAsync("Maintenance/MoveLeader", new MoveLeaderRequest { TargetID = nextId });
         await auth.AddRoleAsync("unrelated");
 
@@ -137,7 +137,7 @@ public sealed class AuthClusterTests
             return next.Server.Log.Split("saved snapshot to disk").Length > 5;
         });
         await auth.PutAsync("second");
-        await ProcessRunner.RunAsync("kill", ["-CONT", $"{laggard.Server.ProcessId}"]);
+        await laggard.SignalAsync("CONT");
         await laggard.Server.WaitForLogAsync("applied snapshot", LogLimit);
         Assert.StartsWith("Unauthenticated", await new AuthCalls(laggard.Client) { Token = auth.Token }.PutAsync("k"));
 

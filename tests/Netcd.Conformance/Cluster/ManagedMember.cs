@@ -119,8 +119,30 @@ internal sealed class ManagedMember : IAsyncDisposable
     }
 
     /// <summary>Sends a signal such as <c>STOP</c> or <c>CONT</c> to the process.</summary>
-    public async Task SignalAsync(string signal) =>
+    public async Task SignalAsync(string signal)
+    {
         Assert.Equal(0, (await ProcessRunner.RunAsync("kill", [$"-{signal}", $"{Server.ProcessId}"])).ExitCode);
+
+        // The other threads go on until the one that takes the signal gets a processor.
+        if (signal == "STOP")
+        {
+            await EtcdCluster.UntilAsync(
+                $"{this} has not stopped", () => Task.FromResult(Directory.GetDirectories($"/proc/{Server.ProcessId}/task").All(IsStopped)));
+        }
+
+        static bool IsStopped(string thread)
+        {
+            try
+            {
+                return File.ReadLines($"{thread}/status").First(static line => line.StartsWith("State:", StringComparison.Ordinal))[7] is 'T' or 't' or 'Z';
+            }
+            catch (IOException)
+            {
+                // The thread has ended.
+                return true;
+            }
+        }
+    }
 
     /// <summary>Stops the process, and starts the other program with the same flags and data directory.</summary>
     public async Task ReplaceAsync(ServerKind kind)

@@ -102,6 +102,7 @@ def slow_disk(checkup):
     checkup.restart(checkup.machines[0])
     lead(checkup, checkup.machines[0])
     delay_syncs(checkup.machines[0], 150)
+    checkup.applies = "still leads"
     checkup.noise.remove("slow-network")
     need(all(one["rule"] != "slow-network" for one in checkup.examine()[0]), "keep the network out of it")
 

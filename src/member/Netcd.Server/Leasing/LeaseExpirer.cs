@@ -51,9 +51,9 @@ internal sealed class LeaseExpirer(
         foreach (var lease in _expired)
         {
             // While this member's disk is behind, its followers may have revoked the lease and granted its ID again.
-            // If the lease is still there later, the lessor offers it again.
             if (status.Revocations.LastFor(lease) > applied)
             {
+                lessor.PutBackExpired(lease);
                 continue;
             }
 

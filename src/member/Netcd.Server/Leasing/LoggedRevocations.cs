@@ -30,6 +30,9 @@ internal sealed class LoggedRevocations
         }
     }
 
+    /// <summary>Called when this member begins to lead, because entries of its earlier terms may be gone.</summary>
+    internal void Clear() => Array.Clear(_last);
+
     /// <summary>Returns an index after which no noted entry revokes the lease.</summary>
     internal LogIndex LastFor(LeaseId lease) => new(Volatile.Read(ref SlotOf(lease)));
 

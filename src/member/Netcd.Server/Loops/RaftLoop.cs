@@ -583,6 +583,11 @@ internal sealed class RaftLoop : ILoop
     private void LeaderChanged(in SoftState state)
     {
         var before = _status.Leader;
+        if (state.Role == RaftRole.Leader)
+        {
+            _status.Revocations.Clear();
+        }
+
         UpdateSoleLeader();
         _status.Leader = state.Leader;
         _observer.LeaderChanged(before, state.Leader, isLeader: state.Role == RaftRole.Leader, _node.Term);

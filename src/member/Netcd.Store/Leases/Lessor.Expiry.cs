@@ -199,6 +199,20 @@ public sealed partial class Lessor
         return count;
     }
 
+    /// <summary>Makes <see cref="TakeExpired"/> return a lease again at once, if it is still expired.</summary>
+    public void PutBackExpired(LeaseId id)
+    {
+        lock (_lock)
+        {
+            var now = Now;
+            if (_isPrimary && _leases.TryGetValue(id, out var lease) && lease.Expiry <= now)
+            {
+                lease.WakeAt = now;
+                _expiries.Set(lease);
+            }
+        }
+    }
+
     /// <summary>
     /// For the leader's loop: adds up to <paramref name="max"/> checkpoints that are due and must be proposed. Returns
     /// how many. Their leases are not renewed until <see cref="EndCheckpoints"/> is called.

@@ -23,7 +23,7 @@ internal static class NetworkRules
     public static IEnumerable<RuleResult> RoundTrips(ClusterView cluster)
     {
         // A follower's read goes to the leader, which may then wait for a round trip of its own.
-        var ofLeader = cluster.Leader is { } leader ? Wait(leader) ?? 0 : 0;
+        var ofLeader = cluster.Leader is { } leader && !AnswersAtOnce(cluster, leader) ? Wait(leader) ?? 0 : 0;
         double TripOf(AnsweringMember member) => (Wait(member) ?? 0) - (member.Status.IsLeader ? 0 : ofLeader);
         var waiting = cluster.Answering.Where(one => cluster.Members.Count > 1 && TripOf(one) >= NoteSeconds).ToList();
         var slowDisks = cluster.Answering.Where(DiskRules.IsSlow).ToList();
@@ -71,6 +71,11 @@ internal static class NetworkRules
             ],
             Next = [.. finding.Next, Advice.SlowLog(Phrases.List(unmeasured))],
         };
+
+    // With up to three voters, the releases of netcd that have a loop for the log need no round trip of their own.
+    private static bool AnswersAtOnce(ClusterView cluster, AnsweringMember leader) =>
+        cluster.Voters.Count <= 3 && leader.Pages is [.., var page] && page.Series(MetricNames.LoopSteps)
+            .Any(static one => one.Key.Contains("loop=\"log writer\"", StringComparison.Ordinal));
 
     // The fastest of several reads is free of the delays that come and go.
     private static double? Wait(AnsweringMember member) =>

@@ -135,6 +135,19 @@ public sealed class AdviceTests
         Assert.Equal(rules, cluster.Broken());
     }
 
+    [Theory]
+    [InlineData("raft", "")]
+    [InlineData("log writer", "(slow-network)")]
+    public void A_follower_waits_for_one_round_trip_only_if_the_leader_answers_at_once(string loop, string rules)
+    {
+        var cluster = ObservedCluster.Saved();
+        (cluster[1].QuorumReads, cluster[3].QuorumReads) = (new([0.04, 1]), new([0.08, 1]));
+        cluster.Observations.Endpoints.ToList().ForEach(seen => seen.LocalReads = new([0]));
+        cluster.SetMetric(1, $$"""{{MetricNames.LoopSteps}}{loop="{{loop}}",step="disk"}""", 0.001);
+
+        Assert.Equal(rules, cluster.Broken());
+    }
+
     [Fact]
     public void A_member_that_formed_its_own_cluster_under_its_old_ID_is_not_behind()
     {

@@ -171,6 +171,40 @@ public sealed class SlowLogTests
     }
 
     [Fact]
+    public void A_revocation_that_was_cut_from_the_log_does_not_keep_its_lease_alive()
+    {
+        using var cluster = TestCluster.Found(3);
+        var old = cluster.Leader;
+        cluster.Until(cluster[old].Ask(Requests.InternalRequestKind.LeaseGrant, Messages.LeaseGrant(1, 20)));
+        var id = cluster[old].Member.Id;
+        cluster.Network.Isolate(id, cluster.Running.Select(member => member.Member.Id));
+        PutFor(cluster, old, Milliseconds(50), every: Milliseconds(1));
+        cluster.Until(cluster[old].Ask(Requests.InternalRequestKind.LeaseRevoke, [8, 1]));
+        cluster.Network.Heal();
+        cluster.UntilEqual();
+        Assert.Equal(Refusal.None, cluster.Wait(cluster[cluster.Leader].Member.MoveLeaderAsync(id, CancellationToken.None)));
+        Assert.Equal(1, cluster[old].Member.Lessor.Count);
+
+        cluster.Pass(TimeSpan.FromSeconds(23));
+        Assert.Equal(0, cluster[old].Member.Lessor.Count);
+    }
+
+    [Fact]
+    public void Leases_that_share_a_slot_with_a_pending_revocation_expire_with_the_next_ticks()
+    {
+        using var cluster = TestCluster.Found(3);
+        var (leader, random) = (cluster.Leader, new Prng(1));
+        var grants = Enumerable.Range(0, 4000).Select(_ => cluster[leader].Ask(
+            Requests.InternalRequestKind.LeaseGrant, Messages.LeaseGrant(1 + random.Next(int.MaxValue - 1), 5))).ToList();
+        cluster.Until(grants[^1]);
+        cluster.Pass(TimeSpan.FromSeconds(4.5));
+        cluster.Running.Select((_, member) => cluster.ProcessOf(member)).ToList().ForEach(one => one.Pace = new SimPace { Disk = Milliseconds(100) });
+
+        cluster.Pass(TimeSpan.FromSeconds(4));
+        Assert.Equal(0, cluster[leader].Member.Lessor.Count);
+    }
+
+    [Fact]
     public void A_leader_takes_forwarded_proposals_in_rounds_too()
     {
         const int Megabyte = 1 << 20;
