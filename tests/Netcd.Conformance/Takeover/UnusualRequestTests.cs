@@ -1,6 +1,7 @@
 using System.Text;
 using Netcd.Conformance.Cluster;
 using Netcd.Conformance.Infrastructure;
+using Netcd.TestKit;
 
 namespace Netcd.Conformance.Takeover;
 
@@ -81,8 +82,15 @@ public sealed class UnusualRequestTests
         var login = (await cluster.Ctl().OkAsync("--user=root:pw", "auth", "disable")).Trim();
         Assert.Equal("Authentication Disabled", login);
         await cluster.WaitHealthyAsync();
+
+        // The lease with a negative TTL has got the shortest one, and the members revoke it at different moments.
+        foreach (var member in cluster.Members)
+        {
+            await Eventually.EqualAsync("found 0 leases\n", () => cluster.Ctl(member).OkAsync("lease", "list"));
+        }
+
         await cluster.AssertSameHashesAsync();
-        foreach (var list in new[] { "user list", "role list", "role get r", "user get u", "lease list" })
+        foreach (var list in new[] { "user list", "role list", "role get r", "user get u" })
         {
             var answers = await Task.WhenAll(
                 cluster.Members.Select(member => cluster.Ctl(member).OkAsync(list.Split(' '))));
