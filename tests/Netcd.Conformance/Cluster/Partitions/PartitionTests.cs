@@ -1,5 +1,4 @@
 using System.Diagnostics;
-using Google.Protobuf;
 using Netcd.Conformance.Cluster.Linearizability;
 using Netcd.Conformance.Infrastructure;
 using Netcd.Proto.EtcdServer;
@@ -47,7 +46,7 @@ public sealed class PartitionTests(ITestOutputHelper output)
     {
         await using var network = await NamespaceNetwork.CreateAsync(size);
         await using var cluster = await EtcdCluster.StartAsync(ClusterOptions.Of(kind, size) with { Network = network });
-        var recorder = new HistoryRecorder(cluster, ClientsPerMember, Seed);
+        await using var recorder = new HistoryRecorder(cluster, ClientsPerMember, Seed);
         recorder.Start();
         for (var round = 0; round < Rounds; round++)
         {
@@ -59,14 +58,7 @@ public sealed class PartitionTests(ITestOutputHelper output)
             await BreakAsync(cluster, network, "loss", (_, broken, _) => broken.LoseAsync(LossPercent));
         }
 
-        await recorder.StopAsync();
-        await cluster.AssertSameHashesAsync();
-        var history = recorder.History;
-        var violation = LinearizabilityChecker.FindViolation(history, await ReadEventsAsync(cluster.Members[0]));
-        Assert.True(violation is null, violation);
-        output.WriteLine(
-            $"{history.Count} operations, {history.Count(operation => !operation.IsAnswered)} writes without an answer, "
-            + "linearizable");
+        output.WriteLine(await recorder.StopAndCheckAsync());
     }
 
     private static int Number(EtcdCluster cluster, ManagedMember member)
@@ -158,42 +150,6 @@ public sealed class PartitionTests(ITestOutputHelper output)
                 return false;
             }
         }, WholeLimit);
-
-    private static async Task<IReadOnlyList<StoreEvent>> ReadEventsAsync(ManagedMember member)
-    {
-        var last = (await member.Client.PutAsync("end", "end")).Header.Revision;
-        var events = new List<StoreEvent>();
-        using var call = member.Client.Watch();
-        await call.WriteAsync(
-            new WatchRequest
-            {
-                CreateRequest = new WatchCreateRequest
-                {
-                    Key = ByteString.CopyFrom(0), RangeEnd = ByteString.CopyFrom(0), StartRevision = 1,
-                },
-            });
-        await foreach (var response in call.ReadAllAsync())
-        {
-            Assert.False(response.Canceled, response.CancelReason);
-            foreach (var change in response.Events)
-            {
-                var isPut = change.Type == Netcd.Proto.Mvcc.Event.Types.EventType.Put;
-                var key = change.Kv.Key.ToStringUtf8();
-                if (key.StartsWith(HistoryRecorder.Prefix, StringComparison.Ordinal))
-                {
-                    events.Add(
-                        new StoreEvent(key, isPut ? change.Kv.Value.ToStringUtf8() : null, change.Kv.ModRevision));
-                }
-
-                if (change.Kv.ModRevision == last)
-                {
-                    return events;
-                }
-            }
-        }
-
-        throw new InvalidOperationException("the watch ended");
-    }
 
     private async Task BreakAsync(
         EtcdCluster cluster, NamespaceNetwork network, string how,

@@ -1,18 +1,16 @@
 using System.Collections.Concurrent;
 using System.Diagnostics;
 using Google.Protobuf;
-using Netcd.Conformance.Cluster.Linearizability;
 using Netcd.Conformance.Infrastructure;
 using Netcd.Proto.EtcdServer;
 
-namespace Netcd.Conformance.Cluster.Partitions;
+namespace Netcd.Conformance.Cluster.Linearizability;
 
 /// <summary>Clients that read and write a few keys concurrently, each through one member, and record all
 /// results.</summary>
-internal sealed class HistoryRecorder(EtcdCluster cluster, int clientsPerMember, int seed)
+internal sealed class HistoryRecorder(EtcdCluster cluster, int clientsPerMember, int seed) : IAsyncDisposable
 {
-    public const string Prefix = "h/";
-
+    private const string Prefix = "h/";
     private const int Keys = 6;
 
     private static readonly TimeSpan AnswerLimit = TimeSpan.FromMilliseconds(1500);
@@ -23,7 +21,8 @@ internal sealed class HistoryRecorder(EtcdCluster cluster, int clientsPerMember,
     private volatile bool _isStopping;
     private int _values;
 
-    public IReadOnlyList<Operation> History => [.. _history];
+    /// <summary>How many writes have been acknowledged so far.</summary>
+    public int Writes => _history.Count(operation => operation is { IsAnswered: true, HasWritten: true });
 
     public void Start()
     {
@@ -37,10 +36,58 @@ internal sealed class HistoryRecorder(EtcdCluster cluster, int clientsPerMember,
         }
     }
 
-    public Task StopAsync()
+    /// <summary>Asserts that the members agree and that the history is linearizable. Returns a summary.</summary>
+    public async Task<string> StopAndCheckAsync()
+    {
+        await DisposeAsync();
+        await cluster.AssertSameHashesAsync();
+        Operation[] history = [.. _history];
+        var violation = LinearizabilityChecker.FindViolation(history, await ReadEventsAsync(cluster.Members[0]));
+        Assert.True(violation is null, violation);
+        return $"{history.Length} operations, {history.Count(operation => !operation.IsAnswered)} writes without an answer, "
+            + "linearizable";
+    }
+
+    public async ValueTask DisposeAsync()
     {
         _isStopping = true;
-        return Task.WhenAll(_clients);
+        await Task.WhenAll(_clients);
+    }
+
+    private static async Task<IReadOnlyList<StoreEvent>> ReadEventsAsync(ManagedMember member)
+    {
+        var last = (await member.Client.PutAsync("end", "end")).Header.Revision;
+        var events = new List<StoreEvent>();
+        using var call = member.Client.Watch();
+        await call.WriteAsync(
+            new WatchRequest
+            {
+                CreateRequest = new WatchCreateRequest
+                {
+                    Key = ByteString.CopyFrom(0), RangeEnd = ByteString.CopyFrom(0), StartRevision = 1,
+                },
+            });
+        await foreach (var response in call.ReadAllAsync())
+        {
+            Assert.False(response.Canceled, response.CancelReason);
+            foreach (var change in response.Events)
+            {
+                var isPut = change.Type == Netcd.Proto.Mvcc.Event.Types.EventType.Put;
+                var key = change.Kv.Key.ToStringUtf8();
+                if (key.StartsWith(Prefix, StringComparison.Ordinal))
+                {
+                    events.Add(
+                        new StoreEvent(key, isPut ? change.Kv.Value.ToStringUtf8() : null, change.Kv.ModRevision));
+                }
+
+                if (change.Kv.ModRevision == last)
+                {
+                    return events;
+                }
+            }
+        }
+
+        throw new InvalidOperationException("the watch ended");
     }
 
     private async Task ClientAsync(ManagedMember member, Random random)
