@@ -7,8 +7,10 @@ namespace Netcd.Simulation.Checks;
 /// <summary>A leader whose disk hangs gives up the lead, a leader with a quick disk keeps it, and priorities win in the end.</summary>
 internal sealed class HandOverChecks(World world)
 {
-    private static readonly TimeSpan BusyFollowersMax = TimeSpan.FromSeconds(2.5);
-    private static readonly TimeSpan CommitGapMax = TimeSpan.FromMilliseconds(150);
+    private static readonly TimeSpan OutrunMax = TimeSpan.FromSeconds(2.5);
+
+    // Followers that take longer to commit may have slow disks themselves.
+    private static readonly TimeSpan CommitWaitMax = TimeSpan.FromMilliseconds(150);
 
     // A hand-over needs entries that reach the leader's disk at least 5 ms late.
     private static readonly TimeSpan LagMin = TimeSpan.FromMilliseconds(4);
@@ -43,18 +45,25 @@ internal sealed class HandOverChecks(World world)
             }
         }
 
-        if (seen.BehindSince is null || node.DurableIndex != seen.Durable || handOvers > seen.HandOvers || world.Now - seen.CommitAt > CommitGapMax)
+        seen.UncommittedSince = node.CommitIndex == node.LastIndex ? null
+            : node.CommitIndex > seen.Commit ? world.Now
+            : seen.UncommittedSince ?? world.Now;
+        if (seen.BehindSince is null || node.DurableIndex != seen.Durable || handOvers > seen.HandOvers
+            || world.Now - seen.UncommittedSince > CommitWaitMax || !CanAct(run))
         {
             seen.OutrunSince = world.Now;
         }
 
-        seen.CommitAt = node.CommitIndex > seen.Commit ? world.Now : seen.CommitAt;
         (seen.Commit, seen.Durable, seen.HandOvers) = (node.CommitIndex, node.DurableIndex, handOvers);
-        if (world.Now - seen.OutrunSince > BusyFollowersMax)
+        if (world.Now - seen.OutrunSince > OutrunMax && run.Process.PausedUntil <= seen.OutrunSince)
         {
             world.Fail("hand-over", $"{run.Machine.Name} still leads, although only its followers have written since {seen.OutrunSince}");
         }
     }
+
+    // Whether the raft loop gets its ticks in time.
+    private static bool CanAct(MemberRun run) => !run.Member.RaftLoop.Stall.IsWriting
+        && run.Process.Pace.Stall <= CommitWaitMax && run.Process.Pace.SlowTurns.GetValueOrDefault("raft") <= CommitWaitMax;
 
     private sealed class Seen
     {
@@ -66,11 +75,12 @@ internal sealed class HandOverChecks(World world)
 
         public bool HasLagged { get; set; }
 
-        public TimeSpan CommitAt { get; set; }
+        /// <summary>Since when entries have waited, and none was committed.</summary>
+        public TimeSpan? UncommittedSince { get; set; }
 
         public TimeSpan? BehindSince { get; set; }
 
-        /// <summary>Since when the followers have committed steadily, and this leader has written nothing.</summary>
+        /// <summary>Since when the followers have committed each entry quickly, and this leader has written nothing.</summary>
         public TimeSpan OutrunSince { get; set; }
     }
 }

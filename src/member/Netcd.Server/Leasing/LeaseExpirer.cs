@@ -34,6 +34,9 @@ internal sealed class LeaseExpirer(
     // Proposed revocations without a result yet. The results arrive on other threads.
     private int _pending;
 
+    // The applied index from before the lessor was asked.
+    private LogIndex _applied;
+
     private readonly List<LeaseId> _expired = [];
     private readonly List<LeaseCheckpoint> _checkpoints = [];
 
@@ -41,7 +44,7 @@ internal sealed class LeaseExpirer(
     // latest, and only that leader may revoke them.
     internal void Work()
     {
-        var (term, applied) = (status.Term, waiters.Applied);
+        (var term, _applied) = (status.Term, waiters.Applied);
         if (!lessor.IsPrimary)
         {
             return;
@@ -50,8 +53,7 @@ internal sealed class LeaseExpirer(
         lessor.TakeExpired(_expired, Math.Max(0, MemberLimits.RevocationsPendingMax - Volatile.Read(ref _pending)));
         foreach (var lease in _expired)
         {
-            // While this member's disk is behind, its followers may have revoked the lease and granted its ID again.
-            if (status.Revocations.LastFor(lease) > applied)
+            if (MayBeRevoked(lease))
             {
                 lessor.PutBackExpired(lease);
                 continue;
@@ -68,7 +70,7 @@ internal sealed class LeaseExpirer(
         }
 
         _expired.Clear();
-        if (isCheckpointing && lessor.TakeCheckpoints(_checkpoints, CheckpointsPerRequest) > 0)
+        if (isCheckpointing && lessor.TakeCheckpoints(_checkpoints, CheckpointsPerRequest, MayBeRevoked) > 0)
         {
             var taken = _checkpoints.ToArray();
             void Ended(Refusal _) => lessor.EndCheckpoints(taken);
@@ -80,6 +82,10 @@ internal sealed class LeaseExpirer(
             _checkpoints.Clear();
         }
     }
+
+    // While this member's disk is behind, its followers may have revoked the lease and granted its ID again. An expiry
+    // or a checkpoint would then end the new lease early.
+    private bool MayBeRevoked(LeaseId lease) => status.Revocations.LastFor(lease) > _applied;
 
     private void Revoked(Refusal refusal)
     {

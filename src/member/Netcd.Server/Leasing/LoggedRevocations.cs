@@ -7,8 +7,8 @@ namespace Netcd.Server.Leasing;
 
 /// <summary>
 /// Knows up to which entry the leader's log may revoke a lease. A follower can acknowledge a revocation before the
-/// leader has applied it, so a renewal or an expiry must wait for that entry. Leases share a fixed number of slots,
-/// which can only make one wait without need. The raft loop writes, and any thread reads.
+/// leader has applied it, so a renewal, an expiry or a checkpoint must wait for that entry. Leases share a fixed number
+/// of slots, which can only make one wait without need. The raft loop writes, and any thread reads.
 /// </summary>
 /// <remarks>
 /// Entries of earlier terms need not be noted, because a lessor renews only after it has applied them all.

@@ -215,16 +215,18 @@ public sealed partial class Lessor
 
     /// <summary>
     /// For the leader's loop: adds up to <paramref name="max"/> checkpoints that are due and must be proposed. Returns
-    /// how many. Their leases are not renewed until <see cref="EndCheckpoints"/> is called.
+    /// how many. Their leases are not renewed until <see cref="EndCheckpoints"/> is called. It stops at a lease for
+    /// which <paramref name="mustWait"/> is true, and the next call begins there.
     /// </summary>
-    public int TakeCheckpoints(ICollection<LeaseCheckpoint> due, int max)
+    public int TakeCheckpoints(ICollection<LeaseCheckpoint> due, int max, Func<LeaseId, bool> mustWait)
     {
         ArgumentNullException.ThrowIfNull(due);
+        ArgumentNullException.ThrowIfNull(mustWait);
         var count = 0;
         lock (_lock)
         {
             var now = Now;
-            while (count < max && _checkpoints.TryPeek(out var id, out var time) && time <= now)
+            while (count < max && _checkpoints.TryPeek(out var id, out var time) && time <= now && !mustWait(id))
             {
                 _checkpoints.Dequeue();
                 if (!_leases.TryGetValue(id, out var lease) || lease.Expiry <= now)

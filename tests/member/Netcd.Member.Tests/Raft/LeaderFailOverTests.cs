@@ -37,6 +37,27 @@ public sealed class LeaderFailOverTests(ITestOutputHelper output)
         Assert.InRange(outages[^1], 1, 800);
     }
 
+    [Theory]
+    [InlineData(false, 1)]
+    [InlineData(true, 2)]
+    public void Member_that_campaigns_last_hurries_after_a_hopeless_candidate_unless_its_leader_is_still_there(bool hearsLeader, int timeouts)
+    {
+        var options = new RaftOptions { Id = new MemberId(1), CheckQuorum = false, PreVote = true, CampaignsLast = true };
+        var lone = new LoneNode(logTerms: [1], hardState: new(new Term(1), default, default), options: options);
+        lone.Step(2, MessageType.Heartbeat);
+        lone.Step(3, MessageType.PreVote, new Message { Type = MessageType.PreVote, Term = new Term(2) });
+        if (hearsLeader)
+        {
+            lone.Step(2, MessageType.Heartbeat);
+        }
+
+        lone.Drain();
+        lone.Tick((timeouts * options.ElectionTicks) - 1);
+        Assert.Equal(RaftRole.Follower, lone.Node.Role);
+        lone.Tick(1);
+        Assert.Equal(RaftRole.PreCandidate, lone.Node.Role);
+    }
+
     [Fact]
     public void Member_that_keeps_its_lease_delays_the_election_by_one_timeout_at_most()
     {

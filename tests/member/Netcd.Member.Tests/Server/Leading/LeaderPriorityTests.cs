@@ -150,6 +150,23 @@ public sealed class LeaderPriorityTests
         Assert.Equal(term, cluster[0].Member.Term);
     }
 
+    [Theory]
+    [InlineData(1)]
+    [InlineData(2)]
+    public void A_stop_goes_on_as_soon_as_any_other_member_leads(int offset)
+    {
+        // In one of the cases, the hand-over has chosen the paused member.
+        using var cluster = Found(0, 0, 0);
+        var (old, paused, next) = (cluster.Leader, (cluster.Leader + offset) % 3, (cluster.Leader + 3 - offset) % 3);
+        cluster.ProcessOf(paused).Pause(TimeSpan.FromSeconds(10), stopsClock: false);
+        var handOver = cluster[old].Member.HandOverAsync(CancellationToken.None);
+        cluster.Pass(TimeSpan.FromSeconds(1.2));
+        MoveTo(cluster, next);
+        cluster.Pass(TimeSpan.FromSeconds(0.1));
+        Assert.True(handOver.IsCompletedSuccessfully);
+        cluster.Pass(TimeSpan.FromSeconds(10));
+    }
+
     private static TestCluster Found(params int[] priorities) =>
         TestCluster.Found(3, options => options with { LeaderPriority = priorities[options.Name[1] - '0'] });
 

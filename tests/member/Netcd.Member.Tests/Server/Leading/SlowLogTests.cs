@@ -1,4 +1,6 @@
 using Netcd.Base;
+using Netcd.Base.Records;
+using Netcd.Raft.Messages;
 using Netcd.Server.Tests.Cluster;
 using Netcd.TestKit;
 
@@ -171,6 +173,29 @@ public sealed class SlowLogTests
     }
 
     [Fact]
+    public void A_leader_whose_disk_is_behind_writes_no_checkpoint_for_a_lease_that_its_followers_have_granted_again()
+    {
+        using var cluster = TestCluster.Found(3, static options => options with { LeaseCheckpoints = true });
+        var (leader, follower) = (cluster.Leader, cluster.Follower);
+        cluster.Until(cluster[follower].Ask(Requests.InternalRequestKind.LeaseGrant, Messages.LeaseGrant(1, 310)));
+        cluster.Until(cluster[follower].Ask(Requests.InternalRequestKind.LeaseGrant, Messages.LeaseGrant(2, 310)));
+
+        // Checkpoints are due after five minutes.
+        cluster.Pass(TimeSpan.FromSeconds(299.9));
+        Hang(cluster, Long, leader);
+        Assert.Equal(Refusal.None, cluster.Until(cluster[follower].Ask(Requests.InternalRequestKind.LeaseRevoke, [8, 1])).Refusal);
+        Assert.Equal(Refusal.None, cluster.Until(cluster[follower].Ask(Requests.InternalRequestKind.LeaseGrant, Messages.LeaseGrant(1, 600))).Refusal);
+        cluster.Pass(Milliseconds(700));
+        Hang(cluster, TimeSpan.Zero, leader);
+        cluster.Pass(TimeSpan.FromSeconds(2));
+
+        // The next leader counts down from the checkpoints, and the other lease has got its own.
+        cluster.Stop(leader);
+        cluster.Pass(TimeSpan.FromSeconds(30));
+        Assert.All(cluster.Running, member => Assert.Equal([new LeaseId(1)], member.Member.Lessor.Leases()));
+    }
+
+    [Fact]
     public void A_revocation_that_was_cut_from_the_log_does_not_keep_its_lease_alive()
     {
         using var cluster = TestCluster.Found(3);
@@ -296,6 +321,31 @@ public sealed class SlowLogTests
         Hang(cluster, TimeSpan.Zero, 0, 1, 2);
         Assert.All(puts, put => Assert.Equal(Refusal.None, cluster.Until(put).Refusal));
         cluster.UntilEqual();
+    }
+
+    // A leader of Go etcd sends up to 512 messages without an acknowledgement, whatever their size.
+    [Fact]
+    public void A_follower_whose_disk_hangs_stops_taking_entries_at_its_limit()
+    {
+        const int Megabyte = 1 << 20;
+        using var cluster = TestCluster.Found(3);
+        cluster.UntilEqual();
+        var (hung, follower, term) = (cluster.Follower, cluster[cluster.Follower].Member, TermOf(cluster));
+        var (first, data) = (follower.RaftLoop.Node.LastIndex, new byte[Megabyte]);
+        var append = new Message { Type = MessageType.App, From = follower.Leader, To = follower.Id, Term = term, LogTerm = term };
+        cluster.Network.Filter = static _ => false;
+        Hang(cluster, Long, hung);
+        for (var last = first; last < first + 80; last = last.Next)
+        {
+            cluster.HostOf(cluster[hung]).Receive(
+                append with { Index = last, Entries = new Entry[] { new(term, last.Next, EntryType.Normal, data) } });
+            cluster.Settle();
+        }
+
+        Assert.InRange(follower.RaftLoop.Writes.Bytes, MemberLimits.UnwrittenBytesMax, MemberLimits.UnwrittenBytesMax + Megabyte);
+        Hang(cluster, TimeSpan.Zero, hung);
+        cluster.Settle();
+        Assert.Equal((0, first + 80), (follower.RaftLoop.Writes.Bytes, follower.RaftLoop.Node.DurableIndex));
     }
 
     private static TimeSpan Milliseconds(double count) => TimeSpan.FromMilliseconds(count);

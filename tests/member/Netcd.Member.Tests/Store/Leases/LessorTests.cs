@@ -452,7 +452,7 @@ public sealed class LessorTests
     private static List<LeaseCheckpoint> Due(Lessor lessor)
     {
         var due = new List<LeaseCheckpoint>();
-        lessor.TakeCheckpoints(due, 1000);
+        lessor.TakeCheckpoints(due, 1000, static _ => false);
         return due;
     }
 
