@@ -13,7 +13,8 @@ public sealed class ClientListTests
     [Fact]
     public async Task A_busy_writer_and_a_watcher_that_does_not_read_are_listed_with_their_members()
     {
-        await using var cluster = await EtcdCluster.StartAsync(ClusterOptions.Of(ServerKind.Netcd, 3) with { Tls = true });
+        await using var cluster = await EtcdCluster.StartAsync(
+            ClusterOptions.Of(ServerKind.Netcd, 3) with { Tls = true, Flags = [DoctorRun.NoSyncs, ClusterOptions.SteadyLeader] });
         string[] flags = [$"--endpoints={cluster.Members[0].ClientUrl}", .. cluster.ClientFlags];
         using var stalled = cluster.Members[2].NewClient();
         using var watch = stalled.Watch();

@@ -33,7 +33,7 @@ public sealed class DoctorNetworkTests
     [MemberData(nameof(DoctorRun.Kinds), MemberType = typeof(DoctorRun))]
     public async Task A_delayed_member_has_slow_round_trips_and_is_cut_off_if_nothing_arrives(string kind)
     {
-        await using var cluster = await DoctorRun.StartAsync(kind, 3);
+        await using var cluster = await DoctorRun.StartAsync(kind, 3, ClusterOptions.SteadyLeader);
         await using var proxy = await DelayingProxy.BeforeAsync(cluster, cluster.Members[2]);
         await cluster.MoveLeaderAsync(cluster.Members[0]);
 

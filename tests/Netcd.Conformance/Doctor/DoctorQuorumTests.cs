@@ -17,10 +17,10 @@ public sealed class DoctorQuorumTests
         await using var cluster = await DoctorRun.StartAsync(kind, 3);
         await cluster.MoveLeaderAsync(cluster.Members[2]);
 
-        await DoctorRun.PauseAsync(cluster.Members[2]);
+        await cluster.Members[2].SignalAsync("STOP");
         (await DoctorRun.OfAsync(cluster)).Names(1, "unreachable", "m3 does not answer", "One more failure");
 
-        await DoctorRun.PauseAsync(cluster.Members[1]);
+        await cluster.Members[1].SignalAsync("STOP");
         (await DoctorRun.OfAsync(cluster)).Names(2, "no-quorum", "m2 and m3 do not answer", " recover");
     }
 
@@ -54,7 +54,7 @@ public sealed class DoctorQuorumTests
         var before = (await cluster.Members[0].Client.StatusAsync()).RaftIndex;
 
         // The requests of the check go through the log.
-        var run = DoctorRun.OfAsync(cluster, "--sample=4s");
+        var run = DoctorRun.OfAsync(cluster, "--sample=8s");
         await EtcdCluster.UntilAsync("no check", async () => (await cluster.Members[0].Client.StatusAsync()).RaftIndex > before + 2);
         await Task.WhenAll(cluster.Members.Skip(1).Select(member => member.KillAsync()));
 

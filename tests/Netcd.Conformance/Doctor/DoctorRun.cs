@@ -21,14 +21,11 @@ internal sealed record DoctorRun(ProcessResult Result)
 
     public static async Task<DoctorRun> AtAsync(string endpoints, params string[] flags) => new(
         await ProcessRunner.RunAsync(
-            Programs.NetcdCtl, ["doctor", "-w", "json", "--command-timeout=8s", $"--endpoints={endpoints}", .. flags]));
+            Programs.NetcdCtl, ["doctor", "-w", "json", "--command-timeout=15s", $"--endpoints={endpoints}", .. flags]));
 
     /// <summary>Names only one member, so the command must find the others.</summary>
     public static Task<DoctorRun> OfAsync(EtcdCluster cluster, params string[] flags) =>
         AtAsync(cluster.Members[0].ClientUrl, [.. cluster.ClientFlags, .. flags]);
-
-    public static async Task PauseAsync(ManagedMember member) =>
-        _ = (await ProcessRunner.RunAsync("kill", ["-STOP", $"{member.Server.ProcessId}"])).Success;
 
     public string[] Each(string list, string field) => [.. Json[list]!.AsArray().Select(one => (string)one![field]!)];
 

@@ -84,7 +84,7 @@ public sealed class DoctorStoreTests
         await using var cluster = await DoctorRun.StartAsync(kind, 1, "--quota-backend-bytes=200000000");
         var saved = cluster.PathOf("saved.json");
 
-        var run = DoctorRun.OfAsync(cluster, $"--save={saved}");
+        var run = DoctorRun.OfAsync(cluster, "--sample=6s", $"--save={saved}");
         while (!run.IsCompleted)
         {
             await cluster.Members[0].Client.PutAsync("/hot/\u001b[2J", "password".PadRight(20_000));

@@ -20,7 +20,8 @@ public sealed class AutoDefragTests
     [Fact]
     public async Task Members_shrink_one_at_a_time_and_the_leader_last_and_Go_etcd_reads_the_files()
     {
-        await using var cluster = await EtcdCluster.StartAsync(ClusterOptions.Of(ServerKind.Netcd, 3) with { Tls = true });
+        await using var cluster = await EtcdCluster.StartAsync(
+            ClusterOptions.Of(ServerKind.Netcd, 3) with { Tls = true, Flags = [ClusterOptions.SteadyLeader] });
         await RestartWithRuleAsync(cluster, cluster.Members);
         var leader = await cluster.LeaderAsync();
         await FillAndEmptyAsync(leader.Client, cluster.Members.Select(member => member.Client));

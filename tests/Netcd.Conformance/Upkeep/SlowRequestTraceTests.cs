@@ -4,6 +4,7 @@ using System.Text.RegularExpressions;
 using Netcd.Conformance.Cluster;
 using Netcd.Conformance.Infrastructure;
 using Netcd.Proto.EtcdServer;
+using Netcd.TestKit;
 
 namespace Netcd.Conformance.Upkeep;
 
@@ -28,6 +29,9 @@ public sealed partial class SlowRequestTraceTests
         var revision = (await leader.Client.PutAsync("before", "v")).Header.Revision;
         var others = cluster.Members.Where(member => member != leader).ToList();
         await SignalAsync("STOP", others);
+
+        // On a busy machine, the reads at the start have traces too.
+        var earlier = leader.Server.Log.Length;
         Task[] slow;
         try
         {
@@ -68,8 +72,9 @@ public sealed partial class SlowRequestTraceTests
 
         async Task<string> TraceAsync(string operation, string detail = "")
         {
-            await leader.Server.WaitForLogAsync($"] {operation}\",\"detail\":\"{{{detail}", Patience);
-            return Shown(leader.Server.Log, $"] {operation}", detail);
+            var text = $"] {operation}\",\"detail\":\"{{{detail}";
+            await Eventually.MatchesAsync(() => leader.Server.Log[earlier..], log => log.Contains(text, StringComparison.Ordinal), Patience);
+            return Shown(leader.Server.Log[earlier..], $"] {operation}", detail);
         }
     }
 
@@ -116,7 +121,7 @@ public sealed partial class SlowRequestTraceTests
     {
         foreach (var member in members)
         {
-            await ProcessRunner.RunAsync("kill", [$"-{signal}", $"{member.Server.ProcessId}"]);
+            await member.SignalAsync(signal);
         }
     }
 
