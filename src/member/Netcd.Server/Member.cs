@@ -76,7 +76,7 @@ public sealed class Member : IMember, IDisposable
         var primacy = new LeasePrimacy(_core, Lessor);
         _housekeeper = new Housekeeper(_core, boot);
         _logReader = new ChoreLoop("log reader", options.Runtime, lifetime.Fail, waitsForDisk: true);
-        _upkeep = new MemberUpkeep(_core, _intake, cluster, _housekeeper, Lessor);
+        _upkeep = new MemberUpkeep(_core, _intake, cluster, _housekeeper, Lessor, _boot.LostEntries is not null);
         (_state, _applier) = NewApplier(primacy);
         _housekeeper.Snapshots.Remind = _applier.RemindOfSnapshot;
         _housekeeper.Snapshots.ForcedSaved = _upkeep.VersionsMayChange;

@@ -102,7 +102,9 @@ internal sealed class DurableLog(SimDisk disk)
             var type = reader.TryReadTag(out _, out var wireType) ? reader.ReadInt32(wireType) : 0;
             var crc = reader.TryReadTag(out _, out wireType) ? (uint)reader.ReadUInt64(wireType) : 0;
             var data = reader.TryReadTag(out _, out wireType) ? reader.ReadBytes(wireType) : default;
-            if (type != CrcRecord && crc != Crc32C.Update(_crc, data))
+
+            // With a damaged length, the frame may go on after a valid record.
+            if (reader.TryReadTag(out _, out _) || (type != CrcRecord && crc != Crc32C.Update(_crc, data)))
             {
                 return false;
             }

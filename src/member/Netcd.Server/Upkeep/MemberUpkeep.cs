@@ -37,14 +37,15 @@ internal sealed class MemberUpkeep : IDisposable
     private readonly Completion<bool> _ready = new();
 
     internal MemberUpkeep(
-        MemberCore core, RequestIntake intake, ClusterHost cluster, Housekeeper housekeeper, Lessor lessor)
+        MemberCore core, RequestIntake intake, ClusterHost cluster, Housekeeper housekeeper, Lessor lessor,
+        bool hasLostEntries)
     {
         var options = core.Options;
         _core = core;
         _intake = intake;
         _housekeeper = housekeeper;
         Loop = new ChoreLoop("upkeep", options.Runtime, core.Lifetime.Fail, waitsForDisk: false);
-        _publisher = new Publisher(core, intake, Loop, SettleVersions);
+        _publisher = new Publisher(core, intake, Loop, hasLostEntries, SettleVersions);
         _leases = new LeaseExpirer(
             lessor, core.Status, core.Waiters, options.LeaseCheckpoints, intake.ProposeAsLeader,
             options.Metrics.LeasesExpired);

@@ -15,8 +15,10 @@ namespace Netcd.Server.Upkeep;
 /// <param name="core">The member's shared state.</param>
 /// <param name="intake">Takes the proposal.</param>
 /// <param name="upkeep">The loop that owns this object.</param>
+/// <param name="hasLostEntries">Whether the member has started with a log that lacks entries which it once had.</param>
 /// <param name="published">Called once.</param>
-internal sealed class Publisher(MemberCore core, RequestIntake intake, ChoreLoop upkeep, Action published)
+internal sealed class Publisher(
+    MemberCore core, RequestIntake intake, ChoreLoop upkeep, bool hasLostEntries, Action published)
 {
     private readonly PublicationMonitor _monitor =
         new(core.Id, core.Options.RequestTimeout, core.Options.Time, core.Options.Log);
@@ -41,18 +43,10 @@ internal sealed class Publisher(MemberCore core, RequestIntake intake, ChoreLoop
         }
 
         var isDue = LacksV2 ? !_isV2Pending : !IsPublished && _pending == 0;
-        if (!isDue || core.Status.Leader.IsNone)
+        if (isDue)
         {
-            return;
+            Propose();
         }
-
-        var (id, form) = (core.Ids.Next(), Form);
-        _pending++;
-        _isV2Pending |= form == EntryForm.WithV2;
-        intake.Propose(
-            id,
-            MembershipRequests.Publication(id, core.Self, form),
-            new CallbackWaiter(refusal => upkeep.Post(() => Ended(form, refusal))));
     }
 
     /// <summary>The cluster version may have changed.</summary>
@@ -70,11 +64,38 @@ internal sealed class Publisher(MemberCore core, RequestIntake intake, ChoreLoop
     /// </summary>
     internal void SnapshotInstalled()
     {
-        if (core.Cluster.TryFind(core.Id, out var self) && self.Name == core.Options.Name
-            && self.ClientUrls.SequenceEqual(core.Options.AdvertiseClientUrls))
+        if (IsPublished || !core.Cluster.TryFind(core.Id, out var self) || self.Name != core.Options.Name
+            || !self.ClientUrls.SequenceEqual(core.Options.AdvertiseClientUrls))
+        {
+            return;
+        }
+
+        // The publication may be that of an earlier start. A snapshot is usually newer than all that the member has
+        // served, but lost entries may come after it. Clients would then see the revision go back.
+        if (hasLostEntries)
+        {
+            Propose();
+        }
+        else
         {
             Published();
         }
+    }
+
+    private void Propose()
+    {
+        if (core.Status.Leader.IsNone)
+        {
+            return;
+        }
+
+        var (id, form) = (core.Ids.Next(), Form);
+        _pending++;
+        _isV2Pending |= form == EntryForm.WithV2;
+        intake.Propose(
+            id,
+            MembershipRequests.Publication(id, core.Self, form),
+            new CallbackWaiter(refusal => upkeep.Post(() => Ended(form, refusal))));
     }
 
     private void Ended(EntryForm form, Refusal refusal)

@@ -50,6 +50,12 @@ public sealed class SnapshotDirectory(IDisk disk, string directory, PhaseTimer? 
             timing.Next();
         }
 
+        // An earlier attempt may have been cut short. HasFile would take its remains for damage to this file.
+        if (disk.FileExists(path + BrokenSuffix))
+        {
+            disk.DeleteFile(path + BrokenSuffix);
+        }
+
         disk.SyncDirectory(directory);
     }
 

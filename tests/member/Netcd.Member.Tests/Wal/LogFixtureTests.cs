@@ -89,6 +89,11 @@ public sealed class LogFixtureTests : IDisposable
         Assert.True(File.Exists(last));
         snapshots.SetBrokenAside();
         Assert.True(File.Exists(last + ".broken"));
+
+        // Once the same snapshot is saved again, the broken file must not stand for it any more.
+        snapshots.Save(loaded!);
+        File.Delete(last);
+        Assert.False(snapshots.HasFile(new WalSnapshot(loaded!.Metadata.Index, loaded.Metadata.Term)));
     }
 
     [Fact]

@@ -109,12 +109,21 @@ public sealed class DamagedLogTests
         }
 
         // Only the damaged member can give the leader its quorum.
-        var outdatedId = MemberId.None;
-        cluster.Network.Filter = message => message.To != outdatedId || message.Type is MessageType.PreVote or MessageType.Vote;
+        var (outdatedId, holdsEntries) = (MemberId.None, true);
+        cluster.Network.Filter = message => message.To == outdatedId
+            ? message.Type is MessageType.PreVote or MessageType.Vote
+            : !(holdsEntries && message.Type == MessageType.App && message.Index == known);
         cluster.Start(outdated);
         outdatedId = cluster[outdated].Member.Id;
         cluster.Start(damaged, disk);
-        cluster.Until(() => cluster[damaged].Member.Ready.IsCompletedSuccessfully);
+
+        // It has served the last write, so it must not serve the snapshot alone.
+        cluster.Until(() => cluster[damaged].Get("last") is null);
+        cluster.Pass(TimeSpan.FromSeconds(1));
+        Assert.False(cluster[damaged].Member.Ready.IsCompleted);
+        holdsEntries = false;
+        cluster.Pass(TimeSpan.FromSeconds(1));
+        Assert.True(cluster[damaged].Member.Ready.IsCompletedSuccessfully);
         Assert.Equal("write", cluster[damaged].Get("last"));
 
         cluster.Network.Filter = null;
