@@ -1,5 +1,4 @@
 using Netcd.Conformance.Disks;
-using Netcd.Conformance.Infrastructure;
 using Netcd.TestKit;
 using Xunit.Abstractions;
 
