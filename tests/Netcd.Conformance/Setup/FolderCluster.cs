@@ -46,7 +46,9 @@ internal sealed class FolderCluster(ServerKind kind) : IAsyncDisposable
     public void Copy(char name)
     {
         var target = Directory.CreateDirectory(_directory.File($"machines/{name}")).FullName;
-        foreach (var file in Directory.GetFiles($"{Folder}/{name}"))
+
+        // A guided command may be rewriting the folder. Its staged files vanish when they take their real names.
+        foreach (var file in Directory.GetFiles($"{Folder}/{name}").Where(path => !path.EndsWith(".unfinished", StringComparison.Ordinal)))
         {
             File.Copy(file, $"{target}/.copy", overwrite: true);
             File.Move($"{target}/.copy", $"{target}/{Path.GetFileName(file)}", overwrite: true);
