@@ -24,6 +24,7 @@ internal sealed class World
         Landmarks = new Landmarks(this);
         OtherReleases = new OtherReleases(this, new Prng(~seed));
         LogDamages = new LogDamages(this, new Prng(~seed).Fork());
+        DatabaseDamages = new DatabaseDamages(this, new Prng(seed + 3));
     }
 
     public ulong Seed { get; }
@@ -53,6 +54,8 @@ internal sealed class World
     public OtherReleases OtherReleases { get; }
 
     public LogDamages LogDamages { get; }
+
+    public DatabaseDamages DatabaseDamages { get; }
 
     /// <summary>Whether operators add or remove members in this run.</summary>
     public bool ChangesMembers { get; set; }

@@ -11,6 +11,7 @@ import threading
 import time
 from pathlib import Path
 
+from database import diverge
 from judge import DAMAGED, VALUE
 from machines import ip
 from stage import need, until
@@ -153,11 +154,11 @@ def delay_link(machine, seconds):
 
 
 def change_value(checkup, machine, old=VALUE, new=DAMAGED):
-    """Changes bytes in a member's database, which starts again."""
+    """Changes a value in a member's database, which starts again without noticing it."""
     machine.shut_down()
     database = machine.data / "member/snap/db"
     need(old.encode() in (content := database.read_bytes()), "find the value")
-    database.write_bytes(content.replace(old.encode(), new.encode()))
+    database.write_bytes(diverge(content, old.encode(), new.encode()))
     machine.start()
 
 

@@ -3,6 +3,7 @@ import json
 import subprocess
 import time
 
+from database import diverge
 from judge import DAMAGED, VALUE, Fault
 from stage import need, until
 from terminal import Command
@@ -89,7 +90,7 @@ class World:
         need(self.stage.awaits(machine), f"read at {machine}")
         machine.shut_down()
         database = machine.data / "member/snap/db"
-        database.write_bytes(database.read_bytes().replace(VALUE.encode(), DAMAGED.encode()))
+        database.write_bytes(diverge(database.read_bytes(), VALUE.encode(), DAMAGED.encode()))
         machine.start()
         member = need(until(lambda: self.stage.serves(machine)), "restart")["header"]["member_id"]
 

@@ -65,4 +65,7 @@ public static class FlagDefaults
 
     /// <summary>The pause between two batches of a compaction. etcd's is 10 ms.</summary>
     public static readonly TimeSpan CompactionPause = TimeSpan.FromMilliseconds(1);
+
+    /// <summary>--scrub-interval.</summary>
+    public static readonly TimeSpan ScrubInterval = TimeSpan.FromHours(24);
 }

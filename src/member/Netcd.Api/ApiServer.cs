@@ -2,9 +2,11 @@ using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Logging;
 using Netcd.Api.Auth;
 using Netcd.Api.Calls;
+using Netcd.Api.Errors;
 using Netcd.Api.Inner;
 using Netcd.Api.Metrics;
 using Netcd.Api.Web;
+using Netcd.Base;
 using Netcd.Grpc;
 using Netcd.Grpc.Server;
 using Netcd.Grpc.Server.Calls;
@@ -37,7 +39,7 @@ public sealed class ApiServer : IDisposable
         _api = new ApiContext(member, options, new ApiMetrics(metrics), time, logger)
         {
             Observer = observer,
-            Faults = new CallFaults(new HandlerFault(logger, fatal)),
+            Faults = new CallFaults(new HandlerFault(logger, fatal) { Damaged = StatusOf }),
         };
         member.OnBatchAnswered(AnswerBatch.FlushHere);
         member.Changes.JudgePromotionsBy(
@@ -55,6 +57,9 @@ public sealed class ApiServer : IDisposable
 
     /// <summary>The paths that client listeners serve in addition to gRPC.</summary>
     internal IEnumerable<string> WebPaths => _web.Paths;
+
+    /// <inheritdoc cref="HandlerFault.Damaged"/>
+    public Status? StatusOf(CorruptionException damage) => DamageStatus.Of(_api.Member, damage);
 
     /// <summary>Answers requests on client listeners that are not gRPC calls.</summary>
     public Task HandleWebAsync(HttpContext context) => _web.HandleAsync(context);

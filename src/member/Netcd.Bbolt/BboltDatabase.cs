@@ -227,13 +227,19 @@ public sealed class BboltDatabase : IDisposable
     public UInt128 ReadTag() => ReadStamp()?.Tag ?? 0;
 
     /// <summary>
+    /// Returns the <see cref="BboltWriteTransaction.Note"/> of the last commit, padded with zeros. It is empty or all
+    /// zeros if the commit had none. Must not run during a write transaction.
+    /// </summary>
+    public ReadOnlyMemory<byte> ReadNote() => ReadStamp()?.Note ?? default;
+
+    /// <summary>
     /// Takes the free pages from the map that a commit with a tag has stored. False if there is none, or it is damaged.
     /// Call it before the first write transaction.
     /// </summary>
     public bool TryLoadFreePages()
     {
         Invariant.Check(!_isWriting && _pending.Count == 0, $"{Path}: the free pages are loaded after a write");
-        if (ReadStamp() is not { } stamp || _usedPages.TryLoad(_current, stamp) is not { } taken)
+        if (ReadStamp() is not { } stamp || stamp.Tag == 0 || _usedPages.TryLoad(_current, stamp) is not { } taken)
         {
             return false;
         }
@@ -360,16 +366,17 @@ public sealed class BboltDatabase : IDisposable
     /// write failed may still be valid on disk, while its pages would count as free here. Both therefore end all
     /// writing.
     /// </summary>
-    internal void Commit(WriteSpace space, Meta meta, UInt128 tag, bool isAtomic, Func<bool>? hasTime)
+    internal void Commit(WriteSpace space, Meta meta, BboltWriteTransaction transaction, bool isAtomic)
     {
-        var stamp = _usedPages.Prepare(space, tag, _free, _pending);
+        var stamp = _usedPages.Prepare(space, transaction.Tag, _free, _pending);
+        stamp = transaction.Note.IsEmpty ? stamp : (stamp ?? MetaStamp.Untagged) with { Note = transaction.Note };
         meta = meta with { HighWaterMark = space.HighWaterMark };
         if (space.HighWaterMark > _current.Meta.HighWaterMark)
         {
             _file.Reserve(meta, _options.GrowthBytes);
         }
 
-        _pageWriter.Write(space, beginsSync: !isAtomic && !_options.NoSync, hasTime);
+        _pageWriter.Write(space, beginsSync: !isAtomic && !_options.NoSync, transaction.HasTime);
         _usedPages.Write(_file.File);
         try
         {
@@ -379,6 +386,11 @@ public sealed class BboltDatabase : IDisposable
             }
 
             _file.WriteMeta(meta, stamp);
+            if (transaction.ForgetsPreviousState)
+            {
+                _file.WriteMeta(meta with { TxId = meta.TxId - 1 }, stamp);
+            }
+
             Sync();
         }
         catch (Exception failure)

@@ -60,7 +60,7 @@ public sealed class BboltWriteBucket
     public bool Delete(ReadOnlySpan<byte> key)
     {
         CheckOpen();
-        return Tree.Delete(key, flags: 0);
+        return Tree.Delete(key, flags: 0, out _);
     }
 
     /// <summary>
@@ -73,9 +73,9 @@ public sealed class BboltWriteBucket
         for (var index = 0; index < keys.Count;)
         {
             var deleted = Tree.TryDeleteLeaf(keys, index);
-            if (deleted == 0)
+            if (deleted == 0 && Tree.Delete(keys.KeyAt(index), flags: 0, out var slot))
             {
-                Tree.Delete(keys.KeyAt(index), flags: 0);
+                keys.Deleted(index, _space.Value(slot));
             }
 
             index += Math.Max(1, deleted);

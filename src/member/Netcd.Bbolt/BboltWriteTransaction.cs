@@ -40,6 +40,18 @@ public sealed class BboltWriteTransaction : IDisposable
     public UInt128 Tag { get; set; }
 
     /// <summary>
+    /// Up to 72 bytes that describe the new state. Like the tag, they are gone after the next commit of any program.
+    /// See <see cref="BboltDatabase.ReadNote"/>.
+    /// </summary>
+    public ReadOnlyMemory<byte> Note { get; set; }
+
+    /// <summary>
+    /// Whether both meta pages get the new state. That is for the last commit to a new file, which nobody opens after a
+    /// crash: if one of them is damaged later, the other must not lead to an unfinished state.
+    /// </summary>
+    public bool ForgetsPreviousState { get; set; }
+
+    /// <summary>
     /// Called before each write of the commit. While it returns true, the device gets small pieces, one at a time. That
     /// takes longer, but delays the syncs of other files less.
     /// </summary>
@@ -98,7 +110,7 @@ public sealed class BboltWriteTransaction : IDisposable
 
         bucket.Tree.FreeAll();
         _buckets.Remove(bucket.Name);
-        return _root.Delete(name, PageFormat.BucketElementFlag);
+        return _root.Delete(name, PageFormat.BucketElementFlag, out _);
     }
 
     /// <summary>Names of the top-level buckets, ascending.</summary>
@@ -136,7 +148,7 @@ public sealed class BboltWriteTransaction : IDisposable
         try
         {
             var timing = PhaseTimer.Start(_database.CommitPhases);
-            _database.Commit(_space, PrepareMeta(ref timing), Tag, isAtomic, HasTime);
+            _database.Commit(_space, PrepareMeta(ref timing), this, isAtomic);
             timing.Next();
             isCommitted = true;
         }

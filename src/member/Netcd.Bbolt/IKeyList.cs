@@ -8,4 +8,7 @@ public interface IKeyList
 
     /// <summary>Returns a key, which is valid until the next call.</summary>
     ReadOnlySpan<byte> KeyAt(int index);
+
+    /// <summary>Called by <see cref="BboltWriteBucket.Delete(IKeyList)"/> for each key that existed.</summary>
+    void Deleted(int index, ReadOnlySpan<byte> value);
 }

@@ -213,4 +213,7 @@ internal static partial class DaemonLog
 
     [LoggerMessage(93, LogLevel.Warning, "dropped lines of the access log {Reason}")]
     public static partial void AccessLinesDropped(ILogger logger, string reason);
+
+    [LoggerMessage(94, LogLevel.Error, "in quarantine; the client ports serve only health and metrics {Damage}")]
+    public static partial void InQuarantine(ILogger logger, string damage);
 }

@@ -109,7 +109,7 @@ internal sealed class DaemonMember : IAsyncDisposable
             DaemonLog.NowServing(
                 logger, member.Id.ToString(), options.AdvertisePeerUrls, options.ListenPeerUrls,
                 options.AdvertiseClientUrls, options.ListenClientUrls, options.ListenMetricsUrls);
-            await member.Ready.WaitAsync(cancellation);
+            await (member.Damage.LacksDatabase ? Task.CompletedTask : member.Ready.WaitAsync(cancellation));
             await host.ServeClientsAsync(clientTls);
             return host;
         }
@@ -122,6 +122,13 @@ internal sealed class DaemonMember : IAsyncDisposable
 
     public async ValueTask DisposeAsync()
     {
+        // It has handed over already, and no open call may finish.
+        if (_member?.Damage.IsLeaving == true)
+        {
+            await CloseAsync(new CancellationToken(canceled: true));
+            return;
+        }
+
         // Do this first, so that the new leader handles the requests that arrive from now on, and nobody has to wait
         // for an election.
         await (_member?.HandOverAsync(CancellationToken.None) ?? Task.CompletedTask);
@@ -186,12 +193,18 @@ internal sealed class DaemonMember : IAsyncDisposable
             "netcd_build_info", "Version of netcd.", () => [(MetricsPage.Labels(("version", ProductVersion.Own)), 1)]);
         _api = new ApiServer(
             member, HostSettings.Api(_options, tokens, provider) with { AccessLog = accessLog }, page,
-            TimeProvider.System, loggers.CreateLogger("Netcd.Api.Etcd"), _calls, failure =>
-            {
-                member.PrepareExitAfter(failure);
-                _owner.Fatal(failure);
-            });
+            TimeProvider.System, loggers.CreateLogger("Netcd.Api.Etcd"), _calls,
+            OnFatal);
         return member;
+    }
+
+    private void OnFatal(Exception failure)
+    {
+        if (_member?.Damage.Survives(failure) != true)
+        {
+            _member?.PrepareExitAfter(failure);
+            _owner.Fatal(failure);
+        }
     }
 
     private AccessLog? OpenAccessLog(MetricsPage page)
@@ -257,21 +270,30 @@ internal sealed class DaemonMember : IAsyncDisposable
         var addresses = ListenAddress.Of(_options.ListenClientUrls);
         var webAddresses = ListenAddress.Of(_options.ListenClientHttpUrls);
         ListenAddress[] all = [.. addresses, .. webAddresses];
+
+        // gRPC clients keep sending to a member that answers with errors. They leave one that they cannot connect to.
+        var serves = !_member!.Damage.LacksDatabase; // Not null, like the API.
         var host = await StartAsync(all, new GrpcHostOptions
         {
             Listeners =
             [
-                .. addresses.Select(address => Listener(address, tls, "client", slots, servesWeb: !hasHttp)),
+                .. addresses.Select(address => Listener(address, tls, "client", slots, serves, !hasHttp || !serves)),
                 .. webAddresses.Select(address => Listener(address, tls, "client", slots, servesGrpc: false)),
             ],
             Methods = api.Methods,
             Web = api.HandleWebAsync,
             Logger = _logger,
-            Fatal = _owner.Fatal,
+            Fatal = OnFatal,
+            Damaged = api.StatusOf,
             Observer = _calls,
             Limits = HostSettings.Limits(_options),
         });
         _hosts.Add(host);
+        if (!serves)
+        {
+            DaemonLog.InQuarantine(_logger, _member.Damage.Mark.Database ?? "");
+            return;
+        }
 
         // Scripts connect as soon as they read this line, so the ports must be open.
         DaemonLog.Ready(_logger);
@@ -302,7 +324,7 @@ internal sealed class DaemonMember : IAsyncDisposable
             Listeners = [.. addresses.Select(address => Listener(address, tls, kind, slots(), servesGrpc: false))],
             Web = web,
             Logger = _logger,
-            Fatal = _owner.Fatal,
+            Fatal = OnFatal,
             Limits = limits,
         });
     }

@@ -153,6 +153,10 @@ internal sealed class DaemonOptions
 
     public long DefragmentAtStartBytes => _values.Int64("bootstrap-defrag-threshold-megabytes") * 1024 * 1024;
 
+    public TimeSpan ScrubInterval => _values.Duration("scrub-interval");
+
+    public bool RepairsDatabase => _values.Bool("auto-repair");
+
     /// <summary>Null without <c>--auto-defrag</c>.</summary>
     public DefragmentRule? AutoDefragment => !_values.Bool("auto-defrag") ? null : new()
     {

@@ -212,11 +212,14 @@ internal static class Launcher
         var starting = new CancellationTokenSource(); // Not disposed: the handler of a signal may still be running.
         using var signals = StopSignal.Divert(signal => Close(signal));
 
-        DaemonMember host;
+        DaemonMember? host = null;
         try
         {
-            host = await DaemonMember.StartAsync(
-                options, loggers, provider, ProcessAsOwner(provider, OnRemoved), starting.Token);
+            // Each round ends when the member goes into quarantine, or leaves it.
+            while (host is null)
+            {
+                host = await ServeUntilReopenAsync(options, loggers, provider, OnRemoved, starting.Token);
+            }
         }
         catch (OperationCanceledException) when (stopped.Task.IsCompleted)
         {
@@ -240,16 +243,6 @@ internal static class Launcher
             return ExitFailure;
         }
 
-        DaemonLog.NotifyingInitDaemon(logger);
-        if (SystemdNotifier.NotifyReady(Environment.GetEnvironmentVariable("NOTIFY_SOCKET")) is { } failed)
-        {
-            DaemonLog.FailedToNotifyInitDaemon(logger, failed);
-        }
-        else
-        {
-            DaemonLog.NotifiedInitDaemon(logger);
-        }
-
         return await EndAsync(host, await stopped.Task, options, logger);
 
         // The member logs this itself. The process then ends as after a signal, with a successful exit code.
@@ -262,13 +255,59 @@ internal static class Launcher
         }
     }
 
-    private static MemberOwner ProcessAsOwner(ZapLoggerProvider provider, Action removed) => new()
+    // Returns the member when the process is to stop, or null if it was closed and must be opened again.
+    private static async Task<DaemonMember?> ServeUntilReopenAsync(
+        DaemonOptions options,
+        ILoggerFactory loggers,
+        ZapLoggerProvider provider,
+        Action removed,
+        CancellationToken stopping)
     {
-        Fatal = failure => Stop(provider, failure),
-        Removed = removed,
-        OpenFilesMax = OpenFiles.RaiseLimit(),
-        Opened = member => QuitSignal.Ask(member.DescribeLoops),
-    };
+        var reopen = new CancellationTokenSource(); // Not disposed: the member may still be calling it.
+        using var ended = CancellationTokenSource.CreateLinkedTokenSource(stopping, reopen.Token);
+        var owner = new MemberOwner
+        {
+            Fatal = failure => Stop(provider, failure),
+            Removed = removed,
+            Reopen = () => _ = reopen.CancelAsync(),
+            OpenFilesMax = OpenFiles.RaiseLimit(),
+            Opened = member => QuitSignal.Ask(member.DescribeLoops),
+        };
+        DaemonMember host;
+        try
+        {
+            host = await DaemonMember.StartAsync(options, loggers, provider, owner, ended.Token);
+        }
+        catch (OperationCanceledException) when (reopen.IsCancellationRequested && !stopping.IsCancellationRequested)
+        {
+            return null;
+        }
+
+        // Also in quarantine, because systemd would otherwise end a long repair.
+        NotifyInitDaemon(provider.CreateLogger("Netcd.Daemon.Main"));
+        await Task.Delay(Timeout.Infinite, ended.Token)
+            .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ForceYielding);
+        if (stopping.IsCancellationRequested)
+        {
+            return host;
+        }
+
+        await host.DisposeAsync();
+        return null;
+    }
+
+    private static void NotifyInitDaemon(ILogger logger)
+    {
+        DaemonLog.NotifyingInitDaemon(logger);
+        if (SystemdNotifier.NotifyReady(Environment.GetEnvironmentVariable("NOTIFY_SOCKET")) is { } failed)
+        {
+            DaemonLog.FailedToNotifyInitDaemon(logger, failed);
+        }
+        else
+        {
+            DaemonLog.NotifiedInitDaemon(logger);
+        }
+    }
 
     private static bool CanUseData(DaemonOptions options, ILogger logger)
     {

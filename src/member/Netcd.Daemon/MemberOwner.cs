@@ -14,6 +14,9 @@ internal sealed class MemberOwner
     /// <summary>Called when the member has been removed from its cluster.</summary>
     public required Action Removed { get; init; }
 
+    /// <inheritdoc cref="MemberOptions.OnReopen"/>
+    public Action? Reopen { get; init; }
+
     /// <summary>The limit on open files, from which the limit on client connections follows.</summary>
     public required int OpenFilesMax { get; init; }
 

@@ -67,6 +67,8 @@ internal sealed class HostGate
 
     public void ReportRemovedFromCluster() => Tell(MemberId.None, static (host, _) => host.ReportRemovedFromCluster());
 
+    public void ReportRejectedDatabase() => Tell(MemberId.None, static (host, _) => host.ReportRejectedDatabase());
+
     public void ReportSnapshot(MemberId id, SnapshotDelivery status) => Tell(
         (id, status), static (host, report) => host.ReportSnapshot(report.id, report.status));
 

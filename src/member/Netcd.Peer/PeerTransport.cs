@@ -45,7 +45,7 @@ public sealed class PeerTransport : IPeerTransport, IAsyncDisposable
             options.MessageBytesMax, options.ReadTimeout, options.WriteTimeout);
         _routes = new PeerRoutes(_context, this);
         _clientHttp = new PeerHttp(network, connectionsMax: options.RequestConnectionsMax);
-        _client = new PeerClient(_clientHttp);
+        _client = new PeerClient(_clientHttp) { Fetcher = new DatabaseFetcher(_context) };
     }
 
     public PeerMetrics Metrics { get; } = new();

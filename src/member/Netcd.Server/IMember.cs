@@ -2,6 +2,7 @@ using Netcd.Base;
 using Netcd.Scheduling;
 using Netcd.Server.Auth;
 using Netcd.Server.Changes;
+using Netcd.Server.Damage;
 using Netcd.Server.Defragmenting;
 using Netcd.Server.Peers;
 using Netcd.Server.Requests;
@@ -82,6 +83,9 @@ public interface IMember
     MemberChanges Changes { get; }
 
     MemberDefragmenter Defragmenter { get; }
+
+    /// <summary>What is damaged. Report every <see cref="CorruptionException"/> of a read to it.</summary>
+    DamageKeeper Damage { get; }
 
     MemberMetrics Metrics { get; }
 

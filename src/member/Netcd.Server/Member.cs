@@ -9,6 +9,7 @@ using Netcd.Server.Boot;
 using Netcd.Server.CatchUp;
 using Netcd.Server.Changes;
 using Netcd.Server.Compaction;
+using Netcd.Server.Damage;
 using Netcd.Server.Defragmenting;
 using Netcd.Server.Leasing;
 using Netcd.Server.Loops;
@@ -76,7 +77,7 @@ public sealed class Member : IMember, IDisposable
         var primacy = new LeasePrimacy(_core, Lessor);
         _housekeeper = new Housekeeper(_core, boot);
         _logReader = new ChoreLoop("log reader", options.Runtime, lifetime.Fail, waitsForDisk: true);
-        _upkeep = new MemberUpkeep(_core, _intake, cluster, _housekeeper, Lessor, _boot.LostEntries is not null);
+        _upkeep = new MemberUpkeep(_core, _intake, cluster, _housekeeper, Parts, _boot.LostEntries is not null);
         (_state, _applier) = NewApplier(primacy);
         _housekeeper.Snapshots.Remind = _applier.RemindOfSnapshot;
         _housekeeper.Snapshots.ForcedSaved = _upkeep.VersionsMayChange;
@@ -92,8 +93,9 @@ public sealed class Member : IMember, IDisposable
         Changes = new MemberChanges(_core, _intake, _upkeep.Learners, leaders, () => Auth);
         var peers = new PeerPrograms(cluster, options.PeerClient, options.ElectionTimeout, options.Time);
         Defragmenter = new MemberDefragmenter(_core, store, Parts.Alarms.Has, new DefragmentTurns(cluster, peers));
+        var source = new DatabaseSource(_core, store);
         PeerService = new PeerService(
-            _core, cluster, _leases, Changes, Defragmenter, _upkeep.Priority, () => StorageVersion);
+            _core, cluster, _leases, Changes, Defragmenter, _upkeep.Priority, source, () => StorageVersion);
     }
 
     /// <summary>Answers the requests that arrive on the peer routes.</summary>
@@ -110,6 +112,9 @@ public sealed class Member : IMember, IDisposable
 
     /// <inheritdoc/>
     public MemberDefragmenter Defragmenter { get; }
+
+    /// <inheritdoc/>
+    public DamageKeeper Damage => Parts.Damage;
 
     /// <inheritdoc/>
     public ulong ClusterId => _core.ClusterId;
@@ -220,6 +225,7 @@ public sealed class Member : IMember, IDisposable
         }
 
         lifetime.Failed = member.OnFailed;
+        member.WatchForDamage();
         StartMarks.Of(options)?.Write(member.Id);
         return member;
     }
@@ -232,8 +238,8 @@ public sealed class Member : IMember, IDisposable
     /// The hash of a store without keys waits for the end of a compaction, which continues only after the start.
     /// </remarks>
     public Task<bool> IsSoundAtStartAsync() =>
-        _core.Options.Corruption.ChecksAtStart && Store.Backend.ConsistentIndex != LogIndex.Zero
-            && !Store.HashAwaitsCompaction
+        _core.Options.Corruption.ChecksAtStart && !Damage.IsQuarantined
+        && Store.Backend.ConsistentIndex != LogIndex.Zero && !Store.HashAwaitsCompaction
             ? _upkeep.IsSoundAtStartAsync()
             : Task.FromResult(true);
 
@@ -270,7 +276,7 @@ public sealed class Member : IMember, IDisposable
         if (options.Transport is { } transport)
         {
             var claim = new RemovalClaim(_core, _leaving, () => _intake.ReadIndexAsync());
-            new PeerEntrance(_core, _peerIntake, claim).Start(transport, _boot.Remotes);
+            new PeerEntrance(_core, _peerIntake, claim, _storeWorker.RequestScrub).Start(transport, _boot.Remotes);
             _roster?.Become(_boot.Peers);
         }
 
@@ -395,12 +401,13 @@ public sealed class Member : IMember, IDisposable
         _logReader.Join();
         _core.Options.Transport?.Stop();
         _expiry.RefuseAll();
-        _storeWorker.Stop(writesCheckpoint: Failure is null && _ticks is not null);
+        var isOrderly = Failure is null && _ticks is not null && !Damage.IsLeaving;
+        _storeWorker.Stop(writesCheckpoint: isOrderly);
         Watchers.Dispose();
         using (_boot.Log)
         using (Parts.Backend)
         {
-            if (Failure is null && _ticks is not null)
+            if (isOrderly && Failure is null)
             {
                 _raft.Writes.FlushHere();
                 _housekeeper.Snapshots.SaveAtStop(_state);
@@ -447,7 +454,10 @@ public sealed class Member : IMember, IDisposable
             _logReader,
             new EntryReader(options.Disk, _core.Layout.Wal),
             entries => _core.Raft.Post(RaftInput.EntriesFetched(entries)),
-            options.Log);
+            options.Log)
+        {
+            Suspected = _upkeep.LogScrub.Request,
+        };
         var retention = new LogRetention(_boot.Storage, _boot.Log, loopOptions, snapshots.Release);
         var links = new RaftLinks(
             _core.Raft, _core.Status, _core.Pending, _peerIntake, outbox, _applier, observer, _upkeep.Learners,
@@ -458,6 +468,27 @@ public sealed class Member : IMember, IDisposable
         var logLoop = new LogLoop(logWriter, _core.Raft, options.Runtime, _core.Lifetime.Fail);
         var writes = new PendingWrites(logWriter, logLoop, options.Time);
         return new RaftLoop(node, _boot.Storage, retention, loopOptions, reads, writes, links);
+    }
+
+    private void WatchForDamage()
+    {
+        var (lifetime, cluster) = (_core.Lifetime, Parts.Cluster);
+        Damage.IsOnlyVoter = () => cluster.Configuration.Voters is [var only] && only == Id;
+        Damage.Failed = lifetime.Fail;
+        lifetime.IsContained = failure =>
+            DamageKeeper.CauseOf(failure) is { } damage && !Damage.Report(damage) && Damage.IsLeaving;
+
+        // Raft goes on until the lead is handed over. The loops that write to the database end.
+        Damage.Quarantined = damage =>
+        {
+            Parts.Backend.Poison(damage);
+            lifetime.Run(async () =>
+            {
+                await Task.Yield();
+                await _upkeep.HandOver.RunAsync();
+                _core.Options.OnReopen?.Invoke();
+            });
+        };
     }
 
     // The loops end, and the requests that they hold are not answered as done. The process is told to end.

@@ -149,6 +149,12 @@ public sealed record MemberOptions
     /// </summary>
     public long CheckpointFromBytes { get; init; } = (long)FlagDefaults.CheckpointFromMegabytes << 20;
 
+    /// <summary>--scrub-interval: between two checks of the database and the old segments; zero for none.</summary>
+    public TimeSpan ScrubInterval { get; init; } = FlagDefaults.ScrubInterval;
+
+    /// <summary>--auto-repair: whether a member in quarantine fetches a database from its peers.</summary>
+    public bool RepairsDatabase { get; init; } = true;
+
     public BackendOptions Backend { get; init; } = new();
 
     public StoreOptions Store { get; init; } = new();
@@ -215,6 +221,12 @@ public sealed record MemberOptions
     /// after a signal; the data directory is of no more use. Called once, on one of the member's threads.
     /// </summary>
     public Action? OnRemoved { get; init; }
+
+    /// <summary>
+    /// Called when the member must be closed and opened again: to go into quarantine, and to leave it. Called once, on
+    /// one of the member's threads. Without it, damage to the database of one of several voters is fatal.
+    /// </summary>
+    public Action? OnReopen { get; init; }
 
     /// <summary>
     /// Called by the applier with each committed entry before it is applied, also when the log is replayed. The

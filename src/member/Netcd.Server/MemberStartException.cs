@@ -1,4 +1,8 @@
 namespace Netcd.Server;
 
 /// <summary>The member cannot start with the given flags and data. The message is for the operator.</summary>
-public sealed class MemberStartException(string message) : Exception(message);
+public sealed class MemberStartException(string message) : Exception(message)
+{
+    /// <summary>Whether another member's database would let it start.</summary>
+    internal bool NeedsDatabase { get; init; }
+}

@@ -85,4 +85,13 @@ public enum Refusal : byte
 
     /// <summary>A string of the request, or the caller's name, is not UTF-8.</summary>
     NotUtf8,
+
+    /// <summary>The member's database is damaged, and the other members serve.</summary>
+    Quarantined,
+
+    /// <summary>The request needs a damaged record, and has had no effect.</summary>
+    Damaged,
+
+    /// <summary>The request was carried out, but its answer needs a damaged record.</summary>
+    DamagedAnswer,
 }

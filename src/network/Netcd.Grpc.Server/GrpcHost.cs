@@ -26,7 +26,7 @@ public sealed class GrpcHost : IAsyncDisposable
     public GrpcHost(GrpcHostOptions options)
     {
         _options = options;
-        var fault = new HandlerFault(options.Logger, options.Fatal);
+        var fault = new HandlerFault(options.Logger, options.Fatal) { Damaged = options.Damaged };
         _application = new WebApplication(options, fault);
         _codec = new CodecServer(options, _application, fault);
         _transport = new TransportFactory(options.Listeners);

@@ -1,6 +1,7 @@
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
+using Netcd.Base;
 
 namespace Netcd.Grpc.Server;
 
@@ -28,6 +29,9 @@ public sealed class GrpcHostOptions
     /// the process. If the callback returns, the call is answered with <see cref="GrpcErrors.HandlerFailed"/>.
     /// </summary>
     public Action<Exception>? Fatal { get; init; }
+
+    /// <inheritdoc cref="Calls.HandlerFault.Damaged"/>
+    public Func<CorruptionException, Status?>? Damaged { get; init; }
 
     /// <summary>Receives the gRPC calls; null for none.</summary>
     public ICallObserver? Observer { get; init; }

@@ -21,6 +21,20 @@ public sealed class MetricsTests
     private const string LastIndex = "netcd_log_last_index";
     private const string LastTerm = "netcd_log_last_term";
 
+    // With their labels.
+    private static readonly Dictionary<string, string> OwnGauges = new(StringComparer.Ordinal)
+    {
+        [LongestStep] = "loop,step",
+        [Build] = "version",
+        [LastIndex] = "",
+        [LastTerm] = "",
+        ["netcd_damaged"] = "file",
+        ["netcd_quarantined"] = "",
+        ["netcd_repair_delayed"] = "reason",
+        ["netcd_last_repair_timestamp_seconds"] = "",
+        ["netcd_last_scrub_timestamp_seconds"] = "",
+    };
+
     private static readonly TimeSpan Patience = TimeSpan.FromMinutes(2);
 
     /// <summary>
@@ -61,13 +75,14 @@ public sealed class MetricsTests
             Compare(known.Name, known.Type, known.Labels, null, given, problems);
         }
 
-        Compare(LongestStep, "gauge", "loop,step", null, given, problems);
-        Compare(Build, "gauge", "version", null, given, problems);
-        Compare(LastIndex, "gauge", "", null, given, problems);
-        Compare(LastTerm, "gauge", "", null, given, problems);
+        foreach (var (name, labels) in OwnGauges)
+        {
+            Compare(name, "gauge", labels, null, given, problems);
+        }
+
         problems.AddRange(Watched.Where(name => !given.Families.ContainsKey(name)).Select(name => $"{name} is watched"));
         problems.AddRange(given.Families.Keys
-            .Where(name => name is not (LongestStep or Build or LastIndex or LastTerm) && !KnownMetric.All.Any(known => known.Name == name))
+            .Where(name => !OwnGauges.ContainsKey(name) && !KnownMetric.All.Any(known => known.Name == name))
             .Select(name => $"{name} is not etcd's"));
         Assert.True(problems.Count == 0, string.Join('\n', problems.Distinct(StringComparer.Ordinal)));
     }

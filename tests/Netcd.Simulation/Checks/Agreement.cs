@@ -27,6 +27,11 @@ internal sealed class Agreement(World world)
 
     public void CompareHash(MemberRun run)
     {
+        if (run.HasDamage || (world.DatabaseDamages.WasDamaged(run.Machine) && run.Member.Damage.Mark.RepairedAt is null))
+        {
+            return;
+        }
+
         var store = run.Member.Store;
         foreach (var ofCompaction in store.CompactionHashes())
         {
@@ -56,6 +61,11 @@ internal sealed class Agreement(World world)
 
     private void Compare(MemberRun run, LogIndex index, string when)
     {
+        if (run.Member.Damage.LacksDatabase)
+        {
+            return;
+        }
+
         var summary = Summary.Of(run.Member);
         if (!_summaries.TryAdd(index, (summary, run.Machine.Name)) && _summaries[index] is var (other, witness) && other != summary)
         {

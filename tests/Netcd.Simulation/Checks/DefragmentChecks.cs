@@ -21,7 +21,7 @@ internal sealed class DefragmentChecks(World world, Prng prng)
 
         world.Cluster.Opened += run =>
         {
-            _seen[run] = new Seen(() => OnStarted(run, _rule), took => OnEnded(run, took)) { IsShortOfRoom = prng.Percent(15) };
+            _seen[run] = new Seen(() => OnStarted(run, _rule), took => OnEnded(run, took)) { IsShortOfRoom = prng.Percent(15) && !run.HasDamage };
             run.Member.Defragmenter.Observe(_seen[run]);
             Note(run);
         };
@@ -51,7 +51,7 @@ internal sealed class DefragmentChecks(World world, Prng prng)
     private void Note(MemberRun run)
     {
         var seen = _seen[run];
-        var isDue = _rule is { } rule && run.IsServing && !seen.IsRunning && WhyNot(run, rule) is null && !seen.IsShortOfRoom;
+        var isDue = _rule is { } rule && run.IsServing && !run.Member.Damage.IsQuarantined && !seen.IsRunning && WhyNot(run, rule) is null && !seen.IsShortOfRoom;
         seen.DueSince = isDue ? seen.DueSince ?? world.Now : null;
 
         // A member that has found its disk full lets the leader go first, until it looks again.

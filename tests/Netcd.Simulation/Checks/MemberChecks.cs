@@ -5,6 +5,7 @@ using Netcd.Server;
 using Netcd.Server.Membership;
 using Netcd.Simulation.Cluster;
 using Netcd.Simulation.Running;
+using Netcd.Store.Checksums;
 using Netcd.Store.Storage;
 
 namespace Netcd.Simulation.Checks;
@@ -129,6 +130,11 @@ internal sealed class MemberChecks(World world, Prng prng)
 
     private void Audit(MemberRun run)
     {
+        if (run.HasDamage)
+        {
+            return;
+        }
+
         var (member, name) = (run.Member, run.Machine.Name);
         world.Tally.Add("audits");
         if (StoreAudit.FindDifference(member) is { } difference)
@@ -146,7 +152,7 @@ internal sealed class MemberChecks(World world, Prng prng)
     // The audit compares the loaded index and leases with the records. This does the same for the free pages.
     private void CheckFreePages(MemberRun run)
     {
-        if (!run.Member.Store.State.IsUnchecked)
+        if (!run.Member.Store.State.IsUnchecked || run.HasDamage)
         {
             return;
         }
@@ -171,7 +177,7 @@ internal sealed class MemberChecks(World world, Prng prng)
         var installed = CheckFile(run.Machine);
         world.Outside.After(prng.WildTime(100, 1000), "look", () =>
         {
-            if (run.IsUp && CheckFile(run.Machine) is var stored && stored < installed)
+            if (run is { IsUp: true, HasDamage: false } && CheckFile(run.Machine) is var stored && stored < installed)
             {
                 world.Fail("whole file", $"{run.Machine.Name} has installed snapshot {installed}, but its file ends with entry {stored}");
             }
@@ -184,6 +190,16 @@ internal sealed class MemberChecks(World world, Prng prng)
         try
         {
             // On a copy, so that the planned failures of the disk are left to the member.
+            if (world.DatabaseDamages.IsSuspect(machine))
+            {
+                return LogIndex.Zero;
+            }
+
+            using (var database = BboltDatabase.Open(machine.Disk.Kill(), DatabasePath, new BboltOptions { ReadOnly = true }))
+            {
+                SealCheck.Run(database);
+            }
+
             return BackendFile.Check(machine.Disk.Kill(), DatabasePath);
         }
         catch (CorruptionException damage)

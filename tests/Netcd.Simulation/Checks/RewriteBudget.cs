@@ -50,7 +50,7 @@ internal sealed class RewriteBudget(World world)
     private void AfterStep(MemberRun run)
     {
         var backend = run.Member.Store.Backend;
-        if (backend.IsRetired || (!run.Member.Store.IsCompacting && !_seen.ContainsKey(run.Machine)))
+        if (backend.IsRetired || run.HasDamage || (!run.Member.Store.IsCompacting && !_seen.ContainsKey(run.Machine)))
         {
             return;
         }

@@ -46,7 +46,8 @@ internal sealed class StoreAudit : IRevisionVisitor
             var key = stored.Key.ToArray();
             _keys.TryAdd(key, []);
             _keys[key].Add(new Record(
-                new IndexEntry(revision, stored.CreateRevision, stored.Version), isTombstone, stored.ModRevision, stored.Lease));
+                new IndexEntry(revision, stored.CreateRevision, stored.Version, Crc32C.Update(0, storedKeyValue)),
+                isTombstone, stored.ModRevision, stored.Lease));
             _revisions.Add(revision.Main);
         }
 

@@ -59,6 +59,11 @@ internal sealed class TornLogs(World world, Prng prng)
 
     private void Look(MemberRun run)
     {
+        if (run.Machine == world.DatabaseDamages.WithDamagedSegment)
+        {
+            return;
+        }
+
         world.Tally.Add("torn logs opened");
         var disk = run.Disk.Crash(prng);
         try

@@ -34,7 +34,13 @@ internal sealed class ClientSide
         NewClusters = new NewClusterCheck(world, Model, prng.Fork());
         Recoveries = new RecoverCheck(world, Model, NewClusters, new Prng(world.Seed + 1));
         Root = Plan.HasUsers ? new SimCaller(ModelAuth.Root) : SimCaller.Nobody;
-        world.Cluster.Applying += (run, entry) => Log.OnApplying(Network.LinkOf(run), entry);
+        world.Cluster.Applying += (run, entry) =>
+        {
+            if (!run.Member.Damage.LacksDatabase)
+            {
+                Log.OnApplying(Network.LinkOf(run), entry);
+            }
+        };
         _accessLog = new AccessLogCheck(world, Model);
         world.Cluster.AccessLines += _accessLog.OnLines;
         new DowngradeCheck(world, Model).Start();

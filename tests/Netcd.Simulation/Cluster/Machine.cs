@@ -165,6 +165,7 @@ internal sealed class Machine(World world, int index, Prng prng)
         }
 
         world.LogDamages.BeforeStart(this);
+        world.DatabaseDamages.BeforeStart(this);
         HasPower = true;
         world.Network.PoweredOn(this);
         Run = new MemberRun(world, this, prng.Fork());

@@ -73,6 +73,9 @@ internal sealed class MemberRun : IAccessLogOutput
     /// <summary>Whether it accepts calls of clients.</summary>
     public bool IsServing { get; private set; }
 
+    /// <summary>Whether its database may be damaged, or it has none.</summary>
+    public bool HasDamage => _world.DatabaseDamages.IsSuspect(Machine);
+
     /// <summary>When it last received a snapshot; null if it never did.</summary>
     public TimeSpan? SnapshotAt { get; set; }
 
@@ -115,7 +118,7 @@ internal sealed class MemberRun : IAccessLogOutput
         var options = Options() with { RequestObserver = accessLog };
         try
         {
-            _world.OtherReleases.BeforeStart(Disk);
+            _world.OtherReleases.BeforeStart(Disk, HasDamage);
             var formation = await new FormationPlanner(options).DecideAsync(CancellationToken.None);
             _member = Member.Open(options with { Formation = formation });
         }
@@ -129,7 +132,7 @@ internal sealed class MemberRun : IAccessLogOutput
         Transport.Service = _member.PeerService;
         _api = new ApiServer(
             _member, new ApiOptions { BcryptCost = 4, ClientCertAuth = true, QuotaBytes = options.QuotaBytes, AccessLog = accessLog },
-            new MetricsPage(), Process.Time, _log, fatal: OnFatal);
+            new MetricsPage(), Process.Time, _log, fatal: failure => OnFatal(_member.Damage.Survives(failure) ? null : failure));
         IsOpen = true;
         _world.Tally.Add(Machine.HasCrashed ? Tally.CrashStates : "other starts");
         _world.Cluster.OnOpened(this);
@@ -211,6 +214,7 @@ internal sealed class MemberRun : IAccessLogOutput
             PeerClient = Transport.Client,
             OnFatal = OnFatal,
             OnRemoved = OnRemoved,
+            OnReopen = OnReopen,
             OnApplying = entry =>
             {
                 Load.NoteEntry(_world.Now, isBehind: entry.Index < Member.Core.Status.Committed);
@@ -262,9 +266,9 @@ internal sealed class MemberRun : IAccessLogOutput
         throw new EntryFailedException();
     }
 
-    private void OnFatal(Exception failure)
+    private void OnFatal(Exception? failure)
     {
-        if (!IsUp || failure.GetBaseException() is EntryFailedException)
+        if (failure is null || !IsUp || failure.GetBaseException() is EntryFailedException)
         {
             return;
         }
@@ -277,6 +281,15 @@ internal sealed class MemberRun : IAccessLogOutput
         _world.Tally.Add("ends after a failure of the disk");
         Machine.EndAtChange(0, Ending.Killed);
         Disk.SwitchOff();
+    }
+
+    private void OnReopen()
+    {
+        if (IsUp)
+        {
+            _world.DatabaseDamages.OnReopen(this);
+            Stop();
+        }
     }
 
     private void OnRemoved()

@@ -43,6 +43,12 @@ internal sealed class LogDamages(World world, Prng prng)
     /// <summary>Whether a machine's log lacks entries, or did so not long ago.</summary>
     public bool HasLostEntries(Machine machine) => machine == _damaged;
 
+    public bool AreLogsWhole()
+    {
+        _damaged = _kept is null && _damaged?.Disk.CrashKeepNothing().FileExists(Mark) == false ? null : _damaged;
+        return _damaged is null;
+    }
+
     public void BeforeStart(Machine machine)
     {
         if (world.HealedAt is not null || !prng.Percent(_percent) || !machine.Disk.DirectoryExists(Folder) || machine == _damaged
@@ -112,11 +118,8 @@ internal sealed class LogDamages(World world, Prng prng)
     }
 
     // The others must be able to elect a leader by themselves.
-    private bool MayLoseEntries()
-    {
-        _damaged = _kept is null && _damaged?.Disk.CrashKeepNothing().FileExists(Mark) == false ? null : _damaged;
-        return _damaged is null && world.Setup.Members >= 3 && !world.ChangesMembers;
-    }
+    private bool MayLoseEntries() =>
+        AreLogsWhole() && !world.DatabaseDamages.HasSuspect && world.Setup.Members >= 3 && !world.ChangesMembers;
 
     // Returns the log from before the damage.
     private DurableLog Write(Machine machine, string path, byte[] bytes, string place)

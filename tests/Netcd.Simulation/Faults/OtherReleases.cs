@@ -35,6 +35,9 @@ internal sealed class OtherReleases(World world, Prng prng)
 
     private readonly List<byte[]> _checkpoints = [];
 
+    /// <summary>Whether only the database has the members of a snapshot.</summary>
+    public bool DeletesSnapshotFiles => _isBeside38;
+
     public void Start()
     {
         world.Cluster.Opened += run => _requests[run] = (run.Member.RaftLog.LastIndex, default);
@@ -45,9 +48,9 @@ internal sealed class OtherReleases(World world, Prng prng)
         }
     }
 
-    public void BeforeStart(SimDisk disk)
+    public void BeforeStart(SimDisk disk, bool hasDamage)
     {
-        if (_hasEtcdHistory && disk.DirectoryExists(SnapshotsPath))
+        if (_hasEtcdHistory && !hasDamage && disk.DirectoryExists(SnapshotsPath))
         {
             ListNewerMembers(disk);
         }

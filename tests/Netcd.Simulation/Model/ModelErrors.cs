@@ -70,6 +70,7 @@ internal static class ModelErrors
         Of(StatusCode.Unavailable, "request timed out, possibly due to connection lost"),
         Of(StatusCode.Unknown, "request timed out, leader transfer took too long"),
         new(StatusCode.Unknown, "not a primary lessor"),
+        new(StatusCode.Unavailable, "netcd: this member is in quarantine; use another"),
     ];
 
     private static readonly Status[] OfCaller = [UserEmpty, UserNotFound, PermissionDenied, InvalidToken, OldAuthRevision];

@@ -3,6 +3,7 @@ using System.IO.Pipelines;
 using System.Text;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;
+using Netcd.Base;
 
 namespace Netcd.Simulation.Network;
 
@@ -68,6 +69,10 @@ internal sealed class PeerPort : PipeWriter, IHttpResponseFeature, IHttpResponse
         catch (IOException)
         {
             // The other end has gone.
+        }
+        catch (CorruptionException damage) when (socket.Owner.Member.Damage.Survives(damage))
+        {
+            // The host reports it like this, and the request fails.
         }
         finally
         {

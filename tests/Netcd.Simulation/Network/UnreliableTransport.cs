@@ -64,6 +64,8 @@ internal sealed class UnreliableTransport(SimNetwork network, MemberRun run) : I
 
         public void ReportSnapshot(MemberId id, SnapshotDelivery status) => host.ReportSnapshot(id, status);
 
+        public void ReportRejectedDatabase() => host.ReportRejectedDatabase();
+
         public void ReportDisconnected(MemberId id) => host.ReportDisconnected(id);
 
         public void ReportRemovedFromCluster() => host.ReportRemovedFromCluster();

@@ -218,4 +218,18 @@ public enum Plant
 
     /// <summary>A leader whose disk hangs keeps the lead.</summary>
     HungLeaderStays,
+
+    // Damaged databases.
+
+    /// <summary>A quarantine is not written to the disk.</summary>
+    QuarantineForgotten,
+
+    /// <summary>A record is not compared with its checksum when it is read.</summary>
+    RecordNotChecked,
+
+    /// <summary>A member goes on although a majority has another hash.</summary>
+    MajorityIgnored,
+
+    /// <summary>A repair deletes the fetched database if a crash has come between its steps.</summary>
+    RepairNotResumed,
 }

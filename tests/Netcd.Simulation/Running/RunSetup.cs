@@ -55,6 +55,12 @@ internal sealed class RunSetup
         Options = Options with { AutoDefragment = prng.Percent(Has(Theme.Upkeep) ? 60 : 8) ? DrawDefragmentRule(prng) : null };
         HasAccessLog = prng.Percent(30);
         LeaderPriorities = prng.Percent(Has(Theme.Disks) ? 25 : 6) ? [.. Enumerable.Range(0, 5).Select(_ => prng.Next(-2, 2))] : [0];
+        DamagesDatabase = Members >= 3 && Faults.Count > 0 && prng.Percent(40);
+        Options = Options with
+        {
+            ScrubInterval = DamagesDatabase || prng.Percent(20) ? prng.WildTime(2000, 15_000) : Options.ScrubInterval,
+            Corruption = DamagesDatabase ? new CorruptionOptions() : Options.Corruption,
+        };
     }
 
     public IReadOnlyList<Theme> Themes { get; }
@@ -78,6 +84,9 @@ internal sealed class RunSetup
     public bool IsLogging { get; }
 
     public bool HasAccessLog { get; }
+
+    /// <summary>Whether a database or an old segment may be damaged.</summary>
+    public bool DamagesDatabase { get; }
 
     /// <summary>The values of --leader-priority, which the machines take in turn.</summary>
     public IReadOnlyList<int> LeaderPriorities { get; }

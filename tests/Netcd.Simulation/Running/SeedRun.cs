@@ -62,6 +62,7 @@ internal sealed class SeedRun(World world, CapturedPool pool)
             world.Landmarks.Start();
             world.OtherReleases.Start();
             world.LogDamages.Start();
+            world.DatabaseDamages.Start();
             world.Cluster.Found();
             workload.Start();
             faults.Start();
@@ -83,6 +84,10 @@ internal sealed class SeedRun(World world, CapturedPool pool)
             }
 
             FailLate("convergence", convergence.Describe());
+        }
+        else if (!Await("repair", world.DatabaseDamages.FinishAsync))
+        {
+            FailLate("repair", world.DatabaseDamages.Describe() + convergence.Describe());
         }
         else if (!Await("progress", workload.FinishAsync))
         {

@@ -138,6 +138,17 @@ public sealed class SimDisk : IDisk
         }
     }
 
+    /// <summary>Changes bytes of a file on the medium and in the cache, as a bad disk does. It is not counted, and never fails.</summary>
+    public void Damage(string path, long offset, ReadOnlySpan<byte> bytes)
+    {
+        lock (Gate)
+        {
+            var file = Find(path) as SimFileNode ?? throw Missing("damage", path);
+            file.Content.Write(offset, bytes, file.Content.Length);
+            file.Synced.Write(offset, bytes, file.Synced.Length);
+        }
+    }
+
     /// <summary>
     /// Frees the locks of a process that was killed, and forgets the planned faults. Unlike <see cref="Kill"/>, it keeps
     /// unsynced data unsynced: the next process reads it, and a power cut can still lose it.

@@ -4,13 +4,14 @@ import shutil
 import signal
 
 from incident import incident
-from judge import VALUE
+from judge import DAMAGED, VALUE
 from stage import need, until
 from staging import await_keys, change_value, make_learner, put_large
 from terminal import Command
 from world import World
 
 LAYOUTS = ("kubeadm", "init", "http-port")
+REPAIRED = "repaired the database"
 
 
 def restore(checkup, machine, backup, *flags):
@@ -85,17 +86,58 @@ def damage_page(checkup, member):
     member.process.send_signal(signal.SIGCONT)
 
 
-@incident("The database of m-2 is probably damaged", rule="damaged-member")
+def has_logged(member, text):
+    return until(lambda: text in member.log.read_text(), 30)
+
+
+@incident("The database of m-2 is damaged", rule="damaged-member", flags=("--auto-repair=false",))
 def damaged_learner(checkup):
-    """It exits when its keys are read."""
+    """It goes into quarantine when its keys are read."""
     make_learner(checkup, checkup.machines[2])
     damage_page(checkup, checkup.machines[2])
+    checkup.applies = "Only if it stays"
 
 
 @incident("The database of m-1 is damaged", rule="damaged-member", layouts=LAYOUTS, is_cured=True)
 def damaged_page(checkup):
-    """A page is overwritten while the member runs."""
-    damage_page(checkup, checkup.machines[1])
+    """A page is overwritten while the member runs. It repairs itself once doctor has made it read the page."""
+    member = checkup.machines[1]
+    damage_page(checkup, member)
+    checkup.before["look again"] = lambda: need(checkup.stage.awaits(member) and has_logged(member, REPAIRED), "repair")
+
+
+def flip_value(checkup, member):
+    await_keys(checkup, member)
+    member.shut_down()
+    database = member.data / "member/snap/db"
+    database.write_bytes(database.read_bytes().replace(VALUE.encode(), DAMAGED.encode()))
+    member.start()
+
+
+@incident("m-1 is in quarantine, and --auto-repair is off", rule="damaged-member", layouts=("kubeadm", "http-port"),
+          flags=("--auto-repair=false",), is_cured=True)
+def quarantined(checkup):
+    """The member has found a changed value at its start."""
+    flip_value(checkup, checkup.machines[1])
+    need(has_logged(checkup.machines[1], "stays in quarantine"), "get a quarantine")
+
+
+@incident("m-1 has repaired", rule="damaged-disk", layouts=LAYOUTS, is_cured=True)
+def repaired(checkup):
+    """The same member, if it may repair its database."""
+    flip_value(checkup, checkup.machines[1])
+    need(has_logged(checkup.machines[1], REPAIRED) and checkup.stage.awaits(checkup.machines[1]), "repair")
+
+
+@incident("The database of m-0 is damaged", rule="damaged-member", size=1)
+def damaged_value_of_the_only_member(checkup):
+    """It goes on with its other keys."""
+    member = checkup.machines[0]
+    checkup.stage.ask(member, "put", "balance", "one-thousand")
+    member.shut_down()
+    database = member.data / "member/snap/db"
+    database.write_bytes(database.read_bytes().replace(b"one-thousand", b"ten-thousand"))
+    checkup.restart(member)
 
 
 @incident("m-2", rule="foreign-member", server="go", layouts=("kubeadm", "http-port"), is_cured=True)

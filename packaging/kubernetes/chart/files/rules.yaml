@@ -62,6 +62,15 @@ groups:
     expr: etcd_debugging_server_alarms{job=~".*etcd.*"} == 1
     labels: {severity: critical}
     annotations: {summary: "{{ $labels.instance }} reports the alarm {{ $labels.alarm_type }}."}
+  - alert: NetcdDamaged
+    expr: netcd_damaged{job=~".*etcd.*"} == 1
+    for: 5m
+    labels: {severity: critical}
+    annotations: {summary: "The {{ $labels.file }} of {{ $labels.instance }} is damaged, and has not been repaired."}
+  - alert: NetcdRepaired
+    expr: time() - netcd_last_repair_timestamp_seconds{job=~".*etcd.*"} < 86400
+    labels: {severity: warning}
+    annotations: {summary: "{{ $labels.instance }} has repaired a damaged database. Check its disk."}
   - alert: NetcdFewFileDescriptors
     expr: process_open_fds{job=~".*etcd.*"} / process_max_fds > 0.8
     for: 10m

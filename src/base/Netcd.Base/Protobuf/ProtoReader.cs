@@ -94,6 +94,13 @@ public ref struct ProtoReader(ReadOnlySpan<byte> message)
 
     public bool ReadBool(WireType wireType) => ReadUInt64(wireType) != 0;
 
+    /// <summary>Reads four bytes without a tag, as a little-endian number.</summary>
+    public uint ReadFixed32()
+    {
+        Advance(sizeof(uint));
+        return System.Buffers.Binary.BinaryPrimitives.ReadUInt32LittleEndian(_message[(_position - sizeof(uint))..]);
+    }
+
     /// <summary>Reads a length-delimited value (bytes, string or nested message) as a slice of the input.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public ReadOnlySpan<byte> ReadBytes(WireType wireType)

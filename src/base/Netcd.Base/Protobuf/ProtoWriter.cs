@@ -81,7 +81,7 @@ public ref struct ProtoWriter(Span<byte> buffer)
         Varint((ulong)length);
     }
 
-    public void Raw(ReadOnlySpan<byte> bytes)
+    public void Raw(scoped ReadOnlySpan<byte> bytes)
     {
         bytes.CopyTo(_buffer[_position..]);
         _position += bytes.Length;

@@ -30,6 +30,11 @@ internal sealed class CallGate(IMember member, ApiMetrics metrics)
     public Status? Check(in CallHead head, bool servesLearner, bool isStream)
     {
         head.Peer.Usage.Agent ??= AgentOf(head);
+        if (member.Damage.IsQuarantined)
+        {
+            return ErrorTable.For(Refusal.Quarantined);
+        }
+
         if (!member.IsCapable)
         {
             return ErrorTable.NotCapable;

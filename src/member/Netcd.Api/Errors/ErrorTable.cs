@@ -183,6 +183,10 @@ internal static class ErrorTable
         (Refusal.LeaseExists, StatusCode.FailedPrecondition, "etcdserver: lease already exists"),
         (Refusal.LeaseTtlTooLarge, StatusCode.OutOfRange, "etcdserver: too large lease TTL"),
         (Refusal.NotPrimaryLessor, StatusCode.Unknown, "not a primary lessor"),
+        (Refusal.Quarantined, StatusCode.Unavailable, "netcd: this member is in quarantine; use another"),
+        (Refusal.Damaged, StatusCode.DataLoss, "netcd: the request needs a damaged value, and has had no effect"),
+        (Refusal.DamagedAnswer, StatusCode.DataLoss,
+            "netcd: the request was carried out, but its answer needs a damaged value"),
     ];
 
     private static IEnumerable<(Refusal Refusal, StatusCode Code, string Message)> RaftRows() =>

@@ -1,6 +1,7 @@
 using Netcd.Api.Access;
 using Netcd.Api.Calls;
 using Netcd.Api.Errors;
+using Netcd.Base;
 using Netcd.Grpc;
 using Netcd.Server;
 using Netcd.Server.SlowRequests;
@@ -51,7 +52,14 @@ internal sealed class ReadCall<TMethod>(ApiContext api, TMethod method, CallTick
         _times.Agreed = api.Time.GetTimestamp();
         if (_request.Length <= ApiLimits.LoopReadBytesMax && method.MayReadOnLoop(_times.Agreed))
         {
-            ReadBriefly();
+            try
+            {
+                ReadBriefly();
+            }
+            catch (CorruptionException damage)
+            {
+                method.Fail(ticket, damage);
+            }
         }
         else
         {

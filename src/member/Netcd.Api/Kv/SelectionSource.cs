@@ -3,6 +3,7 @@ using Netcd.Api.Errors;
 using Netcd.Base;
 using Netcd.Base.Protobuf;
 using Netcd.Grpc;
+using Netcd.Server;
 using Netcd.Server.KeyValues;
 using Netcd.Store.Ranges;
 using Netcd.Store.Readers;
@@ -15,6 +16,7 @@ namespace Netcd.Api.Kv;
 /// </summary>
 internal sealed class SelectionSource : IReplySource
 {
+    private readonly IMember _member;
     private readonly RangeSelection _selection;
     private readonly byte[] _head;
     private readonly byte[] _tail;
@@ -24,7 +26,7 @@ internal sealed class SelectionSource : IReplySource
     /// <summary>Creates a source, which takes over the selection.</summary>
     public SelectionSource(ApiContext api, RangeSelection selection, Term term)
     {
-        _selection = selection;
+        (_member, _selection) = (api.Member, selection);
         _head = new byte[api.Header.Size(selection.HeaderRevision, term)];
         var head = new ProtoWriter(_head);
         api.Header.Write(ref head, selection.HeaderRevision, term);
@@ -82,6 +84,10 @@ internal sealed class SelectionSource : IReplySource
         catch (ReaderEndedException)
         {
             throw new ReplyEndedException(ErrorTable.ListEnded);
+        }
+        catch (CorruptionException damage)
+        {
+            throw DamageStatus.Ending(_member, damage);
         }
     }
 

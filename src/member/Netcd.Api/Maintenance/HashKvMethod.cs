@@ -36,7 +36,7 @@ internal sealed class HashKvMethod(ApiContext api)
         }
     }
 
-    // Backups ask for hashes. A check for damage must not stop a member that can still serve the changes to save.
+    // The store has reported it. doctor and backups tell damage by this code.
     private void Report(CorruptionException damage, CallTicket ticket) =>
         Finish(ticket, new Status(StatusCode.DataLoss, damage.Message));
 

@@ -100,6 +100,12 @@ internal sealed class SnapshotCall : PumpedCall
 
         if (!_isHashMade)
         {
+            // Without the hash, no client takes the file for complete.
+            if (!TryCheck(_snapshot))
+            {
+                return false;
+            }
+
             _isHashMade = true;
             var digest = _hash.GetHashAndReset();
             digest.CopyTo(OfferChunk(digest.Length, remaining: 0));
@@ -120,6 +126,25 @@ internal sealed class SnapshotCall : PumpedCall
     {
         _snapshot?.Dispose();
         _hash?.Dispose();
+    }
+
+    // Damage ends the call like that of any read.
+    private bool TryCheck(DatabaseImage snapshot)
+    {
+        try
+        {
+            while (snapshot.ContinueCheck())
+            {
+                // The last part has been sent, so there is nothing to interleave.
+            }
+
+            return true;
+        }
+        catch (ReaderEndedException)
+        {
+            Finish(ErrorTable.SnapshotEnded);
+            return false;
+        }
     }
 
     private void OfferPart(DatabaseImage snapshot, IncrementalHash hash)

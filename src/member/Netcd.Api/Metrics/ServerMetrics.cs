@@ -22,6 +22,7 @@ internal static class ServerMetrics
         AddStore(api);
         AddWatchTimes(api.Metrics.Page, api.Member.Watchers.Times);
         DiskMetrics.Add(api.Metrics.Page, api.Member);
+        DamageMetrics.Add(api.Metrics.Page, api.Member);
         ProcessMetrics.Add(api.Metrics.Page, api.Time);
         AddProxy(api.Metrics.Page);
         AddStoreOfVersion2(api.Metrics.Page);

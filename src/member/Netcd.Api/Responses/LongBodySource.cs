@@ -3,6 +3,7 @@ using Netcd.Api.Errors;
 using Netcd.Base;
 using Netcd.Base.Protobuf;
 using Netcd.Grpc;
+using Netcd.Server;
 using Netcd.Server.KeyValues;
 using Netcd.Store.Readers;
 
@@ -11,6 +12,7 @@ namespace Netcd.Api.Responses;
 /// <summary>A response with a header and a long body, whose records are read from the store while it is sent.</summary>
 internal sealed class LongBodySource : IReplySource
 {
+    private readonly IMember _member;
     private readonly byte[] _head;
     private readonly LongBody _body;
     private int _headPosition;
@@ -21,7 +23,7 @@ internal sealed class LongBodySource : IReplySource
         _head = new byte[api.Header.Size(revision, term)];
         var head = new ProtoWriter(_head);
         api.Header.Write(ref head, revision, term);
-        _body = body;
+        (_member, _body) = (api.Member, body);
         _body.StreamSlowly();
         Length = _head.Length + body.Length;
     }
@@ -40,6 +42,10 @@ internal sealed class LongBodySource : IReplySource
         catch (ReaderEndedException)
         {
             throw new ReplyEndedException(ErrorTable.ListEnded);
+        }
+        catch (CorruptionException damage)
+        {
+            throw DamageStatus.Ending(_member, damage);
         }
     }
 

@@ -98,7 +98,8 @@ internal sealed class CheckEndpoint
     }
 
     private static string? FindCorruption(ApiContext api) =>
-        api.Member.Alarms.Any(alarm => alarm.Type == AlarmType.Corrupt) ? "alarm activated: CORRUPT" : null;
+        HealthReads.Quarantine(api)
+        ?? (api.Member.Alarms.Any(alarm => alarm.Type == AlarmType.Corrupt) ? "alarm activated: CORRUPT" : null);
 
     private void Add(string type, params HealthCheck[] checks)
     {

@@ -29,7 +29,8 @@ internal sealed class HealthEndpoint
         var query = context.Request.Query;
         var isSerializable = query["serializable"] == "true";
         var excluded = query["exclude"].OfType<string>().ToHashSet(StringComparer.Ordinal);
-        var reason = FindAlarm(excluded) ?? FindNoLeader(isSerializable) ?? await FindReadErrorAsync(isSerializable);
+        var reason = HealthReads.Quarantine(_api) ?? FindAlarm(excluded) ?? FindNoLeader(isSerializable)
+            ?? await FindReadErrorAsync(isSerializable);
         if (reason is not null)
         {
             _failures.Increment();

@@ -1,6 +1,8 @@
 using Netcd.Api.Calls;
 using Netcd.Api.Errors;
+using Netcd.Base;
 using Netcd.Server;
+using Netcd.Server.Damage;
 using Netcd.Store.Mvcc;
 using Netcd.Store.Ranges;
 
@@ -9,13 +11,26 @@ namespace Netcd.Api.Web;
 /// <summary>The small reads of the health checks. They have all permissions, even if authentication is on.</summary>
 internal static class HealthReads
 {
+    /// <summary>Returns null unless the member is in quarantine. The text has nothing of its data.</summary>
+    public static string? Quarantine(ApiContext api) => api.Member.Damage is { IsQuarantined: true } damage
+        ? $"QUARANTINE: the database is damaged, and {RepairText.Reason(damage.Obstacle)}"
+        : null;
+
     /// <summary>Returns null if the store answers, otherwise the error's text.</summary>
     public static string? Serializable(ApiContext api)
     {
         var query = new RangeQuery { Key = "\0"u8, RangeEnd = "\0"u8, Limit = 1, KeysOnly = true };
-        var status = api.Member.Store.Range(query, out var selection);
-        selection?.Release();
-        return status == StoreStatus.Ok ? null : status.ToString();
+        try
+        {
+            var status = api.Member.Store.Range(query, out var selection);
+            selection?.Release();
+            return status == StoreStatus.Ok ? null : status.ToString();
+        }
+        catch (CorruptionException damage) when (api.Member.Damage.Survives(damage))
+        {
+            // A restart would mend nothing. The other checks fail if the member serves no more.
+            return null;
+        }
     }
 
     /// <summary>

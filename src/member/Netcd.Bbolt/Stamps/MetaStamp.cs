@@ -11,24 +11,33 @@ namespace Netcd.Bbolt.Stamps;
 /// What a commit may write behind the body of its meta page. bbolt writes zeros there, so a stamp proves that no other
 /// program has committed since. See docs/formats/index-checkpoint.md.
 /// <code>
-/// 80 "ncs" | 83 version 1 | 84 CRC-32C of bytes 16 to 83, and 88 to the end of the list | 88 tag 16
-/// 104 bytes in a chunk 4 | 108 chunks 4 | 112 for each chunk: first page 4, CRC-32C 4
+/// 80 "ncs" | 83 version 2 | 84 CRC-32C of bytes 16 to 83, and 88 to the end of the list | 88 tag 16
+/// 104 bytes in a chunk 4 | 108 chunks 4 | 112 note 72 | 184 for each chunk: first page 4, CRC-32C 4
 /// </code>
 /// </summary>
-/// <param name="Tag">The caller's value; never zero.</param>
+/// <param name="Tag">The caller's value. If it is zero, there are no chunks.</param>
 /// <param name="ChunkBytes">The length of each chunk, a power of two.</param>
 /// <param name="Chunks">The parts of the <see cref="UsedPageMap"/>.</param>
 internal sealed record MetaStamp(UInt128 Tag, int ChunkBytes, MetaStamp.Chunk[] Chunks)
 {
+    public const int NoteBytes = 72;
+
     private const int MagicOffset = PageFormat.HeaderBytes + Meta.BodyBytes;
     private const int ChecksumOffset = 84;
     private const int TagOffset = 88;
     private const int ChunkBytesOffset = 104;
     private const int CountOffset = 108;
-    private const int ListOffset = 112;
+    private const int NoteOffset = 112;
+    private const int ListOffset = NoteOffset + NoteBytes;
     private const int EntryBytes = 8;
 
-    private static ReadOnlySpan<byte> MagicAndVersion => "ncs\x01"u8;
+    /// <summary>A stamp without a tag, for a commit that has only a note.</summary>
+    public static MetaStamp Untagged { get; } = new(0, sizeof(ulong), []);
+
+    /// <summary>See <see cref="BboltWriteTransaction.Note"/>.</summary>
+    public ReadOnlyMemory<byte> Note { get; init; }
+
+    private static ReadOnlySpan<byte> MagicAndVersion => "ncs\x02"u8;
 
     public static int ChunksMax(int pageSizeBytes) => (pageSizeBytes - ListOffset) / EntryBytes;
 
@@ -52,7 +61,10 @@ internal sealed record MetaStamp(UInt128 Tag, int ChunkBytes, MetaStamp.Chunk[] 
                 BinaryPrimitives.ReadInt32LittleEndian(entry), BinaryPrimitives.ReadUInt32LittleEndian(entry[4..]));
         }
 
-        return new MetaStamp(BinaryPrimitives.ReadUInt128LittleEndian(page[TagOffset..]), chunkBytes, chunks);
+        return new MetaStamp(BinaryPrimitives.ReadUInt128LittleEndian(page[TagOffset..]), chunkBytes, chunks)
+        {
+            Note = page[NoteOffset..ListOffset].ToArray(),
+        };
     }
 
     /// <summary>Adds this to a page whose meta is written.</summary>
@@ -62,6 +74,7 @@ internal sealed record MetaStamp(UInt128 Tag, int ChunkBytes, MetaStamp.Chunk[] 
         BinaryPrimitives.WriteUInt128LittleEndian(page[TagOffset..], Tag);
         BinaryPrimitives.WriteInt32LittleEndian(page[ChunkBytesOffset..], ChunkBytes);
         BinaryPrimitives.WriteInt32LittleEndian(page[CountOffset..], Chunks.Length);
+        Note.Span.CopyTo(page[NoteOffset..ListOffset]);
         for (var i = 0; i < Chunks.Length; i++)
         {
             var entry = page[(ListOffset + (i * EntryBytes))..];

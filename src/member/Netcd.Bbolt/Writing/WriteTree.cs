@@ -119,8 +119,9 @@ internal sealed class WriteTree
     }
 
     /// <summary>Removes a key; false if it does not exist.</summary>
-    public bool Delete(ReadOnlySpan<byte> key, uint flags)
+    public bool Delete(ReadOnlySpan<byte> key, uint flags, out Slot deleted)
     {
+        deleted = default;
         if (!IsHot(key) && !TryFind(key, out _))
         {
             return false;
@@ -133,7 +134,8 @@ internal sealed class WriteTree
             return false;
         }
 
-        CheckKind(leaf[index], flags);
+        deleted = leaf[index];
+        CheckKind(deleted, flags);
         RemoveAt(leaf, index);
         return true;
     }
@@ -168,6 +170,11 @@ internal sealed class WriteTree
         if (branch.Count <= PageFormat.MinKeysPerPage || !HasExactly(page, keys, start))
         {
             return 0;
+        }
+
+        for (var i = 0; i < page.Count; i++)
+        {
+            keys.Deleted(start + i, page.Value(i));
         }
 
         // A neighbour takes over the range of keys, and it may be the leaf that was written last.

@@ -235,6 +235,12 @@ internal static class ConfigValidator
                 + $"{GoText.Quote(values.Text("auto-defrag-window"))})");
         }
 
+        if (values.Duration("scrub-interval") is var scrub && scrub != TimeSpan.Zero && scrub < TimeSpan.FromSeconds(1))
+        {
+            throw new FlagValueException(
+                $"--scrub-interval must be 0 or at least 1s (set to {GoDuration.Format(scrub)})");
+        }
+
         if (values.Duration("auto-defrag-interval") is var interval && interval < TimeSpan.FromSeconds(1))
         {
             throw new FlagValueException(

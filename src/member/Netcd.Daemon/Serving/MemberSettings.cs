@@ -58,6 +58,7 @@ internal static class MemberSettings
                 RequestObserver = observer,
                 OnFatal = owner.Fatal,
                 OnRemoved = owner.Removed,
+                OnReopen = owner.Reopen,
             };
             while (true)
             {
@@ -135,6 +136,8 @@ internal static class MemberSettings
         ApplyWarning = options.ApplyWarning,
         DefragmentAtStartBytes = options.DefragmentAtStartBytes,
         CheckpointFromBytes = options.CheckpointFromBytes,
+        ScrubInterval = options.ScrubInterval,
+        RepairsDatabase = options.RepairsDatabase,
         Disk = options.NoSync ? new UnsyncedDisk(RealDisk.Instance) : RealDisk.Instance,
         Backend = new BackendOptions
         {

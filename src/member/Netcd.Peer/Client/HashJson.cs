@@ -14,14 +14,18 @@ internal static class HashJson
     public static byte[] Request(long revision) => Encoding.ASCII.GetBytes(
         revision == 0 ? "{}" : string.Create(CultureInfo.InvariantCulture, $"{{\"revision\":{revision}}}"));
 
+    /// <summary>A request for the hash of a compaction only. etcd ignores the second field.</summary>
+    public static byte[] StoredRequest(long revision) => Encoding.ASCII.GetBytes(
+        string.Create(CultureInfo.InvariantCulture, $"{{\"revision\":{revision},\"netcd_stored\":1}}"));
+
     /// <summary>Returns the requested revision; null if the text is not a valid request.</summary>
-    public static long? TryReadRequest(byte[] text)
+    public static (long Revision, bool IsStored)? TryReadRequest(byte[] text)
     {
         try
         {
             using var document = JsonDocument.Parse(text);
-            return document.RootElement.ValueKind == JsonValueKind.Object
-                ? Number(document.RootElement, "revision")
+            return document.RootElement is { ValueKind: JsonValueKind.Object } root
+                ? (Number(root, "revision"), Number(root, "netcd_stored") != 0)
                 : null;
         }
         catch (Exception malformed) when (malformed is JsonException or InvalidOperationException or FormatException)

@@ -5,6 +5,7 @@ using Netcd.Base;
 using Netcd.Peer.Connections;
 using Netcd.Server;
 using Netcd.Server.Changes;
+using Netcd.Server.Damage;
 using Netcd.Server.Defragmenting;
 using Netcd.Server.Peers;
 using Netcd.Store.Mvcc;
@@ -16,6 +17,12 @@ namespace Netcd.Peer.Client;
 /// </summary>
 internal sealed class PeerClient(PeerHttp http) : IPeerClient
 {
+    /// <summary>Null for a client without a member.</summary>
+    public DatabaseFetcher? Fetcher { get; init; }
+
+    public Task FetchDatabaseAsync(string peerUrl, Func<DatabaseOffer, IncomingSnapshot?> accept) =>
+        Fetcher?.FetchAsync(peerUrl, accept) ?? Task.CompletedTask;
+
     public async Task<RemoteCluster?> MembersAsync(string peerUrl, CancellationToken cancellation)
     {
         var answer = await AskAsync(HttpMethod.Get, peerUrl, "/members", null, PeerLimits.AnswerBytesMax, cancellation);
@@ -156,10 +163,17 @@ internal sealed class PeerClient(PeerHttp http) : IPeerClient
         });
     }
 
-    public async Task<PeerHash> HashAsync(
-        string peerUrl, ulong clusterId, long revision, CancellationToken cancellation)
+    public Task<PeerHash> HashAsync(string peerUrl, ulong clusterId, long revision, CancellationToken cancellation) =>
+        HashAsync(peerUrl, clusterId, HashJson.Request(revision), cancellation);
+
+    public Task<PeerHash> StoredHashAsync(
+        string peerUrl, ulong clusterId, long revision, CancellationToken cancellation) =>
+        HashAsync(peerUrl, clusterId, HashJson.StoredRequest(revision), cancellation);
+
+    private async Task<PeerHash> HashAsync(
+        string peerUrl, ulong clusterId, byte[] request, CancellationToken cancellation)
     {
-        var content = PeerHttp.Content(HashJson.Request(revision), "application/json");
+        var content = PeerHttp.Content(request, "application/json");
         var answer = await AskAsync(
             HttpMethod.Get, peerUrl, "/members/hashkv", content, PeerLimits.AnswerBytesMax, cancellation, clusterId);
         if (answer is { Status: 200 } && HashJson.TryRead(answer.Body) is { } hash)

@@ -8,14 +8,18 @@ namespace Netcd.Peer.Client;
 internal static class StandingText
 {
     private const string Ready = "ready";
+    private const string Quarantined = "quarantined";
 
     public static string Of(MemberId id, LeaderStanding standing) => string.Create(
-        CultureInfo.InvariantCulture, $"{id} {standing.Priority} {(standing.Declines ? "declines" : Ready)}");
+        CultureInfo.InvariantCulture, $"{id} {standing.Priority} {WordOf(standing)}");
 
     /// <summary>Null if the text is malformed or another member's. An unknown word declines.</summary>
     public static LeaderStanding? TryRead(string text, MemberId id) =>
         text.Split(' ') is [var member, var number, var word, ..] && member == $"{id}"
         && int.TryParse(number, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out var priority)
-            ? new LeaderStanding(priority, Declines: word != Ready)
+            ? new LeaderStanding(priority, Declines: word != Ready, IsQuarantined: word == Quarantined)
             : null;
+
+    private static string WordOf(LeaderStanding standing) =>
+        standing.IsQuarantined ? Quarantined : standing.Declines ? "declines" : Ready;
 }

@@ -18,6 +18,7 @@ internal sealed class MemberRoutes(PeerContext context)
     private const string PromotePrefix = "/members/promote/";
 
     private readonly LeaseRoutes _leases = new(context);
+    private readonly DatabaseRoute _database = new(context);
 
     public Task HandleAsync(HttpContext http, string path, IPeerService service) => path switch
     {
@@ -27,6 +28,7 @@ internal sealed class MemberRoutes(PeerContext context)
         "/leases" => _leases.RenewAsync(http, service),
         "/leases/internal" => _leases.TimesAsync(http, service),
         "/members/counted-learners" => Answers.WriteAsync(http, 200, "text/plain", "true"u8.ToArray()),
+        "/members/database" => _database.HandleAsync(http, service),
         "/members/defragmentation" => DefragmentationAsync(http, service),
         "/members/hashkv" => HashAsync(http, service),
         "/members/leader-priority" => LeaderPriorityAsync(http, service),
@@ -154,13 +156,13 @@ internal sealed class MemberRoutes(PeerContext context)
 
         var body = new BodyReader(http.Request.BodyReader, context.Time, PeerLimits.ReadTimeout);
         if (HashJson.TryReadRequest(await body.ReadAllAsync(PeerLimits.HashRequestBytesMax, http.RequestAborted))
-            is not { } revision)
+            is not var (revision, isStored))
         {
             await Answers.ErrorAsync(http, 400, "error unmarshalling request");
             return;
         }
 
-        var hash = await service.HashAsync(revision);
+        var hash = isStored ? service.StoredHash(revision) : await service.HashAsync(revision);
         if (hash.Refusal != Refusal.None)
         {
             await Answers.ErrorAsync(http, 400, RefusalTexts.Of(hash.Refusal));

@@ -1,7 +1,6 @@
 using System.Buffers;
 using System.Net;
 using System.Net.Http.Headers;
-using Netcd.Base.Buffers;
 using Netcd.Peer.Streams;
 using Netcd.Server.Peers;
 
@@ -34,25 +33,7 @@ internal sealed class SnapshotContent : HttpContent
         var head = new ArrayBufferWriter<byte>();
         MessageFrame.Write(head, [], _snapshot.Message);
         await stream.WriteAsync(head.WrittenMemory, cancellationToken);
-        var pace = new Pace(_time);
-        var piece = Pool.Rent<byte>(PeerLimits.SnapshotPieceBytes);
-        try
-        {
-            var offset = 0L;
-            while (offset < _snapshot.Database.LengthBytes)
-            {
-                var count = _snapshot.Database.Read(offset, piece.AsSpan(0, PeerLimits.SnapshotPieceBytes));
-                await stream.WriteAsync(piece.AsMemory(0, count), cancellationToken);
-                offset += count;
-                _watch.OnProgress(PeerLimits.SnapshotStallTimeout);
-                await pace.RestAsync(cancellationToken);
-            }
-        }
-        finally
-        {
-            Pool.Return(piece);
-        }
-
+        await ImageWriter.WriteAsync(_snapshot.Database, stream, _watch, _time, cancellationToken);
         _watch.OnProgress(PeerLimits.SnapshotAnswerTimeout);
     }
 

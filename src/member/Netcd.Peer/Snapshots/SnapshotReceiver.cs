@@ -80,9 +80,8 @@ internal sealed class SnapshotReceiver(PeerContext context)
         }
     }
 
-    // Receives the next piece while the disk writes the previous one.
-    private async Task<long> WriteAsync(
-        BodyReader body, IncomingSnapshot file, CancellationToken cancellation)
+    /// <summary>Writes a body to a file. It receives the next piece while the disk writes the previous one.</summary>
+    public async Task<long> WriteAsync(BodyReader body, IncomingSnapshot file, CancellationToken cancellation)
     {
         var filling = Pool.Rent<byte>(PeerLimits.ReceivedPieceBytes);
         var writing = Pool.Rent<byte>(PeerLimits.ReceivedPieceBytes);

@@ -138,6 +138,11 @@ internal sealed class SnapshotSender(PeerLink peer, PeerContext context) : IAsyn
             var text = await PeerAnswers.ReadTextAsync(response, limit.Token);
             if ((int)response.StatusCode is < 200 or > 299)
             {
+                if (text.Contains(" is damaged", StringComparison.Ordinal))
+                {
+                    context.Gate.ReportRejectedDatabase();
+                }
+
                 return PeerAnswers.Explain(context, peer, response, text);
             }
 

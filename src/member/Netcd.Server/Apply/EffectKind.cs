@@ -24,6 +24,9 @@ internal enum EffectKind
     /// <summary>It was carried out, but exceeds the quota.</summary>
     QuotaExceeded,
 
+    /// <summary>It depends on a damaged record, and has no effect. A sound member would carry it out.</summary>
+    RefusedForDamage,
+
     /// <summary>It asks for a compaction, which continues in the background.</summary>
     Compaction,
 }

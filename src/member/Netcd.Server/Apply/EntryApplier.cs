@@ -2,6 +2,7 @@ using Netcd.Base;
 using Netcd.Base.Protobuf;
 using Netcd.Base.Records;
 using Netcd.Server.Auth;
+using Netcd.Server.Damage;
 using Netcd.Server.KeyValues;
 using Netcd.Server.Loops;
 using Netcd.Server.Membership;
@@ -32,11 +33,16 @@ internal sealed class EntryApplier
     private readonly ClusterLog? _log;
     private readonly EntryEffects _effects = new();
     private readonly BodyWriter _answer;
+    private readonly RefusedEntries _refused;
+    private readonly bool _lacksDatabase;
 
     /// <param name="parts">The state.</param>
     /// <param name="watch">Gets times and log lines; null for none.</param>
-    internal EntryApplier(MemberParts parts, SlowApplyMonitor? watch)
+    /// <param name="lastAtStart">The entries up to this one may have been applied before.</param>
+    internal EntryApplier(MemberParts parts, SlowApplyMonitor? watch, LogIndex lastAtStart)
     {
+        _refused = new RefusedEntries(parts, lastAtStart);
+        _lacksDatabase = parts.Damage.LacksDatabase;
         _answer = _effects.Body;
         _store = parts.Store;
         _lessor = parts.Lessor;
@@ -142,7 +148,7 @@ internal sealed class EntryApplier
         }
         catch (ProtoException malformed)
         {
-            throw new CorruptionException($"log entry {entry.Index}", malformed.Message, malformed);
+            throw new CorruptionException($"{DamageKeeper.EntryPlace} {entry.Index}", malformed.Message, malformed);
         }
 
         if (request.TryReadAttributes(out var member))
@@ -194,6 +200,11 @@ internal sealed class EntryApplier
             _checks.EtcdAnnounced(new OldestEtcd(release), entry.Index);
         }
 
+        if (_lacksDatabase)
+        {
+            return;
+        }
+
         if (_checks.Check(request) is var refusal && refusal != Refusal.None)
         {
             if (refusal is not (Refusal.NoSpace or Refusal.Corrupt) && _checks.IsAllowedByOlderEtcd(request))
@@ -208,11 +219,11 @@ internal sealed class EntryApplier
         switch (request.Kind)
         {
             case InternalRequestKind.Put or InternalRequestKind.Txn or InternalRequestKind.LeaseGrant:
-                ApplyGrowing(request);
+                ApplyGrowing(entry.Index, request);
                 break;
             case InternalRequestKind.DeleteRange:
-                _keyValues.DeleteRange(DeleteRangeRequestView.Parse(request.Message), _answer, out var deleted);
-                Answer(request.Id, Refusal.None, deleted);
+                var deletion = DeleteRangeRequestView.Parse(request.Message);
+                Answer(request.Id, _keyValues.DeleteRange(deletion, _answer, out var deleted), deleted);
                 break;
             case InternalRequestKind.Compaction:
                 ApplyCompaction(request);
@@ -254,16 +265,34 @@ internal sealed class EntryApplier
 
     // A request that exceeds the quota is carried out and refused afterwards, as in etcd, so that members with
     // databases of different size still have equal data.
-    private void ApplyGrowing(in InternalRequestView request)
+    private void ApplyGrowing(LogIndex index, in InternalRequestView request)
     {
         var fits = _quota.Allows(request.Kind, request.Message);
-        var revision = 0L;
-        var refusal = request.Kind switch
+        var (before, revision, refusal) = (_store.CurrentRevision, 0L, Refusal.Damaged);
+        try
         {
-            InternalRequestKind.Put => _keyValues.Put(PutRequestView.Parse(request.Message), _answer, out revision),
-            InternalRequestKind.Txn => _keyValues.Txn(TxnRequestView.Parse(request.Message), _answer, out revision),
-            _ => GrantLease(request.Message),
-        };
+            refusal = _refused.Has(index) ? refusal : request.Kind switch
+            {
+                InternalRequestKind.Put => _keyValues.Put(PutRequestView.Parse(request.Message), _answer, out revision),
+                InternalRequestKind.Txn => _keyValues.Txn(TxnRequestView.Parse(request.Message), _answer, out revision),
+                _ => GrantLease(request.Message),
+            };
+        }
+        catch (CorruptionException damage)
+        {
+            if (_store.CurrentRevision != before || !_store.Survives(damage))
+            {
+                throw;
+            }
+
+            _refused.Add(index, damage);
+        }
+
+        if (refusal == Refusal.Damaged)
+        {
+            _effects.Kind = EffectKind.RefusedForDamage;
+        }
+
         if (refusal == Refusal.None && !fits)
         {
             (_effects.Kind, refusal) = (EffectKind.QuotaExceeded, Refusal.NoSpace);

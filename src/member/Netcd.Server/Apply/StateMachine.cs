@@ -37,7 +37,7 @@ internal sealed class StateMachine
     internal StateMachine(BootResult boot, SnapshotInstaller installer, int learnersMax, SlowApplyMonitor watch)
     {
         _parts = boot.Parts;
-        _entries = new EntryApplier(_parts, watch);
+        _entries = new EntryApplier(_parts, watch, boot.Storage.LastIndex);
         _installer = installer;
         _ambiguousChanges = boot.AmbiguousChanges;
         _log = watch.ClusterLog;

@@ -57,7 +57,7 @@ internal sealed record BootResult(
                 ElectionTicks = options.ElectionTicks,
                 PreVote = options.PreVote,
                 CountsReadingFollower = true,
-                CampaignsLast = options.LeaderPriority < 0,
+                CampaignsLast = options.LeaderPriority < 0 || Parts.Damage.LacksDatabase,
                 Applied = Snapshot.Metadata.Index,
                 LostEntries = LostEntries,
                 MessageSizeBytesMax = MemberLimits.AppendBytesMax,

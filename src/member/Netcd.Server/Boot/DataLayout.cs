@@ -13,6 +13,11 @@ internal sealed class DataLayout(string dataDirectory, string? walDirectory)
 
     internal string Database => Snapshots + "/db";
 
+    /// <summary>The folder of the <see cref="Damage.StandInDatabase"/>.</summary>
+    internal string StandIn => Member + "/quarantine";
+
+    internal string StandInDatabase => StandIn + "/db";
+
     internal string DefaultWal => Member + "/wal";
 
     internal string Wal => walDirectory is null ? DefaultWal : Path.TrimEndingDirectorySeparator(walDirectory);

@@ -3,6 +3,7 @@ using Netcd.Base.Records;
 using Netcd.Bbolt;
 using Netcd.Disk;
 using Netcd.Raft;
+using Netcd.Server.Damage;
 using Netcd.Store.Schema;
 using Netcd.Store.Storage;
 using Netcd.Wal.Snapshots;
@@ -14,7 +15,8 @@ namespace Netcd.Server.Boot;
 /// before it swaps in the database. A crash in between leaves the old database, or none, and the new one next to it as
 /// <c>.snap.db</c>. Source: RecoverSnapshotBackend of etcd's server/storage/backend.go.
 /// </summary>
-internal sealed class DatabaseRecovery(MemberOptions options, DataLayout layout, Action<Exception> onFatal)
+internal sealed class DatabaseRecovery(
+    MemberOptions options, DataLayout layout, DamageKeeper damage, Action<Exception> onFatal)
 {
     /// <summary>Reads the database that <see cref="Open(SnapshotDirectory, Snapshot)"/> is going to open.</summary>
     /// <exception cref="MemberStartException">The database is older than the snapshot, or missing.</exception>
@@ -33,7 +35,8 @@ internal sealed class DatabaseRecovery(MemberOptions options, DataLayout layout,
     }
 
     /// <summary>Opens the existing database, or creates it.</summary>
-    internal Backend Open() => Backend.OpenAsFound(options.Disk, layout.Database, options.Backend, onFatal);
+    internal Backend Open() =>
+        Backend.OpenAsFound(options.Disk, layout.Database, options.Backend with { Damage = damage }, onFatal);
 
     /// <summary>Keeps other processes out until the result is disposed. Null if there is no database.</summary>
     /// <exception cref="DatabaseLockedException">Another process uses the database.</exception>
@@ -84,5 +87,8 @@ internal sealed class DatabaseRecovery(MemberOptions options, DataLayout layout,
         new(database is null
             ? $"database file ({layout.Database}) of the backend is missing"
             : $"database file ({layout.Database} index {database.ConsistentIndex}) does not match with snapshot "
-              + $"(index {snapshot.Metadata.Index}).");
+              + $"(index {snapshot.Metadata.Index}).")
+        {
+            NeedsDatabase = true,
+        };
 }

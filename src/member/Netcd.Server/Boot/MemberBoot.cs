@@ -3,11 +3,14 @@ using Netcd.Base.Records;
 using Netcd.Raft;
 using Netcd.Raft.Log;
 using Netcd.Server.Apply;
+using Netcd.Server.Damage;
 using Netcd.Server.Membership;
 using Netcd.Server.Opening;
+using Netcd.Server.Shared;
 using Netcd.Server.Versions;
 using Netcd.Store.Checkpoints;
 using Netcd.Store.Schema;
+using Netcd.Store.Storage;
 using Netcd.Wal;
 using Netcd.Wal.Snapshots;
 
@@ -21,11 +24,10 @@ namespace Netcd.Server.Boot;
 internal sealed class MemberBoot(MemberOptions options, Action<Exception> onFatal)
 {
     private readonly DataLayout _layout = new(options.DataDirectory, options.WalDirectory);
-
     private readonly StartReport _report = new(options);
+    private readonly DamageKeeper _damage = new(options, new DataLayout(options.DataDirectory, options.WalDirectory));
 
-    private readonly DatabaseRecovery _database = new(
-        options, new DataLayout(options.DataDirectory, options.WalDirectory), onFatal);
+    private DatabaseRecovery Database => new(options, _layout, _damage, onFatal);
 
     /// <exception cref="MemberStartException">The flags contradict the data or each other.</exception>
     /// <exception cref="CorruptionException">The data is damaged.</exception>
@@ -40,7 +42,7 @@ internal sealed class MemberBoot(MemberOptions options, Action<Exception> onFata
 
     private BootResult Start()
     {
-        using (_database.Lock())
+        using (Database.Lock())
         {
             MissingLog.Check(options.Disk, _layout);
         }
@@ -48,14 +50,16 @@ internal sealed class MemberBoot(MemberOptions options, Action<Exception> onFata
         var formation = options.Formation ?? NewFormation();
         Invariant.Check(formation.Members.Any(one => one.Id == formation.Self), $"the cluster lacks this member");
         var metadata = new WalMetadata(formation.Self, formation.ClusterId);
-        var backend = _database.Open();
+        var backend = Database.Open();
         WriteAheadLog? log = null;
         try
         {
-            var parts = StateRecovery.Open(WithCheckpoints(metadata), backend, new MembershipView(), LogIndex.Zero);
+            var parts = StateRecovery.Open(
+                WithCheckpoints(metadata), backend, new MembershipView(), LogIndex.Zero, _damage);
             parts.Checks.FoundAtJoin = formation.OldestEtcd;
             _layout.DeleteDownloads(options.Disk);
             LossMark.Delete(options.Disk, _layout);
+            DamageMark.None.Write(options.Disk, _layout);
 
             // A joining member has an empty log, which the leader fills.
             var (state, entries) = formation.IsNew ? FirstBatch(formation.Members) : (default(HardState), []);
@@ -91,10 +95,11 @@ internal sealed class MemberBoot(MemberOptions options, Action<Exception> onFata
             ClusterId = metadata.ClusterId,
             MemberId = metadata.MemberId,
             DatabaseBytesMin = options.CheckpointFromBytes,
+            ScrubInterval = options.ScrubInterval,
             Seed = (options.Seed ?? 0) ^ metadata.MemberId.Value ^ (ulong)options.Time.GetUtcNow().UtcTicks,
             Log = options.Log is { } log ? new CheckpointLog(log) : null,
         };
-        return options with { Store = options.Store with { Checkpoints = checkpoints } };
+        return options with { Store = options.Store with { Checkpoints = _damage.LacksDatabase ? null : checkpoints } };
     }
 
     private ClusterFormation NewFormation() =>
@@ -114,7 +119,8 @@ internal sealed class MemberBoot(MemberOptions options, Action<Exception> onFata
         var snapshots = new SnapshotDirectory(options.Disk, _layout.Snapshots);
         try
         {
-            return Restart(snapshots);
+            var start = new QuarantineStart(options, _layout, _damage, Database, snapshots);
+            return start.Run(finding => Restart(snapshots, finding));
         }
         catch (CorruptionException gap) when (snapshots.ReadFailure is { } failure)
         {
@@ -123,19 +129,23 @@ internal sealed class MemberBoot(MemberOptions options, Action<Exception> onFata
         }
     }
 
-    private BootResult Restart(SnapshotDirectory snapshots)
+    // The finding is the reason for a quarantine that begins with this start.
+    private BootResult Restart(SnapshotDirectory snapshots, Exception? finding)
     {
-        using var held = _database.Lock();
-        var start = StateRecovery.FindStart(options, _layout, snapshots);
+        using var held = Database.Lock();
+        var start = StateRecovery.FindStart(options, _layout, snapshots, mayLackDatabase: _damage.LacksDatabase);
         var snapshot = start.Snapshot;
         CheckV2Keys(snapshot);
-        var database = _database.Examine(snapshots, snapshot);
-        Invariant.Check(database.ConsistentIndex >= snapshot.Metadata.Index, $"the database is behind the snapshot");
+        var database = _damage.LacksDatabase
+            ? StandInDatabase.Outline(options.Disk, _layout, snapshot)
+            : Database.Examine(snapshots, snapshot);
+        var stored = LogIndex.Max(database.ConsistentIndex, snapshot.Metadata.Index);
+        Invariant.Check(_damage.LacksDatabase || stored == database.ConsistentIndex, $"the database is behind");
         using var locked = LockLog(start, LogIndex.Min(start.Commit, database.ConsistentIndex), out var outlined);
         var content = locked.Content;
         Invariant.Check(outlined <= database.ConsistentIndex, $"entry {outlined} is to be applied without its data");
         var (history, committed) = Check(start, content, database);
-        Invariant.Check(history.Index <= database.ConsistentIndex, $"the members are ahead of the database");
+        Invariant.Check(history.Index <= stored, $"the members are ahead of the database");
         var metadata = WalMetadata.Decode(content.Metadata.Span, _layout.Wal);
         var self = metadata.MemberId;
         var loss = new LogLoss(options, _layout, content);
@@ -155,27 +165,45 @@ internal sealed class MemberBoot(MemberOptions options, Action<Exception> onFata
         }
 
         Invariant.Check(storage.FirstIndex == snapshot.Metadata.Index.Next, $"the log does not follow the snapshot");
+        var isOnlyVoter = options.ForceNewCluster || committed.View.Configuration.Voters.SequenceEqual([self]);
+        _damage.IsOnlyVoter = () => isOnlyVoter;
+        QuarantineStart.Begin(_damage, finding, isOnlyVoter);
         held?.Dispose();
         _report.EndPhase("read-log");
-        var backend = _database.Open(snapshots, snapshot);
+        var term = stored == database.ConsistentIndex ? database.ConsistentTerm : snapshot.Metadata.Term;
+        var backend = _damage.LacksDatabase
+            ? StandInDatabase.Create(options, _layout, database, history.View, (stored, term), onFatal)
+            : Database.Open(snapshots, snapshot);
+        var (parts, log) = OpenState(backend, metadata, history, snapshots, () => Open(locked, loss, state, added));
+        VoterCheck.Report(options.Log, history.View, history.Findings);
+        CompareInitialCluster(self, committed, content);
+        return new BootResult(_layout, self, metadata.ClusterId, log, storage, snapshot, parts)
+        {
+            NeedsSnapshot = start.LacksFile || history.IsCorrected,
+            LostEntries = loss.Entries,
+            AmbiguousChanges = history.Ambiguous,
+            Peers = first ?? (options.ForceNewCluster ? [] : parts.Cluster.Members),
+        };
+    }
+
+    // Closes the backend if it fails.
+    private (MemberParts Parts, WriteAheadLog Log) OpenState(
+        Backend backend,
+        WalMetadata metadata,
+        MembershipHistory history,
+        SnapshotDirectory snapshots,
+        Func<WriteAheadLog> openLog)
+    {
         WriteAheadLog? log = null;
         try
         {
-            var parts = StateRecovery.Open(WithCheckpoints(metadata), backend, history.View, history.Index);
+            var parts = StateRecovery.Open(WithCheckpoints(metadata), backend, history.View, history.Index, _damage);
             _report.EndPhase("open-database");
-            log = Open(locked, loss, state, added);
+            log = openLog();
             CleanUp(snapshots);
             _report.EndPhase("open-log");
             _report.Log(backend.SizeBytes, parts.Store.KeyCount);
-            VoterCheck.Report(options.Log, history.View, history.Findings);
-            CompareInitialCluster(self, committed, content);
-            return new BootResult(_layout, self, metadata.ClusterId, log, storage, snapshot, parts)
-            {
-                NeedsSnapshot = start.LacksFile || history.IsCorrected,
-                LostEntries = loss.Entries,
-                AmbiguousChanges = history.Ambiguous,
-                Peers = first ?? (options.ForceNewCluster ? [] : parts.Cluster.Members),
-            };
+            return (parts, log);
         }
         catch (Exception problem)
         {
@@ -265,6 +293,11 @@ internal sealed class MemberBoot(MemberOptions options, Action<Exception> onFata
         snapshots.SetBrokenAside();
         snapshots.DeleteUnconfirmed();
         snapshots.ReleaseDatabases(new LogIndex(ulong.MaxValue));
+        if (!_damage.LacksDatabase)
+        {
+            StandInDatabase.Delete(options.Disk, _layout);
+            _damage.StoreOverruling();
+        }
     }
 
     // Who was to write the first batch of an empty log; null if a leader fills it: a member that joined has an id that

@@ -29,11 +29,11 @@ internal sealed record StartingPoint(Snapshot Snapshot, LogIndex MembersIndex, L
 
     /// <param name="disk">The disk with the files.</param>
     /// <param name="wal">The log's directory.</param>
-    /// <param name="database">The path of the database.</param>
+    /// <param name="database">The path of the database; null if it is damaged.</param>
     /// <param name="snapshots">The snapshot files.</param>
     /// <param name="warn">Receives the reasons why newer files were skipped.</param>
     internal static StartingPoint Find(
-        IDisk disk, string wal, string database, SnapshotDirectory snapshots, Action<string> warn)
+        IDisk disk, string wal, string? database, SnapshotDirectory snapshots, Action<string> warn)
     {
         // Usually the newest file counts. The segments of the older ones may have gigabytes.
         var (oldest, newest) = snapshots.IndexRange();
@@ -81,8 +81,10 @@ internal sealed record StartingPoint(Snapshot Snapshot, LogIndex MembersIndex, L
         }
     }
 
-    private static DatabaseOutline? Covering(IDisk disk, string path, WalSnapshot record) =>
-        DatabaseOutline.Read(disk, path) is { } stored && stored.ConsistentIndex >= record.Index ? stored : null;
+    private static DatabaseOutline? Covering(IDisk disk, string? path, WalSnapshot record) =>
+        path is not null && DatabaseOutline.Read(disk, path) is { } stored && stored.ConsistentIndex >= record.Index
+            ? stored
+            : null;
 
     // Null if raft's configuration contradicts the database's members, as it may after etcd 3.4 and 3.5.
     private static Snapshot? OfDatabase(WalSnapshot record, ConfState recorded, DatabaseOutline stored)

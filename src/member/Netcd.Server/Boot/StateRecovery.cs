@@ -2,6 +2,7 @@ using Netcd.Base;
 using Netcd.Raft;
 using Netcd.Server.Apply;
 using Netcd.Server.Auth;
+using Netcd.Server.Damage;
 using Netcd.Server.Membership;
 using Netcd.Server.Shared;
 using Netcd.Store.Auth;
@@ -19,16 +20,29 @@ namespace Netcd.Server.Boot;
 /// </summary>
 internal static class StateRecovery
 {
-    internal static StartingPoint FindStart(MemberOptions options, DataLayout layout, SnapshotDirectory snapshots) =>
-        StartingPoint.Find(options.Disk, layout.Wal, layout.Database, snapshots, problem => options.Log?.Log(
-            RaftLogLevel.Warning, "failed to read a snap file", new KeyValuePair<string, object?>("error", problem)));
+    internal static StartingPoint FindStart(
+        MemberOptions options, DataLayout layout, SnapshotDirectory snapshots, bool mayLackDatabase = false)
+    {
+        try
+        {
+            return StartingPoint.Find(options.Disk, layout.Wal, layout.Database, snapshots, Warn);
+        }
+        catch (CorruptionException) when (mayLackDatabase)
+        {
+            return StartingPoint.Find(options.Disk, layout.Wal, database: null, snapshots, Warn);
+        }
+
+        void Warn(string problem) => options.Log?.Log(
+            RaftLogLevel.Warning, "failed to read a snap file", new KeyValuePair<string, object?>("error", problem));
+    }
 
     /// <param name="options">The member's.</param>
     /// <param name="backend">Its database; nobody else writes to it.</param>
     /// <param name="members">Membership as of the last entry that the database has.</param>
     /// <param name="index">The last entry that <paramref name="members"/> includes.</param>
+    /// <param name="damage">The one in the options of the backend.</param>
     internal static MemberParts Open(
-        MemberOptions options, Backend backend, MembershipView members, LogIndex index)
+        MemberOptions options, Backend backend, MembershipView members, LogIndex index, DamageKeeper damage)
     {
         var leases = new LeaseBucket(backend);
         var lessor = new Lessor(leases, LessorOptionsOf(options), options.ExpiryTime ?? options.Time);
@@ -40,7 +54,8 @@ internal static class StateRecovery
 
         // Last, so that a damaged database stays as it is.
         backend.DeleteLeftovers();
-        StartDefragmentation.Run(backend, options.DefragmentAtStartBytes, options.Log);
+        var defragmentFromBytes = damage.Mark.Database is null ? options.DefragmentAtStartBytes : 0;
+        StartDefragmentation.Run(backend, defragmentFromBytes, options.Log);
         MembershipCorrection.Run(backend, members, options.Log);
         return new MemberParts(
             store,
@@ -51,7 +66,8 @@ internal static class StateRecovery
             new ApplyChecks(backend, alarms, cluster, auth, lessor),
             new Quota(store, options.QuotaBytes),
             auth,
-            new SimpleTokens(options.SimpleTokenLifetime, options.ExpiryTime ?? options.Time));
+            new SimpleTokens(options.SimpleTokenLifetime, options.ExpiryTime ?? options.Time),
+            damage);
     }
 
     private static LessorOptions LessorOptionsOf(MemberOptions options) => new()

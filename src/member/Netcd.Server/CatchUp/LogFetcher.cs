@@ -15,6 +15,9 @@ namespace Netcd.Server.CatchUp;
 internal sealed class LogFetcher(
     ChoreLoop worker, EntryReader reader, Action<FetchedEntries> fetched, IMemberLog? log) : IEntrySource
 {
+    /// <summary>Called if a segment may be damaged.</summary>
+    internal Action? Suspected { get; init; }
+
     public void Fetch(EntryRange range) => worker.Post(() => fetched(new FetchedEntries(range, Read(range))));
 
     private ReadOnlyMemory<Entry> Read(EntryRange range)
@@ -30,6 +33,7 @@ internal sealed class LogFetcher(
                 "failed to read the log for a follower; it gets a snapshot instead",
                 new KeyValuePair<string, object?>("index", range.Low.Value),
                 new KeyValuePair<string, object?>("error", problem.Message));
+            Suspected?.Invoke();
             return default;
         }
     }

@@ -29,8 +29,9 @@ internal sealed class LeaderPriority(MemberCore core, RequestIntake intake, Peer
     /// <summary>The time between two looks; zero if there is nothing to do.</summary>
     internal TimeSpan Interval => core.Options.LeaderPriority == 0 ? TimeSpan.Zero : core.Options.ElectionTimeout;
 
-    internal LeaderStanding Standing =>
-        new(core.Options.LeaderPriority, Declines: _isRetired || RestsForDisk || !ReachesAllVoters);
+    internal LeaderStanding Standing => core.Damage.IsQuarantined
+        ? new(int.MinValue, Declines: true, IsQuarantined: true)
+        : new(core.Options.LeaderPriority, Declines: _isRetired || RestsForDisk || !ReachesAllVoters);
 
     // A member that has given up the lead because of its disk leaves it to others for so many election timeouts, and
     // for twice as many after each further time.

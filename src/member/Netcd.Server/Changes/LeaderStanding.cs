@@ -5,5 +5,6 @@ namespace Netcd.Server.Changes;
 /// <summary>What a member says about leading. The default stands for a program without --leader-priority.</summary>
 /// <param name="Priority">Its --leader-priority.</param>
 /// <param name="Declines">Whether it stops, had a slow disk, or does not reach all voters.</param>
+/// <param name="IsQuarantined">Whether its database is damaged.</param>
 [StructLayout(LayoutKind.Auto)]
-public readonly record struct LeaderStanding(int Priority, bool Declines);
+public readonly record struct LeaderStanding(int Priority, bool Declines, bool IsQuarantined = false);

@@ -100,10 +100,16 @@ public sealed class BodyWriter
         var bytes = selection.KvsLengthBytes;
         if (Copies(bytes))
         {
-            var filled = selection.Fill(Reserve((int)bytes));
-            Invariant.Check(filled == bytes);
-            selection.Release();
-            return;
+            try
+            {
+                var filled = selection.Fill(Reserve((int)bytes));
+                Invariant.Check(filled == bytes);
+                return;
+            }
+            finally
+            {
+                selection.Release();
+            }
         }
 
         _partBytes += bytes;

@@ -15,6 +15,9 @@ internal interface IKeyValueView
     /// <summary>The counters of a live key; false if it is not live.</summary>
     bool TryGetEntry(ReadOnlySpan<byte> key, out IndexEntry entry);
 
+    /// <summary>Throws if the record of a key is damaged, so that a write does not find that out halfway.</summary>
+    void CheckRecord(ReadOnlySpan<byte> key);
+
     /// <summary>Returns the status that a range at this revision would have; 0 is always valid.</summary>
     StoreStatus CheckRevision(long revision);
 }

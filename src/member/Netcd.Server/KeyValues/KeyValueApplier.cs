@@ -1,3 +1,4 @@
+using System.Runtime.ExceptionServices;
 using Netcd.Base;
 using Netcd.Base.Protobuf;
 using Netcd.Server.Observing;
@@ -23,11 +24,16 @@ public sealed class KeyValueApplier(MvccStore store, Lessor lessor)
     private WriteView? _view;
     private int _position;
 
+    // Whether a record that only the answer needs is damaged. The request is carried out all the same.
+    private bool _lacksAnswer;
+
     /// <summary>Records how long transactions take that may be slow; null if that is not needed.</summary>
     internal TxnTimes? Times { get; init; }
 
     /// <summary>Gets the keys that change; null if that is not needed.</summary>
     internal WrittenKeys? Written { get; set; }
+
+    private Refusal Outcome => _lacksAnswer ? Refusal.DamagedAnswer : Refusal.None;
 
     /// <summary>
     /// Sets a key. After <see cref="Refusal.None"/> the body contains prev_kv, if it was requested and there was one,
@@ -44,7 +50,8 @@ public sealed class KeyValueApplier(MvccStore store, Lessor lessor)
         var transaction = store.BeginWrite();
         try
         {
-            return TryPut(transaction, request, body, isChecked: false) ? Refusal.None : Refusal.KeyNotFound;
+            _lacksAnswer = false;
+            return TryPut(transaction, request, body, isChecked: false) ? Outcome : Refusal.KeyNotFound;
         }
         finally
         {
@@ -53,12 +60,14 @@ public sealed class KeyValueApplier(MvccStore store, Lessor lessor)
     }
 
     /// <summary>Deletes a range. The body contains deleted, and prev_kvs if they were requested.</summary>
-    public void DeleteRange(in DeleteRangeRequestView request, BodyWriter body, out long revision)
+    public Refusal DeleteRange(in DeleteRangeRequestView request, BodyWriter body, out long revision)
     {
         var transaction = store.BeginWrite();
         try
         {
+            _lacksAnswer = false;
             DeleteRange(transaction, request, body, isNested: false);
+            return Outcome;
         }
         finally
         {
@@ -74,7 +83,7 @@ public sealed class KeyValueApplier(MvccStore store, Lessor lessor)
         {
             var view = _view ??= new WriteView(transaction);
             _path.Clear();
-            _position = 0;
+            (_position, _lacksAnswer) = (0, false);
             Times?.Begin(request, _path);
             TxnPlan.Decide(view, request, _path);
             Times?.Mark();
@@ -84,6 +93,7 @@ public sealed class KeyValueApplier(MvccStore store, Lessor lessor)
             if (refusal == Refusal.None)
             {
                 Run(transaction, view, request, body);
+                return Outcome;
             }
 
             return refusal;
@@ -150,7 +160,7 @@ public sealed class KeyValueApplier(MvccStore store, Lessor lessor)
         var keeps = request.IgnoreValue || request.IgnoreLease;
         if (keeps || request.PreviousWanted)
         {
-            if (transaction.TryGetStored(request.Key, out var stored))
+            if (TryGetStored(transaction, request.Key, isNeeded: keeps, out var stored))
             {
                 if (request.PreviousWanted)
                 {
@@ -173,6 +183,31 @@ public sealed class KeyValueApplier(MvccStore store, Lessor lessor)
         transaction.Put(request.Key, value, lease);
         Written?.AddPut(request.Key, lease);
         return true;
+    }
+
+    private bool TryGetStored(
+        WriteTransaction transaction, ReadOnlySpan<byte> key, bool isNeeded, out ReadOnlySpan<byte> stored)
+    {
+        try
+        {
+            return transaction.TryGetStored(key, out stored);
+        }
+        catch (CorruptionException damage) when (!isNeeded)
+        {
+            GiveUpAnswer(damage);
+            stored = default;
+            return false;
+        }
+    }
+
+    private void GiveUpAnswer(CorruptionException damage)
+    {
+        if (!store.Survives(damage))
+        {
+            ExceptionDispatchInfo.Throw(damage);
+        }
+
+        _lacksAnswer = true;
     }
 
     private static void WritePrevious(
@@ -198,8 +233,15 @@ public sealed class KeyValueApplier(MvccStore store, Lessor lessor)
         if (request.PreviousWanted && !body.IsTooLong)
         {
             var query = new RangeQuery { Key = request.Key, RangeEnd = request.RangeEnd };
-            var status = transaction.Range(query, out previous);
-            Invariant.Check(status == StoreStatus.Ok && previous is not null);
+            try
+            {
+                var status = transaction.Range(query, out previous);
+                Invariant.Check(status == StoreStatus.Ok && previous is not null);
+            }
+            catch (CorruptionException damage)
+            {
+                GiveUpAnswer(damage);
+            }
         }
 
         // The selection holds a view, so it can still read the records that the deletion hides.
@@ -211,10 +253,17 @@ public sealed class KeyValueApplier(MvccStore store, Lessor lessor)
         }
 
         body.Int64(2, deleted);
-        if (previous is not null)
+        try
         {
-            previous.BecomePrevious();
-            body.Records(previous);
+            if (previous is not null)
+            {
+                previous.BecomePrevious();
+                body.Records(previous);
+            }
+        }
+        catch (CorruptionException damage)
+        {
+            GiveUpAnswer(damage);
         }
     }
 
@@ -260,7 +309,15 @@ public sealed class KeyValueApplier(MvccStore store, Lessor lessor)
 
             if (operation.Kind == RequestOpKind.Range)
             {
-                Range(view, RangeRequestView.Parse(operation.Message), body);
+                try
+                {
+                    Range(view, RangeRequestView.Parse(operation.Message), body);
+                }
+                catch (CorruptionException damage)
+                {
+                    GiveUpAnswer(damage);
+                }
+
                 Times?.Mark();
                 continue;
             }

@@ -49,6 +49,8 @@ internal sealed class StoreView(MvccStore store) : IKeyValueView
         }
     }
 
+    public void CheckRecord(ReadOnlySpan<byte> key) => TryGetEntry(key, out _);
+
     public StoreStatus CheckRevision(long revision)
     {
         if (revision == 0)

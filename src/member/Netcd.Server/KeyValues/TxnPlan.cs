@@ -120,6 +120,8 @@ internal static class TxnPlan
             {
                 return Refusal.KeyNotFound;
             }
+
+            view.CheckRecord(put.Key);
         }
 
         return put.Lease.IsNone || lessor.Contains(put.Lease) ? Refusal.None : Refusal.LeaseNotFound;

@@ -14,5 +14,7 @@ internal sealed class WriteView(WriteTransaction transaction) : IKeyValueView
 
     public bool TryGetEntry(ReadOnlySpan<byte> key, out IndexEntry entry) => transaction.TryGetEntry(key, out entry);
 
+    public void CheckRecord(ReadOnlySpan<byte> key) => transaction.CheckRecord(key);
+
     public StoreStatus CheckRevision(long revision) => transaction.CheckRevision(revision);
 }

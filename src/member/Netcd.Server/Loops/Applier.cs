@@ -5,6 +5,7 @@ using Netcd.Raft;
 using Netcd.Raft.Messages;
 using Netcd.Scheduling;
 using Netcd.Server.Apply;
+using Netcd.Server.Damage;
 using Netcd.Server.Shared;
 using Netcd.Server.Snapshots;
 
@@ -35,6 +36,9 @@ internal sealed class Applier : ILoop, IApplier
 
     // How far the first piece of work is done: the number of applied entries, or the steps of an installation.
     private int _position;
+
+    // Whether damage has ended a batch halfway.
+    private bool _isBroken;
 
     internal Applier(
         MemberCore core, MemberParts parts, StateMachine state, EffectHandler effects, SlowApplyMonitor watch)
@@ -83,6 +87,12 @@ internal sealed class Applier : ILoop, IApplier
 
     public NextStep Step()
     {
+        // The database is closed next. An installation must not be left halfway.
+        if (_core.Damage.IsLeaving && !_parts.Backend.IsRetired)
+        {
+            return NextStep.Ended;
+        }
+
         if (!CanWork && !_inbox.TryTakeAll(ref _inputs, out var rest))
         {
             return rest;
@@ -90,6 +100,11 @@ internal sealed class Applier : ILoop, IApplier
 
         lock (_turn)
         {
+            if (_isBroken)
+            {
+                return NextStep.Ended;
+            }
+
             SortInputs();
             var next = CanWork ? Work(_work.Peek()) : NextStep.Again;
             if (_position == 0)
@@ -123,13 +138,21 @@ internal sealed class Applier : ILoop, IApplier
         try
         {
             // Only the raft loop posts entries, so none can get in front of these after the check.
-            if (!IsDrained || _work.Count > 0 || _snapshotRequests.Count > 0 || !TryApplyWithoutWaiting(batch))
+            if (_isBroken || !IsDrained || _work.Count > 0 || _snapshotRequests.Count > 0
+                || !TryApplyWithoutWaiting(batch))
             {
                 return false;
             }
 
             FinishBatch(batch);
             CheckIndexes();
+            return true;
+        }
+        catch (Exception failure) when (DamageKeeper.CauseOf(failure) is not null)
+        {
+            // The raft loop must live on to hand over the lead.
+            _isBroken = true;
+            _core.Lifetime.Fail(failure);
             return true;
         }
         finally

@@ -75,7 +75,8 @@ internal sealed class EffectHandler(
                 Id = id,
                 Kind = effects.Request,
                 Data = entry.Data.Span,
-                IsCarriedOut = effects.Refusal == Refusal.None || effects.Kind == EffectKind.QuotaExceeded,
+                IsCarriedOut = effects.Refusal is Refusal.None or Refusal.DamagedAnswer
+                    || effects.Kind == EffectKind.QuotaExceeded,
                 Refusal = effects.Refusal,
                 Revision = store.CurrentRevision,
                 Keys = keys,
@@ -258,6 +259,9 @@ internal sealed class EffectHandler(
                 break;
             case EffectKind.V2KeyDropped:
                 V2KeyDropped(effects.V2Path);
+                break;
+            case EffectKind.RefusedForDamage:
+                unreadable.Applied(entry.Index, isRare: false);
                 break;
             case EffectKind.Compaction:
                 storeWorker.Wake();

@@ -1,5 +1,6 @@
 using Netcd.Base;
 using Netcd.Server.Changes;
+using Netcd.Server.Damage;
 using Netcd.Server.Defragmenting;
 
 namespace Netcd.Server.Peers;
@@ -48,4 +49,14 @@ public interface IPeerClient
 
     /// <summary>GET /members/hashkv with a revision; 0 for the newest.</summary>
     Task<PeerHash> HashAsync(string peerUrl, ulong clusterId, long revision, CancellationToken cancellation);
+
+    /// <summary>Does the same, but asks only for a compaction's hash. etcd computes one if it has none.</summary>
+    Task<PeerHash> StoredHashAsync(string peerUrl, ulong clusterId, long revision, CancellationToken cancellation) =>
+        HashAsync(peerUrl, clusterId, revision, cancellation);
+
+    /// <summary>
+    /// POST /members/database: writes an image of the member's database to the file that <paramref name="accept"/>
+    /// returns, if there is an offer and it returns one. The file stays open, and may be incomplete.
+    /// </summary>
+    Task FetchDatabaseAsync(string peerUrl, Func<DatabaseOffer, IncomingSnapshot?> accept) => Task.CompletedTask;
 }

@@ -29,6 +29,11 @@ public interface IPeerHost
     /// <summary>Reports how sending a snapshot ended.</summary>
     void ReportSnapshot(MemberId id, SnapshotDelivery status);
 
+    /// <summary>Reports that a peer has rejected this member's database as damaged.</summary>
+    void ReportRejectedDatabase()
+    {
+    }
+
     /// <summary>
     /// Reports that the process of a peer is gone: its connections were closed, and its host refuses a new one. Only
     /// called if that was observed, not for slowness or silence. The member can then elect a new leader early.

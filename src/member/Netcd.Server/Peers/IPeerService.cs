@@ -1,6 +1,8 @@
 using Netcd.Base;
 using Netcd.Server.Changes;
+using Netcd.Server.Damage;
 using Netcd.Server.Defragmenting;
+using Netcd.Store.Storage;
 
 namespace Netcd.Server.Peers;
 
@@ -58,4 +60,14 @@ public interface IPeerService
     /// required revision has been compacted</c> and <c>mvcc: required revision is a future revision</c>).
     /// </summary>
     Task<PeerHash> HashAsync(long revision);
+
+    /// <summary>Does the same with a compaction's hash, or refuses with <see cref="Refusal.FutureRevision"/>.</summary>
+    PeerHash StoredHash(long revision) => new(Refusal.FutureRevision, MemberId.None, default, 0);
+
+    /// <summary>
+    /// Opens an image for a member that repairs its database (POST /members/database). Null if that is no member, or if
+    /// this one has no sound database.
+    /// </summary>
+    Task<(DatabaseImage Image, DatabaseOffer Offer)?> OpenDatabaseAsync(MemberId receiver) =>
+        Task.FromResult<(DatabaseImage, DatabaseOffer)?>(null);
 }

@@ -9,7 +9,7 @@ using Netcd.Server.Snapshots;
 namespace Netcd.Server.Peers;
 
 /// <summary>The member as seen by its transport: a limited queue into the raft loop. Thread safe.</summary>
-internal sealed class PeerEntrance(MemberCore core, PeerIntake intake, RemovalClaim claim) : IPeerHost
+internal sealed class PeerEntrance(MemberCore core, PeerIntake intake, RemovalClaim claim, Action scrub) : IPeerHost
 {
     private readonly ReceivedDatabases _received = new(
         core.Options.Disk, core.Layout.Snapshots, core.Received, core.Options.Log, core.Options.Time,
@@ -72,6 +72,8 @@ internal sealed class PeerEntrance(MemberCore core, PeerIntake intake, RemovalCl
 
     public void ReportSnapshot(MemberId id, SnapshotDelivery status) =>
         core.Raft.Post(RaftInput.SnapshotSent(id, status));
+
+    public void ReportRejectedDatabase() => scrub();
 
     public void ReportDisconnected(MemberId id) =>
         core.Raft.Post(RaftInput.Disconnected(id));

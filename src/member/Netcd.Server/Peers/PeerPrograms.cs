@@ -49,6 +49,19 @@ internal sealed class PeerPrograms(ILeaderHost host, IPeerClient? peers, TimeSpa
     internal Task<LeaderStanding?> StandingAsync(ClusterMember member) =>
         AskAsync(member, (client, url, limit) => client.LeaderStandingAsync(url, member.Id, limit));
 
+    /// <summary>Whether a member runs netcd; null if it does not answer.</summary>
+    internal Task<bool?> IsNetcdAsync(ClusterMember member) =>
+        AskAsync(member, static (client, url, limit) => client.IsNetcdAsync(url, limit));
+
+    /// <summary>The other members that answer, and are not in quarantine.</summary>
+    /// <param name="isAsked">Selects those to ask; null for all.</param>
+    internal async Task<List<ClusterMember>> SoundPeersAsync(Func<ClusterMember, bool>? isAsked = null)
+    {
+        var others = Others().Where(isAsked ?? (static _ => true)).ToList();
+        var standings = await Task.WhenAll(others.Select(StandingAsync));
+        return [.. others.Where((_, i) => standings[i] is { IsQuarantined: false })];
+    }
+
     private IEnumerable<ClusterMember> Others() => host.Members.Where(
         member => member.Id != host.Id && (member.Name.Length > 0 || member.ClientUrls.Count > 0));
 

@@ -1,18 +1,21 @@
 using Netcd.Base;
 using Netcd.Server.Changes;
+using Netcd.Server.Damage;
 using Netcd.Server.Defragmenting;
 using Netcd.Server.KeyValues;
 using Netcd.Server.Leasing;
 using Netcd.Server.Shared;
 using Netcd.Server.Upkeep;
 using Netcd.Store.Mvcc;
+using Netcd.Store.Storage;
 
 namespace Netcd.Server.Peers;
 
 /// <summary>Answers the requests of other members while this member runs.</summary>
 internal sealed class PeerService(
     MemberCore core, ClusterHost host, LeaseService leases, MemberChanges changes, MemberDefragmenter defragmenter,
-    LeaderPriority priority, Func<string> storageVersion) : IPeerService
+    LeaderPriority priority,
+    DatabaseSource source, Func<string> storageVersion) : IPeerService
 {
     public ulong ClusterId => core.ClusterId;
 
@@ -29,7 +32,9 @@ internal sealed class PeerService(
 
     public async Task<PeerDowngrade> IsDowngradeEnabledAsync(CancellationToken cancellation)
     {
-        var refusal = await host.ReadIndexAsync().WaitAsync(cancellation);
+        var refusal = core.Damage.IsQuarantined
+            ? Refusal.Quarantined
+            : await host.ReadIndexAsync().WaitAsync(cancellation);
         return new PeerDowngrade(refusal, refusal == Refusal.None && host.DowngradeTarget.Length > 0);
     }
 
@@ -40,12 +45,37 @@ internal sealed class PeerService(
         leases.TimesHereAsync(lease, withKeys).AsTask();
 
     public Task<MemberChange> PromoteAsync(MemberId learner, string? token, CancellationToken cancellation) =>
-        changes.PromoteForPeerAsync(learner, token, cancellation);
+        core.Damage.IsQuarantined
+            ? Task.FromResult(MemberChange.Refused(Refusal.Quarantined))
+            : changes.PromoteForPeerAsync(learner, token, cancellation);
+
+    public Task<(DatabaseImage Image, DatabaseOffer Offer)?> OpenDatabaseAsync(MemberId receiver) =>
+        source.OpenAsync(receiver);
+
+    public PeerHash StoredHash(long revision) =>
+        core.Damage.IsQuarantined ? Refused(Refusal.Quarantined)
+        : host.CompactionHashes.FirstOrDefault(one => one.Revision == revision) is { Revision: > 0 } hash
+            ? new PeerHash(Refusal.None, core.Id, hash, revision)
+            : Refused(Refusal.FutureRevision);
 
     public async Task<PeerHash> HashAsync(long revision)
     {
-        var (status, hash, current) = await host.HashAsync(revision);
-        return new PeerHash(
-            status == StoreStatus.Ok ? Refusal.None : RangeAnswer.RefusalOf(status), core.Id, hash, current);
+        try
+        {
+            if (core.Damage.IsQuarantined)
+            {
+                return Refused(Refusal.Quarantined);
+            }
+
+            var (status, hash, current) = await host.HashAsync(revision);
+            return new PeerHash(
+                status == StoreStatus.Ok ? Refusal.None : RangeAnswer.RefusalOf(status), core.Id, hash, current);
+        }
+        catch (CorruptionException damage) when (core.Damage.Survives(damage))
+        {
+            return Refused(Refusal.Damaged);
+        }
     }
+
+    private PeerHash Refused(Refusal refusal) => new(refusal, core.Id, default, 0);
 }

@@ -1,6 +1,7 @@
 using Netcd.Base;
 using Netcd.Raft;
 using Netcd.Server.Boot;
+using Netcd.Server.Damage;
 using Netcd.Server.Loops;
 using Netcd.Server.Membership;
 using Netcd.Server.Snapshots;
@@ -32,6 +33,8 @@ internal sealed class MemberCore(MemberOptions options, BootResult boot, MemberL
     internal IOldestEtcdView Releases { get; } = boot.Parts.Checks;
 
     internal MemberStatus Status { get; } = new();
+
+    internal DamageKeeper Damage { get; } = boot.Parts.Damage;
 
     internal LoopInbox<RaftInput> Raft { get; } = new();
 

@@ -9,6 +9,12 @@ internal sealed class MemberLifetime
     /// <summary>Called with the first failure, on the thread that found it. Set before the loops start.</summary>
     internal Action<Exception>? Failed { get; set; }
 
+    /// <summary>
+    /// Returns true for a failure that ends only the loop or job that has met it, because the member is going into
+    /// quarantine. Set before the loops start.
+    /// </summary>
+    internal Func<Exception, bool>? IsContained { get; set; }
+
     internal Exception? Failure => Volatile.Read(ref _failure);
 
     /// <summary>True after a failure, too.</summary>
@@ -19,6 +25,11 @@ internal sealed class MemberLifetime
     /// <summary>Stops the member, which acknowledges nothing from now on.</summary>
     internal void Fail(Exception failure)
     {
+        if (IsContained?.Invoke(failure) == true)
+        {
+            return;
+        }
+
         _isStopping = true;
         if (Interlocked.CompareExchange(ref _failure, failure, null) is null)
         {

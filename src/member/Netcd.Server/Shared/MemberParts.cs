@@ -1,5 +1,6 @@
 using Netcd.Server.Apply;
 using Netcd.Server.Auth;
+using Netcd.Server.Damage;
 using Netcd.Server.Membership;
 using Netcd.Store.Auth;
 using Netcd.Store.Leases;
@@ -21,7 +22,8 @@ internal sealed record MemberParts(
     ApplyChecks Checks,
     Quota Quota,
     AuthStore Auth,
-    SimpleTokens Tokens)
+    SimpleTokens Tokens,
+    DamageKeeper Damage)
 {
     /// <summary>The backend that is in use.</summary>
     internal Backend Backend => Store.Backend;

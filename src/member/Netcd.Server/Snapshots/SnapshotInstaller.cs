@@ -26,6 +26,7 @@ internal sealed class SnapshotInstaller(
     MemberParts parts, MemberOptions options, DataLayout layout, SnapshotDirectory received, ReceivedScan scans,
     Action<Exception> failed)
 {
+    private readonly string _database = parts.Damage.LacksDatabase ? layout.StandInDatabase : layout.Database;
     private long _began;
     private ScannedDatabase? _scanned;
 
@@ -45,7 +46,7 @@ internal sealed class SnapshotInstaller(
 
         Invariant.Check(!parts.Backend.IsRetired, $"snapshot {index} is installed during another one");
         parts.Backend.Retire();
-        _scanned = scans.Take(index, path, layout.Database);
+        _scanned = scans.Take(index, path, _database);
         disk.SyncDirectory(layout.Snapshots);
     }
 
@@ -56,13 +57,30 @@ internal sealed class SnapshotInstaller(
         var (old, index) = (parts.Backend, snapshot.Metadata.Index);
         Invariant.Check(old.IsRetired, $"snapshot {index} is opened while the old database can still commit");
         (var scanned, _scanned) = (_scanned, null);
-        var opened = scanned?.Open(options.Disk, layout.Database, old.Options, failed)
-            ?? Backend.Open(options.Disk, layout.Database, old.Options, failed);
+        var opened = scanned?.Open(options.Disk, _database, old.Options, failed)
+            ?? Backend.Open(options.Disk, _database, old.Options, failed);
+        try
+        {
+            RestoreParts(snapshot, opened, scanned);
+            return old;
+        }
+        catch (Exception problem) when (parts.Backend != opened)
+        {
+            // The process may open the member again, so the file's lock must not stay.
+            opened.Poison(problem);
+            opened.Dispose();
+            throw;
+        }
+    }
+
+    private void RestoreParts(Snapshot snapshot, Backend opened, ScannedDatabase? scanned)
+    {
+        var index = snapshot.Metadata.Index;
         Failpoint.Hit("applyAfterOpenSnapshot");
         if (opened.ConsistentIndex != index)
         {
             throw new CorruptionException(
-                layout.Database, $"the database of snapshot {index} is at entry {opened.ConsistentIndex}");
+                _database, $"the database of snapshot {index} is at entry {opened.ConsistentIndex}");
         }
 
         // The tree in the message is complete; the database of a Go leader may not be.
@@ -83,7 +101,6 @@ internal sealed class SnapshotInstaller(
             new KeyValuePair<string, object?>("snapshot-index", index.Value),
             new KeyValuePair<string, object?>("open-took", options.Time.GetElapsedTime(_began, wasOpened)),
             new KeyValuePair<string, object?>("restore-took", options.Time.GetElapsedTime(wasOpened)));
-        return old;
     }
 
     // Each entry that revokes tokens raises the auth revision, but may leave no other trace: `auth disable` can be

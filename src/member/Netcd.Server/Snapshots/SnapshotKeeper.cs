@@ -32,6 +32,8 @@ internal sealed class SnapshotKeeper(
 
     // The newest snapshot on disk.
     private LogIndex _saved;
+    private volatile bool _isHeld;
+    private volatile bool _isWantedForLog;
 
     // The next snapshot. Only the applier writes it: up in Raise, and back to None in Made and Installed.
     private enum Need
@@ -54,6 +56,13 @@ internal sealed class SnapshotKeeper(
 
     /// <summary>Called when a forced snapshot is on disk. Set once.</summary>
     internal Action? ForcedSaved { get; set; }
+
+    /// <summary>While set, a member in quarantine saves none, because a repair needs the log. Thread safe.</summary>
+    internal bool IsHeld
+    {
+        get => _isHeld;
+        set => _isHeld = value;
+    }
 
     /// <summary>Whether a forced snapshot is not on disk yet. Thread safe.</summary>
     internal bool IsForced => _need == Need.Forced || _saving == Saving.Forced;
@@ -109,7 +118,7 @@ internal sealed class SnapshotKeeper(
         // In this order, and read in the other, so that no thread misses a forced snapshot between the two.
         var before = Interlocked.Exchange(ref _saving, _need == Need.Forced ? Saving.Forced : Saving.Ordinary);
         Invariant.Check(before == Saving.Idle, $"snapshot {source.Index} is saved during another save");
-        _need = Need.None;
+        (_need, _isWantedForLog) = (Need.None, false);
         housekeeper.Post(() => Save(source));
         return true;
     }
@@ -119,7 +128,7 @@ internal sealed class SnapshotKeeper(
     /// </summary>
     internal void SaveAtStop(StateMachine state)
     {
-        if (_need != Need.None && state.IsWhole && state.Applied > _onDisk)
+        if (_need != Need.None && !core.Damage.LacksDatabase && state.IsWhole && state.Applied > _onDisk)
         {
             var source = state.Describe();
             boot.Parts.Backend.Commit();
@@ -167,6 +176,25 @@ internal sealed class SnapshotKeeper(
         PurgeLog();
     }
 
+    /// <summary>Deletes the segments up to a damaged one, or asks for the snapshot that must come first.</summary>
+    /// <param name="next">The first entry after that segment.</param>
+    /// <param name="sequence">Its number.</param>
+    /// <param name="dropped">Called if they are deleted.</param>
+    internal void DropLog(LogIndex next, ulong sequence, Action dropped) => housekeeper.Post(() =>
+    {
+        if (LogIndex.Max(_saved, boot.Snapshot.Metadata.Index) <= next)
+        {
+            _isWantedForLog = true;
+            Remind?.Invoke();
+            return;
+        }
+
+        // A follower that needs them gets a snapshot.
+        _log.ReleaseTo(next.Next);
+        SegmentCheck.Drop(core.Options.Disk, core.Layout.Wal, sequence);
+        dropped();
+    });
+
     /// <summary>Deletes some segments of the log.</summary>
     internal void PurgeLog()
     {
@@ -190,11 +218,15 @@ internal sealed class SnapshotKeeper(
 
     private void ReleaseLog() => _log.ReleaseTo(LogIndex.Min(_saved, new LogIndex(Volatile.Read(ref _unneeded))));
 
+    // A snapshot makes the database of a member in quarantine useless, and that may be the last copy. So only the size
+    // of the log calls for one, which takes a sound leader with clients.
     private bool IsDiskSnapshotDue(LogIndex applied) =>
         _saving == Saving.Idle && applied > _onDisk
-        && (_need == Need.Forced
-            || ((_need == Need.Wanted || applied > _onDisk + core.Options.SnapshotCount || IsLogLong())
-                && HasIntervalPassed()));
+        && (core.Damage.LacksDatabase
+            ? !_isHeld && IsLogLong() && HasIntervalPassed()
+            : _need == Need.Forced
+                || ((_need == Need.Wanted || _isWantedForLog || applied > _onDisk + core.Options.SnapshotCount
+                    || IsLogLong()) && HasIntervalPassed()));
 
     // A start reads and checks the log after the snapshot, and a few thousand large values make that gigabytes.
     private bool IsLogLong() => _log.StartOfLast(MemberLimits.SegmentsReplayedMax) > _onDisk;

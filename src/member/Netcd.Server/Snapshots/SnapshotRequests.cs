@@ -17,10 +17,10 @@ internal sealed class SnapshotRequests(MemberCore core, MvccStore store)
 {
     private readonly Budget _waiting = new(MemberLimits.SnapshotRequestsMax, long.MaxValue);
 
-    /// <summary>Called by the raft loop. If too many requests wait, Raft learns that this one has failed.</summary>
+    /// <summary>Called by the raft loop. Raft learns that a request has failed if it is not admitted.</summary>
     internal bool TryAdmit(Message request)
     {
-        var isAdmitted = _waiting.TryTake(0);
+        var isAdmitted = !core.Damage.IsQuarantined && _waiting.TryTake(0);
         if (!isAdmitted)
         {
             core.Raft.Post(RaftInput.SnapshotSent(request.To, SnapshotDelivery.Failed));

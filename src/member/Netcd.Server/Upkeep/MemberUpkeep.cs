@@ -5,6 +5,7 @@ using Netcd.Server.Apply;
 using Netcd.Server.Changes;
 using Netcd.Server.Compaction;
 using Netcd.Server.Corruption;
+using Netcd.Server.Damage;
 using Netcd.Server.Defragmenting;
 using Netcd.Server.Leasing;
 using Netcd.Server.Loops;
@@ -14,7 +15,6 @@ using Netcd.Server.Requests;
 using Netcd.Server.Shared;
 using Netcd.Server.Versions;
 using Netcd.Server.Waiting;
-using Netcd.Store.Leases;
 
 namespace Netcd.Server.Upkeep;
 
@@ -34,10 +34,16 @@ internal sealed class MemberUpkeep : IDisposable
     private readonly OldestEtcdMonitor _oldestEtcd;
     private readonly CorruptionChecker _corruption;
     private readonly List<RepeatedWork> _repeated = [];
+    private readonly PeerPrograms _programs;
+    private readonly HashComparison _hashes;
     private readonly Completion<bool> _ready = new();
 
+    // The comparison that a start without checksums needs before it serves. Belongs to the loop.
+    private Comparison _comparison;
+
     internal MemberUpkeep(
-        MemberCore core, RequestIntake intake, ClusterHost cluster, Housekeeper housekeeper, Lessor lessor,
+        MemberCore core, RequestIntake intake, ClusterHost cluster, Housekeeper housekeeper,
+        MemberParts parts,
         bool hasLostEntries)
     {
         var options = core.Options;
@@ -47,7 +53,7 @@ internal sealed class MemberUpkeep : IDisposable
         Loop = new ChoreLoop("upkeep", options.Runtime, core.Lifetime.Fail, waitsForDisk: false);
         _publisher = new Publisher(core, intake, Loop, hasLostEntries, SettleVersions);
         _leases = new LeaseExpirer(
-            lessor, core.Status, core.Waiters, options.LeaseCheckpoints, intake.ProposeAsLeader,
+            parts.Lessor, core.Status, core.Waiters, options.LeaseCheckpoints, intake.ProposeAsLeader,
             options.Metrics.LeasesExpired);
         var isKnown = Release.TryParse(options.MaxClusterVersion, out var highest);
         Invariant.Check(isKnown, $"'{options.MaxClusterVersion}' is not a cluster version");
@@ -56,12 +62,27 @@ internal sealed class MemberUpkeep : IDisposable
         _oldestEtcd = new OldestEtcdMonitor(
             cluster, options.PeerClient, core.Releases, AnnounceAsync, options.RequestTimeout, options.Time);
         _corruption = new CorruptionChecker(cluster, options.RequestTimeout, options.Log);
-        var programs = new PeerPrograms(cluster, options.PeerClient, options.ElectionTimeout, options.Time);
-        Learners = new LearnerChanges(core, intake, programs, _versions);
-        Priority = new LeaderPriority(core, intake, programs);
+        _programs = new PeerPrograms(cluster, options.PeerClient, options.ElectionTimeout, options.Time);
+        Learners = new LearnerChanges(core, intake, _programs, _versions);
+        Priority = new LeaderPriority(core, intake, _programs);
+        HandOver = new QuarantineHandOver(core, _programs);
+        LogScrub = new LogScrub(core, housekeeper.Snapshots);
+        _hashes = new HashComparison(core, parts.Store, _programs);
+        _comparison = _hashes.IsNeeded ? Comparison.Due : Comparison.Done;
+    }
+
+    private enum Comparison
+    {
+        Due,
+        Running,
+        Done,
     }
 
     internal ChoreLoop Loop { get; }
+
+    internal QuarantineHandOver HandOver { get; }
+
+    internal LogScrub LogScrub { get; }
 
     internal LearnerChanges Learners { get; }
 
@@ -85,6 +106,20 @@ internal sealed class MemberUpkeep : IDisposable
             expiry.Work();
             return Task.CompletedTask;
         });
+        Repeat(_hashes.Interval, () =>
+        {
+            LogScrub.Look();
+            return Task.CompletedTask;
+        });
+        if (_core.Damage.LacksDatabase)
+        {
+            var repair = new DatabaseRepair(_core, _intake, _programs, _housekeeper.Snapshots);
+            Repeat(options.ElectionTimeout / 2, repair.LookAsync);
+            Repeat(options.ElectionTimeout / 2, HandOver.RunAsync);
+            return;
+        }
+
+        Repeat(_hashes.Interval, () => Ready.IsCompletedSuccessfully ? _hashes.LookAsync() : Task.CompletedTask);
         Repeat(options.DowngradeCheckInterval, _versions.EndDowngradeAsync);
         Repeat(options.Corruption.CheckInterval, () => WhileLeading(_corruption.CheckAsync));
         if (AutoCompactor.Kind(options.AutoCompaction, revision()) is { } kind)
@@ -109,29 +144,29 @@ internal sealed class MemberUpkeep : IDisposable
         // Not the lessor's own answer: its lock may be held for long, and a tick must not wait for it.
         if (_core.Status.Leader == _core.Id)
         {
-            Loop.PostOnce(_leases.Work);
+            Post(_leases.Work);
         }
 
         if (ticks % MemberLimits.VersionRoundTicks == 0)
         {
-            Loop.PostOnce(_publisher.Publish);
-            Loop.PostOnce(SettleVersions);
+            Post(_publisher.Publish);
+            Post(SettleVersions);
         }
     }
 
-    internal void LeaderFound() => Loop.PostOnce(_publisher.Publish);
+    internal void LeaderFound() => Post(_publisher.Publish);
 
     /// <summary>A term has begun, the cluster version has changed, or a forced snapshot is saved.</summary>
-    internal void VersionsMayChange() => Loop.PostOnce(SettleVersions);
+    internal void VersionsMayChange() => Post(SettleVersions);
 
     /// <summary>A member was added, removed or started.</summary>
-    internal void MembersChanged() => Loop.PostOnce(AskOtherMembers);
+    internal void MembersChanged() => Post(AskOtherMembers);
 
     internal void SnapshotInstalled()
     {
-        Loop.PostOnce(AskOtherMembers);
-        Loop.PostOnce(_publisher.SnapshotInstalled);
-        Loop.PostOnce(SettleVersions);
+        Post(AskOtherMembers);
+        Post(_publisher.SnapshotInstalled);
+        Post(SettleVersions);
     }
 
     /// <summary>The member will never be ready.</summary>
@@ -141,6 +176,7 @@ internal sealed class MemberUpkeep : IDisposable
     public void Dispose()
     {
         _repeated.ForEach(static work => work.Dispose());
+        LogScrub.Dispose();
         _ready.TrySetCanceled();
     }
 
@@ -150,8 +186,15 @@ internal sealed class MemberUpkeep : IDisposable
         Loop.CheckOwner();
         _publisher.PublishForEtcd34();
 
+        var isJoined = _publisher.IsPublished && _core.Cluster.Version.Length > 0;
+        if (isJoined && _comparison == Comparison.Due)
+        {
+            _comparison = Comparison.Running;
+            _core.Lifetime.Run(CompareAtStartAsync);
+        }
+
         // The operator may swap the program as soon as the member serves. etcd must find the snapshot that it needs.
-        if (_publisher.IsPublished && _core.Cluster.Version.Length > 0 && !_housekeeper.Snapshots.IsForced)
+        if (isJoined && _comparison == Comparison.Done && !_housekeeper.Snapshots.IsForced)
         {
             _ready.TrySetResult(true);
         }
@@ -160,6 +203,25 @@ internal sealed class MemberUpkeep : IDisposable
         _core.Lifetime.Run(_versions.SettleAsync);
         LookForOldestEtcd();
         _core.Lifetime.Run(Learners.ListAlikeAsync);
+    }
+
+    // A member in quarantine proposes nothing, and never becomes ready.
+    private void Post(Action chore)
+    {
+        if (!_core.Damage.IsQuarantined)
+        {
+            Loop.PostOnce(chore);
+        }
+    }
+
+    private async Task CompareAtStartAsync()
+    {
+        await _hashes.AtStartAsync();
+        Post(() =>
+        {
+            _comparison = Comparison.Done;
+            SettleVersions();
+        });
     }
 
     private void AskOtherMembers()
@@ -195,7 +257,8 @@ internal sealed class MemberUpkeep : IDisposable
         }
     }
 
-    private Task WhileLeading(Func<Task> work) => _core.Status.Leader == _core.Id ? work() : Task.CompletedTask;
+    private Task WhileLeading(Func<Task> work) =>
+        _core.Status.Leader == _core.Id && !_core.Damage.IsQuarantined ? work() : Task.CompletedTask;
 
     // Until a leader is known, nobody else compacts either. Upstream also pauses only once another member leads.
     private bool IsLedByAnother() => _core.Status.Leader is { IsNone: false } leader && leader != _core.Id;

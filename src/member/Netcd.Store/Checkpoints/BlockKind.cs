@@ -7,5 +7,6 @@ internal enum BlockKind
     OldRevisions = 2,
     Tombstones = 3,
     Keys = 4,
-    End = 5,
+    History = 5,
+    End = 6,
 }

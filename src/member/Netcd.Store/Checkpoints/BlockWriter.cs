@@ -23,7 +23,7 @@ internal sealed class BlockWriter(IDiskFile file) : IDisposable
     private int _length = HeaderBytes;
 
     /// <summary>The first bytes of the file. The last one is the format's version.</summary>
-    public static ReadOnlySpan<byte> Signature => "netcd-index\x01"u8;
+    public static ReadOnlySpan<byte> Signature => "netcd-index\x02"u8;
 
     public uint Checksum { get; private set; }
 

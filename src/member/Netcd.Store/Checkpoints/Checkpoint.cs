@@ -1,3 +1,5 @@
+using Netcd.Store.Checksums;
+
 namespace Netcd.Store.Checkpoints;
 
 /// <summary>A checkpoint file that the database names.</summary>
@@ -16,6 +18,9 @@ internal sealed record Checkpoint(ulong Id, long Revision, long CompactRevision)
 
     /// <summary>The backend's <see cref="Storage.Backend.RecordCost"/> at <see cref="Revision"/>, or less.</summary>
     public long RecordCost { get; init; }
+
+    /// <summary><see cref="Seal.Appended"/> as of <see cref="Revision"/>.</summary>
+    public RecordDigest Appended { get; init; }
 
     /// <summary>What the database stores.</summary>
     public UInt128 Tag => new(Checksum, Id);

@@ -1,6 +1,7 @@
 using Netcd.Base;
 using Netcd.Base.Protobuf;
 using Netcd.Disk;
+using Netcd.Store.Checksums;
 using Netcd.Store.Indexing;
 using Netcd.Store.Leases;
 using Netcd.Store.Mvcc;
@@ -64,7 +65,7 @@ internal sealed class CheckpointLoader(Backend backend, Lessor? lessor, Checkpoi
     private StoreState? Load(out string reason)
     {
         var tag = backend.ReadTag();
-        if (tag == 0)
+        if (tag == 0 || backend.ReadSeal() is not { } seal)
         {
             return Refuse("the database names no checkpoint: it is new, or another program wrote it last", out reason);
         }
@@ -85,7 +86,10 @@ internal sealed class CheckpointLoader(Backend backend, Lessor? lessor, Checkpoi
         var blocks = new BlockReader(file);
         var header = new ProtoReader(blocks.Next(out _));
         var (id, cluster, member) = (header.ReadVarint(), header.ReadVarint(), new MemberId(header.ReadVarint()));
-        var checkpoint = new Checkpoint(id, (long)header.ReadVarint(), (long)header.ReadVarint() - 1);
+        var checkpoint = new Checkpoint(id, (long)header.ReadVarint(), (long)header.ReadVarint() - 1)
+        {
+            Appended = new RecordDigest(header.ReadVarint(), header.ReadVarint(), header.ReadVarint()),
+        };
         if ((cluster, member) != (options.ClusterId, options.MemberId))
         {
             return Refuse($"{path} belongs to member {member} of cluster {cluster:x}", out reason);
@@ -105,16 +109,22 @@ internal sealed class CheckpointLoader(Backend backend, Lessor? lessor, Checkpoi
         }
 
         reason = "the database's map of used pages is damaged";
-        return CatchUp(checkpoint, index, path);
+        return CatchUp(checkpoint, index, seal, path);
     }
 
-    private StoreState? CatchUp(Checkpoint checkpoint, KeyIndex index, string path)
+    private StoreState? CatchUp(Checkpoint checkpoint, KeyIndex index, Seal seal, string path)
     {
-        var indexer = new RecordIndexer(index, _leases);
+        StoreRestorer.CheckSmallBuckets(backend, seal);
+        var indexer = new RecordIndexer(index, _leases, historyFrom: 0, backend.Options.Damage?.Known);
         var from = new byte[RevisionKey.LengthBytes];
         RevisionKey.Write(from, new Revision(checkpoint.Revision + 1, 0), tombstone: false);
         var later = indexer.Walk with { From = from, ReadAheadBytes = 4 << 20 };
         var walk = StoreRestorer.Walk(backend, later, progress: null);
+        if (!indexer.Tally.Matches(seal.Appended - checkpoint.Appended))
+        {
+            throw SealCheck.Mismatch();
+        }
+
         var state = StoreRestorer.StateOf(backend, index, _leases, Math.Max(checkpoint.Revision, indexer.LastRevision));
         if (state.CompactRevision > checkpoint.CompactRevision)
         {
@@ -126,6 +136,7 @@ internal sealed class CheckpointLoader(Backend backend, Lessor? lessor, Checkpoi
             return null;
         }
 
+        backend.ContinueSeal(seal);
         var cost = indexer.Records == 0 ? 0 : Backend.CostOf(walk.ReadBytes, indexer.Records);
         (state.Checkpoint, state.IsUnchecked) = (checkpoint with { RecordCost = -cost }, true);
         options.Log?.Loaded(path, checkpoint.Revision, indexer.Records);

@@ -22,6 +22,9 @@ public sealed record CheckpointOptions
     /// <summary>For the names of the files. Copies of a data directory need different ones.</summary>
     public ulong Seed { get; init; }
 
+    /// <summary>The time between two checks of the whole database; zero for none.</summary>
+    public TimeSpan ScrubInterval { get; init; }
+
     public ICheckpointLog? Log { get; init; }
 
     internal bool IsFor(Backend backend) => DatabaseBytesMin >= 0 && backend.SizeBytes >= DatabaseBytesMin;

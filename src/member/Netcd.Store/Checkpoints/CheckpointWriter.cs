@@ -21,7 +21,15 @@ internal sealed class CheckpointWriter : IDisposable
     {
         (_state, _options, _time, Began) = (state, options, time, time.GetTimestamp());
         var cost = state.Backend.RecordCost;
-        _checkpoint = new Checkpoint(id, state.CurrentRevision, state.RemovedRevision) { RecordCost = cost };
+        using (state.Backend.EnterWrite())
+        {
+            _checkpoint = new Checkpoint(id, state.CurrentRevision, state.RemovedRevision)
+            {
+                RecordCost = cost,
+                Appended = state.Backend.Appended,
+            };
+        }
+
         _encoder = new IndexEncoder(state.Index, lessor, state.Orphans, _checkpoint.Revision);
     }
 
@@ -85,12 +93,15 @@ internal sealed class CheckpointWriter : IDisposable
         var file = _options.Disk.Open(Path, DiskOpenMode.Create);
         var blocks = new BlockWriter(file);
         _output = (file, blocks);
-        var header = blocks.Reserve(64);
+        var header = blocks.Reserve(128);
         header.Varint(_checkpoint.Id);
         header.Varint(_options.ClusterId);
         header.Varint(_options.MemberId.Value);
         header.Varint((ulong)_checkpoint.Revision);
         header.Varint((ulong)(_checkpoint.CompactRevision + 1));
+        header.Varint(_checkpoint.Appended.Plain);
+        header.Varint(_checkpoint.Appended.Weighted);
+        header.Varint(_checkpoint.Appended.Heads);
         blocks.Add(header);
         blocks.Flush(BlockKind.Header);
     }

@@ -30,7 +30,7 @@ internal sealed class Checkpointer : ILoop, IDisposable
         _lane = store.Backend.Options.Runtime.NewLane("checkpoint", runningMax: 1, WorkLanes.BoundedByCallers);
         _cleaner = new CheckpointCleaner(options);
         _writing = new CheckpointSchedule(store, options, time, _cleaner.ExpectNewFile);
-        _scanning = new ScanSchedule(store, options.Log, time);
+        _scanning = new ScanSchedule(store, options, time);
     }
 
     // It alternates between idle and running until it is stopped, which is final.
@@ -47,6 +47,9 @@ internal sealed class Checkpointer : ILoop, IDisposable
             Invariant.Check(_lane.TryRun(this), $"a lane without a limit is full");
         }
     }
+
+    /// <inheritdoc cref="ScanSchedule.Request"/>
+    public void RequestScan() => _scanning.Request();
 
     public NextStep Step()
     {
@@ -133,7 +136,6 @@ internal sealed class Checkpointer : ILoop, IDisposable
             _scanning.Dispose();
             if (problem is not (BackendFailedException or ObjectDisposedException))
             {
-                Discard();
                 _onFatal(problem);
             }
 

@@ -1,29 +1,30 @@
 using Netcd.Base;
-using Netcd.Bbolt.Walking;
 using Netcd.Disk.Background;
+using Netcd.Store.Checksums;
 using Netcd.Store.Indexing;
 using Netcd.Store.Leases;
 using Netcd.Store.Mvcc;
-using Netcd.Store.Opening;
 using Netcd.Store.Schema;
 using Netcd.Store.Storage;
 
 namespace Netcd.Store.Checkpoints;
 
 /// <summary>
-/// The scan that a start from a checkpoint has skipped, in steps. It finds the same damage, and compares one state of
-/// the file with the free pages and with the live keys of the index and their leases.
+/// Reads one state of the file in steps, and compares it with its seal and with the free pages. After a start from a
+/// checkpoint, it also compares it with the live keys of the index and their leases.
 /// </summary>
-internal sealed class DeferredScan : IEntryVisitor, IDisposable
+internal sealed class DeferredScan : IDisposable
 {
     private readonly StoreState _state;
     private readonly Lessor? _lessor;
     private readonly BackendView _view;
-    private readonly PageWalk _walk;
+    private readonly SealCheck _check;
+    private readonly bool _hasCheckpoint;
 
     // Checksums of the keys that have a put, but are not live in the index. Each needs a later tombstone.
     private readonly HashSet<uint> _awaitTombstone = [];
-    private Revision _previous = new(1, -1);
+    // Reported last, because damage to the file would explain it.
+    private string? _difference;
 
     // That of the file's state; 0 before the first step.
     private long _revision;
@@ -32,23 +33,30 @@ internal sealed class DeferredScan : IEntryVisitor, IDisposable
     /// <exception cref="ObjectDisposedException">The backend is retired.</exception>
     public DeferredScan(StoreState state, Lessor? lessor)
     {
-        (_state, _lessor) = (state, lessor);
-        (_view, _walk) = state.Backend.BeginAudit(new WalkOptions
+        (_state, _lessor, _hasCheckpoint) = (state, lessor, state.IsUnchecked);
+        var sink = state.Backend.Options.Damage;
+        _check = new SealCheck(sink?.Known, sink?.GoesOn == true) { Visitor = _hasCheckpoint ? Visit : null };
+        (_view, var walk) = state.Backend.BeginAudit(_check.Walk with
         {
-            Bucket = Buckets.NameOf(BucketId.Key).ToArray(),
-            Visitor = this,
             ReadAheadBytes = DiskPolicy.DeferredScanStepBytes,
             ExtraBytesMax = 4L * DiskPolicy.DeferredScanStepBytes,
         });
+        _check.Begin(_view.Pages.Transaction, _view.Pages.Seal, walk);
     }
 
-    public long ReadBytes => _walk.ReadBytes;
+    public long ReadBytes => _check.ReadBytes;
+
+    /// <inheritdoc cref="SealCheck.HasKnownDamage"/>
+    public bool HasKnownDamage => _check.HasKnownDamage;
+
+    /// <summary>After the end: how the index differs from the file, which is sound; null if it does not.</summary>
+    public string? Difference => _difference;
 
     /// <summary>Whether a defragmentation or a snapshot has replaced the file that it reads.</summary>
     public bool IsOutdated => _view.IsOfReplacedFile || _state.Backend.IsRetired;
 
     /// <summary>False after a later compaction, because the index no longer knows the keys of this state.</summary>
-    public bool ComparesKeys => _state.CompactRevision <= _revision;
+    public bool ComparesKeys => _hasCheckpoint && _state.CompactRevision <= _revision;
 
     /// <summary>Whether the pages that it keeps stop a compaction, or make the file grow to a near quota.</summary>
     public bool IsInTheWay(bool isDeleting) =>
@@ -57,10 +65,10 @@ internal sealed class DeferredScan : IEntryVisitor, IDisposable
             || backend.SizeBytes - backend.SizeInUseBytes < backend.Options.DirtyBytesLimit);
 
     /// <summary>Returns false when it has read everything.</summary>
-    /// <exception cref="CorruptionException">The file is damaged, or differs from the index.</exception>
+    /// <exception cref="CorruptionException">The file is damaged.</exception>
     public bool Continue()
     {
-        if (_revision == 0)
+        if (_revision == 0 && _hasCheckpoint)
         {
             var cursor = _view.Pages.KeyCursor();
             var last = cursor.Last() ? RevisionKey.Read(cursor.Key, out _).Main : 1;
@@ -68,7 +76,7 @@ internal sealed class DeferredScan : IEntryVisitor, IDisposable
             _liveKeys = _state.Index.Count([], [0], _revision);
         }
 
-        if (_walk.Continue(DiskPolicy.DeferredScanStepBytes))
+        if (_check.Continue(DiskPolicy.DeferredScanStepBytes))
         {
             return true;
         }
@@ -77,30 +85,28 @@ internal sealed class DeferredScan : IEntryVisitor, IDisposable
         return false;
     }
 
-    public void Visit(ReadOnlySpan<byte> key, ReadOnlySpan<byte> value)
+    public void Dispose() => _view.Release();
+
+    private void Visit(Revision revision, bool tombstone, uint checksum, in StoredKeyValue record)
     {
-        _previous = RecordIndexer.ReadNext(key, _previous, out var tombstone);
-        var record = StoredKeyValue.Parse(value);
         if (!_state.Index.TryGet(record.Key, _revision, out var entry))
         {
             var name = Crc32C.Update(0, record.Key);
             _ = tombstone || !ComparesKeys ? _awaitTombstone.Remove(name) : _awaitTombstone.Add(name);
         }
-        else if (entry.Modified <= _previous)
+        else if (entry.Modified <= revision)
         {
             _liveKeys--;
-            if (tombstone || entry != new IndexEntry(_previous, record.CreateRevision, record.Version))
+            if (tombstone || entry != new IndexEntry(revision, record.CreateRevision, record.Version, checksum))
             {
-                Expect(isTrue: false, $"the index lacks revision {_previous}");
+                Expect(isTrue: false, $"the index lacks revision {revision}");
             }
             else if (HasOtherLease(record, entry))
             {
-                Expect(isTrue: false, $"the key of revision {_previous} has another lease");
+                Expect(isTrue: false, $"the key of revision {revision} has another lease");
             }
         }
     }
-
-    public void Dispose() => _view.Release();
 
     // The applier changes the index before the lessor, and retires the backend before it replaces the leases.
     private bool HasOtherLease(in StoredKeyValue record, IndexEntry entry) =>
@@ -114,7 +120,7 @@ internal sealed class DeferredScan : IEntryVisitor, IDisposable
     {
         if (!isTrue && ComparesKeys)
         {
-            throw new CorruptionException("bucket key", $"differs from the checkpoint: {problem}");
+            _difference ??= problem;
         }
     }
 }

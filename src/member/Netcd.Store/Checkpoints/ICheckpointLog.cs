@@ -16,9 +16,9 @@ public interface ICheckpointLog
     /// <summary>The check has given up, because writes need the pages that it kept.</summary>
     void CheckPostponed(TimeSpan wait);
 
-    /// <summary>The check that follows <see cref="Loaded"/> has found no damage.</summary>
+    /// <summary>A check of the whole database has found no new damage.</summary>
     /// <param name="bytes">What it has read.</param>
-    /// <param name="hasComparedKeys">False if a compaction has overtaken it, so that it checked only the pages.</param>
+    /// <param name="hasComparedKeys">Whether it has also compared the keys with those of a checkpoint.</param>
     /// <param name="took">Its duration.</param>
     void Checked(long bytes, bool hasComparedKeys, TimeSpan took);
 }

@@ -1,3 +1,4 @@
+using System.Buffers.Binary;
 using Netcd.Base;
 using Netcd.Base.Protobuf;
 using Netcd.Store.Indexing;
@@ -42,7 +43,12 @@ internal sealed class IndexDecoder(BlockReader blocks, ILeaseKeys leases, long r
                 break;
             case BlockKind.Tombstones:
                 var deleted = new Revision(revision - (long)reader.ReadVarint(), (long)reader.ReadVarint());
-                history.Tombstones.Enqueue(deleted, ReadKey(ref reader));
+                var checksum = reader.ReadFixed32();
+                history.Tombstones.Enqueue(deleted, ReadKey(ref reader), checksum);
+                break;
+            case BlockKind.History:
+                var first = new Revision(revision - (long)reader.ReadVarint(), (long)reader.ReadVarint());
+                history.Checksums.AddRun(first, WordsOf(reader.ReadBytes(WireType.Bytes)));
                 break;
             case BlockKind.Keys:
                 var state = ReadState(ref reader);
@@ -51,6 +57,18 @@ internal sealed class IndexDecoder(BlockReader blocks, ILeaseKeys leases, long r
             default:
                 throw blocks.Damage($"unexpected block type {(int)kind}");
         }
+    }
+
+    private uint[] WordsOf(ReadOnlySpan<byte> bytes)
+    {
+        var count = bytes.Length / sizeof(uint);
+        var words = count > 0 ? new uint[count] : throw blocks.Damage("a run of checksums is empty");
+        for (var i = 0; i < words.Length; i++)
+        {
+            words[i] = BinaryPrimitives.ReadUInt32LittleEndian(bytes[(i * sizeof(uint))..]);
+        }
+
+        return words;
     }
 
     private void AddKey(ReadOnlySpan<byte> key, in KeyState state, LeaseId lease)
@@ -82,7 +100,8 @@ internal sealed class IndexDecoder(BlockReader blocks, ILeaseKeys leases, long r
         }
 
         var main = revision - (long)age;
-        return new KeyState(main, main - (long)lifetime, (long)version, (long)older, (int)(sub >> 1), (sub & 1) != 0);
+        var (created, checksum) = (main - (long)lifetime, reader.ReadFixed32());
+        return new KeyState(main, created, (long)version, (long)older, (int)(sub >> 1), (sub & 1) != 0, checksum);
     }
 
     private ReadOnlySpan<byte> ReadKey(ref ProtoReader reader)

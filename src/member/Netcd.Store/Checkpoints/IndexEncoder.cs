@@ -1,6 +1,8 @@
 using System.Buffers;
+using System.Buffers.Binary;
 using Netcd.Base;
 using Netcd.Base.Protobuf;
+using Netcd.Store.Checksums;
 using Netcd.Store.Indexing;
 using Netcd.Store.Leases;
 using Netcd.Store.Opening;
@@ -30,6 +32,7 @@ internal sealed class IndexEncoder : IDisposable
     private readonly long _head;
     private readonly long _tail;
     private long _position;
+    private HistoryChecksums.Cursor _history;
     private BlockKind _kind = BlockKind.OldRevisions;
 
     public IndexEncoder(KeyIndex index, Lessor? lessor, OrphanedKeys orphans, long revision)
@@ -44,6 +47,7 @@ internal sealed class IndexEncoder : IDisposable
         // If there is no lease now, every key that had one has changed since the revision.
         _lessor = lessor is { Count: > 0 } ? lessor : null;
         _keys = index.OpenCursor([], [0], revision);
+        _history = index.History.Checksums.Seek(default);
     }
 
     /// <summary>Fills the next block, and returns its kind.</summary>
@@ -56,7 +60,8 @@ internal sealed class IndexEncoder : IDisposable
             {
                 BlockKind.OldRevisions => AddOldRevision(block),
                 BlockKind.Tombstones => AddTombstone(block),
-                _ => AddKey(block),
+                BlockKind.Keys => AddKey(block),
+                _ => AddHistory(block),
             };
             if (!hasMore)
             {
@@ -69,6 +74,13 @@ internal sealed class IndexEncoder : IDisposable
     }
 
     public void Dispose() => _keys.Dispose();
+
+    private static void WriteChecksum(ref ProtoWriter writer, uint checksum)
+    {
+        Span<byte> bytes = stackalloc byte[sizeof(uint)];
+        BinaryPrimitives.WriteUInt32LittleEndian(bytes, checksum);
+        writer.Raw(bytes);
+    }
 
     private bool AddOldRevision(BlockWriter block)
     {
@@ -94,6 +106,7 @@ internal sealed class IndexEncoder : IDisposable
         var writer = block.Reserve(NumbersBytesMax + key.Length);
         writer.Varint((ulong)(_revision - revision.Main));
         writer.Varint((ulong)revision.Sub);
+        WriteChecksum(ref writer, _tombstones.FirstChecksum);
         WriteKey(ref writer, key);
         block.Add(writer);
         _tombstones.Dequeue();
@@ -117,6 +130,33 @@ internal sealed class IndexEncoder : IDisposable
         return true;
     }
 
+    // Adds one run.
+    private bool AddHistory(BlockWriter block)
+    {
+        var (end, count) = (_history, 0);
+        for (; end.IsOnRecord && end.Revision.Main <= _revision && (count == 0 || !end.BeginsRun); end.MoveNext())
+        {
+            count++;
+        }
+
+        if (count == 0)
+        {
+            return false;
+        }
+
+        var writer = block.Reserve(NumbersBytesMax + (count * sizeof(uint)));
+        writer.Varint((ulong)(_revision - _history.Revision.Main));
+        writer.Varint((ulong)_history.Revision.Sub);
+        writer.Varint((ulong)(count * sizeof(uint)));
+        for (; count > 0; count--, _history.MoveNext())
+        {
+            WriteChecksum(ref writer, _history.Word);
+        }
+
+        block.Add(writer);
+        return true;
+    }
+
     private void WriteState(ref ProtoWriter writer, in KeyState state)
     {
         writer.Varint((ulong)(_revision - state.Main));
@@ -124,6 +164,7 @@ internal sealed class IndexEncoder : IDisposable
         writer.Varint(unchecked((ulong)(state.Main - state.CreateRevision)));
         writer.Varint(unchecked((ulong)state.Version));
         writer.Varint((ulong)Math.Max(0, state.Older - _head + 1));
+        WriteChecksum(ref writer, state.Checksum);
     }
 
     private void WriteKey(ref ProtoWriter writer, ReadOnlySpan<byte> key)

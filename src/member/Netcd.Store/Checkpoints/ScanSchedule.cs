@@ -1,3 +1,4 @@
+using Netcd.Base;
 using Netcd.Disk.Background;
 using Netcd.Scheduling;
 using Netcd.Store.Mvcc;
@@ -5,11 +6,11 @@ using Netcd.Store.Mvcc;
 namespace Netcd.Store.Checkpoints;
 
 /// <summary>
-/// A start from a checkpoint has not read the database, so it has found no damage either. This runs the
-/// <see cref="DeferredScan"/> afterwards. If the scan is in the way of a compaction or of the quota, it is abandoned,
-/// and begins again after a <see cref="Rest"/> that doubles each time.
+/// Runs the <see cref="DeferredScan"/>: after a start from a checkpoint, which has not read the database, then at every
+/// <see cref="CheckpointOptions.ScrubInterval"/>, and on request. If the scan is in the way of a compaction or of the
+/// quota, it is abandoned, and begins again after a <see cref="Rest"/> that doubles each time.
 /// </summary>
-internal sealed class ScanSchedule(MvccStore store, ICheckpointLog? log, TimeProvider time) : IDisposable
+internal sealed class ScanSchedule(MvccStore store, CheckpointOptions options, TimeProvider time) : IDisposable
 {
     // A scan that a compaction has overtaken cannot compare the keys. It is repeated, but not for ever.
     private const int ScansMax = 3;
@@ -17,14 +18,26 @@ internal sealed class ScanSchedule(MvccStore store, ICheckpointLog? log, TimePro
     private (DeferredScan Scan, long Began)? _running;
     private Rest _postponement;
     private int _finishedScans;
+    private long _endedAt = time.GetTimestamp();
+    private volatile bool _isRequested;
 
-    public bool IsDue(StoreState state) => state.IsUnchecked && _postponement.IsOver(time);
+    // The compaction that the last scan came after, if that has found damage. A later one may have removed it.
+    private long? _damagedAfter;
+
+    /// <summary>Asks for a scan soon. Thread safe.</summary>
+    public void Request() => _isRequested = true;
+
+    public bool IsDue(StoreState state) => _postponement.IsOver(time)
+        && (state.IsUnchecked || _isRequested || _running is not null
+            || (_damagedAfter < state.CompactRevision && !store.IsCompacting)
+            || (options.ScrubInterval > TimeSpan.Zero && time.GetElapsedTime(_endedAt) >= options.ScrubInterval));
 
     public NextStep Continue(StoreState state)
     {
         if (_running?.Scan.IsOutdated == true)
         {
             Dispose();
+            Request();
         }
 
         if (!IsDue(state))
@@ -38,20 +51,50 @@ internal sealed class ScanSchedule(MvccStore store, ICheckpointLog? log, TimePro
             Dispose();
             var last = _postponement.Length;
             _postponement = new Rest(now, last == TimeSpan.Zero ? 10 * Rest.Shortest : 2 * last);
-            log?.CheckPostponed(_postponement.Length);
+            Request();
+            options.Log?.CheckPostponed(_postponement.Length);
             return NextStep.Ended;
         }
 
-        var (scan, began) = _running ??= (new DeferredScan(state, store.Lessor), now);
-        if (scan.Continue())
+        if (_running is null)
         {
-            return NextStep.Pause(DiskPolicy.ScanPause(time.GetElapsedTime(now)));
+            (_isRequested, _damagedAfter) = (false, store.IsCompacting ? -1 : state.CompactRevision);
+            _running = (new DeferredScan(state, store.Lessor), now);
         }
 
-        state.IsUnchecked = !scan.ComparesKeys && ++_finishedScans < ScansMax;
-        log?.Checked(scan.ReadBytes, scan.ComparesKeys, time.GetElapsedTime(began));
-        Dispose();
-        return NextStep.Ended;
+        var (scan, began) = _running.Value;
+        try
+        {
+            if (scan.Continue())
+            {
+                return NextStep.Pause(DiskPolicy.ScanPause(time.GetElapsedTime(now)));
+            }
+        }
+        catch (CorruptionException damage)
+        {
+            if (!store.Survives(damage))
+            {
+                throw;
+            }
+
+            state.IsUnchecked = false;
+            return End();
+        }
+
+        if (scan.Difference is { } difference)
+        {
+            throw new CorruptionException("bucket key", $"differs from the checkpoint: {difference}");
+        }
+
+        state.IsUnchecked &= !scan.ComparesKeys && ++_finishedScans < ScansMax;
+        options.Log?.Checked(scan.ReadBytes, scan.ComparesKeys, time.GetElapsedTime(began));
+        if (!scan.HasKnownDamage)
+        {
+            _damagedAfter = null;
+            state.Backend.Options.Damage?.FoundSound();
+        }
+
+        return End();
     }
 
     /// <summary>Ends the running scan, if there is one. Another may begin later.</summary>
@@ -59,5 +102,14 @@ internal sealed class ScanSchedule(MvccStore store, ICheckpointLog? log, TimePro
     {
         _running?.Scan.Dispose();
         _running = null;
+    }
+
+    private NextStep End()
+    {
+        Dispose();
+        var now = time.GetTimestamp();
+        store.Metrics.LastScrubUnixSeconds = time.GetUtcNow().ToUnixTimeSeconds();
+        (_endedAt, _postponement) = (now, default);
+        return NextStep.Ended;
     }
 }

@@ -7,5 +7,6 @@ namespace Netcd.Store.Indexing;
 /// <param name="Modified">Revision of the newest put at or below the requested revision, which has the record.</param>
 /// <param name="CreateRevision">Main revision of the put that began the key's generation.</param>
 /// <param name="Version">Number of puts since creation, from 1.</param>
+/// <param name="Checksum">CRC-32C of the record.</param>
 [StructLayout(LayoutKind.Auto)]
-public readonly record struct IndexEntry(Revision Modified, long CreateRevision, long Version);
+public readonly record struct IndexEntry(Revision Modified, long CreateRevision, long Version, uint Checksum = 0);

@@ -1,3 +1,5 @@
+using Netcd.Store.Checksums;
+
 namespace Netcd.Store.Indexing;
 
 /// <summary>The parts of a <see cref="KeyIndex"/> that are replaced together when it is cleared.</summary>
@@ -8,6 +10,8 @@ internal sealed class KeyHistory
     public OldRevisions Old { get; } = new();
 
     public TombstoneQueue Tombstones { get; } = new();
+
+    public HistoryChecksums Checksums { get; } = new();
 
     /// <summary>
     /// From a key's newest state, finds its entry at a main revision; false if the key was not live then.
@@ -22,7 +26,7 @@ internal sealed class KeyHistory
 
         if (Old.TryFind(newest.Older, atRevision, out var older) && !older.IsTombstone)
         {
-            entry = new IndexEntry(new Base.Revision(older.Main, older.Sub), older.CreateRevision, older.Version);
+            entry = older.State.Entry;
             return true;
         }
 

@@ -53,24 +53,56 @@ public sealed class KeyIndex
     internal Func<bool>? BetweenLeaves { get; set; }
 
     /// <summary>Records a put. Writer only; the revision must be above all earlier ones.</summary>
-    public PutOutcome Put(ReadOnlySpan<byte> key, Revision revision)
+    public PutOutcome Put<TRecord>(ReadOnlySpan<byte> key, Revision revision, scoped ref TRecord record)
+        where TRecord : IRecordWriter, allows ref struct
     {
         var history = _history;
         lock (history.Tree.Gate)
         {
             history.Tree.IsRestoring = false;
-            return Put(history, key, revision);
+            var exists = history.Tree.Seek(key, out var before);
+            Invariant.Check(!exists || before.Entry.Modified < revision);
+            var isLive = exists && !before.IsTombstone;
+            var (created, version) = isLive ? (before.CreateRevision, before.Version + 1) : (revision.Main, 1);
+            var checksum = record.Write(created, version);
+            var older = exists ? history.Old.Append(before, revision.Main) : 0;
+            var after = new KeyState(
+                revision.Main, created, version, older, CheckedSub(revision), IsTombstone: false, checksum);
+            if (exists)
+            {
+                history.Tree.Update(key, before, after);
+            }
+            else
+            {
+                history.Tree.Insert(key, after);
+            }
+
+            history.Checksums.Add(revision, checksum);
+            return new PutOutcome(after.Entry, isLive ? before.Entry : default, isLive);
         }
     }
 
     /// <summary>Records a deletion. If the key is not live, returns false and changes nothing. Writer only.</summary>
-    public bool TryTombstone(ReadOnlySpan<byte> key, Revision revision, out IndexEntry previous)
+    public bool TryTombstone<TRecord>(
+        ReadOnlySpan<byte> key, Revision revision, scoped ref TRecord record, out IndexEntry previous)
+        where TRecord : IRecordWriter, allows ref struct
     {
         var history = _history;
         lock (history.Tree.Gate)
         {
             history.Tree.IsRestoring = false;
-            return TryTombstone(history, key, revision, out previous);
+            if (!history.Tree.Seek(key, out var before) || before.IsTombstone)
+            {
+                previous = default;
+                return false;
+            }
+
+            Invariant.Check(before.Entry.Modified < revision);
+            var checksum = record.Write(createRevision: 0, version: 0);
+            Bury(history, key, revision, before, checksum);
+            history.Checksums.Add(revision, checksum);
+            previous = before.Entry;
+            return true;
         }
     }
 
@@ -85,18 +117,21 @@ public sealed class KeyIndex
     /// <param name="isTombstone">Whether the record's key marks it as a tombstone.</param>
     /// <param name="createRevision">From the KeyValue of a put.</param>
     /// <param name="version">From the KeyValue of a put.</param>
-    public void Restore(ReadOnlySpan<byte> key, Revision revision, bool isTombstone, long createRevision, long version)
+    /// <param name="checksum">Of the record.</param>
+    public void Restore(
+        ReadOnlySpan<byte> key, Revision revision, bool isTombstone, long createRevision, long version, uint checksum)
     {
         var history = _history;
         var tree = history.Tree;
         tree.IsRestoring = true;
-        var first = new KeyState(revision.Main, createRevision, version, 0, CheckedSub(revision), isTombstone);
+        var first = new KeyState(
+            revision.Main, createRevision, version, 0, CheckedSub(revision), isTombstone, isTombstone ? 0 : checksum);
         if (!tree.TryAppend(key, first))
         {
             if (tree.Seek(key, out var before))
             {
                 HasGap |= before.IsTombstone && !isTombstone && version > 1;
-                RestoreLater(history, key, first, before);
+                RestoreLater(history, key, first, before, checksum);
                 return;
             }
 
@@ -105,7 +140,7 @@ public sealed class KeyIndex
 
         if (isTombstone)
         {
-            history.Tombstones.Enqueue(revision, key);
+            history.Tombstones.Enqueue(revision, key, checksum);
         }
     }
 
@@ -209,6 +244,7 @@ public sealed class KeyIndex
             }
         }
 
+        history.Checksums.DropBelow(compactRevision);
         removed[..count].Sort();
         return count;
     }
@@ -294,40 +330,9 @@ public sealed class KeyIndex
         }
     }
 
-    private static PutOutcome Put(KeyHistory history, ReadOnlySpan<byte> key, Revision revision)
-    {
-        if (history.Tree.Seek(key, out var before))
-        {
-            Invariant.Check(before.Entry.Modified < revision);
-            var after = Supersede(history, key, revision, before);
-            return new PutOutcome(after.Entry, before.IsTombstone ? default : before.Entry, !before.IsTombstone);
-        }
-
-        var created = new KeyState(revision.Main, revision.Main, 1, 0, CheckedSub(revision), IsTombstone: false);
-        history.Tree.Insert(key, created);
-        return new PutOutcome(created.Entry, default, Existed: false);
-    }
-
-    private static bool TryTombstone(
-        KeyHistory history,
-        ReadOnlySpan<byte> key,
-        Revision revision,
-        out IndexEntry previous)
-    {
-        if (!history.Tree.Seek(key, out var before) || before.IsTombstone)
-        {
-            previous = default;
-            return false;
-        }
-
-        Invariant.Check(before.Entry.Modified < revision);
-        Bury(history, key, revision, before);
-        previous = before.Entry;
-        return true;
-    }
-
     /// <summary>Restores a further record of the key that the tree has just found.</summary>
-    private static void RestoreLater(KeyHistory history, ReadOnlySpan<byte> key, in KeyState record, in KeyState before)
+    private static void RestoreLater(
+        KeyHistory history, ReadOnlySpan<byte> key, in KeyState record, in KeyState before, uint checksum)
     {
         var revision = record.Entry.Modified;
         Invariant.Check(before.Entry.Modified < revision);
@@ -337,36 +342,22 @@ public sealed class KeyIndex
         }
         else if (before.IsTombstone)
         {
-            history.Tombstones.Enqueue(revision, key);
+            history.Tombstones.Enqueue(revision, key, checksum);
         }
         else
         {
-            Bury(history, key, revision, before);
+            Bury(history, key, revision, before, checksum);
         }
     }
 
-    /// <summary>Replaces the state of the key that the tree has just found with a new version.</summary>
-    private static KeyState Supersede(KeyHistory history, ReadOnlySpan<byte> key, Revision revision, in KeyState before)
-    {
-        var older = history.Old.Append(before, revision.Main);
-        var after = new KeyState(
-            revision.Main,
-            before.IsTombstone ? revision.Main : before.CreateRevision,
-            before.IsTombstone ? 1 : before.Version + 1,
-            older,
-            CheckedSub(revision),
-            IsTombstone: false);
-        history.Tree.Update(key, before, after);
-        return after;
-    }
-
     /// <summary>Replaces the state of the live key that the tree has just found with a tombstone.</summary>
-    private static void Bury(KeyHistory history, ReadOnlySpan<byte> key, Revision revision, in KeyState before)
+    private static void Bury(
+        KeyHistory history, ReadOnlySpan<byte> key, Revision revision, in KeyState before, uint checksum)
     {
         var older = history.Old.Append(before, revision.Main);
-        var after = new KeyState(revision.Main, 0, 0, older, CheckedSub(revision), IsTombstone: true);
+        var after = new KeyState(revision.Main, 0, 0, older, CheckedSub(revision), IsTombstone: true, Checksum: 0);
         history.Tree.Update(key, before, after);
-        history.Tombstones.Enqueue(revision, key);
+        history.Tombstones.Enqueue(revision, key, checksum);
     }
 
     /// <summary>
@@ -394,7 +385,7 @@ public sealed class KeyIndex
 
             if (!entry.IsTombstone)
             {
-                removed[dropped++] = new RemovedRevision(revision, IsTombstone: false);
+                removed[dropped++] = new RemovedRevision(revision, IsTombstone: false, entry.Checksum);
             }
 
             history.Old.Drop();
@@ -420,7 +411,7 @@ public sealed class KeyIndex
                 return false;
             }
 
-            removed[dropped++] = new RemovedRevision(revision, IsTombstone: true);
+            removed[dropped++] = new RemovedRevision(revision, IsTombstone: true, history.Tombstones.FirstChecksum);
             if (history.Tree.Seek(key, out var state) && state.IsTombstone && state.Entry.Modified == revision)
             {
                 history.Tree.Remove();

@@ -19,8 +19,8 @@ namespace Netcd.Store.Indexing;
 ///           slots, leaf:   entry offset u16 (bit 15: tombstone) | suffix length u16 (bit 15: long key)
 ///           slots, inner:  the same | child page i32 | live keys below u32
 ///           ... free ...
-///  heap start  entries:    [leaf: main i64 | create i64 | version i64 | older i64 | sub i32] suffix or long key's
-/// handle
+///  heap start  entries:    [leaf: main i64 | create i64 | version i64 | older u48 | sub i32 | checksum u32]
+///                          suffix or long key's handle
 ///  size - prefix length    prefix
 /// </code>
 /// The head is the suffix's first four bytes as a big-endian number. A search counts the smaller heads with vector
@@ -34,7 +34,7 @@ internal readonly ref partial struct KeyPage(Span<byte> bytes)
 {
     public const int SizeBytes = 4096;
     public const int HeaderBytes = 16;
-    public const int StateBytes = 36;
+    public const int StateBytes = 38;
 
     /// <summary>Multiples of eight, for the vectors. Only the shortest suffixes could fill more slots.</summary>
     public const int LeafSlotsMax = 88;
@@ -58,6 +58,9 @@ internal readonly ref partial struct KeyPage(Span<byte> bytes)
     private const int Flag = 0x8000;
     private const int OffsetMask = SizeBytes - 1;
     private const int HandleBytes = 4;
+
+    // Positions begin anew with each start. A million writes a second would reach this after eight years.
+    private const long OlderMask = (1L << 48) - 1;
 
     public Span<byte> Bytes { get; } = bytes;
 
@@ -247,9 +250,10 @@ internal readonly ref partial struct KeyPage(Span<byte> bytes)
             BinaryPrimitives.ReadInt64LittleEndian(state),
             BinaryPrimitives.ReadInt64LittleEndian(state[8..]),
             BinaryPrimitives.ReadInt64LittleEndian(state[16..]),
-            BinaryPrimitives.ReadInt64LittleEndian(state[24..]),
-            BinaryPrimitives.ReadInt32LittleEndian(state[32..]),
-            (field & Flag) != 0);
+            BinaryPrimitives.ReadInt64LittleEndian(state[24..]) & OlderMask,
+            BinaryPrimitives.ReadInt32LittleEndian(state[30..]),
+            (field & Flag) != 0,
+            BinaryPrimitives.ReadUInt32LittleEndian(state[34..]));
     }
 
     public void WriteState(int index, in KeyState value)
@@ -303,8 +307,10 @@ internal readonly ref partial struct KeyPage(Span<byte> bytes)
         BinaryPrimitives.WriteInt64LittleEndian(state, value.Main);
         BinaryPrimitives.WriteInt64LittleEndian(state[8..], value.CreateRevision);
         BinaryPrimitives.WriteInt64LittleEndian(state[16..], value.Version);
+        Invariant.Check(value.Older <= OlderMask);
         BinaryPrimitives.WriteInt64LittleEndian(state[24..], value.Older);
-        BinaryPrimitives.WriteInt32LittleEndian(state[32..], value.Sub);
+        BinaryPrimitives.WriteInt32LittleEndian(state[30..], value.Sub);
+        BinaryPrimitives.WriteUInt32LittleEndian(state[34..], value.Checksum);
     }
 
     [MethodImpl(MethodImplOptions.AggressiveInlining)]

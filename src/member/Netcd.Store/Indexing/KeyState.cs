@@ -9,6 +9,7 @@ namespace Netcd.Store.Indexing;
 /// <param name="Older">Position of the previous revision in the <see cref="OldRevisions"/>; 0 if there is none.</param>
 /// <param name="Sub">Sub revision of the last change.</param>
 /// <param name="IsTombstone">Whether the last change was a deletion.</param>
+/// <param name="Checksum">CRC-32C of the record of a put; 0 for a tombstone.</param>
 [StructLayout(LayoutKind.Auto)]
 internal readonly record struct KeyState(
     long Main,
@@ -16,7 +17,7 @@ internal readonly record struct KeyState(
     long Version,
     long Older,
     int Sub,
-    bool IsTombstone)
+    bool IsTombstone, uint Checksum)
 {
-    public IndexEntry Entry => new(new Base.Revision(Main, Sub), CreateRevision, Version);
+    public IndexEntry Entry => new(new Base.Revision(Main, Sub), CreateRevision, Version, Checksum);
 }

@@ -24,9 +24,12 @@ internal struct OldRevision
     public long Older;
 
     /// <summary>
-    /// Position of an earlier revision of the same key, chosen so that a search takes O(log n) steps.
+    /// How many positions back an earlier revision of the same key is, chosen so that a search takes O(log n) steps; 0
+    /// if there is none, or it is too far.
     /// </summary>
-    public long Jump;
+    public uint JumpBack;
+
+    public uint Checksum;
 
     public int Sub;
 
@@ -36,5 +39,9 @@ internal struct OldRevision
     public readonly bool IsTombstone => Version == Tombstone;
 
     /// <summary>The state that the key had until this was superseded.</summary>
-    public readonly KeyState State => new(Main, CreateRevision, IsTombstone ? 0 : Version, Older, Sub, IsTombstone);
+    public readonly KeyState State =>
+        new(Main, CreateRevision, IsTombstone ? 0 : Version, Older, Sub, IsTombstone, Checksum);
+
+    /// <summary>Returns the position that this entry jumps to, given its own; 0 for none.</summary>
+    public readonly long JumpFrom(long position) => JumpBack == 0 ? 0 : position - JumpBack;
 }

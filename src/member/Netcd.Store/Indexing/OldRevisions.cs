@@ -55,12 +55,13 @@ internal sealed class OldRevisions
             CreateRevision = state.CreateRevision,
             Version = state.IsTombstone ? OldRevision.Tombstone : state.Version,
             SupersededBy = supersededBy,
+            Checksum = state.Checksum,
         };
         if (TryRead(state.Older, out var older))
         {
             entry.Older = state.Older;
             entry.Depth = older.Depth + 1;
-            entry.Jump = JumpFrom(state.Older, older);
+            entry.JumpBack = _tail - JumpFrom(state.Older, older) is <= uint.MaxValue and var back ? (uint)back : 0;
         }
 
         var position = _tail;
@@ -116,7 +117,8 @@ internal sealed class OldRevisions
                 return true;
             }
 
-            position = TryRead(entry.Jump, out var jumped) && jumped.Main > atRevision ? entry.Jump : entry.Older;
+            var jump = entry.JumpFrom(position);
+            position = TryRead(jump, out var jumped) && jumped.Main > atRevision ? jump : entry.Older;
         }
 
         return false;
@@ -142,11 +144,11 @@ internal sealed class OldRevisions
 
     private long JumpFrom(long position, OldRevision entry)
     {
-        if (TryRead(entry.Jump, out var jump)
-            && TryRead(jump.Jump, out var next)
+        var first = entry.JumpFrom(position);
+        if (TryRead(first, out var jump) && TryRead(jump.JumpFrom(first), out var next)
             && entry.Depth - jump.Depth == jump.Depth - next.Depth)
         {
-            return jump.Jump;
+            return jump.JumpFrom(first);
         }
 
         return position;

@@ -5,10 +5,10 @@ using Netcd.Base.TestBuilds;
 namespace Netcd.Store.Indexing;
 
 /// <summary>Tombstones that no compaction has dropped yet, in revision order, with their keys. Writer only.</summary>
-/// <remarks>Records follow each other in segments: main i64 | sub i32 | key length i32 | key.</remarks>
+/// <remarks>Records follow each other in segments: main i64 | sub i32 | key length i32 | CRC u32 | key.</remarks>
 internal sealed class TombstoneQueue
 {
-    private const int HeaderBytes = 16;
+    private const int HeaderBytes = 20;
     private static int TombstoneSegmentBytes => Knob.Of(64 * 1024, least: 32);
 
     private readonly Queue<Segment> _segments = new();
@@ -16,7 +16,12 @@ internal sealed class TombstoneQueue
 
     public long Bytes { get; private set; }
 
-    public void Enqueue(Revision revision, ReadOnlySpan<byte> key)
+    /// <summary>The checksum of the oldest tombstone's record. There must be one.</summary>
+    public uint FirstChecksum => _segments.Peek() is var first
+        ? BinaryPrimitives.ReadUInt32LittleEndian(first.Bytes.AsSpan(first.Start + 16))
+        : 0;
+
+    public void Enqueue(Revision revision, ReadOnlySpan<byte> key, uint checksum)
     {
         var needed = HeaderBytes + key.Length;
         if (_last is null || _last.Bytes.Length - _last.End < needed)
@@ -30,6 +35,7 @@ internal sealed class TombstoneQueue
         BinaryPrimitives.WriteInt64LittleEndian(record, revision.Main);
         BinaryPrimitives.WriteInt32LittleEndian(record[8..], (int)revision.Sub);
         BinaryPrimitives.WriteInt32LittleEndian(record[12..], key.Length);
+        BinaryPrimitives.WriteUInt32LittleEndian(record[16..], checksum);
         key.CopyTo(record[HeaderBytes..]);
         _last.End += needed;
         _last.LastMain = revision.Main;

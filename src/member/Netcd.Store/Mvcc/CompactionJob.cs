@@ -66,6 +66,9 @@ internal sealed class CompactionJob
 
     public Task Finished => _finished.Task;
 
+    /// <summary>Whether it began before the store was opened, so that some of its records may be gone.</summary>
+    public bool IsResumed { get; init; }
+
     /// <summary>Hash of the records before the compaction; set when it is finished, if a hash is wanted.</summary>
     public KeyValueHash? Hash { get; private set; }
 
@@ -220,7 +223,7 @@ internal sealed class CompactionJob
 
         using (Backend.EnterWrite())
         {
-            Backend.DeleteRevisions(slice[..count], cost);
+            Backend.DeleteRevisions(slice[..count], cost, mustExist: !IsResumed);
         }
 
         var isDone = count < slice.Length && _state.Dead.IsEmpty;
@@ -238,7 +241,7 @@ internal sealed class CompactionJob
         cost = default;
         while (count < slice.Length && !_state.Dead.IsEmpty)
         {
-            var (revision, isTombstone) = _state.Dead.First;
+            var (revision, isTombstone, _) = _state.Dead.First;
             var costsMore = meter.MoveTo(key[..RevisionKey.Write(key, revision, isTombstone)]);
             if (view.Frozen is { } frozen && frozen.Revisions.IndexOf(revision) >= 0)
             {

@@ -15,11 +15,11 @@ namespace Netcd.Store.Mvcc;
 /// Ascending order also leaves no gap in a key's history: at startup, etcd reads version and create revision from a
 /// key's first record only, and counts from there.
 /// Each slice of the index is kept as a run of varints: distance to the previous main revision, then 2 * sub revision +
-/// tombstone. That takes about 3 bytes for a revision, for which the index has freed 56.
+/// tombstone, and the checksum. That takes about 8 bytes for a revision, for which the index has freed 56.
 /// </remarks>
 internal sealed class DeadRevisions
 {
-    private const int RevisionBytesMax = 20;
+    private const int RevisionBytesMax = 25;
 
     // By their first revision. None is empty.
     private readonly PriorityQueue<Run, Revision> _runs = new();
@@ -34,11 +34,12 @@ internal sealed class DeadRevisions
         var buffer = ArrayPool<byte>.Shared.Rent(ascending.Length * RevisionBytesMax);
         var writer = new ProtoWriter(buffer);
         var previous = default(Revision);
-        foreach (var (revision, isTombstone) in ascending)
+        foreach (var (revision, isTombstone, checksum) in ascending)
         {
             Invariant.Check(previous <= revision, $"dead revision {revision} follows {previous}");
             writer.Varint((ulong)(revision.Main - previous.Main));
             writer.Varint(((ulong)revision.Sub << 1) | (isTombstone ? 1UL : 0));
+            writer.Varint(checksum);
             previous = revision;
         }
 
@@ -93,7 +94,8 @@ internal sealed class DeadRevisions
 
             var reader = new ProtoReader(bytes.AsSpan(_offset));
             var (main, sub) = (First.Revision.Main + (long)reader.ReadVarint(), reader.ReadVarint());
-            First = new RemovedRevision(new Revision(main, (long)(sub >> 1)), IsTombstone: (sub & 1) == 1);
+            First = new RemovedRevision(
+                new Revision(main, (long)(sub >> 1)), IsTombstone: (sub & 1) == 1, (uint)reader.ReadVarint());
             _offset += reader.Position;
             return true;
         }

@@ -61,7 +61,7 @@ public static class FileHash
 
             previous = revision;
             var record = StoredKeyValue.Parse(cursor.Value);
-            index.Restore(record.Key, revision, tombstone, record.CreateRevision, record.Version);
+            index.Restore(record.Key, revision, tombstone, record.CreateRevision, record.Version, checksum: 0);
         }
 
         return previous.Main;

@@ -10,6 +10,16 @@ namespace Netcd.Store.Mvcc;
 /// <summary>Reads the data that watchers need: records in revision order, and the value before an event.</summary>
 internal static class HistoryReader
 {
+    /// <summary>Implements <see cref="IWatchHistory.ReadRevisions"/>.</summary>
+    /// <exception cref="CorruptionException">A record is damaged or missing.</exception>
+    public static void Read(StoreState state, Revision from, long toMain, IRevisionVisitor visitor)
+    {
+        var check = new HistoryCheck(state, from, toMain, visitor);
+        Read(state.Backend, from, toMain, check);
+        check.End();
+    }
+
+    /// <summary>Does the same without any check.</summary>
     public static void Read(Backend backend, Revision from, long toMain, IRevisionVisitor visitor)
     {
         var view = backend.AcquireView();
@@ -52,7 +62,7 @@ internal static class HistoryReader
                 return false;
             }
 
-            destination.Write(view.Read(RecordLocator.LocateOne(view, entry.Modified)));
+            destination.Write(view.ReadChecked(RecordLocator.LocateOne(view, entry.Modified, entry.Checksum)));
             return true;
         }
         finally

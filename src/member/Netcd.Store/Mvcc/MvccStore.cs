@@ -305,7 +305,7 @@ public sealed class MvccStore : IWatchHistory
             var state = _state;
             try
             {
-                HistoryReader.Read(state.Backend, from, toMain, visitor);
+                HistoryReader.Read(state, from, toMain, visitor);
                 return;
             }
             catch (ObjectDisposedException) when (!ReferenceEquals(state, _state))
@@ -330,8 +330,21 @@ public sealed class MvccStore : IWatchHistory
             {
                 // The contents were replaced, as in Range. Nothing was written yet.
             }
+            catch (CorruptionException damage)
+            {
+                // The event lacks its previous value, as in etcd after any error.
+                if (Survives(damage))
+                {
+                    return false;
+                }
+
+                throw;
+            }
         }
     }
+
+    /// <inheritdoc/>
+    public bool Survives(CorruptionException damage) => Backend.Options.Damage?.Report(damage) == true;
 
     private T OfBackend<T>(Func<Backend, T> ask)
     {
@@ -361,6 +374,11 @@ public sealed class MvccStore : IWatchHistory
             catch (ObjectDisposedException) when (!ReferenceEquals(state, _state))
             {
                 // The contents were replaced, as in Range.
+            }
+            catch (CorruptionException damage)
+            {
+                Survives(damage);
+                throw;
             }
         }
     }
@@ -453,7 +471,7 @@ public sealed class MvccStore : IWatchHistory
                 StrayTombstones.Delete(state.Backend, revision);
             }
 
-            _ = _compactions.Add(new CompactionJob(state, revision, previous, keepsHash: false));
+            _ = _compactions.Add(new CompactionJob(state, revision, previous, keepsHash: false) { IsResumed = true });
         }
     }
 }

@@ -1,5 +1,6 @@
 using Netcd.Base;
 using Netcd.Bbolt;
+using Netcd.Store.Checksums;
 using Netcd.Store.Schema;
 using Netcd.Store.Storage;
 
@@ -22,6 +23,9 @@ internal sealed class StoreHasher
     // Key of the record at which the next slice begins.
     private byte[] _next = [];
 
+    // Of the committed records; null unless they are checked.
+    private RecordDigest? _digest;
+
     /// <param name="compactRevision">Compact revision for which the hash holds.</param>
     /// <param name="revision">Last main revision hashed.</param>
     /// <param name="skipped">Records up to the compact revision that are left out.</param>
@@ -35,8 +39,18 @@ internal sealed class StoreHasher
 
     public KeyValueHash Result => new(_crc, _compactRevision, _revision);
 
-    /// <summary>Hashes all records of a view, committed and buffered.</summary>
-    public void Add(BackendView view) => AddSlice(view, long.MaxValue);
+    /// <summary>Hashes all records of a view, committed and buffered, and compares them with its seal.</summary>
+    /// <exception cref="CorruptionException">They are damaged.</exception>
+    public void Add(BackendView view)
+    {
+        var seal = view.Pages.Seal;
+        _digest = seal is null ? null : default(RecordDigest);
+        AddSlice(view, long.MaxValue);
+        if (seal is not null && _digest?.Matches(seal.Records) == false)
+        {
+            throw SealCheck.Mismatch();
+        }
+    }
 
     /// <summary>
     /// Hashes the next records of a view, about <paramref name="bytesMax"/> of them. True when the hash is complete.
@@ -80,7 +94,14 @@ internal sealed class StoreHasher
                 cursor.PrefetchValue();
             }
 
-            if (!Add(key, value))
+            if (_digest is { } digest)
+            {
+                var (revision, checksum) = (RevisionKey.Read(key, out var tombstone), Crc32C.Update(0, value));
+                _digest = digest + RecordDigest.Of(revision, tombstone, checksum, default(StoredKeyValue));
+            }
+
+            // The seal covers the later records too.
+            if (!Add(key, value) && _digest is null)
             {
                 return false;
             }

@@ -44,4 +44,7 @@ public sealed class StoreMetrics
     /// etcd_debugging_mvcc_db_compaction_last: seconds since the epoch; 0 until there is a compaction.
     /// </summary>
     public long LastCompactionUnixSeconds { get; internal set; }
+
+    /// <summary>When a check of the whole database has last ended, in seconds since the epoch; 0 if none has.</summary>
+    public long LastScrubUnixSeconds { get; internal set; }
 }

@@ -165,6 +165,13 @@ public sealed class StoreWorker : ILoop, IDisposable
         _checkpointer?.Stop(writesCheckpoint);
     }
 
+    /// <summary>Has the whole database checked soon. Thread safe.</summary>
+    public void RequestScrub()
+    {
+        _checkpointer?.RequestScan();
+        RequestCommit();
+    }
+
     /// <inheritdoc cref="Checkpointer.Discard"/>
     public void DiscardCheckpoints() => _checkpointer?.Discard();
 

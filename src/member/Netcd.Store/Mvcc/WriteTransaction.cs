@@ -3,7 +3,6 @@ using Netcd.Base.TestBuilds;
 using Netcd.Store.Indexing;
 using Netcd.Store.Leases;
 using Netcd.Store.Ranges;
-using Netcd.Store.Schema;
 using Netcd.Store.Storage;
 using Netcd.Store.Watch;
 
@@ -72,14 +71,10 @@ public sealed class WriteTransaction
         _metrics.PutBytes.Add(key.Length + value.Length);
         var state = State;
         var revision = NextRevision();
-        var outcome = state.Index.Put(key, revision);
-        var version = new KeyVersion(outcome.Current.CreateRevision, revision.Main, outcome.Current.Version);
-        var length = StoredKeyValue.SizeOf(key.Length, value.Length, version, lease);
-        var stored = state.Backend.AppendRevision(revision, tombstone: false, length);
-        StoredKeyValue.Write(stored, key, value, version, lease);
-        state.Backend.CompleteRevision();
+        var record = new NewRecord(state.Backend, revision, key, value, lease);
+        var outcome = state.Index.Put(key, revision, ref record);
         _changes++;
-        Watchers?.Append(revision, isTombstone: false, stored);
+        Watchers?.Append(revision, isTombstone: false, record.Stored);
         UpdateLease(key, lease, outcome.Existed);
         return outcome;
     }
@@ -138,17 +133,14 @@ public sealed class WriteTransaction
     {
         var state = State;
         var revision = NextRevision();
-        if (!state.Index.TryTombstone(key, revision, out _))
+        var record = new NewRecord(state.Backend, revision, key, value: [], LeaseId.None);
+        if (!state.Index.TryTombstone(key, revision, ref record, out _))
         {
             return false;
         }
 
-        var stored = state.Backend.AppendRevision(
-            revision, tombstone: true, StoredKeyValue.SizeOfTombstone(key.Length));
-        StoredKeyValue.WriteTombstone(stored, key);
-        state.Backend.CompleteRevision();
         _changes++;
-        Watchers?.Append(revision, isTombstone: true, stored);
+        Watchers?.Append(revision, isTombstone: true, record.Stored);
         _lessor?.Detach(key);
         return true;
     }
@@ -166,8 +158,18 @@ public sealed class WriteTransaction
             return false;
         }
 
-        stored = View.Read(RecordLocator.LocateOne(View, entry.Modified));
+        stored = View.ReadChecked(RecordLocator.LocateOne(View, entry.Modified, entry.Checksum));
         return true;
+    }
+
+    /// <summary>Checks the record of a key, if it is live.</summary>
+    /// <exception cref="CorruptionException">It is damaged.</exception>
+    public void CheckRecord(ReadOnlySpan<byte> key)
+    {
+        if (State.Index.TryGet(key, Revision, out var entry))
+        {
+            View.ReadChecked(RecordLocator.LocateOne(View, entry.Modified, entry.Checksum));
+        }
     }
 
     /// <summary>

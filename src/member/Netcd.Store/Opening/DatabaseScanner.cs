@@ -1,3 +1,4 @@
+using System.Buffers.Binary;
 using Netcd.Base;
 using Netcd.Bbolt.Walking;
 using Netcd.Disk;
@@ -6,11 +7,14 @@ using Netcd.Store.Schema;
 namespace Netcd.Store.Opening;
 
 /// <summary>
-/// Scans a database while it is received. It keeps the records without their values in a scratch file, so the database
-/// is not read again, which could not come from the cache if it is larger than the memory.
+/// Scans a database while it is received. It keeps the records in a scratch file, with checksums for their values. So
+/// the database is not read again, which could not come from the cache if it is larger than the memory.
 /// </summary>
 public sealed class DatabaseScanner : IValueShortener, IDisposable
 {
+    // The mod revision of a shortened record. The first change of a store has revision 2.
+    private const long ShortenedMark = 1;
+
     private readonly IDisk _disk;
     private readonly string _path;
     private readonly PageExtract _extract;
@@ -34,6 +38,12 @@ public sealed class DatabaseScanner : IValueShortener, IDisposable
 
     public void Dispose() => _extract.Dispose();
 
+    /// <summary>Returns the checksum of the original if a record is a shortened one.</summary>
+    internal static uint? ChecksumIn(in StoredKeyValue record) =>
+        record is { ModRevision: ShortenedMark, Value.Length: sizeof(uint) }
+            ? BinaryPrimitives.ReadUInt32LittleEndian(record.Value)
+            : null;
+
     int IValueShortener.Shorten(ReadOnlySpan<byte> key, ReadOnlySpan<byte> value, Span<byte> destination)
     {
         if (!RevisionKey.TryRead(key, out _, out _) || !StoredKeyValue.TryParseInOrder(value, out var record))
@@ -41,14 +51,22 @@ public sealed class DatabaseScanner : IValueShortener, IDisposable
             return -1;
         }
 
-        var version = new KeyVersion(record.CreateRevision, 0, record.Version);
-        var length = StoredKeyValue.SizeOf(record.Key.Length, 0, version, record.Lease);
-        if (record.Key.IsEmpty || length > value.Length)
+        var version = new KeyVersion(record.CreateRevision, ShortenedMark, record.Version);
+        var length = StoredKeyValue.SizeOf(record.Key.Length, sizeof(uint), version, record.Lease);
+        if (record.Key.IsEmpty || record.ModRevision == ShortenedMark)
         {
             return -1;
         }
 
-        StoredKeyValue.Write(destination[..length], record.Key, [], version, record.Lease);
+        if (length > value.Length)
+        {
+            value.CopyTo(destination);
+            return value.Length;
+        }
+
+        Span<byte> checksum = stackalloc byte[sizeof(uint)];
+        BinaryPrimitives.WriteUInt32LittleEndian(checksum, Crc32C.Update(0, value));
+        StoredKeyValue.Write(destination[..length], record.Key, checksum, version, record.Lease);
         return length;
     }
 }

@@ -5,6 +5,7 @@ using Netcd.Disk;
 using Netcd.Store.Indexing;
 using Netcd.Store.Leases;
 using Netcd.Store.Mvcc;
+using Netcd.Store.Schema;
 using Netcd.Store.Storage;
 
 namespace Netcd.Store.Opening;
@@ -22,10 +23,13 @@ public sealed class ScannedDatabase
     {
         using var database = BboltDatabase.Open(disk, path, new BboltOptions { ReadOnly = true, NoLock = true });
         using var transaction = database.BeginRead();
-        _indexer = new RecordIndexer(new KeyIndex(), _leases);
+        ConsistentIndex = BackendFile.ReadConsistentIndex(transaction, path);
+        _indexer = new RecordIndexer(new KeyIndex(), _leases, MetaBucket.ReadLastCompact(transaction), known: null)
+        {
+            MayBeShortened = extract is not null,
+        };
         _walk = transaction.BeginWalk(_indexer.Walk with { ChecksKeys = true, Extract = extract });
         _walk.Continue(long.MaxValue);
-        ConsistentIndex = BackendFile.ReadConsistentIndex(transaction, path);
     }
 
     /// <summary>The last entry whose effects the file has; zero if none is recorded.</summary>
@@ -44,6 +48,7 @@ public sealed class ScannedDatabase
     {
         var keys = new LessorKeys(lessor);
         _leases.CopyTo(keys);
+        StoreRestorer.BeginSeal(backend, _indexer.Tally.Digest);
         return StoreRestorer.StateOf(backend, _indexer.Index, keys, _indexer.LastRevision);
     }
 }

@@ -1,5 +1,7 @@
 using Netcd.Base;
+using Netcd.Bbolt;
 using Netcd.Bbolt.Walking;
+using Netcd.Store.Checksums;
 using Netcd.Store.Indexing;
 using Netcd.Store.Leases;
 using Netcd.Store.Mvcc;
@@ -19,11 +21,34 @@ internal static class StoreRestorer
     /// <exception cref="CorruptionException">The file is damaged.</exception>
     public static StoreState Restore(Backend backend, Lessor? lessor, StoreOptions options)
     {
-        var leases = new LessorKeys(lessor);
-        var indexer = new RecordIndexer(new KeyIndex(), leases);
-        backend.TakeFreePages(Walk(backend, indexer.Walk, options.Scanning));
-        return StateOf(backend, indexer.Index, leases, indexer.LastRevision);
+        try
+        {
+            return Scan(backend, lessor, options);
+        }
+        catch (DamagedRecordException damage)
+        {
+            // The next scan gives the record its checksum, so that reading it fails.
+            if (backend.Options.Damage is not { } sink || !sink.Report(damage))
+            {
+                throw;
+            }
+        }
+
+        lessor?.DetachAll();
+        return Scan(backend, lessor, options);
     }
+
+    /// <summary>Seals a file that had no seal. Only an empty one is known to be sound.</summary>
+    public static void BeginSeal(Backend backend, RecordDigest records) => backend.ContinueSeal(
+        WithState(backend, state => Seal.Of(state, records, isConfirmed: records == default)));
+
+    /// <exception cref="CorruptionException">A bucket other than <c>key</c> does not match the seal.</exception>
+    public static void CheckSmallBuckets(Backend backend, Seal seal) => WithState(backend, state =>
+    {
+        seal.Check(state, ofOutline: true);
+        seal.Check(state, ofOutline: false);
+        return true;
+    });
 
     public static PageWalk Walk(Backend backend, WalkOptions options, Action<long, long>? progress)
     {
@@ -60,5 +85,51 @@ internal static class StoreRestorer
         // The newest records may all have been tombstones that compaction removed. The revision must not decrease.
         state.CurrentRevision = Math.Max(lastRevision, state.RemovedRevision);
         return state;
+    }
+
+    private static StoreState Scan(Backend backend, Lessor? lessor, StoreOptions options)
+    {
+        var (seal, sink, leases) = (backend.ReadSeal(), backend.Options.Damage, new LessorKeys(lessor));
+        var compacted = WithState(backend, MetaBucket.ReadLastCompact);
+        var indexer = new RecordIndexer(new KeyIndex(), leases, compacted, sink?.Known);
+        var walk = Walk(backend, indexer.Walk with { ChecksKeys = seal is not null }, options.Scanning);
+        if (seal is not null && !indexer.Tally.Matches(seal.Records))
+        {
+            throw sink?.GoesOn == true ? Locate(backend, seal, sink) : SealCheck.Mismatch();
+        }
+
+        backend.TakeFreePages(walk);
+        if (seal is null)
+        {
+            BeginSeal(backend, indexer.Tally.Digest);
+        }
+        else
+        {
+            CheckSmallBuckets(backend, seal);
+            backend.ContinueSeal(seal with { Records = indexer.Tally.Digest });
+        }
+
+        return StateOf(backend, indexer.Index, leases, indexer.LastRevision);
+    }
+
+    // Throws if it can name the record.
+    private static CorruptionException Locate(Backend backend, Seal seal, IDamageSink sink) =>
+        WithState(backend, state =>
+        {
+            new SealCheck(sink.Known, locates: true).Begin(state, seal).Finish();
+            return SealCheck.Mismatch();
+        });
+
+    private static T WithState<T>(Backend backend, Func<BboltReadTransaction, T> read)
+    {
+        var view = backend.AcquireView();
+        try
+        {
+            return read(view.Pages.Transaction);
+        }
+        finally
+        {
+            view.Release();
+        }
     }
 }

@@ -22,7 +22,7 @@ internal static class StrayTombstones
     /// <summary>Returns the stray tombstones of bucket <c>key</c> in ascending order.</summary>
     /// <param name="keys">The bucket.</param>
     /// <param name="compactRevision">Main revision of the unfinished compaction.</param>
-    /// <exception cref="Base.CorruptionException">The bucket is damaged.</exception>
+    /// <exception cref="CorruptionException">The bucket is damaged.</exception>
     public static RemovedRevision[] Find(BboltBucket keys, long compactRevision)
     {
         List<RemovedRevision> stray = [];
@@ -54,7 +54,7 @@ internal static class StrayTombstones
                     deleted[record.Key] = tombstones = new List<RemovedRevision>(1);
                 }
 
-                tombstones.Add(new RemovedRevision(revision, IsTombstone: true));
+                tombstones.Add(new RemovedRevision(revision, IsTombstone: true, Crc32C.Update(0, cursor.Value)));
             }
         }
 

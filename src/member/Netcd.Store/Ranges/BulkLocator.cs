@@ -22,7 +22,7 @@ internal static class BulkLocator
     {
         if (records is [var only])
         {
-            records[0] = RecordLocator.LocateOne(view, new Revision(only.Position, only.Length));
+            records[0] = RecordLocator.LocateOne(view, new Revision(only.Position, only.Length), only.Checksum);
         }
         else if (records.Length >= SortedLookupsMin && !IsAscending(records))
         {
@@ -39,7 +39,7 @@ internal static class BulkLocator
         var locator = view.OpenLocator();
         foreach (ref var record in records)
         {
-            record = locator.Locate(new Revision(record.Position, record.Length));
+            record = locator.Locate(new Revision(record.Position, record.Length), record.Checksum);
         }
     }
 
@@ -76,7 +76,7 @@ internal static class BulkLocator
             foreach (var position in positions.AsSpan(0, records.Length))
             {
                 ref var record = ref records[position];
-                record = locator.Locate(new Revision(record.Position, record.Length));
+                record = locator.Locate(new Revision(record.Position, record.Length), record.Checksum);
             }
         }
         finally

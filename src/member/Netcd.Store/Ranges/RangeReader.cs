@@ -1,4 +1,3 @@
-using Netcd.Base;
 using Netcd.Base.TestBuilds;
 using Netcd.Store.Indexing;
 using Netcd.Store.Mvcc;
@@ -75,6 +74,13 @@ internal static class RangeReader
             }
 
             Finish(query, chosen, view, total.Value);
+
+            // The records are checked while they are copied. By then a long answer can no longer have an error.
+            if (state.Backend.Options.Damage is { Known.Count: > 0 })
+            {
+                chosen.CheckAll();
+            }
+
             completed = true;
             selection = chosen;
             return StoreStatus.Ok;
@@ -102,7 +108,7 @@ internal static class RangeReader
 
             if (!query.CountOnly && query.Admits(entry.CreateRevision, entry.Modified.Main))
             {
-                selection.AddRevision(entry.Modified);
+                selection.Add(entry);
             }
 
             return 1;
@@ -135,7 +141,7 @@ internal static class RangeReader
         var isByCreation = query.SortTarget == RangeSortTarget.Create;
         var sign = query.SortOrder == RangeSortOrder.Descend ? -1 : 1;
         var (keys, admitted, bestRank, isShared) = (0L, 0L, long.MaxValue, false);
-        Revision best = default, other = default;
+        IndexEntry best = default, other = default;
         using var cursor = index.OpenCursor(query.Key, query.RangeEnd, revision, stepsMax);
         for (; cursor.MoveNext(); keys++)
         {
@@ -145,19 +151,19 @@ internal static class RangeReader
                 var rank = sign * (isByCreation ? entry.CreateRevision : entry.Modified.Main);
                 var isBest = admitted++ == 0 || rank < bestRank;
                 isShared = !isBest && (isShared || rank == bestRank);
-                (best, other, bestRank) = isBest ? (entry.Modified, best, rank) : (best, entry.Modified, bestRank);
+                (best, other, bestRank) = isBest ? (entry, best, rank) : (best, entry, bestRank);
             }
         }
 
         total = cursor.HasGivenUp ? null : keys;
         if (admitted > 0 && !isShared)
         {
-            selection.AddRevision(best);
+            selection.Add(best);
         }
 
         if (admitted > 1 && !isShared)
         {
-            selection.AddRevision(other);
+            selection.Add(other);
         }
 
         return !isShared;
@@ -184,7 +190,7 @@ internal static class RangeReader
                 var entry = cursor.Current;
                 if (query.Admits(entry.CreateRevision, entry.Modified.Main))
                 {
-                    selection.AddRevision(entry.Modified);
+                    selection.Add(entry);
                 }
 
                 if (total == pageKeys && PageCounts.Wants(query, cursor.Key))

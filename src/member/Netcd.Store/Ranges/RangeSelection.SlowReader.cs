@@ -12,6 +12,7 @@ public sealed partial class RangeSelection : ISlowReader
     // The remaining records, once the view is released.
     private ReaderCopy? _copy;
     private long _copyPosition;
+    private CorruptionException? _damage;
 
     // Only for the holder: the length of the copy that it makes, the bytes that are still missing, and their place.
     private long _copyBytes;
@@ -72,6 +73,12 @@ public sealed partial class RangeSelection : ISlowReader
             _uncopiedBytes -= count;
             return _uncopiedBytes > 0 && !_isReleased;
         }
+        catch (CorruptionException damage)
+        {
+            // The reader gets it with its next read.
+            _damage = damage;
+            return false;
+        }
         finally
         {
             Pool.Return(buffer);
@@ -129,9 +136,9 @@ public sealed partial class RangeSelection : ISlowReader
             return 0;
         }
 
-        if (_copy is null)
+        if (_copy is null || _damage is not null)
         {
-            throw new ReaderEndedException();
+            throw (Exception?)_damage ?? new ReaderEndedException();
         }
 
         _copy.Read(_copyPosition, destination[..length]);

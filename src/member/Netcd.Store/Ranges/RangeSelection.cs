@@ -2,6 +2,8 @@ using System.Runtime.InteropServices;
 using Netcd.Base;
 using Netcd.Base.Buffers;
 using Netcd.Base.Protobuf;
+using Netcd.Store.Checksums;
+using Netcd.Store.Indexing;
 using Netcd.Store.Mvcc;
 using Netcd.Store.Readers;
 using Netcd.Store.Schema;
@@ -70,6 +72,7 @@ public sealed partial class RangeSelection
     /// <summary>
     /// Writes the next bytes of the <c>kvs</c> field. Returns their number, which fills the span unless the field ends.
     /// </summary>
+    /// <exception cref="CorruptionException">A record is damaged. Its last bytes are never returned.</exception>
     public int Fill(Span<byte> destination)
     {
         lock (_lock)
@@ -87,7 +90,7 @@ public sealed partial class RangeSelection
     public ReadOnlySpan<byte> StoredAt(int index)
     {
         Invariant.Check(_view is not null && index < _count);
-        return _view.Read(_records[index]);
+        return _view.ReadChecked(_records[index]);
     }
 
     /// <summary>Returns a decoded record; its spans are valid until <see cref="Release"/>.</summary>
@@ -117,7 +120,7 @@ public sealed partial class RangeSelection
 
             ReleaseState();
             _copy?.Dispose();
-            _copy = null;
+            (_copy, _damage) = (null, null);
         }
 
         _pool.Return(this);
@@ -148,18 +151,27 @@ public sealed partial class RangeSelection
     }
 
     /// <summary>Adds a record by its revision. Call <see cref="LocateAll"/> before anything reads it.</summary>
-    internal void AddRevision(Revision revision)
+    internal void Add(in IndexEntry entry)
     {
         if (_count == _records.Length)
         {
             Grow();
         }
 
-        _records[_count++] = new RecordLocation(revision.Main, (int)revision.Sub);
+        _records[_count++] = new RecordLocation(entry.Modified.Main, (int)entry.Modified.Sub, entry.Checksum);
     }
 
     /// <summary>Replaces the revisions added so far with locations.</summary>
     internal void LocateAll(BackendView view) => BulkLocator.Locate(view, Records);
+
+    /// <exception cref="CorruptionException">A record is damaged.</exception>
+    internal void CheckAll()
+    {
+        for (var i = 0; i < _count; i++)
+        {
+            StoredAt(i);
+        }
+    }
 
     /// <summary>The records selected so far, for filters and sorting.</summary>
     internal Span<RecordLocation> Records => _records.AsSpan(0, _count);
@@ -176,7 +188,7 @@ public sealed partial class RangeSelection
         var total = 0L;
         for (var i = 0; i < _count; i++)
         {
-            var length = KeysOnly ? KeysOnlyRecord.Of(_view!.Read(_records[i])).Length : _records[i].Length;
+            var length = KeysOnly ? KeysOnlyRecord.Of(StoredAt(i)).Length : _records[i].Length;
             total += ProtoSize.Delimited(KvsField, length);
         }
 
@@ -220,7 +232,13 @@ public sealed partial class RangeSelection
                 FetchAhead(view, _records[next + RecordsAhead]);
             }
 
+            // The copy is checked, because the file may change under its map.
             writer.Delimited(KvsField, view.Read(record));
+            var copy = destination[(writer.Position - record.Length)..writer.Position];
+            if (Crc32C.Update(0, copy) != record.Checksum)
+            {
+                throw DamagedRecordException.Of(copy, record.Checksum);
+            }
         }
 
         position.Record = next;
@@ -237,19 +255,18 @@ public sealed partial class RangeSelection
 
     private int FillPart(BackendView view, ref Position next, Span<byte> destination)
     {
-        var record = EncodedRecord.Of(_field, view.Read(_records[next.Record]), KeysOnly);
-        if (next.Offset == 0 && destination.Length >= record.Length)
-        {
-            next.Record++;
-            return record.Write(destination);
-        }
-
-        var length = record.WritePart(destination, next.Offset);
+        var location = _records[next.Record];
+        var stored = view.Read(location);
+        var record = EncodedRecord.Of(_field, stored, KeysOnly);
+        var length = next.Offset == 0 && destination.Length >= record.Length
+            ? record.Write(destination)
+            : record.WritePart(destination, next.Offset);
         next.Offset += length;
         if (next.Offset == record.Length)
         {
-            next.Record++;
-            next.Offset = 0;
+            // After the copy, so that it also finds damage that has happened since the first part.
+            view.ReadChecked(location);
+            next = new Position { Record = next.Record + 1 };
         }
 
         return length;

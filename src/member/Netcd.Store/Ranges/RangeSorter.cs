@@ -27,6 +27,9 @@ internal static class RangeSorter
         if (target == RangeSortTarget.Value)
         {
             PatternSort<RecordLocation, ByValue>.Sort(selection.Records, new ByValue(selection, descending));
+
+            // A damaged value may have moved beyond the limit.
+            selection.CheckAll();
         }
         else
         {

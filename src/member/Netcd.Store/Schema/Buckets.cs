@@ -22,6 +22,10 @@ public static class Buckets
         "meta"u8.ToArray(),
     ];
 
+    /// <summary>Returns null for a bucket that etcd does not have.</summary>
+    internal static BucketId? IdOf(byte[] name) =>
+        Array.FindIndex(Names, known => known.AsSpan().SequenceEqual(name)) is >= 0 and var id ? (BucketId)id : null;
+
     public static ReadOnlySpan<byte> NameOf(BucketId bucket)
     {
         Invariant.Check((uint)bucket < Count);

@@ -3,6 +3,7 @@ using Netcd.Base;
 using Netcd.Base.Records;
 using Netcd.Bbolt;
 using Netcd.Disk;
+using Netcd.Store.Checksums;
 using Netcd.Store.Storage;
 
 namespace Netcd.Store.Schema;
@@ -63,6 +64,7 @@ public sealed class DatabaseOutline
         using var database = BboltDatabase.Open(
             disk, path, new BboltOptions { ReadOnly = true, NoLock = true, ReserveBytes = 0 });
         using var transaction = database.BeginRead();
+        Seal.Read(database)?.Check(transaction, ofOutline: true);
         foreach (var (id, records) in outline._buckets)
         {
             if (transaction.TryGetBucket(Buckets.NameOf(id), out var bucket))

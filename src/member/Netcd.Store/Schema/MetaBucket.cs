@@ -2,6 +2,7 @@ using System.Buffers.Binary;
 using System.Text;
 using Netcd.Base;
 using Netcd.Base.Records;
+using Netcd.Bbolt;
 using Netcd.Store.Storage;
 
 namespace Netcd.Store.Schema;
@@ -124,6 +125,17 @@ public static class MetaBucket
 
     internal static long? ReadScheduledCompact(BackendPages pages) =>
         ParseRevision(ScheduledCompactKey, pages.Get(BucketId.Meta, ScheduledCompactKey));
+
+    /// <summary>Main revision of the last compaction, finished or not; -1 if there was none.</summary>
+    internal static long ReadLastCompact(BboltReadTransaction state)
+    {
+        long Read(ReadOnlySpan<byte> key) =>
+            state.TryGetBucket(Buckets.NameOf(BucketId.Meta), out var meta) && meta.TryGet(key, out var value)
+                ? ParseRevision(key, value.ToArray()) ?? -1
+                : -1;
+
+        return Math.Max(Read(ScheduledCompactKey), Read(FinishedCompactKey));
+    }
 
     internal static Term ReadTerm(BackendPages pages) => new(ReadNumber(pages, TermKey));
 

@@ -52,6 +52,19 @@ public readonly ref struct StoredKeyValue
     public static StoredKeyValue Parse(ReadOnlySpan<byte> stored) =>
         TryParseInOrder(stored, out var record) ? record : ParseAnyOrder(stored);
 
+    /// <summary>Does the same, but returns an empty record if the bytes are malformed.</summary>
+    internal static StoredKeyValue ParseOrEmpty(ReadOnlySpan<byte> stored)
+    {
+        try
+        {
+            return Parse(stored);
+        }
+        catch (CorruptionException)
+        {
+            return default;
+        }
+    }
+
     /// <summary>Does the same for the usual encoding. Returns false for any other, and for a negative lease.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     internal static bool TryParseInOrder(ReadOnlySpan<byte> stored, out StoredKeyValue record)

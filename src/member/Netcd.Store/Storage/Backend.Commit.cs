@@ -161,7 +161,7 @@ public sealed partial class Backend
     internal DatabaseImage OpenImage(SlowReaders? readers, bool mayEnd)
     {
         Invariant.Check(!_writeGate.IsHeldByCurrentThread, $"image inside a write section");
-        return new DatabaseImage(CommitAndAcquire(), readers, mayEnd);
+        return new DatabaseImage(CommitAndAcquire(), readers, mayEnd, _options.Damage);
     }
 
     /// <summary>
@@ -411,7 +411,8 @@ public sealed partial class Backend
             _defragmentChanges?.Record(commit.Buffer);
             _commits++;
             Interlocked.Add(ref _recordCost, CostOf(commit.Buffer.Revisions.SizeBytes, commit.Buffer.Revisions.Count));
-            ReplaceView(new BackendPages(_database), frozen: null);
+            _seal = _seal is null ? null : commit.Seal with { IsConfirmed = _seal.IsConfirmed };
+            ReplaceView(new BackendPages(_database, _seal), frozen: null);
         }
         catch (Exception problem)
         {
@@ -433,10 +434,10 @@ public sealed partial class Backend
         {
             ThrowIfFailed();
             Invariant.Check(_sectionDepth == 0);
-            if (!_active.IsEmpty || _isTagNew)
+            if (!_active.IsEmpty || _isStampNew)
             {
-                _pending = new BackendCommit(_database, _active, _tag);
-                _isTagNew = false;
+                _pending = new BackendCommit(_database, _active, _tag, _seal);
+                _isStampNew = false;
                 Volatile.Write(ref _active, new WriteBuffer(_pool));
                 ReplaceView(_view.Pages.AddReference(), _pending.Buffer);
             }

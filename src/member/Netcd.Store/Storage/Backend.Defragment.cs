@@ -93,7 +93,7 @@ public sealed partial class Backend
             copier.Begin(_view.Pages, _defragmentChanges);
 
             // The copy gets the same records, and a checkpoint knows nothing of pages.
-            copier.Tag = _tag;
+            (copier.Tag, copier.Seal) = (_tag, _seal);
             while (copier.CopyPiece())
             {
                 // The last round is short.
@@ -117,7 +117,7 @@ public sealed partial class Backend
             var old = _database;
             _database = copy;
             _defragmentChanges = null;
-            ReplaceView(new BackendPages(copy), frozen: null);
+            ReplaceView(new BackendPages(copy, _seal), frozen: null);
             return old;
         }
     }

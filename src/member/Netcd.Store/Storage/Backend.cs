@@ -3,6 +3,7 @@ using Netcd.Base.Records;
 using Netcd.Bbolt.Writing;
 using Netcd.Disk;
 using Netcd.Scheduling;
+using Netcd.Store.Checksums;
 using Netcd.Store.Indexing;
 using Netcd.Store.Readers;
 using Netcd.Store.Schema;
@@ -62,7 +63,7 @@ public sealed partial class Backend : IDisposable
 
         _database = OpenDatabase(path, defersWalk);
         _active = new WriteBuffer(_pool);
-        var pages = new BackendPages(_database);
+        var pages = new BackendPages(_database, seal: null);
         _view = new BackendView(pages, frozen: null, _active, sequence: 0);
         _consistentIndex = MetaBucket.ReadConsistentIndex(pages).Value;
         _term = MetaBucket.ReadTerm(pages).Value;
@@ -79,7 +80,24 @@ public sealed partial class Backend : IDisposable
     /// <summary>Index of the last entry whose effects are in the backend, whether or not they are committed.</summary>
     public LogIndex ConsistentIndex => new(Volatile.Read(ref _consistentIndex));
 
-    /// <summary>The term of that entry.</summary>
+    /// <summary>Index of the last entry whose effects are in the file.</summary>
+    public LogIndex CommittedIndex
+    {
+        get
+        {
+            var view = AcquireView();
+            try
+            {
+                return MetaBucket.ReadConsistentIndex(view.Pages);
+            }
+            finally
+            {
+                view.Release();
+            }
+        }
+    }
+
+    /// <summary>The term of the entry at <see cref="ConsistentIndex"/>.</summary>
     public Term ConsistentTerm => new(Volatile.Read(ref _term));
 
     /// <summary>Size in bytes of the changes that the next commit writes.</summary>
@@ -211,15 +229,29 @@ public sealed partial class Backend : IDisposable
         return _active.Revisions.Append(revision, tombstone, length);
     }
 
-    /// <summary>Makes the record of the last <see cref="AppendRevision"/> visible to views.</summary>
-    public void CompleteRevision() => _active.Revisions.Complete();
+    /// <summary>Makes the record of the last <see cref="AppendRevision"/> visible, and returns its checksum.</summary>
+    public uint CompleteRevision()
+    {
+        var revisions = _active.Revisions;
+        var stored = revisions.ValueAt(revisions.Count);
+        var checksum = Crc32C.Update(0, stored);
+        var revision = revisions.RevisionAt(revisions.Count, out var isTombstone);
+        var digest = RecordDigest.Of(revision, isTombstone, checksum, stored);
+        _active.Digest += digest;
+        Appended += digest;
+        revisions.Complete();
+        return checksum;
+    }
 
     /// <summary>Deletes compacted records with the next commit. Until then, views still contain them.</summary>
     /// <param name="ascending">The records.</param>
     /// <param name="cost">The pages that this rewrites, which count against the budget.</param>
-    public void DeleteRevisions(ReadOnlySpan<RemovedRevision> ascending, RewriteCost cost = default)
+    /// <param name="mustExist">Whether a record that the commit does not find is damage.</param>
+    public void DeleteRevisions(
+        ReadOnlySpan<RemovedRevision> ascending, RewriteCost cost = default, bool mustExist = false)
     {
         CheckSection();
+        _active.MayMissDeletes |= !mustExist;
         _active.Rewrites = _active.Rewrites.Plus(cost);
         _active.Delete(ascending);
     }

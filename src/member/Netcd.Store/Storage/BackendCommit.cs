@@ -2,22 +2,29 @@ using System.Buffers.Binary;
 using Netcd.Base;
 using Netcd.Base.TestBuilds;
 using Netcd.Bbolt;
+using Netcd.Store.Checksums;
 using Netcd.Store.Indexing;
 using Netcd.Store.Schema;
 
 namespace Netcd.Store.Storage;
 
 /// <summary>Writes a frozen buffer as one bbolt transaction, in pieces. The backend's commit gate guards it.</summary>
-internal sealed class BackendCommit(BboltDatabase database, WriteBuffer buffer, UInt128 tag) : IDisposable
+internal sealed class BackendCommit(BboltDatabase database, WriteBuffer buffer, UInt128 tag, Seal? seal) : IDisposable
 {
     // Revisions are only added at the end, so full pages stay full (upstream: UnsafeSeqPut).
     private const double SequentialFillPercent = 0.9;
 
+    private readonly SealedWriter _writer = new(seal ?? Seal.Empty);
+
     // Open from the first piece to the last.
     private BboltWriteTransaction? _transaction;
     private int _deleted;
+    private int _found;
 
     public WriteBuffer Buffer => buffer;
+
+    /// <summary>The seal of the new state, if the old one had one.</summary>
+    public Seal Seal => _writer.Seal;
 
     /// <summary>Whether the transaction is on disk.</summary>
     public bool IsWritten { get; private set; }
@@ -41,13 +48,13 @@ internal sealed class BackendCommit(BboltDatabase database, WriteBuffer buffer, 
             _transaction = database.BeginWrite();
             _transaction.Tag = tag;
             Failpoint.Hit("afterStartDBTxn");
-            WriteRevisions(Bucket(_transaction, BucketId.Key), buffer);
+            WriteRevisions(Bucket(_transaction, BucketId.Key));
         }
 
         var count = Math.Min(DeletesPerCommitPiece, buffer.DeleteCount - _deleted);
         if (count > 0)
         {
-            Bucket(_transaction, BucketId.Key).Delete(new RevisionKeyList(buffer.Deletes, _deleted, count));
+            _found += _writer.Delete(Bucket(_transaction, BucketId.Key), buffer.Deletes, _deleted, count);
             _deleted += count;
         }
 
@@ -56,21 +63,27 @@ internal sealed class BackendCommit(BboltDatabase database, WriteBuffer buffer, 
             return;
         }
 
+        // A record that a damaged branch hides would outlive its tombstone, and come back with the next start.
+        if (_found < _deleted && !buffer.MayMissDeletes)
+        {
+            throw new CorruptionException("bucket key", "a compacted revision is in the index but not in the file");
+        }
+
         for (var id = 0; id < Buckets.Count; id++)
         {
             if (buffer.OverlayOf((BucketId)id) is { } overlay)
             {
-                WriteOverlay(Bucket(_transaction, (BucketId)id), overlay);
+                _writer.Write(Bucket(_transaction, (BucketId)id), (BucketId)id, overlay.Sorted());
             }
         }
 
         Failpoint.Hit("commitBeforePreCommitHook");
-        WriteConsistency(Bucket(_transaction, BucketId.Meta), buffer);
+        _writer.Write(Bucket(_transaction, BucketId.Meta), BucketId.Meta, Consistency());
         Failpoint.Hit("commitAfterPreCommitHook");
         Failpoint.Hit("compactBeforeCommitScheduledCompact", when: TestBuild.IsOn && SchedulesCompaction());
         Failpoint.Hit("compactBeforeCommitBatch", when: count > 0);
         Failpoint.Hit("beforeCommit");
-        _transaction.HasTime = hasTime;
+        (_transaction.HasTime, _transaction.Note) = (hasTime, seal is null ? null : Seal.Encode());
         _transaction.Commit();
         Failpoint.Hit("afterCommit");
         Failpoint.Hit("compactAfterCommitScheduledCompact", when: TestBuild.IsOn && SchedulesCompaction());
@@ -84,11 +97,19 @@ internal sealed class BackendCommit(BboltDatabase database, WriteBuffer buffer, 
     private bool SchedulesCompaction() =>
         buffer.OverlayOf(BucketId.Meta) is { } meta && meta.TryGet(MetaBucket.ScheduledCompactKey, out _);
 
-    private static void WriteRevisions(BboltWriteBucket bucket, WriteBuffer buffer)
+    private static byte[] BigEndian(ulong number)
+    {
+        var bytes = new byte[sizeof(ulong)];
+        BinaryPrimitives.WriteUInt64BigEndian(bytes, number);
+        return bytes;
+    }
+
+    private void WriteRevisions(BboltWriteBucket bucket)
     {
         bucket.FillPercent = SequentialFillPercent;
         Span<byte> key = stackalloc byte[RevisionKey.TombstoneLengthBytes];
         var revisions = buffer.Revisions;
+        _writer.NoteAppended(buffer.Digest);
 
         // A record that was written and compacted within one buffer never reaches the file.
         var neverWritten = NeverWritten(revisions, buffer.Deletes);
@@ -104,13 +125,15 @@ internal sealed class BackendCommit(BboltDatabase database, WriteBuffer buffer, 
         }
     }
 
-    private static bool[]? NeverWritten(RevisionBuffer revisions, IReadOnlyList<RemovedRevision> ascendingDeletes)
+    private bool[]? NeverWritten(RevisionBuffer revisions, IReadOnlyList<RemovedRevision> ascendingDeletes)
     {
         bool[]? marks = null;
+        var digest = default(RecordDigest);
         for (var i = ascendingDeletes.Count - 1; i >= 0; i--)
         {
             // The buffer has the newest revisions, so all earlier deletions are of records in the file.
-            var index = revisions.IndexOf(ascendingDeletes[i].Revision);
+            var (revision, isTombstone, checksum) = ascendingDeletes[i];
+            var index = revisions.IndexOf(revision);
             if (index < 0)
             {
                 break;
@@ -118,43 +141,28 @@ internal sealed class BackendCommit(BboltDatabase database, WriteBuffer buffer, 
 
             marks ??= new bool[revisions.Count];
             marks[index] = true;
+            digest += RecordDigest.Of(revision, isTombstone, checksum, revisions.ValueAt(index));
+            _found++;
         }
 
+        _writer.NoteDeleted(digest);
         return marks;
     }
 
-    private static void WriteOverlay(BboltWriteBucket bucket, BucketOverlay overlay)
+    private IEnumerable<KeyValuePair<byte[], byte[]?>> Consistency()
     {
-        foreach (var (key, value) in overlay.Sorted())
-        {
-            if (value is null)
-            {
-                bucket.Delete(key);
-            }
-            else
-            {
-                bucket.Put(key, value);
-            }
-        }
-    }
-
-    private static void WriteConsistency(BboltWriteBucket meta, WriteBuffer buffer)
-    {
-        Span<byte> number = stackalloc byte[8];
         if (buffer.ConsistentIndex > LogIndex.Zero)
         {
-            BinaryPrimitives.WriteUInt64BigEndian(number, buffer.ConsistentIndex.Value);
-            meta.Put(MetaBucket.ConsistentIndexKey, number);
+            yield return new(MetaBucket.ConsistentIndexKey.ToArray(), BigEndian(buffer.ConsistentIndex.Value));
             if (buffer.Term > Term.Zero)
             {
-                BinaryPrimitives.WriteUInt64BigEndian(number, buffer.Term.Value);
-                meta.Put(MetaBucket.TermKey, number);
+                yield return new(MetaBucket.TermKey.ToArray(), BigEndian(buffer.Term.Value));
             }
         }
 
         if (buffer.ConfState is not null)
         {
-            meta.Put(MetaBucket.ConfStateKey, ConfStateJson.Write(buffer.ConfState));
+            yield return new(MetaBucket.ConfStateKey.ToArray(), ConfStateJson.Write(buffer.ConfState));
         }
     }
 }

@@ -2,6 +2,7 @@ using Netcd.Base;
 using Netcd.Base.TestBuilds;
 using Netcd.Bbolt;
 using Netcd.Disk.Background;
+using Netcd.Store.Checksums;
 using Netcd.Store.Schema;
 
 namespace Netcd.Store.Storage;
@@ -15,6 +16,9 @@ internal sealed class BackendCopy(BboltDatabase target)
 {
     // Keys are copied in order, so full pages stay full (upstream: defragdb).
     private const double FillPercent = 0.9;
+
+    // Sums up what the copy has got.
+    private readonly SealedWriter _copied = new(Seal.Empty);
 
     // The buckets whose records remain to be appended in this round.
     private readonly Queue<byte[]> _buckets = new();
@@ -39,6 +43,9 @@ internal sealed class BackendCopy(BboltDatabase target)
 
     /// <summary>The <see cref="BboltWriteTransaction.Tag"/> for the end of the last round.</summary>
     public UInt128 Tag { get; set; }
+
+    /// <summary>The seal of the last round's state. The copy must match it, and gets it.</summary>
+    public Seal? Seal { get; set; }
 
     private static int DefragmentPieceDeletes => Knob.Of(64 * 1024, least: 1);
 
@@ -110,7 +117,8 @@ internal sealed class BackendCopy(BboltDatabase target)
         var cursor = from.Cursor();
         var found = _next.Length == 0 ? cursor.First() : cursor.Seek(_next);
         CheckOrder(!_isNextKnown || (found && cursor.Key.SequenceEqual(_next)));
-        var holdsRevisions = Buckets.NameOf(BucketId.Key).SequenceEqual(name);
+        var id = Buckets.IdOf(name);
+        var (holdsRevisions, records, sum) = (id == BucketId.Key, default(RecordDigest), 0UL);
         using var transaction = target.BeginWrite();
         var bucket = transaction.CreateBucket(name);
         bucket.FillPercent = FillPercent;
@@ -124,9 +132,22 @@ internal sealed class BackendCopy(BboltDatabase target)
             }
 
             bucket.Append(cursor.Key, cursor.Value);
+            if (holdsRevisions)
+            {
+                var revision = RevisionKey.Read(cursor.Key, out var isTombstone);
+                records += RecordDigest.Of(revision, isTombstone, Crc32C.Update(0, cursor.Value), cursor.Value);
+            }
+            else if (id is { } small)
+            {
+                sum += RecordDigest.OfEntry(small, cursor.Key, cursor.Value);
+            }
+
             room -= cursor.Key.Length + cursor.ValueBytes;
             Records++;
         }
+
+        _copied.NoteAppended(records);
+        _copied.NoteAdded(id ?? BucketId.Key, sum);
 
         // The file gets the database's name only when it is complete.
         transaction.Commit(isAtomic: false);
@@ -142,26 +163,24 @@ internal sealed class BackendCopy(BboltDatabase target)
     {
         using var transaction = target.BeginWrite();
         var count = Math.Min(DefragmentPieceDeletes, changes.Deletes.Count - _deleted);
-        BackendCommit.Bucket(transaction, BucketId.Key).Delete(new RevisionKeyList(changes.Deletes, _deleted, count));
+        _copied.Delete(BackendCommit.Bucket(transaction, BucketId.Key), changes.Deletes, _deleted, count);
         _deleted += count;
         Records += count;
         if (_deleted == changes.Deletes.Count)
         {
             foreach (var (id, key) in changes.Keys)
             {
-                var bucket = BackendCommit.Bucket(transaction, id);
-                if (source.Bucket(id).TryGet(key, out var value))
-                {
-                    bucket.Put(key, value);
-                }
-                else
-                {
-                    bucket.Delete(key);
-                }
+                _copied.Write(BackendCommit.Bucket(transaction, id), id, [new(key, source.Get(id, key))]);
+            }
+
+            if (Seal is { } seal && !seal.HasSameContent(_copied.Seal))
+            {
+                throw new CorruptionException("backend", "the copied records do not match their checksums");
             }
 
             Records += changes.Keys.Count;
-            (_changes, transaction.Tag) = (null, Tag);
+            (_changes, transaction.Tag, transaction.Note) = (null, Tag, Seal?.Encode());
+            transaction.ForgetsPreviousState = true;
         }
 
         transaction.Commit();

@@ -1,6 +1,7 @@
 using Netcd.Base;
 using Netcd.Base.Metrics;
 using Netcd.Scheduling;
+using Netcd.Store.Checksums;
 
 namespace Netcd.Store.Storage;
 
@@ -51,6 +52,9 @@ public sealed record BackendOptions
 
     /// <summary>Runs the store's background loop, and long work such as a defragmentation.</summary>
     public IRuntime Runtime { get; init; } = ThreadRuntime.Shared;
+
+    /// <summary>Is told of damage; null if it is only thrown.</summary>
+    public IDamageSink? Damage { get; init; }
 
     /// <summary>Records how long the phases of a commit take: rebalancing, spilling, writing.</summary>
     public PhaseTimer? CommitPhases { get; init; }

@@ -1,6 +1,7 @@
 using System.Text;
 using Netcd.Base;
 using Netcd.Bbolt;
+using Netcd.Store.Checksums;
 using Netcd.Store.Schema;
 
 namespace Netcd.Store.Storage;
@@ -15,8 +16,9 @@ internal sealed class BackendPages
     private int _references = 1;
     private long _sizeInUseBytes;
 
-    public BackendPages(BboltDatabase database)
+    public BackendPages(BboltDatabase database, Seal? seal)
     {
+        Seal = seal;
         _transaction = database.BeginRead();
         _keys = Bucket(BucketId.Key);
         SizeBytes = _transaction.SizeBytes;
@@ -24,6 +26,9 @@ internal sealed class BackendPages
         LiveBytes = database.LiveBytes;
         ReplacedBytes = _sizeInUseBytes - LiveBytes - database.HeldBytes;
     }
+
+    /// <summary>The digests of this state; null until a store has opened the backend.</summary>
+    public Seal? Seal { get; }
 
     public long SizeBytes { get; }
 

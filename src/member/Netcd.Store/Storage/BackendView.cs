@@ -1,4 +1,5 @@
 using Netcd.Base;
+using Netcd.Store.Checksums;
 
 namespace Netcd.Store.Storage;
 
@@ -65,6 +66,16 @@ public sealed class BackendView
         return buffer.Revisions.ValueAt((int)(tagged >> 1));
     }
 
+    /// <summary>Does the same, and compares them with their checksum.</summary>
+    /// <exception cref="CorruptionException">They are damaged.</exception>
+    public ReadOnlySpan<byte> ReadChecked(RecordLocation location)
+    {
+        var stored = Read(location);
+        return Crc32C.Update(0, stored) == location.Checksum
+            ? stored
+            : throw DamagedRecordException.Of(stored, location.Checksum);
+    }
+
     /// <summary>Prefetches a record that will be read soon. A hint, useful only for records in the file.</summary>
     internal void Prefetch(RecordLocation location)
     {
@@ -87,18 +98,18 @@ public sealed class BackendView
     }
 
     /// <summary>Finds a record that is not committed as of this view.</summary>
-    internal bool TryLocateBuffered(Revision revision, out RecordLocation location)
+    internal bool TryLocateBuffered(Revision revision, uint checksum, out RecordLocation location)
     {
         var slot = _active.Revisions.IndexOf(revision);
         if (slot >= 0)
         {
-            location = new RecordLocation(~(((long)slot * 2) + 1), _active.Revisions.LengthAt(slot));
+            location = new RecordLocation(~(((long)slot * 2) + 1), _active.Revisions.LengthAt(slot), checksum);
             return true;
         }
 
         if (_frozen is not null && (slot = _frozen.Revisions.IndexOf(revision)) >= 0)
         {
-            location = new RecordLocation(~((long)slot * 2), _frozen.Revisions.LengthAt(slot));
+            location = new RecordLocation(~((long)slot * 2), _frozen.Revisions.LengthAt(slot), checksum);
             return true;
         }
 

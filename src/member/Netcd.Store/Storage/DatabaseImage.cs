@@ -1,6 +1,7 @@
 using Netcd.Base;
 using Netcd.Base.Buffers;
 using Netcd.Base.TestBuilds;
+using Netcd.Store.Checksums;
 using Netcd.Store.Readers;
 using Netcd.Store.Schema;
 
@@ -9,12 +10,18 @@ namespace Netcd.Store.Storage;
 /// <summary>
 /// A complete backend file as of one commit, for sending to a member or a client. Holds pages until it is disposed, or
 /// until the file is so close to its quota that they are needed. Read it from beginning to end, on one thread at a
-/// time.
+/// time, and then call <see cref="ContinueCheck"/> until it ends, before the receiver may rely on it.
 /// </summary>
+/// <remarks>The check comes last, so that it also finds damage that has happened during the transfer.</remarks>
 public sealed class DatabaseImage : IDisposable, ISlowReader
 {
     private readonly SlowReaders? _readers;
+    private readonly IDamageSink? _sink;
     private readonly Lock _lock = new();
+
+    // Null once it has ended, with or without damage.
+    private SealCheck? _check;
+    private CorruptionException? _damage;
 
     // The rest is read from the view or, after that is released, from the copy, which begins at an offset of its own.
     // Without either, the image has ended.
@@ -35,8 +42,12 @@ public sealed class DatabaseImage : IDisposable, ISlowReader
     /// <param name="view">The state to send; the image takes over the caller's reference.</param>
     /// <param name="readers">Where the image is registered while it is read; null if it may keep its pages.</param>
     /// <param name="mayEnd">Whether the image may fail for lack of space.</param>
-    internal DatabaseImage(BackendView view, SlowReaders? readers = null, bool mayEnd = false)
+    /// <param name="sink">Is told of damage.</param>
+    internal DatabaseImage(BackendView view, SlowReaders? readers, bool mayEnd, IDamageSink? sink)
     {
+        _sink = sink;
+        _check = new SealCheck(known: null, locates: sink?.GoesOn == true)
+            .Begin(view.Pages.Transaction, view.Pages.Seal);
         _view = view;
         _readers = readers;
         MayEnd = mayEnd;
@@ -62,6 +73,9 @@ public sealed class DatabaseImage : IDisposable, ISlowReader
 
     /// <inheritdoc/>
     long ISlowReader.RemainingBytes => LengthBytes - Volatile.Read(ref _position);
+
+    /// <summary>How much one step of the check reads.</summary>
+    public static int ImageCheckStepBytes => Knob.Of(4 << 20, least: 4096);
 
     // Bytes copied between two checks whether the receiver has gone.
     private static int ImageCopyPieceBytes => Knob.Of(1024 * 1024, least: 4096);
@@ -94,6 +108,37 @@ public sealed class DatabaseImage : IDisposable, ISlowReader
         }
     }
 
+    /// <summary>Returns the store's revision in the image, and its last compaction. Call it before any read.</summary>
+    /// <exception cref="CorruptionException">The image is damaged.</exception>
+    /// <exception cref="ReaderEndedException">Its pages were needed.</exception>
+    public (long Current, long Compacted) ReadRevisions()
+    {
+        lock (_lock)
+        {
+            var pages = _view?.Pages ?? throw new ReaderEndedException();
+            var compacted = MetaBucket.ReadLastCompact(pages.Transaction);
+            var cursor = pages.KeyCursor();
+            return (Math.Max(compacted, cursor.Last() ? RevisionKey.Read(cursor.Key, out _).Main : 1), compacted);
+        }
+    }
+
+    /// <summary>Checks a part of the state. Returns false when all of it has turned out to be sound.</summary>
+    /// <exception cref="CorruptionException">It is damaged.</exception>
+    /// <exception cref="ReaderEndedException">The space that the image held was needed.</exception>
+    public bool ContinueCheck()
+    {
+        lock (_lock)
+        {
+            ObjectDisposedException.ThrowIf(_isDisposed, this);
+            if (_check is not null && _view is null)
+            {
+                throw new ReaderEndedException();
+            }
+        }
+
+        return CheckPiece() || (_damage is { } damage ? throw damage : false);
+    }
+
     public void Dispose()
     {
         _readers?.Remove(this);
@@ -112,7 +157,7 @@ public sealed class DatabaseImage : IDisposable, ISlowReader
     {
         lock (_lock)
         {
-            if (_position == LengthBytes)
+            if (_position == LengthBytes && _check is null)
             {
                 ReleaseView();
             }
@@ -136,7 +181,7 @@ public sealed class DatabaseImage : IDisposable, ISlowReader
             var count = _view.Pages.Transaction.CopyImage(_copiedTo, buffer);
             copy.Write(buffer.AsSpan(0, count));
             _copiedTo += count;
-            return _copiedTo < LengthBytes && !_isDisposed;
+            return !_isDisposed && (_copiedTo < LengthBytes || CheckPiece());
         }
         finally
         {
@@ -156,6 +201,32 @@ public sealed class DatabaseImage : IDisposable, ISlowReader
 
     /// <inheritdoc/>
     void ISlowReader.LetGo() => LetGo(static () => { });
+
+    // Returns whether more is to check.
+    private bool CheckPiece()
+    {
+        try
+        {
+            lock (_lock)
+            {
+                try
+                {
+                    _check = _view is null || _check?.Continue(ImageCheckStepBytes) == true ? _check : null;
+                    return _check is not null;
+                }
+                catch (CorruptionException damage)
+                {
+                    (_check, _damage) = (null, damage);
+                    throw;
+                }
+            }
+        }
+        catch (CorruptionException damage)
+        {
+            _sink?.Report(damage);
+            return false;
+        }
+    }
 
     private void LetGo(Action last)
     {

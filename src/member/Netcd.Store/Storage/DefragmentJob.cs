@@ -56,6 +56,10 @@ internal sealed class DefragmentJob(Backend backend, bool freesSlowly) : ILoop
             catch (Exception problem)
             {
                 Fail(problem);
+                if (problem is CorruptionException damage)
+                {
+                    backend.Options.Damage?.Report(damage);
+                }
             }
 
             return _stage == Stage.Ended ? NextStep.Ended : NextStep.Disk;

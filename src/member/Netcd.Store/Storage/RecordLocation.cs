@@ -8,4 +8,5 @@ namespace Netcd.Store.Storage;
 /// * 2 + 1)</c> in the active one.
 /// </param>
 /// <param name="Length">Bytes of the record.</param>
-public readonly record struct RecordLocation(long Position, int Length);
+/// <param name="Checksum">The CRC-32C that they must have.</param>
+public readonly record struct RecordLocation(long Position, int Length, uint Checksum);

@@ -23,9 +23,9 @@ public ref struct RecordLocator
 
     /// <summary>Finds a single record. That is cheaper than setting up a locator's cursor.</summary>
     /// <exception cref="CorruptionException">The backend has no such record.</exception>
-    public static RecordLocation LocateOne(BackendView view, Revision revision)
+    public static RecordLocation LocateOne(BackendView view, Revision revision, uint checksum)
     {
-        if (view.TryLocateBuffered(revision, out var location))
+        if (view.TryLocateBuffered(revision, checksum, out var location))
         {
             return location;
         }
@@ -33,15 +33,15 @@ public ref struct RecordLocator
         Span<byte> key = stackalloc byte[RevisionKey.TombstoneLengthBytes];
         key = key[..RevisionKey.Write(key, revision, tombstone: false)];
         return view.Pages.TryLocateKey(key, out var offset, out var length)
-            ? new RecordLocation(offset, length)
+            ? new RecordLocation(offset, length, checksum)
             : throw Missing(revision);
     }
 
     /// <summary>Finds a put's record by revision.</summary>
     /// <exception cref="CorruptionException">The backend has no such record.</exception>
-    public RecordLocation Locate(Revision revision)
+    public RecordLocation Locate(Revision revision, uint checksum)
     {
-        if (_view.TryLocateBuffered(revision, out var location))
+        if (_view.TryLocateBuffered(revision, checksum, out var location))
         {
             return location;
         }
@@ -54,9 +54,9 @@ public ref struct RecordLocator
         }
 
         var offset = _cursor.ValueLocation(out var length);
-        return new RecordLocation(offset, length);
+        return new RecordLocation(offset, length, checksum);
     }
 
-    private static CorruptionException Missing(Revision revision) =>
+    internal static CorruptionException Missing(Revision revision) =>
         new("bucket key", $"revision {revision} is in the index but not in the file");
 }

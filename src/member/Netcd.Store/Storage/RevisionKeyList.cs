@@ -1,4 +1,5 @@
 using Netcd.Bbolt;
+using Netcd.Store.Checksums;
 using Netcd.Store.Indexing;
 using Netcd.Store.Schema;
 
@@ -10,6 +11,19 @@ internal sealed class RevisionKeyList(IReadOnlyList<RemovedRevision> revisions, 
     private readonly byte[] _key = new byte[RevisionKey.TombstoneLengthBytes];
 
     public int Count => count;
+
+    /// <summary>The number of records that a deletion has found.</summary>
+    public int DeletedCount { get; private set; }
+
+    /// <summary>The digest of those records, with the checksums that they should have had.</summary>
+    public RecordDigest DeletedDigest { get; private set; }
+
+    public void Deleted(int index, ReadOnlySpan<byte> value)
+    {
+        var (revision, isTombstone, checksum) = revisions[start + index];
+        DeletedDigest += RecordDigest.Of(revision, isTombstone, checksum, value);
+        DeletedCount++;
+    }
 
     public ReadOnlySpan<byte> KeyAt(int index)
     {

@@ -2,6 +2,7 @@ using System.Runtime.InteropServices;
 using Netcd.Base;
 using Netcd.Base.Records;
 using Netcd.Bbolt.Writing;
+using Netcd.Store.Checksums;
 using Netcd.Store.Indexing;
 using Netcd.Store.Schema;
 
@@ -32,6 +33,12 @@ internal sealed class WriteBuffer
     }
 
     public RevisionBuffer Revisions { get; }
+
+    /// <summary>The digest of <see cref="Revisions"/>.</summary>
+    public RecordDigest Digest { get; set; }
+
+    /// <summary>Whether some of the <see cref="Deletes"/> may be of records that are gone already.</summary>
+    public bool MayMissDeletes { get; set; }
 
     /// <summary>
     /// Old revisions that compaction deletes with this buffer's commit, ascending as in the file. Only for the holder

@@ -10,6 +10,8 @@ namespace Netcd.Store.Watch;
 /// </content>
 internal sealed partial class WatchNotifier : IRevisionVisitor
 {
+    private const string DamageReason = "netcd: a record in the history is damaged; watch from a later revision";
+
     // Upstream's watchBatchMaxRevs: maximum number of distinct revisions in one response.
     private static int RevisionsPerPieceMax => Knob.Of(1000, least: 1);
 
@@ -39,7 +41,11 @@ internal sealed partial class WatchNotifier : IRevisionVisitor
             return false;
         }
 
-        ReadPiece(from, to, _cohortNumber);
+        if (!TryReadPiece(from, to, _cohortNumber))
+        {
+            EndAtDamage();
+            return true;
+        }
 
         // Read this after the records: whatever a compaction removed in the meantime is at or below it. Watchers that
         // needed that are told so; for the others the piece is complete.
@@ -91,18 +97,43 @@ internal sealed partial class WatchNotifier : IRevisionVisitor
         WantsPiece(watcher.Stream) && watcher.Stream.Backlog?.HasRoomFor(watcher) != false;
 
     // Collects events from a revision on, up to _readThrough. Cohort 0 is the synced watchers.
-    private void ReadPiece(long from, long to, long cohort)
+    // False if a record of that revision or the next one is damaged.
+    private bool TryReadPiece(long from, long to, long cohort)
     {
         _readCohort = cohort;
         _readThrough = from - 1;
         _readRevisions = 0;
         _readRecords = 0;
         _isCut = false;
-        _history.ReadRevisions(new Revision(from, 0), to, this);
-        if (!_isCut)
+        try
         {
-            _readThrough = to;
+            _history.ReadRevisions(new Revision(from, 0), to, this);
         }
+        catch (CorruptionException damage)
+        {
+            if (_history.Survives(damage))
+            {
+                return false;
+            }
+
+            throw;
+        }
+
+        _readThrough = _isCut ? _readThrough : to;
+        return true;
+    }
+
+    // Any of these watchers may need the damaged record, because its key is not certain either.
+    private void EndAtDamage()
+    {
+        ForgetEvents();
+        foreach (var watcher in _cohort.Where(one => one.Next <= _readThrough + 1))
+        {
+            Leave(watcher, HubWatcherState.Ended);
+            _sender.Answer(watcher.Stream, _head.Ended(_notified, Term, watcher.Id, DamageReason));
+        }
+
+        _cohort.Clear();
     }
 
     /// <summary>
@@ -124,10 +155,10 @@ internal sealed partial class WatchNotifier : IRevisionVisitor
         var to = Math.Min(skipped, announced);
         while (_notified < to && _watcherCount > _unsynced.Count)
         {
-            ReadPiece(_notified + 1, to, cohort: 0);
+            var isRead = TryReadPiece(_notified + 1, to, cohort: 0);
 
             // Read this after the records, because a snapshot may replace the store at any time.
-            if (_notified + 1 < _history.RemovedRevision)
+            if (!isRead || _notified + 1 < _history.RemovedRevision)
             {
                 ForgetEvents();
                 DemoteAll(to);

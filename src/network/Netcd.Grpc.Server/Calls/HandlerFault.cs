@@ -7,6 +7,9 @@ namespace Netcd.Grpc.Server.Calls;
 /// <summary>Handles all unexpected exceptions of handlers.</summary>
 public sealed class HandlerFault(ILogger logger, Action<Exception>? fatal)
 {
+    /// <summary>Returns the status for damaged data if the host goes on with it, and otherwise null.</summary>
+    public Func<CorruptionException, Status?>? Damaged { get; init; }
+
     /// <summary>
     /// Returns the status for the client. A violated invariant of ours is reported to the host first, which may stop
     /// the process.
@@ -16,6 +19,11 @@ public sealed class HandlerFault(ILogger logger, Action<Exception>? fatal)
         if (error is ProtoException malformed)
         {
             return method.Unary is null ? GrpcErrors.StreamUnmarshal(malformed) : GrpcErrors.UnaryUnmarshal(malformed);
+        }
+
+        if (error is CorruptionException damage && Damaged?.Invoke(damage) is { } status)
+        {
+            return status;
         }
 
         Report(error, method);

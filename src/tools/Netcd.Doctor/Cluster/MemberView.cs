@@ -45,6 +45,9 @@ internal sealed class MemberView(
     /// <summary>A page from the metrics port of a member that gave no status.</summary>
     public MetricsSample? NearbyPage => seen?.NearbyMetrics is { } page && page.MemberId() == Id ? page : null;
 
+    /// <summary>The member's last page from any of its ports; null if there is none.</summary>
+    public MetricsSample? Page => seen?.Metrics.LastOrDefault(page => page.MemberId() == Id) ?? NearbyPage;
+
     /// <summary>Null without the member's metrics: in its status, netcd gives a version of etcd.</summary>
     public string? Program => seen?.Metrics.LastOrDefault(page => page.MemberId() == Id)?.Program();
 

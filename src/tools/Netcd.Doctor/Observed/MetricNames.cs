@@ -40,13 +40,18 @@ public static class MetricNames
     public const string OpenFilesMax = "process_max_fds";
     public const string CertificateExpiry = "netcd_certificate_expiry_timestamp_seconds";
     public const string CertificateStart = "netcd_certificate_start_timestamp_seconds";
+    public const string Damaged = "netcd_damaged";
+    public const string Quarantined = "netcd_quarantined";
+    public const string RepairDelayed = "netcd_repair_delayed";
+    public const string LastRepair = "netcd_last_repair_timestamp_seconds";
 
     private static readonly string[] Kept =
     [
         ServerId, Version, HasLeader, IsLeader, IsLearner, Committed, Applied, LeaderChanges, Quota, Size, InUse,
         Keys, Revision, CompactRevision, LastCompaction, SlowWatchers, Watchers, Syncs, Commits, Defragmenting,
         RoundTrips, PeerBytes, ProcessStart, OpenFiles, OpenFilesMax, CertificateExpiry, CertificateStart, AuthRevision,
-        ActivePeers, LoopSteps, Puts, Deletes, Ranges, LastIndex, LastTerm, Runtime, Build,
+        ActivePeers, LoopSteps, Puts, Deletes, Ranges, LastIndex, LastTerm, Runtime, Build, Damaged, Quarantined,
+        RepairDelayed, LastRepair,
     ];
 
     /// <summary>The names of a histogram's series begin with the metric's name.</summary>

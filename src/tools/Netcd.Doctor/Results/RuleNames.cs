@@ -6,7 +6,7 @@ public static class RuleNames
     public static IReadOnlyList<string> OfClusters { get; } =
     [
         "backup", "bad-endpoint", "behind", "certificate-expired", "certificate-expires", "certificate-refused",
-        "client-url", "clock-skew", "corrupt", "cut-off", "damaged-member", "defragmenting", "denied",
+        "client-url", "clock-skew", "corrupt", "cut-off", "damaged-disk", "damaged-member", "defragmenting", "denied",
         "different-clusters", "different-voters", "even-voters", "foreign-member", "forgotten-learner", "fragmentation",
         "gateway", "hot-key", "incomplete", "leader-changes", "missing-link", "never-started", "no-compaction",
         "no-leader", "no-quorum", "no-space", "not-etcd", "open-files", "open-peer-port", "outdated-member",

@@ -10,44 +10,6 @@ internal static class DataRules
 {
     private const string Subject = "the hash";
 
-    public static IEnumerable<RuleResult> Damage(ClusterView cluster)
-    {
-        // Only a learner's keys are read, and a member exits when a client reads a damaged page.
-        var damaged = cluster.Members.Where(static one => one.Seen?.HashFailure?.Kind is { } kind
-            && (kind == FailureKind.Damaged
-                || (kind == FailureKind.Other && one is { IsVoter: false, HasJustFailed: true }))).ToList();
-        if (damaged.Count == 0)
-        {
-            yield break;
-        }
-
-        var sick = cluster.Answering.Where(one => damaged.Contains(one.Member)).ToList();
-        var voters = cluster.Answering.Except(sick).Where(static one => one.Member.IsVoter).ToList();
-        var sound = voters.Where(one => one.Member.HasQuorum && !sick.Exists(other => HasMore(other, one)))
-            .CountBy(static one => one.Seen.Hash?.Hash ?? 0).Select(static one => one.Value).DefaultIfEmpty().Max();
-        yield return new Finding(
-            "damaged-member",
-            Severity.Critical,
-            $"The database of {Phrases.List(damaged)} is {(sick.Count == 0 ? "probably " : "")}damaged.")
-        {
-            Evidence =
-            [
-                .. damaged.Select(static one => one.HasJustFailed
-                    ? $"{one} has ended while this check read its keys."
-                    : $"{one} cannot hash its keys: {one.Seen?.HashFailure?.Text}."),
-            ],
-            Consequence = "A member exits when a client reads a damaged page, and its backups are damaged too.",
-            Next = sound >= cluster.Quorum
-                ? Advice.Replace(cluster, damaged, "Check its disk, and keep a copy of its directory. Then")
-                :
-                [
-                    new("Replace no member: too few others are sound and have all data. Copy every data directory."),
-                    .. voters.Select(one => Save(cluster, one)),
-                    new("Restore the cluster from a sound member that has all data, or else from a backup."),
-                ],
-        };
-    }
-
     public static IEnumerable<RuleResult> Equality(ClusterView cluster)
     {
         var alarms = cluster.Answering.SelectMany(static one => one.Status.Alarms)
@@ -117,19 +79,22 @@ internal static class DataRules
     public static bool IsUnequalLearner(ClusterView cluster, AnsweringMember member) =>
         ChecksumFor(cluster, member) is { } expected && expected != member.Seen.Checksum;
 
+    // In a busy cluster this may be chance, which only makes the advice more careful. A restore can raise the revision
+    // of older data, so the keys count too.
+    public static bool HasMore(AnsweringMember member, AnsweringMember other) =>
+        (member.FirstStatus.Revision > other.FirstStatus.Revision && member.Status.Revision > other.Status.Revision)
+        || (member.Pages.Count > 0 && other.Pages.Count > 0 && member.Pages.Zip(other.Pages)
+            .All(static pair => pair.First.Value(MetricNames.Keys) > pair.Second.Value(MetricNames.Keys)));
+
+    public static Remedy Save(ClusterView cluster, AnsweringMember member) =>
+        new($"Save the data of {member}.", Advice.Snapshot(cluster, member.Seen));
+
     private static bool IsDamaged(AnsweringMember member) => member.Seen.HashFailure?.Kind == FailureKind.Damaged;
 
     // What a voter has at the revision of a learner's checksum.
     private static HashSample? ChecksumFor(ClusterView cluster, AnsweringMember learner) => cluster.Answering
         .Where(one => learner.Status.IsLearner && !one.Status.IsLearner).Select(static one => one.Seen.Checksum)
         .FirstOrDefault(one => one is not null && one.Revision == learner.Seen.Checksum?.Revision);
-
-    // In a busy cluster this may be chance, which only makes the advice more careful. A restore can raise the revision
-    // of older data, so the keys count too.
-    private static bool HasMore(AnsweringMember member, AnsweringMember other) =>
-        (member.FirstStatus.Revision > other.FirstStatus.Revision && member.Status.Revision > other.Status.Revision)
-        || (member.Pages.Count > 0 && other.Pages.Count > 0 && member.Pages.Zip(other.Pages)
-            .All(static pair => pair.First.Value(MetricNames.Keys) > pair.Second.Value(MetricNames.Keys)));
 
     private static string Holdings(AnsweringMember member) => $"{member} is at revision {member.Status.Revision}"
         + (member.Metric(MetricNames.Keys) is { } keys ? $", and has {Phrases.Count(keys, "key")}." : ".");
@@ -165,9 +130,6 @@ internal static class DataRules
         { } failure => CoverageRules.Reason(failure),
         null => "no other member gave a hash for the same revisions",
     };
-
-    private static Remedy Save(ClusterView cluster, AnsweringMember member) =>
-        new($"Save the data of {member}.", Advice.Snapshot(cluster, member.Seen));
 
     // A learner gives no snapshot.
     private static Remedy[] Cure(ClusterView cluster, List<AnsweringMember> wrong) => wrong.Count > 0

@@ -13,9 +13,10 @@ internal static class SilenceRules
     // Answers to ten heartbeats a second have over 200 bytes. A member that only tries to publish its name sends less.
     private const double HeartbeatBytesPerSecondMin = 100;
 
-    /// <summary>Whether one of these rules reports the member, so that no other needs to.</summary>
+    /// <summary>Whether a rule reports why the member is silent, so that no other needs to.</summary>
     public static bool Explains(ClusterView cluster, MemberView member) =>
-        Stranger(cluster, member) is not null || LacksDescriptors(cluster, member) || IsOutdated(cluster, member);
+        Stranger(cluster, member) is not null || LacksDescriptors(cluster, member) || IsOutdated(cluster, member)
+        || DamageRules.IsQuarantined(member);
 
     public static IEnumerable<RuleResult> ForeignMembers(ClusterView cluster) =>
         from member in cluster.Members

@@ -19,7 +19,7 @@ internal static class ObstacleRules
             && !seen.Obstacles.Any(static one => one.Kind == ObstacleKind.DamagedDatabase))
         {
             yield return DamagedDatabase(
-                seen, problems, "Reads may return wrong results, and the member exits when it reads a damaged page.");
+                seen, problems, "etcd may give wrong answers or exit. netcd refuses what it finds damaged.");
         }
     }
 
@@ -71,10 +71,10 @@ internal static class ObstacleRules
                 "damaged-log", "The write-ahead log is damaged or incomplete.", NoStart,
                 DirectoryAdvice.RecoverFromLog(seen, "If you have no sound copy of it")),
             ObstacleKind.MissingDatabase => Critical(
-                "missing-database", "The database is missing, empty or outdated.", NoStart,
+                "missing-database", "The database is missing, empty or outdated.", NoDatabase(seen),
                 DirectoryAdvice.Recover(seen)),
             ObstacleKind.DamagedDatabase => DamagedDatabase(
-                seen, seen.DatabaseProblems is { Count: > 0 } problems ? problems : [obstacle.Message], NoStart),
+                seen, seen.DatabaseProblems is { Count: > 0 } found ? found : [obstacle.Message], NoDatabase(seen)),
             ObstacleKind.V2Keys => Critical(
                 "v2-keys", "Clients wrote keys with the version 2 API, which netcd does not serve.",
                 "netcd refuses to start, so that these keys are not lost unnoticed.",
@@ -109,6 +109,12 @@ internal static class ObstacleRules
             .. DirectoryAdvice.RecoverFromLog(seen, "If it is lost"),
         ],
     };
+
+    private static string NoDatabase(DirectoryObservations seen) =>
+        seen.Members.Count == 1 || seen.Obstacles.Any(static one => one.Kind == ObstacleKind.DamagedLog)
+            ? NoStart
+            : "The member does not serve. If two other members are sound and one of them runs netcd, netcd starts in "
+                + "quarantine and repairs the database by itself. Try that first.";
 
     private static Finding DamagedDatabase(
         DirectoryObservations seen, IReadOnlyList<string> problems, string consequence) =>

@@ -5,6 +5,7 @@ using Netcd.Bbolt;
 using Netcd.Disk;
 using Netcd.Server;
 using Netcd.Server.Membership;
+using Netcd.Store.Checksums;
 using Netcd.Store.Schema;
 using Netcd.Wal;
 using Netcd.Wal.Snapshots;
@@ -187,6 +188,7 @@ public sealed class DirectoryBackup(OfflineTools tools, DirectoryBackupOptions o
     {
         DataFile.Require(Disk, _from.Database);
         using var source = DataFile.Open(tools, _from.Database, new BboltOptions { ReadOnly = true });
+        SealCheck.Run(source);
         using var transaction = source.BeginRead();
         using var target = Disk.Open(path, DiskOpenMode.Create);
         target.Allocate(transaction.SizeBytes);

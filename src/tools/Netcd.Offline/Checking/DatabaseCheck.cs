@@ -2,6 +2,7 @@ using System.Text;
 using Netcd.Base;
 using Netcd.Bbolt;
 using Netcd.Offline.Backups;
+using Netcd.Store.Checksums;
 using Netcd.Store.Schema;
 
 namespace Netcd.Offline.Checking;
@@ -33,7 +34,12 @@ public static class DatabaseCheck
             using var transaction = database.BeginRead();
             CheckRecords(transaction, buckets, problems);
 
-            // Any damage changes the checksum, so report a mismatch only if nothing else was found.
+            // Any damage changes the checksums, so report a mismatch only if nothing else was found.
+            if (problems.Count == 0 && FindSealMismatch(database) is { } damage)
+            {
+                problems.Add(new DatabaseProblem(null, path, damage));
+            }
+
             if (problems.Count == 0 && BackupChecksum.FindMismatch(tools.Disk, path) is { } mismatch)
             {
                 problems.Add(new DatabaseProblem(null, path, mismatch));
@@ -55,6 +61,19 @@ public static class DatabaseCheck
         {
             var problem = DataFile.Describe(tools.Disk, path, corruption);
             return new DatabaseReport(path, 0, 0, default, [], [new DatabaseProblem(null, "", problem)]);
+        }
+    }
+
+    private static string? FindSealMismatch(BboltDatabase database)
+    {
+        try
+        {
+            SealCheck.Run(database);
+            return null;
+        }
+        catch (CorruptionException damage)
+        {
+            return damage is DamagedRecordException record ? $"{damage.Message} (key {record.Key})" : damage.Message;
         }
     }
 

@@ -4,6 +4,7 @@ using Netcd.Base.GoSyntax;
 using Netcd.Bbolt;
 using Netcd.Bbolt.Compaction;
 using Netcd.Disk;
+using Netcd.Store.Checksums;
 using Netcd.Store.Storage;
 
 namespace Netcd.Offline.Maintenance;
@@ -34,6 +35,8 @@ public static class Defragmenter
         var temporary = layout.Snapshots + "/" + Backend.TemporaryPrefix + ".0";
         try
         {
+            // The copy has no checksums, so it must not have damage either.
+            SealCheck.Run(database);
             var (newSizeBytes, newInUseBytes) = Copy(tools, database, temporary, cancellation);
             tools.Disk.Rename(temporary, layout.Database);
             tools.Disk.SyncDirectory(layout.Snapshots);

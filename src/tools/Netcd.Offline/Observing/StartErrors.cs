@@ -4,6 +4,7 @@ using Netcd.Doctor.Stopped;
 using Netcd.Server;
 using Netcd.Server.Apply;
 using Netcd.Server.Boot;
+using Netcd.Server.Damage;
 using Netcd.Server.Opening;
 
 namespace Netcd.Offline.Observing;
@@ -19,6 +20,7 @@ internal static class StartErrors
         ("invalid downgrade", ObstacleKind.TooNew),
         ("cannot detect storage schema version", ObstacleKind.TooNew),
         (UnfinishedRecovery.Reason, ObstacleKind.UnfinishedRecovery),
+        (QuarantineStart.QuarantinedText, ObstacleKind.DamagedDatabase),
         ("database file (", ObstacleKind.MissingDatabase),
     ];
 
@@ -46,7 +48,8 @@ internal static class StartErrors
     private static ObstacleKind PartOf(string place, DataLayout layout)
     {
         bool IsIn(string start) => place.StartsWith(start, StringComparison.Ordinal);
-        return IsIn(layout.Database) || IsIn("bucket") || place.Contains(".snap.db", StringComparison.Ordinal)
+        return IsIn(layout.Database) || IsIn("bucket") || IsIn("backend")
+            || place.Contains(".snap.db", StringComparison.Ordinal)
             ? ObstacleKind.DamagedDatabase
             : IsIn(layout.Wal) || IsIn("log") ? ObstacleKind.DamagedLog : ObstacleKind.Other;
     }

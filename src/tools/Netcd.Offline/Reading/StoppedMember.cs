@@ -3,6 +3,7 @@ using Netcd.Base.Records;
 using Netcd.Disk;
 using Netcd.Server;
 using Netcd.Server.Boot;
+using Netcd.Server.Damage;
 using Netcd.Server.Membership;
 using Netcd.Server.Opening;
 using Netcd.Server.Shared;
@@ -52,10 +53,11 @@ internal static class StoppedMember
         };
         var snapshots = new SnapshotDirectory(disk, layout.Snapshots);
         var start = StateRecovery.FindStart(options, layout, snapshots);
-        var (database, backend) = OpenDatabase(options, layout, snapshots, start.Snapshot);
+        var damage = QuarantineStart.LoadOutside(options, layout);
+        var (database, backend) = OpenDatabase(options, layout, damage, snapshots, start.Snapshot);
         try
         {
-            return CatchUp(options, layout, start, database, backend, withUncommitted, out uncommitted);
+            return CatchUp(options, layout, start, (database, backend, damage), withUncommitted, out uncommitted);
         }
         catch (Exception problem)
         {
@@ -67,12 +69,12 @@ internal static class StoppedMember
     }
 
     private static (DatabaseOutline Outline, Backend Backend) OpenDatabase(
-        MemberOptions options, DataLayout layout, SnapshotDirectory snapshots, Snapshot snapshot)
+        MemberOptions options, DataLayout layout, DamageKeeper damage, SnapshotDirectory snapshots, Snapshot snapshot)
     {
         try
         {
             // The callback does nothing, because a failed commit also throws, and there is no server to stop.
-            var recovery = new DatabaseRecovery(options, layout, static _ => { });
+            var recovery = new DatabaseRecovery(options, layout, damage, static _ => { });
             return (recovery.Examine(snapshots, snapshot), recovery.Open(snapshots, snapshot));
         }
         catch (CorruptionException corruption)
@@ -85,17 +87,17 @@ internal static class StoppedMember
         MemberOptions options,
         DataLayout layout,
         StartingPoint start,
-        DatabaseOutline database,
-        Backend backend,
+        (DatabaseOutline Outline, Backend Backend, DamageKeeper Damage) opened,
         bool withUncommitted,
         out int uncommitted)
     {
+        var (database, backend, damage) = opened;
         var consistent = backend.ConsistentIndex;
         var content = WriteAheadLog.Read(
             options.Disk, layout.Wal, start.Record, entry => LogCatchUp.NeedsData(entry, consistent));
         var history = MembershipHistory.Follow(start, content, database);
         DataVersions.Check(history.View.Version, database.StorageVersion);
-        var parts = StateRecovery.Open(options, backend, history.View, history.Index);
+        var parts = StateRecovery.Open(options, backend, history.View, history.Index, damage);
         var self = WalMetadata.Decode(content.Metadata.Span, layout.Wal).MemberId;
         var commit = withUncommitted ? new LogIndex(ulong.MaxValue) : content.State.Commit;
         uncommitted = new LogCatchUp(parts, self).Run(content.Entries, commit);

@@ -7,6 +7,7 @@ using Netcd.Offline.Reading;
 using Netcd.Server;
 using Netcd.Server.Apply;
 using Netcd.Server.Boot;
+using Netcd.Server.Damage;
 using Netcd.Server.Membership;
 using Netcd.Store.Schema;
 using Netcd.Wal;
@@ -46,7 +47,9 @@ public sealed record SurvivorFiles(SurvivorLog Log, bool IsAlone, bool IsInterru
         var snapshots = new SnapshotDirectory(disk, layout.Snapshots);
         var start = StartingPoint.Find(disk, layout.Wal, layout.Database, snapshots, static _ => { });
         var options = new MemberOptions { Name = string.Empty, DataDirectory = layout.Root, Disk = disk };
-        var database = new DatabaseRecovery(options, layout, static _ => { }).Examine(snapshots, start.Snapshot);
+        var damage = QuarantineStart.LoadOutside(options, layout);
+        var recovery = new DatabaseRecovery(options, layout, damage, static _ => { });
+        var database = recovery.Examine(snapshots, start.Snapshot);
         var log = WriteAheadLog.Read(
             disk, layout.Wal, start.Record, static one => LogCatchUp.NeedsData(one, new LogIndex(ulong.MaxValue)));
         RefuseV2Keys(layout, start, log);

@@ -15,6 +15,10 @@ tests:
   - {series: 'etcd_network_known_peers{job="etcd-missing",Remote="0"}', values: "1+0x30"}
   - {series: 'etcd_network_known_peers{job="etcd-missing",Remote="1"}', values: "1+0x30"}
   - {series: 'etcd_network_known_peers{job="etcd-missing",Remote="2"}', values: "1+0x30"}
+  - {series: 'netcd_damaged{job="etcd-damaged",file="database"}', values: "1+0x30"}
+  - {series: 'netcd_damaged{job="etcd-repaired",file="database"}', values: "1 1 0+0x28"}
+  - {series: 'netcd_last_repair_timestamp_seconds{job="etcd-repaired"}', values: "120+0x30"}
+  - {series: 'netcd_last_repair_timestamp_seconds{job="etcd-repaired-long-ago"}', values: "-90000+0x30"}
   - {series: 'etcd_mvcc_db_total_size_in_bytes{job="etcd-full"}', values: "96+0x30"}
   - {series: 'etcd_server_quota_backend_bytes{job="etcd-full"}', values: "100+0x30"}
   - {series: 'etcd_disk_wal_fsync_duration_seconds_bucket{job="etcd-disk",le="0.512"}', values: "0+0x30"}
@@ -63,6 +67,8 @@ tests:
     - {labels: '{job="etcd-elections",alertname="NetcdLeaderChanges"}', value: 1}
     - {labels: '{job="etcd-writes",alertname="NetcdWritesFail"}', value: 1}
     - {labels: '{job="etcd-alarm",alertname="NetcdAlarm"}', value: 1}
+    - {labels: '{job="etcd-damaged",alertname="NetcdDamaged"}', value: 1}
+    - {labels: '{job="etcd-repaired",alertname="NetcdRepaired"}', value: 1}
     - {labels: '{job="etcd-files",alertname="NetcdFewFileDescriptors"}', value: 1}
     - {labels: '{job="etcd-year-ends",alertname="NetcdCertificateExpires"}', value: 1}
     - {labels: '{job="etcd-week-ends",alertname="NetcdCertificateExpires"}', value: 1}

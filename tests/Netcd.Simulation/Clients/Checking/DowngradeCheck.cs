@@ -53,7 +53,7 @@ internal sealed class DowngradeCheck(World world, EtcdModel model)
             RequireSnapshot(run, stored, "serves");
         }
 
-        if (_lowerings.Count == 0)
+        if (_lowerings.Count == 0 || run.HasDamage)
         {
             return;
         }

@@ -55,7 +55,7 @@ internal sealed class NewClusterCheck(World world, EtcdModel model, Prng prng)
 
     private void CopyDisk()
     {
-        var voters = world.Cluster.Running.Where(static run => run is { IsUp: true, IsServing: true, Member.IsLearner: false }).ToList();
+        var voters = world.Cluster.Running.Where(static run => run is { IsUp: true, IsServing: true, HasDamage: false, Member.IsLearner: false }).ToList();
         if (voters.Count > 0 && prng.Pick(voters) is var run)
         {
             // The log may have more, but its commit index is written lazily.

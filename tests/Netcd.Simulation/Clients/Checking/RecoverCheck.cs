@@ -81,7 +81,8 @@ internal sealed class RecoverCheck(World world, EtcdModel model, NewClusterCheck
 
     private void CopyDisk()
     {
-        var machines = world.Cluster.Machines.Where(one => one is { WasMember: true, HasPower: true } && !world.LogDamages.HasLostEntries(one)).ToList();
+        var machines = world.Cluster.Machines.Where(one => one is { WasMember: true, HasPower: true } && !world.LogDamages.HasLostEntries(one)
+            && !world.DatabaseDamages.IsSuspect(one)).ToList();
         if (machines.Count > 0 && prng.Pick(machines) is var machine && machine.Disk.CrashKeepNothing() is var disk
             && Wal.WriteAheadLog.Exists(disk, Layout.Wal))
         {

@@ -24,7 +24,7 @@ internal sealed class UpkeepOperations(ClientSide side, KeyRequests requests)
         // It fails only if the disk does, or if the member stops.
         var call = client.NewRootCall(new DefragmentRequest());
         if (TakeTurn(client) && await side.CallAsync(call, status => status.Code == StatusCode.Unknown
-            && (call.Link.Run.Disk.Failures > 0 || !call.Link.Run.IsOpen)))
+            && (call.Link.Run.Disk.Failures > 0 || !call.Link.Run.IsOpen || call.Link.Run.Member.Damage.IsQuarantined)))
         {
             side.Judge.Count(call);
         }
@@ -41,7 +41,14 @@ internal sealed class UpkeepOperations(ClientSide side, KeyRequests requests)
     {
         var asked = ((HashKVRequest)call.Request).Revision;
         if (!await side.CallAsync(call, status => (status == ModelErrors.Future && asked > Model[call.LocalIndex].Revision)
-            || (status == ModelErrors.Compacted && asked > 0 && asked <= Model.Now.CompactRevision)))
+            || (status == ModelErrors.Compacted && asked > 0 && asked <= Model.Now.CompactRevision)
+            || (status.Code == StatusCode.DataLoss && call.Link.Run.Member.Damage.IsQuarantined)))
+        {
+            return;
+        }
+
+        // A hash is of the bytes that the member has. That is how operators find damage.
+        if (side.World.DatabaseDamages.WasDamaged(call.Link.Run.Machine) && call.Link.Run.Member.Damage.Mark.RepairedAt is null)
         {
             return;
         }

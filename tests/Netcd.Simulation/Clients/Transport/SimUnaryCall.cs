@@ -1,4 +1,5 @@
 using Google.Protobuf;
+using Netcd.Base;
 using Netcd.Grpc;
 
 namespace Netcd.Simulation.Clients.Transport;
@@ -108,8 +109,17 @@ internal sealed class SimUnaryCall(ClientNetwork network, ClientCall call) : ICa
         var message = payload.ToArray();
         var method = ClientNetwork.HandlerOf(call);
         var reply = new ReplyWriter(this);
-        var step = method.Unary?.Invoke(
-            new CallHead(method, 0, call.Caller, call.Link.PeerOf(call.Caller)), message, ref reply, new CallTicket(this, 1, 1) { State = this });
+        var step = CallStep.Done;
+        try
+        {
+            var head = new CallHead(method, 0, call.Caller, call.Link.PeerOf(call.Caller));
+            step = method.Unary?.Invoke(head, message, ref reply, new CallTicket(this, 1, 1) { State = this }) ?? CallStep.Pending;
+        }
+        catch (CorruptionException damage)
+        {
+            (_status, _body) = (Run.Api.StatusOf(damage) ?? throw new InvalidOperationException("fatal damage", damage), []);
+        }
+
         Array.Fill(message, Filler);
         if (step == CallStep.Done)
         {

@@ -47,7 +47,9 @@ public sealed class BulkDeleteTests
             Assert.Equal(old, Numbers(before));
         }
 
-        database.Update(transaction => transaction.CreateBucket("key"u8).Delete(new KeyList([.. model], keyBytes)));
+        var all = new KeyList([.. Enumerable.Range(0, Keys).Union(model).Order()], keyBytes);
+        database.Update(transaction => transaction.CreateBucket("key"u8).Delete(all));
+        Assert.Equal(model, all.Found);
         using var last = database.BeginRead();
         Assert.Empty(Numbers(last));
     }
@@ -169,6 +171,10 @@ public sealed class BulkDeleteTests
         private readonly byte[] _key = new byte[keyBytes];
 
         public int Count => numbers.Count;
+
+        public List<int> Found { get; } = [];
+
+        public void Deleted(int index, ReadOnlySpan<byte> value) => Found.Add(numbers[index]);
 
         public ReadOnlySpan<byte> KeyAt(int index)
         {

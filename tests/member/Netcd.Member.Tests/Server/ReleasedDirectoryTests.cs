@@ -42,7 +42,7 @@ public sealed class ReleasedDirectoryTests
     }
 
     [Fact]
-    public void A_checkpoint_of_version_1_is_loaded()
+    public void A_directory_with_a_checkpoint_of_version_1_is_scanned_because_that_has_no_checksums()
     {
         using var directory = new TemporaryDirectory();
         Fixtures.Unpack("netcd-checkpoint-1.tar.gz", directory.Path);
@@ -52,7 +52,7 @@ public sealed class ReleasedDirectoryTests
         using var cluster = Start([folder + "/data"], options => options with { CheckpointFromBytes = 0, Log = log });
 
         var member = cluster.Running.Single();
-        Assert.True(log.Has("loaded the index from its checkpoint"));
+        Assert.False(log.Has("loaded the index from its checkpoint"));
         cluster.UntilEqual();
         AssertData(expected, member);
         PutEveryKey(cluster, expected);

@@ -10,10 +10,10 @@ public sealed partial class RuleNameTests
     // Texts of the rules that look like names.
     private static readonly string[] Words =
     [
-        "advertise", "advertises", "are", "backups", "ca", "defrag", "do", "doctor", "does", "expired", "file", "has", "have", "http",
-        "https", "is", "key", "kind", "learner", "list", "lists", "need", "needs", "next", "quorum", "reclaim", "recover", "refuse",
-        "refuses", "revision", "run", "runs", "serial", "subject", "take", "takes", "the", "timedatectl", "voter", "was", "watcher", "were",
-        "write",
+        "advertise", "advertises", "are", "backups", "ca", "database", "defrag", "disk", "do", "doctor", "does", "expired", "file", "has",
+        "have", "http", "https", "is", "key", "kind", "learner", "list", "lists", "log", "need", "needs", "next", "off", "peers", "quorum",
+        "reason", "reclaim", "recover", "refuse", "refuses", "returned", "revision", "run", "runs", "serial", "subject", "take", "takes",
+        "the", "timedatectl", "voter", "was", "watcher", "were", "write",
     ];
 
     [Theory]

@@ -24,7 +24,11 @@ public interface IWatchHistory
     /// Visits the records of bucket <c>key</c> from <paramref name="from"/> on whose main revision is at most
     /// <paramref name="toMain"/>, in ascending order, until the visitor returns false.
     /// </summary>
+    /// <exception cref="CorruptionException">A record is damaged or missing.</exception>
     void ReadRevisions(Revision from, long toMain, IRevisionVisitor visitor);
+
+    /// <summary>Reports such damage. Returns whether the store goes on, so that only some watchers must end.</summary>
+    bool Survives(CorruptionException damage) => false;
 
     /// <summary>
     /// Appends the stored KeyValue of a key at a main revision. Returns false and appends nothing if the key was not

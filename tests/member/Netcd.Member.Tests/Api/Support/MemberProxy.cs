@@ -3,6 +3,7 @@ using Netcd.Scheduling;
 using Netcd.Server;
 using Netcd.Server.Auth;
 using Netcd.Server.Changes;
+using Netcd.Server.Damage;
 using Netcd.Server.Defragmenting;
 using Netcd.Server.Peers;
 using Netcd.Server.Requests;
@@ -19,6 +20,8 @@ internal sealed class MemberProxy(IMember member) : IMember
     public IRuntime Runtime => member.Runtime;
 
     public MemberDefragmenter Defragmenter => member.Defragmenter;
+
+    public DamageKeeper Damage => member.Damage;
 
     public bool? Capable { get; set; }
 

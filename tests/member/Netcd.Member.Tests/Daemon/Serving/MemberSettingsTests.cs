@@ -43,6 +43,8 @@ public sealed class MemberSettingsTests
     [Fact]
     public void Flags_set_the_rule_for_defragmenting() => Check(
         ("--leader-priority=-3", member => member.LeaderPriority, -3),
+        ("--scrub-interval=5h", member => member.ScrubInterval, TimeSpan.FromHours(5)),
+        ("--auto-repair=false", member => member.RepairsDatabase, false),
         ("--auto-defrag", member => member.AutoDefragment, new DefragmentRule()),
         ("--auto-defrag --auto-defrag-free-percent=7", member => member.AutoDefragment?.FreePercent, 7),
         ("--auto-defrag --auto-defrag-free-megabytes=3", member => member.AutoDefragment?.FreeBytes, 3145728L),

@@ -169,11 +169,12 @@ public sealed class CheckpointTests
     }
 
     [Theory]
-    [InlineData("key4", "key7", "differs from the checkpoint")]
-    [InlineData("v0\u0001", "v0\u0002", "has another lease")]
-    [InlineData("key4", "kex4", "differs from the checkpoint")]
+    [InlineData("key4", "key7", "do not match their checksum")]
+    [InlineData("v0\u0001", "v0\u0002", "do not match their checksum")]
+    [InlineData("key4", "kex4", "do not match their checksum")]
+    [InlineData("vvvv0", "vvwv0", "do not match their checksum")]
     [InlineData("\n\x04key4", "\n\x7fkey4", "not a KeyValue")]
-    public void The_deferred_scan_finds_damage_and_deletes_the_checkpoint(string text, string damage, string problem)
+    public void The_deferred_scan_finds_damage_and_so_does_the_next_start(string text, string damage, string problem)
     {
         var (disk, _) = Saved();
         var bytes = TestStore.Bytes(TestStore.Text(Read(disk, TestStore.FilePath)).Replace(text, damage, StringComparison.Ordinal));
@@ -183,7 +184,28 @@ public sealed class CheckpointTests
         store.Run(TimeSpan.FromSeconds(5));
 
         Assert.Contains(problem, Assert.IsType<CorruptionException>(store.Fatal).Message, StringComparison.Ordinal);
-        Assert.Empty(store.Files);
+        Assert.ThrowsAny<CorruptionException>(() => new CheckpointedStore(store.Disk.Kill(), thresholdBytes: -1).Dispose());
+    }
+
+    [Theory]
+    [InlineData(false, "the index has other keys")]
+    [InlineData(true, "has another lease")]
+    public void The_deferred_scan_finds_an_index_that_differs_from_a_sound_file(bool isLease, string problem)
+    {
+        using var store = new CheckpointedStore(Saved().Disk);
+        Assert.True(store.IsLoaded);
+        if (isLease)
+        {
+            store.Lessor.Attach(new LeaseId(1), "key4"u8);
+        }
+        else
+        {
+            store.Opened.Store.State.Index.Put("other"u8, new Revision(2, 1));
+        }
+
+        store.Run(TimeSpan.FromSeconds(5));
+
+        Assert.Contains(problem, Assert.IsType<CorruptionException>(store.Fatal).Message, StringComparison.Ordinal);
     }
 
     [Theory]

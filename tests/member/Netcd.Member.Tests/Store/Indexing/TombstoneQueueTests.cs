@@ -20,7 +20,7 @@ public sealed class TombstoneQueueTests
             for (var (sub, count) = (0, prng.Next(0, 8)); sub < count; sub++)
             {
                 var key = $"{main}/{sub}".PadRight(prng.Next(100) < 3 ? 70_000 : prng.Next(1, 12_000));
-                queue.Enqueue(new Revision(main, sub), TestStore.Bytes(key));
+                queue.Enqueue(new Revision(main, sub), TestStore.Bytes(key), checksum: 0);
                 model.Enqueue((main, key));
             }
 

@@ -25,7 +25,7 @@ public sealed class InterruptedCompactionTests
             using var restarted = TestStore.Open(disk.Kill());
             FileCheck.AssertRightForEtcd(restarted.Backend);
             Assert.Equal(hash, restarted.Hash());
-            Assert.Equal(new IndexEntry(new Revision(8, 0), 4, 4), restarted.Put("k", "next").Current);
+            Assert.Equal(new IndexEntry(new Revision(8, 0), 4, 4), restarted.Put("k", "next").Current with { Checksum = 0 });
         }
 
         Assert.Equal(6, slices);
@@ -41,13 +41,13 @@ public sealed class InterruptedCompactionTests
             using (store.Backend.EnterWrite())
             {
                 MetaBucket.WriteScheduledCompact(store.Backend, 7);
-                store.Backend.DeleteRevisions([Put(2), Put(4), Put(5)]);
+                store.Backend.DeleteRevisions([Put(store, 2), Put(store, 4), Put(store, 5)]);
             }
         }
 
         using var restarted = TestStore.Open(disk);
         Assert.Equal(HashAfterCompaction(), restarted.Hash());
-        Assert.Equal(new IndexEntry(new Revision(8, 0), 4, 4), restarted.Put("k", "next").Current);
+        Assert.Equal(new IndexEntry(new Revision(8, 0), 4, 4), restarted.Put("k", "next").Current with { Checksum = 0 });
         restarted.Backend.Commit();
         FileCheck.AssertRightForEtcd(restarted.Backend);
         restarted.FinishCompaction();
@@ -73,7 +73,11 @@ public sealed class InterruptedCompactionTests
         Assert.Equal(store.Hash(), hash.Hash);
     }
 
-    private static RemovedRevision Put(long main) => new(new Revision(main, 0), IsTombstone: false);
+    private static RemovedRevision Put(TestStore store, long main)
+    {
+        Assert.True(store.Store.State.Index.TryGet("k"u8, main, out var entry));
+        return new RemovedRevision(entry.Modified, IsTombstone: false, entry.Checksum);
+    }
 
     // Key k is created again at revision 4, and has version 3 at revision 6.
     private static void WriteHistory(TestStore store)

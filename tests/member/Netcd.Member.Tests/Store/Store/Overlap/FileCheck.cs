@@ -113,7 +113,7 @@ internal sealed class FileCheck(HistoryModel model, string directory)
             var put = expected[i];
             model.AssertRecord(put, selection.StoredAt(i));
             if (!store.State.Index.TryGet(model.Keys[put.Key], revision, out var entry)
-                || entry != new Indexing.IndexEntry(put.Revision, put.Created, put.Version))
+                || entry != new Indexing.IndexEntry(put.Revision, put.Created, put.Version, Crc32C.Update(0, selection.StoredAt(i))))
             {
                 Assert.Fail($"the index has {entry} for {put}");
             }

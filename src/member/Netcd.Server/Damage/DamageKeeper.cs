@@ -1,0 +1,194 @@
+using Netcd.Base;
+using Netcd.Raft;
+using Netcd.Server.Boot;
+using Netcd.Store.Checksums;
+
+namespace Netcd.Server.Damage;
+
+/// <summary>
+/// The one place where every finding of damage arrives. It makes the finding durable, and decides what follows: the
+/// only voter goes on with its sound records, and any other member goes into quarantine (ADR 25). Thread safe.
+/// </summary>
+public sealed class DamageKeeper : IDamageSink
+{
+    /// <summary>The place of the one <see cref="CorruptionException"/> that all members would find alike.</summary>
+    internal const string EntryPlace = "log entry";
+
+    // With more, the database needs a restore. Reads still check every record.
+    private const int RecordsMax = 1000;
+
+    private readonly MemberOptions _options;
+    private readonly DataLayout _layout;
+
+    // Held while the mark changes. Nothing else is acquired inside it.
+    private readonly Lock _lock = new();
+    private volatile DamageMark _mark = DamageMark.None;
+    private volatile RepairObstacle _obstacle;
+    private bool _isOverruled;
+
+    internal DamageKeeper(MemberOptions options, DataLayout layout) => (_options, _layout) = (options, layout);
+
+    public DamageMark Mark => _mark;
+
+    /// <summary>Whether the member must serve neither clients nor images.</summary>
+    public bool IsQuarantined => _mark.IsQuarantined;
+
+    /// <summary>Whether it was opened in quarantine: it votes and stores the log, but has no data.</summary>
+    public bool LacksDatabase { get; internal set; }
+
+    /// <summary>Why the database is not being repaired, as of the last attempt.</summary>
+    public RepairObstacle Obstacle
+    {
+        get => _obstacle;
+        internal set => _obstacle = value;
+    }
+
+    /// <inheritdoc/>
+    public bool GoesOn => !IsQuarantined && IsOnlyVoter();
+
+    /// <inheritdoc/>
+    public IReadOnlyList<DamagedRecord> Known => _mark.Records;
+
+    /// <summary>Whether the quarantine has begun while the member ran on its database, so that it must close.</summary>
+    public bool IsLeaving => IsQuarantined && !LacksDatabase;
+
+    /// <summary>Set by the start, and then by the member.</summary>
+    internal Func<bool> IsOnlyVoter { get; set; } = static () => false;
+
+    /// <summary>Called once, when a running member has to close its database.</summary>
+    internal Action<CorruptionException>? Quarantined { get; set; }
+
+    /// <summary>Called if the mark cannot be written.</summary>
+    internal Action<Exception>? Failed { get; set; }
+
+    /// <summary>Returns the damage to this member's files that has caused a failure; null if there is none.</summary>
+    public static CorruptionException? CauseOf(Exception? failure) => failure switch
+    {
+        null => null,
+        CorruptionException damage => damage.Place.StartsWith(EntryPlace, StringComparison.Ordinal) ? null : damage,
+        _ => CauseOf(failure.InnerException),
+    };
+
+    /// <inheritdoc/>
+    public bool Report(CorruptionException damage)
+    {
+        if (GoesOn)
+        {
+            Note(damage);
+            return true;
+        }
+
+        if (_options.OnReopen is not null && !LacksDatabase && TryQuarantine(damage.Message))
+        {
+            Quarantined?.Invoke(damage);
+        }
+
+        return false;
+    }
+
+    /// <summary>Reports the failure of a read if damage has caused it. Returns whether the process can go on.</summary>
+    public bool Survives(Exception failure) => CauseOf(failure) is { } damage && (Report(damage) || IsLeaving);
+
+    /// <inheritdoc/>
+    public void FoundSound()
+    {
+        if (Change(static mark => mark is { Database: not null, IsQuarantined: false }
+            ? mark with { Database = null, Records = [] }
+            : mark))
+        {
+            _options.Log?.Log(RaftLogLevel.Information, "the database has no damaged record any more");
+        }
+    }
+
+    /// <summary>Reads the mark. Call it once the data directory is locked.</summary>
+    internal void Load() => _mark = DamageMark.Read(_options.Disk, _layout);
+
+    /// <summary>Lets a start try the database in spite of a quarantine.</summary>
+    internal void Overrule() => (_isOverruled, _mark) = (IsQuarantined, _mark with { IsQuarantined = false });
+
+    /// <summary>Ends the quarantine for good, if such a start has succeeded.</summary>
+    internal void StoreOverruling() => Change(mark => _isOverruled ? mark with { } : mark);
+
+    /// <summary>Returns false if the member is in quarantine already.</summary>
+    internal bool TryQuarantine(string reason)
+    {
+        var now = _options.Time.GetUtcNow();
+        var isNew = Change(mark =>
+            mark.IsQuarantined ? mark : mark with { Database = reason, IsQuarantined = true, FoundAt = now });
+        if (isNew)
+        {
+            Log("the database is damaged; this member goes into quarantine, and serves no clients", reason);
+        }
+
+        return isNew;
+    }
+
+    /// <summary>Notes what is wrong with a finished segment of the log; null if nothing is any more.</summary>
+    internal void NoteLog(string? problem)
+    {
+        if (!Change(mark => (mark.Log is null) == (problem is null) ? mark : mark with { Log = problem }))
+        {
+            return;
+        }
+
+        if (problem is null)
+        {
+            _options.Log?.Log(RaftLogLevel.Information, "the log has no damaged segment any more");
+        }
+        else
+        {
+            Log("an old segment of the log is damaged; check the disk", problem);
+        }
+    }
+
+    /// <summary>Notes durably that an entry is refused. Throws if that cannot be stored.</summary>
+    /// <param name="index">The entry.</param>
+    /// <param name="settled">No start replays the entries up to this one.</param>
+    internal void Refuse(LogIndex index, LogIndex settled) =>
+        Change(mark => mark with { Refused = [.. mark.Refused.Where(one => one > settled), index] }, mayFail: false);
+
+    /// <summary>Changes the mark, and stores it. Returns whether it has changed.</summary>
+    internal bool Change(Func<DamageMark, DamageMark> change, bool mayFail = true)
+    {
+        try
+        {
+            lock (_lock)
+            {
+                var changed = change(_mark);
+                if (ReferenceEquals(changed, _mark))
+                {
+                    return false;
+                }
+
+                // First, so that nothing is served while the disk syncs.
+                _mark = changed;
+                changed.Write(_options.Disk, _layout);
+                return true;
+            }
+        }
+        catch (Exception problem) when (mayFail && Failed is not null
+            && problem is IOException or UnauthorizedAccessException)
+        {
+            Failed(problem);
+            return false;
+        }
+    }
+
+    private void Note(CorruptionException damage)
+    {
+        var record = damage as DamagedRecordException;
+        var isNew = Change(mark =>
+            record is not null && mark.Records.Count < RecordsMax && !mark.Records.Contains(record.Record)
+                ? mark with { Database = mark.Database ?? damage.Message, Records = [.. mark.Records, record.Record] }
+                : mark.Database is null ? mark with { Database = damage.Message } : mark);
+        if (isNew)
+        {
+            Log(
+                "the database is damaged, and no other voter has a copy; reads of the damaged part fail",
+                record is null ? damage.Message : $"{damage.Message}; its key is {record.Key}");
+        }
+    }
+
+    private void Log(string message, string damage) =>
+        _options.Log?.Log(RaftLogLevel.Error, message, new KeyValuePair<string, object?>("damage", damage));
+}

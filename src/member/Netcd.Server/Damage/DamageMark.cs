@@ -1,0 +1,135 @@
+using System.Globalization;
+using System.Text;
+using Netcd.Base;
+using Netcd.Disk;
+using Netcd.Server.Boot;
+using Netcd.Store.Checksums;
+
+namespace Netcd.Server.Damage;
+
+/// <summary>
+/// The file <c>member/damage</c>: what a member has found, so that no restart forgets it. etcd ignores the file.
+/// docs/formats/checksums.md describes its lines.
+/// </summary>
+public sealed record DamageMark
+{
+    private const string FirstLine = "netcd-damage 1";
+    private const int BytesMax = 1 << 20;
+    private const int TextLengthMax = 500;
+
+    /// <summary>The mark of a member without the file.</summary>
+    public static DamageMark None { get; } = new();
+
+    /// <summary>What is wrong with the database; null if nothing is.</summary>
+    public string? Database { get; init; }
+
+    /// <summary>Whether the member must not use its database.</summary>
+    public bool IsQuarantined { get; init; }
+
+    /// <summary>When the quarantine began.</summary>
+    public DateTimeOffset FoundAt { get; init; }
+
+    /// <summary>When the database was last replaced with a peer's; null if it never was.</summary>
+    public DateTimeOffset? RepairedAt { get; init; }
+
+    /// <summary>What is wrong with a finished segment of the log; null if nothing is.</summary>
+    public string? Log { get; init; }
+
+    /// <summary>The damaged records that the only voter goes on with.</summary>
+    public IReadOnlyList<DamagedRecord> Records { get; init; } = [];
+
+    /// <summary>The entries that it has refused because of them. A replay must refuse them too.</summary>
+    public IReadOnlyList<LogIndex> Refused { get; init; } = [];
+
+    internal static string PathIn(DataLayout layout) => layout.Member + "/damage";
+
+    /// <summary>A mark that cannot be decoded is damage itself, and may have been that of a quarantine.</summary>
+    internal static DamageMark Read(IDisk disk, DataLayout layout)
+    {
+        if (!disk.FileExists(PathIn(layout)))
+        {
+            return None;
+        }
+
+        using var file = disk.Open(PathIn(layout), DiskOpenMode.Read);
+        var bytes = new byte[Math.Min(file.Length, BytesMax)];
+        file.Read(0, bytes);
+        return Decode(bytes) ?? new DamageMark { Database = $"{PathIn(layout)} cannot be read", IsQuarantined = true };
+    }
+
+    /// <summary>Stores it durably, or deletes the file if there is nothing to remember.</summary>
+    internal void Write(IDisk disk, DataLayout layout)
+    {
+        var (path, bytes) = (PathIn(layout), Encode());
+        if (!bytes.AsSpan().SequenceEqual(None.Encode()))
+        {
+            using (var file = disk.Open(path + ".tmp", DiskOpenMode.Create))
+            {
+                file.Write(0, bytes);
+                file.SyncData();
+            }
+
+            disk.Rename(path + ".tmp", path);
+        }
+        else if (disk.FileExists(path))
+        {
+            disk.DeleteFile(path);
+        }
+
+        disk.SyncDirectory(layout.Member);
+    }
+
+    private static DamageMark? Decode(byte[] bytes)
+    {
+        var mark = None;
+        try
+        {
+            foreach (var line in Encoding.UTF8.GetString(bytes).Split('\n'))
+            {
+                mark = line.Split(' ', 2) is [var name, var rest] ? mark.With(name, rest) : mark;
+            }
+        }
+        catch (Exception malformed) when (malformed is FormatException or OverflowException)
+        {
+            return null;
+        }
+
+        return mark.Encode().AsSpan().SequenceEqual(bytes) ? mark : null;
+    }
+
+    private static long Number(string text) => long.Parse(text, CultureInfo.InvariantCulture);
+
+    private static DateTimeOffset Time(string text) =>
+        DateTimeOffset.ParseExact(text, "u", CultureInfo.InvariantCulture);
+
+    private static string OneLine(string text) =>
+        string.Concat(text.Take(TextLengthMax).Select(static one => char.IsControl(one) ? ' ' : one));
+
+    private DamageMark With(string name, string rest) => (name, rest.Split(' ')) switch
+    {
+        ("database", _) => this with { Database = rest },
+        ("quarantined", _) => this with { IsQuarantined = true, FoundAt = Time(rest) },
+        ("repaired", _) => this with { RepairedAt = Time(rest) },
+        ("log", _) => this with { Log = rest },
+        ("record", [var revision, var found, var expected]) =>
+            this with { Records = [.. Records, new(Number(revision), (uint)Number(found), (uint)Number(expected))] },
+        ("refused", _) => this with { Refused = [.. Refused, new LogIndex((ulong)Number(rest))] },
+        _ => this,
+    };
+
+    private byte[] Encode()
+    {
+        string?[] lines =
+        [
+            FirstLine,
+            Database is null ? null : $"database {OneLine(Database)}",
+            IsQuarantined ? $"quarantined {FoundAt:u}" : null,
+            RepairedAt is null ? null : $"repaired {RepairedAt:u}",
+            Log is null ? null : $"log {OneLine(Log)}",
+            .. Records.Select(static one => $"record {one.Revision} {one.Found} {one.Expected}"),
+            .. Refused.Select(static index => $"refused {index.Value}"),
+        ];
+        var text = Encoding.UTF8.GetBytes(string.Concat(lines.OfType<string>().Select(static line => line + "\n")));
+        return [.. text, .. Encoding.ASCII.GetBytes($"crc {Crc32C.Update(0, text):x8}\n")];
+    }
+}

@@ -1,0 +1,201 @@
+using Netcd.Base;
+using Netcd.Raft;
+using Netcd.Scheduling;
+using Netcd.Server.Defragmenting;
+using Netcd.Server.Peers;
+using Netcd.Server.Proposals;
+using Netcd.Server.Shared;
+using Netcd.Server.Snapshots;
+using Netcd.Store.Mvcc;
+
+namespace Netcd.Server.Damage;
+
+/// <summary>
+/// For a member in quarantine: fetches a peer's database, has a second peer confirm its hash, and asks for the member
+/// to be opened again, which installs it (<see cref="RepairFiles"/>). One look runs at a time.
+/// </summary>
+internal sealed class DatabaseRepair(
+    MemberCore core, RequestIntake intake, PeerPrograms programs, SnapshotKeeper snapshots)
+{
+    private const int OpinionAttemptsMax = 10;
+
+    // Each transfer makes two peers read their databases, so the pause after a failed one doubles.
+    private const int DoublingsMax = 9;
+
+    private readonly PeerHashes _hashes = new(core);
+    private readonly IWorkLane _disk = core.Options.Runtime.NewLane("repair", 1, WorkLanes.BoundedByCallers);
+    private (int Count, long At) _transfers;
+    private bool _isDone;
+
+    // A disk that damages a second database so soon needs an operator.
+    private static TimeSpan QuietTime => TimeSpan.FromDays(1);
+
+    private bool HasReturned =>
+        core.Damage.Mark is { RepairedAt: { } repaired } mark && mark.FoundAt - repaired < QuietTime;
+
+    private bool IsResting => _transfers.Count > 0 && core.Options.Time.GetElapsedTime(_transfers.At)
+        < core.Options.ElectionTimeout * (1 << Math.Min(_transfers.Count - 1, DoublingsMax));
+
+    internal async Task LookAsync()
+    {
+        if (_isDone || IsResting)
+        {
+            return;
+        }
+
+        var (obstacle, detail) = !core.Options.RepairsDatabase ? (RepairObstacle.Off, "")
+            : HasReturned ? (RepairObstacle.Returned, "")
+            : await TryAsync();
+        if (obstacle == RepairObstacle.None)
+        {
+            (_isDone, core.Damage.Obstacle) = (true, obstacle);
+            await new QuarantineHandOver(core, programs).RunAsync();
+            core.Options.OnReopen?.Invoke();
+        }
+        else if (obstacle != core.Damage.Obstacle && !core.Lifetime.IsStopping)
+        {
+            core.Damage.Obstacle = obstacle;
+            core.Log(
+                RaftLogLevel.Error,
+                "this member stays in quarantine",
+                ("reason", RepairText.Reason(obstacle) + (detail.Length > 0 ? $": {detail}" : "")),
+                ("advice", RepairText.Advice(obstacle, core.Options.Name)));
+        }
+    }
+
+    private async Task<(RepairObstacle Obstacle, string Detail)> TryAsync()
+    {
+        if (await intake.ReadIndexAsync() != Refusal.None)
+        {
+            return (RepairObstacle.Log, "");
+        }
+
+        // Followers first, and another one after each failure.
+        var peers = await programs.SoundPeersAsync();
+        peers = [.. peers.OrderBy(one => one.Id == core.Status.Leader)];
+        var result = (Obstacle: RepairObstacle.Peers, Detail: "");
+        snapshots.IsHeld = true;
+        try
+        {
+            for (var i = 0; i < peers.Count && peers.Count >= 2 && result.Obstacle == RepairObstacle.Peers; i++)
+            {
+                var source = peers[(i + _transfers.Count) % peers.Count];
+                result = await FetchAsync(source, [.. peers.Where(one => one != source)]) ?? result;
+            }
+        }
+        finally
+        {
+            snapshots.IsHeld = result.Obstacle == RepairObstacle.None;
+        }
+
+        if (result.Detail.Length > 0)
+        {
+            _transfers = (_transfers.Count + 1, core.Options.Time.GetTimestamp());
+        }
+
+        return result;
+    }
+
+    // Null if the source offers nothing.
+    private async Task<(RepairObstacle Obstacle, string Detail)?> FetchAsync(
+        ClusterMember source, List<ClusterMember> others)
+    {
+        var (options, applied) = (core.Options, core.Waiters.Applied);
+        (DatabaseOffer Offer, FetchedDatabase File, Task<uint?[]> Opinions)? fetch = null;
+        (RepairObstacle, string)? refusal = null;
+        try
+        {
+            var free = await _disk.RunAsync(() => options.Disk.FreeBytes(core.Layout.Snapshots));
+            foreach (var url in options.PeerClient is null ? [] : source.PeerUrls.TakeWhile(_ => fetch is null))
+            {
+                await options.PeerClient!.FetchDatabaseAsync(url, offer => Accept(offer, free)); // Checked above.
+            }
+
+            return fetch is var (offer, file, opinions) ? await FinishAsync(source, offer, file, opinions) : refusal;
+        }
+        catch (Exception problem) when (problem is IOException or UnauthorizedAccessException or CorruptionException)
+        {
+            var isOurs = problem is not CorruptionException;
+            return (isOurs ? RepairObstacle.Disk : RepairObstacle.Peers, problem.Message);
+        }
+        finally
+        {
+            await _disk.RunAsync(() => Delete(fetch?.File));
+        }
+
+        IncomingSnapshot? Accept(DatabaseOffer offer, long free)
+        {
+            var needed = DefragmentRule.RoomBytes(offer.Bytes, options.Wal.SegmentSizeBytes);
+            refusal = free < needed ? (RepairObstacle.Disk, $"{free} bytes are free, and {needed} are needed")
+                : offer.Index < applied ? (RepairObstacle.Peers, $"member {source.Id} is behind")
+                : null;
+            if (refusal is not null)
+            {
+                return null;
+            }
+
+            // At once, because a compaction during the transfer would end the chance to compare.
+            var like = new KeyValueHash(0, offer.CompactRevision, offer.Revision);
+            var opinions = Task.WhenAll(others.Select(peer => OpinionAsync(peer, like)));
+            fetch = (offer, new FetchedDatabase(options.Disk, core.Layout, offer), opinions);
+            core.Log(
+                RaftLogLevel.Information, "fetching a database", ("from", source.Id), ("bytes", offer.Bytes));
+            return fetch.Value.File;
+        }
+    }
+
+    private async Task<(RepairObstacle Obstacle, string Detail)> FinishAsync(
+        ClusterMember source, DatabaseOffer offer, FetchedDatabase file, Task<uint?[]> opinions)
+    {
+        if (file.DiskFailure is { } failure)
+        {
+            throw failure;
+        }
+
+        await _disk.RunAsync(() => Run(file.Complete));
+        if (file.Hash is not { } hash || !(await opinions).Contains(hash.Hash))
+        {
+            return (RepairObstacle.Peers, $"no other member confirms the database of member {source.Id}");
+        }
+
+        // The log must have every entry that the database has, or the next start would take it for damaged.
+        if (await intake.ReadIndexAsync() != Refusal.None || core.Waiters.Applied < offer.Index)
+        {
+            return (RepairObstacle.Log, $"the log has not reached entry {offer.Index}");
+        }
+
+        await _disk.RunAsync(() => Run(file.Keep));
+        return (RepairObstacle.None, "");
+    }
+
+    private async Task<uint?> OpinionAsync(ClusterMember peer, KeyValueHash like)
+    {
+        var answer = await _hashes.AtRevisionAsync(peer, like);
+        for (var attempts = 1; answer.MayComeLater && attempts < OpinionAttemptsMax; attempts++)
+        {
+            await Task.Delay(attempts * core.Options.TickInterval, core.Options.Time);
+            answer = await _hashes.AtRevisionAsync(peer, like);
+        }
+
+        return answer.Hash;
+    }
+
+    private static bool Run(Action work)
+    {
+        work();
+        return true;
+    }
+
+    private static bool Delete(FetchedDatabase? file)
+    {
+        try
+        {
+            return Run(() => file?.Dispose());
+        }
+        catch (Exception problem) when (problem is IOException or UnauthorizedAccessException)
+        {
+            // The next attempt overwrites it.
+            return false;
+        }
+    }
+}

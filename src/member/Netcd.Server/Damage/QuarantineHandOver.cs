@@ -1,0 +1,31 @@
+using Netcd.Server.Changes;
+using Netcd.Server.Peers;
+using Netcd.Server.Shared;
+
+namespace Netcd.Server.Damage;
+
+/// <summary>
+/// Gives the lead to a sound voter. A member in quarantine still campaigns, last of all: if it alone has the newest
+/// entries, no other member can be elected before it has passed them on.
+/// </summary>
+internal sealed class QuarantineHandOver(MemberCore core, PeerPrograms programs)
+{
+    private int _attempts;
+
+    /// <summary>Makes one attempt if this member leads. It takes at most three election timeouts.</summary>
+    internal async Task RunAsync()
+    {
+        if (core.Status.Leader != core.Id)
+        {
+            return;
+        }
+
+        var voters = core.Cluster.Configuration.Voters;
+        var sound = await programs.SoundPeersAsync(one => core.Options.Transport?.ActiveSince(one.Id) is not null);
+        if (sound.FindAll(one => voters.Contains(one.Id)) is { Count: > 0 } targets)
+        {
+            using var limit = new CancellationTokenSource(core.Options.ElectionTimeout, core.Options.Time);
+            await new LeaderTransfer(core).MoveAsync(targets[_attempts++ % targets.Count].Id, limit.Token);
+        }
+    }
+}

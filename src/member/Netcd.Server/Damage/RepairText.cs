@@ -1,0 +1,27 @@
+using Netcd.Base;
+
+namespace Netcd.Server.Damage;
+
+/// <summary>What an operator is told about a <see cref="RepairObstacle"/>.</summary>
+public static class RepairText
+{
+    public static string Reason(RepairObstacle obstacle) => obstacle switch
+    {
+        RepairObstacle.None => "it is being repaired",
+        RepairObstacle.Off => "--auto-repair is off",
+        RepairObstacle.Returned => "the damage has returned within a day after a repair",
+        RepairObstacle.Log => "its log does not keep up with a leader",
+        RepairObstacle.Peers => "it needs a database from a netcd member that a second member confirms",
+        _ => "its disk cannot take another database",
+    };
+
+    internal static string Advice(RepairObstacle obstacle, string name) => obstacle switch
+    {
+        RepairObstacle.Off => "start it with --auto-repair, or run: ",
+        RepairObstacle.Returned => "give it a sound disk, and run: ",
+        RepairObstacle.Disk => "make room, and it tries again. If the disk fails, give it another, and run: ",
+        _ => "start the members that are down, and it tries again. If that does not help, run: ",
+    } + ReplaceCommand(name);
+
+    internal static string ReplaceCommand(string name) => $"etcdctl member replace {ShellText.Quote(name)}";
+}

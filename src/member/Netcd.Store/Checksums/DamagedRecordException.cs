@@ -1,0 +1,31 @@
+using Netcd.Base;
+using Netcd.Base.GoSyntax;
+using Netcd.Store.Schema;
+
+namespace Netcd.Store.Checksums;
+
+/// <summary>A record of bucket <c>key</c> does not match its checksum. The message has no key and no value.</summary>
+public sealed class DamagedRecordException : CorruptionException
+{
+    private const int KeyBytesMax = 512;
+
+    private DamagedRecordException(DamagedRecord record, string key)
+        : base("bucket key", $"the record of revision {record.Revision} does not match its checksum") =>
+        (Record, Key) = (record, key);
+
+    public DamagedRecord Record { get; }
+
+    /// <summary>The key in quotes, as the damaged record has it.</summary>
+    public string Key { get; }
+
+    /// <param name="stored">The record.</param>
+    /// <param name="expected">Its checksum.</param>
+    /// <param name="revision">Its main revision; null to take it from the record.</param>
+    internal static DamagedRecordException Of(ReadOnlySpan<byte> stored, uint expected, long? revision = null)
+    {
+        var record = StoredKeyValue.ParseOrEmpty(stored);
+        return new DamagedRecordException(
+            new DamagedRecord(revision ?? record.ModRevision, Crc32C.Update(0, stored), expected),
+            GoText.Quote(record.Key[..Math.Min(record.Key.Length, KeyBytesMax)]));
+    }
+}

@@ -1,0 +1,208 @@
+using System.Net;
+using System.Text.RegularExpressions;
+using Netcd.Conformance.Cluster;
+using Netcd.Conformance.Infrastructure;
+using Netcd.Grpc;
+using Netcd.Grpc.Client;
+using Netcd.Proto.EtcdServer;
+using Netcd.TestKit;
+
+namespace Netcd.Conformance.Durability;
+
+/// <summary>A bit of a value flips in the database of a real member (docs/guides/damaged-disks.md).</summary>
+public sealed partial class QuarantineTests
+{
+    private const string Key = "alice";
+    private const string Right = "balance=1000";
+    private const string Wrong = "balance=9000";
+    private const string Repaired = "repaired the database with a peer's copy";
+    private static readonly TimeSpan Limit = TimeSpan.FromMinutes(2);
+
+    [Theory]
+    [InlineData(ServerKind.Netcd, true)]
+    [InlineData(ServerKind.Go, false)]
+    public async Task A_leader_gives_no_wrong_answer_and_repairs_itself_and_etcd_opens_its_files(ServerKind third, bool tls)
+    {
+        await using var cluster = await StartAsync(new ClusterOptions(ServerKind.Netcd, ServerKind.Netcd, third) { Tls = tls });
+        var victim = cluster.Members[0];
+        await cluster.MoveLeaderAsync(victim);
+        var id = (await victim.Client.StatusAsync()).Header.MemberId;
+        cluster.ExpectFailures();
+
+        await new DatabaseFile(victim.DataDirectory).ReplaceAsync(Right, Wrong);
+
+        using (var client = victim.NewClient())
+        {
+            var refusal = await Assert.ThrowsAsync<GrpcException>(() => GetAsync(client, isSerializable: true));
+            Assert.Equal(StatusCode.Unavailable, refusal.Status.Code);
+        }
+
+        await cluster.Members[1].Client.PutAsync("meanwhile", "written");
+        await AssertRepairedAsync(cluster, victim);
+        Assert.Equal(id, (await victim.Client.StatusAsync()).Header.MemberId);
+        Assert.Contains(Wrong, await File.ReadAllTextAsync(victim.DataDirectory + "/member/snap/db.damaged"), StringComparison.Ordinal);
+        await victim.ReplaceAsync(ServerKind.Go);
+        await cluster.WaitHealthyAsync();
+        await cluster.AssertSameHashesAsync();
+    }
+
+    [Fact]
+    public async Task The_scrub_finds_damage_that_no_client_reads()
+    {
+        await using var cluster = await StartAsync(ClusterOptions.Of(ServerKind.Netcd, 3) with { Flags = ["--scrub-interval=1s"] });
+        cluster.ExpectFailures();
+
+        await new DatabaseFile(cluster.Members[1].DataDirectory).ReplaceAsync(Right, Wrong);
+
+        await AssertRepairedAsync(cluster, cluster.Members[1]);
+    }
+
+    [Fact]
+    public async Task The_majority_outvotes_a_value_that_went_bad_under_etcd()
+    {
+        await using var cluster = await StartAsync(new ClusterOptions(ServerKind.Go, ServerKind.Netcd, ServerKind.Netcd));
+        var victim = cluster.Members[0];
+        await victim.StopAsync();
+        await new DatabaseFile(victim.DataDirectory).ReplaceAsync(Right, Wrong);
+
+        victim.Kind = ServerKind.Netcd;
+        victim.Launch();
+
+        await AssertRepairedAsync(cluster, victim);
+        Assert.Contains("a majority of the voters has another hash", victim.Server.Log, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_quarantine_outlasts_a_kill_and_damage_that_returns_needs_the_printed_command()
+    {
+        await using var cluster = await StartAsync(ClusterOptions.Of(ServerKind.Netcd, 3));
+        var (victim, file) = (cluster.Members[2], new DatabaseFile(cluster.Members[2].DataDirectory));
+        await victim.StopAsync();
+        await file.ReplaceAsync(Right, Wrong);
+        victim.OwnFlags = ["--auto-repair=false"];
+        await AssertQuarantineAsync(victim, "off");
+
+        // A disk may give the right bytes at the next attempt.
+        await victim.KillAsync();
+        await file.ReplaceAsync(Wrong, Right);
+        await AssertQuarantineAsync(victim, "off");
+
+        await victim.KillAsync();
+        victim.OwnFlags = [];
+        victim.Launch();
+        await AssertRepairedAsync(cluster, victim);
+        await victim.StopAsync();
+        await file.ReplaceAsync(Right, Wrong);
+        await AssertQuarantineAsync(victim, "returned");
+
+        await victim.StopAsync();
+        await ReplaceAsync(cluster, victim, Advice().Match(victim.Server.Log).Groups[1].Value);
+        await cluster.WaitHealthyAsync();
+        Assert.Equal(Right, await GetAsync(victim.Client));
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task A_lone_member_serves_its_other_keys_saves_no_snapshot_and_lets_the_value_be_overwritten(bool runs)
+    {
+        await using var cluster = await StartAsync(ClusterOptions.Of(ServerKind.Netcd, 1));
+        var (member, backup) = (cluster.Members[0], cluster.PathOf("backup.db"));
+        await (runs ? Task.CompletedTask : member.StopAsync());
+        await new DatabaseFile(member.DataDirectory).ReplaceAsync(Right, Wrong);
+        await (runs ? Task.CompletedTask : member.StartAsync());
+
+        var refusal = await Assert.ThrowsAsync<GrpcException>(() => GetAsync(member.Client));
+        Assert.Equal(new Status(StatusCode.DataLoss, "netcd: the value of key \"alice\" at revision 2 is damaged"), refusal.Status);
+        Assert.NotEqual(0, (await cluster.Ctl().RunAsync("snapshot", "save", backup)).ExitCode);
+        Assert.False(File.Exists(backup));
+        var compared = await cluster.Ctl().RunAsync($"value(\"{Key}\") = \"{Wrong}\"\n\nput bob rich\n\nput bob poor\n\n", ["txn"]);
+        Assert.Contains("has had no effect", compared.Error, StringComparison.Ordinal);
+
+        await member.KillAsync();
+        await member.StartAsync();
+        Assert.Equal("sound\n", await cluster.Ctl().OkAsync("get", "bob", "--print-value-only"));
+        Assert.Contains("netcd_damaged{file=\"database\"} 1", await PageAsync(member, "metrics"), StringComparison.Ordinal);
+        await member.Client.CompactAsync((await member.Client.PutAsync(Key, Right)).Header.Revision, physical: true);
+        await member.Server.WaitForLogAsync("the database has no damaged record any more", Limit);
+        await cluster.Ctl().OkAsync("snapshot", "save", backup);
+        Assert.False(File.Exists(member.DataDirectory + "/member/damage"));
+    }
+
+    [GeneratedRegex("run: etcdctl ([^\"]+)\"", RegexOptions.None, matchTimeoutMilliseconds: 60_000)]
+    private static partial Regex Advice();
+
+    private static async Task<EtcdCluster> StartAsync(ClusterOptions options)
+    {
+        var cluster = await EtcdCluster.StartAsync(options);
+        try
+        {
+            await cluster.Members[0].Client.PutAsync(Key, Right);
+            await cluster.Members[0].Client.PutAsync("bob", "sound");
+
+            // After that, the page with the value is not copied any more.
+            await cluster.Members[0].Client.PutAsync("large", new string('v', 9000));
+            foreach (var member in cluster.Members)
+            {
+                await GetAsync(member.Client);
+                await member.Client.DefragmentAsync();
+            }
+
+            return cluster;
+        }
+        catch
+        {
+            await cluster.DisposeAsync();
+            throw;
+        }
+    }
+
+    private static async Task<string> GetAsync(V3Client client, bool isSerializable = false) =>
+        Assert.Single((await client.RangeAsync(new RangeRequest { Key = V3Client.Bytes(Key), Serializable = isSerializable })).Kvs)
+            .Value.ToStringUtf8();
+
+    private static async Task AssertRepairedAsync(EtcdCluster cluster, ManagedMember victim)
+    {
+        await victim.Server.WaitForLogAsync(Repaired, Limit);
+        await cluster.WaitHealthyAsync();
+        Assert.Equal(Right, await GetAsync(victim.Client));
+        await cluster.AssertSameHashesAsync();
+        Assert.All(cluster.Members.Except([victim]), static one => Assert.DoesNotContain("quarantine", one.Server.Log, StringComparison.Ordinal));
+    }
+
+    private static async Task AssertQuarantineAsync(ManagedMember victim, string reason)
+    {
+        victim.Launch();
+        await victim.Server.WaitForLogAsync("this member stays in quarantine", Limit);
+        Assert.Contains($"netcd_repair_delayed{{reason=\"{reason}\"}} 1", await PageAsync(victim, "metrics"), StringComparison.Ordinal);
+        Assert.Contains("QUARANTINE", await PageAsync(victim, "readyz", HttpStatusCode.ServiceUnavailable), StringComparison.Ordinal);
+        Assert.Equal("ok\n", await PageAsync(victim, "livez"));
+        using var client = victim.NewClient(TimeSpan.FromSeconds(2));
+        Assert.True(EtcdCluster.IsLost(await Assert.ThrowsAnyAsync<Exception>(() => GetAsync(client, isSerializable: true))));
+    }
+
+    private static async Task<string> PageAsync(ManagedMember member, string path, HttpStatusCode status = HttpStatusCode.OK)
+    {
+        using var http = new HttpClient();
+        using var response = await http.GetAsync(new Uri($"{member.ClientUrl}/{path}"));
+        Assert.Equal(status, response.StatusCode);
+        return await response.Content.ReadAsStringAsync();
+    }
+
+    private static async Task ReplaceAsync(EtcdCluster cluster, ManagedMember victim, string arguments)
+    {
+        var other = cluster.Members[0];
+        var command = ProcessRunner.RunAsync(
+            Programs.NetcdCtl,
+            arguments.Split(' '),
+            "",
+            new Dictionary<string, string>(Etcdctl.PatientEnvironment, StringComparer.Ordinal) { ["ETCDCTL_ENDPOINTS"] = other.ClientUrl });
+        await EtcdCluster.UntilAsync(
+            "no member was added", async () => command.IsCompleted || (await other.Client.MembersAsync()).Members.Any(static one => one.Name == ""));
+        Assert.False(command.IsCompleted, command.IsCompleted ? $"{await command}" : "");
+        victim.LoseDisk();
+        victim.JoinsExisting = true;
+        await victim.StartAsync();
+        _ = (await command).Success;
+    }
+}

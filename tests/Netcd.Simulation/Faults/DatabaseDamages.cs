@@ -1,0 +1,310 @@
+using Netcd.Base;
+using Netcd.Bbolt;
+using Netcd.Disk;
+using Netcd.Server.Boot;
+using Netcd.Server.Damage;
+using Netcd.Simulation.Checks;
+using Netcd.Simulation.Cluster;
+using Netcd.Simulation.Running;
+using Netcd.Store.Checksums;
+using Netcd.Store.Ranges;
+using Netcd.Store.Schema;
+using Netcd.Store.Storage;
+using Netcd.TestKit.Disk;
+
+namespace Netcd.Simulation.Faults;
+
+/// <summary>
+/// In some runs, damages the synced database of one member of three or more, whether it runs or not. The clients' model finds wrong
+/// answers and lost writes. This checks the rest: no other member goes into quarantine, no restart forgets one, and the database is
+/// repaired unless the damage is harmless. In other runs, it takes away checksums, as a commit of etcd does.
+/// </summary>
+internal sealed class DatabaseDamages(World world, Prng prng)
+{
+    private const int SectorBytes = 512;
+    private static readonly DataLayout Layout = new("/data", null);
+
+    private readonly bool _erasesSeals = prng.Percent(15);
+    private Machine? _victim;
+    private int _crashesLeft = 3;
+
+    // The victim's file a while before the damage.
+    private byte[] _earlier = [];
+
+    /// <summary>Whether the run damages a database. The checks that raise the CORRUPT alarm are off then.</summary>
+    private bool IsOn => world.Setup.DamagesDatabase && !world.ChangesMembers && !world.OtherReleases.DeletesSnapshotFiles
+        && world.Request.CrashStatesFolder is null;
+
+    /// <summary>The machine whose database may be damaged now; null if there is none.</summary>
+    private Machine? Suspect { get; set; }
+
+    /// <summary>Whether checks must not read a machine's database, or trust its hashes.</summary>
+    public bool IsSuspect(Machine machine) => machine == Suspect;
+
+    public bool WasDamaged(Machine machine) => machine == _victim;
+
+    /// <summary>Whether a database waits for its repair. A majority must stay sound meanwhile.</summary>
+    public bool HasSuspect => Suspect is not null;
+
+    /// <summary>The machine with a damaged segment that no start of netcd reads; null if there is none.</summary>
+    public Machine? WithDamagedSegment { get; private set; }
+
+    public void Start()
+    {
+        world.Cluster.Opened += OnOpened;
+        var at = world.Setup.Duration * (prng.Next(10, 80) / 100.0);
+        if (IsOn && prng.Percent(80))
+        {
+            var machine = prng.Next(world.Setup.Members);
+            world.Outside.After(at * (prng.Next(50, 99) / 100.0), "look", () => _earlier = Content(world.Cluster.Machines[machine]));
+            world.Outside.After(at, "fault", () => Damage(world.Cluster.Machines[machine]));
+        }
+    }
+
+    public void BeforeStart(Machine machine)
+    {
+        if (machine.Disk.FileExists(RepairFiles.FetchedIn(Layout)))
+        {
+            CrashSoon(machine, changesMax: 20);
+        }
+        else if (_erasesSeals && machine != _victim && world.HealedAt is null && prng.Percent(50) && Content(machine).Length > 0)
+        {
+            EraseSeal(machine);
+        }
+    }
+
+    /// <summary>Called when a member asks to be opened again.</summary>
+    public void OnReopen(MemberRun run)
+    {
+        world.Tally.Add(run.Member.Damage.LacksDatabase ? "databases fetched" : "quarantines of running members");
+        if (run.Machine != _victim)
+        {
+            world.Fail("quarantine", $"{run.Machine.Name} is sound, but finds: {run.Member.Damage.Mark.Database}");
+        }
+        else if (!DamageMark.Read(run.Disk.CrashKeepNothing(), Layout).IsQuarantined)
+        {
+            world.Fail("quarantine", $"{run.Machine.Name} would forget its quarantine in a power cut");
+        }
+    }
+
+    /// <summary>Runs after the faults, when all members serve.</summary>
+    public async Task FinishAsync()
+    {
+        var convergence = new Convergence(world);
+        if (IsOn && _victim is null)
+        {
+            await DamageWithoutSealAsync(prng.Pick(world.Cluster.Machines));
+        }
+
+        // Nothing may ever read the damaged page, except the scrub.
+        while (Suspect is { } machine && (!convergence.IsReached() || !IsWhole(machine)))
+        {
+            await world.DelayAsync(TimeSpan.FromMilliseconds(200));
+        }
+
+        world.Tally.Add("harmless damages", Suspect is null ? 0 : 1);
+        Suspect = null;
+        if (_victim is not null)
+        {
+            world.CalmAt = world.Now;
+        }
+
+        await convergence.WaitAsync();
+        await (world.Setup.DamagesDatabase ? DamageOldSegmentAsync(prng.Pick(world.Cluster.Running.ToList())) : Task.CompletedTask);
+    }
+
+    public string Describe() => $"{Suspect?.Name ?? "nobody"} waits for a repair ({Suspect?.Run?.Member.Damage.Obstacle})\n";
+
+    private static byte[] Content(Machine machine, string? path = null)
+    {
+        var disk = machine.Disk.Kill();
+        if (!disk.FileExists(path ??= Layout.Database))
+        {
+            return [];
+        }
+
+        using var file = disk.Open(path, DiskOpenMode.Read);
+        var bytes = new byte[file.Length];
+        file.Read(0, bytes);
+        return bytes;
+    }
+
+    private static bool IsWhole(Machine machine)
+    {
+        try
+        {
+            BackendFile.Check(machine.Disk.Kill(), Layout.Database);
+            using var database = BboltDatabase.Open(machine.Disk.Kill(), Layout.Database, new BboltOptions { ReadOnly = true });
+            SealCheck.Run(database);
+            return machine.Run?.Member.Store.Backend.IsConfirmed == true;
+        }
+        catch (CorruptionException)
+        {
+            return false;
+        }
+    }
+
+    private void Damage(Machine machine)
+    {
+        var bytes = Content(machine);
+        var page = Backend.NewDatabasePageBytes;
+
+        // Until its first commit, a file that has come from elsewhere has no checksums.
+        if (world.HealedAt is not null || bytes.Length == 0 || !IsSealed(machine) || !world.LogDamages.AreLogsWhole())
+        {
+            return;
+        }
+
+        var used = Enumerable.Range(0, bytes.Length).Where(at => bytes[at] != 0).ToList();
+        var changed = Enumerable.Range(0, Math.Min(bytes.Length, _earlier.Length) / page)
+            .Where(one => !bytes.AsSpan(one * page, page).SequenceEqual(_earlier.AsSpan(one * page, page))).ToList();
+        var (at, kind) = (prng.Percent(50) && LiveValue(machine, bytes) is { } value ? value : prng.Pick(used), prng.Next(100));
+        var sector = new byte[SectorBytes];
+        prng.Fill(prng.Percent(50) ? sector : []);
+        (at, var wrong, var what) = kind < 25 && changed.Count > 0 && prng.Pick(changed) * page is var lost
+            ? (lost, _earlier[lost..(lost + page)], "lost writes of pages")
+            : kind < 50 ? (at / SectorBytes * SectorBytes, sector, "damaged sectors of databases")
+            : (at, [(byte)(bytes[at] ^ (1 << prng.Next(8)))], "flipped bits in databases");
+        if (prng.Percent(30))
+        {
+            machine.End(Ending.Killed);
+        }
+
+        Strike(machine, at, wrong, what);
+    }
+
+    private void Strike(Machine machine, long at, byte[] wrong, string what)
+    {
+        world.Trace.Note($"fault: {what}: {wrong.Length} bytes at {at} of {machine.Name}");
+        world.Tally.Add(what);
+        world.HasHadFault = true;
+        machine.Disk.Damage(Layout.Database, at, wrong);
+        Suspect = _victim = machine;
+    }
+
+    private static bool IsSealed(Machine machine)
+    {
+        var disk = machine.Disk.CrashKeepNothing();
+        if (!disk.FileExists(Layout.Database) || DatabaseOutline.Read(disk, Layout.Database) == DatabaseOutline.Empty)
+        {
+            return false;
+        }
+
+        using var database = BboltDatabase.Open(disk, Layout.Database, new BboltOptions { ReadOnly = true });
+        return Seal.Read(database) is not null;
+    }
+
+    // The offset of the last byte in the value of a live key.
+    private int? LiveValue(Machine machine, byte[] bytes)
+    {
+        if (machine.Run is not { IsUp: true, IsOpen: true, Member.Store: var store }
+            || store.Range(new RangeQuery { Key = [0], RangeEnd = [0] }, out var keys) != Store.Mvcc.StoreStatus.Ok || keys is null)
+        {
+            return null;
+        }
+
+        var found = Enumerable.Range(0, keys.KvCount).Where(one => keys.KeyValueAt(one) is { Value.Length: > 0, Lease.IsNone: true })
+            .Select(one => keys.Records[one]).Where(static record => record.Position >= 0).ToList();
+        keys.Release();
+        return found.Count > 0 && prng.Pick(found) is var record && record.Position + record.Length <= bytes.Length
+            ? (int)record.Position + record.Length - 1
+            : null;
+    }
+
+    // etcd has run on the file. Only the other members can tell that a value is wrong.
+    private async Task DamageWithoutSealAsync(Machine machine)
+    {
+        if (LiveValue(machine, Content(machine)) is not { } at || machine.Run is not { } run || run.Member.Store.Backend.DirtyBytes > 0
+            || world.Cluster.Running.Any(static one => one.Member.Store.IsCompacting || !one.Member.Store.Backend.IsConfirmed))
+        {
+            return;
+        }
+
+        world.CalmAt = null;
+        machine.End(Ending.Killed);
+        var wrong = (byte)(Content(machine)[at] ^ 1);
+        EraseSeal(machine);
+        Strike(machine, at, [wrong], "flipped bits without checksums");
+        while (Suspect is not null)
+        {
+            if (machine.Run is { IsServing: true })
+            {
+                world.Fail("quarantine", $"{machine.Name} serves a value that a majority does not have");
+            }
+
+            await world.DelayAsync(TimeSpan.FromMilliseconds(20));
+        }
+    }
+
+    private void EraseSeal(Machine machine)
+    {
+        var disk = machine.Disk.Kill();
+        if (DatabaseOutline.Read(disk, Layout.Database) != DatabaseOutline.Empty)
+        {
+            using (var database = BboltDatabase.Open(disk, Layout.Database, new BboltOptions()))
+            using (var transaction = database.BeginWrite())
+            {
+                transaction.Commit();
+            }
+
+            world.Tally.Add("checksums erased");
+            machine.ReplaceDisk(disk);
+        }
+    }
+
+    private async Task DamageOldSegmentAsync(MemberRun run)
+    {
+        var names = run.Disk.List(Layout.Wal).Where(static name => name.EndsWith(".wal", StringComparison.Ordinal)).ToList();
+        var covered = Recovery.NewestSnapshotOn(run.Disk).Value;
+        if (names.Count < 3 || Convert.ToUInt64(names[2][17..33], 16) >= covered)
+        {
+            return;
+        }
+
+        // The second record of a segment has the member's ID.
+        var path = $"{Layout.Wal}/{names[0]}";
+        const int At = 40;
+        world.Tally.Add("damaged old segments");
+        WithDamagedSegment = run.Machine;
+        run.Disk.Damage(path, At, [(byte)(Content(run.Machine, path)[At] ^ (1 << prng.Next(8)))]);
+        while (run.Disk.FileExists(path) || run.Member.Damage.Mark.Log is not null)
+        {
+            await world.DelayAsync(TimeSpan.FromMilliseconds(200));
+        }
+
+        WithDamagedSegment = null;
+    }
+
+    private void OnOpened(MemberRun run)
+    {
+        var (machine, damage) = (run.Machine, run.Member.Damage);
+        if (damage.LacksDatabase && machine != _victim)
+        {
+            world.Fail("quarantine", $"{machine.Name} is sound, but finds at its start: {damage.Mark.Database}");
+        }
+        else if (damage.LacksDatabase)
+        {
+            world.Tally.Add("starts in quarantine");
+            CrashSoon(machine, changesMax: 80);
+        }
+        else if (machine == Suspect && damage.Mark.RepairedAt is not null)
+        {
+            world.Tally.Add("repairs");
+            Suspect = null;
+            if (!run.Disk.FileExists(RepairFiles.DamagedIn(Layout)))
+            {
+                world.Fail("repair", $"{machine.Name} has not kept its damaged database");
+            }
+        }
+    }
+
+    private void CrashSoon(Machine machine, int changesMax)
+    {
+        if (world.HealedAt is null && _crashesLeft > 0 && prng.Percent(60))
+        {
+            _crashesLeft--;
+            world.Tally.Add("crashes planned in a repair");
+            machine.EndAtChange(prng.Next(changesMax), prng.Pick([Ending.Killed, Ending.PowerCut]));
+        }
+    }
+}
