@@ -1,5 +1,7 @@
-"""Changes values in the database of a stopped member. docs/formats/checksums.md and bbolt.md have the bytes."""
+"""Changes values in the database of a stopped member. docs/formats/checksums.md and backend.md have the bytes."""
+import pathlib
 import struct
+import sys
 
 PAGE = 4096
 MASK = (1 << 64) - 1
@@ -52,3 +54,8 @@ def diverge(content, old, new):
     end = meta + 184 + 8 * struct.unpack_from("<I", content, meta + 108)[0]
     struct.pack_into("<I", changed, meta + 84, crc32c(changed[meta + 16:meta + 84] + changed[meta + 88:end]))
     return changed
+
+
+if __name__ == "__main__":
+    path = pathlib.Path(sys.argv[1])
+    path.write_bytes(diverge(path.read_bytes(), sys.argv[2].encode(), sys.argv[3].encode()))

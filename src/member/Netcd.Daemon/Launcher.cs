@@ -216,9 +216,9 @@ internal static class Launcher
         try
         {
             // Each round ends when the member goes into quarantine, or leaves it.
-            while (host is null)
+            for (var isFirst = true; host is null; isFirst = false)
             {
-                host = await ServeUntilReopenAsync(options, loggers, provider, OnRemoved, starting.Token);
+                host = await ServeUntilReopenAsync(options, loggers, provider, OnRemoved, isFirst, starting.Token);
             }
         }
         catch (OperationCanceledException) when (stopped.Task.IsCompleted)
@@ -261,6 +261,7 @@ internal static class Launcher
         ILoggerFactory loggers,
         ZapLoggerProvider provider,
         Action removed,
+        bool isFirst,
         CancellationToken stopping)
     {
         var reopen = new CancellationTokenSource(); // Not disposed: the member may still be calling it.
@@ -272,6 +273,9 @@ internal static class Launcher
             Reopen = () => _ = reopen.CancelAsync(),
             OpenFilesMax = OpenFiles.RaiseLimit(),
             Opened = member => QuitSignal.Ask(member.DescribeLoops),
+
+            // Members may have joined since the first round.
+            Adjust = member => member with { ForceNewCluster = member.ForceNewCluster && isFirst },
         };
         DaemonMember host;
         try

@@ -475,6 +475,16 @@ public sealed class Member : IMember, IDisposable
         var (lifetime, cluster) = (_core.Lifetime, Parts.Cluster);
         Damage.IsOnlyVoter = () => cluster.Configuration.Voters is [var only] && only == Id;
         Damage.Failed = lifetime.Fail;
+        var lastAtStart = _boot.Storage.LastIndex;
+        Damage.DateBy(() => CommittedIndex > lastAtStart ? CommittedIndex : lastAtStart);
+
+        // Only a scrub can tell when the damage is gone. After one that has found it, each compaction causes another.
+        Damage.Noted = _storeWorker.RequestScrub;
+        if (Damage.Mark is { Database: not null, IsQuarantined: false })
+        {
+            _storeWorker.RequestScrub();
+        }
+
         lifetime.IsContained = failure =>
             DamageKeeper.CauseOf(failure) is { } damage && !Damage.Report(damage) && Damage.IsLeaving;
 

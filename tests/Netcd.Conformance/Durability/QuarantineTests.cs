@@ -5,7 +5,6 @@ using Netcd.Conformance.Infrastructure;
 using Netcd.Grpc;
 using Netcd.Grpc.Client;
 using Netcd.Proto.EtcdServer;
-using Netcd.TestKit;
 
 namespace Netcd.Conformance.Durability;
 
@@ -16,7 +15,7 @@ public sealed partial class QuarantineTests
     private const string Right = "balance=1000";
     private const string Wrong = "balance=9000";
     private const string Repaired = "repaired the database with a peer's copy";
-    private static readonly TimeSpan Limit = TimeSpan.FromMinutes(2);
+    private static readonly TimeSpan Limit = TimeSpan.FromMinutes(1);
 
     [Theory]
     [InlineData(ServerKind.Netcd, true)]
@@ -44,6 +43,30 @@ public sealed partial class QuarantineTests
         await victim.ReplaceAsync(ServerKind.Go);
         await cluster.WaitHealthyAsync();
         await cluster.AssertSameHashesAsync();
+    }
+
+    [Fact]
+    public async Task A_member_that_has_forced_a_new_cluster_does_not_force_another_when_it_repairs_itself()
+    {
+        await using var cluster = await StartAsync(ClusterOptions.Of(ServerKind.Netcd, 1));
+        var first = cluster.Members[0];
+        first.OwnFlags = ["--force-new-cluster", "--strict-reconfig-check=false"];
+        await first.ReplaceAsync(ServerKind.Netcd);
+        while (cluster.Members.Count < 3)
+        {
+            var joiner = cluster.Add(ServerKind.Netcd);
+            await new Etcdctl(first.ClientUrl).OkAsync("member", "add", joiner.Name, $"--peer-urls={joiner.PeerUrl}");
+            (joiner.JoinsExisting, joiner.InitialCluster) = (true, string.Join(',', cluster.Members.Select(static one => $"{one.Name}={one.PeerUrl}")));
+            await joiner.StartAsync();
+            await cluster.WaitHealthyAsync();
+        }
+
+        cluster.ExpectFailures();
+        await new DatabaseFile(first.DataDirectory).ReplaceAsync(Right, Wrong);
+        Assert.NotEqual(0, (await cluster.Ctl(first).RunAsync("endpoint", "hashkv")).ExitCode);
+
+        await AssertRepairedAsync(cluster, first);
+        Assert.Equal(3, (await first.Client.MembersAsync()).Members.Count);
     }
 
     [Fact]
@@ -106,7 +129,7 @@ public sealed partial class QuarantineTests
     [InlineData(false)]
     public async Task A_lone_member_serves_its_other_keys_saves_no_snapshot_and_lets_the_value_be_overwritten(bool runs)
     {
-        await using var cluster = await StartAsync(ClusterOptions.Of(ServerKind.Netcd, 1));
+        await using var cluster = await StartAsync(ClusterOptions.Of(ServerKind.Netcd, 1) with { Flags = ["--backend-batch-interval=1h"] });
         var (member, backup) = (cluster.Members[0], cluster.PathOf("backup.db"));
         await (runs ? Task.CompletedTask : member.StopAsync());
         await new DatabaseFile(member.DataDirectory).ReplaceAsync(Right, Wrong);
@@ -119,7 +142,10 @@ public sealed partial class QuarantineTests
         var compared = await cluster.Ctl().RunAsync($"value(\"{Key}\") = \"{Wrong}\"\n\nput bob rich\n\nput bob poor\n\n", ["txn"]);
         Assert.Contains("has had no effect", compared.Error, StringComparison.Ordinal);
 
+        // As if the kill had come before the refusal was stored. etcd's checks must not end the member either.
         await member.KillAsync();
+        await ForgetRefusalsAsync(member.DataDirectory + "/member/damage");
+        member.OwnFlags = ["--feature-gates=InitialCorruptCheck=true", "--corrupt-check-time=10ms"];
         await member.StartAsync();
         Assert.Equal("sound\n", await cluster.Ctl().OkAsync("get", "bob", "--print-value-only"));
         Assert.Contains("netcd_damaged{file=\"database\"} 1", await PageAsync(member, "metrics"), StringComparison.Ordinal);
@@ -127,6 +153,24 @@ public sealed partial class QuarantineTests
         await member.Server.WaitForLogAsync("the database has no damaged record any more", Limit);
         await cluster.Ctl().OkAsync("snapshot", "save", backup);
         Assert.False(File.Exists(member.DataDirectory + "/member/damage"));
+    }
+
+    [Fact]
+    public async Task A_restore_takes_a_damaged_database_only_with_the_printed_command()
+    {
+        await using var cluster = await StartAsync(ClusterOptions.Of(ServerKind.Netcd, 1));
+        var (file, target) = (new DatabaseFile(cluster.Members[0].DataDirectory), $"--data-dir={cluster.PathOf("restored")}");
+        await cluster.Members[0].StopAsync();
+        await file.ReplaceAsync(Right, Wrong);
+
+        var refused = await ProcessRunner.RunAsync(Programs.NetcdUtl, ["snapshot", "restore", file.Path, "--skip-hash-check", target]);
+        var migrated = await ProcessRunner.RunAsync(
+            Programs.NetcdUtl, ["migrate", $"--data-dir={cluster.Members[0].DataDirectory}", "--target-version=3.6", "--force"]);
+        var forced = await ProcessRunner.RunAsync(Programs.NetcdUtl, ["restore", "--skip-hash-check", $"--from={file.Path}", target]);
+
+        Assert.All([refused, migrated], static one => Assert.True(one.ExitCode == 1 && one.Error.Contains("checksum", StringComparison.Ordinal), $"{one}"));
+        Assert.Contains("\"etcdutl restore --skip-hash-check\"", refused.Error, StringComparison.Ordinal);
+        Assert.True(forced.ExitCode == 0 && forced.Error.Contains("has wrong data", StringComparison.Ordinal), $"{forced}");
     }
 
     [GeneratedRegex("run: etcdctl ([^\"]+)\"", RegexOptions.None, matchTimeoutMilliseconds: 60_000)]
@@ -155,6 +199,14 @@ public sealed partial class QuarantineTests
             await cluster.DisposeAsync();
             throw;
         }
+    }
+
+    private static async Task ForgetRefusalsAsync(string mark)
+    {
+        var lines = (await File.ReadAllLinesAsync(mark))[..^1];
+        Assert.StartsWith("refused ", lines[^1], StringComparison.Ordinal);
+        var text = string.Join('\n', lines[..^1]) + "\n";
+        await File.WriteAllTextAsync(mark, $"{text}crc {Base.Crc32C.Update(0, System.Text.Encoding.UTF8.GetBytes(text)):x8}\n");
     }
 
     private static async Task<string> GetAsync(V3Client client, bool isSerializable = false) =>
@@ -194,7 +246,7 @@ public sealed partial class QuarantineTests
         var other = cluster.Members[0];
         var command = ProcessRunner.RunAsync(
             Programs.NetcdCtl,
-            arguments.Split(' '),
+            [.. arguments.Split(' '), "--yes"], // The answer to its question.
             "",
             new Dictionary<string, string>(Etcdctl.PatientEnvironment, StringComparer.Ordinal) { ["ETCDCTL_ENDPOINTS"] = other.ClientUrl });
         await EtcdCluster.UntilAsync(

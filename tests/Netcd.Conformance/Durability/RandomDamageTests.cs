@@ -1,6 +1,5 @@
 using Netcd.Conformance.Cluster;
 using Netcd.Conformance.Infrastructure;
-using Netcd.TestKit;
 using Xunit.Abstractions;
 
 namespace Netcd.Conformance.Durability;

@@ -10,7 +10,6 @@ using Netcd.Store.Checksums;
 using Netcd.Store.Ranges;
 using Netcd.Store.Schema;
 using Netcd.Store.Storage;
-using Netcd.TestKit.Disk;
 
 namespace Netcd.Simulation.Faults;
 

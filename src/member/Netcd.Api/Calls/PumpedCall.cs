@@ -27,6 +27,9 @@ internal abstract class PumpedCall(ApiStreamMethod method, StreamOut output, Mes
     private SharedBytes? _body;
     private bool _isDone;
 
+    /// <summary>Whether the client has gone.</summary>
+    protected bool IsClosed => Volatile.Read(ref _isClosed);
+
     private static int PumpTurnBytes => Knob.Of(4 * 1024 * 1024, least: 1);
 
     public sealed override void OnWritable() => Start();
@@ -115,7 +118,7 @@ internal abstract class PumpedCall(ApiStreamMethod method, StreamOut output, Mes
     // Returns true if it stops only to let other clients have their turn.
     private bool Pump()
     {
-        for (var bytes = 0L; !_isDone && !Volatile.Read(ref _isClosed);)
+        for (var bytes = 0L; !_isDone && !IsClosed;)
         {
             if (bytes >= PumpTurnBytes)
             {

@@ -135,7 +135,10 @@ internal sealed class SnapshotCall : PumpedCall
         {
             while (snapshot.ContinueCheck())
             {
-                // The last part has been sent, so there is nothing to interleave.
+                if (IsClosed)
+                {
+                    return false;
+                }
             }
 
             return true;

@@ -25,6 +25,7 @@ public sealed class DamageKeeper : IDamageSink
     private volatile DamageMark _mark = DamageMark.None;
     private volatile RepairObstacle _obstacle;
     private bool _isOverruled;
+    private Func<LogIndex>? _reached;
 
     internal DamageKeeper(MemberOptions options, DataLayout layout) => (_options, _layout) = (options, layout);
 
@@ -57,6 +58,9 @@ public sealed class DamageKeeper : IDamageSink
 
     /// <summary>Called once, when a running member has to close its database.</summary>
     internal Action<CorruptionException>? Quarantined { get; set; }
+
+    /// <summary>Called when the only voter has noted new damage.</summary>
+    internal Action? Noted { get; set; }
 
     /// <summary>Called if the mark cannot be written.</summary>
     internal Action<Exception>? Failed { get; set; }
@@ -93,7 +97,7 @@ public sealed class DamageKeeper : IDamageSink
     public void FoundSound()
     {
         if (Change(static mark => mark is { Database: not null, IsQuarantined: false }
-            ? mark with { Database = null, Records = [] }
+            ? mark with { Database = null, Records = [], KnownSince = null }
             : mark))
         {
             _options.Log?.Log(RaftLogLevel.Information, "the database has no damaged record any more");
@@ -108,6 +112,14 @@ public sealed class DamageKeeper : IDamageSink
 
     /// <summary>Ends the quarantine for good, if such a start has succeeded.</summary>
     internal void StoreOverruling() => Change(mark => _isOverruled ? mark with { } : mark);
+
+    /// <summary>Dates the damaged records that the start has found, and all later ones.</summary>
+    /// <param name="reached">Returns the last entry that may have been applied, now or before the start.</param>
+    internal void DateBy(Func<LogIndex> reached)
+    {
+        _reached = reached;
+        Change(mark => mark is { Records.Count: > 0, KnownSince: null } ? mark with { KnownSince = reached() } : mark);
+    }
 
     /// <summary>Returns false if the member is in quarantine already.</summary>
     internal bool TryQuarantine(string reason)
@@ -179,13 +191,19 @@ public sealed class DamageKeeper : IDamageSink
         var record = damage as DamagedRecordException;
         var isNew = Change(mark =>
             record is not null && mark.Records.Count < RecordsMax && !mark.Records.Contains(record.Record)
-                ? mark with { Database = mark.Database ?? damage.Message, Records = [.. mark.Records, record.Record] }
+                ? mark with
+                {
+                    Database = mark.Database ?? damage.Message,
+                    Records = [.. mark.Records, record.Record],
+                    KnownSince = _reached?.Invoke(),
+                }
                 : mark.Database is null ? mark with { Database = damage.Message } : mark);
         if (isNew)
         {
             Log(
                 "the database is damaged, and no other voter has a copy; reads of the damaged part fail",
                 record is null ? damage.Message : $"{damage.Message}; its key is {record.Key}");
+            Noted?.Invoke();
         }
     }
 

@@ -38,6 +38,9 @@ public sealed record DamageMark
     /// <summary>The damaged records that the only voter goes on with.</summary>
     public IReadOnlyList<DamagedRecord> Records { get; init; } = [];
 
+    /// <summary>No later entry can have used one of those records; null if that is not known yet.</summary>
+    public LogIndex? KnownSince { get; init; }
+
     /// <summary>The entries that it has refused because of them. A replay must refuse them too.</summary>
     public IReadOnlyList<LogIndex> Refused { get; init; } = [];
 
@@ -113,6 +116,7 @@ public sealed record DamageMark
         ("log", _) => this with { Log = rest },
         ("record", [var revision, var found, var expected]) =>
             this with { Records = [.. Records, new(Number(revision), (uint)Number(found), (uint)Number(expected))] },
+        ("since", _) => this with { KnownSince = new LogIndex((ulong)Number(rest)) },
         ("refused", _) => this with { Refused = [.. Refused, new LogIndex((ulong)Number(rest))] },
         _ => this,
     };
@@ -127,6 +131,7 @@ public sealed record DamageMark
             RepairedAt is null ? null : $"repaired {RepairedAt:u}",
             Log is null ? null : $"log {OneLine(Log)}",
             .. Records.Select(static one => $"record {one.Revision} {one.Found} {one.Expected}"),
+            KnownSince is { } since ? $"since {since.Value}" : null,
             .. Refused.Select(static index => $"refused {index.Value}"),
         ];
         var text = Encoding.UTF8.GetBytes(string.Concat(lines.OfType<string>().Select(static line => line + "\n")));

@@ -1,5 +1,6 @@
 using Netcd.Base;
 using Netcd.Server.Shared;
+using Netcd.Store.Checksums;
 
 namespace Netcd.Server.Damage;
 
@@ -16,8 +17,12 @@ internal sealed class RefusedEntries(MemberParts parts, LogIndex lastAtStart)
     /// <exception cref="CorruptionException">The entry must not be refused, so the member cannot go on.</exception>
     internal void Add(LogIndex index, CorruptionException damage)
     {
+        var mark = parts.Damage.Mark;
+        var wasKnown = index > mark.KnownSince
+            && damage is DamagedRecordException found && mark.Records.Contains(found.Record);
+
         // A learner would carry it out.
-        if (index <= lastAtStart || parts.Cluster.Members.Count > 1)
+        if ((index <= lastAtStart && !wasKnown) || parts.Cluster.Members.Count > 1)
         {
             throw new CorruptionException(damage.Place, $"{damage.Problem}, and entry {index} depends on it", damage);
         }

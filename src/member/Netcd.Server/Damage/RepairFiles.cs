@@ -33,14 +33,15 @@ internal sealed class RepairFiles(MemberOptions options, DataLayout layout, Dama
             return;
         }
 
-        var now = options.Time.GetUtcNow();
-        damage.Change(mark => mark.IsQuarantined ? new DamageMark { RepairedAt = now, Log = mark.Log } : mark);
+        // First, so that the damaged file is never in place without its mark.
         if (disk.FileExists(layout.Database))
         {
             disk.Rename(layout.Database, DamagedIn(layout));
             disk.SyncDirectory(layout.Snapshots);
         }
 
+        var now = options.Time.GetUtcNow();
+        damage.Change(mark => mark.IsQuarantined ? new DamageMark { RepairedAt = now, Log = mark.Log } : mark);
         disk.Rename(fetched, layout.Database);
         disk.SyncDirectory(layout.Snapshots);
         options.Log?.Log(

@@ -1,4 +1,3 @@
-using System.Runtime.ExceptionServices;
 using Netcd.Base;
 using Netcd.Base.Protobuf;
 using Netcd.Server.Observing;
@@ -24,8 +23,9 @@ public sealed class KeyValueApplier(MvccStore store, Lessor lessor)
     private WriteView? _view;
     private int _position;
 
-    // Whether a record that only the answer needs is damaged. The request is carried out all the same.
-    private bool _lacksAnswer;
+    // The damage in a record that only the answer needs. The request is carried out all the same, so that no reader
+    // sees half of it.
+    private CorruptionException? _damage;
 
     /// <summary>Records how long transactions take that may be slow; null if that is not needed.</summary>
     internal TxnTimes? Times { get; init; }
@@ -33,7 +33,12 @@ public sealed class KeyValueApplier(MvccStore store, Lessor lessor)
     /// <summary>Gets the keys that change; null if that is not needed.</summary>
     internal WrittenKeys? Written { get; set; }
 
-    private Refusal Outcome => _lacksAnswer ? Refusal.DamagedAnswer : Refusal.None;
+    private Refusal Outcome => _damage switch
+    {
+        null => Refusal.None,
+        _ when store.Survives(_damage) => Refusal.DamagedAnswer,
+        _ => throw new CorruptionException(_damage.Place, _damage.Problem, _damage),
+    };
 
     /// <summary>
     /// Sets a key. After <see cref="Refusal.None"/> the body contains prev_kv, if it was requested and there was one,
@@ -50,7 +55,7 @@ public sealed class KeyValueApplier(MvccStore store, Lessor lessor)
         var transaction = store.BeginWrite();
         try
         {
-            _lacksAnswer = false;
+            _damage = null;
             return TryPut(transaction, request, body, isChecked: false) ? Outcome : Refusal.KeyNotFound;
         }
         finally
@@ -65,7 +70,7 @@ public sealed class KeyValueApplier(MvccStore store, Lessor lessor)
         var transaction = store.BeginWrite();
         try
         {
-            _lacksAnswer = false;
+            _damage = null;
             DeleteRange(transaction, request, body, isNested: false);
             return Outcome;
         }
@@ -83,7 +88,7 @@ public sealed class KeyValueApplier(MvccStore store, Lessor lessor)
         {
             var view = _view ??= new WriteView(transaction);
             _path.Clear();
-            (_position, _lacksAnswer) = (0, false);
+            (_position, _damage) = (0, null);
             Times?.Begin(request, _path);
             TxnPlan.Decide(view, request, _path);
             Times?.Mark();
@@ -194,20 +199,10 @@ public sealed class KeyValueApplier(MvccStore store, Lessor lessor)
         }
         catch (CorruptionException damage) when (!isNeeded)
         {
-            GiveUpAnswer(damage);
+            _damage = damage;
             stored = default;
             return false;
         }
-    }
-
-    private void GiveUpAnswer(CorruptionException damage)
-    {
-        if (!store.Survives(damage))
-        {
-            ExceptionDispatchInfo.Throw(damage);
-        }
-
-        _lacksAnswer = true;
     }
 
     private static void WritePrevious(
@@ -240,7 +235,7 @@ public sealed class KeyValueApplier(MvccStore store, Lessor lessor)
             }
             catch (CorruptionException damage)
             {
-                GiveUpAnswer(damage);
+                _damage = damage;
             }
         }
 
@@ -263,7 +258,7 @@ public sealed class KeyValueApplier(MvccStore store, Lessor lessor)
         }
         catch (CorruptionException damage)
         {
-            GiveUpAnswer(damage);
+            _damage = damage;
         }
     }
 
@@ -315,7 +310,7 @@ public sealed class KeyValueApplier(MvccStore store, Lessor lessor)
                 }
                 catch (CorruptionException damage)
                 {
-                    GiveUpAnswer(damage);
+                    _damage = damage;
                 }
 
                 Times?.Mark();

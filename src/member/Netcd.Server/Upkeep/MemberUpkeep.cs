@@ -91,7 +91,12 @@ internal sealed class MemberUpkeep : IDisposable
     /// <inheritdoc cref="Member.Ready"/>
     internal Task Ready => _ready.Task;
 
-    internal Task<bool> IsSoundAtStartAsync() => _corruption.IsSoundAtStartAsync();
+    internal async Task<bool> IsSoundAtStartAsync()
+    {
+        var isSound = true;
+        await UnlessDamagedAsync(async () => isSound = await _corruption.IsSoundAtStartAsync());
+        return isSound;
+    }
 
     /// <summary>Asks the other members of --initial-cluster which releases they run.</summary>
     internal Task<OldestEtcd?> FindOldestEtcdAsync() => _oldestEtcd.FindAsync(
@@ -121,7 +126,7 @@ internal sealed class MemberUpkeep : IDisposable
 
         Repeat(_hashes.Interval, () => Ready.IsCompletedSuccessfully ? _hashes.LookAsync() : Task.CompletedTask);
         Repeat(options.DowngradeCheckInterval, _versions.EndDowngradeAsync);
-        Repeat(options.Corruption.CheckInterval, () => WhileLeading(_corruption.CheckAsync));
+        Repeat(options.Corruption.CheckInterval, () => UnlessDamagedAsync(() => WhileLeading(_corruption.CheckAsync)));
         if (AutoCompactor.Kind(options.AutoCompaction, revision()) is { } kind)
         {
             var compactor = new AutoCompactor(kind, revision, IsLedByAnother, CompactAsync, options.Time, options.Log);
@@ -254,6 +259,18 @@ internal sealed class MemberUpkeep : IDisposable
         if (interval > TimeSpan.Zero)
         {
             _repeated.Add(new RepeatedWork(_core.Options.Time, interval, work, _core.Lifetime.FailUnlessStopping));
+        }
+    }
+
+    private async Task UnlessDamagedAsync(Func<Task> comparison)
+    {
+        try
+        {
+            await comparison();
+        }
+        catch (CorruptionException damage) when (_core.Damage.Survives(damage))
+        {
+            // A member that knows of its damage has no hash to compare.
         }
     }
 

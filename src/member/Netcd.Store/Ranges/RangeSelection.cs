@@ -188,12 +188,27 @@ public sealed partial class RangeSelection
         var total = 0L;
         for (var i = 0; i < _count; i++)
         {
-            var length = KeysOnly ? KeysOnlyRecord.Of(StoredAt(i)).Length : _records[i].Length;
+            var length = KeysOnly ? KeysOnlyLength(i) : _records[i].Length;
             total += ProtoSize.Delimited(KvsField, length);
         }
 
         KvsLengthBytes = total;
         RemainingBytes = total;
+    }
+
+    // The record is checked when it is copied, and that reads its whole value.
+    private int KeysOnlyLength(int index)
+    {
+        Invariant.Check(_view is not null);
+        try
+        {
+            return KeysOnlyRecord.Of(_view.Read(_records[index])).Length;
+        }
+        catch (ProtoException)
+        {
+            StoredAt(index);
+            throw;
+        }
     }
 
     private int Fill(BackendView view, ref Position next, Span<byte> destination)

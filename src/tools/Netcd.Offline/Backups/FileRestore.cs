@@ -57,7 +57,7 @@ public sealed class FileRestore(OfflineTools tools, RestoreOptions options, Stor
             using var file = source.Disk.Open(source.Database, DiskOpenMode.Read);
             if (!BackupChecksum.IsIn(file.Length))
             {
-                tools.Warn($"{options.BackupPath} has no checksum, so damage in its values cannot be detected");
+                tools.Warn($"{options.BackupPath} has no checksum, so damage in its values may go unnoticed");
             }
 
             return DataFile.Open(source.Disk, source.Database, new BboltOptions { ReadOnly = true });

@@ -26,6 +26,9 @@ public sealed record RestoreOptions
     /// <summary>Whether to accept files without a hash at the end, and to ignore the hash if there is one.</summary>
     public bool SkipHashCheck { get; init; }
 
+    /// <summary>Whether to accept a database whose records do not match their checksums.</summary>
+    public bool AcceptsDamage { get; init; }
+
     /// <summary>Only written to the log; has no other effect.</summary>
     public ulong InitialMemoryMapSize { get; init; } = DefaultInitialMemoryMapSize;
 

@@ -5,6 +5,7 @@ using Netcd.Base.Records;
 using Netcd.Bbolt;
 using Netcd.Server.Boot;
 using Netcd.Server.Membership;
+using Netcd.Store.Checksums;
 using Netcd.Store.Indexing;
 using Netcd.Store.Opening;
 using Netcd.Store.Schema;
@@ -32,6 +33,7 @@ internal sealed class RestoredDatabase(OfflineTools tools, string path)
             tools.Disk, path, new BboltOptions { GrowthBytes = 0, ReleasesPages = true });
         try
         {
+            CheckSeal(database, options);
             var versions = StoredVersions.Read(database);
             var latest = options.BumpRevision > 0 ? LatestRevision(database) : 0;
             var stray = FindStrayTombstones(database);
@@ -177,4 +179,25 @@ internal sealed class RestoredDatabase(OfflineTools tools, string path)
 
     private OfflineException Missing(BucketId id) =>
         new($"failed to find a bucket: {path} has no bucket \"{Encoding.ASCII.GetString(Buckets.NameOf(id))}\"");
+
+    // The commit erases the seal, and the next start would take the damage for data.
+    private void CheckSeal(BboltDatabase database, RestoreOptions options)
+    {
+        try
+        {
+            SealCheck.Run(database);
+        }
+        catch (CorruptionException damage)
+        {
+            var found = damage.Problem + (damage is DamagedRecordException record ? $" (key {record.Key})" : "");
+            if (!options.AcceptsDamage)
+            {
+                throw new OfflineException(
+                    $"the database is damaged: {found}. Use another copy. If there is none, "
+                    + "\"etcdutl restore --skip-hash-check\" restores it with wrong data");
+            }
+
+            tools.Warn($"the restored database has wrong data: {found}");
+        }
+    }
 }

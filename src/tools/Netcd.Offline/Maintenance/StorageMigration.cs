@@ -5,6 +5,7 @@ using Netcd.Base.Protobuf;
 using Netcd.Base.Records;
 using Netcd.Bbolt;
 using Netcd.Server.Versions;
+using Netcd.Store.Checksums;
 using Netcd.Store.Schema;
 using Netcd.Wal;
 
@@ -141,6 +142,8 @@ public sealed class StorageMigration(OfflineTools tools, string dataDirectory, M
 
     private static void Write(BboltDatabase database, Release version)
     {
+        // The commit erases the checksums.
+        SealCheck.Run(database);
         using var transaction = database.BeginWrite();
         var meta = transaction.CreateBucket(Buckets.NameOf(BucketId.Meta));
         if (version < Versioned)

@@ -276,7 +276,11 @@ public sealed class MemberRecovery(OfflineTools tools, string dataDirectory, str
         var cluster = Convert.ToUInt64(files.Log.ClusterId, 16);
         new RestoredDatabase(tools with { Log = null }, _layout.Database).Rewrite(
             new ClusterFormation(newId, cluster, [self], IsNew: false),
-            new RestoreOptions { BackupPath = "", DataDirectory = "", BumpRevision = bump, ClearsAlarms = true },
+            new RestoreOptions
+            {
+                // The first step has checked it. The mark of the only voter's damage stays.
+                BackupPath = "", DataDirectory = "", BumpRevision = bump, ClearsAlarms = true, AcceptsDamage = true,
+            },
             start,
             files.UsedIds);
         new SnapshotDirectory(_disk, _layout.Snapshots).Save(new Snapshot(start, V2Tree.Write(view)));

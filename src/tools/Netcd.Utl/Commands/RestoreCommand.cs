@@ -42,7 +42,7 @@ internal static class RestoreCommand
         flags.String("data-dir", "", "Path to the output data directory").IsRequired = true;
         flags.UInt64(Bump, 0, "How much to raise the revision (default: to the next free billion)");
         flags.Bool(Mark, true, "Mark the old revisions as compacted, which a raised revision requires");
-        flags.Bool(SkipHash, false, "Restore a moment of a continuous backup that differs from the cluster's hash");
+        flags.Bool(SkipHash, false, "Restore data that differs from its checksums, or from the cluster's hash");
         BackupWork.AddClusterFlags(flags);
         BackupFlags.AddMoment(flags);
         BackupFlags.AddIdentity(flags);
@@ -86,6 +86,7 @@ internal static class RestoreCommand
                 ? invocation.Unsigned(Bump)
                 : PointRestore.UsualBump(archive.Catalog, point.Revision),
             SkipHashCheck = invocation.Bool(SkipHash),
+            AcceptsDamage = invocation.Bool(SkipHash),
         };
 
         // The other members get the flags that were given, and a revision in place of "the newest".

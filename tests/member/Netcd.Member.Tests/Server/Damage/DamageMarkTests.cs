@@ -17,6 +17,7 @@ public sealed class DamageMarkTests
         repaired 2026-12-31 23:59:59Z
         log a segment
         record 7 4000000000 9
+        since 11
         refused 12
 
         """;
@@ -34,7 +35,7 @@ public sealed class DamageMarkTests
         Assert.Equal(new DateTimeOffset(2027, 1, 2, 3, 4, 5, TimeSpan.Zero), mark.FoundAt);
         Assert.Equal(new DateTimeOffset(2026, 12, 31, 23, 59, 59, TimeSpan.Zero), mark.RepairedAt);
         Assert.Equal([new DamagedRecord(7, 4_000_000_000, 9)], mark.Records);
-        Assert.Equal([new LogIndex(12)], mark.Refused);
+        Assert.Equal((new LogIndex(11), new LogIndex(12)), (mark.KnownSince, Assert.Single(mark.Refused)));
         (mark with { Log = "two\nlines" }).Write(disk, Layout);
         Assert.Equal("two lines", DamageMark.Read(disk.CrashKeepNothing(), Layout).Log);
         DamageMark.None.Write(disk, Layout);
