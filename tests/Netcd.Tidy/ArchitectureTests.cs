@@ -97,16 +97,17 @@ public sealed partial class ArchitectureTests
         string[] allowed =
         [
             // They create it, and hand it out.
-            "Boot/", "Member.cs", "IMember.cs", "Shared/MemberParts.cs",
+            "Boot/", "Member.cs", "IMember.cs", "Shared/MemberParts.cs", "Damage/QuarantineStart.cs",
+            "Damage/StandInDatabase.cs", "Upkeep/MemberUpkeep.cs",
 
             // The applier's side.
             "Apply/", "Auth/AuthApplier.cs", "KeyValues/", "Loops/Applier.cs", "Loops/EffectHandler.cs",
             "Membership/ClusterState.cs", "Membership/MembershipCorrection.cs", "Membership/MembershipStore.cs",
-            "Snapshots/SnapshotInstaller.cs", "Snapshots/SnapshotRequests.cs",
+            "Snapshots/SnapshotInstaller.cs", "Snapshots/SnapshotRequests.cs", "Damage/RefusedEntries.cs",
 
-            // They defragment, commit, or write the storage version.
+            // They defragment, commit, confirm the seal, or write the storage version.
             "Defragmenting/Defragmentation.cs", "Defragmenting/MemberDefragmenter.cs", "Compaction/StoreLog.cs",
-            "Snapshots/SnapshotKeeper.cs",
+            "Snapshots/SnapshotKeeper.cs", "Damage/DatabaseSource.cs", "Damage/HashComparison.cs",
             "Upkeep/Housekeeper.cs", "Versions/StoredVersion.cs",
 
             // It only reads the size of the file.

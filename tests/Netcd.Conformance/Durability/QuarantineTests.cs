@@ -28,7 +28,7 @@ public sealed partial class QuarantineTests
         var id = (await victim.Client.StatusAsync()).Header.MemberId;
         cluster.ExpectFailures();
 
-        await new DatabaseFile(victim.DataDirectory).ReplaceAsync(Right, Wrong);
+        await new DamagedFile(victim.DataDirectory).ReplaceAsync(Right, Wrong);
 
         using (var client = victim.NewClient())
         {
@@ -62,7 +62,7 @@ public sealed partial class QuarantineTests
         }
 
         cluster.ExpectFailures();
-        await new DatabaseFile(first.DataDirectory).ReplaceAsync(Right, Wrong);
+        await new DamagedFile(first.DataDirectory).ReplaceAsync(Right, Wrong);
         Assert.NotEqual(0, (await cluster.Ctl(first).RunAsync("endpoint", "hashkv")).ExitCode);
 
         await AssertRepairedAsync(cluster, first);
@@ -75,7 +75,7 @@ public sealed partial class QuarantineTests
         await using var cluster = await StartAsync(ClusterOptions.Of(ServerKind.Netcd, 3) with { Flags = ["--scrub-interval=1s"] });
         cluster.ExpectFailures();
 
-        await new DatabaseFile(cluster.Members[1].DataDirectory).ReplaceAsync(Right, Wrong);
+        await new DamagedFile(cluster.Members[1].DataDirectory).ReplaceAsync(Right, Wrong);
 
         await AssertRepairedAsync(cluster, cluster.Members[1]);
     }
@@ -86,7 +86,7 @@ public sealed partial class QuarantineTests
         await using var cluster = await StartAsync(new ClusterOptions(ServerKind.Go, ServerKind.Netcd, ServerKind.Netcd));
         var victim = cluster.Members[0];
         await victim.StopAsync();
-        await new DatabaseFile(victim.DataDirectory).ReplaceAsync(Right, Wrong);
+        await new DamagedFile(victim.DataDirectory).ReplaceAsync(Right, Wrong);
 
         victim.Kind = ServerKind.Netcd;
         victim.Launch();
@@ -99,7 +99,7 @@ public sealed partial class QuarantineTests
     public async Task A_quarantine_outlasts_a_kill_and_damage_that_returns_needs_the_printed_command()
     {
         await using var cluster = await StartAsync(ClusterOptions.Of(ServerKind.Netcd, 3));
-        var (victim, file) = (cluster.Members[2], new DatabaseFile(cluster.Members[2].DataDirectory));
+        var (victim, file) = (cluster.Members[2], new DamagedFile(cluster.Members[2].DataDirectory));
         await victim.StopAsync();
         await file.ReplaceAsync(Right, Wrong);
         victim.OwnFlags = ["--auto-repair=false"];
@@ -132,7 +132,7 @@ public sealed partial class QuarantineTests
         await using var cluster = await StartAsync(ClusterOptions.Of(ServerKind.Netcd, 1) with { Flags = ["--backend-batch-interval=1h"] });
         var (member, backup) = (cluster.Members[0], cluster.PathOf("backup.db"));
         await (runs ? Task.CompletedTask : member.StopAsync());
-        await new DatabaseFile(member.DataDirectory).ReplaceAsync(Right, Wrong);
+        await new DamagedFile(member.DataDirectory).ReplaceAsync(Right, Wrong);
         await (runs ? Task.CompletedTask : member.StartAsync());
 
         var refusal = await Assert.ThrowsAsync<GrpcException>(() => GetAsync(member.Client));
@@ -159,7 +159,7 @@ public sealed partial class QuarantineTests
     public async Task A_restore_takes_a_damaged_database_only_with_the_printed_command()
     {
         await using var cluster = await StartAsync(ClusterOptions.Of(ServerKind.Netcd, 1));
-        var (file, target) = (new DatabaseFile(cluster.Members[0].DataDirectory), $"--data-dir={cluster.PathOf("restored")}");
+        var (file, target) = (new DamagedFile(cluster.Members[0].DataDirectory), $"--data-dir={cluster.PathOf("restored")}");
         await cluster.Members[0].StopAsync();
         await file.ReplaceAsync(Right, Wrong);
 

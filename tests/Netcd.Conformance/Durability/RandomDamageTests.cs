@@ -88,7 +88,7 @@ public sealed class RandomDamageTests(ITestOutputHelper output)
         File.Delete(victim.DataDirectory + "/member/damage");
         if (victim.Kind == ServerKind.Go)
         {
-            await File.WriteAllBytesAsync(new DatabaseFile(victim.DataDirectory).Path, sound);
+            await File.WriteAllBytesAsync(new DamagedFile(victim.DataDirectory).Path, sound);
         }
 
         await victim.StartAsync();
@@ -104,7 +104,7 @@ public sealed class RandomDamageTests(ITestOutputHelper output)
         for (var round = 0; round < rounds; round++)
         {
             var (victim, wrongBefore) = (cluster.Members[random.Next(3)], load.WrongAnswers);
-            var (file, way) = (new DatabaseFile(victim.DataDirectory), round == 0 ? 0 : random.Next(3));
+            var (file, way) = (new DamagedFile(victim.DataDirectory), round == 0 ? 0 : random.Next(3));
             await cluster.WaitHealthyAsync();
             cluster.ExpectFailures();
             var earlier = await file.ReadAsync();

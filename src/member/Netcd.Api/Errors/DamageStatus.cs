@@ -1,6 +1,7 @@
 using Netcd.Base;
 using Netcd.Grpc;
 using Netcd.Server;
+using Netcd.Server.Damage;
 using Netcd.Store.Checksums;
 
 namespace Netcd.Api.Errors;
@@ -11,10 +12,13 @@ internal static class DamageStatus
     /// <summary>Returns null if the member cannot go on.</summary>
     public static Status? Of(IMember member, CorruptionException damage)
     {
-        if (!member.Damage.Survives(damage))
+        if (DamageKeeper.CauseOf(damage) is null)
         {
             return null;
         }
+
+        // A member without quarantine, as in a test's process, only fails the call.
+        member.Damage.Report(damage);
 
         // The caller was allowed to read the key.
         return member.Damage.IsQuarantined ? ErrorTable.For(Refusal.Quarantined)

@@ -38,14 +38,15 @@ internal sealed class LogScrub(MemberCore core, SnapshotKeeper snapshots) : ILoo
             return;
         }
 
+        if (_damaged is var (next, sequence) && core.Options.WalFilesMax > 0)
+        {
+            snapshots.DropLog(next, sequence, dropped: Request);
+        }
+
         if (_isRequested || (interval > TimeSpan.Zero && core.Options.Time.GetElapsedTime(_endedAt) >= interval))
         {
             (_isRequested, _isRunning) = (false, true);
             Invariant.Check(_lane.TryRun(this), $"a lane without a limit is full");
-        }
-        else if (_damaged is var (next, sequence) && core.Options.WalFilesMax > 0)
-        {
-            snapshots.DropLog(next, sequence, dropped: Request);
         }
     }
 

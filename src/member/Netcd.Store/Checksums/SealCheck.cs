@@ -25,7 +25,8 @@ internal sealed class SealCheck(IReadOnlyList<DamagedRecord>? known, bool locate
     public RecordVisitor? Visitor { get; init; }
 
     /// <summary>The options of the walk that <see cref="Begin"/> needs.</summary>
-    public WalkOptions Walk => new() { Bucket = Buckets.NameOf(BucketId.Key).ToArray(), Visitor = this, ChecksKeys = true };
+    public WalkOptions Walk =>
+        new() { Bucket = Buckets.NameOf(BucketId.Key).ToArray(), Visitor = this, ChecksKeys = true };
 
     public long ReadBytes => _run?.Walk.ReadBytes ?? 0;
 

@@ -38,10 +38,6 @@ public sealed class DamagedSnapshotTests
         Assert.Contains($"{cluster.Endpoints[0]}: cannot take a full snapshot", place.Log, StringComparison.Ordinal);
         Assert.Empty((await place.VerifyAsync()).Problems);
         Assert.Equal(100, (await place.RestoreAsync()).Keys.Count);
-
-        // A member inside a test's process has no quarantine.
-        var failure = await Assert.ThrowsAsync<InvalidOperationException>(async () => await cluster.DisposeAsync());
-        Assert.Contains("member-1 has failed", failure.Message, StringComparison.Ordinal);
     }
 
     [Fact]

@@ -312,9 +312,12 @@ public sealed class CooperationTests
     {
         var backend = member.Member.Store.Backend;
         backend.Commit();
+
+        // With the right checksum, so that only a comparison can find it.
+        Assert.True(member.Member.Store.State.Index.TryGet("a"u8, revision, out var entry));
         using (backend.EnterWrite())
         {
-            backend.DeleteRevisions([new RemovedRevision(new Revision(revision, 0), false)]);
+            backend.DeleteRevisions([new RemovedRevision(entry.Modified, false, entry.Checksum)]);
         }
 
         backend.Commit();

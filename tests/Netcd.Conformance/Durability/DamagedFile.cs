@@ -3,7 +3,7 @@ using System.Text;
 namespace Netcd.Conformance.Durability;
 
 /// <summary>Reads and damages the database of a member, whether that runs or not.</summary>
-internal sealed class DatabaseFile(string dataDirectory)
+internal sealed class DamagedFile(string dataDirectory)
 {
     public string Path => dataDirectory + "/member/snap/db";
 
