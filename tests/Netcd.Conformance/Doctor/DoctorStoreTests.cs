@@ -1,10 +1,10 @@
 using System.IO.Compression;
 using System.Security.Cryptography;
-using System.Text;
 using Netcd.Conformance.Cluster;
 using Netcd.Conformance.Infrastructure;
 using Netcd.Grpc.Client;
 using Netcd.Proto.EtcdServer;
+using Netcd.TestKit;
 
 namespace Netcd.Conformance.Doctor;
 
@@ -63,9 +63,10 @@ public sealed class DoctorStoreTests
         await sick.Client.PutAsync("fruit", "apple-apple-apple");
         await sick.StopAsync();
         var database = Path.Combine(sick.DataDirectory, "member", "snap", "db");
-        var text = await File.ReadAllTextAsync(database, Encoding.Latin1);
-        await File.WriteAllBytesAsync(
-            database, Encoding.Latin1.GetBytes(text.Replace("apple-apple-apple", "apple-apple-pears", StringComparison.Ordinal)));
+
+        // It corrects the checksums too. Otherwise netcd would repair the value.
+        var script = Path.Combine(Fixtures.RepositoryRoot, "tests", "drills", "database.py");
+        _ = (await ProcessRunner.RunAsync("python3", ["-B", script, database, "apple-apple-apple", "apple-apple-pears"])).Success;
         await sick.StartAsync();
         await cluster.WaitHealthyAsync();
         var saved = cluster.PathOf("saved.json");

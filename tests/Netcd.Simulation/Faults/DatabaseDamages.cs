@@ -135,7 +135,9 @@ internal sealed class DatabaseDamages(World world, Prng prng)
             BackendFile.Check(machine.Disk.Kill(), Layout.Database);
             using var database = BboltDatabase.Open(machine.Disk.Kill(), Layout.Database, new BboltOptions { ReadOnly = true });
             SealCheck.Run(database);
-            return machine.Run?.Member.Store.Backend.IsConfirmed == true;
+            using var state = database.BeginRead();
+            return Enumerable.Range(0, Buckets.Count).All(id => state.TryGetBucket(Buckets.NameOf((BucketId)id), out _))
+                && machine.Run?.Member.Store.Backend.IsConfirmed == true;
         }
         catch (CorruptionException)
         {

@@ -81,6 +81,12 @@ internal sealed class DeferredScan : IDisposable
             return true;
         }
 
+        // An empty bucket adds nothing to the seal, so its name may be damaged.
+        for (var id = default(BucketId); (int)id < Buckets.Count; id++)
+        {
+            _view.Pages.Bucket(id);
+        }
+
         Expect(_liveKeys == 0 && _awaitTombstone.Count == 0, "the index has other keys");
         return false;
     }

@@ -5,6 +5,7 @@ using Netcd.Bbolt;
 using Netcd.Disk;
 using Netcd.Disk.Background;
 using Netcd.Scheduling;
+using Netcd.Store.Checksums;
 using Netcd.Store.Readers;
 using Netcd.Store.Schema;
 
@@ -366,6 +367,12 @@ public sealed partial class Backend
         if (!missing)
         {
             return;
+        }
+
+        // A sealed file has had them all. The commit would erase the proof.
+        if (Seal.Read(database) is not null)
+        {
+            throw new CorruptionException("backend", "a bucket is missing");
         }
 
         using var transaction = database.BeginWrite();

@@ -100,7 +100,7 @@ internal static class RestoreCommand
     private static async Task RestoreFileAsync(
         Invocation invocation, string path, OfflineTools tools, CancellationToken cancellation)
     {
-        var options = BackupWork.ClusterOptions(invocation, path);
+        var options = BackupWork.ClusterOptions(invocation, path) with { AcceptsDamage = invocation.Bool(SkipHash) };
         tools = tools with { Log = new WarningLog(invocation.Console) };
         var revision = await new FileRestore(tools, options, StoreFlags.FileOptions(invocation, path))
             .RunAsync(BumpOf, cancellation);

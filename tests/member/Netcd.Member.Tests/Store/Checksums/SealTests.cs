@@ -74,6 +74,19 @@ public sealed class SealTests
         Assert.Equal(store.Hash(), restarted.Hash());
     }
 
+    [Fact]
+    public void A_bucket_whose_name_is_damaged_is_not_made_anew()
+    {
+        using var store = Filled();
+        var (disk, content) = (((SimDisk)store.Disk).Kill(), TestStore.Text(Content(store)));
+        for (var at = 0; (at = content.IndexOf("lease", at, StringComparison.Ordinal)) >= 0; at++)
+        {
+            disk.Damage(TestStore.FilePath, at, "leasf"u8);
+        }
+
+        Assert.Equal("a bucket is missing", Assert.Throws<CorruptionException>(() => TestStore.Open(disk)).Problem);
+    }
+
     private static void CheckImage(TestStore store)
     {
         using var image = store.Store.OpenImage(mayEnd: true);
