@@ -11,7 +11,7 @@ public sealed class CheckpointDamageTests
     [InlineData("get")]
     [InlineData("put --ignore-value")]
     [InlineData("endpoint health")]
-    public async Task Damage_behind_a_checkpoint_ends_the_member_once_and_the_next_start_is_refused(string command)
+    public async Task A_lone_member_notes_a_malformed_record_behind_a_checkpoint_and_refuses_a_start_without_one(string command)
     {
         using var directory = new TemporaryDirectory();
         var data = directory.File("data");
@@ -26,14 +26,16 @@ public sealed class CheckpointDamageTests
         var text = Encoding.Latin1.GetString(await File.ReadAllBytesAsync(path));
         await File.WriteAllBytesAsync(path, Encoding.Latin1.GetBytes(text.Replace("*\u0003pie", "*\u0070pie", StringComparison.Ordinal)));
         await using var second = await EtcdServer.StartAsync(ServerKind.Netcd, data, Always);
-        await EtcdCluster.UntilAsync("the checkpoint stays", async () =>
+        await EtcdCluster.UntilAsync("the damage is not noted", async () =>
         {
             // On a busy machine, the time may end before the request is sent.
             await ProcessRunner.RunAsync(
                 Programs.GoEtcdctl, [$"--endpoints={second.ClientUrl}", "--command-timeout=1s", .. command.Split(' '), "apple"]);
-            return Directory.GetFiles(data + "/member").Length == 0;
+            return File.Exists(data + "/member/damage");
         });
+        await new Etcdctl(second.ClientUrl).OkAsync("put", "pear", "pie");
         await second.KillAsync();
+        Array.ForEach(Directory.GetFiles(data + "/member", "*.checkpoint"), File.Delete);
 
         var url = $"http://127.0.0.1:{FreePorts.Take()}";
         var refused = await ProcessRunner.RunAsync(Programs.Netcd, [$"--data-dir={data}", Always, $"--listen-peer-urls={url}"]);
