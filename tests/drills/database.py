@@ -35,6 +35,11 @@ def entries(content, at):
             yield content[element + distance:value], content[value:value + value_bytes], value
 
 
+def as_from_etcd(content):
+    """Erases netcd's stamps, and with them its checksums."""
+    return b"".join(content[at:at + 80].ljust(PAGE, b"\0") for at in (0, PAGE)) + content[2 * PAGE:]
+
+
 def diverge(content, old, new):
     """Replaces text in values, and corrects netcd's checksums: the member has computed a wrong result, as in a bug."""
     changed = bytearray(content.replace(old, new))

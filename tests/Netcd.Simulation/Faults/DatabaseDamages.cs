@@ -45,7 +45,7 @@ internal sealed class DatabaseDamages(World world, Prng prng)
     /// <summary>Whether a database waits for its repair. A majority must stay sound meanwhile.</summary>
     public bool HasSuspect => Suspect is not null;
 
-    /// <summary>The machine with a damaged segment that no start of netcd reads; null if there is none.</summary>
+    /// <summary>The machine with a damaged segment that no start of netcd reads. A power cut can undo its deletion.</summary>
     public Machine? WithDamagedSegment { get; private set; }
 
     public void Start()
@@ -272,8 +272,6 @@ internal sealed class DatabaseDamages(World world, Prng prng)
         {
             await world.DelayAsync(TimeSpan.FromMilliseconds(200));
         }
-
-        WithDamagedSegment = null;
     }
 
     private void OnOpened(MemberRun run)

@@ -2,6 +2,7 @@
 import subprocess
 
 from advice import Follower
+from database import as_from_etcd
 from incident import incident
 from incidents.sick_files import SNAPSHOTS, await_snapshot, damage_log, database, prints, start, stop_and_examine
 from judge import Fault
@@ -193,7 +194,7 @@ def takeover_from_the_future(checkup):
     await_storage_version(checkup, "3.7")
     member = stop_and_examine(checkup)
     sound = database(member).read_bytes()
-    database(member).write_bytes(sound.replace(b"storageVersion3.7.0", b"storageVersion3.9.0"))
+    database(member).write_bytes(as_from_etcd(sound.replace(b"storageVersion3.7.0", b"storageVersion3.9.0")))
     checkup.fills["VERSION"] = "3.6"
     checkup.before["that release"] = lambda: (database(member).write_bytes(sound), start(checkup, member))
     checkup.after["that release"] = lambda: await_storage_version(checkup, "3.6")
