@@ -56,6 +56,7 @@ def diverge(content, old, new):
             plain += difference
             weighted += difference * (mix(mix(main) + 2 * sub) | 1)
     struct.pack_into("<QQ", changed, meta + 112, plain & MASK, weighted & MASK)
+    changed[meta + 176] = 2  # Confirmed, so that the start does not compare it.
     end = meta + 184 + 8 * struct.unpack_from("<I", content, meta + 108)[0]
     struct.pack_into("<I", changed, meta + 84, crc32c(changed[meta + 16:meta + 84] + changed[meta + 88:end]))
     return changed
