@@ -1,4 +1,4 @@
 namespace Netcd.Recording;
 
-/// <summary>A snapshot arrived whole, but the member's database is damaged. Another member's may be sound.</summary>
+/// <summary>A member's database is damaged, so it has no usable snapshot. Another member's may be sound.</summary>
 internal sealed class DamagedDatabaseException(string message, Exception inner) : IOException(message, inner);

@@ -3,6 +3,7 @@ using Netcd.Backup.Age;
 using Netcd.Backup.Format;
 using Netcd.Client;
 using Netcd.Disk;
+using Netcd.Grpc;
 using Netcd.Offline;
 using Netcd.Offline.Backups;
 using Netcd.Offline.Continuous;
@@ -49,7 +50,8 @@ internal sealed class TakenSnapshot : IDisposable
         catch (Exception problem)
         {
             taken.Dispose();
-            if (problem is OfflineException)
+            // netcd checks its image as it sends it. etcd does not.
+            if (problem is OfflineException or EtcdException { Code: StatusCode.DataLoss })
             {
                 throw new DamagedDatabaseException($"the member's database is damaged: {problem.Message}", problem);
             }

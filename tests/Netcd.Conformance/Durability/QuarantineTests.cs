@@ -156,6 +156,25 @@ public sealed partial class QuarantineTests
     }
 
     [Fact]
+    public async Task A_lone_member_carries_out_a_whole_transaction_and_cancels_a_watcher_that_read_the_value()
+    {
+        await using var cluster = await StartAsync(ClusterOptions.Of(ServerKind.Netcd, 1));
+        var member = cluster.Members[0];
+        await member.StopAsync();
+        await new DamagedFile(member.DataDirectory).ReplaceAsync(Right, Wrong);
+        await member.StartAsync();
+
+        var written = await cluster.Ctl().RunAsync($"\nput t1 one\nget {Key}\nput t2 two\n\n\n", ["txn"]);
+        Assert.Contains("was carried out, but its answer needs a damaged value", written.Error, StringComparison.Ordinal);
+        Assert.Equal("one\ntwo\n", await cluster.Ctl().OkAsync("get", "t", "--prefix", "--print-value-only"));
+
+        var (early, late) = (await WatchAsync(member.Client, Key, from: 1), await WatchAsync(member.Client, "t1", from: 4));
+        Assert.Equal((true, 0), (early.Canceled, early.Events.Count));
+        Assert.Contains("a record in the history is damaged", early.CancelReason, StringComparison.Ordinal);
+        Assert.Equal("one", Assert.Single(late.Events).Kv.Value.ToStringUtf8());
+    }
+
+    [Fact]
     public async Task A_restore_takes_a_damaged_database_only_with_the_printed_command()
     {
         await using var cluster = await StartAsync(ClusterOptions.Of(ServerKind.Netcd, 1));
@@ -212,6 +231,15 @@ public sealed partial class QuarantineTests
     private static async Task<string> GetAsync(V3Client client, bool isSerializable = false) =>
         Assert.Single((await client.RangeAsync(new RangeRequest { Key = V3Client.Bytes(Key), Serializable = isSerializable })).Kvs)
             .Value.ToStringUtf8();
+
+    // Returns the first answer after the creation.
+    private static async Task<WatchResponse> WatchAsync(V3Client client, string key, long from)
+    {
+        using var limit = new CancellationTokenSource(Limit);
+        using var call = client.Watch();
+        await call.WriteAsync(new WatchRequest { CreateRequest = new() { Key = V3Client.Bytes(key), StartRevision = from } }, limit.Token);
+        return await call.ReadAllAsync(limit.Token).FirstAsync(static one => !one.Created, limit.Token);
+    }
 
     private static async Task AssertRepairedAsync(EtcdCluster cluster, ManagedMember victim)
     {

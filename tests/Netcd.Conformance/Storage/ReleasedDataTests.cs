@@ -17,6 +17,7 @@ public sealed class ReleasedDataTests : IDisposable
     [InlineData("netcd-format-3", "after-etcd", "alice")]
     [InlineData("netcd-format-4", "after-etcd", "alice")]
     [InlineData("netcd-checkpoint-1", "killed", "alice")]
+    [InlineData("netcd-checkpoint-2", "killed", "alice")]
     public async Task Go_etcd_opens_a_data_directory_whole(string fixture, string name, string users)
     {
         var folder = Unpack(fixture, name);

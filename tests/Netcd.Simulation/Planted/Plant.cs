@@ -221,6 +221,9 @@ public enum Plant
 
     // Damaged databases.
 
+    /// <summary>A start does not compare the records with the seal, so it takes damaged ones for sound.</summary>
+    SealNotChecked,
+
     /// <summary>A quarantine is not written to the disk.</summary>
     QuarantineForgotten,
 

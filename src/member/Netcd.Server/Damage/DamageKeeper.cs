@@ -94,11 +94,12 @@ public sealed class DamageKeeper : IDamageSink
     public bool Survives(Exception failure) => CauseOf(failure) is { } damage && (Report(damage) || IsLeaving);
 
     /// <inheritdoc/>
-    public void FoundSound()
+    public void FoundSound(LogIndex settled)
     {
-        if (Change(static mark => mark is { Database: not null, IsQuarantined: false }
-            ? mark with { Database = null, Records = [], KnownSince = null }
-            : mark))
+        var wasDamaged = _mark.Database is not null;
+        if (Change(mark => !mark.IsQuarantined && (mark.Database is not null || mark.Refused.Any(one => one <= settled))
+            ? mark with { Database = null, Records = [], KnownSince = null, Refused = After(settled, mark) }
+            : mark) && wasDamaged)
         {
             _options.Log?.Log(RaftLogLevel.Information, "the database has no damaged record any more");
         }
@@ -157,7 +158,7 @@ public sealed class DamageKeeper : IDamageSink
     /// <param name="index">The entry.</param>
     /// <param name="settled">No start replays the entries up to this one.</param>
     internal void Refuse(LogIndex index, LogIndex settled) =>
-        Change(mark => mark with { Refused = [.. mark.Refused.Where(one => one > settled), index] }, mayFail: false);
+        Change(mark => mark with { Refused = [.. After(settled, mark), index] }, mayFail: false);
 
     /// <summary>Changes the mark, and stores it. Returns whether it has changed.</summary>
     internal bool Change(Func<DamageMark, DamageMark> change, bool mayFail = true)
@@ -185,6 +186,8 @@ public sealed class DamageKeeper : IDamageSink
             return false;
         }
     }
+
+    private static LogIndex[] After(LogIndex settled, DamageMark mark) => [.. mark.Refused.Where(one => one > settled)];
 
     private void Note(CorruptionException damage)
     {

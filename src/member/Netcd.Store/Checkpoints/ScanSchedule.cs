@@ -91,7 +91,7 @@ internal sealed class ScanSchedule(MvccStore store, CheckpointOptions options, T
         if (!scan.HasKnownDamage)
         {
             _damagedAfter = null;
-            state.Backend.Options.Damage?.FoundSound();
+            state.Backend.Options.Damage?.FoundSound(state.Backend.CommittedIndex);
         }
 
         return End();

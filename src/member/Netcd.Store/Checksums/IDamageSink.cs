@@ -15,5 +15,6 @@ public interface IDamageSink
     bool Report(CorruptionException damage);
 
     /// <summary>A check of the whole database has found nothing, not even a known record.</summary>
-    void FoundSound();
+    /// <param name="settled">No start replays the entries up to this one.</param>
+    void FoundSound(LogIndex settled);
 }

@@ -36,7 +36,7 @@ public sealed partial class MonitoringTests(BuiltImages images, ImagePlane plane
             return prometheus.ReadLog().Contains("Server is ready", StringComparison.Ordinal) && await HasDataAsync("sum(up) == 3");
         });
         var rules = (await AskAsync("rules"))["groups"]![0]!["rules"]!.AsArray().Select(rule => $"{rule!["query"]}").ToList();
-        Assert.Equal(14, rules.Count);
+        Assert.Equal(16, rules.Count);
         foreach (var rule in rules.Where(rule => !rule.StartsWith("histogram_quantile", StringComparison.Ordinal)))
         {
             // Only the rules about latency depend on the load of this machine.

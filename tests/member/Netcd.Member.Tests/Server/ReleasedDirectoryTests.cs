@@ -19,6 +19,7 @@ public sealed class ReleasedDirectoryTests
     [InlineData("netcd-format-3", "alice=reader", "after-etcd/data")]
     [InlineData("netcd-format-4", "alice=reader", "after-etcd/data", "v37/data")]
     [InlineData("netcd-checkpoint-1", "alice=reader", "killed/data")]
+    [InlineData("netcd-checkpoint-2", "alice=reader", "killed/data")]
     public void Every_member_has_all_its_data_and_continues_each_key(
         string fixture, string users, params string[] clusters)
     {
@@ -41,18 +42,21 @@ public sealed class ReleasedDirectoryTests
         }
     }
 
-    [Fact]
-    public void A_directory_with_a_checkpoint_of_version_1_is_scanned_because_that_has_no_checksums()
+    // Version 1 has no checksums, so the database is scanned.
+    [Theory]
+    [InlineData("netcd-checkpoint-1", false)]
+    [InlineData("netcd-checkpoint-2", true)]
+    public void A_checkpoint_is_used_from_version_2_on(string fixture, bool isUsed)
     {
         using var directory = new TemporaryDirectory();
-        Fixtures.Unpack("netcd-checkpoint-1.tar.gz", directory.Path);
-        var folder = directory.File("netcd-checkpoint-1/killed");
+        Fixtures.Unpack(fixture + ".tar.gz", directory.Path);
+        var folder = directory.File(fixture + "/killed");
         var (expected, log) = (ReleasedData.Read(folder), new LogLines());
 
         using var cluster = Start([folder + "/data"], options => options with { CheckpointFromBytes = 0, Log = log });
 
         var member = cluster.Running.Single();
-        Assert.False(log.Has("loaded the index from its checkpoint"));
+        Assert.Equal(isUsed, log.Has("loaded the index from its checkpoint"));
         cluster.UntilEqual();
         AssertData(expected, member);
         PutEveryKey(cluster, expected);
