@@ -1,6 +1,8 @@
 using System.Buffers.Binary;
 using System.Numerics;
 using System.Runtime.CompilerServices;
+using System.Runtime.InteropServices;
+using System.Runtime.Intrinsics;
 using System.Runtime.Intrinsics.X86;
 
 namespace Netcd.Base;
@@ -8,8 +10,12 @@ namespace Netcd.Base;
 /// <summary>CRC-32C (Castagnoli), the checksum of WAL records, snapshot files and store hashes.</summary>
 public static class Crc32C
 {
-    // Long data is checksummed in rounds of three lanes of this size.
-    private const int LaneBytes = 512;
+    // With fewer words, joining the lanes costs more than they save.
+    private const int LaneWordsMin = 4;
+    private const int LaneWordsMax = 128;
+
+    // Element n moves a register past n words of zeros. It is x^(64n - 33), because Join multiplies with x^33.
+    private static readonly uint[] Factors = Tabulate();
 
     /// <summary>
     /// Continues the checksum <paramref name="crc"/> (0 to begin) over <paramref name="data"/>. Two calls over two
@@ -17,93 +23,87 @@ public static class Crc32C
     /// </summary>
     public static uint Update(uint crc, ReadOnlySpan<byte> data)
     {
-        var c = ~crc;
-
         // A native program must not assume SSE 4.2, so there BitOperations asks for it again with every word.
-        if (Sse42.X64.IsSupported)
+        if (Sse42.X64.IsSupported && Pclmulqdq.IsSupported)
         {
-            if (data.Length >= 3 * LaneBytes)
-            {
-                var length = data.Length - (data.Length % (3 * LaneBytes));
-                c = Lanes.Update(c, data[..length]);
-                data = data[length..];
-            }
-
-            ulong register = c;
-            for (; data.Length >= 8; data = data[8..])
-            {
-                register = Step(register, data);
-            }
-
-            c = (uint)register;
+            return ~InLanes(~crc, data);
         }
 
-        while (data.Length >= 8)
+        var register = ~crc;
+        for (; data.Length >= 8; data = data[8..])
         {
-            c = BitOperations.Crc32C(c, BinaryPrimitives.ReadUInt64LittleEndian(data));
-            data = data[8..];
+            register = BitOperations.Crc32C(register, BinaryPrimitives.ReadUInt64LittleEndian(data));
         }
 
-        foreach (var b in data)
+        foreach (var one in data)
         {
-            c = BitOperations.Crc32C(c, b);
+            register = BitOperations.Crc32C(register, one);
         }
 
-        return ~c;
+        return ~register;
+    }
+
+    // The processor's instruction takes three cycles, but can start in every cycle, so three independent checksums
+    // cost no more than one.
+    private static uint InLanes(ulong register, ReadOnlySpan<byte> data)
+    {
+        var words = MemoryMarshal.Cast<byte, ulong>(data);
+        while (words.Length >= 3 * LaneWordsMin)
+        {
+            var count = Math.Min(words.Length / 3, LaneWordsMax);
+            register = Round(register, words[..count], words.Slice(count, count), words.Slice(2 * count, count));
+            words = words[(3 * count)..];
+        }
+
+        foreach (var word in words)
+        {
+            register = Sse42.X64.Crc32(register, word);
+        }
+
+        var last = (uint)register;
+        foreach (var one in data[(data.Length & ~7)..])
+        {
+            last = Sse42.Crc32(last, one);
+        }
+
+        return last;
+    }
+
+    // The register after A and B is the register after A and as many zeros as B has, XOR the register after B alone.
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    private static ulong Round(ulong register, ReadOnlySpan<ulong> a, ReadOnlySpan<ulong> b, ReadOnlySpan<ulong> c)
+    {
+        ulong first = register, second = 0, third = 0;
+        for (var i = 0; i < a.Length; i++)
+        {
+            first = Sse42.X64.Crc32(first, a[i]);
+            second = Sse42.X64.Crc32(second, b[i]);
+            third = Sse42.X64.Crc32(third, c[i]);
+        }
+
+        return Join(first, second, a.Length) ^ third;
     }
 
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
-    private static ulong Step(ulong register, ReadOnlySpan<byte> word) =>
-        Sse42.X64.Crc32(register, BinaryPrimitives.ReadUInt64LittleEndian(word));
-
-    /// <summary>
-    /// The processor's instruction takes three cycles, but can start in every cycle, so three independent checksums
-    /// cost no more than one. They are joined by linearity: the register after A and B is the register after A and as
-    /// many zeros as B has bytes, XOR the register after B alone.
-    /// </summary>
-    private static class Lanes
+    private static ulong Join(ulong first, ulong second, int words)
     {
-        // For each of the register's four bytes and each value: the register after a lane of zeros.
-        private static readonly uint[] AfterZeros = Tabulate();
+        var (registers, factors) = (Vector128.Create(first, second), Factors);
+        var moves = Vector128.Create(factors[2 * words], (ulong)factors[words]);
+        var sum = Pclmulqdq.CarrylessMultiply(registers, moves, 0x00)
+            ^ Pclmulqdq.CarrylessMultiply(registers, moves, 0x11);
+        return Sse42.X64.Crc32(0, sum.ToScalar());
+    }
 
-        public static uint Update(uint register, ReadOnlySpan<byte> rounds)
+    private static uint[] Tabulate()
+    {
+        // The lowest bit of a register stands for x^31.
+        var factors = new uint[(2 * LaneWordsMax) + 1];
+        factors[1] = 1;
+        for (var words = 2; words < factors.Length; words++)
         {
-            for (; !rounds.IsEmpty; rounds = rounds[(3 * LaneBytes)..])
-            {
-                ulong first = register, second = 0, third = 0;
-                for (var rest = rounds[..(3 * LaneBytes)]; rest.Length >= (2 * LaneBytes) + 8; rest = rest[8..])
-                {
-                    first = Step(first, rest);
-                    second = Step(second, rest.Slice(LaneBytes, 8));
-                    third = Step(third, rest.Slice(2 * LaneBytes, 8));
-                }
-
-                register = SkipLane(SkipLane((uint)first) ^ (uint)second) ^ (uint)third;
-            }
-
-            return register;
+            factors[words] = BitOperations.Crc32C(factors[words - 1], 0UL);
         }
 
-        [MethodImpl(MethodImplOptions.AggressiveInlining)]
-        private static uint SkipLane(uint register) =>
-            AfterZeros[(byte)register] ^ AfterZeros[256 + (byte)(register >> 8)]
-            ^ AfterZeros[512 + (byte)(register >> 16)] ^ AfterZeros[768 + (register >> 24)];
-
-        private static uint[] Tabulate()
-        {
-            var table = new uint[4 * 256];
-            for (var index = 0; index < table.Length; index++)
-            {
-                var register = (ulong)(index % 256) << (8 * (index / 256));
-                for (var at = 0; at < LaneBytes; at += 8)
-                {
-                    register = Sse42.X64.Crc32(register, 0);
-                }
-
-                table[index] = (uint)register;
-            }
-
-            return table;
-        }
+        return factors;
     }
 }
