@@ -14,7 +14,7 @@ public static class Crc32C
     private const int LaneWordsMin = 4;
     private const int LaneWordsMax = 128;
 
-    // Element n moves a register past n words of zeros. It is x^(64n - 33), because Join multiplies with x^33.
+    // Element n moves a register past n words of zeros. It is x^(64n - 33), because Round multiplies with x^33.
     private static readonly uint[] Factors = Tabulate();
 
     /// <summary>
@@ -51,7 +51,7 @@ public static class Crc32C
         while (words.Length >= 3 * LaneWordsMin)
         {
             var count = Math.Min(words.Length / 3, LaneWordsMax);
-            register = Round(register, words[..count], words.Slice(count, count), words.Slice(2 * count, count));
+            register = Round(register, words, count, Vector128.Create(Factors[2 * count], (ulong)Factors[count]));
             words = words[(3 * count)..];
         }
 
@@ -70,28 +70,25 @@ public static class Crc32C
     }
 
     // The register after A and B is the register after A and as many zeros as B has, XOR the register after B alone.
-    [MethodImpl(MethodImplOptions.AggressiveInlining)]
-    private static ulong Round(ulong register, ReadOnlySpan<ulong> a, ReadOnlySpan<ulong> b, ReadOnlySpan<ulong> c)
+    // If this is inlined, the native compiler keeps the three registers on the stack, which takes twice as long.
+    [MethodImpl(MethodImplOptions.NoInlining)]
+    private static ulong Round(ulong register, ReadOnlySpan<ulong> words, int count, Vector128<ulong> factors)
     {
+        var a = words[..count];
+        var b = words.Slice(count, count);
+        var c = words.Slice(2 * count, count);
         ulong first = register, second = 0, third = 0;
-        for (var i = 0; i < a.Length; i++)
+        for (var i = 0; i < count; i++)
         {
             first = Sse42.X64.Crc32(first, a[i]);
             second = Sse42.X64.Crc32(second, b[i]);
             third = Sse42.X64.Crc32(third, c[i]);
         }
 
-        return Join(first, second, a.Length) ^ third;
-    }
-
-    [MethodImpl(MethodImplOptions.AggressiveInlining)]
-    private static ulong Join(ulong first, ulong second, int words)
-    {
-        var (registers, factors) = (Vector128.Create(first, second), Factors);
-        var moves = Vector128.Create(factors[2 * words], (ulong)factors[words]);
-        var sum = Pclmulqdq.CarrylessMultiply(registers, moves, 0x00)
-            ^ Pclmulqdq.CarrylessMultiply(registers, moves, 0x11);
-        return Sse42.X64.Crc32(0, sum.ToScalar());
+        var registers = Vector128.Create(first, second);
+        var moved = Pclmulqdq.CarrylessMultiply(registers, factors, 0x00)
+            ^ Pclmulqdq.CarrylessMultiply(registers, factors, 0x11);
+        return Sse42.X64.Crc32(0, moved.ToScalar()) ^ third;
     }
 
     private static uint[] Tabulate()
