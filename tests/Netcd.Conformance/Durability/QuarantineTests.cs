@@ -175,6 +175,48 @@ public sealed partial class QuarantineTests
     }
 
     [Fact]
+    public async Task A_damaged_lone_voter_does_not_outvote_its_sound_learner()
+    {
+        await using var cluster = await StartAsync(ClusterOptions.Of(ServerKind.Netcd, 1));
+        var (voter, learner) = (cluster.Members[0], cluster.Add(ServerKind.Netcd));
+        await new Etcdctl(voter.ClientUrl).OkAsync("member", "add", learner.Name, "--learner", $"--peer-urls={learner.PeerUrl}");
+        (learner.JoinsExisting, learner.InitialCluster) = (true, $"{voter.Name}={voter.PeerUrl},{learner.Name}={learner.PeerUrl}");
+        await learner.StartAsync();
+        await cluster.WaitHealthyAsync();
+
+        await new DamagedFile(voter.DataDirectory).ReplaceAsync(Right, Wrong);
+        await voter.Client.CompactAsync((await voter.Client.PutAsync("later", "v")).Header.Revision, physical: true);
+
+        await learner.Server.WaitForLogAsync("the only voter has another hash than this learner", Limit);
+        Assert.Equal(Right, await GetAsync(learner.Client, isSerializable: true));
+        Assert.False(File.Exists(learner.DataDirectory + "/member/damage"));
+    }
+
+    [Fact]
+    public async Task A_member_that_cannot_read_its_snapshot_files_is_not_told_to_give_up_its_data()
+    {
+        await using var cluster = await StartAsync(ClusterOptions.Of(ServerKind.Netcd, 3) with { Flags = ["--snapshot-count=2"] });
+        var member = cluster.Members[2];
+        await member.Server.WaitForLogAsync("saved snapshot", Limit);
+        await member.StopAsync();
+
+        // As if the first entries were purged. Not even root can read a directory as a file.
+        var wal = member.DataDirectory + "/member/wal/0000000000000000-000000000000000";
+        File.Move(wal + "0.wal", wal + "1.wal");
+        foreach (var path in Directory.GetFiles(member.DataDirectory + "/member/snap", "*.snap"))
+        {
+            File.Delete(path);
+            Directory.CreateDirectory(path);
+        }
+
+        member.Launch();
+
+        Assert.NotEqual(0, await member.Server.WaitForExitAsync());
+        Assert.Contains("without that snapshot", member.Server.Log, StringComparison.Ordinal);
+        Assert.DoesNotContain("member replace", member.Server.Log, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task A_restore_takes_a_damaged_database_only_with_the_printed_command()
     {
         await using var cluster = await StartAsync(ClusterOptions.Of(ServerKind.Netcd, 1));

@@ -38,6 +38,7 @@ internal sealed class AssemblyRunner(
     private sealed class Bus(IMessageBus next, TestLogs logs) : IMessageBus
     {
         private static readonly bool IsStrict = Environment.GetEnvironmentVariable("NETCD_TEST_STRICT") == "yes";
+        private static readonly string? Sought = Environment.GetEnvironmentVariable("NETCD_LOG_SEARCH");
 
         public bool QueueMessage(IMessageSinkMessage message)
         {
@@ -46,7 +47,8 @@ internal sealed class AssemblyRunner(
                 case ITestStarting:
                     logs.StartTest();
                     break;
-                case ITestFinished:
+                case ITestFinished finished:
+                    NoteIfLogged(finished.Test.DisplayName);
                     logs.EndTest();
                     break;
                 case ITestFailed failed when LeavingOutFramework.ReasonToSkip(failed, IsStrict) is { } reason:
@@ -64,6 +66,14 @@ internal sealed class AssemblyRunner(
         public void Dispose()
         {
             // The next bus belongs to the whole assembly.
+        }
+
+        private void NoteIfLogged(string test)
+        {
+            if (Sought is { Length: > 0 } && logs.Contain(Sought))
+            {
+                logs.Save(Path.Combine(Fixtures.RepositoryRoot, "artifacts/tests/found"), test);
+            }
         }
     }
 }

@@ -58,6 +58,14 @@ public sealed class TestLogs
         }
     }
 
+    public bool Contain(string text)
+    {
+        lock (_gate)
+        {
+            return _logs.Exists(log => log.Read().Contains(text, StringComparison.Ordinal));
+        }
+    }
+
     /// <summary>Writes the logs to a new folder in <paramref name="parent"/>. Returns a line for the test's output.</summary>
     public string Save(string parent, string test)
     {

@@ -177,6 +177,16 @@ internal sealed class HashComparison(MemberCore core, MvccStore store, PeerProgr
             return Verdict.Unknown;
         }
 
+        // The only voter goes on with damaged records, so its learner may have the only sound copy.
+        if (quorum == 1 && against.Count > 0)
+        {
+            core.Log(
+                RaftLogLevel.Error,
+                "the only voter has another hash than this learner; keep both data directories",
+                ("revision", own.Revision));
+            return Verdict.Unknown;
+        }
+
         if (against.Values.Any(count => count >= quorum))
         {
             core.Damage.Report(new CorruptionException(

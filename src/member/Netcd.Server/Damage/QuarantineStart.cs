@@ -85,7 +85,7 @@ internal sealed class QuarantineStart(
         {
             return restart(finding);
         }
-        catch (CorruptionException broken) when (broken != finding && HasOtherVoters())
+        catch (CorruptionException broken) when (broken != finding && snapshots.ReadFailure is null && HasOtherVoters())
         {
             var advice = $"The other voters have the data; run: {RepairText.ReplaceCommand(options.Name)}";
             throw new CorruptionException(broken.Place, $"{broken.Problem}. {advice}", broken);
