@@ -92,6 +92,11 @@ public sealed class SnapshotDirectory(IDisk disk, string directory, PhaseTimer? 
     /// <param name="problems">Receives the reasons why newer files were skipped.</param>
     public Snapshot? LoadNewest(IReadOnlyList<WalSnapshot> valid, List<Exception> problems)
     {
+        // A start looks again if it installs a repair or goes into quarantine. Only the last look counts.
+        _unreadable.Clear();
+        _damaged.Clear();
+        _unconfirmed.Clear();
+        ReadFailure = null;
         var names = disk.List(directory);
         for (var i = names.Count - 1; i >= 0; i--)
         {

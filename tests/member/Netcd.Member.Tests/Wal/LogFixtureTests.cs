@@ -87,6 +87,9 @@ public sealed class LogFixtureTests : IDisposable
         Assert.True(snapshots.LoadNewest(valid, damaged)?.Metadata.Index.Value < (ulong)newest);
         Assert.Single(damaged);
         Assert.True(File.Exists(last));
+
+        // After a second look, the file is still set aside only once.
+        snapshots.LoadNewest(valid, []);
         snapshots.SetBrokenAside();
         Assert.True(File.Exists(last + ".broken"));
 
