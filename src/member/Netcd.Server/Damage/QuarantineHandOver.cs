@@ -11,6 +11,7 @@ namespace Netcd.Server.Damage;
 internal sealed class QuarantineHandOver(MemberCore core, PeerPrograms programs)
 {
     private int _attempts;
+    private bool _hasAsked;
 
     /// <summary>Makes one attempt if this member leads. It takes at most three election timeouts.</summary>
     internal async Task RunAsync()
@@ -20,8 +21,12 @@ internal sealed class QuarantineHandOver(MemberCore core, PeerPrograms programs)
             return;
         }
 
-        var voters = core.Cluster.Configuration.Voters;
-        var sound = await programs.SoundPeersAsync(one => core.Options.Transport?.ActiveSince(one.Id) is not null);
+        // The first attempt waits for no peer that seems to be down. Later ones ask all, because a peer counts as
+        // inactive after one failed request, even if its streams still work.
+        var (voters, asksAll) = (core.Cluster.Configuration.Voters, _hasAsked);
+        _hasAsked = true;
+        var sound = await programs.SoundPeersAsync(
+            one => asksAll || core.Options.Transport?.ActiveSince(one.Id) is not null);
         if (sound.FindAll(one => voters.Contains(one.Id)) is { Count: > 0 } targets)
         {
             using var limit = new CancellationTokenSource(core.Options.ElectionTimeout, core.Options.Time);
