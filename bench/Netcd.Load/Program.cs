@@ -17,7 +17,7 @@ const string Usage =
     workloads: put, range, list, txn-put, fill, watch, kubernetes, handshake, keep-alive, idle-watch,
                compact, defragment, steady, etcdctl
     options:   --endpoint=http://127.0.0.1:2379[,...] --conns=100 --clients=1000 --total=100000 --key-size=8
-               --val-size=256 --key-space-size=100000 --prefix= --key=foo --limit=0
+               --val-size=256 --key-space-size=100000 --prefix= --key=foo --limit=0 --keys-only
                --cacert= --cert= --cert-key=
                --pid=PID also reports the CPU time and memory of that process
                watch: --streams=100 --watchers-per-stream=100 --puts=50 --put-rate=5

@@ -7,6 +7,9 @@ internal sealed class ScenarioTable(LoadOptions options)
 {
     private readonly double _scale = options.Positive("scale", 100) / 100.0;
 
+    // A page takes Go etcd 400 times as long, but netcd's CPU time for only 200 of them is mostly noise.
+    private readonly int _pages = options.Has("no-go") ? 10_000 : 200;
+
     public Scenario[] All() => [.. Basic(), ApiServer(), .. Special()];
 
     private static (string Workload, string[] Options) Fill(params string[] more) =>
@@ -31,9 +34,12 @@ internal sealed class ScenarioTable(LoadOptions options)
             new("list 10k keys of 1 KB, 5 clients",
                 [Fill("--total=200", "--txn-ops=50", "--val-size=1024", "--prefix=l/", "--key-size=32")],
                 "list", "--prefix=l/", "--conns=5", "--clients=5", Total(1_000)) { Bare = EchoKind.List },
+            new("names of 10k keys of 1 KB, 5 clients",
+                [Fill("--total=200", "--txn-ops=50", "--val-size=1024", "--prefix=l/", "--key-size=32")],
+                "list", "--prefix=l/", "--keys-only", "--conns=5", "--clients=5", Total(1_000)),
             new("page of 500 out of 500k keys",
                 [Fill(Total(5_000), "--key-space-size=500000", "--key-size=64", "--prefix=/registry/pods/")],
-                "list", "--prefix=/registry/", "--limit=500", "--conns=1", "--clients=1", Total(200)),
+                "list", "--prefix=/registry/", "--limit=500", "--conns=1", "--clients=1", Total(_pages)),
             new("watch fan-out, 10k watchers, 1 KB events", [], "watch", "--puts=50", "--put-rate=10")
             {
                 Bare = EchoKind.Events,

@@ -60,6 +60,7 @@ internal static class WorkloadTable
             Key = prefix,
             RangeEnd = ByteString.CopyFrom(end),
             Limit = options.Number("limit", 0),
+            KeysOnly = options.Has("keys-only"),
         }.ToByteArray();
         return new LoadRequests(KvRange, _ => request);
     }

@@ -61,7 +61,12 @@ public static class Crc32C
         }
 
         var last = (uint)register;
-        foreach (var one in data[(data.Length & ~7)..])
+        if ((data.Length & 4) != 0)
+        {
+            last = Sse42.Crc32(last, BinaryPrimitives.ReadUInt32LittleEndian(data[(data.Length & ~7)..]));
+        }
+
+        foreach (var one in data[(data.Length & ~3)..])
         {
             last = Sse42.Crc32(last, one);
         }

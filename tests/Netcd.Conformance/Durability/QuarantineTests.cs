@@ -174,6 +174,41 @@ public sealed partial class QuarantineTests
         Assert.Equal("one", Assert.Single(late.Events).Kv.Value.ToStringUtf8());
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task With_more_damaged_values_than_its_mark_holds_a_lone_member_starts_only_if_they_are_removed(bool removes)
+    {
+        await using var cluster = await StartAsync(ClusterOptions.Of(ServerKind.Netcd, 1));
+        var (member, file) = (cluster.Members[0], new DamagedFile(cluster.Members[0].DataDirectory));
+        var keys = Enumerable.Range(0, 1100).Select(static n => $"many/{n}").ToList();
+        await Task.WhenAll(keys.Select(key => member.Client.PutAsync(key, "count=1")));
+        await member.Client.PutAsync("large", new string('v', 9000));
+        await member.Client.DefragmentAsync();
+        await file.ReplaceAsync("count=1", "count=9");
+
+        foreach (var key in keys)
+        {
+            var refusal = await Assert.ThrowsAsync<GrpcException>(() => member.Client.RangeAsync(new RangeRequest { Key = V3Client.Bytes(key) }));
+            Assert.Equal(StatusCode.DataLoss, refusal.Status.Code);
+        }
+
+        if (removes)
+        {
+            await cluster.Ctl().OkAsync("del", "many/", "--prefix");
+            await member.Client.CompactAsync((await member.Client.PutAsync("later", "v")).Header.Revision, physical: true);
+            await member.Server.WaitForLogAsync("the database has no damaged record any more", Limit);
+            await member.ReplaceAsync(ServerKind.Netcd);
+            Assert.Equal(Right, await GetAsync(member.Client));
+            return;
+        }
+
+        await member.StopAsync();
+        member.Launch();
+        Assert.NotEqual(0, await member.Server.WaitForExitAsync());
+        Assert.Contains("checksum", member.Server.Log, StringComparison.Ordinal);
+    }
+
     [Fact]
     public async Task A_damaged_lone_voter_does_not_outvote_its_sound_learner()
     {

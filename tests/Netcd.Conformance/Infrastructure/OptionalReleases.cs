@@ -10,7 +10,7 @@ internal static class OptionalReleases
     public static string? Released(ServerKind kind) => kind switch
     {
         ServerKind.NetcdD163c43 => Path.Combine(Programs.Peers, "netcd-d163c43"),
-        ServerKind.NetcdLastRelease => Path.Combine(Programs.Peers, "netcd-26d14d98"),
+        ServerKind.NetcdLastRelease => Path.Combine(Programs.Peers, "netcd-d729b865"),
         _ => null,
     };
 

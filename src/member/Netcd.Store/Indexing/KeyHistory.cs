@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using Netcd.Store.Checksums;
 
 namespace Netcd.Store.Indexing;
@@ -16,15 +17,28 @@ internal sealed class KeyHistory
     /// <summary>
     /// From a key's newest state, finds its entry at a main revision; false if the key was not live then.
     /// </summary>
+    /// <remarks>Inlined, because a list calls it for each key, and copying its structs takes longer than it.</remarks>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public bool TryResolve(in KeyState newest, long atRevision, out IndexEntry entry)
     {
-        if (newest.Main <= atRevision)
+        if (newest.Main > atRevision)
         {
-            entry = newest.IsTombstone ? default : newest.Entry;
-            return !newest.IsTombstone;
+            return TryResolveOlder(newest.Older, atRevision, out entry);
         }
 
-        if (Old.TryFind(newest.Older, atRevision, out var older) && !older.IsTombstone)
+        if (newest.IsTombstone)
+        {
+            entry = default;
+            return false;
+        }
+
+        entry = newest.Entry;
+        return true;
+    }
+
+    private bool TryResolveOlder(long position, long atRevision, out IndexEntry entry)
+    {
+        if (Old.TryFind(position, atRevision, out var older) && !older.IsTombstone)
         {
             entry = older.State.Entry;
             return true;

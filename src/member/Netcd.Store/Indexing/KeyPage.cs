@@ -241,6 +241,7 @@ internal readonly ref partial struct KeyPage(Span<byte> bytes)
         return live;
     }
 
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public KeyState ReadState(int index)
     {
         int field = BinaryPrimitives.ReadUInt16LittleEndian(Slot(index));

@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
 
 namespace Netcd.Store.Indexing;
@@ -17,7 +18,12 @@ internal readonly record struct KeyState(
     long Version,
     long Older,
     int Sub,
-    bool IsTombstone, uint Checksum)
+    bool IsTombstone,
+    uint Checksum)
 {
-    public IndexEntry Entry => new(new Base.Revision(Main, Sub), CreateRevision, Version, Checksum);
+    public IndexEntry Entry
+    {
+        [MethodImpl(MethodImplOptions.AggressiveInlining)]
+        get => new(new Base.Revision(Main, Sub), CreateRevision, Version, Checksum);
+    }
 }

@@ -27,7 +27,7 @@ public static class RevisionKey
     /// <summary>
     /// Writes the key and returns its length; <paramref name="destination"/> must have at least 18 bytes.
     /// </summary>
-    public static int Write(Span<byte> destination, Revision revision, bool tombstone)
+    public static int Write(Span<byte> destination, in Revision revision, bool tombstone)
     {
         BinaryPrimitives.WriteInt64BigEndian(destination, revision.Main);
         destination[8] = Separator;

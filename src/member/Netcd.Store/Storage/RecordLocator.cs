@@ -39,7 +39,7 @@ public ref struct RecordLocator
 
     /// <summary>Finds a put's record by revision.</summary>
     /// <exception cref="CorruptionException">The backend has no such record.</exception>
-    public RecordLocation Locate(Revision revision, uint checksum)
+    public RecordLocation Locate(in Revision revision, uint checksum)
     {
         if (_view.TryLocateBuffered(revision, checksum, out var location))
         {

@@ -27,6 +27,9 @@ internal sealed class MemoryTransport(MemoryNetwork network) : IPeerTransport
     /// <summary>Whether snapshots stay in transit until <see cref="DeliverSnapshots"/> is called.</summary>
     internal bool IsSlow { get; set; }
 
+    /// <summary>Whether all peers count as inactive, as after a failed request, although messages reach them.</summary>
+    internal bool HasFailedRequests { get; set; }
+
     /// <summary>Changes the snapshot in a message before it arrives.</summary>
     internal Func<Snapshot, Snapshot> ChangeSnapshot { get; set; } = static snapshot => snapshot;
 
@@ -125,7 +128,7 @@ internal sealed class MemoryTransport(MemoryNetwork network) : IPeerTransport
         }
     }
 
-    public long? ActiveSince(MemberId id) => network.TryFind(Host.Id, id, out _) ? 1 : null;
+    public long? ActiveSince(MemberId id) => !HasFailedRequests && network.TryFind(Host.Id, id, out _) ? 1 : null;
 
     public void Stop()
     {
