@@ -1,5 +1,6 @@
 using System.Runtime.InteropServices;
 using Netcd.Base.Protobuf;
+using Netcd.Store.Schema;
 
 namespace Netcd.Store.Ranges;
 
@@ -24,7 +25,10 @@ internal readonly ref struct KeysOnlyRecord
 
     public int Length => Before.Length + After.Length;
 
-    public static KeysOnlyRecord Of(ReadOnlySpan<byte> stored)
+    public static KeysOnlyRecord Of(ReadOnlySpan<byte> stored) =>
+        StoredKeyValue.TrySplitAtValue(stored, out var before, out var after) ? new(before, after) : OfAnyOrder(stored);
+
+    private static KeysOnlyRecord OfAnyOrder(ReadOnlySpan<byte> stored)
     {
         var reader = new ProtoReader(stored);
         var start = 0;

@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
 using Netcd.Base;
 using Netcd.Base.Buffers;
@@ -30,6 +31,10 @@ public sealed partial class RangeSelection
     private const int RecordsAhead = 2;
     private const int AheadBytesMin = 256;
     private const int AheadBytesMax = 4096;
+
+    // The length of a record without its value follows from its first bytes.
+    private const int HeadsAhead = 8;
+    private const int HeadBytes = 128;
 
     private readonly RangeSelectionPool _pool;
     private readonly Lock _lock = new();
@@ -200,6 +205,11 @@ public sealed partial class RangeSelection
     private int KeysOnlyLength(int index)
     {
         Invariant.Check(_view is not null);
+        if (index + HeadsAhead < _count)
+        {
+            _view.Prefetch(_records[index + HeadsAhead] with { Length = HeadBytes });
+        }
+
         try
         {
             return KeysOnlyRecord.Of(_view.Read(_records[index])).Length;
@@ -242,10 +252,7 @@ public sealed partial class RangeSelection
                 break;
             }
 
-            if (next + RecordsAhead < _count)
-            {
-                FetchAhead(view, _records[next + RecordsAhead]);
-            }
+            FetchAhead(view, next);
 
             // The copy is checked, because the file may change under its map.
             writer.Delimited(KvsField, view.Read(record));
@@ -260,16 +267,19 @@ public sealed partial class RangeSelection
         return writer.Position;
     }
 
-    private static void FetchAhead(BackendView view, RecordLocation record)
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    private void FetchAhead(BackendView view, int current)
     {
-        if (record.Length is >= AheadBytesMin and <= AheadBytesMax)
+        var index = current + RecordsAhead;
+        if (index < _count && _records[index].Length is >= AheadBytesMin and <= AheadBytesMax)
         {
-            view.Prefetch(record);
+            view.Prefetch(_records[index]);
         }
     }
 
     private int FillPart(BackendView view, ref Position next, Span<byte> destination)
     {
+        FetchAhead(view, next.Record);
         var location = _records[next.Record];
         var stored = view.Read(location);
         var record = EncodedRecord.Of(_field, stored, KeysOnly);

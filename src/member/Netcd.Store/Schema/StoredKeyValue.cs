@@ -81,6 +81,22 @@ public readonly ref struct StoredKeyValue
         return rest.IsEmpty;
     }
 
+    /// <summary>Finds the bytes before and after the value. Returns false unless a value follows the version.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    internal static bool TrySplitAtValue(
+        ReadOnlySpan<byte> stored, out ReadOnlySpan<byte> before, out ReadOnlySpan<byte> after)
+    {
+        var rest = stored;
+        TakeBytes(ref rest, KeyField);
+        TakeNumber(ref rest, CreateRevisionField, WireType.Varint);
+        TakeNumber(ref rest, ModRevisionField, WireType.Varint);
+        TakeNumber(ref rest, VersionField, WireType.Varint);
+        before = stored[..^rest.Length];
+        var hasValue = !TakeBytes(ref rest, ValueField).IsEmpty;
+        after = rest;
+        return hasValue;
+    }
+
     /// <summary>Encoded size of a put in canonical proto3: ascending fields, zeros omitted.</summary>
     public static int SizeOf(int keyLength, int valueLength, in KeyVersion version, LeaseId lease) =>
         ProtoSize.Delimited(KeyField, keyLength)
