@@ -60,8 +60,8 @@ public sealed class KeyCursor : IDisposable
         }
     }
 
-    /// <summary>The index's entry for the key at the cursor's revision.</summary>
-    public IndexEntry Current => _entry;
+    /// <summary>The index's entry for the key at the cursor's revision; valid until the next call.</summary>
+    public ref readonly IndexEntry Current => ref _entry;
 
     /// <summary>
     /// Whether the walk has ended before the end of the range, because it has used up its steps. Each key in the index

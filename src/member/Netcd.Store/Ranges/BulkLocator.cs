@@ -39,7 +39,7 @@ internal static class BulkLocator
         var locator = view.OpenLocator();
         foreach (ref var record in records)
         {
-            record = locator.Locate(new Revision(record.Position, record.Length), record.Checksum);
+            locator.Locate(new Revision(record.Position, record.Length), record.Checksum, out record);
         }
     }
 
@@ -76,7 +76,7 @@ internal static class BulkLocator
             foreach (var position in positions.AsSpan(0, records.Length))
             {
                 ref var record = ref records[position];
-                record = locator.Locate(new Revision(record.Position, record.Length), record.Checksum);
+                locator.Locate(new Revision(record.Position, record.Length), record.Checksum, out record);
             }
         }
         finally

@@ -187,7 +187,7 @@ internal static class RangeReader
             while (cursor.MoveNext())
             {
                 total++;
-                var entry = cursor.Current;
+                ref readonly var entry = ref cursor.Current;
                 if (query.Admits(entry.CreateRevision, entry.Modified.Main))
                 {
                     selection.Add(entry);

@@ -37,13 +37,13 @@ public ref struct RecordLocator
             : throw Missing(revision);
     }
 
-    /// <summary>Finds a put's record by revision.</summary>
+    /// <summary>Finds a put's record by revision. Returning the location would cost a slow copy for each.</summary>
     /// <exception cref="CorruptionException">The backend has no such record.</exception>
-    public RecordLocation Locate(in Revision revision, uint checksum)
+    public void Locate(in Revision revision, uint checksum, out RecordLocation location)
     {
-        if (_view.TryLocateBuffered(revision, checksum, out var location))
+        if (_view.TryLocateBuffered(revision, checksum, out location))
         {
-            return location;
+            return;
         }
 
         Span<byte> key = stackalloc byte[RevisionKey.TombstoneLengthBytes];
@@ -54,7 +54,7 @@ public ref struct RecordLocator
         }
 
         var offset = _cursor.ValueLocation(out var length);
-        return new RecordLocation(offset, length, checksum);
+        location = new RecordLocation(offset, length, checksum);
     }
 
     internal static CorruptionException Missing(Revision revision) =>

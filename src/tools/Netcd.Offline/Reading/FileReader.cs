@@ -191,7 +191,8 @@ public sealed class FileReader : IStoreReader, IRawStore
             while (keys.Count < KeysAtOnce && bytes < BytesAtOnce && cursor.MoveNext())
             {
                 var revision = cursor.Current.Modified;
-                var record = StoredKeyValue.Parse(view.ReadChecked(locator.Locate(revision, cursor.Current.Checksum)));
+                locator.Locate(revision, cursor.Current.Checksum, out var location);
+                var record = StoredKeyValue.Parse(view.ReadChecked(location));
                 bytes += withValues ? record.Value.Length : 0;
 
                 // A restore with a bumped revision creates a record without a key.
