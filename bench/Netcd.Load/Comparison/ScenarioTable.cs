@@ -22,6 +22,7 @@ internal sealed class ScenarioTable(LoadOptions options)
     private Scenario[] Basic()
     {
         string[] oneClient = ["--conns=1", "--clients=1"];
+        var listed = Fill("--total=200", "--txn-ops=50", "--val-size=1024", "--prefix=l/", "--key-size=32");
         return
         [
             new("put 256 B, 1000 clients", [], "put", Total(100_000)) { Bare = EchoKind.ManyPuts },
@@ -31,11 +32,9 @@ internal sealed class ScenarioTable(LoadOptions options)
             new("range 1 key linearizable, 1 client", [("put", [.. oneClient, "--total=1"])], "range",
                 [.. oneClient, Total(10_000), "--key=00000000"]),
             new("txn compare+put 256 B, 1000 clients", [], "txn-put", Total(100_000)) { Bare = EchoKind.ManyPuts },
-            new("list 10k keys of 1 KB, 5 clients",
-                [Fill("--total=200", "--txn-ops=50", "--val-size=1024", "--prefix=l/", "--key-size=32")],
+            new("list 10k keys of 1 KB, 5 clients", [listed],
                 "list", "--prefix=l/", "--conns=5", "--clients=5", Total(1_000)) { Bare = EchoKind.List },
-            new("names of 10k keys of 1 KB, 5 clients",
-                [Fill("--total=200", "--txn-ops=50", "--val-size=1024", "--prefix=l/", "--key-size=32")],
+            new("names of 10k keys of 1 KB, 5 clients", [listed],
                 "list", "--prefix=l/", "--keys-only", "--conns=5", "--clients=5", Total(1_000)),
             new("page of 500 out of 500k keys",
                 [Fill(Total(5_000), "--key-space-size=500000", "--key-size=64", "--prefix=/registry/pods/")],
