@@ -49,7 +49,7 @@ internal static class MetaReader
     }
 
     // Meta 0 contains the page size. If it is damaged, search for meta 1, which begins after one page of unknown size.
-    private static int FindPageSize(IDiskFile file, long length)
+    internal static int FindPageSize(IDiskFile file, long length)
     {
         if (ReadAt(file, 0, out _) is { } first)
         {

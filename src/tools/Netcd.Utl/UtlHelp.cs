@@ -36,6 +36,8 @@ internal static class UtlHelp
                     $"etcdutl recover --data-dir={Data} --report"),
                 ("recover", "See the plan that makes it the only member, and confirm it",
                     $"etcdutl recover --data-dir={Data} --gone=m2,m3"),
+                ("salvage", "Make a snapshot from the only member's damaged files",
+                    $"etcdutl salvage --data-dir={Data} --out=salvaged.db"),
                 ("restore", "Write a new data directory from the newest moment; --to-time selects another",
                     "etcdutl restore --from=backups --data-dir=restored"),
             ]),

@@ -42,6 +42,7 @@ internal static class UtlProgram
             MigrateCommand.Create(),
             OfflineRecoverCommand.Create(),
             RestoreCommand.Create(),
+            SalvageCommand.Create(),
             SnapshotCommand.Create(release),
             version.CommandOf(root.Name, typeof(UtlProgram)),
             WalCommand.Create(),

@@ -140,7 +140,7 @@ internal static class TxnPlan
         return true;
     }
 
-    private static bool Holds(IKeyValueView view, in CompareView compare)
+    public static bool Holds(IKeyValueView view, in CompareView compare)
     {
         if (compare.RangeEnd.IsEmpty
             && compare.Target is CompareTarget.Version or CompareTarget.Create or CompareTarget.Mod)

@@ -56,13 +56,12 @@ internal sealed class MembershipStore(Backend backend)
     }
 
     /// <summary>Returns the target of the current downgrade, or an empty text.</summary>
-    internal string ReadDowngradeTarget()
-    {
-        if (backend.Get(BucketId.Cluster, DowngradeKey) is not { } json)
-        {
-            return string.Empty;
-        }
+    internal string ReadDowngradeTarget() =>
+        backend.Get(BucketId.Cluster, DowngradeKey) is { } json ? ParseDowngradeTarget(json) : string.Empty;
 
+    /// <exception cref="CorruptionException">The record is damaged.</exception>
+    internal static string ParseDowngradeTarget(byte[] json)
+    {
         try
         {
             using var document = JsonDocument.Parse(json);

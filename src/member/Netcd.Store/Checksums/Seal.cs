@@ -29,9 +29,11 @@ internal sealed record Seal(RecordDigest Records, RecordDigest Appended, ulong O
     public static Seal Empty { get; } = new(default, default, 0, 0, IsConfirmed: false);
 
     /// <summary>Returns null if the last commit has stored none.</summary>
-    public static Seal? Read(BboltDatabase database)
+    public static Seal? Read(BboltDatabase database) => Decode(database.ReadNote());
+
+    /// <summary>Returns null if the note of a commit is no seal.</summary>
+    public static Seal? Decode(ReadOnlyMemory<byte> note)
     {
-        var note = database.ReadNote();
         ulong At(int index) => BinaryPrimitives.ReadUInt64LittleEndian(note.Span[(index * sizeof(ulong))..]);
         return !note.IsEmpty && note.Span[Numbers * sizeof(ulong)] is (Unconfirmed or Confirmed) and var state
             ? new Seal(new(At(0), At(1), At(2)), new(At(3), At(4), At(5)), At(6), At(7), state == Confirmed)
@@ -97,6 +99,6 @@ internal sealed record Seal(RecordDigest Records, RecordDigest Appended, ulong O
         return bytes;
     }
 
-    private static bool IsInOutline(BucketId bucket) =>
+    public static bool IsInOutline(BucketId bucket) =>
         bucket is BucketId.Meta or BucketId.Cluster or BucketId.Members or BucketId.MembersRemoved;
 }

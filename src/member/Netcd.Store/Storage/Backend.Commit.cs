@@ -230,7 +230,7 @@ public sealed partial class Backend
     /// </summary>
     public void Poison(Exception problem) => Interlocked.CompareExchange(ref _failure, problem, null);
 
-    /// <summary>Closes without a last commit, like a killed process. For tests.</summary>
+    /// <summary>Closes without a last commit, like a killed process.</summary>
     internal void Abandon()
     {
         lock (_commitGate)

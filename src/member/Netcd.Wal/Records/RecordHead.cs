@@ -1,3 +1,5 @@
+using System.Buffers.Binary;
+
 namespace Netcd.Wal.Records;
 
 /// <summary>
@@ -42,6 +44,13 @@ internal readonly record struct RecordHead(RecordType Type, uint Crc, int DataSt
             ? new RecordHead(type, crc, position, (int)length)
             : null;
     }
+
+    /// <summary>Returns null unless the bytes begin with a whole frame whose two lengths agree.</summary>
+    internal static RecordHead? OfFrame(ReadOnlySpan<byte> bytes) =>
+        bytes.Length > Frame.HeaderBytes && Read(bytes[Frame.HeaderBytes..]) is { } head
+        && head.LengthField == BinaryPrimitives.ReadUInt64LittleEndian(bytes) && head.FrameBytes <= bytes.Length
+            ? head
+            : null;
 
     private static uint? ReadVarint(ReadOnlySpan<byte> bytes, ref int position)
     {

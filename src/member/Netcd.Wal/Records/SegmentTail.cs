@@ -83,7 +83,7 @@ internal sealed class SegmentTail
         var (previous, endsWrite) = (default(RecordHead?), false);
         while (position < end)
         {
-            if (FrameAt(position) is not { } head)
+            if (RecordHead.OfFrame(_bytes.AsSpan(position)) is not { } head)
             {
                 (position, previous) = (position + Frame.HeaderBytes, null);
                 continue;
@@ -118,15 +118,6 @@ internal sealed class SegmentTail
         }
 
         return _hasState && runEnd >= end;
-    }
-
-    private RecordHead? FrameAt(int position)
-    {
-        var rest = _bytes.AsSpan(position);
-        return rest.Length > Frame.HeaderBytes && RecordHead.Read(rest[Frame.HeaderBytes..]) is { } head
-            && head.LengthField == BinaryPrimitives.ReadUInt64LittleEndian(rest) && head.FrameBytes <= rest.Length
-            ? head
-            : null;
     }
 
     // The index of a state is its commit index. Null for a record that cannot be in the middle of a segment.

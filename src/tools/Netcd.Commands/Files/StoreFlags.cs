@@ -57,17 +57,20 @@ public static class StoreFlags
                 ExitCodes.BadArguments, $"--{flag} selects a moment of a continuous backup, and {path} is not one");
         }
 
-        return new StoreFileOptions
-        {
-            Entry = invocation.Flags.Find(Entry)?.Text ?? "",
-            EntryFlag = Entry,
-            Identities = () =>
-            {
-                OpenSsl.Require();
-                return BackupFlags.Identities(invocation);
-            },
-        };
+        return ArchiveOptions(invocation);
     }
+
+    /// <summary>Reads the flags that say how to unpack a file, as far as the command has them.</summary>
+    public static StoreFileOptions ArchiveOptions(Invocation invocation) => new()
+    {
+        Entry = invocation.Flags.Find(Entry)?.Text ?? "",
+        EntryFlag = Entry,
+        Identities = () =>
+        {
+            OpenSsl.Require();
+            return BackupFlags.Identities(invocation);
+        },
+    };
 
     /// <summary>A <see cref="StoreOpener"/> for the second store of a comparison.</summary>
     /// <exception cref="StoreReadException">The store cannot be read.</exception>

@@ -22,6 +22,16 @@ public sealed record CommandText(IReadOnlyList<string> Flags, string? Endpoints,
         $"member add {(member.Name is "" or ['-', ..] ? "NAME" : Quote(member.Name))} "
         + $"--peer-urls={Quote(string.Join(',', member.PeerUrls))} --learner{(member.IsLearner ? "" : " --promote")}";
 
+    /// <summary>Returns the flags that make a restored member a cluster of one, with its name and peer URLs.</summary>
+    /// <param name="member">Null for placeholders.</param>
+    public static string Alone(ListedMember? member)
+    {
+        var name = member is { Name.Length: > 0 } ? member.Name : "NAME";
+        var urls = member?.PeerUrls ?? ["PEER_URL"];
+        return $"--name={Quote(name)} --initial-cluster={Quote(string.Join(',', urls.Select(url => $"{name}={url}")))} "
+            + $"--initial-advertise-peer-urls={Quote(string.Join(',', urls))}";
+    }
+
     /// <summary>
     /// Returns the command that saves an endpoint's data. Pasted again later, it must not replace the only copy of data
     /// that the endpoint no longer has.

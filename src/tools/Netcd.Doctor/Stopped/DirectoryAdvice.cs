@@ -63,20 +63,12 @@ internal static class DirectoryAdvice
     /// <param name="lead">The start of the sentence.</param>
     /// <param name="source">The file to restore, quoted already.</param>
     /// <param name="seen">The member.</param>
-    public static Remedy Restore(string lead, string source, DirectoryObservations seen)
-    {
-        var name = Self(seen) is { Name.Length: > 0 } named ? named.Name : "NAME";
-        var urls = Self(seen)?.PeerUrls ?? ["PEER_URL"];
-        return new Remedy(
-            $"{lead} into a new directory, and start the member on that. Its owner must be the member's user."
-            + (seen.Members.Count > 1 ? " Do this on one machine, while all members are stopped. Then add the others "
-                + "to it, on empty directories." : ""),
-            $"etcdutl restore --from={source} --data-dir=NEW_DIRECTORY "
-            + (seen.WalDirectory is null ? "" : "--wal-dir=NEW_WAL_DIRECTORY ")
-            + $"--name={CommandText.Quote(name)} "
-            + $"--initial-cluster={CommandText.Quote(string.Join(',', urls.Select(url => $"{name}={url}")))} "
-            + $"--initial-advertise-peer-urls={CommandText.Quote(string.Join(',', urls))}");
-    }
+    public static Remedy Restore(string lead, string source, DirectoryObservations seen) => new(
+        $"{lead} into a new directory, and start the member on that. Its owner must be the member's user."
+        + (seen.Members.Count > 1 ? " Do this on one machine, while all members are stopped. Then add the others "
+            + "to it, on empty directories." : ""),
+        $"etcdutl restore --from={source} --data-dir=NEW_DIRECTORY "
+        + (seen.WalDirectory is null ? "" : "--wal-dir=NEW_WAL_DIRECTORY ") + CommandText.Alone(Self(seen)));
 
     // Even without a quorum, another member has newer data than a backup.
     private static Remedy[] ThroughOthers(DirectoryObservations seen, string lead) =>

@@ -69,9 +69,8 @@ internal sealed class LogCatchUp(MemberParts parts, MemberId self)
         return entries.Count - next;
     }
 
-    private bool IsOnlyVoter() => parts.Cluster.Configuration.Voters.SequenceEqual([self]);
-
-    private void Apply(in Entry entry)
+    /// <summary>Applies an entry, whether or not it is committed.</summary>
+    internal void Apply(in Entry entry)
     {
         using var section = parts.Backend.EnterWrite();
         if (entry.Type == EntryType.Normal)
@@ -88,4 +87,6 @@ internal sealed class LogCatchUp(MemberParts parts, MemberId self)
 
         _entries.Complete(entry);
     }
+
+    private bool IsOnlyVoter() => parts.Cluster.Configuration.Voters.SequenceEqual([self]);
 }

@@ -1,0 +1,238 @@
+using Netcd.Base;
+using Netcd.Bbolt.Salvage;
+using Netcd.Disk;
+using Netcd.Offline.Backups;
+using Netcd.Offline.Reading;
+using Netcd.Server;
+using Netcd.Server.Boot;
+using Netcd.Server.Damage;
+using Netcd.Server.Membership;
+using Netcd.Store.Checksums;
+using Netcd.Wal;
+using Netcd.Wal.Salvage;
+using Netcd.Wal.Segments;
+using Netcd.Wal.Snapshots;
+
+namespace Netcd.Offline.Salvaging.Remains;
+
+/// <summary>
+/// What is left of a member: its log, and the states in its databases and in a backup. It keeps the files open for
+/// reading, and holds a lock, so that no member starts on them.
+/// </summary>
+internal sealed class MemberRemains(SalvageWork work, SalvageOptions options) : IDisposable
+{
+    // Roots without a meta page that are tried.
+    private const int SearchedRootsMax = 2;
+
+    private readonly IDisk _disk = work.Tools.Disk;
+    private readonly List<ForgivingFile> _files = [];
+    private StoreSource? _backup;
+
+    internal DataLayout Layout { get; } = new(options.DataDirectory, options.WalDirectory);
+
+    internal DamagedLog Log { get; private set; } = new([], LogIndex.Zero);
+
+    internal DamageMark Mark { get; private set; } = DamageMark.None;
+
+    /// <summary>None if the log does not tell.</summary>
+    internal MemberId Self { get; private set; }
+
+    /// <summary>The states, with the member's own first, and of those the newer first.</summary>
+    internal List<FoundState> States { get; } = [];
+
+    /// <summary>The files that may have copies of lost records.</summary>
+    internal List<DamagedPages> Databases { get; } = [];
+
+    /// <summary>The last entry that any file tells of.</summary>
+    internal LogIndex Last { get; private set; }
+
+    /// <summary>What is wrong with the files, apart from the records of the states.</summary>
+    internal List<string> Problems { get; } = [];
+
+    internal IEnumerable<string> ReadFailures => _files.Select(static one => one.Failure).OfType<string>();
+
+    /// <exception cref="OfflineException">This is no data directory, or it is in use.</exception>
+    internal void Read()
+    {
+        if (!_disk.DirectoryExists(Layout.Snapshots) && !WriteAheadLog.Exists(_disk, Layout.Wal))
+        {
+            throw new OfflineException($"{Layout.Root} is not a data directory: it has no member/snap, and no log");
+        }
+
+        var database = _disk.FileExists(Layout.Database) ? Open(_disk, Layout.Database) : null;
+        if (database?.TryLock(DiskLock.SharedFlock) == false)
+        {
+            throw new OfflineException($"{Layout.Root} is in use: stop the member first") { IsLocked = true };
+        }
+
+        Mark = DamageMark.Read(_disk, Layout);
+        ReadLog();
+        AddOwn(database);
+        foreach (var name in SnapshotFolder().Where(static name => name.EndsWith(".snap.db") || name == "db.fetched"))
+        {
+            var pages = new DamagedPages(Open(_disk, $"{Layout.Snapshots}/{name}"));
+            Databases.Add(pages);
+            States.AddRange(pages.Roots.Take(1).SelectMany(
+                root => StateOf($"the received snapshot {name}", pages, root, isOwn: false)));
+        }
+
+        AddBackup();
+        Last = States.Select(static one => one.Index).Append(Log.Last).Max();
+        States.AddRange(Log.BeginsEmpty ? [FoundState.Empty()] : []);
+    }
+
+    /// <summary>Returns the member as its snapshot files list it, newest first.</summary>
+    internal IEnumerable<ClusterMember> FindSelf() => SnapshotFolder().Where(static name => name.EndsWith(".snap"))
+        .Reverse().SelectMany(MembersIn).Where(one => one.Id == Self);
+
+    public void Dispose()
+    {
+        _files.ForEach(static file => file.Dispose());
+        _backup?.Dispose();
+    }
+
+    private static FoundState[] StateOf(
+        string name, DamagedPages pages, FoundRoot root, bool isOwn, bool hasHash = false)
+    {
+        var seal = Seal.Decode(root.Note);
+        var buckets = SmallBuckets.Read(pages, root, seal);
+        return buckets.Index is { Value: > 0 } index
+            ? [new FoundState(name, pages, buckets, index) { Seal = seal, IsOwn = isOwn, HasHash = hasHash }]
+            : [];
+    }
+
+    private IReadOnlyList<string> SnapshotFolder() =>
+        _disk.DirectoryExists(Layout.Snapshots) ? _disk.List(Layout.Snapshots) : [];
+
+    private ForgivingFile Open(IDisk disk, string path)
+    {
+        _files.Add(new ForgivingFile(disk.Open(path, DiskOpenMode.Read)));
+        return _files[^1];
+    }
+
+    private IReadOnlyCollection<ClusterMember> MembersIn(string name)
+    {
+        try
+        {
+            var file = Open(_disk, $"{Layout.Snapshots}/{name}");
+            var bytes = new byte[Math.Min(file.Length, Array.MaxLength)];
+            file.Read(0, bytes);
+            return V2Tree.Read(SnapshotFileCodec.Decode(name, bytes).Data, name).Members;
+        }
+        catch (CorruptionException)
+        {
+            return [];
+        }
+    }
+
+    private void ReadLog()
+    {
+        var salvage = new LogSalvage();
+        var names = _disk.DirectoryExists(Layout.Wal) ? SegmentList.All(_disk, Layout.Wal) : [];
+        var segments = names.ConvertAll(name => Open(_disk, $"{Layout.Wal}/{name}"));
+        var (done, total) = (0L, segments.Sum(static one => one.Length));
+        for (var i = 0; i < names.Count; i++)
+        {
+            salvage.Add(names[i], segments[i], isLast: i == names.Count - 1);
+            work.Report("reading the log", done += segments[i].Length, total);
+        }
+
+        foreach (var name in SnapshotFolder().Where(static name => SegmentName.HasForm(name, ".snap")))
+        {
+            var numbers = name[..^".snap".Length].Split('-').Select(static one => Convert.ToUInt64(one, 16)).ToList();
+            salvage.AddSnapshotFile(new Term(numbers[0]), new LogIndex(numbers[1]));
+        }
+
+        Log = salvage.Finish();
+        if (segments is [.., { Failure: not null }])
+        {
+            Log = Log with { OddEnd = "a part of its last file cannot be read" };
+        }
+        else if (_disk.FileExists(Layout.Member + "/lost-entries"))
+        {
+            Log = Log with { OddEnd = "the member has cut damage off its end" };
+        }
+
+        Problems.AddRange(names.Count == 0 ? [$"there is no log in {Layout.Wal}"] : Log.Problems);
+        Self = Log.Metadata.IsEmpty ? default : WalMetadata.Decode(Log.Metadata.Span, Layout.Wal).MemberId;
+    }
+
+    private void AddOwn(ForgivingFile? file)
+    {
+        if (file is null)
+        {
+            Problems.Add($"{Layout.Database} is missing");
+            return;
+        }
+
+        var pages = new DamagedPages(file);
+        Databases.Add(pages);
+        if (pages.Roots.Count < 2)
+        {
+            Problems.Add($"{file.Path}: {(pages.Roots.Count == 0 ? "both meta pages are" : "a meta page is")} damaged");
+        }
+
+        // Right after a restore, the older meta page has the old cluster's state, with a higher index.
+        foreach (var root in pages.Roots)
+        {
+            var name = root == pages.Roots[0] ? "the database" : "the database's previous commit";
+            var found = StateOf(name, pages, root, isOwn: true);
+            Problems.AddRange(found is [] && root == pages.Roots[0] ? [$"{file.Path}: its root cannot be used"] : []);
+            States.AddRange([.. found.Where(one => States.Count == 0 || one.Index <= States[0].Index)]);
+        }
+
+        if (States.Count == 0)
+        {
+            States.AddRange(LeafSearch.FindRoots(work, pages)
+                .SelectMany(root => StateOf("a state in the database's pages", pages, root, isOwn: true))
+                .Where(one => Log.Runs.Count == 0 || (one.Index <= Log.Last && FitsTerm(one)))
+                .OrderByDescending(static one => one.Index).Take(SearchedRootsMax));
+        }
+
+        foreach (var state in States)
+        {
+            state.Doubts.AddRange(FitsTerm(state) ? [] : ["The database's term differs from that in the log."]);
+            state.Doubts.AddRange(Mark.IsQuarantined ? [$"The member was in quarantine: {Mark.Database}."] : []);
+        }
+    }
+
+    private bool FitsTerm(FoundState state) =>
+        state.Buckets.Term.Value == 0 || Log.TermAt(state.Index) is not { } term || term == state.Buckets.Term;
+
+    private void AddBackup()
+    {
+        if (options.Backup is not { } path)
+        {
+            return;
+        }
+
+        _backup = new StoreSource(path, options.BackupFiles);
+        _backup.Unpack(work.Tools with { Progress = work.Report });
+        DataFile.Require(_backup.Disk, _backup.Database);
+        var pages = new DamagedPages(Open(_backup.Disk, _backup.Database));
+        var hasHash = BackupChecksum.IsIn(pages.File.Length);
+        if (BackupChecksum.FindMismatch(_backup.Disk, _backup.Database) is not null)
+        {
+            Problems.Add($"{path} does not match the hash at its end");
+            hasHash = false;
+        }
+
+        if (pages.Roots.SelectMany(root => StateOf("the backup", pages, root, isOwn: false, hasHash)).FirstOrDefault()
+            is not { } state)
+        {
+            throw new OfflineException($"{path} is not a snapshot of etcd, or too damaged to be of use");
+        }
+
+        var origin = new BackupOrigin(work, this, state);
+        if (!FitsTerm(state) || (!Self.IsNone && !state.Buckets.Lists(Self)) || origin.IsForeign())
+        {
+            throw new OfflineException(
+                $"{path} is of another cluster, or from before a restore, so this log does not continue it. "
+                + "Name another backup, or none");
+        }
+
+        state.Doubts.AddRange(origin.IsConfirmed ? [] : ["No write in the log shows that it continues the backup."]);
+        States.Add(state);
+        Databases.Add(pages);
+    }
+}

@@ -1,0 +1,51 @@
+namespace Netcd.Offline.Salvaging.Remains;
+
+/// <summary>Chooses the state that a salvage begins with. It reads no more states than it must.</summary>
+internal sealed class StateChoice(SalvageWork work, MemberRemains remains)
+{
+    private readonly List<FoundState> _left = [.. remains.States.OrderByDescending(static one => one.Index)];
+
+    /// <summary>Returns the best state that was not returned before.</summary>
+    /// <exception cref="OfflineException">No file has anything.</exception>
+    internal FoundState Next()
+    {
+        var chosen = Choose();
+        _left.Remove(chosen);
+        return chosen;
+    }
+
+    private FoundState Choose()
+    {
+        // What a lost entry has done is unknown for every key, so that is the worst loss.
+        var fewest = _left.Select(LostEntries).DefaultIfEmpty(ulong.MaxValue).Min();
+        var best = _left.FindAll(one => LostEntries(one) == fewest);
+        var isDatabaseLost = remains.Databases is [{ Count: > 2 } own, ..] && own.File.Path == remains.Layout.Database
+            && (own.Roots.Count == 0 || !remains.States.Exists(static one => one.IsOwn));
+        if (best.Count == 0 || (fewest > 0 && isDatabaseLost && HasLaterRecords(best[0])))
+        {
+            return remains.Log.Runs.Count > 0 || remains.Databases.Count > 0
+                ? FoundState.Unknown("single pages and entries", remains.Last)
+                : throw new OfflineException($"nothing can be read in {remains.Layout.Root}");
+        }
+
+        return best.Find(one => one.Doubts.Count == 0 && (one.Seal is not null || one.HasHash || one.IsEmptyStore)
+                && IsWhole(one))
+            ?? best.Find(IsWhole)
+            ?? best.OrderBy(static one => one.Buckets.Damaged.Count > 0).ThenBy(static one => !one.AreRecordsChecked)
+                .ThenBy(one => Survey(one).Gaps.Count).First();
+    }
+
+    private ulong LostEntries(FoundState state) => remains.Log.Holes(state.Index, remains.Last)
+        .Aggregate(0UL, static (sum, hole) => sum + (hole.Last - hole.First) + 1);
+
+    private RecordSurvey Survey(FoundState state) => state.Survey(work, remains.Mark.Records);
+
+    private bool IsWhole(FoundState state) =>
+        state.Buckets.Damaged.Count == 0 && Survey(state) is { Gaps: [], Suspects.Count: 0 } && !state.HasHiddenDamage;
+
+    private bool HasLaterRecords(FoundState state)
+    {
+        var last = Survey(state).Last;
+        return LeafSearch.FindRecords(work, [remains.Databases[0]], one => one > last).Count > 0;
+    }
+}

@@ -1,0 +1,56 @@
+using Netcd.Base;
+using Netcd.Server.Requests;
+using Netcd.Store.Schema;
+
+namespace Netcd.Offline.Salvaging.Remains;
+
+/// <summary>Finds the right bytes of records whose checksums are known: in the log, or in other pages.</summary>
+internal static class ValueMending
+{
+    internal static Dictionary<Revision, byte[]> Find(
+        SalvageWork work, MemberRemains remains, FoundState state, Dictionary<Revision, SuspectRecord> suspects)
+    {
+        var found = new Dictionary<Revision, byte[]>();
+        var wanted = suspects.Where(static one => one.Value.Checksum is not null).ToDictionary();
+        if (wanted.Count == 0)
+        {
+            return found;
+        }
+
+        var byKey = wanted.GroupBy(static one => one.Value.Key, KeyComparer.Instance)
+            .ToDictionary(static one => one.Key, KeyComparer.Instance).GetAlternateLookup<ReadOnlySpan<byte>>();
+        foreach (var entry in remains.Log.Read(LogIndex.Zero, state.Index))
+        {
+            work.Step("searching the log", (long)entry.Index.Value, (long)state.Index.Value);
+            LoggedWrites.VisitPuts(entry, (in PutRequestView put, bool _) =>
+            {
+                foreach (var (revision, one) in byKey.TryGetValue(put.Key, out var some) ? some.ToList() : [])
+                {
+                    var size = StoredKeyValue.SizeOf(put.Key.Length, put.Value.Length, one.Version, one.Lease);
+                    var stored = new byte[size];
+                    StoredKeyValue.Write(stored, put.Key, put.Value, one.Version, one.Lease);
+                    Offer(revision, stored);
+                }
+            });
+        }
+
+        if (found.Count < wanted.Count)
+        {
+            var search = LeafSearch.FindRecords(work, remains.Databases, wanted.ContainsKey);
+            foreach (var (revision, stored) in search.All())
+            {
+                Offer(revision, stored);
+            }
+        }
+
+        return found;
+
+        void Offer(Revision revision, byte[] stored)
+        {
+            if (Crc32C.Update(0, stored) == wanted[revision].Checksum)
+            {
+                found[revision] = stored;
+            }
+        }
+    }
+}

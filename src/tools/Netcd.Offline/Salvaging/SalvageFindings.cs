@@ -1,0 +1,104 @@
+using System.Text;
+using Netcd.Base.GoSyntax;
+using Netcd.Doctor.Results;
+using Netcd.Offline.Salvaging.Guessing;
+using Netcd.Offline.Salvaging.Remains;
+using Netcd.Store.Schema;
+
+namespace Netcd.Offline.Salvaging;
+
+/// <summary>Puts into words what a salvage has found, lost, and not verified.</summary>
+internal static class SalvageFindings
+{
+    private const int KeysShown = 5;
+
+    internal static void AddBeforeReplay(MemberRemains remains, StateCopy copy, SalvageNotes notes)
+    {
+        var state = copy.State;
+        notes.Unverified.AddRange(state.Doubts);
+        if (copy.Gaps.Count > 0)
+        {
+            var revisions = SalvageNotes.Ranges(copy.Gaps.ConvertAll(static one => one.Shown()));
+            notes.Losses.Add(
+                $"The database has lost its records of these revisions: {revisions}. "
+                + (copy.Filled > 0 ? $"Other pages had copies of {Phrases.Count(copy.Filled, "record")}. " : "")
+                + "Keys that only they had cannot be named, unless the log has them.");
+        }
+
+        if (copy.Suspects.Count > 0)
+        {
+            var revisions = copy.Suspects.Keys.Order().Select(static one => ($"{one.Main}", $"{one.Main}")).ToList();
+            notes.Losses.Add($"The values of these revisions are or look damaged: {SalvageNotes.Ranges(revisions)}.");
+        }
+
+        if (state.HasHiddenDamage)
+        {
+            notes.Losses.Add("The records do not match their checksum, and nothing shows which are wrong or missing.");
+        }
+        else if (!copy.AreRecordsChecked || (state.Seal is null && !state.HasHash && !state.IsEmptyStore))
+        {
+            notes.Unverified.Add(state.Seal is null
+                ? "No checksum covers the keys, leases and users that come from the database, so a changed bit in "
+                    + "them goes unnoticed. etcd stores none."
+                : "The checksum of the database covers all records at once, so the remaining ones cannot be checked.");
+        }
+
+        if (state.Pages is not null && state.Buckets.Damaged.Contains(BucketId.Meta))
+        {
+            notes.Unverified.Add("The database's note of its last log entry may be damaged.");
+        }
+
+        if (copy.LacksUsers)
+        {
+            notes.Losses.Add(copy.UserSource is { } source
+                ? $"The users and roles are damaged. Those of entry {source.Index} in {source.Name} are used."
+                : "Users and roles may be missing or damaged. Check them.");
+        }
+
+        AddEnd(remains, notes);
+    }
+
+    internal static void AddAfterReplay(MemberRemains remains, StateCopy copy, SalvageReplay replay, SalvageNotes notes)
+    {
+        if (copy.LacksLeases)
+        {
+            notes.Losses.Add("Leases without keys may be missing, and others may have a wrong time to live.");
+        }
+
+        if (replay.Guess?.Leases.Assumed is > 0 and var assumed)
+        {
+            notes.Losses.Add(
+                $"{assumed} of the leases are known only from their keys. If no file has their time to live, they get "
+                + $"{GuessedLeases.TtlSeconds} seconds.");
+        }
+
+        notes.Damage.AddRange(remains.ReadFailures.Concat(remains.Problems)
+            .Concat(remains.States.SelectMany(ProblemsOf)).Distinct(StringComparer.Ordinal));
+    }
+
+    private static void AddEnd(MemberRemains remains, SalvageNotes notes)
+    {
+        var log = remains.Log;
+        var reason = log.Runs.Count == 0 && log.Metadata.IsEmpty ? $"There is no log in {remains.Layout.Wal}"
+            : remains.Last > log.Last ? "The log ends before the database does"
+            : log.IsEndLost && log.LastReadable < remains.Last ? "The end of the log is damaged"
+            : log.OddEnd is { } odd ? $"The log may have been longer: {odd}"
+            : null;
+        notes.Unverified.AddRange(reason is null ? [] : [$"{reason}. Writes after entry {remains.Last} may be lost."]);
+    }
+
+    private static IEnumerable<string> ProblemsOf(FoundState state)
+    {
+        var damaged = state.Buckets.Damaged.Order().Select(static id => Encoding.ASCII.GetString(Buckets.NameOf(id)));
+        IEnumerable<string> problems =
+        [
+            .. state.Surveyed?.Problems ?? [],
+            .. state.Surveyed?.Suspects.Take(KeysShown).Select(static one =>
+                $"the value of {GoText.Quote(one.Value.Key)} at revision {one.Key.Main} "
+                + (one.Value.Checksum is null ? "looks damaged" : "is damaged")) ?? [],
+            .. state.HasHiddenDamage ? ["the records do not match their checksum"] : Array.Empty<string>(),
+            .. damaged.Any() ? [$"there is damage in the buckets {string.Join(", ", damaged)}"] : Array.Empty<string>(),
+        ];
+        return problems.Select(one => $"{state.Pages?.File.Path}: {one}");
+    }
+}

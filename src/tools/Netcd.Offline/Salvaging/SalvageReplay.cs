@@ -1,0 +1,155 @@
+using Netcd.Base;
+using Netcd.Base.Records;
+using Netcd.Offline.Salvaging.Guessing;
+using Netcd.Offline.Salvaging.Remains;
+using Netcd.Server;
+using Netcd.Server.Requests;
+
+namespace Netcd.Offline.Salvaging;
+
+/// <summary>Applies the log to a copied state: as a member does up to the first loss, and then by guessing.</summary>
+internal sealed class SalvageReplay(SalvageWork work, MemberRemains remains, StateCopy copy, SalvagedStore store)
+{
+    // The revision at each entry at which one of the member's own states was committed.
+    private readonly Dictionary<LogIndex, long> _revisions = [];
+    private readonly FoundState[] _witnesses =
+        [.. remains.States.Where(one => one.IsOwn && one != copy.State && one.Index >= copy.State.Index)];
+
+    // The last entry that was refused, although some releases of etcd carry it out.
+    private LogIndex _disputed;
+
+    // The revision before the first lost entry; null if it is not known.
+    private long? _lastSure;
+
+    /// <summary>Null if nothing is lost.</summary>
+    internal GuessedReplay? Guess { get; private set; }
+
+    /// <summary>The number of entries after the state that could be read.</summary>
+    internal long Entries { get; private set; }
+
+    internal void Run(SalvageNotes notes)
+    {
+        var (first, log) = (copy.State.Index, remains.Log);
+        if (!copy.IsWhole)
+        {
+            Begin();
+        }
+
+        var previous = first;
+        NoteRevision(first);
+        foreach (var entry in log.Read(first, remains.Last))
+        {
+            work.Step("replaying the log", (long)(entry.Index - first), (long)(remains.Last - first));
+            if (entry.Index != previous.Next)
+            {
+                Lose();
+            }
+
+            Apply(entry);
+            (previous, Entries) = (entry.Index, Entries + 1);
+        }
+
+        var holes = log.Holes(first, remains.Last).ConvertAll(static one => ($"{one.First}", $"{one.Last}"));
+        var isEndLost = log.IsEndLost && log.LastReadable == remains.Last;
+        if (isEndLost || previous < remains.Last)
+        {
+            holes.AddRange(isEndLost ? [($"{previous.Next}", "the last")] : []);
+            Lose();
+        }
+
+        if (holes.Count > 0)
+        {
+            notes.Losses.Add(
+                $"The log has lost these entries: {SalvageNotes.Ranges(holes)}. "
+                + (_lastSure is { } sure ? $"The revisions after {sure} are lost or renumbered. " : "")
+                + "Keys that only they wrote cannot be named. Their changes of users and leases are lost too.");
+        }
+    }
+
+    /// <summary>
+    /// Compares the replay with the revisions of the member's own states. Returns false if they have writes that it
+    /// lacks, so that the log does not continue the chosen state.
+    /// </summary>
+    internal bool Compare(SalvageNotes notes)
+    {
+        var differences = _witnesses.Where(one => _revisions.ContainsKey(one.Index))
+            .Select(one => (one.Index, Stored: RevisionOf(one), Replayed: _revisions[one.Index]))
+            .Where(static one => one.Stored is not null);
+        List<(LogIndex Index, long? Stored, long Replayed)> wrong = [];
+        var confirmed = LogIndex.Zero;
+        foreach (var one in differences)
+        {
+            if (one.Stored == one.Replayed)
+            {
+                (confirmed, wrong) = (one.Index, []);
+                break;
+            }
+
+            wrong.Add(one);
+        }
+
+        if (wrong is [var (index, stored, replayed), ..])
+        {
+            notes.Unverified.Add(
+                $"At entry {index} the replay has revision {replayed}, but the database has revision {stored}.");
+        }
+
+        if (_disputed > confirmed && !remains.States.Exists(static one => one is { IsOwn: true, Seal: not null }))
+        {
+            notes.Unverified.Add($"The replay has refused entry {_disputed}, which etcd may have carried out.");
+        }
+
+        return wrong.Count == 0 || wrong.Exists(static one => one.Stored < one.Replayed);
+    }
+
+    private long? RevisionOf(FoundState state) =>
+        state.Survey(work, remains.Mark.Records) is var survey && survey.Gaps is [.., { Before.Main: long.MaxValue }]
+            ? null
+            : Math.Max(survey.Last.Main, state.Buckets.LastCompaction);
+
+    private void Lose()
+    {
+        _lastSure = Guess is null ? store.Parts.Store.CurrentRevision : _lastSure;
+        (Guess ?? Begin()).NoteLostEntries();
+    }
+
+    private GuessedReplay Begin()
+    {
+        Guess = new GuessedReplay(store, copy);
+        Guess.ReplayPast(work, remains.Log);
+        return Guess;
+    }
+
+    private void Apply(in Entry entry)
+    {
+        if (Guess is not null)
+        {
+            Guess.Apply(entry);
+            return;
+        }
+
+        // etcd 3.5 leaves out checks while an alarm is raised, and older releases do in transactions.
+        var parts = store.Parts;
+        var request = LoggedWrites.RequestOf(entry);
+        var hasAlarm = parts.Alarms.All.Count > 0;
+        if ((hasAlarm || parts.Auth.State.IsEnabled) && request.Kind is >= InternalRequestKind.Put
+            && parts.Checks.Check(request) != Refusal.None && (hasAlarm || parts.Checks.IsAllowedByOlderEtcd(request)))
+        {
+            _disputed = entry.Index;
+        }
+
+        store.Apply(entry);
+        NoteRevision(entry.Index);
+    }
+
+    private void NoteRevision(LogIndex index)
+    {
+        foreach (var witness in _witnesses)
+        {
+            if (witness.Index == index && Guess is null)
+            {
+                _revisions[index] = store.Parts.Store.CurrentRevision;
+            }
+        }
+    }
+}

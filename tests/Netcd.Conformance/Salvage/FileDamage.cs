@@ -1,0 +1,107 @@
+using System.Text;
+
+namespace Netcd.Conformance.Salvage;
+
+/// <summary>Seeded damage to the files of a stopped member.</summary>
+internal sealed class FileDamage(Victim victim, string data, Random random)
+{
+    public static readonly string[] OfDatabase =
+        ["zeroed pages", "swapped pages", "flipped bits", "truncated", "outdated", "missing", "lost writes", "zeroed start"];
+
+    public static readonly string[] OfLog = ["log: flipped bit", "log: zeroed block", "log: swapped blocks", "log: truncated"];
+
+    private const int PageBytes = 4096;
+
+    public string Database => data + "/member/snap/db";
+
+    public string LastSegment => Directory.GetFiles(data + "/member/wal", "*.wal").Max(StringComparer.Ordinal)!;
+
+    /// <summary>Changes a file of which only the start has data.</summary>
+    public static void Edit(string path, Action<byte[]> edit)
+    {
+        var bytes = ReadUsed(path);
+        edit(bytes);
+        using var file = File.OpenWrite(path);
+        file.Write(bytes);
+    }
+
+    /// <summary>Zeroes every page of the database that has a text.</summary>
+    public void ZeroPagesWith(string text) => Edit(Database, bytes =>
+    {
+        var wanted = Encoding.UTF8.GetBytes(text);
+        Assert.True(bytes.AsSpan().IndexOf(wanted) >= 0, $"no page has {text}");
+        while (bytes.AsSpan().IndexOf(wanted) is >= 0 and var at)
+        {
+            bytes.AsSpan(at / PageBytes * PageBytes, PageBytes).Clear();
+        }
+    });
+
+    public void Apply(string kind)
+    {
+        var path = kind.StartsWith("log: ", StringComparison.Ordinal) ? LastSegment : Database;
+        switch (kind)
+        {
+            case "missing":
+                File.Delete(path);
+                break;
+            case "outdated":
+                File.Copy(victim.EarlierDatabase, path, overwrite: true);
+                break;
+            case "truncated" or "log: truncated":
+                var length = random.Next(ReadUsed(path).Length);
+                using (var file = File.OpenWrite(path))
+                {
+                    file.SetLength(length);
+                }
+
+                break;
+            default:
+                Edit(path, bytes => Enumerable.Range(0, path == Database ? random.Next(1, 5) : 1).ToList().ForEach(_ => Change(kind, bytes)));
+                break;
+        }
+    }
+
+    private static byte[] ReadUsed(string path)
+    {
+        var bytes = File.ReadAllBytes(path);
+        return bytes[..Math.Min(bytes.Length, ((bytes.AsSpan().LastIndexOfAnyExcept((byte)0) / PageBytes) + 1) * PageBytes)];
+    }
+
+    private void Change(string kind, byte[] bytes)
+    {
+        var page = Pick(bytes);
+        switch (kind)
+        {
+            case "zeroed pages" or "log: zeroed block":
+                page.Clear();
+                break;
+            case "zeroed start":
+                bytes.AsSpan(0, PageBytes * random.Next(1, 12)).Clear();
+                break;
+            case "swapped pages" or "log: swapped blocks":
+                var (other, copy) = (random.Next(bytes.Length / PageBytes) * PageBytes, page.ToArray());
+                bytes.AsSpan(other, PageBytes).CopyTo(page);
+                copy.CopyTo(bytes, other);
+                break;
+            case "lost writes":
+                var earlier = ReadUsed(victim.EarlierDatabase);
+                var at = random.Next(Math.Min(earlier.Length, bytes.Length) / PageBytes) * PageBytes;
+                earlier.AsSpan(at, PageBytes).CopyTo(bytes.AsSpan(at));
+                break;
+            default:
+                // Headers are a small part of a file, and most of what can go wrong.
+                page[random.Next(2) == 0 ? random.Next(96) : random.Next(page.LastIndexOfAnyExcept((byte)0) + 1)] ^= (byte)(1 << random.Next(8));
+                break;
+        }
+    }
+
+    // Every third time a page that others depend on: a meta page, a branch, a root, or the end of the log.
+    private Span<byte> Pick(byte[] bytes)
+    {
+        var pages = Enumerable.Range(0, bytes.Length / PageBytes).Select(static page => page * PageBytes).ToList();
+        var central = pages.FindAll(at => at < 2 * PageBytes || at >= bytes.Length - (2 * PageBytes) || (bytes[at + 8] == 1 && bytes[at + 9] == 0)
+            || bytes.AsSpan(at, PageBytes).IndexOf("consistent_index"u8) >= 0);
+        var from = random.Next(3) == 0 ? central : pages;
+        return bytes.AsSpan(from[random.Next(from.Count)], PageBytes);
+    }
+}
