@@ -86,6 +86,13 @@ class Follower:
         elif shape_of(line) in ("etcdctl member replace", "etcdctl member add", "etcdctl recover"):
             if failure := self.operator.follow(line):
                 raise Fault(f"{line} has failed: {failure[-400:]}")
+        elif shape_of(line) == "etcdutl salvage":
+            # Its exit code tells how much it has saved, and its last line how to go on.
+            command = Command(self.stage, line, machine)
+            command.succeeds()
+            if not (restore := re.search(r"(?m)^  (etcdutl restore .*)", command.printed)):
+                raise Fault(f"{line} has failed: {command.text[-400:]}")
+            self.paste(text, restore[1].strip())
         elif shape_of(line) == "etcd gateway":
             # It runs until the drill ends.
             Command(self.stage, line, machine)

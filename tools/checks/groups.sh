@@ -118,6 +118,7 @@ group_benchmarks() {
   check 5m "load of a cluster" bench/run compare --members=3 "${row[@]}"
   check 5m "fail-over" bench/run failover --rounds=1
   check 5m "slow disks" bench/run slow-disks --no-go --seconds=1
+  check 5m "salvage" bench/run salvage --megabytes=20 --rounds=1
   check 5m "logins" env NETCD_LOGIN_SECONDS=1 bench/run logins
   check 5m "crash states" tools/crash-states --count=5 --simulator=$simulator --etcd="$go"
 }

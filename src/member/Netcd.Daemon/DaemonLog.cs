@@ -12,6 +12,9 @@ internal static partial class DaemonLog
     [LoggerMessage(2, LogLevel.Critical, "discovery failed {Error}")]
     public static partial void DiscoveryFailed(ILogger logger, string error);
 
+    [LoggerMessage(95, LogLevel.Critical, "discovery failed {Error} {Advice}")]
+    public static partial void FilesDamaged(ILogger logger, string error, string advice);
+
     [LoggerMessage(3, LogLevel.Warning, "'data-dir' was empty; using default {DataDir}")]
     public static partial void DataDirectoryWasEmpty(ILogger logger, string dataDir);
 

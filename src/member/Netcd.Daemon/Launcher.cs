@@ -8,6 +8,7 @@ using Netcd.Daemon.Logging;
 using Netcd.Daemon.Process;
 using Netcd.Daemon.Serving;
 using Netcd.Native.Processes;
+using Netcd.Server.Damage;
 
 namespace Netcd.Daemon;
 
@@ -361,6 +362,12 @@ internal static class Launcher
         else if (refused.IsOfListener)
         {
             DaemonLog.ListenerFailed(logger, refused.Message);
+        }
+        else if (RepairText.NeedsSalvage(refused))
+        {
+            var wal = options.WalDirectory is { Length: > 0 } own ? Path.GetFullPath(own) : null;
+            var advice = RepairText.SalvageAdvice(Path.GetFullPath(options.DataDirectory), wal);
+            DaemonLog.FilesDamaged(logger, refused.Message, advice);
         }
         else
         {

@@ -90,6 +90,13 @@ internal sealed class ControlPlane : IAsyncDisposable
         await StartAsync(MemberName(number), Programs.Server(kind), [.. flags, .. _memberFlags, .. more]);
     }
 
+    /// <summary>Starts the API server again after it has ended, and waits until it is ready.</summary>
+    public async Task RestartApiServerAsync()
+    {
+        await StartAsync(ApiServerName, KubernetesPrograms.PathOf(ApiServerName), [.. _kubeadm.FlagsOf(ApiServerName)]);
+        await WaitReadyAsync();
+    }
+
     /// <summary>Waits until the API server is ready, which includes its connection to etcd.</summary>
     public Task WaitReadyAsync() => UntilAsync("the API server is not ready", async () =>
     {

@@ -25,15 +25,18 @@ internal sealed class FileDamage(Victim victim, string data, Random random)
         file.Write(bytes);
     }
 
-    /// <summary>Zeroes every page of the database that has a text.</summary>
-    public void ZeroPagesWith(string text) => Edit(Database, bytes =>
+    /// <summary>Zeroes every page that has a text, including free ones.</summary>
+    public static void ZeroPagesWith(string path, string text) =>
+        EditEach(path, text, static (bytes, at) => bytes.AsSpan(at / PageBytes * PageBytes, PageBytes).Clear());
+
+    /// <summary>Flips a bit in a text wherever it stands.</summary>
+    public static void Flip(string path, string text) => EditEach(path, text, (bytes, at) => bytes[at + text.Length - 1] ^= 8);
+
+    /// <summary>Zeroes the page that the newer meta page names as the root.</summary>
+    public static void ZeroRoot(string path) => Edit(path, static bytes =>
     {
-        var wanted = Encoding.UTF8.GetBytes(text);
-        Assert.True(bytes.AsSpan().IndexOf(wanted) >= 0, $"no page has {text}");
-        while (bytes.AsSpan().IndexOf(wanted) is >= 0 and var at)
-        {
-            bytes.AsSpan(at / PageBytes * PageBytes, PageBytes).Clear();
-        }
+        var meta = BitConverter.ToInt64(bytes, 64) > BitConverter.ToInt64(bytes, PageBytes + 64) ? 0 : PageBytes;
+        bytes.AsSpan(BitConverter.ToInt32(bytes, meta + 32) * PageBytes, PageBytes).Clear();
     });
 
     public void Apply(string kind)
@@ -60,6 +63,16 @@ internal sealed class FileDamage(Victim victim, string data, Random random)
                 break;
         }
     }
+
+    private static void EditEach(string path, string text, Action<byte[], int> edit) => Edit(path, bytes =>
+    {
+        var wanted = Encoding.UTF8.GetBytes(text);
+        Assert.True(bytes.AsSpan().IndexOf(wanted) >= 0, $"{path} lacks {text}");
+        while (bytes.AsSpan().IndexOf(wanted) is >= 0 and var at)
+        {
+            edit(bytes, at);
+        }
+    });
 
     private static byte[] ReadUsed(string path)
     {

@@ -33,9 +33,9 @@ internal sealed record Salvaged(int Code, JsonNode Report)
         return salvaged;
     }
 
-    /// <summary>Runs a printed command in a shell.</summary>
-    public static Task<ProcessResult> PasteAsync(string command) => ProcessRunner.RunAsync(
-        "sh", ["-c", command], environment: new Dictionary<string, string>(StringComparer.Ordinal) { ["PATH"] = $"{Path.GetDirectoryName(Programs.NetcdUtl)}:/usr/bin:/bin" });
+    /// <summary>Runs the command of <c>etcdutl</c> with which a text ends, in a shell.</summary>
+    public static Task<ProcessResult> PasteAsync(string text, string folder = "/") => ProcessRunner.RunAsync(
+        "sh", ["-c", $"cd '{folder}' && {text[text.LastIndexOf("etcdutl ", StringComparison.Ordinal)..]}"], environment: new Dictionary<string, string>(StringComparer.Ordinal) { ["PATH"] = $"{Path.GetDirectoryName(Programs.NetcdUtl)}:/usr/bin:/bin" });
 
     public async Task RestoreAsync() => _ = (await PasteAsync(Text("restore"))).Success;
 

@@ -96,8 +96,8 @@ def prints(checkup, pattern):
 
 
 def restore(checkup, member, applies=None, knows_name=True):
-    """The operator restores into new directories, and starts the member on them."""
-    data, wal = member.data.with_name("restored"), member.wal and member.wal.with_name("restored")
+    """The operator restores a backup or what a salvage has left, and starts the member on the new directories."""
+    data, wal = (path and path.with_name(f"{path.name}.restored") for path in (member.data, member.wal))
 
     def start_restored():
         member.data, member.wal = data, wal
@@ -107,7 +107,7 @@ def restore(checkup, member, applies=None, knows_name=True):
     if knows_name:
         del checkup.fills["NAME"], checkup.fills["PEER_URL"]
     checkup.fills |= {"NEW_DIRECTORY": data, "NEW_WAL_DIRECTORY": wal}
-    checkup.applies, checkup.after["into a new directory"] = applies, start_restored
+    checkup.applies, checkup.after["into a new directory|salvage what is left"] = applies, start_restored
 
 
 @incident("log is damaged", rule="damaged-log", size=1, layouts=LAYOUTS, is_cured=True)
@@ -134,7 +134,7 @@ def all_logs_damaged(checkup):
     for number in 2, 1, 0:
         damage_log(member := stop_and_examine(checkup, number))
     restore(checkup, member, "Only if no member has its log", knows_name=False)
-    checkup.after["add the others"] = lambda: add_others(checkup)
+    checkup.after["while all are stopped"] = lambda: add_others(checkup)
 
 
 @incident("log is missing", rule="missing-log", size=1, is_cured=True)
@@ -175,7 +175,7 @@ def only_database_damaged(checkup):
     save_backup(checkup)
     member = stop_and_examine(checkup)
     damage_database(member)
-    restore(checkup, member, "Only if that fails")
+    restore(checkup, member, "Only if a backup")
     checkup.skips = "Move the database"
 
 
@@ -188,9 +188,8 @@ def only_database_rebuilt(checkup):
 
 @incident("database is missing", rule="missing-database", size=1, flags=SNAPSHOTS, is_cured=True)
 def only_database_deleted(checkup):
-    """The log begins at a snapshot, so it cannot rebuild the database."""
+    """A start reads the log from its snapshot on, so only a salvage rebuilds the database."""
     await_snapshot(checkup)
-    save_backup(checkup)
     member = stop_and_examine(checkup)
     database(member).unlink()
     restore(checkup, member)

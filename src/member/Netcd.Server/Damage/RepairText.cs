@@ -15,6 +15,21 @@ public static class RepairText
         _ => "its disk cannot take another database",
     };
 
+    /// <summary>Whether a start has failed because the member's files are damaged, missing or outdated.</summary>
+    public static bool NeedsSalvage(Exception? failure) => failure switch
+    {
+        // A file that cannot be read may be sound.
+        null or IOException => false,
+        CorruptionException or MemberStartException { NeedsDatabase: true } => true,
+        _ => NeedsSalvage(failure.InnerException),
+    };
+
+    /// <summary>The last resort for such a member.</summary>
+    public static string SalvageAdvice(string dataDirectory, string? walDirectory) =>
+        $"If no other member has the data, run: etcdutl salvage --data-dir={ShellText.Quote(dataDirectory)} "
+        + (string.IsNullOrEmpty(walDirectory) ? "" : $"--wal-dir={ShellText.Quote(walDirectory)} ")
+        + "--out=salvaged.db";
+
     internal static string Advice(RepairObstacle obstacle, string name) => obstacle switch
     {
         RepairObstacle.Off => "start it with --auto-repair, or run: ",

@@ -48,11 +48,14 @@ internal sealed record DamagedLog(IReadOnlyList<EntryRun> Runs, LogIndex Last)
         return after < last ? [.. holes, (after.Next, last)] : holes;
     }
 
+    internal IEnumerable<EntryRun> RunsOf(LogIndex after, LogIndex last) =>
+        Runs.Where(run => run.Last > after && run.First <= last);
+
     /// <summary>Reads the entries after one and up to another. An entry's data is valid until the next one.</summary>
     /// <exception cref="CorruptionException">The disk has returned other bytes than before.</exception>
     internal IEnumerable<Entry> Read(LogIndex after, LogIndex last)
     {
-        foreach (var run in Runs.Where(run => run.Last > after && run.First <= last))
+        foreach (var run in RunsOf(after, last))
         {
             var reader = new SegmentReader(run.File, isLast: false, run.Crc, run.Offset);
             for (var next = LogIndex.Max(run.First, after.Next); next <= LogIndex.Min(run.Last, last);)

@@ -11,4 +11,8 @@ namespace Netcd.Wal.Salvage;
 /// <param name="Offset">Where to begin reading. Earlier entries may come first.</param>
 /// <param name="Crc">The checksum chain at that offset.</param>
 internal readonly record struct EntryRun(
-    LogIndex First, LogIndex Last, Term Term, IDiskFile File, long Offset, uint Crc);
+    LogIndex First, LogIndex Last, Term Term, IDiskFile File, long Offset, uint Crc)
+{
+    /// <summary>The data of all its entries, also of those that no longer count.</summary>
+    internal long Bytes { get; init; }
+}

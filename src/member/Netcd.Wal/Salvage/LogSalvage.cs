@@ -186,11 +186,11 @@ internal sealed class LogSalvage
 
         if (_continuesRun && entry.Index == LastRead.Next && entry.Term == _runs[^1].Term)
         {
-            _runs[^1] = _runs[^1] with { Last = entry.Index };
+            _runs[^1] = _runs[^1] with { Last = entry.Index, Bytes = _runs[^1].Bytes + entry.Data.Length };
         }
         else
         {
-            _runs.Add(run);
+            _runs.Add(run with { Bytes = entry.Data.Length });
         }
 
         _hasRequest |= entry.Type == EntryType.Normal;

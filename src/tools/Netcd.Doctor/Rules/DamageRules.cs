@@ -86,7 +86,9 @@ internal static class DamageRules
             $"Copy the data directory of {member}. Then see on its machine whether its log names a key.",
             "journalctl -u etcd | grep 'the database is damaged'"),
         new("If it does, overwrite or delete that key. The next compaction then removes the damaged value."),
-        new("Otherwise restore a backup, on a sound disk."),
+        new(
+            $"Otherwise stop {member}, and salvage its files on its machine. That also prints how to restore them.",
+            "etcdutl salvage --data-dir=DIR --out=salvaged.db"),
     ];
 
     private static Remedy[] WithOthers(ClusterView cluster, List<MemberView> damaged)

@@ -14,12 +14,12 @@ internal static class DirectoryAdvice
         $"etcdutl {command} --data-dir={CommandText.Quote(seen.DataDirectory)}"
         + (seen.WalDirectory is { } wal ? $" --wal-dir={CommandText.Quote(wal)}" : "");
 
-    /// <summary>The steps after a member's files have become useless.</summary>
+    /// <summary>The steps after a member's database has become useless.</summary>
     public static Remedy[] Recover(DirectoryObservations seen) => IsOnlyMember(seen)
-        ? [Restore("This is the only member, so restore a backup", "BACKUP", seen)]
-        : [.. ThroughOthers(seen, "If"), Restore("Only if no member has its data, restore a backup", "BACKUP", seen)];
+        ? Salvage("This is the only member, so", seen)
+        : [.. ThroughOthers(seen, "If"), .. Salvage("Only if no member has its data,", seen)];
 
-    /// <summary>The steps after the database has become useless. A complete log has more than any backup.</summary>
+    /// <summary>The same if the database is there. A member that has its whole log keeps its ID.</summary>
     public static Remedy[] RecoverFromDatabase(DirectoryObservations seen) =>
         IsOnlyMember(seen) && seen.Log is { IsComplete: true }
         && !seen.Obstacles.Any(static one => one.Kind == ObstacleKind.DamagedLog)
@@ -28,27 +28,22 @@ internal static class DirectoryAdvice
                 new(
                     "The log still has every entry. Move the database aside, and start the member, which rebuilds it.",
                     $"mv --backup=numbered {DatabasePath(seen)} {DatabasePath(seen)}.damaged"),
-                Restore("Only if that fails, restore a backup", "BACKUP", seen),
+                .. Salvage("Only if that fails,", seen),
             ]
             : Recover(seen);
 
     /// <summary>The steps after the log has become useless, beginning with the one that loses least.</summary>
     /// <param name="seen">The member.</param>
     /// <param name="lead">The start of the first sentence, which says when the log counts as lost.</param>
-    public static Remedy[] RecoverFromLog(DirectoryObservations seen, string lead)
+    /// <param name="hasData">Whether anything is left to salvage.</param>
+    public static Remedy[] RecoverFromLog(DirectoryObservations seen, string lead, bool hasData = true)
     {
         var isAlone = IsOnlyMember(seen);
         var last = isAlone ? $"{lead}," : "Only if no member has its log,";
         return
         [
             .. isAlone ? [] : ThroughOthers(seen, $"{lead}, and"),
-            seen is not { DatabaseProblems: [], Database.Applied.Index: > 0 }
-                ? Restore($"{last} restore a backup", "BACKUP", seen)
-                : Restore(
-                    $"{last} take {(isAlone ? "the" : "the members' newest")} database, which may lack the last "
-                    + "writes, but usually fewer than a backup. Restore it",
-                    DatabasePath(seen),
-                    seen),
+            .. hasData ? Salvage(last, seen) : [Restore($"{last} restore a backup", "BACKUP", seen)],
         ];
     }
 
@@ -69,6 +64,16 @@ internal static class DirectoryAdvice
             + "to it, on empty directories." : ""),
         $"etcdutl restore --from={source} --data-dir=NEW_DIRECTORY "
         + (seen.WalDirectory is null ? "" : "--wal-dir=NEW_WAL_DIRECTORY ") + CommandText.Alone(Self(seen)));
+
+    private static Remedy[] Salvage(string lead, DirectoryObservations seen) =>
+    [
+        new(
+            $"{lead} salvage what is left. That changes no file, tells what is lost, and prints the command that "
+            + "restores the rest. Add --backup with a snapshot if you have one."
+            + (seen.Members.Count > 1 ? " Use the member with the newest data, while all are stopped." : ""),
+            $"{Etcdutl("salvage", seen)} --out=salvaged.db"),
+        Restore("Only if a backup loses less, restore that", "BACKUP", seen),
+    ];
 
     // Even without a quorum, another member has newer data than a backup.
     private static Remedy[] ThroughOthers(DirectoryObservations seen, string lead) =>

@@ -106,7 +106,7 @@ internal static class ObstacleRules
         Next =
         [
             new("If the data is elsewhere, mount its disk, and try again.", DirectoryAdvice.Etcdutl("doctor", seen)),
-            .. DirectoryAdvice.RecoverFromLog(seen, "If it is lost"),
+            .. DirectoryAdvice.RecoverFromLog(seen, "If it is lost", hasData: false),
         ],
     };
 

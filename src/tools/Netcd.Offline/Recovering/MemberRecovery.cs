@@ -9,6 +9,7 @@ using Netcd.Offline.Reading;
 using Netcd.Server;
 using Netcd.Server.Apply;
 using Netcd.Server.Boot;
+using Netcd.Server.Damage;
 using Netcd.Server.Membership;
 using Netcd.Server.Opening;
 using Netcd.Wal;
@@ -57,6 +58,8 @@ public sealed class MemberRecovery(OfflineTools tools, string dataDirectory, str
         }
     }
 
+    private string SalvageAdvice => RepairText.SalvageAdvice(dataDirectory, walDirectory);
+
     private KeptCopy Copy => new(tools, _layout);
 
     private string Barrier => UnfinishedRecovery.Barrier(_layout);
@@ -67,8 +70,7 @@ public sealed class MemberRecovery(OfflineTools tools, string dataDirectory, str
     private bool IsInterrupted => _disk.DirectoryExists(Barrier);
 
     /// <summary>Reads the end of the log and the members. The member may run.</summary>
-    /// <exception cref="OfflineException">This is no data directory, or no cluster can be made of it.</exception>
-    /// <exception cref="CorruptionException">The files are damaged.</exception>
+    /// <exception cref="OfflineException">The files are damaged or missing, or make no cluster.</exception>
     public SurvivorFiles Read() => Refusing(() =>
     {
         if (IsInterrupted)
@@ -171,11 +173,15 @@ public sealed class MemberRecovery(OfflineTools tools, string dataDirectory, str
         return Copy.Current.Root;
     });
 
-    private static T Refusing<T>(Func<T> work)
+    private T Refusing<T>(Func<T> work)
     {
         try
         {
             return work();
+        }
+        catch (Exception problem) when (RepairText.NeedsSalvage(problem) && !problem.Message.EndsWith(SalvageAdvice))
+        {
+            throw new OfflineException($"{problem.Message.TrimEnd('.')}. {SalvageAdvice}", problem);
         }
         catch (Exception problem) when (problem is MemberStartException or UnsupportedEntryException)
         {

@@ -91,6 +91,11 @@ public sealed class MemberSalvage(OfflineTools tools, SalvageOptions options)
     {
         var (notes, copy) = (new SalvageNotes(), new StateCopy(work, remains, state));
         copy.Write($"{Stage}/db");
+        if (state.Pages is null && copy.Filled == 0 && remains.Log.Runs.Count == 0)
+        {
+            throw new OfflineException($"nothing can be read in {remains.Layout.Root}");
+        }
+
         SalvageFindings.AddBeforeReplay(remains, copy, notes);
         SalvageReport report;
         long length;

@@ -37,9 +37,8 @@ internal sealed class SalvageReplay(SalvageWork work, MemberRemains remains, Sta
 
         var previous = first;
         NoteRevision(first);
-        foreach (var entry in log.Read(first, remains.Last))
+        foreach (var entry in work.Read("replaying the log", log, first, remains.Last))
         {
-            work.Step("replaying the log", (long)(entry.Index - first), (long)(remains.Last - first));
             if (entry.Index != previous.Next)
             {
                 Lose();
@@ -73,7 +72,7 @@ internal sealed class SalvageReplay(SalvageWork work, MemberRemains remains, Sta
     internal bool Compare(SalvageNotes notes)
     {
         var differences = _witnesses.Where(one => _revisions.ContainsKey(one.Index))
-            .Select(one => (one.Index, Stored: RevisionOf(one), Replayed: _revisions[one.Index]))
+            .Select(one => (one.Index, Stored: RevisionOf(one, _revisions[one.Index]), Replayed: _revisions[one.Index]))
             .Where(static one => one.Stored is not null);
         List<(LogIndex Index, long? Stored, long Replayed)> wrong = [];
         var confirmed = LogIndex.Zero;
@@ -102,10 +101,13 @@ internal sealed class SalvageReplay(SalvageWork work, MemberRemains remains, Sta
         return wrong.Count == 0 || wrong.Exists(static one => one.Stored < one.Replayed);
     }
 
-    private long? RevisionOf(FoundState state) =>
-        state.Survey(work, remains.Mark.Records) is var survey && survey.Gaps is [.., { Before.Main: long.MaxValue }]
-            ? null
-            : Math.Max(survey.Last.Main, state.Buckets.LastCompaction);
+    // A state whose last records are lost can only show that the replay lacks writes.
+    private long? RevisionOf(FoundState state, long replayed)
+    {
+        var survey = state.Survey(work, remains.Mark.Records);
+        var revision = Math.Max(survey.Last.Main, state.Buckets.LastCompaction);
+        return survey.Gaps is [.., { Before.Main: long.MaxValue }] && revision <= replayed ? null : revision;
+    }
 
     private void Lose()
     {

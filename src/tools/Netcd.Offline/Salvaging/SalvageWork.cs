@@ -1,3 +1,7 @@
+using Netcd.Base;
+using Netcd.Base.Records;
+using Netcd.Wal.Salvage;
+
 namespace Netcd.Offline.Salvaging;
 
 /// <summary>The tools of one salvage, with its cancellation.</summary>
@@ -18,7 +22,18 @@ internal sealed class SalvageWork(OfflineTools tools, CancellationToken cancella
         tools.Progress?.Invoke(work, Math.Min(done, total), total);
     }
 
-    /// <summary>Does the same now and then, for steps that take microseconds.</summary>
+    /// <summary>Reads the entries after one and up to another, and reports the progress.</summary>
+    internal IEnumerable<Entry> Read(string work, DamagedLog log, LogIndex after, LogIndex last)
+    {
+        var (done, total) = (0L, log.RunsOf(after, last).Sum(static run => run.Bytes));
+        foreach (var entry in log.Read(after, last))
+        {
+            Step(work, done += entry.Data.Length, total);
+            yield return entry;
+        }
+    }
+
+    /// <summary>Reports progress now and then, for steps that take microseconds.</summary>
     internal void Step(string work, long done, long total)
     {
         if (_steps++ % StepsPerReport == 0)

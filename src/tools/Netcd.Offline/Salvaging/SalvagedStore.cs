@@ -20,7 +20,7 @@ internal sealed class SalvagedStore : IDisposable
 {
     private const int CommitBytes = 8 << 20;
     private const int SliceRecords = 10_000;
-    private const int StepsPerRelease = 4096;
+    private const int StepsPerRelease = 1024;
 
     private readonly SalvageWork _work;
     private readonly LogCatchUp _entries;
@@ -37,11 +37,6 @@ internal sealed class SalvagedStore : IDisposable
             Disk = work.Tools.Disk,
             QuotaBytes = -1,
             Backend = new BackendOptions { NoSync = true, QuotaBytes = -1 },
-            Store = new StoreOptions
-            {
-                CompactionSliceRecords = SliceRecords,
-                Scanning = (done, total) => work.Report("loading the keys", done, total),
-            },
         };
 
         // The mark names the entries that the member has refused. Only damage in the new file would change it.
@@ -53,7 +48,9 @@ internal sealed class SalvagedStore : IDisposable
             var members = new MembershipStore(backend).Read();
             members.Members.ToList().ForEach(one => members.SetVote(one.Id, !one.IsLearner));
             DataVersions.Check(members.Version, MetaBucket.ReadStorageVersion(backend));
-            Parts = StateRecovery.Open(options, backend, members, backend.ConsistentIndex, damage);
+            var store = new StoreOptions { CompactionSliceRecords = SliceRecords, Scanning = Scanning };
+            Parts = StateRecovery.Open(
+                options with { Store = store }, backend, members, backend.ConsistentIndex, damage);
         }
         catch
         {
@@ -62,6 +59,12 @@ internal sealed class SalvagedStore : IDisposable
         }
 
         _entries = new LogCatchUp(Parts, remains.Self);
+
+        void Scanning(long done, long total)
+        {
+            ReleasePages(backend);
+            work.Report("loading the keys", done, total);
+        }
     }
 
     internal MemberParts Parts { get; }
@@ -88,7 +91,7 @@ internal sealed class SalvagedStore : IDisposable
         {
             var job = store.CompactSlice();
             backend.Commit();
-            ReleasePages();
+            ReleasePages(backend);
             if (job is not null)
             {
                 store.TryFinishCompaction(job);
@@ -100,7 +103,7 @@ internal sealed class SalvagedStore : IDisposable
         if (backend.DirtyBytes >= CommitBytes || ++_steps % StepsPerRelease == 0)
         {
             backend.Commit();
-            ReleasePages();
+            ReleasePages(backend);
         }
     }
 
@@ -145,9 +148,9 @@ internal sealed class SalvagedStore : IDisposable
     /// <summary>Closes the file without a commit.</summary>
     public void Dispose() => Parts.Backend.Abandon();
 
-    private void ReleasePages()
+    private static void ReleasePages(Backend backend)
     {
-        var view = Parts.Backend.AcquireView();
+        var view = backend.AcquireView();
         view.Pages.Transaction.ReleasePages();
         view.Release();
     }

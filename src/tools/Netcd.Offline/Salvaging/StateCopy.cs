@@ -92,14 +92,15 @@ internal sealed class StateCopy(SalvageWork work, MemberRemains remains, FoundSt
             work, Gaps.Count == 0 ? [] : remains.Databases, one => RecordGap.AnyHas(Gaps, one));
         using var copies = search.Live().GetEnumerator();
         var hasCopy = copies.MoveNext();
-        var total = state.Pages?.File.Length ?? 0;
-        var again = new RecordSurvey(state, remains.Mark.Records, done => work.Step("copying", done, total))
+        var (done, total) = (0L, survey.Bytes + search.Bytes);
+        var again = new RecordSurvey(state, remains.Mark.Records, static _ => { })
         {
             IsProven = survey.IsProven,
             Difference = survey.Difference,
             Sink = (revision, isTombstone, stored) =>
             {
                 FillUpTo(revision);
+                work.Step("copying", done += stored.Length, total);
                 write(revision, isTombstone, mended.TryGetValue(revision, out var right) ? right : stored);
             },
         }.Run();
@@ -127,7 +128,8 @@ internal sealed class StateCopy(SalvageWork work, MemberRemains remains, FoundSt
                     Suspects[revision] = new([.. StoredKeyValue.Parse(stored).Key], default, default, Checksum: null);
                 }
 
-                work.Step("copying the found records", ++Filled, search.Count);
+                Filled++;
+                work.Step("copying", done += stored.Length, total);
                 write(revision, isTombstone, stored);
             }
         }

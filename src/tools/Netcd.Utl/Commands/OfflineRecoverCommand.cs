@@ -73,7 +73,7 @@ internal static class OfflineRecoverCommand
         }
         else if (files.IsAlone)
         {
-            await ConfirmAsync(console, work, files, choice, advice);
+            await ConfirmAsync(invocation, work, files, choice, advice);
         }
         else
         {
@@ -87,8 +87,10 @@ internal static class OfflineRecoverCommand
 
     // The command was repeated, or the member never needed it.
     private static async Task ConfirmAsync(
-        ProgramConsole console, RecoveryWork work, SurvivorFiles files, Choice? choice, RecoveryAdvice advice)
+        Invocation invocation, RecoveryWork work, SurvivorFiles files, Choice? choice, RecoveryAdvice advice)
     {
+        var console = invocation.Console;
+        var salvage = $"etcdutl salvage{RecoveryWork.Repeat(invocation, [], DataDir, WalDir)}";
         const string Done = "is the only voter, so nothing is left to recover.";
         if (choice is not null && (files.Before is not null || !files.HasHad(choice.MemberId)))
         {
@@ -98,6 +100,7 @@ internal static class OfflineRecoverCommand
         if (files.Before is not { } before)
         {
             console.Say($"{files.Log.Self} {Done} Start it with its usual settings.");
+            console.Instruct("If its files are too damaged for that, salvage them:", $"{salvage} --out=salvaged.db");
             return;
         }
 

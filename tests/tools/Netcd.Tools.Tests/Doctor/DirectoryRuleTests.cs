@@ -107,7 +107,7 @@ public sealed class DirectoryRuleTests
         var next = DirectoryDoctor.Judge(Refused(ObstacleKind.DamagedLog)).Findings[0].Next;
         Assert.Equal("etcdctl member replace a1", next[0].Command);
         Assert.Equal("etcdctl recover", next[1].Command);
-        Assert.StartsWith("etcdutl restore --from='/var/my data/member/snap/db' ", next[^1].Command, StringComparison.Ordinal);
+        Assert.Equal("etcdutl salvage --data-dir='/var/my data' --out=salvaged.db", next[2].Command);
     }
 
     [Fact]
@@ -115,10 +115,13 @@ public sealed class DirectoryRuleTests
         "member add 'it'\\''s me' --peer-urls=http://a:2380 --learner --promote", CommandText.MemberAdd(Self));
 
     [Fact]
-    public void The_only_member_is_restored_and_not_removed()
+    public void The_only_member_is_salvaged_or_restored_and_not_removed()
     {
         var next = DirectoryDoctor.Judge(Refused(ObstacleKind.MissingDatabase) with { Members = [Self] }).Findings[0].Next;
-        Assert.StartsWith("etcdutl restore --from=BACKUP ", Assert.Single(next).Command, StringComparison.Ordinal);
+        Assert.Collection(
+            next,
+            static step => Assert.StartsWith("etcdutl salvage ", step.Command, StringComparison.Ordinal),
+            static step => Assert.StartsWith("etcdutl restore --from=BACKUP ", step.Command, StringComparison.Ordinal));
     }
 
     [Theory]
@@ -127,8 +130,9 @@ public sealed class DirectoryRuleTests
     public void The_sound_database_of_the_only_member_is_preferred_to_a_backup(ObstacleKind kind)
     {
         var next = DirectoryDoctor.Judge(Refused(kind) with { Members = [Self], Log = null }).Findings[0].Next;
-        Assert.Matches("^etcdutl restore --from=.*/db' .* --initial-advertise-peer-urls=http://a:2380$", next[^1].Command);
-        Assert.DoesNotMatch("BACKUP|member re", string.Join('\n', next.Select(static step => step.Command)));
+        Assert.StartsWith("etcdutl salvage ", next[^2].Command, StringComparison.Ordinal);
+        Assert.StartsWith("Only if a backup loses less", next[^1].Text, StringComparison.Ordinal);
+        Assert.DoesNotMatch("BACKUP|member re", string.Join('\n', next.SkipLast(1).Select(static step => step.Command)));
     }
 
     [Fact]

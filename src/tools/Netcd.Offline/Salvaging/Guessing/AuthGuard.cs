@@ -13,10 +13,10 @@ internal static class AuthGuard
         SalvageWork work, MemberRemains remains, StateCopy copy, MemberParts parts, SalvageOptions options,
         SalvageNotes notes)
     {
-        var signs = new AuthSigns { IsOn = copy.LacksUsers && copy.State.Buckets.HasAuthentication };
-        foreach (var entry in remains.Log.Read(signs.IsOn ? copy.State.Index : LogIndex.Zero, remains.Last))
+        var signs = new AuthSigns(parts.Auth) { IsOn = copy.LacksUsers && copy.State.Buckets.HasAuthentication };
+        var after = signs.IsOn ? copy.State.Index : LogIndex.Zero;
+        foreach (var entry in work.Read("looking for users in the log", remains.Log, after, remains.Last))
         {
-            work.Step("looking for users in the log", (long)entry.Index.Value, (long)remains.Last.Value);
             signs.Add(LoggedWrites.RequestOf(entry));
         }
 

@@ -1,9 +1,11 @@
 using Netcd.Server.Requests;
+using Netcd.Store.Auth;
 
 namespace Netcd.Offline.Salvaging.Guessing;
 
 /// <summary>Tells from a log whether authentication was on. Only then does a request name a user.</summary>
-internal sealed class AuthSigns
+/// <param name="users">Tells who may turn it off. The log also has requests that were refused.</param>
+internal sealed class AuthSigns(AuthStore users)
 {
     /// <summary>Whether it was on after the last request.</summary>
     internal bool IsOn { get; set; }
@@ -17,11 +19,13 @@ internal sealed class AuthSigns
     internal void Add(in InternalRequestView request)
     {
         WasOn = IsOn;
-        if (request.Kind == InternalRequestKind.AuthDisable && !request.UserName.IsEmpty)
+        var user = request.UserName;
+        if (request.Kind == InternalRequestKind.AuthDisable
+            && (user.SequenceEqual(AuthUser.Root) || users.State.FindUser(user) is { IsRoot: true }))
         {
             (IsOn, IsRequested) = (false, false);
         }
-        else if (!request.UserName.IsEmpty)
+        else if (!user.IsEmpty)
         {
             IsOn = true;
         }

@@ -22,7 +22,7 @@ internal sealed class GuessedReplay
     private readonly SalvagedStore _store;
     private readonly StateCopy _copy;
     private readonly MemberParts _parts;
-    private readonly AuthSigns _auth = new();
+    private readonly AuthSigns _auth;
 
     // The parts of the current request.
     private readonly List<(RequestOpKind Kind, byte[] Message, bool IsChosen)> _writes = [];
@@ -31,6 +31,7 @@ internal sealed class GuessedReplay
     internal GuessedReplay(SalvagedStore store, StateCopy copy)
     {
         (_store, _copy, _parts) = (store, copy, store.Parts);
+        _auth = new AuthSigns(_parts.Auth);
         Keys = new GuessedKeys(_parts.Store, copy);
         Leases = new GuessedLeases(_parts, copy, Keys);
     }
@@ -54,9 +55,8 @@ internal sealed class GuessedReplay
             var covered = FindAnchor(work, log, last);
             OutdatedBefore = Keys.RecentGaps.Where(gap => gap.After < covered).Select(static gap => gap.Before)
                 .DefaultIfEmpty().Max();
-            foreach (var entry in log.Read(LogIndex.Zero, last))
+            foreach (var entry in work.Read("searching the log for lost keys", log, LogIndex.Zero, last))
             {
-                work.Step("searching the log for lost keys", (long)entry.Index.Value, (long)last.Value);
                 Apply(entry);
             }
         }
@@ -104,9 +104,8 @@ internal sealed class GuessedReplay
     {
         var unbrokenAfter = log.Holes(LogIndex.Zero, last) is [.., var hole] ? hole.Last : LogIndex.Zero;
         List<(Revision Revision, byte[] Key)> anchors = [];
-        foreach (var entry in log.Read(LogIndex.Zero, last))
+        foreach (var entry in work.Read("comparing the database with the log", log, LogIndex.Zero, last))
         {
-            work.Step("comparing the database with the log", (long)entry.Index.Value, (long)last.Value);
             Keys.Index = entry.Index;
             var reader = _parts.Store.BeginWrite();
             LoggedWrites.VisitPuts(entry, (in PutRequestView put, bool _) =>

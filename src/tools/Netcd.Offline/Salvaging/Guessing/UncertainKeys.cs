@@ -40,9 +40,9 @@ internal sealed class UncertainKeys(IDiskFile file)
         }
 
         using var cursor = store.State.Index.OpenCursor([0], [0], store.CurrentRevision);
-        for (var done = 0L; cursor.MoveNext(); done++)
+        while (cursor.MoveNext())
         {
-            work.Step("listing the uncertain keys", done, store.KeyCount);
+            work.CheckCanceled();
             var modified = cursor.Current.Modified;
             if (replay.Keys.DoubtOf(cursor.Key, modified) is { } doubt)
             {

@@ -34,9 +34,8 @@ internal sealed class BackupOrigin(SalvageWork work, MemberRemains remains, Foun
         // A compaction may have removed the last put, if its key was deleted.
         var isLast = StoredKeyValue.ParseOrEmpty(last.WrittenSpan).ModRevision >= backup.Buckets.LastCompaction;
         var (hasPuts, hasMatch) = (false, false);
-        foreach (var entry in remains.Log.Read(LogIndex.Zero, backup.Index))
+        foreach (var entry in work.Read("comparing the backup with the log", remains.Log, LogIndex.Zero, backup.Index))
         {
-            work.Step("comparing the backup with the log", (long)entry.Index.Value, (long)backup.Index.Value);
             LoggedWrites.VisitPuts(entry, (in PutRequestView put, bool isConditional) =>
             {
                 var record = StoredKeyValue.ParseOrEmpty(last.WrittenSpan);

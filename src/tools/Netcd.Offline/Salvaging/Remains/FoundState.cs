@@ -74,7 +74,7 @@ internal sealed class FoundState(string name, DamagedPages? pages, SmallBuckets 
         {
             _survey = new RecordSurvey(this, known, Step) { IsProven = true }.Run();
         }
-        else if (!MatchesSeal && Seal is not null)
+        else if (!MatchesSeal && Seal is not null && !_survey.HasLostPages)
         {
             _survey = new RecordSurvey(this, known, Step) { Difference = Seal.Records - _survey.Digest }.Run();
         }

@@ -25,8 +25,8 @@ internal sealed class LeafSearch : ISalvageVisitor
     private LeafSearch(IReadOnlyList<DamagedPages> files, Func<Revision, bool> isWanted) =>
         (_files, _isWanted) = (files, isWanted);
 
-    /// <summary>The number of copies.</summary>
-    internal int Count => _copies.Count;
+    /// <summary>The size of all copies.</summary>
+    internal long Bytes => _copies.Sum(static one => (long)one.Bytes);
 
     /// <summary>Finds the leaves that have buckets, each of which was the root of a commit.</summary>
     internal static IEnumerable<FoundRoot> FindRoots(SalvageWork work, DamagedPages pages)

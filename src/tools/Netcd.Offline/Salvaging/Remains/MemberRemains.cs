@@ -7,6 +7,7 @@ using Netcd.Server;
 using Netcd.Server.Boot;
 using Netcd.Server.Damage;
 using Netcd.Server.Membership;
+using Netcd.Server.Opening;
 using Netcd.Store.Checksums;
 using Netcd.Wal;
 using Netcd.Wal.Salvage;
@@ -57,6 +58,13 @@ internal sealed class MemberRemains(SalvageWork work, SalvageOptions options) : 
         if (!_disk.DirectoryExists(Layout.Snapshots) && !WriteAheadLog.Exists(_disk, Layout.Wal))
         {
             throw new OfflineException($"{Layout.Root} is not a data directory: it has no member/snap, and no log");
+        }
+
+        if (_disk.DirectoryExists(UnfinishedRecovery.Barrier(Layout)))
+        {
+            throw new OfflineException(
+                $"{UnfinishedRecovery.Reason} in {Layout.Root}: run etcdutl recover again, or salvage the copy that it "
+                + "has made in that directory");
         }
 
         var database = _disk.FileExists(Layout.Database) ? Open(_disk, Layout.Database) : null;

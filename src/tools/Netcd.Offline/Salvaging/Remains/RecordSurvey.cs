@@ -20,7 +20,6 @@ internal sealed class RecordSurvey(FoundState state, IReadOnlyList<DamagedRecord
     private readonly RecordTally _tally = new(known);
     private readonly long _compacted = state.Buckets.LastCompaction;
     private bool _hasLoss;
-    private long _bytes;
 
     internal delegate void RecordSink(Revision revision, bool isTombstone, ReadOnlySpan<byte> stored);
 
@@ -36,13 +35,16 @@ internal sealed class RecordSurvey(FoundState state, IReadOnlyList<DamagedRecord
     /// <summary>Whether <see cref="Difference"/> points to a record, so that all others are sound.</summary>
     internal bool HasLocated { get; private set; }
 
+    /// <summary>Whether the tree itself is damaged, so that the sums lack records.</summary>
+    internal bool HasLostPages { get; private set; }
+
     internal List<RecordGap> Gaps { get; } = [];
 
     internal Dictionary<Revision, SuspectRecord> Suspects { get; } = [];
 
     internal List<string> Problems { get; } = [];
 
-    internal long Records { get; private set; }
+    internal long Bytes { get; private set; }
 
     internal Revision Last { get; private set; } = RecordGap.Start;
 
@@ -74,19 +76,16 @@ internal sealed class RecordSurvey(FoundState state, IReadOnlyList<DamagedRecord
 
     public void Lose(string problem)
     {
-        _hasLoss = true;
-        if (Problems.Count < ProblemsMax && !Problems.Contains(problem))
-        {
-            Problems.Add(problem);
-        }
+        HasLostPages = true;
+        Note(problem);
     }
 
     public void Visit(in FoundEntry entry)
     {
-        step(_bytes += entry.Value.Length);
+        step(Bytes += entry.Value.Length);
         if (!RevisionKey.TryRead(entry.Key, out var revision, out var isTombstone) || revision <= Last)
         {
-            Lose($"the record after revision {Last.Main} is damaged");
+            Note($"the record after revision {Last.Main} is damaged");
             return;
         }
 
@@ -106,13 +105,13 @@ internal sealed class RecordSurvey(FoundState state, IReadOnlyList<DamagedRecord
         if (!isKeySound || (isTombstone && (expected != found || (!isNext && !_hasLoss)))
             || (!(IsProven && expected == found) && !IsWellFormed(revision, isTombstone, record, entry.Value.Length)))
         {
-            Lose($"the record after revision {Last.Main} is damaged");
+            Note($"the record after revision {Last.Main} is damaged");
             return;
         }
 
         if (!isNext && !_hasLoss)
         {
-            Lose($"records before revision {revision.Main} are missing");
+            Note($"records before revision {revision.Main} are missing");
         }
 
         // Some clients store nothing but zeros.
@@ -122,12 +121,21 @@ internal sealed class RecordSurvey(FoundState state, IReadOnlyList<DamagedRecord
         }
 
         CloseGap(revision);
-        (Last, Records) = (revision, Records + 1);
+        Last = revision;
         Sink?.Invoke(revision, isTombstone, entry.Value);
     }
 
     private static KeyVersion Of(in StoredKeyValue record) =>
         new(record.CreateRevision, record.ModRevision, record.Version);
+
+    private void Note(string problem)
+    {
+        _hasLoss = true;
+        if (Problems.Count < ProblemsMax && !Problems.Contains(problem))
+        {
+            Problems.Add(problem);
+        }
+    }
 
     private void CloseGap(Revision next)
     {

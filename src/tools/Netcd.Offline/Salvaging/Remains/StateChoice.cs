@@ -6,7 +6,6 @@ internal sealed class StateChoice(SalvageWork work, MemberRemains remains)
     private readonly List<FoundState> _left = [.. remains.States.OrderByDescending(static one => one.Index)];
 
     /// <summary>Returns the best state that was not returned before.</summary>
-    /// <exception cref="OfflineException">No file has anything.</exception>
     internal FoundState Next()
     {
         var chosen = Choose();
@@ -23,9 +22,7 @@ internal sealed class StateChoice(SalvageWork work, MemberRemains remains)
             && (own.Roots.Count == 0 || !remains.States.Exists(static one => one.IsOwn));
         if (best.Count == 0 || (fewest > 0 && isDatabaseLost && HasLaterRecords(best[0])))
         {
-            return remains.Log.Runs.Count > 0 || remains.Databases.Count > 0
-                ? FoundState.Unknown("single pages and entries", remains.Last)
-                : throw new OfflineException($"nothing can be read in {remains.Layout.Root}");
+            return FoundState.Unknown("single pages and entries", remains.Last);
         }
 
         return best.Find(one => one.Doubts.Count == 0 && (one.Seal is not null || one.HasHash || one.IsEmptyStore)
@@ -46,6 +43,6 @@ internal sealed class StateChoice(SalvageWork work, MemberRemains remains)
     private bool HasLaterRecords(FoundState state)
     {
         var last = Survey(state).Last;
-        return LeafSearch.FindRecords(work, [remains.Databases[0]], one => one > last).Count > 0;
+        return LeafSearch.FindRecords(work, [remains.Databases[0]], one => one > last).Bytes > 0;
     }
 }

@@ -19,9 +19,8 @@ internal static class ValueMending
 
         var byKey = wanted.GroupBy(static one => one.Value.Key, KeyComparer.Instance)
             .ToDictionary(static one => one.Key, KeyComparer.Instance).GetAlternateLookup<ReadOnlySpan<byte>>();
-        foreach (var entry in remains.Log.Read(LogIndex.Zero, state.Index))
+        foreach (var entry in work.Read("searching the log", remains.Log, LogIndex.Zero, state.Index))
         {
-            work.Step("searching the log", (long)entry.Index.Value, (long)state.Index.Value);
             LoggedWrites.VisitPuts(entry, (in PutRequestView put, bool _) =>
             {
                 foreach (var (revision, one) in byKey.TryGetValue(put.Key, out var some) ? some.ToList() : [])
