@@ -96,6 +96,79 @@ public sealed class ExactSalvageTests
         Assert.Equal(("partial", 50), (salvaged.Result, (int)salvaged.Report["keys"]!));
     }
 
+    [Theory]
+    [InlineData(0)]
+    [InlineData(30)]
+    public async Task A_backup_from_before_a_restore_is_refused_even_if_its_last_put_is_repeated(int repeats)
+    {
+        using var member = new LoneMember(ServerKind.Go);
+        await member.RunAsync(async client =>
+        {
+            await WriteAsync(client, "old", 10);
+            _ = (await member.CtlAsync($"snapshot save {member.File("backup")}")).Success;
+        });
+        await member.ForgetLogAsync();
+        await member.RunAsync(client => WriteAsync(client, "new", repeats));
+        Assert.Contains("does not continue", (await Salvaged.TryAsync(member.Data, $"--backup={member.File("backup")}")).Error, StringComparison.Ordinal);
+
+        static async Task WriteAsync(V3Client client, string key, int repeats)
+        {
+            for (var count = 0; count <= repeats; count++)
+            {
+                await client.PutAsync(count == 0 ? key : "health", "ok");
+            }
+        }
+    }
+
+    [Fact]
+    public async Task A_backup_that_the_log_neither_proves_nor_contradicts_is_used_with_a_doubt()
+    {
+        using var member = new LoneMember(ServerKind.Go);
+        await member.RunAsync(static client => client.PutAsync("old", "v"));
+        await member.ForgetLogAsync();
+        await member.RunAsync(async client =>
+        {
+            Assert.False((await ObjectWrites.ChangeAsync(client, "old", 0, "other")).Succeeded);
+            _ = (await member.CtlAsync($"snapshot save {member.File("backup")}")).Success;
+            await client.PutAsync("new", "v");
+        });
+        File.Delete(member.Database);
+        var salvaged = await Salvaged.RunAsync(member.Data, $"--backup={member.File("backup")}");
+        Assert.Equal(("unverified", "new\nv\nold\nv\n"), (salvaged.Result, await GetAllAsync(salvaged.Snapshot)));
+    }
+
+    [Theory]
+    [InlineData(ServerKind.Netcd, "exact")]
+    [InlineData(ServerKind.Go, "unverified")]
+    public async Task A_database_whose_index_is_too_high_hides_no_entry(ServerKind kind, string result)
+    {
+        using var member = new LoneMember(kind);
+        await member.RunAsync(static client => LoneMember.FillAsync(client, "old", 3));
+        File.Copy(member.Database, member.File("earlier"));
+        await member.RunAsync(static client => LoneMember.FillAsync(client, "new", 2));
+        File.Copy(member.File("earlier"), member.Database, overwrite: true);
+        FileDamage.Flip(member.Database, "consistent_index\0\0\0\0\0\0\0");
+        var salvaged = await Salvaged.RunAsync(member.Data);
+        Assert.Equal((result, 5), (salvaged.Result, (int)salvaged.Report["keys"]!));
+    }
+
+    [Theory]
+    [InlineData(ServerKind.Netcd)]
+    [InlineData(ServerKind.Go)]
+    public async Task The_name_in_a_certificate_is_not_taken_for_authentication(ServerKind kind)
+    {
+        await using var cluster = await EtcdCluster.StartAsync(ClusterOptions.Of(kind, 1) with { Tls = true });
+        await cluster.WaitHealthyAsync();
+        var member = cluster.Members[0];
+        await LoneMember.FillAsync(member.Client, "key", 5);
+        cluster.ExpectFailures();
+        await member.StopAsync();
+        File.Delete(member.DataDirectory + "/member/snap/db");
+        FileDamage.Flip(Directory.GetFiles(member.DataDirectory + "/member/wal", "*.wal").Single(), "value of key002");
+        var salvaged = await Salvaged.RunAsync(member.DataDirectory);
+        Assert.Equal(("partial", 4, false), (salvaged.Result, (int)salvaged.Report["keys"]!, (bool)salvaged.Report["authentication"]!));
+    }
+
     [Fact]
     public async Task A_damaged_value_is_mended_from_the_log_or_a_backup_and_else_left_out_by_name()
     {

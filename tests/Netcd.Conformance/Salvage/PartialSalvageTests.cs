@@ -60,7 +60,13 @@ public sealed class PartialSalvageTests
             // Otherwise the previous commit may still be whole.
             await client.DefragmentAsync();
         });
-        await (logHasDeletion ? Task.CompletedTask : member.ForgetLogAsync());
+        if (!logHasDeletion)
+        {
+            // This fails, and so must not pass for the write of the key's record.
+            await member.ForgetLogAsync();
+            await member.RunAsync(static client => ObjectWrites.ChangeAsync(client, "early001", 0, $"value of early001 {new string('v', 200)}"));
+        }
+
         FileDamage.ZeroPagesWith(member.Database, "t\n\bearly007");
         var salvaged = await Salvaged.RunAsync(member.Data);
         Assert.Equal(logHasDeletion ? "missing" : "outdated", salvaged.Uncertain["early007"]);
@@ -94,6 +100,7 @@ public sealed class PartialSalvageTests
             .Split('\n', StringSplitOptions.RemoveEmptyEntries).ToLookup(static key => key.StartsWith("key1", StringComparison.Ordinal));
         var uncertain = salvaged.Uncertain;
         Assert.Equal(200, keys[false].Count());
+        Assert.Contains("AUTHENTICATION IS OFF", salvaged.Unverified, StringComparison.Ordinal);
         Assert.All(keys[true], key => Assert.Equal("revived", uncertain[key]));
     }
 

@@ -23,6 +23,29 @@ internal static class LoggedWrites
         }
     }
 
+    internal static bool MayChangeKeys(in Entry entry) => RequestOf(entry).Kind
+        is InternalRequestKind.Put or InternalRequestKind.DeleteRange or InternalRequestKind.Txn
+        or InternalRequestKind.LeaseRevoke;
+
+    /// <summary>
+    /// Whether an entry depends on nothing but revisions that its client has read. Others, such as a put unless the key
+    /// exists, are sent again and again although they fail.
+    /// </summary>
+    internal static bool IsUpdate(in Entry entry)
+    {
+        var request = RequestOf(entry);
+        var txn = TxnRequestView.Parse(request.Kind == InternalRequestKind.Txn ? request.Message : []);
+        foreach (var part in txn.Compares)
+        {
+            if (CompareView.Parse(part) is not { Target: CompareTarget.Mod, Result: CompareResult.Equal, Number: > 0 })
+            {
+                return false;
+            }
+        }
+
+        return true;
+    }
+
     /// <summary>Passes on every put of an entry, from both branches of each transaction.</summary>
     internal static void VisitPuts(in Entry entry, PutVisitor visit)
     {

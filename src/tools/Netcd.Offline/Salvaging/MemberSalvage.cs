@@ -111,7 +111,8 @@ public sealed class MemberSalvage(OfflineTools tools, SalvageOptions options)
             SalvageFindings.AddAfterReplay(remains, copy, replay, notes);
             if (notes.Verdict != SalvageVerdict.Exact)
             {
-                AuthGuard.Run(work, remains, copy, store.Parts, options, notes);
+                new AuthGuard(remains, copy, store.Parts, notes)
+                    .Run(work, replay.Guess is { Leases.HasLostEntries: true }, options.MayDisableAuth);
             }
 
             var members = store.Parts.Cluster.Members;

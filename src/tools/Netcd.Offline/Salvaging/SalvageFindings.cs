@@ -1,4 +1,5 @@
 using System.Text;
+using Netcd.Base;
 using Netcd.Base.GoSyntax;
 using Netcd.Doctor.Results;
 using Netcd.Offline.Salvaging.Guessing;
@@ -43,7 +44,12 @@ internal static class SalvageFindings
                 : "The checksum of the database covers all records at once, so the remaining ones cannot be checked.");
         }
 
-        if (state.Pages is not null && state.Buckets.Damaged.Contains(BucketId.Meta))
+        if (remains.BackupDoubt is { } doubt && copy.Filled > 0 && !state.Doubts.Contains(doubt))
+        {
+            notes.Unverified.Add(doubt);
+        }
+
+        if (remains.HasOddIndex || (state.Pages is not null && state.Buckets.Damaged.Contains(BucketId.Meta)))
         {
             notes.Unverified.Add("The database's note of its last log entry may be damaged.");
         }
@@ -55,7 +61,7 @@ internal static class SalvageFindings
                 : "Users and roles may be missing or damaged. Check them.");
         }
 
-        AddEnd(remains, notes);
+        AddEnd(remains, state, notes);
     }
 
     internal static void AddAfterReplay(MemberRemains remains, StateCopy copy, SalvageReplay replay, SalvageNotes notes)
@@ -76,15 +82,15 @@ internal static class SalvageFindings
             .Concat(remains.States.SelectMany(ProblemsOf)).Distinct(StringComparer.Ordinal));
     }
 
-    private static void AddEnd(MemberRemains remains, SalvageNotes notes)
+    private static void AddEnd(MemberRemains remains, FoundState state, SalvageNotes notes)
     {
-        var log = remains.Log;
+        var (log, last) = (remains.Log, LogIndex.Max(remains.Last, state.Index));
         var reason = log.Runs.Count == 0 && log.Metadata.IsEmpty ? $"There is no log in {remains.Layout.Wal}"
-            : remains.Last > log.Last ? "The log ends before the database does"
+            : last > log.Last ? "The log ends before the database does"
             : log.IsEndLost && log.LastReadable < remains.Last ? "The end of the log is damaged"
             : log.OddEnd is { } odd ? $"The log may have been longer: {odd}"
             : null;
-        notes.Unverified.AddRange(reason is null ? [] : [$"{reason}. Writes after entry {remains.Last} may be lost."]);
+        notes.Unverified.AddRange(reason is null ? [] : [$"{reason}. Writes after entry {last} may be lost."]);
     }
 
     private static IEnumerable<string> ProblemsOf(FoundState state)

@@ -4,6 +4,7 @@ using Netcd.Offline.Salvaging.Guessing;
 using Netcd.Offline.Salvaging.Remains;
 using Netcd.Server;
 using Netcd.Server.Requests;
+using Netcd.Store.Schema;
 
 namespace Netcd.Offline.Salvaging;
 
@@ -13,7 +14,13 @@ internal sealed class SalvageReplay(SalvageWork work, MemberRemains remains, Sta
     // The revision at each entry at which one of the member's own states was committed.
     private readonly Dictionary<LogIndex, long> _revisions = [];
     private readonly FoundState[] _witnesses =
-        [.. remains.States.Where(one => one.IsOwn && one != copy.State && one.Index >= copy.State.Index)];
+    [
+        .. remains.States.Where(one => one.IsOwn && one != copy.State && one.Index >= copy.State.Index
+            && !one.Buckets.Damaged.Contains(BucketId.Meta)),
+    ];
+
+    // For each of those states, whether it has the replay's roles, users and leases.
+    private readonly List<bool> _sameAccess = [];
 
     // The last entry that was refused, although some releases of etcd carry it out.
     private LogIndex _disputed;
@@ -93,6 +100,11 @@ internal sealed class SalvageReplay(SalvageWork work, MemberRemains remains, Sta
                 $"At entry {index} the replay has revision {replayed}, but the database has revision {stored}.");
         }
 
+        if (_sameAccess.Count > 0 && !_sameAccess.Contains(true))
+        {
+            notes.Unverified.Add("The replay gives other users, roles or leases than the database has.");
+        }
+
         if (_disputed > confirmed && !remains.States.Exists(static one => one is { IsOwn: true, Seal: not null }))
         {
             notes.Unverified.Add($"The replay has refused entry {_disputed}, which etcd may have carried out.");
@@ -144,6 +156,12 @@ internal sealed class SalvageReplay(SalvageWork work, MemberRemains remains, Sta
         NoteRevision(entry.Index);
     }
 
+    // A lease's remaining time and the salt of a password may differ.
+    private bool HasSameAccess(SmallBuckets stored) =>
+        new[] { BucketId.AuthRoles, BucketId.AuthUsers, BucketId.Lease }.All(id =>
+            store.Parts.Backend.Scan(id).Select(one => id == BucketId.AuthRoles ? one.Value : one.Key).SequenceEqual(
+                stored[id].Select(one => id == BucketId.AuthRoles ? one.Value : one.Key), KeyComparer.Instance));
+
     private void NoteRevision(LogIndex index)
     {
         foreach (var witness in _witnesses)
@@ -151,6 +169,7 @@ internal sealed class SalvageReplay(SalvageWork work, MemberRemains remains, Sta
             if (witness.Index == index && Guess is null)
             {
                 _revisions[index] = store.Parts.Store.CurrentRevision;
+                _sameAccess.AddRange(witness.Buckets.Damaged.Count > 0 ? [] : [HasSameAccess(witness.Buckets)]);
             }
         }
     }

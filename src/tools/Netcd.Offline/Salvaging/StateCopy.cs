@@ -77,6 +77,12 @@ internal sealed class StateCopy(SalvageWork work, MemberRemains remains, FoundSt
                 (Gaps, Suspects, AreRecordsChecked) = ([], [], true);
             }
 
+            // With a wrong index, the state may lack entries before it, which the log then has to bring back.
+            if (state.Buckets.Damaged.Contains(BucketId.Meta) && Gaps is not [.., { Before.Main: long.MaxValue }])
+            {
+                Gaps.Add(new RecordGap(survey.Last, RecordGap.End));
+            }
+
             WriteSmallBuckets(_transaction ??= database.BeginWrite());
             Commit();
         }

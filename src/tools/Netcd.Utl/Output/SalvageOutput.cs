@@ -53,7 +53,8 @@ internal static class SalvageOutput
 
         console.Instruct(
             "Keep the damaged files. Restore the snapshot with this command, which raises the revision and the term. "
-            + "Then start the member on the new directory, whose owner must be the member's user.",
+            + "Then start the member on the new directory, whose owner must be the member's user."
+            + (report.Self is { Name.Length: > 0 } ? "" : " First replace the words in capitals with its settings."),
             RestoreCommand(options, report));
     }
 

@@ -2,50 +2,64 @@ using Netcd.Base;
 using Netcd.Offline.Salvaging.Remains;
 using Netcd.Server.Shared;
 using Netcd.Store.Auth;
+using Netcd.Store.Schema;
 
 namespace Netcd.Offline.Salvaging.Guessing;
 
 /// <summary>Ensures that a snapshot which is not exact has authentication on if the member had.</summary>
-internal static class AuthGuard
+internal sealed class AuthGuard(MemberRemains remains, StateCopy copy, MemberParts parts, SalvageNotes notes)
 {
+    /// <param name="work">Reads the log.</param>
+    /// <param name="hasLostEntries">Whether entries after the state are lost.</param>
+    /// <param name="mayDisable">Whether the operator allows turning it off.</param>
     /// <exception cref="OfflineException">It was on, and the user root is lost.</exception>
-    internal static void Run(
-        SalvageWork work, MemberRemains remains, StateCopy copy, MemberParts parts, SalvageOptions options,
-        SalvageNotes notes)
+    internal void Run(SalvageWork work, bool hasLostEntries, bool mayDisable)
     {
-        var signs = new AuthSigns(parts.Auth) { IsOn = copy.LacksUsers && copy.State.Buckets.HasAuthentication };
-        var after = signs.IsOn ? copy.State.Index : LogIndex.Zero;
+        var (auth, isOn) = (parts.Auth, parts.Auth.State.IsEnabled);
+        var wasOn = isOn || WasOn(work, hasLostEntries);
+        using var section = parts.Backend.EnterWrite();
+        if (!wasOn)
+        {
+            notes.Unverified.AddRange(hasLostEntries || copy.State.Buckets.Damaged.Contains(BucketId.Auth)
+                ? ["AUTHENTICATION IS OFF in the snapshot, and what is lost could have turned it on."]
+                : []);
+        }
+        else if (auth.State.FindUser(AuthUser.Root) is { IsRoot: true })
+        {
+            notes.Unverified.AddRange(isOn ? [] : ["Authentication is turned on, because the log has signs of it."]);
+            auth.Enable();
+        }
+        else if (mayDisable)
+        {
+            auth.Disable();
+            notes.Losses.Add("The user root is lost, and AUTHENTICATION IS OFF. Add the users, and turn it on again.");
+        }
+        else
+        {
+            throw new OfflineException(
+                "authentication seems to have been on, and the user root is lost, so nobody could log in. Name a "
+                + "backup that has the users with --backup. Or add --disable-auth: then every client has full access, "
+                + "until you have added the users and turned it on again");
+        }
+    }
+
+    private bool WasOn(SalvageWork work, bool hasLostEntries)
+    {
+        var buckets = copy.State.Buckets;
+        var isSwitchLost = buckets.Damaged.Contains(BucketId.Auth);
+        var signs = new AuthSigns(parts.Auth) { IsOn = copy.LacksUsers && buckets.HasAuthentication };
+
+        // A sound state knows better than the entries before it, of which the one that turned it off may be lost.
+        var isSwitchSound = !isSwitchLost
+            && (copy.State.Seal is not null || signs.IsOn || remains.Log.Holes(LogIndex.Zero, copy.State.Index)
+                .Exists(static hole => hole.First.Value > 1));
+        var after = isSwitchSound ? copy.State.Index : LogIndex.Zero;
         foreach (var entry in work.Read("looking for users in the log", remains.Log, after, remains.Last))
         {
             signs.Add(LoggedWrites.RequestOf(entry));
         }
 
-        // The entry that has turned it off may be lost, but a sound state behind the log knows better.
-        var isPartial = notes.Verdict == SalvageVerdict.Partial;
-        var isKnown = !copy.LacksUsers && copy.State.Index > remains.Log.LastReadable;
-        var (auth, wasOn) = (parts.Auth, !isKnown && (signs.IsOn || (signs.IsRequested && isPartial)));
-        using var section = parts.Backend.EnterWrite();
-        if (!auth.State.IsEnabled && !wasOn)
-        {
-            return;
-        }
-
-        if (auth.State.FindUser(AuthUser.Root) is { IsRoot: true })
-        {
-            notes.Unverified.AddRange(auth.State.IsEnabled ? [] : ["Authentication is on, because the log shows it."]);
-            auth.Enable();
-            return;
-        }
-
-        if (!options.MayDisableAuth)
-        {
-            throw new OfflineException(
-                "authentication was on, and the user root is lost, so nobody could log in. Name a backup that has the "
-                + "users with --backup. Or add --disable-auth: then every client has full access, until you have "
-                + "added the users and turned it on again");
-        }
-
-        auth.Disable();
-        notes.Losses.Add("The user root is lost, and AUTHENTICATION IS OFF. Add the users, and turn it on again.");
+        return signs.IsOn || (signs.IsRequested && (hasLostEntries || copy.LacksUsers))
+            || (signs.IsLikely && isSwitchLost && copy.UserSource is null);
     }
 }

@@ -6,7 +6,6 @@ using Netcd.Server.Auth;
 using Netcd.Server.KeyValues;
 using Netcd.Server.Requests;
 using Netcd.Server.Shared;
-using Netcd.Store.Auth;
 using Netcd.Store.Mvcc;
 using Netcd.Store.Schema;
 using Netcd.Wal.Salvage;
@@ -103,50 +102,40 @@ internal sealed class GuessedReplay
     private Revision FindAnchor(SalvageWork work, DamagedLog log, LogIndex last)
     {
         var unbrokenAfter = log.Holes(LogIndex.Zero, last) is [.., var hole] ? hole.Last : LogIndex.Zero;
-        List<(Revision Revision, byte[] Key)> anchors = [];
+        List<(Revision Revision, byte[] Key, long Writes)> anchors = [];
+        var writes = 0L;
         foreach (var entry in work.Read("comparing the database with the log", log, LogIndex.Zero, last))
         {
             Keys.Index = entry.Index;
+            writes += LoggedWrites.MayChangeKeys(entry) ? 1 : 0;
+            var mayAnchor = entry.Index > unbrokenAfter && LoggedWrites.IsUpdate(entry);
             var reader = _parts.Store.BeginWrite();
             LoggedWrites.VisitPuts(entry, (in PutRequestView put, bool _) =>
             {
-                if (Keys.Match(reader, put) is { } revision && Keys.Index > unbrokenAfter)
+                if (Keys.Match(reader, put) is { } revision && mayAnchor)
                 {
-                    anchors.Add((revision, put.Key.ToArray()));
+                    anchors.Add((revision, put.Key.ToArray(), writes));
                 }
             });
             reader.End();
             _store.Tidy();
         }
 
-        return anchors.Where(one => Keys.IsUnique(one.Key)).Select(static one => one.Revision)
-            .DefaultIfEmpty(RecordGap.End).Min();
+        // A put may repeat an old value. Then too few entries follow it for the revisions that follow the record.
+        var newest = _copy.State.Surveyed?.Last.Main ?? 0;
+        return anchors.Where(one => Keys.IsUnique(one.Key) && writes - one.Writes >= newest - one.Revision.Main)
+            .Select(static one => one.Revision).DefaultIfEmpty(RecordGap.End).Min();
     }
 
     private void ApplyOther(in Entry entry, in InternalRequestView request)
     {
-        if (Leases.IsInPast)
+        // Without the check of its sender, a request that the member has refused could make anybody root.
+        var isUnchecked = AuthApplier.Handles(request.Kind) && MayLackUsers && !_parts.Auth.State.IsEnabled
+            && (request.UserName.IsEmpty ? _auth.IsOn : !AuthSigns.IsBeforeUsers(request) && !_auth.IsOfRoot(request));
+        if (!Leases.IsInPast && !isUnchecked)
         {
-            return;
+            _store.Apply(entry);
         }
-
-        // Without the check of its user, a request that the member has refused could make anybody root.
-        if (AuthApplier.Handles(request.Kind) && MayLackUsers && !request.UserName.IsEmpty)
-        {
-            using (_parts.Backend.EnterWrite())
-            {
-                if (_parts.Auth.Enable() != AuthStatus.Ok)
-                {
-                    return;
-                }
-            }
-        }
-        else if (AuthApplier.Handles(request.Kind) && _auth.WasOn && !_parts.Auth.State.IsEnabled)
-        {
-            return;
-        }
-
-        _store.Apply(entry);
     }
 
     // The request's revision of the users, and the alarms, can be compared only with those of its own time.

@@ -9,6 +9,7 @@ using Netcd.Server.Damage;
 using Netcd.Server.Membership;
 using Netcd.Server.Opening;
 using Netcd.Store.Checksums;
+using Netcd.Store.Schema;
 using Netcd.Wal;
 using Netcd.Wal.Salvage;
 using Netcd.Wal.Segments;
@@ -45,12 +46,22 @@ internal sealed class MemberRemains(SalvageWork work, SalvageOptions options) : 
     internal List<DamagedPages> Databases { get; } = [];
 
     /// <summary>The last entry that any file tells of.</summary>
-    internal LogIndex Last { get; private set; }
+    internal LogIndex Last => States
+        .Where(static one => !one.Buckets.Damaged.Contains(BucketId.Meta) && (one.IsOwn || one.Doubts.Count == 0))
+        .Select(static one => one.Index).Append(Log.Last).Max();
+
+    /// <summary>Why the backup may be of another history; null if it is not, or there is none.</summary>
+    internal string? BackupDoubt { get; private set; }
+
+    /// <summary>Whether a database is ahead of the log by an index that seems to be wrong.</summary>
+    internal bool HasOddIndex { get; private set; }
 
     /// <summary>What is wrong with the files, apart from the records of the states.</summary>
     internal List<string> Problems { get; } = [];
 
     internal IEnumerable<string> ReadFailures => _files.Select(static one => one.Failure).OfType<string>();
+
+    private bool HasSoundEnd => Log is { Runs.Count: > 0, OddEnd: null, IsEndLost: false };
 
     /// <exception cref="OfflineException">This is no data directory, or it is in use.</exception>
     internal void Read()
@@ -85,7 +96,6 @@ internal sealed class MemberRemains(SalvageWork work, SalvageOptions options) : 
         }
 
         AddBackup();
-        Last = States.Select(static one => one.Index).Append(Log.Last).Max();
         States.AddRange(Log.BeginsEmpty ? [FoundState.Empty()] : []);
     }
 
@@ -186,7 +196,8 @@ internal sealed class MemberRemains(SalvageWork work, SalvageOptions options) : 
             var name = root == pages.Roots[0] ? "the database" : "the database's previous commit";
             var found = StateOf(name, pages, root, isOwn: true);
             Problems.AddRange(found is [] && root == pages.Roots[0] ? [$"{file.Path}: its root cannot be used"] : []);
-            States.AddRange([.. found.Where(one => States.Count == 0 || one.Index <= States[0].Index)]);
+            var newer = States.Find(static one => !one.Buckets.Damaged.Contains(BucketId.Meta));
+            States.AddRange(found.Where(one => newer is null || one.Index <= newer.Index));
         }
 
         if (States.Count == 0)
@@ -199,6 +210,13 @@ internal sealed class MemberRemains(SalvageWork work, SalvageOptions options) : 
 
         foreach (var state in States)
         {
+            if (state.Seal is null && state.Index > Log.Last && HasSoundEnd
+                && new PutComparison(work, Log, state).LogHasMore)
+            {
+                state.Buckets.Damaged.Add(BucketId.Meta);
+                HasOddIndex = true;
+            }
+
             state.Doubts.AddRange(FitsTerm(state) ? [] : ["The database's term differs from that in the log."]);
             state.Doubts.AddRange(Mark.IsQuarantined ? [$"The member was in quarantine: {Mark.Database}."] : []);
         }
@@ -231,15 +249,18 @@ internal sealed class MemberRemains(SalvageWork work, SalvageOptions options) : 
             throw new OfflineException($"{path} is not a snapshot of etcd, or too damaged to be of use");
         }
 
-        var origin = new BackupOrigin(work, this, state);
-        if (!FitsTerm(state) || (!Self.IsNone && !state.Buckets.Lists(Self)) || origin.IsForeign())
+        var puts = new PutComparison(work, Log, state);
+        var isAhead = state.Index > Last && (HasSoundEnd || (Log.Runs is [{ First.Value: 1 }, ..] && !Log.BeginsEmpty));
+        if (!FitsTerm(state) || (!Self.IsNone && !state.Buckets.Lists(Self)) || isAhead
+            || (puts.Contradict && state.Index <= Log.LastReadable))
         {
             throw new OfflineException(
-                $"{path} is of another cluster, or from before a restore, so this log does not continue it. "
-                + "Name another backup, or none");
+                $"this log does not continue {path}: that is of another cluster, from before a restore, or newer than "
+                + "the member's files. Name another backup, or none");
         }
 
-        state.Doubts.AddRange(origin.IsConfirmed ? [] : ["No write in the log shows that it continues the backup."]);
+        BackupDoubt = puts.Agree && state.Index <= Last ? null : "The log does not prove that it continues the backup.";
+        state.Doubts.AddRange(BackupDoubt is null ? [] : [BackupDoubt]);
         States.Add(state);
         Databases.Add(pages);
     }

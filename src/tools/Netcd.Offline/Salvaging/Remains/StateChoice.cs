@@ -3,7 +3,8 @@ namespace Netcd.Offline.Salvaging.Remains;
 /// <summary>Chooses the state that a salvage begins with. It reads no more states than it must.</summary>
 internal sealed class StateChoice(SalvageWork work, MemberRemains remains)
 {
-    private readonly List<FoundState> _left = [.. remains.States.OrderByDescending(static one => one.Index)];
+    private readonly List<FoundState> _left =
+        [.. remains.States.OrderBy(static one => one.Doubts.Count > 0).ThenByDescending(static one => one.Index)];
 
     /// <summary>Returns the best state that was not returned before.</summary>
     internal FoundState Next()
@@ -27,8 +28,9 @@ internal sealed class StateChoice(SalvageWork work, MemberRemains remains)
 
         return best.Find(one => one.Doubts.Count == 0 && (one.Seal is not null || one.HasHash || one.IsEmptyStore)
                 && IsWhole(one))
-            ?? best.Find(IsWhole)
-            ?? best.OrderBy(static one => one.Buckets.Damaged.Count > 0).ThenBy(static one => !one.AreRecordsChecked)
+            ?? best.Find(one => (one.IsOwn || one.Doubts.Count == 0) && IsWhole(one))
+            ?? best.OrderBy(static one => !one.IsOwn && one.Doubts.Count > 0)
+                .ThenBy(static one => one.Buckets.Damaged.Count > 0).ThenBy(static one => !one.AreRecordsChecked)
                 .ThenBy(one => Survey(one).Gaps.Count).First();
     }
 
