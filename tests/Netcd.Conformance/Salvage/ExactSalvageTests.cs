@@ -138,18 +138,19 @@ public sealed class ExactSalvageTests
     }
 
     [Theory]
-    [InlineData(ServerKind.Netcd, "exact")]
-    [InlineData(ServerKind.Go, "unverified")]
-    public async Task A_database_whose_index_is_too_high_hides_no_entry(ServerKind kind, string result)
+    [InlineData(ServerKind.Netcd, "exact", 3)]
+    [InlineData(ServerKind.Go, "unverified", 3)]
+    [InlineData(ServerKind.Go, "unverified", 0)]
+    public async Task A_database_whose_index_is_too_high_hides_no_entry(ServerKind kind, string result, int stored)
     {
         using var member = new LoneMember(kind);
-        await member.RunAsync(static client => LoneMember.FillAsync(client, "old", 3));
+        await member.RunAsync(client => LoneMember.FillAsync(client, "old", stored));
         File.Copy(member.Database, member.File("earlier"));
         await member.RunAsync(static client => LoneMember.FillAsync(client, "new", 2));
         File.Copy(member.File("earlier"), member.Database, overwrite: true);
         FileDamage.Flip(member.Database, "consistent_index\0\0\0\0\0\0\0");
         var salvaged = await Salvaged.RunAsync(member.Data);
-        Assert.Equal((result, 5), (salvaged.Result, (int)salvaged.Report["keys"]!));
+        Assert.Equal((result, stored + 2), (salvaged.Result, (int)salvaged.Report["keys"]!));
     }
 
     [Theory]

@@ -38,7 +38,7 @@ internal sealed class PutComparison
     /// <summary>Whether they differ in more than refused requests explain.</summary>
     internal bool Contradict { get; private set; }
 
-    /// <summary>Whether the log has the state's last put, and others after it.</summary>
+    /// <summary>Whether the log has puts that come after all those of the state.</summary>
     internal bool LogHasMore { get; private set; }
 
     private static ulong Hash(ReadOnlySpan<byte> key, ReadOnlySpan<byte> value) =>
@@ -78,6 +78,9 @@ internal sealed class PutComparison
             }
         }
 
+        // Without a compaction, a state that had applied any put of the log would still have it.
+        LogHasMore |= compacted == 0 && _puts.Count > 0 && !_puts.Select(static one => one.Hash)
+            .Intersect(_records.Select(static one => one.Hash)).Any();
         Contradict = (sinceMatch > 0 && sinceMatch >= matched.Count) || (matched.Count == 0 && failures > FailuresMax);
         matched.ExceptWith(Repeated(_puts.Select(static one => one.Hash)));
         matched.ExceptWith(Repeated(_records.Select(static one => one.Hash)));
