@@ -124,6 +124,7 @@ public sealed partial class HelpExampleTests : IAsyncLifetime
         await ShellAsync("stop 1");
         await ExpectAsync("etcdutl recover", "--survivor=", "--yes");
         await ExpectAsync("etcdutl doctor", "takeover-yes");
+        await ExpectAsync("etcdutl salvage", "(?s)Result: exact.*etcdutl restore");
         await ExpectAsync("etcdutl db dump", "m3");
         await ExpectAsync("etcdutl wal dump", "port=443");
     }
