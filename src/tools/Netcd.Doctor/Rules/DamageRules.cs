@@ -55,7 +55,15 @@ internal static class DamageRules
         };
 
     private static bool IsSure(MemberView member) =>
-        member.Seen?.HashFailure?.Kind == FailureKind.Damaged || HasDamaged(member, "database");
+        member.Seen?.HashFailure?.Kind == FailureKind.Damaged || HasDamaged(member, "database")
+        || WasInterrupted(member);
+
+    // A member closes its connections when it goes into quarantine, and a small database is repaired before the
+    // sample ends. So the request for its hash may get no reason, and no page may show the damage.
+    private static bool WasInterrupted(MemberView member) =>
+        member.Seen is { HashFailure.Kind: not FailureKind.TooCostly } seen
+        && seen.Metrics.Where(page => page.MemberId() == member.Id).ToList() is [var first, .., var last]
+        && last.Value(MetricNames.LastRepair) > first.Value(MetricNames.LastRepair);
 
     private static bool HasDamaged(MemberView member, string file) =>
         member.Page?.Value($"{MetricNames.Damaged}{{file=\"{file}\"}}") > 0;
@@ -76,6 +84,7 @@ internal static class DamageRules
         },
         { Seen.HashFailure: { Kind: FailureKind.Damaged } failure } =>
             $"{member} cannot hash its keys: {failure.Text}.",
+        _ when WasInterrupted(member) => $"{member} gave no hash, and has replaced its database during this check.",
         _ when IsSure(member) => $"The metrics of {member} show {MetricNames.Damaged} 1.",
         _ => $"{member} has ended while this check read its keys.",
     };

@@ -37,6 +37,18 @@ public sealed class DamageRuleTests
     }
 
     [Theory]
+    [InlineData(0, true)]
+    [InlineData(1, false)]
+    public void A_hash_that_a_quick_repair_cuts_off_shows_the_damage(double firstShare, bool isDamaged)
+    {
+        var now = _cluster.Observations.Time.ToUnixTimeSeconds();
+        _cluster.SetMetric(2, MetricNames.LastRepair, now * firstShare, now);
+        (_cluster[2].Hash, _cluster[2].HashFailure) = (null, new ProbeFailure(FailureKind.Other, "request aborted"));
+
+        Assert.Equal(isDamaged ? "damaged-member" : "incomplete", _cluster.Judge().Findings[0].Rule);
+    }
+
+    [Theory]
     [InlineData(1, "(damaged-disk)")]
     [InlineData(8, "")]
     public void A_repair_is_noted_for_a_week(int days, string rules)
