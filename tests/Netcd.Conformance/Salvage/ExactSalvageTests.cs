@@ -223,6 +223,7 @@ public sealed class ExactSalvageTests
         await LoneMember.FillAsync(last.Client, "key", 100);
         cluster.ExpectFailures();
         await Task.WhenAll(cluster.Members.Select(static one => one.KillAsync()));
+        LogFile.AvoidEndOfBlock(last.DataDirectory);
         File.Delete(last.DataDirectory + "/member/snap/db");
 
         var run = await Salvaged.TryAsync(last.DataDirectory);

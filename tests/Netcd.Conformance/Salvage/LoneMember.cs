@@ -33,6 +33,7 @@ internal sealed class LoneMember(ServerKind kind) : IDisposable
         using var client = new V3Client(server.ClientUrl);
         await work(client);
         await server.StopAsync();
+        LogFile.AvoidEndOfBlock(_root.Path);
     }
 
     /// <summary>Runs the printed restore, and starts a member on the result.</summary>

@@ -27,6 +27,12 @@ internal sealed class ObjectWrites(int seed)
         Failure = { new RequestOp { RequestRange = new RangeRequest { Key = V3Client.Bytes(key) } } },
     });
 
+    public static Task<TxnResponse> PutIfAsync(V3Client client, string compared, string expected, string key, string value) => client.TxnAsync(new TxnRequest
+    {
+        Compare = { new Compare { Key = V3Client.Bytes(compared), Target = Compare.Types.CompareTarget.Value, Value = V3Client.Bytes(expected) } },
+        Success = { new RequestOp { RequestPut = new PutRequest { Key = V3Client.Bytes(key), Value = V3Client.Bytes(value) } } },
+    });
+
     public async Task RunAsync(V3Client client, int count)
     {
         for (var end = _count + count; _count < end; _count++)

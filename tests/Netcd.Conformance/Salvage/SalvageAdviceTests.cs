@@ -1,3 +1,4 @@
+using Netcd.Conformance.Disks;
 using Netcd.Conformance.Infrastructure;
 
 namespace Netcd.Conformance.Salvage;
@@ -39,6 +40,30 @@ public sealed class SalvageAdviceTests
         await using var server = await EtcdServer.StartAsync(ServerKind.Go, member.Data + ".restored", [flags[1] + ".restored", .. Victim.QuickFlags]);
         using var client = new V3Client(server.ClientUrl);
         Assert.Equal(90, (await client.EverythingAsync()).Count);
+    }
+
+    [Fact]
+    public async Task A_disk_that_fills_at_any_step_gets_a_clear_error_and_keeps_no_file()
+    {
+        using var member = new LoneMember(ServerKind.Netcd);
+        await member.RunAsync(static client => LoneMember.FillAsync(client, "key", 500));
+        File.Delete(member.Database);
+        FileDamage.Flip(member.Segment, "value of key250");
+        await using var disk = await SmallDisk.InMemoryAsync(member.File("disk"), LogFile.BlockBytes);
+        ProcessResult run;
+        var size = 0;
+        do
+        {
+            await disk.ResizeAsync(size += Math.Max(LogFile.BlockBytes, size / 4));
+            run = await Salvaged.TryAsync(member.Data, $"--out={disk.File("out.db")}");
+            Assert.True(
+                run.ExitCode == 3 || (run.ExitCode == 1 && run.Error.Contains("no space left on device", StringComparison.OrdinalIgnoreCase)), $"{size}: {run}");
+            Assert.Equal(run.ExitCode == 3 ? 2 : 0, Directory.GetFileSystemEntries(member.File("disk")).Length);
+        }
+        while (run.ExitCode == 1);
+
+        Assert.InRange(size, 100_000, int.MaxValue);
+        _ = (await Salvaged.PasteAsync(run.Output)).Success;
     }
 
     [Fact]

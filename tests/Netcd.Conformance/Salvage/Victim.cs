@@ -65,6 +65,7 @@ internal sealed class Victim : IDisposable
             (victim.State, victim.Keys) = (await ServedState.ReadAsync(client), await ReadKeysAsync(client));
             await (start == LogStart.Restored ? Task.CompletedTask : server.KillAsync());
         });
+        LogFile.AvoidEndOfBlock(victim.Data);
         if (start == LogStart.Purged)
         {
             File.Delete(victim.Data + "/member/wal/0000000000000000-0000000000000000.wal");

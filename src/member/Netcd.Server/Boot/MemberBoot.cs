@@ -59,6 +59,7 @@ internal sealed class MemberBoot(MemberOptions options, Action<Exception> onFata
             parts.Checks.FoundAtJoin = formation.OldestEtcd;
             _layout.DeleteDownloads(options.Disk);
             LossMark.Delete(options.Disk, _layout);
+            ForgottenRefusals.Delete(options.Disk, _layout);
             DamageMark.None.Write(options.Disk, _layout);
 
             // A joining member has an empty log, which the leader fills.

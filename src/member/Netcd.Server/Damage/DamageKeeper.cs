@@ -173,8 +173,11 @@ public sealed class DamageKeeper : IDamageSink
                     return false;
                 }
 
+                var forgotten = _mark.Refused.Except(changed.Refused).ToList();
+
                 // First, so that nothing is served while the disk syncs.
                 _mark = changed;
+                ForgottenRefusals.Add(_options.Disk, _layout, forgotten);
                 changed.Write(_options.Disk, _layout);
                 return true;
             }

@@ -25,6 +25,12 @@ internal sealed record DamagedLog(IReadOnlyList<EntryRun> Runs, LogIndex Last)
     /// <summary>A sign that the log may have been longer, which a crash explains too; null if there is none.</summary>
     internal string? OddEnd { get; init; }
 
+    /// <summary>
+    /// Whether its last record ends with a block of the disk. One in 512 sound logs does, and so does each one whose
+    /// later blocks have turned to zeros without leaving a part of a record.
+    /// </summary>
+    internal bool EndsWithBlock { get; init; }
+
     internal LogIndex LastReadable => Runs.Count == 0 ? LogIndex.Zero : Runs[^1].Last;
 
     internal Term? TermAt(LogIndex index) =>

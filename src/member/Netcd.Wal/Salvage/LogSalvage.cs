@@ -16,6 +16,9 @@ internal sealed class LogSalvage
     // Each test for a torn write reads the rest of the segment.
     private const int TornTestsMax = 16;
 
+    // The unit in which file systems and disks lose data.
+    private const int BlockBytes = 4096;
+
     // In the order of the files.
     private readonly List<EntryRun> _runs = [];
     private readonly List<string> _problems = [];
@@ -33,6 +36,7 @@ internal sealed class LogSalvage
     private bool _isEndLost;
     private bool _hasRequest;
     private bool _mayBeRestored;
+    private bool _endsWithBlock;
     private string? _oddEnd;
 
     private LogIndex LastRead => _runs.Count == 0 ? LogIndex.Zero : _runs[^1].Last;
@@ -40,7 +44,7 @@ internal sealed class LogSalvage
     /// <summary>Reads the next segment, which must stay open for <see cref="DamagedLog.Read"/>.</summary>
     internal void Add(SegmentName name, IDiskFile file, bool isLast)
     {
-        (_continuesRun, _oddEnd) = (false, null);
+        (_continuesRun, _endsWithBlock, _oddEnd) = (false, false, null);
         _reached = name.FirstIndex > _reached ? name.FirstIndex.Previous : _reached;
         var reader = new SegmentReader(file, isLast: true, crc: 0);
         byte[]? bytes = null;
@@ -111,6 +115,7 @@ internal sealed class LogSalvage
             BeginsEmpty = runs is [{ First.Value: 1 }, ..] && _hasRequest && !_mayBeRestored,
             IsEndLost = _isEndLost,
             OddEnd = _oddEnd,
+            EndsWithBlock = _endsWithBlock,
         };
     }
 
@@ -230,6 +235,7 @@ internal sealed class LogSalvage
     // A member allocates its last segment in advance, and begins the next one when that space is used up.
     private void End(IDiskFile file, long offset, bool isLast)
     {
+        _endsWithBlock = offset > 0 && offset % BlockBytes == 0;
         if (offset == 0)
         {
             Lose(file, offset, mayBeEntry: true);

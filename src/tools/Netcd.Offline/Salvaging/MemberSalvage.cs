@@ -44,6 +44,8 @@ public sealed class MemberSalvage(OfflineTools tools, SalvageOptions options)
                 _disk.DeleteFile($"{Stage}/db");
             }
 
+            // A salvage takes long enough for another command to choose the same name.
+            RequireFree(options.Output, options.Output + ListSuffix);
             if (report.UncertainFile is { } list)
             {
                 _disk.Rename($"{Stage}/list", list);
@@ -77,7 +79,12 @@ public sealed class MemberSalvage(OfflineTools tools, SalvageOptions options)
             throw new OfflineException($"{options.Output} is among the member's files. Write it to a sound disk");
         }
 
-        foreach (var path in (string[])[options.Output, options.Output + ListSuffix, Stage])
+        RequireFree(options.Output, options.Output + ListSuffix, Stage);
+    }
+
+    private void RequireFree(params ReadOnlySpan<string> paths)
+    {
+        foreach (var path in paths)
         {
             if (_disk.FileExists(path) || _disk.DirectoryExists(path))
             {

@@ -89,6 +89,7 @@ internal static class SalvageFindings
             : last > log.Last ? "The log ends before the database does"
             : log.IsEndLost && log.LastReadable < remains.Last ? "The end of the log is damaged"
             : log.OddEnd is { } odd ? $"The log may have been longer: {odd}"
+            : log.EndsWithBlock ? "The log ends just where a block of the disk does, so later blocks may be zeroed"
             : null;
         notes.Unverified.AddRange(reason is null ? [] : [$"{reason}. Writes after entry {last} may be lost."]);
     }

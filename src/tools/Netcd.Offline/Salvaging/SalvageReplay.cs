@@ -22,6 +22,8 @@ internal sealed class SalvageReplay(SalvageWork work, MemberRemains remains, Sta
     // For each of those states, whether it has the replay's roles, users and leases.
     private readonly List<bool> _sameAccess = [];
 
+    private readonly UnreachedRevisions _unreached = new();
+
     // The last entry that was refused, although some releases of etcd carry it out.
     private LogIndex _disputed;
 
@@ -51,12 +53,18 @@ internal sealed class SalvageReplay(SalvageWork work, MemberRemains remains, Sta
                 Lose();
             }
 
+            if (Guess is null && entry.Index >= remains.Forgotten?.First && remains.PrecedesRefusals(copy.State))
+            {
+                Begin();
+            }
+
             Apply(entry);
             (previous, Entries) = (entry.Index, Entries + 1);
         }
 
         var holes = log.Holes(first, remains.Last).ConvertAll(static one => ($"{one.First}", $"{one.Last}"));
-        var isEndLost = log.IsEndLost && log.LastReadable == remains.Last;
+        var isEndLost = (log.IsEndLost && log.LastReadable == remains.Last)
+            || (previous >= remains.Last && HasLaterPages());
         if (isEndLost || previous < remains.Last)
         {
             holes.AddRange(isEndLost ? [($"{previous.Next}", "the last")] : []);
@@ -69,6 +77,13 @@ internal sealed class SalvageReplay(SalvageWork work, MemberRemains remains, Sta
                 $"The log has lost these entries: {SalvageNotes.Ranges(holes)}. "
                 + (_lastSure is { } sure ? $"The revisions after {sure} are lost or renumbered. " : "")
                 + "Keys that only they wrote cannot be named. Their changes of users and leases are lost too.");
+        }
+
+        if (remains.Forgotten is var (from, to) && remains.PrecedesRefusals(copy.State))
+        {
+            notes.Losses.Add(
+                "Because of a damaged value, the member has refused some or all of these entries, which the replay "
+                + $"carries out: {SalvageNotes.Ranges([($"{from}", $"{to}")])}. Later revisions are renumbered.");
         }
     }
 
@@ -100,6 +115,13 @@ internal sealed class SalvageReplay(SalvageWork work, MemberRemains remains, Sta
                 $"At entry {index} the replay has revision {replayed}, but the database has revision {stored}.");
         }
 
+        if (_unreached.FoundAt is { } found && confirmed == LogIndex.Zero)
+        {
+            notes.Unverified.Add(
+                $"By entry {found}, clients have seen revisions that the replay has not reached. Keys from before the "
+                + "log, and their later updates, may be lost.");
+        }
+
         if (_sameAccess.Count > 0 && !_sameAccess.Contains(true))
         {
             notes.Unverified.Add("The replay gives other users, roles or leases than the database has.");
@@ -120,6 +142,11 @@ internal sealed class SalvageReplay(SalvageWork work, MemberRemains remains, Sta
         var revision = Math.Max(survey.Last.Main, state.Buckets.LastCompaction);
         return survey.Gaps is [.., { Before.Main: long.MaxValue }] && revision <= replayed ? null : revision;
     }
+
+    // A guessed replay has other revisions, and has listed its keys already.
+    private bool HasLaterPages() => Guess is null && remains.WithoutLastCommit is { } pages
+        && store.Parts.Store.CurrentRevision is var revision
+        && LeafSearch.FindRecords(work, [pages], one => one.Main > revision).HasPut;
 
     private void Lose()
     {
@@ -150,6 +177,11 @@ internal sealed class SalvageReplay(SalvageWork work, MemberRemains remains, Sta
             && parts.Checks.Check(request) != Refusal.None && (hasAlarm || parts.Checks.IsAllowedByOlderEtcd(request)))
         {
             _disputed = entry.Index;
+        }
+
+        if (copy.State.IsEmptyStore)
+        {
+            _unreached.Check(entry, parts.Store.CurrentRevision);
         }
 
         store.Apply(entry);

@@ -25,6 +25,7 @@ public sealed class SalvagedControlPlaneTests
             // Otherwise the previous commit may still be whole.
             await plane.Etcdctl(1).OkAsync("defrag");
             await plane.Member(1).StopAsync();
+            LogFile.AvoidEndOfBlock(data);
             FileDamage.ZeroPagesWith(data + "/member/snap/db", $"the {result} secret");
 
             var salvaged = await Salvaged.RunAsync(data);

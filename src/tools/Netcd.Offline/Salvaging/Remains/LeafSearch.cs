@@ -28,6 +28,9 @@ internal sealed class LeafSearch : ISalvageVisitor
     /// <summary>The size of all copies.</summary>
     internal long Bytes => _copies.Sum(static one => (long)one.Bytes);
 
+    /// <summary>Whether a copy is a put, which has its revision twice, so that no flipped bit has made it.</summary>
+    internal bool HasPut => _copies.Exists(static one => !one.IsTombstone);
+
     /// <summary>Finds the leaves that have buckets, each of which was the root of a commit.</summary>
     internal static IEnumerable<FoundRoot> FindRoots(SalvageWork work, DamagedPages pages)
     {

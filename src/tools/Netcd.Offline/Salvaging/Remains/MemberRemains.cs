@@ -25,6 +25,7 @@ internal sealed class MemberRemains(SalvageWork work, SalvageOptions options) : 
 {
     // Roots without a meta page that are tried.
     private const int SearchedRootsMax = 2;
+    private const string NewestName = "the database";
 
     private readonly IDisk _disk = work.Tools.Disk;
     private readonly List<ForgivingFile> _files = [];
@@ -35,6 +36,12 @@ internal sealed class MemberRemains(SalvageWork work, SalvageOptions options) : 
     internal DamagedLog Log { get; private set; } = new([], LogIndex.Zero);
 
     internal DamageMark Mark { get; private set; } = DamageMark.None;
+
+    /// <summary>Null if the mark lists every entry that the member has refused.</summary>
+    internal ForgottenRefusals? Forgotten { get; private set; }
+
+    /// <summary>The member's database if its last commit cannot be read, so that only its pages tell of that.</summary>
+    internal DamagedPages? WithoutLastCommit { get; private set; }
 
     /// <summary>None if the log does not tell.</summary>
     internal MemberId Self { get; private set; }
@@ -84,7 +91,7 @@ internal sealed class MemberRemains(SalvageWork work, SalvageOptions options) : 
             throw new OfflineException($"{Layout.Root} is in use: stop the member first") { IsLocked = true };
         }
 
-        Mark = DamageMark.Read(_disk, Layout);
+        (Mark, Forgotten) = (DamageMark.Read(_disk, Layout), ForgottenRefusals.Read(_disk, Layout));
         ReadLog();
         AddOwn(database);
         foreach (var name in SnapshotFolder().Where(static name => name.EndsWith(".snap.db") || name == "db.fetched"))
@@ -98,6 +105,9 @@ internal sealed class MemberRemains(SalvageWork work, SalvageOptions options) : 
         AddBackup();
         States.AddRange(Log.BeginsEmpty ? [FoundState.Empty()] : []);
     }
+
+    /// <summary>Whether a replay onto a state may carry out entries that the member has refused.</summary>
+    internal bool PrecedesRefusals(FoundState state) => state.Index < Forgotten?.Last;
 
     /// <summary>Returns the member as its snapshot files list it, newest first.</summary>
     internal IEnumerable<ClusterMember> FindSelf() => SnapshotFolder().Where(static name => name.EndsWith(".snap"))
@@ -193,13 +203,16 @@ internal sealed class MemberRemains(SalvageWork work, SalvageOptions options) : 
         // Right after a restore, the older meta page has the old cluster's state, with a higher index.
         foreach (var root in pages.Roots)
         {
-            var name = root == pages.Roots[0] ? "the database" : "the database's previous commit";
+            var name = root == pages.Roots[0] ? NewestName : "the database's previous commit";
             var found = StateOf(name, pages, root, isOwn: true);
             Problems.AddRange(found is [] && root == pages.Roots[0] ? [$"{file.Path}: its root cannot be used"] : []);
             var newer = States.Find(static one => !one.Buckets.Damaged.Contains(BucketId.Meta));
             States.AddRange(found.Where(one => newer is null || one.Index <= newer.Index));
         }
 
+        // Each of the two meta pages may be the newer one.
+        WithoutLastCommit = pages.Roots.Count < 2 || States is not [{ Name: NewestName } newest, ..]
+            || newest.Buckets.Damaged.Contains(BucketId.Meta) ? pages : null;
         if (States.Count == 0)
         {
             States.AddRange(LeafSearch.FindRoots(work, pages)

@@ -47,6 +47,38 @@ public sealed class DamageKeeperTests
         _keeper.FoundSound(settled: new LogIndex(8));
         Assert.True(DamageMark.Read(_disk, Layout) is { Database: null, Records: [], Refused: [{ Value: 9 }] });
         _keeper.FoundSound(settled: new LogIndex(9));
-        Assert.Empty(_disk.List(Layout.Member));
+        Assert.Equal(["refused-0000000000000009-0000000000000009"], _disk.List(Layout.Member));
+    }
+
+    [Fact]
+    public void No_power_cut_leaves_a_refusal_out_of_both_the_mark_and_the_forgotten_range()
+    {
+        var isDone = false;
+        for (var change = 0; !isDone; change++)
+        {
+            var disk = new SimDisk();
+            disk.CreateDirectory(Layout.Member);
+            Array.ForEach(["/", "/data"], disk.SyncDirectory);
+            var keeper = new DamageKeeper(new MemberOptions { Name = "m", DataDirectory = "/data", Disk = disk }, Layout);
+            disk.CutPowerAtChange(change);
+            List<LogIndex> refused = [];
+            isDone = Record.Exception(() =>
+            {
+                foreach (var index in (LogIndex[])[new(9), new(12), new(300)])
+                {
+                    keeper.Refuse(index, settled: index.Previous);
+                    refused.Add(index);
+                }
+
+                keeper.FoundSound(settled: new LogIndex(300));
+            }) is null;
+
+            foreach (var left in Enumerable.Range(0, 20).Select(seed => disk.Crash(new Prng((ulong)seed))))
+            {
+                var range = ForgottenRefusals.Read(left, Layout);
+                Assert.All(refused.Except(DamageMark.Read(left, Layout).Refused), one => Assert.True(range?.First <= one && one <= range?.Last));
+                Assert.True(!isDone || range == new ForgottenRefusals(new(9), new(300)));
+            }
+        }
     }
 }
