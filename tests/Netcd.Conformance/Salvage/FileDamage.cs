@@ -39,6 +39,15 @@ internal sealed class FileDamage(Victim victim, string data, Random random)
         bytes.AsSpan(BitConverter.ToInt32(bytes, meta + 32) * PageBytes, PageBytes).Clear();
     });
 
+    public static void ZeroMetaPages(string path) => Edit(path, static bytes => bytes.AsSpan(0, 2 * PageBytes).Clear());
+
+    /// <summary>Returns the leaves of a database that have records, with the numbers that they need at the end of another file.</summary>
+    public static byte[] LeavesOf(byte[] database, string other) =>
+    [
+        .. database.Chunk(PageBytes).Where(static page => page[8] == 2 && page.AsSpan().IndexOf("value of "u8) >= 0)
+            .SelectMany((page, index) => BitConverter.GetBytes((new FileInfo(other).Length / PageBytes) + index).Concat(page[8..])),
+    ];
+
     public void Apply(string kind)
     {
         var path = kind.StartsWith("log: ", StringComparison.Ordinal) ? LastSegment : Database;

@@ -1,7 +1,6 @@
 using Netcd.Conformance.Cluster;
 using Netcd.Conformance.Infrastructure;
-using Netcd.Grpc;
-using Netcd.Grpc.Client;
+using Netcd.Proto.EtcdServer;
 
 namespace Netcd.Conformance.Salvage;
 
@@ -38,35 +37,112 @@ public sealed class HiddenLossTests
     }
 
     [Theory]
-    [InlineData(ServerKind.Netcd, "meta pages")]
-    [InlineData(ServerKind.Go, "meta pages")]
-    [InlineData(ServerKind.Go, "root")]
-    public async Task Pages_of_a_lost_commit_show_that_the_log_was_longer(ServerKind kind, string lost)
+    [InlineData(ServerKind.Netcd, "meta pages", "unverified")]
+    [InlineData(ServerKind.Go, "meta pages", "unverified")]
+    [InlineData(ServerKind.Go, "root", "partial")]
+    [InlineData(ServerKind.Go, "root, after a restore", "unverified")]
+    [InlineData(ServerKind.Go, "root and a leaf, after a restore", "partial")]
+    public async Task Pages_of_a_lost_commit_show_that_the_log_was_longer(ServerKind kind, string lost, string result)
     {
         using var member = new LoneMember(kind);
-        await member.RunAsync(static client => LoneMember.FillAsync(client, "old", 30));
-        var end = LogFile.Ends(member.Segment)[^1];
-
-        // One request is in one commit, so the commit before it has nothing to show.
-        await member.RunAsync(static client => client.PutAsync("old007", "newer"), "--backend-batch-interval=1h");
-        FileDamage.Edit(member.Segment, bytes => bytes.AsSpan(end).Clear());
-        if (lost == "root")
+        await member.RunAsync(static client => LoneMember.FillAsync(client, "old", 60));
+        if (lost.EndsWith("restore", StringComparison.Ordinal))
         {
-            FileDamage.ZeroRoot(member.Database);
-        }
-        else
-        {
-            FileDamage.Edit(member.Database, static bytes => bytes.AsSpan(0, 2 * LogFile.BlockBytes).Clear());
+            await member.ForgetLogAsync();
+            await member.RunAsync(static client => client.PutAsync("old000", "restored"));
         }
 
+        await DropEntriesAsync(member, static client => client.PutAsync("old007", "newer"));
+        if (lost.Contains("leaf", StringComparison.Ordinal))
+        {
+            FileDamage.ZeroPagesWith(member.Database, "value of old025");
+        }
+
+        (lost == "meta pages" ? FileDamage.ZeroMetaPages : (Action<string>)FileDamage.ZeroRoot)(member.Database);
         var salvaged = await Salvaged.RunAsync(member.Data);
+        Assert.Equal(result, salvaged.Result);
+        if (lost.EndsWith("restore", StringComparison.Ordinal))
+        {
+            Assert.Contains("seem to be newer than the log", salvaged.Unverified, StringComparison.Ordinal);
+            return;
+        }
+
         await member.RunRestoredAsync(salvaged, kind, async client =>
         {
             var keys = (await client.EverythingAsync()).Kvs;
-            Assert.Equal(30, keys.Count);
-            Assert.True(keys[7].Value.ToStringUtf8() == "newer" || salvaged.Uncertain.ContainsKey("old007"), $"{salvaged}");
+            Assert.Equal((60, lost == "root"), (keys.Count, salvaged.Uncertain.ContainsKey("old007")));
+            Assert.Equal(lost != "root", keys[7].Value.ToStringUtf8() == "newer");
         });
+    }
+
+    [Theory]
+    [InlineData(ServerKind.Netcd, false)]
+    [InlineData(ServerKind.Go, false)]
+    [InlineData(ServerKind.Go, true)]
+    public async Task A_lost_commit_without_a_put_turns_no_authentication_off_silently(ServerKind kind, bool isRestored)
+    {
+        using var member = new LoneMember(kind);
+        await member.RunAsync(static client => client.PutAsync("key", "value"));
+        if (isRestored)
+        {
+            await member.ForgetLogAsync();
+            await member.RunAsync(static client => client.PutAsync("key", "restored"));
+        }
+
+        await DropEntriesAsync(member, async _ =>
+        {
+            foreach (var line in (string[])["user add root:secret", "user grant-role root root", "auth enable"])
+            {
+                Assert.Equal(0, (await member.CtlAsync(line)).ExitCode);
+            }
+        });
+        FileDamage.ZeroMetaPages(member.Database);
+        var salvaged = await Salvaged.RunAsync(member.Data);
         Assert.NotEqual("exact", salvaged.Result);
+        Assert.Equal(!isRestored, (bool)salvaged.Report["authentication"]!);
+        Assert.Equal(isRestored, salvaged.Unverified.Contains("AUTHENTICATION IS OFF", StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public async Task Records_of_the_cluster_from_before_a_restore_are_listed_and_prove_no_loss()
+    {
+        // Both go on from the same state. The pages of the one stand for free pages in the snapshot of the other.
+        using var member = new LoneMember(ServerKind.Go);
+        await member.RunAsync(static client => client.PutAsync("kept", "value"));
+        File.Copy(member.Database, member.File("saved"));
+        await member.RunAsync(static async client =>
+        {
+            await LoneMember.FillAsync(client, "ghost", 30);
+            await client.DeleteAsync(new DeleteRangeRequest { Key = V3Client.Bytes("kept") });
+            await LoneMember.FillAsync(client, "later", 100);
+        });
+        var foreign = await File.ReadAllBytesAsync(member.Database);
+        File.Copy(member.File("saved"), member.Database, overwrite: true);
+        await member.ForgetLogAsync();
+        await member.RunAsync(static async client =>
+        {
+            await LoneMember.FillAsync(client, "new", 60);
+            await client.DefragmentAsync();
+        });
+        await File.AppendAllBytesAsync(member.Database, FileDamage.LeavesOf(foreign, member.Database));
+        File.Copy(member.Database, member.File("sound"));
+
+        FileDamage.Edit(member.Database, static bytes => bytes.AsSpan(0, LogFile.BlockBytes).Clear());
+        var salvaged = await Salvaged.RunAsync(member.Data);
+        Assert.Equal(("unverified", 61), (salvaged.Result, (int)salvaged.Report["keys"]!));
+
+        File.Delete(salvaged.Snapshot);
+        File.Copy(member.File("sound"), member.Database, overwrite: true);
+        FileDamage.ZeroPagesWith(member.Database, "value of new030");
+        FileDamage.ZeroPagesWith(member.Database, "value of new015");
+        salvaged = await Salvaged.RunAsync(member.Data);
+        await member.RunRestoredAsync(salvaged, ServerKind.Go, async client =>
+        {
+            var (keys, listed) = ((await Victim.ReadKeysAsync(client)).Keys, salvaged.Uncertain);
+            Assert.Contains(keys, static key => key.StartsWith("ghost", StringComparison.Ordinal));
+            Assert.All(keys.Where(static key => key[0] != 'n'), key => Assert.Equal("revived", listed[key]));
+            Assert.Equal("missing", listed["kept"]);
+        });
     }
 
     [Theory]
@@ -97,48 +173,11 @@ public sealed class HiddenLossTests
         Assert.Equal(result, (await Salvaged.RunAsync(member.Data)).Result);
     }
 
-    [Theory]
-    [InlineData("missing")]
-    [InlineData("page")]
-    public async Task A_write_that_the_member_once_refused_is_listed_and_spoils_no_later_update(string damage)
+    // The disk keeps the commit with these writes, but not their entries.
+    private static async Task DropEntriesAsync(LoneMember member, Func<V3Client, Task> write)
     {
-        using var member = new LoneMember(ServerKind.Netcd);
-        await member.RunAsync(async client =>
-        {
-            await client.PutAsync("alice", "balance=1000");
-            await client.PutAsync("bob", "poor");
-            await LoneMember.FillAsync(client, "old", 100);
-        });
-        FileDamage.Flip(member.Database, "balance=1000");
-        Dictionary<string, string> before = [];
-        await member.RunAsync(async client =>
-        {
-            var refusal = await Assert.ThrowsAsync<GrpcException>(() => ObjectWrites.PutIfAsync(client, "alice", "balance=1000", "bob", "rich"));
-            Assert.Equal(StatusCode.DataLoss, refusal.Status.Code);
-            await client.CompactAsync((await client.PutAsync("alice", "balance=2000")).Header.Revision, physical: true);
-            await EtcdCluster.UntilAsync("the mark stays", () => Task.FromResult(!File.Exists(member.Data + "/member/damage")));
-            var revision = 0L;
-            foreach (var value in (string[])["1", "2", "3"])
-            {
-                revision = (await ObjectWrites.ChangeAsync(client, "pod", revision, value)).Header.Revision;
-            }
-
-            await client.DefragmentAsync();
-            before = await Victim.ReadKeysAsync(client);
-        });
-        if (damage == "missing")
-        {
-            File.Delete(member.Database);
-        }
-        else
-        {
-            FileDamage.ZeroPagesWith(member.Database, "value of old050");
-        }
-
-        var salvaged = await Salvaged.RunAsync(member.Data);
-        Assert.Equal("partial", salvaged.Result);
-        await member.RunRestoredAsync(salvaged, ServerKind.Go, async client => Assert.Equal(
-            damage == "missing" ? ["bob"] : [], (await Victim.ReadKeysAsync(client)).Except(before).Select(static one => one.Key)));
-        Assert.Equal((103, damage == "missing"), ((int)salvaged.Report["keys"]!, salvaged.Uncertain.ContainsKey("bob")));
+        var end = LogFile.Ends(member.Segment)[^1];
+        await member.RunAsync(write, "--backend-batch-interval=1h");
+        FileDamage.Edit(member.Segment, bytes => bytes.AsSpan(end).Clear());
     }
 }

@@ -108,6 +108,9 @@ public sealed class DamageKeeper : IDamageSink
     /// <summary>Reads the mark. Call it once the data directory is locked.</summary>
     internal void Load() => _mark = DamageMark.Read(_options.Disk, _layout);
 
+    /// <summary>Takes a mark that was read already.</summary>
+    internal void Load(DamageMark mark) => _mark = mark;
+
     /// <summary>Lets a start try the database in spite of a quarantine.</summary>
     internal void Overrule() => (_isOverruled, _mark) = (IsQuarantined, _mark with { IsQuarantined = false });
 

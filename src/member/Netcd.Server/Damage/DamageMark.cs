@@ -14,6 +14,7 @@ namespace Netcd.Server.Damage;
 public sealed record DamageMark
 {
     private const string FirstLine = "netcd-damage 1";
+    private const string LostText = "/damage cannot be read";
     private const int BytesMax = 1 << 20;
     private const int TextLengthMax = 500;
 
@@ -44,7 +45,13 @@ public sealed record DamageMark
     /// <summary>The entries that it has refused because of them. A replay must refuse them too.</summary>
     public IReadOnlyList<LogIndex> Refused { get; init; } = [];
 
+    /// <summary>Whether it stands in for a mark that could not be read, whose refusals are unknown.</summary>
+    internal bool IsLost => Database?.EndsWith(LostText, StringComparison.Ordinal) == true;
+
     internal static string PathIn(DataLayout layout) => layout.Member + "/damage";
+
+    internal static DamageMark Lost(DataLayout layout) =>
+        new() { Database = layout.Member + LostText, IsQuarantined = true };
 
     /// <summary>A mark that cannot be decoded is damage itself, and may have been that of a quarantine.</summary>
     internal static DamageMark Read(IDisk disk, DataLayout layout)
@@ -57,7 +64,7 @@ public sealed record DamageMark
         using var file = disk.Open(PathIn(layout), DiskOpenMode.Read);
         var bytes = new byte[Math.Min(file.Length, BytesMax)];
         file.Read(0, bytes);
-        return Decode(bytes) ?? new DamageMark { Database = $"{PathIn(layout)} cannot be read", IsQuarantined = true };
+        return Decode(bytes) ?? Lost(layout);
     }
 
     /// <summary>Stores it durably, or deletes the file if there is nothing to remember.</summary>

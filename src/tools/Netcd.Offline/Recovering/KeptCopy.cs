@@ -2,6 +2,7 @@ using System.Globalization;
 using Netcd.Base.GoSyntax;
 using Netcd.Disk;
 using Netcd.Server.Boot;
+using Netcd.Server.Damage;
 
 namespace Netcd.Offline.Recovering;
 
@@ -61,6 +62,11 @@ internal sealed class KeptCopy(OfflineTools tools, DataLayout layout)
             _disk.CreateDirectory(copy.Snapshots);
             _disk.CreateDirectory(copy.Wal);
             Copy(FilesOf(layout), copy, cancellation);
+
+            // A start or a salvage of the copy must refuse the entries that the member has refused.
+            DamageMark.Read(_disk, layout).Write(_disk, copy);
+            ForgottenRefusals.Add(
+                _disk, copy, ForgottenRefusals.Read(_disk, layout) is var (first, last) ? [first, last] : []);
             Array.ForEach([copy.Snapshots, copy.Wal, copy.Member, copy.Root, layout.Root], _disk.SyncDirectory);
         }
         catch (Exception problem) when (problem is IOException or OperationCanceledException)

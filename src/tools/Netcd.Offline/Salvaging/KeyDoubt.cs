@@ -9,7 +9,7 @@ public enum KeyDoubt
     /// <summary>Its value may be damaged.</summary>
     Damaged,
 
-    /// <summary>It was found only outside the tree, and may have been deleted.</summary>
+    /// <summary>It was found only outside the tree, and may have been deleted, or be from before a restore.</summary>
     Revived,
 
     /// <summary>The log writes it, and it is not certain what came of those requests.</summary>

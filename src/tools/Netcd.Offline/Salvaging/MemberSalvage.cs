@@ -118,8 +118,8 @@ public sealed class MemberSalvage(OfflineTools tools, SalvageOptions options)
             SalvageFindings.AddAfterReplay(remains, copy, replay, notes);
             if (notes.Verdict != SalvageVerdict.Exact)
             {
-                new AuthGuard(remains, copy, store.Parts, notes)
-                    .Run(work, replay.Guess is { Leases.HasLostEntries: true }, options.MayDisableAuth);
+                var lacksEntries = replay.MayLackEntries || replay.Guess is { Leases.HasLostEntries: true };
+                new AuthGuard(remains, copy, store.Parts, notes).Run(work, lacksEntries, options.MayDisableAuth);
             }
 
             var members = store.Parts.Cluster.Members;

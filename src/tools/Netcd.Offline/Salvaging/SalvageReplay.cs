@@ -36,6 +36,12 @@ internal sealed class SalvageReplay(SalvageWork work, MemberRemains remains, Sta
     /// <summary>The number of entries after the state that could be read.</summary>
     internal long Entries { get; private set; }
 
+    /// <summary>Whether pages suggest entries after the end of the log.</summary>
+    internal bool MayLackEntries { get; private set; }
+
+    // Such a state has taken the records of all pages.
+    private bool IsOfSinglePages => copy.State is { Pages: null, IsEmptyStore: false };
+
     internal void Run(SalvageNotes notes)
     {
         var (first, log) = (copy.State.Index, remains.Log);
@@ -63,8 +69,16 @@ internal sealed class SalvageReplay(SalvageWork work, MemberRemains remains, Sta
         }
 
         var holes = log.Holes(first, remains.Last).ConvertAll(static one => ($"{one.First}", $"{one.Last}"));
-        var isEndLost = (log.IsEndLost && log.LastReadable == remains.Last)
-            || (previous >= remains.Last && HasLaterPages());
+        var isEndLost = log.IsEndLost && log.LastReadable == remains.Last;
+        if (!isEndLost && previous >= remains.Last && !IsOfSinglePages)
+        {
+            var revision = Guess is null ? store.Parts.Store.CurrentRevision : (long?)null;
+            (isEndLost, MayLackEntries) = LaterPages.Find(work, remains, copy.State, revision);
+            notes.Unverified.AddRange(MayLackEntries && !isEndLost
+                ? [$"Pages of the database seem to be newer than the log. Writes after entry {previous} may be lost."]
+                : []);
+        }
+
         if (isEndLost || previous < remains.Last)
         {
             holes.AddRange(isEndLost ? [($"{previous.Next}", "the last")] : []);
@@ -82,7 +96,7 @@ internal sealed class SalvageReplay(SalvageWork work, MemberRemains remains, Sta
         if (remains.Forgotten is var (from, to) && remains.PrecedesRefusals(copy.State))
         {
             notes.Losses.Add(
-                "Because of a damaged value, the member has refused some or all of these entries, which the replay "
+                "Because of a damaged value, the member may have refused any of these entries, which the replay "
                 + $"carries out: {SalvageNotes.Ranges([($"{from}", $"{to}")])}. Later revisions are renumbered.");
         }
     }
@@ -142,11 +156,6 @@ internal sealed class SalvageReplay(SalvageWork work, MemberRemains remains, Sta
         var revision = Math.Max(survey.Last.Main, state.Buckets.LastCompaction);
         return survey.Gaps is [.., { Before.Main: long.MaxValue }] && revision <= replayed ? null : revision;
     }
-
-    // A guessed replay has other revisions, and has listed its keys already.
-    private bool HasLaterPages() => Guess is null && remains.WithoutLastCommit is { } pages
-        && store.Parts.Store.CurrentRevision is var revision
-        && LeafSearch.FindRecords(work, [pages], one => one.Main > revision).HasPut;
 
     private void Lose()
     {

@@ -41,7 +41,7 @@ internal sealed class SalvagedStore : IDisposable
 
         // The mark names the entries that the member has refused. Only damage in the new file would change it.
         var damage = new DamageKeeper(options, remains.Layout);
-        damage.Load();
+        damage.Load(remains.Mark);
         var backend = Backend.OpenAsFound(options.Disk, path, options.Backend, static _ => { });
         try
         {

@@ -34,6 +34,14 @@ internal sealed class StateCopy(SalvageWork work, MemberRemains remains, FoundSt
     /// <summary>The number of records that come from outside the tree.</summary>
     internal long Filled { get; private set; }
 
+    /// <summary>
+    /// Whether those may be of the cluster from before a restore, which has used the same revisions for other writes.
+    /// </summary>
+    internal bool MayHaveForeignRecords => !remains.Log.BeginsEmpty;
+
+    /// <summary>The deletions among the records that may be foreign.</summary>
+    internal List<(Revision Revision, byte[] Key)> FilledDeletions { get; } = [];
+
     /// <summary>Whether a checksum has covered all records of the copy.</summary>
     internal bool AreRecordsChecked { get; private set; }
 
@@ -75,6 +83,7 @@ internal sealed class StateCopy(SalvageWork work, MemberRemains remains, FoundSt
             if (state.Seal?.Records.Matches(_digest) == true)
             {
                 (Gaps, Suspects, AreRecordsChecked) = ([], [], true);
+                FilledDeletions.Clear();
             }
 
             // With a wrong index, the state may lack entries before it, which the log then has to bring back.
@@ -132,6 +141,11 @@ internal sealed class StateCopy(SalvageWork work, MemberRemains remains, FoundSt
                 if (isOdd)
                 {
                     Suspects[revision] = new([.. StoredKeyValue.Parse(stored).Key], default, default, Checksum: null);
+                }
+
+                if (isTombstone && MayHaveForeignRecords)
+                {
+                    FilledDeletions.Add((revision, [.. StoredKeyValue.Parse(stored).Key]));
                 }
 
                 Filled++;

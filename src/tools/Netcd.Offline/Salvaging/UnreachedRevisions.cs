@@ -1,7 +1,6 @@
 using Netcd.Base;
 using Netcd.Base.Records;
 using Netcd.Server.Requests;
-using Netcd.Store.Schema;
 
 namespace Netcd.Offline.Salvaging;
 

@@ -46,7 +46,8 @@ internal sealed class GuessedKeys
     internal IEnumerable<byte[]> Missing => _guesses.Dictionary
         .Where(one => one.Value is { IsTouched: true } and ({ WasLive: true } or { IsPutLeftOut: true })
             && !TryFind(one.Key, out _))
-        .Select(static one => one.Key);
+        .Select(static one => one.Key)
+        .Union(_copy.FilledDeletions.Where(IsUnconfirmed).Select(static one => one.Key), KeyComparer.Instance);
 
     private bool IsInPast => Index <= _copy.State.Index;
 
@@ -174,13 +175,21 @@ internal sealed class GuessedKeys
     internal KeyDoubt? DoubtOf(ReadOnlySpan<byte> key, Revision modified) =>
         _guesses.TryGetValue(key, out var guess) && guess.IsChanged ? KeyDoubt.Guessed
         : guess?.IsSuspect ?? (_copy.Suspects.ContainsKey(modified) || _copy.State.HasHiddenDamage) ? KeyDoubt.Damaged
-        : MayBeCompacted(modified) ? KeyDoubt.Revived
+        : MayBeCompacted(modified) || MayBeForeign(modified, guess) ? KeyDoubt.Revived
         : guess is { IsTouched: true } ? KeyDoubt.Guessed
         : null;
 
     // Without its meta bucket, a state does not tell how far it was compacted.
     private bool MayBeCompacted(Revision modified) => RecordGap.AnyHas(_copy.Gaps, modified)
         && (modified.Main <= _copy.State.Buckets.LastCompaction || _copy.State.Buckets.Damaged.Contains(BucketId.Meta));
+
+    private bool MayBeForeign(Revision modified, Guess? guess) => _copy.MayHaveForeignRecords
+        && RecordGap.AnyHas(_copy.Gaps, modified) && (guess is null || guess.Written == LogIndex.Zero);
+
+    // Whether only this deletion has removed a key, and no entry of the log.
+    private bool IsUnconfirmed((Revision Revision, byte[] Key) deletion) => !TryFind(deletion.Key, out _)
+        && !(_guesses.TryGetValue(deletion.Key, out var guess) && guess.IsChanged)
+        && _store.State.Index.TryGet(deletion.Key, deletion.Revision.Main - 1, out _);
 
     // Whether a key with this record in the state may have had a later one, or another value.
     private bool IsOpen(Revision modified) =>

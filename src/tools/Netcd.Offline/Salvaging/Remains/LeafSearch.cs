@@ -7,7 +7,7 @@ namespace Netcd.Offline.Salvaging.Remains;
 /// <summary>
 /// Reads every page of some files, to find records that no tree leads to any more. A revision is used only once, so
 /// each such record is a true part of the history. But a compaction may have deleted it, together with the tombstone
-/// that followed it.
+/// that followed it. And a restored file may have records of the old cluster's later writes in its free pages.
 /// </summary>
 internal sealed class LeafSearch : ISalvageVisitor
 {
@@ -28,27 +28,29 @@ internal sealed class LeafSearch : ISalvageVisitor
     /// <summary>The size of all copies.</summary>
     internal long Bytes => _copies.Sum(static one => (long)one.Bytes);
 
-    /// <summary>Whether a copy is a put, which has its revision twice, so that no flipped bit has made it.</summary>
-    internal bool HasPut => _copies.Exists(static one => !one.IsTombstone);
+    /// <summary>The leaves of the first file that have buckets, each of which was the root of a commit.</summary>
+    internal List<FoundRoot> Roots { get; } = [];
 
-    /// <summary>Finds the leaves that have buckets, each of which was the root of a commit.</summary>
-    internal static IEnumerable<FoundRoot> FindRoots(SalvageWork work, DamagedPages pages)
-    {
-        var search = new LeafSearch([pages], static _ => false);
-        return search.Scan(work).Where(_ => search._hasBuckets).Select(page => new FoundRoot((ulong)page, default));
-    }
+    internal bool HasTombstone => _copies.Exists(static one => one.IsTombstone);
+
+    internal static List<FoundRoot> FindRoots(SalvageWork work, DamagedPages pages) =>
+        FindRecords(work, [pages], static _ => false).Roots;
 
     internal static LeafSearch FindRecords(
         SalvageWork work, IReadOnlyList<DamagedPages> files, Func<Revision, bool> isWanted)
     {
         var search = new LeafSearch([.. files.Take(byte.MaxValue)], isWanted);
-        _ = search.Scan(work).Count();
+        search.Scan(work);
         search._copies.Sort(static (left, right) => (left.Revision, left.IsOdd, left.File, left.Offset)
             .CompareTo((right.Revision, right.IsOdd, right.File, right.Offset)));
         search._firsts.Sort();
         search._lasts.Sort();
         return search;
     }
+
+    /// <summary>Returns the copy of a put with the highest revision; null if there is none.</summary>
+    internal byte[]? LastPut() =>
+        _copies.FindLastIndex(static one => !one.IsTombstone) is >= 0 and var last ? Read(_copies[last]) : null;
 
     /// <summary>Returns every copy, in ascending order.</summary>
     internal IEnumerable<(Revision Revision, byte[] Stored)> All() => _copies.Select(one => (one.Revision, Read(one)));
@@ -110,8 +112,7 @@ internal sealed class LeafSearch : ISalvageVisitor
 
     public void Lose(string problem) => EndPart();
 
-    // Returns each page after it was read.
-    private IEnumerable<int> Scan(SalvageWork work)
+    private void Scan(SalvageWork work)
     {
         byte[] buffer = [];
         for (_file = 0; _file < _files.Count; _file++)
@@ -123,7 +124,10 @@ internal sealed class LeafSearch : ISalvageVisitor
                 _hasBuckets = false;
                 pages.ReadLeaf(page, this, ref buffer);
                 EndPart();
-                yield return page;
+                if (_hasBuckets && _file == 0)
+                {
+                    Roots.Add(new FoundRoot((ulong)page, default));
+                }
             }
         }
     }

@@ -91,7 +91,7 @@ internal sealed class MemberRemains(SalvageWork work, SalvageOptions options) : 
             throw new OfflineException($"{Layout.Root} is in use: stop the member first") { IsLocked = true };
         }
 
-        (Mark, Forgotten) = (DamageMark.Read(_disk, Layout), ForgottenRefusals.Read(_disk, Layout));
+        Mark = ReadMark();
         ReadLog();
         AddOwn(database);
         foreach (var name in SnapshotFolder().Where(static name => name.EndsWith(".snap.db") || name == "db.fetched"))
@@ -104,6 +104,12 @@ internal sealed class MemberRemains(SalvageWork work, SalvageOptions options) : 
 
         AddBackup();
         States.AddRange(Log.BeginsEmpty ? [FoundState.Empty()] : []);
+
+        // A range beyond the log is left over from an earlier one.
+        Forgotten = Mark.IsLost ? new(new LogIndex(1), Last)
+            : ForgottenRefusals.Read(_disk, Layout) is { } range && range.First <= Last ? range
+            : null;
+        Problems.AddRange(Mark.IsLost ? [$"{DamageMark.PathIn(Layout)} cannot be read"] : []);
     }
 
     /// <summary>Whether a replay onto a state may carry out entries that the member has refused.</summary>
@@ -150,6 +156,18 @@ internal sealed class MemberRemains(SalvageWork work, SalvageOptions options) : 
         catch (CorruptionException)
         {
             return [];
+        }
+    }
+
+    private DamageMark ReadMark()
+    {
+        try
+        {
+            return DamageMark.Read(_disk, Layout);
+        }
+        catch (IOException)
+        {
+            return DamageMark.Lost(Layout);
         }
     }
 
@@ -213,12 +231,16 @@ internal sealed class MemberRemains(SalvageWork work, SalvageOptions options) : 
         // Each of the two meta pages may be the newer one.
         WithoutLastCommit = pages.Roots.Count < 2 || States is not [{ Name: NewestName } newest, ..]
             || newest.Buckets.Damaged.Contains(BucketId.Meta) ? pages : null;
-        if (States.Count == 0)
+        if (States.Count == 0 || (WithoutLastCommit is not null && Log.BeginsEmpty))
         {
-            States.AddRange(LeafSearch.FindRoots(work, pages)
+            // After a restore, a root that is ahead of the log may be the old cluster's.
+            var found = LeafSearch.FindRoots(work, pages)
                 .SelectMany(root => StateOf("a state in the database's pages", pages, root, isOwn: true))
-                .Where(one => Log.Runs.Count == 0 || (one.Index <= Log.Last && FitsTerm(one)))
-                .OrderByDescending(static one => one.Index).Take(SearchedRootsMax));
+                .Where(one => Log.Runs.Count == 0
+                    || (one.Index > Log.Last ? Log.BeginsEmpty : States.Count == 0 && FitsTerm(one)))
+                .Where(one => !States.Exists(known => known.Index >= one.Index))
+                .OrderByDescending(static one => one.Index).Take(SearchedRootsMax).ToList();
+            States.InsertRange(0, found);
         }
 
         foreach (var state in States)

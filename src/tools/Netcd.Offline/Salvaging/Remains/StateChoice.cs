@@ -26,7 +26,11 @@ internal sealed class StateChoice(SalvageWork work, MemberRemains remains)
             return FoundState.Unknown("single pages and entries", remains.Last);
         }
 
-        best = best.FindAll(one => !remains.PrecedesRefusals(one)) is [_, ..] later ? later : best;
+        // A replay over refusals guesses only keys, so it is better than a state that has lost users or leases.
+        best = remains.Forgotten is not null
+            && best.FindAll(one => !remains.PrecedesRefusals(one) && one.Buckets.Damaged.Count == 0) is [_, ..] later
+            ? later
+            : best;
         return best.Find(one => one.Doubts.Count == 0 && (one.Seal is not null || one.HasHash || one.IsEmptyStore)
                 && IsWhole(one))
             ?? best.Find(one => (one.IsOwn || one.Doubts.Count == 0) && IsWhole(one))
