@@ -31,7 +31,8 @@ internal readonly record struct ForgottenRefusals(LogIndex First, LogIndex Last)
         {
             var both = known with
             {
-                First = LogIndex.Min(known.First, added.First), Last = LogIndex.Max(known.Last, added.Last),
+                First = LogIndex.Min(known.First, added.First),
+                Last = LogIndex.Max(known.Last, added.Last),
             };
             if (both != known)
             {
