@@ -9,6 +9,7 @@ internal static class CtlHelp
     private const string Note = """
         This is netcd's etcdctl. It adds the output format -w yaml, and the commands below.
         "etcdctl COMMAND --help" describes each of them, with examples.
+        With --node, any command finds the endpoint and the certificates of the member on this machine.
         """;
 
     public static OwnHelp Create()

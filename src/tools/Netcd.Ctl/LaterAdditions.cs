@@ -1,13 +1,14 @@
 using Netcd.CommandLine;
 using Netcd.Ctl.Commands.Kv;
 using Netcd.Ctl.Commands.Maintenance;
+using Netcd.Ctl.Nodes;
 using Netcd.Ctl.Session;
 
 namespace Netcd.Ctl;
 
 /// <summary>
 /// The commands and flags that etcdctl got after 3.5. They always work, but they are hidden unless a later release is
-/// selected, because the default help pages must equal those of 3.5. Nothing else in the tree is hidden.
+/// selected, because the default help pages must equal those of 3.5. Besides them, only <c>--node</c> is hidden.
 /// </summary>
 internal static class LaterAdditions
 {
@@ -16,7 +17,7 @@ internal static class LaterAdditions
         command.IsHidden &= !release.ShowsAdditionsOf(MinorOf(command.Name));
         foreach (var flag in command.Flags.Sorted.Concat(command.PersistentFlags.Sorted))
         {
-            flag.IsHidden &= !release.ShowsAdditionsOf(MinorOf(flag.Name));
+            flag.IsHidden &= flag.Name == NodeFlag.Name || !release.ShowsAdditionsOf(MinorOf(flag.Name));
         }
 
         foreach (var child in command.Children)

@@ -11,7 +11,7 @@ namespace Netcd.Commands.Objects;
 /// <summary>The flag <c>--encryption-config</c>, which names the file with the API server's keys.</summary>
 public static class EncryptionFlag
 {
-    internal const string Name = "encryption-config";
+    public const string Name = "encryption-config";
     private const int FileBytesMax = 1 << 20;
 
     public static void AddTo(FlagSet flags) =>
@@ -36,13 +36,18 @@ public static class EncryptionFlag
                 ? EncryptionConfig.Parse(path, SavedText.Decode(content.AsSpan(0, length), Encoding.UTF8))
                 : throw new ObjectFormatException("the file is too long for an EncryptionConfiguration");
         }
-        catch (Exception problem) when (problem is IOException or UnauthorizedAccessException)
+        catch (Exception problem) when (problem is IOException or UnauthorizedAccessException or ObjectFormatException)
         {
-            throw new ExitException(ExitCodes.Io, FileErrors.TextOfRead(path, problem));
-        }
-        catch (ObjectFormatException problem)
-        {
-            throw new ExitException(ExitCodes.InvalidInput, $"{path}: {VisibleText.Of(problem.Message)}");
+            var (code, text) = problem is ObjectFormatException
+                ? (ExitCodes.InvalidInput, $"{path}: {VisibleText.Of(problem.Message)}")
+                : (ExitCodes.Io, FileErrors.TextOfRead(path, problem));
+
+            // A file that was only found on this machine must not keep a command from reading the other objects.
+            var writes = invocation.Flags.Find(Consent.Flag) is not null;
+            invocation.Console.WriteErrorLine(invocation.Changed(Name) || writes
+                ? throw new ExitException(code, text)
+                : $"Warning: encrypted objects cannot be read: {text}");
+            return null;
         }
     }
 }

@@ -3,6 +3,7 @@ using Netcd.Client;
 using Netcd.CommandLine;
 using Netcd.CommandLine.Start;
 using Netcd.Commands;
+using Netcd.Ctl.Nodes;
 using Netcd.Ctl.Printing;
 using Netcd.Inspect.Reading;
 using Netcd.Live;
@@ -49,6 +50,7 @@ internal sealed class CommandSession : IAsyncDisposable
         }
         catch (EtcdException problem)
         {
+            await NodeFlag.SuggestAsync(invocation);
             throw new ExitException(errorCode, problem.Message);
         }
     }
@@ -57,6 +59,7 @@ internal sealed class CommandSession : IAsyncDisposable
     public static async Task<CommandSession> OpenAsync(Invocation invocation, params string[] exempt)
     {
         InheritedFlags.Apply(invocation, exempt);
+        await NodeFlag.ApplyAsync(invocation);
         if (invocation.Bool(GlobalFlags.Debug))
         {
             foreach (var flag in invocation.Command.InheritedFlags().Shown.Where(one => one.Name != GlobalFlags.Token))

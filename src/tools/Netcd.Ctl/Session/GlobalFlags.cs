@@ -1,5 +1,6 @@
 using Netcd.Base;
 using Netcd.CommandLine;
+using Netcd.Ctl.Nodes;
 
 namespace Netcd.Ctl.Session;
 
@@ -58,6 +59,7 @@ internal static class GlobalFlags
         flags.String(
             DiscoverySrv, "", "domain name to query for SRV records describing cluster endpoints", 'd');
         flags.String(DiscoverySrvName, "", "service name to query when using DNS discovery");
+        NodeFlag.AddTo(flags);
 
         // Flags of etcdctl 3.6 and 3.7. They are hidden because the help page must equal that of 3.5.
         flags.Int(

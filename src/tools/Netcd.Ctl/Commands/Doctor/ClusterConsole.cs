@@ -10,7 +10,7 @@ namespace Netcd.Ctl.Commands.Doctor;
 /// <summary><c>console</c>, for the cluster that the global flags name.</summary>
 internal static class ClusterConsole
 {
-    private const string WriteFlag = "allow-write";
+    public const string WriteFlag = "allow-write";
 
     private const string Subject = """
         Shows the cluster's health, keys, Kubernetes objects, history and space. It only reads, unless you give

@@ -1,4 +1,5 @@
 using Netcd.CommandLine;
+using Netcd.Ctl.Nodes;
 using Netcd.Ctl.Session;
 using Netcd.Doctor.Observed;
 using Netcd.Doctor.Results;
@@ -22,8 +23,9 @@ internal static class ConnectionFlags
         bool IsFlag(string flag) => invocation.Changed(flag) && !IsVariable(flag);
         string ValueOf(string flag) =>
             flag == GlobalFlags.User ? invocation.Text(flag).Split(':')[0] : invocation.Text(flag);
+        string[] node = NodeFlag.Repeated(invocation) is { } given ? [given] : [];
         return new CommandText(
-            [.. Repeated.Where(IsFlag).Select(flag => $"--{flag}={ValueOf(flag)}")],
+            [.. node, .. Repeated.Where(IsFlag).Select(flag => $"--{flag}={ValueOf(flag)}")],
             IsFlag(GlobalFlags.Endpoints)
                 ? string.Join(',', invocation.List(GlobalFlags.Endpoints).Select(EndpointText.WithoutCredentials))
                 : null,

@@ -1,0 +1,187 @@
+using Netcd.Base;
+using Netcd.Setup.Folders;
+
+namespace Netcd.Setup.Nodes;
+
+/// <summary>Finds this machine's member in the files that its installer has written.</summary>
+public sealed class NodeSearch(NodeFiles files)
+{
+    public const string Manifests = "/etc/kubernetes/manifests";
+
+    /// <summary>Where our advice puts the manifest of a stopped member. No copy of an operator has this name.</summary>
+    public const string StoppedManifest = "/etc/kubernetes/etcd.yaml.stopped";
+
+    private const string Etcd = "etcd";
+    private const string KubesprayFile = "/etc/etcd.env";
+    private const string RancherFile = "/server/db/etcd/config";
+
+    /// <summary>Returns null if the machine has no member.</summary>
+    /// <exception cref="NodeException">A file cannot be read, or the machine has several members.</exception>
+    public NodeMember? Find()
+    {
+        if (MemberProcesses.OfContainer(files) is { } first)
+        {
+            return InContainer(first);
+        }
+
+        // A package brings a unit along, also to a node whose member is a pod. So Kubernetes comes first.
+        return One([.. Pods(), .. FromVariables(KubesprayFile), .. Rancher("k3s"), .. Rancher("rke2")])
+            ?? FromUnit()
+            ?? One([.. files.List("/etc/etcd").Select(static folder => $"{folder}/{FolderNames.Configuration}")
+                .Where(files.CanRead).Select(FromConfiguration)])
+            ?? FromManifest("/etc/kubernetes/etcd.yaml")
+            ?? One([.. RunInPlace()]);
+    }
+
+    /// <summary>Reads a manifest, a configuration file, or a file of variables.</summary>
+    /// <exception cref="NodeException">It is none of these, or cannot be read.</exception>
+    public NodeMember Read(string path)
+    {
+        var text = files.ReadText(path) ?? throw new NodeException($"{path} is not a file");
+        var hasVariables = ServiceUnit.Variables(text).Keys
+            .Any(static name => name.StartsWith("ETCD_", StringComparison.Ordinal));
+        return (hasVariables ? FromVariables(path).First() : FromManifest(path))
+            ?? (YamlPart.Read(path, text).Members.Any(static one => one.Key is "data-dir" or "listen-client-urls")
+                ? FromConfiguration(path)
+                : throw new NodeException($"{path} is not a manifest, configuration or environment file of etcd"));
+    }
+
+    private static ProgramStart WithFile(string path) =>
+        new([$"--config-file={path}"], new Dictionary<string, string>(StringComparer.Ordinal));
+
+    // Files without data are left over from an earlier installation, if another member has data.
+    private NodeMember? One(IReadOnlyList<NodeMember> found)
+    {
+        found = [.. found.DistinctBy(static one => one.DataDirectory)];
+        var used = found.Count > 1 ? found.Where(one => files.HasData(one.DataDirectory)).ToList() : [];
+        return (used.Count > 0 ? used : found) switch
+        {
+            [] => null,
+            [var only] => only,
+            var several => throw new NodeException(
+                "this machine has several members. Choose one with "
+                + string.Join(" or ", several.Select(static one => $"--node={ShellText.Quote(one.Source)}"))),
+        };
+    }
+
+    private IEnumerable<NodeMember> Pods() =>
+        Named(Etcd).Append(StoppedManifest).Select(FromManifest).OfType<NodeMember>();
+
+    // The kubelet reads each file whose name does not start with a dot. Kubeadm's own name comes first.
+    private IEnumerable<string> Named(string program) => files.List(Manifests)
+        .Where(path => Path.GetFileName(path) is [not '.', ..] name && name.Contains(program, StringComparison.Ordinal))
+        .OrderBy(path => path != $"{Manifests}/{program}.yaml");
+
+    private NodeMember? FromManifest(string path)
+    {
+        if (PodManifest.Read(files, path, Etcd) is not { } start)
+        {
+            return null;
+        }
+
+        var settings = MemberFlags.Read(start, files);
+        return settings.ConfigurationFile.EndsWith(RancherFile, StringComparison.Ordinal)
+            ? FromConfiguration(settings.ConfigurationFile)
+            : new NodeMember(NodeLayout.Kubeadm, path, settings) { EncryptionFile = EncryptionFile() };
+    }
+
+    private IEnumerable<NodeMember> FromVariables(string path)
+    {
+        if (files.ReadText(path) is { } text)
+        {
+            var settings = MemberFlags.Read(new ProgramStart([], ServiceUnit.Variables(text)), files);
+            var layout = path == KubesprayFile ? NodeLayout.Kubespray : NodeLayout.Other;
+            yield return new NodeMember(layout, path, settings) { EncryptionFile = EncryptionFile() };
+        }
+    }
+
+    private IEnumerable<NodeMember> Rancher(string name)
+    {
+        // Only root may read this file, also on a machine that runs no server. Then the usual folder must do.
+        var (own, folder) = ($"/etc/rancher/{name}/config.yaml", $"/var/lib/rancher/{name}");
+        try
+        {
+            folder = files.List($"{own}.d").Prepend(own)
+                .Select(path => YamlPart.Read(path, files.ReadText(path) ?? "")["data-dir"].Text.TrimEnd('/'))
+                .LastOrDefault(static path => path.Length > 0, folder);
+        }
+        catch (NodeException) when (files.List($"{folder}/server").Count > 0)
+        {
+            // The member's own file is there.
+        }
+
+        var layout = name == "k3s" ? NodeLayout.K3s : NodeLayout.Rke2;
+        return files.CanRead(folder + RancherFile)
+            ? [FromConfiguration(folder + RancherFile) with { Layout = layout }]
+            : [];
+    }
+
+    private NodeMember? FromUnit()
+    {
+        if (ServiceUnit.Read(files, Etcd) is not var (path, start))
+        {
+            return null;
+        }
+
+        var settings = MemberFlags.Read(start, files);
+        var layout = IsOfInit(settings.ConfigurationFile) ? NodeLayout.Init : NodeLayout.Systemd;
+        return new NodeMember(layout, path, settings) { EncryptionFile = EncryptionFile() };
+    }
+
+    private NodeMember FromConfiguration(string path)
+    {
+        var settings = MemberFlags.Read(WithFile(path), files);
+        if (!path.EndsWith(RancherFile, StringComparison.Ordinal))
+        {
+            return new NodeMember(NodeLayout.Other, path, settings) { EncryptionFile = EncryptionFile() };
+        }
+
+        var folder = path[..^RancherFile.Length];
+        var isRke2 = folder.Contains("rke2", StringComparison.Ordinal);
+        var encryption = $"{folder}/server/cred/encryption-config.json";
+        return new NodeMember(isRke2 ? NodeLayout.Rke2 : NodeLayout.K3s, path, settings)
+        {
+            EncryptionFile = Optional(() => files.CanRead(encryption) ? encryption : null),
+        };
+    }
+
+    private NodeMember InContainer(ProgramStart start)
+    {
+        var settings = MemberFlags.Read(start, files);
+        var isOfKubeadm = settings.PathOf("cert-file").StartsWith("/etc/kubernetes/", StringComparison.Ordinal);
+        var member = settings.ConfigurationFile is { Length: > 0 } path
+            ? FromConfiguration(path)
+            : new NodeMember(isOfKubeadm ? NodeLayout.Kubeadm : NodeLayout.Other, "/proc/1/cmdline", settings);
+        return member with { IsInContainer = true };
+    }
+
+    // The members of a trial cluster run in its folder, and any of them leads to the others.
+    private IEnumerable<NodeMember> RunInPlace() => MemberProcesses.OfUser(files)
+        .Select(static start => start.Locate(start.Flags().GetValueOrDefault("config-file", "")))
+        .Where(IsOfInit).Order(StringComparer.Ordinal)
+        .DistinctBy(static path => Path.GetDirectoryName(Path.GetDirectoryName(path))).Select(FromConfiguration);
+
+    private bool IsOfInit(string configuration) => Path.GetFileName(configuration) == FolderNames.Configuration
+        && files.CanRead($"{Path.GetDirectoryName(configuration)}/{FolderNames.Unit}");
+
+    private string EncryptionFile() => Optional(() =>
+    {
+        const string Server = "kube-apiserver";
+        var start = Named(Server).Select(path => PodManifest.Read(files, path, Server))
+            .FirstOrDefault(static one => one is not null) ?? ServiceUnit.Read(files, Server)?.Start;
+        return start?.Locate(start.Flags().GetValueOrDefault("encryption-provider-config", ""));
+    });
+
+    // A fault in the API server's files must not keep anybody from the member.
+    private static string Optional(Func<string?> find)
+    {
+        try
+        {
+            return find() ?? "";
+        }
+        catch (NodeException)
+        {
+            return "";
+        }
+    }
+}
