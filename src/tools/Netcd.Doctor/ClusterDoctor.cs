@@ -70,7 +70,7 @@ public static class ClusterDoctor
         return new Diagnosis(Rules.SelectMany(rule => rule(cluster)), Healthy(cluster), accepted)
         {
             Facts = [.. cluster.Members.Select(Describe), .. ClientFacts.Busiest(cluster)],
-        };
+        }.Fit(commands.Control);
     }
 
     private static string Healthy(ClusterView cluster) =>

@@ -6,14 +6,14 @@ namespace Netcd.Conformance.Nodes;
 
 /// <summary>
 /// A machine made of namespaces, on which members have their usual ports and paths. What is written to <c>/etc</c>,
-/// <c>/var/lib</c> and systemd's units stays on it. Disposing ends all its processes.
+/// <c>/var</c> and systemd's units stays on it. Disposing ends all its processes.
 /// </summary>
 internal sealed class NodeHost : IAsyncDisposable
 {
     private const string Enter = """
         ip link set lo up
         mount -t tmpfs tmpfs "$1"
-        for folder in /etc /var/lib /usr/lib; do
+        for folder in /etc /var /usr/lib; do
           mkdir -p "$1/changes$folder" "$1/work$folder"
           mount -t overlay -o "lowerdir=$folder,upperdir=$1/changes$folder,workdir=$1/work$folder" overlay $folder
         done
@@ -32,6 +32,9 @@ internal sealed class NodeHost : IAsyncDisposable
 
     /// <summary>The working directory of scripts. The test sees the same files in it.</summary>
     public string Folder => _directory.Path;
+
+    /// <summary>The id of a process in this machine's network.</summary>
+    public int ProcessId => _holder.Id;
 
     public static async Task<NodeHost> CreateAsync()
     {

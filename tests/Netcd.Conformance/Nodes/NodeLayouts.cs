@@ -42,6 +42,40 @@ internal static class NodeLayouts
         await host.UntilAsync("grep -q 'serving client traffic' member.log");
     }
 
+    /// <summary>
+    /// Starts the member under stand-ins for the kubelet or systemd. They know only the layout's own unit. As on a real
+    /// machine, a pod ends a moment after its manifest has gone, and RKE2's pod outlives its unit.
+    /// </summary>
+    public static async Task SuperviseAsync(NodeHost host, string layout, string command)
+    {
+        var isPod = layout is "kubeadm" or "static pod";
+        var unit = isPod ? "kubelet" : layout switch { "k3s" => "k3s", "rke2" => "rke2-server", _ => "etcd" };
+        var log = isPod || layout == "rke2" ? "/var/log/pods/kube-system_etcd-cp_1234/etcd/0.log" : "/var/log/member";
+        var end = isPod || layout == "rke2" ? "true" : "while pkill -x etcd; do sleep 0.2; done";
+        await host.WriteAsync("bin/journalctl", $"""
+            #!/bin/bash
+            [ "$1 $2" = "-u {unit}" ] && tail "${"{@:3}"}" /var/log/member
+            """);
+        await host.WriteAsync("bin/systemctl", $$"""
+            #!/bin/bash
+            [ "${*: -1}" = {{unit}} ] || exit 5
+            case $1 in
+              stop) flock ~/turn rm -f ~/on; {{end}} ;;
+              restart) touch ~/on ;;
+            esac
+            """);
+        await host.WriteAsync("supervise", $"""
+            while sleep 0.3; do
+              exec 9> turn; flock 9
+              if [ ! -e {(isPod ? Manifest : "on")} ]; then {(isPod ? "sleep 1; pkill -x etcd" : "true")}
+              elif ! pgrep -x etcd; then ({command}) >> {log} 2>&1 9>&- & sleep 0.5
+              fi
+              flock -u 9
+            done
+            """);
+        await host.OkAsync($"mkdir -p $(dirname {log}); chmod +x bin/journalctl bin/systemctl; touch on; bash supervise > /dev/null 2>&1 &");
+    }
+
     // kubeadm refuses a loopback address for the node.
     private static async Task<(string, string)> KubeadmAsync(NodeHost host)
     {

@@ -5,7 +5,9 @@ using Netcd.CommandLine;
 using Netcd.CommandLine.Flags;
 using Netcd.CommandLine.Output;
 using Netcd.CommandLine.Start;
+using Netcd.Commands.Nodes;
 using Netcd.Disk;
+using Netcd.Doctor.Results;
 using Netcd.Offline.Backups;
 
 namespace Netcd.Commands.Files;
@@ -88,7 +90,7 @@ public static class BackupWork
         InitialAdvertisePeerUrls = invocation.Text("initial-advertise-peer-urls"),
     };
 
-    public static Task RestoreAsync(Invocation invocation)
+    public static async Task RestoreAsync(Invocation invocation)
     {
         if (invocation.Arguments.Count != 1)
         {
@@ -109,9 +111,24 @@ public static class BackupWork
             BumpRevision = bump,
         };
         OpenSsl.Require();
-        return OfflineWork.RunInterruptiblyAsync(
+        await OfflineWork.RunInterruptiblyAsync(
             invocation, (tools, cancellation) => new BackupRestore(tools, options).RunAsync(cancellation));
+
+        // Go's tools print nothing here, and scripts may rely on that.
+        if (invocation.Console.IsErrorTerminal)
+        {
+            foreach (var step in StepsAfterRestore(invocation))
+            {
+                invocation.Console.WriteErrorLine(
+                    $"\n{VisibleText.Of(step.Text)}{(step.Command is { } line ? $"\n  {VisibleText.Of(line)}" : "")}");
+            }
+        }
     }
+
+    /// <summary>Returns how this machine's member gets to run on the restored data.</summary>
+    public static IEnumerable<Remedy> StepsAfterRestore(Invocation invocation) =>
+        NodeCommands.OfMachine(invocation.Console)
+            ?.AfterRestore(ClusterOptions(invocation, ""), invocation.Changed("name")) ?? [];
 
     private static void Print(ProgramConsole console, ToolsRelease release, string format, BackupStatus status)
     {

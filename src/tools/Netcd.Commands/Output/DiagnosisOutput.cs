@@ -86,6 +86,12 @@ public static class DiagnosisOutput
             }
         }
 
+        foreach (var (index, step) in diagnosis.Legend.Index())
+        {
+            Line(text, index == 0 ? "\n" : "", step.Text);
+            Line(text, "  $ ", $"{step.Command}");
+        }
+
         text.Append(diagnosis.Skipped.Count > 0 ? "\nNot checked:\n" : "");
         foreach (var skipped in diagnosis.Skipped)
         {

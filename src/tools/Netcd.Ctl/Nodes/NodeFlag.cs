@@ -1,6 +1,7 @@
 using Netcd.Base;
 using Netcd.CommandLine;
 using Netcd.CommandLine.Flags;
+using Netcd.Commands.Nodes;
 using Netcd.Commands.Objects;
 using Netcd.Ctl.Commands.Doctor;
 using Netcd.Ctl.Session;
@@ -25,6 +26,14 @@ internal static class NodeFlag
 
     /// <summary>Returns the member that the command uses; null for none.</summary>
     public static NodeMember? MemberOf(Invocation invocation) => ValueOf(invocation).Member;
+
+    /// <summary>Returns the commands for the cluster's machines, also if the endpoints were given by hand.</summary>
+    public static NodeCommands? CommandsOf(Invocation invocation) => NodeCommands.Of(
+        MemberOf(invocation) ?? (!invocation.Changed(Name) && new NodeSearch(Files).TryFind() is { } member
+            && invocation.List(GlobalFlags.Endpoints).Any(member.MayServe)
+                ? member
+                : null),
+        invocation.Console);
 
     /// <summary>Returns the flag as a printed command must repeat it; null if that needs none.</summary>
     public static string? Repeated(Invocation invocation) =>

@@ -14,6 +14,9 @@ public sealed record CommandText(IReadOnlyList<string> Flags, string? Endpoints,
     /// <summary>The value of <c>--metrics-urls</c>, for the commands that have it; null if it was not used.</summary>
     public string? MetricsUrls { get; init; }
 
+    /// <summary>How members are stopped and started; null if the layout of their machines is unknown.</summary>
+    public MemberControl? Control { get; init; }
+
     /// <summary>Quotes a word for a POSIX shell, if it needs that.</summary>
     public static string Quote(string word) => ShellText.Quote(word);
 

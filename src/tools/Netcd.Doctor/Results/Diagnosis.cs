@@ -35,9 +35,9 @@ public sealed record Diagnosis
     public string Verdict { get; init; }
 
     /// <summary>The critical findings, then the warnings.</summary>
-    public IReadOnlyList<Finding> Findings { get; }
+    public IReadOnlyList<Finding> Findings { get; private init; }
 
-    public IReadOnlyList<Finding> Notes { get; }
+    public IReadOnlyList<Finding> Notes { get; private init; }
 
     public IReadOnlyList<SkippedCheck> Skipped { get; }
 
@@ -46,4 +46,21 @@ public sealed record Diagnosis
 
     /// <summary>The severity of the first finding; <see cref="Severity.Note"/> if there is none.</summary>
     public Severity Severity => Findings.Count > 0 ? Findings[0].Severity : Severity.Note;
+
+    /// <summary>How to stop and start a member, if a step says to and the layout is known.</summary>
+    public IReadOnlyList<Remedy> Legend { get; private init; } = [];
+
+    /// <summary>Returns the diagnosis with the commands of a layout; unchanged for null.</summary>
+    public Diagnosis Fit(MemberControl? control)
+    {
+        List<Finding> Fitted(IEnumerable<Finding> findings) =>
+            [.. findings.Select(one => one with { Next = [.. one.Next.Select(control.Fit)] })];
+        var steps = Findings.Concat(Notes).SelectMany(static one => one.Next);
+        return control is null ? this : this with
+        {
+            Findings = Fitted(Findings),
+            Notes = Fitted(Notes),
+            Legend = steps.Any(static step => MemberControl.IsMentioned(step.Text)) ? control.Legend : [],
+        };
+    }
 }

@@ -9,7 +9,7 @@ internal static class Advice
 {
     public static Remedy ReadLog(object member) =>
         new(
-            $"Read the last log lines on the machine of {member}. With kubeadm, crictl logs shows them.",
+            $"Read the last log lines on the machine of {member}.{MemberControl.OtherLogs}",
             "journalctl -u etcd -n 50");
 
     public static Remedy JudgeFiles(object member) => new(

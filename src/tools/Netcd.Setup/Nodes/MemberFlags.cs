@@ -15,6 +15,9 @@ public sealed class MemberFlags
     /// <summary>The file of <c>--config-file</c>; empty for none.</summary>
     public string ConfigurationFile { get; private init; } = "";
 
+    /// <summary>The user that the member's unit names; empty for none.</summary>
+    public string User => _start.User;
+
     /// <summary>Returns the value of a flag; empty if it is not set.</summary>
     public string this[string flag] => _flags.GetValueOrDefault(flag, "");
 

@@ -9,7 +9,7 @@ namespace Netcd.Setup.Nodes;
 /// <summary>How a client on its machine reaches a member. It only reads the files that it is asked for.</summary>
 public sealed class NodeAccess(NodeMember member, NodeFiles files)
 {
-    private const string UsualUrl = "http://localhost:2379";
+    internal const string UsualUrl = "http://localhost:2379";
 
     private MemberFlags Settings => member.Settings;
 
@@ -32,7 +32,7 @@ public sealed class NodeAccess(NodeMember member, NodeFiles files)
     public IReadOnlyList<Uri> OtherEndpoints =>
     [
         .. from peer in Settings.UrlsOf("initial-cluster")
-           where UsesTls && !Settings.UrlsOf("initial-advertise-peer-urls").Any(own => own.Host == peer.Host)
+           where UsesTls && !member.PeerUrls.Any(own => own.Host == peer.Host)
            select new UriBuilder(Endpoint) { Host = peer.Host }.Uri,
     ];
 
@@ -87,7 +87,7 @@ public sealed class NodeAccess(NodeMember member, NodeFiles files)
                 $"{member} asks for a certificate, and {folder} has none for clients. Give --cert and --key");
     }
 
-    private static Uri Reachable(Uri url) =>
+    internal static Uri Reachable(Uri url) =>
         url.Host is "0.0.0.0" or "[::]" ? new UriBuilder(url) { Host = "127.0.0.1" }.Uri : url;
 
     private Uri FindEndpoint()

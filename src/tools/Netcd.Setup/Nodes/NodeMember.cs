@@ -14,6 +14,9 @@ public sealed record NodeMember(NodeLayout Layout, string Source, MemberFlags Se
     /// <summary>Whether this program runs in the member's container, and so ends with the member.</summary>
     public bool IsInContainer { get; init; }
 
+    /// <summary>Other manifests of this member in the kubelet's folder, such as an editor's backup.</summary>
+    public IReadOnlyList<string> Copies { get; init; } = [];
+
     public string Name => Settings["name"] is { Length: > 0 } name ? name : "default";
 
     public string DataDirectory =>
@@ -21,6 +24,15 @@ public sealed record NodeMember(NodeLayout Layout, string Source, MemberFlags Se
 
     /// <summary>Empty if the log is in the data directory.</summary>
     public string WalDirectory => Settings.PathOf("wal-dir");
+
+    /// <summary>After their first start, k3s and RKE2 tell only where the member listens.</summary>
+    public IReadOnlyList<Uri> PeerUrls => Settings.UrlsOf("initial-advertise-peer-urls") is [_, ..] advertised
+        ? advertised
+        :
+        [
+            .. Settings.UrlsOf("listen-peer-urls").Where(static url => url == NodeAccess.Reachable(url))
+                .OrderBy(static url => url.IsLoopback).Take(1),
+        ];
 
     public string LayoutName => Layout switch
     {
@@ -32,6 +44,18 @@ public sealed record NodeMember(NodeLayout Layout, string Source, MemberFlags Se
         NodeLayout.Init => "etcdutl init",
         _ => "this machine",
     };
+
+    /// <summary>Whether a client's endpoint, as HOST:PORT or a URL, may lead to this member's cluster.</summary>
+    public bool MayServe(string endpoint)
+    {
+        var hasScheme = endpoint.Contains("://", StringComparison.Ordinal);
+        var own = Settings.UrlsOf("listen-client-urls", NodeAccess.UsualUrl)
+            .Concat(Settings.UrlsOf("advertise-client-urls")).Select(NodeAccess.Reachable).ToList();
+        return Uri.TryCreate(hasScheme ? endpoint : $"http://{endpoint}", UriKind.Absolute, out var url)
+            && own.Exists(one => one.Port == url.Port)
+            && own.Concat(Settings.UrlsOf("initial-cluster"))
+                .Any(one => one.Host == url.Host || (one.IsLoopback && url.IsLoopback));
+    }
 
     public override string ToString() => VisibleText.Of($"the member {Name} of {LayoutName}");
 }

@@ -11,8 +11,9 @@ public sealed class NodeSearch(NodeFiles files)
     /// <summary>Where our advice puts the manifest of a stopped member. No copy of an operator has this name.</summary>
     public const string StoppedManifest = "/etc/kubernetes/etcd.yaml.stopped";
 
+    public const string KubesprayFile = "/etc/etcd.env";
+
     private const string Etcd = "etcd";
-    private const string KubesprayFile = "/etc/etcd.env";
     private const string RancherFile = "/server/db/etcd/config";
 
     /// <summary>Returns null if the machine has no member.</summary>
@@ -31,6 +32,19 @@ public sealed class NodeSearch(NodeFiles files)
                 .Where(files.CanRead).Select(FromConfiguration)])
             ?? FromManifest("/etc/kubernetes/etcd.yaml")
             ?? One([.. RunInPlace()]);
+    }
+
+    /// <summary>The same for a command that only wants to fit its advice: it returns null for any fault.</summary>
+    public NodeMember? TryFind()
+    {
+        try
+        {
+            return Find();
+        }
+        catch (NodeException)
+        {
+            return null;
+        }
     }
 
     /// <summary>Reads a manifest, a configuration file, or a file of variables.</summary>
@@ -82,8 +96,15 @@ public sealed class NodeSearch(NodeFiles files)
         var settings = MemberFlags.Read(start, files);
         return settings.ConfigurationFile.EndsWith(RancherFile, StringComparison.Ordinal)
             ? FromConfiguration(settings.ConfigurationFile)
-            : new NodeMember(NodeLayout.Kubeadm, path, settings) { EncryptionFile = EncryptionFile() };
+            : new NodeMember(NodeLayout.Kubeadm, path, settings)
+            {
+                EncryptionFile = EncryptionFile(),
+                Copies = [.. Named(Etcd).Where(one => one != path && Optional(() => DataOf(one)) == DataOf(path))],
+            };
     }
+
+    private string? DataOf(string manifest) =>
+        PodManifest.Read(files, manifest, Etcd) is { } start ? MemberFlags.Read(start, files).PathOf("data-dir") : null;
 
     private IEnumerable<NodeMember> FromVariables(string path)
     {

@@ -7,6 +7,9 @@ internal sealed record ProgramStart(IReadOnlyList<string> Arguments, IReadOnlyDi
 {
     public string WorkingDirectory { get; init; } = "/";
 
+    /// <summary>The user that its unit names; empty for none.</summary>
+    public string User { get; init; } = "";
+
     /// <summary>Where the paths of its container are on the machine.</summary>
     public IReadOnlyList<(string Inside, string Outside)> Mounts { get; init; } = [];
 

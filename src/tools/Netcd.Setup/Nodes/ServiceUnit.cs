@@ -47,7 +47,8 @@ internal static class ServiceUnit
         // A script of another name passes the variables on.
         var words = CommandWords.Split(command.TrimStart('-', '+', '!', ':'), variables);
         var start = ProgramStart.Of(program, words, variables) ?? new ProgramStart([], variables);
-        return (unit, start with { WorkingDirectory = All("WorkingDirectory").LastOrDefault("/").TrimStart('-') });
+        var folder = All("WorkingDirectory").LastOrDefault("/").TrimStart('-');
+        return (unit, start with { WorkingDirectory = folder, User = All("User").LastOrDefault("") });
     }
 
     /// <summary>Reads a file of <c>EnvironmentFile=</c>.</summary>

@@ -1,5 +1,6 @@
 using Netcd.CommandLine;
 using Netcd.Commands.Files;
+using Netcd.Commands.Nodes;
 using Netcd.Commands.Output;
 using Netcd.Doctor.Stopped;
 using Netcd.Offline.Observing;
@@ -60,6 +61,10 @@ internal static class DirectoryDoctorCommand
                 invocation.Text("run-as")));
             return observed;
         });
-        DiagnosisOutput.Print(report, DirectoryDoctor.Judge(seen));
+
+        // Here a placeholder stands for another directory than the member's.
+        var control = NodeCommands.OfDirectory(directory, invocation.Console)?.Control;
+        DiagnosisOutput.Print(
+            report, DirectoryDoctor.Judge(seen).Fit(control is null ? null : control with { DataFlags = null }));
     }
 }

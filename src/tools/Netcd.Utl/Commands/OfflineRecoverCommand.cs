@@ -1,6 +1,7 @@
 using Netcd.CommandLine;
 using Netcd.CommandLine.Output;
 using Netcd.Commands.Files;
+using Netcd.Commands.Nodes;
 using Netcd.Doctor.Observed;
 using Netcd.Doctor.Results;
 using Netcd.Doctor.Survivors;
@@ -81,7 +82,7 @@ internal static class OfflineRecoverCommand
             var census = await work.CheckAsync(log, choice, advice);
             ShowPlan(console, census, files, await work.TryAsync(choice));
             Consent.Require(invocation);
-            ShowStart(console, log.Self, (await work.RecoverAsync(choice, advice)).Others);
+            ShowStart(console, work, log.Self, (await work.RecoverAsync(choice, advice)).Others);
         }
     }
 
@@ -106,7 +107,7 @@ internal static class OfflineRecoverCommand
 
         RecoveryWork.Refuse(DirectoryRules.Judge(await work.FindOthersAsync(before), before, files.Seen, advice));
         console.Say($"{files.Log.Self} {Done}");
-        ShowStart(console, before.Self, [.. before.Members.Where(one => one.Id != before.MemberId)]);
+        ShowStart(console, work, before.Self, [.. before.Members.Where(one => one.Id != before.MemberId)]);
     }
 
     private static async Task UndoAsync(
@@ -139,14 +140,21 @@ internal static class OfflineRecoverCommand
         console.Flush();
     }
 
-    private static void ShowStart(ProgramConsole console, MemberFate self, IReadOnlyList<ListedMember> others) =>
+    private static void ShowStart(
+        ProgramConsole console, RecoveryWork work, MemberFate self, IReadOnlyList<ListedMember> others)
+    {
+        var node = NodeCommands.OfDirectory(work.DataDirectory, console);
+        var commands = node is null ? CommandText.Plain : CommandText.Plain with { Flags = ["--node"] };
         console.Instruct(
             "Keep all other members stopped until they are added again. If one has run in the meantime, it may have "
             + $"newer writes: then repeat this command with --{Undo}. "
             + $"Start {self} with its usual settings, without --force-new-cluster. If etcdctl recover is waiting, it "
             + "then adds the others back. Otherwise add them one at a time:",
             others.OrderBy(static one => one.IsLearner).ThenBy(static one => one.Name, StringComparer.Ordinal)
-                .Select(static one => CommandText.Plain.Etcdctl(CommandText.MemberAdd(one))));
+                .Select(one => commands.Etcdctl(CommandText.MemberAdd(one)))
+                .Select(line => node?.Control.Pasted(line) ?? line));
+        console.Show(node?.ToStart($"Under {node.Control.Layout}, this starts {self}:") ?? []);
+    }
 
     private static void ShowPlan(ProgramConsole console, Census census, SurvivorFiles files, RecoveredMember trial)
     {

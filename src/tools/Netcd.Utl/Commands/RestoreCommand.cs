@@ -3,6 +3,7 @@ using Netcd.Backup.Replay;
 using Netcd.Backup.Stores;
 using Netcd.CommandLine;
 using Netcd.Commands.Files;
+using Netcd.Commands.Nodes;
 using Netcd.Offline;
 using Netcd.Offline.Backups;
 using Netcd.Offline.Continuous;
@@ -49,7 +50,7 @@ internal static class RestoreCommand
         return command;
     }
 
-    private static Task RunAsync(Invocation invocation)
+    private static async Task RunAsync(Invocation invocation)
     {
         if (invocation.Arguments.Count > 0)
         {
@@ -64,8 +65,9 @@ internal static class RestoreCommand
         }
 
         var request = BackupFlags.Request(invocation, TimeProvider.System);
-        return OfflineWork.RunInterruptiblyAsync(
+        await OfflineWork.RunInterruptiblyAsync(
             invocation, (tools, cancellation) => RestoreAsync(invocation, request, tools, cancellation));
+        invocation.Console.Show(BackupWork.StepsAfterRestore(invocation));
     }
 
     private static async Task RestoreAsync(

@@ -31,6 +31,7 @@ internal static class ConnectionFlags
                 : null,
             IsVariable(GlobalFlags.Endpoints))
         {
+            Control = NodeFlag.CommandsOf(invocation)?.Control,
             MetricsUrls = invocation.Command.Flags.Find(MetricsFlag.Name) is not null && IsFlag(MetricsFlag.Name)
                 ? string.Join(',', invocation.List(MetricsFlag.Name))
                 : null,

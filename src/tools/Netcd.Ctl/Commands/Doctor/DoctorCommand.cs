@@ -84,7 +84,7 @@ internal static class DoctorCommand
             return Task.FromResult(Report.Create(invocation));
         });
         var observations = await SavedObservations.ReadAsync(invocation.Text(FromFlag), invocation.Console);
-        var commands = ConnectionFlags.Read(invocation) with { Flags = [], Endpoints = null };
+        var commands = ConnectionFlags.Read(invocation) with { Flags = [], Endpoints = null, Control = null };
         var diagnosis = ClusterDoctor.Judge(observations, commands, AcceptFlag.Read(invocation));
         DiagnosisOutput.Print(
             report, diagnosis with { Facts = [$"Observed at {Phrases.Time(observations.Time)}.", .. diagnosis.Facts] });

@@ -2,6 +2,7 @@ using Netcd.Base;
 using Netcd.Base.GoSyntax;
 using Netcd.CommandLine;
 using Netcd.CommandLine.Output;
+using Netcd.Commands.Nodes;
 using Netcd.Disk;
 using Netcd.Live.Membership;
 using Netcd.Setup;
@@ -10,7 +11,7 @@ using Netcd.Setup.Folders;
 namespace Netcd.Ctl.Commands.Members;
 
 /// <summary>Prints the progress of a change of members, and how to start a member that was added.</summary>
-internal sealed class ChangeGuide(ProgramConsole console) : IChangeGuide, IDisposable
+internal sealed class ChangeGuide(ProgramConsole console, NodeCommands? node) : IChangeGuide, IDisposable
 {
     private static readonly TimeSpan AdviceAfter = TimeSpan.FromSeconds(30);
 
@@ -52,6 +53,7 @@ internal sealed class ChangeGuide(ProgramConsole console) : IChangeGuide, IDispo
             console.WriteLine($"ETCD_INITIAL_CLUSTER={Quote(initialCluster)}");
             console.WriteLine($"ETCD_INITIAL_ADVERTISE_PEER_URLS={Quote(string.Join(',', member.PeerUrls))}");
             console.WriteLine("ETCD_INITIAL_CLUSTER_STATE=\"existing\"");
+            console.Show(node?.ToJoin(member.Name, member.PeerUrls, initialCluster) ?? []);
         }
 
         console.WriteLine();

@@ -1,6 +1,8 @@
 using Netcd.Base;
 using Netcd.CommandLine;
 using Netcd.CommandLine.Output;
+using Netcd.Commands.Nodes;
+using Netcd.Ctl.Nodes;
 using Netcd.Ctl.Session;
 using Netcd.Live.Membership;
 
@@ -17,6 +19,9 @@ internal sealed class MemberSession(Invocation invocation, CommandSession sessio
     public CommandSession Session => session;
 
     public MemberChanger Changes => changes;
+
+    /// <summary>The commands for the members' machines; null if their layout is unknown.</summary>
+    public NodeCommands? Node { get; private init; }
 
     public static void AddFlags(Command command)
     {
@@ -45,16 +50,22 @@ internal sealed class MemberSession(Invocation invocation, CommandSession sessio
                 }
             }
 
-            using var guide = new ChangeGuide(invocation.Console);
+            var node = NodeFlag.CommandsOf(invocation);
+            using var guide = new ChangeGuide(invocation.Console, node);
             await using var changes = new MemberChanger(
                 await session.CheckedOptionsAsync(), session.CommandTimeout, guide);
             try
             {
-                await body(new MemberSession(invocation, session, changes));
+                await body(new MemberSession(invocation, session, changes) { Node = node });
             }
             catch (MembershipException problem)
             {
-                throw new ExitException(ExitCodes.Error, VisibleText.Of(problem.Message));
+                var text = VisibleText.Of(problem.Message);
+                throw new ExitException(ExitCodes.Error, node?.Fit(text) ?? text);
+            }
+            catch (ExitException exit) when (node is not null && exit is { HasMessage: true, Code: ExitCodes.Error })
+            {
+                throw new ExitException(exit.Code, node.Fit(exit.Message));
             }
         });
 

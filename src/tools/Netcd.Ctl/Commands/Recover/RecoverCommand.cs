@@ -2,6 +2,7 @@ using Netcd.Base;
 using Netcd.CommandLine;
 using Netcd.CommandLine.Output;
 using Netcd.Commands.Files;
+using Netcd.Commands.Nodes;
 using Netcd.Ctl.Commands.Doctor;
 using Netcd.Ctl.Commands.Members;
 using Netcd.Ctl.Session;
@@ -218,20 +219,31 @@ internal sealed class RecoverCommand(Invocation invocation, MemberSession sessio
         // Members without data may found an empty cluster as soon as no survivor tells them of the old one.
         var best = census.Ranking[0];
         var lost = Phrases.List(census.Members.Except(census.Survivors));
-        Console.Instruct($"First turn off the automatic restarts of {lost}.");
+        var node = session.Node;
+        string[] stop = node is null ? [] : [node.Control.Pasted(node.Control.Stop)];
+        Console.Instruct(
+            $"First turn off the automatic restarts of {lost}."
+            + (node is null ? "" : $" Under {node.Control.Layout}, this stops a member on its machine:"),
+            stop);
         var running = census.Survivors.Where(static one => one.Runs).ToList();
         if (running.Count > 0)
         {
             Console.Say($"Stop {string.Join(", ", running)} now, and keep the lost members stopped.");
+            Array.ForEach(stop, line => Console.WriteLine($"  {VisibleText.Of(line)}"));
+            Console.Flush();
         }
 
         if (work is null)
         {
+            var files = node?.DataFlagsOf(best.Listed.Name);
+            var line = $"etcdutl recover {files ?? "--data-dir=DIR"} {OfflineFlags(choice)}"
+                + RecoveryWork.Repeat(invocation, [], RecoveryWork.Bump);
             Console.Instruct(
-                $"On the machine of {best}, run this with its data directory, and with its --wal-dir if it has one. "
+                $"On the machine of {best}, run this"
+                + (files is null ? " with its data directory, and with its --wal-dir if it has one. " : ". ")
                 + "Then start it with its usual settings.",
-                $"etcdutl recover --data-dir=DIR {OfflineFlags(choice)}"
-                + RecoveryWork.Repeat(invocation, [], RecoveryWork.Bump));
+                node?.Control.Pasted(line) ?? line);
+            Console.Show(node?.ToStart($"This starts {best}:") ?? []);
             return;
         }
 
@@ -252,6 +264,7 @@ internal sealed class RecoverCommand(Invocation invocation, MemberSession sessio
         Console.Instruct(
             $"Start {best} now, with its usual settings. But if a lost member has come back in the meantime, it may "
             + "have newer writes: then press Ctrl-C first, and run this command again.");
+        Console.Show(node?.ToStart($"This starts {best}:") ?? []);
     }
 
     // Only the trial tells the exact revision to which the log leads.

@@ -3,12 +3,14 @@ using Netcd.CommandLine;
 using Netcd.CommandLine.Output;
 using Netcd.Commands.Files;
 using Netcd.Ctl.Commands.Members;
+using Netcd.Ctl.Nodes;
 using Netcd.Ctl.Session;
 using Netcd.Doctor.Observed;
 using Netcd.Doctor.Survivors;
 using Netcd.Live.Membership;
 using Netcd.Live.Observing;
 using Netcd.Offline.Recovering;
+using Netcd.Setup.Nodes;
 
 namespace Netcd.Ctl.Commands.Recover;
 
@@ -98,6 +100,27 @@ internal sealed class SurvivorSearch(
     public RecoveryWork? WorkOn(MemberFate member) =>
         directories.FirstOrDefault(one => (one.Files.Before ?? one.Files.Log).MemberId == member.Listed.Id).Work;
 
+    // In its container, the command would end with the member that it asks to stop.
+    private static async Task<List<(RecoveryWork Work, SurvivorFiles Files)>> ReadOwnAsync(Invocation invocation)
+    {
+        if (NodeFlag.MemberOf(invocation) is not { IsInContainer: false } member
+            || !NodeFiles.OfMachine.HasData(member.DataDirectory))
+        {
+            return [];
+        }
+
+        var work = new RecoveryWork(invocation, member.DataDirectory, member.WalDirectory);
+        try
+        {
+            return [(work, await work.ReadAsync())];
+        }
+        catch (ExitException problem) when (problem.Code == ExitCodes.Error)
+        {
+            throw new ExitException(
+                problem.Code, $"{problem.Message}\nTo go on without the files of {member}, add --{DataDir}=\"\"");
+        }
+    }
+
     private static async Task<List<(RecoveryWork Work, SurvivorFiles Files)>> ReadAsync(Invocation invocation)
     {
         var (paths, logs) = (invocation.List(DataDir), invocation.List(WalDir));
@@ -106,7 +129,7 @@ internal sealed class SurvivorSearch(
             throw Arguments.Bad($"each --{DataDir} must name a directory, and have a --{WalDir} if one of them has");
         }
 
-        var found = new List<(RecoveryWork Work, SurvivorFiles Files)>();
+        var found = invocation.Changed(DataDir) ? [] : await ReadOwnAsync(invocation);
         foreach (var (index, path) in paths.Index())
         {
             var work = new RecoveryWork(invocation, path, logs.Count > 0 ? logs[index] : "");

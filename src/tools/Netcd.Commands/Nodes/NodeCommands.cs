@@ -1,0 +1,163 @@
+using System.Net;
+using Netcd.Base;
+using Netcd.CommandLine;
+using Netcd.Doctor.Results;
+using Netcd.Setup.Nodes;
+
+namespace Netcd.Commands.Nodes;
+
+/// <summary>
+/// The shell commands for the members of a cluster, if all their machines are set up like this one. None of them
+/// deletes a file.
+/// </summary>
+public sealed class NodeCommands
+{
+    private const string Stopped = NodeSearch.StoppedManifest;
+    private const string PodLog = "tail -q /var/log/pods/kube-system_etcd-*/etcd/*.log";
+
+    private NodeCommands(NodeMember member, ProgramConsole console)
+    {
+        // sudo would drop the variables of a shell that is root's already.
+        var variables = console.Environment;
+        var program = Path.GetFileName(variables.GetValueOrDefault("SUDO_COMMAND", "").Split(' ')[0]);
+        Member = member;
+        Control = ControlOf(member) with
+        {
+            DataFlags = DataFlagsOf(null),
+            NeedsSudo = program is "etcdctl" or "etcdutl"
+                && !variables.Keys.Any(static name => name.StartsWith("ETCDCTL_", StringComparison.Ordinal)),
+        };
+    }
+
+    public NodeMember Member { get; }
+
+    public MemberControl Control { get; }
+
+    /// <summary>Returns null if there is no member, or if nothing tells what starts it.</summary>
+    public static NodeCommands? Of(NodeMember? member, ProgramConsole console) =>
+        member is null or { Layout: NodeLayout.Other } ? null : new NodeCommands(member, console);
+
+    /// <summary>Returns null unless this machine's member keeps its data in the directory.</summary>
+    public static NodeCommands? OfDirectory(string directory, ProgramConsole console) =>
+        OfMachine(console) is { } node && node.Uses(directory) ? node : null;
+
+    public static NodeCommands? OfMachine(ProgramConsole console) =>
+        Of(new NodeSearch(NodeFiles.OfMachine).TryFind(), console);
+
+    public bool Uses(string directory) =>
+        Path.TrimEndingDirectorySeparator(Path.GetFullPath(directory)) == Member.DataDirectory;
+
+    /// <summary>Returns the flags that name the files of a member (null: any); null if they are unknown.</summary>
+    public string? DataFlagsOf(string? name) => PlacesOf(name) is var (data, log)
+        ? $"--data-dir={Quote(data)}{(log.Length > 0 ? $" --wal-dir={Quote(log)}" : "")}"
+        : null;
+
+    /// <summary>Returns the command that leaves a stopped member without data; null if its files are unknown.</summary>
+    public string? MoveAside(string name) => PlacesOf(name) is var (data, log)
+        ? string.Join(" && ", new[] { $"{data}/member", log }.Where(static one => one != "").Select(static path =>
+            $"if test -e {Quote(path)}; then mv -T --backup=numbered {Quote(path)} {Quote(path + ".old")}; fi"))
+        : null;
+
+    /// <summary>Returns the command that gives this member's files to the user that runs it.</summary>
+    public string GiveToOwner() => Member.Settings.User is { Length: > 0 } user
+        ? $"chown -R {Quote(user + ":")} {Quote(Member.DataDirectory)}"
+            + (Member.WalDirectory.Length > 0 ? $" {Quote(Member.WalDirectory)}" : "")
+        : $"chown -R --reference={Quote(Member.DataDirectory)} {Quote(Member.DataDirectory + "/member")}";
+
+    /// <summary>
+    /// Returns a command that fails on other machines than that of the peer URL; null if an address does not tell.
+    /// </summary>
+    public string? OnlyOn(string name, string peerUrl)
+    {
+        var bound = Member.Settings.UrlsOf("listen-peer-urls").Select(static url => url.Host);
+        return Member.PeerUrls.Any(url => bound.Contains(url.Host))
+            && Uri.TryCreate(peerUrl, UriKind.Absolute, out var peer) && !peer.IsLoopback
+            && IPAddress.TryParse(peer.DnsSafeHost, out var address)
+                ? $"if ! ip address show to {address} | grep -q .; then "
+                    + $"echo {Quote($"This is not the machine of {name}.")}; false; fi"
+                : null;
+    }
+
+    /// <summary>Returns the command that writes flags into a stopped member's settings; null for none.</summary>
+    public string? Set(IReadOnlyList<(string Flag, string Value)> flags)
+    {
+        // Such values mean the same to sed, YAML and systemd.
+        static bool IsPlain(char letter) => char.IsAsciiLetterOrDigit(letter) || "._:/,=[]-".Contains(letter);
+        if (!flags.SelectMany(static one => one.Value).All(IsPlain))
+        {
+            return null;
+        }
+
+        if (Member.Layout == NodeLayout.Kubespray)
+        {
+            var variables = flags
+                .Select(static one => (Name: $"ETCD_{one.Flag.Replace('-', '_').ToUpperInvariant()}", one.Value));
+            return $"sed -E -i '/^({string.Join('|', variables.Select(static one => one.Name))})=/d' "
+                + $"{NodeSearch.KubesprayFile} && printf '\\n%s' "
+                + $"{string.Concat(variables.Select(static one => $"{Quote($"{one.Name}={one.Value}")} "))}'' "
+                + $">> {NodeSearch.KubesprayFile}";
+        }
+
+        // The check comes first, so that a manifest with another spelling stays as it is.
+        var lines = string.Concat(flags.Select(static one => $"\\n\\1- --{one.Flag}={one.Value}"));
+        var names = string.Join('|', flags.Select(static one => one.Flag));
+        return Member.Layout == NodeLayout.Kubeadm
+            ? $"if grep -q '^ *- --data-dir=' {Stopped} "
+                + $"&& ! grep -Eq '^ *- ([^-/a-z]-|--[-a-z]*(name|cluster|state|urls|dir)\\s*$)' {Stopped}; "
+                + $"then sed -E -i '/^ *- --?({names})=/d; s#^( *)- --data-dir=.*#&{lines}#' {Stopped}; "
+                + $"else echo 'Set the flags in {Stopped} by hand, and move the data aside.'; false; fi"
+            : null;
+    }
+
+    private static string Quote(string word) => ShellText.Quote(word);
+
+    private static MemberControl ControlOf(NodeMember member)
+    {
+        // The kubelet or containerd ends the process some seconds later. Other pods have ports of their own.
+        var port = member.Settings.UrlsOf("listen-peer-urls") is [var first, ..] ? first.Port : 2380;
+        var wait = $"while ss -Hltn sport = :{port} | grep -q .; do sleep 1; done";
+        var manifest = member.Source.StartsWith($"{NodeSearch.Manifests}/", StringComparison.Ordinal)
+            ? Quote(member.Source)
+            : $"{NodeSearch.Manifests}/etcd.yaml";
+
+        // The kubelet would run a copy of the manifest in place of the original.
+        var moves = member.Copies.Select(static one => (From: Quote(one), To: "/etc/kubernetes/"))
+            .Append((From: manifest, To: Stopped))
+            .Select(static one => $"if test -e {one.From}; then mv --backup=numbered {one.From} {one.To}; fi && ");
+        var process = $"^[^ ]*etcd --config-file={member.Source}";
+        return member.Layout switch
+        {
+            NodeLayout.Kubeadm => new(
+                member.LayoutName,
+                string.Concat(moves) + wait,
+                $"if test -e {Stopped}; then mv -n {Stopped} {manifest}; fi && systemctl restart kubelet",
+                PodLog,
+                $"ls -l {NodeSearch.Manifests}; systemctl status kubelet"),
+
+            NodeLayout.K3s => OfUnit(member.LayoutName, "k3s"),
+            NodeLayout.Rke2 => OfUnit(member.LayoutName, "rke2-server") with
+            {
+                Stop = $"systemctl stop rke2-server && if pkill -f {Quote(process)}; then {wait}; fi",
+                Log = PodLog,
+            },
+            NodeLayout.Kubespray => OfUnit(member.LayoutName, "etcd"),
+            _ => OfUnit("systemd", "etcd"),
+        };
+    }
+
+    // A member waits for a quorum before it tells systemd that it has started.
+    private static MemberControl OfUnit(string layout, string unit) =>
+        MemberControl.OfUnit(layout, unit) with { Start = $"systemctl restart --no-block {unit}" };
+
+    // A path with this member's name in it is known for another member only if the name is its last part.
+    private (string Data, string Log)? PlacesOf(string? name)
+    {
+        var own = Member.Name;
+        string? PathOf(string path) =>
+            name == own || own == "default" || !path.Split('/', '.').Any(part => part == own) ? path
+            : name is [not '.', ..] && !name.Contains('/') && Path.GetFileName(path) == own
+                ? path[..^own.Length] + name
+            : null;
+        return PathOf(Member.DataDirectory) is { } data && PathOf(Member.WalDirectory) is { } log ? (data, log) : null;
+    }
+}

@@ -1,0 +1,144 @@
+using System.Text.Json.Nodes;
+using System.Text.RegularExpressions;
+using Netcd.Conformance.Kubernetes;
+
+namespace Netcd.Conformance.Nodes;
+
+/// <summary>The commands that are printed for a layout run verbatim, under stand-ins for the kubelet and systemd.</summary>
+public sealed partial class NodeAdviceTests
+{
+    private const string Restore = "etcdutl restore --from=saved.db --data-dir=restored";
+
+    [Theory]
+    [InlineData("static pod")]
+    [InlineData("Kubespray")]
+    [InlineData("k3s")]
+    [InlineData("rke2")]
+    [InlineData("netcd's package")]
+    [InlineData("init")]
+    public async Task A_restore_says_how_to_run_the_member_on_its_result(string layout)
+    {
+        await using var host = await NodeHost.CreateAsync();
+        await host.OkAsync("id etcd || useradd --system --user-group etcd");
+        await NodeLayouts.SuperviseAsync(host, layout, await NodeLayouts.InstallAsync(host, layout));
+        await host.UntilAsync("etcdctl --node put state saved");
+        await host.OkAsync("etcdctl --node snapshot save saved.db; etcdctl --node put state later");
+        var flags = layout == "netcd's package" ? "--name=cp1 --initial-cluster=cp1=https://127.0.0.1:2380 --initial-advertise-peer-urls=https://127.0.0.1:2380"
+            : Assert.Single(StepsOf(await host.OkAsync($"{Restore}; rm -r restored"))).Command;
+
+        // The operator skips the first step, and pastes the second one twice.
+        var steps = StepsOf(await host.OkAsync($"{Restore} {flags}"));
+        await host.OkAsync(steps[1].Command);
+        Assert.NotEqual(0, (await host.RunAsync(steps[1].Command)).ExitCode);
+        await host.OkAsync($"{steps[0].Command}\n{steps[2].Command}");
+
+        await host.UntilAsync("etcdctl --node get state");
+        Assert.Equal("state\nsaved\n", await host.OkAsync("etcdctl --node get state"));
+        Assert.Contains("\"msg\"", await host.OkAsync(steps[3].Command), StringComparison.Ordinal);
+        Assert.Equal("state\nlater\n", await host.OkAsync("mkdir old; mv $(find /var/lib -name member.old) old/member; etcdutl get --from=old state"));
+    }
+
+    [Theory]
+    [InlineData("kubeadm")]
+    [InlineData("Kubespray")]
+    public async Task A_failed_member_is_started_again_and_then_replaced(string layout)
+    {
+        await using var cluster = await NodeCluster.StartAsync(layout);
+        var (first, third) = (cluster["cp1"], cluster["cp3"]);
+        var stop = layout == "kubeadm" ? "mv /etc/kubernetes/manifests/etcd.yaml /etc/kubernetes/etcd.yaml.stopped" : "systemctl stop etcd";
+        await third.OkAsync($"{stop}; while pgrep -x etcd; do sleep 0.2; done");
+        await first.UntilAsync("etcdctl --node get kept");
+
+        // Flags that are given by hand lead to the same commands.
+        const string Files = "/etc/kubernetes/pki/etcd";
+        var next = await NextAsync(first, "etcdctl doctor");
+        var byHand = await NextAsync(first, $"etcdctl --endpoints=https://192.0.2.1:2379 --cacert={Files}/ca.crt --cert={Files}/peer.crt --key={Files}/peer.key doctor");
+        Assert.Equal(next[..3], byHand[..3]);
+        Assert.Contains("\"msg\"", await third.OkAsync(next[0]), StringComparison.Ordinal);
+        Assert.Contains("This starts it:", (await third.RunAsync($"rm /var/lib/etcd/member/wal/*; {next[2]}")).Output, StringComparison.Ordinal);
+        await third.OkAsync(next[1]);
+        await third.UntilAsync($"{next[0]} | grep fatal");
+
+        await FollowAsync(cluster, $"{next[3]} --yes");
+
+        Assert.Equal("kept\nyes\n", await third.OkAsync("test -e /var/lib/etcd/member.old/snap/db; etcdctl --node get kept"));
+    }
+
+    [Fact]
+    public async Task A_lost_quorum_is_recovered_under_kubeadm()
+    {
+        await using var cluster = await NodeCluster.StartAsync("kubeadm");
+        foreach (var name in new[] { "cp2", "cp3" })
+        {
+            await cluster[name].OkAsync(
+                "mv /etc/kubernetes/manifests/etcd.yaml /etc/kubernetes/etcd.yaml.stopped; while pgrep -x etcd; do sleep 0.2; done");
+        }
+
+        // An editor's copy would keep the member running.
+        await cluster["cp1"].OkAsync("cd /etc/kubernetes/manifests; cp etcd.yaml etcd.yaml~");
+        var printed = await FollowAsync(cluster, "etcdctl --node recover --yes");
+
+        Assert.Contains("Recovered /var/lib/etcd", printed, StringComparison.Ordinal);
+        Assert.Equal("etcd.yaml\n", await cluster["cp1"].OkAsync("ls /etc/kubernetes/manifests"));
+        Assert.Equal("kept\nyes\n", await cluster["cp3"].OkAsync("etcdctl --node get kept"));
+    }
+
+    [Fact]
+    public async Task After_sudo_the_commands_have_sudo()
+    {
+        await using var host = await NodeHost.CreateAsync();
+        await NodeLayouts.SuperviseAsync(host, "static pod", await NodeLayouts.InstallAsync(host, "static pod"));
+        await host.WriteAsync("bin/sudo", "#!/bin/sh\nSUDO_COMMAND=\"$*\" exec \"$@\"");
+        await host.UntilAsync("chmod +x bin/sudo; etcdctl --node snapshot save saved.db");
+        var flags = Assert.Single(StepsOf(await host.OkAsync($"{Restore}; rm -r restored"))).Command;
+
+        foreach (var (_, command) in StepsOf(await host.OkAsync($"sudo {Restore} {flags}")))
+        {
+            Assert.StartsWith("sudo sh -c ", command, StringComparison.Ordinal);
+            await host.OkAsync(command);
+        }
+
+        await host.UntilAsync("etcdctl --node get state && test -e /var/lib/etcd/member.old");
+    }
+
+    private static List<(string Text, string Command)> StepsOf(string printed) =>
+        [.. Step().Matches(printed).Select(static one => (one.Groups[1].Value.ReplaceLineEndings(" "), one.Groups[2].Value))];
+
+    private static async Task<string[]> NextAsync(NodeHost host, string doctor)
+    {
+        var findings = JsonNode.Parse((await host.RunAsync($"{doctor} --sample=1s -w json")).Output)!["findings"]!.AsArray();
+        return [.. findings.Single(static one => $"{one!["rule"]}" == "unreachable")!["next"]!.AsArray().Select(static one => $"{one!["command"]}")];
+    }
+
+    // Each command runs on the machine that was named last. One that moves data is first pasted on a wrong machine.
+    private static async Task<string> FollowAsync(NodeCluster cluster, string line)
+    {
+        var (first, done, machine, printed) = (cluster["cp1"], 0, "cp1", "");
+        await first.OkAsync($"(set +e; {line}; echo \"exit $?\") > guide.log 2>&1 &");
+        await ControlPlane.UntilAsync($"{line} has not ended", async () =>
+        {
+            printed = await File.ReadAllTextAsync(Path.Combine(first.Folder, "guide.log"));
+            foreach (var (text, command) in StepsOf(printed).Skip(done))
+            {
+                done++;
+                machine = Machine().Matches(text).LastOrDefault()?.Groups[1].Value ?? machine;
+                if (command.Contains("member.old", StringComparison.Ordinal))
+                {
+                    Assert.Equal($"This is not the machine of {machine}.\n", (await first.RunAsync(command)).Output);
+                }
+
+                await cluster[machine].OkAsync(command);
+            }
+
+            return printed.Contains("\nexit ", StringComparison.Ordinal);
+        });
+        Assert.True(printed.EndsWith("\nexit 0\n", StringComparison.Ordinal), printed);
+        return printed;
+    }
+
+    [GeneratedRegex(@"^((?:\S.*\n)+)  ((?:if|test|systemctl|journalctl|tail|sudo|--name)\b.*)\n", RegexOptions.Multiline, 1000)]
+    private static partial Regex Step();
+
+    [GeneratedRegex(@"(?:machine of|restarts of|Stop|This starts) (cp\d)", RegexOptions.None, 1000)]
+    private static partial Regex Machine();
+}
