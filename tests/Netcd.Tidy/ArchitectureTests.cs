@@ -113,6 +113,9 @@ public sealed partial class ArchitectureTests
             // It only reads the size of the file.
             "Quota.cs",
 
+            // It only waits for compactions, and notices another backend.
+            "Erasing/MemberEraser.cs",
+
             // Its constructor takes the views from the result of the start. The last assertion checks the rest.
             "Shared/MemberCore.cs",
         ];

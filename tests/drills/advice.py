@@ -11,10 +11,10 @@ CONDITIONAL = r"Only if |If |Or |Otherwise |With "
 READS_ONLY = r"\b(doctor|journalctl|endpoint|check db|ls|ss|df|lslocks)\b"
 PLACEHOLDER = r"(?<![\w/])(?!ETCD)[A-Z][A-Z_]{2,}\b(?!=[a-z0-9'])|(?<==)NAME(?==)"
 
-# The machines have no systemd and no kubeadm, and the kernel's log is not theirs.
+# The machines have no systemd and no Kubernetes, and the kernel's log is not theirs.
 STAND_INS = {
     "journalctl": 'cat "$MEMBER_LOG"',
-    **dict.fromkeys(["systemctl", "timedatectl", "kubeadm", "dmesg", "iostat"], "true"),
+    **dict.fromkeys(["systemctl", "timedatectl", "kubeadm", "kubectl", "dmesg", "iostat"], "true"),
     "ping": 'exec busybox ping -i 0.1 "$@"',
 }
 

@@ -4,6 +4,7 @@ using Netcd.Server.Auth;
 using Netcd.Server.Changes;
 using Netcd.Server.Damage;
 using Netcd.Server.Defragmenting;
+using Netcd.Server.Erasing;
 using Netcd.Server.Peers;
 using Netcd.Server.Requests;
 using Netcd.Store.Auth;
@@ -83,6 +84,9 @@ public interface IMember
     MemberChanges Changes { get; }
 
     MemberDefragmenter Defragmenter { get; }
+
+    /// <summary>Removes compacted values from this member's files.</summary>
+    MemberEraser Eraser { get; }
 
     /// <summary>What is damaged. Report every <see cref="CorruptionException"/> of a read to it.</summary>
     DamageKeeper Damage { get; }

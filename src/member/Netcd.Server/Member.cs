@@ -11,6 +11,7 @@ using Netcd.Server.Changes;
 using Netcd.Server.Compaction;
 using Netcd.Server.Damage;
 using Netcd.Server.Defragmenting;
+using Netcd.Server.Erasing;
 using Netcd.Server.Leasing;
 using Netcd.Server.Loops;
 using Netcd.Server.Opening;
@@ -93,6 +94,7 @@ public sealed class Member : IMember, IDisposable
         Changes = new MemberChanges(_core, _intake, _upkeep.Learners, leaders, () => Auth);
         var peers = new PeerPrograms(cluster, options.PeerClient, options.ElectionTimeout, options.Time);
         Defragmenter = new MemberDefragmenter(_core, store, Parts.Alarms.Has, new DefragmentTurns(cluster, peers));
+        Eraser = new MemberEraser(_core, store, boot.Log, _intake, _housekeeper, Defragmenter);
         var source = new DatabaseSource(_core, store);
         PeerService = new PeerService(
             _core, cluster, _leases, Changes, Defragmenter, _upkeep.Priority, source, () => StorageVersion);
@@ -112,6 +114,9 @@ public sealed class Member : IMember, IDisposable
 
     /// <inheritdoc/>
     public MemberDefragmenter Defragmenter { get; }
+
+    /// <inheritdoc/>
+    public MemberEraser Eraser { get; }
 
     /// <inheritdoc/>
     public DamageKeeper Damage => Parts.Damage;

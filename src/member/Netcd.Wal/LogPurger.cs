@@ -19,6 +19,9 @@ public sealed class LogPurger(IDisk disk, string directory, int filesMax) : IDis
     private volatile IDiskFile? _deleted;
     private volatile bool _isPurging;
 
+    // The segments below this number are deleted once they are released, whatever the number of files.
+    private ulong _firstKept;
+
     /// <summary>Whether <see cref="Purge"/> may have more to do.</summary>
     public bool IsPurging => _isPurging;
 
@@ -37,10 +40,18 @@ public sealed class LogPurger(IDisk disk, string directory, int filesMax) : IDis
         if (!IsFreeing)
         {
             var names = FilePurger.Purge(
-                disk, directory, Suffix, filesMax, onlyUnlocked: true, !isShortOfSpace, file => _deleted = file);
+                disk, directory, Suffix, FilesKept(), onlyUnlocked: true, !isShortOfSpace, file => _deleted = file);
             _isPurging = !isShortOfSpace && names.Count > 0;
             FinishUnlessItCanWait();
         }
+    }
+
+    /// <summary>Lets the purges delete all segments up to a number. Returns whether they are gone.</summary>
+    public bool DropThrough(ulong sequence)
+    {
+        var isGone = SegmentList.All(disk, directory).TrueForAll(name => name.Sequence > sequence);
+        _firstKept = isGone ? 0 : sequence + 1;
+        return isGone;
     }
 
     /// <summary>Frees a few megabytes of the segment that was deleted last.</summary>
@@ -53,6 +64,11 @@ public sealed class LogPurger(IDisk disk, string directory, int filesMax) : IDis
     }
 
     public void Dispose() => FreeRest();
+
+    private int FilesKept() => _firstKept > 0 && SegmentList.All(disk, directory) is [var first, ..] all
+        && first.Sequence < _firstKept
+            ? all.Count(name => name.Sequence >= _firstKept)
+            : filesMax;
 
     private void FinishUnlessItCanWait()
     {

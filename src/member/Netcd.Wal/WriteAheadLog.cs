@@ -197,6 +197,38 @@ public sealed partial class WriteAheadLog : IDisposable
         }
     }
 
+    /// <summary>Continues in a new segment, although the present one is not full.</summary>
+    /// <returns>
+    /// The number of the segment that has ended, and the entry up to which the log must be released before that one
+    /// can be purged. Null, with nothing changed, if the disk has no room.
+    /// </returns>
+    public (ulong Sequence, LogIndex Index)? TryStartSegment()
+    {
+        lock (_gate)
+        {
+            ThrowIfUnusable();
+            if (!_pipeline.TryReserve())
+            {
+                return null;
+            }
+
+            try
+            {
+                WriteBatch();
+                Cut();
+                _mustSync = false;
+
+                // A new leader may have cut entries off, so an earlier name can have the highest index.
+                return (_names[^2].Sequence, _names.Max(static name => name.FirstIndex).Next);
+            }
+            catch (Exception failure)
+            {
+                _failure = failure;
+                throw;
+            }
+        }
+    }
+
     /// <summary>Writes and syncs everything that was appended.</summary>
     public void Sync()
     {

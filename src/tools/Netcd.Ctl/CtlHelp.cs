@@ -23,6 +23,7 @@ internal static class CtlHelp
                 ("doctor", "Also check the age of a backup", "etcdctl doctor --backup=backups"),
                 ("clients", "Find the clients that write most", "etcdctl clients --cluster --sort=writes"),
                 ("reclaim", "See the plan for a full database, and confirm it", "etcdctl reclaim"),
+                ("reclaim", "See the plan that removes old values from all files", "etcdctl reclaim --erase"),
                 ("member replace", "See the plan that replaces the failed member m3, and confirm it",
                     "etcdctl member replace m3"),
                 ("recover", "See the plan after m2 and m3 are lost for good, and confirm it",

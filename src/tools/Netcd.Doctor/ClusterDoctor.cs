@@ -51,6 +51,7 @@ public static class ClusterDoctor
         MembershipRules.Versions,
         ClientPortRules.Gateway,
         PeerPortRules.Open,
+        SecretRules.PlainText,
         CoverageRules.Essentials,
         CoverageRules.LateMembers,
         CoverageRules.Quota,

@@ -111,7 +111,7 @@ public sealed partial class HelpExampleTests : IAsyncLifetime
         // On a busy machine, doctor rightly warns of slow members, and may miss their metrics.
         await ExpectAsync("etcdctl doctor", Verdict, Verdict);
         await ExpectAsync("etcdctl clients", "WRITES/S");
-        await ExpectAsync("etcdctl reclaim", "--yes");
+        await ExpectAsync("etcdctl reclaim", "--yes", "Erase the old values");
         await ExpectAsync("etcdutl check db", "pages");
     }
 

@@ -91,9 +91,9 @@ internal sealed class ControlPlane : IAsyncDisposable
     }
 
     /// <summary>Starts the API server again after it has ended, and waits until it is ready.</summary>
-    public async Task RestartApiServerAsync()
+    public async Task RestartApiServerAsync(params string[] more)
     {
-        await StartAsync(ApiServerName, KubernetesPrograms.PathOf(ApiServerName), [.. _kubeadm.FlagsOf(ApiServerName)]);
+        await StartAsync(ApiServerName, KubernetesPrograms.PathOf(ApiServerName), [.. _kubeadm.FlagsOf(ApiServerName), .. more]);
         await WaitReadyAsync();
     }
 
@@ -198,7 +198,7 @@ internal sealed class ControlPlane : IAsyncDisposable
     }
 
     /// <summary>Writes the encryption settings for secrets, and returns their path on the host.</summary>
-    private async Task<string> WriteEncryptionAsync()
+    public async Task<string> WriteEncryptionAsync()
     {
         var key = Convert.ToBase64String(Enumerable.Range(0, 32).Select(number => (byte)number).ToArray());
         Directory.CreateDirectory(_kubeadm.Settings);

@@ -216,7 +216,7 @@ internal sealed class Workload
         ClientAction.AskLease => _leases.AskAsync(client),
         ClientAction.Lock => _locks.LockAsync(),
         ClientAction.Elect => _locks.ElectAsync(),
-        ClientAction.Defragment => _upkeep.DefragmentAsync(client),
+        ClientAction.Defragment => Prng.Percent(25) ? _upkeep.EraseAsync(client) : _upkeep.DefragmentAsync(client),
         ClientAction.Hash => _upkeep.HashAsync(client),
         ClientAction.Status => Prng.Percent(25) ? _upkeep.ClientsAsync(client)
             : Prng.Percent(50) ? _upkeep.StatusAsync(client) : _members.ListAsync(client),

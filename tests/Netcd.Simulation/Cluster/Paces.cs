@@ -12,7 +12,7 @@ internal static class Paces
     private static readonly string[] Names =
     [
         "raft", "log writer", "apply", "housekeeping", "upkeep", "log reader", "store", "watch", "pool", "socket", "long reads",
-        "disk calls", "received snapshots", "defragment", "hash", "copy for readers", "free replaced file", "free space",
+        "disk calls", "received snapshots", "defragment", "hash", "copy for readers", "free replaced file", "free space", "erase",
     ];
 
     /// <summary>Uneven, but too fast for any request to time out.</summary>

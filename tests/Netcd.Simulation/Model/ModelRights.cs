@@ -21,7 +21,7 @@ internal readonly struct ModelRights(EtcdModel model, Moment moment, string name
     {
         CompactionRequest or MemberAddRequest or MemberRemoveRequest or MemberUpdateRequest or MemberPromoteRequest or DefragmentRequest
             or HashRequest or HashKVRequest or SnapshotRequest or Proto.Insight.ClientsRequest or MoveLeaderRequest or DowngradeRequest
-            or AlarmRequest { Action: not AlarmRequest.Types.AlarmAction.Get } => AsRoot(),
+            or Proto.Insight.EraseRequest or AlarmRequest { Action: not AlarmRequest.Types.AlarmAction.Get } => AsRoot(),
         LeaseGrantRequest or LeaseRevokeRequest or LeaseKeepAliveRequest or LeaseTimeToLiveRequest or LeaseLeasesRequest
             or MemberListRequest or StatusRequest or AlarmRequest when name.Length == 0 => ModelErrors.UserEmpty,
         _ => null,

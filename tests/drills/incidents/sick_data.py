@@ -1,4 +1,5 @@
 """Members whose data differs or is damaged."""
+import json
 import os
 import shutil
 import signal
@@ -183,3 +184,11 @@ def forced_new_cluster(checkup):
     """One member was started with --force-new-cluster, while the others went on."""
     checkup.restart(checkup.machines[2], "--force-new-cluster", "--listen-peer-urls=https://127.0.0.1:2390")
     need(until(lambda: all(map(checkup.stage.serves, checkup.machines))), "get two quorums")
+
+
+@incident("secrets in plain text", rule="plain-secrets", layouts=("http-port", "kubeadm"))
+def plain_secrets(checkup):
+    """One of two secrets of Kubernetes is encrypted. PlainSecretTests follows the advice with a real API server."""
+    for name, value in (("a", "k8s:enc:aescbc:v1:key1:data"), ("b", json.dumps(
+            {"apiVersion": "v1", "kind": "Secret", "metadata": {"name": "b", "namespace": "default"}}))):
+        need(checkup.stage.ask(checkup.leader, "put", f"/registry/secrets/default/{name}", value, seconds=20), "put")

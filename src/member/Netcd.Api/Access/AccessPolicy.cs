@@ -41,6 +41,7 @@ internal static class AccessPolicy
         Rpc.Downgrade => AccessRule.Root,
 
         Rpc.Clients => AccessRule.Root,
+        Rpc.Erase => AccessRule.Root,
 
         Rpc.AuthEnable => AccessRule.Applied,
         Rpc.AuthDisable => AccessRule.Applied,

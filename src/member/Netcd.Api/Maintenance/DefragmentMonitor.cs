@@ -9,7 +9,7 @@ namespace Netcd.Api.Maintenance;
 /// <summary>
 /// Shows defragmentations in the metrics and the health service, whether a client or the rule began them. Thread safe.
 /// </summary>
-internal sealed class DefragmentMonitor(ApiMetrics metrics, ServiceHealth health)
+internal sealed class DefragmentMonitor(ApiMetrics metrics, ServiceHealth health) : IDefragmentObserver
 {
     private readonly Lock _gate = new();
 

@@ -379,6 +379,7 @@ internal sealed class RaftLoop : ILoop
         }
 
         _writes.Tick(_electionTimeout);
+        Withhold(_status.Erased);
         _retention.Tick(_node, _snapshotIndex, _ticks);
         _reads.Tick();
         _forwarded.Prune();
@@ -438,14 +439,18 @@ internal sealed class RaftLoop : ILoop
             _snapshotIndex = source.Index;
         }
 
-        if (_status.Withheld is var withheld && withheld >= _storage.FirstIndex && withheld <= _node.AppliedIndex)
-        {
-            RequireSnapshot(withheld);
-            _storage.Compact(withheld);
-        }
-
+        Withhold(_status.Withheld);
         _retention.Compact(_node, _snapshotIndex);
         CampaignIfAlone();
+    }
+
+    private void Withhold(LogIndex last)
+    {
+        if (last >= _storage.FirstIndex && last <= _node.AppliedIndex)
+        {
+            RequireSnapshot(last);
+            _storage.Compact(last);
+        }
     }
 
     private void AddFetched(FetchedEntries fetched)

@@ -13,6 +13,7 @@ internal sealed class MemberStatus
     private ulong _leader;
     private ulong _committed;
     private ulong _withheld;
+    private ulong _erased;
     private ulong _lastIndex;
     private ulong _lastTerm;
     private ulong _soleLeaderTerm;
@@ -80,6 +81,13 @@ internal sealed class MemberStatus
     {
         get => new(Volatile.Read(ref _withheld));
         set => Volatile.Write(ref _withheld, value.Value);
+    }
+
+    /// <summary>The same for an entry up to which the log is erased. Written by the one erasure that runs.</summary>
+    internal LogIndex Erased
+    {
+        get => new(Volatile.Read(ref _erased));
+        set => Volatile.Write(ref _erased, value.Value);
     }
 
     /// <summary>

@@ -195,6 +195,24 @@ internal sealed class SnapshotKeeper(
         dropped();
     });
 
+    /// <summary>Works toward deleting the segments up to a number. Returns whether they are gone.</summary>
+    /// <param name="sequence">That number.</param>
+    /// <param name="index">An applied entry after those segments, which a snapshot must cover first.</param>
+    internal bool TryEraseLog(ulong sequence, LogIndex index)
+    {
+        housekeeper.CheckOwner();
+        if (_saved < index)
+        {
+            _isWantedForLog = true;
+            Remind?.Invoke();
+            return false;
+        }
+
+        var isGone = purger.DropThrough(sequence);
+        Purge();
+        return isGone;
+    }
+
     /// <summary>Deletes some segments of the log.</summary>
     internal void PurgeLog()
     {

@@ -72,6 +72,16 @@ internal sealed class SegmentPipeline(IDisk disk, string directory, WalOptions o
         }
     }
 
+    /// <summary>Whether the space of the next segment is reserved. It tries again after a failure.</summary>
+    internal bool TryReserve()
+    {
+        lock (_gate)
+        {
+            _hasFailed = false;
+            return _next is not null || ReserveStep();
+        }
+    }
+
     /// <summary>Zeroes the next part of the next segment; false when it is ready.</summary>
     internal bool ZeroStep()
     {

@@ -23,6 +23,12 @@ public sealed record Observations
     /// <summary>Null if no member was asked.</summary>
     public WriteSample? Writes { get; set; }
 
+    /// <summary>Null if the store has no secrets of Kubernetes, or if no member has told.</summary>
+    public SecretSample? Secrets { get; set; }
+
+    /// <summary>Why the member that was asked for them has not told.</summary>
+    public ProbeFailure? SecretsFailure { get; set; }
+
     /// <summary>Null if the user named no backup.</summary>
     public BackupObservation? Backup { get; set; }
 }

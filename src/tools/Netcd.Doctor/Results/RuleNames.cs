@@ -10,8 +10,9 @@ public static class RuleNames
         "different-clusters", "different-voters", "even-voters", "foreign-member", "forgotten-learner", "fragmentation",
         "gateway", "hot-key", "incomplete", "leader-changes", "missing-link", "never-started", "no-compaction",
         "no-leader", "no-quorum", "no-space", "not-etcd", "open-files", "open-peer-port", "outdated-member",
-        "peer-certificate", "peer-url", "quota", "slow-disk", "slow-network", "slow-watchers", "slow-writes", "stalled",
-        "unequal-data", "unreachable", "version-skew", "writes-stall", "wrong-port", "wrong-scheme",
+        "peer-certificate", "peer-url", "plain-secrets", "quota", "slow-disk", "slow-network", "slow-watchers",
+        "slow-writes", "stalled", "unequal-data", "unreachable", "version-skew", "writes-stall", "wrong-port",
+        "wrong-scheme",
     ];
 
     public static IReadOnlyList<string> OfDirectories { get; } =

@@ -91,6 +91,7 @@ public sealed class ClusterObserver
         try
         {
             _tasks.Enqueue(_examination.Options.ComparesData ? ProbeHashesAsync() : Task.CompletedTask);
+            _tasks.Enqueue(_examination.Options.ComparesData ? ProbeSecretsAsync(observations) : Task.CompletedTask);
             _tasks.Enqueue(ProbeWritesAsync(observations));
 
             // A task starts those for the members that it finds before it ends.
@@ -185,6 +186,22 @@ public sealed class ClusterObserver
         {
             await WaitForFirstRoundsAsync(end);
             await probe.RunAsync(Answering());
+        }
+    }
+
+    private async Task ProbeSecretsAsync(Observations observations)
+    {
+        foreach (var end in new[] { Clock.FirstRoundEnd, Clock.Halfway })
+        {
+            await WaitForFirstRoundsAsync(end);
+            if (Answering().Where(static one => one.Status is { IsLearner: false, HasLeader: true })
+                .OrderBy(static one => one.Status.IsLeader).ToList() is [var (asked, _), ..])
+            {
+                var (sample, failure) = await asked.Line.AskAsync(SecretProbe.RunAsync, Clock.LastRound);
+                observations.Secrets = sample is { Count: > 0 } ? sample : null;
+                observations.SecretsFailure = failure;
+                return;
+            }
         }
     }
 

@@ -27,4 +27,7 @@ public enum ReclaimObstacleKind
     KeptHistory,
     StepFailed,
     Interrupted,
+
+    /// <summary>A member is down or does not run netcd, or copies of its data lie beside its files.</summary>
+    NotErased,
 }

@@ -23,6 +23,9 @@ public sealed record ReclaimOptions
     /// <summary>Whether to keep the whole history.</summary>
     public bool OnlyDefragments { get; init; }
 
+    /// <summary>Whether to remove all old values from the members' files, whatever space that gains.</summary>
+    public bool Erases { get; init; }
+
     /// <summary>Where to look for the quota if neither the status nor the client port has it.</summary>
     public MetricsAddresses Metrics { get; init; } = MetricsAddresses.Usual;
 

@@ -16,6 +16,12 @@ public sealed record ReclaimPlan(ClusterSpace Cluster, StoreContents? Contents)
     /// <summary>The members to defragment, in order.</summary>
     public IReadOnlyList<MemberSpace> Defragments { get; init; } = [];
 
+    /// <summary>The members whose files are to lose all old values.</summary>
+    public IReadOnlyList<MemberSpace> Erases { get; init; } = [];
+
+    /// <summary>Whether secrets of Kubernetes were seen whose present value is plain. Only an erasure looks.</summary>
+    public bool HasPlainSecrets { get; init; }
+
     /// <summary>Whether the alarm is to be disarmed, if all files have room by then.</summary>
     public bool Disarms { get; init; }
 

@@ -28,16 +28,21 @@ public static class ReclaimPlanner
         }
 
         // Until keys are deleted, the history would be lost for nothing.
-        if (cluster.HasAlarm && voters.Any(one => one.IsFull && one.IsFilledBy(contents.StoredLiveBytes)))
+        if (!options.Erases && cluster.HasAlarm
+            && voters.Any(one => one.IsFull && one.IsFilledBy(contents.StoredLiveBytes)))
         {
             return plan with { Obstacle = ReclaimObstacles.OfVoters(cluster, contents, keepsHistory: false) };
         }
 
         var oldest = Math.Max(contents.CompactRevision, 1);
-        var hasHistory = cluster.Revision > oldest && !(contents.StoredOldBytes <= largest.InUseBytes * OldShareMin);
+        var hasHistory = cluster.Revision > oldest
+            && (options.Erases || !(contents.StoredOldBytes <= largest.InUseBytes * OldShareMin));
         var revision = cluster.Revision - options.KeptRevisions;
         var compacts = hasHistory && !options.OnlyDefragments && revision > oldest;
-        var defragments = voters.Where(one => compacts || Gains(one, contents, cluster.HasAlarm)).ToList();
+
+        // An erasure defragments too. But a member that it has finished could get the free pages of a later one.
+        var defragments = voters.Where(one => compacts || options.Erases || Gains(one, contents, cluster.HasAlarm))
+            .ToList();
         if (defragments.Count > 0 && ReclaimObstacles.OfPause(cluster) is { } danger)
         {
             return plan with { Obstacle = danger };
@@ -51,6 +56,7 @@ public static class ReclaimPlanner
             CompactAt = compacts ? revision : 0,
             KeepsHistory = keepsHistory,
             Defragments = defragments,
+            Erases = options.Erases ? [.. cluster.Members.Where(static one => one.Failure is null)] : [],
             Disarms = cluster.HasAlarm && obstacle is null,
             Obstacle = obstacle,
         };

@@ -9,6 +9,9 @@ public sealed record ReclaimResult(ClusterSpace Cluster)
 
     public IReadOnlyList<MemberSpace> Defragmented { get; init; } = [];
 
+    /// <summary>The members whose own files have no old value any more.</summary>
+    public IReadOnlyList<MemberSpace> Erased { get; init; } = [];
+
     public bool HasDisarmed { get; init; }
 
     /// <summary>Why the work has stopped, or the store is still full; null after a success.</summary>

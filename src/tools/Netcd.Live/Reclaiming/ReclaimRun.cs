@@ -3,6 +3,7 @@ using Netcd.Client;
 using Netcd.Doctor.Results;
 using Netcd.Grpc;
 using Netcd.Proto.EtcdServer;
+using Netcd.Proto.Insight;
 
 namespace Netcd.Live.Reclaiming;
 
@@ -32,6 +33,12 @@ internal sealed class ReclaimRun(
         {
             // The plan may have waited long for the user's answer.
             obstacle = await CheckAsync() ?? await CompactAsync() ?? await DefragmentAsync() ?? await DisarmAsync();
+
+            // Old values must go even if the files stay full.
+            obstacle = _result.Defragmented.Count == plan.Defragments.Count && _result.Cluster.Refusal is null
+                && obstacle?.Kind != ReclaimObstacleKind.StepFailed
+                    ? await EraseAsync(obstacle)
+                    : obstacle;
         }
         catch (OperationCanceledException) when (stop.IsCancellationRequested)
         {
@@ -154,6 +161,54 @@ internal sealed class ReclaimRun(
         }
 
         return null;
+    }
+
+    // Returns the earlier obstacle, unless old values remain.
+    private async Task<ReclaimObstacle?> EraseAsync(ReclaimObstacle? earlier)
+    {
+        List<string> left =
+        [
+            .. plan.Cluster.Members.Except(plan.Erases).Where(static one => one.Name.Length > 0)
+                .Select(static one => $"{one} is not healthy: {one.Failure}."),
+        ];
+        foreach (var member in plan.Erases.OrderBy(static one => one.IsLeader))
+        {
+            try
+            {
+                var kept = new List<string>();
+                await StepAsync(
+                    $"Erasing old values on {member}", member, async _ => kept.AddRange(await EraseAsync(member)));
+                _result = _result with { Erased = [.. _result.Erased, member] };
+                left.AddRange(kept.Count > 0 ? [$"{member} has copies of its data: {Phrases.List(kept)}."] : []);
+            }
+            catch (EtcdException problem) when (problem.Code == StatusCode.Unimplemented)
+            {
+                left.Add($"{member} runs Go etcd or an older netcd, so its log still has them.");
+            }
+
+            if (await CheckAsync() is { } obstacle)
+            {
+                return obstacle;
+            }
+        }
+
+        return plan.Erases.Count == 0 || left.Count == 0 ? earlier : new(
+            ReclaimObstacleKind.NotErased,
+            string.Join(' ', ["Old values remain.", .. left, earlier?.Text ?? ""]).TrimEnd());
+    }
+
+    private async Task<IEnumerable<string>> EraseAsync(MemberSpace member)
+    {
+        // A learner accepts no login.
+        var login = member.IsLearner ? plan.Cluster.Voters[0].Endpoint : member.Endpoint;
+        var erased = EraseResponse.Parser.ParseFrom(await links.AskAsync(
+            member.Endpoint,
+            login,
+            client => client.WithTimeout(options.StepTimeout)
+                .CallAsync("/netcdpb.Upkeep/Erase", Array.Empty<byte>(), isRepeatable: false, CancellationToken.None)));
+        return erased.Header?.MemberId == member.Id
+            ? erased.Kept
+            : throw new FormatException("another member has answered at its address");
     }
 
     private async Task<ReclaimObstacle?> DisarmAsync()

@@ -1,4 +1,5 @@
 using Netcd.Client;
+using Netcd.Live.Observing;
 
 namespace Netcd.Live.Reclaiming;
 
@@ -28,7 +29,20 @@ public sealed class Reclaimer(EtcdClientOptions client, ReclaimOptions options) 
             contents = await new ContentScan(_links, follower, options).RunAsync(cancellation);
         }
 
-        return ReclaimPlanner.Plan(cluster, contents, options);
+        var plan = ReclaimPlanner.Plan(cluster, contents, options);
+        try
+        {
+            return plan.Erases.Count == 0 ? plan : plan with
+            {
+                HasPlainSecrets =
+                    (await SecretProbe.RunAsync(_links.Of(cluster.Voters[^1].Endpoint), cancellation)).HasPlain,
+            };
+        }
+        catch (EtcdException)
+        {
+            // The plan says anyway that present values stay.
+            return plan;
+        }
     }
 
     /// <summary>Carries out a plan. After any result, it is safe to plan and run again.</summary>

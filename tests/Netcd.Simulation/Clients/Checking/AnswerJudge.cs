@@ -91,7 +91,8 @@ internal sealed class AnswerJudge(World world, EtcdModel model)
     {
         if (status.IsOK)
         {
-            var isOpenToLearners = call.Request is StatusRequest or Proto.Insight.ClientsRequest or SnapshotRequest or RangeRequest { Serializable: true };
+            var isOpenToLearners = call.Request is StatusRequest or Proto.Insight.ClientsRequest or Proto.Insight.EraseRequest or SnapshotRequest
+                or RangeRequest { Serializable: true };
             Require(isOpenToLearners || model.AnySince(call.StreamIndex ?? call.LocalIndex, moment => !IsLearner(moment, call)), call, "a learner has served it");
             return true;
         }

@@ -22,6 +22,9 @@ internal sealed class LogCheck(World world, EtcdModel model, AnswerJudge judge, 
     /// <summary>Peer URLs whose addition was refused for good.</summary>
     public HashSet<string> RefusedUrls { get; } = new(StringComparer.Ordinal);
 
+    /// <summary>Whether a client has asked for an erasure, for which a member lists the alarms.</summary>
+    public bool MayErase { get; set; }
+
     public void OnApplying(MemberLink link, Entry entry)
     {
         // What a process does after its disk was switched off has no effect.
@@ -155,6 +158,7 @@ internal sealed class LogCheck(World world, EtcdModel model, AnswerJudge judge, 
         LeaseCheckpointRequest => world.Setup.Options.LeaseCheckpoints,
         CompactionRequest => world.Setup.Options.AutoCompaction != new AutoCompactionOptions(),
         AlarmRequest { Action: AlarmRequest.Types.AlarmAction.Activate, Alarm: AlarmType.Nospace } => judge.IsQuotaSmall,
+        AlarmRequest alarm => MayErase && alarm.CalculateSize() == 0,
         TxnRequest txn => txn.Compare is [var compare] && LockOperations.Owns(compare.Key),
         DeleteRangeRequest delete => LockOperations.Owns(delete.Key),
         _ => false,

@@ -1,15 +1,18 @@
+using Google.Protobuf;
 using Netcd.Base;
+using Netcd.Disk;
 using Netcd.Grpc;
 using Netcd.Proto.EtcdServer;
 using Netcd.Proto.Insight;
 using Netcd.Simulation.Clients.Transport;
 using Netcd.Simulation.Model;
 using Netcd.Simulation.Running;
+
 using static Netcd.Proto.EtcdServer.AlarmRequest.Types;
 
 namespace Netcd.Simulation.Clients.Operations;
 
-/// <summary>Defragmentation, hashes, status, lists of clients, and alarms.</summary>
+/// <summary>Defragmentation, erasure, hashes, status, lists of clients, and alarms.</summary>
 internal sealed class UpkeepOperations(ClientSide side, KeyRequests requests)
 {
     private readonly Dictionary<(long Compacted, long Revision), uint> _hashes = [];
@@ -27,6 +30,43 @@ internal sealed class UpkeepOperations(ClientSide side, KeyRequests requests)
             && (call.Link.Run.Disk.Failures > 0 || !call.Link.Run.IsOpen || call.Link.Run.Member.Damage.IsQuarantined)))
         {
             side.Judge.Count(call);
+        }
+    }
+
+    /// <summary>Overwrites a value, compacts, and searches all that a member's disk holds after its erasure.</summary>
+    public async Task EraseAsync(SimClient client)
+    {
+        if (!TakeTurn(client))
+        {
+            return;
+        }
+
+        var (key, secret) = (requests.Key(), ByteString.CopyFromUtf8($"<secret {_defragmentations} of an erasure>"));
+        var written = await side.WriteAsync(client.NewRootCall(new PutRequest { Key = key, Value = secret }));
+        var replaced = await side.WriteAsync(client.NewRootCall(new PutRequest { Key = key }));
+        var revision = Model.Now.Revision;
+        await side.WriteAsync(client.NewRootCall(new CompactionRequest { Revision = revision }));
+        var isCompacted = written is not null && replaced is not null && Model.Now.CompactRevision >= revision;
+        side.Log.MayErase = true;
+
+        // Without a fault, it fails only beside another erasure, or a snapshot that may bring the value back.
+        var call = client.NewRootCall(new EraseRequest());
+        var run = call.Link.Run;
+        if (!await side.CallAsync(call, status => status.Code == StatusCode.Unknown
+            && (side.Judge.IsExcused(call) || run.Disk.Failures > 0 || !run.IsOpen || run.SnapshotAt >= call.SentAt
+                || status.Message == "an earlier erasure still runs")))
+        {
+            return;
+        }
+
+        side.Judge.Count(call);
+        if (isCompacted && run is { IsUp: true, Member.Damage.IsQuarantined: false } && !(run.SnapshotAt >= call.SentAt))
+        {
+            side.World.Tally.Add("searches for an erased value");
+            var kept = call.Response<EraseResponse>().Kept;
+            var found = new[] { run.Disk.Kill(), run.Disk.CrashKeepNothing() }.SelectMany(disk => Find(disk, "/data", secret))
+                .Where(path => !kept.Any(one => path.StartsWith(one, StringComparison.Ordinal))).ToList();
+            side.Judge.Require(found.Count == 0, call, $"an erased value is in {string.Join(", ", found)}");
         }
     }
 
@@ -137,6 +177,18 @@ internal sealed class UpkeepOperations(ClientSide side, KeyRequests requests)
             var request = new AlarmRequest { Action = AlarmAction.Deactivate, Alarm = alarm.Alarm, MemberID = alarm.MemberID };
             await side.WriteAsync(side.NewCall(side.Root, client.NextLink(), request));
         }
+    }
+
+    private static IEnumerable<string> Find(IDisk disk, string path, ByteString text)
+    {
+        if (disk.DirectoryExists(path))
+        {
+            return disk.List(path).SelectMany(name => Find(disk, $"{path}/{name}", text));
+        }
+
+        using var file = disk.Open(path, DiskOpenMode.Read);
+        var contents = new byte[file.Length];
+        return contents.AsSpan(0, file.Read(0, contents)).IndexOf(text.Span) >= 0 ? [path] : [];
     }
 
     // Defragmentations are dear, so they are few, and spread over the run. Some are kept for clients that rush.

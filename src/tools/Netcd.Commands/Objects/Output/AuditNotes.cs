@@ -49,15 +49,15 @@ internal static class AuditNotes
 
     private static IEnumerable<string> Remedies(CopyPlaces places)
     {
-        yield return "Run etcdctl compact --physical with the current revision, and then etcdctl defrag --cluster.";
+        yield return "Run etcdctl reclaim --erase.";
         if (places.HasFlag(CopyPlaces.Log))
         {
-            yield return "A log keeps values until its segments are purged. Replace each member to start a new log.";
+            yield return "A member of Go etcd keeps them until it purges its log. Run netcd on it for that command.";
         }
 
         if (places.HasFlag(CopyPlaces.LeftoverFiles))
         {
-            yield return "Delete the temporary and the .broken files in member/snap and member/wal.";
+            yield return "On a stopped member, delete the temporary and .broken files in member/snap and member/wal.";
         }
 
         yield return "Then take a new snapshot or start a new continuous backup, and delete the earlier ones.";

@@ -46,7 +46,8 @@ internal static class PlanText
         {
             yield return $"The history before revision {plan.CompactAt} is lost for good. Watchers that are behind "
                 + "must list again, undelete and history lose their past, and a continuous backup that is behind gets "
-                + "a gap. --keep-revisions keeps a part, and --defrag-only all of it.";
+                + "a gap."
+                + (plan.Erases.Count > 0 ? "" : " --keep-revisions keeps a part, and --defrag-only all of it.");
         }
 
         if (plan.Defragments.Count > 0)
@@ -56,7 +57,20 @@ internal static class PlanText
                     ? " This cluster has no member to spare, so all of it may pause."
                     : "");
         }
+
+        if (plan.Erases.Count > 0)
+        {
+            yield return "The members delete their logs up to now, and the copies that they have kept of a cut log "
+                + "(.broken) and of a damaged database (db.damaged). Until the next backup, nothing else can rebuild "
+                + "a lone member's database. A member that is behind gets a snapshot.";
+            yield return OutOfReach(plan);
+        }
     }
+
+    public static string OutOfReach(ReclaimPlan plan) =>
+        (plan.HasPlainSecrets ? "Some secrets are still stored in plain text, and stay so: see etcdctl doctor. " : "")
+        + "Erasing does not reach present values, backups, snapshots of the database or of a volume, copies of a data "
+        + "directory, former members, or the blocks that deleted files leave on a disk.";
 
     private static string[] Row(MemberSpace member) => member.Failure is not null
         ? [$"{member}", RoleOf(member), "?", "?", "?", "not healthy"]
@@ -128,6 +142,9 @@ internal static class PlanText
             plan.Disarms
                 ? $"Disarm the NOSPACE alarm, if all files are below {Phrases.Percent(MemberSpace.QuotaShareMax)} of "
                     + "their quota."
+                : null,
+            plan.Erases.Count > 0
+                ? $"Erase the old values from the files of {Phrases.List(plan.Erases)}, as far as they run netcd."
                 : null,
         ];
         text.Append("Plan:\n");

@@ -22,7 +22,11 @@ internal sealed class ReclaimAdvice(CommandText commands, ReclaimPlan plan, stri
         commands.Etcdctl("member list"));
 
     public IReadOnlyList<Remedy> For(ReclaimResult? result) =>
-        result?.Obstacle is { } obstacle ? [.. For(obstacle), .. Stopgap(obstacle, result.Cluster)] : [];
+        result?.Obstacle is { } obstacle
+            ? [.. For(obstacle).Concat(Stopgap(obstacle, result.Cluster)).Select(Fit)]
+            : [];
+
+    private Remedy Fit(Remedy step) => commands.Control?.Fit(step) ?? step;
 
     private static string RaiseQuota(ReclaimObstacle obstacle) =>
         "restart the members one by one with a higher quota, such as --quota-backend-bytes="
@@ -75,6 +79,12 @@ internal sealed class ReclaimAdvice(CommandText commands, ReclaimPlan plan, stri
                 "Delete them. This works while the alarm is raised. Under Kubernetes, use kubectl if it still works.",
                 commands.Etcdctl("del --prefix PREFIX")),
             new($"Or {RaiseQuota(obstacle)}"),
+            Again,
+        ],
+        ReclaimObstacleKind.NotErased =>
+        [
+            new("Bring back the members that are down, and run netcd in place of Go etcd, at least for this command. "
+                + "Delete the copies that you no longer need."),
             Again,
         ],
         _ => [Doctor, Again],

@@ -11,6 +11,7 @@ namespace Netcd.Ctl.Commands.Reclaim;
 internal sealed class ReclaimCommand(Invocation invocation, Reclaimer reclaimer, Report report)
 {
     private const string DefragOnly = "defrag-only";
+    private const string Erase = "erase";
     private const string KeepRevisions = "keep-revisions";
     private const string ScanTimeout = "scan-timeout";
     private const string StepTimeout = "step-timeout";
@@ -19,6 +20,9 @@ internal sealed class ReclaimCommand(Invocation invocation, Reclaimer reclaimer,
         Says what fills the database, and shows a plan: compact the history, defragment one member at a time with
         the leader last, and disarm the NOSPACE alarm if all files are below 90% of their quota. It finds all members
         itself, skips steps that gain nothing, and never deletes a key. It also works without an alarm.
+
+        --erase also removes all old values, such as secrets from before their encryption, from the files of every
+        netcd member. The exit code is 1 if a member still has some.
 
         Without --yes, it asks at a terminal, and otherwise only shows the plan. Ctrl-C stops after the current step.
         It is always safe to run it again. The exit code is 1 if it refuses, a step fails, or the store stays full.
@@ -43,6 +47,7 @@ internal sealed class ReclaimCommand(Invocation invocation, Reclaimer reclaimer,
         var defaults = new ReclaimOptions();
         command.Flags.Bool(Consent.Flag, false, "carry out the plan without asking");
         command.Flags.Bool(DefragOnly, false, "do not compact, so that no history is lost");
+        command.Flags.Bool(Erase, false, "remove overwritten and deleted values from the databases and the logs");
         command.Flags.Int64(KeepRevisions, 0, "number of recent revisions that the compaction keeps");
         command.Flags.Duration(
             ScanTimeout, defaults.ScanTimeout, "time for finding out what fills the database; 0 skips that");
@@ -66,6 +71,8 @@ internal sealed class ReclaimCommand(Invocation invocation, Reclaimer reclaimer,
         var problem = invocation.Number(KeepRevisions) < 0 ? $"--{KeepRevisions} must be 0 or more"
             : invocation.Bool(DefragOnly) && invocation.Changed(KeepRevisions)
                 ? $"--{DefragOnly} keeps all revisions, so it cannot be used with --{KeepRevisions}"
+            : invocation.Bool(Erase) && (invocation.Bool(DefragOnly) || invocation.Changed(KeepRevisions))
+                ? $"--{Erase} keeps no revisions, so it cannot be used with --{DefragOnly} or --{KeepRevisions}"
             : scan < TimeSpan.Zero || scan > TimeoutMax ? $"--{ScanTimeout} must be from 0 to 24 days"
             : step <= TimeSpan.Zero || step > TimeoutMax ? $"--{StepTimeout} must be above 0, and at most 24 days"
             : session.CommandTimeout <= TimeSpan.Zero || session.CommandTimeout > TimeoutMax
@@ -78,6 +85,7 @@ internal sealed class ReclaimCommand(Invocation invocation, Reclaimer reclaimer,
             StepTimeout = step,
             KeptRevisions = invocation.Number(KeepRevisions),
             OnlyDefragments = invocation.Bool(DefragOnly),
+            Erases = invocation.Bool(Erase),
             Metrics = MetricsFlag.Read(invocation),
             Environment = invocation.Console.Environment.GetValueOrDefault,
         };
@@ -119,6 +127,7 @@ internal sealed class ReclaimCommand(Invocation invocation, Reclaimer reclaimer,
     private static string Again(ReclaimOptions options) =>
         options.OnlyDefragments ? $"reclaim --{DefragOnly}"
         : options.KeptRevisions > 0 ? $"reclaim --{KeepRevisions}={options.KeptRevisions}"
+        : options.Erases ? $"reclaim --{Erase}"
         : "reclaim";
 
     private void ShowWaiting(string text)

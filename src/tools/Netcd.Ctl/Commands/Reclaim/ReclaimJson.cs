@@ -25,6 +25,7 @@ internal static class ReclaimJson
             Number(json, "compactAt", plan.CompactAt > 0 ? plan.CompactAt : null);
             json.List("defragment", plan.Defragments, member => json.String(member.Name));
             json.Name("disarm").Bool(plan.Disarms);
+            json.List("erase", plan.Erases, member => json.String(member.Name));
             json.List("costs", PlanText.Costs(plan), cost => json.String(cost));
         });
         Object(json, "result", plan.HasSteps ? result : null, done =>
@@ -32,6 +33,7 @@ internal static class ReclaimJson
             Number(json, "compactedAt", done.CompactedAt > 0 ? done.CompactedAt : null);
             json.List("defragmented", done.Defragmented, member => json.String(member.Name));
             json.Name("disarmed").Bool(done.HasDisarmed);
+            json.List("erased", done.Erased, member => json.String(member.Name));
             Write(json, done.Cluster);
         });
         Object(json, "obstacle", result is null ? plan.Obstacle : result.Obstacle, obstacle =>

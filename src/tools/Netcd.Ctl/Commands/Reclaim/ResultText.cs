@@ -43,6 +43,11 @@ internal static class ResultText
                 + "--auto-compaction-retention=1h.");
         }
 
+        if (result.Erased.Count > 0)
+        {
+            text.Paragraph($"{PlanText.OutOfReach(plan)} Take a new backup, and then delete the earlier ones.");
+        }
+
         text.Append(next.Count > 0 ? "\nNext:\n" : "");
         foreach (var step in next)
         {
@@ -70,6 +75,7 @@ internal static class ResultText
             result.CompactedAt > 0 ? $"compacted at revision {result.CompactedAt}" : null,
             result.Defragmented.Count > 0 ? $"defragmented {Phrases.List(result.Defragmented)}" : null,
             result.HasDisarmed ? "disarmed the alarm" : null,
+            result.Erased.Count > 0 ? $"erased the old values on {Phrases.List(result.Erased)}" : null,
         ];
         return steps.OfType<string>().ToList() is [_, ..] done ? $"Done: {string.Join("; ", done)}."
             : result.Obstacle is null ? "No step would gain space, so nothing was changed."

@@ -5,6 +5,7 @@ using Netcd.Server.Auth;
 using Netcd.Server.Changes;
 using Netcd.Server.Damage;
 using Netcd.Server.Defragmenting;
+using Netcd.Server.Erasing;
 using Netcd.Server.Peers;
 using Netcd.Server.Requests;
 using Netcd.Store.Auth;
@@ -20,6 +21,8 @@ internal sealed class MemberProxy(IMember member) : IMember
     public IRuntime Runtime => member.Runtime;
 
     public MemberDefragmenter Defragmenter => member.Defragmenter;
+
+    public MemberEraser Eraser => member.Eraser;
 
     public DamageKeeper Damage => member.Damage;
 

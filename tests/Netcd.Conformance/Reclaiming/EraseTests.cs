@@ -1,0 +1,135 @@
+using System.Text.Json.Nodes;
+using Netcd.Conformance.Cluster;
+using Netcd.Conformance.Infrastructure;
+
+namespace Netcd.Conformance.Reclaiming;
+
+/// <summary><c>etcdctl reclaim --erase</c> on three members.</summary>
+public sealed class EraseTests
+{
+    private const string Secret = "correct horse battery staple";
+
+    /// <summary>Returns the files below a folder that contain a text.</summary>
+    internal static async Task<string[]> FilesWithAsync(string folder, string text)
+    {
+        var found = await ProcessRunner.RunAsync("grep", ["-rlF", text, folder]);
+        Assert.True(found.ExitCode is 0 or 1, $"{found}");
+        return found.Output.Split('\n', StringSplitOptions.RemoveEmptyEntries);
+    }
+
+    [Fact]
+    public async Task A_learner_and_a_later_member_have_no_old_value_and_Go_starts_on_the_files()
+    {
+        await using var cluster = await StartAsync(ServerKind.Netcd, ServerKind.Netcd, ServerKind.Netcd);
+        var first = cluster.Members[0];
+        var learner = await JoinAsync(cluster);
+        var torn = Directory.GetFiles($"{first.DataDirectory}/member/wal", "*.wal")[0] + ".broken";
+        await File.WriteAllTextAsync(torn, Secret);
+        await File.WriteAllTextAsync($"{first.DataDirectory}/member/snap/db.damaged", Secret);
+        await cluster.Ctl(first).OkAsync("user", "add", "root:secret");
+        await cluster.Ctl(first).OkAsync("auth", "enable");
+        Assert.Contains("role root", (await ReclaimAsync(cluster, "--yes")).Output, StringComparison.Ordinal);
+
+        var shown = (await ReclaimAsync(cluster, "--user=root:secret")).Success;
+        foreach (var member in cluster.Members)
+        {
+            Assert.NotEmpty(await FilesWithAsync(member.DataDirectory, Secret));
+        }
+
+        var report = JsonNode.Parse((await ReclaimAsync(cluster, "--user=root:secret", "--yes", "-w", "json")).Success)!;
+
+        Assert.Contains("Erasing does not reach present values, backups", shown.ReplaceLineEndings(" "), StringComparison.Ordinal);
+        Assert.Equal(4, report["result"]!["erased"]!.AsArray().Count);
+        await cluster.Ctl(first).OkAsync("--user=root:secret", "auth", "disable");
+        var id = (await learner.Client.StatusAsync()).Header.MemberId;
+        Assert.Empty(await FilesWithAsync(learner.DataDirectory, Secret));
+        await cluster.DropAsync(learner);
+        await cluster.Ctl(first).OkAsync("member", "remove", $"{id:x}");
+
+        // A young cluster would send a new member its whole log.
+        await JoinAsync(cluster);
+        foreach (var member in cluster.Members)
+        {
+            Assert.Empty(await FilesWithAsync(member.DataDirectory, Secret));
+        }
+
+        cluster.ExpectFailures();
+        foreach (var member in cluster.Members.Take(3))
+        {
+            await member.KillAsync();
+            member.Kind = ServerKind.Go;
+            await member.StartAsync();
+        }
+
+        Assert.Equal("password\nnew\n", await cluster.Ctl(first).OkAsync("get", "password"));
+    }
+
+    [Fact]
+    public async Task It_names_what_it_cannot_reach_and_finishes_in_a_second_run()
+    {
+        await using var cluster = await StartAsync(ServerKind.Netcd, ServerKind.Go, ServerKind.Netcd);
+        var (first, go, last) = (cluster.Members[0], cluster.Members[1], cluster.Members[2]);
+        var copy = Directory.CreateDirectory($"{first.DataDirectory}/before-recover-1/member").Parent!.FullName;
+
+        var mixed = await ReclaimAsync(cluster, "--yes", "-w", "json");
+
+        var report = JsonNode.Parse(mixed.Output)!;
+        Assert.Equal((1, "not-erased"), (mixed.ExitCode, $"{report["obstacle"]!["kind"]}"));
+        Assert.Contains($"{go.Name} runs Go etcd", $"{report["obstacle"]!["text"]}", StringComparison.Ordinal);
+        Assert.Contains($"{first.Name} has copies of its data: {copy}.", $"{report["obstacle"]!["text"]}", StringComparison.Ordinal);
+        Assert.Empty(await FilesWithAsync(last.DataDirectory, Secret));
+        Assert.NotEmpty(await FilesWithAsync(go.DataDirectory, Secret));
+
+        Directory.Delete(copy, recursive: true);
+        await go.ReplaceAsync(ServerKind.Netcd);
+        await cluster.WaitHealthyAsync();
+        _ = (await ProcessRunner.RunAsync(
+            "sh", ["-c", $"PATH={Path.GetDirectoryName(Programs.NetcdCtl)}:$PATH; {report["next"]!.AsArray()[^1]!["command"]} --yes"])).Success;
+        Assert.Empty(await FilesWithAsync(go.DataDirectory, Secret));
+    }
+
+    [Fact]
+    public async Task A_member_that_is_down_is_named_and_catches_up_without_the_log()
+    {
+        await using var cluster = await StartAsync([.. Enumerable.Repeat(ServerKind.Netcd, 5)]);
+        var down = cluster.Members[^1];
+        cluster.ExpectFailures();
+        await down.KillAsync();
+        await cluster.Ctl(cluster.Members[0]).OkAsync("put", "missed", "yes");
+
+        var result = await ReclaimAsync(cluster, "--yes");
+
+        Assert.True(result.ExitCode == 1 && result.Output.Contains($"Old values remain. {down.Name} is not healthy", StringComparison.Ordinal), $"{result}");
+        await down.StartAsync();
+        await cluster.WaitHealthyAsync();
+
+        // At the revision of a compaction, as in etcd, a member that has made it gives the hash from before it.
+        await down.Client.PutAsync("later", "yes");
+        await cluster.AssertSameHashesAsync();
+        _ = (await ReclaimAsync(cluster, "--yes")).Success;
+        Assert.Empty(await FilesWithAsync(down.DataDirectory, Secret));
+    }
+
+    private static async Task<EtcdCluster> StartAsync(params ServerKind[] kinds)
+    {
+        var cluster = await EtcdCluster.StartAsync(new ClusterOptions(kinds) { Flags = ["--bcrypt-cost=4", "--strict-reconfig-check=false"] });
+        var client = cluster.Members[0].Client;
+        await client.PutAsync("password", Secret);
+        await client.PutAsync("large", string.Concat(Enumerable.Repeat(Secret, 5000)));
+        await client.PutAsync("password", "new");
+        await cluster.Ctl(cluster.Members[0]).OkAsync("del", "large");
+        return cluster;
+    }
+
+    private static async Task<ManagedMember> JoinAsync(EtcdCluster cluster)
+    {
+        var learner = cluster.Add(ServerKind.Netcd);
+        var added = await cluster.Ctl(cluster.Members[0]).OkAsync("member", "add", learner.Name, "--learner", $"--peer-urls={learner.PeerUrl}");
+        (learner.InitialCluster, learner.JoinsExisting) = (added.Split("ETCD_INITIAL_CLUSTER=\"")[1].Split('"')[0], true);
+        await learner.StartAsync();
+        return learner;
+    }
+
+    private static Task<ProcessResult> ReclaimAsync(EtcdCluster cluster, params string[] flags) =>
+        ProcessRunner.RunAsync(Programs.NetcdCtl, [$"--endpoints={cluster.Members[0].ClientUrl}", "reclaim", "--erase", .. flags]);
+}
