@@ -38,6 +38,33 @@ public sealed partial class NodeAdviceTests
         Assert.Equal("state\nlater\n", await host.OkAsync("mkdir old; mv $(find /var/lib -name member.old) old/member; etcdutl get --from=old state"));
     }
 
+    [Fact]
+    public async Task A_restore_to_another_name_of_the_data_directory_stays_in_place()
+    {
+        await using var host = await NodeHost.CreateAsync();
+        await NodeLayouts.SuperviseAsync(host, "Kubespray", await NodeLayouts.InstallAsync(host, "Kubespray"));
+        await host.UntilAsync("etcdctl --node put state saved");
+        await host.OkAsync("etcdctl --node snapshot save saved.db; systemctl stop etcd; mv /var/lib/etcd old; ln -s $PWD/restored /var/lib/etcd");
+        var flags = Assert.Single(StepsOf(await host.OkAsync($"{Restore}; rm -r restored"))).Command;
+
+        await host.OkAsync(string.Join('\n', StepsOf(await host.OkAsync($"{Restore} {flags}")).Take(3).Select(static step => step.Command)));
+
+        await host.UntilAsync("etcdctl --node get state");
+        Assert.Equal("state\nsaved\n", await host.OkAsync("etcdctl --node get state"));
+    }
+
+    [Fact]
+    public async Task Without_ss_no_file_of_a_running_pod_is_moved()
+    {
+        await using var host = await NodeHost.CreateAsync();
+        await NodeLayouts.StartAsync(host, await NodeLayouts.InstallAsync(host, "static pod"));
+        var flags = Assert.Single(StepsOf(await host.OkAsync($"etcdctl --node snapshot save saved.db; {Restore}; rm -r restored"))).Command;
+        var swap = StepsOf(await host.OkAsync($"{Restore} {flags}"))[1].Command;
+
+        Assert.NotEqual(0, (await host.RunAsync($"ss() {{ return 127; }}; {swap}")).ExitCode);
+        Assert.Equal("member\n", await host.OkAsync("ls /var/lib/etcd"));
+    }
+
     [Theory]
     [InlineData("kubeadm")]
     [InlineData("Kubespray")]
@@ -59,8 +86,9 @@ public sealed partial class NodeAdviceTests
         await third.OkAsync(next[1]);
         await third.UntilAsync($"{next[0]} | grep fatal");
 
-        await FollowAsync(cluster, $"{next[3]} --yes");
+        var join = StepsOf(await FollowAsync(cluster, $"{next[3]} --yes"))[0].Command;
 
+        Assert.Equal("This has been done. Do not empty cp3 again.\n", (await third.RunAsync(join)).Output);
         Assert.Equal("kept\nyes\n", await third.OkAsync("test -e /var/lib/etcd/member.old/snap/db; etcdctl --node get kept"));
     }
 
@@ -124,7 +152,7 @@ public sealed partial class NodeAdviceTests
                 machine = Machine().Matches(text).LastOrDefault()?.Groups[1].Value ?? machine;
                 if (command.Contains("member.old", StringComparison.Ordinal))
                 {
-                    Assert.Equal($"This is not the machine of {machine}.\n", (await first.RunAsync(command)).Output);
+                    Assert.StartsWith($"This is not the machine of {machine},", (await first.RunAsync(command)).Output, StringComparison.Ordinal);
                 }
 
                 await cluster[machine].OkAsync(command);

@@ -40,7 +40,7 @@ internal sealed class NodeCluster : IAsyncDisposable
             + $"{Fixtures.RepositoryRoot}/packaging/kubernetes/static-pod.yaml";
         return layout == "kubeadm"
             ? $"{manifest} > {NodeLayouts.Manifest}"
-            : $"{manifest} | sed -n 's/^    - --//p' | sed -E ':a; s/^([^=]*)-/\\1_/; ta; s/^[^=]*/ETCD_\\U&/' > /etc/etcd.env";
+            : $"{manifest} | sed -n 's#listen-peer-urls=.*#listen-peer-urls=https://0.0.0.0:2380#; s/^    - --//p' | sed -E ':a; s/^([^=]*)-/\\1_/; ta; s/^[^=]*/ETCD_\\U&/' > /etc/etcd.env";
     }
 
     private async Task FoundAsync(string layout)

@@ -69,14 +69,16 @@ public sealed class EraseTests
     {
         await using var cluster = await StartAsync(ServerKind.Netcd, ServerKind.Go, ServerKind.Netcd);
         var (first, go, last) = (cluster.Members[0], cluster.Members[1], cluster.Members[2]);
-        var copy = Directory.CreateDirectory($"{first.DataDirectory}/before-recover-1/member").Parent!.FullName;
+        var copy = $"{first.DataDirectory}/backup";
+        await File.WriteAllTextAsync($"{Directory.CreateDirectory($"{copy}/monday").FullName}/saved", Secret);
+        Directory.CreateDirectory($"{first.DataDirectory}/empty");
 
         var mixed = await ReclaimAsync(cluster, "--yes", "-w", "json");
 
         var report = JsonNode.Parse(mixed.Output)!;
         Assert.Equal((1, "not-erased"), (mixed.ExitCode, $"{report["obstacle"]!["kind"]}"));
         Assert.Contains($"{go.Name} runs Go etcd", $"{report["obstacle"]!["text"]}", StringComparison.Ordinal);
-        Assert.Contains($"{first.Name} has copies of its data: {copy}.", $"{report["obstacle"]!["text"]}", StringComparison.Ordinal);
+        Assert.Contains($"{first.Name} may have copies in {copy}.", $"{report["obstacle"]!["text"]}", StringComparison.Ordinal);
         Assert.Empty(await FilesWithAsync(last.DataDirectory, Secret));
         Assert.NotEmpty(await FilesWithAsync(go.DataDirectory, Secret));
 
@@ -108,6 +110,23 @@ public sealed class EraseTests
         await cluster.AssertSameHashesAsync();
         _ = (await ReclaimAsync(cluster, "--yes")).Success;
         Assert.Empty(await FilesWithAsync(down.DataDirectory, Secret));
+    }
+
+    [Fact]
+    public async Task It_covers_what_changes_while_it_asks_and_names_a_log_that_was_moved_aside()
+    {
+        await using var host = await Nodes.NodeHost.CreateAsync();
+        await host.OkAsync("mkdir -p disk/wal.old; touch disk/wal.old/0.wal; etcd --data-dir=data --wal-dir=$PWD/disk/wal > member.log 2>&1 &");
+        await host.UntilAsync($"etcdctl put password '{Secret}'");
+
+        var result = await host.RunAsync("""
+            (until grep -qs 'Erasing does not' shown; do sleep 0.1; done; etcdctl del password > /dev/null; echo yes; until test -e ended; do sleep 0.1; done) |
+              { script -qefc 'etcdctl reclaim --erase' shown || echo "exit $?"; touch ended; }
+            """);
+
+        Assert.Matches(@"(?s)may\s+have\s+copies\s+in\s+\S+/disk/wal\.old\..*exit 1", result.Success);
+        Assert.Empty(await FilesWithAsync($"{host.Folder}/data", Secret));
+        Assert.Empty(await FilesWithAsync($"{host.Folder}/disk", Secret));
     }
 
     private static async Task<EtcdCluster> StartAsync(params ServerKind[] kinds)

@@ -5,8 +5,14 @@ using Netcd.Server.Damage;
 namespace Netcd.Server.Erasing;
 
 /// <summary>The copies of a member's data that lie beside its files.</summary>
-internal sealed class DataCopies(IDisk disk, DataLayout layout)
+/// <param name="disk">The disk.</param>
+/// <param name="layout">The member's files.</param>
+/// <param name="marks">Its --start-marks-dir.</param>
+internal sealed class DataCopies(IDisk disk, DataLayout layout, string? marks)
 {
+    private const int DepthMax = 8;
+    private const int MovedLogsMax = 100;
+
     /// <summary>
     /// Deletes the copies that the member has kept of a cut segment and of a damaged database. Call it when the member
     /// has caught up with a quorum, so that they hold no write that it lacks. It also makes earlier deletions durable.
@@ -26,36 +32,48 @@ internal sealed class DataCopies(IDisk disk, DataLayout layout)
         disk.SyncDirectory(layout.Snapshots);
     }
 
-    /// <summary>Finds the others by name. They are the operator's, and may hold the only copy of some writes.</summary>
+    /// <summary>
+    /// Finds all that is not known to be free of values. It is the operator's, and may be the only copy of some writes.
+    /// </summary>
     internal List<string> FindOthers()
     {
         string[] own = [layout.Root, layout.Member, layout.Snapshots, layout.Wal];
+
+        // The command that is printed for a joining member moves a separate log beside its directory.
+        var moved = Enumerable.Range(0, MovedLogsMax)
+            .Select(number => $"{layout.Wal}.old{(number > 0 ? $".~{number}~" : "")}").Where(Exists);
         return
         [
-            .. from folder in own.Distinct()
-               from name in disk.List(folder)
-               let path = $"{folder}/{name}"
-               where !own.Contains(path) && path != layout.Database
-                   && (disk.DirectoryExists(path) ? MayHoldData(path) : IsCopy(name))
-               select path,
+            .. own.Distinct().SelectMany(folder => disk.List(folder).Where(name => !IsHarmless(folder, name))
+                    .Select(name => $"{folder}/{name}"))
+                .Union(moved).Where(path => path != marks && HasOtherFiles(path, own, depth: 0)),
         ];
     }
 
-    // db.tmp is the file of a defragmentation that has begun since.
-    private static bool IsCopy(string name) => !name.StartsWith("db.tmp", StringComparison.Ordinal)
-        && (name.Split('.', '-', '_', '~').Any(static part => part is "db" or "tar" or "tgz" or "zip" or "bak")
-            || name.Contains(".wal.", StringComparison.Ordinal));
+    // Beside logs and certificates, k3s and RKE2 keep three small files in the data directory.
+    private bool IsHarmless(string folder, string name) =>
+        name is "lost+found" || name.EndsWith(".log", StringComparison.Ordinal)
+        || name.EndsWith(".log.gz", StringComparison.Ordinal)
+        || (folder == layout.Root && name is "fixtures" or "config" or "name" or "tombstone")
+        || (folder == layout.Member && (name is "damage" or "lost-entries" or "recovered"
+            || name.Split('-')[0] is "index" or "refused"))
+        || (folder == layout.Wal && (name is "0.tmp" or "1.tmp" || name.EndsWith(".wal", StringComparison.Ordinal)))
+        || (folder == layout.Snapshots && (name.Split('.') is ["db"] or ["db", "tmp", ..] or [_, "snap"]
+            or [_, "snap", "broken"]));
 
-    private bool MayHoldData(string folder)
+    private bool Exists(string path) => disk.DirectoryExists(path) || disk.FileExists(path);
+
+    // Links can form a circle.
+    private bool HasOtherFiles(string path, string[] own, int depth)
     {
         try
         {
-            return disk.List(folder).Any(static name =>
-                name is "member" or "snap" || name.EndsWith(".wal", StringComparison.Ordinal) || IsCopy(name));
+            return !own.Contains(path) && (depth > DepthMax || !disk.DirectoryExists(path)
+                || disk.List(path).Any(name => HasOtherFiles($"{path}/{name}", own, depth + 1)));
         }
         catch (UnauthorizedAccessException)
         {
-            return !folder.EndsWith("/lost+found", StringComparison.Ordinal);
+            return true;
         }
     }
 }

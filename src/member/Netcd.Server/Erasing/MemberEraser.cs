@@ -55,7 +55,7 @@ public sealed class MemberEraser
             // This checks every record, so a damaged database keeps the log that could rebuild it.
             await DefragmentAsync(observer);
             await EraseLogAsync(() => _store.Backend != backend || backend.IsRetired);
-            var copies = new DataCopies(_core.Options.Disk, _core.Layout);
+            var copies = new DataCopies(_core.Options.Disk, _core.Layout, _core.Options.StartMarksDirectory);
             return await _lane.RunAsync(() =>
             {
                 copies.DeleteOwn();

@@ -1,4 +1,3 @@
-using System.Net;
 using Netcd.Base;
 using Netcd.CommandLine;
 using Netcd.Doctor.Results;
@@ -52,9 +51,12 @@ public sealed class NodeCommands
         ? $"--data-dir={Quote(data)}{(log.Length > 0 ? $" --wal-dir={Quote(log)}" : "")}"
         : null;
 
-    /// <summary>Returns the command that leaves a stopped member without data; null if its files are unknown.</summary>
+    /// <summary>
+    /// Returns the command that leaves a stopped member without data; null if its files are unknown. The log comes
+    /// first, because its directory may be a mount point, which cannot be moved.
+    /// </summary>
     public string? MoveAside(string name) => PlacesOf(name) is var (data, log)
-        ? string.Join(" && ", new[] { $"{data}/member", log }.Where(static one => one != "").Select(static path =>
+        ? string.Join(" && ", new[] { log, $"{data}/member" }.Where(static one => one != "").Select(static path =>
             $"if test -e {Quote(path)}; then mv -T --backup=numbered {Quote(path)} {Quote(path + ".old")}; fi"))
         : null;
 
@@ -65,24 +67,29 @@ public sealed class NodeCommands
         : $"chown -R --reference={Quote(Member.DataDirectory)} {Quote(Member.DataDirectory + "/member")}";
 
     /// <summary>
-    /// Returns a command that fails on other machines than that of the peer URL; null if an address does not tell.
+    /// Returns a command that fails unless the machine's settings have this peer URL as their own. Null if their file
+    /// on another machine is unknown.
     /// </summary>
     public string? OnlyOn(string name, string peerUrl)
     {
-        var bound = Member.Settings.UrlsOf("listen-peer-urls").Select(static url => url.Host);
-        return Member.PeerUrls.Any(url => bound.Contains(url.Host))
-            && Uri.TryCreate(peerUrl, UriKind.Absolute, out var peer) && !peer.IsLoopback
-            && IPAddress.TryParse(peer.DnsSafeHost, out var address)
-                ? $"if ! ip address show to {address} | grep -q .; then "
-                    + $"echo {Quote($"This is not the machine of {name}.")}; false; fi"
-                : null;
+        var own = Member.Settings.ConfigurationFile;
+        var files = Member.Layout == NodeLayout.Kubeadm ? $"{ManifestOf(Member)} {Stopped}"
+            : own.Length > 0 ? PathOf(name, own, Path.GetFileName(own).Length + 1) is { } path ? Quote(path) : null
+            : Member.Layout == NodeLayout.Kubespray ? NodeSearch.KubesprayFile
+            : $"{Quote(Member.Source)} /etc/default/etcd";
+        var url = string.Concat(peerUrl.Select(static one => one is '.' or '[' ? $"[{one}]" : $"{one}"));
+        return files is null || !peerUrl.All(IsPlain) ? null : Require(
+            $"grep -Eiqs {Quote($"^[^#]*(advertise|listen).peer.urls[^a-z]+([^ ]*,)?{url}\\b")} {files}",
+            $"This is not the machine of {name}, or its settings have another peer URL.");
     }
+
+    /// <summary>Returns a command that fails with a sentence unless a condition holds.</summary>
+    public static string Require(string condition, string otherwise) =>
+        $"if {condition}; then true; else echo {Quote(otherwise)}; false; fi";
 
     /// <summary>Returns the command that writes flags into a stopped member's settings; null for none.</summary>
     public string? Set(IReadOnlyList<(string Flag, string Value)> flags)
     {
-        // Such values mean the same to sed, YAML and systemd.
-        static bool IsPlain(char letter) => char.IsAsciiLetterOrDigit(letter) || "._:/,=[]-".Contains(letter);
         if (!flags.SelectMany(static one => one.Value).All(IsPlain))
         {
             return null;
@@ -92,7 +99,7 @@ public sealed class NodeCommands
         {
             var variables = flags
                 .Select(static one => (Name: $"ETCD_{one.Flag.Replace('-', '_').ToUpperInvariant()}", one.Value));
-            return $"sed -E -i '/^({string.Join('|', variables.Select(static one => one.Name))})=/d' "
+            return $"sed -E -i.old '/^({string.Join('|', variables.Select(static one => one.Name))})=/d' "
                 + $"{NodeSearch.KubesprayFile} && printf '\\n%s' "
                 + $"{string.Concat(variables.Select(static one => $"{Quote($"{one.Name}={one.Value}")} "))}'' "
                 + $">> {NodeSearch.KubesprayFile}";
@@ -104,7 +111,7 @@ public sealed class NodeCommands
         return Member.Layout == NodeLayout.Kubeadm
             ? $"if grep -q '^ *- --data-dir=' {Stopped} "
                 + $"&& ! grep -Eq '^ *- ([^-/a-z]-|--[-a-z]*(name|cluster|state|urls|dir)\\s*$)' {Stopped}; "
-                + $"then sed -E -i '/^ *- --?({names})=/d; s#^( *)- --data-dir=.*#&{lines}#' {Stopped}; "
+                + $"then sed -E -i.old '/^ *- --?({names})=/d; s#^( *)- --data-dir=.*#&{lines}#' {Stopped}; "
                 + $"else echo 'Set the flags in {Stopped} by hand, and move the data aside.'; false; fi"
             : null;
     }
@@ -114,11 +121,10 @@ public sealed class NodeCommands
     private static MemberControl ControlOf(NodeMember member)
     {
         // The kubelet or containerd ends the process some seconds later. Other pods have ports of their own.
+        // Without ss, the loop would end at once.
         var port = member.Settings.UrlsOf("listen-peer-urls") is [var first, ..] ? first.Port : 2380;
-        var wait = $"while ss -Hltn sport = :{port} | grep -q .; do sleep 1; done";
-        var manifest = member.Source.StartsWith($"{NodeSearch.Manifests}/", StringComparison.Ordinal)
-            ? Quote(member.Source)
-            : $"{NodeSearch.Manifests}/etcd.yaml";
+        var wait = $"ss -V > /dev/null && while ss -Hltn sport = :{port} | grep -q .; do sleep 1; done";
+        var manifest = ManifestOf(member);
 
         // The kubelet would run a copy of the manifest in place of the original.
         var moves = member.Copies.Select(static one => (From: Quote(one), To: "/etc/kubernetes/"))
@@ -137,7 +143,7 @@ public sealed class NodeCommands
             NodeLayout.K3s => OfUnit(member.LayoutName, "k3s"),
             NodeLayout.Rke2 => OfUnit(member.LayoutName, "rke2-server") with
             {
-                Stop = $"systemctl stop rke2-server && if pkill -f {Quote(process)}; then {wait}; fi",
+                Stop = $"systemctl stop rke2-server && (pkill -f {Quote(process)} || true; {wait})",
                 Log = PodLog,
             },
             NodeLayout.Kubespray => OfUnit(member.LayoutName, "etcd"),
@@ -149,15 +155,26 @@ public sealed class NodeCommands
     private static MemberControl OfUnit(string layout, string unit) =>
         MemberControl.OfUnit(layout, unit) with { Start = $"systemctl restart --no-block {unit}" };
 
-    // A path with this member's name in it is known for another member only if the name is its last part.
-    private (string Data, string Log)? PlacesOf(string? name)
-    {
-        var own = Member.Name;
-        string? PathOf(string path) =>
-            name == own || own == "default" || !path.Split('/', '.').Any(part => part == own) ? path
-            : name is [not '.', ..] && !name.Contains('/') && Path.GetFileName(path) == own
-                ? path[..^own.Length] + name
+    private static string ManifestOf(NodeMember member) =>
+        member.Source.StartsWith($"{NodeSearch.Manifests}/", StringComparison.Ordinal)
+            ? Quote(member.Source)
+            : $"{NodeSearch.Manifests}/etcd.yaml";
+
+    // Such values mean the same to sed, YAML and systemd.
+    private static bool IsPlain(char letter) => char.IsAsciiLetterOrDigit(letter) || "._:/,=[]-".Contains(letter);
+
+    private (string Data, string Log)? PlacesOf(string? name) =>
+        PathOf(name, Member.DataDirectory) is { } data && PathOf(name, Member.WalDirectory) is { } log
+            ? (data, log)
             : null;
-        return PathOf(Member.DataDirectory) is { } data && PathOf(Member.WalDirectory) is { } log ? (data, log) : null;
+
+    // A path with this member's name in it is known for another member only if the name is its last folder.
+    private string? PathOf(string? name, string path, int fileLength = 0)
+    {
+        var (own, folder) = (Member.Name, path[..^fileLength]);
+        return name == own || own == "default" || !path.Split('/', '.').Contains(own) ? path
+            : name is [not '.', ..] && !name.Contains('/') && Path.GetFileName(folder) == own
+                ? folder[..^own.Length] + name + path[folder.Length..]
+            : null;
     }
 }

@@ -24,28 +24,37 @@ public static class NodeSteps
 
     /// <summary>Returns the steps that start a member which has just been added.</summary>
     public static IEnumerable<Remedy> ToJoin(
-        this NodeCommands node, string name, IReadOnlyList<string> peerUrls, string initialCluster)
+        this NodeCommands node, ulong id, string name, IReadOnlyList<string> peerUrls, string initialCluster)
     {
         var (control, member) = (node.Control, node.Member);
+        var byHand = member.Layout is NodeLayout.K3s or NodeLayout.Rke2
+            ? $"{control.Layout} makes these settings itself, but only if its \"server\" names another server. "
+                + "Otherwise it founds an empty cluster. Check that, and start it:"
+            : "Give it these settings, and start it:";
+        if (node.OnlyOn(name, peerUrls[0]) is not { } isHere || node.MoveAside(name) is not { } aside)
+        {
+            return
+            [
+                new($"Under {control.Layout}, this stops an earlier {name} on its machine:", Chain(node, control.Stop)),
+                .. ToStart(node, $"Move its data aside. {byHand}"),
+            ];
+        }
+
+        // Pasted again later, it would leave a voter without the writes that it has acknowledged.
+        var mark = $"/var/lib/etcd-joined-{id:x}";
+        var isFirst = NodeCommands.Require($"test ! -e {mark}", $"This has been done. Do not empty {name} again.");
         var set = node.Set(
         [
             ("name", name), ("initial-cluster", initialCluster),
             ("initial-advertise-peer-urls", string.Join(',', peerUrls)), ("initial-cluster-state", "existing"),
         ]);
-        var aside = node.MoveAside(name);
-        var settings = set is not null ? "Then start it:"
-            : member.Layout is NodeLayout.K3s or NodeLayout.Rke2
-                ? $"{control.Layout} makes these settings itself, but only if its \"server\" names another server. "
-                    + "Otherwise it founds an empty cluster. Check that, and start it:"
-            : "Give it these settings, and start it:";
         return
         [
             new(
-                $"Under {control.Layout}, run this on the machine of {name}. It stops an earlier member"
-                + (set is null ? "" : ", writes the settings")
-                + (aside is null ? "." : ", and moves its data to member.old."),
-                Chain(node, node.OnlyOn(name, peerUrls[0]), control.Stop, set, aside)),
-            .. ToStart(node, settings),
+                $"Under {control.Layout}, run this on the machine of {name}, if an earlier member is set up there. It "
+                + $"stops that{(set is null ? "" : ", writes the settings")}, and moves its data to {OldNames(node)}.",
+                Chain(node, isHere, isFirst, control.Stop, set, aside, $"touch {mark}")),
+            .. ToStart(node, set is null ? byHand : "Then start it:"),
         ];
     }
 
@@ -70,21 +79,31 @@ public static class NodeSteps
         Remedy stop = new(
             $"Before {member} starts on this data, stop all other members of the old cluster, each on its machine:",
             Chain(node, node.Control.Stop));
-        Remedy place = log != member.WalDirectory || (!isInPlace && log.Length > 0)
-            ? new("Stop this one too. Give it the restored --data-dir and --wal-dir, and its user their files.")
-            : isInPlace
-                ? new("Give the files to the member's user:", Chain(node, node.GiveToOwner()))
-                : new(
-                    "This stops the member here, moves its data to member.old, and puts the restored data there:",
-                    Chain(
-                        node, $"test -d {from}", node.Control.Stop, $"mkdir -p {to}", node.MoveAside(member.Name),
-                        $"mv -T {from} {to}/member", node.GiveToOwner()));
-        return [stop, place, .. ToStart(node, "Then start it:")];
+        if (log != member.WalDirectory || (!isInPlace && log.Length > 0))
+        {
+            const string Own = "Stop this one too, and give it the restored --data-dir and --wal-dir.";
+            return [stop, .. ToStart(node, $"{Own} Its user must own them. Then start it:")];
+        }
+
+        // A link or a mount may give the member's directory a second name. Another disk may fill up during the move.
+        var swap = string.Join(
+            " && ", node.Control.Stop, $"mkdir -p {to}", $"mv -T {from} {to}/member.new", node.MoveAside(member.Name),
+            $"mv -T {to}/member.new {to}/member");
+        Remedy place = isInPlace
+            ? new("Give the files to the member's user:", Chain(node, node.GiveToOwner()))
+            : new(
+                "This stops the member here, moves its data to member.old, and puts the restored data there:",
+                Chain(
+                    node, $"test -d {from}", $"if ! test {from} -ef {to}/member; then {swap}; fi", node.GiveToOwner()));
+        return [stop, place, .. ToStart(node, "Then start it:", $"test -d {to}/member")];
     }
 
-    public static IEnumerable<Remedy> ToStart(this NodeCommands node, string lead) =>
+    /// <param name="node">The machine.</param>
+    /// <param name="lead">The sentence before the start.</param>
+    /// <param name="condition">A command that must succeed first.</param>
+    public static IEnumerable<Remedy> ToStart(this NodeCommands node, string lead, string? condition = null) =>
     [
-        new(lead, Chain(node, node.Control.Start)),
+        new(lead, Chain(node, condition, node.Control.Start)),
         new("This shows its log:", Chain(node, node.Control.LastLines)),
     ];
 
@@ -96,6 +115,9 @@ public static class NodeSteps
             .Concat(MemberControl.IsMentioned(refusal)
                 ? node.Control.Legend.Select(static step => $"{step.Text}\n  {VisibleText.Of($"{step.Command}")}")
                 : []));
+
+    private static string OldNames(NodeCommands node) =>
+        node.Member.WalDirectory is { Length: > 0 } log ? $"member.old and {Path.GetFileName(log)}.old" : "member.old";
 
     private static string Chain(NodeCommands node, params string?[] commands) =>
         node.Control.Pasted(string.Join(" && ", commands.OfType<string>()));

@@ -47,7 +47,7 @@ public sealed record Diagnosis
     /// <summary>The severity of the first finding; <see cref="Severity.Note"/> if there is none.</summary>
     public Severity Severity => Findings.Count > 0 ? Findings[0].Severity : Severity.Note;
 
-    /// <summary>How to stop and start a member, if a step says to and the layout is known.</summary>
+    /// <summary>How to stop and start a member, if a finding says to and the layout is known.</summary>
     public IReadOnlyList<Remedy> Legend { get; private init; } = [];
 
     /// <summary>Returns the diagnosis with the commands of a layout; unchanged for null.</summary>
@@ -55,7 +55,7 @@ public sealed record Diagnosis
     {
         List<Finding> Fitted(IEnumerable<Finding> findings) =>
             [.. findings.Select(one => one with { Next = [.. one.Next.Select(control.Fit)] })];
-        var steps = Findings.Concat(Notes).SelectMany(static one => one.Next);
+        var steps = Findings.SelectMany(static one => one.Next);
         return control is null ? this : this with
         {
             Findings = Fitted(Findings),

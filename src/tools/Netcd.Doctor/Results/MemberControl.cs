@@ -57,9 +57,9 @@ public sealed record MemberControl(string Layout, string Stop, string Start, str
             : $"{Log} -n 1000000{rest}");
     }
 
-    /// <summary>Returns a command as it works in the operator's shell.</summary>
+    /// <summary>Returns a command as it works in the operator's shell. kubectl needs the user's own settings.</summary>
     public string Pasted(string command) =>
-        !NeedsSudo ? command
+        !NeedsSudo || command.StartsWith("kubectl ", StringComparison.Ordinal) ? command
         : command.AsSpan().ContainsAny("*;&|>") || command.Split(' ')[0].Contains('=', StringComparison.Ordinal)
             ? $"sudo sh -c {CommandText.Quote(command)}"
             : $"sudo {command}";

@@ -76,9 +76,11 @@ internal static class PeerPortRules
         }
     }
 
-    // kubeadm names each peer certificate after its machine, and older releases allow only one name.
+    // kubeadm names each peer certificate after its machine, and older releases allow only one name. The name of a
+    // lone member would lock out those that join later.
     private static Remedy Restrict(ClusterView cluster) =>
         cluster.Members.Select(static one => one.PeerPort?.Certificate?.Subject).Distinct().ToList() is [{ } subject]
+        && cluster.Members.Count > 1
             ? new($"All peer certificates are for {subject}. Set --peer-cert-allowed-cn to that common name, and "
                 + "restart one member at a time.")
             : new("Give the peers a CA of their own. All members must trust both CAs before the first one changes.");

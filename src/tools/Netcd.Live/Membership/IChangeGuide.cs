@@ -15,8 +15,8 @@ public interface IChangeGuide
     /// <param name="committed">The entries that the cluster has.</param>
     void CatchUp(string reason, string advice, ulong applied, ulong committed);
 
-    /// <summary>The member was added, and must now be started with this <c>--initial-cluster</c>.</summary>
-    void AskToStart(NewMember member, string initialCluster);
+    /// <summary>The member has this ID now, and must be started with this <c>--initial-cluster</c>.</summary>
+    void AskToStart(ulong id, NewMember member, string initialCluster);
 
     /// <summary>Returns the client URL of the member's own machine; null if it is unknown.</summary>
     string? FindOwnUrl(NewMember member);

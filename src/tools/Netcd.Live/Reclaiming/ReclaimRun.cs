@@ -99,15 +99,18 @@ internal sealed class ReclaimRun(
     // So each member gets the request. Without a new compaction, this waits for an earlier one.
     private async Task<ReclaimObstacle?> CompactAsync()
     {
-        var revision = plan.CompactAt > 0 ? plan.CompactAt : _contents.CompactRevision;
+        // An erasure also covers what was overwritten while the plan waited for an answer.
+        var now = _result.Cluster.Revision;
+        var compactAt = plan.Erases.Count > 0 && now > Math.Max(_contents.CompactRevision, 1) ? now : plan.CompactAt;
+        var revision = compactAt > 0 ? compactAt : _contents.CompactRevision;
         foreach (var member in revision > 0 ? plan.Defragments : [])
         {
-            var isFirst = _result.CompactedAt != plan.CompactAt;
+            var isFirst = _result.CompactedAt != compactAt;
             var took = await StepAsync(
                 isFirst ? $"Compacting at revision {revision} on {member}" : $"Waiting for the compaction on {member}",
                 member,
                 client => CompactAsync(client, revision));
-            _result = _result with { CompactedAt = plan.CompactAt };
+            _result = _result with { CompactedAt = compactAt };
             report($"{member} has finished compacting after {took}.");
         }
 
@@ -179,7 +182,7 @@ internal sealed class ReclaimRun(
                 await StepAsync(
                     $"Erasing old values on {member}", member, async _ => kept.AddRange(await EraseAsync(member)));
                 _result = _result with { Erased = [.. _result.Erased, member] };
-                left.AddRange(kept.Count > 0 ? [$"{member} has copies of its data: {Phrases.List(kept)}."] : []);
+                left.AddRange(kept.Count > 0 ? [$"{member} may have copies in {Phrases.List(kept)}."] : []);
             }
             catch (EtcdException problem) when (problem.Code == StatusCode.Unimplemented)
             {

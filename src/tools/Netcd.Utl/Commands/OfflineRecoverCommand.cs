@@ -144,7 +144,8 @@ internal static class OfflineRecoverCommand
         ProgramConsole console, RecoveryWork work, MemberFate self, IReadOnlyList<ListedMember> others)
     {
         var node = NodeCommands.OfDirectory(work.DataDirectory, console);
-        var commands = node is null ? CommandText.Plain : CommandText.Plain with { Flags = ["--node"] };
+        var hasVariables = console.Environment.Keys.Any(static name => name is "ETCDCTL_NODE" or "ETCDCTL_ENDPOINTS");
+        var commands = node is null || hasVariables ? CommandText.Plain : CommandText.Plain with { Flags = ["--node"] };
         console.Instruct(
             "Keep all other members stopped until they are added again. If one has run in the meantime, it may have "
             + $"newer writes: then repeat this command with --{Undo}. "

@@ -41,7 +41,7 @@ internal sealed class ChangeGuide(ProgramConsole console, NodeCommands? node) : 
             "entries");
     }
 
-    public void AskToStart(NewMember member, string initialCluster)
+    public void AskToStart(ulong id, NewMember member, string initialCluster)
     {
         if (!TryPrepareFolder(member, initialCluster))
         {
@@ -53,7 +53,7 @@ internal sealed class ChangeGuide(ProgramConsole console, NodeCommands? node) : 
             console.WriteLine($"ETCD_INITIAL_CLUSTER={Quote(initialCluster)}");
             console.WriteLine($"ETCD_INITIAL_ADVERTISE_PEER_URLS={Quote(string.Join(',', member.PeerUrls))}");
             console.WriteLine("ETCD_INITIAL_CLUSTER_STATE=\"existing\"");
-            console.Show(node?.ToJoin(member.Name, member.PeerUrls, initialCluster) ?? []);
+            console.Show(node?.ToJoin(id, member.Name, member.PeerUrls, initialCluster) ?? []);
         }
 
         console.WriteLine();

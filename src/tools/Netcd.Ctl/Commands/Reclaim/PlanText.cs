@@ -136,7 +136,8 @@ internal static class PlanText
         string?[] steps =
         [
             plan.CompactAt > 0
-                ? $"Compact at revision {plan.CompactAt}, and wait for each member to finish. No live key changes."
+                ? $"Compact at revision {plan.CompactAt}{(plan.Erases.Count > 0 ? " or later" : "")}, and wait for "
+                    + "each member to finish. No live key changes."
                 : null,
             plan.Defragments.Count > 0 ? $"Defragment {string.Join(", then ", plan.Defragments)}." : null,
             plan.Disarms

@@ -84,7 +84,7 @@ internal sealed class ReclaimAdvice(CommandText commands, ReclaimPlan plan, stri
         ReclaimObstacleKind.NotErased =>
         [
             new("Bring back the members that are down, and run netcd in place of Go etcd, at least for this command. "
-                + "Delete the copies that you no longer need."),
+                + "Delete the copies that you no longer need, and move other files out of the data directory."),
             Again,
         ],
         _ => [Doctor, Again],

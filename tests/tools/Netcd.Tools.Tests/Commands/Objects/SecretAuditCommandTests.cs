@@ -60,7 +60,7 @@ public sealed class SecretAuditCommandTests
             var result = await store.Compact(compacted).RunAsync("audit-secrets", "--show-values");
             Assert.Matches("secret/db +Opaque +plain text in older revisions +password=swordfish", result.Output);
             Assert.Contains("Earlier values in plain text: 1 secret, 1 config map.", result.Output, StringComparison.Ordinal);
-            Assert.Contains("etcdctl defrag", result.Output, StringComparison.Ordinal);
+            Assert.Contains("etcdctl reclaim --erase", result.Output, StringComparison.Ordinal);
         }
 
         var after = await store.Compact(7).RunAsync("audit-secrets");
