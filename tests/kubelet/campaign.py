@@ -68,6 +68,12 @@ class Campaign:
         self.run(f"kubectl -n kube-system patch configmap kubeadm-config --patch-file=/dev/stdin <<'END'\n"
                  f"{json.dumps(patch)}\nEND")
 
+    def restore_steps(self):
+        """Restores last.db beside the member, and returns the printed commands: stop, swap, start and log."""
+        restore = "etcdutl restore --from=last.db --data-dir=restored"
+        flags = TO_COPY.findall(self.run(f"{restore}; rm -r restored"))[0]
+        return TO_COPY.findall(self.run(f"{restore} {flags}"))
+
     def prepare(self):
         """Go etcd: doctor, snapshot, health and alarms"""
         self.await_program(is_netcd=False)
@@ -107,10 +113,8 @@ class Campaign:
 
     def follow_doctor(self):
         """The member is stopped and started with the commands of doctor"""
-        stop = TO_COPY.findall(self.run(
-            f"{CTL} snapshot save trial.db; etcdutl restore --from=trial.db --data-dir=trial --name=cp1 "
-            "--initial-cluster=cp1=http://localhost:2380; rm -r trial"))[0]
-        self.run(stop)
+        self.run(f"{CTL} snapshot save last.db")
+        self.run(self.restore_steps()[0] + " && rm -r restored")
         expect("HEALTHY|WARNING", self.machine.attempt("etcdutl doctor --data-dir=/var/lib/etcd")[1])
         *_, start, log = TO_COPY.findall(expect("Nothing listens", self.machine.attempt("etcdctl doctor")[1]))
         self.run(start)
@@ -120,10 +124,7 @@ class Campaign:
     def restore(self):
         """A snapshot is restored with the commands of etcdutl restore"""
         self.run(f"systemctl stop writers; {CTL} snapshot save last.db; {CTL} put /later 1")
-        restore = "etcdutl restore --from=last.db --data-dir=restored"
-        flags = TO_COPY.findall(self.run(f"{restore}; rm -r restored"))[0]
-        *steps, _ = TO_COPY.findall(self.run(f"{restore} {flags}"))
-        for line in steps:
+        for line in self.restore_steps()[:-1]:
             self.run(line)
         self.await_program(is_netcd=True)
         expect(r"\A\Z", self.run(f"{CTL} get /later"))
@@ -134,7 +135,7 @@ class Campaign:
         search = "grep -rl text-of-a-secret /var/lib/etcd"
         self.run("kubectl create secret generic gone --from-literal=word=text-of-a-secret; kubectl delete secret gone")
         self.run(search)
-        expect(r"copies\s+(in|of\s+its\s+data:)\s+/var/lib/etcd/member.old",
+        expect(r"copies\s+in\s+/var/lib/etcd/member.old",
                self.machine.attempt(f"{CTL} reclaim --erase --yes")[1])
         self.run(f"rm -r /var/lib/etcd/member.old; {CTL} reclaim --erase --yes; ! {search}")
 

@@ -1,6 +1,7 @@
 using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
 using Netcd.Conformance.Kubernetes;
+using Netcd.TestKit;
 
 namespace Netcd.Conformance.Nodes;
 
@@ -23,11 +24,11 @@ public sealed partial class NodeAdviceTests
         await NodeLayouts.SuperviseAsync(host, layout, await NodeLayouts.InstallAsync(host, layout));
         await host.UntilAsync("etcdctl --node put state saved");
         await host.OkAsync("etcdctl --node snapshot save saved.db; etcdctl --node put state later");
-        var flags = layout == "netcd's package" ? "--name=cp1 --initial-cluster=cp1=https://127.0.0.1:2380 --initial-advertise-peer-urls=https://127.0.0.1:2380"
-            : Assert.Single(StepsOf(await host.OkAsync($"{Restore}; rm -r restored"))).Command;
+        var flags = Assert.Single(StepsOf(await host.OkAsync($"{Restore}; rm -r restored"))).Command;
 
-        // The operator skips the first step, and pastes the second one twice.
+        // The operator begins with the start, skips the first step, and pastes the second one twice.
         var steps = StepsOf(await host.OkAsync($"{Restore} {flags}"));
+        Assert.Equal("The restored data is not in place.\n", (await host.RunAsync(steps[2].Command)).Output);
         await host.OkAsync(steps[1].Command);
         Assert.NotEqual(0, (await host.RunAsync(steps[1].Command)).ExitCode);
         await host.OkAsync($"{steps[0].Command}\n{steps[2].Command}");
@@ -51,6 +52,21 @@ public sealed partial class NodeAdviceTests
 
         await host.UntilAsync("etcdctl --node get state");
         Assert.Equal("state\nsaved\n", await host.OkAsync("etcdctl --node get state"));
+    }
+
+    [Fact]
+    public async Task A_restore_gives_no_steps_for_the_unit_of_a_package_on_a_node_or_for_other_peer_URLs()
+    {
+        await using var host = await NodeHost.CreateAsync();
+        await NodeLayouts.InstallAsync(host, "static pod");
+        const string InPlace = "rm -r /var/lib/etcd; etcdutl restore --from=kube.snap --data-dir=/var/lib/etcd";
+
+        var flags = Assert.Single(StepsOf(await host.OkAsync(InPlace))).Command;
+        var start = StepsOf(await host.OkAsync($"{InPlace} {flags}"))[^2].Command;
+        await host.OkAsync($"mv {NodeLayouts.Manifest} .; sed s/%H/cp1/ {Fixtures.RepositoryRoot}/packaging/debian/server/etcd.service > /etc/systemd/system/etcd.service");
+
+        Assert.Equal("Put its manifest back into /etc/kubernetes/manifests.\n", (await host.RunAsync(start)).Output);
+        Assert.Empty(StepsOf(await host.OkAsync($"{InPlace} {flags}")));
     }
 
     [Fact]
@@ -88,7 +104,10 @@ public sealed partial class NodeAdviceTests
 
         var join = StepsOf(await FollowAsync(cluster, $"{next[3]} --yes"))[0].Command;
 
-        Assert.Equal("This has been done. Do not empty cp3 again.\n", (await third.RunAsync(join)).Output);
+        // Either sign is enough: the note of the first run, or a log of the new member, who may have joined by itself.
+        const string Done = "This has been done. Do not empty cp3 again.\n";
+        Assert.Equal(Done, (await third.RunAsync($"head() {{ true; }}; {join}")).Output);
+        Assert.Equal(Done, (await third.RunAsync($"rm /var/lib/etcd-joined-*; {join}")).Output);
         Assert.Equal("kept\nyes\n", await third.OkAsync("test -e /var/lib/etcd/member.old/snap/db; etcdctl --node get kept"));
     }
 

@@ -113,10 +113,10 @@ public sealed class EraseTests
     }
 
     [Fact]
-    public async Task It_covers_what_changes_while_it_asks_and_names_a_log_that_was_moved_aside()
+    public async Task It_covers_what_changes_while_it_asks_and_names_what_was_moved_aside()
     {
         await using var host = await Nodes.NodeHost.CreateAsync();
-        await host.OkAsync("mkdir -p disk/wal.old; touch disk/wal.old/0.wal; etcd --data-dir=data --wal-dir=$PWD/disk/wal > member.log 2>&1 &");
+        await host.OkAsync("mkdir -p disk/wal.old old-Ab3; touch disk/wal.old/0.wal old-Ab3/db; etcd --data-dir=data --wal-dir=$PWD/disk/wal > member.log 2>&1 &");
         await host.UntilAsync($"etcdctl put password '{Secret}'");
 
         var result = await host.RunAsync("""
@@ -124,7 +124,7 @@ public sealed class EraseTests
               { script -qefc 'etcdctl reclaim --erase' shown || echo "exit $?"; touch ended; }
             """);
 
-        Assert.Matches(@"(?s)may\s+have\s+copies\s+in\s+\S+/disk/wal\.old\..*exit 1", result.Success);
+        Assert.Matches(@"(?s)may\s+have\s+copies\s+in\s+\S+/disk/wal\.old\s+and\s+\S*old-Ab3\..*exit 1", result.Success);
         Assert.Empty(await FilesWithAsync($"{host.Folder}/data", Secret));
         Assert.Empty(await FilesWithAsync($"{host.Folder}/disk", Secret));
     }

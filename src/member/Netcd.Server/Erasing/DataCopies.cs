@@ -46,8 +46,30 @@ internal sealed class DataCopies(IDisk disk, DataLayout layout, string? marks)
         [
             .. own.Distinct().SelectMany(folder => disk.List(folder).Where(name => !IsHarmless(folder, name))
                     .Select(name => $"{folder}/{name}"))
-                .Union(moved).Where(path => path != marks && HasOtherFiles(path, own, depth: 0)),
+                .Union(moved).Union(Siblings()).Where(path => path != marks && HasOtherFiles(path, own, depth: 0)),
         ];
+    }
+
+    // The chart's script, k3s and operators put former data directories and backups beside the present one.
+    private List<string> Siblings()
+    {
+        var (parent, own) = (Path.GetDirectoryName(layout.Root) ?? "/", Path.GetFileName(layout.Root));
+        string[] starts =
+            ["old-", "restore.db", "restore.tar", $"{own}-old", $"{own}.old", $"{own}.bak", $"{own}-backup"];
+        try
+        {
+            return
+            [
+                .. disk.List(parent.Length > 0 ? parent : ".").Where(name => name is "removed" or "restored"
+                        || Array.Exists(starts, start => name.StartsWith(start, StringComparison.Ordinal)))
+                    .Select(name => layout.Root[..^own.Length] + name),
+            ];
+        }
+        catch (UnauthorizedAccessException)
+        {
+            // Copies elsewhere are out of reach.
+            return [];
+        }
     }
 
     // Beside logs and certificates, k3s and RKE2 keep three small files in the data directory.

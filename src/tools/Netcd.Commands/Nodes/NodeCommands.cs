@@ -1,4 +1,5 @@
 using Netcd.Base;
+using Netcd.Base.Protobuf;
 using Netcd.CommandLine;
 using Netcd.Doctor.Results;
 using Netcd.Setup.Nodes;
@@ -72,15 +73,28 @@ public sealed class NodeCommands
     /// </summary>
     public string? OnlyOn(string name, string peerUrl)
     {
-        var own = Member.Settings.ConfigurationFile;
-        var files = Member.Layout == NodeLayout.Kubeadm ? $"{ManifestOf(Member)} {Stopped}"
-            : own.Length > 0 ? PathOf(name, own, Path.GetFileName(own).Length + 1) is { } path ? Quote(path) : null
-            : Member.Layout == NodeLayout.Kubespray ? NodeSearch.KubesprayFile
-            : $"{Quote(Member.Source)} /etc/default/etcd";
         var url = string.Concat(peerUrl.Select(static one => one is '.' or '[' ? $"[{one}]" : $"{one}"));
-        return files is null || !peerUrl.All(IsPlain) ? null : Require(
+        return SettingsOf(name) is not { } files || !peerUrl.All(IsPlain) ? null : Require(
             $"grep -Eiqs {Quote($"^[^#]*(advertise|listen).peer.urls[^a-z]+([^ ]*,)?{url}\\b")} {files}",
             $"This is not the machine of {name}, or its settings have another peer URL.");
+    }
+
+    /// <summary>Returns a command that fails if the member could found a cluster; null if nothing tells.</summary>
+    public string? OnlyAsJoiner(string name) =>
+        Member.Layout is NodeLayout.K3s or NodeLayout.Rke2 || SettingsOf(name) is not { } files ? null : Require(
+            $"grep -Eihs -A1 '^[^#]*initial.cluster.state' {files} | grep -q existing",
+            "Its settings lack initial-cluster-state=existing, so it could found an empty cluster.");
+
+    /// <summary>Returns a condition that holds unless the machine's log is that of the member with this ID.</summary>
+    public string? LacksLogOf(ulong id, string name)
+    {
+        // Each segment begins with the ID as field 1 of a message, which field 2 follows (docs/formats/wal.md).
+        var field = new byte[ProtoSize.UInt64(1, id)];
+        new ProtoWriter(field).UInt64(1, id);
+        return PlacesOf(name) is var (data, log)
+            ? $"! head -qc 64 {Quote(log.Length > 0 ? log : $"{data}/member/wal")}/*.wal 2> /dev/null "
+                + $"| od -An -v -tx1 | tr -d ' \\n' | grep -q {Convert.ToHexStringLower(field)}10"
+            : null;
     }
 
     /// <summary>Returns a command that fails with a sentence unless a condition holds.</summary>
@@ -124,7 +138,7 @@ public sealed class NodeCommands
         // Without ss, the loop would end at once.
         var port = member.Settings.UrlsOf("listen-peer-urls") is [var first, ..] ? first.Port : 2380;
         var wait = $"ss -V > /dev/null && while ss -Hltn sport = :{port} | grep -q .; do sleep 1; done";
-        var manifest = ManifestOf(member);
+        var manifest = Quote(ManifestOf(member));
 
         // The kubelet would run a copy of the manifest in place of the original.
         var moves = member.Copies.Select(static one => (From: Quote(one), To: "/etc/kubernetes/"))
@@ -136,7 +150,9 @@ public sealed class NodeCommands
             NodeLayout.Kubeadm => new(
                 member.LayoutName,
                 string.Concat(moves) + wait,
-                $"if test -e {Stopped}; then mv -n {Stopped} {manifest}; fi && systemctl restart kubelet",
+                $"if test -e {Stopped}; then mv -n {Stopped} {manifest}; fi && "
+                + Require($"test -e {manifest}", $"Put its manifest back into {NodeSearch.Manifests}.")
+                + " && systemctl restart kubelet",
                 PodLog,
                 $"ls -l {NodeSearch.Manifests}; systemctl status kubelet"),
 
@@ -157,11 +173,22 @@ public sealed class NodeCommands
 
     private static string ManifestOf(NodeMember member) =>
         member.Source.StartsWith($"{NodeSearch.Manifests}/", StringComparison.Ordinal)
-            ? Quote(member.Source)
+            ? member.Source
             : $"{NodeSearch.Manifests}/etcd.yaml";
 
     // Such values mean the same to sed, YAML and systemd.
     private static bool IsPlain(char letter) => char.IsAsciiLetterOrDigit(letter) || "._:/,=[]-".Contains(letter);
+
+    // Returns quoted paths; null if they are unknown on that member's machine.
+    private string? SettingsOf(string name)
+    {
+        var (own, source) = (Member.Settings.ConfigurationFile, Member.Source);
+        string?[] paths = Member.Layout == NodeLayout.Kubeadm
+                ? [ManifestOf(Member), Stopped, .. Member.IsInContainer ? [] : new[] { source }]
+            : own.Length > 0 ? [PathOf(name, own, Path.GetFileName(own).Length + 1)]
+            : [source, .. Member.Settings.UnitFiles];
+        return paths.Contains(null) ? null : string.Join(' ', paths.OfType<string>().Distinct().Select(Quote));
+    }
 
     private (string Data, string Log)? PlacesOf(string? name) =>
         PathOf(name, Member.DataDirectory) is { } data && PathOf(name, Member.WalDirectory) is { } log

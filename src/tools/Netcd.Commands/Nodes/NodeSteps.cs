@@ -31,18 +31,23 @@ public static class NodeSteps
             ? $"{control.Layout} makes these settings itself, but only if its \"server\" names another server. "
                 + "Otherwise it founds an empty cluster. Check that, and start it:"
             : "Give it these settings, and start it:";
-        if (node.OnlyOn(name, peerUrls[0]) is not { } isHere || node.MoveAside(name) is not { } aside)
+        var (isHere, joins) = (node.OnlyOn(name, peerUrls[0]), node.OnlyAsJoiner(name));
+        if (isHere is null || node.MoveAside(name) is not { } aside || node.LacksLogOf(id, name) is not { } isOld)
         {
             return
             [
-                new($"Under {control.Layout}, this stops an earlier {name} on its machine:", Chain(node, control.Stop)),
-                .. ToStart(node, $"Move its data aside. {byHand}"),
+                new(
+                    $"Under {control.Layout}, this stops an earlier {name} on its machine:",
+                    Chain(node, isHere, control.Stop)),
+                .. ToStart(node, $"Move its data aside. {byHand}", joins),
             ];
         }
 
-        // Pasted again later, it would leave a voter without the writes that it has acknowledged.
+        // It must not leave a voter without the writes that it has acknowledged. The member may have joined by itself
+        // meanwhile, or the command may be pasted again after a later replacement.
         var mark = $"/var/lib/etcd-joined-{id:x}";
-        var isFirst = NodeCommands.Require($"test ! -e {mark}", $"This has been done. Do not empty {name} again.");
+        var isFirst = NodeCommands.Require(
+            $"test ! -e {mark} && {isOld}", $"This has been done. Do not empty {name} again.");
         var set = node.Set(
         [
             ("name", name), ("initial-cluster", initialCluster),
@@ -54,7 +59,7 @@ public static class NodeSteps
                 $"Under {control.Layout}, run this on the machine of {name}, if an earlier member is set up there. It "
                 + $"stops that{(set is null ? "" : ", writes the settings")}, and moves its data to {OldNames(node)}.",
                 Chain(node, isHere, isFirst, control.Stop, set, aside, $"touch {mark}")),
-            .. ToStart(node, set is null ? byHand : "Then start it:"),
+            .. ToStart(node, set is null ? byHand : "Then start it:", joins),
         ];
     }
 
@@ -64,18 +69,24 @@ public static class NodeSteps
         var member = node.Member;
         var log = restored.WalDirectory is { Length: > 0 } own ? Path.GetFullPath(own).TrimEnd('/') : "";
         var isInPlace = node.Uses(restored.DataDirectory);
-        if (!isInPlace && restored.Name != member.Name)
+        var root = Path.GetFullPath(restored.DataDirectory).TrimEnd('/');
+        if (member.DataDirectory.StartsWith($"{root}/", StringComparison.Ordinal)
+            || (!isInPlace && isNamed && restored.Name != member.Name))
         {
-            List<string> urls = [.. member.PeerUrls.Select(NodeAccess.TextOf)];
+            return [];
+        }
+
+        // With other peer URLs than its own, the member could be reached by no other.
+        List<string> urls = [.. member.PeerUrls.Select(NodeAccess.TextOf)];
+        if ((!isInPlace && !isNamed) || urls.Except(restored.InitialAdvertisePeerUrls.Split(',')).Any())
+        {
             var alone = CommandText.Alone(new ListedMember("", member.Name, urls, [], false));
-            return isNamed || urls.Count == 0
+            return urls.Count == 0
                 ? []
                 : [new($"To run {member} on this data as a cluster of one, restore again with these flags:", alone)];
         }
 
-        var (from, to) = (
-            ShellText.Quote($"{Path.GetFullPath(restored.DataDirectory).TrimEnd('/')}/member"),
-            ShellText.Quote(member.DataDirectory));
+        var (from, to) = (ShellText.Quote($"{root}/member"), ShellText.Quote(member.DataDirectory));
         Remedy stop = new(
             $"Before {member} starts on this data, stop all other members of the old cluster, each on its machine:",
             Chain(node, node.Control.Stop));
@@ -94,8 +105,12 @@ public static class NodeSteps
             : new(
                 "This stops the member here, moves its data to member.old, and puts the restored data there:",
                 Chain(
-                    node, $"test -d {from}", $"if ! test {from} -ef {to}/member; then {swap}; fi", node.GiveToOwner()));
-        return [stop, place, .. ToStart(node, "Then start it:", $"test -d {to}/member")];
+                    node, NodeCommands.Require($"test -d {from}", "The restored data has been moved already."),
+                    $"if ! test {from} -ef {to}/member; then {swap}; fi", node.GiveToOwner()));
+        var isPlaced = NodeCommands.Require(
+            $"test -d {to}/member -a ! -e {to}/member.new && test ! -e {from} -o {from} -ef {to}/member",
+            "The restored data is not in place.");
+        return [stop, place, .. ToStart(node, "Then start it:", isPlaced)];
     }
 
     /// <param name="node">The machine.</param>

@@ -28,12 +28,15 @@ internal static class NodeFlag
     public static NodeMember? MemberOf(Invocation invocation) => ValueOf(invocation).Member;
 
     /// <summary>Returns the commands for the cluster's machines, also if the endpoints were given by hand.</summary>
-    public static NodeCommands? CommandsOf(Invocation invocation) => NodeCommands.Of(
-        MemberOf(invocation) ?? (!invocation.Changed(Name) && new NodeSearch(Files).TryFind() is { } member
-            && invocation.List(GlobalFlags.Endpoints).Any(member.MayServe)
-                ? member
-                : null),
-        invocation.Console);
+    public static NodeCommands? CommandsOf(Invocation invocation)
+    {
+        // Another port is another cluster on the same machines, such as Kubespray's for events.
+        var used = MemberOf(invocation);
+        var member = used ?? (invocation.Changed(Name) ? null : new NodeSearch(Files).TryFind());
+        return invocation.List(GlobalFlags.Endpoints).Any(one => member?.MayServe(one, used is not null) == true)
+            ? NodeCommands.Of(member, invocation.Console)
+            : null;
+    }
 
     /// <summary>Returns the flag as a printed command must repeat it; null if that needs none.</summary>
     public static string? Repeated(Invocation invocation) =>

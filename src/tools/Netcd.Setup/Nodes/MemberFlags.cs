@@ -18,6 +18,9 @@ public sealed class MemberFlags
     /// <summary>The user that the member's unit names; empty for none.</summary>
     public string User => _start.User;
 
+    /// <inheritdoc cref="ProgramStart.UnitFiles"/>
+    public IReadOnlyList<string> UnitFiles => _start.UnitFiles;
+
     /// <summary>Returns the value of a flag; empty if it is not set.</summary>
     public string this[string flag] => _flags.GetValueOrDefault(flag, "");
 

@@ -46,7 +46,9 @@ public sealed record NodeMember(NodeLayout Layout, string Source, MemberFlags Se
     };
 
     /// <summary>Whether a client's endpoint, as HOST:PORT or a URL, may lead to this member's cluster.</summary>
-    public bool MayServe(string endpoint)
+    /// <param name="endpoint">The endpoint.</param>
+    /// <param name="onAnyHost">Whether the port alone decides.</param>
+    public bool MayServe(string endpoint, bool onAnyHost)
     {
         var hasScheme = endpoint.Contains("://", StringComparison.Ordinal);
         var own = Settings.UrlsOf("listen-client-urls", NodeAccess.UsualUrl)
@@ -54,7 +56,7 @@ public sealed record NodeMember(NodeLayout Layout, string Source, MemberFlags Se
         return Uri.TryCreate(hasScheme ? endpoint : $"http://{endpoint}", UriKind.Absolute, out var url)
             && own.Exists(one => one.Port == url.Port)
             && own.Concat(Settings.UrlsOf("initial-cluster"))
-                .Any(one => one.Host == url.Host || (one.IsLoopback && url.IsLoopback));
+                .Any(one => onAnyHost || one.Host == url.Host || (one.IsLoopback && url.IsLoopback));
     }
 
     public override string ToString() => VisibleText.Of($"the member {Name} of {LayoutName}");

@@ -145,6 +145,13 @@ public sealed class NodeSearch(NodeFiles files)
         }
 
         var settings = MemberFlags.Read(start, files);
+
+        // On a node of kubeadm whose manifest is out of sight, this is only the unit that a package has brought along.
+        if (settings["cert-file"].Length == 0 && files.CanRead("/etc/kubernetes/pki/etcd/server.crt"))
+        {
+            return null;
+        }
+
         var layout = IsOfInit(settings.ConfigurationFile) ? NodeLayout.Init : NodeLayout.Systemd;
         return new NodeMember(layout, path, settings) { EncryptionFile = EncryptionFile() };
     }

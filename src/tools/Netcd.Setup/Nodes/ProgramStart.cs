@@ -10,6 +10,9 @@ internal sealed record ProgramStart(IReadOnlyList<string> Arguments, IReadOnlyDi
     /// <summary>The user that its unit names; empty for none.</summary>
     public string User { get; init; } = "";
 
+    /// <summary>Its unit, with the drop-in files and the files of variables.</summary>
+    public IReadOnlyList<string> UnitFiles { get; init; } = [];
+
     /// <summary>Where the paths of its container are on the machine.</summary>
     public IReadOnlyList<(string Inside, string Outside)> Mounts { get; init; } = [];
 

@@ -48,7 +48,12 @@ internal static class ServiceUnit
         var words = CommandWords.Split(command.TrimStart('-', '+', '!', ':'), variables);
         var start = ProgramStart.Of(program, words, variables) ?? new ProgramStart([], variables);
         var folder = All("WorkingDirectory").LastOrDefault("/").TrimStart('-');
-        return (unit, start with { WorkingDirectory = folder, User = All("User").LastOrDefault("") });
+        return (unit, start with
+        {
+            WorkingDirectory = folder,
+            User = All("User").LastOrDefault(""),
+            UnitFiles = [unit, .. dropIns, .. All("EnvironmentFile").Select(static path => path.TrimStart('-'))],
+        });
     }
 
     /// <summary>Reads a file of <c>EnvironmentFile=</c>.</summary>

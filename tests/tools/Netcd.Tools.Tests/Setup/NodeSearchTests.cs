@@ -43,6 +43,8 @@ public sealed class NodeSearchTests : IDisposable
         var member = new NodeSearch(Files).Find()!;
 
         Assert.Equal((NodeLayout.Systemd, "node7", "/srv/new dir", "/log"), (member.Layout, member.Name, member.DataDirectory, member.WalDirectory));
+        Assert.Equal([Unit, "/etc/systemd/system/etcd.service.d/a.conf", "/etc/default/etcd"], member.Settings.UnitFiles);
+        Assert.Equal((true, false, true), (member.MayServe("localhost:7", false), member.MayServe("localhost:8", true), member.MayServe("http://far:7", true)));
         Assert.Equal("http://127.0.0.1:7", NodeAccess.TextOf(new NodeAccess(member, Files).Endpoint));
     }
 

@@ -1,5 +1,6 @@
 using Netcd.CommandLine;
 using Netcd.CommandLine.Help;
+using Netcd.Ctl.Nodes;
 
 namespace Netcd.Ctl.Commands.Maintenance;
 
@@ -14,7 +15,8 @@ internal static class OptionsCommand
         Run = invocation =>
         {
             invocation.Console.WriteLine("The following options can be passed to any command:");
-            invocation.Console.WriteLine(CobraPage.Table(invocation.Command.Root.PersistentFlags.Sorted));
+            var flags = invocation.Command.Root.PersistentFlags.Sorted;
+            invocation.Console.WriteLine(CobraPage.Table(flags.Where(static flag => flag.Name != NodeFlag.Name)));
             return Task.CompletedTask;
         },
     };
