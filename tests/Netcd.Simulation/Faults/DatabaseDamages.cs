@@ -226,7 +226,11 @@ internal sealed class DatabaseDamages(World world, Prng prng)
         var wrong = (byte)(Content(machine)[at] ^ 1);
         EraseSeal(machine);
         Strike(machine, at, [wrong], "flipped bits without checksums");
-        while (Suspect is not null)
+
+        // A leader's snapshot replaces the damaged file too. The end of the run still checks what is in its place.
+        var isReplaced = false;
+        world.Landmarks.Reached += (other, place) => isReplaced |= other.Machine == machine && place == "applyAfterOpenSnapshot";
+        while (Suspect is not null && !isReplaced)
         {
             if (machine.Run is { IsServing: true })
             {
