@@ -188,7 +188,7 @@ internal static class NodeLayouts
     private static async Task<(string, string)> PackageAsync(NodeHost host, string layout)
     {
         var unit = layout == "Debian"
-            ? $"dpkg-deb -x {Needs.Download($"{Programs.Peers}/debian/etcd/etcd-server.deb", "tools/get-debs")} deb; "
+            ? $"dpkg-deb -x {Needs.Download($"{Programs.Peers}/debian/etcd/etcd-server.deb", "tools/get-peers")} deb; "
                 + "cp $(find deb -name etcd.service)"
             : $"cp {Fixtures.RepositoryRoot}/packaging/debian/server/etcd.service";
         await host.OkAsync($"{unit} /usr/lib/systemd/system/ && cp -a pki /etc/etcd");
