@@ -46,7 +46,7 @@ public sealed class MemberRecovery(OfflineTools tools, string dataDirectory, str
     /// <summary>The size of the new log's segment; null for the usual one.</summary>
     public WalOptions? Segments { get; init; }
 
-    /// <summary>Whether a member or another program has locked the database.</summary>
+    /// <summary>Whether the database or the log is locked. A member that stops releases its log last.</summary>
     public bool IsInUse
     {
         get
@@ -54,7 +54,7 @@ public sealed class MemberRecovery(OfflineTools tools, string dataDirectory, str
             using var file = _disk.FileExists(_layout.Database)
                 ? _disk.Open(_layout.Database, DiskOpenMode.Read)
                 : null;
-            return file?.TryLock(DiskLock.SharedFlock) == false;
+            return file?.TryLock(DiskLock.SharedFlock) == false || IsLogLocked();
         }
     }
 
@@ -223,13 +223,9 @@ public sealed class MemberRecovery(OfflineTools tools, string dataDirectory, str
     private IDiskFile? Lock() => LockWait.Run(tools.LockTimeout, () =>
     {
         // With a wrong --wal-dir, the log could be that of another member.
-        if (Copy.FilesOf(_layout).LastOrDefault(KeptCopy.IsSegment) is { } last)
+        if (IsLogLocked())
         {
-            using var segment = _disk.Open(last, DiskOpenMode.ReadWrite);
-            if (!segment.TryLock(DiskLock.OpenFileDescription))
-            {
-                throw InUse(_layout.Wal);
-            }
+            throw InUse(_layout.Wal);
         }
 
         var file = _disk.FileExists(_layout.Database) ? _disk.Open(_layout.Database, DiskOpenMode.Read) : null;
@@ -241,6 +237,14 @@ public sealed class MemberRecovery(OfflineTools tools, string dataDirectory, str
 
         return file;
     });
+
+    private bool IsLogLocked()
+    {
+        using var segment = Copy.FilesOf(_layout).LastOrDefault(KeptCopy.IsSegment) is { } last
+            ? _disk.Open(last, DiskOpenMode.ReadWrite)
+            : null;
+        return segment?.TryLock(DiskLock.OpenFileDescription) == false;
+    }
 
     private static OfflineException InUse(string path) =>
         new($"{path} is in use: stop its member first") { IsLocked = true };

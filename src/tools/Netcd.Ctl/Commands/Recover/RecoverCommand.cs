@@ -42,7 +42,6 @@ internal sealed class RecoverCommand(Invocation invocation, MemberSession sessio
         """;
 
     private static readonly TimeSpan PollPause = TimeSpan.FromMilliseconds(200);
-    private static readonly TimeSpan ClosingTime = TimeSpan.FromSeconds(2);
 
     private NamedBackup? _backup;
 
@@ -254,9 +253,6 @@ internal sealed class RecoverCommand(Invocation invocation, MemberSession sessio
             {
                 await Task.Delay(PollPause, cancellation);
             }
-
-            // A member closes its log after its database. If it takes longer still, the recovery refuses.
-            await Task.Delay(best.Runs ? ClosingTime : TimeSpan.Zero, cancellation);
         });
         if (!(await work.ReadAsync()).IsAlone)
         {
