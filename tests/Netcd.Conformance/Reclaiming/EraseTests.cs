@@ -129,6 +129,55 @@ public sealed class EraseTests
         Assert.Empty(await FilesWithAsync($"{host.Folder}/disk", Secret));
     }
 
+    [Fact]
+    public async Task A_place_that_the_member_cannot_search_is_named()
+    {
+        await using var host = await Nodes.NodeHost.CreateAsync();
+        await host.OkAsync("""
+            mkdir -p disk/data/deep/1/2/3/4/5/6/7/8/9 disk/data/shallow/1/2/3/4/5/6/7; chown nobody disk/data; chmod 711 disk
+            setpriv --reuid=65534 --regid=65534 --clear-groups etcd --data-dir=disk/data > member.log 2>&1 &
+            """);
+        await host.UntilAsync($"etcdctl put password '{Secret}'");
+
+        var result = await host.RunAsync("etcdctl reclaim --erase --yes -w json");
+
+        Assert.Equal(1, result.ExitCode);
+        Assert.EndsWith(
+            $"may have copies in {host.Folder}/disk/data/deep and a folder that it may not read ({host.Folder}/disk).",
+            $"{JsonNode.Parse(result.Output)!["obstacle"]!["text"]}",
+            StringComparison.Ordinal);
+        await host.OkAsync("rm -r disk/data/deep; chmod 755 disk; etcdctl reclaim --erase --yes");
+    }
+
+    [Fact]
+    public async Task A_member_that_is_killed_while_it_erases_loses_nothing()
+    {
+        await using var cluster = await StartAsync(ServerKind.Netcd, ServerKind.Netcd, ServerKind.Netcd);
+        var victim = cluster.Members[^1];
+        var log = $"{victim.DataDirectory}/member/wal";
+        var segments = Directory.GetFiles(log, "*.wal");
+        cluster.ExpectFailures();
+
+        var run = ReclaimAsync(cluster, "--yes");
+        while (!run.IsCompleted && !Directory.GetFiles(log, "*.wal").Except(segments).Any())
+        {
+            await Task.Delay(1);
+        }
+
+        Assert.NotEqual(segments, Directory.GetFiles(log, "*.wal"));
+        await victim.KillAsync();
+        await victim.StartAsync();
+        await run;
+        await cluster.WaitHealthyAsync();
+        _ = (await ReclaimAsync(cluster, "--yes")).Success;
+
+        foreach (var member in cluster.Members)
+        {
+            Assert.Empty(await FilesWithAsync(member.DataDirectory, Secret));
+            Assert.Equal("password\nnew\n", await cluster.Ctl(member).OkAsync("get", "password"));
+        }
+    }
+
     private static async Task<EtcdCluster> StartAsync(params ServerKind[] kinds)
     {
         var cluster = await EtcdCluster.StartAsync(new ClusterOptions(kinds) { Flags = ["--bcrypt-cost=4", "--strict-reconfig-check=false"] });

@@ -67,8 +67,7 @@ internal sealed class DataCopies(IDisk disk, DataLayout layout, string? marks)
         }
         catch (UnauthorizedAccessException)
         {
-            // Copies elsewhere are out of reach.
-            return [];
+            return [$"a folder that it may not read ({(parent.Length > 0 ? parent : ".")})"];
         }
     }
 
