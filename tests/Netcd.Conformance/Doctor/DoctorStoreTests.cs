@@ -15,6 +15,28 @@ public sealed class DoctorStoreTests
 
     [Theory]
     [MemberData(nameof(DoctorRun.Kinds), MemberType = typeof(DoctorRun))]
+    public async Task Secrets_beyond_the_first_500_are_listed_as_not_checked(string kind)
+    {
+        await using var cluster = await DoctorRun.StartAsync(kind, 1);
+        var client = cluster.Members[0].Client;
+        for (var number = 100; number < 600; number++)
+        {
+            await client.PutAsync($"/registry/secrets/default/s{number}", "k8s:enc:aescbc:v1:key:text");
+        }
+
+        var all = await DoctorRun.OfAsync(cluster);
+        await client.PutAsync("/registry/secrets/default/s600", "plain");
+        var beyond = await DoctorRun.OfAsync(cluster);
+        await client.PutAsync("/registry/secrets/default/s599", "plain");
+        var last = await DoctorRun.OfAsync(cluster);
+
+        Assert.DoesNotContain("secret", all.Result.Success, StringComparison.Ordinal);
+        Assert.Contains("the encryption of 1 secret", beyond.Result.Success, StringComparison.Ordinal);
+        Assert.Contains("plain-secrets", last.Each("notes", "rule"));
+    }
+
+    [Theory]
+    [MemberData(nameof(DoctorRun.Kinds), MemberType = typeof(DoctorRun))]
     public async Task A_store_that_fills_up_is_a_warning_and_then_an_alarm(string kind)
     {
         await using var cluster = await DoctorRun.StartAsync(kind, 1, SmallQuota);

@@ -39,6 +39,29 @@ public sealed partial class NodeAdviceTests
         Assert.Equal("state\nlater\n", await host.OkAsync("mkdir old; mv $(find /var/lib -name member.old) old/member; etcdutl get --from=old state"));
     }
 
+    [Theory]
+    [InlineData("member.new")]
+    [InlineData("member.old")]
+    public async Task After_an_interrupted_restore_the_member_does_not_start_until_it_is_repeated(string lastMoved)
+    {
+        await using var host = await NodeHost.CreateAsync();
+        await NodeLayouts.SuperviseAsync(host, "static pod", await NodeLayouts.InstallAsync(host, "static pod"));
+        await host.UntilAsync("etcdctl --node put state saved");
+        await host.OkAsync("etcdctl --node snapshot save saved.db; etcdctl --node put state later");
+        var flags = Assert.Single(StepsOf(await host.OkAsync($"{Restore}; rm -r restored"))).Command;
+        var steps = StepsOf(await host.OkAsync($"{Restore} {flags}"));
+
+        var killed = await host.RunAsync($$"""mv() { command mv "$@"; [[ $* != */{{lastMoved}} ]] || exit 137; }; {{steps[1].Command}}""");
+
+        Assert.Equal(137, killed.ExitCode);
+        Assert.Equal("The restored data is not in place.\n", (await host.RunAsync(steps[2].Command)).Output);
+        steps = StepsOf(await host.OkAsync($"rm -r /var/lib/etcd/member.new restored; {Restore} {flags}"));
+        await host.OkAsync($"{steps[1].Command}\n{steps[2].Command}");
+        await host.UntilAsync("etcdctl --node get state");
+        Assert.Equal("state\nsaved\n", await host.OkAsync("etcdctl --node get state"));
+        Assert.Equal("state\nlater\n", await host.OkAsync("mkdir old; mv /var/lib/etcd/member.old old/member; etcdutl get --from=old state"));
+    }
+
     [Fact]
     public async Task A_restore_to_another_name_of_the_data_directory_stays_in_place()
     {

@@ -57,6 +57,22 @@ public sealed class NodeLayoutTests
     }
 
     [Fact]
+    public async Task Doctor_reads_the_metrics_on_a_port_that_it_would_not_guess()
+    {
+        const string Server = "/var/lib/rancher/k3s/server";
+        await using var host = await NodeHost.CreateAsync();
+        var command = await NodeLayouts.InstallAsync(host, "k3s");
+        await NodeLayouts.StartAsync(host, $"sed -i 's/:2381/:2391/; s/:2382/:2392/' {Server}/db/etcd/config; {command}");
+
+        var found = await host.OkAsync("etcdctl doctor --sample=1s");
+        var byHand = await host.RunAsync(
+            $"cd {Server}/tls/etcd; etcdctl --node=false --endpoints=https://127.0.0.1:2379 --cacert=server-ca.crt --cert=client.crt --key=client.key doctor --sample=1s");
+
+        Assert.DoesNotContain("metrics", found, StringComparison.Ordinal);
+        Assert.Contains("metrics", byHand.Output, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task Commands_of_etcd_and_commands_that_write_need_the_flag()
     {
         await using var host = await NodeHost.CreateAsync();

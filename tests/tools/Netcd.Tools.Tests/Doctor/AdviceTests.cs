@@ -116,6 +116,23 @@ public sealed class AdviceTests
         Assert.Equal(isAdvised, steps.Any(step => step.Text.Contains("allowed-cn", StringComparison.Ordinal)));
     }
 
+    [Fact]
+    public void A_lone_member_is_not_told_to_allow_only_its_own_name()
+    {
+        var cluster = new ObservedCluster(members: 1);
+        var port = ObservedCluster.Saved().Observations.PeerPorts[0];
+        SeenCertificate Certificate(string subject) => new(subject, "01", ObservedCluster.Now.AddDays(-1), ObservedCluster.Now.AddYears(1));
+        (port.Url, port.ClusterId, port.Certificate) = (ObservedCluster.Listed(1).PeerUrls[0], "", Certificate("CN=cp1"));
+        cluster.Observations.PeerPorts = [port];
+        cluster.Observations.OwnCertificate = Certificate("CN=app");
+        cluster[1].NeedsLogin = true;
+
+        var steps = cluster.Judge().Findings.Single(static one => one.Rule == "open-peer-port").Next;
+
+        Assert.Contains(steps, static step => step.Text.StartsWith("Give the peers a CA of their own", StringComparison.Ordinal));
+        Assert.DoesNotContain(steps, static step => step.Text.Contains("allowed-cn", StringComparison.Ordinal));
+    }
+
     [Theory]
     [InlineData(0.001, 0.2, 0, 0, "slow-network")]
     [InlineData(0.06, 0.12, 0, 0, "(slow-network)")] // A follower's read takes two round trips.
