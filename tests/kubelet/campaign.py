@@ -7,7 +7,9 @@ import time
 from machine import FaultError
 
 MANIFEST = "/etc/kubernetes/manifests/etcd.yaml"
-CTL = "etcdctl --node --command-timeout=60s --dial-timeout=30s"
+# On an emulated machine, the first TLS handshake of a program can take longer than the default timeouts.
+PATIENT = "etcdctl --command-timeout=60s --dial-timeout=30s"
+CTL = f"{PATIENT} --node"
 EXEC = "kubectl -n kube-system exec etcd-cp1 --"
 TO_COPY = re.compile(r"(?m)^  +(?:\$ )?((?:if|test|tail|etcdctl|etcdutl|--name)\b.*)")
 
@@ -77,7 +79,7 @@ class Campaign:
     def prepare(self):
         """Go etcd: doctor, snapshot, health and alarms"""
         self.await_program(is_netcd=False)
-        expect("Found the member cp1 of kubeadm", self.machine.attempt("etcdctl doctor --command-timeout=30s")[1])
+        expect("Found the member cp1 of kubeadm", self.machine.attempt(f"{PATIENT} doctor")[1])
         expect(r"\A\Z", self.run(f"{CTL} snapshot save backup.db > /dev/null 2>&1; {CTL} alarm list"))
         self.start_writers()
 
@@ -96,10 +98,10 @@ class Campaign:
         self.run("kubectl create secret generic plain --from-literal=word=plain")
         for enter in ("", EXEC):
             # An emulated disk may earn a warning.
-            code, text = self.machine.attempt(f"{enter} etcdctl doctor")
-            expect(r"(?s)Found the member cp1 of kubeadm.*runs netcd.*\[plain-secrets\]", text if code < 2 else "")
-            expect("etcd-cp1", self.run(f"{enter} etcdctl k8s get pods -A"))
-            expect("Snapshot saved", self.run(f"{enter} etcdctl --node snapshot save /var/lib/etcd/saved.db"))
+            code, text = self.machine.attempt(f"{enter} {PATIENT} doctor")
+            expect(r"(?s)\A[01] Found the member cp1 of kubeadm.*runs netcd.*\[plain-secrets\]", f"{code} {text}")
+            expect("etcd-cp1", self.run(f"{enter} {PATIENT} k8s get pods -A"))
+            expect("Snapshot saved", self.run(f"{enter} {CTL} snapshot save /var/lib/etcd/saved.db"))
             self.run("etcdutl snapshot status /var/lib/etcd/saved.db && rm /var/lib/etcd/saved.db")
 
     def kill_the_machine(self):
@@ -116,7 +118,7 @@ class Campaign:
         self.run(f"{CTL} snapshot save last.db")
         self.run(self.restore_steps()[0] + " && rm -r restored")
         expect("HEALTHY|WARNING", self.machine.attempt("etcdutl doctor --data-dir=/var/lib/etcd")[1])
-        *_, start, log = TO_COPY.findall(expect("Nothing listens", self.machine.attempt("etcdctl doctor")[1]))
+        *_, start, log = TO_COPY.findall(expect("Nothing listens", self.machine.attempt(f"{PATIENT} doctor")[1]))
         self.run(start)
         self.await_program(is_netcd=True)
         expect('"msg"', self.run(log))
