@@ -93,14 +93,37 @@ public sealed partial class NodeAdviceTests
     }
 
     [Fact]
-    public async Task Without_ss_no_file_of_a_running_pod_is_moved()
+    public async Task The_stop_waits_for_a_pod_that_is_just_restarting_and_for_no_other()
+    {
+        await using var host = await NodeHost.CreateAsync();
+        await NodeLayouts.InstallAsync(host, "static pod");
+        const string FromFile = "etcdutl restore --from=kube.snap --data-dir=new";
+        var flags = Assert.Single(StepsOf(await host.OkAsync($"{FromFile}; rm -r new"))).Command;
+        var stop = StepsOf(await host.OkAsync($"{FromFile} {flags}"))[0].Command;
+        await host.WriteAsync("pod", """exec -a etcd bash -c "sleep $1; touch ended-$1; true" --listen-peer-urls=https://0.0.0.0:$2""");
+
+        var ended = await host.OkAsync($"""
+            unshare --net bash pod 900 2380 > /dev/null 2>&1 &
+            bash pod 901 23800 > /dev/null 2>&1 &
+            (while test -e {NodeLayouts.Manifest}; do sleep 0.1; done; sleep 0.5; bash pod 8 2380) > /dev/null 2>&1 &
+            {stop}
+            echo ended-*
+            """);
+
+        Assert.Equal("ended-8\n", ended);
+    }
+
+    [Theory]
+    [InlineData("ss")]
+    [InlineData("pgrep")]
+    public async Task Without_a_tool_no_file_of_a_running_pod_is_moved(string tool)
     {
         await using var host = await NodeHost.CreateAsync();
         await NodeLayouts.StartAsync(host, await NodeLayouts.InstallAsync(host, "static pod"));
         var flags = Assert.Single(StepsOf(await host.OkAsync($"etcdctl --node snapshot save saved.db; {Restore}; rm -r restored"))).Command;
         var swap = StepsOf(await host.OkAsync($"{Restore} {flags}"))[1].Command;
 
-        Assert.NotEqual(0, (await host.RunAsync($"ss() {{ return 127; }}; {swap}")).ExitCode);
+        Assert.NotEqual(0, (await host.RunAsync($"{tool}() {{ return 127; }}; {swap}")).ExitCode);
         Assert.Equal("member\n", await host.OkAsync("ls /var/lib/etcd"));
     }
 

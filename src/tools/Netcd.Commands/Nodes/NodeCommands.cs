@@ -15,6 +15,10 @@ public sealed class NodeCommands
     private const string Stopped = NodeSearch.StoppedManifest;
     private const string PodLog = "tail -q /var/log/pods/kube-system_etcd-*/etcd/*.log";
 
+    // The kubelet may just be restarting a member that crashes. With its old flags and without its data, that member
+    // could found an empty cluster.
+    private const int PodStartSeconds = 5;
+
     private NodeCommands(NodeMember member, ProgramConsole console)
     {
         // sudo would drop the variables of a shell that is root's already.
@@ -134,10 +138,7 @@ public sealed class NodeCommands
 
     private static MemberControl ControlOf(NodeMember member)
     {
-        // The kubelet or containerd ends the process some seconds later. Other pods have ports of their own.
-        // Without ss, the loop would end at once.
         var port = member.Settings.UrlsOf("listen-peer-urls") is [var first, ..] ? first.Port : 2380;
-        var wait = $"ss -V > /dev/null && while ss -Hltn sport = :{port} | grep -q .; do sleep 1; done";
         var manifest = Quote(ManifestOf(member));
 
         // The kubelet would run a copy of the manifest in place of the original.
@@ -149,7 +150,8 @@ public sealed class NodeCommands
         {
             NodeLayout.Kubeadm => new(
                 member.LayoutName,
-                string.Concat(moves) + wait,
+                $"{string.Concat(moves)}sleep {PodStartSeconds} && "
+                + UntilEnded(port, $"^[^ ]*etcd .*listen-peer-urls[= ][^ ]*:{port}([ ,/]|$)"),
                 $"if test -e {Stopped}; then mv -n {Stopped} {manifest}; fi && "
                 + Require($"test -e {manifest}", $"Put its manifest back into {NodeSearch.Manifests}.")
                 + " && systemctl restart kubelet",
@@ -159,13 +161,20 @@ public sealed class NodeCommands
             NodeLayout.K3s => OfUnit(member.LayoutName, "k3s"),
             NodeLayout.Rke2 => OfUnit(member.LayoutName, "rke2-server") with
             {
-                Stop = $"systemctl stop rke2-server && (pkill -f {Quote(process)} || true; {wait})",
+                Stop = "systemctl stop rke2-server && "
+                    + $"(pkill -f {Quote(process)} || true; {UntilEnded(port, process)})",
                 Log = PodLog,
             },
             NodeLayout.Kubespray => OfUnit(member.LayoutName, "etcd"),
             _ => OfUnit("systemd", "etcd"),
         };
     }
+
+    // The process ends some seconds after its pod, and has no port while it starts or closes its files. Other pods have
+    // a network or a port of their own. Without ss or pgrep, the loop would end too early.
+    private static string UntilEnded(int port, string process) =>
+        $"ss -V > /dev/null && pgrep -V > /dev/null && while ss -Hltn sport = :{port} | grep -q . "
+        + $"|| pgrep --ns $$ --nslist net -f {Quote(process)} > /dev/null; do sleep 1; done";
 
     // A member waits for a quorum before it tells systemd that it has started.
     private static MemberControl OfUnit(string layout, string unit) =>
