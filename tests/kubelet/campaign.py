@@ -7,6 +7,7 @@ import time
 from machine import FaultError
 
 MANIFEST = "/etc/kubernetes/manifests/etcd.yaml"
+KUBELET_CONFIGURATION = "/etc/kubernetes/kubelet.conf"
 # On an emulated machine, the first TLS handshake of a program can take longer than the default timeouts.
 PATIENT = "etcdctl --command-timeout=60s --dial-timeout=30s"
 CTL = f"{PATIENT} --node"
@@ -27,7 +28,8 @@ class Campaign:
 
     def steps(self):
         return [self.prepare, self.move_to_netcd, self.use_the_pod, *[self.kill_the_machine] * self.kills,
-                self.follow_doctor, self.restore, self.erase, self.go_back, self.kill_the_machine]
+                self.follow_doctor, self.stop_after_a_crash, self.restore, self.erase, self.go_back,
+                self.kill_the_machine]
 
     def start_writers(self):
         self.run(f"systemd-run --unit=writers python3 /mnt/guest/writers.py w{time.time_ns()}")
@@ -123,11 +125,26 @@ class Campaign:
         self.await_program(is_netcd=True)
         expect('"msg"', self.run(log))
 
+    def stop_after_a_crash(self):
+        """The member is stopped while the kubelet starts it again, and stays stopped"""
+        stop, _, start, _ = self.restore_steps()
+        self.run("rm -r restored; pkill -KILL -x etcd; until pgrep -f '^[^ ]*runc .* create '; do sleep 0.1; done\n"
+                 f"{stop}\nfor _ in $(seq 45); do if pgrep -x etcd; then exit 1; fi; sleep 1; done", 300)
+        self.run(start)
+        self.await_program(is_netcd=True)
+
     def restore(self):
-        """A snapshot is restored with the commands of etcdutl restore"""
+        """A snapshot is restored with the commands of etcdutl restore, while the kubelet reaches no API server"""
         self.run(f"systemctl stop writers; {CTL} snapshot save last.db; {CTL} put /later 1")
-        for line in self.restore_steps()[:-1]:
+        steps = self.restore_steps()
+        self.run(f"sed -i s/:6443/:6444/ {KUBELET_CONFIGURATION}; systemctl restart kubelet")
+        self.machine.until("python3 -c \"import urllib.request as web; web.urlopen('http://127.0.0.1:10248/healthz')\"")
+        # Such a kubelet leaves the pod running.
+        self.run(f"sleep 20; mv {MANIFEST} /etc/kubernetes/etcd.yaml.stopped; sleep 30; pgrep -x etcd")
+        for line in steps[:-1]:
             self.run(line)
+        self.machine.until(f"{CTL} endpoint health")
+        self.run(f"sed -i s/:6444/:6443/ {KUBELET_CONFIGURATION}; systemctl restart kubelet")
         self.await_program(is_netcd=True)
         expect(r"\A\Z", self.run(f"{CTL} get /later"))
         self.start_writers()

@@ -93,29 +93,51 @@ public sealed partial class NodeAdviceTests
     }
 
     [Fact]
-    public async Task The_stop_waits_for_a_pod_that_is_just_restarting_and_for_no_other()
+    public async Task The_stop_ends_a_pod_that_is_just_restarting_and_no_other()
     {
         await using var host = await NodeHost.CreateAsync();
         await NodeLayouts.InstallAsync(host, "static pod");
-        const string FromFile = "etcdutl restore --from=kube.snap --data-dir=new";
-        var flags = Assert.Single(StepsOf(await host.OkAsync($"{FromFile}; rm -r new"))).Command;
-        var stop = StepsOf(await host.OkAsync($"{FromFile} {flags}"))[0].Command;
-        await host.WriteAsync("pod", """exec -a etcd bash -c "sleep $1; touch ended-$1; true" --listen-peer-urls=https://0.0.0.0:$2""");
+        var stop = await StopOfPodAsync(host);
+        await host.WriteAsync("pod", """
+            exec -a etcd bash -c "touch runs-$1; trap 'trap : TERM; sleep 6; rm runs-$1; exit' TERM; while :; do sleep 0.1; done" \
+              --listen-peer-urls=https://0.0.0.0:$2
+            """);
+        await host.WriteAsync("late", $"while test -e {NodeLayouts.Manifest}; do sleep 0.1; done; sleep $1; bash pod $2 2380 &");
 
-        var ended = await host.OkAsync($"""
-            unshare --net bash pod 900 2380 > /dev/null 2>&1 &
-            bash pod 901 23800 > /dev/null 2>&1 &
-            (while test -e {NodeLayouts.Manifest}; do sleep 0.1; done; sleep 0.5; bash pod 8 2380) > /dev/null 2>&1 &
-            {stop}
-            echo ended-*
+        // The runtime is about to start one container, and the kubelet is about to ask for another.
+        var running = await host.OkAsync($$"""
+            unshare --net bash pod in-another-network 2380 > /dev/null 2>&1 &
+            bash pod on-another-port 23800 > /dev/null 2>&1 &
+            bash late 0.5 of-the-runtime > /dev/null 2>&1 &
+            bash late 20 of-the-kubelet > /dev/null 2>&1 & kubelet=$!
+            systemctl() { test "$*" = 'try-restart kubelet' && kill $kubelet; }
+            {{stop}}
+            wait $kubelet || true; sleep 1; echo runs-*
             """);
 
-        Assert.Equal("ended-8\n", ended);
+        Assert.Equal("runs-in-another-network runs-on-another-port\n", running);
     }
 
     [Theory]
+    [InlineData("CONT", true)]
+    [InlineData("STOP", false)]
+    public async Task The_stop_ends_a_member_that_the_kubelet_leaves_running(string signal, bool isClean)
+    {
+        await using var host = await NodeHost.CreateAsync();
+        await NodeLayouts.StartAsync(host, await NodeLayouts.InstallAsync(host, "static pod"));
+        await host.WriteAsync("stop", $"systemctl() {{ true; }}; {await StopOfPodAsync(host)}");
+
+        await host.OkAsync($"etcdctl --node put state saved; pkill -{signal} -x etcd; sh stop");
+
+        Assert.Equal("", await host.OkAsync("ss -Hltn"));
+        Assert.Equal(isClean, (await host.RunAsync("grep -q 'closed etcd server' member.log")).ExitCode == 0);
+        Assert.Equal("state\nsaved\n", await host.OkAsync("etcdutl get --from=/var/lib/etcd state"));
+    }
+
+    [Theory]
+    [InlineData("systemctl")]
     [InlineData("ss")]
-    [InlineData("pgrep")]
+    [InlineData("pkill")]
     public async Task Without_a_tool_no_file_of_a_running_pod_is_moved(string tool)
     {
         await using var host = await NodeHost.CreateAsync();
@@ -123,7 +145,7 @@ public sealed partial class NodeAdviceTests
         var flags = Assert.Single(StepsOf(await host.OkAsync($"etcdctl --node snapshot save saved.db; {Restore}; rm -r restored"))).Command;
         var swap = StepsOf(await host.OkAsync($"{Restore} {flags}"))[1].Command;
 
-        Assert.NotEqual(0, (await host.RunAsync($"{tool}() {{ return 127; }}; {swap}")).ExitCode);
+        Assert.Equal(127, (await host.RunAsync($"systemctl() {{ true; }}; {tool}() {{ return 127; }}; {swap}")).ExitCode);
         Assert.Equal("member\n", await host.OkAsync("ls /var/lib/etcd"));
     }
 
@@ -196,6 +218,13 @@ public sealed partial class NodeAdviceTests
 
     private static List<(string Text, string Command)> StepsOf(string printed) =>
         [.. Step().Matches(printed).Select(static one => (one.Groups[1].Value.ReplaceLineEndings(" "), one.Groups[2].Value))];
+
+    private static async Task<string> StopOfPodAsync(NodeHost host)
+    {
+        const string FromFile = "etcdutl restore --from=kube.snap --data-dir=new";
+        var flags = Assert.Single(StepsOf(await host.OkAsync($"{FromFile}; rm -r new"))).Command;
+        return StepsOf(await host.OkAsync($"{FromFile} {flags}"))[0].Command;
+    }
 
     private static async Task<string[]> NextAsync(NodeHost host, string doctor)
     {

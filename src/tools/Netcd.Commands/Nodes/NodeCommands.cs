@@ -15,9 +15,11 @@ public sealed class NodeCommands
     private const string Stopped = NodeSearch.StoppedManifest;
     private const string PodLog = "tail -q /var/log/pods/kube-system_etcd-*/etcd/*.log";
 
-    // The kubelet may just be restarting a member that crashes. With its old flags and without its data, that member
-    // could found an empty cluster.
+    // A container that the runtime has been told to start needs a moment to appear.
     private const int PodStartSeconds = 5;
+
+    // As long as a kubelet waits before it kills a pod.
+    private const int GraceSeconds = 30;
 
     private NodeCommands(NodeMember member, ProgramConsole console)
     {
@@ -145,13 +147,14 @@ public sealed class NodeCommands
         var moves = member.Copies.Select(static one => (From: Quote(one), To: "/etc/kubernetes/"))
             .Append((From: manifest, To: Stopped))
             .Select(static one => $"if test -e {one.From}; then mv --backup=numbered {one.From} {one.To}; fi && ");
-        var process = $"^[^ ]*etcd --config-file={member.Source}";
         return member.Layout switch
         {
+            // The kubelet may just be starting a member that has crashed. With its old flags and without its data, that
+            // member could found an empty cluster. A restart of the kubelet cancels this.
             NodeLayout.Kubeadm => new(
                 member.LayoutName,
-                $"{string.Concat(moves)}sleep {PodStartSeconds} && "
-                + UntilEnded(port, $"^[^ ]*etcd .*listen-peer-urls[= ][^ ]*:{port}([ ,/]|$)"),
+                $"{string.Concat(moves)}systemctl try-restart kubelet && "
+                + EndPod(port, $"^[^ ]*etcd .*listen-peer-urls[= ][^ ]*:{port}([ ,/]|$)"),
                 $"if test -e {Stopped}; then mv -n {Stopped} {manifest}; fi && "
                 + Require($"test -e {manifest}", $"Put its manifest back into {NodeSearch.Manifests}.")
                 + " && systemctl restart kubelet",
@@ -161,8 +164,7 @@ public sealed class NodeCommands
             NodeLayout.K3s => OfUnit(member.LayoutName, "k3s"),
             NodeLayout.Rke2 => OfUnit(member.LayoutName, "rke2-server") with
             {
-                Stop = "systemctl stop rke2-server && "
-                    + $"(pkill -f {Quote(process)} || true; {UntilEnded(port, process)})",
+                Stop = $"systemctl stop rke2-server && {EndPod(port, $"^[^ ]*etcd --config-file={member.Source}")}",
                 Log = PodLog,
             },
             NodeLayout.Kubespray => OfUnit(member.LayoutName, "etcd"),
@@ -170,11 +172,13 @@ public sealed class NodeCommands
         };
     }
 
-    // The process ends some seconds after its pod, and has no port while it starts or closes its files. Other pods have
-    // a network or a port of their own. Without ss or pgrep, the loop would end too early.
-    private static string UntilEnded(int port, string process) =>
-        $"ss -V > /dev/null && pgrep -V > /dev/null && while ss -Hltn sport = :{port} | grep -q . "
-        + $"|| pgrep --ns $$ --nslist net -f {Quote(process)} > /dev/null; do sleep 1; done";
+    // A kubelet stops no pod until it has reached an API server (kubernetes/kubernetes#105543), so this ends the
+    // process. It has no port while it starts or closes its files. Other pods have a network or a port of their own.
+    // Without ss or pkill, the loop would end too early.
+    private static string EndPod(int port, string process) =>
+        $"ss -V > /dev/null && pkill -V > /dev/null && (n=0; while pkill -$((n < {GraceSeconds} ? 15 : 9)) "
+        + $"--ns $$ --nslist net -f {Quote(process)} || ss -Hltn sport = :{port} | grep -q . "
+        + $"|| test $n -lt {PodStartSeconds}; do sleep 1; n=$((n + 1)); done)";
 
     // A member waits for a quorum before it tells systemd that it has started.
     private static MemberControl OfUnit(string layout, string unit) =>
