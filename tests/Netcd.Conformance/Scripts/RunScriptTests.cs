@@ -59,8 +59,11 @@ public sealed class RunScriptTests : IDisposable
         ProgramFile.Install(_repository.File("published"), _repository.File(Published));
         Assert.Equal("published --name=a b", await RunAsync(builds: false));
 
+        // A newer tool would not wait for the build of the member that is started just before it.
         Write(Source, SourceThatPrints("second"));
-        Assert.Equal("second --name=a b", await RunAsync(builds: true));
+        ProgramFile.Install(_repository.File("published"), _repository.File(Published + "ctl"));
+        Assert.Equal("etcdctl --name=a b", await RunAsync(builds: true, "etcdctl"));
+        Assert.Equal("second --name=a b", await RunAsync(builds: false));
 
         // Without changes there is no build. This project could not be built.
         Write(Project, "<Project>");
