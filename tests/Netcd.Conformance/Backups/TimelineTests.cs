@@ -89,10 +89,10 @@ public sealed class TimelineTests
         }
 
         var (place, url) = (new BackupPlace(cluster.PathOf("backup")), cluster.Members[0].ClientUrl);
-        var refused = await place.OnceAsync(url, [.. cluster.ClientFlags, "--user=ada:a"]);
+        var refused = await place.OnceAsync(url, [.. cluster.ClientFlags, .. Etcdctl.Patience, "--user=ada:a"]);
         Assert.Equal(1, refused.ExitCode);
         Assert.Contains("needs a user with the role root", refused.Error, StringComparison.Ordinal);
-        Assert.NotEmpty((await place.OnceAsync(url, [.. cluster.ClientFlags, "--user=root:r"])).Success);
+        Assert.NotEmpty((await place.OnceAsync(url, [.. cluster.ClientFlags, .. Etcdctl.Patience, "--user=root:r"])).Success);
     }
 
     [Fact]

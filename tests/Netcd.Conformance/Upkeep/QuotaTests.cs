@@ -47,6 +47,12 @@ public sealed class QuotaTests
         Assert.Equal("{\"health\":\"false\",\"reason\":\"ALARM NOSPACE\"}", (await HealthAsync(server)).Trim());
         await client.RangeAsync(new RangeRequest { Key = V3Client.Bytes("k0") });
 
+        // Go etcd checks the quota again while it applies a write. If that check fails, it has stored the write.
+        if (kind == ServerKind.Go)
+        {
+            puts += (await client.RangeAsync(new RangeRequest { Key = V3Client.Bytes($"k{puts}") })).Kvs.Count;
+        }
+
         // Follow the manual: compact, defragment, disarm.
         var deleted = await client.DeleteAsync(
             new DeleteRangeRequest { Key = V3Client.Bytes("k"), RangeEnd = V3Client.PrefixEnd("k") });

@@ -18,6 +18,12 @@ public sealed class SalvagedControlPlaneTests
         // The log of the second round begins with the restore of the first.
         foreach (var result in (string[])["exact", "partial"])
         {
+            // No record that is older than the log may share the page that is lost.
+            for (var i = 0; i < 8; i++)
+            {
+                await plane.Etcdctl(1).OkAsync("put", $"/filler/{result}/{i}", new string('x', 4096));
+            }
+
             await plane.Kubectl.OkAsync("create", "secret", "generic", result, $"--from-literal=text=the {result} secret");
             var before = await ListAsync(plane);
             await plane.ApiServer.KillAsync();
