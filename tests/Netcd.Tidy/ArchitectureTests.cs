@@ -113,6 +113,9 @@ public sealed partial class ArchitectureTests
             // It only reads the size of the file.
             "Quota.cs",
 
+            // They only count keys, and evaluate comparisons.
+            "KeyLimits/",
+
             // It only waits for compactions, and notices another backend.
             "Erasing/MemberEraser.cs",
 

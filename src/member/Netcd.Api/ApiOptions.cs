@@ -1,6 +1,7 @@
 using Netcd.Api.Auditing;
 using Netcd.Base;
 using Netcd.Grpc.Server.Usage;
+using Netcd.Server.KeyLimits;
 using Netcd.Store.Auth.Passwords;
 
 namespace Netcd.Api;
@@ -62,6 +63,9 @@ public sealed record ApiOptions
 
     /// <summary><c>--access-log</c>; null for none. It must be the member's observer of requests too.</summary>
     public AccessLog? AccessLog { get; init; }
+
+    /// <summary><c>--key-limits</c>; null for none.</summary>
+    public KeyLimitSource? KeyLimits { get; init; }
 
     /// <summary>The connections of the listeners for clients.</summary>
     public OpenConnections Connections { get; init; } = new();

@@ -71,5 +71,6 @@ public sealed class ApiServer : IDisposable
     {
         _api.LeaderLoss.Dispose();
         _api.Access.Dispose();
+        _api.KeyLimits?.Dispose();
     }
 }

@@ -219,4 +219,13 @@ internal static partial class DaemonLog
 
     [LoggerMessage(94, LogLevel.Error, "in quarantine; the client ports serve only health and metrics {Damage}")]
     public static partial void InQuarantine(ILogger logger, string damage);
+
+    [LoggerMessage(97, LogLevel.Information, "loaded key limits {Path} {Rules}")]
+    public static partial void KeyLimitsLoaded(ILogger logger, string path, int rules);
+
+    [LoggerMessage(
+        96,
+        LogLevel.Error,
+        "cannot use the file of --key-limits; the previous rules stay, but a restart would fail {Path} {Error}")]
+    public static partial void KeyLimitsKept(ILogger logger, string path, string error);
 }

@@ -46,6 +46,7 @@ internal sealed class DaemonMember : IAsyncDisposable
     private CallMonitor? _calls;
     private IDisposable? _tracing;
     private AccessLogWriter? _accessLog;
+    private KeyLimitReloader? _keyLimits;
 
     private DaemonMember(
         DaemonOptions options, PeerTransport transport, ExpiryWatch expiry, ILogger logger, MemberOwner owner)
@@ -152,6 +153,7 @@ internal sealed class DaemonMember : IAsyncDisposable
 
         _tracing?.Dispose();
         _expiry.Dispose();
+        _keyLimits?.Dispose();
 
         // The peer listeners stay open until the member has stopped.
         _api?.Dispose();
@@ -170,6 +172,7 @@ internal sealed class DaemonMember : IAsyncDisposable
         CancellationToken cancellation)
     {
         var page = new MetricsPage();
+        _keyLimits = _options.KeyLimits.Length > 0 ? new(_options.KeyLimits, TimeProvider.System, _logger) : null;
         var accessLog = OpenAccessLog(page);
         var member = await MemberSettings.OpenAsync(
             _options, _transport, _transport.Client, peerTls, new MemberLog(provider), accessLog, _logger, _owner,
@@ -192,9 +195,9 @@ internal sealed class DaemonMember : IAsyncDisposable
         page.AddGauges(
             "netcd_build_info", "Version of netcd.", () => [(MetricsPage.Labels(("version", ProductVersion.Own)), 1)]);
         _api = new ApiServer(
-            member, HostSettings.Api(_options, tokens, provider) with { AccessLog = accessLog }, page,
-            TimeProvider.System, loggers.CreateLogger("Netcd.Api.Etcd"), _calls,
-            OnFatal);
+            member,
+            HostSettings.Api(_options, tokens, provider) with { AccessLog = accessLog, KeyLimits = _keyLimits?.Source },
+            page, TimeProvider.System, loggers.CreateLogger("Netcd.Api.Etcd"), _calls, OnFatal);
         return member;
     }
 

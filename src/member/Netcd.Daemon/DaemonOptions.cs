@@ -105,6 +105,8 @@ internal sealed class DaemonOptions
 
     public long LearnersMax => _values.Int64("max-learners");
 
+    public string KeyLimits => _values.Text("key-limits");
+
     public int LeaderPriority => (int)Math.Clamp(_values.Int64("leader-priority"), int.MinValue, int.MaxValue);
 
     /// <summary>From <c>3.4</c> to <c>3.7</c>.</summary>

@@ -2,6 +2,7 @@ using Microsoft.Extensions.Logging;
 using Netcd.Api.Access;
 using Netcd.Api.Auditing;
 using Netcd.Api.Health;
+using Netcd.Api.KeyLimits;
 using Netcd.Api.Kv;
 using Netcd.Api.Maintenance;
 using Netcd.Api.Metrics;
@@ -83,6 +84,9 @@ internal sealed class ApiContext(
     public SlowReads SlowReads { get; } = new(member, options.ApplyWarning, time, logger);
 
     public LeaderLossMonitor LeaderLoss { get; } = new(member, options.ElectionTimeout, time);
+
+    public KeyLimitMonitor? KeyLimits { get; } =
+        options.KeyLimits is { } limits ? new(member, limits, time, logger) : null;
 
     /// <summary>Returns a copy for calls that the API makes to itself, which are not in the metrics.</summary>
     public ApiContext Uncounted()

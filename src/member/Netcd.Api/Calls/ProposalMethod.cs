@@ -4,6 +4,7 @@ using Netcd.Api.Wire;
 using Netcd.Grpc;
 using Netcd.Server;
 using Netcd.Server.Auth;
+using Netcd.Server.KeyLimits;
 using Netcd.Server.Requests;
 
 namespace Netcd.Api.Calls;
@@ -13,6 +14,10 @@ internal abstract class ProposalMethod(
     ApiContext api, Rpc rpc, MessageShape shape, InternalRequestKind kind)
     : ApiUnaryMethod(api, rpc, shape)
 {
+    // While a request waits for the last room under a key limit, each pause is as long as all before it.
+    private static readonly TimeSpan FirstPause = TimeSpan.FromMilliseconds(2);
+    private static readonly TimeSpan PauseMax = TimeSpan.FromMilliseconds(250);
+
     public override bool IsWrite => true;
 
     protected InternalRequestKind Kind { get; } = kind;
@@ -53,12 +58,12 @@ internal abstract class ProposalMethod(
 
     protected CallStep Propose(ReadOnlySpan<byte> message, in CallerIdentity caller, CallTicket ticket)
     {
-        if (Api.Member.MustJudge)
+        if (Api.Member.MustJudge || !IsFarFromLimits(message, out var reservation))
         {
             return ProposeIfAllowed(message.ToArray(), caller, ticket);
         }
 
-        Api.Propose(Kind, message, caller, ticket, new ProposalCall(this, ticket));
+        Api.Propose(Kind, message, caller, ticket, NewCall(ticket, reservation));
 
         // If the member rejected the proposal at once, the reply was given on this thread.
         AnswerBatch.Flush();
@@ -69,12 +74,12 @@ internal abstract class ProposalMethod(
     protected CallStep Propose(
         ReadOnlySpan<byte> message, in CallerIdentity caller, CallTicket ticket, ref ReplyWriter reply)
     {
-        if (Api.Member.MustJudge)
+        if (Api.Member.MustJudge || !IsFarFromLimits(message, out var reservation))
         {
             return ProposeIfAllowed(message.ToArray(), caller, ticket);
         }
 
-        var encoded = Api.Propose(Kind, message, caller, ticket, new ProposalCall(this, ticket));
+        var encoded = Api.Propose(Kind, message, caller, ticket, NewCall(ticket, reservation));
         reply.Keep(InternalRequestEncoder.MessageIn(encoded, Kind, message.Length));
         AnswerBatch.Flush();
         return CallStep.Pending;
@@ -82,14 +87,11 @@ internal abstract class ProposalMethod(
 
     /// <summary>
     /// Checks a request at a read index before it is proposed. This is for requests that some members would apply even
-    /// if they are forbidden.
+    /// if they are forbidden, and for those that may exceed a key limit.
     /// </summary>
     protected CallStep ProposeIfAllowed(byte[] message, CallerIdentity caller, CallTicket ticket)
     {
-        // Judging a long request takes too long for the member's loops.
-        Api.Member.ReadIndex(new ReadIndexCall(result =>
-            ContinueIn(Api.ShortWork, ticket, () => JudgeAndPropose(result, message, caller, ticket, isBrief: true))));
-        AnswerBatch.Flush();
+        JudgeAfterRead(new Attempt(message, caller, ticket, Api.Time.GetTimestamp()));
         return CallStep.Pending;
     }
 
@@ -97,21 +99,86 @@ internal abstract class ProposalMethod(
     protected Refusal Judge(ReadOnlySpan<byte> message, in CallerIdentity caller, bool isBrief = false) =>
         Api.Member.Judge(Kind, message, caller.At(Api.Member.Auth), isBrief);
 
-    private void JudgeAndPropose(Refusal read, byte[] message, CallerIdentity caller, CallTicket ticket, bool isBrief)
+    private bool IsFarFromLimits(ReadOnlySpan<byte> message, out KeyReservation? reservation)
     {
+        reservation = null;
+        return Api.KeyLimits is not { } limits || limits.Limiter.TryAdmit(Kind, message, out reservation);
+    }
+
+    private IProposalWaiter NewCall(CallTicket ticket, KeyReservation? reservation) =>
+        reservation?.Around(new ProposalCall(this, ticket)) ?? new ProposalCall(this, ticket);
+
+    private void JudgeAfterRead(Attempt attempt)
+    {
+        attempt = attempt with { Doubts = Api.KeyLimits?.Limiter.Doubts ?? 0 };
+
+        // Judging a long request takes too long for the member's loops.
+        Api.Member.ReadIndex(new ReadIndexCall(result =>
+            ContinueIn(Api.ShortWork, attempt.Ticket, () => JudgeAndPropose(result, attempt, isBrief: true))));
+        AnswerBatch.Flush();
+    }
+
+    // Permissions come first, because a refusal at a key limit tells which keys exist.
+    private void JudgeAndPropose(Refusal read, Attempt attempt, bool isBrief)
+    {
+        var (message, caller, ticket, _) = attempt;
         var judged = caller.PinnedTo(Api.Member.Auth);
         var refusal = read == Refusal.None ? Judge(message, judged, isBrief) : read;
         if (read == Refusal.None && refusal == Permissions.Undecided)
         {
-            ContinueIn(Api.LeaseWork, ticket, () => JudgeAndPropose(read, message, caller, ticket, isBrief: false));
+            ContinueIn(Api.LeaseWork, ticket, () => JudgeAndPropose(read, attempt, isBrief: false));
         }
-        else if (refusal == Refusal.None)
-        {
-            Api.Propose(Kind, message, judged, ticket, new ProposalCall(this, ticket));
-        }
-        else
+        else if (refusal != Refusal.None)
         {
             Complete(ticket, Denied(message, caller, ticket, ErrorTable.For(refusal)));
         }
+        else if (IsFarFromLimits(message, out var reservation))
+        {
+            Api.Propose(Kind, message, judged, ticket, NewCall(ticket, reservation));
+        }
+        else if (KeyLimiter.IsBrief(Kind, message))
+        {
+            ProposeWithinLimits(attempt, judged);
+        }
+        else
+        {
+            ContinueIn(Api.LongReads, ticket, () => ProposeWithinLimits(attempt, judged));
+        }
+    }
+
+    private void ProposeWithinLimits(Attempt attempt, CallerIdentity judged)
+    {
+        var (message, _, ticket, began) = attempt;
+        var limits = Api.KeyLimits!; // Not null: without limits, every request is far from them.
+        var verdict = limits.Limiter.Decide(Kind, message, attempt.Doubts);
+        var waited = Api.Time.GetElapsedTime(began);
+        if (verdict.Excess is { } excess)
+        {
+            Complete(ticket, limits.Refuse(excess));
+        }
+        else if (!verdict.MustWait)
+        {
+            Api.Propose(Kind, message, judged, ticket, NewCall(ticket, verdict.Reservation));
+        }
+        else if (waited < MemberOptions.RequestTimeoutFor(Api.Options.ElectionTimeout))
+        {
+            _ = ContinueAsync(ticket, RetryAsync(attempt, waited < PauseMax ? waited + FirstPause : PauseMax));
+        }
+        else
+        {
+            Complete(ticket, ErrorTable.For(Refusal.Timeout));
+        }
+    }
+
+    private async Task RetryAsync(Attempt attempt, TimeSpan pause)
+    {
+        await Task.Delay(pause, Api.Time);
+        JudgeAfterRead(attempt);
+    }
+
+    private sealed record Attempt(byte[] Message, CallerIdentity Caller, CallTicket Ticket, long Began)
+    {
+        /// <inheritdoc cref="KeyLimiter.Doubts"/>
+        public long Doubts { get; init; }
     }
 }

@@ -26,6 +26,7 @@ internal static class ServerMetrics
         ProcessMetrics.Add(api.Metrics.Page, api.Time);
         AddProxy(api.Metrics.Page);
         AddStoreOfVersion2(api.Metrics.Page);
+        api.KeyLimits?.AddTo(api.Metrics.Page);
     }
 
     private static void AddServer(ApiContext api)

@@ -63,6 +63,9 @@ internal static class FlagTable
             + "the write-ahead log, not from these commits."),
         new("backend-batch-limit", FlagKind.Int, "0", "backend-batch-limit", "Member",
             "Maximum number of changes in one commit to the database file; 0 means no limit."),
+        new("key-limits", FlagKind.String, "", "key-limits", "Member",
+            "File with limits for the number of keys under prefixes. It is reloaded when it changes. Go etcd does not "
+            + "have this flag."),
         new("max-txn-ops", FlagKind.UInt, $"{FlagDefaults.TransactionOperationsMax}", "max-txn-ops", "Member",
             "Maximum number of operations in a transaction."),
         new("max-request-bytes", FlagKind.UInt, $"{FlagDefaults.RequestBytesMax}", "max-request-bytes", "Member",

@@ -64,7 +64,7 @@ internal static class LightEntries
 
     private static bool IsLight(in DeleteRangeRequestView delete) => delete.RangeEnd.IsEmpty && !delete.PreviousWanted;
 
-    private static bool IsLight(TxnRequestView transaction, bool checksLeases)
+    internal static bool IsLight(TxnRequestView transaction, bool checksLeases)
     {
         if (transaction.CompareCount + transaction.SuccessCount + transaction.FailureCount > StepsMax)
         {

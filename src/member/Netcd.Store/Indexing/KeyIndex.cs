@@ -23,6 +23,14 @@ public sealed class KeyIndex
     private readonly Lock _poolLock = new();
     private readonly Stack<KeyCursor> _pool = new();
     private KeyHistory _history = new();
+    private long _created;
+
+    /// <summary>Grows by one after each put of a key that was not live. Only the writer sets it.</summary>
+    internal long Created
+    {
+        get => Volatile.Read(ref _created);
+        set => Volatile.Write(ref _created, value);
+    }
 
     /// <summary>Number of keys live at the newest revision.</summary>
     public long LiveCount => Volatile.Read(ref _history).Tree.LiveCount;
@@ -75,6 +83,11 @@ public sealed class KeyIndex
             else
             {
                 history.Tree.Insert(key, after);
+            }
+
+            if (!isLive)
+            {
+                Created++;
             }
 
             history.Checksums.Add(revision, checksum);

@@ -2,6 +2,7 @@ using System.Buffers;
 using Netcd.Base;
 using Netcd.Scheduling;
 using Netcd.Store.Checkpoints;
+using Netcd.Store.Indexing;
 using Netcd.Store.Leases;
 using Netcd.Store.Opening;
 using Netcd.Store.Ranges;
@@ -74,6 +75,9 @@ public sealed class MvccStore : IWatchHistory
     /// <summary>Number of keys live at the newest revision.</summary>
     public long KeyCount => _state.Index.LiveCount;
 
+    /// <summary>No range gains more keys between two moments than this number grows. Thread safe.</summary>
+    public long CreatedKeys => _state.Index.Created;
+
     /// <summary>Whether an accepted compaction is not finished yet.</summary>
     public bool IsCompacting => !_compactions.IsEmpty;
 
@@ -141,6 +145,7 @@ public sealed class MvccStore : IWatchHistory
         // Readers must not see the new contents before the compact revision excludes the records that are gone.
         ResumeCompaction(state);
         _transaction.Watchers?.SkipTo(state.CurrentRevision);
+        state.Index.Created = CreatedKeys + state.Index.LiveCount;
         _state = state;
     }
 
@@ -179,6 +184,17 @@ public sealed class MvccStore : IWatchHistory
             }
         }
     }
+
+    /// <summary>Asks only the index, and may see a part of the transaction that is being applied.</summary>
+    public bool IsLive(ReadOnlySpan<byte> key) => _state.Index.TryGet(key, long.MaxValue, out _);
+
+    /// <inheritdoc cref="IsLive"/>
+    public long CountLive(ReadOnlySpan<byte> key, ReadOnlySpan<byte> end) =>
+        _state.Index.History.Tree.Count(new RequestedRange(key, end), out _);
+
+    /// <inheritdoc cref="IsLive"/>
+    public KeyCursor WalkLive(ReadOnlySpan<byte> key, ReadOnlySpan<byte> end) =>
+        _state.Index.OpenCursor(key, end, long.MaxValue);
 
     /// <summary>
     /// Accepts a compaction, which then runs in the background. Writer only, inside the entry's write section.

@@ -1,0 +1,73 @@
+using Netcd.Base;
+using Netcd.Server.KeyValues;
+using Netcd.Server.Requests;
+using Netcd.Store.Mvcc;
+using Netcd.Store.Ranges;
+
+namespace Netcd.Server.KeyLimits;
+
+/// <summary>How many keys a request would add to a limited prefix: those it creates, minus those it deletes.</summary>
+public sealed record KeyGrowth(PrefixCount Before, long Added)
+{
+    /// <summary>Returns the prefixes that would grow at the current revision, and whose rule refuses.</summary>
+    internal static List<KeyGrowth> Of(
+        MvccStore store, KeyLimitRules rules, InternalRequestKind kind, ReadOnlySpan<byte> message)
+    {
+        while (true)
+        {
+            try
+            {
+                var view = new StoreView(store);
+                return Of(view, rules, PlannedWrites.Of(view, kind, message));
+            }
+            catch (CompactedMeanwhileException)
+            {
+                // Start again at the revision that is current now.
+            }
+        }
+    }
+
+    private static List<KeyGrowth> Of(StoreView view, KeyLimitRules rules, PlannedWrites writes)
+    {
+        var created = new SortedDictionary<byte[], (KeyLimit Rule, long Keys)>(KeyComparer.Instance);
+        List<(int Length, KeyLimit Rule)> matches = [];
+        foreach (var key in writes.Puts)
+        {
+            rules.Match(key, matches);
+            matches.RemoveAll(static match => match.Rule.Action != KeyLimitAction.Refuse);
+            if (matches.Count > 0 && (writes.DeletedIn(key, [.. key, 0]).Any() || Count(view, key, []) == 0))
+            {
+                foreach (var (length, rule) in matches)
+                {
+                    created[key[..length]] = (rule, created.GetValueOrDefault(key[..length]).Keys + 1);
+                }
+            }
+        }
+
+        List<KeyGrowth> growths = [];
+        foreach (var (prefix, (rule, keys)) in created)
+        {
+            var end = PrefixPattern.EndOf(prefix);
+            var added = keys - writes.DeletedIn(prefix, end).Sum(range => Count(view, range.Key, range.End));
+            if (added > 0)
+            {
+                growths.Add(new KeyGrowth(new PrefixCount(rule, prefix, Count(view, prefix, end)), added));
+            }
+        }
+
+        return growths;
+    }
+
+    private static long Count(StoreView view, byte[] key, byte[] end)
+    {
+        var query = new RangeQuery { Key = key, RangeEnd = end, CountOnly = true };
+        if (view.Range(query, out var selection) != StoreStatus.Ok || selection is null)
+        {
+            throw new CompactedMeanwhileException();
+        }
+
+        var count = selection.Count;
+        selection.Release();
+        return count;
+    }
+}

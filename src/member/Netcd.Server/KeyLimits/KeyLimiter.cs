@@ -1,0 +1,151 @@
+using Netcd.Base.TestBuilds;
+using Netcd.Server.Requests;
+using Netcd.Store.Mvcc;
+
+namespace Netcd.Server.KeyLimits;
+
+/// <summary>
+/// Checks puts and transactions against <c>--key-limits</c> before they are proposed. Applying never does, so members
+/// with other rules, Go members and replays of the log get the same keys. It only reads the store. Thread safe.
+/// </summary>
+/// <remarks>
+/// <see cref="TryAdmit"/> is quick, and can only let a request pass. If it does not, the caller waits for a read index
+/// and asks <see cref="Decide"/>. So a member that lags never takes an update for a new key.
+/// </remarks>
+public sealed class KeyLimiter(MvccStore store, KeyLimitSource source)
+{
+    [ThreadStatic]
+    private static List<(int Length, KeyLimit Rule)>? _matches;
+
+    /// <summary>To be noted before the read index for <see cref="Decide"/>.</summary>
+    public long Doubts => Accounts.Doubts;
+
+    internal PrefixAccounts Accounts { get; } = new();
+
+    // With more room than this, a put reserves a key without looking whether it is new. With less, updates must not
+    // take the room that new keys need.
+    private static int PlentyOfKeys => Knob.Of(1024, least: 16);
+
+    // The quick check runs on a socket's thread. Each put and each of its prefixes is a step.
+    private static int QuickLimitStepsMax => Knob.Of(1024, least: 1);
+
+    /// <summary>Whether the request stays within the limits, whichever branches it takes.</summary>
+    /// <param name="kind">The request's kind.</param>
+    /// <param name="message">The request.</param>
+    /// <param name="reservation">If there is one, the request must be proposed with it.</param>
+    public bool TryAdmit(InternalRequestKind kind, ReadOnlySpan<byte> message, out KeyReservation? reservation)
+    {
+        var check = new QuickCheck(source.Rules, _matches ??= []);
+        var fits = kind switch
+        {
+            InternalRequestKind.Put => Fits(PutRequestView.Parse(message), ref check),
+            InternalRequestKind.Txn => Fits(TxnRequestView.Parse(message), ref check),
+            _ => true,
+        };
+        if (!fits)
+        {
+            check.Reservation?.Release();
+        }
+
+        reservation = fits ? check.Reservation : null;
+        return fits;
+    }
+
+    /// <summary>Checks what the request would do now. Call it on a worker, after a read index.</summary>
+    /// <param name="kind">A put or a transaction.</param>
+    /// <param name="message">The request.</param>
+    /// <param name="doubts"><see cref="Doubts"/> before the read index.</param>
+    public KeyLimitVerdict Decide(InternalRequestKind kind, ReadOnlySpan<byte> message, long doubts)
+    {
+        var growths = KeyGrowth.Of(store, source.Rules, kind, message);
+        if (growths.Find(static one => one.Added > one.Before.Rule.KeysMax - one.Before.Keys) is { } excess)
+        {
+            return new KeyLimitVerdict { Excess = excess };
+        }
+
+        KeyReservation? reservation = null;
+        foreach (var (before, added) in growths)
+        {
+            Accounts.Settle(before.Prefix.ToArray(), doubts);
+            var (account, reserved) = Accounts.Reserve(before.Prefix.Span, added);
+            reservation = new KeyReservation(Accounts, account, added, reservation);
+            if (reserved + account.Count(store) > before.Rule.KeysMax)
+            {
+                reservation.Release();
+                return new KeyLimitVerdict { MustWait = true };
+            }
+        }
+
+        return new KeyLimitVerdict { Reservation = reservation };
+    }
+
+    /// <summary>Whether <see cref="Decide"/> takes little time, whatever the store holds.</summary>
+    public static bool IsBrief(InternalRequestKind kind, ReadOnlySpan<byte> message) =>
+        kind != InternalRequestKind.Txn || Apply.LightEntries.IsLight(TxnRequestView.Parse(message), false);
+
+    private bool Fits(TxnRequestView txn, ref QuickCheck check) =>
+        Fits(txn.Success, ref check) && Fits(txn.Failure, ref check);
+
+    private bool Fits(RepeatedMessages operations, ref QuickCheck check)
+    {
+        foreach (var message in operations)
+        {
+            var operation = RequestOpView.Parse(message);
+            if ((operation.Kind == RequestOpKind.Put && !Fits(PutRequestView.Parse(operation.Message), ref check))
+                || (operation.Kind == RequestOpKind.Txn && !Fits(TxnRequestView.Parse(operation.Message), ref check)))
+            {
+                return false;
+            }
+        }
+
+        return true;
+    }
+
+    private bool Fits(PutRequestView put, ref QuickCheck check)
+    {
+        if (put.IgnoreValue || put.IgnoreLease)
+        {
+            return true;
+        }
+
+        check.Rules.Match(put.Key, check.Matches);
+        check.Steps += 1 + check.Matches.Count;
+        if (check.Steps > QuickLimitStepsMax)
+        {
+            return false;
+        }
+
+        foreach (var (length, rule) in check.Matches)
+        {
+            if (rule.Action != KeyLimitAction.Refuse)
+            {
+                continue;
+            }
+
+            // Reserve first, and then count. A key that is applied in between counts twice, but none is missed.
+            var (account, reserved) = Accounts.Reserve(put.Key[..length], 1);
+            var room = rule.KeysMax - reserved - account.KeysAtMost(store);
+            room = room >= PlentyOfKeys ? room : rule.KeysMax - reserved - account.Count(store);
+            if (room < PlentyOfKeys && store.IsLive(put.Key))
+            {
+                account.Release(1);
+                continue;
+            }
+
+            check.Reservation = new KeyReservation(Accounts, account, 1, check.Reservation);
+            if (room < 0)
+            {
+                return false;
+            }
+        }
+
+        return true;
+    }
+
+    private record struct QuickCheck(KeyLimitRules Rules, List<(int Length, KeyLimit Rule)> Matches)
+    {
+        public KeyReservation? Reservation { get; set; }
+
+        public int Steps { get; set; }
+    }
+}
