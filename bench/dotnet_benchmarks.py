@@ -131,4 +131,9 @@ It fails if netcd's database is over 1.1 times as large as etcd's.""", [
 1,000 clients put values of 256 B. It fails if the log adds over 15 %.""", [
         Option("--rounds", 40, "turns of 50,000 puts"), BEFORE,
     ], load("access-log")),
+    Benchmark("key-limits", "the CPU time that 100 key limits add to a put", "", """\
+The store has a million keys of 98 kinds. 1,000 clients update them in scattered order, and then create new ones, with
+values of 256 B. It fails if the limits add over 5 % to either.""", [
+        Option("--rounds", 40, "turns of 50,000 puts"), BEFORE,
+    ], load("key-limits")),
 ]

@@ -8,10 +8,10 @@ internal sealed class LoadOptions
     private static readonly HashSet<string> Names = new(StringComparer.Ordinal)
     {
         "bare", "before", "cacert", "cert", "cert-key", "clients", "compact-seconds", "conns", "endpoint", "etcdctl",
-        "go", "growth", "idle-seconds", "key", "key-size", "key-space-size", "keys-only", "leases", "leases-only",
-        "limit", "list", "list-seconds", "megabytes", "members", "memory-seconds", "netcd", "no-go", "nodes", "only",
-        "pid", "pods", "prefix", "put-rate", "puts", "round-trip-ms", "rounds", "scale", "seconds", "streams",
-        "sync-file", "sync-ms", "tls", "total", "txn-ops", "val-size", "varied", "watchers-per-stream",
+        "first", "folders", "go", "growth", "idle-seconds", "key", "key-size", "key-space-size", "keys-only", "leases",
+        "leases-only", "limit", "list", "list-seconds", "megabytes", "members", "memory-seconds", "netcd", "no-go",
+        "nodes", "only", "pid", "pods", "prefix", "put-rate", "puts", "round-trip-ms", "rounds", "scale", "seconds",
+        "streams", "sync-file", "sync-ms", "tls", "total", "txn-ops", "val-size", "varied", "watchers-per-stream",
     };
 
     private readonly Dictionary<string, string> _values = new(StringComparer.Ordinal);

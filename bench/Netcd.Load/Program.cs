@@ -5,6 +5,7 @@ using Netcd.Load.Capacity;
 using Netcd.Load.Comparison;
 using Netcd.Load.Delays;
 using Netcd.Load.Echo;
+using Netcd.Load.Flags;
 using Netcd.Load.Neighbours;
 using Netcd.Load.Workloads;
 
@@ -27,7 +28,8 @@ const string Usage =
                etcdctl: --etcdctl=PATH --total=2000, with the options of TLS
                keep-alive: --total=50000 --clients=1000 (requests in flight)
                idle-watch: --conns=2000 --idle-seconds=2
-               put: --varied gives each request another value
+               put: --varied gives each request another value; --first=0 is the number of the first key
+               put, fill: --folders=N scatters the keys over N folders
                compact, defragment, steady: --put-rate=1000; steady: --seconds=10
     """;
 
@@ -73,6 +75,8 @@ try
             return await new PeakSizeMeter(options).RunAsync() ? 0 : 1;
         case "access-log":
             return await new AccessLogMeter(options).RunAsync() ? 0 : 1;
+        case "key-limits":
+            return await new KeyLimitMeter(options).RunAsync() ? 0 : 1;
         case "failover":
             await new FailoverMeter(options).RunAsync();
             return 0;

@@ -30,7 +30,15 @@ internal static class WorkloadTable
     public static ByteString Key(LoadOptions options, int number)
     {
         var prefix = options.Text("prefix", "");
-        var digits = (number % options.KeySpace).ToString(CultureInfo.InvariantCulture);
+        var place = (uint)(number % options.KeySpace);
+        if (options.Has("folders"))
+        {
+            // An odd factor gives each number another product.
+            prefix += $"folder{place % options.Positive("folders", 1)}/";
+            place = unchecked(place * 2654435761);
+        }
+
+        var digits = place.ToString(CultureInfo.InvariantCulture);
         return ByteString.CopyFromUtf8(
             prefix + digits.PadLeft(Math.Max(digits.Length, options.KeyBytes - prefix.Length), '0'));
     }
@@ -38,10 +46,11 @@ internal static class WorkloadTable
     private static LoadRequests Put(LoadOptions options)
     {
         var value = options.Has("varied") ? null : Value(options);
+        var first = options.Number("first", 0);
         return new LoadRequests(
             KvPut,
-            number =>
-                new PutRequest { Key = Key(options, number), Value = value ?? Varied(options, number) }.ToByteArray());
+            number => new PutRequest { Key = Key(options, first + number), Value = value ?? Varied(options, number) }
+                .ToByteArray());
     }
 
     private static LoadRequests Range(LoadOptions options)

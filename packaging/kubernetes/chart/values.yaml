@@ -36,6 +36,9 @@ autoDefrag:
   # In UTC, such as "22:30-04:00".
   window: ""
   interval: ""
+# Limits for the number of keys, such as {prefix: "/registry/{kind}/", keys: 100000}. An item with "action: warn" refuses
+# nothing, and one with "action: none" and no keys exempts its prefix. Members take up a change without a restart.
+keyLimits: []
 
 # More flags of etcd, each as --name=value.
 extraArgs: []

@@ -74,7 +74,7 @@ public sealed class KeyLimitClusterTests
         gate.ResumeAll();
         await cluster.WaitHealthyAsync();
         Assert.InRange((await leader.Client.EverythingAsync()).Count, 1, 10);
-        await leader.Client.DeleteAsync(new() { Key = V3Client.Bytes("/a/"), RangeEnd = V3Client.PrefixEnd("/a/") });
+        await leader.Client.DeleteAsync(new Proto.EtcdServer.DeleteRangeRequest { Key = V3Client.Bytes("/a/"), RangeEnd = V3Client.PrefixEnd("/a/") });
         Assert.True(await TryPutAsync(hung, "/a/again"));
     }
 

@@ -28,7 +28,7 @@ internal sealed class ClientSide
         world.Cluster.Sending += Judge.NoteHandOver;
         Reads = new ReadCheck(Model, Judge);
         Leases = new LeaseCheck(world, Model, Judge, Network);
-        _writes = new WriteCheck(Model, Judge, prng.Fork());
+        _writes = new WriteCheck(Model, Judge, new KeyLimitCheck(world, Model, Judge), prng.Fork());
         _odd = new OddEncoder(prng.Fork());
         Log = new LogCheck(world, Model, Judge, _writes, Leases);
         NewClusters = new NewClusterCheck(world, Model, prng.Fork());

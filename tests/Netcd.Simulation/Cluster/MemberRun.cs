@@ -5,6 +5,7 @@ using Netcd.Base;
 using Netcd.Peer;
 using Netcd.Server;
 using Netcd.Server.Boot;
+using Netcd.Server.KeyLimits;
 using Netcd.Simulation.Faults;
 using Netcd.Simulation.Network;
 using Netcd.Simulation.Running;
@@ -19,6 +20,9 @@ internal sealed class MemberRun : IAccessLogOutput
 {
     /// <summary>How much faster or slower than true time a member's clock may run.</summary>
     public const double DriftMax = 0.05;
+
+    // The clients' keys are k000 to k299.
+    private static readonly string[] LimitedPrefixes = ["k", "k0", "k00", "k01"];
 
     private readonly World _world;
     private readonly Prng _prng;
@@ -48,7 +52,12 @@ internal sealed class MemberRun : IAccessLogOutput
             Logger = _log,
             Network = new SimDialer(world.Network, this),
         });
+        KeyLimits = world.Setup.HasKeyLimits && prng.Percent(85)
+            ? [.. LimitedPrefixes.Where(_ => prng.Percent(60)).Select(prefix => (prefix, prng.Wild(1, prefix.Length < 3 ? 120 : 9)))]
+            : [];
     }
+
+    public IReadOnlyList<(string Prefix, int KeysMax)> KeyLimits { get; }
 
     public Machine Machine { get; }
 
@@ -113,7 +122,7 @@ internal sealed class MemberRun : IAccessLogOutput
 
     private async Task StartAsync()
     {
-        _world.Trace.Note($"starts; {Paces.Describe(Process.Pace)}");
+        _world.Trace.Note($"starts; {Paces.Describe(Process.Pace)}{string.Concat(KeyLimits.Select(static limit => $"; key limit {limit}"))}");
         var accessLog = _world.Setup.HasAccessLog ? new AccessLog(this, Process.Time) : null;
         var options = Options() with { RequestObserver = accessLog };
         try
@@ -131,7 +140,7 @@ internal sealed class MemberRun : IAccessLogOutput
         _member.Store.BetweenChanges = FailIfPlanned;
         Transport.Service = _member.PeerService;
         _api = new ApiServer(
-            _member, new ApiOptions { BcryptCost = 4, ClientCertAuth = true, QuotaBytes = options.QuotaBytes, AccessLog = accessLog },
+            _member, new ApiOptions { BcryptCost = 4, ClientCertAuth = true, QuotaBytes = options.QuotaBytes, AccessLog = accessLog, KeyLimits = Limits() },
             new MetricsPage(), Process.Time, _log, fatal: failure => OnFatal(_member.Damage.Survives(failure) ? null : failure));
         IsOpen = true;
         _world.Tally.Add(Machine.HasCrashed ? Tally.CrashStates : "other starts");
@@ -189,6 +198,10 @@ internal sealed class MemberRun : IAccessLogOutput
             Machine.End(Ending.Stopped);
         }
     }
+
+    // The pattern matches the keys of locks and elections, which never reach its limit.
+    private KeyLimitSource? Limits() => KeyLimits.Count == 0 ? null : new(KeyLimitFile.Parse(Encoding.UTF8.GetBytes(
+        string.Concat(KeyLimits.Select(static limit => $"{limit.Prefix} {limit.KeysMax}\n")) + "*/ 5000\nk02 1 warn\n")));
 
     private MemberOptions Options()
     {

@@ -45,6 +45,10 @@ internal sealed class KeyEvaluator(ModelKeys keys, ModelLeases leases, long revi
         return new ModelAnswer(Status.OK, response, _ties);
     }
 
+    /// <summary>The operations of a transaction that would run, with those of nested ones. Writes nothing.</summary>
+    public IEnumerable<RequestOp> Planned(TxnRequest txn) =>
+        (Succeeds(txn) ? txn.Success : txn.Failure).SelectMany(one => one.RequestTxn is { } inner ? Planned(inner) : [one]);
+
     private static bool Holds(Compare compare, KeyValue record)
     {
         var order = compare.Target switch

@@ -61,6 +61,7 @@ internal sealed class RunSetup
             ScrubInterval = DamagesDatabase || prng.Percent(20) ? prng.WildTime(2000, 15_000) : Options.ScrubInterval,
             Corruption = DamagesDatabase ? new CorruptionOptions() : Options.Corruption,
         };
+        HasKeyLimits = prng.Percent(20);
     }
 
     public IReadOnlyList<Theme> Themes { get; }
@@ -84,6 +85,9 @@ internal sealed class RunSetup
     public bool IsLogging { get; }
 
     public bool HasAccessLog { get; }
+
+    /// <summary>Whether members may have --key-limits. Each start draws its own.</summary>
+    public bool HasKeyLimits { get; }
 
     /// <summary>Whether a database or an old segment may be damaged.</summary>
     public bool DamagesDatabase { get; }

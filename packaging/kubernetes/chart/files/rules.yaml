@@ -71,6 +71,16 @@ groups:
     expr: time() - netcd_last_repair_timestamp_seconds{job=~".*etcd.*"} < 86400
     labels: {severity: warning}
     annotations: {summary: "{{ $labels.instance }} has repaired a damaged database. Check its disk."}
+  - alert: NetcdKeyLimit
+    expr: netcd_key_limit_keys{job=~".*etcd.*"} / ignoring (prefix, action) group_left netcd_key_limit >= 0.8
+    for: 5m
+    labels: {severity: warning}
+    annotations: {summary: "{{ $labels.prefix }} is near its key limit at {{ $labels.instance }}, or has reached it."}
+  - alert: NetcdKeyLimitsFileBad
+    expr: netcd_key_limits_file_bad{job=~".*etcd.*"} == 1
+    for: 5m
+    labels: {severity: warning}
+    annotations: {summary: "{{ $labels.instance }} cannot use its file of key limits, and would not start with it."}
   - alert: NetcdFewFileDescriptors
     expr: process_open_fds{job=~".*etcd.*"} / process_max_fds > 0.8
     for: 10m

@@ -60,6 +60,11 @@
 {{- end }}
 
 {{- define "netcd.check.settings" }}
+{{- if .Values.keyLimits }}
+{{- $isGiven := regexMatch "(?m)^--?key-limits(=|$)" (join "\n" .Values.extraArgs) }}
+{{- range .Values.extraEnv }}{{ $isGiven = or $isGiven (eq .name "ETCD_KEY_LIMITS") }}{{ end }}
+{{- if $isGiven }}{{ fail "keyLimits cannot be used beside --key-limits or ETCD_KEY_LIMITS" }}{{ end }}
+{{- end }}
 {{- $managed := "name|data-dir|wal-dir|config-file|force-new-cluster|initial-cluster(-state)?" }}
 {{- range .Values.extraArgs }}
 {{- if regexMatch (printf "^--(%s)(=|$)" $managed) . }}

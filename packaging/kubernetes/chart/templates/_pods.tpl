@@ -64,3 +64,21 @@
         - {name: ETCDCTL_CERT, value: /etc/netcd/client/tls.crt}
         - {name: ETCDCTL_KEY, value: /etc/netcd/client/tls.key}
 {{- end }}
+
+{{/* The file of --key-limits. A member does not start with a bad one, so all its rules are checked here or in the schema. */}}
+{{- define "netcd.limits" }}
+{{- $text := "" }}
+{{- $seen := dict }}
+{{- range .Values.keyLimits }}
+{{- if hasKey $seen .prefix }}{{ fail (printf "keyLimits has the prefix %s twice" .prefix) }}{{ end }}
+{{- $_ := set $seen .prefix true }}
+{{- $action := .action | default "refuse" }}
+{{- if eq (hasKey . "keys") (eq $action "none") }}
+{{- fail (printf "keyLimits needs either keys or \"action: none\" for %s" .prefix) }}
+{{- end }}
+{{- $rule := dict "refuse" (int64 .keys) "warn" (printf "%d warn" (int64 .keys)) "none" "none" }}
+{{- $text = printf "%s%q %v\n" $text .prefix (get $rule $action) }}
+{{- end }}
+{{- if gt (len $text) 262144 }}{{ fail "keyLimits has more than 256 KiB" }}{{ end }}
+{{- $text }}
+{{- end }}

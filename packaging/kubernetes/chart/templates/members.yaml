@@ -101,6 +101,9 @@ spec:
         - {name: ETCDCTL_ENDPOINTS, value: "https://127.0.0.1:2379"}
         {{- include "netcd.client.env" . }}
         {{- include "netcd.defrag.env" . }}
+        {{- if .Values.keyLimits }}
+        - {name: ETCD_KEY_LIMITS, value: /etc/netcd/start/key-limits}
+        {{- end }}
         {{- range .Values.extraEnv }}
         - {{ toJson . }}
         {{- end }}

@@ -104,13 +104,13 @@ internal sealed class KeyLimitMonitor : IDisposable
         {
             took = await _lane.RunAsync(Survey);
         }
-        finally
+        catch (Exception problem) when (problem is not OperationCanceledException)
         {
-            if (!_ended.IsCancellationRequested)
-            {
-                _timer.Change(SurveyInterval + (PauseFactor * took), Timeout.InfiniteTimeSpan);
-            }
+            StructuredLog.Write(
+                _logger, LogLevel.Error, "cannot count the keys under limited prefixes", [new("error", problem)]);
         }
+
+        _timer.Change(SurveyInterval + (PauseFactor * took), Timeout.InfiniteTimeSpan);
     }
 
     private TimeSpan Survey()

@@ -44,6 +44,9 @@ public static class MetricNames
     public const string Quarantined = "netcd_quarantined";
     public const string RepairDelayed = "netcd_repair_delayed";
     public const string LastRepair = "netcd_last_repair_timestamp_seconds";
+    public const string KeyLimit = "netcd_key_limit";
+    public const string LimitedKeys = "netcd_key_limit_keys";
+    public const string KeyLimitsFileBad = "netcd_key_limits_file_bad";
 
     private static readonly string[] Kept =
     [
@@ -51,7 +54,7 @@ public static class MetricNames
         Keys, Revision, CompactRevision, LastCompaction, SlowWatchers, Watchers, Syncs, Commits, Defragmenting,
         RoundTrips, PeerBytes, ProcessStart, OpenFiles, OpenFilesMax, CertificateExpiry, CertificateStart, AuthRevision,
         ActivePeers, LoopSteps, Puts, Deletes, Ranges, LastIndex, LastTerm, Runtime, Build, Damaged, Quarantined,
-        RepairDelayed, LastRepair,
+        RepairDelayed, LastRepair, KeyLimit, LimitedKeys, KeyLimitsFileBad,
     ];
 
     /// <summary>The names of a histogram's series begin with the metric's name.</summary>

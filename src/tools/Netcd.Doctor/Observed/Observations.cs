@@ -29,6 +29,12 @@ public sealed record Observations
     /// <summary>Why the member that was asked for them has not told.</summary>
     public ProbeFailure? SecretsFailure { get; set; }
 
+    /// <summary>Null if no kind has most keys of a large store, or if no member has told.</summary>
+    public KindSample? LargestKind { get; set; }
+
+    /// <summary>Why the member that was asked for it has not told.</summary>
+    public ProbeFailure? LargestKindFailure { get; set; }
+
     /// <summary>Null if the user named no backup.</summary>
     public BackupObservation? Backup { get; set; }
 }

@@ -92,6 +92,7 @@ public sealed class ClusterObserver
         {
             _tasks.Enqueue(_examination.Options.ComparesData ? ProbeHashesAsync() : Task.CompletedTask);
             _tasks.Enqueue(_examination.Options.ComparesData ? ProbeSecretsAsync(observations) : Task.CompletedTask);
+            _tasks.Enqueue(_examination.Options.ComparesData ? ProbeKindsAsync(observations) : Task.CompletedTask);
             _tasks.Enqueue(ProbeWritesAsync(observations));
 
             // A task starts those for the members that it finds before it ends.
@@ -191,33 +192,40 @@ public sealed class ClusterObserver
 
     private async Task ProbeSecretsAsync(Observations observations)
     {
-        foreach (var end in new[] { Clock.FirstRoundEnd, Clock.Halfway })
+        if (await ChooseAsync(prefersLeader: false) is { } line)
         {
-            await WaitForFirstRoundsAsync(end);
-            if (Answering().Where(static one => one.Status is { IsLearner: false, HasLeader: true })
-                .OrderBy(static one => one.Status.IsLeader).ToList() is [var (asked, _), ..])
-            {
-                var (sample, failure) = await asked.Line.AskAsync(SecretProbe.RunAsync, Clock.LastRound);
-                observations.Secrets = sample is { Count: > 0 } ? sample : null;
-                observations.SecretsFailure = failure;
-                return;
-            }
+            (var sample, observations.SecretsFailure) = await line.AskAsync(SecretProbe.RunAsync, Clock.LastRound);
+            observations.Secrets = sample is { Count: > 0 } ? sample : null;
         }
     }
 
-    private async Task ProbeWritesAsync(Observations observations)
+    private async Task ProbeKindsAsync(Observations observations)
+    {
+        if (await ChooseAsync(prefersLeader: false) is { } line)
+        {
+            (var kinds, observations.LargestKindFailure) = await line.AskAsync(
+                (client, token) => new KindProbe(client, token).RunAsync(Clock), Clock.Deadline);
+            observations.LargestKind = kinds?.FirstOrDefault();
+        }
+    }
+
+    // The leader is never behind, and an old stream of events would make the rates too high.
+    private async Task ProbeWritesAsync(Observations observations) => observations.Writes =
+        await ChooseAsync(prefersLeader: true) is { } line ? await WriteProbe.RunAsync(line, Clock) : null;
+
+    // Returns a voter that has a leader; null if none has answered in time.
+    private async Task<MemberLine?> ChooseAsync(bool prefersLeader)
     {
         foreach (var end in new[] { Clock.FirstRoundEnd, Clock.Halfway })
         {
             await WaitForFirstRoundsAsync(end);
-
-            // The leader is never behind, and an old stream of events would make the rates too high.
             if (Answering().Where(static one => one.Status is { IsLearner: false, HasLeader: true })
-                .OrderByDescending(static one => one.Status.IsLeader).ToList() is [var (watched, _), ..])
+                .OrderBy(one => one.Status.IsLeader != prefersLeader).ToList() is [var (chosen, _), ..])
             {
-                observations.Writes = await WriteProbe.RunAsync(watched.Line, Clock);
-                return;
+                return chosen.Line;
             }
         }
+
+        return null;
     }
 }

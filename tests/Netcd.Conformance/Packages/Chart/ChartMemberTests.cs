@@ -8,6 +8,9 @@ namespace Netcd.Conformance.Packages.Chart;
 public sealed class ChartMemberTests(BuiltImages images, ImagePlane plane)
 {
     private const string Space = "store";
+    private const string Limits = """
+        [{"prefix": "/ü \"/*/", "keys": 0}, {"prefix": "/ü \"/free/", "action": "none"}, {"prefix": "", "keys": 2000000, "action": "warn"}]
+        """;
 
     [KubernetesFact]
     public async Task Data_survives_an_upgrade_a_restart_and_lost_volumes()
@@ -19,6 +22,8 @@ public sealed class ChartMemberTests(BuiltImages images, ImagePlane plane)
         await pods.CreateAsync(images);
         await pods.StartAsync();
         await pods.EtcdctlAsync("put", "color", "blue");
+        Assert.Contains("--key-limits allows 0", (await pods[0].TryExecAsync("etcdctl put '/ü \"/a/k' v")).Error, StringComparison.Ordinal);
+        await pods[0].ExecAsync("etcdctl put '/ü \"/free/k' v; etcdctl del --prefix /ü");
         await pods[0].ExecAsync("etcdctl user add root --no-password; etcdctl user grant-role root root; etcdctl auth enable");
 
         await UpgradeAsync(pods);
@@ -29,7 +34,7 @@ public sealed class ChartMemberTests(BuiltImages images, ImagePlane plane)
     }
 
     private async Task HelmAsync(string command) =>
-        _ = (await plane.HelmAsync(command, "netcd", plane.Chart, $"--namespace={Space}")).Success;
+        _ = (await plane.HelmAsync(command, "netcd", plane.Chart, $"--namespace={Space}", $"--set-json=keyLimits={Limits}")).Success;
 
     private async Task UpgradeAsync(MemberPods pods)
     {

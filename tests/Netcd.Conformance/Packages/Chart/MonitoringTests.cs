@@ -26,6 +26,8 @@ public sealed partial class MonitoringTests(BuiltImages images, ImagePlane plane
     public async Task Members_from_the_plain_manifests_have_data_for_every_query()
     {
         await ApplyManifestsAsync();
+        await plane.Kubectl.OkAsync("patch", "configmap/netcd-start", "--namespace=netcd", """--patch={"data": {"key-limits": "color 10"}}""");
+        await plane.Kubectl.OkAsync("set", "env", "statefulset/netcd", "--namespace=netcd", "ETCD_KEY_LIMITS=/etc/netcd/start/key-limits");
         await using var pods = new MemberPods(plane, "netcd");
         await pods.CreateAsync(images);
         await pods.StartAsync();
@@ -36,7 +38,7 @@ public sealed partial class MonitoringTests(BuiltImages images, ImagePlane plane
             return prometheus.ReadLog().Contains("Server is ready", StringComparison.Ordinal) && await HasDataAsync("sum(up) == 3");
         });
         var rules = (await AskAsync("rules"))["groups"]![0]!["rules"]!.AsArray().Select(rule => $"{rule!["query"]}").ToList();
-        Assert.Equal(16, rules.Count);
+        Assert.Equal(18, rules.Count);
         foreach (var rule in rules.Where(rule => !rule.StartsWith("histogram_quantile", StringComparison.Ordinal)))
         {
             // Only the rules about latency depend on the load of this machine.

@@ -33,6 +33,12 @@ tests:
   - {series: 'etcd_server_leader_changes_seen_total{job="etcd-elections"}', values: "0+1x30"}
   - {series: 'etcd_server_proposals_failed_total{job="etcd-writes"}', values: "0+600x30"}
   - {series: 'etcd_debugging_server_alarms{job="etcd-alarm"}', values: "1+0x30"}
+  - {series: 'netcd_key_limit{job="etcd-keys",rule="/*/",action="refuse"}', values: "100+0x30"}
+  - {series: 'netcd_key_limit_keys{job="etcd-keys",rule="/*/",prefix="/a/"}', values: "80+0x30"}
+  - {series: 'netcd_key_limit_keys{job="etcd-keys",rule="/*/",prefix="/b/"}', values: "1+0x30"}
+  - {series: 'netcd_key_limit{job="etcd-few-keys",rule="/*/",action="refuse"}', values: "100+0x30"}
+  - {series: 'netcd_key_limit_keys{job="etcd-few-keys",rule="/*/",prefix="/a/"}', values: "79+0x30"}
+  - {series: 'netcd_key_limits_file_bad{job="etcd-limits"}', values: "1+0x30"}
   - {series: 'process_open_fds{job="etcd-files"}', values: "81+0x30"}
   - {series: 'process_max_fds{job="etcd-files"}', values: "100+0x30"}
   # Certificates with 29 and 31 days left of a year, and with 1 and 3 days left of ten.
@@ -69,6 +75,8 @@ tests:
     - {labels: '{job="etcd-alarm",alertname="NetcdAlarm"}', value: 1}
     - {labels: '{job="etcd-damaged",alertname="NetcdDamaged"}', value: 1}
     - {labels: '{job="etcd-repaired",alertname="NetcdRepaired"}', value: 1}
+    - {labels: '{job="etcd-keys",alertname="NetcdKeyLimit"}', value: 1}
+    - {labels: '{job="etcd-limits",alertname="NetcdKeyLimitsFileBad"}', value: 1}
     - {labels: '{job="etcd-files",alertname="NetcdFewFileDescriptors"}', value: 1}
     - {labels: '{job="etcd-year-ends",alertname="NetcdCertificateExpires"}', value: 1}
     - {labels: '{job="etcd-week-ends",alertname="NetcdCertificateExpires"}', value: 1}

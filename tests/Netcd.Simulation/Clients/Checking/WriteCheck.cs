@@ -11,7 +11,7 @@ namespace Netcd.Simulation.Clients.Checking;
 /// Finds the entry of each write, and checks the answer against it. Entries are recognized by their bytes, so a request
 /// that equals an earlier one, or one of the members' own, gets an unknown field with its call's number.
 /// </summary>
-internal sealed class WriteCheck(EtcdModel model, AnswerJudge judge, Prng prng)
+internal sealed class WriteCheck(EtcdModel model, AnswerJudge judge, KeyLimitCheck limits, Prng prng)
 {
     // Field 1001, a number.
     private static readonly byte[] MarkTag = [0xC8, 0x3E];
@@ -81,6 +81,7 @@ internal sealed class WriteCheck(EtcdModel model, AnswerJudge judge, Prng prng)
             judge.Fail("quota", call, $"is in the log, but costs {ModelValidation.CostOf(call.Request)} bytes, and its member had {free}");
         }
 
+        limits.CheckLogged(call);
         write.Index = model.Index + 1;
         return write;
     }
@@ -95,7 +96,13 @@ internal sealed class WriteCheck(EtcdModel model, AnswerJudge judge, Prng prng)
             judge.Fail("quota", call, "was refused for lack of space, but no alarm was raised");
         }
 
-        if (status == ClientCall.Lost || status == ClientCall.GaveUp || ModelErrors.LeavesOpen(status)
+        if (KeyLimitCheck.IsRefusal(status))
+        {
+            write.IsRefused = true;
+            judge.Require(write.Index == 0, call, "was refused at a key limit, but is in the log");
+            limits.CheckRefusal(call);
+        }
+        else if (status == ClientCall.Lost || status == ClientCall.GaveUp || ModelErrors.LeavesOpen(status)
             || status.Message.StartsWith("netcd:", StringComparison.Ordinal))
         {
             judge.Require(!judge.IsServed(call, status), call, $"etcd would not answer \"{status.Message}\"");
